@@ -1,22 +1,34 @@
-# superstep_unity(TARGET [EXCEPT FILE...]): compiles the sources of each directory of a target together, a few at a time. Most of
-# the time to compile a file goes into headers, which the files of a directory share. The names of a directory's files,
-# those in unnamed namespaces too, must therefore differ. Off for one target: remove the call; off everywhere: SUPERSTEP_UNITY.
+# superstep_unity(TARGET [EXCEPT FILE...] [COLD PATTERN...]): compiles the sources of each directory of a target together, several
+# at a time. Most of the time to compile a file goes into headers and templates, which the files of a directory share. The names
+# of a directory's files, those in unnamed namespaces too, must therefore differ. Off for one target: remove the call; off
+# everywhere: SUPERSTEP_UNITY.
+#
+# COLD: regular expressions for the paths of sources without hot loops, above all those that use JSON. They are compiled all
+# together, whatever their directory, and with -O1, which takes half the time of -O3.
 function(superstep_unity target)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT;COLD")
   if(NOT SUPERSTEP_UNITY)
     return()
   endif()
+  list(JOIN arg_COLD "|" cold_pattern)
+  set(cold_includes "")
   get_target_property(sources ${target} SOURCES)
   foreach(source IN LISTS sources)
-    cmake_path(GET source PARENT_PATH directory)
-    cmake_path(GET source FILENAME name)
+    string(REPLACE "${CMAKE_CURRENT_SOURCE_DIR}/" "" path "${source}")
+    cmake_path(GET path PARENT_PATH directory)
+    cmake_path(GET path FILENAME name)
     if(name IN_LIST arg_EXCEPT OR NOT name MATCHES "\\.cpp$")
       continue()
     endif()
-    string(MAKE_C_IDENTIFIER "${directory}" group)
+    if(cold_pattern AND path MATCHES "${cold_pattern}")
+      string(APPEND cold_includes "#include \"${CMAKE_CURRENT_SOURCE_DIR}/${path}\"\n")
+      set_source_files_properties(${source} PROPERTIES HEADER_FILE_ONLY ON)
+      continue()
+    endif()
+    string(MAKE_C_IDENTIFIER "in_${directory}" group)
     # A kernel is changed more often than other files, and its vertex program takes long to optimise.
-    set(at_once 6)
-    if(directory MATCHES "/algorithms")
+    set(at_once 12)
+    if(directory STREQUAL "src/algorithms")
       set(at_once 3)
     endif()
     if(NOT DEFINED count_${group})
@@ -24,9 +36,14 @@ function(superstep_unity target)
     endif()
     math(EXPR batch "${count_${group}} / ${at_once}")
     math(EXPR count_${group} "${count_${group}} + 1")
-    get_filename_component(room "${directory}" NAME)
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${room}_${batch})
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group}_${batch})
   endforeach()
+  if(cold_includes)
+    set(cold ${CMAKE_CURRENT_BINARY_DIR}/${target}_cold.cpp)
+    file(CONFIGURE OUTPUT ${cold} CONTENT "${cold_includes}" @ONLY)
+    target_sources(${target} PRIVATE ${cold})
+    set_source_files_properties(${cold} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  endif()
   # GCC warns of types without linkage in whatever is included.
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)

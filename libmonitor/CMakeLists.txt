@@ -22,3 +22,4 @@ target_include_directories(superstep_monitor
   PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/include
   PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 target_link_libraries(superstep_monitor PUBLIC superstep_core PRIVATE Superstep::httplib superstep_warnings superstep_cold_code)
+superstep_unity(superstep_monitor EXCEPT connection_limiter.cpp) # its kernel headers clash with those of the C library

@@ -21,7 +21,7 @@ namespace {
 namespace hdf5 = core::hdf5;
 
 /// This rank's rows, in ascending order of vertices.
-struct Part {
+struct GraphArrays {
   std::vector<std::uint64_t> ids, row_ends; // ends counted from this rank's first edge
   std::vector<std::uint64_t> name_ends;     // counted from this rank's first byte
   std::string names;
@@ -38,8 +38,9 @@ struct Layout {
 /// Bytes at which the datasets begin.
 enum Place : std::size_t { ids, offsets, targets, weights, name_offsets, name_bytes, places };
 
-[[nodiscard]] Part part_of(const core::Communicator& comm, const DistributedGraph& graph, const NameDirectory* names) {
-  Part part;
+[[nodiscard]] GraphArrays part_of(const core::Communicator& comm, const DistributedGraph& graph,
+                                  const NameDirectory* names) {
+  GraphArrays part;
   part.ids.reserve(graph.local_count);
   part.row_ends.reserve(graph.local_count);
   const Rows<GlobalId>& rows = graph.out_edges;
@@ -59,7 +60,7 @@ enum Place : std::size_t { ids, offsets, targets, weights, name_offsets, name_by
   return part;
 }
 
-[[nodiscard]] Layout lay_out(const core::Communicator& comm, const DistributedGraph& graph, const Part& part) {
+[[nodiscard]] Layout lay_out(const core::Communicator& comm, const DistributedGraph& graph, const GraphArrays& part) {
   Layout layout;
   const auto place = [&](std::uint64_t mine, std::uint64_t& first, std::uint64_t& total) {
     first = core::exclusive_scan_sum(comm, mine);
@@ -138,7 +139,7 @@ std::uint64_t write_hdf5_graph(const Writing& writing) {
   const DistributedGraph& graph = writing.graph;
   const NameDirectory* const names = writing.names;
   const std::string& path = writing.path;
-  const Part part = part_of(comm, graph, names);
+  const GraphArrays part = part_of(comm, graph, names);
   const Layout layout = lay_out(comm, graph, part);
   core::SharedAtomicFile file(comm, path);
   std::vector<std::uint64_t> begins(places);
