@@ -12,12 +12,14 @@ if(OpenMP_CXX_FOUND)
     engine_reference.cpp
     greedy_reference.cpp
     neighbourhood_reference.cpp
+    pagerank_bins_reference.cpp
     pagerank_reference.cpp
     sssp_reference.cpp
     strong_components_reference.cpp
     triangles_reference.cpp)
   target_link_libraries(engine_reference PRIVATE
     superstep_options superstep_warnings OpenMP::OpenMP_CXX CLI11::CLI11 nlohmann_json::nlohmann_json)
+  set_source_files_properties(engine_reference.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>) # options and JSON
 else()
   message(STATUS "OpenMP not found: benchmarks/reference/engine_reference is not built")
 endif()

@@ -44,6 +44,7 @@ struct Options {
   double damping = 0.85;
   double p = 1, q = 1;
   bool in_double = false;
+  bool bins = false;
   bool afforest = false;
   bool weighted = false;
 };
@@ -174,6 +175,12 @@ Run make_run(const Options& options, const Csr<Vertex>& graph) {
     return [&](Vertex) {
       return timed([&] { return random_walks(graph, options.rounds, options.p, options.q); },
                    [](std::uint64_t steps) { return static_cast<double>(steps); });
+    };
+  }
+  if (options.bins) {
+    return [&, bins = make_bins(graph)](Vertex) mutable {
+      const auto damping = static_cast<float>(options.damping);
+      return timed([&] { return pagerank_by_bins(graph, bins, options.rounds, damping); }, sum_of_ranks<float>);
     };
   }
   if (options.in_double) {
@@ -349,6 +356,7 @@ void declare_options(CLI::App& app, Options& options) {
   app.add_option("-p", options.p, "random-walk: reluctance to go back")->capture_default_str();
   app.add_option("-q", options.q, "random-walk: reluctance to go away")->capture_default_str();
   app.add_flag("--double", options.in_double, "pagerank: double instead of float");
+  app.add_flag("--bins", options.bins, "pagerank: partition-centric instead of pulling")->excludes("--double");
   app.add_flag("--afforest", options.afforest, "components: Afforest instead of Shiloach-Vishkin");
   app.add_option("--delta", options.delta, "sssp: bucket width")->check(CLI::Range(1, 1 << 24))->capture_default_str();
   app.add_option("--source", options.source, "bfs, sssp, bc: the source")->check(CLI::Range(0LL, (1LL << 31) - 2));

@@ -18,6 +18,18 @@ namespace reference {
 template <class Real>
 [[nodiscard]] Buffer<Real> pagerank(const Csr<Vertex>& graph, int rounds, Real damping);
 
+/// The arcs by the partition of the target, then by that of the sender (pagerank_bins_reference.cpp).
+struct Bins {
+  std::size_t partitions = 0;
+  std::vector<std::uint64_t> first_sender, first_target; ///< of each pair of partitions; one more at the end
+  std::vector<Vertex> senders, targets;
+  std::vector<float> contributions; ///< one for each of `senders`
+};
+/// The preparation, which is not measured.
+[[nodiscard]] Bins make_bins(const Csr<Vertex>& graph);
+/// As pagerank(), by the partition-centric method.
+[[nodiscard]] Buffer<float> pagerank_by_bins(const Csr<Vertex>& graph, Bins& bins, int rounds, float damping);
+
 /// Parent of every vertex in a breadth-first tree; the source is its own parent, unreached vertices have a negative
 /// one.
 [[nodiscard]] Buffer<std::int32_t> bfs(const Csr<Vertex>& graph, Vertex source);
