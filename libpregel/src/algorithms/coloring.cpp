@@ -4,15 +4,20 @@
 //
 // A vertex waits until all neighbours of higher priority have a colour. Between two barriers a rank colours all
 // vertices that it can, one after the other (part_engine.hpp): chains of vertices that wait for each other are long,
-// but a superstep ends only where they cross ranks.
+// but a superstep ends only where they cross ranks. A vertex waits in the list of one such neighbour at a time, first
+// of that with the lowest priority, which is mostly the last to get a colour. So a new colour is told to few vertices,
+// and not along every arc.
 //
 // Neighbours are a set: direction, loops and repeated edges do not count.
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
 #include "pregel/engine/part_engine.hpp"
 
@@ -29,115 +34,125 @@ class LocalColoring {
   static std::string describe(Value color) { return color == kNone ? "none" : trace_text(std::uint64_t{color}); }
 
   void begin(LocalPart& part, Context& /*context*/) {
-    split_neighbours(part);
-    for (std::uint32_t v = 0; v < part.graph().local_count; ++v) {
-      if (waits_for_[v] == 0 && part.values()[v] == kNone) ready_.push_back(v);
+    const DistributedGraph& graph = part.graph();
+    upper_halves_.resize(graph.slot_count());
+    std::ranges::transform(graph.slot_ids, upper_halves_.begin(),
+                           [&](GlobalId id) { return static_cast<std::uint32_t>(priority_of(seed_, id) >> 32U); });
+    waiting_.resize(graph.local_count);
+    earlier_.resize(graph.in_arcs.entries.size());
+    for_blocks(part.team(), graph.local_count, 4096, [&](int, std::size_t first, std::size_t last) {
+      std::uint64_t place = graph.in_arcs.offsets[first];
+      for (auto v = static_cast<std::uint32_t>(first); v < last; ++v) place += list_earlier(graph, v, place);
+    });
+    first_waiting_.assign(graph.slot_count(), kEnd);
+    for (std::uint32_t v = 0; v < graph.local_count; ++v) {
+      if (part.values()[v] == kNone) color_or_wait(part, v);
     }
-    color_ready(part);
+    visit_woken(part);
   }
 
   void go_on(LocalPart& part, Context& /*context*/) {
-    const Rows<LocalId>& arcs = part.graph().arcs_from_slot;
-    colored_.clear();
-    part.for_each_changed([&](std::uint32_t mirror) { colored_.push_back(mirror); });
-    for_each_row(colored_, arcs.offsets.data(), arcs.entries.data(), [&](std::uint32_t mirror) {
-      for (const LocalId v : arcs.row(mirror))
-        if (comes_before(part.graph(), mirror, index(v))) hear(index(v));
-    });
-    color_ready(part);
+    part.for_each_changed([&](std::uint32_t mirror) { wake(first_waiting_[mirror]); });
+    visit_woken(part);
   }
 
  private:
-  /// Whether slot a has a higher priority than slot b.
-  [[nodiscard]] bool comes_before(const DistributedGraph& graph, std::uint32_t a, std::uint32_t b) const noexcept {
-    if (upper_halves_[a] != upper_halves_[b]) return upper_halves_[a] > upper_halves_[b];
-    return priority_of(seed_, graph.slot_ids[a]) > priority_of(seed_, graph.slot_ids[b]);
+  static constexpr std::uint32_t kEnd = std::numeric_limits<std::uint32_t>::max(); // of a list
+
+  /// A local vertex until it has its colour.
+  struct Waiting {
+    std::uint64_t first;   ///< where its neighbours of higher priority begin in earlier_
+    std::uint32_t count;   ///< of them
+    std::uint32_t colored; ///< so many from the first on are known to have a colour
+    std::uint32_t next;    ///< the next vertex that waits for the same neighbour
+  };
+
+  /// Lists the neighbours of `v` with a higher priority from `place` on, the lowest first. Returns their number.
+  std::uint32_t list_earlier(const DistributedGraph& graph, std::uint32_t v, std::uint64_t place) {
+    const std::span<const Slot> slots = graph.in_arcs.entries;
+    const std::uint32_t* const halves = upper_halves_.data();
+    const std::uint32_t own = halves[v];
+    std::uint32_t* const list = earlier_.data() + place;
+    std::uint32_t count = 0;
+    std::uint64_t lowest = ~std::uint64_t{0}; // how much higher its priority is, and its place in the list
+    const auto half_of = [=](std::size_t a) {
+      __builtin_prefetch(halves + index(slots[std::min(a + core::kPrefetchDistance, slots.size() - 1)]));
+      return halves[index(slots[a])];
+    };
+    core::in_batches(graph.in_arcs.offsets[v], graph.in_arcs.offsets[v + std::size_t{1}], half_of,
+                     [&](std::size_t a, std::uint32_t half) {
+                       list[count] = index(slots[a]);
+                       lowest =
+                           std::min(lowest, std::uint64_t{half - own - 1} << 32U | count); // lower ones wrap around
+                       count += half > own ? 1 : 0;
+                       if (half == own) [[unlikely]]
+                         count += outranks(graph.slot_ids[index(slots[a])], graph.slot_ids[v]) ? 1 : 0;
+                     });
+    if (const auto at = static_cast<std::uint32_t>(lowest); at < count) std::swap(list[0], list[at]);
+    waiting_[v] = {place, count, 0, kEnd};
+    return count;
+  }
+  [[nodiscard, gnu::noinline]] bool outranks(GlobalId a, GlobalId b) const noexcept {
+    return priority_of(seed_, a) > priority_of(seed_, b);
   }
 
-  /// Each arc is looked at three times: here, when a vertex chooses its colour, and when others hear of it. Priorities
-  /// are far away in memory; for arcs inside the rank only this function reads them.
-  void split_neighbours(const LocalPart& part) {
-    const DistributedGraph& graph = part.graph();
-    upper_halves_.reserve(graph.slot_count());
-    for (const GlobalId id : graph.slot_ids)
-      upper_halves_.push_back(static_cast<std::uint32_t>(priority_of(seed_, id) >> 32U));
-    waits_for_.resize(graph.local_count);
-    first_after_.resize(graph.local_count);
-    neighbours_.resize(graph.in_arcs.entries.size());
-    for_blocks(part.team(), graph.local_count, 4096, [&](int, std::size_t first, std::size_t last) {
-      for (auto v = static_cast<std::uint32_t>(first); v < last; ++v) {
-        std::uint64_t before = graph.in_arcs.offsets[v], after = graph.in_arcs.offsets[v + std::size_t{1}];
-        std::uint32_t waits = 0;
-        for (const Slot slot : graph.in_arcs.row(v)) {
-          const bool is_before = comes_before(graph, index(slot), v);
-          neighbours_[is_before ? before++ : --after] = index(slot);
-          waits += is_before && part.values()[index(slot)] == kNone ? 1 : 0;
-        }
-        waits_for_[v] = waits;
-        first_after_[v] = before;
+  /// Wakes the first vertex of a list, which will wake the next.
+  void wake(std::uint32_t v) {
+    if (v == kEnd) return;
+    __builtin_prefetch(&waiting_[v]);
+    woken_.push_back(v);
+  }
+
+  void visit_woken(LocalPart& part) {
+    constexpr std::size_t kAhead = 4;
+    for (std::size_t i = 0; i < woken_.size(); ++i) { // it grows
+      if (i + kAhead < woken_.size()) {
+        __builtin_prefetch(earlier_.data() + waiting_[woken_[i + kAhead]].first);
+        __builtin_prefetch(&first_waiting_[woken_[i + kAhead]]);
       }
-    });
-  }
-
-  /// A neighbour of higher priority has got its colour.
-  void hear(std::uint32_t v) {
-    if (--waits_for_[v] == 0) ready_.push_back(v);
-  }
-
-  /// Calls visit(slot) for each slot of a list, which may grow, and asks for the rows of the next ones: they are far
-  /// away in memory.
-  template <class Entry, class Visit>
-  static void for_each_row(const std::vector<std::uint32_t>& slots, const std::uint64_t* offsets, const Entry* entries,
-                           Visit&& visit) {
-    constexpr std::size_t kAhead = 8;
-    for (std::size_t i = 0; i < slots.size(); ++i) {
-      if (i + 2 * kAhead < slots.size()) {
-        __builtin_prefetch(&offsets[slots[i + 2 * kAhead]]);
-        __builtin_prefetch(&entries[offsets[slots[i + kAhead]]]);
-      }
-      visit(slots[i]);
+      wake(waiting_[woken_[i]].next);
+      color_or_wait(part, woken_[i]);
     }
+    woken_.clear();
   }
 
-  void color_ready(LocalPart& part) {
-    const std::uint32_t local_count = part.graph().local_count;
-    const std::uint64_t* const offsets = part.graph().in_arcs.offsets.data();
-    const std::uint32_t* const all = neighbours_.data();
-    for_each_row(ready_, offsets, all, [&](std::uint32_t v) {
-      const std::uint32_t* const after = all + first_after_[v];
-      part.change(v, smallest_free(part, {all + offsets[v], after}));
-      for (const std::uint32_t slot : std::span(after, all + offsets[v + std::size_t{1}]))
-        if (slot < local_count) hear(slot);
-    });
-    ready_.clear();
+  void color_or_wait(LocalPart& part, std::uint32_t v) {
+    const Value* const colors = part.values().data();
+    Waiting& waiting = waiting_[v];
+    const std::span<const std::uint32_t> earlier(earlier_.data() + waiting.first, waiting.count);
+    for (std::uint32_t i = waiting.colored; i < earlier.size(); ++i) {
+      if (colors[earlier[i]] != kNone) continue;
+      waiting.colored = i;
+      waiting.next = std::exchange(first_waiting_[earlier[i]], v);
+      return;
+    }
+    part.change(v, smallest_free(colors, earlier));
+    wake(first_waiting_[v]);
   }
 
   /// The smallest colour that none of these neighbours has.
-  [[nodiscard]] Value smallest_free(const LocalPart& part, std::span<const std::uint32_t> neighbours) {
-    const Value* const colors = part.values().data();
-    taken_.assign(neighbours.size() + 1, 0);
-    for (const std::uint32_t slot : neighbours) {
-      if (const Value color = colors[slot]; color < taken_.size()) taken_[color] = 1;
-    }
-    Value color = 0;
-    while (taken_[color] != 0) ++color;
-    return color;
+  [[nodiscard]] Value smallest_free(const Value* colors, std::span<const std::uint32_t> neighbours) {
+    const std::size_t ignored = neighbours.size() + 1; // stands for all colours that are too large to matter
+    taken_.assign(ignored + 1, 0);
+    core::in_batches(
+        0, neighbours.size(), [=](std::size_t i) { return std::min<std::size_t>(colors[neighbours[i]], ignored); },
+        [taken = taken_.data()](std::size_t, std::size_t color) { taken[color] = 1; });
+    return static_cast<Value>(std::ranges::find(taken_, 0) - taken_.begin());
   }
 
   std::uint64_t seed_;
-  std::vector<std::uint32_t> upper_halves_;         // of priorities, by slot; the lower halves hardly ever matter
-  core::UntouchedVector<std::uint32_t> neighbours_; // as in_arcs, but in each row those of higher priority come first
-  std::vector<std::uint64_t> first_after_;          // by LocalId: where those of lower priority begin
-  std::vector<std::uint32_t> waits_for_;            // by LocalId: neighbours of higher priority without a colour
-  std::vector<std::uint32_t> ready_;                // vertices that wait for none
-  std::vector<std::uint32_t> colored_;              // mirrors, in the last superstep
-  std::vector<std::uint8_t> taken_;                 // by colour
+  core::UntouchedVector<std::uint32_t> upper_halves_; // of priorities, by slot; the lower halves hardly ever matter
+  core::UntouchedVector<std::uint32_t> earlier_;      // each vertex's neighbours of higher priority, as slots
+  core::UntouchedVector<Waiting> waiting_;            // by LocalId
+  core::HugeVector<std::uint32_t> first_waiting_;     // by slot: the list of vertices that wait for it
+  std::vector<std::uint32_t> woken_;                  // vertices whose awaited neighbour has got its colour
+  std::vector<std::uint8_t> taken_;                   // by colour
 };
 
 } // namespace
 
 GraphNeeds ColoringOptions::needs() const {
-  return {.path = MessagePath::both_ways, .simple = true};
+  return {.path = MessagePath::both_ways, .push = false, .simple = true};
 }
 
 ResultTable ColoringResult::table() && {
