@@ -23,6 +23,8 @@ namespace {
 constexpr std::uint64_t kProcessBytes = 30 << 20;
 /// The estimate of a real peak is too high by at most so much (docs/running.md): less is not refused.
 constexpr double kSurelyExact = 0.75, kSurelySampled = 0.5;
+/// For each slot while a graph is built.
+constexpr double kTableBytes = 34;
 
 /// One graph on one rank, in expectation.
 struct Shares {
@@ -50,8 +52,8 @@ double graph_bytes(const Shares& s, const pregel::GraphNeeds& needs, bool direct
   bytes += s.slots * (8 + 4 + 2) + (s.slots - s.vertices) * (4 + 8); // ids and their index, the exchange's lists
   if (needs.push) bytes += s.slots * 8 + s.arcs * arc;
   if (needs.out_edges) bytes += s.vertices * 8 + s.edges * 8;
-  if (needs.dense && s.slots > pregel::ArcSegments::kFewSlots) // nearly all arcs have a hub at one end
-    bytes += s.arcs * (arc - 2) + (2 * s.vertices + s.slots) * 8;
+  if (needs.dense && s.slots > pregel::ArcSegments::kFewSlots)
+    bytes += s.arcs * (arc - 2 + 1); // a sender and a run for eight arcs
   return bytes;
 }
 
@@ -61,30 +63,28 @@ double table_bytes(const Shares& s) {
   return s.slots * (8 + 4 + 2) + (s.slots - s.vertices) * (4 + 8) + s.vertices * 4;
 }
 
-/// Arcs are sorted out of place: two arrays, beside the table of ids. Listed edges are freed while arcs are made of
-/// them.
+/// Each step frees what the one before has made, so that arcs take as much as two tables of rows. Rows for PUSH, and
+/// segments, are made beside the graph with 2 bytes an arc.
 double building_bytes(const Shares& s, const pregel::GraphNeeds& needs, bool directed) {
-  const double arc = 8 + (weight_bytes(needs, directed) > 0 ? 8 : 0);
-  return 2 * s.arcs * arc + s.slots * 34;
+  const double sorting = s.arcs * 2 * (4 + weight_bytes(needs, directed)) + s.slots * kTableBytes;
+  return std::max(sorting, graph_bytes(s, needs, directed) + 2 * s.arcs);
 }
 
 /// `prepared`: nothing has to be built. The graph `saved` is copied for --save-graph, when all are there.
 MemoryForecast memory_of(const pregel::GraphSize& size, bool directed, const std::vector<pregel::GraphNeeds>& plan,
                          int ranks, bool prepared, std::optional<std::size_t> saved) {
-  double kept = 0, most = 0, slots = 0, vertices = 0, arcs = 0, kept_tables = 0, most_tables = 0;
+  double kept = 0, most = 0, slots = 0, vertices = 0, kept_tables = 0, most_tables = 0;
   for (std::size_t g = 0; g < plan.size(); ++g) {
     const Shares s = shares_of(size, plan[g], directed, ranks);
-    const double listed = s.edges * (size.weighted ? 24 : 16);
+    const double listed = s.edges * (size.weighted ? 16 : 8);
     const bool is_last = g + 1 == plan.size();
     if (!prepared)
       most = std::max(most, kept + (is_last ? 0 : listed) + std::max(listed, building_bytes(s, plan[g], directed)));
     kept += graph_bytes(s, plan[g], directed);
-    const Shares on_disk{s.vertices, 0, 0, s.slots};
-    most_tables = std::max(most_tables, kept_tables + building_bytes(on_disk, plan[g], directed));
+    most_tables = std::max(most_tables, kept_tables + s.slots * kTableBytes);
     kept_tables += table_bytes(s);
     slots = std::max(slots, s.slots);
     vertices = s.vertices;
-    arcs = std::max(arcs, s.arcs);
   }
   const double copied = saved ? graph_bytes(shares_of(size, plan[*saved], directed, ranks), plan[*saved], directed) : 0;
   most = std::max(most, kept + copied);

@@ -62,10 +62,9 @@ void add_input_options(CLI::App& app, PregelOptions& o) {
       ->check(CLI::IsMember({"hash", "modulo", "range"}))
       ->capture_default_str()
       ->group("Input");
-  app.add_option(
-         "--layout", o.layout,
-         "how a rank keeps its arcs for pagerank and ppr: rows, or segments by hubs, which spare the cache; auto "
-         "decides by size")
+  app.add_option("--layout", o.layout,
+                 "how a rank keeps its arcs for algorithms that combine messages: rows, or segments, "
+                 "which spare the cache; auto decides by the graph")
       ->check(CLI::IsMember({"auto", "rows", "segments"}))
       ->capture_default_str()
       ->group("Input");

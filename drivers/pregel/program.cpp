@@ -236,13 +236,20 @@ class AlgorithmList {
 
   [[nodiscard]] std::vector<GraphUser> graph_users() const {
     std::vector<GraphUser> users;
-    for (const Step& step : steps_) users.push_back({&step.algorithm, step.algorithm.needs(step.options)});
-    if (o_.layout != "auto" && std::ranges::none_of(users, [](const GraphUser& user) { return user.needs.dense; }))
+    bool any_has_layouts = false;
+    for (const Step& step : steps_) {
+      GraphUser user{&step.algorithm, step.algorithm.needs(step.options)};
+      const bool combines_by_vertex =
+          step.algorithm.combines && std::ranges::count(step.algorithm.by_part, step.choice.variant) == 0;
+      const bool has_layouts = user.needs.dense || combines_by_vertex;
+      if (o_.layout != "auto") user.needs.dense = has_layouts && o_.layout == "segments";
+      if (step.choice.combiner == "off") user.needs.dense = false;
+      any_has_layouts = any_has_layouts || has_layouts;
+      users.push_back(user);
+    }
+    if (o_.layout != "auto" && !any_has_layouts)
       throw core::InputError(fmt::format("--layout {}: {}{} has one layout only", o_.layout, o_.algorithm,
                                          o_.variant == "standard" ? "" : " --variant " + o_.variant));
-    if (o_.layout == "rows") { // as if none could use segments, for the forecast too
-      for (GraphUser& user : users) user.needs.dense = false;
-    }
     return users;
   }
 

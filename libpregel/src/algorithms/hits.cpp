@@ -29,6 +29,7 @@ struct Hits {
   using Received = double;
   static constexpr bool always_active = true;
   static Received combine(Received a, Received b) { return a + b; }
+  static Received neutral() { return 0; } // to compute(), a sum of 0 and no message are the same
   static std::string describe(Received m) { return trace_text(m); }
   static std::string describe(const Value& value) { return trace_text(static_cast<double>(value.authority)); }
 
@@ -121,7 +122,7 @@ HitsOptions hits_options(const AlgorithmOptions& all) {
 } // namespace
 
 GraphNeeds HitsOptions::needs() const {
-  return {.path = MessagePath::both_ways, .directions = true, .push = false};
+  return {.path = MessagePath::both_ways, .directions = true, .push = false, .dense = true};
 }
 
 ResultTable HitsResult::table() && {

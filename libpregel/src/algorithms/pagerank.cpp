@@ -90,9 +90,8 @@ PageRankOptions pagerank_options(const AlgorithmOptions& all) {
 
 GraphNeeds PageRankOptions::needs() const {
   const bool standard = variant == PageRankVariant::standard;
-  return {.weights = standard,
-          .push = !standard,
-          .dense = standard}; // there every vertex sends in every superstep: PULL will do
+  // In the standard variant every vertex sends in every superstep: PULL will do.
+  return {.weights = standard, .push = !standard, .dense = true};
 }
 
 ResultTable PageRankResult::table() && {

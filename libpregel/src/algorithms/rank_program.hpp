@@ -6,8 +6,8 @@
 // where base, which vertices get that the surfer jumps to, has 1-d and the mass of dangling vertices. Without weights
 // an arc weighs 1, and a vertex's leaving weight is its degree.
 //
-// Shares are summed as multiples of a fixed unit (shares.hpp), so that sums do not depend on the order and arcs may be
-// walked in any (graph/arc_segments.hpp). The dangling mass is an exact sum. Neither depends on the partition.
+// Shares are summed as multiples of a fixed unit (shares.hpp), so that sums do not depend on the order. The
+// dangling mass is an exact sum. Neither depends on the partition.
 #pragma once
 
 #include <cmath>

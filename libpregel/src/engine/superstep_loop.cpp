@@ -255,10 +255,10 @@ void SuperstepLoop::fill_known_deliveries() {
     for (std::uint32_t s = 0; s < graph_.slot_count(); ++s)
       owner[s] = static_cast<std::uint32_t>(graph_.owner_of(Slot{s}));
     for (std::uint32_t v = 0; v < graph_.local_count; ++v) {
+      const std::uint64_t from_all_ranks = delivered + seen.size();
       for (const Slot slot : graph_.in_arcs.row(v)) {
-        std::uint32_t& last_target = seen[owner[index(slot)]];
-        delivered += last_target != v;
-        last_target = v;
+        delivered += std::exchange(seen[owner[index(slot)]], v) != v;
+        if (delivered == from_all_ranks) break;
       }
     }
   } else {

@@ -227,12 +227,11 @@ class ShareReader {
 /// The first target of this rank's edges for which `known(id)` is false. Local.
 template <class Known>
 [[nodiscard]] std::optional<std::uint64_t> first_stranger(const EdgeBlocks& edges, const Known& known) {
-  for (std::size_t block = 0; block < edges.block_count(); ++block) {
-    for (const Edge& edge : edges.edges(block)) {
-      if (!known(number(edge.target))) return number(edge.target);
-    }
-  }
-  return std::nullopt;
+  std::optional<std::uint64_t> first;
+  edges.for_each([&](Edge edge, double) {
+    if (!first && !known(number(edge.target))) first = number(edge.target);
+  });
+  return first;
 }
 
 /// A bit for each id of first .. last, set on every rank for the vertices: no rank holds the same id as another, so

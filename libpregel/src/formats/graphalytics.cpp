@@ -1,9 +1,8 @@
 // Graphalytics: edges in NAME.e, vertices in NAME.v, and what NAME.properties says of them. Here are the vertex file's
 // place, the check that its list is complete, and the writer; edge_list.cpp reads the lines.
 //
-// The check sends every listed id to a rank that its value chooses, and asks that rank about every endpoint. Endpoints
-// come in runs and hubs come often, so each rank keeps the ids that it asked about last in a small direct-mapped table
-// and asks again only after another id took the place.
+// The check sends every listed id to a rank that its value chooses, and asks that rank about every distinct
+// endpoint.
 #include <algorithm>
 #include <filesystem>
 #include <string_view>
@@ -24,10 +23,6 @@
 
 namespace pregel {
 namespace {
-
-constexpr std::size_t kEdgesPerTurn = 2048; // of one call of the produce function
-constexpr std::size_t kRecentIds = std::size_t{1} << 16;
-constexpr std::uint64_t kNone = ~std::uint64_t{0};
 
 [[nodiscard]] bool exists(const std::string& path) {
   std::error_code ignored; // what cannot be looked at cannot be opened either: the reader says why
@@ -69,39 +64,6 @@ constexpr std::uint64_t kNone = ~std::uint64_t{0};
   });
 }
 
-/// Hands out the endpoints of edges, most repeats left out.
-class EndpointStream {
- public:
-  explicit EndpointStream(const EdgeBlocks& edges) : edges_(edges), recent_(kRecentIds, kNone) {}
-
-  /// Calls visit(id) for the endpoints of the next few edges; false when there are no more.
-  template <class Visit>
-  bool next(Visit&& visit) {
-    if (block_ == edges_.block_count()) return false;
-    const auto edges = edges_.edges(block_);
-    const std::size_t end = std::min(edges.size(), edge_ + kEdgesPerTurn);
-    for (; edge_ < end; ++edge_) {
-      for (const GlobalId id : {edges[edge_].source, edges[edge_].target}) {
-        std::uint64_t& recent = recent_[core::mix64(number(id)) % kRecentIds];
-        if (recent == number(id)) continue;
-        recent = number(id);
-        visit(number(id));
-      }
-    }
-    if (edge_ == edges.size()) {
-      ++block_;
-      edge_ = 0;
-    }
-    return true;
-  }
-
- private:
-  const EdgeBlocks& edges_;
-  std::vector<std::uint64_t> recent_;
-  std::size_t block_ = 0;
-  std::size_t edge_ = 0;
-};
-
 } // namespace
 
 std::optional<std::string> stem_of(std::string_view file) {
@@ -136,10 +98,9 @@ std::unordered_set<std::uint64_t> unlisted_endpoints(const core::Communicator& c
   };
   const IdIndex listed = keep_listed(comm, vertices);
   std::vector<Unlisted> unlisted;
-  EndpointStream endpoints(edges);
-  const auto ask = [&](auto&& push) {
-    return endpoints.next([&](std::uint64_t id) { push(keeper_of(id, comm.size()), id); });
-  };
+  const std::vector<std::uint64_t> endpoints = core::agree(comm, [&] { return distinct_endpoints(edges); });
+  auto ask =
+      collectives::produce_each(endpoints, [&](auto& push, std::uint64_t id) { push(keeper_of(id, comm.size()), id); });
   const auto look_up = [&](int asker, std::span<const std::uint64_t> ids) {
     for (const std::uint64_t id : ids) {
       if (!listed.find(id)) unlisted.push_back({asker, id});

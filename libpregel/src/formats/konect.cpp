@@ -24,12 +24,10 @@ namespace {
 void part_sides(const Reading& reading, const KonectHeader& header, GlobalId Edge::*second, EdgeBlocks& edges) {
   GlobalId Edge::*const first = second == &Edge::target ? &Edge::source : &Edge::target;
   std::uint64_t first_side = header.first_side, second_side = 0;
-  for (std::size_t block = 0; block < edges.block_count(); ++block) {
-    for (const Edge& edge : edges.edges(block)) {
-      first_side = std::max(first_side, number(edge.*first));
-      second_side = std::max(second_side, number(edge.*second));
-    }
-  }
+  edges.for_each([&](Edge edge, double) {
+    first_side = std::max(first_side, number(edge.*first));
+    second_side = std::max(second_side, number(edge.*second));
+  });
   first_side = core::all_reduce_value(reading.comm, first_side, core::Reduce::max);
   core::agree(reading.comm, [&] {
     if (header.first_side != 0 && first_side > header.first_side)
@@ -40,9 +38,10 @@ void part_sides(const Reading& reading, const KonectHeader& header, GlobalId Edg
       throw FileError(reading.options.graph_file, 1,
                       fmt::format("vertex {} of the second side has no number behind those of the first", second_side));
   });
-  for (std::size_t block = 0; block < edges.block_count(); ++block) {
-    for (Edge& edge : edges.edges(block)) edge.*second = GlobalId{number(edge.*second) + first_side};
-  }
+  edges.transform([&](Edge edge) {
+    edge.*second = GlobalId{number(edge.*second) + first_side};
+    return edge;
+  });
 }
 
 } // namespace

@@ -35,15 +35,10 @@ namespace {
   auto directory = std::make_shared<const NameDirectory>(NameDirectory::build(reading.comm, names, ids));
   reading.team.run([&](int thread) {
     const std::size_t offset = first[static_cast<std::size_t>(thread)];
-    const auto translate = [&](GlobalId& id) { id = ids[offset + static_cast<std::size_t>(number(id))]; };
+    const auto translated = [&](GlobalId id) { return ids[offset + static_cast<std::size_t>(number(id))]; };
     ThreadShare& share = of_thread(shares, thread);
-    for (GlobalId& vertex : share.vertices) translate(vertex);
-    for (std::size_t block = 0; block < share.edges.block_count(); ++block) {
-      for (Edge& edge : share.edges.edges(block)) {
-        translate(edge.source);
-        translate(edge.target);
-      }
-    }
+    for (GlobalId& vertex : share.vertices) vertex = translated(vertex);
+    share.edges.transform([&](Edge edge) { return Edge{translated(edge.source), translated(edge.target)}; });
   });
   return directory;
 }

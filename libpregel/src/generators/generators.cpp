@@ -155,7 +155,8 @@ void require_room_for(const core::Communicator& comm, const GeneratorSpec& spec)
                                          spec.text, spec.vertices, ranks, ranks == 1 ? "" : "s"));
     }
     // A lower bound: other ranks may share this machine, and the graph is built beside the listed edges.
-    const std::uint64_t edge_bytes = sizeof(Edge) + (spec.weights == WeightKind::none ? 0 : sizeof(double));
+    const std::uint64_t edge_bytes =
+        2 * sizeof(std::uint32_t) + (spec.weights == WeightKind::none ? 0 : sizeof(double));
     const std::uint64_t available = core::machine_bytes();
     const std::uint64_t edges = spec.edges / ranks; // of a rank
     if (edges <= available / edge_bytes) return;

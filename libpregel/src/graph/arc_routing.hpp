@@ -2,12 +2,15 @@
 // target. While all ids are below 2^32 an arc is one 64-bit word; else two.
 #pragma once
 
+#include <array>
 #include <cstdint>
 
 #include "collectives/routed_exchange.hpp"
 #include "core/mpi/communicator.hpp"
+#include "core/threads/batches.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "pregel/graph/graph_builder.hpp"
+#include "pregel/graph/id_index.hpp"
 #include "pregel/input/graph_input.hpp"
 #include "radix_sort.hpp"
 
@@ -54,32 +57,6 @@ template <class Arc>
     return arc.source_id;
 }
 
-/// Walks this rank's edges a few thousand at a time, freeing blocks behind it.
-class EdgeCursor {
- public:
-  explicit EdgeCursor(EdgeBlocks& edges) : edges_(edges) {}
-
-  /// Calls visit(edge, weight) for the next edges; false when none are left.
-  template <class Visit>
-  bool visit_some(Visit&& visit) {
-    constexpr std::size_t kEdgesAtATime = 2048;
-    if (edges_.block_count() == 0) return false;
-    const auto edges = std::as_const(edges_).edges(0);
-    const auto weights = edges_.weights(0);
-    const std::size_t end = std::min(edges.size(), position_ + kEdgesAtATime);
-    for (; position_ < end; ++position_) visit(edges[position_], weights.empty() ? 1.0 : weights[position_]);
-    if (position_ == edges.size()) {
-      edges_.drop_front();
-      position_ = 0;
-    }
-    return edges_.block_count() != 0;
-  }
-
- private:
-  EdgeBlocks& edges_;
-  std::size_t position_ = 0;
-};
-
 /// What the weights of arcs tell.
 enum class ArcLabel {
   weight,        ///< of the edge
@@ -88,23 +65,26 @@ enum class ArcLabel {
 };
 
 /// Sends each arc to its target's owner and returns the arcs that this rank owns, unordered. With `symmetric` an edge
-/// makes arcs both ways (a loop makes one). Dropped loops
-/// leave their vertex in `input.vertices`. Collective.
+/// makes arcs both ways (a loop makes one). Their ends are inserted into `index`; with `symmetric` the sources only, as
+/// each target is a source somewhere (announce_sources()). Dropped loops leave their vertex in `input.vertices`.
+/// Collective.
 template <class Arc>
 [[nodiscard]] core::HugeVector<Arc> route_arcs(const core::Communicator& comm, GraphInput& input,
                                                const Partitioner& partitioner, bool symmetric, ArcLabel label,
-                                               SelfLoops loops, std::uint64_t expected_arcs) {
+                                               SelfLoops loops, std::uint64_t expected_arcs, IdIndex& index) {
+  constexpr std::size_t kEdgesAtATime = 512;
+  constexpr std::size_t kBytesPerRound = std::size_t{4} << 20;
   core::HugeVector<Arc> arcs;
   arcs.reserve(expected_arcs);
-  EdgeCursor cursor(input.edges);
   const auto produce = [&](auto&& push) {
-    return cursor.visit_some([&](Edge edge, double weight) {
+    std::array<Arc, 2 * kEdgesAtATime> made;
+    std::size_t count = 0;
+    const bool more = input.edges.consume(kEdgesAtATime, [&](Edge edge, double weight) {
       const std::uint64_t source = number(edge.source), target = number(edge.target);
       if (source == target && loops == SelfLoops::drop) {
         input.vertices.push_back(edge.source);
         return;
       }
-      Arc arc;
       double back = weight;
       if (label == ArcLabel::direction) {
         weight = source == target ? ArcDirection::kBoth : ArcDirection::kIn;
@@ -113,16 +93,20 @@ template <class Arc>
         back = SignedWeight::against(weight);
         weight = SignedWeight::along(weight);
       }
-      set_arc(arc, target, source, weight);
-      push(partitioner.owner(edge.target), arc);
-      if (symmetric && source != target) {
-        set_arc(arc, source, target, back);
-        push(partitioner.owner(edge.source), arc);
-      }
+      set_arc(made[count++], target, source, weight);
+      if (symmetric && source != target) set_arc(made[count++], source, target, back);
     });
+    core::in_batches(
+        0, count, [&](std::size_t i) { return partitioner.owner(GlobalId{target_of(made[i])}); },
+        [&](std::size_t i, int owner) { push(owner, made[i]); });
+    return more;
   };
-  const auto consume = [&](int, std::span<const Arc> items) { arcs.insert(arcs.end(), items.begin(), items.end()); };
-  collectives::routed_exchange<Arc>(comm, produce, consume);
+  const auto consume = [&](int, std::span<const Arc> items) {
+    arcs.insert(arcs.end(), items.begin(), items.end());
+    index.insert_each(items.size(), [items](std::size_t i) { return source_of(items[i]); });
+    if (!symmetric) index.insert_each(items.size(), [items](std::size_t i) { return target_of(items[i]); });
+  };
+  collectives::routed_exchange<Arc>(comm, produce, consume, kBytesPerRound / sizeof(Arc));
   return arcs;
 }
 

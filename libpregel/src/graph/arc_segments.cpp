@@ -1,42 +1,144 @@
 #include "pregel/graph/arc_segments.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <limits>
-#include <numeric>
+#include <span>
+#include <utility>
 
 #include "build_steps.hpp"
-#include "core/threads/disk_memory.hpp"
-#include "core/threads/thread_team.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "core/threads/batches.hpp"
 
 namespace pregel {
 namespace {
 
-constexpr std::uint32_t kNone = std::numeric_limits<std::uint32_t>::max();
+/// Makes one segment after the other: scan(), append_tiles(), write(). No arc is sorted: rows ascend by the senders'
+/// ids, so a row falls into runs as it is.
+class SegmentWriter {
+ public:
+  SegmentWriter(const DistributedGraph& graph, std::span<const std::uint32_t> ordinal_of_slot, std::uint32_t tile_side)
+      : graph_(graph), ordinal_of_slot_(ordinal_of_slot), shift_(static_cast<unsigned>(std::countr_zero(tile_side))) {}
 
-/// The slots with most arcs, most first; of equal ones the first.
-std::vector<Slot> most_used(std::span<const std::uint32_t> uses, std::uint32_t most_hubs) {
-  std::vector<std::uint32_t> slots(uses.size());
-  std::iota(slots.begin(), slots.end(), 0U);
-  const std::size_t count = std::min<std::size_t>(slots.size(), most_hubs);
-  const auto before = [&](std::uint32_t a, std::uint32_t b) { return uses[a] != uses[b] ? uses[a] > uses[b] : a < b; };
-  std::nth_element(slots.begin(), slots.begin() + static_cast<std::ptrdiff_t>(count), slots.end(), before);
-  slots.resize(count);
-  std::ranges::sort(slots, before);
-  std::vector<Slot> hubs;
-  hubs.reserve(count);
-  for (const std::uint32_t slot : slots) hubs.push_back(Slot{slot});
-  return hubs;
-}
+  /// Finds the senders and the runs of the arcs to vertices begin .. end-1.
+  void scan(std::uint32_t begin, std::uint32_t end) {
+    const Rows<Slot>& in = graph_.in_arcs;
+    first_arc_ = in.offsets[begin];
+    number_senders(std::span(in.entries).subspan(first_arc_, in.offsets[end] - first_arc_));
+    tiles_ = (senders_.size() + side() - 1) / side();
+    groups_.assign(tiles_ * kLengths, {});
+    runs_.clear();
+    for (std::size_t v = begin; v < end; ++v) {
+      const std::uint32_t* const row_end = numbers_.data() + (in.offsets[v + 1] - first_arc_);
+      for (const std::uint32_t* arc = row_end - in.length(v); arc != row_end;) {
+        const auto in_later_tile = [last = *arc | (side() - 1)](std::uint32_t sender) { return sender > last; };
+        const auto length = static_cast<std::uint16_t>(
+            std::find_if(arc, arc + std::min(row_end - arc, kLongestRun), in_later_tile) - arc);
+        runs_.push_back({static_cast<std::uint16_t>(v - begin), length});
+        group_of(*arc, length).add(length);
+        arc += length;
+      }
+    }
+  }
 
-/// Room for rows of the lengths that offsets[1..] hold, which become offsets.
-template <class Entry>
-void make_rows(Rows<Entry>& rows, const ArcWeights& like) {
-  rows.offsets[0] = 0;
-  for (std::size_t r = 1; r < rows.offsets.size(); ++r) rows.offsets[r] += rows.offsets[r - 1];
-  rows.entries.resize(rows.offsets.back());
-  rows.weights.choose(like.narrow());
-  if (!like.empty()) rows.weights.resize(rows.offsets.back());
+  /// Makes room for the scanned segment at the end of `segments`. One writer at a time.
+  void append_tiles(ArcSegments& segments) {
+    first_sender_ = segments.senders.offsets.back();
+    Group next{segments.runs.offsets.back(), first_arc_};
+    for (std::size_t tile = 0; tile < tiles_; ++tile) {
+      for (Group& group : std::span(groups_).subspan(tile * kLengths, kLengths))
+        group = std::exchange(next, {next.runs + group.runs, next.arcs + group.arcs});
+      segments.senders.offsets.push_back(first_sender_ + std::min(senders_.size(), (tile + 1) * side()));
+      segments.runs.offsets.push_back(next.runs);
+      segments.arcs.offsets.push_back(next.arcs);
+    }
+    segments.first_tile.push_back(segments.first_tile.back() + tiles_);
+    segments.senders.make_room({});
+    segments.runs.make_room({});
+  }
+
+  /// Fills that room.
+  void write(ArcSegments& segments) {
+    std::ranges::transform(senders_, segments.senders.entries.data() + first_sender_,
+                           [&](std::uint64_t ordinal) { return Slot{graph_.slot_of_ordinal[ordinal]}; });
+    const auto in_tile = [mask = side() - 1](std::uint32_t sender) {
+      return static_cast<ArcSegments::Arc>(sender & mask);
+    };
+    std::size_t a = 0;
+    for (const ArcSegments::Run run : runs_) {
+      Group& place = group_of(numbers_[a], run.length);
+      segments.runs.entries[place.runs] = run;
+      std::transform(&numbers_[a], &numbers_[a] + run.length, &segments.arcs.entries[place.arcs], in_tile);
+      segments.arcs.weights.copy(place.arcs, graph_.in_arcs.weights, first_arc_ + a, run.length);
+      place.add(run.length);
+      a += run.length;
+    }
+  }
+
+ private:
+  static constexpr std::size_t kLengths = 64; // that are told apart; longer runs keep their order
+  static constexpr std::ptrdiff_t kLongestRun = std::numeric_limits<std::uint16_t>::max();
+
+  /// The runs of one length in one tile: how much they hold, and after append_tiles() where the next one goes.
+  struct Group {
+    std::uint64_t runs = 0, arcs = 0;
+    void add(std::size_t length) {
+      ++runs;
+      arcs += length;
+    }
+  };
+
+  [[nodiscard]] std::uint32_t side() const noexcept { return std::uint32_t{1} << shift_; }
+  /// Long runs come first, so that the rest of a run that was too long follows its beginning.
+  [[nodiscard]] Group& group_of(std::uint32_t sender, std::size_t length) {
+    return groups_[(sender >> shift_) * kLengths + kLengths - std::min(length, kLengths)];
+  }
+
+  /// Fills senders_ and numbers_.
+  void number_senders(std::span<const Slot> arcs) {
+    numbers_.clear(); // nothing is copied when it grows
+    numbers_.resize(arcs.size());
+    for (std::size_t a = 0; a < arcs.size(); ++a) {
+      __builtin_prefetch(&ordinal_of_slot_[index(arcs[std::min(a + core::kPrefetchDistance, arcs.size() - 1)])]);
+      numbers_[a] = ordinal_of_slot_[index(arcs[a])];
+    }
+    IdIndex senders(graph_.slot_count(), 8 * arcs.size()); // a bitmap, unless it would be nearly empty
+    senders.insert_each(numbers_.size(), [all = numbers_.data()](std::size_t a) { return all[a]; });
+    senders_ = senders.finish();
+    for (std::uint32_t& sender : numbers_) sender = senders.ordinal(sender);
+  }
+
+  const DistributedGraph& graph_;
+  std::span<const std::uint32_t> ordinal_of_slot_;
+  unsigned shift_;
+  std::uint64_t first_arc_ = 0, first_sender_ = 0;
+  std::size_t tiles_ = 0;
+  std::vector<std::uint64_t> senders_;           // their ordinals, ascending
+  core::UntouchedVector<std::uint32_t> numbers_; // by arc: the place of its sender in senders_
+  core::HugeVector<ArcSegments::Run> runs_;      // in the order of the rows
+  std::vector<Group> groups_;
+};
+
+/// Makes the tiles for segments.bounds, a segment on each thread at a time. Unless the segments are forced, gives up
+/// and returns false if the first ones, which have the hubs, have too few arcs for each sender.
+bool write_segments(const DistributedGraph& graph, std::uint32_t tile_side, core::ThreadTeam& team,
+                    ArcSegments& segments) {
+  constexpr std::size_t kArcsThatPayForASender = 3;
+  const std::vector<std::uint32_t> ordinal_of_slot = inverse_of(graph.slot_of_ordinal);
+  std::vector<SegmentWriter> writers(static_cast<std::size_t>(team.size()), {graph, ordinal_of_slot, tile_side});
+  for (std::size_t first = 0; first < segments.count(); first += writers.size()) {
+    const std::size_t count = std::min(writers.size(), segments.count() - first);
+    team.run([&](int thread) {
+      if (const auto t = static_cast<std::size_t>(thread); t < count)
+        writers[t].scan(segments.bounds[first + t], segments.bounds[first + t + 1]);
+    });
+    for (std::size_t t = 0; t < count; ++t) writers[t].append_tiles(segments);
+    const bool pays = segments.arcs.offsets.back() >= kArcsThatPayForASender * segments.senders.offsets.back();
+    if (first == 0 && !pays && !segments.forced) return false;
+    team.run([&](int thread) {
+      if (const auto t = static_cast<std::size_t>(thread); t < count) writers[t].write(segments);
+    });
+  }
+  return true;
 }
 
 } // namespace
@@ -46,82 +148,40 @@ bool wants_segments(const GraphNeeds& needs, ArcLayout layout, std::size_t slots
   return layout == ArcLayout::segments || slots > ArcSegments::kFewSlots;
 }
 
-std::uint64_t ArcSegments::bytes() const noexcept {
-  return hubs.capacity() * sizeof(Slot) + from_hubs.bytes() + to_hubs.bytes() + others.bytes();
+// A segment is the work of one thread, so it ends when it has half a thread's arcs; one and two threads have the same
+// bounds. These are multiples of 64, so that no two threads write the same word of a bitmap.
+std::vector<std::uint32_t> segment_bounds(const Rows<Slot>& in_arcs, int threads, std::uint32_t tile_side) {
+  constexpr std::size_t kStep = 64;
+  const std::size_t vertices = in_arcs.offsets.size() - 1;
+  const std::uint64_t enough_arcs = in_arcs.entries.size() / (2 * static_cast<std::uint64_t>(std::max(threads, 2)));
+  std::vector<std::uint32_t> bounds{0};
+  for (std::size_t v = kStep; v < vertices; v += kStep) {
+    if (v - bounds.back() >= tile_side || in_arcs.offsets[v] - in_arcs.offsets[bounds.back()] > enough_arcs)
+      bounds.push_back(static_cast<std::uint32_t>(v));
+  }
+  bounds.push_back(static_cast<std::uint32_t>(vertices));
+  return bounds;
 }
 
-ArcSegments divide_arcs(const DistributedGraph& graph, std::span<const std::uint32_t> uses, std::uint32_t most_hubs,
-                        core::ThreadTeam& team) {
+ArcSegments divide_arcs(const DistributedGraph& graph, ArcLayout layout, core::ThreadTeam& team,
+                        std::uint32_t tile_side) {
   const Rows<Slot>& in = graph.in_arcs;
-  most_hubs = std::min(most_hubs, ArcSegments::kMostHubs); // what a HubIndex holds
-  ArcSegments arcs;
-  arcs.hubs = most_used(uses, most_hubs);
-  arcs.target_hubs = std::min(graph.local_count, most_hubs);
-  std::vector<std::uint32_t> position(uses.size(), kNone); // in arcs.hubs
-  for (std::uint32_t i = 0; i < arcs.hubs.size(); ++i) position[index(arcs.hubs[i])] = i;
-
-  arcs.from_hubs.offsets.resize(graph.local_count + std::size_t{1});
-  arcs.others.offsets.resize(graph.local_count - arcs.target_hubs + std::size_t{1});
-  arcs.to_hubs.offsets.assign(uses.size() + 1, 0);
-  const auto by_target = [&](auto&& body) { // ranges of targets that are hubs, then of the others on all threads
-    body(std::uint32_t{0}, arcs.target_hubs);
-    const std::uint32_t others = graph.local_count - arcs.target_hubs;
-    const std::vector<std::size_t> shares = core::even_bounds(others, team.size());
-    team.run([&](int thread) {
-      const auto t = static_cast<std::size_t>(thread);
-      body(arcs.target_hubs + static_cast<std::uint32_t>(shares[t]),
-           arcs.target_hubs + static_cast<std::uint32_t>(shares[t + 1]));
-    });
-  };
-
-  by_target([&](std::uint32_t begin, std::uint32_t end) {
-    for (std::uint32_t v = begin; v < end; ++v) {
-      std::uint64_t from_hubs = 0;
-      for (const Slot sender : in.row(v)) {
-        const bool is_hub = position[index(sender)] != kNone;
-        from_hubs += is_hub ? 1 : 0;
-        if (v < arcs.target_hubs && !is_hub) ++arcs.to_hubs.offsets[index(sender) + std::size_t{1}];
-      }
-      arcs.from_hubs.offsets[v + std::size_t{1}] = from_hubs;
-      if (v >= arcs.target_hubs) arcs.others.offsets[v - arcs.target_hubs + std::size_t{1}] = in.length(v) - from_hubs;
-    }
-  });
-  make_rows(arcs.from_hubs, in.weights);
-  make_rows(arcs.others, in.weights);
-  make_rows(arcs.to_hubs, in.weights);
-
-  std::vector<std::uint64_t> next(arcs.to_hubs.offsets.begin(), arcs.to_hubs.offsets.end() - 1);
-  const auto put = [&](auto& rows, std::uint64_t at, auto entry, std::uint64_t a) {
-    rows.entries[at] = entry;
-    if (!in.weights.empty()) rows.weights.set(at, in.weights[a]);
-  };
-  const std::vector<std::size_t> ranges = core::ranges_to_fill(arcs.to_hubs.offsets, arcs.to_hubs.entry_bytes());
-  by_target([&](std::uint32_t begin, std::uint32_t end) {
-    for (std::uint32_t v = begin; v < end; ++v) {
-      std::uint64_t from_hubs = arcs.from_hubs.offsets[v];
-      std::uint64_t others = v < arcs.target_hubs ? 0 : arcs.others.offsets[v - arcs.target_hubs];
-      for (std::uint64_t a = in.offsets[v]; a < in.offsets[v + std::size_t{1}]; ++a) {
-        const Slot sender = in.entries[a];
-        const std::uint32_t hub = position[index(sender)];
-        if (hub != kNone)
-          put(arcs.from_hubs, from_hubs++, static_cast<ArcSegments::HubIndex>(hub), a);
-        else if (v >= arcs.target_hubs)
-          put(arcs.others, others++, sender, a);
-        else if (index(sender) < ranges[1])
-          put(arcs.to_hubs, next[index(sender)]++, static_cast<ArcSegments::HubIndex>(v), a);
-      }
-    }
-  });
-  for (std::size_t r = 2; r < ranges.size(); ++r) {
-    for (std::uint32_t v = 0; v < arcs.target_hubs; ++v) {
-      for (std::uint64_t a = in.offsets[v]; a < in.offsets[v + std::size_t{1}]; ++a) {
-        const std::size_t sender = index(in.entries[a]);
-        if (sender < ranges[r - 1] || sender >= ranges[r] || position[sender] != kNone) continue;
-        put(arcs.to_hubs, next[sender]++, static_cast<ArcSegments::HubIndex>(v), a);
-      }
-    }
-  }
-  return arcs;
+  tile_side = std::bit_floor(std::clamp(tile_side, 1U, ArcSegments::kTileSide));
+  ArcSegments segments;
+  segments.forced = layout == ArcLayout::segments;
+  segments.bounds = segment_bounds(in, team.size(), tile_side);
+  segments.first_tile.push_back(0);
+  for (auto* const offsets : {&segments.senders.offsets, &segments.runs.offsets, &segments.arcs.offsets})
+    offsets->push_back(0);
+  segments.arcs.entries.resize(in.entries.size());
+  segments.arcs.weights.choose(in.weights.narrow());
+  segments.arcs.weights.resize(in.weights.size());
+  segments.senders.entries.reserve(in.entries.size()); // pages that stay unused cost nothing
+  segments.runs.entries.reserve(in.entries.size());
+  if (!write_segments(graph, tile_side, team, segments)) return {};
+  segments.senders.entries.shrink_to_fit();
+  segments.runs.entries.shrink_to_fit();
+  return segments;
 }
 
 } // namespace pregel

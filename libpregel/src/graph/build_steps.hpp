@@ -1,6 +1,7 @@
 // The steps of build_graph() that have files of their own, in their order.
 #pragma once
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -21,19 +22,27 @@ namespace pregel {
 /// The ids that occur on this rank, of its own vertices and of those that its arcs come from. An id's ordinal is its
 /// place in ascending order.
 struct Ordinals {
-  std::vector<std::uint64_t> ids = {};       ///< by ordinal
-  std::vector<std::uint32_t> uses = {};      ///< by ordinal: arcs of this rank that come from it
-  std::vector<std::uint64_t> row_start = {}; ///< by ordinal: its arcs in among the sorted ones; one more at the end
-  std::vector<std::uint32_t> hub_arcs =
-      {}; ///< by ordinal, for segments: of local vertices those from hubs, else to hubs
+  std::vector<std::uint64_t> ids = {};             ///< by ordinal; freed after assign_slots()
+  std::vector<std::uint32_t> uses = {};            ///< by ordinal: arcs of this rank that come from it
   std::vector<std::uint32_t> ordinal_of_slot = {}; ///< set by assign_slots()
 
-  [[nodiscard]] std::size_t size() const noexcept { return ids.size(); }
-  /// Arcs that lead to `ordinal`; 0 for vertices of other ranks.
-  [[nodiscard]] std::uint64_t row_length(std::size_t ordinal) const noexcept {
-    return row_start[ordinal + 1] - row_start[ordinal];
-  }
+  [[nodiscard]] std::size_t size() const noexcept { return uses.size(); }
 };
+
+/// Bits that hold each of so many ordinals; at least 1.
+[[nodiscard]] inline unsigned ordinal_bits(std::size_t count) noexcept {
+  return count < 2 ? 1 : static_cast<unsigned>(std::bit_width(count - 1));
+}
+
+/// A rank's arcs after sort_arcs() (arc_sorting.hpp).
+struct SortedArcs {
+  Rows<std::uint32_t> rows;      ///< by ordinal: the ordinals that its arcs come from; none for vertices of other ranks
+  std::uint64_t loops = 0;       ///< among them
+  std::uint64_t fingerprint = 0; ///< what they add to the graph's
+};
+
+/// From ordinals by slot to slots by ordinal, or back. Local.
+[[nodiscard]] std::vector<std::uint32_t> inverse_of(const std::vector<std::uint32_t>& permutation);
 
 /// Always throws a GraphError. Local.
 [[noreturn]] void throw_degree_too_large(std::uint64_t id);
@@ -45,9 +54,18 @@ void route_vertices(const core::Communicator& comm, const GraphInput& input, con
 void announce_sources(const core::Communicator& comm, const Partitioner& partitioner, IdIndex& index);
 
 /// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger);
-/// mirrors behind them, grouped by owner, by descending number of uses. With ordinals.hub_arcs that holds for the first
-/// `hubs` vertices, and others follow in an order that puts rows of equal lengths side by side. Local.
-void assign_slots(int rank, int ranks, std::uint32_t hubs, Ordinals& ordinals, DistributedGraph& graph);
+/// mirrors behind them, grouped by owner, by descending number of uses. Local.
+void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordinals& ordinals, DistributedGraph& graph);
+
+// arc_rows.cpp: the rows of the graph.
+
+/// Fills ordinals.uses, which assign_slots() needs. GraphError for a degree that is too large. Local.
+void count_uses(const Rows<std::uint32_t>& sorted, Ordinals& ordinals);
+/// Fills graph.in_arcs and frees the sorted `arcs`. Returns which thread works on which vertices. Local.
+[[nodiscard]] ThreadRanges fill_in_arcs(Rows<std::uint32_t>&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
+                                        DistributedGraph& graph);
+/// Fills graph.arcs_from_slot, the same arcs by their senders. Local.
+void fill_arcs_from_slots(const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph);
 
 // exchange_plan.cpp: which messages travel between ranks in each superstep, agreed once.
 
@@ -63,6 +81,12 @@ void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 
 /// Whether a graph for such programs has them. Ranks may differ. Local.
 [[nodiscard]] bool wants_segments(const GraphNeeds& needs, ArcLayout layout, std::size_t slots);
+/// ArcSegments::bounds for so many threads. Local.
+[[nodiscard]] std::vector<std::uint32_t> segment_bounds(const Rows<Slot>& in_arcs, int threads,
+                                                        std::uint32_t tile_side = ArcSegments::kTileSide);
+/// Divides graph.in_arcs, which stay. With the automatic layout, returns no segments where they would not pay. Local.
+[[nodiscard]] ArcSegments divide_arcs(const DistributedGraph& graph, ArcLayout layout, core::ThreadTeam& team,
+                                      std::uint32_t tile_side = ArcSegments::kTileSide);
 
 // out_edges.cpp: the edges that leave each vertex, for programs that read them.
 

@@ -1,16 +1,15 @@
 // The loader's second half, in the order of build():
 //   1. route   arcs to the owners of their targets                                      (arc_routing.hpp)
 //   2. index   which ids occur here; owners learn of vertices that have no arcs in      (vertex_slots.cpp)
-//   3. sort    arcs by (target, source), as ordinals packed into 64-bit keys; repeats   (radix_sort.hpp, arc_rows.hpp)
+//   3. sort    arcs by (target, source), as ordinals packed into 64-bit keys; repeats   (arc_sorting.hpp)
 //   4. slots   hubs first, mirrors behind, grouped by owner                             (vertex_slots.cpp)
-//   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.hpp)
+//   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.cpp)
 //   6. plan    peers tell each other which vertices they mirror                         (exchange_plan.cpp)
-// Out-edges, which few programs ask for, are a side path (out_edges.cpp).
+// Segments (arc_segments.cpp) and out-edges (out_edges.cpp) are made for programs that ask for them.
 #include "pregel/graph/graph_builder.hpp"
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <span>
 #include <utility>
 #include <vector>
@@ -18,7 +17,7 @@
 #include <malloc.h>
 
 #include "arc_routing.hpp"
-#include "arc_rows.hpp"
+#include "arc_sorting.hpp"
 #include "build_steps.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -37,10 +36,7 @@ struct InputSummary {
 
 InputSummary summarise(const core::Communicator& comm, const GraphInput& input) {
   std::uint64_t largest = input.contiguous_vertices > 0 ? input.contiguous_first + input.contiguous_vertices - 1 : 0;
-  for (std::size_t block = 0; block < input.edges.block_count(); ++block) {
-    for (const Edge& edge : input.edges.edges(block))
-      largest = std::max({largest, number(edge.source), number(edge.target)});
-  }
+  largest = std::max(largest, input.edges.largest_id());
   for (const GlobalId id : input.vertices) largest = std::max(largest, number(id));
   InputSummary summary;
   summary.largest_id = core::all_reduce_value(comm, largest, core::Reduce::max);
@@ -61,30 +57,24 @@ ArcLabel label_for(const BuildOptions& options) {
   return options.needs.weights ? ArcLabel::signed_weight : ArcLabel::direction;
 }
 
-/// Arcs of a rank. The heap of a smaller graph is not worth the page faults of those who use it next.
-constexpr std::uint64_t kWorthTrimming = std::uint64_t{1} << 17;
-
-/// The arcs that come from each slot.
-std::vector<std::uint32_t> uses_by_slot(const Ordinals& ordinals) {
-  std::vector<std::uint32_t> uses;
-  uses.reserve(ordinals.size());
-  for (const std::uint32_t ordinal : ordinals.ordinal_of_slot) uses.push_back(ordinals.uses[ordinal]);
-  return uses;
+/// Gives the free part of the heap back. That of a rank with few arcs is not worth the page faults of its next use.
+void trim_heap(std::uint64_t arcs) {
+  constexpr std::uint64_t kWorthTrimming = std::uint64_t{1} << 17;
+  if (arcs > kWorthTrimming) malloc_trim(0);
 }
 
-/// Fills graph.index with the ids that occur on this rank, and returns them in ascending order. Collective.
-template <class Routed>
-std::vector<std::uint64_t> index_ids(const core::Communicator& comm, const GraphInput& input,
-                                     const core::HugeVector<Routed>& arcs, DistributedGraph& graph) {
-  graph.index = IdIndex(graph.largest_id, 2 * arcs.size() + input.vertices.size() +
-                                              input.contiguous_vertices / static_cast<std::uint64_t>(comm.size()));
-  for (const Routed& arc : arcs) {
-    graph.index.insert(target_of(arc));
-    graph.index.insert(source_of(arc));
-  }
-  announce_sources(comm, graph.partitioner, graph.index);
-  route_vertices(comm, input, graph.partitioner, graph.index);
-  return core::agree(comm, [&] { return graph.index.finish(); });
+/// Steps 4 to 6. Collective.
+void lay_out(Rows<std::uint32_t>&& sorted, std::vector<std::uint64_t> ids, bool push, core::ThreadTeam& team,
+             DistributedGraph& graph) {
+  const core::Communicator& comm = *graph.comm;
+  Ordinals ordinals{.ids = std::move(ids)};
+  core::agree(comm, [&] { count_uses(sorted, ordinals); });
+  assign_slots(comm.rank(), comm.size(), sorted, ordinals, graph);
+  std::vector<std::uint64_t>().swap(ordinals.ids);
+  trim_heap(sorted.entries.size()); // the next step takes most memory
+  const ThreadRanges ranges = fill_in_arcs(std::move(sorted), ordinals, team, graph);
+  agree_on_mirrors(comm, ordinals, ranges, team, graph);
+  if (push) fill_arcs_from_slots(ordinals, team, graph);
 }
 
 template <class Routed>
@@ -106,37 +96,35 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
   const std::uint64_t all_arcs = summary.edges * (symmetric ? 2 : 1);
   const std::uint64_t fair_share = all_arcs / static_cast<std::uint64_t>(comm.size());
   const std::size_t listed_before = input.vertices.size();
-  core::HugeVector<Routed> routed = route_arcs<Routed>(comm, input, graph.partitioner, symmetric, label,
-                                                       options.self_loops, fair_share + fair_share / 16 + 64);
+  graph.index = IdIndex(graph.largest_id, 2 * fair_share + listed_before +
+                                              input.contiguous_vertices / static_cast<std::uint64_t>(comm.size()));
+  core::HugeVector<Routed> routed =
+      route_arcs<Routed>(comm, input, graph.partitioner, symmetric, label, options.self_loops,
+                         fair_share + fair_share / 16 + 64, graph.index);
   const std::uint64_t dropped_loops =
       core::all_reduce_value(comm, std::uint64_t{input.vertices.size() - listed_before}, core::Reduce::sum);
 
-  std::vector<std::uint64_t> ids = index_ids(comm, input, routed, graph);
-  const unsigned bits = std::max(1, static_cast<int>(std::bit_width(ids.size())));
-  core::HugeVector<SortableArc<Routed>> arcs = to_ordinals(std::move(routed), graph.index, bits);
-  core::HugeVector<Routed>().swap(routed);
-  radix_sort(arcs, 2 * bits);
-  order_repeats(arcs, options.multi_edges, label);
-
-  const std::uint64_t local_arcs = arcs.size();
-  Ordinals ordinals{.ids = std::move(ids)};
-  const std::uint64_t local_loops = core::agree(comm, [&] { return count_arcs(arcs, bits, ordinals); });
-  const bool in_segments = wants_segments(options.needs, options.layout, ordinals.size());
-  if (in_segments) ordinals.hub_arcs = count_hub_arcs(arcs, bits, options.most_hubs, ordinals);
-  assign_slots(comm.rank(), comm.size(), options.most_hubs, ordinals, graph);
-  const ThreadRanges ranges = fill_in_arcs(std::move(arcs), bits, ordinals, team, graph);
-  agree_on_mirrors(comm, ordinals, ranges, team, graph);
-  if (options.needs.push) fill_arcs_from_slots(ordinals, team, graph);
-  if (in_segments) graph.segments = divide_arcs(graph, uses_by_slot(ordinals), options.most_hubs, team);
+  announce_sources(comm, graph.partitioner, graph.index);
+  route_vertices(comm, input, graph.partitioner, graph.index);
+  std::vector<GlobalId>().swap(input.vertices);
+  std::vector<std::uint64_t> ids = core::agree(comm, [&] { return graph.index.finish(); });
+  SortedArcs sorted = sort_arcs(std::move(routed), graph.index, ids, options.multi_edges, label);
+  lay_out(std::move(sorted.rows), std::move(ids), options.needs.push, team, graph);
+  if (wants_segments(options.needs, options.layout, graph.slot_count())) {
+    trim_heap(fair_share);
+    graph.segments = divide_arcs(graph, options.layout, team, options.tile_side);
+  }
   if (options.needs.out_edges) fill_out_edges(graph, out_edges, symmetric);
 
-  std::array<std::uint64_t, 4> totals{graph.local_count, local_arcs, local_loops, graph.fingerprint};
+  std::uint64_t fingerprint = sorted.fingerprint;
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) fingerprint += fingerprint_of_vertex(number(graph.slot_ids[v]));
+  std::array<std::uint64_t, 4> totals{graph.local_count, graph.in_arcs.entries.size(), sorted.loops, fingerprint};
   core::all_reduce(comm, std::span<std::uint64_t>(totals), core::Reduce::sum);
   graph.vertex_count = totals[0];
   graph.arc_count = totals[1];
   graph.fingerprint = totals[3];
   graph.edge_count = count_edges(options, symmetric, summary.edges - dropped_loops, totals[1], totals[2]);
-  if (fair_share > kWorthTrimming) malloc_trim(0); // the run needs a fraction of the memory that building took
+  trim_heap(fair_share);
   return graph;
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/random.hpp"
 #include "pregel/error.hpp"
+#include "pregel/input/edge_blocks.hpp"
 
 namespace pregel {
 namespace {
@@ -82,6 +83,15 @@ std::optional<std::uint32_t> IdIndex::find(std::uint64_t id) const noexcept {
   const Entry& entry = table_[probe(id)];
   if (entry.used == 0) return std::nullopt;
   return entry.ordinal;
+}
+
+std::vector<std::uint64_t> distinct_endpoints(const EdgeBlocks& edges) {
+  IdIndex index(edges.largest_id(), 2 * edges.size());
+  edges.for_each([&](Edge edge, double) {
+    index.insert(number(edge.source));
+    index.insert(number(edge.target));
+  });
+  return index.finish();
 }
 
 } // namespace pregel

@@ -10,17 +10,13 @@ namespace pregel {
 std::vector<OutEdge> route_out_edges(const core::Communicator& comm, const GraphInput& input,
                                      const Partitioner& partitioner, const BuildOptions& options) {
   std::vector<OutEdge> mine;
-  std::size_t block = 0;
+  EdgeBlocks::Position position;
   const auto produce = [&](auto&& push) {
-    if (block == input.edges.block_count()) return false;
-    const auto edges = input.edges.edges(block);
-    const auto weights = input.edges.weights(block);
-    for (std::size_t i = 0; i < edges.size(); ++i) {
-      if (edges[i].source == edges[i].target && options.self_loops == SelfLoops::drop) continue;
-      push(partitioner.owner(edges[i].source),
-           OutEdge{number(edges[i].source), number(edges[i].target), weights.empty() ? 1.0 : weights[i]});
-    }
-    return ++block < input.edges.block_count();
+    constexpr std::size_t kAtATime = 4096;
+    return input.edges.visit_some(position, kAtATime, [&](Edge edge, double weight) {
+      if (edge.source == edge.target && options.self_loops == SelfLoops::drop) return;
+      push(partitioner.owner(edge.source), OutEdge{number(edge.source), number(edge.target), weight});
+    });
   };
   collectives::routed_exchange<OutEdge>(
       comm, produce, [&](int, std::span<const OutEdge> items) { mine.insert(mine.end(), items.begin(), items.end()); });

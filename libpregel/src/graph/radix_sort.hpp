@@ -1,12 +1,11 @@
-// Least-significant-digit radix sort on the low bits of a 64-bit key: a stable sort whose time is a few sequential
-// passes, several times faster than comparison sorts at the sizes of a loader.
+// Radix sorts of 64-bit keys: a few sequential passes, several times faster than comparison sorts at the sizes of a
+// loader. `Item` is PlainArc or WeightedArc.
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
-#include <utility>
 
 #include "core/threads/huge_vector.hpp"
 
@@ -21,38 +20,22 @@ struct WeightedArc {
   double weight;
 };
 
-/// Sorts `items` by the low `bits` bits of `key`; higher bits must be zero.
-template <class Items>
-void radix_sort(Items& items, unsigned bits) {
-  using Item = typename Items::value_type;
-  constexpr unsigned kMaxDigit = 11; // 2048 write streams still fit the first-level cache's ways and the TLB
-  const unsigned passes = (bits + kMaxDigit - 1) / kMaxDigit;
-  if (passes == 0 || items.size() < 2) return;
-  const unsigned digit = (bits + passes - 1) / passes;
-  const std::size_t buckets = std::size_t{1} << digit;
-  const std::uint64_t mask = buckets - 1;
+/// Sorts by bits `low` .. `high`-1 of the keys, least significant digit first; stable. Bits from `high` on must be the
+/// same in all keys. `scratch` has room for as many items. Returns where the result is: `items` or `scratch`. Local.
+template <class Item>
+[[nodiscard]] std::span<Item> radix_sort(std::span<Item> items, Item* scratch, unsigned low, unsigned high);
 
-  std::vector<std::size_t> counts(passes * buckets);
-  for (const Item& item : items) {
-    for (unsigned pass = 0; pass < passes; ++pass) ++counts[pass * buckets + (item.key >> (pass * digit) & mask)];
-  }
-  const core::HugeArray<Item> scratch(items.size());
-  Item* from = items.data();
-  Item* to = scratch.data();
-  for (unsigned pass = 0; pass < passes; ++pass) {
-    std::size_t* next = counts.data() + pass * buckets;
-    std::size_t start = 0;
-    bool constant = false; // one bucket holds everything: nothing to move
-    for (std::size_t b = 0; b < buckets; ++b) {
-      constant = constant || next[b] == items.size();
-      start += std::exchange(next[b], start);
-    }
-    if (constant) continue;
-    const unsigned shift = pass * digit;
-    for (std::size_t i = 0; i < items.size(); ++i) to[next[from[i].key >> shift & mask]++] = from[i];
-    std::swap(from, to);
-  }
-  if (from != items.data()) std::copy(from, from + items.size(), items.data());
+/// The same for a vector, which holds the result. Local.
+template <class Items>
+void radix_sort(Items& items, unsigned high, unsigned low = 0) {
+  Items scratch(items.size());
+  if (radix_sort(std::span(items), scratch.data(), low, high).data() != items.data()) items.swap(scratch);
 }
+
+/// Sorts items whose keys are below 2^`bits`, and hands them to `take` in ascending pieces, one for each value of the
+/// highest bits; equal keys are in any order. Takes room for two copies of the largest piece, and gives the memory of
+/// `items` back as the pieces go. Local.
+template <class Item>
+void sort_in_pieces(core::HugeVector<Item> items, unsigned bits, const std::function<void(std::span<Item>)>& take);
 
 } // namespace pregel

@@ -16,6 +16,12 @@ void throw_degree_too_large(std::uint64_t id) {
   throw GraphError("vertex " + std::to_string(id) + " has more than 2^32-1 edges, which is the largest degree");
 }
 
+std::vector<std::uint32_t> inverse_of(const std::vector<std::uint32_t>& permutation) {
+  std::vector<std::uint32_t> inverse = core::lookup_table<std::uint32_t>(permutation.size());
+  for (std::uint32_t i = 0; i < permutation.size(); ++i) inverse[permutation[i]] = i;
+  return inverse;
+}
+
 void route_vertices(const core::Communicator& comm, const GraphInput& input, const Partitioner& partitioner,
                     IdIndex& index) {
   const auto ranks = static_cast<std::uint64_t>(comm.size());
@@ -61,40 +67,22 @@ void announce_sources(const core::Communicator& comm, const Partitioner& partiti
 
 namespace {
 
-/// `items` in descending order of weight[item], ties ascending.
+/// `items` in descending order of weight[item]; ties keep their order.
 std::vector<std::uint32_t> by_descending(const std::vector<std::uint32_t>& items,
                                          const std::vector<std::uint32_t>& weight) {
   std::vector<PlainArc> keys;
   keys.reserve(items.size());
   for (const std::uint32_t item : items) keys.push_back({std::uint64_t{~weight[item]} << 32 | item});
-  radix_sort(keys, 64);
+  radix_sort(keys, 64, 32);
   std::vector<std::uint32_t> order;
   order.reserve(items.size());
   for (const PlainArc& key : keys) order.push_back(static_cast<std::uint32_t>(key.key));
   return order;
 }
 
-/// Orders the local vertices behind the first `hubs` of `order` by their arcs from hubs, then by the others: where rows
-/// of equal lengths follow each other, the processor knows where the next one ends (PageRank, Kronecker scale 22, 2
-/// ranks: 1.73 s by weight alone, 1.57 s so).
-void group_by_row_lengths(const Ordinals& ordinals, std::size_t hubs, std::vector<std::uint32_t>& order) {
-  if (order.size() <= hubs) return;
-  const auto begin = order.begin() + static_cast<std::ptrdiff_t>(hubs);
-  std::vector<std::uint32_t> rest(begin, order.end());
-  std::ranges::sort(rest);
-  std::vector<std::uint32_t> lengths(ordinals.size());
-  for (const std::uint32_t o : rest) {
-    constexpr std::uint64_t kMost = 0xffff; // longer ones are few here
-    const std::uint64_t from_hubs = ordinals.hub_arcs[o];
-    lengths[o] = static_cast<std::uint32_t>(std::min(from_hubs, kMost) << 16 |
-                                            std::min(std::max(ordinals.row_length(o), from_hubs) - from_hubs, kMost));
-  }
-  std::ranges::copy(by_descending(rest, lengths), begin);
-}
-
 } // namespace
 
-void assign_slots(int rank, int ranks, std::uint32_t hubs, Ordinals& ordinals, DistributedGraph& graph) {
+void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordinals& ordinals, DistributedGraph& graph) {
   std::vector<std::vector<std::uint32_t>> groups(static_cast<std::size_t>(ranks));
   for (std::size_t o = 0; o < ordinals.size(); ++o) {
     groups[static_cast<std::size_t>(graph.partitioner.owner(GlobalId{ordinals.ids[o]}))].push_back(
@@ -104,26 +92,21 @@ void assign_slots(int rank, int ranks, std::uint32_t hubs, Ordinals& ordinals, D
   graph.local_count = static_cast<std::uint32_t>(owned.size());
   std::vector<std::uint32_t> weight = ordinals.uses;
   for (const std::uint32_t o : owned) {
-    weight[o] =
-        std::max(ordinals.uses[o], static_cast<std::uint32_t>(std::min<std::uint64_t>(ordinals.row_length(o), ~0U)));
+    weight[o] = std::max(ordinals.uses[o], static_cast<std::uint32_t>(std::min<std::uint64_t>(sorted.length(o), ~0U)));
   }
-  const bool in_segments = !ordinals.hub_arcs.empty();
   ordinals.ordinal_of_slot = by_descending(owned, weight);
-  if (in_segments) group_by_row_lengths(ordinals, hubs, ordinals.ordinal_of_slot);
   const std::vector<std::uint32_t> owned_ascending = std::exchange(owned, {});
 
   graph.plan.receive_offsets.assign(1, 0);
   for (const std::vector<std::uint32_t>& group : groups) {
-    const std::vector<std::uint32_t> order = by_descending(group, in_segments ? ordinals.hub_arcs : weight);
+    const std::vector<std::uint32_t> order = by_descending(group, weight);
     ordinals.ordinal_of_slot.insert(ordinals.ordinal_of_slot.end(), order.begin(), order.end());
     graph.plan.receive_offsets.push_back(ordinals.ordinal_of_slot.size() - graph.local_count);
   }
-  graph.slot_of_ordinal.resize(ordinals.size());
-  graph.slot_ids.reserve(ordinals.size());
-  for (std::size_t s = 0; s < ordinals.size(); ++s) {
-    graph.slot_of_ordinal[ordinals.ordinal_of_slot[s]] = static_cast<std::uint32_t>(s);
-    graph.slot_ids.push_back(GlobalId{ordinals.ids[ordinals.ordinal_of_slot[s]]});
-  }
+  graph.slot_of_ordinal = inverse_of(ordinals.ordinal_of_slot);
+  graph.slot_ids.resize(ordinals.size());
+  std::ranges::transform(ordinals.ordinal_of_slot, graph.slot_ids.begin(),
+                         [&](std::uint32_t o) { return GlobalId{ordinals.ids[o]}; });
   graph.ascending.reserve(owned_ascending.size());
   for (const std::uint32_t o : owned_ascending) graph.ascending.push_back(LocalId{graph.slot_of_ordinal[o]});
 }

@@ -20,13 +20,11 @@ std::vector<std::uint64_t> sample_ids(const core::Communicator& comm, const Edge
   std::vector<std::uint64_t> sample;
   const std::size_t every_edge = std::max<std::size_t>(1, edges.size() / kSamplesPerRank);
   std::size_t position = 0;
-  for (std::size_t block = 0; block < edges.block_count(); ++block) {
-    for (const Edge& edge : edges.edges(block)) {
-      if (position++ % every_edge != 0) continue;
-      sample.push_back(number(edge.source));
-      sample.push_back(number(edge.target));
-    }
-  }
+  edges.for_each([&](Edge edge, double) {
+    if (position++ % every_edge != 0) return;
+    sample.push_back(number(edge.source));
+    sample.push_back(number(edge.target));
+  });
   const std::size_t every_vertex = std::max<std::size_t>(1, vertices.size() / kSamplesPerRank);
   for (std::size_t i = 0; i < vertices.size(); i += every_vertex) sample.push_back(number(vertices[i]));
   const auto rank = static_cast<std::uint64_t>(comm.rank()), ranks = static_cast<std::uint64_t>(comm.size());

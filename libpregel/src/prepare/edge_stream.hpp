@@ -20,21 +20,12 @@ struct MovingEdge {
 /// freed on the way. Local.
 template <class Make, class Owner>
 [[nodiscard]] auto produce_edges(EdgeBlocks& edges, Make make, Owner owner) {
-  return [&edges, make, owner, position = std::size_t{0}](auto&& push) mutable {
+  return [&edges, make, owner](auto&& push) mutable {
     constexpr std::size_t kAtATime = 4096;
-    if (edges.block_count() == 0) return false;
-    const auto block = std::as_const(edges).edges(0);
-    const auto weights = edges.weights(0);
-    const std::size_t end = std::min(block.size(), position + kAtATime);
-    for (; position < end; ++position) {
-      const auto item = make(block[position], weights.empty() ? 1.0 : weights[position]);
+    return edges.consume(kAtATime, [&](Edge edge, double weight) {
+      const auto item = make(edge, weight);
       push(owner(item), item);
-    }
-    if (position == block.size()) {
-      edges.drop_front();
-      position = 0;
-    }
-    return edges.block_count() != 0;
+    });
   };
 }
 

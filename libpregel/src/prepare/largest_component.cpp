@@ -16,9 +16,7 @@ namespace {
 
 [[nodiscard]] GraphInput copy_without_weights(const GraphInput& input) {
   GraphInput copy;
-  for (std::size_t block = 0; block < input.edges.block_count(); ++block) {
-    for (const Edge& edge : input.edges.edges(block)) copy.edges.append(edge);
-  }
+  input.edges.for_each([&](Edge edge, double) { copy.edges.append(edge); });
   copy.vertices = input.vertices;
   copy.contiguous_first = input.contiguous_first;
   copy.contiguous_vertices = input.contiguous_vertices;

@@ -30,21 +30,12 @@ struct Owned {
   };
   std::vector<End> ends;
   const auto consume = [&](int, std::span<const End> some) { ends.insert(ends.end(), some.begin(), some.end()); };
-  std::size_t block = 0, position = 0;
+  EdgeBlocks::Position position;
   const auto produce_ends = [&](auto&& push) {
     constexpr std::size_t kAtATime = 2048;
-    if (block == input.edges.block_count()) return false;
-    const auto edges = input.edges.edges(block);
-    const std::size_t stop = std::min(edges.size(), position + kAtATime);
-    for (; position < stop; ++position) {
-      for (const GlobalId id : {edges[position].source, edges[position].target})
-        push(partitioner.owner(id), End{number(id), 1});
-    }
-    if (position == edges.size()) {
-      ++block;
-      position = 0;
-    }
-    return block < input.edges.block_count();
+    return input.edges.visit_some(position, kAtATime, [&](Edge edge, double) {
+      for (const GlobalId id : {edge.source, edge.target}) push(partitioner.owner(id), End{number(id), 1});
+    });
   };
   collectives::routed_exchange<End>(comm, produce_ends, consume);
   std::vector<End> listed;

@@ -124,7 +124,7 @@ class Limits(RefusalTest):
             r"^4194304 vertices and 67108864 edges take about \d+ MB with the edges on disk on 2 ranks of a machine that has "
             "315 MB available; take more machines, or --memory-limit off to try$"), ranks=(2,))
         total = int(re.search(r"MemTotal: +(\d+)", pathlib.Path("/proc/meminfo").read_text()).group(1)) * 1024
-        self.expect_refusal(["wcc", "--generate", f"er:n=1000,edges={int(0.9 * total / 16)}", *OUTPUTS],
+        self.expect_refusal(["wcc", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
                             re.compile(r" edges take about [\d.]+ GB on 1 rank of a machine"), ranks=(1,))
 
     def test_limits_that_leave_room(self):

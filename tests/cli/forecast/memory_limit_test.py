@@ -10,7 +10,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bad_input"
 from refusals import OUTPUTS, RefusalTest  # noqa: E402
 from superstep_cli import main, read_json, run  # noqa: E402
 
-GRAPH = ["--generate", "kron:scale=19"]
+GRAPH = ["--generate", "kron:scale=19,degree=32"]
 JOBS = ["pagerank --iterations 5", "wcc", "bfs --source 1", "hits --iterations 2"]
 RANKS = 2
 UNITS = {"MB": 1e6, "GB": 1e9}

@@ -43,11 +43,11 @@ void expect_same_arrays(const DistributedGraph& found, const DistributedGraph& w
   expect_same_rows(found.in_arcs, wanted.in_arcs);
   expect_same_rows(found.arcs_from_slot, wanted.arcs_from_slot);
   expect_same_rows(found.out_edges, wanted.out_edges);
-  EXPECT_EQ(found.segments.hubs, wanted.segments.hubs);
-  EXPECT_EQ(found.segments.target_hubs, wanted.segments.target_hubs);
-  expect_same_rows(found.segments.from_hubs, wanted.segments.from_hubs);
-  expect_same_rows(found.segments.to_hubs, wanted.segments.to_hubs);
-  expect_same_rows(found.segments.others, wanted.segments.others);
+  EXPECT_EQ(found.segments.bounds, wanted.segments.bounds);
+  EXPECT_EQ(found.segments.first_tile, wanted.segments.first_tile);
+  expect_same_rows(found.segments.runs, wanted.segments.runs);
+  expect_same_rows(found.segments.senders, wanted.segments.senders);
+  expect_same_rows(found.segments.arcs, wanted.segments.arcs);
   EXPECT_EQ(found.plan.send_offsets, wanted.plan.send_offsets);
   EXPECT_EQ(found.plan.send_vertices, wanted.plan.send_vertices);
   EXPECT_EQ(found.plan.receive_offsets, wanted.plan.receive_offsets);
@@ -122,6 +122,18 @@ TEST(PreparedGraph, SameArrays) {
     }
   }
   EXPECT_GT(served, 4 * count);
+}
+
+TEST(PreparedGraph, MoreThreadsGetMoreSegments) {
+  const ScratchDirectory scratch(world());
+  const oracle::Graph graph = oracle::random_graph(10000, 40000, false, 8);
+  const PreparedGraph prepared(world(), save(scratch, graph, PartitionKind::hash, ArcLayout::segments));
+  const Placement placement{PartitionKind::hash, std::nullopt, ArcLayout::segments};
+  core::ThreadTeam four(4);
+  const ArcSegments saved = prepared.load({.dense = true}, placement, two_threads()).graph.segments;
+  const ArcSegments made = prepared.load({.dense = true}, placement, four).graph.segments;
+  EXPECT_GT(made.count(), saved.count());
+  EXPECT_EQ(made.arcs.entries.size(), saved.arcs.entries.size());
 }
 
 /// The counts that hold for any number of ranks.

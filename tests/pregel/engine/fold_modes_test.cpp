@@ -202,23 +202,26 @@ TEST_P(FoldModes, MinimaWithANeutralMessageAreIdentical) {
   check<Folding::min_with_neutral>();
 }
 
-/// Few hubs, so that arcs of small graphs are in all three segments.
+/// Sums show any change of order. With small tiles, small graphs have many.
 TEST_P(FoldModes, ArcsInSegmentsGiveTheSame) {
   std::set<FoldMode> modes;
-  for (const auto& [name, plain] : cases()) {
+  std::vector<Case> all = cases();
+  if (GetParam() == PartitionKind::hash) // more arcs to a vertex than a run can count
+    all.push_back({"repeated_edges", oracle::with_weights(oracle::random_graph(2, 140000, true, 3), 5)});
+  for (const auto& [name, plain] : all) {
     SCOPED_TRACE(name);
-    const Simulation wanted = simulate<Folding::min_with_neutral>(plain);
-    for (const auto& [hubs, threads] : {std::pair(3U, 1), std::pair(100U, 2), std::pair(ArcSegments::kMostHubs, 1)}) {
+    const Simulation sums = simulate<Folding::sum>(plain), minima = simulate<Folding::min_with_neutral>(plain);
+    for (const auto& [side, threads] : {std::pair(64U, 2), std::pair(ArcSegments::kTileSide, 1)}) {
       BuildOptions build_options;
       build_options.partition = GetParam();
       build_options.needs = {.weights = !plain.weights.empty(), .push = false, .dense = true};
       build_options.layout = ArcLayout::segments;
-      build_options.most_hubs = hubs;
-      const DistributedGraph graph = build(plain, build_options);
-      EXPECT_EQ(graph.segments.from_hubs.entries.size() + graph.segments.to_hubs.entries.size() +
-                    graph.segments.others.entries.size(),
-                graph.in_arcs.entries.size());
-      expect_as_simulated<Folding::min_with_neutral>(graph, plain, wanted, {}, modes, threads);
+      build_options.tile_side = side;
+      DistributedGraph graph = build(plain, build_options);
+      EXPECT_EQ(graph.segments.arcs.entries.size(), graph.in_arcs.entries.size());
+      std::ranges::fill(graph.in_arcs.entries, Slot{0}); // an engine that folds over rows now fails
+      expect_as_simulated<Folding::sum>(graph, plain, sums, {}, modes, threads);
+      expect_as_simulated<Folding::min_with_neutral>(graph, plain, minima, {}, modes, threads);
     }
   }
   EXPECT_EQ(modes, (std::set{FoldMode::none, FoldMode::pull}));

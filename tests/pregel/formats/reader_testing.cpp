@@ -90,13 +90,7 @@ template <class Id, class Read>
 
 [[nodiscard]] std::vector<Triple> gather_edges(const core::Communicator& comm, const EdgeBlocks& edges) {
   std::vector<Triple> mine;
-  for (std::size_t block = 0; block < edges.block_count(); ++block) {
-    const auto weights = edges.weights(block);
-    for (std::size_t i = 0; i < edges.edges(block).size(); ++i) {
-      const Edge& edge = edges.edges(block)[i];
-      mine.push_back({number(edge.source), number(edge.target), weights.empty() ? 1.0 : weights[i]});
-    }
-  }
+  edges.for_each([&](Edge edge, double weight) { mine.push_back({number(edge.source), number(edge.target), weight}); });
   EXPECT_EQ(mine.size(), edges.size());
   return core::all_gather_varying(comm, std::span<const Triple>(mine));
 }

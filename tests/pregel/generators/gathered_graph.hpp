@@ -28,12 +28,9 @@ inline std::vector<WeightedEdge> gather_edges(const core::Communicator& comm, co
   core::ThreadTeam team(threads);
   const GraphInput input = generate(comm, parse_generator(text), team);
   std::vector<WeightedEdge> mine;
-  for (std::size_t block = 0; block < input.edges.block_count(); ++block) {
-    const auto edges = input.edges.edges(block);
-    const auto weights = input.edges.weights(block);
-    for (std::size_t i = 0; i < edges.size(); ++i)
-      mine.push_back({number(edges[i].source), number(edges[i].target), weights.empty() ? 1.0 : weights[i]});
-  }
+  input.edges.for_each([&](Edge edge, double weight) {
+    mine.push_back({number(edge.source), number(edge.target), weight});
+  });
   std::vector<WeightedEdge> all = core::all_gather_varying(comm, std::span<const WeightedEdge>(mine));
   std::ranges::sort(all);
   return all;

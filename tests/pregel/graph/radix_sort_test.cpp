@@ -41,6 +41,24 @@ TEST_P(RadixSort, IsAStableSort) {
   }
 }
 
+/// Enough items for many buckets of many blocks, and for memory that is given back; evenly spread, and nearly all in
+/// one.
+TEST(SortInPieces, LosesNothingAndKeepsEqualKeysTogether) {
+  const auto whole = [](const WeightedArc& arc) { return std::pair(arc.key, arc.weight); };
+  for (const auto& [count, used_bits, bits] :
+       {std::tuple(0, 2U, 2U), std::tuple(1, 64U, 64U), std::tuple(70000, 2U, 2U), std::tuple(300000, 18U, 18U),
+        std::tuple(50000, 64U, 64U), std::tuple(150000, 20U, 40U)}) {
+    std::vector<WeightedArc> wanted = random_arcs(static_cast<std::size_t>(count), used_bits), found;
+    sort_in_pieces<WeightedArc>({wanted.begin(), wanted.end()}, bits, [&](std::span<WeightedArc> piece) {
+      EXPECT_TRUE(found.empty() || found.back().key < piece.front().key);
+      EXPECT_TRUE(std::ranges::is_sorted(piece, {}, &WeightedArc::key));
+      found.insert(found.end(), piece.begin(), piece.end());
+    });
+    std::ranges::sort(found, {}, &WeightedArc::weight); // the position in the input
+    EXPECT_TRUE(std::ranges::equal(found, wanted, {}, whole, whole)) << count << " items";
+  }
+}
+
 /// Passes in which all items share a digit are left out.
 TEST(RadixSortDigits, ConstantDigits) {
   std::vector<PlainArc> arcs;

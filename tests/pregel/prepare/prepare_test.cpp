@@ -27,13 +27,9 @@ Edges edges_of(const GraphInput& input) {
     double weight;
   };
   std::vector<Item> mine;
-  for (std::size_t block = 0; block < input.edges.block_count(); ++block) {
-    const auto weights = input.edges.weights(block);
-    for (std::size_t i = 0; i < input.edges.edges(block).size(); ++i) {
-      const Edge& edge = input.edges.edges(block)[i];
-      mine.push_back({number(edge.source), number(edge.target), weights.empty() ? 1.0 : weights[i]});
-    }
-  }
+  input.edges.for_each([&](Edge edge, double weight) {
+    mine.push_back({number(edge.source), number(edge.target), weight});
+  });
   Edges edges;
   for (const Item& item : gather_lists(mine)) edges.emplace_back(item.source, item.target, item.weight);
   std::sort(edges.begin(), edges.end());

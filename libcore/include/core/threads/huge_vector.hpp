@@ -92,7 +92,29 @@ struct HugePageAllocator {
 template <class T>
 using HugeVector = std::vector<T, HugePageAllocator<T>>;
 
-/// The same, but elements of a trivial type stay uninitialised unless they are given a value.
+/// Gives the memory of elements `from` .. `to`-1 back to the system, in whole huge pages. No element before `to` may be
+/// read again. For an array that is consumed from its front while another one is made of it. Local.
+template <class T>
+void release_front(HugeVector<T>& items, std::size_t from, std::size_t to) noexcept {
+  const std::size_t begin = from * sizeof(T) / kHugePage * kHugePage, end = to * sizeof(T) / kHugePage * kHugePage;
+  if (begin < end) (void)madvise(reinterpret_cast<std::byte*>(items.data()) + begin, end - begin, MADV_DONTNEED);
+}
+
+/// `count` zeros for a table that is read in random order: on huge pages as far as they fit in, and never on disk
+/// (disk_memory.hpp). Local.
+template <class T>
+[[nodiscard]] std::vector<T> lookup_table(std::size_t count) {
+  std::vector<T> table;
+  table.reserve(count);
+  auto* const block = reinterpret_cast<std::byte*>(table.data());
+  const std::size_t before = -reinterpret_cast<std::uintptr_t>(block) % kHugePage, bytes = count * sizeof(T);
+  if (bytes >= before + kHugePage)
+    (void)madvise(block + before, (bytes - before) / kHugePage * kHugePage, MADV_HUGEPAGE);
+  table.resize(count);
+  return table;
+}
+
+/// As HugePageAllocator, but elements of a trivial type stay uninitialised unless they are given a value.
 template <class T>
 struct UntouchedPageAllocator : HugePageAllocator<T> {
   UntouchedPageAllocator() = default;

@@ -97,7 +97,11 @@ template <class P>
   using Value = typename P::Value;
   static_assert(std::constructible_from<ResultColumn, std::vector<Value>>,
                 "a result has values of type double, std::int64_t, std::uint64_t or GlobalId: use entry_of()");
-  Algorithm entry{.name = name, .summary = summary, .options = {"seed"}, .reads_weights = needs.weights};
+  Algorithm entry{.name = name,
+                  .summary = summary,
+                  .options = {"seed"},
+                  .reads_weights = needs.weights,
+                  .combines = HasCombiner<P>};
   entry.needs = [needs](const AlgorithmOptions&) { return needs; };
   entry.run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
                  const RunOptions& run_options) {

@@ -44,7 +44,7 @@ class Engine final : public SuperstepLoop {
   using Message = typename P::Message; ///< what vertices send
 
   /// `graph` and `team` must outlive the engine. Local.
-  Engine(const DistributedGraph& graph, P program, core::ThreadTeam& team, RunOptions options)
+  [[gnu::noinline]] Engine(const DistributedGraph& graph, P program, core::ThreadTeam& team, RunOptions options)
       : SuperstepLoop(graph, team, std::move(options)),
         run_(graph, std::move(program), team, options_.use_combiner),
         boundary_(graph) {
@@ -55,6 +55,8 @@ class Engine final : public SuperstepLoop {
       run_.workers.emplace_back(Context(board_, board_.of_thread(t), graph.vertex_count, options_.seed));
     }
   }
+  /// Not inlined, as the constructor: the copies would only cost time to compile.
+  [[gnu::noinline]] ~Engine() override = default;
 
   /// By LocalId.
   [[nodiscard]] std::span<const Value> values() const noexcept { return run_.values; }
@@ -88,8 +90,9 @@ class Engine final : public SuperstepLoop {
   }
 
   void pull() {
-    if constexpr (FoldsSegments<P>) {
-      if (graph_.segments.built() && options_.use_combiner) return compute_by_segments(run_);
+    if constexpr (HasCombiner<P>) {
+      const ArcSegments& segments = graph_.segments;
+      if (combining() && segments.built() && (GainsBySegments<P> || segments.forced)) return compute_by_segments(run_);
     }
     compute_by_pull(run_);
   }

@@ -17,13 +17,12 @@
 // Everything else is optional and found by its name:
 //   combine(a, b)          associative and commutative; folded in ascending order of the senders' ids, or in any where
 //                          the next is true
-//   combine_in_any_order   true when the order cannot change a bit (min, max, and, or, integer sum): allows PUSH, and
-//                          with neutral() segments of arcs (pull_segments.hpp)
+//   combine_in_any_order   true when the order cannot change a bit (min, max, and, or, integer sum): allows PUSH
 //   along(m, weight)       applied, for each arc, to a message sent to all neighbours
 //   Received               a type: what along() makes of a message, and combine() folds, where that is not a Message
 //                          itself (short messages that are summed exactly); send(id, m) takes this type
-//   neutral()              a message that combine() ignores, along() keeps and no vertex sends (infinity for min):
-//                          spares PULL a test an arc
+//   neutral()              a message that combine() ignores and along() keeps (infinity for min): spares PULL a test
+//                          an arc. Messages that fold to it may be taken for no message.
 //   needs_messages(value)  false: messages to this vertex may be left out (it has settled); it is not computed for them
 //   one_is_enough          combine(first, any) == first: PULL stops at the first sender that published
 //   always_active          no vertex votes; the master ends the job (saves the bookkeeping of who is active)

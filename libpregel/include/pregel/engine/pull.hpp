@@ -108,6 +108,7 @@ template <Senders kSenders, class P, class Weights>
     common = std::min(common, arcs.offsets[v + k + std::size_t{1}] - begin[k]);
   }
   if (common == 0) {
+#pragma GCC unroll 1
     for (std::uint32_t k = 0; k < kLanes; ++k) any[k] = fold<kSenders, false>(run, v + k, weights, folded[k]);
     return any;
   }
@@ -137,13 +138,14 @@ void compute_folded(RankRun<P>& run, Worker<P>& worker, std::uint32_t v, const R
 
 /// Folds and computes begin .. end-1: the hottest loop.
 template <Senders kSenders, bool kFar, class P, class Weights>
-[[gnu::flatten]] void pull_range(RankRun<P>& run, Worker<P>& worker, Weights weights, std::uint32_t begin,
-                                 std::uint32_t end) {
+[[gnu::flatten, gnu::noinline]] void pull_range(RankRun<P>& run, Worker<P>& worker, Weights weights,
+                                                std::uint32_t begin, std::uint32_t end) {
   std::uint32_t v = begin;
   if constexpr (kFoldLanes<P> && kSenders != Senders::some && !kFar) {
     for (; v + kLanes <= end; v += kLanes) {
       std::array<ReceivedOf<P>, kLanes> folded;
       const std::array<bool, kLanes> any = fold_lanes<kSenders>(run, v, weights, folded);
+#pragma GCC unroll 1
       for (std::uint32_t k = 0; k < kLanes; ++k) compute_folded(run, worker, v + k, folded[k], any[k]);
     }
   }
@@ -157,8 +159,8 @@ template <Senders kSenders, bool kFar, class P, class Weights>
 template <Senders kSenders, class P>
 void pull_combined(RankRun<P>& run) {
   const bool far = run.graph.slot_count() * sizeof(typename P::Message) > kCachedBytes;
-  run.with_weights(run.graph.in_arcs, [&run, far](const auto& weights) {
-    run.for_ranges([&run, far, &weights](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+  run.for_ranges([&run, far](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+    run.with_weights(run.graph.in_arcs, [&](const auto& weights) {
       if (far)
         pull_range<kSenders, true>(run, worker, weights, begin, end);
       else

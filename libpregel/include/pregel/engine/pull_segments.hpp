@@ -1,16 +1,11 @@
-// PULL over arcs in segments (graph/arc_segments.hpp): for supersteps in which most vertices send, of messages that
-// outgrow the cache and a combiner that ignores their order.
-//
-//   1. The hubs' messages are copied into a window that stays in the second-level cache.
-//   2. Senders that are no hubs add their messages to what the hubs among the targets have received, which stays there
-//      as well. Each thread has such an array of its own.
-//   3. Every vertex folds over its arcs from hubs, adds what step 2 has brought or the rest of its arcs, and computes.
-//
-// PageRank, 20 rounds on a Kronecker graph of scale 22, 2 ranks of a busy machine, medians of runs in turns: 10.3 s
-// with rows of slots, 3.2 s with rows and prefetching, 1.95 s with segments and prefetching.
+// PULL over arcs in segments; graph/arc_segments.hpp explains why that is fast. A thread takes a segment at a time. For
+// each tile it copies the senders' messages into its window, and folds each run into the running value of its target.
+// After the last tile, the segment's vertices compute.
 #pragma once
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <concepts>
 #include <cstdint>
 #include <span>
@@ -22,82 +17,139 @@
 namespace pregel {
 /// \cond INTERNAL
 
-/// Programs whose messages may be folded in any order, by a combiner that silent senders need not be kept from.
+/// Programs that read every arc of a row; others are faster with rows.
 template <class P>
-concept FoldsSegments = CombinesInAnyOrder<P> && HasNeutralMessage<P> && RankRun<P>::kHasContent && !OneIsEnough<P>;
+concept GainsBySegments = RankRun<P>::kHasContent && !OneIsEnough<P> && !SettlesVertices<P>;
 
 namespace detail {
 
-/// Where Message and Received are one type: returns `position`, and keeps the compiler from vectorising the loop around
-/// it. It would load several positions at once, only to take them apart again. PageRank at scale 22 takes 15 % less.
+/// One thread's work on segments in one superstep.
 template <class P>
-[[nodiscard]] std::uint32_t one_by_one(std::uint32_t position) noexcept {
-  if constexpr (std::same_as<typename P::Message, ReceivedOf<P>>) asm("" : "+r"(position));
-  return position;
-}
+class SegmentFolder {
+ public:
+  using Received = ReceivedOf<P>;
 
-/// Step 2: folds the messages of the arcs to hubs; by thread, then by target.
-template <class P>
-void receive_at_hubs(RankRun<P>& run) {
-  const ArcSegments& arcs = run.graph.segments;
-  run.at_hubs.resize(static_cast<std::size_t>(run.team.size()));
-  const std::vector<std::size_t> shares = core::even_bounds(run.graph.slot_count(), run.team.size());
-  run.with_weights(arcs.to_hubs, [&](const auto& weights) {
-    run.team.run([&](int thread) {
-      const auto t = static_cast<std::size_t>(thread);
-      run.at_hubs[t].assign(arcs.target_hubs, P::neutral());
-      ReceivedOf<P>* const received = run.at_hubs[t].data();
-      const std::uint64_t* const offsets = arcs.to_hubs.offsets.data();
-      for (std::size_t slot = shares[t]; slot < shares[t + 1]; ++slot) {
-        for (std::uint64_t a = offsets[slot]; a < offsets[slot + 1]; ++a) {
-          ReceivedOf<P>& folded = received[arcs.to_hubs.entries[a]];
-          folded = run.program.combine(folded, run.along(run.incoming.messages[slot], weights, a));
-        }
-      }
-    });
-  });
-}
-
-/// Step 3 for vertices begin .. end-1.
-template <class P, class Weights>
-[[gnu::flatten]] void fold_segments(RankRun<P>& run, Worker<P>& worker, Weights weights, std::uint32_t begin,
-                                    std::uint32_t end) {
-  const ArcSegments& arcs = run.graph.segments;
-  const ArcSegments::HubIndex* const hubs = arcs.from_hubs.entries.data();
-  const typename P::Message* const window = run.window.data();
-  for (std::uint32_t v = begin; v < end; ++v) {
-    ReceivedOf<P> folded = P::neutral();
-    for (std::uint64_t a = arcs.from_hubs.offsets[v]; a < arcs.from_hubs.offsets[v + std::size_t{1}]; ++a)
-      folded = run.program.combine(folded, run.along(window[one_by_one<P>(hubs[a])], weights, a));
-    if (v < arcs.target_hubs) {
-      for (const auto& received : run.at_hubs) folded = run.program.combine(folded, received[v]);
-    } else {
-      const std::size_t row = v - arcs.target_hubs;
-      const Slot* const senders = arcs.others.entries.data();
-      for (std::uint64_t a = arcs.others.offsets[row]; a < arcs.others.offsets[row + 1]; ++a) {
-        prefetch_ahead(run, senders, a, arcs.others.entries.size() - 1);
-        folded =
-            run.program.combine(folded, run.along(run.incoming.messages[index(senders[a])], arcs.others.weights, a));
-      }
+  SegmentFolder(RankRun<P>& run, Worker<P>& worker) : run_(run), worker_(worker), segments_(run.graph.segments) {
+    const std::size_t side = std::min(run.graph.slot_count(), ArcSegments::kTileSide);
+    if (worker.tile_values.empty()) {
+      const bool large = side == ArcSegments::kTileSide; // then both halves lie on one huge page
+      worker.tile_values =
+          core::HugeVector<Received>(std::max(2 * side, large ? core::kHugePage / sizeof(Received) + 1 : 0));
+      if constexpr (ChangesAlongArcs<P>) worker.sent_window = std::vector<typename P::Message>(side);
     }
-    compute_folded(run, worker, v, folded, folded != P::neutral() && run.needs_messages(v));
+    running_ = worker.tile_values.data() + side;
   }
-}
+
+  /// Folds the arcs of segment `s`, and computes its vertices.
+  void fold_and_compute(std::size_t s) {
+    const std::uint32_t first = segments_.bounds[s], count = segments_.bounds[s + 1] - first;
+    if constexpr (HasNeutralMessage<P>)
+      std::fill_n(running_, count, P::neutral());
+    else
+      std::fill_n(has_value_.begin(), count, false);
+    for (std::size_t tile = segments_.first_tile[s]; tile < segments_.first_tile[s + 1]; ++tile)
+      run_.with_weights(segments_.arcs, [&](const auto& weights) { fold_tile(tile, weights); });
+    compute(first, count);
+  }
+
+ private:
+  template <class Weights>
+  [[gnu::flatten, gnu::noinline]] void fold_tile(std::size_t tile, Weights weights) {
+    const ArcSegments::Arc* const arcs = segments_.arcs.entries.data();
+    if constexpr (std::same_as<Weights, UnitWeights>) { // the edge function once a sender
+      Received* const window = worker_.tile_values.data();
+      fetch(tile, [&](std::size_t i, Slot sender) { window[i] = run_.message_along(weights, 0, sender); });
+      fold_runs(tile, [=](std::uint64_t a) -> const Received& { return window[arcs[a]]; });
+    } else {
+      typename P::Message* const window = worker_.sent_window.data();
+      fetch(tile, [&](std::size_t i, Slot sender) {
+        if (RankRun<P>::kHasContent) window[i] = run_.incoming.messages[index(sender)];
+      });
+      fold_runs(tile, [=, &run = run_](std::uint64_t a) { return run.along(window[arcs[a]], weights, a); });
+    }
+  }
+
+  /// Calls copy(place in the window, slot) for the senders of a tile that have a message.
+  template <class Copy>
+  void fetch(std::size_t tile, Copy copy) {
+    const std::span<const Slot> senders = segments_.senders.row(tile);
+    for (std::size_t i = 0; i < senders.size(); ++i) {
+      prefetch_ahead(run_, senders.data(), i, senders.size() - 1);
+      if constexpr (!HasNeutralMessage<P>) {
+        published_[i] = run_.incoming.all || run_.incoming.set.contains(index(senders[i]));
+        if (!published_[i]) continue;
+      }
+      copy(i, senders[i]);
+    }
+  }
+
+  /// The hottest loop. message_of(a) is what arc `a` carries.
+  template <class MessageOf>
+  void fold_runs(std::size_t tile, MessageOf message_of) {
+    const P& program = run_.program;
+    const ArcSegments::Arc* const arcs = segments_.arcs.entries.data();
+    const bool all = HasNeutralMessage<P> || run_.incoming.all;
+    std::uint64_t a = segments_.arcs.offsets[tile];
+    for (const ArcSegments::Run run : segments_.runs.row(tile)) {
+      const std::uint64_t end = a + run.length;
+      Received& running = running_[run.target];
+      if (!HasNeutralMessage<P> && !has_value_[run.target]) {
+        while (a < end && !published_[arcs[a]]) ++a;
+        if (a == end) continue;
+        running = message_of(a++);
+        has_value_[run.target] = true;
+      }
+      Received folded = running;
+      for (; GainsBySegments<P> && all && end - a >= 4; a = opaque(a + 4)) {
+        for (std::size_t k = 0; k < 4; ++k) folded = program.combine(folded, message_of(a + k));
+      }
+      for (; a < end; a = opaque(a + 1)) {
+        if (HasNeutralMessage<P> || published_[arcs[a]]) folded = program.combine(folded, message_of(a));
+      }
+      running = folded;
+    }
+  }
+
+  /// Returns `a`, and keeps the compiler from vectorising the loop over it: runs are too short for that.
+  [[nodiscard]] static std::uint64_t opaque(std::uint64_t a) noexcept {
+    asm("" : "+r"(a));
+    return a;
+  }
+
+  [[gnu::flatten, gnu::noinline]] void compute(std::uint32_t first, std::uint32_t count) {
+    for (std::uint32_t i = 0; i < count; ++i)
+      compute_folded(run_, worker_, first + i, running_[i], has_received(i) && run_.needs_messages(first + i));
+  }
+  [[nodiscard]] bool has_received(std::uint32_t target) const {
+    if constexpr (HasNeutralMessage<P>)
+      return running_[target] != P::neutral();
+    else
+      return has_value_[target];
+  }
+
+  RankRun<P>& run_;
+  Worker<P>& worker_;
+  const ArcSegments& segments_;
+  Received* running_ = nullptr; // by target
+  // Only for programs without a neutral message:
+  std::array<bool, ArcSegments::kTileSide> published_; // by place in the window
+  std::array<bool, ArcSegments::kTileSide> has_value_; // by target
+};
 
 } // namespace detail
 
 /// Computes every vertex that is active or has messages from neighbours. The graph must have segments. Local.
-template <FoldsSegments P>
+template <HasCombiner P>
 void compute_by_segments(RankRun<P>& run) {
-  const ArcSegments& arcs = run.graph.segments;
-  if (!run.incoming.all) detail::neutralise_silent_slots(run);
-  run.window.resize(arcs.hubs.size());
-  for (std::size_t i = 0; i < arcs.hubs.size(); ++i) run.window[i] = run.incoming.messages[index(arcs.hubs[i])];
-  detail::receive_at_hubs(run);
-  run.with_weights(arcs.from_hubs, [&run](const auto& weights) {
-    run.for_ranges([&run, &weights](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
-      detail::fold_segments(run, worker, weights, begin, end);
-    });
+  if constexpr (HasNeutralMessage<P>) {
+    if (!run.incoming.all) detail::neutralise_silent_slots(run);
+  }
+  std::atomic<std::size_t> next{0};
+  run.team.run([&](int thread) {
+    Worker<P>& worker = run.workers[static_cast<std::size_t>(thread)];
+    worker.begin(run.superstep, false);
+    detail::SegmentFolder<P> folder(run, worker);
+    for (std::size_t s = next++; s < run.graph.segments.count(); s = next++) folder.fold_and_compute(s);
   });
 }
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <span>
 #include <string>
@@ -78,7 +79,7 @@ struct RankRun {
   /// Makes room in `vector` for what the vertices have, and behind it for `mirrors` more, touched first by the threads
   /// that will write it; mirrors, which the exchange writes and all threads read, by all in turn.
   template <class T>
-  void place(core::HugeVector<T>& vector, std::size_t mirrors = 0) {
+  [[gnu::noinline]] void place(core::HugeVector<T>& vector, std::size_t mirrors = 0) {
     vector.reserve(graph.local_count + mirrors);
     core::first_touch(team, vector.data(), ranges.bounds());
     core::first_touch(team, vector.data() + graph.local_count,
@@ -165,10 +166,11 @@ struct RankRun {
     }
   }
 
+  /// Works on vertices begin .. end-1. Called once a range, so its loop is compiled once and not into each caller.
+  using RangeBody = std::function<void(Worker<P>& worker, std::uint32_t begin, std::uint32_t end)>;
   /// Calls body(worker, begin, end) for pieces of all ranges, on all threads, each its own pieces before those of
   /// others.
-  template <class Body>
-  void for_ranges(Body&& body) {
+  [[gnu::noinline]] void for_ranges(const RangeBody& body) {
     for (Worker<P>& worker : workers) worker.begin(superstep, false);
     if (team.size() == 1 || graph.local_count < kWorthThreads) {
       body(workers[0], std::uint32_t{0}, graph.local_count);
@@ -180,8 +182,7 @@ struct RankRun {
   }
   /// Calls body(worker, begin, end) once a thread with that thread's fixed range, or once with everything if `work` is
   /// little.
-  template <class Body>
-  void for_fixed_ranges(std::size_t work, Body&& body) {
+  [[gnu::noinline]] void for_fixed_ranges(std::size_t work, const RangeBody& body) {
     if (team.size() == 1 || work < kWorthThreads) {
       for (Worker<P>& worker : workers) worker.begin(superstep, true);
       body(workers[0], std::uint32_t{0}, graph.local_count);
@@ -263,9 +264,6 @@ struct RankRun {
 
   core::HugeVector<Received> inbox; ///< PUSH: what a touched vertex has received, folded
   VertexSet touched;                ///< PUSH and LIST: vertices that have received something
-
-  core::HugeVector<Message> window;                ///< segments: the messages of the hubs
-  std::vector<core::HugeVector<Received>> at_hubs; ///< segments: by thread, what hubs have received from others
 };
 
 // The members of Vertex that reach into the run.

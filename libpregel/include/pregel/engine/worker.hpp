@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/threads/huge_vector.hpp"
 #include "pregel/engine/context.hpp"
 #include "pregel/engine/program.hpp"
 #include "pregel/engine/run_report.hpp"
@@ -44,6 +45,9 @@ struct alignas(128) Worker {      // two cache lines: neighbours are prefetched 
   std::vector<std::uint32_t> touched;          ///< PUSH: vertices of this thread's range that got a message
   std::vector<DirectMessage<Received>> outbox; ///< messages to given ids
   std::vector<Received> gathered;              ///< messages of one vertex, where there is no combiner
+
+  core::HugeVector<Received> tile_values;       ///< segments: a tile's window, then the running values of its targets
+  std::vector<typename P::Message> sent_window; ///< segments with weights: the window, before the edge function
 };
 
 } // namespace pregel

@@ -1,59 +1,63 @@
-// The arcs of a rank in three segments: for supersteps in which most vertices send and whose messages outgrow the
-// cache.
+// The arcs of a rank in segments: for supersteps in which most vertices send and whose messages outgrow the cache.
 //
-// Rows of slots (DistributedGraph::in_arcs) read the message array in random order; once it is larger than the cache,
-// that is what a superstep waits for. Most graphs are skewed: a few vertices, the hubs, are at one end of nearly every
-// arc. So an arc is walked from the side on which the hub's half of the work stays in the second-level cache:
+// Rows (DistributedGraph::in_arcs) read the message array in random order, once an arc; when it is larger than the
+// cache, that is what a superstep waits for. Here the matrix of arcs is blocked in two dimensions:
 //
-//   from_hubs  the sender is a hub: by target, like rows, but reading a copy of the hubs' messages alone
-//   to_hubs    the sender is none, the target is one: by sender, adding its message to what the target has folded
-//   others     neither is: by target, reading the whole message array
+//   segment   the arcs to a range of local vertices, so few that their running values stay in the second-level cache
+//   tile      a segment's arcs from the next 32768 of ITS senders in ascending order of id; their messages are copied
+//             into a window, which stays in that cache too, and an arc is a place in the window: 16 bits
+//   run       a tile's arcs to one vertex; runs of equal length follow each other, so their ends are predicted
 //
-// Kronecker graph of scale 22 on 2 ranks: 62 % of the arcs are in the first segment, 29 % in the second, 9 % in the
-// last. Hubs are named by 16 bits instead of 32, which halves what is streamed.
+// A message is read once a segment, and all else is streamed. Each vertex still meets its senders in ascending order
+// of their ids, so every combiner gives the bits that it gives over rows. Local vertices are numbered hubs first, so
+// the first segments have most arcs, and many for each sender: a rank's 64 million arcs of a Kronecker graph of scale
+// 22 read 9 million messages. (Windows are from Zhang, Kiriansky, Mendis, Amarasinghe, Zaharia, "Making caches work for
+// graph analytics", IEEE Big Data 2017; one message for each sender and range of targets from Lakhotia, Kannan,
+// Prasanna, "Accelerating PageRank using partition-centric processing", USENIX ATC 2018.)
 //
-// The arcs of a vertex are not in ascending order of the senders' ids: these are for combiners that ignore the order.
+// What decided, for a sum over those arcs on each of two cores of a busy AMD Zen 1: tiles of runs 165 ms; the same with
+// four or eight runs side by side 220 ms; segments sorted by sender, as the partition-centric method has them, 222 ms.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
-#include <span>
 #include <vector>
 
 #include "pregel/graph/rows.hpp"
 #include "pregel/input/types.hpp"
 
-namespace core {
-class ThreadTeam;
-} // namespace core
-
 namespace pregel {
 
-struct DistributedGraph;
-
-/// See above. Empty for a graph that was built without.
+/// See above. Empty for a graph that was built without. All members are local.
 struct ArcSegments {
-  using HubIndex = std::uint16_t; ///< position in `hubs`, or the LocalId of a target that is a hub
+  /// The place of an arc's sender among those of its tile.
+  using Arc = std::uint16_t;
+  /// Arcs that follow each other and lead to one vertex.
+  struct Run {
+    std::uint16_t target; ///< its place in the segment
+    std::uint16_t length; ///< at least 1; more arcs than this can count are several runs
 
-  /// Most hubs of each kind: 512 KiB of messages of 8 bytes.
-  static constexpr std::uint32_t kMostHubs = std::uint32_t{1} << 16;
+    friend bool operator==(Run, Run) = default; ///< both members are equal
+  };
+
+  /// Most targets of a segment, and most senders of a tile: 256 KiB of values of 8 bytes.
+  static constexpr std::uint32_t kTileSide = std::uint32_t{1} << 15;
   /// Up to so many slots rows are as fast: messages of 8 bytes take 1 MiB.
   static constexpr std::uint32_t kFewSlots = std::uint32_t{1} << 17;
 
-  std::vector<Slot> hubs;        ///< the senders with most arcs into this rank
-  std::uint32_t target_hubs = 0; ///< local vertices below this are the targets with most arcs
-  Rows<HubIndex> from_hubs;      ///< per local vertex: positions in `hubs` of its senders, which ascend by id
-  Rows<HubIndex> to_hubs;        ///< per slot that is not among `hubs`: its targets below target_hubs, ascending
-  Rows<Slot> others;             ///< per local vertex from target_hubs on: its senders that are not among `hubs`
+  std::vector<std::uint32_t> bounds;     ///< segment s leads to local vertices bounds[s] .. bounds[s+1]-1
+  std::vector<std::uint64_t> first_tile; ///< of each segment; one more at the end
+  Rows<Slot> senders;                    ///< per tile: the slots that its arcs come from, ascending by id
+  Rows<Run> runs;                        ///< per tile: long ones first
+  Rows<Arc> arcs;                        ///< per tile: in the order of its runs
+  bool forced = false;                   ///< ArcLayout::segments: also for programs that would skip most arcs of rows
 
   /// False for a graph that was built without.
-  [[nodiscard]] bool built() const noexcept { return from_hubs.built(); }
-  /// Bytes held. Local.
-  [[nodiscard]] std::uint64_t bytes() const noexcept;
+  [[nodiscard]] bool built() const noexcept { return arcs.built(); }
+  /// Number of segments, if built().
+  [[nodiscard]] std::size_t count() const noexcept { return bounds.size() - 1; }
+  /// Bytes held by the rows.
+  [[nodiscard]] std::uint64_t bytes() const noexcept { return senders.bytes() + runs.bytes() + arcs.bytes(); }
 };
-
-/// Divides graph.in_arcs, which stay. `uses` has the number of arcs that come from each slot; `most_hubs` is at most
-/// ArcSegments::kMostHubs. Local.
-[[nodiscard]] ArcSegments divide_arcs(const DistributedGraph& graph, std::span<const std::uint32_t> uses,
-                                      std::uint32_t most_hubs, core::ThreadTeam& team);
 
 } // namespace pregel

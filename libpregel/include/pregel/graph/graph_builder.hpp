@@ -29,14 +29,14 @@ struct GraphNeeds {
   bool push = true;       ///< arcs_from_slot too: cheap supersteps when few vertices send
   bool simple = false;    ///< without loops and repeats, whatever BuildOptions say: neighbours are a set
   bool out_edges = false; ///< out_edges too: for programs that read their edges
-  bool dense = false;     ///< most vertices send in most of many supersteps, and messages may be folded in any order
+  bool dense = false;     ///< most vertices send in most of many supersteps, which pays for making ArcSegments
 };
 
 /// How the arcs are kept that a superstep walks in which most vertices send.
 enum class ArcLayout {
-  automatic, ///< segments for programs that can use them, once messages outgrow a processor's own cache
+  automatic, ///< segments for programs that gain by them, once messages outgrow a processor's own cache
   rows,      ///< DistributedGraph::in_arcs alone
-  segments   ///< ArcSegments too, whatever the size
+  segments   ///< with GraphNeeds::dense: ArcSegments whatever the size, for every program with a combiner
 };
 
 /// How a graph is built from its edges.
@@ -47,7 +47,7 @@ struct BuildOptions {
   SelfLoops self_loops = SelfLoops::keep;   ///< edges from a vertex to itself
   MultiEdges multi_edges = MultiEdges::keep;        ///< edges that are listed several times
   ArcLayout layout = ArcLayout::automatic;          ///< for needs.dense; no result depends on it
-  std::uint32_t most_hubs = ArcSegments::kMostHubs; ///< of segments; a test takes fewer
+  std::uint32_t tile_side = ArcSegments::kTileSide; ///< of segments; a test takes a smaller power of two
   GraphNeeds needs = {};                            ///< of the programs that will run
 };
 

@@ -10,6 +10,8 @@
 #include <optional>
 #include <vector>
 
+#include "core/threads/batches.hpp"
+
 namespace pregel {
 
 /// Maps the ids that occur on a rank to ordinals. All members are local.
@@ -21,10 +23,20 @@ class IdIndex {
 
   /// Before finish(): notes that `id` occurs. Repeats are welcome.
   void insert(std::uint64_t id) {
-    if (dense_)
-      words_[id / 64].bits |= std::uint64_t{1} << (id % 64);
-    else
-      insert_sparse(id);
+    if (!dense_) return insert_sparse(id);
+    const std::uint64_t bit = std::uint64_t{1} << (id % 64);
+    if (std::uint64_t& bits = words_[id / 64].bits; (bits & bit) == 0) bits |= bit; // most ids are repeats: no write
+  }
+  /// Inserts id_at(i) for each i below `count`; faster than one by one.
+  template <class IdAt>
+  void insert_each(std::size_t count, IdAt id_at) {
+    if (dense_) {
+      core::in_batches(0, count, id_at, [words = words_.data()](std::size_t, std::uint64_t id) {
+        words[id / 64].bits |= std::uint64_t{1} << (id % 64);
+      });
+    } else {
+      for (std::size_t i = 0; i < count; ++i) insert_sparse(id_at(i));
+    }
   }
   /// Ends insertion and assigns ordinals. Returns the ids in ascending order. Throws core::Error beyond 2^32-2 ids.
   std::vector<std::uint64_t> finish();
@@ -79,5 +91,10 @@ class IdIndex {
   std::vector<Entry> table_; // a power of two, at most two thirds full
   std::size_t used_ = 0;
 };
+
+class EdgeBlocks;
+
+/// The ids at which `edges` begin or end, ascending, each once. Throws core::Error beyond 2^32-2 ids. Local.
+[[nodiscard]] std::vector<std::uint64_t> distinct_endpoints(const EdgeBlocks& edges);
 
 } // namespace pregel

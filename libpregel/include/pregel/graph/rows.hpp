@@ -4,6 +4,7 @@
 // reads 8 bytes an arc instead of 12, and gets the same doubles.
 #pragma once
 
+#include <algorithm>
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
@@ -88,6 +89,20 @@ class ArcWeights {
       wide_[a] = weight;
   }
 
+  /// Sets `count` weights from `a` on to those of `other` from `first` on; `other` keeps them alike, or has none.
+  void copy(std::uint64_t a, const ArcWeights& other, std::uint64_t first, std::size_t count) noexcept {
+    if (!other.narrow_.empty()) std::copy_n(other.narrow_.data() + first, count, narrow_.data() + a);
+    if (!other.wide_.empty()) std::copy_n(other.wide_.data() + first, count, wide_.data() + a);
+  }
+  /// The weights, to be set. `Real` is float if narrow(), else double.
+  template <class Real>
+  [[nodiscard]] Real* data() noexcept {
+    if constexpr (sizeof(Real) == sizeof(float))
+      return narrow_.data();
+    else
+      return wide_.data();
+  }
+
   /// Calls body(w) with something that w[a] reads fastest: floats, doubles, or ones if there are no weights.
   template <class Body>
   decltype(auto) visit(Body&& body) const {
@@ -117,9 +132,11 @@ struct Rows {
   [[nodiscard]] std::span<const Entry> row(std::size_t r) const noexcept {
     return {entries.data() + offsets[r], static_cast<std::size_t>(length(r))};
   }
-  /// Of an entry with its weight.
-  [[nodiscard]] std::size_t entry_bytes() const noexcept {
-    return sizeof(Entry) + (weights.empty() ? 0 : weights.narrow() ? sizeof(float) : sizeof(double));
+  /// Makes room for the entries that `offsets` say, and for weights if `like` has some, kept as there. Writes none.
+  void make_room(const ArcWeights& like) {
+    entries.resize(offsets.back());
+    weights.choose(like.narrow());
+    if (!like.empty()) weights.resize(offsets.back());
   }
   /// Memory reserved for the rows.
   [[nodiscard]] std::uint64_t bytes() const noexcept {

@@ -1,11 +1,11 @@
 // A growing list of edges that never moves what it holds and gives memory back while it is read: a vector would need
-// up to three times the memory when it grows.
+// up to three times the memory when it grows. An edge takes 8 bytes in a block whose ids are below 2^32, else 16.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
-#include <span>
 #include <utility>
 
 #include "core/threads/huge_vector.hpp"
@@ -16,7 +16,7 @@ namespace pregel {
 /// A list of edges in blocks, with or without weights. All members are local.
 class EdgeBlocks {
  public:
-  static constexpr std::size_t kEdgesPerBlock = std::size_t{1} << 18; ///< whose weights fill a huge page
+  static constexpr std::size_t kEdgesPerBlock = std::size_t{1} << 18; ///< which fill a huge page
 
   /// `weighted`: each edge carries a double.
   explicit EdgeBlocks(bool weighted = false) : weighted_(weighted) {}
@@ -34,11 +34,14 @@ class EdgeBlocks {
   /// Number of edges in all blocks.
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
 
+  /// No endpoint has a larger id; 0 for a list that never had an edge.
+  [[nodiscard]] std::uint64_t largest_id() const noexcept { return largest_id_; }
+
   /// Adds an edge at the end; `weight` is ignored in a list without weights.
-  void append(Edge edge, double weight = 1.0) {
+  [[gnu::always_inline]] void append(Edge edge, double weight = 1.0) {
     if (blocks_.empty() || blocks_.back().count == kEdgesPerBlock) add_block();
     Block& block = blocks_.back();
-    block.edges[block.count] = edge;
+    store(block, block.count, edge);
     if (weighted_) block.weights[block.count] = weight;
     ++block.count;
     ++size_;
@@ -48,59 +51,105 @@ class EdgeBlocks {
   void splice(EdgeBlocks&& other) {
     for (Block& block : other.blocks_) blocks_.push_back(std::move(block));
     size_ += std::exchange(other.size_, 0);
+    largest_id_ = std::max(largest_id_, other.largest_id_);
     other.blocks_.clear();
   }
 
   /// Another list of the same edges.
   [[nodiscard]] EdgeBlocks copy() const {
     EdgeBlocks copied(weighted_);
-    for (const Block& block : blocks_) {
-      copied.add_block();
-      Block& target = copied.blocks_.back();
-      std::copy_n(block.edges.data(), block.count, target.edges.data());
-      if (weighted_) std::copy_n(block.weights.data(), block.count, target.weights.data());
-      target.count = block.count;
-    }
-    copied.size_ = size_;
+    for_each([&](Edge edge, double weight) { copied.append(edge, weight); });
     return copied;
   }
 
-  /// Blocks that edges() and weights() can be asked for.
-  [[nodiscard]] std::size_t block_count() const noexcept { return blocks_.size(); }
-  /// The edges of a block, at most kEdgesPerBlock; valid until the block is dropped.
-  [[nodiscard]] std::span<Edge> edges(std::size_t block) noexcept {
-    return {blocks_[block].edges.data(), blocks_[block].count};
+  /// Calls visit(edge, weight) for each edge in order; the weight is 1 in a list without weights.
+  template <class Visit>
+  void for_each(Visit&& visit) const {
+    for (const Block& block : blocks_) {
+      for (std::size_t i = block.first; i < block.count; ++i) visit(block.edge(i), block.weight(i));
+    }
   }
-  /// The same, read only.
-  [[nodiscard]] std::span<const Edge> edges(std::size_t block) const noexcept {
-    return {blocks_[block].edges.data(), blocks_[block].count};
+  /// How far visit_some() has come; at first at the front.
+  struct Position {
+    std::size_t block = 0; ///< blocks that are done
+    std::size_t edge = 0;  ///< edges of the next one that are done
+  };
+  /// As for_each() for up to `most` edges from `at` on, which moves behind them. Returns whether edges are left.
+  template <class Visit>
+  bool visit_some(Position& at, std::size_t most, Visit&& visit) const {
+    if (at.block == blocks_.size()) return false;
+    const Block& block = blocks_[at.block];
+    const std::size_t begin = block.first + at.edge, end = begin + std::min(most, block.count - begin);
+    for (std::size_t i = begin; i < end; ++i) visit(block.edge(i), block.weight(i));
+    at = end == block.count ? Position{at.block + 1, 0} : Position{at.block, end - block.first};
+    return at.block < blocks_.size();
   }
-  /// Weights of a block's edges; empty when unweighted.
-  [[nodiscard]] std::span<const double> weights(std::size_t block) const noexcept {
-    return {blocks_[block].weights.data(), weighted_ ? blocks_[block].count : 0};
+  /// Replaces each edge by change(edge).
+  template <class Change>
+  void transform(Change&& change) {
+    largest_id_ = 0;
+    for (Block& block : blocks_) {
+      for (std::size_t i = block.first; i < block.count; ++i) store(block, i, change(block.edge(i)));
+    }
   }
-  /// Frees the first block.
-  void drop_front() {
-    size_ -= blocks_.front().count;
-    blocks_.pop_front();
+  /// Takes up to `most` edges from the front and calls visit(edge, weight) for each; frees a block that has become
+  /// empty. Returns whether edges are left.
+  template <class Visit>
+  bool consume(std::size_t most, Visit&& visit) {
+    if (blocks_.empty()) return false;
+    Position at;
+    visit_some(at, most, visit);
+    Block& block = blocks_.front();
+    size_ -= at.block == 0 ? at.edge : block.count - block.first;
+    block.first += at.edge;
+    if (at.block != 0) blocks_.pop_front();
+    return !blocks_.empty();
   }
 
  private:
+  /// The lower or the upper 32 bits of an edge's ids.
+  struct Halves {
+    std::uint32_t source, target;
+  };
   struct Block {
-    core::HugeArray<Edge> edges;
+    core::HugeArray<Halves> lower;
+    core::HugeArray<Halves> upper;   // empty while all are 0
     core::HugeArray<double> weights; // empty when unweighted
+    std::size_t first = 0;           // edges before it have been consumed
     std::size_t count = 0;
+
+    [[nodiscard]] Edge edge(std::size_t i) const noexcept {
+      const Halves high = upper.size() == 0 ? Halves{} : upper[i];
+      return {GlobalId{std::uint64_t{high.source} << 32 | lower[i].source},
+              GlobalId{std::uint64_t{high.target} << 32 | lower[i].target}};
+    }
+    [[nodiscard]] double weight(std::size_t i) const noexcept { return weights.size() == 0 ? 1.0 : weights[i]; }
   };
 
-  void add_block() {
+  [[gnu::always_inline]] void store(Block& block, std::size_t i, Edge edge) {
+    const std::uint64_t source = number(edge.source), target = number(edge.target);
+    largest_id_ = std::max(largest_id_, std::max(source, target));
+    if (block.upper.size() != 0 || (source | target) >> 32 != 0) store_upper(block, i, source, target);
+    block.lower[i] = {static_cast<std::uint32_t>(source), static_cast<std::uint32_t>(target)};
+  }
+  [[gnu::noinline]] static void store_upper(Block& block, std::size_t i, std::uint64_t source, std::uint64_t target) {
+    if (block.upper.size() == 0) {
+      block.upper = core::HugeArray<Halves>(kEdgesPerBlock);
+      std::fill_n(block.upper.data(), block.count, Halves{});
+    }
+    block.upper[i] = {static_cast<std::uint32_t>(source >> 32), static_cast<std::uint32_t>(target >> 32)};
+  }
+
+  [[gnu::noinline]] void add_block() {
     Block block;
-    block.edges = core::HugeArray<Edge>(kEdgesPerBlock);
+    block.lower = core::HugeArray<Halves>(kEdgesPerBlock);
     if (weighted_) block.weights = core::HugeArray<double>(kEdgesPerBlock);
     blocks_.push_back(std::move(block));
   }
 
   std::deque<Block> blocks_;
   std::size_t size_ = 0;
+  std::uint64_t largest_id_ = 0;
   bool weighted_;
 };
 

@@ -56,7 +56,7 @@ struct DigitGroup {
   std::uint64_t value;
 };
 
-[[nodiscard]] inline DigitGroup read_digits(const char* p) noexcept {
+[[nodiscard, gnu::always_inline]] inline DigitGroup read_digits(const char* p) noexcept {
   if constexpr (std::endian::native == std::endian::little) {
     std::uint64_t word = 0;
     std::memcpy(&word, p, sizeof word);
@@ -87,7 +87,7 @@ struct DigitGroup {
 } // namespace detail
 
 /// Reads the id at `p`: decimal digits, at most kLargestId, up to the end of the field. Returns the end, or null.
-[[nodiscard]] inline const char* parse_field(const char* p, std::uint64_t& id) noexcept {
+[[nodiscard, gnu::always_inline]] inline const char* parse_field(const char* p, std::uint64_t& id) noexcept {
   const detail::DigitGroup first = detail::read_digits(p);
   p += first.count;
   id = first.value;
@@ -112,7 +112,7 @@ struct DigitGroup {
 /// Reads the weight at `p`, in any notation of C's strtod (decimal or hexadecimal, with exponent, leading + or -),
 /// correctly rounded whatever the locale. Infinities, NaN and what overflows a double are refused; what underflows
 /// becomes a denormal or zero. Returns the end, or null.
-[[nodiscard]] inline const char* parse_weight(const char* p, double& weight) noexcept {
+[[nodiscard, gnu::always_inline]] inline const char* parse_weight(const char* p, double& weight) noexcept {
   // Up to 8 digits, a point, up to 7 digits: numerator and power of ten are exact doubles, so one division rounds once.
   const detail::DigitGroup whole = detail::read_digits(p);
   if (whole.count != 0) {

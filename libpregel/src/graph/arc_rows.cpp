@@ -1,0 +1,169 @@
+// From sorted arcs to the rows of the graph. Tables by vertex outgrow the cache with the graph: loops that read one in
+// random order prefetch.
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <type_traits>
+#include <vector>
+
+#include "build_steps.hpp"
+#include "core/threads/batches.hpp"
+
+namespace pregel {
+namespace {
+
+/// Fills graph.in_arcs for vertices begin .. end-1, from `first` on.
+void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, std::uint32_t begin, std::uint32_t end,
+               std::uint64_t first, DistributedGraph& graph) {
+  constexpr std::uint32_t kRowsAhead = 8;
+  Rows<Slot>& rows = graph.in_arcs;
+  Slot* const entries = rows.entries.data();
+  std::uint64_t last = first;
+  for (std::uint32_t v = begin; v < end; ++v) {
+    if (end - v > 2 * kRowsAhead) {
+      __builtin_prefetch(&sorted.offsets[ordinals.ordinal_of_slot[v + 2 * kRowsAhead]]);
+      __builtin_prefetch(sorted.entries.data() + sorted.offsets[ordinals.ordinal_of_slot[v + kRowsAhead]]);
+    }
+    const std::uint32_t o = ordinals.ordinal_of_slot[v];
+    const std::span<const std::uint32_t> row = sorted.row(o);
+    std::ranges::transform(row, entries + last, [](std::uint32_t ordinal) { return Slot{ordinal}; });
+    rows.weights.copy(last, sorted.weights, sorted.offsets[o], row.size());
+    last += row.size();
+  }
+  const std::uint32_t* const slot_of = graph.slot_of_ordinal.data();
+  for (std::uint64_t a = first; a < last; ++a) { // the entries are still ordinals
+    __builtin_prefetch(slot_of + index(entries[std::min(a + core::kPrefetchDistance, last - 1)]));
+    entries[a] = Slot{slot_of[index(entries[a])]};
+  }
+}
+
+/// Fills rows by sender from rows by target. Writing each arc to its row at once would miss the cache every time. So
+/// arcs are first dealt to a few hundred bands of rows, each written from its front, and then each band is brought into
+/// order within the cache.
+class Transposition {
+ public:
+  /// `rows` have their offsets, and room.
+  explicit Transposition(Rows<LocalId>& rows) : rows_(rows), senders_(rows.entries.size()) {
+    const std::size_t slots = rows.offsets.size() - 1;
+    const std::uint64_t enough_arcs = std::max<std::uint64_t>(32768, rows.entries.size() / 512);
+    for (std::size_t s = 0; s < slots; s += kStep) {
+      if (s % kWidest == 0 || rows.offsets[s] - rows.offsets[bounds_.back()] >= enough_arcs) bounds_.push_back(s);
+      band_of_.push_back(static_cast<std::uint32_t>(bounds_.size() - 1));
+    }
+    bounds_.push_back(slots);
+  }
+
+  /// `weights` are those of `in`, as ArcWeights::visit() gives them.
+  template <class Weights>
+  void fill(const Rows<Slot>& in, Weights weights) {
+    constexpr bool kWeighted = std::is_pointer_v<Weights>;
+    using Real = std::remove_cvref_t<decltype(weights[0])>;
+    LocalId* const targets = rows_.entries.data();
+    [[maybe_unused]] Real* const new_weights = rows_.weights.data<Real>();
+    deal(in, [=](std::uint64_t place, LocalId target, [[maybe_unused]] std::uint64_t a) {
+      targets[place] = target;
+      if constexpr (kWeighted) new_weights[place] = weights[a];
+    });
+    std::vector<LocalId> band_targets;
+    std::vector<Real> band_weights;
+    for (std::size_t band = 0; band + 1 < bounds_.size(); ++band) {
+      const std::uint64_t begin = rows_.offsets[bounds_[band]], end = rows_.offsets[bounds_[band + 1]];
+      band_targets.assign(targets + begin, targets + end);
+      if constexpr (kWeighted) band_weights.assign(new_weights + begin, new_weights + end);
+      order(band, [&](std::uint64_t a, std::uint64_t place) {
+        targets[place] = band_targets[a - begin];
+        if constexpr (kWeighted) new_weights[place] = band_weights[a - begin];
+      });
+    }
+  }
+
+ private:
+  static constexpr std::size_t kStep = 64;      // bands begin at multiples of it
+  static constexpr std::size_t kWidest = 65536; // and at all multiples of this: 16 bits name a row of a band
+
+  /// Calls put(place, target, arc) with the next place in the band of each arc's sender.
+  template <class Put>
+  void deal(const Rows<Slot>& in, Put put) {
+    next_.clear();
+    for (const std::size_t slot : bounds_) next_.push_back(rows_.offsets[slot]);
+    const Slot* const from = in.entries.data();
+    for (std::uint32_t v = 0; v + std::size_t{1} < in.offsets.size(); ++v) {
+      core::in_batches(
+          in.offsets[v], in.offsets[v + std::size_t{1}],
+          [from, band_of = band_of_.data()](std::size_t a) { return band_of[index(from[a]) / kStep]; },
+          [next = next_.data()](std::size_t band) { return next[band]++; },
+          [=, senders = senders_.data()](std::size_t a, std::uint64_t place) {
+            senders[place] = static_cast<std::uint16_t>(index(from[a]));
+            put(place, LocalId{v}, a);
+          });
+    }
+  }
+
+  /// Calls move(a, place) for each arc that was dealt to a band, with the next place in its row.
+  template <class Move>
+  void order(std::size_t band, Move move) {
+    next_.assign(&rows_.offsets[bounds_[band]], &rows_.offsets[bounds_[band + 1]]);
+    core::in_batches(
+        next_.front(), rows_.offsets[bounds_[band + 1]],
+        [senders = senders_.data(), first = bounds_[band] % kWidest](std::size_t a) { return senders[a] - first; },
+        [next = next_.data()](std::size_t row) { return next[row]++; }, move);
+  }
+
+  Rows<LocalId>& rows_;
+  core::UntouchedVector<std::uint16_t> senders_; // beside rows_.entries: the low bits of the sender's slot
+  std::vector<std::size_t> bounds_;              // the first slot of each band; one more at the end
+  std::vector<std::uint32_t> band_of_;           // by slot / kStep
+  std::vector<std::uint64_t> next_;              // where each band, or each row of one, goes on
+};
+
+} // namespace
+
+void count_uses(const Rows<std::uint32_t>& sorted, Ordinals& ordinals) {
+  ordinals.uses = core::lookup_table<std::uint32_t>(ordinals.ids.size());
+  std::uint32_t* const uses = ordinals.uses.data();
+  const std::span<const std::uint32_t> sources = sorted.entries;
+  const auto source = [=](std::size_t a) {
+    __builtin_prefetch(uses + sources[std::min(a + core::kPrefetchDistance, sources.size() - 1)]);
+    return sources[a];
+  };
+  core::in_batches(0, sources.size(), source, [&](std::size_t, std::uint32_t o) {
+    if (++uses[o] == 0) throw_degree_too_large(ordinals.ids[o]);
+  });
+}
+
+ThreadRanges fill_in_arcs(Rows<std::uint32_t>&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
+                          DistributedGraph& graph) {
+  const Rows<std::uint32_t> sorted = std::move(arcs);
+  std::vector<std::uint64_t> offsets(graph.local_count + std::size_t{1});
+  for (std::size_t v = 0; v < graph.local_count; ++v)
+    offsets[v + 1] = offsets[v] + sorted.length(ordinals.ordinal_of_slot[v]);
+  ThreadRanges ranges(offsets, team.size());
+  Rows<Slot>& rows = graph.in_arcs;
+  rows.offsets.resize(offsets.size());
+  rows.offsets[0] = 0;
+  ranges.fixed(team, [&](int, std::uint32_t begin, std::uint32_t end) {
+    std::copy(offsets.begin() + begin + 1, offsets.begin() + end + 1, rows.offsets.begin() + begin + 1);
+  });
+  std::vector<std::uint64_t>().swap(offsets);
+  rows.make_room(sorted.weights);
+  ranges.fixed(team, [&](int, std::uint32_t begin, std::uint32_t end) {
+    fill_rows(sorted, ordinals, begin, end, rows.offsets[begin], graph);
+  });
+  return ranges;
+}
+
+void fill_arcs_from_slots(const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph) {
+  const Rows<Slot>& in = graph.in_arcs;
+  Rows<LocalId>& rows = graph.arcs_from_slot;
+  rows.offsets.assign(ordinals.size() + 1, 0);
+  for (std::size_t s = 0; s < ordinals.size(); ++s)
+    rows.offsets[s + 1] = rows.offsets[s] + ordinals.uses[ordinals.ordinal_of_slot[s]];
+  rows.make_room(in.weights);
+  // Every thread walks every row: no page has an owner, so all domains get some.
+  const std::vector<std::size_t> shares = core::even_bounds(in.entries.size(), team.size());
+  core::first_touch(team, rows.entries.data(), std::span<const std::size_t>(shares));
+  in.weights.visit([&](auto weights) { Transposition(rows).fill(in, weights); });
+}
+
+} // namespace pregel
