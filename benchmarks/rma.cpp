@@ -4,7 +4,7 @@
 //
 // Rank 0 is the server and does what a server does: look into its mailboxes and let MPI progress. All other ranks are
 // workers that make the same call at the same time (with two ranks: one worker, no contention; with one rank, the
-// server works itself). The contestants of a size take turns, call by call and in a random order, so that a
+// server works itself). The candidates of a size take turns, call by call and in a random order, so that a
 // machine that is disturbed disturbs all of them; shown are medians of the slowest worker's time, and the median of the
 // ratio to the bare call of the same turn.
 //
@@ -58,7 +58,7 @@ std::optional<Options> parse_options(const core::Communicator& comm, int argc, c
   const CLI::AsSizeValue size(false);
   app.add_option("--min", options.min_bytes, "Smallest vector in bytes; K and M are powers of 1024")->transform(size);
   app.add_option("--max", options.max_bytes, "Largest vector")->transform(size);
-  app.add_option("--repetitions", options.repetitions, "Calls of each contestant; 0: from 11 to 201, by size");
+  app.add_option("--repetitions", options.repetitions, "Calls of each candidate; 0: from 11 to 201, by size");
   app.add_option("--json", options.json, "Write the results to this file");
   app.add_flag("--quiet", options.quiet, "No table");
   if (drivers::answers_itself(comm, app, argc, argv)) return std::nullopt;
@@ -116,7 +116,7 @@ struct Subjects {
   std::int64_t ticket = 0;
 };
 
-struct Contestant {
+struct Candidate {
   std::string name;
   std::size_t reference; ///< index of the bare call that it is compared with
   std::function<void(Subjects&)> call;
@@ -127,7 +127,7 @@ void flush(const Subjects& s) {
   MPI_Win_flush(kServer, s.bare.handle);
 }
 
-std::vector<Contestant> contestants(std::size_t worker, bool serves, const std::function<void(Subjects&)>& serve) {
+std::vector<Candidate> candidates(std::size_t worker, bool serves, const std::function<void(Subjects&)>& serve) {
   const auto accumulate = [](Subjects& s) {
     MPI_Accumulate(s.out.data(), s.count, MPI_FLOAT, kServer, 0, s.count, MPI_FLOAT, MPI_SUM, s.bare.handle);
     flush(s);
@@ -199,7 +199,7 @@ std::vector<std::size_t> shuffled(std::size_t count, std::uint64_t turn) {
 
 /// One worker's turns; the times are those of the slowest worker. Collective over `workers`.
 std::vector<std::vector<double>> take_turns(const core::Communicator& workers, Subjects& subjects,
-                                            const std::vector<Contestant>& all, std::size_t repetitions) {
+                                            const std::vector<Candidate>& all, std::size_t repetitions) {
   constexpr std::size_t kWarmUp = 3;
   std::vector<std::vector<double>> times(all.size());
   for (std::size_t turn = 0; turn < repetitions + kWarmUp; ++turn) {
@@ -215,7 +215,7 @@ std::vector<std::vector<double>> take_turns(const core::Communicator& workers, S
   return times;
 }
 
-std::vector<Result> results_of(const std::vector<Contestant>& all, const std::vector<std::vector<double>>& times,
+std::vector<Result> results_of(const std::vector<Candidate>& all, const std::vector<std::vector<double>>& times,
                                std::size_t bytes) {
   std::vector<Result> results;
   for (std::size_t c = 0; c < all.size(); ++c) {
@@ -270,7 +270,7 @@ core::ExitCode run(const core::Communicator& world, const Options& options) {
   const auto workers = static_cast<std::size_t>(std::max(world.size() - 1, 1));
   const core::Communicator group = world.split(works ? 1 : 0, world.rank());
   const bool speaks = works && group.rank() == 0;
-  const auto all = contestants(works ? static_cast<std::size_t>(group.rank()) : 0, serves, serve);
+  const auto all = candidates(works ? static_cast<std::size_t>(group.rank()) : 0, serves, serve);
   std::vector<Result> results;
   if (speaks && !options.quiet) {
     fmt::print("# {} worker{}, one server, float; one-sided component: {}\n{:>11} {:<20} {:>11} {:>8} {:>9}\n", workers,

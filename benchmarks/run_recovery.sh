@@ -6,7 +6,7 @@
 # Checkpoints: PageRank states of kron:scale=S (default 20) on 2 ranks, each beside a `dd conv=fsync` of as many bytes to
 # the same disk in the same minute. Recovery: kron:scale=R (default 18) on 4 ranks, one of which is killed, from the disk
 # and from a partner's memory; through scripts/drills/with_openmpi5.sh where this machine's MPI has no ULFM. DIR is where
-# checkpoints go (default: below build/). Exit code 1 when a budget of DESIGN.md section 6 is missed or a run fails.
+# checkpoints go (default: below build/). Exit code 1 when a budget of recovery_table.py is missed or a run fails.
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 

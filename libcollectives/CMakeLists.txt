@@ -11,4 +11,4 @@ target_link_libraries(superstep_collectives
   PUBLIC superstep_core
   PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
 # The table of algorithms stays an object of its own: a program can be linked with another one.
-superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(algorithm|fingerprint)[.]cpp")
+superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(algorithm|call_signature)[.]cpp")

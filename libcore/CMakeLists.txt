@@ -3,7 +3,7 @@ add_library(superstep_core STATIC ${superstep_core_sources})
 add_library(Superstep::core ALIAS superstep_core)
 set_target_properties(superstep_core PROPERTIES EXPORT_NAME core)
 
-# What every metrics file says about the build (core/metrics.hpp). The commit is that of configuring.
+# What every metrics file records about the build (core/run/metrics.hpp). The commit is that of configuring.
 set(SUPERSTEP_COMMIT "unknown")
 find_package(Git QUIET)
 if(GIT_FOUND)

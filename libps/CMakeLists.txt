@@ -15,7 +15,7 @@ set_source_files_properties(src/update/update_rule.cpp PROPERTIES COMPILE_OPTION
 # GCC 12 takes the deliberately undefined registers of its own AVX-512 intrinsics, which Eigen uses in a native build,
 # for a mistake (GCC bug 105593, mended in 13).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  set_source_files_properties(${CMAKE_CURRENT_SOURCE_DIR}/src/models/products.cpp PROPERTIES
+  set_source_files_properties(${CMAKE_CURRENT_SOURCE_DIR}/src/models/layers/products.cpp PROPERTIES
     COMPILE_OPTIONS -Wno-maybe-uninitialized)
 endif()
 # The table of strategies stays an object of its own: a program can be linked with another one.

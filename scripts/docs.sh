@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the API reference from the public headers: build/docs/html/index.html. Needs doxygen.
+# Makes the API reference from the public headers: build/docs/html/index.html. Needs doxygen; its theme is doxygen-awesome-css.
 #
 #   scripts/docs.sh
 #
@@ -23,6 +23,8 @@ if ! command -v doxygen >/dev/null 2>&1; then
 fi
 cd "$repository"
 mkdir -p build/docs
+theme=/usr/share/doxygen-awesome-css/doxygen-awesome.css
+[ -f "$theme" ] || say "API reference: without its theme, as doxygen-awesome-css is not installed"
 log=build/docs/warnings.log
 cat >build/docs/start.md <<'MARKDOWN'
 # Superstep
@@ -40,6 +42,7 @@ MARKDOWN
 {
   cat docs/Doxyfile
   echo "WARN_LOGFILE = $log"
+  if [ -f "$theme" ]; then echo "HTML_EXTRA_STYLESHEET = $theme"; fi
 } | doxygen - >/dev/null
 found=$(grep -c 'warning:' "$log" || true)
 say "API reference: build/docs/html/index.html"

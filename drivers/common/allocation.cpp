@@ -1,5 +1,5 @@
-// The programs' operator new: that of the standard library, but its failure says how much was asked for. Only programs
-// may have one, so it is in none of the libraries. Sanitizers bring their own.
+// The programs' operator new: that of the standard library, but its failure states how much was asked for. Only
+// programs may have one, so it is in none of the libraries. Sanitizers bring their own.
 #include <cstdlib>
 #include <new>
 

@@ -22,8 +22,8 @@ namespace {
   throw core::InputError("--old-ids: vertices keep their ids here; it goes with --relabel degree");
 }
 
-/// For an option that says something which files in the format `asked_for` do not have; `choice` is true for formats
-/// that have it.
+/// For an option that specifies something which files in the format `asked_for` do not have; `choice` is true for
+/// formats that have it.
 [[noreturn]] void refuse_choice(std::string_view option, bool pregel::FormatChoices::*choice,
                                 const std::string& asked_for) {
   std::vector<std::string> names;

@@ -22,7 +22,7 @@ struct GraphFileOptions {
 
   /// Something is said that only a file can have. --vertices, which not every program has, is left out.
   [[nodiscard]] bool describe_file() const;
-  /// What the user says of the direction.
+  /// The direction that the user has given.
   [[nodiscard]] std::optional<bool> asked_direction() const;
 };
 
@@ -38,7 +38,7 @@ void check_graph_file_options(const GraphFileOptions& options, bool numbers_from
 /// The same for its properties, NAME.properties. Local.
 [[nodiscard]] std::string properties_beside(const std::string& graph);
 
-/// What is added to the line that tells of a loaded graph: pregel::describe_guesses(), if it is not empty. Local.
+/// What is added to the line about a loaded graph: pregel::describe_guesses(), if it is not empty. Local.
 [[nodiscard]] std::string tell_guesses(const std::string& guessed);
 
 /// What the options make of `graph`, or without one of `generator`. `numbers_from_one`: vertices without names must be

@@ -1,5 +1,5 @@
-// graphgen SPEC --output FILE writes a generated graph, in the format that the file's name tells. The file is the graph
-// that `pregel ALGORITHM --generate SPEC` works on, cleaned in the same way.
+// graphgen SPEC --output FILE writes a generated graph, in the format that the file's name determines. The file is the
+// graph that `pregel ALGORITHM --generate SPEC` works on, cleaned in the same way.
 //
 // graphgen --convert IN OUT writes the graph of a file in another format, cleaned and prepared as the options say.
 //
@@ -47,7 +47,8 @@ struct Options : drivers::GraphFileOptions {
 };
 
 constexpr const char* kDescription =
-    "Writes a generated graph, or with --convert the graph of a file. The name of the file written tells the format\n"
+    "Writes a generated graph, or with --convert the graph of a file. The name of the file written determines the "
+    "format\n"
     "(see the end); names that tell nothing get `u v` or `u v weight` a line, ascending, undirected edges once (u <= "
     "v).\n"
     "SPEC is one of\n"

@@ -177,7 +177,7 @@ void in_words_of(const std::string& then, F&& check) {
   }
 }
 
-/// `first` as far as it means something to `algorithm`: what a --then says nothing about.
+/// `first` as far as it means something to `algorithm`: the defaults of a --then.
 AlgorithmChoice inherited(const AlgorithmChoice& first, const pregel::Algorithm& algorithm) {
   AlgorithmChoice choice = first;
   choice.output = choice.trace = choice.trace_vertices = {};

@@ -42,7 +42,7 @@ struct AlgorithmChoice {
 /// Adds the algorithm's name and its options.
 void add_algorithm_options(CLI::App& app, AlgorithmChoice& choice);
 
-/// A --then: its own words over what the command line says of `first`. `job` is the parser of the command line.
+/// A --then: its own words over what the command line specifies for `first`. `job` is the parser of the command line.
 /// InputError, with the words, for what is unknown, malformed or of the whole job. Local.
 [[nodiscard]] AlgorithmChoice parse_then(const std::string& text, const AlgorithmChoice& first, const CLI::App& job);
 

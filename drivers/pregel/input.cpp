@@ -79,7 +79,7 @@ pregel::GlobalId parse_id(const AlgorithmChoice& o, const Source& source) {
 
 /// Numbers are known before the graph is.
 void parse_ids(const PregelOptions& o, const AlgorithmChoice& choice, std::vector<Source>& sources) {
-  const bool graph_is_given = !o.graph.empty() || !o.generate.empty(); // a stored graph says itself what its ids are
+  const bool graph_is_given = !o.graph.empty() || !o.generate.empty(); // a stored graph records what its ids are
   if (o.ids != "number" || !graph_is_given) return;
   std::erase_if(sources, [](const Source& source) { return source.is_comment; });
   for (Source& source : sources) source.id = parse_id(choice, source);

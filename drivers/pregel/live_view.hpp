@@ -15,7 +15,7 @@
 #include "pregel/checkpoint/stored_graph.hpp"
 #include "pregel/engine/rank_times.hpp"
 #include "pregel/engine/run_observer.hpp"
-#include "pregel/job/recoveries.hpp"
+#include "pregel/job/recovery_log.hpp"
 
 namespace drivers {
 

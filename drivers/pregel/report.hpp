@@ -1,4 +1,4 @@
-// What pregel tells of an algorithm that has run: on the screen, and in the metrics.
+// The report on an algorithm that has run: on the screen, and in the metrics.
 #pragma once
 
 #include <cstdint>
@@ -35,7 +35,7 @@ struct NamedPath {
   std::string source, target;
   std::vector<std::string> vertices; ///< source and target included
   std::vector<double> weights;       ///< of the edge that leads to each vertex but the first
-  std::optional<double> length;      ///< what the algorithm says of the target; only with vertices
+  std::optional<double> length;      ///< the algorithm's result for the target; only with vertices
 
   /// The lines to print: a vertex each, with the weight of the edge that leads to it if the graph has weights.
   [[nodiscard]] std::vector<std::string> lines(bool weighted) const;

@@ -1,4 +1,4 @@
-// What a pregel job says of itself while it runs (core/status.hpp): which phase it is in, and how much there is to do.
+// The status of a pregel job while it runs (core/run/status.hpp): which phase it is in, and how much there is to do.
 #pragma once
 
 #include <cstddef>

@@ -6,7 +6,7 @@
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/session.hpp"
-#include "pregel/job/recoveries.hpp"
+#include "pregel/job/recovery_log.hpp"
 
 namespace drivers {
 namespace {

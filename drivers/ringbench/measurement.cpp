@@ -37,18 +37,18 @@ double traffic_factor(Collective collective, int ranks) noexcept {
 }
 
 struct Measuring::Entrant {
-  Contestant* contestant;
+  Candidate* candidate;
   Job job;
   double seconds = 0; ///< of a call, roughly
   int calls = 1;      ///< in a sample
   std::vector<double> samples{};
   std::size_t errors = 0;
-  std::optional<Traffic> traffic{}; ///< of one call
+  std::optional<SentVolume> traffic{}; ///< of one call
 };
 
 Measuring::Measuring(const core::Communicator& world, const Options& options,
-                     std::span<const std::unique_ptr<Contestant>> contestants)
-    : world_(world), options_(options), contestants_(contestants), vectors_(options, world.rank(), world.size()) {
+                     std::span<const std::unique_ptr<Candidate>> candidates)
+    : world_(world), options_(options), candidates_(candidates), vectors_(options, world.rank(), world.size()) {
   const std::size_t element = collectives::element_bytes(options.type), longest = counts_of(options).back();
   core::agree(world, [&] {
     if (!options.in_place) input_.resize(vectors_.input_count(longest) * element);
@@ -58,8 +58,8 @@ Measuring::Measuring(const core::Communicator& world, const Options& options,
 
 std::vector<Measurement> Measuring::measure(std::size_t count) {
   std::vector<Entrant> entrants;
-  for (const auto& contestant : contestants_) {
-    if (contestant->can_take(count)) entrants.push_back({contestant.get(), job_for(*contestant, count)});
+  for (const auto& candidate : candidates_) {
+    if (candidate->can_take(count)) entrants.push_back({candidate.get(), job_for(*candidate, count)});
   }
   if (!options_.in_place) vectors_.fill_input(input_.data(), count);
   for (Entrant& entrant : entrants) {
@@ -70,9 +70,9 @@ std::vector<Measurement> Measuring::measure(std::size_t count) {
   return conclude(entrants);
 }
 
-Job Measuring::job_for(const Contestant& contestant, std::size_t count) {
+Job Measuring::job_for(const Candidate& candidate, std::size_t count) {
   if (!options_.in_place) return {input_.data(), output_.data(), count};
-  std::byte* const data = contestant.memory() != nullptr ? contestant.memory() : output_.data();
+  std::byte* const data = candidate.memory() != nullptr ? candidate.memory() : output_.data();
   return {data, data, count};
 }
 
@@ -85,19 +85,19 @@ void Measuring::prepare(const Job& job) const {
 }
 
 /// This rank's seconds of a call. Collective.
-double Measuring::time(Contestant& contestant, const Job& job, int calls) const {
+double Measuring::time(Candidate& candidate, const Job& job, int calls) const {
   core::barrier(world_);
   const core::Stopwatch watch;
-  for (int call = 0; call < calls; ++call) contestant.run(job);
+  for (int call = 0; call < calls; ++call) candidate.run(job);
   return watch.seconds() / calls;
 }
 
 void Measuring::verify_once(Entrant& entrant) {
   prepare(entrant.job);
-  const std::optional<Traffic> before = entrant.contestant->traffic();
-  entrant.seconds = time(*entrant.contestant, entrant.job, 1);
-  if (const std::optional<Traffic> after = entrant.contestant->traffic())
-    entrant.traffic = Traffic{after->bytes_sent - before->bytes_sent, after->steps - before->steps};
+  const std::optional<SentVolume> before = entrant.candidate->traffic();
+  entrant.seconds = time(*entrant.candidate, entrant.job, 1);
+  if (const std::optional<SentVolume> after = entrant.candidate->traffic())
+    entrant.traffic = SentVolume{after->bytes_sent - before->bytes_sent, after->steps - before->steps};
   entrant.errors = vectors_.errors(entrant.job.output, entrant.job.count);
 }
 
@@ -106,10 +106,10 @@ void Measuring::verify_once(Entrant& entrant) {
 void Measuring::calibrate(Entrant& entrant) const {
   constexpr int kFew = 10;
   constexpr double kShort = 1e-3;
-  for (int call = 0; call < options_.warmup; ++call) entrant.seconds = time(*entrant.contestant, entrant.job, 1);
+  for (int call = 0; call < options_.warmup; ++call) entrant.seconds = time(*entrant.candidate, entrant.job, 1);
   entrant.seconds = core::all_reduce_value(world_, entrant.seconds, core::Reduce::max);
   if (options_.warmup > 0 && entrant.seconds < kShort)
-    entrant.seconds = core::all_reduce_value(world_, time(*entrant.contestant, entrant.job, kFew), core::Reduce::max);
+    entrant.seconds = core::all_reduce_value(world_, time(*entrant.candidate, entrant.job, kFew), core::Reduce::max);
   if (options_.in_place && options_.check) return;
   entrant.calls = static_cast<int>(std::clamp(kSampleSeconds / entrant.seconds, 1.0, double{kMostCalls}));
 }
@@ -129,7 +129,7 @@ void Measuring::compete(std::span<Entrant> entrants) const {
       // Another one begins each round, so that none always follows the same one.
       Entrant& entrant = entrants[(turn + static_cast<std::size_t>(round)) % entrants.size()];
       if (options_.check) prepare(entrant.job);
-      entrant.samples.push_back(time(*entrant.contestant, entrant.job, entrant.calls));
+      entrant.samples.push_back(time(*entrant.candidate, entrant.job, entrant.calls));
       if (options_.check) entrant.errors += vectors_.errors(entrant.job.output, entrant.job.count);
     }
   }
@@ -137,12 +137,12 @@ void Measuring::compete(std::span<Entrant> entrants) const {
 }
 
 std::vector<Measurement> Measuring::conclude(std::span<Entrant> entrants) const {
-  const auto mpi = std::ranges::find_if(entrants, [](const Entrant& one) { return one.contestant->name() == kMpi; });
+  const auto mpi = std::ranges::find_if(entrants, [](const Entrant& one) { return one.candidate->name() == kMpi; });
   std::vector<Measurement> measurements;
   for (const Entrant& entrant : entrants) {
     Measurement m;
-    m.algorithm = entrant.contestant->name();
-    m.runs_as = entrant.contestant->runs_as(entrant.job.count);
+    m.algorithm = entrant.candidate->name();
+    m.runs_as = entrant.candidate->runs_as(entrant.job.count);
     m.count = entrant.job.count;
     m.bytes = m.count * collectives::element_bytes(options_.type);
     m.median = median_of(entrant.samples);

@@ -1,4 +1,4 @@
-// Timing: contestants take turns, round by round, so that what disturbs the machine meets them all alike and a ratio
+// Timing: candidates take turns, round by round, so that what disturbs the machine meets them all alike and a ratio
 // can be formed within a round. A call takes as long as its slowest rank, each rank counting from its own start after a
 // barrier. Calls that are too short for a clock are timed several in a row.
 #pragma once
@@ -10,14 +10,14 @@
 #include <string>
 #include <vector>
 
-#include "contestant.hpp"
+#include "candidate.hpp"
 #include "core/mpi/communicator.hpp"
 #include "options.hpp"
 #include "test_vectors.hpp"
 
 namespace ringbench {
 
-/// One contestant at one size; the same on all ranks.
+/// One candidate at one size; the same on all ranks.
 struct Measurement {
   std::string algorithm, runs_as;
   std::size_t count = 0, bytes = 0;
@@ -34,21 +34,21 @@ struct Measurement {
 /// Bytes that cross a link for one byte of the vector: 2(m-1)/m, or half of that.
 [[nodiscard]] double traffic_factor(Collective collective, int ranks) noexcept;
 
-/// The buffers that all contestants share, and one size after the other.
+/// The buffers that all candidates share, and one size after the other.
 class Measuring {
  public:
   Measuring(const core::Communicator& world, const Options& options,
-            std::span<const std::unique_ptr<Contestant>> contestants);
+            std::span<const std::unique_ptr<Candidate>> candidates);
 
   /// Collective.
   [[nodiscard]] std::vector<Measurement> measure(std::size_t count);
 
  private:
-  struct Entrant; ///< a contestant and what has been seen of it at the present size
+  struct Entrant; ///< a candidate and what has been seen of it at the present size
 
-  [[nodiscard]] Job job_for(const Contestant& contestant, std::size_t count);
+  [[nodiscard]] Job job_for(const Candidate& candidate, std::size_t count);
   void prepare(const Job& job) const;
-  [[nodiscard]] double time(Contestant& contestant, const Job& job, int calls) const;
+  [[nodiscard]] double time(Candidate& candidate, const Job& job, int calls) const;
   void verify_once(Entrant& entrant);
   void calibrate(Entrant& entrant) const;
   [[nodiscard]] bool goes_on(int done, double seconds) const;
@@ -57,7 +57,7 @@ class Measuring {
 
   const core::Communicator& world_;
   const Options& options_;
-  std::span<const std::unique_ptr<Contestant>> contestants_;
+  std::span<const std::unique_ptr<Candidate>> candidates_;
   TestVectors vectors_;
   std::vector<std::byte> input_, output_;
 };

@@ -38,9 +38,9 @@ double load_average() {
 }
 
 void print_head(const Options& options, const Circumstances& where, std::span<const std::string> remarks) {
-  const collectives::Topology& topology = where.topology;
+  const collectives::NodeLayout& node_layout = where.node_layout;
   fmt::print("# {}, {} ranks on {} node{}, {} {}, {}, load {:.1f}; bandwidths in GB/s\n", name_of(options.collective),
-             topology.ranks, topology.nodes, topology.nodes == 1 ? "" : "s", name_of(options.type),
+             node_layout.ranks, node_layout.nodes, node_layout.nodes == 1 ? "" : "s", name_of(options.type),
              options.collective == Collective::all_gather ? "" : collectives::name_of(options.operation),
              place_of(options), where.load);
   for (const std::string& remark : remarks) fmt::print("# {}\n", remark);
@@ -62,19 +62,19 @@ void print_rows(const Options& options, int ranks, std::span<const Measurement> 
 }
 
 void write_json_report(const Options& options, const Circumstances& where, std::span<const Measurement> measurements) {
-  const collectives::Topology& topology = where.topology;
+  const collectives::NodeLayout& node_layout = where.node_layout;
   nlohmann::json document;
   document["op"] = name_of(options.collective);
   document["operation"] = collectives::name_of(options.operation);
   document["place"] = place_of(options);
   document["topology"] = {
-      {"ranks", topology.ranks}, {"nodes", topology.nodes}, {"shared_memory", topology.shared_memory}};
+      {"ranks", node_layout.ranks}, {"nodes", node_layout.nodes}, {"shared_memory", node_layout.shared_memory}};
   document["results"] = nlohmann::json::array();
   for (const Measurement& m : measurements) {
     const double bandwidth = m.algorithm_bandwidth();
     nlohmann::json row{{"algorithm", m.algorithm},
                        {"runs_as", m.runs_as},
-                       {"ranks", topology.ranks},
+                       {"ranks", node_layout.ranks},
                        {"bytes", m.bytes},
                        {"count", m.count},
                        {"type", name_of(options.type)},
@@ -84,7 +84,7 @@ void write_json_report(const Options& options, const Circumstances& where, std::
                        {"rounds", m.rounds},
                        {"calls_in_a_round", m.calls_in_a_round},
                        {"algbw", bandwidth},
-                       {"busbw", bandwidth * traffic_factor(options.collective, topology.ranks)},
+                       {"busbw", bandwidth * traffic_factor(options.collective, node_layout.ranks)},
                        {"errors", m.errors}};
     row["times_mpi"] = m.times_mpi ? nlohmann::json(*m.times_mpi) : nlohmann::json();
     row["bytes_sent"] = m.bytes_sent.empty() ? nlohmann::json() : nlohmann::json(most(m.bytes_sent));

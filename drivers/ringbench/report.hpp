@@ -15,7 +15,7 @@ namespace ringbench {
 
 /// Where and how it was measured.
 struct Circumstances {
-  collectives::Topology topology;
+  collectives::NodeLayout node_layout;
   double load = 0; ///< processes that wanted a processor in the minute before; a reader of times must know
   std::string command_line;
 };
@@ -30,7 +30,7 @@ void write_json_report(const Options& options, const Circumstances& where, std::
 void write_csv_report(const Options& options, int ranks, std::span<const Measurement> measurements);
 
 /// Adds what was fastest at each size to the table at `path`, which may exist.
-void write_tuning(const std::string& path, const Options& options, const collectives::Topology& topology,
+void write_tuning(const std::string& path, const Options& options, const collectives::NodeLayout& node_layout,
                   std::span<const Measurement> measurements);
 
 /// Reads the table at `path` if there is one, to refuse what is no table before anything is measured.

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "contestant.hpp"
+#include "candidate.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/runtime.hpp"
@@ -45,9 +45,10 @@ core::ExitCode run(const core::Communicator& world, const Options& options, cons
   core::require_available(world, ringbench::buffer_bytes(options), fmt::format("--max {}", options.max_bytes));
   if (options.tuning) core::require_same_file(world, *options.tuning);
   std::vector<std::string> remarks;
-  const ringbench::Circumstances where{ringbench::topology_of(world, options), ringbench::load_average(), command_line};
-  const auto contestants = ringbench::contestants_of(world, options, remarks);
-  ringbench::Measuring measuring(world, options, contestants);
+  const ringbench::Circumstances where{ringbench::node_layout_of(world, options), ringbench::load_average(),
+                                       command_line};
+  const auto candidates = ringbench::candidates_of(world, options, remarks);
+  ringbench::Measuring measuring(world, options, candidates);
 
   if (speaks && !options.quiet) ringbench::print_head(options, where, remarks);
   std::optional<core::StatusReporter> reporter; // a size may take long
@@ -73,7 +74,7 @@ core::ExitCode run(const core::Communicator& world, const Options& options, cons
     if (!speaks) return;
     if (options.json) ringbench::write_json_report(options, where, all);
     if (options.csv) ringbench::write_csv_report(options, world.size(), all);
-    if (options.tune) ringbench::write_tuning(*options.tune, options, where.topology, all);
+    if (options.tune) ringbench::write_tuning(*options.tune, options, where.node_layout, all);
   });
   if (const std::size_t errors = our_errors(all); errors > 0)
     throw core::Error(fmt::format("{} elements of results are wrong", errors));

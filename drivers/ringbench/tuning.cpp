@@ -36,7 +36,7 @@ collectives::TuningTable tuning_at(const std::string& path) {
   return collectives::TuningTable::from_file(path);
 }
 
-void write_tuning(const std::string& path, const Options& options, const collectives::Topology& topology,
+void write_tuning(const std::string& path, const Options& options, const collectives::NodeLayout& node_layout,
                   std::span<const Measurement> measurements) {
   // Two algorithms that are equally fast should not alternate from size to size.
   constexpr double kClearlyFaster = 0.97;
@@ -66,7 +66,7 @@ void write_tuning(const std::string& path, const Options& options, const collect
     before = best->algorithm;
   }
   collectives::TuningTable table = tuning_at(path);
-  table.set(topology, std::move(rows));
+  table.set(node_layout, std::move(rows));
   core::AtomicFile file(path);
   file.write(table.to_json() + "\n");
   file.commit();

@@ -1,5 +1,5 @@
 // Open MPI's launcher explains the end of a job in banners of up to ten lines between two rules of dashes. supervise
-// says the same in one line, so those banners need not reach the screen; all else of the job's standard error does,
+// reports the same in one line, so those banners need not reach the screen; all else of the job's standard error does,
 // unchanged.
 #pragma once
 

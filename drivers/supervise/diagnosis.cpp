@@ -271,7 +271,8 @@ void Diagnosis::read_own_words(std::string_view line) {
   if (line.find(": silent") != std::string_view::npos || line.find(" silent ") != std::string_view::npos ||
       line.ends_with(" silent")) {
     std::string_view text = line;
-    if (text.starts_with("[rank ")) text.remove_prefix(std::min(text.find(']'), text.size())); // the one who says it
+    if (text.starts_with("[rank "))
+      text.remove_prefix(std::min(text.find(']'), text.size())); // the prefix of the sender
     if (const std::set<int> ranks = named_ranks(text); !ranks.empty()) return found(Evidence::silent, ranks, "silent");
   }
   constexpr std::string_view kError = ": error: ";

@@ -15,7 +15,7 @@ enum class Obstacle {
   none,    ///< it has
   command, ///< the program cannot be run, or the launcher does not know an option: it will never do
   slots,   ///< there is no room for so many ranks
-  program  ///< it has, and the program says that another launch would end alike: a training has diverged
+  program  ///< it has, and the program reports that another launch would end alike: a training has diverged
 };
 
 /// What is known of a failure.
@@ -24,7 +24,7 @@ struct Failure {
   std::string how;     ///< "killed by signal 9 (Killed)", "exit code 3", "silent", or the program's own words
   int lost = 1;        ///< by how many ranks the job should shrink: dead or silent ones, at least 1
   Obstacle obstacle = Obstacle::none;
-  /// Ended by a signal that a program does not send itself, or frozen: says nothing of what the next launch will meet.
+  /// Ended by a signal that a program does not send itself, or frozen: no evidence of what the next launch will meet.
   bool from_outside = false;
 
   /// "rank 2 failed" or "the job failed".

@@ -1,5 +1,5 @@
 // The difficulty is to know where the launcher's options end: `--map-by node` takes a value, `--oversubscribe` does
-// not, and nothing in the words says so. The tables below list the options with values of Open MPI 4 and 5 and of
+// not, and nothing in the words shows which. The tables below list the options with values of Open MPI 4 and 5 and of
 // MPICH's Hydra; for srun they list the long options without one, which are fewer. An option of mpirun that is missing
 // here would have its value taken for the program, which does no harm as long as what matters stands behind it.
 #include "launch_command.hpp"

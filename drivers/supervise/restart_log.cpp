@@ -28,7 +28,7 @@ void Story::add_failure(const std::string& failure, int ranks_before, int ranks_
 void Story::tell() {
   if (restarts_.empty()) return;
   restarts_.back()["restart_time"] = unix_seconds();
-  // What a program says of its failure may be no UTF-8.
+  // A program's error message may be no UTF-8.
   setenv(kVariable, restarts_.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).c_str(), 1);
 }
 

@@ -1,4 +1,4 @@
-// What a job that is started again should know of the launches before it: its live view tells it to those who watch
+// What a job that is started again should know of the launches before it: its live view displays it
 // (libmonitor, monitor::story_of_restarts()). It travels in the environment, which launchers pass on to ranks at least
 // on their own machine; a job that does not get it does without.
 //

@@ -3,8 +3,8 @@
 //   supervise --max-restarts 10 -- mpirun -n 4 pregel pagerank --graph web.el --checkpoint-dir ck --checkpoint-every 5
 //
 // For MPIs that end the whole job when one rank dies. It knows nothing of MPI itself: it starts the launcher, reads
-// what the launcher says of a failure, and starts it again on as many ranks as are left. The parts: launch_command (the
-// command line), job (processes and signals), banner_filter (what need not be said twice), diagnosis (who failed),
+// what the launcher prints on a failure, and starts it again on as many ranks as are left. The parts: launch_command
+// (the command line), job (processes and signals), banner_filter (what need not be said twice), diagnosis (who failed),
 // repetition (what cannot get better), restart_delay, story (what the next launch hears).
 #include <algorithm>
 #include <chrono>
@@ -31,7 +31,7 @@ namespace {
 using supervise::Ending;
 using supervise::LaunchCommand;
 
-// What a job returns (core/error.hpp says the same; this program does without the libraries, and so without MPI).
+// What a job returns (core/error.hpp has the same codes; this program does without the libraries, and so without MPI).
 constexpr int kSuccess = 0;
 constexpr int kFailure = 1;
 constexpr int kBadInput = 2;
@@ -164,7 +164,7 @@ class Supervisor {
     if (!options_.quiet) say(line);
   }
 
-  /// The exit code if this was the last launch; says why. Reports a failure in any case.
+  /// The exit code if this was the last launch; reports why. Reports a failure in any case.
   [[nodiscard]] std::optional<int> final_code(Ending& ending, int restarts) {
     int code = ending.exit_code();
     if (ending.leftovers > 0)
@@ -226,7 +226,7 @@ class Supervisor {
            (failure.obstacle == supervise::Obstacle::slots && restarts == 0);
   }
 
-  /// A launcher that tolerates deaths says 0 whatever happened; the program leaves a file when it has completed.
+  /// A launcher that tolerates deaths returns 0 whatever happened; the program leaves a file when it has completed.
   [[nodiscard]] bool nobody_completed() const {
     const std::string file = completion_file();
     return !file.empty() && access(file.c_str(), F_OK) != 0;
@@ -242,7 +242,7 @@ class Supervisor {
     return std::max(ranks - ending.failure.lost, options_.min_ranks);
   }
 
-  /// The exit code if a signal says that there is no need to start again.
+  /// The exit code if a signal indicates that there is no need to start again.
   std::optional<int> wait_before_restart(double seconds) {
     using Clock = std::chrono::steady_clock;
     const Clock::time_point end =

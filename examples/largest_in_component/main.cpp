@@ -7,7 +7,7 @@
 
 #include "pregel/program.hpp"
 
-/// A vertex tells its neighbours the largest id it knows, whenever it learns of a larger one. When none does, the job
+/// A vertex sends its neighbours the largest id it knows, whenever it learns of a larger one. When none does, the job
 /// ends.
 struct LargestInComponent {
   using Value = std::uint64_t;

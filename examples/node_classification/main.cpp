@@ -1,6 +1,6 @@
 // Which community does a vertex belong to, when few labels are known and a vertex's own features say little? Trains a
 // graph convolutional network, GraphSAGE with sampled neighbours, and for comparison a network that does not look at
-// the graph, on data drawn from a seed (planted_partition.hpp), and tells how many of the other vertices' labels each
+// the graph, on data drawn from a seed (planted_partition.hpp), and reports how many of the other vertices' labels each
 // of them finds. Forwards and backwards are supersteps (training.cpp).
 //   mpirun -n RANKS node_classification [--model gcn|sage|mlp|all] [--epochs N] [--metrics FILE.json] ...
 #include <iostream>

@@ -14,7 +14,7 @@
 namespace collectives {
 namespace {
 
-/// A whole number from a table: what it says there would be converted, not refused.
+/// A whole number from a table: any other value would be converted, not refused.
 template <class T>
 T number_from(const nlohmann::json& object, const char* key, std::uint64_t least, std::uint64_t most) {
   const nlohmann::json& value = object.at(key);
@@ -33,11 +33,11 @@ TuningRow row_from(const nlohmann::json& row) {
   return result;
 }
 
-/// How unlike two topologies are; those that do not share memory in the same way are not comparable.
-int distance(const Topology& a, const Topology& b) noexcept {
+/// How unlike two node layouts are; those that do not share memory in the same way are not comparable.
+int distance(const NodeLayout& a, const NodeLayout& b) noexcept {
   return 1000 * std::abs(a.nodes - b.nodes) + std::abs(a.ranks - b.ranks);
 }
-bool comparable(const Topology& a, const Topology& b) noexcept {
+bool comparable(const NodeLayout& a, const NodeLayout& b) noexcept {
   return a.shared_memory == b.shared_memory && (a.nodes == 1) == (b.nodes == 1);
 }
 
@@ -70,16 +70,16 @@ std::span<const Algorithm> all_algorithms() {
   return all;
 }
 
-void TuningTable::set(const Topology& topology, std::vector<TuningRow> rows) {
-  std::erase_if(entries_, [&](const Entry& entry) { return entry.topology == topology; });
-  if (!rows.empty()) entries_.push_back({topology, std::move(rows)});
+void TuningTable::set(const NodeLayout& node_layout, std::vector<TuningRow> rows) {
+  std::erase_if(entries_, [&](const Entry& entry) { return entry.node_layout == node_layout; });
+  if (!rows.empty()) entries_.push_back({node_layout, std::move(rows)});
 }
 
-TuningRow TuningTable::choose(const Topology& topology, std::size_t bytes) const {
+TuningRow TuningTable::choose(const NodeLayout& node_layout, std::size_t bytes) const {
   const Entry* nearest = nullptr;
   for (const Entry& entry : entries_) {
-    if (!comparable(entry.topology, topology)) continue;
-    if (nearest == nullptr || distance(entry.topology, topology) < distance(nearest->topology, topology))
+    if (!comparable(entry.node_layout, node_layout)) continue;
+    if (nearest == nullptr || distance(entry.node_layout, node_layout) < distance(nearest->node_layout, node_layout))
       nearest = &entry;
   }
   if (nearest == nullptr) return {bytes, kAutomatic, 0, 0};
@@ -106,13 +106,13 @@ TuningTable TuningTable::from_json(const std::string& text, const std::string& n
     const auto document = nlohmann::json::parse(text);
     for (const auto& entry : document.at("tuning")) {
       constexpr std::uint64_t kMostRanks = 1U << 20;
-      const Topology topology{number_from<int>(entry, "ranks", 1, kMostRanks),
-                              number_from<int>(entry, "nodes", 1, kMostRanks), entry.at("shared_memory")};
+      const NodeLayout node_layout{number_from<int>(entry, "ranks", 1, kMostRanks),
+                                   number_from<int>(entry, "nodes", 1, kMostRanks), entry.at("shared_memory")};
       std::vector<TuningRow> rows;
       for (const auto& row : entry.at("rows")) rows.push_back(row_from(row));
       if (!std::is_sorted(rows.begin(), rows.end(), [](const auto& a, const auto& b) { return a.bytes < b.bytes; }))
         throw core::InputError("rows are not in ascending order of bytes");
-      table.set(topology, std::move(rows));
+      table.set(node_layout, std::move(rows));
     }
   } catch (const nlohmann::json::exception& error) {
     throw core::InputError(fmt::format("{}: not a tuning table: {}", name, error.what()));
@@ -133,9 +133,9 @@ std::string TuningTable::to_json() const {
                       {"segment_bytes", row.segment_bytes},
                       {"channels", row.channels}});
     }
-    document["tuning"].push_back({{"ranks", entry.topology.ranks},
-                                  {"nodes", entry.topology.nodes},
-                                  {"shared_memory", entry.topology.shared_memory},
+    document["tuning"].push_back({{"ranks", entry.node_layout.ranks},
+                                  {"nodes", entry.node_layout.nodes},
+                                  {"shared_memory", entry.node_layout.shared_memory},
                                   {"rows", std::move(rows)}});
   }
   return document.dump(2);

@@ -171,8 +171,8 @@ int AllReducer::size() const noexcept {
 const AllReduceOptions& AllReducer::options() const noexcept {
   return reducer_->options();
 }
-const Topology& AllReducer::topology() const noexcept {
-  return reducer_->nodes().topology();
+const NodeLayout& AllReducer::node_layout() const noexcept {
+  return reducer_->nodes().node_layout();
 }
 Algorithm AllReducer::algorithm_for(std::size_t count, ElementType type) const {
   return detail::choose(options(), reducer_->nodes(), detail::Kind::all_reduce, type, options().operation,

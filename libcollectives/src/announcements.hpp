@@ -1,4 +1,4 @@
-// What a rank that waits long for the others tells them: which call it is in. Small messages that no rank waits for.
+// What a rank that waits long for the others sends them: which call it is in. Small messages that no rank waits for.
 #pragma once
 
 #include <cstdint>

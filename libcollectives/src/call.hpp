@@ -36,7 +36,7 @@ class Surroundings {
   virtual void move_on(Call& waiting) = 0;
   /// After how long move_on() is due again.
   [[nodiscard]] virtual std::chrono::microseconds longest_sleep() const noexcept = 0;
-  /// The wait takes long: tells the others that this rank is there, and what it has called.
+  /// The wait takes long: informs the others that this rank is there, and what it has called.
   virtual void announce(const Call& waiting) = 0;
   /// The time-out is over, and these ranks (numbers in the reducer) have not been heard of: throws SilentRankError.
   [[noreturn]] virtual void give_up(const Call& waiting, std::vector<int> missing) = 0;
@@ -51,9 +51,9 @@ inline void nap(std::chrono::microseconds longest) noexcept {
   std::this_thread::sleep_for(std::min(longest, kNap));
 }
 
-/// Waits politely (core/waiting.hpp) and watches the clock, which it looks at only when the core was given away. What
-/// counts is time spent looking: of a pause between two looks (the process was stopped, or the owner of a background
-/// call did something else) at most a second.
+/// Waits politely (core/threads/waiting.hpp) and watches the clock, which it looks at only when the core was given
+/// away. What counts is time spent looking: of a pause between two looks (the process was stopped, or the owner of a
+/// background call did something else) at most a second.
 class TimedWait {
  public:
   /// `looks_are_cheap`: a look reads memory, and does not enter MPI, which gives the core away each time.
@@ -196,7 +196,7 @@ inline bool Call::advance() {
   return true;
 }
 
-/// co_await Until(call, condition): goes on when condition.ready(); condition.missing() tells for whom it waits.
+/// co_await Until(call, condition): goes on when condition.ready(); condition.missing() indicates for whom it waits.
 template <class Condition>
 class Until {
  public:

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
+#include "call_signature.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "fingerprint.hpp"
 
 namespace collectives::detail {
 

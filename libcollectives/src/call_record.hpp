@@ -1,9 +1,9 @@
 // What this rank has called, what the other ranks say that they have called, and why it can call no more.
 //
 // A rank that waits long may wait for one that waits itself, or for one that has called something else. So after a
-// second every waiting rank tells all others which call it is in and what it has called. A rank that finds that its own
-// call of that number was another one throws, and has told the others before. A rank that has not said anything by the
-// end of the time-out is the one that is missing.
+// second every waiting rank informs all others which call it is in and what it has called. A rank that finds that its
+// own call of that number was another one throws, and has told the others before. A rank that has not said anything by
+// the end of the time-out is the one that is missing.
 #pragma once
 
 #include <cstdint>
@@ -33,7 +33,7 @@ class CallRecord {
 
   /// Lets MPI progress, and hears what others announce. Throws core::Error when one has called something else.
   void let_mpi_progress();
-  /// Tells all others that this rank waits in a call.
+  /// Informs all others that this rank waits in a call.
   void announce(const Call& waiting);
   /// The ranks that have not announced this call or a later one, ascending. Throws like let_mpi_progress().
   [[nodiscard]] std::vector<int> silent_in(std::uint64_t call_number);

@@ -31,7 +31,7 @@ Pair two_sum(double a, double b) noexcept {
 }
 
 /// `nearest` moved to the neighbour with an odd last bit when the exact value lies beside it, on the side that the sign
-/// of `rest` tells.
+/// of `rest` shows.
 double to_odd(double nearest, double rest) noexcept {
   const auto bits = std::bit_cast<std::int64_t>(nearest);
   if (rest == 0 || (bits & 1) != 0 || !std::isfinite(nearest)) return nearest;

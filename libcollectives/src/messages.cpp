@@ -15,7 +15,7 @@ constexpr double kGraceSeconds = 0.2;
 constexpr std::chrono::microseconds kLongestNap{50};
 
 int tag_of(const Call& call, int stream) noexcept {
-  const int mark = stream == kFingerprintStream ? 0 : call.mark; // fingerprints are there to be compared
+  const int mark = stream == kSignatureStream ? 0 : call.mark; // signatures are there to be compared
   return mark << kMarkAt | static_cast<int>(call.number % kCallsInTags) * kStreams | stream;
 }
 

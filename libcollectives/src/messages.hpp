@@ -27,7 +27,7 @@ struct Group {
 /// Streams keep messages between two ranks apart that are under way at the same time and might be confused. Messages of
 /// one stream arrive in the order in which they were sent.
 inline constexpr int kStreams = 32;
-inline constexpr int kFingerprintStream = kStreams - 1;
+inline constexpr int kSignatureStream = kStreams - 1;
 /// The low bits of a tag are the call's number modulo this, and the stream.
 inline constexpr std::uint64_t kCallsInTags = 512;
 /// Not part of any call: "I am here, in this call" (Reducer::announce). Below the 32767 that MPI promises.

@@ -3,7 +3,7 @@
 //
 // A rank's part: its line of the board, two slots for small vectors, two blocks that it fills for others to reduce, and
 // two for results that others copy out. Which of two is next is counted here, on and on across calls: what was used
-// last may still be read by a slower rank, what was used before that may not (core/shared_board.hpp).
+// last may still be read by a slower rank, what was used before that may not (core/mpi/shared_board.hpp).
 #pragma once
 
 #include <cstddef>

@@ -33,8 +33,8 @@ std::size_t rounded_up(std::size_t bytes) noexcept {
 core::Communicator ranks_of_node(const core::Communicator& comm, const AllReduceOptions& options) {
   if (!options.use_shared_memory) return comm.split(comm.rank(), 0);
   core::Communicator node = comm.split_shared();
-  if (options.pretended_node_size == 0) return node;
-  return node.split(comm.rank() / options.pretended_node_size, comm.rank());
+  if (options.simulated_node_size == 0) return node;
+  return node.split(comm.rank() / options.simulated_node_size, comm.rank());
 }
 
 /// Memory that the ranks of the node share, with room to align. Null, with a reason, where there is none left.
@@ -77,20 +77,20 @@ Nodes::Nodes(const core::Communicator& comm, const AllReduceOptions& options)
       here_(ranks_of_node(comm, options)),
       does_without_(options.algorithm == kAutomatic) {
   const std::vector<int> places = core::all_gather(comm, here_.rank());
-  topology_ = {comm.size(), static_cast<int>(std::count(places.begin(), places.end(), 0)), false};
+  node_layout_ = {comm.size(), static_cast<int>(std::count(places.begin(), places.end(), 0)), false};
   open_memory(comm, options);
-  if (memory_ && topology_.nodes > 1) find_ranks_across(comm);
+  if (memory_ && node_layout_.nodes > 1) find_ranks_across(comm);
 }
 
 /// Leaves memory_ empty where no rank has a neighbour, or no algorithm uses it, or (all ranks together) there is no
 /// room.
 void Nodes::open_memory(const core::Communicator& comm, const AllReduceOptions& options) {
   const MemoryNeed need = traits_of(options.algorithm).memory;
-  if (need == MemoryNeed::one_node && topology_.nodes > 1)
+  if (need == MemoryNeed::one_node && node_layout_.nodes > 1)
     throw core::InputError(fmt::format("the all-reduce algorithm {} works inside one node, but the {} ranks are on {}",
-                                       name_of(options.algorithm), topology_.ranks, topology_.nodes));
+                                       name_of(options.algorithm), node_layout_.ranks, node_layout_.nodes));
   const bool wanted = options.algorithm == kAutomatic || need != MemoryNeed::none;
-  if (!wanted || topology_.nodes == topology_.ranks) return;
+  if (!wanted || node_layout_.nodes == node_layout_.ranks) return;
 
   const auto ranks = static_cast<std::size_t>(here_.size());
   const std::size_t small =
@@ -109,7 +109,7 @@ void Nodes::open_memory(const core::Communicator& comm, const AllReduceOptions& 
   }
   memory_.emplace(aligned_parts(*window_, here_.size()), here_.rank(), small, block);
   memory_->numbers = core::all_gather(here_, comm.rank());
-  topology_.shared_memory = true;
+  node_layout_.shared_memory = true;
 }
 
 void Nodes::find_ranks_across(const core::Communicator& comm) {

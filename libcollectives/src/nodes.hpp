@@ -26,7 +26,7 @@ class Nodes {
   /// `options.algorithm` cannot run here, or has no room. `comm` must outlive it. Collective.
   Nodes(const core::Communicator& comm, const AllReduceOptions& options);
 
-  [[nodiscard]] const Topology& topology() const noexcept { return topology_; }
+  [[nodiscard]] const NodeLayout& node_layout() const noexcept { return node_layout_; }
   /// All ranks, who reach each other by messages.
   [[nodiscard]] const Group& all_ranks() const noexcept { return all_ranks_; }
   /// How many ranks this rank's node has.
@@ -35,7 +35,7 @@ class Nodes {
   [[nodiscard]] NodeMemory* memory() noexcept { return memory_ ? &*memory_ : nullptr; }
   [[nodiscard]] bool have_memory() const noexcept { return memory_.has_value(); }
   /// Do all ranks share one memory?
-  [[nodiscard]] bool all_share_memory() const noexcept { return topology_.nodes == 1 && memory_.has_value(); }
+  [[nodiscard]] bool all_share_memory() const noexcept { return node_layout_.nodes == 1 && memory_.has_value(); }
   [[nodiscard]] const AcrossNodes& across() const noexcept { return across_; }
   /// Can the block of every node hold an element of each chunk, for all addends of a rank? Other calls go by messages.
   [[nodiscard]] bool have_room(const Call& call) const noexcept {
@@ -67,7 +67,7 @@ class Nodes {
   Group all_ranks_;
   core::Communicator here_; ///< the ranks of this node
   std::optional<core::Communicator> across_comm_;
-  Topology topology_;
+  NodeLayout node_layout_;
   bool does_without_; ///< where there is no room for shared memory
   std::unique_ptr<Window> window_;
   std::optional<NodeMemory> memory_;  ///< in window_

@@ -7,8 +7,8 @@
 
 #include "algorithms/automatic.hpp"
 #include "algorithms/table.hpp"
+#include "call_signature.hpp"
 #include "core/error.hpp"
-#include "fingerprint.hpp"
 
 namespace collectives::detail {
 namespace {
@@ -99,8 +99,9 @@ void prepare(Call& call, const Order& order, const AllReduceOptions& options, co
   call.segment_bytes = choice.segment_bytes;
   call.channels = choice.channels;
   const bool reduces = order.kind != Kind::all_gather;
-  call.note = fingerprint(order.kind, order.type, call.reduction.element_bytes(), reduces ? operation : Operation::sum,
-                          choice.algorithm, order.layout != nullptr ? workers : 0, call.count);
+  call.note =
+      call_signature(order.kind, order.type, call.reduction.element_bytes(), reduces ? operation : Operation::sum,
+                     choice.algorithm, order.layout != nullptr ? workers : 0, call.count);
   call.window.clear();
   call.asks_for_window = false;
   if (call.algorithm->traits.memory == MemoryNeed::one_node && order.kind == Kind::all_reduce) nodes.find_window(call);

@@ -11,9 +11,9 @@
 #include <fmt/ranges.h>
 
 #include "algorithms/table.hpp"
+#include "call_signature.hpp"
 #include "core/error.hpp"
 #include "core/threads/waiting.hpp"
-#include "fingerprint.hpp"
 
 namespace collectives::detail {
 namespace {
@@ -26,7 +26,7 @@ AllReduceOptions agreed(const core::Communicator& comm, AllReduceOptions options
   if (options.channels < 0 || options.channels > kMostChannels)
     throw core::InputError(
         fmt::format("all-reduce: {} channels, but 1 to {} are possible", options.channels, kMostChannels));
-  if (options.pretended_node_size < 0) throw core::InputError("all-reduce: nodes of a negative size");
+  if (options.simulated_node_size < 0) throw core::InputError("all-reduce: nodes of a negative size");
   return options;
 }
 
@@ -37,9 +37,9 @@ Task algorithm_of(Call& call, const Group& all_ranks) {
   return call.algorithm->start(call, all_ranks, vector);
 }
 
-/// With the fingerprints first.
+/// With the signatures first.
 Task checked(Call& call, const Group& all_ranks) {
-  co_await exchange_fingerprints(call, all_ranks);
+  co_await exchange_signatures(call, all_ranks);
   co_await algorithm_of(call, all_ranks);
 }
 Task checked_on_node(Call& call, const Group& all_ranks) {

@@ -28,7 +28,7 @@ class Access {
   /// `token` may be empty: none is asked for. `host_names`: further ones that are answered.
   Access(std::string token, std::vector<std::string> host_names);
 
-  /// `host`: what the request says it is meant for (the header Host), with or without a port.
+  /// `host`: the addressee of the request (the header Host), with or without a port.
   [[nodiscard]] bool answers_to(std::string_view host) const;
   /// Whether one of the places where a request may have the token has it: the query (token=…), the header Authorization
   /// (Bearer …) or the cookies. Takes as long for a token that is nearly right as for any other.

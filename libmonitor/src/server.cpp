@@ -78,7 +78,7 @@ void prepare_socket(int descriptor) {
   fcntl(descriptor, F_SETFD, FD_CLOEXEC);
 }
 
-/// cpp-httplib's pool of threads, which tells the limiter of each connection.
+/// cpp-httplib's pool of threads, which informs the limiter of each connection.
 class LimitedQueue final : public httplib::TaskQueue {
  public:
   LimitedQueue(ConnectionLimiter& limiter, const std::atomic<int>& port) : limiter_(limiter), port_(port) {}
@@ -172,7 +172,7 @@ void Server::Running::declare_routes() {
   });
 }
 
-/// errno says why not.
+/// errno explains why not.
 bool Server::Running::bind() {
   errno = 0;
   if (endpoint.port == 0) {

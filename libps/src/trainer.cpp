@@ -39,7 +39,7 @@ std::vector<LossPoint> curve_of(const nlohmann::json& points) {
   return curve;
 }
 
-/// What a checkpoint says beside the tables of the strategy.
+/// What a checkpoint contains beside the tables of the strategy.
 struct StateBefore {
   std::uint64_t rounds = 0;
   Measurements measured{0};
@@ -91,7 +91,7 @@ std::vector<Worker<T>> make_workers(const core::Communicator& comm, const Roles&
   });
 }
 
-/// Only the rank that looks at the loss says how far the training is.
+/// Only the rank that looks at the loss reports how far the training is.
 TrainingOptions options_on(const core::Communicator& comm, const Roles& roles, TrainingOptions options) {
   options.progress = options.progress && comm.rank() == roles.monitor_rank();
   return options;

@@ -145,7 +145,7 @@ TEST(AllReduceArguments, ElementsLargerThanBlocks) {
     AllReduceOptions options;
     options.block_bytes = 6000;
     options.small_bytes = 64;
-    options.pretended_node_size = node_size;
+    options.simulated_node_size = node_size;
     AllReducer reducer(world(), options);
     Large mine{};
     mine.value[699] = world().rank();

@@ -18,7 +18,7 @@ core::ExitCode work(const core::Communicator& world, int, char** argv) {
   collectives::AllReduceOptions options;
   options.algorithm = collectives::algorithm_named(argv[2]);
   options.timeout_seconds = std::atof(argv[3]);
-  if (traits_of(options.algorithm).memory == collectives::MemoryNeed::several_nodes) options.pretended_node_size = 2;
+  if (traits_of(options.algorithm).memory == collectives::MemoryNeed::several_nodes) options.simulated_node_size = 2;
   collectives::AllReducer reducer(world, options);
   std::vector<float> data(100'000, 1);
   for (int round = 0; round < 50; ++round) {

@@ -171,7 +171,7 @@ TEST(AllReduceOrder, ReproducibleFoldsInTheOrderOfRanks) {
     if (traits.folds_in_rank_order) expect_order(options); // without being asked to
     options.reproducible = true;
     expect_order(options);
-    options.pretended_node_size = 2;
+    options.simulated_node_size = 2;
     if (traits.memory != MemoryNeed::one_node) expect_order(options);
   }
 }

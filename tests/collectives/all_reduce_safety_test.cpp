@@ -166,7 +166,7 @@ TEST(AllReduceSafety, SharedMemoryNeedsOneNode) {
   if (world().size() == 1) GTEST_SKIP() << "one rank is one node";
   AllReduceOptions options;
   options.algorithm = algorithm_named("shared_memory");
-  options.pretended_node_size = 1;
+  options.simulated_node_size = 1;
   EXPECT_NE(message_of([&] { const AllReducer reducer(world(), options); }).find("works inside one node"),
             std::string::npos);
 }

@@ -1,7 +1,7 @@
 // All algorithms x types x operations x counts x in place or not x segment sizes, on the ranks of the job.
 //
 // The full product would take an hour on two cores, so it is covered in slices, for each algorithm and each of several
-// set-ups (segments and blocks so small that short vectors have many, the defaults, nodes that are pretended):
+// set-ups (segments and blocks so small that short vectors have many, the defaults, nodes that are simulated):
 // - every type with every operation, the counts taking turns;
 // - every count, in place and out of place, the types and operations taking turns (the turns differ from set-up to
 //   set-up);
@@ -34,7 +34,7 @@ std::vector<Configuration> configurations() {
   odd.channels = 3;
   odd.small_bytes = 4096;
   odd.block_bytes = 8192;
-  odd.pretended_node_size = 3;
+  odd.simulated_node_size = 3;
   return {{"defaults", defaults}, {"tiny", tiny}, {"odd", odd}};
 }
 
@@ -68,9 +68,9 @@ class AllReduceSuite : public testing::TestWithParam<Algorithm> {
     for (Configuration& setup : configurations()) {
       setup.options.algorithm = GetParam();
       const MemoryNeed need = traits_of(GetParam()).memory;
-      if (need == MemoryNeed::one_node) setup.options.pretended_node_size = 0;
-      if (need == MemoryNeed::several_nodes && setup.options.pretended_node_size == 0)
-        setup.options.pretended_node_size = 2;
+      if (need == MemoryNeed::one_node) setup.options.simulated_node_size = 0;
+      if (need == MemoryNeed::several_nodes && setup.options.simulated_node_size == 0)
+        setup.options.simulated_node_size = 2;
       SCOPED_TRACE(setup.name);
       AllReducer reducer(world_, setup.options);
       f(reducer, number++);

@@ -36,10 +36,10 @@ inline collectives::AllReduceOptions with(collectives::Algorithm algorithm) {
   return options;
 }
 
-/// With nodes that are pretended where the algorithm needs several.
+/// With nodes that are simulated where the algorithm needs several.
 inline collectives::AllReduceOptions where_it_runs(collectives::Algorithm algorithm) {
   collectives::AllReduceOptions options = with(algorithm);
-  if (traits_of(algorithm).memory == collectives::MemoryNeed::several_nodes) options.pretended_node_size = 2;
+  if (traits_of(algorithm).memory == collectives::MemoryNeed::several_nodes) options.simulated_node_size = 2;
   return options;
 }
 

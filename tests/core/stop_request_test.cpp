@@ -1,4 +1,4 @@
-// Signals as wishes: what they do while a StopRequest lives, and that they do afterwards what they did before.
+// Signals as stop requests: what they do while a StopRequest lives, and that they do afterwards what they did before.
 #include "core/run/stop_request.hpp"
 
 #include <csignal>

@@ -190,7 +190,7 @@ TEST(Server, SlowClientsDoNotKeepThePageFromOthers) {
   std::this_thread::sleep_for(std::chrono::milliseconds(100));
   const core::Stopwatch watch;
   std::string answer;
-  while (answer.empty() && watch.seconds() < 20) answer = get(server.port(), "/status.json"); // may be shown out too
+  while (answer.empty() && watch.seconds() < 20) answer = get(server.port(), "/status.json"); // may be dropped too
   EXPECT_TRUE(answer.ends_with("here"));
   EXPECT_LT(watch.seconds(), 5) << "the slow ones may stay 2 s";
   over = true;

@@ -12,7 +12,7 @@ namespace collectives {
 
 /// One of the all-reduce algorithms. Each is a file in src/algorithms, which describes it with its cost, and a line of
 /// the table there. As cheap to copy and to compare as a number. Default-constructed it is `automatic`: the library
-/// chooses by topology and size.
+/// chooses by node layout and size.
 class Algorithm {
  public:
   constexpr Algorithm() noexcept = default;
@@ -56,12 +56,12 @@ struct AlgorithmTraits {
 [[nodiscard]] std::span<const Algorithm> all_algorithms();
 
 /// The ranks of a communicator and how they are spread over nodes.
-struct Topology {
+struct NodeLayout {
   int ranks = 1;              ///< in the communicator
   int nodes = 1;              ///< on which these ranks run
   bool shared_memory = false; ///< the ranks of a node have memory in common
 
-  friend bool operator==(const Topology&, const Topology&) = default; ///< all three members are equal
+  friend bool operator==(const NodeLayout&, const NodeLayout&) = default; ///< all three members are equal
 };
 
 /// Upper limit of AllReduceOptions::channels.
@@ -75,15 +75,15 @@ struct TuningRow {
   int channels = 0;              ///< 0: the default
 };
 
-/// Measured choices for `automatic`. A table from one machine (ringbench --tune) has rows for a few topologies. Other
-/// topologies take the rows of the nearest one with the same kind of nodes, or the built-in rules if there is none.
+/// Measured choices for `automatic`. A table from one machine (ringbench --tune) has rows for a few node layouts. Other
+/// node layouts take the rows of the nearest one with the same kind of nodes, or the built-in rules if there is none.
 class TuningTable {
  public:
   /// Rows in ascending order of bytes; the last one is for everything larger, whatever its bytes. Replaces the rows
-  /// of the same topology. Local.
-  void set(const Topology& topology, std::vector<TuningRow> rows);
+  /// of the same node layout. Local.
+  void set(const NodeLayout& node_layout, std::vector<TuningRow> rows);
   /// The row for a vector of `bytes` bytes. Local.
-  [[nodiscard]] TuningRow choose(const Topology& topology, std::size_t bytes) const;
+  [[nodiscard]] TuningRow choose(const NodeLayout& node_layout, std::size_t bytes) const;
 
   /// Reads a JSON file. Throws core::InputError with the file's name. Local.
   [[nodiscard]] static TuningTable from_file(const std::string& path);
@@ -94,7 +94,7 @@ class TuningTable {
 
  private:
   struct Entry {
-    Topology topology;
+    NodeLayout node_layout;
     std::vector<TuningRow> rows;
   };
   std::vector<Entry> entries_;

@@ -17,7 +17,7 @@
 //   memory is overwritten. In shared memory this happens at once. With messages it happens after a second of waiting,
 //   or at once with `check`, which costs one exchange of a few bytes a call.
 // - A rank that does not come is named after `timeout_seconds`.
-// - After an error the reducer is unusable, and says so. MPI cannot take back a message that a late rank has not
+// - After an error every call of the reducer throws. MPI cannot take back a message that a late rank has not
 //   fetched yet: the buffers of the failed call have to stay until the process ends or that rank has ended.
 #pragma once
 
@@ -41,7 +41,7 @@ namespace collectives {
 
 /// The same on all ranks; the constructor of AllReducer verifies that. Zero stands for a measured default.
 struct AllReduceOptions {
-  Algorithm algorithm = kAutomatic;          ///< `automatic`: by topology and size
+  Algorithm algorithm = kAutomatic;          ///< `automatic`: by node layout and size
   Operation operation = Operation::sum;      ///< for calls that name none
   bool reproducible = false;                 ///< fold each element in rank order
   bool exact = false;                        ///< round floating-point sums only once
@@ -51,7 +51,7 @@ struct AllReduceOptions {
   int channels = 0;                          ///< messages per neighbour at a time (chunked_ring.cpp), at most 16
   std::size_t block_bytes = 0;               ///< what a rank puts into shared memory at a time
   std::size_t small_bytes = 0;               ///< vectors up to this size are folded by every rank of a node
-  int pretended_node_size = 0;               ///< take this many consecutive ranks as a node (for tests); 0: ask MPI
+  int simulated_node_size = 0;               ///< take this many consecutive ranks as a node (for tests); 0: ask MPI
   bool use_shared_memory = true;             ///< false: as if each rank had a node of its own
   std::shared_ptr<const TuningTable> tuning; ///< null: the built-in rules
 };
@@ -253,7 +253,7 @@ class AllReducer {
   [[nodiscard]] int rank() const noexcept;                        ///< Local, as all functions below.
   [[nodiscard]] int size() const noexcept;                        ///< Ranks of the communicator.
   [[nodiscard]] const AllReduceOptions& options() const noexcept; ///< Those given to the constructor.
-  [[nodiscard]] const Topology& topology() const noexcept;        ///< As the constructor found it.
+  [[nodiscard]] const NodeLayout& node_layout() const noexcept;   ///< As the constructor found it.
   /// The algorithm that an all-reduce of `count` elements will use.
   [[nodiscard]] Algorithm algorithm_for(std::size_t count, ElementType type) const;
   /// Bytes that this rank has sent, or put into shared memory for others, in all completed calls.

@@ -133,7 +133,7 @@ class RoundChannel {
  public:
   RoundChannel(const core::Communicator& comm, MPI_Datatype item_type, std::size_t item_bytes);
 
-  /// What a rank says of itself beside its counts.
+  /// The state that a rank sends beside its counts.
   enum class Condition : std::uint64_t { has_more = 0, dry = 1, failed = 2, failed_at_place = 3 };
   /// What all ranks know after an announcement.
   struct Verdict {

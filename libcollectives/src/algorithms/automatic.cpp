@@ -34,17 +34,18 @@ const Preferred& preferred() {
 }
 
 /// What serves without a table.
-Algorithm built_in_choice(const Topology& topology, std::size_t bytes) {
-  if (topology.shared_memory && topology.nodes == 1) return preferred().on_one_node;
+Algorithm built_in_choice(const NodeLayout& node_layout, std::size_t bytes) {
+  if (node_layout.shared_memory && node_layout.nodes == 1) return preferred().on_one_node;
   if (bytes <= kDoublingUpTo) return preferred().for_short_vectors;
-  if (topology.shared_memory) return preferred().on_several_nodes;
+  if (node_layout.shared_memory) return preferred().on_several_nodes;
   return bytes <= kHalvingUpTo ? preferred().for_medium_vectors : preferred().for_long_vectors;
 }
 
 /// What serves instead where an algorithm cannot do what is asked for, or not here (a table may come from elsewhere).
 Algorithm possible(Algorithm wanted, const AlgorithmTraits& traits, const Nodes& nodes, Kind kind,
                    bool needs_all_addends) {
-  if (nodes.topology().ranks == 1) return preferred().for_everything; // without messages: folds the rank's own addends
+  if (nodes.node_layout().ranks == 1)
+    return preferred().for_everything; // without messages: folds the rank's own addends
   if (traits.memory == MemoryNeed::several_nodes && nodes.all_share_memory()) return preferred().on_one_node;
   const bool lacks_memory = (traits.memory == MemoryNeed::one_node && !nodes.all_share_memory()) ||
                             (traits.memory == MemoryNeed::several_nodes && !nodes.have_memory());
@@ -60,8 +61,8 @@ TuningRow choose(const AllReduceOptions& options, const Nodes& nodes, Kind kind,
                  std::size_t bytes) {
   TuningRow row{bytes, options.algorithm, 0, 0};
   if (row.algorithm == kAutomatic) {
-    if (options.tuning) row = options.tuning->choose(nodes.topology(), bytes);
-    if (row.algorithm == kAutomatic) row.algorithm = built_in_choice(nodes.topology(), bytes);
+    if (options.tuning) row = options.tuning->choose(nodes.node_layout(), bytes);
+    if (row.algorithm == kAutomatic) row.algorithm = built_in_choice(nodes.node_layout(), bytes);
   }
   if (options.segment_bytes > 0) row.segment_bytes = options.segment_bytes;
   if (row.segment_bytes == 0) row.segment_bytes = kDefaultSegment;

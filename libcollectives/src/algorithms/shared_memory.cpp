@@ -20,7 +20,7 @@
 //
 // (Jain, Kaleem, Balmana, Langer, Durnov, Sannikov, Garzaran, "Framework for scalable intra-node collective operations
 // using shared memory", 2018, sections 3 and 4, compare such designs.)
-#include "fingerprint.hpp"
+#include "call_signature.hpp"
 #include "node_memory.hpp"
 #include "parts.hpp"
 

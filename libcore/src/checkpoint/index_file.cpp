@@ -59,7 +59,7 @@ std::vector<std::byte> build(const Index& index, const std::string& path) {
   return image;
 }
 
-/// The format's version, if the block says one.
+/// The format's version, if the block has one.
 std::uint32_t version_in(std::string_view head, const std::string& path) {
   std::uint32_t version = 0;
   const bool titled = head.starts_with(kTitle);
@@ -190,7 +190,7 @@ Views views_over(std::span<const PartRecord> parts) {
 std::vector<std::byte> fill_value(const ElementType& type) {
   std::vector<std::byte> fill(type.bytes, std::byte{0xff});
   if (type.kind == ElementKind::signed_integer) {
-    // The largest one has all bits but the sign's; which byte that is in tells the machine's byte order.
+    // The largest one has all bits but the sign's; which byte that is in determines the machine's byte order.
     const bool little = std::endian::native == std::endian::little;
     fill[little ? type.bytes - 1 : 0] = std::byte{0x7f};
   }

@@ -17,7 +17,7 @@
 
 namespace core::checkpoint {
 
-/// To be called before each operation that puts something on the disk: throws when fail_write_after() says that this
+/// To be called before each operation that puts something on the disk: throws when fail_write_after() decides that this
 /// one fails.
 void about_to_write(const std::string& path);
 

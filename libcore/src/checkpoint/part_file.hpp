@@ -1,6 +1,6 @@
 // The file of one rank's tables. HDF5 lays it out (contiguous datasets, /TABLE/COLUMN) and closes it; the data then
 // goes in with plain large writes, checksummed block by block while a block is in the cache. Reading (StoredPart,
-// store.hpp) takes no HDF5 at all: the record says where everything is.
+// store.hpp) takes no HDF5 at all: the record states where everything is.
 //
 // All functions are local.
 #pragma once

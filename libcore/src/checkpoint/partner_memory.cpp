@@ -14,7 +14,7 @@ namespace {
 /// (world, number)
 using Generation = std::pair<std::uint64_t, std::uint64_t>;
 
-/// What a rank tells of a block that it holds.
+/// What a rank announces of a block that it holds.
 struct Holding {
   std::uint64_t world, number;
   std::int32_t rank, ranks;

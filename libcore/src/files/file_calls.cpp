@@ -52,7 +52,7 @@ namespace {
 
 constexpr int kLongestChain = 40; // the kernel's own limit; opening a ring of links gives the reason
 
-/// Calls visit(path) for a name and each name that it links to, until it says true. The last name.
+/// Calls visit(path) for a name and each name that it links to, until it returns true. The last name.
 template <class Visit>
 std::string follow_links(const std::string& path, const Visit& visit) {
   std::error_code ignored; // opening an unreadable link gives the reason

@@ -46,8 +46,8 @@ H5T_conv_ret_t superstep_refuse_changed_value(H5T_conv_except_t what, hid_t, hid
 
 } // extern "C"
 
-/// HDF5's text on one line. Where the system refused something, HDF5 tells more than a user wants to read and puts the
-/// time, with a newline, in front ("file write failed: time = ..., errno = 28, error message = 'No space left on
+/// HDF5's text on one line. Where the system refused something, HDF5 reports more than a user wants to read and puts
+/// the time, with a newline, in front ("file write failed: time = ..., errno = 28, error message = 'No space left on
 /// device', buf = ..."): the system's own words remain.
 std::string readable(std::string reason) {
   constexpr std::string_view kBefore = "error message = '";

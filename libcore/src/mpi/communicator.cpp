@@ -13,7 +13,7 @@
 #include "core/error.hpp"
 #include "core/mpi/datatype.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "core/mpi/node_slots.hpp"
+#include "mpi/node_slots.hpp"
 
 namespace core {
 

@@ -1,4 +1,4 @@
-#include "core/mpi/node_slots.hpp"
+#include "mpi/node_slots.hpp"
 
 #include <chrono>
 #include <memory>

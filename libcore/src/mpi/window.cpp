@@ -69,7 +69,7 @@ void require_shared_window(const Communicator& comm, int result) {
 }
 
 /// Throws on all ranks where no one-sided component of Open MPI reaches from each rank to all others, of which it only
-/// says that the window is invalid. Debian's settings of version 4 leave out the two that go over TCP.
+/// reports that the window is invalid. Debian's settings of version 4 leave out the two that go over TCP.
 void require_window(const Communicator& comm, int result) {
   const bool unreachable = result != MPI_SUCCESS && MpiError("MPI_Win_allocate", result).mpi_class() == MPI_ERR_WIN;
   if (!unreachable) check_mpi(result, "MPI_Win_allocate");

@@ -20,13 +20,13 @@ class BufferedStream : public CompressedStream {
  protected:
   explicit BufferedStream(const InputFile& file);
 
-  struct Progress {
+  struct DecodeStep {
     std::size_t taken = 0, written = 0; ///< bytes of the input and of the output
     bool is_last = false;               ///< nothing more can come
     std::string failure{};              ///< why, if that is before its time
   };
   /// Decodes as much as fits; `input` is empty at the end of the file only.
-  [[nodiscard]] virtual Progress decode(std::span<char> input, std::span<char> output) = 0;
+  [[nodiscard]] virtual DecodeStep decode(std::span<char> input, std::span<char> output) = 0;
 
  private:
   /// Reads more of the file when all input is taken.
@@ -35,7 +35,7 @@ class BufferedStream : public CompressedStream {
   const InputFile& file_;
   std::vector<char> input_, output_;
   std::span<char> waiting_; // input that is not taken yet
-  Progress progress_;
+  DecodeStep progress_;
   std::size_t handed_out_ = 0; // of output_
   std::uint64_t offset_ = 0;   // in the file, of the next refill
 };

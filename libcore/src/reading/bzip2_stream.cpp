@@ -20,14 +20,14 @@ class Bzip2Stream final : public BufferedStream {
     if (BZ2_bzDecompressInit(&stream_, 0, 0) != BZ_OK) throw std::bad_alloc();
   }
 
-  Progress decode(std::span<char> input, std::span<char> output) override {
+  DecodeStep decode(std::span<char> input, std::span<char> output) override {
     if (input.empty() && between_streams_) return {0, 0, true};
     stream_.next_in = input.data();
     stream_.avail_in = static_cast<unsigned>(input.size());
     stream_.next_out = output.data();
     stream_.avail_out = static_cast<unsigned>(output.size());
     const int result = BZ2_bzDecompress(&stream_);
-    Progress progress{input.size() - stream_.avail_in, output.size() - stream_.avail_out};
+    DecodeStep progress{input.size() - stream_.avail_in, output.size() - stream_.avail_out};
     if (result == BZ_MEM_ERROR) throw std::bad_alloc();
     if (result == BZ_STREAM_END) {
       BZ2_bzDecompressEnd(&stream_);

@@ -20,7 +20,7 @@ class XzStream final : public BufferedStream {
   ~XzStream() override { lzma_end(&stream_); }
 
  private:
-  Progress decode(std::span<char> input, std::span<char> output) override {
+  DecodeStep decode(std::span<char> input, std::span<char> output) override {
     stream_.next_in = reinterpret_cast<const std::uint8_t*>(input.data());
     stream_.avail_in = input.size();
     stream_.next_out = reinterpret_cast<std::uint8_t*>(output.data());

@@ -28,7 +28,7 @@ class ZstdStream final : public BufferedStream {
   }
 
  private:
-  Progress decode(std::span<char> input, std::span<char> output) override {
+  DecodeStep decode(std::span<char> input, std::span<char> output) override {
     if (input.empty() && between_frames_) return {0, 0, true};
     ZSTD_inBuffer in{input.data(), input.size(), 0};
     ZSTD_outBuffer out{output.data(), output.size(), 0};

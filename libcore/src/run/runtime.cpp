@@ -1,7 +1,7 @@
 // From main() to the exit code. The hard part is the end: an exception may have left the body on all ranks, or on one
 // while the others wait for it in a collective call. So every rank that leaves the body, well or badly, joins a
-// non-blocking "closing" exchange on a communicator of its own and says how it left. If all come, the outcome is known
-// everywhere and one line is printed; a rank that failed and sees no other come aborts the job.
+// non-blocking "closing" exchange on a communicator of its own and reports how it left. If all come, the outcome is
+// known everywhere and one line is printed; a rank that failed and sees no other come aborts the job.
 #include "core/run/runtime.hpp"
 
 #include <algorithm>

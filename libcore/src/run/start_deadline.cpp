@@ -27,7 +27,7 @@ constexpr std::chrono::milliseconds kSpread{300};
 
 constexpr double kMostSeconds = 1e9;
 
-/// What the environment says; nothing for what is no number from 0 to 1e9.
+/// What the environment specifies; nothing for what is no number from 0 to 1e9.
 std::optional<double> seconds_in(const char* text) {
   char* end = nullptr;
   const double number = std::strtod(text, &end);
@@ -54,11 +54,11 @@ bool is_first_here() {
   return bind(socket_here, reinterpret_cast<const sockaddr*>(&address), length) == 0;
 }
 
-/// Ends this rank; one line a host says why.
+/// Ends this rank; one line a host reports why.
 [[noreturn]] void give_up(const std::string& line, ExitCode code) {
   if (is_first_here()) {
     (void)!::write(STDERR_FILENO, line.data(), line.size());
-    std::this_thread::sleep_for(kSpread); // the socket tells the others that all is said
+    std::this_thread::sleep_for(kSpread); // the socket shows the others that the line is out
   }
   _exit(static_cast<int>(code));
 }

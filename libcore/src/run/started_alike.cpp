@@ -176,7 +176,7 @@ std::optional<std::string> warning_of_separate_jobs(int ranks, const char* (*var
     const char* size;
     const char* rank;
   };
-  // The innermost launcher counts: an mpirun within a job of Slurm sets its own variables. SLURM_NTASKS says how many
+  // The innermost launcher counts: an mpirun within a job of Slurm sets its own variables. SLURM_NTASKS states how many
   // tasks a job may have, and stands also in the environment of what is started alone; SLURM_STEP_NUM_TASKS is of one
   // srun.
   constexpr Launcher kLaunchers[] = {{"OMPI_COMM_WORLD_SIZE", "OMPI_COMM_WORLD_RANK"},

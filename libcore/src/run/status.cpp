@@ -136,12 +136,12 @@ void update_status(std::string_view step, std::uint64_t done, std::string detail
 }
 
 void end_status() {
-  const bool tells = [] {
+  const bool shows_end = [] {
     Status& s = status();
     const std::lock_guard lock(s.mutex);
     return s.tells_ends && s.has_steps;
   }();
-  if (tells) show(false);
+  if (shows_end) show(false);
 }
 
 std::string current_phase() {

@@ -30,7 +30,7 @@ std::vector<int> allowed_cores() {
   return cores;
 }
 
-/// Nodes that have one of the cores, from what Linux says in /sys.
+/// Nodes that have one of the cores, from what Linux lists in /sys.
 std::vector<int> nodes_of(const std::vector<int>& cores) {
   std::vector<int> nodes;
   std::error_code ignored; // no such directory: nothing is known of nodes

@@ -1,5 +1,5 @@
 // A curve of bounded size over an unbounded number of points: when it is full, neighbours are merged and from then on
-// each entry stands for twice as many points. A point costs O(1), and what it says of the past is never finer than a
+// each entry stands for twice as many points. A point costs O(1), and its record of the past is never finer than a
 // screen.
 #pragma once
 

@@ -39,7 +39,7 @@ struct Event {
 /// `path` without its directories, which the page does not show. Text without a '/' stays as it is. Local.
 [[nodiscard]] std::string without_directories(const std::string& path);
 
-/// What supervise tells the jobs that it starts again (environment variable SUPERSTEP_RESTARTS, see
+/// What supervise passes to the jobs that it starts again (environment variable SUPERSTEP_RESTARTS, see
 /// drivers/supervise/restart_log.hpp), as events; nothing for a first launch. What is not understood is left out.
 /// Local.
 [[nodiscard]] std::vector<Event> story_of_restarts();

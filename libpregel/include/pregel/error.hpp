@@ -14,7 +14,7 @@ class GraphError : public core::Error {
   using core::Error::Error;
 };
 
-/// "FILE:LINE: reason" in an input file. Ranks agree on the smallest line (core/agreement.hpp).
+/// "FILE:LINE: reason" in an input file. Ranks agree on the smallest line (core/mpi/agreement.hpp).
 class FileError : public core::OrderedInputError {
  public:
   /// `line` counts from 1.

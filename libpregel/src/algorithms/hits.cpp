@@ -4,7 +4,7 @@
 // length 1.
 //
 // An update takes two supersteps: hubs travel along the edges, authorities against them. Both go to all neighbours, and
-// the mark of an arc (ArcDirection) says whether this message is one that the receiver should hear.
+// the mark of an arc (ArcDirection) indicates whether this message is one that the receiver should hear.
 //
 // The length of a vector is known one superstep after its numbers, so numbers travel as summed and the receiver
 // divides. Lengths are roots of exact sums: the bits do not depend on the partition. Ends after --iterations updates,

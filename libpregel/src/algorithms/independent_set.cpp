@@ -5,8 +5,8 @@
 // vertices by descending priority would find (Blelloch, Fineman, Shun, "Greedy sequential maximal independent set and
 // matching are parallel on average", SPAA 2012), whatever the rounds; they are O(log^2 n) with high probability.
 //
-// A round is two supersteps. In even ones a message says "I joined", in odd ones it is a priority; the decided send
-// none and look at none. Direction and repeated edges do not count; a loop tells a vertex its own priority, which is
+// A round is two supersteps. In even ones a message means "I joined", in odd ones it is a priority; the decided send
+// none and look at none. Direction and repeated edges do not count; a loop sends a vertex its own priority, which is
 // not above it.
 #include "kernel_support.hpp"
 

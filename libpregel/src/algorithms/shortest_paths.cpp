@@ -1,4 +1,4 @@
-// Single-source shortest paths with non-negative weights: every vertex keeps its best known distance and tells its
+// Single-source shortest paths with non-negative weights: every vertex keeps its best known distance and informs its
 // neighbours when it improves; an arc adds its weight to what passes along it (Bellman-Ford by messages; Malewicz et
 // al., "Pregel", SIGMOD 2010, section 5.3). The result is the smallest sum over all paths, whatever the order of
 // relaxations, because min ignores order and each path's sum is added from the source outwards.
@@ -37,7 +37,7 @@ struct Distances {
 
   GlobalId source;
 
-  /// Takes the messages in; tells the neighbours and returns true if the distance improved.
+  /// Takes the messages in; informs the neighbours and returns true if the distance improved.
   template <class P>
   bool relax(Vertex<P>& vertex, std::span<const Message> messages, const Context& context) const {
     double best = kInfinity;
@@ -138,7 +138,7 @@ void require_finite_sums(const DistributedGraph& graph, const NameDirectory* nam
     }
     return number(kNoVertex);
   };
-  // Nearly always this says that there is none, and nothing need be exchanged.
+  // Nearly always this shows that there is none, and nothing need be exchanged.
   std::uint64_t first = first_beyond([longest](Slot) { return longest; });
   if (core::all_reduce_value(*graph.comm, first, core::Reduce::min) == number(kNoVertex)) return;
   const std::vector<double> by_slot = values_by_slot(graph, distances);

@@ -35,7 +35,7 @@ void read_arrays(const core::checkpoint::StoredPart& part, const GraphNeeds& nee
 /// After read_arrays(): ranks must expect what others send them, or a superstep would never end. Collective.
 void agree_on_exchange(DistributedGraph& graph);
 
-/// Adds the vertices and edges of any rank's part to `input`, which says whether they have direction and weights.
+/// Adds the vertices and edges of any rank's part to `input`, which decides whether they have direction and weights.
 /// Local.
 void append_edges(const core::checkpoint::StoredPart& part, GraphInput& input);
 

@@ -91,8 +91,8 @@ std::optional<std::uint64_t> newest_number(const core::Communicator& comm, const
   return after_newest - 1;
 }
 
-/// What the index says, and as "number" which of its directory's graphs this is. InputError for one that is damaged or
-/// of something else. Local.
+/// What the index contains, and as "number" which of its directory's graphs this is. InputError for one that is damaged
+/// or of something else. Local.
 nlohmann::json read_description(const std::string& index) {
   const Store store(directory_of(index), kPrefix, 1);
   const std::vector<std::uint64_t> numbers = store.committed();

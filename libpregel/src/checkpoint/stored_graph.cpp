@@ -6,10 +6,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "checkpoint/cells.hpp"
 #include "core/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/checkpoint/cells.hpp"
 #include "pregel/error.hpp"
 #include "pregel/input/graph_input.hpp"
 

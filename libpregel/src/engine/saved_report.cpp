@@ -6,7 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "pregel/checkpoint/cells.hpp"
+#include "checkpoint/cells.hpp"
 #include "pregel/engine/checkpointer.hpp"
 
 namespace pregel {
@@ -77,7 +77,7 @@ std::vector<SuperstepReport> load_rows(const core::checkpoint::Table& table) {
 
 void save_report(const RunReport& report, bool with_supersteps, EngineState& state) {
   state.tables.push_back(save_rows(with_supersteps ? report.per_superstep : std::vector<SuperstepReport>()));
-  // Traffic is counted by each rank: one row a rank, added up when the state is restored.
+  // What is sent is counted by each rank: one row a rank, added up when the state is restored.
   core::checkpoint::Table traffic("traffic", 1);
   traffic.add<std::uint64_t>("values_sent", std::span(&report.values_sent, 1));
   traffic.add<std::uint64_t>("bytes_sent", std::span(&report.bytes_sent, 1));

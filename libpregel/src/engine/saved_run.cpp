@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "pregel/checkpoint/cells.hpp"
+#include "checkpoint/cells.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {

@@ -33,7 +33,7 @@ enum ControlWord : std::size_t {
   kControlWords
 };
 
-/// Tells the status of the process (core/run/status.hpp) how far a run is, at most ten times a second, so that a
+/// Informs the status of the process (core/run/status.hpp) how far a run is, at most ten times a second, so that a
 /// superstep costs a look at the clock.
 class ProgressReporter final : public RunObserver {
  public:
@@ -79,7 +79,7 @@ SuperstepLoop::SuperstepLoop(const DistributedGraph& graph, core::ThreadTeam& te
 SuperstepLoop::~SuperstepLoop() = default;
 
 RunReport SuperstepLoop::run() {
-  begin_run(); // at the start, or where a checkpoint says
+  begin_run(); // at the start, or at a checkpoint
   for (;; ++superstep_) {
     save_if_due();
     const SuperstepCounts mine = compute_vertices();
@@ -225,7 +225,7 @@ RunReport SuperstepLoop::end_run() {
   return std::move(report_);
 }
 
-/// What a trace tells of this barrier, by a pass over all arcs. Collective.
+/// What a trace records of this barrier, by a pass over all arcs. Collective.
 void SuperstepLoop::count_exactly() {
   const bool describe_vertices = !options_.trace_vertices_file.empty();
   *traced_ = core::agree(*graph_.comm, [&] { return trace_details(describe_vertices); });

@@ -1,5 +1,5 @@
 // Which format a file is in, and read_graph(), which calls its reader. The first bytes tell it where no other format
-// can begin so. Then a name tells it whose ending belongs to one format alone; then the first line of data.
+// can begin so. Then a name decides whose ending belongs to one format alone; then the first line of data.
 #include "pregel/formats/graph_format.hpp"
 
 #include <algorithm>
@@ -33,7 +33,7 @@ template <class Predicate>
   return found == formats().end() ? nullptr : &*found;
 }
 
-/// The format that the name alone tells, or null.
+/// The format that the name alone determines, or null.
 [[nodiscard]] const Format* format_of_name(std::string_view file) {
   file = core::unpacked_name(file);
   return find_format([file](const Format& format) {

@@ -1,6 +1,6 @@
 // Edges are dealt out evenly, whichever rows they are in; a rank finds the row of its first edge by bisecting the
-// offsets. Nothing that a file says is believed: sizes, order of offsets and ids, and that every target is a vertex are
-// checked on the way.
+// offsets. Nothing that a file states is believed: sizes, order of offsets and ids, and that every target is a vertex
+// are checked on the way.
 #include <algorithm>
 #include <cmath>
 #include <filesystem>

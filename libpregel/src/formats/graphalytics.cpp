@@ -1,5 +1,5 @@
-// Graphalytics: edges in NAME.e, vertices in NAME.v, and what NAME.properties says of them. Here are the vertex file's
-// place, the check that its list is complete, and the writer; edge_list.cpp reads the lines.
+// Graphalytics: edges in NAME.e, vertices in NAME.v, and what NAME.properties states about them. Here are the vertex
+// file's place, the check that its list is complete, and the writer; edge_list.cpp reads the lines.
 //
 // The check sends every listed id to a rank that its value chooses, and asks that rank about every distinct
 // endpoint.
@@ -25,7 +25,7 @@ namespace pregel {
 namespace {
 
 [[nodiscard]] bool exists(const std::string& path) {
-  std::error_code ignored; // what cannot be looked at cannot be opened either: the reader says why
+  std::error_code ignored; // what cannot be looked at cannot be opened either: the reader reports why
   return std::filesystem::exists(path, ignored);
 }
 

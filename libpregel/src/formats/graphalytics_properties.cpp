@@ -1,4 +1,4 @@
-// What NAME.properties says of the graph in NAME.e: its direction, and how large it is.
+// What NAME.properties states about the graph in NAME.e: its direction, and how large it is.
 #include <algorithm>
 #include <charconv>
 #include <cstdint>

@@ -37,7 +37,7 @@ struct alignas(64) ThreadShare {
   EdgeBlocks edges;
   std::vector<GlobalId> vertices;
   NameTable table;
-  std::uint64_t entries = 0; ///< lines of data, where a header says how many there are
+  std::uint64_t entries = 0; ///< lines of data, where a header states how many there are
 };
 using ThreadShares = std::deque<ThreadShare>;
 
@@ -66,7 +66,7 @@ template <class Parse>
 
 /// The input that the shares make; numbers the names if ids are names. Collective.
 [[nodiscard]] GraphInput join(const Reading& reading, ThreadShares&& shares);
-/// The same for vertices 1 .. `vertices`. `directed`: what the file says of it. Collective.
+/// The same for vertices 1 .. `vertices`. `directed`: as the file declares. Collective.
 [[nodiscard]] GraphInput join_numbered(const Reading& reading, ThreadShares&& shares, std::uint64_t vertices,
                                        std::optional<bool> directed);
 
@@ -83,7 +83,7 @@ template <class Parse>
 /// `scratch` is where the field is copied to.
 [[nodiscard]] bool read_weight(std::string_view field, double& weight, std::string& scratch);
 
-/// Where a header says something.
+/// A line of a header.
 struct HeaderLine {
   std::uint64_t number = 0; ///< of the line
   std::uint64_t end = 0;    ///< the byte at which the data begin
@@ -94,8 +94,8 @@ void require_entries(const Reading& reading, const ThreadShares& shares, const H
                      std::uint64_t promised, const char* what);
 /// FileError at the header if so many vertices cannot be held. Local.
 void require_vertex_room(const Reading& reading, const HeaderLine& header, std::uint64_t vertices);
-/// Whether weights are read, for a file whose header says whether it has them. FileError at the header if they are
-/// required and missing; `why` says what is missing. Local.
+/// Whether weights are read, for a file whose header states whether it has them. FileError at the header if they are
+/// required and missing; `why` states what is missing. Local.
 [[nodiscard]] bool reads_weights(const Reading& reading, const HeaderLine& header, bool has_weights, const char* why);
 /// InputError if ids are to be names in a format that numbers its vertices. Local.
 void require_numbers(const Reading& reading, const char* format);
@@ -133,7 +133,7 @@ void require_numbers(const Reading& reading, const char* format);
 struct KonectHeader {
   bool directed = false, bipartite = false;
   std::uint64_t first_side = 0; ///< vertices of the first side; 0 where the file does not say
-  std::uint64_t sizes_line = 0; ///< the line that says so
+  std::uint64_t sizes_line = 0; ///< the line that has them
 };
 
 /// Whether a line is the first one of such a header.

@@ -4,7 +4,7 @@
 //
 // Whether the first line is a header is clear where ids are numbers. Where they are names, a header is told by the
 // usual names of columns, and by words above columns of numbers; an edge by a number in it, and by vertices that come
-// again below. Where nothing tells, a table has a header, as most do, and an edge list has none.
+// again below. Where nothing decides, a table has a header, as most do, and an edge list has none.
 #include "table_layout.hpp"
 
 #include <algorithm>

@@ -81,7 +81,7 @@ void append_weight(TextBuffer& text, char separator, double weight);
 void append_edge(TextBuffer& text, GlobalId source, GlobalId target);
 
 /// A comment for files that are nothing but names. These could begin as a file of another format begins, with `{"` for
-/// one; a comment before them tells that they do not.
+/// one; a comment before them states that they do not.
 inline constexpr std::string_view kNamesFollow = "names of vertices";
 
 /// Writes `beginning`, then `source target [weight]` for each edge. Collective. In edge_list.cpp, like the next one.

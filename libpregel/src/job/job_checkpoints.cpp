@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "checkpoint/cells.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/clock.hpp"
@@ -18,7 +19,6 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
-#include "pregel/checkpoint/cells.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {

@@ -22,7 +22,7 @@ void generate_edges(const core::Communicator& comm, const GraphSource& source, c
   edges.weighted = source.file.weighted || spec.weights != WeightKind::none;
 }
 
-/// What the user says, else what the file says or the properties beside it, else yes. Collective.
+/// What the user specifies, else what the file specifies or the properties beside it, else yes. Collective.
 bool is_directed(const core::Communicator& comm, const GraphSource& source, const GraphInput& input) {
   if (source.file.directed) return *source.file.directed;
   return input.directed ? *input.directed : is_directed_by_properties(comm, source.file.graph_file);

@@ -1,4 +1,4 @@
-// Which form a result file gets: its name tells.
+// The name of a result file determines its format.
 #include <algorithm>
 #include <optional>
 #include <string_view>

@@ -38,7 +38,7 @@ class BlockCutter {
         block_bytes_(std::clamp<std::size_t>(limits.block_bytes, 1, limits.longest_line + 1)) {}
 
   /// Fills `block` with the next whole lines, after `tail`, the incomplete line that ended the block before (which may
-  /// lie in the same buffer). False when nothing is left, or fault() says what is wrong with the next line.
+  /// lie in the same buffer). False when nothing is left, or fault() reports what is wrong with the next line.
   [[nodiscard]] bool next(TextBlock& block, std::string_view tail) {
     if (!fault_.reason.empty()) return false;
     start(block, tail);

@@ -1,5 +1,5 @@
-// The first lines of a text file, plain or compressed: headers, and what tells one format from another. One rank's
-// view; a header is small, so every rank reads it itself.
+// The first lines of a text file, plain or compressed: headers, and what distinguishes one format from another. One
+// rank's view; a header is small, so every rank reads it itself.
 #pragma once
 
 #include <cstddef>

@@ -32,7 +32,7 @@ struct TrainingReport {
   std::vector<LossPoint> curve;              ///< loss of the sample against time; empty without a sample
   std::optional<LossPoint> reached;          ///< where the target was met
   Evaluation train;                          ///< of what has been learnt, on all training rows
-  bool diverged = false;                     ///< as has_diverged() says: on the way, or by `train`
+  bool diverged = false;                     ///< as has_diverged() decides: on the way, or by `train`
   std::optional<std::uint64_t> resumed_from; ///< step of the checkpoint that was restored, if any
 
   /// Without what the trainer does not know (model, losses). Local.

@@ -1,6 +1,6 @@
 // What travels between workers and servers. A strategy with servers is a ServedStrategy, whose loop is the same for
-// all, put together from two parts: a Consistency says when a worker may start a round, an Exchange what it fetches
-// then, what it brings back at the end, and what servers make of that.
+// all, put together from two parts: a Consistency specifies when a worker may start a round, an Exchange what it
+// fetches then, what it brings back at the end, and what servers make of that.
 #pragma once
 
 #include <chrono>

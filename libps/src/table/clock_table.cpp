@@ -1,4 +1,4 @@
-// Clocks and their minimum, as the header tells.
+// Clocks and their minimum, as the header describes.
 //
 // Why the stored minimum is exact when all have returned from advance(): of any two workers one has added to its
 // clock last. It read all clocks after that, so it saw the other's, and the last of all saw them all.

@@ -24,9 +24,9 @@
 #include "core/run/log.hpp"
 #include "core/threads/waiting.hpp"
 #include "ps/error.hpp"
-#include "ps/table/key_map.hpp"
 #include "servers.hpp"
 #include "sparse_rows.hpp"
+#include "table/key_map.hpp"
 
 namespace ps {
 namespace {

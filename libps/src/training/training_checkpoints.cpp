@@ -84,7 +84,7 @@ nlohmann::json newest_identity(const std::string& directory) {
   for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
     try {
       return run_of(store.read_meta(*step));
-    } catch (const core::Error&) { // damaged: restore() says so, and takes the one before
+    } catch (const core::Error&) { // damaged: restore() reports it, and takes the one before
       continue;
     }
   }

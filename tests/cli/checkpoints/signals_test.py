@@ -1,4 +1,4 @@
-"""Signals to one rank: a wish to stop leaves a checkpoint and exit code 75; a silent rank is named and killed."""
+"""Signals to one rank: a stop request leaves a checkpoint and exit code 75; a silent rank is named and killed."""
 
 import os
 import signal

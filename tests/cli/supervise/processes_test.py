@@ -6,7 +6,7 @@ import signal
 import subprocess
 import time
 
-from pretended_launcher import PROGRAM, SuperviseTest, is_running
+from simulated_launcher import PROGRAM, SuperviseTest, is_running
 from superstep_cli import BIN, main
 
 COMMAND = ["mpirun", "-n", "4", *PROGRAM]

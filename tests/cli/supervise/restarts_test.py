@@ -3,7 +3,7 @@
 import re
 import signal
 
-from pretended_launcher import PROGRAM, SuperviseTest
+from simulated_launcher import PROGRAM, SuperviseTest
 from superstep_cli import main
 
 RULE = "-" * 74 + "\n"

@@ -1,12 +1,11 @@
 // The story of failures as survivors tell it, also where they have not seen the same of it.
-#include "pregel/job/recoveries.hpp"
-
 #include <cstdint>
 #include <vector>
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include "pregel/job/recovery_log.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel {
@@ -18,8 +17,8 @@ core::RankFailure failure_of(const std::vector<int>& launcher_ranks, int ranks_b
   return {.ranks = launcher_ranks, .launcher_ranks = launcher_ranks, .ranks_before = ranks_before, .launched = 8};
 }
 
-TEST(Recoveries, ThereIsNothingToTell) {
-  Recoveries recoveries;
+TEST(RecoveryLog, ThereIsNothingToTell) {
+  RecoveryLog recoveries;
   recoveries.begin_attempt(world());
   recoveries.going_on(4); // --resume is no recovery
   EXPECT_FALSE(recoveries.any());
@@ -27,8 +26,8 @@ TEST(Recoveries, ThereIsNothingToTell) {
 }
 
 /// Ranks may have come to different supersteps; the furthest one counts, and who came to wait last.
-TEST(Recoveries, OneDeath) {
-  Recoveries recoveries;
+TEST(RecoveryLog, OneDeath) {
+  RecoveryLog recoveries;
   recoveries.begin_attempt(world());
   const bool is_first = world().rank() == 0;
   recoveries.lost(failure_of({7}, 8), is_first ? 6 : 5, is_first ? 0.25 : 0.5);
@@ -47,8 +46,8 @@ TEST(Recoveries, OneDeath) {
   EXPECT_EQ(told[0].at("detect_seconds"), 0.25);
 }
 
-TEST(Recoveries, TheNextOneIsAnotherOne) {
-  Recoveries recoveries;
+TEST(RecoveryLog, TheNextOneIsAnotherOne) {
+  RecoveryLog recoveries;
   for (const int victim : {3, 5}) {
     recoveries.lost(failure_of({victim}, 8), 2, 0.5);
     recoveries.begin_attempt(world());
@@ -63,8 +62,8 @@ TEST(Recoveries, TheNextOneIsAnotherOne) {
 }
 
 /// Two deaths before anybody has gone on are one recovery.
-TEST(Recoveries, ADeathDuringARecovery) {
-  Recoveries recoveries;
+TEST(RecoveryLog, ADeathDuringARecovery) {
+  RecoveryLog recoveries;
   recoveries.lost(failure_of({3}, 8), 6, 0.5);
   recoveries.begin_attempt(world());
   recoveries.lost(failure_of({0, 1}, 7), 0, 0.125);
@@ -78,8 +77,8 @@ TEST(Recoveries, ADeathDuringARecovery) {
 }
 
 /// The second one comes when rank 0 has gone on already and the others have not: all tell the same story in the end.
-TEST(Recoveries, ADeathWhenOnlySomeHaveGoneOn) {
-  Recoveries recoveries;
+TEST(RecoveryLog, ADeathWhenOnlySomeHaveGoneOn) {
+  RecoveryLog recoveries;
   recoveries.lost(failure_of({3}, 8), 6, 0.5);
   recoveries.begin_attempt(world());
   if (world().rank() == 0) recoveries.going_on(4);

@@ -1,5 +1,5 @@
 // Matrix products against the definition, and the promise of equal bits wherever the matrices lie.
-#include "models/products.hpp"
+#include "models/layers/products.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -21,3 +21,4 @@ if(SUPERSTEP_MPI_FLAVOUR STREQUAL openmpi4)
     endforeach()
   endforeach()
 endif()
+target_include_directories(ps_table_tests PRIVATE ${PROJECT_SOURCE_DIR}/libps/src) # the key map is not public

@@ -7,7 +7,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "ps/error.hpp"
-#include "ps/table/key_map.hpp"
+#include "table/key_map.hpp"
 #include "table_testing.hpp"
 
 namespace ps {

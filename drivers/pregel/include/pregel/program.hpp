@@ -14,8 +14,8 @@
 
 namespace pregel {
 
-/// Starts MPI, runs what the command line says, and ends MPI. Returns the exit code for main(). Collective: every rank
-/// of the job calls it, once. `own`: added to the table of algorithms.
+/// Starts MPI, runs what the command line specifies, and ends MPI. Returns the exit code for main(). Collective: every
+/// rank of the job calls it, once. `own`: added to the table of algorithms.
 [[nodiscard]] int run_command_line(int argc, char** argv, std::vector<Algorithm> own = {});
 
 } // namespace pregel

@@ -3,7 +3,7 @@
 // all entries one after the other and the number of entries of each row.
 //
 // The store knows nothing of what a table means. Types are therefore kept as kind and size, which is also what goes
-// into the file: a reader of a column says which type it expects, and is refused when it is another one.
+// into the file: a reader of a column specifies which type it expects, and is refused when it is another one.
 //
 // All functions are local.
 #pragma once

@@ -1,4 +1,4 @@
-// Text that is compressed as its file's name says: .gz or .zst.
+// Text that is compressed as its file's name specifies: .gz or .zst.
 #pragma once
 
 #include <cstddef>
@@ -49,8 +49,8 @@ inline void require_supported_ending(const std::string& path, std::string_view w
 }
 
 /// Replaces the text in the file `name`, which all ranks have written and closed, by its compressed form, block after
-/// block, each by another rank: the bytes do not depend on their number. `path`, the file's final name, says how it is
-/// compressed and is named in errors. Collective.
+/// block, each by another rank: the bytes do not depend on their number. `path`, the file's final name, specifies how
+/// it is compressed and is named in errors. Collective.
 void compress_together(const Communicator& comm, const std::string& name, const std::string& path);
 
 } // namespace core

@@ -1,7 +1,7 @@
 // The part of serial HDF5 that we use, with handles that close themselves and errors that are exceptions.
 //
 // Several processes write one file without parallel HDF5: one creates the file with contiguous datasets whose space is
-// allocated at once, closes it and tells the others at which byte each dataset begins; then every process writes its
+// allocated at once, closes it and informs the others at which byte each dataset begins; then every process writes its
 // part with plain system calls (SharedAtomicFile::write_at). The numbers are stored in this machine's byte order, which
 // HDF5 records, so any reader gets them right.
 //
@@ -199,7 +199,7 @@ template <class T>
   return read_dataset<T>(file, name, 0, dataset_length(file, name));
 }
 
-/// The same for a dataset of several dimensions; its elements come row by row, and are as many as `shape` says.
+/// The same for a dataset of several dimensions; its elements come row by row, and are as many as `shape` states.
 template <class T>
 void write_array(const File& file, const std::string& name, std::span<const T> data,
                  std::span<const std::size_t> shape) {

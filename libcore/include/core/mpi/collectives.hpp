@@ -202,8 +202,9 @@ void all_to_all_varying(const Communicator& comm, const T* send, T* receive, con
 }
 
 /// update() and all_to_all_varying() of bytes in one: sends `counts_to_send[p]` bytes of `send` to each peer p, the
-/// blocks one behind the other. `received` grows if needed; `counts` says where each peer's block lies in it. Where the
-/// node's memory is used and all blocks of each rank fit into its slot, the ranks synchronise once instead of twice.
+/// blocks one behind the other. `received` grows if needed; `counts` indicates where each peer's block lies in it.
+/// Where the node's memory is used and all blocks of each rank fit into its slot, the ranks synchronise once instead of
+/// twice.
 void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<const std::size_t> counts_to_send,
                      std::vector<std::byte>& received, ExchangeCounts& counts);
 

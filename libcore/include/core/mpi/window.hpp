@@ -147,7 +147,7 @@ class SharedWindow {
  public:
   /// Throws on all ranks when the node's shared memory is too small.
   SharedWindow(const Communicator& node, std::size_t count) : raw_(node, count * sizeof(T), sizeof(T), true) {
-    // The sizes that MPI tells are rounded up to pages.
+    // The sizes that MPI reports are rounded up to pages.
     const std::vector<std::size_t> counts = all_gather(node, count);
     for (int rank = 0; rank < node.size(); ++rank)
       parts_.emplace_back(static_cast<T*>(raw_.part_of(rank)), counts[static_cast<std::size_t>(rank)]);

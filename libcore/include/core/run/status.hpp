@@ -1,8 +1,9 @@
 // What a long job is doing, for its user.
 //
-// The code that works says so by the functions below. They work like logging, from anywhere in the libraries, and only
-// store what is said. A StatusReporter, if the program has one on this rank, prints it now and then. It has a thread of
-// its own, because a rank that reads a large file or computes a long superstep says nothing meanwhile.
+// The code that works reports its progress by the functions below. They work like logging, from anywhere in the
+// libraries, and only store what is said. A StatusReporter, if the program has one on this rank, prints it now and
+// then. It has a thread of its own, because a rank that reads a large file or computes a long superstep reports nothing
+// meanwhile.
 //
 // All functions are local, and safe to call from any thread.
 #pragma once

@@ -135,7 +135,7 @@ struct UntouchedPageAllocator : HugePageAllocator<T> {
 };
 
 /// A vector whose resize() writes nothing: its new elements must be filled, and the thread that fills a page touches it
-/// first (first_touch.hpp).
+/// first (first_touch() in thread_team.hpp).
 template <class T>
 using UntouchedVector = std::vector<T, UntouchedPageAllocator<T>>;
 

@@ -40,7 +40,7 @@ class OutOfMemory : public std::bad_alloc {
   std::size_t bytes_;
 };
 
-/// "out of memory (loading web.el): 12.5 GB were asked for"; the phase is that of core/status.hpp, and what is not
+/// "out of memory (loading web.el): 12.5 GB were asked for"; the phase is that of core/run/status.hpp, and what is not
 /// known is left out. Local.
 [[nodiscard]] std::string describe_out_of_memory(const std::bad_alloc& error);
 

@@ -17,7 +17,7 @@
 
 namespace core {
 
-/// Tells the processor that this is a loop that waits. Local.
+/// Informs the processor that this is a loop that waits. Local.
 inline void relax_processor() noexcept {
 #if defined(__x86_64__) || defined(__i386__)
   __builtin_ia32_pause();

@@ -58,7 +58,7 @@ struct Algorithm {
   bool takes_sources = false; ///< --source or --sources are of one run; without them it takes all vertices
   bool reads_weights = false; ///< if the graph has them; without weights each arc counts 1
   std::vector<std::string_view> unweighted_variants = {}; ///< of one that reads weights: those that do not
-  ResultKind result = ResultKind::values;                 ///< what --summary says of it
+  ResultKind result = ResultKind::values;                 ///< decides the form of its summary
   bool reads_rows = false;                                ///< --values gives each vertex a row of values
   /// Supersteps for each of `iterations`, if these decide when a run ends; 0: its length is not known before.
   std::uint64_t supersteps_an_iteration = 0;

@@ -71,7 +71,7 @@ template <class Function, class Chosen>
 [[nodiscard]] Algorithm entry_of(Algorithm entry, Function function, Chosen chosen) {
   entry.needs = [chosen](const AlgorithmOptions& all) {
     GraphNeeds needs = chosen(all).needs();
-    needs.weights = false; // reads_weights says so; a graph has them if its source does
+    needs.weights = false; // reads_weights covers that; a graph has them if its source does
     return needs;
   };
   entry.run = [function, chosen](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,

@@ -39,7 +39,7 @@ std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& 
 /// Whether a file that begins with `bytes` is an index. Local.
 [[nodiscard]] bool begins_prepared_graph(std::string_view bytes);
 
-/// What an index says of its graph; nothing where it cannot be read. Local.
+/// What an index records of its graph; nothing where it cannot be read. Local.
 [[nodiscard]] std::optional<GraphSize> size_of_prepared_graph(const std::string& index);
 
 /// A prepared graph that has been found, but not read.

@@ -1,6 +1,6 @@
 // Slips in the optional members of a vertex program (program.hpp). The engine finds these members by their names and
 // signatures: one that takes other arguments, or is spelt nearly right, would be ignored, and the program run without
-// its combiner or its master. Here it does not compile, with a line that says what was expected.
+// its combiner or its master. Here it does not compile, with a line that states what was expected.
 //
 // Whether a class has a member of some name, whatever it is, shows when it is derived from together with a class that
 // has one too: the name is then ambiguous. A final class cannot be derived from; of it only signatures in use are
@@ -88,7 +88,7 @@ struct CheckedProgram {
   using TwoMessages = detail::Types<ReceivedOf<P>, ReceivedOf<P>>;
   using MessageAndWeight = detail::Types<Message, double>;
   PREGEL_REQUIRE_STATIC(combine, HasCombiner<P>, TwoMessages, "static Message combine(Message, Message)");
-  PREGEL_REQUIRE_STATIC(along, ChangesAlongArcs<P>, MessageAndWeight, "static Message along(Message, double weight)");
+  PREGEL_REQUIRE_STATIC(along, HasEdgeFunction<P>, MessageAndWeight, "static Message along(Message, double weight)");
   PREGEL_REQUIRE_STATIC(needs_messages, SettlesVertices<P>, detail::Types<typename P::Value>,
                         "static bool needs_messages(const Value&)");
   // A program without a combiner need not leave out what goes with it.
@@ -96,7 +96,7 @@ struct CheckedProgram {
   static constexpr bool kLeavesOutNeutral = HasCombiner<P> && (!(requires { decltype(&P::neutral){}; }) || requires {
                                               requires detail::takes(detail::Types<>{}, decltype(&P::neutral){});
                                             });
-  PREGEL_REQUIRE_AS(neutral, HasNeutralMessage<P>, (kLeavesOutCombiner || kLeavesOutNeutral),
+  PREGEL_REQUIRE_AS(neutral, HasIdentityElement<P>, (kLeavesOutCombiner || kLeavesOutNeutral),
                     "static Message neutral(), beside a combine()");
   PREGEL_REQUIRE_AS(
       combine_in_any_order, HasCombiner<P>&& requires { typename detail::Constant<P::combine_in_any_order>; },

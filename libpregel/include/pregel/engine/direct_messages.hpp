@@ -14,7 +14,7 @@
 #include "pregel/engine/boundary_exchange.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/engine/serialized_boundary.hpp"
-#include "pregel/engine/worker.hpp"
+#include "pregel/engine/worker_state.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 

@@ -68,7 +68,7 @@ class Engine final : public SuperstepLoop {
  private:
   // An arc walked by PUSH costs about this many arcs walked by PULL: random writes instead of reads. Where PULL stops
   // at the first sender it looks at a small part of its arcs (GAP's direction-optimising BFS switches at 1/15).
-  static constexpr double kPushCost = OneIsEnough<P> ? 15.0 : 4.0;
+  static constexpr double kPushCost = ExitsEarly<P> ? 15.0 : 4.0;
 
   void begin_superstep() override {
     run_.superstep = superstep_;
@@ -98,7 +98,7 @@ class Engine final : public SuperstepLoop {
   }
 
   [[nodiscard]] FoldMode choose_mode() const {
-    const bool any_order = CombinesInAnyOrder<P> && combining();
+    const bool any_order = OrderIndependent<P> && combining();
     const bool can_push = graph_.arcs_from_slot.built();
     if (!run_.direct.empty()) return any_order && can_push ? FoldMode::push : FoldMode::list;
     if (run_.incoming.all) return FoldMode::pull;

@@ -45,7 +45,7 @@ void list_neighbour_messages(RankRun<P>& run) {
 
 /// Adds a message to those of the vertex at hand; with a combiner there is at most one.
 template <class P>
-void gather(const RankRun<P>& run, Worker<P>& worker, const ReceivedOf<P>& message) {
+void gather(const RankRun<P>& run, WorkerState<P>& worker, const ReceivedOf<P>& message) {
   if constexpr (HasCombiner<P>) {
     if (run.use_combiner && !worker.gathered.empty()) {
       worker.gathered.front() = run.program.combine(worker.gathered.front(), message);
@@ -64,7 +64,7 @@ void compute_by_list(RankRun<P>& run) {
   detail::list_neighbour_messages(run);
   run.direct.sort();
   const std::size_t work = run.direct.size() + run.active.count();
-  run.for_fixed_ranges(work, [&](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+  run.for_fixed_ranges(work, [&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
     std::span<const Received> rest = run.direct.in_range(begin, end);
     worker.touched.clear();
     while (!rest.empty()) {

@@ -18,13 +18,13 @@
 //   combine(a, b)          associative and commutative; folded in ascending order of the senders' ids, or in any where
 //                          the next is true
 //   combine_in_any_order   true when the order cannot change a bit (min, max, and, or, integer sum): allows PUSH
-//   along(m, weight)       applied, for each arc, to a message sent to all neighbours
+//   along(m, weight)       the edge function: applied, for each arc, to a message sent to all neighbours
 //   Received               a type: what along() makes of a message, and combine() folds, where that is not a Message
 //                          itself (short messages that are summed exactly); send(id, m) takes this type
-//   neutral()              a message that combine() ignores and along() keeps (infinity for min): spares PULL a test
-//                          an arc. Messages that fold to it may be taken for no message.
+//   neutral()              the identity element of combine(), which along() keeps (infinity for min): spares PULL a
+//                          test an arc. Messages that fold to it may be taken for no message.
 //   needs_messages(value)  false: messages to this vertex may be left out (it has settled); it is not computed for them
-//   one_is_enough          combine(first, any) == first: PULL stops at the first sender that published
+//   one_is_enough          early exit: combine(first, any) == first, so PULL stops at the first published sender
 //   always_active          no vertex votes; the master ends the job (saves the bookkeeping of who is active)
 //   declare(registry)      makes the aggregators (aggregators.hpp)
 //   begin_superstep(ctx)   on the program itself, before the vertices, once a superstep on each rank
@@ -90,15 +90,15 @@ concept HasCombiner = requires(const P& p, const ReceivedOf<P>& m) {
   { p.combine(m, m) } -> std::convertible_to<ReceivedOf<P>>;
 };
 template <class P>
-concept CombinesInAnyOrder = HasCombiner<P> && requires {
+concept OrderIndependent = HasCombiner<P> && requires {
   requires P::combine_in_any_order;
 };
 template <class P>
-concept ChangesAlongArcs = requires(const P& p, const typename P::Message& m) {
+concept HasEdgeFunction = requires(const P& p, const typename P::Message& m) {
   { p.along(m, 1.0) } -> std::convertible_to<ReceivedOf<P>>;
 };
 template <class P>
-concept HasNeutralMessage = HasCombiner<P> && requires {
+concept HasIdentityElement = HasCombiner<P> && requires {
   { P::neutral() } -> std::convertible_to<ReceivedOf<P>>;
 };
 template <class P>
@@ -106,7 +106,7 @@ concept SettlesVertices = requires(const P& p, const typename P::Value& v) {
   { p.needs_messages(v) } -> std::convertible_to<bool>;
 };
 template <class P>
-concept OneIsEnough = requires {
+concept ExitsEarly = requires {
   requires P::one_is_enough;
 };
 template <class P>

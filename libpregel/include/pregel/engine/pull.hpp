@@ -6,7 +6,7 @@
 //     so that the program's compute() is part of it, and the running value of a fold is a local variable; through a
 //     reference it would be stored once an arc (1.3 x slower).
 //   - No test an arc. When all slots have published there is nothing to test; else silent slots are first given the
-//     program's neutral message. With half of the slots published the test would be mispredicted for every fourth arc
+//     program's identity element. With half of the slots published the test would be mispredicted for every fourth arc
 //     (a superstep of WCC: 74 ms with the test, 15 ms without).
 //   - Messages are asked for before they are needed. Once they outgrow the caches, a fold waits for them, because
 //     the processor looks too few arcs ahead. So the message of the arc that is 64 arcs ahead is prefetched
@@ -32,9 +32,9 @@ namespace detail {
 
 /// What PULL knows about the senders of a vertex.
 enum class Senders {
-  all,     ///< every slot has published
-  some,    ///< look at the set
-  neutral, ///< silent slots hold the neutral message
+  all,    ///< every slot has published
+  some,   ///< look at the set
+  filled, ///< silent slots hold the identity element
 };
 
 /// Vertices that are folded side by side.
@@ -42,7 +42,7 @@ inline constexpr std::uint32_t kLanes = 4;
 /// Integers need no lanes: the compiler may reorder their folds and does, with vector gathers (WCC: 15 ms a superstep,
 /// 22 with lanes).
 template <class P>
-inline constexpr bool kFoldLanes = std::is_floating_point_v<ReceivedOf<P>> && !SettlesVertices<P> && !OneIsEnough<P>;
+inline constexpr bool kFoldLanes = std::is_floating_point_v<ReceivedOf<P>> && !SettlesVertices<P> && !ExitsEarly<P>;
 
 /// Messages of so many bytes mostly stay in a cache: then four folds at a time are faster than prefetching.
 inline constexpr std::size_t kCachedBytes = std::size_t{1} << 22;
@@ -54,8 +54,8 @@ void prefetch_ahead(const RankRun<P>& run, const Slot* senders, std::uint64_t a,
 }
 
 /// Gives every slot that did not publish the message that changes nothing.
-template <HasNeutralMessage P>
-void neutralise_silent_slots(RankRun<P>& run) {
+template <HasIdentityElement P>
+void fill_silent_slots(RankRun<P>& run) {
   const std::span<const std::uint64_t> words = run.incoming.set.words();
   for (std::uint32_t slot = 0; slot < run.graph.slot_count(); ++slot) {
     if ((words[slot / 64] >> (slot % 64) & 1) == 0)
@@ -75,7 +75,7 @@ template <Senders kSenders, bool kFar, class P, class Weights>
   }
   if (a == end) return false;
   ReceivedOf<P> running = run.message_along(weights, a, senders[a]);
-  if constexpr (!OneIsEnough<P>) {
+  if constexpr (!ExitsEarly<P>) {
     const std::uint64_t last = arcs.entries.size() - 1;
     if constexpr (kFar) prefetch_ahead(run, senders, a, last);
     for (++a; a < end; ++a) {
@@ -87,13 +87,13 @@ template <Senders kSenders, bool kFar, class P, class Weights>
     }
   }
   folded = running;
-  if constexpr (kSenders == Senders::neutral)
+  if constexpr (kSenders == Senders::filled)
     return running != P::neutral();
   else
     return true;
 }
 
-/// Folds v .. v+kLanes-1 side by side; says for each whether a sender published.
+/// Folds v .. v+kLanes-1 side by side; reports for each whether a sender published.
 template <Senders kSenders, class P, class Weights>
 [[nodiscard]] std::array<bool, kLanes> fold_lanes(const RankRun<P>& run, std::uint32_t v, const Weights& weights,
                                                   std::array<ReceivedOf<P>, kLanes>& folded) {
@@ -123,7 +123,7 @@ template <Senders kSenders, class P, class Weights>
       running[k] = run.program.combine(running[k], run.message_along(weights, a, senders[a]));
     }
     folded[k] = running[k];
-    if constexpr (kSenders == Senders::neutral)
+    if constexpr (kSenders == Senders::filled)
       any[k] = running[k] != P::neutral();
     else
       any[k] = true;
@@ -132,13 +132,13 @@ template <Senders kSenders, class P, class Weights>
 }
 
 template <class P>
-void compute_folded(RankRun<P>& run, Worker<P>& worker, std::uint32_t v, const ReceivedOf<P>& folded, bool any) {
+void compute_folded(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t v, const ReceivedOf<P>& folded, bool any) {
   if (any || run.is_active(v)) run.compute(worker, v, std::span<const ReceivedOf<P>>(&folded, any ? 1 : 0));
 }
 
 /// Folds and computes begin .. end-1: the hottest loop.
 template <Senders kSenders, bool kFar, class P, class Weights>
-[[gnu::flatten, gnu::noinline]] void pull_range(RankRun<P>& run, Worker<P>& worker, Weights weights,
+[[gnu::flatten, gnu::noinline]] void pull_range(RankRun<P>& run, WorkerState<P>& worker, Weights weights,
                                                 std::uint32_t begin, std::uint32_t end) {
   std::uint32_t v = begin;
   if constexpr (kFoldLanes<P> && kSenders != Senders::some && !kFar) {
@@ -159,7 +159,7 @@ template <Senders kSenders, bool kFar, class P, class Weights>
 template <Senders kSenders, class P>
 void pull_combined(RankRun<P>& run) {
   const bool far = run.graph.slot_count() * sizeof(typename P::Message) > kCachedBytes;
-  run.for_ranges([&run, far](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+  run.for_ranges([&run, far](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
     run.with_weights(run.graph.in_arcs, [&](const auto& weights) {
       if (far)
         pull_range<kSenders, true>(run, worker, weights, begin, end);
@@ -173,7 +173,7 @@ void pull_combined(RankRun<P>& run) {
 template <class P>
 void pull_uncombined(RankRun<P>& run) {
   const Rows<Slot>& arcs = run.graph.in_arcs;
-  run.for_ranges([&](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+  run.for_ranges([&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
     for (std::uint32_t v = begin; v < end; ++v) {
       worker.gathered.clear();
       if (run.needs_messages(v) && run.incoming.all) {
@@ -201,9 +201,9 @@ void compute_by_pull(RankRun<P>& run) {
   using detail::Senders;
   if constexpr (HasCombiner<P>) {
     if (run.use_combiner) {
-      if constexpr (HasNeutralMessage<P>) {
-        if (!run.incoming.all) detail::neutralise_silent_slots(run);
-        return detail::pull_combined<Senders::neutral>(run);
+      if constexpr (HasIdentityElement<P>) {
+        if (!run.incoming.all) detail::fill_silent_slots(run);
+        return detail::pull_combined<Senders::filled>(run);
       } else {
         if (run.incoming.all) return detail::pull_combined<Senders::all>(run);
         return detail::pull_combined<Senders::some>(run);

@@ -19,7 +19,7 @@ namespace pregel {
 
 /// Programs that read every arc of a row; others are faster with rows.
 template <class P>
-concept GainsBySegments = RankRun<P>::kHasContent && !OneIsEnough<P> && !SettlesVertices<P>;
+concept GainsBySegments = RankRun<P>::kHasContent && !ExitsEarly<P> && !SettlesVertices<P>;
 
 namespace detail {
 
@@ -29,13 +29,13 @@ class SegmentFolder {
  public:
   using Received = ReceivedOf<P>;
 
-  SegmentFolder(RankRun<P>& run, Worker<P>& worker) : run_(run), worker_(worker), segments_(run.graph.segments) {
+  SegmentFolder(RankRun<P>& run, WorkerState<P>& worker) : run_(run), worker_(worker), segments_(run.graph.segments) {
     const std::size_t side = std::min(run.graph.slot_count(), ArcSegments::kTileSide);
     if (worker.tile_values.empty()) {
       const bool large = side == ArcSegments::kTileSide; // then both halves lie on one huge page
       worker.tile_values =
           core::HugeVector<Received>(std::max(2 * side, large ? core::kHugePage / sizeof(Received) + 1 : 0));
-      if constexpr (ChangesAlongArcs<P>) worker.sent_window = std::vector<typename P::Message>(side);
+      if constexpr (HasEdgeFunction<P>) worker.sent_window = std::vector<typename P::Message>(side);
     }
     running_ = worker.tile_values.data() + side;
   }
@@ -43,7 +43,7 @@ class SegmentFolder {
   /// Folds the arcs of segment `s`, and computes its vertices.
   void fold_and_compute(std::size_t s) {
     const std::uint32_t first = segments_.bounds[s], count = segments_.bounds[s + 1] - first;
-    if constexpr (HasNeutralMessage<P>)
+    if constexpr (HasIdentityElement<P>)
       std::fill_n(running_, count, P::neutral());
     else
       std::fill_n(has_value_.begin(), count, false);
@@ -75,7 +75,7 @@ class SegmentFolder {
     const std::span<const Slot> senders = segments_.senders.row(tile);
     for (std::size_t i = 0; i < senders.size(); ++i) {
       prefetch_ahead(run_, senders.data(), i, senders.size() - 1);
-      if constexpr (!HasNeutralMessage<P>) {
+      if constexpr (!HasIdentityElement<P>) {
         published_[i] = run_.incoming.all || run_.incoming.set.contains(index(senders[i]));
         if (!published_[i]) continue;
       }
@@ -88,12 +88,12 @@ class SegmentFolder {
   void fold_runs(std::size_t tile, MessageOf message_of) {
     const P& program = run_.program;
     const ArcSegments::Arc* const arcs = segments_.arcs.entries.data();
-    const bool all = HasNeutralMessage<P> || run_.incoming.all;
+    const bool all = HasIdentityElement<P> || run_.incoming.all;
     std::uint64_t a = segments_.arcs.offsets[tile];
     for (const ArcSegments::Run run : segments_.runs.row(tile)) {
       const std::uint64_t end = a + run.length;
       Received& running = running_[run.target];
-      if (!HasNeutralMessage<P> && !has_value_[run.target]) {
+      if (!HasIdentityElement<P> && !has_value_[run.target]) {
         while (a < end && !published_[arcs[a]]) ++a;
         if (a == end) continue;
         running = message_of(a++);
@@ -104,7 +104,7 @@ class SegmentFolder {
         for (std::size_t k = 0; k < 4; ++k) folded = program.combine(folded, message_of(a + k));
       }
       for (; a < end; a = opaque(a + 1)) {
-        if (HasNeutralMessage<P> || published_[arcs[a]]) folded = program.combine(folded, message_of(a));
+        if (HasIdentityElement<P> || published_[arcs[a]]) folded = program.combine(folded, message_of(a));
       }
       running = folded;
     }
@@ -121,17 +121,17 @@ class SegmentFolder {
       compute_folded(run_, worker_, first + i, running_[i], has_received(i) && run_.needs_messages(first + i));
   }
   [[nodiscard]] bool has_received(std::uint32_t target) const {
-    if constexpr (HasNeutralMessage<P>)
+    if constexpr (HasIdentityElement<P>)
       return running_[target] != P::neutral();
     else
       return has_value_[target];
   }
 
   RankRun<P>& run_;
-  Worker<P>& worker_;
+  WorkerState<P>& worker_;
   const ArcSegments& segments_;
   Received* running_ = nullptr; // by target
-  // Only for programs without a neutral message:
+  // Only for programs without an identity element:
   std::array<bool, ArcSegments::kTileSide> published_; // by place in the window
   std::array<bool, ArcSegments::kTileSide> has_value_; // by target
 };
@@ -141,12 +141,12 @@ class SegmentFolder {
 /// Computes every vertex that is active or has messages from neighbours. The graph must have segments. Local.
 template <HasCombiner P>
 void compute_by_segments(RankRun<P>& run) {
-  if constexpr (HasNeutralMessage<P>) {
-    if (!run.incoming.all) detail::neutralise_silent_slots(run);
+  if constexpr (HasIdentityElement<P>) {
+    if (!run.incoming.all) detail::fill_silent_slots(run);
   }
   std::atomic<std::size_t> next{0};
   run.team.run([&](int thread) {
-    Worker<P>& worker = run.workers[static_cast<std::size_t>(thread)];
+    WorkerState<P>& worker = run.workers[static_cast<std::size_t>(thread)];
     worker.begin(run.superstep, false);
     detail::SegmentFolder<P> folder(run, worker);
     for (std::size_t s = next++; s < run.graph.segments.count(); s = next++) folder.fold_and_compute(s);

@@ -17,20 +17,20 @@ namespace pregel {
 namespace detail {
 
 template <class P>
-void receive(RankRun<P>& run, Worker<P>& worker, std::uint32_t v, const ReceivedOf<P>& message) {
+void receive(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t v, const ReceivedOf<P>& message) {
   if (!run.needs_messages(v)) return;
   if (!run.touched.contains(v)) {
     run.touched.set_bit(v);
     worker.touched.push_back(v);
     run.inbox[v] = message;
-  } else if constexpr (!OneIsEnough<P> || CombinesInAnyOrder<P>) {
+  } else if constexpr (!ExitsEarly<P> || OrderIndependent<P>) {
     run.inbox[v] = run.program.combine(run.inbox[v], message);
   }
 }
 
 /// Brings the message of `slot` to its targets among begin .. end-1.
 template <class P>
-void push_from(RankRun<P>& run, Worker<P>& worker, Slot slot, std::uint32_t begin, std::uint32_t end) {
+void push_from(RankRun<P>& run, WorkerState<P>& worker, Slot slot, std::uint32_t begin, std::uint32_t end) {
   const Rows<LocalId>& arcs = run.graph.arcs_from_slot;
   std::uint64_t first = arcs.offsets[index(slot)];
   std::uint64_t last = arcs.offsets[index(slot) + std::size_t{1}];
@@ -50,7 +50,7 @@ void push_from(RankRun<P>& run, Worker<P>& worker, Slot slot, std::uint32_t begi
 
 /// Computes the active vertices of begin .. end-1 that are not in run.touched, and takes those of the worker out of it.
 template <class P>
-void compute_untouched(RankRun<P>& run, Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+void compute_untouched(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
   if constexpr (AlwaysActive<P>) {
     for (std::uint32_t v = begin; v < end; ++v) {
       if (!run.touched.contains(v)) run.compute(worker, v, {});
@@ -65,7 +65,7 @@ void compute_untouched(RankRun<P>& run, Worker<P>& worker, std::uint32_t begin, 
 
 /// Computes the vertices that have received something, and the other active ones, of begin .. end-1.
 template <class P>
-void compute_touched(RankRun<P>& run, Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+void compute_touched(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
   for (const std::uint32_t v : worker.touched) run.compute(worker, v, {&run.inbox[v], 1});
   compute_untouched(run, worker, begin, end);
 }
@@ -89,15 +89,15 @@ void compute_by_push(RankRun<P>& run, std::uint64_t sent) {
     run.inbox.resize(run.graph.local_count);
   }
   std::vector<std::uint32_t> in_order;
-  if constexpr (!CombinesInAnyOrder<P>) in_order = detail::published_by_id(run);
+  if constexpr (!OrderIndependent<P>) in_order = detail::published_by_id(run);
   const std::size_t work =
       sent / static_cast<std::size_t>(run.graph.comm->size()) + run.active.count() + run.direct.size();
-  run.for_fixed_ranges(work, [&](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+  run.for_fixed_ranges(work, [&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
     const auto push = [&](std::uint32_t slot) { detail::push_from(run, worker, Slot{slot}, begin, end); };
     worker.touched.clear();
     if (run.incoming.all) {
       for (std::uint32_t slot = 0; slot < run.graph.slot_count(); ++slot) push(slot);
-    } else if constexpr (!CombinesInAnyOrder<P>) {
+    } else if constexpr (!OrderIndependent<P>) {
       for (const std::uint32_t slot : in_order) push(slot);
     } else {
       run.incoming.set.for_each(push);

@@ -21,7 +21,7 @@
 #include "pregel/engine/run_report.hpp"
 #include "pregel/engine/vertex.hpp"
 #include "pregel/engine/vertex_set.hpp"
-#include "pregel/engine/worker.hpp"
+#include "pregel/engine/worker_state.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/thread_ranges.hpp"
 
@@ -102,7 +102,7 @@ struct RankRun {
   template <class Weights>
   [[nodiscard]] Received along(const Message& message, [[maybe_unused]] const Weights& weights,
                                [[maybe_unused]] std::uint64_t a) const {
-    if constexpr (ChangesAlongArcs<P>)
+    if constexpr (HasEdgeFunction<P>)
       return program.along(message, weights[a]);
     else
       return message;
@@ -119,14 +119,14 @@ struct RankRun {
   /// them.
   template <class Entry, class Body>
   void with_weights(const Rows<Entry>& rows, Body&& body) const {
-    if constexpr (ChangesAlongArcs<P>)
+    if constexpr (HasEdgeFunction<P>)
       rows.weights.visit(body);
     else
       body(UnitWeights{});
   }
 
   /// Runs compute() on one vertex.
-  void compute(Worker<P>& worker, std::uint32_t v, std::span<const Received> messages) {
+  void compute(WorkerState<P>& worker, std::uint32_t v, std::span<const Received> messages) {
     ++worker.counts.computed;
     if constexpr (!AlwaysActive<P>) {
       worker.counts.woken += superstep > 0 && last_computed[v] + std::uint64_t{1} != superstep;
@@ -144,7 +144,7 @@ struct RankRun {
   }
 
   /// Takes a message of `v` to all its neighbours.
-  void publish(Worker<P>& worker, std::uint32_t v, const Message& message) {
+  void publish(WorkerState<P>& worker, std::uint32_t v, const Message& message) {
     worker.counts.sent += graph.out_degrees[v];
     if (!outgoing.set.contains(v)) {
       if constexpr (kHasContent) outgoing.messages[v] = message;
@@ -167,11 +167,11 @@ struct RankRun {
   }
 
   /// Works on vertices begin .. end-1. Called once a range, so its loop is compiled once and not into each caller.
-  using RangeBody = std::function<void(Worker<P>& worker, std::uint32_t begin, std::uint32_t end)>;
+  using RangeBody = std::function<void(WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end)>;
   /// Calls body(worker, begin, end) for pieces of all ranges, on all threads, each its own pieces before those of
   /// others.
   [[gnu::noinline]] void for_ranges(const RangeBody& body) {
-    for (Worker<P>& worker : workers) worker.begin(superstep, false);
+    for (WorkerState<P>& worker : workers) worker.begin(superstep, false);
     if (team.size() == 1 || graph.local_count < kWorthThreads) {
       body(workers[0], std::uint32_t{0}, graph.local_count);
       return;
@@ -184,11 +184,11 @@ struct RankRun {
   /// little.
   [[gnu::noinline]] void for_fixed_ranges(std::size_t work, const RangeBody& body) {
     if (team.size() == 1 || work < kWorthThreads) {
-      for (Worker<P>& worker : workers) worker.begin(superstep, true);
+      for (WorkerState<P>& worker : workers) worker.begin(superstep, true);
       body(workers[0], std::uint32_t{0}, graph.local_count);
       return;
     }
-    for (Worker<P>& worker : workers) worker.begin(superstep, false);
+    for (WorkerState<P>& worker : workers) worker.begin(superstep, false);
     ranges.fixed(team, [&](int thread, std::uint32_t begin, std::uint32_t end) {
       body(workers[static_cast<std::size_t>(thread)], begin, end);
     });
@@ -197,14 +197,14 @@ struct RankRun {
   /// Computes the vertices that have not halted, without messages: all of them in superstep 0.
   void compute_active() {
     if (superstep == 0 || AlwaysActive<P>) {
-      for_ranges([&](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+      for_ranges([&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
         for (std::uint32_t v = begin; v < end; ++v) compute(worker, v, {});
       });
     } else if (active.listed() && (team.size() == 1 || active.count() < kWorthThreads)) {
-      for (Worker<P>& worker : workers) worker.begin(superstep, true);
+      for (WorkerState<P>& worker : workers) worker.begin(superstep, true);
       for (const std::uint32_t v : active.members()) compute(workers[0], v, {});
     } else {
-      for_ranges([&](Worker<P>& worker, std::uint32_t begin, std::uint32_t end) {
+      for_ranges([&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
         for (std::uint32_t v = begin; v < end; ++v) {
           if (active.contains(v)) compute(worker, v, {});
         }
@@ -216,7 +216,7 @@ struct RankRun {
   SuperstepCounts end_of_compute() {
     SuperstepCounts total;
     active.clear();
-    for (Worker<P>& worker : workers) {
+    for (WorkerState<P>& worker : workers) {
       total += worker.counts;
       outgoing.set.account(worker.counts.published, worker.published, worker.listing);
       if constexpr (!AlwaysActive<P>) next_active.account(worker.counts.still_active, worker.active, worker.listing);
@@ -235,11 +235,11 @@ struct RankRun {
   [[nodiscard]] std::vector<DirectMessage<Received>> collect_outbox() {
     std::vector<DirectMessage<Received>> outbox = std::move(workers[0].outbox);
     workers[0].outbox.clear();
-    for (Worker<P>& worker : std::span(workers).subspan(1)) {
+    for (WorkerState<P>& worker : std::span(workers).subspan(1)) {
       outbox.insert(outbox.end(), worker.outbox.begin(), worker.outbox.end());
       worker.outbox.clear();
     }
-    if constexpr (CombinesInAnyOrder<P>) {
+    if constexpr (OrderIndependent<P>) {
       if (use_combiner)
         combine_by_target(outbox, [&](const Received& a, const Received& b) { return program.combine(a, b); });
     }
@@ -260,7 +260,7 @@ struct RankRun {
   VertexSet active,                              ///< who has not halted; unused where all always are
       next_active;                               ///< the same for the next superstep
   core::HugeVector<std::uint32_t> last_computed; ///< the superstep in which each vertex last ran compute()
-  std::vector<Worker<P>> workers;                ///< one a thread
+  std::vector<WorkerState<P>> workers;           ///< one a thread
 
   core::HugeVector<Received> inbox; ///< PUSH: what a touched vertex has received, folded
   VertexSet touched;                ///< PUSH and LIST: vertices that have received something

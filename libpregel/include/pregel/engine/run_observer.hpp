@@ -11,7 +11,7 @@ struct RankFailure; // core/run/session.hpp
 
 namespace pregel {
 
-struct Recovery; // pregel/job/recoveries.hpp
+struct Recovery; // pregel/job/recovery_log.hpp
 struct RunReport;
 struct SuperstepReport;
 
@@ -25,7 +25,7 @@ enum class Phase {
   exchange    ///< sends and receives messages
 };
 
-/// Told on every rank, in the order in which things happen there. What a call takes, the run takes. A call may
+/// Called on every rank in the order of its events. The run waits for each call. A call may
 /// communicate if it does so on all ranks.
 class RunObserver {
  public:

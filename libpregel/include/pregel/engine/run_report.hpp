@@ -1,4 +1,4 @@
-// How a run is asked for and what it tells afterwards.
+// How a run is asked for and what it reports afterwards.
 #pragma once
 
 #include <cstdint>
@@ -27,14 +27,14 @@ struct RunOptions {
   bool use_combiner = true; ///< false: deliver every message by itself even if the program combines
   UnknownTarget unknown_target = UnknownTarget::error; ///< for messages to given ids
   std::uint64_t seed = 1;                              ///< of Context::random
-  bool progress = false;       ///< rank 0 says how far it is (core/status.hpp), for a core::StatusReporter
+  bool progress = false;       ///< rank 0 reports how far it is (core/run/status.hpp), for a core::StatusReporter
   std::string trace_file = {}; ///< CSV, a row a superstep; counts deliveries exactly (costs a pass over the arcs)
   std::string trace_vertices_file = {}; ///< CSV, a row a vertex a superstep; for small graphs
   double slowness = 1;                  ///< this rank computes so many times as long, by sleeping
   // What is pointed to must outlive the run.
-  Checkpointer* checkpointer = nullptr; ///< saves the run, and says where it goes on
+  Checkpointer* checkpointer = nullptr; ///< saves the run, and decides where it goes on
   std::function<bool()>
-      stop_requested{}; ///< asked once a superstep: the run ends after a checkpoint if any rank says so
+      stop_requested{}; ///< asked once a superstep: the run ends after a checkpoint if any rank asks for it
   std::vector<RunObserver*> observers{}; ///< called in this order
   RankTimesReader* rank_times = nullptr; ///< on all ranks or none
 };

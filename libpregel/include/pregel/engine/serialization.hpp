@@ -11,7 +11,7 @@
 #include <boost/serialization/utility.hpp>
 #include <boost/serialization/vector.hpp>
 
-#include "pregel/engine/worker.hpp"
+#include "pregel/engine/worker_state.hpp"
 
 namespace boost::serialization {
 

@@ -14,7 +14,7 @@ namespace pregel {
 template <class P>
 struct RankRun;
 template <class P>
-struct Worker;
+struct WorkerState;
 
 /// An out-edge of a vertex.
 struct OutEdgeView {
@@ -72,7 +72,7 @@ class Vertex {
   using Received = ReceivedOf<P>;      ///< what it receives
 
   /// Made by the engine for each call.
-  Vertex(RankRun<P>& run, Worker<P>& worker, LocalId local) : run_(run), worker_(worker), local_(local) {}
+  Vertex(RankRun<P>& run, WorkerState<P>& worker, LocalId local) : run_(run), worker_(worker), local_(local) {}
 
   /// The id in the user's file; with names, the name's number.
   [[nodiscard]] GlobalId id() const noexcept;
@@ -97,7 +97,7 @@ class Vertex {
 
  private:
   RankRun<P>& run_;
-  Worker<P>& worker_;
+  WorkerState<P>& worker_;
   LocalId local_;
   bool halted_ = false;
 };

@@ -8,7 +8,8 @@
 // columns, which are ignored: time stamps of temporal graphs, for instance.
 //
 // Each parser is a template over what an id is (std::uint64_t, or std::string_view for names) and over a sink, which
-// receives what a line says and returns false to refuse it; so loading and searching for a bad line share one grammar.
+// receives what a line contains and returns false to refuse it; so loading and searching for a bad line share one
+// grammar.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,7 @@ namespace pregel {
 struct Format; // src/formats/format.hpp
 
 /// A format of graph files, from format_named(). Without a value it is automatic: a file's name and first bytes tell
-/// the format, which is an edge list where nothing tells.
+/// the format, which is an edge list where nothing shows.
 class GraphFormat {
  public:
   /// Automatic.

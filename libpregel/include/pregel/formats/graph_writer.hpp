@@ -46,7 +46,7 @@ struct WrittenEnding {
 /// All of them. Local.
 [[nodiscard]] std::span<const WrittenEnding> written_endings();
 
-/// The format that a name to be written tells; an edge list for names that tell nothing. InputError for names that
+/// The format that a name to be written implies; an edge list for other names. InputError for names that
 /// promise a form that is not written, GraphML for one. Local.
 [[nodiscard]] GraphFormat format_to_write(const std::string& path);
 

@@ -1,5 +1,5 @@
 // Graph files, read in parallel: each rank reads its share. Text is cut at line ends (text_lines.hpp); formats with a
-// header have it read by every rank first. docs/formats.md says what each format holds and how it is recognised.
+// header have it read by every rank first. docs/formats.md explains what each format holds and how it is recognised.
 #pragma once
 
 #include <cstdint>
@@ -29,8 +29,8 @@ struct ReadOptions {
   GraphFormat format = {};          ///< automatic: found out from name and content
   IdKind ids = IdKind::number;      ///< whether vertices are numbers or names
   bool weighted = false;            ///< weights are required and read; else they are ignored and all weights are 1
-  bool weights_if_declared = false; ///< also read where the file itself says that it has them
-  /// What the user says of the direction. Matrices that are stored by half are made whole for `true`.
+  bool weights_if_declared = false; ///< also read where the file itself states that it has them
+  /// The direction that the user has given. Matrices that are stored by half are made whole for `true`.
   std::optional<bool> directed = {};
   // Of tables. With columns or a separator a file that nothing shows to be of another format is read as csv.
   std::vector<std::string> columns = {};       ///< source, target and weight by name, or by number from 1

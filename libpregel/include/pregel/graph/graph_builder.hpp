@@ -23,7 +23,7 @@ enum class MessagePath {
 struct GraphNeeds {
   MessagePath path = MessagePath::along_edges; ///< directions in which messages travel
   bool weights = false;                        ///< keep weights (1 where the input has none)
-  /// both_ways of a directed graph: an arc's weight says where its edge points (ArcDirection, or with `weights`
+  /// both_ways of a directed graph: an arc's weight indicates where its edge points (ArcDirection, or with `weights`
   /// SignedWeight).
   bool directions = false;
   bool push = true;       ///< arcs_from_slot too: cheap supersteps when few vertices send
@@ -62,7 +62,7 @@ struct BuildOptions {
 [[nodiscard]] DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
                                            const BuildOptions& options);
 
-/// An input that still has a name would be empty afterwards: the compiler says what to write.
+/// An input that still has a name would be empty afterwards: the compiler explains what to write.
 template <std::same_as<GraphInput> Input>
 DistributedGraph build_graph(const core::Communicator&, const Input&, const BuildOptions&, auto&... /*team*/) {
   static_assert(!std::same_as<Input, GraphInput>,

@@ -15,7 +15,7 @@
 
 namespace pregel {
 
-/// What the weight of an arc says where a graph was built with GraphNeeds::directions: how the edge behind the arc
+/// What the weight of an arc indicates where a graph was built with GraphNeeds::directions: how the edge behind the arc
 /// runs, seen from the vertex that reads along it. The marks are bits.
 struct ArcDirection {
   static constexpr double kIn = 1;   ///< from the other end to this vertex
@@ -132,7 +132,7 @@ struct Rows {
   [[nodiscard]] std::span<const Entry> row(std::size_t r) const noexcept {
     return {entries.data() + offsets[r], static_cast<std::size_t>(length(r))};
   }
-  /// Makes room for the entries that `offsets` say, and for weights if `like` has some, kept as there. Writes none.
+  /// Makes room for the entries that `offsets` count, and for weights if `like` has some, kept as there. Writes none.
   void make_room(const ArcWeights& like) {
     entries.resize(offsets.back());
     weights.choose(like.narrow());

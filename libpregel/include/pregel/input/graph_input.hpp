@@ -21,7 +21,7 @@ struct GraphInput {
   std::vector<GlobalId> vertices;             ///< this rank's share of the listed vertices (may repeat)
   std::uint64_t contiguous_vertices = 0;      ///< so many ids from contiguous_first on exist; the same on every rank
   std::uint64_t contiguous_first = 0;         ///< 0 for generators, 1 for formats that number from 1
-  std::optional<bool> directed;               ///< what the file says of it, if it does; the same on every rank
+  std::optional<bool> directed;               ///< as the file declares, if it does; the same on every rank
   std::shared_ptr<const NameDirectory> names; ///< only with string ids: GlobalId -> name
   std::string description; ///< file or generator spec, for messages and the stamp; the same on every rank
 
@@ -37,7 +37,7 @@ struct GraphSize {
   std::uint64_t edges = 0;      ///< as listed, before clean-up
   bool weighted = false;        ///< edges will have weights
   bool exact = false;           ///< else an estimate
-  std::optional<bool> directed; ///< what a header says of it
+  std::optional<bool> directed; ///< as a header declares
   std::string source;           ///< where the numbers come from, in words
 };
 

@@ -1,5 +1,5 @@
 // Ids. Three kinds of number name a vertex, and the compiler keeps them apart:
-//   GlobalId  what the user's file says (or, for string ids, the rank of the name in bytewise order)
+//   GlobalId  the id in the user's file (or, for string ids, the rank of the name in bytewise order)
 //   LocalId   position among the vertices that this rank owns, 0 .. local_count-1
 //   Slot      position in this rank's message array: the local vertices first (Slot == LocalId), then one mirror for
 //             each remote vertex that a local vertex has an arc from

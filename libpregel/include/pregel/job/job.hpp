@@ -30,7 +30,7 @@
 #include "pregel/engine/run_report.hpp"
 #include "pregel/job/fault_injection.hpp"
 #include "pregel/job/job_checkpoints.hpp"
-#include "pregel/job/recoveries.hpp"
+#include "pregel/job/recovery_log.hpp"
 #include "pregel/prepare/graph_source.hpp"
 
 namespace pregel {
@@ -91,7 +91,7 @@ class Job {
   /// What was written and restored, for the metrics.
   [[nodiscard]] const JobCheckpoints& checkpoints() const noexcept { return checkpoints_; }
   /// The failures that the job has survived.
-  [[nodiscard]] const Recoveries& recoveries() const noexcept { return recoveries_; }
+  [[nodiscard]] const RecoveryLog& recoveries() const noexcept { return recoveries_; }
   /// Superstep of the checkpoint with which this launch went on from an earlier one.
   [[nodiscard]] std::optional<std::uint64_t> resumed_from() const noexcept { return resumed_from_; }
 
@@ -108,7 +108,7 @@ class Job {
   std::vector<RunObserver*> observers_; // the watch, and those of the options
   std::unique_ptr<core::StopRequest> stop_request_;
   JobCheckpoints checkpoints_;
-  Recoveries recoveries_;
+  RecoveryLog recoveries_;
   std::optional<Partitioner> partitioner_; // of the attempt at hand, or adapted for the next
   std::uint64_t attempts_ = 0;
   bool prepared_ = false;

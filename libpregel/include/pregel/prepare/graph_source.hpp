@@ -26,8 +26,8 @@ enum class RepeatedEdges {
 
 /// Where a graph comes from, and what is done to its edges before they are built.
 struct GraphSource {
-  /// Its `directed` and `weighted` are for generators too. Without `directed`: what the file says, or the properties
-  /// beside it, else yes; for generators, as they are defined.
+  /// Its `directed` and `weighted` are for generators too. Without `directed`: what the file specifies, or the
+  /// properties beside it, else yes; for generators, as they are defined.
   ReadOptions file{};
   std::string generator{}; ///< instead of a file: "kron:scale=20", as parse_generator() takes it
   /// Nothing: files keep loops, generators that draw edges at random drop them.

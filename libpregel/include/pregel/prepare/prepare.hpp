@@ -34,7 +34,7 @@ enum class NewOrder {
   degree,    ///< by descending number of edge ends, loops and repeats counted; ties by ascending id
 };
 
-/// Vertices of one rank, ascending by their new id; column `old_id` says what they were called before.
+/// Vertices of one rank, ascending by their new id; column `old_id` states what they were called before.
 using OldIds = ResultTable;
 
 /// Vertices get the numbers first, first + 1, ... Names are of the old numbers and are left out. `old_ids`, if given,

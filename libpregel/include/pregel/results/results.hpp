@@ -37,7 +37,7 @@ struct ResultTable {
 /// Writes `path` as HDF5 (.h5, .hdf5: datasets `id` and one a column), as a table (.csv, .tsv: a header, empty fields
 /// for unreachable vertices and kNoVertex), else as text: "id value [value…]" a line, unreachable "infinity". Reals
 /// read back to the same double; .gz or .zst behind it all compresses text. Temporary name, renamed when complete.
-/// Collective. Returns the bytes of the text, or of the HDF5 file. What is refused: result_files.hpp.
+/// Collective. Returns the bytes of the text, or of the HDF5 file.
 std::uint64_t write_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                             const std::string& path);
 

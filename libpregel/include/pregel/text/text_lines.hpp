@@ -53,7 +53,7 @@ using BlockParser = std::function<std::optional<BadLine>(int thread, std::string
 void read_lines(const core::Communicator& comm, const std::string& path, core::ThreadTeam& team,
                 const TextLimits& limits, const BlockParser& parse);
 
-/// The same for formats with a header, and for those in which the place of a line says something: lines before
+/// The same for formats with a header, and for those in which the place of a line matters: lines before
 /// `first_byte`, which begins a line, are left out, and the parser learns at which byte of the (inflated) text its
 /// lines begin. For equal ranks, threads and limits the blocks are the same each time.
 using PlacedParser = std::function<std::optional<BadLine>(int thread, std::uint64_t position, std::string_view lines)>;

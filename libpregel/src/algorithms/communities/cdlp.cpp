@@ -6,7 +6,7 @@
 //
 // Neighbours are those of in-edges and of out-edges; one that is both counts twice, and so does every repeat of an
 // edge. On a graph with weights a label has the weight of the edges to its neighbours instead of their number
-// (heaviest_label.hpp).
+// (heaviest_label.cpp).
 //
 // No combiner can express "most frequent", so each vertex sees all its labels; the work is in counting them, 31 million
 // a round on a Kronecker graph of scale 20. Three things make it fast:

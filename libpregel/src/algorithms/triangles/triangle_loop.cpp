@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "../kernel_support.hpp"
+#include "checkpoint/cells.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/checkpoint/cells.hpp"
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
 

@@ -2,7 +2,7 @@
 // neighbour; this is a distributed algorithm on the same graph instead, whose rounds are supersteps of the engine's
 // loop, so that traces, checkpoints, faults and metrics work as for any program:
 //
-//   0            every rank counts its vertices' neighbours and tells the mirrors
+//   0            every rank counts its vertices' neighbours and informs the mirrors
 //   1            orients the edges (oriented_lists.hpp); sends the lists of round 0
 //   2 .. R+1     intersects the lists of round k-2 with its own, sends those of round k-1 (list_exchange.hpp); after
 //                the last round sends what it has counted for other ranks' vertices to their owners

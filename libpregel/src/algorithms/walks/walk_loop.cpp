@@ -6,7 +6,7 @@
 
 #include "algorithms/deliver.hpp"
 #include "algorithms/kernel_support.hpp"
-#include "pregel/checkpoint/cells.hpp"
+#include "checkpoint/cells.hpp"
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
 

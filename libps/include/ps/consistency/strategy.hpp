@@ -68,7 +68,7 @@ class Strategy {
   Strategy(const Strategy&) = delete;
   Strategy& operator=(const Strategy&) = delete;
 
-  /// Goes on until every worker has done `rounds` rounds since the beginning of the run; or, if `stop_asked` says so
+  /// Goes on until every worker has done `rounds` rounds since the beginning of the run; or, if `stop_asked` is true
   /// on some rank, or the monitor wants it, until soon. Strategies in which workers wait for each other then all stop
   /// after the same round; others where they are. No gradient is under way afterwards. Collective.
   virtual void train(std::uint64_t rounds, StopAsked stop_asked) = 0;
@@ -124,7 +124,7 @@ struct StrategyInfo {
 /// InputError unless a sparse table can do what these options ask for. Local.
 void require_sparse_table_fits(const TrainingOptions& options, std::string_view model, double l2);
 
-/// The strategy that the site's options name, made as MakeStrategy says. Collective.
+/// The strategy that the site's options name, made as MakeStrategy specifies. Collective.
 template <class T>
 [[nodiscard]] std::unique_ptr<Strategy<T>> make_strategy(const TrainingSite<T>& site);
 

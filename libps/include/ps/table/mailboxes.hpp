@@ -3,7 +3,7 @@
 // atomic flag. A slot is full from its deposit until the server releases it, so a worker is never more than one deposit
 // ahead of a server.
 //
-// One word is flag and version at once: 0 is free, v + 1 says that the slot holds a gradient computed from version v.
+// One word is flag and version at once: 0 is free, v + 1 means that the slot holds a gradient computed from version v.
 // The worker flushes the slot before it writes the word, so a server that reads the word finds the gradient complete.
 // Servers whose shard is empty get announcements too: every server sees every deposit.
 #pragma once

@@ -1,6 +1,7 @@
 // Parameters keyed by 64-bit ids, most of which never occur: features of sparse linear models, rows of embeddings. The
-// key space 0 .. 2^64-1 is cut into as many ranges as there are servers; `largest_key` says how much of it is used, so
-// that keys below a few thousand do not all land on the first server. A key's values come into being at the first push.
+// key space 0 .. 2^64-1 is cut into as many ranges as there are servers; `largest_key` states how much of it is used,
+// so that keys below a few thousand do not all land on the first server. A key's values come into being at the first
+// push.
 //
 // A hash table cannot be written by accumulates alone (inserting needs more than one word to change at once), so
 // requests travel as messages that a server answers in its loop: serve(). A rank that waits for an answer serves

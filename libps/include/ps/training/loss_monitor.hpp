@@ -25,7 +25,7 @@ struct LossPoint {
 template <class T>
 [[nodiscard]] Evaluation evaluate_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples);
 
-/// What the model says of each row: rows x outputs() numbers. Local.
+/// What the model predicts for each row: rows x outputs() numbers. Local.
 template <class T>
 [[nodiscard]] std::vector<T> predict_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples);
 

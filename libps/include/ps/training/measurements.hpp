@@ -29,7 +29,7 @@ class Histogram {
   [[nodiscard]] std::uint64_t max() const noexcept { return slots_.empty() ? 0 : slots_.size() - 1; }
   /// 0 if nothing was added.
   [[nodiscard]] double mean() const noexcept;
-  /// Element v says how often v was added.
+  /// Element v counts how often v was added.
   [[nodiscard]] const std::vector<std::uint64_t>& slots() const noexcept { return slots_; }
   /// Adds all numbers of `other`.
   void merge(const Histogram& other);

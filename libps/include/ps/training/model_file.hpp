@@ -11,8 +11,8 @@
 
 namespace ps {
 
-/// Writes the whole file or nothing (core/atomic_file.hpp). `notes` become attributes: strategy, data, … `columns`: of
-/// the table that it was trained on, if it was one. Local.
+/// Writes the whole file or nothing (core/files/atomic_file.hpp). `notes` become attributes: strategy, data, …
+/// `columns`: of the table that it was trained on, if it was one. Local.
 template <class T>
 void write_model(const std::string& path, const ModelOptions& options, const Model<T>& model,
                  std::span<const T> parameters, const std::map<std::string, std::string>& notes,
@@ -24,7 +24,7 @@ struct StoredModel {
   bool single_precision = false; ///< float, else double
   TableColumns columns;          ///< of the table that it was trained on; empty for other data
 };
-/// What the file says of its model. InputError when it is not one of ours. Local.
+/// What the file records of its model. InputError when it is not one of ours. Local.
 [[nodiscard]] StoredModel read_model_options(const std::string& path);
 /// Its parameters, for the model made from these options. InputError naming file and tensor when one is missing or has
 /// another shape. Local.

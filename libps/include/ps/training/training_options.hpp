@@ -45,9 +45,9 @@ struct TrainingOptions {
 
   PaceOptions pace; ///< slows workers down on purpose
 
-  std::optional<double> target_loss;    ///< stop when the monitored loss is not greater
-  std::uint64_t loss_every = 0;         ///< versions between two looks at the loss; 0: at most a twentieth of the time
-  bool progress = false;                ///< the rank that looks at the loss says how far it is, by core/status.hpp
+  std::optional<double> target_loss; ///< stop when the monitored loss is not greater
+  std::uint64_t loss_every = 0;      ///< versions between two looks at the loss; 0: at most a twentieth of the time
+  bool progress = false;             ///< the rank that looks at the loss reports how far it is, by core/run/status.hpp
   TrainingObserver* observer = nullptr; ///< watches live, on all ranks or none; must outlive the run
 };
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "models/products.hpp"
+#include "models/layers/products.hpp"
 
 namespace ps {
 namespace {

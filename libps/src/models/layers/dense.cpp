@@ -1,6 +1,6 @@
 #include "models/layers/dense.hpp"
 
-#include "models/products.hpp"
+#include "models/layers/products.hpp"
 
 namespace ps {
 

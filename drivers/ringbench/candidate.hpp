@@ -23,16 +23,16 @@ struct Job {
 };
 
 /// What this rank has done so far.
-struct Traffic {
+struct SentVolume {
   std::size_t bytes_sent = 0, steps = 0;
 };
 
-class Contestant {
+class Candidate {
  public:
-  Contestant() = default;
-  virtual ~Contestant() = default;
-  Contestant(const Contestant&) = delete;
-  Contestant& operator=(const Contestant&) = delete;
+  Candidate() = default;
+  virtual ~Candidate() = default;
+  Candidate(const Candidate&) = delete;
+  Candidate& operator=(const Candidate&) = delete;
 
   /// Collective.
   virtual void run(const Job& job) = 0;
@@ -41,7 +41,7 @@ class Contestant {
   /// The algorithm that a vector of so many elements really gets.
   [[nodiscard]] virtual std::string runs_as(std::size_t count) const = 0;
   /// Nothing where that is not known.
-  [[nodiscard]] virtual std::optional<Traffic> traffic() const { return std::nullopt; }
+  [[nodiscard]] virtual std::optional<SentVolume> traffic() const { return std::nullopt; }
   /// Where its calls in place shall have their data; null: anywhere.
   [[nodiscard]] virtual std::byte* memory() const { return nullptr; }
   /// False where the vector is too long for it.
@@ -50,12 +50,12 @@ class Contestant {
 
 /// Those that the options ask for, or all that can run here; of these, what cannot is left out with a line in
 /// `remarks`. Throws core::InputError for unknown names and impossible requests. Collective.
-[[nodiscard]] std::vector<std::unique_ptr<Contestant>> contestants_of(const core::Communicator& world,
-                                                                      const Options& options,
-                                                                      std::vector<std::string>& remarks);
+[[nodiscard]] std::vector<std::unique_ptr<Candidate>> candidates_of(const core::Communicator& world,
+                                                                    const Options& options,
+                                                                    std::vector<std::string>& remarks);
 
 /// Who shares memory with whom. Collective.
-[[nodiscard]] collectives::Topology topology_of(const core::Communicator& world, const Options& options);
+[[nodiscard]] collectives::NodeLayout node_layout_of(const core::Communicator& world, const Options& options);
 
 // MPI's own collectives, which the project's are compared with. The one place outside the libraries that calls MPI
 // itself: here the call is what is measured.
@@ -72,10 +72,10 @@ void allow_forced_mpi_algorithms(int argc, char** argv);
 [[nodiscard]] bool mpi_has(Collective collective, collectives::ElementType type, collectives::Operation operation);
 
 /// Collective.
-[[nodiscard]] std::unique_ptr<Contestant> make_mpi_contestant(const core::Communicator& world, const Options& options);
+[[nodiscard]] std::unique_ptr<Candidate> make_mpi_candidate(const core::Communicator& world, const Options& options);
 /// Open MPI's recursive doubling, ring, segmented ring and Rabenseifner's. Throws core::InputError where the MPI is
 /// another one. Collective.
-[[nodiscard]] std::vector<std::unique_ptr<Contestant>> make_forced_mpi_contestants(const core::Communicator& world,
-                                                                                   const Options& options);
+[[nodiscard]] std::vector<std::unique_ptr<Candidate>> make_forced_mpi_candidates(const core::Communicator& world,
+                                                                                 const Options& options);
 
 } // namespace ringbench

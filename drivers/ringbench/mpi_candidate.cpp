@@ -6,7 +6,7 @@
 
 #include <mpi.h>
 
-#include "contestant.hpp"
+#include "candidate.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/datatype.hpp"
@@ -31,9 +31,9 @@ MPI_Op mpi_operation(Operation operation) {
   return MPI_SUM;
 }
 
-class MpiContestant : public Contestant {
+class MpiCandidate : public Candidate {
  public:
-  MpiContestant(const core::Communicator& world, const Options& options, std::string name)
+  MpiCandidate(const core::Communicator& world, const Options& options, std::string name)
       : options_(options),
         name_(std::move(name)),
         comm_(world.duplicate()),
@@ -129,26 +129,26 @@ bool mpi_has(Collective collective, ElementType type, Operation operation) {
   return known_type && (collective == Collective::all_gather || operation != Operation::average);
 }
 
-std::unique_ptr<Contestant> make_mpi_contestant(const core::Communicator& world, const Options& options) {
-  return std::make_unique<MpiContestant>(world, options, kMpi);
+std::unique_ptr<Candidate> make_mpi_candidate(const core::Communicator& world, const Options& options) {
+  return std::make_unique<MpiCandidate>(world, options, kMpi);
 }
 
-std::vector<std::unique_ptr<Contestant>> make_forced_mpi_contestants(const core::Communicator& world,
-                                                                     const Options& options) {
+std::vector<std::unique_ptr<Candidate>> make_forced_mpi_candidates(const core::Communicator& world,
+                                                                   const Options& options) {
   constexpr std::pair<int, const char*> kForced[] = {
       {3, "mpi_recursive_doubling"}, {4, "mpi_ring"}, {5, "mpi_segmented_ring"}, {6, "mpi_rabenseifner"}};
   constexpr int kSegmentBytes = 1 << 20; // Open MPI's own choice where it takes the segmented ring
   ControlVariable algorithm("coll_tuned_allreduce_algorithm"), segment("coll_tuned_allreduce_algorithm_segmentsize");
-  std::vector<std::unique_ptr<Contestant>> contestants;
+  std::vector<std::unique_ptr<Candidate>> candidates;
   for (const auto& [number, name] : kForced) {
     if (!algorithm.set(number) || !segment.set(kSegmentBytes))
       throw core::InputError(
           "--compare-mpi: this MPI has no algorithms that can be forced (Open MPI's coll/tuned has)");
-    contestants.push_back(std::make_unique<MpiContestant>(world, options, name));
+    candidates.push_back(std::make_unique<MpiCandidate>(world, options, name));
   }
   constexpr int kChooseBySize = 0;
   if (!algorithm.set(kChooseBySize) || !segment.set(0)) throw core::Error("an MPI control variable cannot be reset");
-  return contestants;
+  return candidates;
 }
 
 } // namespace ringbench

@@ -1,4 +1,4 @@
-// What ranks must agree on, the options of a reducer and each call, and the words when they do not.
+// Checks that all ranks use the same options and make the same call.
 #pragma once
 
 #include <span>
@@ -14,8 +14,8 @@ namespace collectives::detail {
 void require_equal_options(const core::Communicator& comm, const AllReduceOptions& options);
 
 /// What a rank is about to do, in two words (`where` stays 0).
-[[nodiscard]] Note fingerprint(Kind kind, ElementType type, std::size_t element_bytes, Operation operation,
-                               Algorithm algorithm, std::size_t workers, std::size_t count) noexcept;
+[[nodiscard]] Note call_signature(Kind kind, ElementType type, std::size_t element_bytes, Operation operation,
+                                  Algorithm algorithm, std::size_t workers, std::size_t count) noexcept;
 
 /// The note as a number below `marks` (a prime; 0 gives 0). Messages of calls with different marks never meet, so a
 /// rank that brings another count cannot write past the end of a buffer, as some MPIs do where a message is longer than
@@ -29,7 +29,7 @@ void require_equal(std::span<const Note> notes, const std::vector<int>& numbers,
 /// After a round of the board at which all ranks of the node left the notes of this call.
 void require_equal_notes(const Call& call, NodeMemory& node);
 
-/// Each rank tells its note to every other one, so that each finds the same mistakes and knows who is missing.
-[[nodiscard]] Task exchange_fingerprints(Call& call, const Group& group);
+/// Each rank sends its note to every other one, so that each finds the same mistakes and knows who is missing.
+[[nodiscard]] Task exchange_signatures(Call& call, const Group& group);
 
 } // namespace collectives::detail

@@ -29,7 +29,7 @@ struct Recovery {
 };
 
 /// Records the failures of a job, for its log and its metrics.
-class Recoveries {
+class RecoveryLog {
  public:
   /// Ranks have died: `superstep` and `waited_seconds` are where this rank was, and how long it had been there. Local.
   void lost(const core::RankFailure& failure, std::uint64_t superstep, double waited_seconds);

@@ -1,4 +1,4 @@
-#include "pregel/job/recoveries.hpp"
+#include "pregel/job/recovery_log.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -11,7 +11,7 @@
 
 namespace pregel {
 
-void Recoveries::lost(const core::RankFailure& failure, std::uint64_t superstep, double waited_seconds) {
+void RecoveryLog::lost(const core::RankFailure& failure, std::uint64_t superstep, double waited_seconds) {
   // Another failure before the job went on belongs to the same recovery: more ranks, and the time goes on.
   if (current_) {
     current_->lost.insert(current_->lost.end(), failure.launcher_ranks.begin(), failure.launcher_ranks.end());
@@ -27,14 +27,14 @@ void Recoveries::lost(const core::RankFailure& failure, std::uint64_t superstep,
 }
 
 /// The recovery at hand belongs to the one before.
-void Recoveries::reopen_last() {
+void RecoveryLog::reopen_last() {
   Recovery whole = std::move(done_.back());
   done_.pop_back();
   whole.lost.insert(whole.lost.end(), current_->lost.begin(), current_->lost.end());
   current_ = std::move(whole);
 }
 
-void Recoveries::begin_attempt(const core::Communicator& comm) {
+void RecoveryLog::begin_attempt(const core::Communicator& comm) {
   if (!current_) return;
   // A death in the barrier before the first superstep lets some ranks go on and others not.
   if (core::all_reduce_value(comm, std::uint64_t{done_.size()}, core::Reduce::min) < done_.size()) reopen_last();
@@ -43,7 +43,7 @@ void Recoveries::begin_attempt(const core::Communicator& comm) {
   current_->detect_seconds = core::all_reduce_value(comm, current_->detect_seconds, core::Reduce::min);
 }
 
-void Recoveries::going_on(std::optional<std::uint64_t> restored_from) {
+void RecoveryLog::going_on(std::optional<std::uint64_t> restored_from) {
   if (!current_) return;
   current_->restored_from = restored_from;
   current_->superstep = std::max(current_->superstep, restored_from.value_or(0));
@@ -60,7 +60,7 @@ void Recoveries::going_on(std::optional<std::uint64_t> restored_from) {
   current_.reset();
 }
 
-nlohmann::json Recoveries::to_json(const core::Communicator& comm) const {
+nlohmann::json RecoveryLog::to_json(const core::Communicator& comm) const {
   nlohmann::json list = nlohmann::json::array();
   for (const Recovery& r : done_) {
     list.push_back({{"lost", r.lost},

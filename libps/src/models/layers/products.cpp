@@ -1,4 +1,4 @@
-#include "models/products.hpp"
+#include "models/layers/products.hpp"
 
 #include <algorithm>
 

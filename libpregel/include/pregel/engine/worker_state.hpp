@@ -22,11 +22,11 @@ struct DirectMessage {
 
 /// The counts, lists and messages of one thread.
 template <class P>
-struct alignas(128) Worker {      // two cache lines: neighbours are prefetched in pairs
+struct alignas(128) WorkerState { // two cache lines: neighbours are prefetched in pairs
   using Received = ReceivedOf<P>; ///< what vertices receive
 
   /// `c` is the thread's own.
-  explicit Worker(Context c) : context(c) {}
+  explicit WorkerState(Context c) : context(c) {}
 
   /// Empties what the last superstep has left. `sparse` becomes `listing`.
   void begin(std::uint64_t superstep, bool sparse) {

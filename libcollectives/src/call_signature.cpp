@@ -1,4 +1,4 @@
-#include "fingerprint.hpp"
+#include "call_signature.hpp"
 
 #include <array>
 #include <functional>
@@ -79,13 +79,13 @@ struct SharedOptions {
               static_cast<std::uint64_t>(options.channels),
               options.block_bytes,
               options.small_bytes,
-              static_cast<std::uint64_t>(options.pretended_node_size),
+              static_cast<std::uint64_t>(options.simulated_node_size),
               options.use_shared_memory,
               options.tuning ? std::hash<std::string>()(options.tuning->to_json()) : 0} {}
   SharedOptions() : SharedOptions(AllReduceOptions()) {}
   static constexpr const char* kNames[12] = {"algorithm",   "operation",           "reproducible",      "exact",
                                              "check",       "segment_bytes",       "channels",          "block_bytes",
-                                             "small_bytes", "pretended_node_size", "use_shared_memory", "tuning"};
+                                             "small_bytes", "simulated_node_size", "use_shared_memory", "tuning"};
 };
 
 std::string text_of(std::size_t option, std::uint64_t word) {
@@ -110,8 +110,8 @@ void require_equal_options(const core::Communicator& comm, const AllReduceOption
   }
 }
 
-Note fingerprint(Kind kind, ElementType type, std::size_t element_bytes, Operation operation, Algorithm algorithm,
-                 std::size_t workers, std::size_t count) noexcept {
+Note call_signature(Kind kind, ElementType type, std::size_t element_bytes, Operation operation, Algorithm algorithm,
+                    std::size_t workers, std::size_t count) noexcept {
   Note note;
   note.count = count;
   note.what = static_cast<std::uint64_t>(kind) | static_cast<std::uint64_t>(type) << kTypeAt |
@@ -162,7 +162,7 @@ void require_equal_notes(const Call& call, NodeMemory& node) {
   require_equal(notes, node.numbers, call.number);
 }
 
-Task exchange_fingerprints(Call& call, const Group& group) {
+Task exchange_signatures(Call& call, const Group& group) {
   const auto me = static_cast<std::size_t>(group.rank);
   std::vector<Note> notes(static_cast<std::size_t>(group.size));
   notes[me] = call.note;
@@ -172,8 +172,8 @@ Task exchange_fingerprints(Call& call, const Group& group) {
     for (int distance = 1; distance < group.size; ++distance) {
       const int from = (group.rank + group.size - distance) % group.size, to = (group.rank + distance) % group.size;
       requests.receive(call, group, reinterpret_cast<std::byte*>(&notes[static_cast<std::size_t>(from)]), sizeof(Note),
-                       from, kFingerprintStream);
-      requests.send(call, group, reinterpret_cast<const std::byte*>(&notes[me]), sizeof(Note), to, kFingerprintStream);
+                       from, kSignatureStream);
+      requests.send(call, group, reinterpret_cast<const std::byte*>(&notes[me]), sizeof(Note), to, kSignatureStream);
     }
     co_await until(call, requests);
     call.bytes_sent = sent_before;

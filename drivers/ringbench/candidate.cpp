@@ -1,4 +1,4 @@
-#include "contestant.hpp"
+#include "candidate.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -17,7 +17,7 @@ using collectives::AllReduceOptions;
 using collectives::kAutomatic;
 using collectives::MemoryNeed;
 
-/// How a contestant differs from the others.
+/// How a candidate differs from the others.
 struct Variant {
   std::string name;
   Algorithm algorithm;
@@ -34,7 +34,7 @@ AllReduceOptions reducer_options(const Options& options, const Variant& variant)
   reducer.timeout_seconds = options.timeout_seconds;
   reducer.segment_bytes = variant.segment_bytes > 0 ? variant.segment_bytes : options.segment_bytes;
   reducer.channels = variant.channels > 0 ? variant.channels : options.channels;
-  reducer.pretended_node_size = options.node_size;
+  reducer.simulated_node_size = options.node_size;
   reducer.use_shared_memory = !options.messages_only;
   if (options.tuning && variant.algorithm == kAutomatic)
     reducer.tuning =
@@ -42,9 +42,9 @@ AllReduceOptions reducer_options(const Options& options, const Variant& variant)
   return reducer;
 }
 
-class OurContestant : public Contestant {
+class OurCandidate : public Candidate {
  public:
-  OurContestant(const core::Communicator& world, const Options& options, const Variant& variant)
+  OurCandidate(const core::Communicator& world, const Options& options, const Variant& variant)
       : options_(options), variant_(variant), reducer_(world, reducer_options(options, variant)) {
     if (options.in_window) memory_ = reducer_.allocate<std::byte>(options.max_bytes).data();
   }
@@ -67,8 +67,8 @@ class OurContestant : public Contestant {
     if (options_.collective != Collective::all_reduce) return std::string(name_of(variant_.algorithm));
     return std::string(name_of(reducer_.algorithm_for(count, options_.type)));
   }
-  [[nodiscard]] std::optional<Traffic> traffic() const override {
-    return Traffic{reducer_.bytes_sent(), reducer_.steps()};
+  [[nodiscard]] std::optional<SentVolume> traffic() const override {
+    return SentVolume{reducer_.bytes_sent(), reducer_.steps()};
   }
   [[nodiscard]] std::byte* memory() const override { return memory_; }
   [[nodiscard]] bool can_take(std::size_t) const override { return true; }
@@ -114,20 +114,20 @@ Algorithm algorithm_from(const std::string& word, const Options& options) {
 }
 
 /// Would it be the same as another one here?
-bool differs_here(Algorithm algorithm, const collectives::Topology& topology) {
+bool differs_here(Algorithm algorithm, const collectives::NodeLayout& node_layout) {
   const MemoryNeed need = traits_of(algorithm).memory;
   if (need == MemoryNeed::none) return true;
-  return topology.shared_memory && (need == MemoryNeed::one_node) == (topology.nodes == 1);
+  return node_layout.shared_memory && (need == MemoryNeed::one_node) == (node_layout.nodes == 1);
 }
 
-std::vector<Variant> default_variants(const Options& options, const collectives::Topology& topology) {
+std::vector<Variant> default_variants(const Options& options, const collectives::NodeLayout& node_layout) {
   std::vector<Variant> variants;
   if (!options.tune) variants.push_back({"automatic", kAutomatic});
   for (const Algorithm algorithm : collectives::all_algorithms()) {
-    if (!has_own_way(options.collective, algorithm) || !differs_here(algorithm, topology)) continue;
+    if (!has_own_way(options.collective, algorithm) || !differs_here(algorithm, node_layout)) continue;
     variants.push_back({std::string(name_of(algorithm)), algorithm});
   }
-  if (!options.tune || topology.shared_memory || options.segment_bytes > 0 || options.channels > 0) return variants;
+  if (!options.tune || node_layout.shared_memory || options.segment_bytes > 0 || options.channels > 0) return variants;
   // On a network the ring's speed hangs on its segments and on how many messages are on their way at a time.
   const Algorithm ring = collectives::algorithm_named("chunked_ring");
   for (const std::size_t segment : {std::size_t{32} << 10, std::size_t{128} << 10, std::size_t{512} << 10}) {
@@ -139,40 +139,40 @@ std::vector<Variant> default_variants(const Options& options, const collectives:
 
 } // namespace
 
-std::vector<std::unique_ptr<Contestant>> contestants_of(const core::Communicator& world, const Options& options,
-                                                        std::vector<std::string>& remarks) {
-  std::vector<std::unique_ptr<Contestant>> contestants;
+std::vector<std::unique_ptr<Candidate>> candidates_of(const core::Communicator& world, const Options& options,
+                                                      std::vector<std::string>& remarks) {
+  std::vector<std::unique_ptr<Candidate>> candidates;
   const bool with_mpi = mpi_has(options.collective, options.type, options.operation);
   if (options.algorithms.empty()) {
-    for (const Variant& variant : default_variants(options, topology_of(world, options)))
-      contestants.push_back(std::make_unique<OurContestant>(world, options, variant));
+    for (const Variant& variant : default_variants(options, node_layout_of(world, options)))
+      candidates.push_back(std::make_unique<OurCandidate>(world, options, variant));
     if (with_mpi)
-      contestants.push_back(make_mpi_contestant(world, options));
+      candidates.push_back(make_mpi_candidate(world, options));
     else
       remarks.push_back("MPI has no such collective: no comparison");
   }
   for (const std::string& word : options.algorithms) {
-    const bool twice = std::ranges::any_of(contestants, [&](const auto& one) { return one->name() == word; });
+    const bool twice = std::ranges::any_of(candidates, [&](const auto& one) { return one->name() == word; });
     if (twice) throw core::InputError(fmt::format("--algorithms: {} is given twice", word));
     if (word != kMpi)
-      contestants.push_back(
-          std::make_unique<OurContestant>(world, options, Variant{word, algorithm_from(word, options)}));
+      candidates.push_back(
+          std::make_unique<OurCandidate>(world, options, Variant{word, algorithm_from(word, options)}));
     else if (with_mpi)
-      contestants.push_back(make_mpi_contestant(world, options));
+      candidates.push_back(make_mpi_candidate(world, options));
     else
       throw core::InputError(fmt::format("--algorithms mpi: MPI has no {} of {} for {}", name_of(options.collective),
                                          collectives::name_of(options.operation), name_of(options.type)));
   }
   if (options.compare_mpi) {
     if (!with_mpi) throw core::InputError("--compare-mpi: MPI does not have this operation or type");
-    for (auto& forced : make_forced_mpi_contestants(world, options)) contestants.push_back(std::move(forced));
+    for (auto& forced : make_forced_mpi_candidates(world, options)) candidates.push_back(std::move(forced));
   }
-  return contestants;
+  return candidates;
 }
 
-collectives::Topology topology_of(const core::Communicator& world, const Options& options) {
+collectives::NodeLayout node_layout_of(const core::Communicator& world, const Options& options) {
   const collectives::AllReducer reducer(world, reducer_options(options, {"automatic", kAutomatic}));
-  return reducer.topology();
+  return reducer.node_layout();
 }
 
 } // namespace ringbench
