@@ -25,9 +25,11 @@ target_link_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-Wl,-z,relr
 target_compile_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-falign-functions=64>)
 # For code outside of hot loops, as programs and the live view: the standard library checks positions in its containers too,
 # and -O1 takes half the time to compile (measured on the options of pregel: 13 s instead of 22).
+# Without -ffinite-loops, -O1 keeps the empty loops over the elements of a vector that is freed.
+set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-O1> $<$<CONFIG:Release>:-ffinite-loops>)
 add_library(superstep_cold_code INTERFACE)
 target_compile_definitions(superstep_cold_code INTERFACE $<$<CONFIG:Release>:_GLIBCXX_ASSERTIONS>)
-target_compile_options(superstep_cold_code INTERFACE $<$<CONFIG:Release>:-O1>)
+target_compile_options(superstep_cold_code INTERFACE ${SUPERSTEP_COLD_FLAGS})
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

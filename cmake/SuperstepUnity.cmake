@@ -42,7 +42,7 @@ function(superstep_unity target)
     set(cold ${CMAKE_CURRENT_BINARY_DIR}/${target}_cold.cpp)
     file(CONFIGURE OUTPUT ${cold} CONTENT "${cold_includes}" @ONLY)
     target_sources(${target} PRIVATE ${cold})
-    set_source_files_properties(${cold} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
+    set_source_files_properties(${cold} PROPERTIES COMPILE_OPTIONS "${SUPERSTEP_COLD_FLAGS}")
   endif()
   # GCC warns of types without linkage in whatever is included.
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)

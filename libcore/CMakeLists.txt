@@ -45,5 +45,5 @@ if(BZIP2_FOUND)
   target_compile_definitions(superstep_core PRIVATE SUPERSTEP_HAS_BZIP2)
   target_link_libraries(superstep_core PRIVATE BZip2::BZip2)
 endif()
-superstep_unity(superstep_core
+superstep_unity(superstep_core EXCEPT metrics.cpp # which is compiled again for each commit
   COLD run/ threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)")

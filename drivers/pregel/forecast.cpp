@@ -135,7 +135,10 @@ std::uint64_t row_bytes(const std::vector<const AlgorithmChoice*>& choices, std:
 /// What takes memory by edge while it runs, as an algorithm does whose messages are not combined; or nothing.
 std::string needs_memory_by_edge(const PregelOptions& o) {
   for (const AlgorithmChoice* choice : o.choices()) {
-    if (!pregel::find_algorithm(choice->algorithm).combines) return choice->algorithm;
+    const pregel::Algorithm& algorithm = pregel::find_algorithm(choice->algorithm);
+    if (!algorithm.combines) return choice->algorithm;
+    if (std::ranges::count(algorithm.uncombined_variants, choice->variant) != 0)
+      return choice->algorithm + " --variant " + choice->variant;
     if (choice->combiner == "off") return choice->algorithm + " with --combiner off";
   }
   if (o.checkpoint_memory) return "--checkpoint-memory";
@@ -172,6 +175,8 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
                        saves ? std::optional(plan.graph_of.back()) : std::nullopt);
   const std::vector<const AlgorithmChoice*> choices = o.choices();
   f.memory.values += row_bytes(choices, f.size.vertices / static_cast<std::uint64_t>(comm.size()));
+  if (std::ranges::count(choices, "gcn", &AlgorithmChoice::algorithm) != 0)
+    f.memory.messages *= 8; // columns of a message
   f.needs_edges = needs_memory_by_edge(o);
   look_at_machines(comm, o, f);
   return f;

@@ -240,7 +240,8 @@ class AlgorithmList {
     for (const Step& step : steps_) {
       GraphUser user{&step.algorithm, step.algorithm.needs(step.options)};
       const bool combines_by_vertex =
-          step.algorithm.combines && std::ranges::count(step.algorithm.by_part, step.choice.variant) == 0;
+          step.algorithm.combines && std::ranges::count(step.algorithm.uncombined_variants, step.choice.variant) == 0 &&
+          std::ranges::count(step.algorithm.by_part, step.choice.variant) == 0;
       const bool has_layouts = user.needs.dense || combines_by_vertex;
       if (o_.layout != "auto") user.needs.dense = has_layouts && o_.layout == "segments";
       if (step.choice.combiner == "off") user.needs.dense = false;

@@ -79,6 +79,18 @@ class DiskMemory {
     return true;
   }
 
+  /// Begins early: between two looks a process can map some megabytes. Where all else leaves too little, arrays on disk
+  /// get kLeastWindow nevertheless, or the job would not come forward.
+  void trim() {
+    const std::lock_guard lock(mutex_);
+    if (blocks_.empty()) return;
+    const std::uint64_t now = resident_bytes();
+    least_ = std::min(least_, now);
+    if (now + kLeastWindow <= limit_ || now <= least_ + kLeastWindow) return;
+    for (const auto& [block, bytes] : blocks_) (void)madvise(block, bytes, MADV_DONTNEED); // the file keeps what it has
+    least_ = resident_bytes();
+  }
+
  private:
   [[noreturn]] void fail(const std::string& what, int error) const {
     throw Error(fmt::format("cannot {} on disk, in {}: {}", what, directory_, reason_text(error)));
@@ -87,18 +99,8 @@ class DiskMemory {
   [[noreturn]] void trim_for_ever() {
     for (;;) {
       std::this_thread::sleep_for(std::chrono::milliseconds(1));
-      const std::lock_guard lock(mutex_);
-      if (!blocks_.empty()) trim();
+      trim();
     }
-  }
-  /// Begins early: between two looks a process can map some megabytes. Where all else leaves too little, arrays on disk
-  /// get kLeastWindow nevertheless, or the job would not come forward.
-  void trim() {
-    const std::uint64_t now = resident_bytes();
-    least_ = std::min(least_, now);
-    if (now + kLeastWindow <= limit_ || now <= least_ + kLeastWindow) return;
-    for (const auto& [block, bytes] : blocks_) (void)madvise(block, bytes, MADV_DONTNEED); // the file keeps what it has
-    least_ = resident_bytes();
   }
 
   std::atomic<std::uint64_t> limit_;
@@ -134,6 +136,10 @@ void limit_resident_memory(std::uint64_t bytes, const std::string& directory) {
   if (disk_memory != nullptr) return disk_memory->set_limit(bytes);
   require_on_disk(directory);
   disk_memory = new DiskMemory(bytes, directory); // NOLINT(cppcoreguidelines-owning-memory): see above
+}
+
+void keep_memory_limit() {
+  if (disk_memory != nullptr) disk_memory->trim();
 }
 
 std::vector<std::size_t> ranges_to_fill(std::span<const std::uint64_t> offsets, std::size_t entry_bytes) {

@@ -278,6 +278,8 @@ Algorithm gcn_algorithm() {
        .variants = {"standard", "sage"},
        .options = {"values", "layers", "width", "sample", "seed", "precision"},
        .reads_rows = true,
+       .combines = true,
+       .uncombined_variants = {"sage"},
        .cost_growth = 0.15},
       gcn, gcn_options);
 }

@@ -9,6 +9,7 @@
 
 #include "build_steps.hpp"
 #include "core/threads/batches.hpp"
+#include "core/threads/disk_memory.hpp"
 
 namespace pregel {
 namespace {
@@ -16,11 +17,12 @@ namespace {
 /// Fills graph.in_arcs for vertices begin .. end-1, from `first` on.
 void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, std::uint32_t begin, std::uint32_t end,
                std::uint64_t first, DistributedGraph& graph) {
-  constexpr std::uint32_t kRowsAhead = 8;
+  constexpr std::uint32_t kRowsAhead = 8, kRowsBetweenChecks = 64;
   Rows<Slot>& rows = graph.in_arcs;
   Slot* const entries = rows.entries.data();
   std::uint64_t last = first;
   for (std::uint32_t v = begin; v < end; ++v) {
+    if (v % kRowsBetweenChecks == 0) core::keep_memory_limit();
     if (end - v > 2 * kRowsAhead) {
       __builtin_prefetch(&sorted.offsets[ordinals.ordinal_of_slot[v + 2 * kRowsAhead]]);
       __builtin_prefetch(sorted.entries.data() + sorted.offsets[ordinals.ordinal_of_slot[v + kRowsAhead]]);

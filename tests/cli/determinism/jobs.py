@@ -59,6 +59,7 @@ def jobs(source):
         "pagerank-float": ["pagerank", "--iterations", 10, "--precision", "float"],
         "pagerank-textbook": ["pagerank", "--variant", "textbook", "--tolerance", 1e-4],
         "coloring": ["coloring"],
+        "gcn": ["gcn", "--layers", 1, "--width", 2],
         "kcore": ["kcore"],
         "cdlp": ["cdlp", "--iterations", 6],
         "degree": ["degree"],

@@ -69,6 +69,8 @@ class MemoryLimit(RefusalTest):
                             "--memory-limit looks at a graph: give --graph or --generate too")
         self.expect_refusal(["triangles", *job, between],
                             re.compile("available, and triangles needs edges in memory; take more"), ranks=(RANKS,))
+        self.expect_refusal(["gcn", "--variant", "sage", *job, between],
+                            re.compile("and gcn --variant sage needs edges in memory; take more"), ranks=(RANKS,))
         self.expect_refusal(["pagerank", "--combiner", "off", *job, between],
                             re.compile("and pagerank with --combiner off needs edges in memory; take more"),
                             ranks=(RANKS,))

@@ -25,6 +25,11 @@ void limit_resident_memory(std::uint64_t bytes, const std::string& directory);
 /// Bytes that are always left to arrays on disk, however little of the limit is free.
 inline constexpr std::uint64_t kLeastWindow = std::uint64_t{24} << 20;
 
+/// Gives pages back now if the process is near its limit; does nothing without one. A thread does that every
+/// millisecond, which is too seldom for a loop that reads an array in random order: the kernel maps 64 KiB for each
+/// access. Takes some microseconds. Local.
+void keep_memory_limit();
+
 /// For rows whose entries are written in random order: bounds of ranges of rows that stay in memory while they are
 /// filled, one after the other. Row r has entries offsets[r] .. offsets[r+1]-1 of so many bytes each. One range where
 /// memory is not limited. Local.

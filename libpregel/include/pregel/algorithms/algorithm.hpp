@@ -68,6 +68,7 @@ struct Algorithm {
   std::vector<std::string_view> by_part = {};
   /// Its messages are combined: beside its graph it needs memory by vertex only, so that the graph may be on disk.
   bool combines = false;
+  std::vector<std::string_view> uncombined_variants = {}; ///< of one that combines: those that do not
   /// The time for an arc grows with the number of arcs to this power, on Kronecker graphs.
   double cost_growth = 0;
   /// What the graph must be built with for these options. Local.
