@@ -1,5 +1,5 @@
-// Files of strangers are refused or right: what is read is checked before it is used as an index, and ranks agree on
-// what they will send each other.
+// A forged file must not cause a crash or a hang: what is read is checked before it is used as an index, and ranks
+// agree on what they will send each other. The layouts of the arcs are compared by their counts, not arc by arc.
 #include "prepared_arrays.hpp"
 
 #include <algorithm>
@@ -196,6 +196,8 @@ ArcSegments segments_from(const StoredPart& part, const DistributedGraph& graph,
   require(first.size() == segments.bounds.size() && std::ranges::is_sorted(first), "the segments");
   for (const auto* const offsets : {&segments.senders.offsets, &segments.runs.offsets, &segments.arcs.offsets})
     require(offsets->size() - 1 == first.back(), "a row for each tile");
+  for (std::size_t s = 0; s < first.size(); ++s)
+    require(segments.arcs.offsets[first[s]] == graph.in_arcs.offsets[segments.bounds[s]], "the arcs of a segment");
   for (std::size_t s = 0; s < segments.count(); ++s) {
     for (std::size_t tile = first[s]; tile < first[s + 1]; ++tile) {
       require(segments.senders.length(tile) <= std::min(graph.slot_count(), ArcSegments::kTileSide),

@@ -30,9 +30,9 @@ class SegmentWriter {
     for (std::size_t v = begin; v < end; ++v) {
       const std::uint32_t* const row_end = numbers_.data() + (in.offsets[v + 1] - first_arc_);
       for (const std::uint32_t* arc = row_end - in.length(v); arc != row_end;) {
-        const auto in_later_tile = [last = *arc | (side() - 1)](std::uint32_t sender) { return sender > last; };
+        const auto in_other_tile = [&](std::uint32_t sender) { return (sender ^ *arc) >= side(); };
         const auto length = static_cast<std::uint16_t>(
-            std::find_if(arc, arc + std::min(row_end - arc, kLongestRun), in_later_tile) - arc);
+            std::find_if(arc, arc + std::min(row_end - arc, kLongestRun), in_other_tile) - arc);
         runs_.push_back({static_cast<std::uint16_t>(v - begin), length});
         group_of(*arc, length).add(length);
         arc += length;
