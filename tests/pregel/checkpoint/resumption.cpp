@@ -55,6 +55,8 @@ class Places {
   void add(const oracle::Graph& graph, const ResumptionOptions& options, int ranks, PartitionKind partition) {
     const bool takes_part = world().rank() < ranks;
     places_.push_back({ranks, partition, world().split(takes_part ? 0 : 1, world().rank())});
+    // As world() does: beside other jobs, a rank that waits in MPI loses its core for a whole time slice.
+    if (ranks > 1 && takes_part && world().node_slots() != nullptr) places_.back().comm.use_node_memory();
     if (!takes_part) return;
     BuildOptions build_options;
     build_options.partition = partition;
