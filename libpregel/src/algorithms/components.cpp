@@ -19,6 +19,7 @@
 #include <span>
 #include <vector>
 
+#include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
 #include "pregel/engine/part_engine.hpp"
 
@@ -28,13 +29,16 @@ namespace {
 /// Sets of slots, each named by its smallest slot once compress() has run. Several threads may join at a time.
 class SlotSets {
  public:
-  explicit SlotSets(std::uint32_t slots) : parents_(slots) { std::iota(parents_.begin(), parents_.end(), 0U); }
+  SlotSets(std::uint32_t slots, int threads) : parents_(slots), concurrent_(threads > 1) {
+    std::iota(parents_.begin(), parents_.end(), 0U);
+  }
 
   void join(std::uint32_t a, std::uint32_t b) {
     for (std::uint32_t p = parent(a), q = parent(b); p != q;) {
       const std::uint32_t high = std::max(p, q), low = std::min(p, q);
       std::uint32_t above = parent(high);
       if (above == low) return;
+      if (above == high && !concurrent_) return at(high).store(low, std::memory_order_relaxed);
       if (above == high && at(high).compare_exchange_strong(above, low, std::memory_order_relaxed)) return;
       p = parent(parent(high));
       q = parent(low);
@@ -52,6 +56,7 @@ class SlotSets {
   std::atomic_ref<std::uint32_t> at(std::uint32_t slot) { return std::atomic_ref(parents_[slot]); }
   [[nodiscard]] std::uint32_t parent(std::uint32_t slot) { return at(slot).load(std::memory_order_relaxed); }
   core::HugeVector<std::uint32_t> parents_;
+  bool concurrent_; // a single thread needs no compare-and-swap, which waits for all loads before it
 };
 
 /// The components of a rank's part.
@@ -60,7 +65,7 @@ class LocalComponents {
   using Value = GlobalId; ///< the smallest id that is known of a vertex's component
   using LocalPart = Part<Value>;
 
-  explicit LocalComponents(std::uint32_t slots) : sets_(slots), labels_(slots) {}
+  LocalComponents(std::uint32_t slots, int threads) : sets_(slots, threads), labels_(slots) {}
 
   void declare(AggregatorRegistry& registry) { common_ = registry.min<std::uint64_t>(""); }
 
@@ -70,8 +75,11 @@ class LocalComponents {
       stage_ = Stage::spreading;
       return;
     }
+    const DistributedGraph& graph = part.graph();
     for_vertices(part, [&](std::uint32_t v) {
-      const std::span<const Slot> senders = part.graph().in_arcs.row(v);
+      if (const std::size_t ahead = v + core::kPrefetchDistance; ahead < graph.local_count)
+        __builtin_prefetch(graph.in_arcs.row(ahead).data());
+      const std::span<const Slot> senders = graph.in_arcs.row(v);
       for (std::size_t i = 0; i < std::min(senders.size(), kFirstNeighbours); ++i) sets_.join(v, index(senders[i]));
     });
     relabel(part);
@@ -81,7 +89,7 @@ class LocalComponents {
   void go_on(LocalPart& part, Context& context) {
     if (stage_ == Stage::spreading) return spread(part);
     if (stage_ == Stage::sampled) {
-      relabel(part);
+      pass_labels(part);
       context.aggregate(common_, number(label_of_many(part)));
       stage_ = Stage::completing;
       part.stay_active();
@@ -102,19 +110,23 @@ class LocalComponents {
     });
   }
 
-  /// Gives every set the smallest label of its slots, and its vertices that label.
+  /// After sets have been joined.
   void relabel(LocalPart& part) {
-    const std::uint32_t slots = part.graph().slot_count();
-    for_blocks(part.team(), slots, 65536, [&](int, std::size_t begin, std::size_t end) {
+    for_blocks(part.team(), part.graph().slot_count(), 65536, [&](int, std::size_t begin, std::size_t end) {
       sets_.compress(static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end));
     });
-    for (std::uint32_t s = 0; s < slots; ++s) {
-      if (sets_.of(s) == s) labels_[s] = part.values()[s]; // the smallest slot of its set comes first
-      GlobalId& label = labels_[sets_.of(s)];
-      label = std::min(label, part.values()[s]);
+    pass_labels(part);
+  }
+
+  /// Gives every set the smallest label of its slots, and its vertices that label.
+  void pass_labels(LocalPart& part) {
+    const std::span<const GlobalId> values = part.values();
+    for (std::uint32_t s = 0; s < values.size(); ++s) {
+      const std::uint32_t set = sets_.of(s);
+      if (set == s || values[s] < labels_[set]) labels_[set] = values[s]; // the smallest slot of its set comes first
     }
     for (std::uint32_t v = 0; v < part.graph().local_count; ++v) {
-      if (const GlobalId label = labels_[sets_.of(v)]; label < part.values()[v]) part.change(v, label);
+      if (const GlobalId label = labels_[sets_.of(v)]; label < values[v]) part.change(v, label);
     }
   }
 
@@ -155,17 +167,18 @@ class LocalComponents {
       }
     }
     relabel(part);
-    list_members(graph);
   }
 
   /// The vertices of each set, for supersteps that change few sets.
   void list_members(const DistributedGraph& graph) {
     first_member_.assign(graph.slot_count() + std::size_t{1}, 0);
-    for (std::uint32_t v = 0; v < graph.local_count; ++v) ++first_member_[sets_.of(v) + std::size_t{1}];
-    std::partial_sum(first_member_.begin(), first_member_.end(), first_member_.begin());
+    const auto set_of = [this](std::size_t v) { return sets_.of(static_cast<std::uint32_t>(v)); };
+    core::in_batches(0, graph.local_count, set_of, [&](std::size_t, std::uint32_t set) { ++first_member_[set]; });
+    std::partial_sum(first_member_.begin(), first_member_.end(), first_member_.begin()); // where each list ends
     members_.resize(graph.local_count);
-    std::vector<std::uint32_t> next(first_member_.begin(), first_member_.end() - 1);
-    for (std::uint32_t v = 0; v < graph.local_count; ++v) members_[next[sets_.of(v)]++] = v;
+    core::in_batches(
+        0, graph.local_count, set_of, [&](std::uint32_t set) { return --first_member_[set]; },
+        [&](std::size_t v, std::uint32_t place) { members_[place] = static_cast<std::uint32_t>(v); });
   }
 
   void spread(LocalPart& part) {
@@ -176,6 +189,8 @@ class LocalComponents {
       labels_[set] = part.values()[mirror];
       changed.push_back(set);
     });
+    if (changed.empty()) return;
+    if (first_member_.empty()) list_members(part.graph());
     for (const std::uint32_t set : changed) { // a set that is listed twice has nothing to change the second time
       for (std::uint32_t i = first_member_[set]; i < first_member_[set + std::size_t{1}]; ++i) {
         if (labels_[set] < part.values()[members_[i]]) part.change(members_[i], labels_[set]);
@@ -184,8 +199,8 @@ class LocalComponents {
   }
 
   SlotSets sets_;
-  core::HugeVector<GlobalId> labels_; // by set
-  std::vector<std::uint32_t> first_member_, members_;
+  core::HugeVector<GlobalId> labels_;                      // by set
+  core::HugeVector<std::uint32_t> first_member_, members_; // made when first needed
   MinAggregator<std::uint64_t> common_{};
   Stage stage_ = Stage::sampled;
 };
@@ -233,7 +248,7 @@ ComponentsResult wcc(const DistributedGraph& graph, core::ThreadTeam& team, cons
     result.component = rows(graph, labels);
   };
   if (options.textbook) return run_program<ComponentsResult>(graph, team, PropagatedLabels{}, run_options, take);
-  PartEngine<LocalComponents> engine(graph, LocalComponents(graph.slot_count()), team, run_options,
+  PartEngine<LocalComponents> engine(graph, LocalComponents(graph.slot_count(), team.size()), team, run_options,
                                      [](GlobalId id) { return id; });
   return run_engine<ComponentsResult>(graph, engine, take);
 }
