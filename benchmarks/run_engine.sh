@@ -11,12 +11,5 @@
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 
-take_table_arguments "$@"
-
-source "$repository/scripts/lib/mpi_env.sh"
-if [ "$skip_build" = no ]; then
-  build_preset native pregel graphgen engine_reference pagerank_limit
-fi
-exec python3 "$repository/benchmarks/engine_table.py" --bin "$repository/build/native/bin" \
-  --work "$repository/build/native/benchmark-graphs" --results "$repository/results/engine" \
-  --scale "${SCALE:-20}" --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}
+take_table_arguments --scale "${SCALE:-20}" "$@"
+run_graph_table engine_table.py engine pagerank_limit

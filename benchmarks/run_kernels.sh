@@ -10,11 +10,4 @@ set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 
 take_table_arguments "$@"
-
-source "$repository/scripts/lib/mpi_env.sh"
-if [ "$skip_build" = no ]; then
-  build_preset native pregel graphgen engine_reference
-fi
-exec python3 "$repository/benchmarks/kernel_table.py" --bin "$repository/build/native/bin" \
-  --work "$repository/build/native/benchmark-graphs" --results "$repository/results/kernels" \
-  --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}
+run_graph_table kernel_table.py kernels

@@ -32,6 +32,20 @@ take_table_arguments() {
   done
 }
 
+# run_graph_table SCRIPT NAME [TARGET...]: after take_table_arguments. Builds the native programs and further targets, then runs
+# benchmarks/SCRIPT, whose tables go to results/NAME.
+run_graph_table() {
+  local script=$1 name=$2
+  shift 2
+  source "$repository/scripts/lib/mpi_env.sh"
+  if [ "$skip_build" = no ]; then
+    build_preset native pregel graphgen engine_reference "$@"
+  fi
+  exec python3 "$repository/benchmarks/$script" --bin "$repository/build/native/bin" \
+    --work "$repository/build/native/benchmark-graphs" --results "$repository/results/$name" \
+    --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}
+}
+
 # run_logged LOG COMMAND...: silent when the command succeeds, else the end of its output and its exit code.
 run_logged() {
   local log=$1
