@@ -103,7 +103,7 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
 
   const std::uint64_t supersteps = report.supersteps();
   const double an_edge = seconds / std::max<double>(1, static_cast<double>(graph.edge_count)) * 1e9;
-  const std::string nanoseconds = an_edge < 100 ? fmt::format("{:.2g}", an_edge) : fmt::format("{:.0f}", an_edge);
+  const std::string nanoseconds = an_edge < 10 ? fmt::format("{:.2g}", an_edge) : fmt::format("{:.0f}", an_edge);
   AlgorithmTime time{
       choice.algorithm, seconds * std::pow(ratio, 1 + algorithm.cost_growth),
       fmt::format("{} ns an edge in {} superstep{}", nanoseconds, supersteps, supersteps == 1 ? "" : "s")};
