@@ -9,6 +9,8 @@
 #include <mpi-ext.h> // MPIX_ERR_PROC_FAILED where Open MPI has ULFM
 #endif
 
+#include "core/mpi/fault_tolerance.hpp"
+
 namespace core {
 namespace {
 
@@ -46,8 +48,11 @@ bool MpiError::is_process_failure() const noexcept {
 }
 
 void check_mpi(int mpi_code, const char* call) {
-  if (mpi_code != MPI_SUCCESS) [[unlikely]]
-    throw MpiError(call, mpi_code);
+  if (mpi_code == MPI_SUCCESS) [[likely]]
+    return;
+  const MpiError error(call, mpi_code);
+  if (error.is_process_failure()) detail::revoke_all();
+  throw error;
 }
 
 } // namespace core

@@ -264,4 +264,18 @@ std::string Store::index_path_of(std::uint64_t number) const {
   return StoreLayout(directory_, prefix_).index_of(number);
 }
 
+bool write_or_warn(const Communicator& comm, bool required, const std::string& consequence,
+                   const std::function<void()>& write) {
+  try {
+    write();
+    return true;
+  } catch (const MpiError&) {
+    throw;
+  } catch (const Error& error) {
+    if (required) throw;
+    if (comm.rank() == 0) log_warning(fmt::format("warning: {}: {}", consequence, error.what()));
+    return false;
+  }
+}
+
 } // namespace core::checkpoint

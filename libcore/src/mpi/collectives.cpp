@@ -12,6 +12,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
 
 namespace core {
@@ -243,6 +244,7 @@ void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<
 }
 
 void barrier(const Communicator& comm) {
+  detail::serve_windows_until_all_arrive(comm);
   if (NodeSlots* const slots = slots_for(comm, 0)) return slots->meet();
   if (comm.size() > 1) check_mpi(MPI_Barrier(comm.native()), "MPI_Barrier");
 }
@@ -264,6 +266,7 @@ namespace detail {
 
 void broadcast(const Communicator& comm, void* data, std::size_t count, MPI_Datatype type, std::size_t element_bytes,
                int root) {
+  serve_windows_until_all_arrive(comm);
   if (comm.size() == 1) return;
   if (NodeSlots* const slots = slots_for(comm, count * element_bytes)) {
     if (comm.rank() == root) copy(slots->mine(), data, count * element_bytes);
@@ -278,6 +281,7 @@ void broadcast(const Communicator& comm, void* data, std::size_t count, MPI_Data
 
 void all_reduce_in_place(const Communicator& comm, void* data, std::size_t count, MPI_Datatype type,
                          std::size_t element_bytes, Reduce operation) {
+  serve_windows_until_all_arrive(comm);
   if (comm.size() == 1) return;
   const MPI_Op op = native(operation);
   if (NodeSlots* const slots = slots_for(comm, count * element_bytes))
@@ -289,6 +293,7 @@ void all_reduce_in_place(const Communicator& comm, void* data, std::size_t count
 }
 
 void exclusive_scan_sum(const Communicator& comm, const void* value, void* result, MPI_Datatype type) {
+  serve_windows_until_all_arrive(comm);
   if (comm.size() == 1) return;
   int bytes = 0;
   check_mpi(MPI_Type_size(type, &bytes), "MPI_Type_size");
@@ -306,6 +311,7 @@ void exclusive_scan_sum(const Communicator& comm, const void* value, void* resul
 
 void all_gather(const Communicator& comm, const void* one, void* all, std::size_t count, MPI_Datatype type,
                 std::size_t element_bytes) {
+  serve_windows_until_all_arrive(comm);
   const std::size_t size = size_of(comm);
   if (NodeSlots* const slots = slots_for(comm, count * element_bytes)) {
     copy(slots->mine(), one, count * element_bytes);
@@ -389,6 +395,7 @@ void gather_varying(const Communicator& comm, const void* send, std::size_t send
 
 void all_to_all(const Communicator& comm, const void* send, void* receive, std::size_t count_per_peer,
                 MPI_Datatype type, std::size_t element_bytes) {
+  serve_windows_until_all_arrive(comm);
   const std::size_t size = size_of(comm);
   if (size == 1) return copy(receive, send, count_per_peer * element_bytes);
   if (NodeSlots* const slots = slots_for(comm, count_per_peer * size * element_bytes)) {
@@ -417,6 +424,7 @@ void all_to_all(const Communicator& comm, const void* send, void* receive, std::
 
 void all_to_all_varying(const Communicator& comm, const void* send, void* receive, const ExchangeCounts& counts,
                         MPI_Datatype type, std::size_t element_bytes) {
+  serve_windows_until_all_arrive(comm);
   if (counts.grand_total != ExchangeCounts::kUnknown && counts.fits_int) {
     const std::size_t bytes = block_table_bytes(comm) + counts.grand_total * element_bytes;
     if (NodeSlots* const slots = slots_for(comm, bytes))

@@ -13,9 +13,24 @@
 #include "core/error.hpp"
 #include "core/mpi/datatype.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
 
 namespace core {
+namespace {
+
+/// The communicator that make(handle) derives from `parent`. A death revokes it with its parent. Collective.
+template <class Make>
+Communicator derive(const Communicator& parent, const char* call, Make&& make) {
+  detail::serve_windows_until_all_arrive(parent);
+  MPI_Comm handle = MPI_COMM_NULL;
+  check_mpi(make(&handle), call);
+  Communicator made = Communicator::adopt(handle);
+  if (detail::is_revoked_on_failure(parent)) detail::revoke_on_failure(made);
+  return made;
+}
+
+} // namespace
 
 Communicator::Communicator(MPI_Comm handle, bool owned) : handle_(handle), owned_(owned) {
   // The default handler would end the process inside MPI, without a line a user can read.
@@ -65,21 +80,17 @@ void Communicator::release() noexcept {
 }
 
 Communicator Communicator::duplicate() const {
-  MPI_Comm copy = MPI_COMM_NULL;
-  check_mpi(MPI_Comm_dup(handle_, &copy), "MPI_Comm_dup");
-  return adopt(copy);
+  return derive(*this, "MPI_Comm_dup", [&](MPI_Comm* copy) { return MPI_Comm_dup(handle_, copy); });
 }
 
 Communicator Communicator::split(int color, int key) const {
-  MPI_Comm part = MPI_COMM_NULL;
-  check_mpi(MPI_Comm_split(handle_, color, key, &part), "MPI_Comm_split");
-  return adopt(part);
+  return derive(*this, "MPI_Comm_split", [&](MPI_Comm* part) { return MPI_Comm_split(handle_, color, key, part); });
 }
 
 Communicator Communicator::split_shared() const {
-  MPI_Comm node = MPI_COMM_NULL;
-  check_mpi(MPI_Comm_split_type(handle_, MPI_COMM_TYPE_SHARED, rank_, MPI_INFO_NULL, &node), "MPI_Comm_split_type");
-  return adopt(node);
+  return derive(*this, "MPI_Comm_split_type", [&](MPI_Comm* node) {
+    return MPI_Comm_split_type(handle_, MPI_COMM_TYPE_SHARED, rank_, MPI_INFO_NULL, node);
+  });
 }
 
 bool Communicator::use_node_memory() {

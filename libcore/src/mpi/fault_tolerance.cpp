@@ -1,5 +1,6 @@
 #include "core/mpi/fault_tolerance.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <numeric>
 #include <string_view>
@@ -10,6 +11,21 @@
 #endif
 
 namespace core {
+namespace {
+
+// Of the process, as MPI's handles are: check_mpi() has nothing but an error code.
+std::vector<MPI_Comm> revoked_on_failure;
+
+} // namespace
+
+void detail::revoke_on_failure(Communicator& comm) {
+  comm.leave_unfreed();
+  revoked_on_failure.push_back(comm.native());
+}
+
+bool detail::is_revoked_on_failure(const Communicator& comm) noexcept {
+  return std::ranges::count(revoked_on_failure, comm.native()) != 0;
+}
 
 #ifdef SUPERSTEP_HAVE_ULFM
 
@@ -20,8 +36,9 @@ bool survives_failures() noexcept {
   return enabled != nullptr && std::string_view(enabled) != "0" && std::string_view(enabled) != "false";
 }
 
-void revoke(const Communicator& comm) noexcept {
-  (void)MPIX_Comm_revoke(comm.native());
+void detail::revoke_all() noexcept {
+  for (MPI_Comm comm : revoked_on_failure) (void)MPIX_Comm_revoke(comm);
+  revoked_on_failure.clear();
 }
 
 int agree_flags(const Communicator& comm, int flags) {
@@ -45,7 +62,7 @@ Communicator shrink(const Communicator& comm) {
 bool survives_failures() noexcept {
   return false;
 }
-void revoke(const Communicator&) noexcept {}
+void detail::revoke_all() noexcept {}
 int agree_flags(const Communicator&, int) {
   throw Error("this MPI cannot agree after a failure");
 }

@@ -11,7 +11,7 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/waiting.hpp"
+#include "mpi/message_window.hpp"
 
 namespace core {
 namespace {
@@ -87,6 +87,7 @@ void wait_all(std::span<Request> requests) {
 }
 
 void progress() {
+  if (detail::serve_windows()) return;
   // A probe drives all of MPI, not only the communicator it asks about.
   int found = 0;
   check_mpi(MPI_Iprobe(MPI_ANY_SOURCE, MPI_ANY_TAG, MPI_COMM_SELF, &found, MPI_STATUS_IGNORE), "MPI_Iprobe");
@@ -104,8 +105,7 @@ std::optional<Arrival> detail::probe(const Communicator& comm, int tag, MPI_Data
 
 void quiet_barrier(const Communicator& comm) {
   Request barrier = start_barrier(comm);
-  Backoff backoff;
-  while (!barrier.test()) backoff.pause();
+  detail::wait_serving_windows(barrier);
 }
 
 } // namespace core

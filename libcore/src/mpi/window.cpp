@@ -2,6 +2,7 @@
 #include "core/mpi/window.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <cstring>
 #include <exception>
 #include <string>
@@ -12,6 +13,9 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/fault_tolerance.hpp"
+#include "core/run/log.hpp"
+#include "mpi/message_window.hpp"
 
 namespace core::detail {
 namespace {
@@ -19,15 +23,15 @@ namespace {
 /// Where Open MPI and MPICH keep the memory that processes of a node share.
 constexpr const char* kSharedMemoryDirectory = "/dev/shm";
 
-MPI_Op native_operation(RmaOperation operation) {
-  switch (operation) {
-    case RmaOperation::sum: return MPI_SUM;
-    case RmaOperation::min: return MPI_MIN;
-    case RmaOperation::max: return MPI_MAX;
-    case RmaOperation::replace: return MPI_REPLACE;
-    case RmaOperation::keep: return MPI_NO_OP;
-  }
-  throw Error("unknown one-sided operation");
+/// Whether operations travel as messages: the same on all ranks. Collective.
+bool uses_messages(const Communicator& comm) {
+  const char* const variable = std::getenv("SUPERSTEP_WINDOWS");
+  const std::string choice = variable != nullptr ? variable : "";
+  agree(comm, [&] {
+    if (!choice.empty() && choice != "messages")
+      throw InputError("SUPERSTEP_WINDOWS=" + choice + ": the only value is 'messages'");
+  });
+  return survives_failures() || all_reduce_value(comm, choice.empty() ? 0 : 1, Reduce::max) != 0;
 }
 
 /// A page of a file in /dev/shm that does not fit any more kills the process with SIGBUS when it is first touched, long
@@ -115,8 +119,24 @@ std::byte* advance(void* data, std::size_t bytes) {
 
 } // namespace
 
+MPI_Op native_operation(RmaOperation operation) {
+  switch (operation) {
+    case RmaOperation::sum: return MPI_SUM;
+    case RmaOperation::min: return MPI_MIN;
+    case RmaOperation::max: return MPI_MAX;
+    case RmaOperation::replace: return MPI_REPLACE;
+    case RmaOperation::keep: return MPI_NO_OP;
+  }
+  throw Error("unknown one-sided operation");
+}
+
 RawWindow::RawWindow(const Communicator& comm, std::size_t bytes, std::size_t element_bytes, bool shared)
     : element_bytes_(element_bytes), exceptions_at_construction_(std::uncaught_exceptions()) {
+  if (!shared && uses_messages(comm)) {
+    messages_ = std::make_unique<MessageWindow>(comm, bytes, element_bytes);
+    base_ = messages_->base();
+    return;
+  }
   require_shared_memory(comm, bytes);
   const auto size = static_cast<MPI_Aint>(bytes);
   const auto unit = static_cast<int>(element_bytes);
@@ -140,17 +160,27 @@ RawWindow::~RawWindow() {
   int finalized = 0;
   MPI_Finalized(&finalized);
   if (finalized != 0) return;
-  MPI_Win_unlock_all(handle_);
-  MPI_Win_free(&handle_);
+  if (!messages_) {
+    MPI_Win_unlock_all(handle_);
+    MPI_Win_free(&handle_);
+    return;
+  }
+  try {
+    messages_->close();
+  } catch (const Error& error) { // a death, which the next call on the communicator reports too
+    log_debug(fmt::format("a window could not be closed: {}", error.what()));
+  }
 }
 
 void RawWindow::put(const void* data, std::size_t count, MPI_Datatype type, int target, std::size_t offset) {
+  if (messages_) return messages_->start(data, nullptr, count, type, target, offset, RmaOperation::replace);
   for_each_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
     check_mpi(MPI_Put(advance(data, at), length, type, target, displacement, length, type, handle_), "MPI_Put");
   });
 }
 
 void RawWindow::get(void* data, std::size_t count, MPI_Datatype type, int target, std::size_t offset) {
+  if (messages_) return messages_->start(nullptr, data, count, type, target, offset, RmaOperation::keep);
   for_each_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
     check_mpi(MPI_Get(advance(data, at), length, type, target, displacement, length, type, handle_), "MPI_Get");
   });
@@ -158,6 +188,7 @@ void RawWindow::get(void* data, std::size_t count, MPI_Datatype type, int target
 
 void RawWindow::accumulate(const void* data, std::size_t count, MPI_Datatype type, int target, std::size_t offset,
                            RmaOperation operation) {
+  if (messages_) return messages_->start(data, nullptr, count, type, target, offset, operation);
   const MPI_Op op = native_operation(operation);
   for_each_atomic_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
     check_mpi(MPI_Accumulate(advance(data, at), length, type, target, displacement, length, type, op, handle_),
@@ -167,6 +198,7 @@ void RawWindow::accumulate(const void* data, std::size_t count, MPI_Datatype typ
 
 void RawWindow::get_accumulate(const void* data, void* previous, std::size_t count, MPI_Datatype type, int target,
                                std::size_t offset, RmaOperation operation) {
+  if (messages_) return messages_->start(data, previous, count, type, target, offset, operation);
   const MPI_Op op = native_operation(operation);
   for_each_atomic_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
     const void* const origin = data != nullptr ? advance(data, at) : nullptr;
@@ -179,6 +211,7 @@ void RawWindow::get_accumulate(const void* data, void* previous, std::size_t cou
 
 void RawWindow::fetch_and_op(const void* value, void* previous, MPI_Datatype type, int target, std::size_t offset,
                              RmaOperation operation) {
+  if (messages_) return messages_->start(value, previous, 1, type, target, offset, operation);
   check_mpi(MPI_Fetch_and_op(value, previous, type, target, static_cast<MPI_Aint>(offset), native_operation(operation),
                              handle_),
             "MPI_Fetch_and_op");
@@ -186,6 +219,11 @@ void RawWindow::fetch_and_op(const void* value, void* previous, MPI_Datatype typ
 
 std::vector<Request> RawWindow::start_get(void* data, std::size_t count, MPI_Datatype type, int target,
                                           std::size_t offset) {
+  if (messages_) {
+    get(data, count, type, target, offset);
+    flush_local(target);
+    return {};
+  }
   std::vector<Request> requests;
   for_each_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
     MPI_Request request = MPI_REQUEST_NULL;
@@ -198,6 +236,11 @@ std::vector<Request> RawWindow::start_get(void* data, std::size_t count, MPI_Dat
 
 std::vector<Request> RawWindow::start_accumulate(const void* data, std::size_t count, MPI_Datatype type, int target,
                                                  std::size_t offset, RmaOperation operation) {
+  if (messages_) {
+    accumulate(data, count, type, target, offset, operation);
+    flush_local(target);
+    return {};
+  }
   const MPI_Op op = native_operation(operation);
   std::vector<Request> requests;
   for_each_atomic_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
@@ -212,6 +255,11 @@ std::vector<Request> RawWindow::start_accumulate(const void* data, std::size_t c
 
 std::vector<Request> RawWindow::start_get_accumulate(void* previous, std::size_t count, MPI_Datatype type, int target,
                                                      std::size_t offset, RmaOperation operation) {
+  if (messages_) {
+    get_accumulate(nullptr, previous, count, type, target, offset, operation);
+    flush_local(target);
+    return {};
+  }
   const MPI_Op op = native_operation(operation);
   std::vector<Request> requests;
   for_each_atomic_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
@@ -225,18 +273,23 @@ std::vector<Request> RawWindow::start_get_accumulate(void* previous, std::size_t
 }
 
 void RawWindow::flush(int target) {
+  if (messages_) return messages_->flush(target, target + 1, true);
   check_mpi(MPI_Win_flush(target, handle_), "MPI_Win_flush");
 }
 void RawWindow::flush_all() {
+  if (messages_) return messages_->flush_all(true);
   check_mpi(MPI_Win_flush_all(handle_), "MPI_Win_flush_all");
 }
 void RawWindow::flush_local(int target) {
+  if (messages_) return messages_->flush(target, target + 1, false);
   check_mpi(MPI_Win_flush_local(target, handle_), "MPI_Win_flush_local");
 }
 void RawWindow::flush_local_all() {
+  if (messages_) return messages_->flush_all(false);
   check_mpi(MPI_Win_flush_local_all(handle_), "MPI_Win_flush_local_all");
 }
 void RawWindow::sync() {
+  if (messages_) return; // only this rank touches its memory
   check_mpi(MPI_Win_sync(handle_), "MPI_Win_sync");
 }
 

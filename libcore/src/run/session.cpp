@@ -23,7 +23,7 @@ Session::Session() {
   std::iota(launcher_ranks_.begin(), launcher_ranks_.end(), 0);
   if (!survives_failures()) return;
   closings_.back().leave_unfreed();
-  worlds_.back().leave_unfreed();
+  detail::revoke_on_failure(worlds_.back());
 }
 
 void Session::until_completed(const std::function<void()>& attempt,
@@ -36,13 +36,11 @@ void Session::until_completed(const std::function<void()>& attempt,
     try {
       attempt();
       flags |= kCompleted;
-    } catch (const MpiError& failure) {
-      if (!failure.is_process_failure()) throw;
-      flags = 0;
-      error = std::current_exception();
-      revoke(world());
     } catch (const Error& failure) {
-      if (!failure.rank()) throw; // this rank's alone: the driver ends the job
+      if (!detail::is_revoked_on_failure(world()))
+        flags = 0; // a call has reported a death, whatever error has become of it
+      else if (!failure.rank())
+        throw; // this rank's alone: the driver ends the job
       error = std::current_exception();
     }
     flags = agree_flags(world(), flags);
@@ -65,7 +63,7 @@ void Session::until_completed(const std::function<void()>& attempt,
 RankFailure Session::shrink_world() {
   Communicator survivors = shrink(world());
   Communicator closing = shrink(this->closing());
-  survivors.leave_unfreed();
+  detail::revoke_on_failure(survivors);
   closing.leave_unfreed();
   RankFailure failure{lost_ranks(world(), survivors), {}, world().size(), worlds_.front().size()};
   for (auto rank = failure.ranks.rbegin(); rank != failure.ranks.rend(); ++rank) {

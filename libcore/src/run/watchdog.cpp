@@ -69,7 +69,7 @@ struct Watchdog::Shared {
   std::atomic<std::uint64_t> superstep{0};
 };
 
-Watchdog::Watchdog(double limit_seconds, const std::string& who) {
+Watchdog::Watchdog(double limit_seconds, const std::string& who, std::string unit) {
   const int descriptor = memfd_create(kGuardName, MFD_CLOEXEC);
   void* memory = MAP_FAILED;
   if (descriptor >= 0 && ftruncate(descriptor, sizeof(Shared)) == 0)
@@ -86,7 +86,7 @@ Watchdog::Watchdog(double limit_seconds, const std::string& who) {
   posix_spawn_file_actions_adddup2(&actions, descriptor, kSharedDescriptor);
   std::string name = kGuardName, process = std::to_string(getpid()), limit = fmt::format("{}", limit_seconds),
               rank = who;
-  const std::array<char*, 5> words{name.data(), process.data(), limit.data(), rank.data(), nullptr};
+  const std::array<char*, 6> words{name.data(), process.data(), limit.data(), rank.data(), unit.data(), nullptr};
   pid_t guard = -1;
   const int failed = posix_spawn(&guard, "/proc/self/exe", &actions, nullptr, words.data(), environ);
   posix_spawn_file_actions_destroy(&actions);
@@ -114,7 +114,7 @@ void Watchdog::waiting() noexcept {
 }
 
 std::optional<int> run_as_guard(int argc, char** argv) {
-  if (argc != 4 || std::string_view(argv[0]) != kGuardName) return std::nullopt;
+  if (argc != 5 || std::string_view(argv[0]) != kGuardName) return std::nullopt;
   const auto process = parse<pid_t>(argv[1]);
   const auto limit = parse<double>(argv[2]);
   prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -139,7 +139,7 @@ std::optional<int> run_as_guard(int argc, char** argv) {
     silent = stopped || working ? silent + passed : 0;
     if (silent < limit) continue;
     const std::string line =
-        fmt::format("{} (process {}): silent for {:.1f} s in superstep {} ({}); killed\n", argv[3], process, silent,
+        fmt::format("{} (process {}): silent for {:.1f} s in {} {} ({}); killed\n", argv[3], process, silent, argv[4],
                     shared->superstep.load(std::memory_order_relaxed), stopped ? "stopped" : "computing");
     (void)!::write(STDERR_FILENO, line.data(), line.size());
     kill(process, SIGKILL);

@@ -189,16 +189,7 @@ void JobCheckpoints::warn(const std::string& line) const {
 }
 
 bool JobCheckpoints::unless_required(const std::string& consequence, const std::function<void()>& write) const {
-  try {
-    write();
-    return true;
-  } catch (const core::MpiError&) {
-    throw;
-  } catch (const core::Error& error) { // the store has made the ranks agree on it
-    if (options_.required) throw;
-    warn(fmt::format("{}: {}", consequence, error.what()));
-    return false;
-  }
+  return core::checkpoint::write_or_warn(*comm_, options_.required, consequence, write);
 }
 
 std::optional<JobCheckpoints::Found> JobCheckpoints::find_state() {

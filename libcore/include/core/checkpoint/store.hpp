@@ -151,6 +151,11 @@ class Store {
   int keep_;
 };
 
+/// Calls `write`, whose errors all ranks have agreed on, and returns whether it has succeeded. Unless it is `required`,
+/// such an error is only a warning, which begins with `consequence`. A death is passed on. Collective.
+bool write_or_warn(const Communicator& comm, bool required, const std::string& consequence,
+                   const std::function<void()>& write);
+
 /// For tests: the `writes`-th operation of this process from now on that puts something on the disk for a checkpoint
 /// (a file or directory made, a block written, a sync, a rename) fails as if the disk were full. 0: none. Local.
 void fail_write_after(std::uint64_t writes) noexcept;

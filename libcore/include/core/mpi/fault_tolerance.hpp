@@ -15,9 +15,19 @@ namespace core {
 /// True when this job's survivors are told of a death (MpiError::is_process_failure) instead of being ended. Local.
 [[nodiscard]] bool survives_failures() noexcept;
 
-/// Makes all communication on `comm`, pending and future, fail on every rank, except for agree_flags and shrink. This
-/// wakes ranks that wait for one that has left to recover. Local.
-void revoke(const Communicator& comm) noexcept;
+namespace detail {
+
+// Ranks may wait in any communicator of a job, and requests that an exception destroys must not wait for peers. So the
+// first call that reports a death revokes all these communicators before it throws. All functions are local.
+
+/// Adds `comm` to the communicators that a death revokes. It is never freed.
+void revoke_on_failure(Communicator& comm);
+/// True if revoke_on_failure() was called for `comm` since the last death.
+[[nodiscard]] bool is_revoked_on_failure(const Communicator& comm) noexcept;
+/// Makes all communication on them, pending and future, fail on every rank, except for agree_flags and shrink.
+void revoke_all() noexcept;
+
+} // namespace detail
 
 /// The bitwise AND of the flags of all living ranks: the same on all of them, even if more die meanwhile. Works on a
 /// revoked communicator. Collective over the living.

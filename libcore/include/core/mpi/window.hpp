@@ -5,11 +5,18 @@
 // are atomic per element, never per call; put() and get() are not atomic at all, so data that others accumulate into is
 // read with atomic_get(). Do not let different reductions work on one location at the same time.
 //
-// Windows do not survive the death of a rank. While an exception is passing, a window is abandoned, not freed: freeing
-// is collective and would wait for ranks that may never come.
+// The windows of MPI hang after the death of a rank. Where a job survives deaths, or SUPERSTEP_WINDOWS=messages is in
+// the environment, operations therefore travel as messages (src/mpi/message_window.hpp): a target executes them in
+// progress(), in a flush, and in the collectives of the window's communicator. After a death they throw MpiError, and
+// the local memory stays readable.
+//
+// While an exception is passing, a window is abandoned, not freed: freeing is collective and would wait for ranks that
+// may never come.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <memory>
 #include <span>
 #include <type_traits>
 #include <vector>
@@ -27,7 +34,13 @@ namespace core {
 /// and max of signed integers or reals: several MPIs compare unsigned integers wrongly (collectives.hpp).
 enum class RmaOperation { sum, min, max, replace, keep };
 
+/// Requests that this rank has executed for windows that use messages. While the number grows, other ranks are waiting
+/// for this one, and it should not sleep. Local.
+[[nodiscard]] std::uint64_t window_requests_served() noexcept;
+
 namespace detail {
+
+class MessageWindow;
 
 /// The window without its element type.
 class RawWindow {
@@ -66,6 +79,7 @@ class RawWindow {
   int exceptions_at_construction_;
   void* base_ = nullptr;
   MPI_Win handle_ = MPI_WIN_NULL;
+  std::unique_ptr<MessageWindow> messages_; // in the place of the handle
 };
 
 } // namespace detail
@@ -81,7 +95,7 @@ class Window {
 
   /// This rank's own elements. Stores are seen by others, and theirs by this rank, after sync().
   [[nodiscard]] std::span<T> local() const noexcept { return {static_cast<T*>(raw_.base()), size_}; }
-  /// For direct MPI calls.
+  /// For direct MPI calls; MPI_WIN_NULL where operations travel as messages.
   [[nodiscard]] MPI_Win native() const noexcept { return raw_.native(); }
 
   /// Starts to write `data` to `target`; the buffer may be reused after flush_local(), is in place after flush().

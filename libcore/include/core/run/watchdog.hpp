@@ -18,8 +18,9 @@ namespace core {
 /// Kills this process, through a second one, when it has been silent for too long.
 class Watchdog {
  public:
-  /// Starts the guard of this process. `who` is its name in the message: "rank 2". Local.
-  Watchdog(double limit_seconds, const std::string& who);
+  /// Starts the guard of this process. `who` is its name in the message, "rank 2", and `unit` the word for what
+  /// working() counts. Local.
+  Watchdog(double limit_seconds, const std::string& who, std::string unit = "superstep");
   /// Stops the clock. The guard itself ends only with this process, because a process can also be stopped in
   /// MPI_Finalize, and its launcher would then wait for it for ever.
   ~Watchdog();
