@@ -48,6 +48,17 @@ void PstrainView::data_are_there(const std::string& description, std::size_t par
   gradients_ = gradients;
 }
 
+void PstrainView::shrink(const ps::Roles& roles, int ranks) {
+  add_event("failure", std::nullopt, fmt::format("{} of {} ranks are left", ranks, workers_of_.size()));
+  const std::lock_guard lock(mutex_);
+  facts_["ranks"] = ranks;
+  facts_["servers"] = roles.servers().size();
+  ranks_.assign(static_cast<std::size_t>(ranks), {});
+  workers_of_.clear();
+  for (int rank = 0; rank < ranks; ++rank) workers_of_.push_back(roles.workers_of(rank).size());
+  counting_ = false;
+}
+
 void PstrainView::begin(const std::vector<ps::LossPoint>& curve, std::optional<std::uint64_t> resumed_from) {
   enter_phase("training");
   if (was_restarted() || resumed_from)

@@ -34,7 +34,11 @@ class PstrainView final : public monitor::LiveView, public ps::TrainingObserver 
   /// The data are there; `gradients` of each worker.
   void data_are_there(const std::string& description, std::size_t parameters, std::uint64_t gradients);
 
+  /// Ranks have died: these are the roles of the survivors.
+  void shrink(const ps::Roles& roles, int ranks);
+
   // TrainingObserver.
+  void recovered(std::uint64_t step, const std::string& line) override { add_event("recovery", step, line); }
   void begin(const std::vector<ps::LossPoint>& curve, std::optional<std::uint64_t> resumed_from) override;
   void progress(std::span<const ps::RankProgress> ranks) override;
   void checkpoint(std::uint64_t step, std::uint64_t bytes, double seconds) override;
@@ -56,10 +60,10 @@ class PstrainView final : public monitor::LiveView, public ps::TrainingObserver 
   [[nodiscard]] std::uint64_t planned_of(std::size_t rank) const { return gradients_ * workers_of_[rank]; }
 
   std::size_t batch_;
-  std::vector<std::size_t> workers_of_; // each rank
 
   // Under mutex_.
-  std::uint64_t gradients_ = 0; // of each worker
+  std::vector<std::size_t> workers_of_; // each rank
+  std::uint64_t gradients_ = 0;         // of each worker
   std::vector<ps::RankProgress> ranks_;
   std::uint64_t losses_seen_ = 0;
   std::optional<ps::LossPoint> loss_;

@@ -18,6 +18,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/option_name.hpp"
+#include "ps/compression/compressor.hpp"
 #include "ps/consistency/strategy.hpp"
 
 namespace drivers {
@@ -60,6 +61,11 @@ std::string footer() {
   for (const ModelDefaults& m : kModels)
     text += fmt::format("  {:<10} {} ({}, {:g}, {}, {:g})\n", m.model, m.summary, m.rule, m.learning_rate, m.batch,
                         m.epochs);
+  text += "\nCompression:\n";
+  for (const ps::CompressorInfo& c : ps::compressors()) {
+    text += fmt::format("  {:<10} {}", c.name, c.summary);
+    text += c.amount.empty() ? "\n" : fmt::format("; in {}:{} the number is {}\n", c.name, c.usual_amount, c.amount);
+  }
   text += "\nStrategies:\n";
   for (const ps::StrategyInfo& s : ps::strategies()) text += fmt::format("  {:<10} {}\n", s.name, s.summary);
   return text;
@@ -98,11 +104,6 @@ CLI::Validator bound_on_staleness() {
           "NUMBER|inf"};
 }
 
-/// Help for an option that some strategies read: which, and `what` it is.
-std::string for_strategies(std::string_view option, std::string_view what) {
-  return fmt::format("{}: {}", fmt::join(ps::strategies_that_read(option), ", "), what);
-}
-
 void add_strategy_options(CLI::App& app, PstrainOptions& o) {
   app.add_option("--strategy", o.training.strategy, "when a worker may use what others are changing (see below)")
       ->capture_default_str()
@@ -115,7 +116,7 @@ void add_strategy_options(CLI::App& app, PstrainOptions& o) {
       ->group("Strategy");
   app.add_option("--servers", o.servers,
                  "so many ranks, the last ones, keep parameters and nothing else; all: every rank is worker and server "
-                 "(default: 1 where the strategy needs servers, all on a single rank)")
+                 "(default where the strategy needs servers: one more than --replicas, or all if that leaves no rank)")
       ->group("Strategy");
   app.add_option("--staleness", o.staleness,
                  for_strategies("staleness", "rounds that a worker may be ahead of the slowest; or inf"))
@@ -178,6 +179,11 @@ void add_training_options(CLI::App& app, PstrainOptions& o) {
 }
 
 void add_drill_options(CLI::App& app, PstrainOptions& o) {
+  app.add_option("--inject", o.inject,
+                 "a fault: rank=R,step=S[,signal=KILL|STOP|TERM] | rank=R,where=recovery | rank=R,write=N | "
+                 "bitflip,worker=W,step=S[,where=wire|compute][,element=E][,bit=B]; may be repeated")
+      ->allow_extra_args(false)
+      ->group("Drills");
   app.add_option("--straggler", o.stragglers,
                  "WORKER:FACTOR: a gradient of this worker takes that many times as long as it would; may be repeated")
       ->group("Drills");
@@ -201,21 +207,6 @@ void add_output_options(CLI::App& app, PstrainOptions& o) {
   auto* progress =
       app.add_flag("--progress", o.progress, "progress line even if standard error is no terminal")->group("Output");
   app.add_flag("--quiet", o.quiet, "print errors only")->excludes(progress)->group("Output");
-  app.add_option("--checkpoint-dir", o.checkpoints.directory, "directory for checkpoints; made if it does not exist")
-      ->group("Checkpoints");
-  app.add_option("--checkpoint-every", o.checkpoints.every,
-                 "gradients of each worker between two checkpoints (default: only when stopped by SIGTERM or SIGUSR1)")
-      ->check(whole_number(1))
-      ->group("Checkpoints");
-  app.add_option("--keep", o.checkpoints.keep, "how many checkpoints to keep")
-      ->check(CLI::Range(1, 1000000))
-      ->capture_default_str()
-      ->group("Checkpoints");
-  app.add_flag(
-         "--resume", o.checkpoints.resume,
-         "go on from the newest whole checkpoint in --checkpoint-dir, on any number of ranks and servers; from the "
-         "start if there is none")
-      ->group("Checkpoints");
 }
 
 void complete_pace(PstrainOptions& o) {
@@ -245,12 +236,6 @@ void check_pairings(const PstrainOptions& o) {
   only_for("--hidden", "", o.model, {"mlp"});
 }
 
-void check_checkpoint_options(const PstrainOptions& o) {
-  if (!o.checkpoints.directory.empty()) return;
-  for (const char* option : {"--resume", "--checkpoint-every", "--keep"})
-    if (o.given.contains(option)) throw InputError(fmt::format("{} needs --checkpoint-dir", option));
-}
-
 void complete_prediction(const PstrainOptions& o) {
   constexpr std::array<std::string_view, 6> kUsed{"--predict", "--data",     "--output",
                                                   "--metrics", "--progress", "--quiet"};
@@ -278,6 +263,10 @@ void check_files(const PstrainOptions& o) {
 
 } // namespace
 
+std::string for_strategies(std::string_view option, std::string_view what) {
+  return fmt::format("{}: {}", fmt::join(ps::strategies_that_read(option), ", "), what);
+}
+
 std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& comm, int argc, char** argv) {
   PstrainOptions options;
   CLI::App app{
@@ -289,6 +278,7 @@ std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& co
   add_data_options(app, options);
   add_strategy_options(app, options);
   add_training_options(app, options);
+  add_resilience_options(app, options);
   add_drill_options(app, options);
   add_output_options(app, options);
   add_monitor_options(app, options.monitor);
@@ -310,11 +300,13 @@ void complete_pstrain_options(PstrainOptions& o, int ranks) {
   const ps::StrategyInfo& strategy = ps::find_strategy(o.training.strategy);
   o.training.update.rule = o.rule.empty() ? defaults.rule : o.rule;
   check_pairings(o);
-  check_checkpoint_options(o);
+  complete_resilience_options(o);
   complete_pace(o);
 
   if (o.precision.empty()) o.precision = defaults.precision;
-  if (o.servers.empty()) o.servers = !strategy.needs_servers ? "0" : ranks == 1 ? "all" : "1";
+  if (o.servers.empty() && !strategy.needs_servers) o.servers = "0";
+  if (o.servers.empty())
+    o.servers = std::cmp_less(o.job.least_servers, ranks) ? std::to_string(o.job.least_servers) : "all";
   if (strategy.needs_servers && o.servers == "0")
     throw InputError(fmt::format("--strategy {} needs a server: give --servers 1 or more, or all", strategy.name));
   if (!strategy.needs_servers && o.servers != "0")
@@ -342,7 +334,7 @@ void check_pstrain_files(const core::Communicator& comm, const PstrainOptions& o
 }
 
 void take_over_workers(const core::Communicator& comm, PstrainOptions& o) {
-  if (!o.checkpoints.resume || o.workers != 0) return;
+  if (!o.checkpoints.resume || o.checkpoints.elastic || o.workers != 0) return;
   std::uint64_t workers = 0;
   core::agree(comm, [&] {
     if (comm.rank() != 0) return;
@@ -354,7 +346,13 @@ void take_over_workers(const core::Communicator& comm, PstrainOptions& o) {
 }
 
 ps::Roles roles_of(const PstrainOptions& options, int ranks) {
-  return ps::Roles::parse(options.servers, ranks, options.workers);
+  ps::Roles roles = ps::Roles::parse(options.servers, ranks, options.workers);
+  ps::require_strategy_fits(options.training, roles);
+  ps::check_pace(options.training.pace, roles.workers());
+  if (const std::size_t replicas = options.training.replicas; replicas > 0 && replicas >= roles.servers().size())
+    throw InputError(
+        fmt::format("--replicas {}: fewer than the servers, of which there are {}", replicas, roles.servers().size()));
+  return roles;
 }
 
 nlohmann::json identity_of(const PstrainOptions& o, const ps::Roles& roles, const ps::DataShape& shape,
@@ -380,6 +378,11 @@ nlohmann::json identity_of(const PstrainOptions& o, const ps::Roles& roles, cons
   if (strategy.needs_servers) identity["--table"] = o.table;
   if (strategy.reads("rho")) identity["--rho"] = t.rho ? nlohmann::json(*t.rho) : nlohmann::json();
   if (strategy.reads("topology")) identity["--topology"] = t.topology;
+  const auto if_used = [](bool used, nlohmann::json value) { return used ? std::move(value) : nlohmann::json(); };
+  identity["--compress"] = if_used(t.compresses(), t.compression);
+  identity["--error-feedback"] = if_used(t.compresses(), o.error_feedback);
+  identity["--coding"] = if_used(!t.coding.empty(), t.coding);
+  identity["--tolerate"] = if_used(!t.coding.empty(), t.tolerated);
   return identity;
 }
 

@@ -16,7 +16,12 @@
 #include "ps/models/model.hpp"
 #include "ps/training/roles.hpp"
 #include "ps/training/training_checkpoints.hpp"
+#include "ps/training/training_job.hpp"
 #include "ps/training/training_options.hpp"
+
+namespace CLI {
+class App;
+}
 
 namespace drivers {
 
@@ -42,6 +47,13 @@ struct PstrainOptions {
   ps::TrainingOptions training;
 
   ps::CheckpointOptions checkpoints;
+  std::string on_failure = "auto", error_feedback = "on";
+  double timeout = 0;
+  bool evict = false;
+  std::vector<std::string> verify, inject;
+  std::uint64_t verify_every = 100;
+  ps::TrainingJobOptions job;
+
   std::string output, metrics, predict;
   MonitorOptions monitor;
   bool progress = false, quiet = false;
@@ -50,6 +62,14 @@ struct PstrainOptions {
 
   [[nodiscard]] bool predicts() const noexcept { return !predict.empty(); }
 };
+
+/// Help for an option that some strategies read: which, and `what` it is. Local.
+[[nodiscard]] std::string for_strategies(std::string_view option, std::string_view what);
+
+/// The options against deaths, stragglers, slow networks and corruption (resilience_options.cpp). Local.
+void add_resilience_options(CLI::App& app, PstrainOptions& options);
+/// Translates them for the library, and refuses what does not go together. InputError. Local.
+void complete_resilience_options(PstrainOptions& options);
 
 /// Nothing when --help or --version was answered. InputError for what is unknown or malformed, and for ranks that were
 /// not started alike. Collective.
@@ -63,8 +83,8 @@ void complete_pstrain_options(PstrainOptions& options, int ranks);
 /// input. Collective.
 void check_pstrain_files(const core::Communicator& comm, const PstrainOptions& options);
 
-/// With --resume and without --workers: as many workers as the run had that is gone on from, however many ranks are
-/// left. Collective.
+/// With --resume and without --workers or --elastic: as many workers as the run had that is gone on from, however
+/// many ranks are left. Collective.
 void take_over_workers(const core::Communicator& comm, PstrainOptions& options);
 
 /// Who does what. InputError when no rank is left for workers. Local.

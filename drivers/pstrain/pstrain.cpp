@@ -3,7 +3,7 @@
 //   mpirun -n 6 pstrain cnn --data digits --servers 2 --strategy ssp --staleness 3 --output digits.h5
 //   pstrain --predict digits.h5 --data images-idx3-ubyte --output predictions.txt
 //
-// train() is the whole of it: data, model, trainer, evaluation, files. Everything is a template over the precision.
+// Training::attempt() is the whole of it: data, model, trainer, evaluation, files.
 #include <cmath>
 #include <map>
 #include <optional>
@@ -72,6 +72,7 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   options.features = data.train.shape.features;
   options.classes = data.train.shape.classes;
   options.columns.features = data.train.columns.features;
+  ps::load_coded_shares(comm, options, o.training, roles, data.train);
   if (o.loss_sample > 0) {
     ps::DataOptions sample = options;
     sample.max_rows = o.loss_sample;
@@ -123,6 +124,10 @@ void print_result(const core::Communicator& comm, const PstrainOptions& o, const
   say(comm, o,
       fmt::format("  clock lead {:.2f} (at most {}), version staleness {:.2f} (at most {})", m.clock_lead.mean(),
                   m.clock_lead.max(), m.version_staleness.mean(), m.version_staleness.max()));
+  if (o.training.passes_stragglers())
+    say(comm, o, fmt::format("  late gradients dropped: {}; evictions: {}", m.dropped_gradients, m.evictions));
+  if (o.training.compresses())
+    say(comm, o, fmt::format("  {}: {} sent", o.training.compression, core::bytes_text(m.bytes_pushed)));
   if (report.reached)
     say(comm, o,
         fmt::format("  target loss reached after {:.3f} s and {} gradients", report.reached->seconds,
@@ -139,8 +144,8 @@ void print_result(const core::Communicator& comm, const PstrainOptions& o, const
 }
 
 nlohmann::json metrics(const core::Communicator& comm, const PstrainOptions& o, const ps::Roles& roles,
-                       const ps::TrainingReport& report, const Quality& quality, const nlohmann::json& checkpoints,
-                       const std::string& data, std::uint64_t peak_bytes, const std::string& command_line) {
+                       const ps::TrainingReport& report, const Quality& quality, const std::string& data,
+                       std::uint64_t peak_bytes, const std::string& command_line) {
   nlohmann::json document = report.to_json(o.training.batch);
   document["model"] = o.model;
   document["strategy"] = o.training.strategy;
@@ -158,7 +163,7 @@ nlohmann::json metrics(const core::Communicator& comm, const PstrainOptions& o, 
   const bool classifies = o.model != "ridge";
   document["train_accuracy"] = classifies ? quality.train_accuracy : std::nan("");
   document["test_accuracy"] = classifies ? quality.test_accuracy : std::nan("");
-  document["checkpoints"] = checkpoints;
+  document["compression"] = o.training.compression;
   document["peak_rss_bytes"] = peak_bytes;
   document["stamp"] = core::build_stamp();
   document["stamp"]["command_line"] = command_line;
@@ -167,88 +172,141 @@ nlohmann::json metrics(const core::Communicator& comm, const PstrainOptions& o, 
   return document;
 }
 
-/// From the data to the files. Collective.
+/// A training, with what lasts from one attempt to the next when ranks die. All functions are collective.
 template <class T>
-void train(const core::Communicator& comm, PstrainOptions o, const std::string& command_line) {
-  drivers::take_over_workers(comm, o);
-  const ps::Roles roles = drivers::roles_of(o, comm.size());
-  // From now on, also while data are loaded: a signal ends the run after its first checkpoint.
-  std::optional<core::StopRequest> stop_request;
-  if (!o.checkpoints.directory.empty()) stop_request.emplace();
-  std::optional<core::StatusReporter> reporter; // where the loss is known
-  core::agree(comm, [&] {
-    if (comm.rank() == roles.monitor_rank() && !o.quiet) reporter.emplace(o.progress);
-  });
-  core::begin_status("loading " + o.data);
-  std::optional<drivers::PstrainView> view;
-  if (o.monitor.port) {
-    view.emplace(o, roles, comm.size()).serve(comm, o.quiet);
-    view->enter_phase("loading the data");
-    o.training.observer = &*view;
-  }
-  ps::check_pace(o.training.pace, roles.workers());
-  std::optional<ps::TrainingCheckpoints> checkpoints;
-  const Data<T> data = load<T>(comm, o, roles);
-  const ps::DataShape& shape = data.train.shape;
-  const ps::ModelOptions model_options{o.model, shape, o.l2, o.hidden};
-  const auto model = core::agree(comm, [&] { return ps::make_model<T>(model_options); });
-  o.training.gradients =
-      o.gradients.value_or(ps::gradients_for(o.epochs.value_or(1), shape.rows, roles.workers(), o.training.batch));
-  // The least that there is of it: what has been learnt, and parameters and gradient of each worker.
-  const std::size_t copies = 1 + (o.training.sparse_table ? 0 : 2 * roles.workers_of(comm.rank()).size());
-  core::require_available(comm, copies * model->parameter_count() * sizeof(T),
-                          fmt::format("{} with {} parameters", o.model, model->parameter_count()));
-  if (view) view->data_are_there(data.train.description, model->parameter_count(), o.training.gradients);
-  say(comm, o,
-      fmt::format("{}; {} with {} parameters; {} worker{} and {} server{} on {} rank{}", data.train.description,
-                  o.model, model->parameter_count(), roles.workers(), roles.workers() == 1 ? "" : "s",
-                  roles.servers().size(), roles.servers().size() == 1 ? "" : "s", comm.size(),
-                  comm.size() == 1 ? "" : "s"));
+class Training {
+ public:
+  Training(core::Session& session, PstrainOptions options, std::string command_line)
+      : o_(std::move(options)),
+        command_line_(std::move(command_line)),
+        job_(session, drivers::roles_of(o_, session.world().size()), o_.job) {}
 
-  if (!o.checkpoints.directory.empty()) {
-    const auto rows = ps::fingerprint<T>(comm, data.train.shares, roles.workers_of(comm.rank()), roles.workers());
-    nlohmann::json identity = drivers::identity_of(o, roles, shape, rows);
-    if (!data.train.columns.features.empty())
-      identity["the columns of --data"] = fmt::format("{}", fmt::join(data.train.columns.features, " "));
-    if (ps::find_strategy(o.training.strategy).reads("topology")) // empty unless it is a file
-      identity["the content of --topology"] = core::content_in_words(comm, o.training.topology);
-    checkpoints.emplace(o.checkpoints, std::move(identity));
-    checkpoints->prepare(comm);
+  void run() {
+    job_.run([this](const core::Communicator& comm, const ps::Roles& roles) { attempt(comm, roles); });
+    if (view_) view_->end("finished");
   }
-  core::begin_status("training", {.steps = o.training.gradients * roles.workers()});
-  ps::Trainer<T> trainer(comm, roles, o.training, *model, data.train, data.sample);
-  const ps::TrainingReport report = trainer.run(checkpoints ? &*checkpoints : nullptr);
-  stop_request.reset(); // what is left is short, and a signal ends it
-  core::end_status();
-  core::begin_status("evaluating the model");
-  const Quality quality = assess<T>(comm, roles, *model, trainer.parameters(), report.train, data);
-  print_result<T>(comm, o, report, quality);
 
-  const std::uint64_t peak =
-      core::all_reduce_value(comm, std::uint64_t{core::peak_resident_bytes()}, core::Reduce::max);
-  core::agree(comm, [&] {
-    if (comm.rank() != 0) return;
-    if (!o.output.empty() && !report.diverged) {
-      ps::write_model<T>(
-          o.output, model_options, *model, trainer.parameters(),
-          {{"strategy", o.training.strategy}, {"data", data.train.description}, {"command_line", command_line}},
-          data.train.columns);
+ private:
+  void attempt(const core::Communicator& comm, const ps::Roles& roles) {
+    core::configure_logging(comm.rank(), o_.quiet ? core::LogLevel::quiet : core::LogLevel::normal);
+    // From now on, also while data are loaded: a signal ends the run after its first checkpoint.
+    if (!o_.checkpoints.directory.empty() && !stop_request_) stop_request_.emplace();
+    std::optional<core::StatusReporter> reporter; // where the loss is known
+    core::agree(comm, [&] {
+      if (comm.rank() == roles.monitor_rank() && !o_.quiet) reporter.emplace(o_.progress);
+    });
+    core::begin_status("loading " + o_.data);
+    if (o_.monitor.port) open_view(comm, roles);
+    const Data<T> data = load<T>(comm, o_, roles);
+    const auto model = core::agree(comm, [&] { return ps::make_model<T>(model_options(data.train)); });
+    plan(comm, roles, data.train, model->parameter_count());
+    prepare_for_failures(comm, roles, data.train);
+
+    core::begin_status("training", {.steps = o_.training.gradients * roles.workers()});
+    ps::Trainer<T> trainer(comm, roles, o_.training, *model, data.train, data.sample, &job_);
+    const ps::TrainingReport report = trainer.run(checkpoints_ ? &*checkpoints_ : nullptr);
+    stop_request_.reset(); // what is left is short, and a signal ends it
+    core::end_status();
+    core::begin_status("evaluating the model");
+    conclude(comm, roles, data, *model, trainer.parameters(), report);
+  }
+
+  [[nodiscard]] ps::ModelOptions model_options(const ps::Dataset<T>& data) const {
+    return {o_.model, data.shape, o_.l2, o_.hidden};
+  }
+
+  void open_view(const core::Communicator& comm, const ps::Roles& roles) {
+    if (core::all_reduce_value(comm, o_.training.observer != nullptr ? 1 : 0, core::Reduce::min) == 0) {
+      o_.training.observer = nullptr;
+      view_.emplace(o_, roles, comm.size()).serve(comm, o_.quiet);
+      o_.training.observer = &*view_;
+    } else {
+      view_->shrink(roles, comm.size());
+      if (comm.rank() == 0) view_->take_over();
     }
-    if (o.metrics.empty()) return;
-    core::write_json(o.metrics, metrics(comm, o, roles, report, quality,
-                                        checkpoints ? checkpoints->written() : nlohmann::json::array(),
-                                        data.train.description, peak, command_line));
-  });
-  if (report.diverged) {
-    ps::PsError error(fmt::format(
-        "the training has diverged: its loss is more than a million times what it was, or not finite; try a smaller "
-        "--learning-rate than {:g}{}",
-        o.training.update.learning_rate, o.output.empty() ? "" : " (no model was written)"));
-    error.set_rank(0); // all ranks know
-    throw error;
+    view_->enter_phase("loading the data");
   }
-  if (checkpoints) checkpoints->complete(comm);
-  if (view) view->end("finished");
+
+  void plan(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data,
+            std::size_t parameters) {
+    o_.training.gradients = o_.gradients.value_or(
+        ps::gradients_for(o_.epochs.value_or(1), data.shape.rows, roles.workers(), o_.training.batch));
+    // The least that there is of it: what has been learnt, and parameters and gradient of each worker.
+    const std::size_t copies = 1 + (o_.training.sparse_table ? 0 : 2 * roles.workers_of(comm.rank()).size());
+    core::require_available(comm, copies * parameters * sizeof(T),
+                            fmt::format("{} with {} parameters", o_.model, parameters));
+    if (view_) view_->data_are_there(data.description, parameters, o_.training.gradients);
+    if (job_.is_recovering()) return;
+    say(comm, o_,
+        fmt::format("{}; {} with {} parameters; {} worker{} and {} server{} on {} rank{}", data.description, o_.model,
+                    parameters, roles.workers(), roles.workers() == 1 ? "" : "s", roles.servers().size(),
+                    roles.servers().size() == 1 ? "" : "s", comm.size(), comm.size() == 1 ? "" : "s"));
+  }
+
+  void prepare_for_failures(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data) {
+    const bool saves = !o_.checkpoints.directory.empty() || o_.checkpoints.memory;
+    if (!saves && !core::survives_failures()) return;
+    const auto rows = ps::fingerprint<T>(comm, data.shares, roles.workers_of(comm.rank()), roles.workers());
+    nlohmann::json identity = drivers::identity_of(o_, roles, data.shape, rows);
+    if (!data.columns.features.empty())
+      identity["the columns of --data"] = fmt::format("{}", fmt::join(data.columns.features, " "));
+    if (ps::find_strategy(o_.training.strategy).reads("topology")) // empty unless it is a file
+      identity["the content of --topology"] = core::content_in_words(comm, o_.training.topology);
+    core::agree(comm, [&] {
+      if (identity_.is_null()) return;
+      if (const auto difference = core::checkpoint::first_difference(identity, identity_))
+        throw core::InputError("cannot go on after the death of a rank: " + *difference);
+    });
+    identity_ = identity;
+    if (saves && !checkpoints_) checkpoints_.emplace(o_.checkpoints, identity_);
+    if (saves) checkpoints_->prepare(comm);
+  }
+
+  void conclude(const core::Communicator& comm, const ps::Roles& roles, const Data<T>& data, ps::Model<T>& model,
+                std::span<const T> parameters, const ps::TrainingReport& report) {
+    const Quality quality = assess<T>(comm, roles, model, parameters, report.train, data);
+    print_result<T>(comm, o_, report, quality);
+    const auto peak = core::all_reduce_value(comm, std::uint64_t{core::peak_resident_bytes()}, core::Reduce::max);
+    core::agree(comm, [&] {
+      if (comm.rank() != 0) return;
+      if (!o_.output.empty() && !report.diverged) {
+        ps::write_model<T>(
+            o_.output, model_options(data.train), model, parameters,
+            {{"strategy", o_.training.strategy}, {"data", data.train.description}, {"command_line", command_line_}},
+            data.train.columns);
+      }
+      if (o_.metrics.empty()) return;
+      nlohmann::json document = metrics(comm, o_, roles, report, quality, data.train.description, peak, command_line_);
+      document["checkpoints"] = checkpoints_ ? checkpoints_->written() : nlohmann::json::array();
+      document["recoveries"] = job_.recoveries();
+      document["parameters_crc32"] = fmt::format("{:08x}", ps::checksum_of(std::as_bytes(parameters)));
+      core::write_json(o_.metrics, document);
+    });
+    if (report.diverged) {
+      ps::PsError error(fmt::format(
+          "the training has diverged: its loss is more than a million times what it was, or not finite; try a smaller "
+          "--learning-rate than {:g}{}",
+          o_.training.update.learning_rate, o_.output.empty() ? "" : " (no model was written)"));
+      error.set_rank(0); // all ranks know
+      throw error;
+    }
+    if (checkpoints_) checkpoints_->complete(comm);
+  }
+
+  PstrainOptions o_;
+  std::string command_line_;
+  ps::TrainingJob job_;
+  std::optional<core::StopRequest> stop_request_;
+  std::optional<drivers::PstrainView> view_;
+  nlohmann::json identity_; // of the attempt before
+  std::optional<ps::TrainingCheckpoints> checkpoints_;
+};
+
+void warn_of_useless_copies(const PstrainOptions& o) {
+  if (core::survives_failures()) return;
+  const std::string reason = " is of no use: this MPI ends a job whose rank has died";
+  if (o.training.replicas > 0) core::log_warning("warning: --replicas" + reason);
+  if (o.checkpoints.memory && o.verify.empty()) core::log_warning("warning: --checkpoint-memory" + reason);
 }
 
 /// One line a row, its numbers in the shortest form that reads back to the same: the target, or the class and the
@@ -320,18 +378,18 @@ void predict(const core::Communicator& comm, const PstrainOptions& o, const ps::
   say(comm, o, summary);
 }
 
-core::ExitCode run(const core::Communicator& world, int argc, char** argv) {
+core::ExitCode run(core::Session& session, int argc, char** argv) {
+  const core::Communicator& world = session.world();
   std::optional<PstrainOptions> options = drivers::parse_pstrain_options(world, argc, argv);
   if (!options) return core::ExitCode::success;
-  if (core::survives_failures())
-    throw core::InputError(
-        "a rank's death ends training: start without --with-ft, and under supervise to go on after one");
   drivers::complete_pstrain_options(*options, world.size());
   drivers::check_pstrain_files(world, *options);
   drivers::take_standard_input(world, options->data);
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);
   const std::vector<std::string> words(argv, argv + argc);
   const std::string command_line = fmt::format("{}", fmt::join(words, " "));
+  drivers::take_over_workers(world, *options);
+  if (world.rank() == 0) warn_of_useless_copies(*options);
   if (options->predicts()) {
     const ps::StoredModel stored = core::agree(world, [&] { return ps::read_model_options(options->predict); });
     if (stored.single_precision)
@@ -339,9 +397,9 @@ core::ExitCode run(const core::Communicator& world, int argc, char** argv) {
     else
       predict<double>(world, *options, stored);
   } else if (options->precision == "float") {
-    train<float>(world, *options, command_line);
+    Training<float>(session, *options, command_line).run();
   } else {
-    train<double>(world, *options, command_line);
+    Training<double>(session, *options, command_line).run();
   }
   return core::ExitCode::success;
 }
@@ -349,5 +407,5 @@ core::ExitCode run(const core::Communicator& world, int argc, char** argv) {
 } // namespace
 
 int main(int argc, char** argv) {
-  return core::run_driver("pstrain", argc, argv, run);
+  return core::run_session("pstrain", argc, argv, run);
 }

@@ -10,82 +10,37 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/request.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/stop_request.hpp"
 #include "ps/error.hpp"
+#include "training/starting_point.hpp"
 
 namespace ps {
 namespace {
 
-nlohmann::json to_json(const std::vector<LossPoint>& curve) {
-  nlohmann::json points = nlohmann::json::array();
-  for (const LossPoint& point : curve)
-    points.push_back({{"seconds", point.seconds}, {"gradients", point.gradients}, {"loss", point.loss}});
-  return points;
-}
-
-LossPoint point_of(const nlohmann::json& json) {
-  // JSON has no NaN: null stands for a loss that is not finite.
-  const nlohmann::json& loss = json.at("loss");
-  return {json.at("seconds").get<double>(), json.at("gradients").get<std::uint64_t>(),
-          loss.is_null() ? std::nan("") : loss.get<double>()};
-}
-
-std::vector<LossPoint> curve_of(const nlohmann::json& points) {
-  std::vector<LossPoint> curve;
-  for (const nlohmann::json& point : points) curve.push_back(point_of(point));
-  return curve;
-}
-
-/// What a checkpoint contains beside the tables of the strategy.
-struct StateBefore {
-  std::uint64_t rounds = 0;
-  Measurements measured{0};
-  double seconds = 0;
-  std::vector<LossPoint> curve;
-};
-
-/// The file may be of another program, or damaged on purpose: whatever is not as save() has written it is refused
-/// here, before a strategy trusts in it.
-StateBefore state_before(const core::checkpoint::Restored& found, std::size_t workers, bool sparse_table) {
-  constexpr std::uint64_t kMostRounds = std::uint64_t{1} << 62; // clocks are signed
-  try {
-    const nlohmann::json& meta = found.meta;
-    const auto count = [](const nlohmann::json& object, const char* key) {
-      const nlohmann::json& value = object.at(key);
-      if (!value.is_number_unsigned() || value.get<std::uint64_t>() > kMostRounds)
-        throw PsError(fmt::format("{} is {}", key, value.dump()));
-      return value.get<std::uint64_t>();
-    };
-    (void)count(meta.at("strategy"), "version");
-    if (!sparse_table) (void)count(meta.at("strategy"), "rule_steps");
-    StateBefore state{count(meta, "rounds"), Measurements::from_json(meta.at("measured")),
-                      meta.at("seconds").get<double>(), curve_of(meta.at("curve"))};
-    if (state.measured.wait_seconds.size() != workers)
-      throw PsError(fmt::format("{} workers have waited", state.measured.wait_seconds.size()));
-    return state;
-  } catch (const nlohmann::json::exception& error) {
-    throw PsError(fmt::format("the checkpoint of step {} is not one of pstrain: {}", found.number, error.what()));
-  } catch (const PsError& error) {
-    throw PsError(fmt::format("the checkpoint of step {} is not one of pstrain: {}", found.number, error.what()));
-  }
-}
+/// Since the last checkpoint. A fault that comes back so often is not transient.
+constexpr int kMostRollbacks = 3;
 
 template <class T>
 std::vector<Worker<T>> make_workers(const core::Communicator& comm, const Roles& roles, const TrainingOptions& options,
-                                    const Dataset<T>& data) {
+                                    const Dataset<T>& data, GradientChecks<T>& checks) {
   return core::agree(comm, [&] {
     if (options.batch == 0 || options.gradients == 0 || options.local_steps == 0)
       throw core::InputError("a batch, the gradients of a worker and its local steps are at least 1");
+    require_strategy_fits(options, roles);
+    for (const std::size_t share : coded_shares_of(options, roles, comm.rank()))
+      if (!data.coded_shares.contains(share)) throw PsError(fmt::format("gradient coding needs share {} too", share));
     check_pace(options.pace, roles.workers());
     (void)make_update_rule<T>(options.update, 0); // refused here, by all ranks, if at all
     std::vector<Worker<T>> workers;
     const std::vector<std::size_t> numbers = roles.workers_of(comm.rank());
     for (std::size_t i = 0; i < numbers.size(); ++i) {
       const Examples<T>& share = data.shares.at(i);
-      workers.emplace_back(numbers[i], share, options, weight_of_share(share.rows, data.shape.rows, roles.workers()));
+      workers.emplace_back(numbers[i], share, options, weight_of_share(share.rows, data.shape.rows, roles.workers()),
+                           &checks);
     }
     return workers;
   });
@@ -131,6 +86,7 @@ nlohmann::json TrainingReport::to_json(std::size_t batch) const {
   json["samples_per_second"] = seconds_here > 0 ? static_cast<double>(gradients_here * batch) / seconds_here : 0.0;
   json["curve"] = ps::to_json(curve);
   json["target_reached"] = reached ? ps::to_json({*reached}).front() : nlohmann::json();
+  json["corruptions"] = corruptions;
   json["diverged"] = diverged;
   json["resumed_from"] = resumed_from ? nlohmann::json(*resumed_from) : nlohmann::json();
   return json;
@@ -138,48 +94,130 @@ nlohmann::json TrainingReport::to_json(std::size_t batch) const {
 
 template <class T>
 Trainer<T>::Trainer(const core::Communicator& comm, const Roles& roles, const TrainingOptions& options, Model<T>& model,
-                    const Dataset<T>& data, const Examples<T>& sample)
+                    const Dataset<T>& data, const Examples<T>& sample, TrainingJob* job)
     : comm_(&comm),
       roles_(&roles),
       model_(&model),
       options_(options_on(comm, roles, options)),
       steps_per_round_(steps_per_round(options)),
       data_(&data),
-      workers_(make_workers(comm, roles, options, data)),
+      job_(job),
+      checks_(comm, roles, options, model, job),
+      workers_(make_workers(comm, roles, options, data, checks_)),
       monitor_(model, sample, options_),
       measured_(roles.workers()),
       parameters_(model.parameter_count()) {
-  if (find_strategy(options.strategy).needs_servers == roles.servers().empty()) {
-    throw core::InputError(roles.servers().empty()
-                               ? fmt::format("{} {} needs a server: give {} 1 or more, or all",
-                                             core::option_name("strategy"), options.strategy,
-                                             core::option_name("servers"))
-                               : fmt::format("{} {} has no servers: leave {} out", core::option_name("strategy"),
-                                             options.strategy, core::option_name("servers")));
-  }
   if (options_.observer != nullptr)
     board_ = std::make_unique<ProgressBoard>(comm, roles, measured_, monitor_.curve(), *options_.observer);
-  strategy_ = make_strategy(TrainingSite<T>{comm, roles, options_, model, workers_, monitor_, measured_, board_.get()});
+  make_strategy_anew();
+}
+
+template <class T>
+void Trainer<T>::make_strategy_anew() {
+  has_state_ = false;
+  strategy_.reset();
+  measured_ = Measurements(roles_->workers());
+  strategy_ = make_strategy(TrainingSite<T>{*comm_, *roles_, options_, *model_, workers_, monitor_, measured_, *data_,
+                                            checks_, job_, board_.get()});
+}
+
+template <class T>
+Trainer<T>::~Trainer() {
+  // Also after a run that is complete: a rank may die while the results are written.
+  if (job_ == nullptr || !has_state_ || !core::survives_failures()) return;
+  SurvivingState state = strategy_->surviving_state();
+  state.usable = state.usable && !checks_.has_finding();
+  job_->keep({std::move(state), measured_, monitor_.seconds(), monitor_.curve()});
 }
 
 template <class T>
 TrainingReport Trainer<T>::run(TrainingCheckpoints* checkpoints) {
-  std::vector<LossPoint> curve_before;
-  if (checkpoints != nullptr) curve_before = resume(*checkpoints);
-  monitor_.start(seconds_before_, std::move(curve_before));
-  if (monitor_.watches() && !resumed_from_) {
+  checkpoints_ = checkpoints;
+  std::optional<core::StopRequest> signals;
+  if (checkpoints != nullptr && !checkpoints->options().directory.empty()) signals.emplace();
+  if (job_ != nullptr && job_->is_recovering())
+    recover();
+  else
+    resume();
+  while (!train(signals ? &core::StopRequest::made : nullptr)) roll_back();
+  signals.reset();
+  checks_.warn_of_unused_flips();
+  return make_report();
+}
+
+template <class T>
+StartingPoint Trainer<T>::last_checkpoint(bool after_failure) {
+  if (checkpoints_ == nullptr) return StartingPoint(roles_->workers());
+  auto found = after_failure ? checkpoints_->restore_after_failure(*comm_) : checkpoints_->restore(*comm_);
+  if (!found) return StartingPoint(roles_->workers());
+  if (!after_failure) resumed_from_ = found->number;
+  return from_checkpoint(*comm_, std::move(*found), options_, roles_->workers(), checkpoints_->options().elastic);
+}
+
+template <class T>
+void Trainer<T>::resume() {
+  begin_at(last_checkpoint(false));
+  if (resumed_from_) core::log_info(fmt::format("resumed from the checkpoint of step {}", *resumed_from_));
+  if (board_) options_.observer->begin(monitor_.curve(), resumed_from_);
+}
+
+template <class T>
+void Trainer<T>::recover() {
+  const InterruptedRun* const interrupted = job_->interrupted_run();
+  std::optional<StartingPoint> point;
+  if (interrupted != nullptr) point = from_survivors(*comm_, *interrupted, options_, roles_->workers());
+  if (!point) point = last_checkpoint(true);
+  const std::uint64_t lost = interrupted != nullptr ? updates_lost(*comm_, *interrupted, *point) : 0;
+  const StateSource source = point->source;
+  begin_at(std::move(*point));
+  const std::uint64_t step = std::min(rounds_ * steps_per_round_, options_.gradients);
+  const std::string line = job_->recovered(source, step, lost);
+  if (!board_) return;
+  options_.observer->begin(monitor_.curve(), std::nullopt);
+  options_.observer->recovered(step, line);
+}
+
+template <class T>
+void Trainer<T>::roll_back() {
+  if (++rollbacks_ > kMostRollbacks) {
+    PsError error(fmt::format("data were corrupted {} times without a checkpoint between; the last time: {}",
+                              rollbacks_, corruptions_.back()));
+    error.set_rank(0); // all ranks know
+    throw error;
+  }
+  make_strategy_anew();
+  checks_.forget_finding();
+  begin_at(last_checkpoint(true));
+  if (comm_->rank() != 0) return;
+  core::log_warning(fmt::format("warning: corrupted data, found by {}; going back to step {}", corruptions_.back(),
+                                rounds_ * steps_per_round_));
+}
+
+template <class T>
+void Trainer<T>::begin_at(StartingPoint point) {
+  rounds_ = std::ranges::max(point.rounds);
+  if (point.source != StateSource::start) {
+    if (job_ != nullptr) job_->restoring();
+    strategy_->restore(point.rounds, std::move(point.parts), point.strategy);
+  }
+  if (comm_->rank() == 0) measured_.add(point.measured); // once, since all ranks' are added up
+  gradients_before_ = point.measured.gradients;
+  seconds_before_ = point.seconds;
+  monitor_.reset(std::move(point.curve));
+  if (monitor_.watches() && monitor_.curve().empty()) { // divergence is judged by the loss of the start values
     model_->initialise(parameters_, options_.seed);
     monitor_.look(0, 0, parameters_);
   }
+  monitor_.start(seconds_before_);
+  has_state_ = true;
   core::quiet_barrier(*comm_);
-  monitor_.start(seconds_before_, monitor_.curve());
-  if (board_) {
-    board_->begin(rounds_ * steps_per_round_);
-    options_.observer->begin(monitor_.curve(), resumed_from_);
-  }
-  train(checkpoints);
-  if (board_) board_->post_and_tell();
+  monitor_.start(seconds_before_);
+  if (board_) board_->begin(rounds_ * steps_per_round_);
+}
 
+template <class T>
+TrainingReport Trainer<T>::make_report() {
+  if (board_) board_->post_last();
   TrainingReport report;
   report.seconds = core::all_reduce_value(*comm_, monitor_.seconds(), core::Reduce::max);
   report.seconds_here = report.seconds - seconds_before_;
@@ -190,6 +228,7 @@ TrainingReport Trainer<T>::run(TrainingCheckpoints* checkpoints) {
     monitor_.look(report.measured.gradients, report.measured.gradients, parameters_);
   if (!monitor_.watches()) monitor_.count(report.measured.gradients);
   report.gradients_here = report.measured.gradients - gradients_before_;
+  report.corruptions = corruptions_;
   report.resumed_from = resumed_from_;
   const nlohmann::json seen = curve_of_monitor();
   report.curve = curve_of(seen.at("curve"));
@@ -204,37 +243,43 @@ TrainingReport Trainer<T>::run(TrainingCheckpoints* checkpoints) {
 }
 
 template <class T>
-void Trainer<T>::train(TrainingCheckpoints* checkpoints) {
+bool Trainer<T>::train(StopAsked stop_asked) {
   const auto rounds_of = [this](std::uint64_t gradients) { return (gradients - 1) / steps_per_round_ + 1; };
   const std::uint64_t total = rounds_of(options_.gradients);
   // Between two checkpoints; the last stretch may be shorter.
   const std::uint64_t every =
-      checkpoints == nullptr || checkpoints->options().every == 0 ? total : rounds_of(checkpoints->options().every);
-  std::optional<core::StopRequest> signals;
-  if (checkpoints != nullptr) signals.emplace();
+      checkpoints_ == nullptr || checkpoints_->options().every == 0 ? total : rounds_of(checkpoints_->options().every);
   if (rounds_ > total)
     throw core::InputError(
         fmt::format("the checkpoint to go on from has {} gradients of each worker, and only {} are asked for: ask for "
                     "more, or start in another directory",
                     rounds_ * steps_per_round_, options_.gradients));
-  while (rounds_ < total) {
-    const std::uint64_t next = rounds_ + std::min(total - rounds_, every - rounds_ % every);
-    strategy_->train(next, checkpoints != nullptr ? &core::StopRequest::made : nullptr);
-    rounds_ = core::all_reduce_value(*comm_, strategy_->rounds_done(), core::Reduce::max);
+  do { // at least once: after a death, some workers may be behind one that has finished
+    if (!train_until(rounds_ + std::min(total - rounds_, every - rounds_ % every), stop_asked)) return false;
     if (strategy_->stopped()) {
       // A run that is complete is not stopped, whatever signal comes at the same time.
-      if (is_decided()) return;
-      strategy_->train(rounds_, nullptr); // who is behind catches up: a checkpoint is a meeting
-      if (is_decided() || rounds_ == total) return;
-      save(*checkpoints, rounds_);
+      if (is_decided()) return true;
+      if (!train_until(rounds_, nullptr)) return false; // who is behind catches up: a checkpoint is a meeting
+      if (is_decided() || rounds_ == total) return true;
+      save(true);
       core::Error stop(fmt::format("stopped on request; to go on from step {}, run again with {}",
                                    rounds_ * steps_per_round_, core::option_name("resume")),
                        core::ExitCode::requeue);
       stop.set_rank(0); // all ranks know
       throw stop;
     }
-    if (rounds_ < total && checkpoints != nullptr) save(*checkpoints, rounds_);
-  }
+    if (rounds_ < total) save(false);
+  } while (rounds_ < total);
+  return true;
+}
+
+template <class T>
+bool Trainer<T>::train_until(std::uint64_t rounds, StopAsked stop_asked) {
+  strategy_->train(rounds, stop_asked);
+  rounds_ = core::all_reduce_value(*comm_, strategy_->rounds_done(), core::Reduce::max);
+  const std::string finding = checks_.agree_on_finding();
+  if (!finding.empty()) corruptions_.push_back(finding);
+  return finding.empty();
 }
 
 template <class T>
@@ -267,32 +312,17 @@ bool Trainer<T>::has_diverged_by(const Evaluation& found, const nlohmann::json& 
 }
 
 template <class T>
-void Trainer<T>::save(TrainingCheckpoints& checkpoints, std::uint64_t rounds) {
-  nlohmann::json meta = {{"rounds", rounds},
+void Trainer<T>::save(bool last) {
+  nlohmann::json meta = {{"rounds", rounds_},
                          {"strategy", strategy_->describe()},
                          {"measured", gather(*comm_, measured_).to_json()},
                          {"seconds", core::all_reduce_value(*comm_, monitor_.seconds(), core::Reduce::max)},
                          {"curve", curve_of_monitor().at("curve")}};
-  checkpoints.save(*comm_, rounds * steps_per_round_, strategy_->save(), std::move(meta));
-  if (options_.observer == nullptr) return;
-  const nlohmann::json& written = checkpoints.written().back();
+  const bool on_disk = checkpoints_->save(*comm_, rounds_ * steps_per_round_, strategy_->save(), std::move(meta), last);
+  if (on_disk || checkpoints_->options().memory) rollbacks_ = 0;
+  if (!on_disk || options_.observer == nullptr) return;
+  const nlohmann::json& written = checkpoints_->written().back();
   options_.observer->checkpoint(written.at("step"), written.at("bytes"), written.at("seconds"));
-}
-
-template <class T>
-std::vector<LossPoint> Trainer<T>::resume(TrainingCheckpoints& checkpoints) {
-  std::optional<core::checkpoint::Restored> found = checkpoints.restore(*comm_);
-  if (!found) return {};
-  StateBefore before =
-      core::agree(*comm_, [&] { return state_before(*found, roles_->workers(), options_.sparse_table); });
-  rounds_ = before.rounds;
-  strategy_->restore(rounds_, std::move(found->parts), found->meta.at("strategy"));
-  if (comm_->rank() == 0) measured_.add(before.measured); // once, since all ranks' are added up
-  gradients_before_ = before.measured.gradients;
-  seconds_before_ = before.seconds;
-  resumed_from_ = found->number;
-  if (comm_->rank() == 0) core::log_info(fmt::format("resumed from the checkpoint of step {}", found->number));
-  return std::move(before.curve);
 }
 
 #define SUPERSTEP_INSTANTIATE(T)                                                                              \

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The shortest run that shows all ways of recovery at work, for continuous integration: the worked example, a few kills
-# in place, from memory and by relaunch, a kill during a checkpoint, a frozen rank, a recovery seen in a browser. About a
-# minute once everything is built.
+# in place, from memory and by relaunch, a kill during a checkpoint, a frozen rank, a recovery seen in a browser, deaths in
+# training. About two minutes once everything is built.
 #
 #   scripts/drills/smoke.sh [--relaunch-only]
 #
@@ -52,9 +52,13 @@ if [ "$only" = no ]; then
   drill kill_during_checkpoint.sh "${small[@]}" --recovery in-place --times 2
   drill freeze_a_rank.sh "${small[@]}" --recovery in-place --times 1 --timeout 1
   drill watch_a_recovery.sh
+  drill kill_in_training.sh --recovery in-place --victim worker --times 1 --limit 60
+  drill kill_in_training.sh --recovery in-place --victim server --strategies sync,async --times 1 --limit 60
+  drill kill_in_training.sh --recovery memory --freeze --strategies allreduce --options="--compress sign" --times 1 --limit 60
 fi
 drill kill_a_rank.sh "${small[@]}" --recovery relaunch --times 3
 drill kill_during_checkpoint.sh "${small[@]}" --recovery relaunch --times 2
+drill kill_in_training.sh --recovery relaunch --strategies sync --times 1 --limit 60
 
 if [ ${#failed[@]} -gt 0 ]; then
   printf 'FAILED: scripts/drills/%s\n' "${failed[@]}"

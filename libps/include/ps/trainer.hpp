@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include <nlohmann/json_fwd.hpp>
@@ -19,6 +20,8 @@
 #include "ps/training/training_checkpoints.hpp"
 
 namespace ps {
+
+struct StartingPoint;
 
 /// Gradients of each worker for so many epochs over all rows. Local.
 [[nodiscard]] std::uint64_t gradients_for(double epochs, std::size_t rows, std::size_t workers, std::size_t batch);
@@ -34,6 +37,7 @@ struct TrainingReport {
   Evaluation train;                          ///< of what has been learnt, on all training rows
   bool diverged = false;                     ///< as has_diverged() decides: on the way, or by `train`
   std::optional<std::uint64_t> resumed_from; ///< step of the checkpoint that was restored, if any
+  std::vector<std::string> corruptions;      ///< what checks have found; each has made the run go back
 
   /// Without what the trainer does not know (model, losses). Local.
   [[nodiscard]] nlohmann::json to_json(std::size_t batch) const;
@@ -50,9 +54,13 @@ template <class T>
 class Trainer {
  public:
   /// `sample`: some of the training rows, on roles.monitor_rank() only. The references must outlive the trainer.
+  /// With a `job` the run survives deaths (training/training_job.hpp).
   /// InputError on all ranks for options that make no sense. Collective, as is the destructor.
   Trainer(const core::Communicator& comm, const Roles& roles, const TrainingOptions& options, Model<T>& model,
-          const Dataset<T>& data, const Examples<T>& sample);
+          const Dataset<T>& data, const Examples<T>& sample, TrainingJob* job = nullptr);
+  ~Trainer();
+  Trainer(const Trainer&) = delete;
+  Trainer& operator=(const Trainer&) = delete;
 
   /// Trains to the end, to the target, or until it has diverged; with checkpoints, SIGTERM and SIGUSR1 that come
   /// before end it by an Error with ExitCode::requeue after a last one. Once. Collective.
@@ -62,10 +70,20 @@ class Trainer {
   [[nodiscard]] std::span<const T> parameters() const noexcept { return parameters_; }
 
  private:
-  /// Returns the curve so far.
-  [[nodiscard]] std::vector<LossPoint> resume(TrainingCheckpoints& checkpoints);
-  void train(TrainingCheckpoints* checkpoints);
-  void save(TrainingCheckpoints& checkpoints, std::uint64_t rounds);
+  // Three ways to begin: at the launch, after a death, and after a corruption.
+  void resume();
+  void recover();
+  void roll_back();
+  /// The start of the run if there is none.
+  [[nodiscard]] StartingPoint last_checkpoint(bool after_failure);
+  void make_strategy_anew();
+  void begin_at(StartingPoint point);
+
+  // Both return false when a check has found a corruption.
+  [[nodiscard]] bool train(StopAsked stop_asked);
+  [[nodiscard]] bool train_until(std::uint64_t rounds, StopAsked stop_asked);
+  void save(bool last);
+  [[nodiscard]] TrainingReport make_report();
   /// The target has been met, or the run has diverged: there is nothing to go on with. Collective.
   [[nodiscard]] bool is_decided() const;
   [[nodiscard]] nlohmann::json curve_of_monitor() const;
@@ -78,16 +96,22 @@ class Trainer {
   const TrainingOptions options_;
   std::uint64_t steps_per_round_;
   const Dataset<T>* data_;
+  TrainingJob* job_;
+  TrainingCheckpoints* checkpoints_ = nullptr;
+  GradientChecks<T> checks_;
   std::vector<Worker<T>> workers_;
   LossMonitor<T> monitor_;
   Measurements measured_;
   std::unique_ptr<ProgressBoard> board_; // with a observer
   std::unique_ptr<Strategy<T>> strategy_;
   std::vector<T> parameters_;
-  std::uint64_t rounds_ = 0;           // that all workers have done
+  std::uint64_t rounds_ = 0;           // that the furthest worker has done
   std::uint64_t gradients_before_ = 0; // of the runs that this one resumes
   double seconds_before_ = 0;
   std::optional<std::uint64_t> resumed_from_;
+  bool has_state_ = false; // the strategy has all that it begins with
+  int rollbacks_ = 0;      // since the last checkpoint
+  std::vector<std::string> corruptions_;
 };
 
 extern template class Trainer<float>;

@@ -16,6 +16,7 @@
 #include <nlohmann/json.hpp>
 
 #include "collectives/all_reduce.hpp"
+#include "compression/compressed_all_reduce.hpp"
 #include "consistency/lockstep_loop.hpp"
 #include "consistency/state_tables.hpp"
 #include "core/clock.hpp"
@@ -58,13 +59,16 @@ class AllReduce final : public Strategy<T> {
   [[nodiscard]] nlohmann::json describe() override {
     return {{"version", loop_.round()}, {"rule_steps", rule_->steps()}};
   }
-  void restore(std::uint64_t rounds, std::vector<core::checkpoint::Part> parts, const nlohmann::json& meta) override;
+  void restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,
+               const nlohmann::json& meta) override;
+  [[nodiscard]] SurvivingState surviving_state() override;
 
  private:
   void train_round();
   /// The mean of all workers' gradients into mean_. Collective.
   void average_overlapped();
   void average_in_one();
+  void average_compressed();
   /// Parameters that this rank saves.
   [[nodiscard]] ShardMap shares() const noexcept {
     return {parameters_.size(), static_cast<std::size_t>(site_.comm.size())};
@@ -80,6 +84,7 @@ class AllReduce final : public Strategy<T> {
   std::span<T> mean_;
   std::vector<std::vector<T>> gradients_; // of this rank's workers, unless one_each_
   std::unique_ptr<UpdateRule<T>> rule_;
+  std::unique_ptr<CompressedAllReduce<T>> compressed_; // in the place of the reducer, with compression or checksums
 };
 
 template <class T>
@@ -95,6 +100,7 @@ AllReduce<T>::AllReduce(const TrainingSite<T>& site)
       mean_(reducer_.template allocate<T>(parameters_.size())),
       rule_(make_update_rule<T>(site.options.update, parameters_.size())) {
   site.model.initialise(parameters_, site.options.seed);
+  if (encodes_gradients(site.options)) compressed_ = std::make_unique<CompressedAllReduce<T>>(site);
   if (one_each_) return;
   gradients_.assign(site.workers.size(), std::vector<T>(parameters_.size()));
 }
@@ -102,7 +108,9 @@ AllReduce<T>::AllReduce(const TrainingSite<T>& site)
 template <class T>
 void AllReduce<T>::train_round() {
   const std::size_t sent = reducer_.bytes_sent(), steps = reducer_.steps();
-  if (one_each_ && !pads_)
+  if (compressed_)
+    average_compressed();
+  else if (one_each_ && !pads_)
     average_overlapped();
   else
     average_in_one();
@@ -141,6 +149,20 @@ void AllReduce<T>::average_overlapped() {
 }
 
 template <class T>
+void AllReduce<T>::average_compressed() {
+  compressed_->begin(loop_.round());
+  if (pads_) return average_in_one();
+  for (std::size_t i = 0; i < site_.workers.size(); ++i) {
+    const GradientReady ready = [&](std::size_t first, std::size_t) { compressed_->contribute(i, mean_, first); };
+    (void)site_.workers[i].gradient(site_.model, parameters_, loop_.round(), mean_, ready);
+    ready(0, 0); // a model need not report
+  }
+  const core::Stopwatch waiting;
+  std::ranges::copy(compressed_->finish(), mean_.begin());
+  for (const Worker<T>& worker : site_.workers) site_.measured.wait_seconds[worker.number()] += waiting.seconds();
+}
+
+template <class T>
 void AllReduce<T>::average_in_one() {
   auto now = std::chrono::steady_clock::now(), ready_at = now;
   std::vector<std::span<const T>> addends;
@@ -155,10 +177,14 @@ void AllReduce<T>::average_in_one() {
   if (pads_) Pace::wait_until(ready_at);
   core::Stopwatch waiting;
   if (pads_) core::quiet_barrier(site_.comm); // a rank that waits for a slow one leaves it the processor
-  if (one_each_)
+  if (compressed_) {
+    for (std::size_t i = 0; i < addends.size(); ++i) compressed_->contribute(i, addends[i], 0);
+    std::ranges::copy(compressed_->finish(), mean_.begin());
+  } else if (one_each_) {
     reducer_.all_reduce(mean_);
-  else
+  } else {
     reducer_.all_reduce_many(layout_, std::span<const std::span<const T>>(addends), mean_);
+  }
   for (const Worker<T>& worker : site_.workers) site_.measured.wait_seconds[worker.number()] += waiting.seconds();
 }
 
@@ -169,11 +195,12 @@ core::checkpoint::Part AllReduce<T>::save() {
   const std::size_t first = shares().begin(rank), count = shares().length(rank);
   core::checkpoint::Part part;
   part.push_back(parameter_table<T>(first, std::span<const T>(parameters_).subspan(first, count), rule_.get(), first));
+  if (compressed_) compressed_->codec().save(part);
   return part;
 }
 
 template <class T>
-void AllReduce<T>::restore(std::uint64_t rounds, std::vector<core::checkpoint::Part> parts,
+void AllReduce<T>::restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,
                            const nlohmann::json& meta) {
   const core::Communicator& comm = site_.comm;
   const auto rank = static_cast<std::size_t>(comm.rank());
@@ -191,7 +218,20 @@ void AllReduce<T>::restore(std::uint64_t rounds, std::vector<core::checkpoint::P
   const auto shared_states = share->state(), states = rule_->state();
   for (std::size_t s = 0; s < states.size(); ++s) spread(shared_states[s].values, states[s].values);
   rule_->set_steps(meta.at("rule_steps").get<std::uint64_t>());
-  loop_.restore(rounds);
+  if (compressed_) compressed_->codec().restore(parts);
+  loop_.restore(rounds.front());
+}
+
+/// Every survivor has all parameters, of the last round or the one before.
+template <class T>
+SurvivingState AllReduce<T>::surviving_state() {
+  SurvivingState state = loop_.surviving_state();
+  state.usable = !compressed_ || !compressed_->codec().has_state(); // the same bits need that of the dead
+  state.shard_count = 1;
+  state.shards.push_back({.version = loop_.round(),
+                          .rounds = std::vector(site_.roles.workers(), loop_.round()),
+                          .table = parameter_table<T>(0, parameters_, rule_.get())});
+  return state;
 }
 
 template <class T>
@@ -205,6 +245,7 @@ StrategyInfo allreduce_strategy() {
   return {.name = "allreduce",
           .summary = "no server: gradients are averaged by all-reduce; the same bits as sync",
           .needs_servers = false,
+          .options = {"compress"},
           .make_float = make_allreduce<float>,
           .make_double = make_allreduce<double>};
 }

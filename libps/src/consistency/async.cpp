@@ -4,8 +4,6 @@
 
 #include "consistency/dense_parameters.hpp"
 #include "consistency/served_strategy.hpp"
-#include "core/mpi/request.hpp"
-#include "ps/table/mailboxes.hpp"
 
 namespace ps {
 namespace {
@@ -15,59 +13,37 @@ template <class T>
 class AsyncExchange final : public Exchange<T> {
  public:
   explicit AsyncExchange(const TrainingSite<T>& site)
-      : site_(site), needs_mailboxes_(site.options.update.rule != "sgd"), parameters_(site, needs_mailboxes_) {
-    if (needs_mailboxes_)
-      mailboxes_ = std::make_unique<Mailboxes<T>>(site.comm, site.model.parameter_count(), site.roles.servers(),
-                                                  site.roles.workers());
-    else if (!site.workers.empty())
-      step_.resize(site.model.parameter_count());
-  }
+      : site_(site),
+        pushes_steps_(site.options.update.rule == "sgd" && !servers_apply_pushes(site.options)),
+        parameters_(site, !pushes_steps_) {}
 
   void prepare(Runner<T>& runner) override { parameters_.prepare(runner); }
   void begin(Runner<T>& runner) override { parameters_.pull(runner.parameters, site_.options.racy); }
 
   void deliver(Runner<T>& runner, RunStatus& status) override {
-    if (needs_mailboxes_) {
-      mailboxes_->deposit(runner.worker->number(), runner.gradient, runner.version_read);
-      parameters_.count_push();
-      return;
+    if (pushes_steps_) {
+      const T rate = static_cast<T>(site_.options.update.learning_rate);
+      for (T& x : runner.gradient) x = -(rate * x);
     }
-    const T rate = static_cast<T>(site_.options.update.learning_rate);
-    for (std::size_t i = 0; i < step_.size(); ++i) step_[i] = -(rate * runner.gradient[i]);
-    parameters_.push(step_);
-    status.count_update_from(runner.version_read);
+    parameters_.push(runner, runner.gradient, status);
   }
-
-  [[nodiscard]] bool is_delivered(const Runner<T>& runner) override {
-    return !needs_mailboxes_ || mailboxes_->is_free(runner.worker->number());
-  }
-
-  bool serve(RunStatus& status) override {
-    if (!needs_mailboxes_ || !site_.is_server()) return Exchange<T>::serve(status);
-    const auto letters = mailboxes_->full();
-    for (const auto& letter : letters) {
-      parameters_.apply(letter.gradient);
-      // The first server counts for all, and before the worker can know that its gradient has been applied.
-      if (site_.is_first_server()) status.count_update_from(letter.version_read);
-      mailboxes_->release(letter.worker);
-    }
-    return !letters.empty();
-  }
+  [[nodiscard]] bool is_delivered(const Runner<T>& runner) override { return parameters_.is_acknowledged(runner); }
+  bool serve(RunStatus& status) override { return parameters_.apply_pushes(status); }
 
   void read_for_monitor(std::span<T> parameters) override { parameters_.read(parameters); }
   void read_parameters(std::span<T> parameters) override { parameters_.read_on_all(parameters); }
   [[nodiscard]] core::checkpoint::Part save() override { return parameters_.save(); }
   [[nodiscard]] std::optional<std::uint64_t> rule_steps() const override { return parameters_.rule_steps(); }
-  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps) override {
-    parameters_.restore(parts, rule_steps);
+  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps,
+               std::span<const std::uint64_t> rounds) override {
+    parameters_.restore(parts, rule_steps, rounds);
   }
+  [[nodiscard]] SurvivingState surviving_state() override { return parameters_.surviving_state(); }
 
  private:
   TrainingSite<T> site_;
-  bool needs_mailboxes_; // plain SGD does not: its steps add up
+  bool pushes_steps_; // instead of gradients: those of plain SGD add up
   DenseParameters<T> parameters_;
-  std::unique_ptr<Mailboxes<T>> mailboxes_;
-  std::vector<T> step_; // of plain SGD: what is added to the parameters
 };
 
 template <class T>
@@ -94,7 +70,7 @@ StrategyInfo async_strategy() {
   return {.name = "async",
           .summary = "every worker pulls, computes and pushes without waiting for others",
           .needs_servers = true,
-          .options = {"racy", "table"},
+          .options = {"racy", "table", "compress"},
           .make_float = make_unbounded<float>,
           .make_double = make_unbounded<double>};
 }

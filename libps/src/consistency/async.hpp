@@ -9,7 +9,7 @@
 // Plain SGD is pushed by MPI_Accumulate into the servers' memory: no server does anything for it. Rules with a state
 // (momentum, Adam, …) need the server: the gradient goes into the worker's mailbox, and the server's loop applies
 // what it finds. A worker's next round begins when its own gradient has been applied everywhere, so it always reads
-// its own writes.
+// its own writes. Compressed, verified and replicated pushes take that way too.
 //
 // Elements are read and added to atomically, vectors are not: a pull may see half of another worker's push. With
 // `racy` pulls are plain gets, which race with the accumulates: Hogwild (Niu, Recht, Ré, Wright, NIPS 2011).

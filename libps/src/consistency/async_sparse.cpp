@@ -59,6 +59,7 @@ class SparseExchange final : public Exchange<T> {
         features_(site.model.parameter_count() / site.model.outputs() - 1),
         outputs_(site.model.outputs()),
         table_(site.comm, site.roles.servers(), table_options(site)) {
+    table_.while_waiting(core::progress); // the clocks are in windows
     const bool watches = site.monitor.watches();
     if (watches || !site.workers.empty()) numbers_.resize(features_);
     if (!watches) return;
@@ -93,7 +94,10 @@ class SparseExchange final : public Exchange<T> {
     status.count_update_from(runner.version_read);
   }
 
-  bool serve(RunStatus& /*status*/) override { return table_.serve() > 0; }
+  bool serve(RunStatus& /*status*/) override {
+    core::progress();
+    return table_.serve() > 0;
+  }
   /// A worker waits for each answer, so a server must not sleep as long as one that is not asked.
   [[nodiscard]] std::chrono::microseconds longest_pause() const override { return std::chrono::microseconds{100}; }
   void meet(const core::Communicator& /*comm*/) override { table_.barrier(); }
@@ -121,12 +125,19 @@ class SparseExchange final : public Exchange<T> {
     return part;
   }
   [[nodiscard]] std::optional<std::uint64_t> rule_steps() const override { return std::nullopt; } // of each key
-  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t /*rule_steps*/) override {
+  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t /*rule_steps*/,
+               std::span<const std::uint64_t> /*rounds*/) override {
     const SparseContent<T> mine =
         take_keys<T>(site_.comm, parts, [&](std::uint64_t key) { return table_.owner_of(key); });
     core::agree(site_.comm, [&] {
       if (!mine.keys.empty()) table_.restore(mine);
     });
+  }
+  [[nodiscard]] SurvivingState surviving_state() override {
+    SurvivingState state{.usable = true, .shard_count = site_.roles.servers().size()};
+    const auto index = static_cast<std::size_t>(site_.comm.rank() - site_.roles.servers().front());
+    if (site_.is_server()) state.shards.push_back({.index = index, .table = key_table<T>(table_.content(), outputs_)});
+    return state;
   }
 
  private:
@@ -173,6 +184,15 @@ void require_sparse_table_fits(const TrainingOptions& options, std::string_view 
   if (l2 != 0)
     throw core::InputError(fmt::format("{} sparse does not go with {}, which changes every weight at every step", table,
                                        core::option_name("l2")));
+  const VerifyOptions& verify = options.verify;
+  const std::pair<const char*, bool> dense_only[] = {
+      {"replicas", options.replicas > 0},
+      {"compress", options.compresses()},
+      {"verify", verify.checksum || verify.norm || verify.recompute_every > 0},
+      {"inject", !options.flips.empty()}};
+  for (const auto& [option, is_asked] : dense_only)
+    if (is_asked)
+      throw core::InputError(fmt::format("{} does not go with {} sparse", core::option_name(option), table));
   if (options.racy)
     throw core::InputError(fmt::format("{} does not go with {} sparse, whose servers answer each request",
                                        core::option_name("racy"), table));

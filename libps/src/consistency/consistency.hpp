@@ -2,6 +2,7 @@
 // (table/clock_table.hpp): a worker's clock is the number of rounds that it has done.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -26,7 +27,7 @@ class Consistency {
   [[nodiscard]] std::optional<std::uint64_t> lead_at_start(std::uint64_t round, std::uint64_t updates,
                                                            ClockTable& clocks) const {
     if (has_common_updates_ && updates < round) return std::nullopt;
-    const std::uint64_t lead = round - static_cast<std::uint64_t>(clocks.minimum());
+    const std::uint64_t lead = round - std::min(round, static_cast<std::uint64_t>(clocks.minimum())); // if evicted
     if (lead > most_lead_) return std::nullopt;
     return lead;
   }

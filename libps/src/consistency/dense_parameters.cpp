@@ -5,8 +5,20 @@
 
 #include "consistency/state_tables.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/fault_tolerance.hpp"
 
 namespace ps {
+namespace {
+
+bool keeps_copies(const TrainingOptions& options) {
+  return options.replicas > 0 || core::survives_failures();
+}
+
+} // namespace
+
+bool servers_apply_pushes(const TrainingOptions& options) {
+  return keeps_copies(options) || encodes_gradients(options);
+}
 
 template <class T>
 DenseParameters<T>::DenseParameters(const TrainingSite<T>& site, bool with_rule)
@@ -19,6 +31,10 @@ DenseParameters<T>::DenseParameters(const TrainingSite<T>& site, bool with_rule)
     table_.sync();
     if (with_rule) rule_ = make_update_rule<T>(site.options.update, shard_size());
   }
+  if (with_rule || servers_apply_pushes(site.options))
+    channel_ = std::make_unique<GradientChannel<T>>(site, table_.shard_index());
+  if (keeps_copies(site.options))
+    replicas_ = std::make_unique<ShardReplicas<T>>(site, table_.shard_index(), table_.shard(), rule_.get());
   core::quiet_barrier(site.comm);
 }
 
@@ -39,20 +55,48 @@ void DenseParameters<T>::pull(std::span<T> copy, bool racy) {
 }
 
 template <class T>
-void DenseParameters<T>::push(std::span<const T> addend) {
-  table_.push(0, addend);
-  count_push();
-}
-
-template <class T>
-void DenseParameters<T>::count_push() {
+void DenseParameters<T>::push(const Runner<T>& runner, std::span<const T> vector, RunStatus& status) {
+  if (channel_) return channel_->send(runner, vector, runner.version_read);
+  table_.push(0, vector);
   ++site_.measured.messages;
-  site_.measured.bytes_pushed += table_.size() * sizeof(T);
+  site_.measured.bytes_pushed += vector.size_bytes();
+  status.count_update_from(runner.version_read);
 }
 
 template <class T>
-void DenseParameters<T>::apply(std::span<const T> gradient) {
-  rule_->apply(table_.shard(), gradient);
+bool DenseParameters<T>::apply_pushes(RunStatus& status) {
+  if (!channel_) {
+    core::progress();
+    return false;
+  }
+  const auto letters = channel_->full();
+  for (const auto& letter : letters) {
+    apply(channel_->open(letter));
+    if (replicas_) {
+      replicas_->count_round(letter.worker);
+      replicas_->commit();
+    }
+    // The first server counts for all, and before the worker can know that its gradient has been applied.
+    if (site_.is_first_server()) status.count_update_from(letter.version_read);
+    channel_->release(letter.worker);
+  }
+  return !letters.empty();
+}
+
+template <class T>
+void DenseParameters<T>::apply_round(std::span<const T> gradient) {
+  apply(gradient);
+  if (!replicas_) return;
+  for (std::size_t worker = 0; worker < site_.roles.workers(); ++worker) replicas_->count_round(worker);
+  replicas_->commit();
+}
+
+template <class T>
+void DenseParameters<T>::apply(std::span<const T> vector) {
+  if (rule_)
+    rule_->apply(table_.shard(), vector);
+  else
+    std::ranges::transform(table_.shard(), vector, table_.shard().begin(), std::plus());
   table_.sync();
 }
 
@@ -65,6 +109,7 @@ void DenseParameters<T>::read_on_all(std::span<T> parameters) {
 template <class T>
 core::checkpoint::Part DenseParameters<T>::save() {
   core::checkpoint::Part part;
+  if (codec() != nullptr) codec()->save(part);
   if (!site_.is_server()) return part;
   table_.sync();
   part.push_back(parameter_table<T>(table_.shards().begin(table_.shard_index()), table_.shard(), rule_.get()));
@@ -72,13 +117,24 @@ core::checkpoint::Part DenseParameters<T>::save() {
 }
 
 template <class T>
-void DenseParameters<T>::restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps) {
+void DenseParameters<T>::restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps,
+                                 std::span<const std::uint64_t> rounds) {
   const std::vector<int>& servers = site_.roles.servers();
   take_parameters<T>(
       site_.comm, parts, [&](std::size_t index) { return servers[table_.shards().server_of(index)]; }, table_.shard(),
       rule_.get());
   table_.sync();
   if (rule_ != nullptr) rule_->set_steps(rule_steps);
+  if (codec() != nullptr) codec()->restore(parts);
+  if (replicas_) replicas_->begin(rounds);
+}
+
+template <class T>
+SurvivingState DenseParameters<T>::surviving_state() {
+  if (!replicas_) return {};
+  SurvivingState state{.usable = true, .shard_count = table_.shards().servers(), .shards = replicas_->copies()};
+  if (codec() != nullptr) codec()->save(state.of_workers);
+  return state;
 }
 
 template class DenseParameters<float>;

@@ -5,7 +5,7 @@
 //   d = a (x_i - c);   x_i -= d;   c += d          with a = e rho
 //
 // so copies may wander off to find better places, and the centre follows their mean. Both halves are one pull and one
-// push of d by MPI_Accumulate; no server does anything for it. The centre is what has been learnt.
+// push of d (as a rule an MPI_Accumulate). The centre is what has been learnt.
 //
 // A version is a move of the centre. No gradient is computed on the centre, so what is recorded as version staleness
 // is that of an exchange: how often others have moved the centre since the worker's last exchange, H gradients ago.
@@ -65,9 +65,10 @@ class ElasticExchange final : public Exchange<T> {
       move_[i] = force_ * (runner.parameters[i] - move_[i]);
       runner.parameters[i] -= move_[i];
     }
-    centre_.push(move_);
-    status.count_update_from(runner.version_read);
+    centre_.push(runner, move_, status);
   }
+  [[nodiscard]] bool is_delivered(const Runner<T>& runner) override { return centre_.is_acknowledged(runner); }
+  bool serve(RunStatus& status) override { return centre_.apply_pushes(status); }
 
   void read_for_monitor(std::span<T> parameters) override { centre_.read(parameters); }
   void read_parameters(std::span<T> parameters) override { centre_.read_on_all(parameters); }
@@ -80,10 +81,18 @@ class ElasticExchange final : public Exchange<T> {
   [[nodiscard]] std::optional<std::uint64_t> rule_steps() const override {
     return rules_.empty() ? 0 : rules_.front()->steps();
   }
-  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps) override {
+  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps,
+               std::span<const std::uint64_t> rounds) override {
     take_workers<T>(site_.comm, parts, site_.roles, copies_);
     for (const auto& rule : rules_) rule->set_steps(rule_steps);
-    centre_.restore(parts, rule_steps);
+    centre_.restore(parts, rule_steps, rounds);
+  }
+  [[nodiscard]] SurvivingState surviving_state() override {
+    SurvivingState state = centre_.surviving_state();
+    state.has_worker_copies = true;
+    if (!copies_.empty()) state.of_workers.push_back(worker_table<T>(copies_));
+    state.rule_steps = *rule_steps();
+    return state;
   }
 
  private:

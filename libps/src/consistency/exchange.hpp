@@ -25,16 +25,17 @@ struct Runner {
   /// until what it has brought has arrived; `parked`: it has completed its last round.
   enum class Phase { waiting, computing, padding, delivering, parked };
 
-  Worker<T>* worker = nullptr;   ///< never null
-  std::size_t place = 0;         ///< among this rank's workers, from 0
-  Phase phase = Phase::waiting;  ///< for the loop
-  std::uint64_t round = 0;       ///< the current one, or the next while waiting
-  std::size_t step = 0;          ///< gradients computed in this round
-  std::vector<T> parameters,     ///< its copy; empty if the exchange keeps it elsewhere
-      gradient;                  ///< as long as `parameters`
-  std::int64_t version_read = 0; ///< updates that are at least in what it has fetched
-  Pace::Time ready_at{};         ///< end of the phase `padding`
-  core::Stopwatch waiting_since; ///< for Measurements::wait_seconds
+  Worker<T>* worker = nullptr;    ///< never null
+  std::size_t place = 0;          ///< among this rank's workers, from 0
+  Phase phase = Phase::waiting;   ///< for the loop
+  std::uint64_t round = 0;        ///< the current one, or the next while waiting
+  std::uint64_t acknowledged = 0; ///< rounds that it knows servers to have applied
+  std::size_t step = 0;           ///< gradients computed in this round
+  std::vector<T> parameters,      ///< its copy; empty if the exchange keeps it elsewhere
+      gradient;                   ///< as long as `parameters`
+  std::int64_t version_read = 0;  ///< updates that are at least in what it has fetched
+  Pace::Time ready_at{};          ///< end of the phase `padding`
+  core::Stopwatch waiting_since;  ///< for Measurements::wait_seconds
 };
 
 /// How parameters and gradients get from rank to rank, for the loop of ServedStrategy. Functions are local unless
@@ -51,6 +52,8 @@ class Exchange {
 
   /// Gives it the memory that it needs. Once, before its first round.
   virtual void prepare(Runner<T>& runner) = 0;
+  /// False while what it has brought last is in the way of its next round.
+  [[nodiscard]] virtual bool may_begin(const Runner<T>& /*runner*/) { return true; }
   /// Its round begins: gets its parameters.
   virtual void begin(Runner<T>& runner) = 0;
   /// Computes the gradient of its batch `step`; `serving` is to be called now and then.
@@ -87,8 +90,12 @@ class Exchange {
   /// Gradients that this rank's update rule has applied, 0 without one; nothing on all ranks if save() stores them,
   /// which only sparse tables may do.
   [[nodiscard]] virtual std::optional<std::uint64_t> rule_steps() const = 0;
-  /// Takes over what save() has stored on any number of ranks, and the largest of their rule_steps(). Collective.
-  virtual void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps) = 0;
+  /// Takes over what save() has stored on any number of ranks, and the largest of their rule_steps(). `rounds`:
+  /// of each worker. Collective.
+  virtual void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps,
+                       std::span<const std::uint64_t> rounds) = 0;
+  /// As Strategy::surviving_state(), without what the loop knows: `in_lockstep` and `acknowledged`.
+  [[nodiscard]] virtual SurvivingState surviving_state() { return {}; }
 };
 
 } // namespace ps

@@ -12,6 +12,7 @@
 #include <chrono>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -19,6 +20,7 @@
 #include <nlohmann/json.hpp>
 
 #include "collectives/all_reduce.hpp"
+#include "compression/gradient_codec.hpp"
 #include "consistency/lockstep_loop.hpp"
 #include "consistency/state_tables.hpp"
 #include "consistency/topology.hpp"
@@ -54,7 +56,14 @@ class Gossip final : public Strategy<T> {
   [[nodiscard]] nlohmann::json describe() override {
     return {{"version", loop_.round()}, {"rule_steps", loop_.round()}};
   }
-  void restore(std::uint64_t rounds, std::vector<core::checkpoint::Part> parts, const nlohmann::json& meta) override;
+  void restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,
+               const nlohmann::json& meta) override;
+  [[nodiscard]] SurvivingState surviving_state() override {
+    SurvivingState state = loop_.surviving_state();
+    state.has_worker_copies = true;
+    state.of_workers = save();
+    return state;
+  }
 
  private:
   /// A worker's copy, on the rank that carries it.
@@ -75,6 +84,10 @@ class Gossip final : public Strategy<T> {
   void plan_links();
   void compute_gradients();
   void exchange();
+  /// The bytes in which a worker's copy travels: the copy itself, or its message where there is a codec.
+  [[nodiscard]] std::span<std::byte> wire_form(std::size_t worker);
+  void encode_copies();
+  void decode_copies();
   void mix_and_update();
   [[nodiscard]] std::vector<CopyOfWorker<T>> copies();
 
@@ -84,8 +97,10 @@ class Gossip final : public Strategy<T> {
   Topology topology_;
   std::vector<Replica> replicas_;
   std::vector<Link> links_;
-  std::vector<std::vector<T>> received_;       // copies from other ranks
-  std::vector<const std::vector<T>*> copy_of_; // by worker: where its copy is on this rank, if it is needed
+  std::vector<std::vector<T>> received_;                   // copies from other ranks
+  std::vector<std::vector<T>*> copy_of_;                   // by worker: where its copy is on this rank, if it is needed
+  std::optional<GradientCodec<T>> codec_;                  // for checksums
+  std::map<std::size_t, std::vector<std::byte>> messages_; // with a codec: by worker
 };
 
 template <class T>
@@ -102,8 +117,9 @@ Gossip<T>::Gossip(const TrainingSite<T>& site)
     replicas_.push_back({&worker, start, std::vector<T>(parameters), std::vector<T>(parameters),
                          make_update_rule<T>(site.options.update, parameters)});
   }
-  for (const Replica& replica : replicas_) copy_of_[replica.worker->number()] = &replica.parameters;
+  for (Replica& replica : replicas_) copy_of_[replica.worker->number()] = &replica.parameters;
   plan_links();
+  if (encodes_gradients(site.options)) codec_.emplace(site);
 }
 
 /// Both ends of a link find the same lists in the same order, so messages need no labels.
@@ -136,8 +152,34 @@ void Gossip<T>::plan_links() {
 template <class T>
 void Gossip<T>::train_round() {
   compute_gradients();
+  if (codec_) encode_copies();
   exchange();
+  if (codec_) decode_copies();
   mix_and_update();
+}
+
+template <class T>
+std::span<std::byte> Gossip<T>::wire_form(std::size_t worker) {
+  if (!codec_) return std::as_writable_bytes(std::span(*copy_of_[worker]));
+  return messages_.try_emplace(worker, codec_->bytes()).first->second;
+}
+
+template <class T>
+void Gossip<T>::encode_copies() {
+  for (std::size_t place = 0; place < replicas_.size(); ++place) {
+    const Replica& replica = replicas_[place];
+    for (const auto& block : codec_->blocks())
+      codec_->encode(block, replica.parameters, place, loop_.round(), wire_form(replica.worker->number()));
+  }
+}
+
+template <class T>
+void Gossip<T>::decode_copies() {
+  for (const auto& [worker, message] : messages_) {
+    for (const auto& block : codec_->blocks())
+      codec_->decode(block, std::span(message).subspan(block.offset, block.bytes), worker,
+                     std::span(*copy_of_[worker]).subspan(block.first, block.count));
+  }
 }
 
 template <class T>
@@ -156,12 +198,21 @@ template <class T>
 void Gossip<T>::exchange() {
   const core::Stopwatch waiting;
   std::vector<core::Request> requests;
-  auto next = received_.begin();
   for (const Link& link : links_) {
-    for (std::size_t i = 0; i < link.incoming.size(); ++i)
-      requests.push_back(core::start_receive(comm_, std::span<T>(*next++), link.rank, 0));
-    for (const Replica* const replica : link.outgoing)
-      requests.push_back(core::start_send(comm_, std::span<const T>(replica->parameters), link.rank, 0));
+    for (const std::size_t worker : link.incoming) {
+      const std::span<std::byte> bytes = wire_form(worker);
+      core::for_each_piece(bytes.size(), [&](std::size_t first, int length) {
+        requests.push_back(
+            core::start_receive(comm_, bytes.subspan(first, static_cast<std::size_t>(length)), link.rank, 0));
+      });
+    }
+    for (const Replica* const replica : link.outgoing) {
+      const std::span<const std::byte> bytes = wire_form(replica->worker->number());
+      core::for_each_piece(bytes.size(), [&](std::size_t first, int length) {
+        requests.push_back(
+            core::start_send(comm_, bytes.subspan(first, static_cast<std::size_t>(length)), link.rank, 0));
+      });
+    }
   }
   core::Backoff backoff;
   for (core::Request& request : requests)
@@ -172,8 +223,8 @@ void Gossip<T>::exchange() {
     const std::size_t number = replica.worker->number(), degree = topology_.degree(number);
     measured.wait_seconds[number] += waiting.seconds();
     measured.messages += degree;
-    measured.bytes_pushed += degree * replica.parameters.size() * sizeof(T);
-    measured.bytes_pulled += degree * replica.parameters.size() * sizeof(T);
+    measured.bytes_pushed += degree * wire_form(number).size();
+    measured.bytes_pulled += degree * wire_form(number).size();
     measured.version_staleness.add(0); // neighbours are in the same round
   }
 }
@@ -216,10 +267,11 @@ std::vector<CopyOfWorker<T>> Gossip<T>::copies() {
 }
 
 template <class T>
-void Gossip<T>::restore(std::uint64_t rounds, std::vector<core::checkpoint::Part> parts, const nlohmann::json& meta) {
+void Gossip<T>::restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,
+                        const nlohmann::json& meta) {
   take_workers<T>(comm_, parts, site_.roles, copies());
   for (Replica& replica : replicas_) replica.rule->set_steps(meta.at("rule_steps").get<std::uint64_t>());
-  loop_.restore(rounds);
+  loop_.restore(rounds.front());
 }
 
 template <class T>

@@ -18,7 +18,7 @@ StrategyInfo local_strategy() {
   return {.name = "local",
           .summary = "workers take some local steps on a copy, then servers average (FedAvg)",
           .needs_servers = true,
-          .options = {"local-steps"},
+          .options = {"local-steps", "backup", "evict", "compress"},
           .make_float = make_sync<float>,
           .make_double = make_sync<double>};
 }

@@ -1,6 +1,8 @@
 #include "consistency/lockstep_loop.hpp"
 
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/fault_tolerance.hpp"
+#include "ps/training/training_job.hpp"
 
 namespace ps {
 
@@ -8,6 +10,7 @@ collectives::AllReduceOptions mean_in_worker_order() {
   collectives::AllReduceOptions options;
   options.operation = collectives::Operation::average;
   options.reproducible = true;
+  options.use_shared_memory = !core::survives_failures(); // which does not report a death
   return options;
 }
 
@@ -16,6 +19,7 @@ void LockstepLoop<T>::run(std::uint64_t rounds, StopAsked stop_asked, const std:
                           const std::function<void()>& train_round) {
   for (stopped_ = false; round_ < rounds; ++round_) {
     site_.pulse();
+    if (site_.job != nullptr) site_.job->reach(round_);
     watch_loss(watched);
     if (round_ % rounds_between_questions_ == 0) {
       const int stop = site_.should_stop(stop_asked) ? 1 : 0;
@@ -33,6 +37,13 @@ void LockstepLoop<T>::watch_loss(const std::vector<T>* watched) {
   const std::uint64_t gradients = round_ * site_.roles.workers();
   if (monitor.may_count()) monitor.count(gradients);
   if (monitor.may_look() && monitor.due(round_)) monitor.look(round_, gradients, *watched);
+}
+
+template <class T>
+SurvivingState LockstepLoop<T>::surviving_state() const {
+  SurvivingState state{.usable = true, .in_lockstep = true, .rule_steps = round_};
+  for (const Worker<T>& worker : site_.workers) state.acknowledged[worker.number()] = round_;
+  return state;
 }
 
 template class LockstepLoop<float>;

@@ -33,6 +33,8 @@ class LockstepLoop {
   [[nodiscard]] bool stopped() const noexcept { return stopped_; }
   /// Goes on where another run has stopped. Local.
   void restore(std::uint64_t round) noexcept { round_ = round; }
+  /// As Strategy::surviving_state(), without the parameters. Local.
+  [[nodiscard]] SurvivingState surviving_state() const;
 
  private:
   void watch_loss(const std::vector<T>* watched);

@@ -53,6 +53,10 @@ class RunStatus {
   /// For a resumed run: the updates of each rank before. On every rank.
   void set_made_here(std::uint64_t updates) noexcept { made_here_ = updates; }
 
+  /// Workers outside the clock set; known to the first server only.
+  [[nodiscard]] std::size_t evicted() const noexcept { return evicted_; }
+  void set_evicted(std::size_t workers) noexcept { evicted_ = workers; }
+
  private:
   static constexpr std::size_t kStop = 0, kVersion = 1;
   /// The counter of the round to stop before holds the distance to this number, because it can only be raised.
@@ -61,6 +65,7 @@ class RunStatus {
   Counters counters_;
   Measurements* measured_;
   std::uint64_t made_here_ = 0;
+  std::size_t evicted_ = 0;
 };
 
 } // namespace ps

@@ -9,6 +9,8 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/request.hpp"
 #include "core/threads/waiting.hpp"
+#include "ps/training/training_job.hpp"
+#include "stragglers/evictor.hpp"
 
 namespace ps {
 
@@ -39,8 +41,14 @@ void ServedStrategy<T>::train(std::uint64_t rounds, StopAsked stop_asked) {
   }
   core::Backoff backoff(exchange_->longest_pause());
   core::Request meeting;
+  Evictor evictor(site_.options.evict_after);
+  const bool evicts = site_.options.evict_after > 0 && site_.is_first_server();
   for (bool meeting_begun = false;;) {
+    const std::uint64_t served = core::window_requests_served();
     site_.pulse();
+    if (evicts) status_.set_evicted(evictor.look(clocks_, site_.measured));
+    if (runners_.empty() && site_.job != nullptr && site_.job->awaits_fault())
+      site_.job->reach(first_open_round() * steps_per_round_);
     bool moved = exchange_->serve(status_);
     for (Runner<T>& runner : runners_) moved = advance(runner, rounds) || moved;
     moved = watch_loss() || moved;
@@ -53,12 +61,21 @@ void ServedStrategy<T>::train(std::uint64_t rounds, StopAsked stop_asked) {
       meeting_begun = true;
     }
     if (meeting_begun && meeting.test()) break;
-    if (moved || wakes_soon()) backoff.reset(); // a worker's pause must not become longer by this rank's
+    // Neither a worker's pause nor the wait of another rank must become longer by this rank's pause.
+    if (moved || wakes_soon() || core::window_requests_served() != served) backoff.reset();
     if (!moved) backoff.pause();
   }
-  while (exchange_->serve(status_)) {
-  } // what was announced just before the meeting
-  exchange_->meet(site_.comm);
+  conclude(rounds);
+}
+
+template <class T>
+void ServedStrategy<T>::conclude(std::uint64_t rounds) {
+  // What was announced just before the meeting. Twice where other servers follow the choice of the first.
+  for (int times = site_.options.passes_stragglers() ? 2 : 1; times > 0; --times) {
+    while (exchange_->serve(status_)) {
+    }
+    exchange_->meet(site_.comm);
+  }
   stopped_ = status_.read().stop_at <= rounds;
   if (!stopped_) return;
   core::quiet_barrier(site_.comm); // all have read it: the next call begins without
@@ -72,7 +89,7 @@ bool ServedStrategy<T>::advance(Runner<T>& runner, std::uint64_t rounds) {
     case Phase::waiting: return try_to_begin(runner, rounds);
     case Phase::computing: compute(runner); return true;
     case Phase::padding: {
-      if (std::chrono::steady_clock::now() < runner.ready_at) return false;
+      if (std::chrono::steady_clock::now() < runner.ready_at) return give_up_if_passed(runner, rounds);
       const bool last = ++runner.step == steps_in(runner.round);
       exchange_->take(runner, last);
       runner.phase = last ? Phase::delivering : Phase::computing;
@@ -90,6 +107,7 @@ bool ServedStrategy<T>::advance(Runner<T>& runner, std::uint64_t rounds) {
 
 template <class T>
 bool ServedStrategy<T>::try_to_begin(Runner<T>& runner, std::uint64_t rounds) {
+  if (site_.options.passes_stragglers()) catch_up(runner);
   if (runner.round >= rounds) {
     runner.phase = Phase::parked;
     return true;
@@ -101,7 +119,8 @@ bool ServedStrategy<T>::try_to_begin(Runner<T>& runner, std::uint64_t rounds) {
   }
   const std::uint64_t updates = static_cast<std::uint64_t>(status.version) / versions_per_update_;
   const std::optional<std::uint64_t> lead = consistency_.lead_at_start(runner.round, updates, clocks_);
-  if (!lead) return false;
+  if (!lead || !exchange_->may_begin(runner)) return false;
+  if (consistency_.has_common_updates()) runner.acknowledged = updates;
   site_.measured.clock_lead.add(*lead);
   stop_waiting(runner);
   // Read before the pull: at least these updates are in what is pulled. And after lead_at_start(): while the worker
@@ -110,6 +129,31 @@ bool ServedStrategy<T>::try_to_begin(Runner<T>& runner, std::uint64_t rounds) {
   exchange_->begin(runner);
   runner.step = 0;
   runner.phase = Phase::computing;
+  return true;
+}
+
+template <class T>
+std::uint64_t ServedStrategy<T>::first_open_round() {
+  if (!consistency_.has_common_updates()) return static_cast<std::uint64_t>(clocks_.minimum());
+  return static_cast<std::uint64_t>(status_.read().version) / versions_per_update_;
+}
+
+template <class T>
+void ServedStrategy<T>::catch_up(Runner<T>& runner) {
+  if (const std::uint64_t open = first_open_round(); open > runner.round) {
+    (void)clocks_.advance(runner.worker->number(), static_cast<std::int64_t>(open - runner.round));
+    runner.round = open;
+  }
+  if (site_.options.evict_after > 0) clocks_.readmit(runner.worker->number());
+}
+
+template <class T>
+bool ServedStrategy<T>::give_up_if_passed(Runner<T>& runner, std::uint64_t rounds) {
+  if (!site_.options.passes_stragglers()) return false;
+  if (first_open_round() < std::min(rounds, status_.read().stop_at)) return false;
+  ++site_.measured.dropped_gradients;
+  runner.phase = Phase::waiting;
+  runner.waiting_since.lap();
   return true;
 }
 
@@ -139,7 +183,10 @@ void ServedStrategy<T>::deliver(Runner<T>& runner) {
 template <class T>
 bool ServedStrategy<T>::finish_round(Runner<T>& runner, std::uint64_t rounds) {
   if (!exchange_->is_delivered(runner)) return false;
-  if (!consistency_.has_common_updates()) (void)clocks_.advance(runner.worker->number());
+  if (!consistency_.has_common_updates()) {
+    ++runner.acknowledged;
+    (void)clocks_.advance(runner.worker->number());
+  }
   stop_waiting(runner);
   ++runner.round;
   runner.phase = Phase::waiting;
@@ -172,14 +219,14 @@ bool ServedStrategy<T>::all_parked() const noexcept {
 
 /// Workers that wait for each other must all stop before the same round. A server that has made k common updates
 /// knows that no worker can begin round k + 1 before it makes another one, and so does a worker that has not yet
-/// brought its part of round k: all stop there.
+/// brought its part of round k: all stop there. Other ranks cannot know, and leave it to the trainer to catch up.
 template <class T>
 void ServedStrategy<T>::stop_soon() {
   if (!consistency_.has_common_updates()) return status_.stop_before(0);
   std::uint64_t next = TrainingOptions::kUnbounded;
   if (site_.is_server()) next = status_.made_here();
   for (const Runner<T>& runner : runners_) next = std::min(next, runner.round);
-  if (next != TrainingOptions::kUnbounded) status_.stop_before(next + 1);
+  status_.stop_before(next == TrainingOptions::kUnbounded ? 0 : next + 1);
 }
 
 template <class T>
@@ -219,7 +266,7 @@ bool ServedStrategy<T>::may_be_torn(std::uint64_t updates) {
 /// after.
 template <class T>
 std::uint64_t ServedStrategy<T>::gradients_at(std::int64_t version) const {
-  const std::uint64_t workers = site_.roles.workers(),
+  const std::uint64_t workers = site_.roles.workers() - site_.options.backups,
                       updates = static_cast<std::uint64_t>(version) / versions_per_update_;
   const std::uint64_t rounds = consistency_.has_common_updates() ? updates * workers : updates;
   const std::uint64_t last_round = (site_.options.gradients - 1) / steps_per_round_;
@@ -243,20 +290,31 @@ nlohmann::json ServedStrategy<T>::describe() {
 }
 
 template <class T>
-void ServedStrategy<T>::restore(std::uint64_t rounds, std::vector<core::checkpoint::Part> parts,
+void ServedStrategy<T>::restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,
                                 const nlohmann::json& meta) {
-  exchange_->restore(parts, exchange_->rule_steps() ? meta.at("rule_steps").get<std::uint64_t>() : 0);
-  for (Runner<T>& runner : runners_) runner.round = rounds;
-  status_.set_made_here(rounds);
+  exchange_->restore(parts, exchange_->rule_steps() ? meta.at("rule_steps").get<std::uint64_t>() : 0, rounds);
+  for (Runner<T>& runner : runners_) runner.round = runner.acknowledged = rounds[runner.worker->number()];
+  const std::uint64_t slowest = std::ranges::min(rounds);
+  status_.set_made_here(slowest);
   core::quiet_barrier(site_.comm);
   if (site_.is_first_server()) {
-    clocks_.set_all(static_cast<std::int64_t>(rounds));
+    clocks_.set_all(static_cast<std::int64_t>(slowest));
+    for (std::size_t worker = 0; worker < rounds.size(); ++worker)
+      if (rounds[worker] > slowest) (void)clocks_.advance(worker, static_cast<std::int64_t>(rounds[worker] - slowest));
     // There may have been another number of servers.
-    const std::uint64_t common_version = rounds * versions_per_update_;
+    const std::uint64_t common_version = slowest * versions_per_update_;
     status_.set_version(consistency_.has_common_updates() ? static_cast<std::int64_t>(common_version)
                                                           : meta.at("version").get<std::int64_t>());
   }
   core::quiet_barrier(site_.comm);
+}
+
+template <class T>
+SurvivingState ServedStrategy<T>::surviving_state() {
+  SurvivingState state = exchange_->surviving_state();
+  state.in_lockstep = consistency_.has_common_updates();
+  for (const Runner<T>& runner : runners_) state.acknowledged[runner.worker->number()] = runner.acknowledged;
+  return state;
 }
 
 template class ServedStrategy<float>;

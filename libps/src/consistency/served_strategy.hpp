@@ -37,16 +37,27 @@ class ServedStrategy final : public Strategy<T> {
   void read_parameters(std::span<T> parameters) override { exchange_->read_parameters(parameters); }
   [[nodiscard]] core::checkpoint::Part save() override { return exchange_->save(); }
   [[nodiscard]] nlohmann::json describe() override;
-  void restore(std::uint64_t rounds, std::vector<core::checkpoint::Part> parts, const nlohmann::json& meta) override;
+  void restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,
+               const nlohmann::json& meta) override;
+  [[nodiscard]] SurvivingState surviving_state() override;
 
  private:
   using Phase = typename Runner<T>::Phase;
+
+  /// All ranks have parked their workers: applies what is left, and finds out whether they have stopped early.
+  void conclude(std::uint64_t rounds);
 
   // Workers. All functions are local.
 
   /// Moves a runner on, if that is possible.
   bool advance(Runner<T>& runner, std::uint64_t rounds);
   bool try_to_begin(Runner<T>& runner, std::uint64_t rounds);
+  /// The first round that is still waited for: a worker that is behind it has been passed.
+  [[nodiscard]] std::uint64_t first_open_round();
+  /// Skips the rounds that have ended without this worker.
+  void catch_up(Runner<T>& runner);
+  /// A slow worker gives up its gradient when all rounds have ended without it.
+  bool give_up_if_passed(Runner<T>& runner, std::uint64_t rounds);
   void compute(Runner<T>& runner);
   void deliver(Runner<T>& runner);
   bool finish_round(Runner<T>& runner, std::uint64_t rounds);

@@ -23,7 +23,7 @@ StrategyInfo ssp_strategy() {
   return {.name = "ssp",
           .summary = "as async, but no worker is more than a bound of rounds ahead of the slowest",
           .needs_servers = true,
-          .options = {"staleness", "racy", "table"},
+          .options = {"staleness", "racy", "table", "evict", "compress"},
           .make_float = make_bounded<float>,
           .make_double = make_bounded<double>};
 }

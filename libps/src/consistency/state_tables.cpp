@@ -21,6 +21,7 @@ using core::checkpoint::Table;
 constexpr const char* kParameters = "parameters";
 constexpr const char* kKeys = "keys";
 constexpr const char* kWorkers = "workers";
+constexpr const char* kSenders = "senders";
 
 /// A column with a number for each row.
 std::span<const std::uint64_t> numbers_of(const Table& table, const char* key) {
@@ -80,7 +81,80 @@ void take_list(const Table& table, std::size_t row, std::string_view name, std::
   std::ranges::copy(all.subspan(row * into.size(), into.size()), into.begin());
 }
 
+/// Removes the tables of this name, and returns their rows.
+Table extract(std::vector<Part>& parts, const char* name) {
+  std::vector<Table> tables;
+  for (Part& part : parts) {
+    const auto found = std::ranges::find(part, name, &Table::name);
+    if (found == part.end()) continue;
+    tables.push_back(std::move(*found));
+    part.erase(found);
+  }
+  return core::checkpoint::concatenate(std::move(tables));
+}
+
+/// A table of one copy: that in `row` of `copies`, for another worker.
+Table copy_for(std::uint64_t worker, const Table& copies, std::size_t row) {
+  Table table(kWorkers, 1);
+  table.add<std::uint64_t>("worker", {&worker, 1});
+  for (const core::checkpoint::Column& column : copies.columns()) {
+    if (!column.is_list) continue;
+    const std::uint64_t before = std::accumulate(column.counts.data(), column.counts.data() + row, std::uint64_t{0});
+    const std::byte* const first = column.data.data() + before * column.type.bytes;
+    const std::uint64_t count = column.counts[row];
+    table.add_column({column.name, column.type, true, {first, first + count * column.type.bytes}, {count}});
+  }
+  return table;
+}
+
 } // namespace
+
+bool fit_worker_copies(const core::Communicator& comm, std::vector<Part>& parts, std::size_t workers) {
+  Table copies;
+  std::span<const std::uint64_t> mine;
+  core::agree(comm, [&] {
+    copies = extract(parts, kWorkers);
+    if (copies.rows() > 0) mine = numbers_of(copies, "worker");
+  });
+  std::vector<std::uint64_t> present = core::all_gather_varying(comm, mine);
+  if (present.empty()) return false;
+  std::ranges::sort(present);
+  for (std::size_t worker = 0; worker < workers; ++worker) {
+    const auto source = std::ranges::find(
+        mine, std::ranges::binary_search(present, worker) ? worker : present[worker % present.size()]);
+    if (source != mine.end())
+      parts.push_back({copy_for(worker, copies, static_cast<std::size_t>(source - mine.begin()))});
+  }
+  return true;
+}
+
+void drop_senders(std::vector<Part>& parts) {
+  for (Part& part : parts) std::erase_if(part, [](const Table& table) { return table.name() == kSenders; });
+}
+
+template <class T>
+Table sender_table(std::size_t first_worker, std::span<const std::vector<T>> states) {
+  Table table(kSenders, states.size());
+  std::vector<std::uint64_t> numbers(states.size());
+  std::iota(numbers.begin(), numbers.end(), std::uint64_t{first_worker});
+  std::vector<T> entries;
+  for (const std::vector<T>& state : states) entries.insert(entries.end(), state.begin(), state.end());
+  table.add<std::uint64_t>("worker", numbers);
+  table.add_list<T>("state", std::vector<std::uint64_t>(states.size(), states.front().size()), entries);
+  return table;
+}
+
+template <class T>
+void take_senders(const core::Communicator& comm, std::span<const Part> parts, const Roles& roles,
+                  std::span<std::vector<T>> states) {
+  const Table rows = to_owners(
+      comm, parts, kSenders, "worker", [&](std::size_t worker) { return roles.rank_of(worker); }, roles.workers());
+  core::agree(comm, [&] {
+    const std::vector<std::size_t> mine = roles.workers_of(comm.rank());
+    for (std::size_t row = 0; row < rows.rows(); ++row)
+      take_list<T>(rows, row, "state", states[numbers_of(rows, "worker")[row] - mine.front()]);
+  });
+}
 
 template <class T>
 Table parameter_table(std::size_t first, std::span<const T> values, UpdateRule<T>* rule, std::size_t in_rule) {
@@ -189,6 +263,9 @@ void take_workers(const core::Communicator& comm, std::span<const Part> parts, c
   template Table key_table(const SparseContent<T>&, std::size_t);                                      \
   template SparseContent<T> take_keys(const core::Communicator&, std::span<const Part>,                \
                                       const std::function<int(std::uint64_t)>&);                       \
+  template Table sender_table(std::size_t, std::span<const std::vector<T>>);                           \
+  template void take_senders(const core::Communicator&, std::span<const Part>, const Roles&,           \
+                             std::span<std::vector<T>>);                                               \
   template Table worker_table(std::span<const CopyOfWorker<T>>);                                       \
   template void take_workers(const core::Communicator&, std::span<const Part>, const Roles&,           \
                              std::span<const CopyOfWorker<T>>)

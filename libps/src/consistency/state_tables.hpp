@@ -3,6 +3,7 @@
 //   parameters   a row a parameter: index, value, and a column for each state of the update rule
 //   keys         of a sparse table: a row a key: key, its steps, and lists `values` and the rule's states
 //   workers      a row a worker that has a copy of its own: worker, and lists `parameters` and the rule's states
+//   senders      a row a worker that compresses: worker, and the list `state` of its compressors
 //
 // Rows find their way to the ranks that own them now, so a state of P ranks and S servers restores on any others.
 #pragma once
@@ -58,5 +59,22 @@ template <class T>
 template <class T>
 void take_workers(const core::Communicator& comm, std::span<const core::checkpoint::Part> parts, const Roles& roles,
                   std::span<const CopyOfWorker<T>> copies);
+
+/// Leaves in the tables of all ranks one copy for each of `workers`: a worker without one gets that of another, and
+/// those of further workers are removed. False if there is no copy at all. Collective.
+[[nodiscard]] bool fit_worker_copies(const core::Communicator& comm, std::vector<core::checkpoint::Part>& parts,
+                                     std::size_t workers);
+
+/// The states of the compressors of consecutive workers. Local.
+template <class T>
+[[nodiscard]] core::checkpoint::Table sender_table(std::size_t first_worker, std::span<const std::vector<T>> states);
+
+/// Fills the `states` of those of this rank's workers that have a row. Errors as above. Collective.
+template <class T>
+void take_senders(const core::Communicator& comm, std::span<const core::checkpoint::Part> parts, const Roles& roles,
+                  std::span<std::vector<T>> states);
+
+/// Removes the states of compressors. Local.
+void drop_senders(std::vector<core::checkpoint::Part>& parts);
 
 } // namespace ps

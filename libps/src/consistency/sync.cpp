@@ -5,8 +5,8 @@
 
 #include "consistency/dense_parameters.hpp"
 #include "consistency/served_strategy.hpp"
-#include "core/mpi/request.hpp"
-#include "ps/table/mailboxes.hpp"
+#include "stragglers/coded_gradients.hpp"
+#include "stragglers/quorum.hpp"
 
 namespace ps {
 namespace {
@@ -20,7 +20,7 @@ void take_mean(std::span<const std::span<const T>> gradients, std::span<T> mean)
   for (T& x : mean) x /= workers;
 }
 
-/// Workers deposit gradients in mailboxes; a server waits for all of them.
+/// Workers deposit gradients in mailboxes; a server waits for a quorum of them, as a rule all.
 template <class T>
 class SyncExchange final : public Exchange<T> {
  public:
@@ -29,12 +29,20 @@ class SyncExchange final : public Exchange<T> {
         combine_(combine),
         has_local_steps_(steps_per_round(site.options) > 1),
         parameters_(site, true),
-        mailboxes_(site.comm, site.model.parameter_count(), site.roles.servers(), site.roles.workers()),
+        channel_(parameters_.channel()),
+        coded_(site.options.coding.empty() ? nullptr : std::make_unique<CodedGradients<T>>(site)),
+        quorum_(site.comm, site.roles, site.options, coded_ ? &coded_->code() : nullptr),
         sums_(site.workers.size()),
         combined_(parameters_.shard_size()) {}
 
   void prepare(Runner<T>& runner) override { parameters_.prepare(runner); }
+  [[nodiscard]] bool may_begin(const Runner<T>& runner) override { return channel_.is_free(runner); }
   void begin(Runner<T>& runner) override { parameters_.pull(runner.parameters); }
+
+  void compute(Runner<T>& runner, Model<T>& model, std::uint64_t step, const GradientReady& serving) override {
+    if (coded_) return coded_->compute(runner, model, step, serving);
+    Exchange<T>::compute(runner, model, step, serving);
+  }
 
   void take(Runner<T>& runner, bool last) override {
     if (!has_local_steps_) return;
@@ -52,23 +60,31 @@ class SyncExchange final : public Exchange<T> {
 
   void deliver(Runner<T>& runner, RunStatus& /*status*/) override {
     const std::span<const T> gradient = has_local_steps_ ? sums_[runner.place] : runner.gradient;
-    mailboxes_.deposit(runner.worker->number(), gradient, static_cast<std::int64_t>(runner.round));
-    parameters_.count_push();
+    channel_.send(runner, gradient, static_cast<std::int64_t>(runner.round));
   }
 
   bool serve(RunStatus& status) override {
-    if (!site_.is_server()) return Exchange<T>::serve(status);
-    const auto letters = mailboxes_.full();
-    if (letters.size() < site_.roles.workers()) return false;
-    std::vector<std::span<const T>> gradients;
-    for (const auto& letter : letters) gradients.push_back(letter.gradient);
-    combine_(gradients, combined_);
-    parameters_.apply(combined_);
+    const std::uint64_t round = status.made_here();
+    const auto letters = channel_.full();
+    std::vector<std::size_t> present;
     for (const auto& letter : letters) {
-      if (site_.is_first_server())
-        site_.measured.version_staleness.add(status.made_here() - static_cast<std::uint64_t>(letter.version_read));
-      mailboxes_.release(letter.worker);
+      if (static_cast<std::uint64_t>(letter.version_read) == round)
+        present.push_back(letter.worker);
+      else
+        drop(letter.worker);
     }
+    const std::vector<std::size_t> chosen = quorum_.choose(round, present, status.evicted());
+    if (chosen.empty()) return false;
+    std::vector<std::span<const T>> gradients;
+    for (const auto& letter : letters)
+      if (std::ranges::binary_search(chosen, letter.worker)) gradients.push_back(channel_.open(letter));
+    if (coded_)
+      coded_->decode(chosen, gradients, combined_);
+    else
+      combine_(gradients, combined_);
+    parameters_.apply_round(combined_);
+    for (const std::size_t worker : chosen) channel_.release(worker);
+    if (site_.is_first_server()) site_.measured.version_staleness.add(0, chosen.size());
     (void)status.count_update();
     return true;
   }
@@ -77,16 +93,29 @@ class SyncExchange final : public Exchange<T> {
   void read_parameters(std::span<T> parameters) override { parameters_.read_on_all(parameters); }
   [[nodiscard]] core::checkpoint::Part save() override { return parameters_.save(); }
   [[nodiscard]] std::optional<std::uint64_t> rule_steps() const override { return parameters_.rule_steps(); }
-  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps) override {
-    parameters_.restore(parts, rule_steps);
+  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps,
+               std::span<const std::uint64_t> rounds) override {
+    parameters_.restore(parts, rule_steps, rounds);
+  }
+  [[nodiscard]] SurvivingState surviving_state() override {
+    // The same bits need what the compressors of the dead have remembered.
+    if (channel_.codec() != nullptr && channel_.codec()->has_state()) return {};
+    return parameters_.surviving_state();
   }
 
  private:
+  void drop(std::size_t late_worker) {
+    if (site_.is_first_server()) ++site_.measured.dropped_gradients;
+    channel_.release(late_worker);
+  }
+
   TrainingSite<T> site_;
   CombineGradients<T> combine_;
   bool has_local_steps_;
   DenseParameters<T> parameters_;
-  Mailboxes<T> mailboxes_;
+  GradientChannel<T>& channel_;
+  std::unique_ptr<CodedGradients<T>> coded_; // null without gradient coding
+  Quorum quorum_;
   std::vector<std::vector<T>> sums_; // with local steps: of the round's gradients, one for each worker of this rank
   std::vector<T> combined_;          // a server's
 };
@@ -113,6 +142,7 @@ StrategyInfo sync_strategy() {
   return {.name = "sync",
           .summary = "servers average the gradients of all workers, then update once; all wait",
           .needs_servers = true,
+          .options = {"backup", "coding", "evict", "compress"},
           .make_float = make_sync<float>,
           .make_double = make_sync<double>};
 }

@@ -6,7 +6,7 @@
 // The gradients are folded in the order of workers, not in that of their arrival, so a run gives the same bits every
 // time, on any number of ranks and servers (an accumulate would add them as they come). No barrier is needed: update
 // k + 1 cannot happen before all have deposited, and no worker pulls before it has. The price is that all wait for
-// the slowest: with a worker that is four times slower, all are.
+// the slowest: with a worker that is four times slower, all are, unless a quorum is enough (stragglers/quorum.hpp).
 //
 // Where a round is several gradients (strategy `local`), a worker takes plain steps on its copy in between, and
 // brings the sum of its gradients.

@@ -13,11 +13,11 @@
 namespace ps {
 
 ClockTable::ClockTable(const core::Communicator& comm, std::size_t workers, int home)
-    : counters_(comm, workers + 1, home) {}
+    : counters_(comm, 2 * workers + 1, home) {}
 
-std::int64_t ClockTable::advance(std::size_t worker) {
+std::int64_t ClockTable::advance(std::size_t worker, std::int64_t rounds) {
   require_worker(worker);
-  const std::int64_t clock = counters_.add(worker, 1) + 1;
+  const std::int64_t clock = counters_.add(worker, rounds) + rounds;
   raise_minimum();
   return clock;
 }
@@ -36,9 +36,30 @@ std::vector<std::int64_t> ClockTable::all() {
   return clocks;
 }
 
+void ClockTable::evict(std::size_t worker) {
+  require_worker(worker);
+  counters_.write(workers() + 1 + worker, 1);
+  raise_minimum();
+}
+
+void ClockTable::readmit(std::size_t worker) {
+  require_worker(worker);
+  counters_.write(workers() + 1 + worker, 0);
+}
+
+std::vector<ClockTable::Member> ClockTable::members() {
+  std::vector<std::int64_t> counters(counters_.size());
+  counters_.read_all(counters);
+  std::vector<Member> found;
+  found.reserve(workers());
+  for (std::size_t worker = 0; worker < workers(); ++worker)
+    if (counters[workers() + 1 + worker] == 0) found.push_back({worker, counters[worker]});
+  return found;
+}
+
 void ClockTable::raise_minimum() {
-  const std::vector<std::int64_t> clocks = all();
-  counters_.raise(workers(), *std::min_element(clocks.begin(), clocks.end()));
+  const std::vector<Member> set = members(); // not read at one moment
+  if (!set.empty()) counters_.raise(workers(), std::ranges::min(set, {}, &Member::clock).clock);
 }
 
 void ClockTable::require_worker(std::size_t worker) const {

@@ -139,5 +139,6 @@ void Mailboxes<T>::require_free(std::size_t worker) {
 
 template class Mailboxes<float>;
 template class Mailboxes<double>;
+template class Mailboxes<std::uint8_t>;
 
 } // namespace ps

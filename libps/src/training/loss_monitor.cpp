@@ -69,9 +69,17 @@ LossMonitor<T>::LossMonitor(Model<T>& model, const Examples<T>& sample, const Tr
       progress_(options.progress) {}
 
 template <class T>
-void LossMonitor<T>::start(double seconds_before, std::vector<Point> curve_before) {
-  before_ = seconds_before;
+void LossMonitor<T>::reset(std::vector<Point> curve_before) {
   curve_ = std::move(curve_before);
+  last_version_.reset();
+  reached_.reset();
+  diverged_ = false;
+  start(0);
+}
+
+template <class T>
+void LossMonitor<T>::start(double seconds_before) {
+  before_ = seconds_before;
   watch_ = core::Stopwatch();
 }
 

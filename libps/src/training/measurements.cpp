@@ -14,6 +14,16 @@ namespace {
 
 constexpr std::uint64_t kLastSlot = 65'535; // an unbounded lead of a fast worker must not fill the memory
 
+constexpr std::array<std::pair<const char*, std::uint64_t Measurements::*>, 8> kCounts{
+    {{"gradients", &Measurements::gradients},
+     {"messages", &Measurements::messages},
+     {"bytes_pushed", &Measurements::bytes_pushed},
+     {"bytes_pulled", &Measurements::bytes_pulled},
+     {"bytes_replicated", &Measurements::bytes_replicated},
+     {"bytes_overlapped", &Measurements::bytes_overlapped},
+     {"dropped_gradients", &Measurements::dropped_gradients},
+     {"evictions", &Measurements::evictions}}};
+
 void gather_histogram(const core::Communicator& comm, Histogram& histogram) {
   const std::size_t length = core::all_reduce_value(comm, histogram.slots().size(), core::Reduce::max);
   std::vector<std::uint64_t> slots = histogram.slots();
@@ -63,21 +73,16 @@ void Measurements::add(const Measurements& other) {
   version_staleness.merge(other.version_staleness);
   for (std::size_t worker = 0; worker < wait_seconds.size(); ++worker)
     wait_seconds[worker] += other.wait_seconds.at(worker);
-  gradients += other.gradients;
-  messages += other.messages;
-  bytes_pushed += other.bytes_pushed;
-  bytes_pulled += other.bytes_pulled;
+  for (const auto& [name, count] : kCounts) this->*count += other.*count;
 }
 
 nlohmann::json Measurements::to_json() const {
-  return {{"gradients", gradients},
-          {"messages", messages},
-          {"bytes_pushed", bytes_pushed},
-          {"bytes_pulled", bytes_pulled},
-          {"clock_lead", clock_lead.to_json()},
-          {"version_staleness", version_staleness.to_json()},
-          {"wait_seconds", std::accumulate(wait_seconds.begin(), wait_seconds.end(), 0.0)},
-          {"wait_seconds_by_worker", wait_seconds}};
+  nlohmann::json json = {{"clock_lead", clock_lead.to_json()},
+                         {"version_staleness", version_staleness.to_json()},
+                         {"wait_seconds", std::accumulate(wait_seconds.begin(), wait_seconds.end(), 0.0)},
+                         {"wait_seconds_by_worker", wait_seconds}};
+  for (const auto& [name, count] : kCounts) json[name] = this->*count;
+  return json;
 }
 
 Measurements Measurements::from_json(const nlohmann::json& json) {
@@ -85,10 +90,7 @@ Measurements Measurements::from_json(const nlohmann::json& json) {
   measured.wait_seconds = json.at("wait_seconds_by_worker").get<std::vector<double>>();
   measured.clock_lead = Histogram::from_json(json.at("clock_lead"));
   measured.version_staleness = Histogram::from_json(json.at("version_staleness"));
-  json.at("gradients").get_to(measured.gradients);
-  json.at("messages").get_to(measured.messages);
-  json.at("bytes_pushed").get_to(measured.bytes_pushed);
-  json.at("bytes_pulled").get_to(measured.bytes_pulled);
+  for (const auto& [name, count] : kCounts) measured.*count = json.value(name, std::uint64_t{0});
   return measured;
 }
 
@@ -97,12 +99,10 @@ Measurements gather(const core::Communicator& comm, const Measurements& mine) {
   gather_histogram(comm, all.clock_lead);
   gather_histogram(comm, all.version_staleness);
   core::all_reduce(comm, std::span(all.wait_seconds), core::Reduce::sum);
-  std::array<std::uint64_t, 4> counts{mine.gradients, mine.messages, mine.bytes_pushed, mine.bytes_pulled};
+  std::array<std::uint64_t, kCounts.size()> counts{};
+  for (std::size_t i = 0; i < counts.size(); ++i) counts[i] = mine.*kCounts[i].second;
   core::all_reduce(comm, std::span<std::uint64_t>(counts), core::Reduce::sum);
-  all.gradients = counts[0];
-  all.messages = counts[1];
-  all.bytes_pushed = counts[2];
-  all.bytes_pulled = counts[3];
+  for (std::size_t i = 0; i < counts.size(); ++i) all.*kCounts[i].second = counts[i];
   return all;
 }
 

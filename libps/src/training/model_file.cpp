@@ -9,9 +9,11 @@
 
 #include <fmt/format.h>
 
+#include "core/checkpoint/table.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/hdf5.hpp"
+#include "core/reading/input_file.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
 
@@ -21,6 +23,7 @@ namespace {
 namespace hdf5 = core::hdf5;
 
 constexpr const char* kFormat = "superstep model 1";
+constexpr std::size_t kHeadBytes = 512;
 constexpr const char* kLabelColumn = "label_column";
 constexpr const char* kFeatureColumns = "feature_columns"; // a line each
 
@@ -37,6 +40,36 @@ std::vector<std::size_t> numbers_in(const std::string& text) {
   std::vector<std::size_t> numbers;
   for (std::size_t n = 0; words >> n;) numbers.push_back(n);
   return numbers;
+}
+
+/// The user block of a file whose other bytes have this checksum.
+std::string head_with(const core::checkpoint::Checksum& checksum) {
+  std::string head =
+      fmt::format("Superstep model\nHDF5 follows from byte {} on, CRC-32 {:08x}\n", kHeadBytes, checksum.value());
+  head.resize(kHeadBytes, '\n');
+  return head;
+}
+
+bool has_right_checksum(const std::string& path) {
+  const core::InputFile file(path);
+  core::checkpoint::Checksum checksum;
+  std::string piece;
+  for (std::uint64_t offset = kHeadBytes; offset < file.size(); offset += piece.size()) {
+    piece.resize(std::min<std::uint64_t>(file.size() - offset, 1 << 20));
+    file.read_at(piece.data(), piece.size(), offset);
+    checksum.add(std::as_bytes(std::span(piece)));
+  }
+  return file.starts_with(head_with(checksum));
+}
+
+/// Before HDF5 sees the file. Files of the first release begin as plain HDF5 does, and have no checksum.
+void require_undamaged(const std::string& path) {
+  constexpr std::string_view kHdf5 = "\x89HDF";
+  const core::InputFile file(path);
+  std::string after_head(kHdf5.size(), ' ');
+  if (file.size() >= kHeadBytes + kHdf5.size()) file.read_at(after_head.data(), after_head.size(), kHeadBytes);
+  if ((file.starts_with("Superstep model") || after_head == kHdf5) && !has_right_checksum(path))
+    throw core::InputError(path + ": a damaged model: its checksum does not match");
 }
 
 hdf5::File open(const std::string& path) {
@@ -121,6 +154,7 @@ std::vector<T> parameters_in(const std::string& path, const Model<T>& model) {
 
 /// HDF5 itself crashes on some files: a string with a wrong length is enough.
 void require_harmless(const std::string& path, const std::function<void()>& read) {
+  require_undamaged(path);
   if (!core::survives(read)) throw core::InputError(path + ": damaged: HDF5 does not survive reading it");
 }
 
@@ -130,7 +164,7 @@ template <class T>
 void write_model(const std::string& path, const ModelOptions& options, const Model<T>& model,
                  std::span<const T> parameters, const std::map<std::string, std::string>& notes,
                  const TableColumns& columns) {
-  const hdf5::File file = hdf5::File::create_in_memory(path, 0);
+  const hdf5::File file = hdf5::File::create_in_memory(path, kHeadBytes);
   for (const Tensor& tensor : model.tensors())
     hdf5::write_array<T>(file, tensor.name, parameters.subspan(tensor.first, tensor.count), tensor.shape);
   hdf5::write_string_attribute(file, "/", "format", kFormat);
@@ -145,8 +179,12 @@ void write_model(const std::string& path, const ModelOptions& options, const Mod
   }
   for (const auto& [name, text] : notes) hdf5::write_string_attribute(file, "/", name, text);
   const std::vector<std::byte> image = file.image();
+  const std::span<const std::byte> rest = std::span(image).subspan(kHeadBytes);
+  core::checkpoint::Checksum checksum;
+  checksum.add(rest);
   core::AtomicFile target(path);
-  target.write({reinterpret_cast<const char*>(image.data()), image.size()});
+  target.write(head_with(checksum));
+  target.write({reinterpret_cast<const char*>(rest.data()), rest.size()});
   target.commit();
 }
 

@@ -54,6 +54,14 @@ Roles Roles::parse(const std::string& servers, int ranks, std::size_t workers) {
   return dedicated(ranks, workers, count);
 }
 
+Roles Roles::without(const std::vector<int>& lost, std::size_t least_servers) const {
+  const int ranks = (servers_.empty() ? worker_ranks_ : servers_.back() + 1) - static_cast<int>(lost.size());
+  if (servers_.empty()) return dedicated(ranks, workers(), 0);
+  const auto dead = static_cast<std::size_t>(std::ranges::count_if(lost, [this](int rank) { return is_server(rank); }));
+  const std::size_t servers = std::max(servers_.size() - dead, least_servers);
+  return servers < static_cast<std::size_t>(ranks) ? dedicated(ranks, workers(), servers) : colocated(ranks, workers());
+}
+
 std::vector<std::size_t> Roles::workers_of(int rank) const {
   if (rank >= worker_ranks_) return {};
   const auto place = static_cast<std::size_t>(rank);

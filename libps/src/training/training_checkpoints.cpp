@@ -1,5 +1,6 @@
 #include "ps/training/training_checkpoints.hpp"
 
+#include <climits>
 #include <utility>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 
@@ -29,7 +31,8 @@ TrainingCheckpoints::TrainingCheckpoints(CheckpointOptions options, nlohmann::js
       identity_(std::move(identity)),
       store_(options_.directory, kPrefix, options_.keep) {}
 
-void TrainingCheckpoints::prepare(const core::Communicator& comm) const {
+void TrainingCheckpoints::prepare(const core::Communicator& comm) {
+  if (options_.directory.empty() || core::all_reduce_value(comm, prepared_ ? 1 : 0, core::Reduce::min) != 0) return;
   core::agree(comm, [&] {
     if (comm.rank() != 0) return;
     core::checkpoint::require_usable_directory(options_.directory);
@@ -45,10 +48,21 @@ void TrainingCheckpoints::prepare(const core::Communicator& comm) const {
                                     store_.index_path_of(step)));
   });
   store_.remove_incomplete(comm);
+  prepared_ = true;
 }
 
 std::optional<core::checkpoint::Restored> TrainingCheckpoints::restore(const core::Communicator& comm) const {
-  if (!options_.resume) return std::nullopt;
+  return options_.resume ? read_newest(comm) : std::nullopt;
+}
+
+std::optional<core::checkpoint::Restored> TrainingCheckpoints::restore_after_failure(const core::Communicator& comm) {
+  auto found = copies_.restore(comm);
+  if (!found) return read_newest(comm);
+  return core::checkpoint::Restored{found->number, std::move(found->meta), std::move(found->parts), {}};
+}
+
+std::optional<core::checkpoint::Restored> TrainingCheckpoints::read_newest(const core::Communicator& comm) const {
+  if (options_.directory.empty()) return std::nullopt;
   core::agree(comm, [&] {
     if (comm.rank() == 0) store_.require_harmless();
   });
@@ -56,7 +70,10 @@ std::optional<core::checkpoint::Restored> TrainingCheckpoints::restore(const cor
   if (!found) return std::nullopt;
   if (comm.rank() == 0)
     for (const std::string& line : found->rejected) core::log_warning("warning: " + line);
-  if (const auto difference = core::checkpoint::first_difference(identity_, run_of(found->meta), "model")) {
+  nlohmann::json compared = identity_;
+  if (options_.elastic)
+    for (const char* const option : {"workers", "learning-rate"}) compared.erase(core::option_name(option));
+  if (const auto difference = core::checkpoint::first_difference(compared, run_of(found->meta), "model")) {
     core::InputError error(fmt::format("cannot resume from {}: {}", options_.directory, *difference));
     error.set_rank(0); // all ranks see the same
     throw error;
@@ -64,16 +81,25 @@ std::optional<core::checkpoint::Restored> TrainingCheckpoints::restore(const cor
   return found;
 }
 
-void TrainingCheckpoints::save(const core::Communicator& comm, std::uint64_t step, const core::checkpoint::Part& part,
-                               nlohmann::json meta) {
+bool TrainingCheckpoints::save(const core::Communicator& comm, std::uint64_t step, const core::checkpoint::Part& part,
+                               nlohmann::json meta, bool last) {
   meta["run"] = identity_;
-  const core::checkpoint::WriteReport report = store_.write(comm, step, part, meta);
-  written_.push_back({{"step", step}, {"bytes", report.bytes}, {"seconds", report.seconds}});
+  const auto world = static_cast<std::uint64_t>(INT_MAX - comm.size()); // grows with each death
+  if (options_.memory) copies_.save(comm, world, step, part, meta);
+  if (options_.directory.empty()) return false;
+  return core::checkpoint::write_or_warn(
+      comm, options_.required || last, fmt::format("no checkpoint of step {}", step), [&] {
+        const core::checkpoint::WriteReport report = store_.write(comm, step, part, meta);
+        written_.push_back({{"step", step}, {"bytes", report.bytes}, {"seconds", report.seconds}});
+      });
 }
 
 void TrainingCheckpoints::complete(const core::Communicator& comm) const {
-  core::agree(comm, [&] {
-    if (comm.rank() == 0) core::AtomicFile(options_.directory + "/completed").commit();
+  if (options_.directory.empty()) return;
+  core::checkpoint::write_or_warn(comm, options_.required, "the job is complete, but supervise may not know", [&] {
+    core::agree(comm, [&] {
+      if (comm.rank() == 0) core::AtomicFile(options_.directory + "/completed").commit();
+    });
   });
 }
 

@@ -87,10 +87,15 @@ RankProgress ProgressBoard::mine() const {
   return p;
 }
 
+void ProgressBoard::post_last() {
+  post_and_tell();
+  window_.flush(0);
+}
+
 void ProgressBoard::post_and_tell() {
   const Words words = to_words(mine());
   window_.accumulate(words, 0, kWords * static_cast<std::size_t>(rank_), core::RmaOperation::replace);
-  window_.flush(0);
+  window_.flush_local(0); // rank 0 may be waiting for this rank, in a call that serves no window
   if (rank_ == 0) {
     std::vector<std::int64_t> all(kWords * ranks_);
     window_.atomic_get(all, 0, 0);

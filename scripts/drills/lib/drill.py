@@ -30,16 +30,17 @@ def programs():
     return pathlib.Path(os.environ.get("SUPERSTEP_BIN_DIR", REPOSITORY / "build/release/bin")).resolve()
 
 
-def parser(**defaults):
+def parser(graph_options=True, **defaults):
     """The options that the drills share; help is the head comment of the shell script."""
     p = argparse.ArgumentParser(add_help=False, allow_abbrev=False, prog=pathlib.Path(sys.argv[0]).stem + ".sh")
     p.add_argument("--recovery", choices=WAYS, required=True)
     p.add_argument("--times", type=int, default=5)
     p.add_argument("--seed", type=int)
     p.add_argument("--ranks", type=int, default=4)
-    p.add_argument("--algorithm", default="pagerank")
-    p.add_argument("--graph", default="kron:scale=16")
-    p.add_argument("--iterations", type=int, default=100)
+    if graph_options:
+        p.add_argument("--algorithm", default="pagerank")
+        p.add_argument("--graph", default="kron:scale=16")
+        p.add_argument("--iterations", type=int, default=100)
     p.add_argument("--checkpoint-every", type=int)
     p.add_argument("--limit", type=float, default=180)
     p.add_argument("--keep", action="store_true")
@@ -69,6 +70,7 @@ class Reference:
 
 
 class Drill:
+    executable = "pregel"
 
     def __init__(self, title, options, columns):
         self.title, self.options, self.columns = title, options, columns
@@ -79,8 +81,10 @@ class Drill:
         self.began = time.monotonic()
         for number in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, lambda got, frame: sys.exit(128 + got))
-        self.say(f"{title}, {options.recovery}: {options.algorithm} on {options.graph}, {options.ranks} ranks, "
-                 f"seed {options.seed}")
+        self.say(f"{title}, {options.recovery}: {self.subject()}, {options.ranks} ranks, seed {options.seed}")
+
+    def subject(self):
+        return f"{self.options.algorithm} on {self.options.graph}"
 
     def __enter__(self):
         return self
@@ -129,7 +133,7 @@ class Drill:
         return [programs() / "supervise", "--delay", "0.1", *options, "--", *self.mpirun(words, ranks)]
 
     def start(self, words, work):
-        job = Job(words, program="pregel", directory=self.work(f"{work.name}/tmp"), limit=self.options.limit)
+        job = Job(words, program=self.executable, directory=self.work(f"{work.name}/tmp"), limit=self.options.limit)
         self.jobs.append(job)
         return job
 
@@ -245,10 +249,13 @@ class Drill:
         finally:
             self.end_jobs()
 
+    def table(self):
+        return render(self.columns, self.rows)
+
     def finish(self):
         """The table, and the exit code."""
         if self.rows:
-            print(render(self.columns, self.rows))
+            print(self.table())
         if self.too_late:
             self.say(f"{self.too_late} came after the job's end and were drawn again")
         count = len(self.rows) + self.failures

@@ -26,6 +26,21 @@ class RealDataTest(CliTest):
                                          files / "agaricus.txt.test", "--strategy", strategy, ranks=ranks)
                 self.assertGreaterEqual(agaricus, 0.99)
 
+    def test_compression(self):
+        def trained(*scheme):
+            self.accuracy("logistic", "--data", DATA / "libsvm/a9a", "--test", DATA / "libsvm/a9a.t", "--workers", 4,
+                          "--compress", *scheme, ranks=1)
+            return read_json(self.work / "metrics.json")
+
+        whole = trained("none")
+        for scheme, fewer in ("sign", 16), ("topk", 30):
+            with self.subTest(scheme):
+                found, without = trained(scheme), trained(scheme, "--error-feedback", "off")
+                self.assertAlmostEqual(found["test_accuracy"], whole["test_accuracy"], delta=0.01)
+                self.assertLess(fewer * found["bytes_pushed"], whole["bytes_pushed"])
+                self.assertGreater(without["train_loss"] - whole["train_loss"],
+                                   10 * abs(found["train_loss"] - whole["train_loss"]))
+
     def test_sparse_table(self):
         files = DATA / "libsvm"
         for strategy, ranks in ("async", 5), ("ssp", 2):

@@ -4,6 +4,10 @@ foreach(name IN LISTS superstep_tables)
   superstep_mpi_test(NAME ${name} SOURCES ${name}_test.cpp LIBRARIES Superstep::ps LABELS ps RANKS 1 2 3 4 7)
 endforeach()
 
+superstep_program_test(NAME tables.message_windows RANKS 3 LABELS ps thorough
+  COMMAND env SUPERSTEP_WINDOWS=messages $<TARGET_FILE:ps_table_tests>
+  TESTS_OF dense_table_test.cpp counters_test.cpp mailboxes_test.cpp)
+
 # Can a component run here? Tests through one that cannot are skipped, with a line that says so.
 add_executable(osc_probe osc_probe.cpp)
 set_target_properties(osc_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)

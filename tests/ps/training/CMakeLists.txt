@@ -9,6 +9,15 @@ superstep_mpi_test(NAME sparse_training SOURCES sparse_training_test.cpp LIBRARI
 target_include_directories(ps_training_tests PRIVATE ${CMAKE_SOURCE_DIR}/libps/src)
 superstep_mpi_test(NAME training_curve SOURCES curve_test.cpp LIBRARIES Superstep::ps RANKS 1 4 LABELS ps)
 superstep_mpi_test(NAME training_stops SOURCES stopping_test.cpp LIBRARIES Superstep::ps RANKS 1 3 LABELS ps)
+superstep_mpi_test(NAME compressed_training SOURCES compression_test.cpp LIBRARIES Superstep::ps RANKS 1 4 LABELS ps)
+superstep_mpi_test(NAME stragglers SOURCES stragglers_test.cpp LIBRARIES Superstep::ps RANKS 1 4 LABELS ps)
+superstep_mpi_test(NAME corruption SOURCES corruption_test.cpp LIBRARIES Superstep::ps RANKS 1 3 LABELS ps)
+superstep_mpi_test(NAME training_survivors SOURCES survivors_test.cpp LIBRARIES Superstep::ps RANKS 2 3 LABELS ps)
+
+# With the windows of a job that survives deaths.
+superstep_program_test(NAME training.message_windows RANKS 3 TIMEOUT 240 LABELS ps thorough
+  COMMAND env SUPERSTEP_WINDOWS=messages $<TARGET_FILE:ps_training_tests>
+  TESTS_OF sparse_training_test.cpp stopping_test.cpp stragglers_test.cpp corruption_test.cpp survivors_test.cpp)
 
 # Synchronous training through each one-sided component of Open MPI has the bits of a loop that knows of no MPI, and so
 # those of every other component. What this MPI lacks, or all of them where it is not Open MPI, is skipped by the probe.

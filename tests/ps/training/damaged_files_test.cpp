@@ -123,7 +123,7 @@ TEST(DamagedFiles, random_models) {
     const std::vector<double> parameters(model->parameter_count());
     std::vector<std::string> names(options.shape.features, "x");
     write_model<double>(path, options, *model, parameters, {{"strategy", "sync"}}, {"y", names});
-    sound.push_back(content_of(path));
+    sound.push_back(content_of(path).substr(512)); // without the checksum, which a forger would get right
   }
   for_each_round(300, [&](CounterRandom& random) {
     const std::string& bytes = sound[random.below(sound.size())];
@@ -148,6 +148,24 @@ TEST(DamagedFiles, random_models) {
         apply<double>(path, stored);
     });
   });
+}
+
+TEST(DamagedFiles, every_flipped_byte_of_a_model_is_refused) {
+  const Directory directory;
+  std::filesystem::create_directories(directory.path());
+  const std::string path = directory.path() + "/model-" + std::to_string(world().rank()) + ".h5";
+  const ModelOptions options{"ridge", {.features = 5}};
+  write_model<double>(path, options, *make_model<double>(options), std::vector<double>(6, 0.5), {});
+  const std::string sound = content_of(path);
+  std::fstream file(path, std::ios::binary | std::ios::in | std::ios::out);
+  for (std::size_t i = 0; i < sound.size(); ++i) {
+    file.seekp(static_cast<std::streamoff>(i)).put(static_cast<char>(sound[i] ^ 1 << i % 8)).flush();
+    ASSERT_NE(error_of([&] { (void)read_model_options(path); }).find("checksum"), std::string::npos) << i;
+    file.seekp(static_cast<std::streamoff>(i)).put(sound[i]).flush();
+  }
+  EXPECT_EQ(read_model_options(path).options.kind, "ridge");
+  std::ofstream(path, std::ios::binary) << sound.substr(512);
+  EXPECT_EQ(read_model_options(path).options.kind, "ridge") << "files of the first release have no checksum";
 }
 
 /// Number, list or bytes of a column are not what they were.

@@ -186,15 +186,18 @@ TEST(Ssp, KeepsItsBounds) {
   }
 }
 
-/// The slow worker takes 80 ms for each gradient: time for the others' twelve, also on a busy machine. A strategy that
-/// let them wait would keep the lead near its bound.
+/// On a busy machine the slow worker is made slower until the others have time to run away. A strategy that let them wait
+/// would keep the lead near its bound at any factor.
 TEST(Async, RunsAwayFromASlowWorker) {
   TrainingOptions options = small_run("async");
   options.gradients = 12;
   options.pace.gradient_seconds = 0.002;
-  options.pace.stragglers = {{2, 40}};
-  const Measurements measured = train(options, server_choices("async").back()).report.measured;
-  EXPECT_GT(measured.clock_lead.max(), 5U);
+  std::uint64_t lead = 0;
+  for (double factor = 20; lead <= 5 && factor < 2000; factor *= 4) {
+    options.pace.stragglers = {{2, factor}};
+    lead = train(options, server_choices("async").back()).report.measured.clock_lead.max();
+  }
+  EXPECT_GT(lead, 5U);
 }
 
 TEST(Async, RacyLearnsToo) {

@@ -81,6 +81,24 @@ TEST_P(ResumedStrategy, StopsOnASignalAndGoesOn) {
   }
 }
 
+TEST_P(ResumedStrategy, GoesOnWithAnotherNumberOfWorkers) {
+  const std::string servers = server_choices(GetParam()).back();
+  for (const std::size_t workers : {2, 8}) {
+    TrainingOptions options = small_run(GetParam());
+    if (find_strategy(GetParam()).reads("compress")) options.compression = "sign";
+    const Directory directory;
+    TrainingCheckpoints first({.directory = directory.path(), .every = 16}, {{"--workers", kWorkers}});
+    first.prepare(world());
+    (void)train(options, servers, &first);
+    TrainingCheckpoints second({.directory = directory.path(), .resume = true, .elastic = true},
+                               {{"--workers", workers}});
+    options.gradients = 24 * kWorkers / workers;
+    const Trained resumed = train(options, servers, &second, workers);
+    EXPECT_EQ(resumed.report.gradients_here, 8 * kWorkers) << "the rows that were left";
+    EXPECT_LT(resumed.loss, resumed.report.curve.front().loss / 2);
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(All, ResumedStrategy, ::testing::ValuesIn(strategy_names()),
                          [](const auto& test) { return test.param; });
 
@@ -91,7 +109,7 @@ TEST(TrainingCheckpoints, RefuseAnotherRun) {
   (void)train(small_run("sync"), "all", &first);
   TrainingCheckpoints other({.directory = directory.path(), .resume = true}, {{"--seed", 2}});
   EXPECT_NE(error_of([&] { (void)other.restore(world()); }).find("--seed was 1, now it is 2"), std::string::npos);
-  const TrainingCheckpoints fresh({.directory = directory.path()}, kIdentity);
+  TrainingCheckpoints fresh({.directory = directory.path()}, kIdentity);
   EXPECT_NE(error_of([&] { fresh.prepare(world()); }).find("--resume"), std::string::npos);
 }
 
@@ -112,6 +130,18 @@ TEST(TrainingCheckpoints, NameTheModelBeforeWhatFollowsFromIt) {
   const TrainingCheckpoints same_model({.directory = directory.path(), .resume = true}, sparse);
   EXPECT_NE(error_of([&] { (void)same_model.restore(world()); }).find("--table was dense, now it is sparse"),
             std::string::npos);
+}
+
+TEST(TrainingCheckpoints, AFullDiskIsAWarningUnlessTheyAreRequired) {
+  for (const bool required : {false, true}) {
+    const Directory directory;
+    TrainingCheckpoints checkpoints({.directory = directory.path(), .every = 8, .required = required}, kIdentity);
+    checkpoints.prepare(world());
+    if (world().rank() == 0) core::checkpoint::fail_write_after(3);
+    const std::string error = error_of([&] { (void)train(small_run("allreduce"), "0", &checkpoints); });
+    EXPECT_EQ(error != "no error", required) << error;
+    EXPECT_EQ(checkpoints.written().size(), required ? 0U : 1U);
+  }
 }
 
 TEST(TrainingCheckpoints, WithoutAnyARunBegins) {

@@ -81,7 +81,8 @@ inline Trained train(const TrainingOptions& options, const std::string& servers,
   DataOptions source;
   source.source =
       "synthetic:ridge,rows=" + std::to_string(rows) + ",features=" + std::to_string(kFeatures) + ",noise=0.1,seed=5";
-  const Dataset<double> data = load_dataset<double>(world(), source, roles.workers_of(world().rank()), roles.workers());
+  Dataset<double> data = load_dataset<double>(world(), source, roles.workers_of(world().rank()), roles.workers());
+  load_coded_shares(world(), source, options, roles, data);
   const std::vector<std::size_t> whole(world().rank() == roles.monitor_rank() ? 1 : 0);
   const Dataset<double> sample = load_dataset<double>(world(), source, whole, 1);
   const Examples<double> nothing;

@@ -20,6 +20,7 @@
 #include "core/checkpoint/table.hpp"
 #include "core/mpi/communicator.hpp"
 #include "ps/models/model.hpp"
+#include "ps/replication/surviving_state.hpp"
 #include "ps/training/loss_monitor.hpp"
 #include "ps/training/measurements.hpp"
 #include "ps/training/roles.hpp"
@@ -43,18 +44,22 @@ struct TrainingSite {
   std::vector<Worker<T>>& workers; ///< this rank's, ascending
   LossMonitor<T>& monitor;         ///< watches on one rank
   Measurements& measured;          ///< this rank's
+  const Dataset<T>& data;          ///< this rank's rows
+  GradientChecks<T>& checks;       ///< hears of damaged messages
+  TrainingJob* job = nullptr;      ///< that the run belongs to, if any
   ProgressBoard* board = nullptr;  ///< for observers, if there are any
 
   /// True if this rank holds parameters.
   [[nodiscard]] bool is_server() const noexcept { return roles.is_server(comm.rank()); }
   /// True on the server that counts for all, where there are servers.
   [[nodiscard]] bool is_first_server() const noexcept { return comm.rank() == roles.servers().front(); }
-  /// Something on this rank wants the run to end: a signal, or the monitor.
+  /// Something on this rank wants the run to end: a signal, the monitor, or a check.
   [[nodiscard]] bool should_stop(StopAsked stop_asked) const {
-    return (stop_asked != nullptr && stop_asked()) || monitor.wants_stop();
+    return (stop_asked != nullptr && stop_asked()) || monitor.wants_stop() || checks.has_finding();
   }
-  /// To be called at every turn of a training loop: observers hear how far this rank is.
+  /// To be called at every turn of a training loop: observers hear how far this rank is, and checks are answered.
   void pulse() const {
+    checks.serve();
     if (board != nullptr) board->pulse();
   }
 };
@@ -87,8 +92,14 @@ class Strategy {
   /// What is the same on all ranks, read by restore(): an object with `version`, how often the parameters have changed,
   /// and without a sparse table `rule_steps`, the gradients that the update rule has applied. Collective.
   [[nodiscard]] virtual nlohmann::json describe() = 0;
-  /// Takes over a state of any number of ranks and servers, of which this one has read `parts`. Collective.
-  virtual void restore(std::uint64_t rounds, std::vector<core::checkpoint::Part> parts, const nlohmann::json& meta) = 0;
+  /// Takes over a state of any number of ranks and servers, of which this one has read `parts`. `rounds` of each worker
+  /// are in it; they differ only in what has survived of a strategy that is not in lockstep. Collective.
+  virtual void restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,
+                       const nlohmann::json& meta) = 0;
+
+  /// What this rank has of the state when a death has interrupted any other function. Must not communicate. Without it
+  /// the run goes back to a checkpoint. Local.
+  [[nodiscard]] virtual SurvivingState surviving_state() { return {}; }
 };
 
 /// Makes a strategy whose parameters are as the model initialises them. Throws InputError on all ranks for options
@@ -102,7 +113,7 @@ struct StrategyInfo {
   std::string_view summary;   ///< one line, for --help
   bool needs_servers = false; ///< true: at least one server is required; false: none is allowed
   /// What it reads of the options that other strategies ignore: "staleness", "racy", "table" (a sparse one),
-  /// "local-steps" (a round is then so many gradients), "rho", "topology".
+  /// "local-steps" (a round is then so many gradients), "rho", "topology", "backup", "coding", "evict", "compress".
   std::vector<std::string_view> options = {};
   MakeStrategy<float> make_float;   ///< for single precision
   MakeStrategy<double> make_double; ///< for double precision
@@ -123,6 +134,23 @@ struct StrategyInfo {
 
 /// InputError unless a sparse table can do what these options ask for. Local.
 void require_sparse_table_fits(const TrainingOptions& options, std::string_view model, double l2);
+
+/// InputError unless the strategy can do what the options ask for with these roles. Local.
+void require_strategy_fits(const TrainingOptions& options, const Roles& roles);
+
+/// The workers of other ranks whose rows `rank` needs for gradient coding, ascending. Local.
+[[nodiscard]] std::vector<std::size_t> coded_shares_of(const TrainingOptions& options, const Roles& roles, int rank);
+
+/// Loads them into `data`, which was loaded from `source`; nothing without gradient coding. Errors as for
+/// load_dataset(). Collective.
+template <class T>
+void load_coded_shares(const core::Communicator& comm, const DataOptions& source, const TrainingOptions& options,
+                       const Roles& roles, Dataset<T>& data) {
+  if (options.coding.empty()) return;
+  const std::vector<std::size_t> others = coded_shares_of(options, roles, comm.rank());
+  Dataset<T> loaded = load_dataset<T>(comm, source, others, roles.workers());
+  for (std::size_t i = 0; i < others.size(); ++i) data.coded_shares[others[i]] = std::move(loaded.shares[i]);
+}
 
 /// The strategy that the site's options name, made as MakeStrategy specifies. Collective.
 template <class T>

@@ -12,6 +12,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -63,6 +64,8 @@ struct Dataset {
   std::string description;         ///< "a9a: 32561 rows, 123 features, sparse"
   bool labels_known = true;        ///< false: some label means nothing, so there is no loss and no accuracy
   TableColumns columns;            ///< of a table, on all ranks
+  /// By worker: shares of other ranks that gradient coding needs here, from load_coded_shares().
+  std::map<std::size_t, Examples<T>> coded_shares{};
 };
 
 /// Each rank reads the shares of `my_workers`, out of `workers` in all. Throws InputError on all ranks for a wrong file

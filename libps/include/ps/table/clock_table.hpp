@@ -5,6 +5,8 @@
 // what it found. Clocks only grow, so every minimum found is a lower bound for ever, and the last of several workers to
 // advance sees all the others: the stored minimum is exact when no worker is in the middle of advancing. Waiting reads
 // one number.
+//
+// The clock of an evicted worker does not count. The minimum never falls, so a worker that returns catches up with it.
 #pragma once
 
 #include <cstddef>
@@ -21,8 +23,19 @@ class ClockTable {
   /// Clocks of `workers` at rank `home`, zero at first. Collective, as is the destructor; all else is local.
   ClockTable(const core::Communicator& comm, std::size_t workers, int home);
 
-  /// Worker's clock + 1. Returns the new clock. One rank at a time advances a worker.
-  std::int64_t advance(std::size_t worker);
+  /// Worker's clock + `rounds`. Returns the new clock. One rank at a time advances a worker.
+  std::int64_t advance(std::size_t worker, std::int64_t rounds = 1);
+  /// Takes a worker out of the clock set, in which another one must stay.
+  void evict(std::size_t worker);
+  /// Puts a worker into the clock set, unless it is there.
+  void readmit(std::size_t worker);
+  /// A worker of the clock set.
+  struct Member {
+    std::size_t worker; ///< its number
+    std::int64_t clock; ///< its rounds
+  };
+  /// The workers that are not evicted, ascending.
+  [[nodiscard]] std::vector<Member> members();
   /// Sets all clocks and the minimum. For a resumed run: before any worker advances; call it on one rank, a barrier
   /// before and after.
   void set_all(std::int64_t clock);
@@ -31,13 +44,13 @@ class ClockTable {
   /// The clock of each worker. Each is read atomically, not all at one moment.
   [[nodiscard]] std::vector<std::int64_t> all();
   /// Number of clocks.
-  [[nodiscard]] std::size_t workers() const noexcept { return counters_.size() - 1; }
+  [[nodiscard]] std::size_t workers() const noexcept { return counters_.size() / 2; }
 
  private:
   void require_worker(std::size_t worker) const;
   void raise_minimum();
 
-  Counters counters_; // the workers' clocks, then the minimum
+  Counters counters_; // the workers' clocks, the minimum, then for each worker whether it is evicted
 };
 
 } // namespace ps

@@ -83,5 +83,6 @@ class Mailboxes {
 
 extern template class Mailboxes<float>;
 extern template class Mailboxes<double>;
+extern template class Mailboxes<std::uint8_t>;
 
 } // namespace ps

@@ -45,8 +45,10 @@ class LossMonitor {
   LossMonitor(const LossMonitor&) = delete;
   LossMonitor& operator=(const LossMonitor&) = delete;
 
+  /// Begins anew, after the curve of an earlier run.
+  void reset(std::vector<Point> curve_before);
   /// Time starts, or goes on, for a resumed run, from where it was.
-  void start(double seconds_before, std::vector<Point> curve_before);
+  void start(double seconds_before);
   /// Since start(), on every rank.
   [[nodiscard]] double seconds() const noexcept { return before_ + watch_.seconds(); }
 

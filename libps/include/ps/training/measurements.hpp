@@ -47,13 +47,17 @@ struct Measurements {
   /// All zero. `workers`: of all ranks.
   explicit Measurements(std::size_t workers) : wait_seconds(workers) {}
 
-  Histogram clock_lead,             ///< rounds by which a worker was ahead of the slowest when it pulled
-      version_staleness;            ///< updates between the pull for a gradient and its application
-  std::vector<double> wait_seconds; ///< of each worker, for other workers, a server, or a neighbour
-  std::uint64_t gradients = 0,      ///< computed
-      messages = 0,                 ///< pulls, pushes and exchanges with a neighbour
-      bytes_pushed = 0,             ///< sent
-      bytes_pulled = 0;             ///< received
+  Histogram clock_lead,               ///< rounds by which a worker was ahead of the slowest when it pulled
+      version_staleness;              ///< updates between the pull for a gradient and its application
+  std::vector<double> wait_seconds;   ///< of each worker, for other workers, a server, or a neighbour
+  std::uint64_t gradients = 0,        ///< computed
+      messages = 0,                   ///< pulls, pushes and exchanges with a neighbour
+      bytes_pushed = 0,               ///< sent
+      bytes_pulled = 0;               ///< received
+  std::uint64_t bytes_replicated = 0, ///< sent by servers to replicas
+      bytes_overlapped = 0,           ///< of a compressed all-reduce: sent before the backward pass had ended
+      dropped_gradients = 0,          ///< pushes that came too late for their round
+      evictions = 0;                  ///< times that a silent worker has left the clock set
 
   /// Adds those of another rank or run with the same number of workers.
   void add(const Measurements& other);

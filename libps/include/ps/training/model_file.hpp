@@ -1,5 +1,5 @@
 // A trained model as an HDF5 file: a dataset for each tensor, by its name and in its shape; what is needed to make the
-// model again, and how it was trained, as attributes of the file.
+// model again, and how it was trained, as attributes of the file. Its user block holds a CRC-32 of all other bytes.
 #pragma once
 
 #include <map>

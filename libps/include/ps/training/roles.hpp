@@ -28,6 +28,10 @@ class Roles {
   /// What the word after --servers means: a number, or `all`. Local.
   [[nodiscard]] static Roles parse(const std::string& servers, int ranks, std::size_t workers);
 
+  /// The same workers on the survivors of the ranks `lost`. Other ranks become servers where fewer than `least_servers`
+  /// are left; if that leaves none for workers, every rank is both. Local.
+  [[nodiscard]] Roles without(const std::vector<int>& lost, std::size_t least_servers) const;
+
   /// Workers on all ranks together. Local.
   [[nodiscard]] std::size_t workers() const noexcept { return placement_.parameters(); }
   /// The rank that carries a worker. Local.

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/checkpoint/partner_memory.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/mpi/communicator.hpp"
 
@@ -15,10 +16,13 @@ namespace ps {
 
 /// Where and how often checkpoints are written.
 struct CheckpointOptions {
-  std::string directory;   ///< made if it does not exist
+  std::string directory;   ///< made if it does not exist; empty: none on disk
   std::uint64_t every = 0; ///< gradients of each worker; 0: only when the run is asked to stop
   int keep = 2;            ///< newest checkpoints that are kept; 0: all
   bool resume = false;     ///< continue from the newest checkpoint in the directory
+  bool memory = false;     ///< keep them in the memory of each rank and of its partner
+  bool required = false;   ///< one that cannot be written ends the run; else that is a warning
+  bool elastic = false;    ///< resume with another number of workers, or another learning rate
 };
 
 /// Writes and restores the checkpoints of one training run.
@@ -28,14 +32,18 @@ class TrainingCheckpoints {
   TrainingCheckpoints(CheckpointOptions options, nlohmann::json identity);
 
   /// Before anything else: InputError on all ranks if the directory cannot be used, or holds another run's checkpoints
-  /// and --resume was not given. Makes the directory, and removes what an interrupted write has left. Collective.
-  void prepare(const core::Communicator& comm) const;
+  /// and --resume was not given. Makes the directory, and removes what an interrupted write has left. Does nothing when
+  /// it is called again. Collective.
+  void prepare(const core::Communicator& comm);
   /// The newest whole checkpoint; nothing if there is none or --resume was not given. InputError on all ranks naming
   /// the first option that differs. Collective.
   [[nodiscard]] std::optional<core::checkpoint::Restored> restore(const core::Communicator& comm) const;
-  /// Writes `part` of each rank and rank 0's `meta` as the checkpoint of `step`, and removes old ones. Collective.
-  void save(const core::Communicator& comm, std::uint64_t step, const core::checkpoint::Part& part,
-            nlohmann::json meta);
+  /// After a failure: the newest whole checkpoint in memory, else on disk. Collective.
+  [[nodiscard]] std::optional<core::checkpoint::Restored> restore_after_failure(const core::Communicator& comm);
+  /// Keeps `part` of each rank and `meta` as the checkpoint of `step`, and removes old ones. True if it is on disk now.
+  /// `last`: the run stops after it, so it is required. Collective.
+  bool save(const core::Communicator& comm, std::uint64_t step, const core::checkpoint::Part& part, nlohmann::json meta,
+            bool last = false);
   /// The run is done and its files are in place: leaves DIRECTORY/completed, by which supervise knows. Collective.
   void complete(const core::Communicator& comm) const;
 
@@ -45,9 +53,13 @@ class TrainingCheckpoints {
   [[nodiscard]] const nlohmann::json& written() const noexcept { return written_; }
 
  private:
+  [[nodiscard]] std::optional<core::checkpoint::Restored> read_newest(const core::Communicator& comm) const;
+
   CheckpointOptions options_;
   nlohmann::json identity_;
   core::checkpoint::Store store_;
+  core::checkpoint::PartnerMemory copies_;
+  bool prepared_ = false;
   nlohmann::json written_ = nlohmann::json::array();
 };
 

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "core/clock.hpp"
@@ -48,6 +49,8 @@ class TrainingObserver {
   virtual void progress(std::span<const RankProgress> ranks) = 0;
   /// A checkpoint has been written. On every rank.
   virtual void checkpoint(std::uint64_t step, std::uint64_t bytes, double seconds) = 0;
+  /// Ranks have died, and the survivors go on from `step`; `line` describes it. On every rank.
+  virtual void recovered([[maybe_unused]] std::uint64_t step, [[maybe_unused]] const std::string& line) {}
   /// Training is over; the whole curve. On every rank.
   virtual void trained(const std::vector<LossPoint>& curve) = 0;
 };
@@ -69,6 +72,8 @@ class ProgressBoard {
   }
   /// Writes this rank's progress to the window at once; rank 0 also passes that of all ranks to the observer.
   void post_and_tell();
+  /// The same, but returns only when rank 0 has it.
+  void post_last();
 
  private:
   static constexpr double kBetweenPosts = 0.2;

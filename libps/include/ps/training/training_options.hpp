@@ -26,6 +26,22 @@ struct PaceOptions {
   bool by_computing = false;
 };
 
+/// Checks against silent data corruption (ps/integrity/gradient_checks.hpp).
+struct VerifyOptions {
+  bool checksum = false;             ///< of every gradient, from its sender to the rank that uses it
+  bool norm = false;                 ///< a gradient of an unusual norm is computed again
+  std::uint64_t recompute_every = 0; ///< steps between two that another rank computes again; 0: none
+};
+
+/// A bit of a gradient that is flipped on purpose, once.
+struct BitFlip {
+  std::size_t worker = 0;               ///< whose gradient
+  std::uint64_t step = 0;               ///< which gradient, from 0
+  bool on_wire = true;                  ///< in its message, after the checksum; else as soon as it has been computed
+  std::optional<std::size_t> element{}; ///< nothing: at random
+  std::optional<std::size_t> bit{};     ///< 0 is the lowest of the mantissa; nothing: the highest of the exponent
+};
+
 /// Options of a training run, the same on all ranks.
 struct TrainingOptions {
   std::string strategy = "sync"; ///< one of strategies()
@@ -43,12 +59,28 @@ struct TrainingOptions {
   std::optional<double> rho;     ///< easgd: nothing for 0.9 / (W · learning rate), the paper's
   std::string topology = "ring"; ///< gossip: ring, torus, complete, or a file of edges
 
-  PaceOptions pace; ///< slows workers down on purpose
+  std::size_t replicas = 0;  ///< copies of each shard on other servers, as far as there are so many
+  std::size_t backups = 0;   ///< sync, local: workers that a round does not wait for
+  std::string coding;        ///< sync: repetition or cyclic; empty: none. Needs Dataset::coded_shares
+  std::size_t tolerated = 1; ///< with `coding`: workers that a round does not wait for
+  double evict_after = 0;    ///< sync, local, ssp: seconds after which a silent worker is not waited for; 0: never
+
+  std::string compression = "none"; ///< of gradients: one of compressors(), as `name` or `name:number`
+  bool error_feedback = true;       ///< what compression has lost goes into the next gradient
+  VerifyOptions verify;             ///< checks of gradients
+
+  PaceOptions pace;           ///< slows workers down on purpose
+  std::vector<BitFlip> flips; ///< corrupts gradients on purpose
 
   std::optional<double> target_loss; ///< stop when the monitored loss is not greater
   std::uint64_t loss_every = 0;      ///< versions between two looks at the loss; 0: at most a twentieth of the time
   bool progress = false;             ///< the rank that looks at the loss reports how far it is, by core/run/status.hpp
   TrainingObserver* observer = nullptr; ///< watches live, on all ranks or none; must outlive the run
+
+  /// True if gradients lose information on their way. Local.
+  [[nodiscard]] bool compresses() const noexcept { return compression != "none"; }
+  /// True if the others may go on without a worker, which then skips rounds. Local.
+  [[nodiscard]] bool passes_stragglers() const noexcept { return backups > 0 || !coding.empty() || evict_after > 0; }
 };
 
 } // namespace ps

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "ps/data/examples.hpp"
+#include "ps/integrity/gradient_checks.hpp"
 #include "ps/models/model.hpp"
 #include "ps/training/training_options.hpp"
 
@@ -81,13 +82,15 @@ class Pace {
 template <class T>
 class Worker {
  public:
-  /// `share` must outlive the worker.
-  Worker(std::size_t number, const Examples<T>& share, const TrainingOptions& options, double weight = 1)
+  /// `share` and `checks`, which may be null, must outlive the worker.
+  Worker(std::size_t number, const Examples<T>& share, const TrainingOptions& options, double weight = 1,
+         GradientChecks<T>* checks = nullptr)
       : number_(number),
         share_(&share),
         weight_(static_cast<T>(weight)),
         schedule_(share.rows, options.batch, options.seed, number),
-        pace_(options.pace, number) {}
+        pace_(options.pace, number),
+        checks_(checks) {}
 
   /// From 0, over all ranks.
   [[nodiscard]] std::size_t number() const noexcept { return number_; }
@@ -99,25 +102,32 @@ class Worker {
   [[nodiscard]] T weight() const noexcept { return weight_; }
 
   /// The rows for gradient `step`, valid until the next call.
-  [[nodiscard]] Batch<T> batch(std::uint64_t step) { return builder_.gather(*share_, schedule_.rows_of(step)); }
+  [[nodiscard]] Batch<T> batch(std::uint64_t step) {
+    step_ = step;
+    return builder_.gather(*share_, schedule_.rows_of(step));
+  }
   /// The gradient of batch `step` at `parameters`, times the weight; returns the batch's loss. `ready` hears of the
   /// last repetition only.
   double gradient(Model<T>& model, std::span<const T> parameters, std::uint64_t step, std::span<T> gradient,
                   const GradientReady& ready = {}) {
     return this->gradient(model, parameters, batch(step), gradient, ready);
   }
-  /// The same for a batch that has been made of this worker's rows.
+  /// The same for a batch that has been made of the last batch().
   double gradient(Model<T>& model, std::span<const T> parameters, const Batch<T>& batch, std::span<T> gradient,
                   const GradientReady& ready = {}) {
     for (std::size_t extra = 1; extra < pace_.repetitions(); ++extra)
       (void)model.loss_and_gradient(parameters, batch, gradient);
-    if (weight_ == T{1}) return model.loss_and_gradient(parameters, batch, gradient, ready);
+    const auto compute = [&](const GradientReady& listener) {
+      return checks_ != nullptr ? checks_->compute(number_, step_, model, parameters, batch, gradient, listener)
+                                : model.loss_and_gradient(parameters, batch, gradient, listener);
+    };
+    if (weight_ == T{1}) return compute(ready);
     std::size_t open = gradient.size(); // the model reports from the back, or not at all
     const auto weigh_from = [&](std::size_t first) {
       for (T& x : gradient.subspan(first, open - first)) x *= weight_;
       open = first;
     };
-    const double loss = model.loss_and_gradient(parameters, batch, gradient, [&](std::size_t first, std::size_t count) {
+    const double loss = compute([&](std::size_t first, std::size_t count) {
       weigh_from(first);
       if (ready) ready(first, count);
     });
@@ -132,6 +142,8 @@ class Worker {
   BatchSchedule schedule_;
   BatchBuilder<T> builder_;
   Pace pace_;
+  GradientChecks<T>* checks_;
+  std::uint64_t step_ = 0; // of the last batch
 };
 
 } // namespace ps

@@ -1,0 +1,65 @@
+// The way of a gradient from a worker to the servers that apply it: mailboxes, and before them a codec where the options
+// ask for compression or checksums. A server gets the blocks that overlap its shard.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "compression/gradient_codec.hpp"
+#include "consistency/exchange.hpp"
+#include "ps/table/mailboxes.hpp"
+
+namespace ps {
+
+/// Construction and destruction are collective, all else is local.
+template <class T>
+class GradientChannel {
+ public:
+  using Letter = Mailboxes<std::uint8_t>::Letter;
+
+  /// `shard`: the one that this rank holds, if it is a server.
+  GradientChannel(const TrainingSite<T>& site, std::size_t shard);
+
+  /// As Mailboxes::deposit(); counted as a message.
+  void send(const Runner<T>& runner, std::span<const T> gradient, std::int64_t version_read);
+  /// As Mailboxes::is_free().
+  [[nodiscard]] bool is_free(const Runner<T>& runner) { return mailboxes_.is_free(runner.worker->number()); }
+
+  /// As Mailboxes::full().
+  [[nodiscard]] std::vector<Letter> full() { return mailboxes_.full(); }
+  /// This server's part of the gradient; valid until release().
+  [[nodiscard]] std::span<const T> open(const Letter& letter);
+  /// As Mailboxes::release().
+  void release(std::size_t worker) { mailboxes_.release(worker); }
+
+  /// Null where gradients travel as they are.
+  [[nodiscard]] GradientCodec<T>* codec() noexcept { return codec_.get(); }
+
+ private:
+  using Block = typename GradientCodec<T>::Block;
+  /// What one server gets of a message.
+  struct Piece {
+    std::size_t offset = 0, bytes = 0;
+    std::span<const Block> blocks{};
+  };
+
+  [[nodiscard]] std::vector<Piece> cut_message() const;
+
+  TrainingSite<T> site_;
+  ShardMap shards_;
+  std::size_t shard_;
+  std::unique_ptr<GradientCodec<T>> codec_;
+  std::vector<Piece> pieces_; // by server
+  std::size_t slot_bytes_;
+  Mailboxes<std::uint8_t> mailboxes_;
+  std::vector<std::byte> message_;
+  std::vector<std::vector<T>> decoded_; // by worker
+};
+
+extern template class GradientChannel<float>;
+extern template class GradientChannel<double>;
+
+} // namespace ps

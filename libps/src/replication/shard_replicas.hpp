@@ -1,0 +1,62 @@
+// Copies of each shard on the next R servers: primary-backup replication (Li et al., "Scaling distributed machine
+// learning with the parameter server", OSDI 2014, section 4.4), direct instead of along a chain, so that an update waits
+// for one round trip and a replica's processor does nothing.
+//
+//   server:  applies a gradient;  puts its shard to all replicas;  flushes;  releases the worker's mailbox
+//
+// The release is the acknowledgement. So an acknowledged push is in the memory of R + 1 ranks.
+//
+// A copy holds the values, the state of the update rule, and for each worker the rounds that are in it. Two slots are
+// written in turn, because a server may die while it writes one, and because synchronous servers may be one update
+// apart when they are interrupted. For that reason a server keeps two copies of its own shard too.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "core/mpi/window.hpp"
+#include "ps/consistency/strategy.hpp"
+#include "ps/replication/surviving_state.hpp"
+
+namespace ps {
+
+/// Construction and destruction are collective, all else is local.
+template <class T>
+class ShardReplicas {
+ public:
+  /// For this rank's shard, number `index`, with its `values` and `rule` (may be null), which must outlive this.
+  ShardReplicas(const TrainingSite<T>& site, std::size_t index, std::span<const T> values, UpdateRule<T>* rule);
+
+  /// On a server: the shard as it is becomes the first version. `rounds` of each worker are in it.
+  void begin(std::span<const std::uint64_t> rounds);
+  /// A further round of this worker is in the shard.
+  void count_round(std::size_t worker) { ++rounds_[worker]; }
+  /// The shard as it is becomes the next version. Returns when all replicas have it.
+  void commit();
+
+  /// All whole copies that this rank holds. Does not communicate.
+  [[nodiscard]] std::vector<SurvivingShard> copies() const;
+
+ private:
+  [[nodiscard]] std::size_t offset_of(std::size_t distance, std::uint64_t version) const noexcept {
+    return (2 * distance + version % 2) * slot_bytes_;
+  }
+
+  TrainingSite<T> site_;
+  ShardMap shards_;
+  std::size_t index_, holders_; // holders of a shard: its server and the replicas
+  std::span<const T> values_;
+  UpdateRule<T>* rule_;
+  std::vector<typename UpdateRule<T>::State> states_;
+  std::vector<std::uint64_t> rounds_; // by worker
+  std::uint64_t version_ = 0;
+  std::size_t slot_bytes_;
+  core::Window<std::uint8_t> window_; // two slots for this rank's shard, two for the one before it, and so on
+};
+
+extern template class ShardReplicas<float>;
+extern template class ShardReplicas<double>;
+
+} // namespace ps

@@ -1,0 +1,78 @@
+#include "ps/replication/surviving_state.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "consistency/state_tables.hpp"
+#include "core/mpi/collectives.hpp"
+
+namespace ps {
+namespace {
+
+constexpr std::uint64_t kUnknownRounds = std::numeric_limits<std::uint64_t>::max();
+
+/// A copy of a shard, as its holder announces it.
+struct Offer {
+  std::uint64_t shard, version;
+  std::int32_t holder;
+  std::uint32_t position; // among the holder's copies
+};
+
+/// The newest copy of each shard that has one, by shard; in lockstep, of the newest version that all shards have.
+std::map<std::uint64_t, Offer> choose_copies(const core::Communicator& comm, const SurvivingState& mine) {
+  std::vector<Offer> offers;
+  for (std::uint32_t i = 0; i < mine.shards.size(); ++i)
+    offers.push_back({mine.shards[i].index, mine.shards[i].version, comm.rank(), i});
+  offers = core::all_gather_varying<Offer>(comm, offers);
+  std::ranges::stable_sort(offers, std::greater(), &Offer::version);
+  std::map<std::uint64_t, Offer> chosen;
+  for (const Offer& offer : offers) {
+    if (chosen.size() == mine.shard_count) break;
+    if (mine.in_lockstep && !chosen.empty() && chosen.begin()->second.version != offer.version) chosen.clear();
+    chosen.try_emplace(offer.shard, offer);
+  }
+  return chosen;
+}
+
+/// Where shards do not count rounds, workers know their own, and the dead are taken to have been the slowest.
+std::vector<std::uint64_t> rounds_known_to_workers(const core::Communicator& comm, const SurvivingState& mine,
+                                                   std::size_t workers) {
+  std::vector<std::uint64_t> rounds(workers, kUnknownRounds);
+  for (const auto& [worker, acknowledged] : mine.acknowledged) rounds[worker] = acknowledged;
+  core::all_reduce(comm, std::span(rounds), core::Reduce::min);
+  const std::uint64_t slowest = std::ranges::min(rounds);
+  std::ranges::replace(rounds, kUnknownRounds, slowest);
+  if (mine.in_lockstep) std::ranges::fill(rounds, std::ranges::max(rounds));
+  return rounds;
+}
+
+} // namespace
+
+std::optional<AssembledState> assemble(const core::Communicator& comm, const SurvivingState& mine,
+                                       std::size_t workers) {
+  if (core::all_reduce_value(comm, mine.usable ? 1 : 0, core::Reduce::min) == 0) return std::nullopt;
+  const std::map<std::uint64_t, Offer> chosen = choose_copies(comm, mine);
+  if (chosen.size() < mine.shard_count) return std::nullopt;
+  AssembledState state{
+      {mine.of_workers}, std::vector<std::uint64_t>(workers), std::vector(workers, kUnknownRounds), mine.rule_steps};
+  for (const auto& [index, offer] : chosen) {
+    if (offer.holder != comm.rank()) continue;
+    const SurvivingShard& shard = mine.shards[offer.position];
+    state.parts.push_back({shard.table});
+    state.rule_steps = std::max(state.rule_steps, shard.rule_steps);
+    for (std::size_t worker = 0; worker < shard.rounds.size(); ++worker) {
+      state.rounds[worker] = std::max(state.rounds[worker], shard.rounds[worker]);
+      state.in_all_shards[worker] = std::min(state.in_all_shards[worker], shard.rounds[worker]);
+    }
+  }
+  state.rule_steps = core::all_reduce_value(comm, state.rule_steps, core::Reduce::max);
+  core::all_reduce(comm, std::span(state.rounds), core::Reduce::max);
+  core::all_reduce(comm, std::span(state.in_all_shards), core::Reduce::min);
+  if (state.in_all_shards.front() == kUnknownRounds)
+    state.rounds = state.in_all_shards = rounds_known_to_workers(comm, mine, workers);
+  if (state.rounds.front() == kUnknownRounds) return std::nullopt;
+  if (mine.has_worker_copies && !fit_worker_copies(comm, state.parts, workers)) return std::nullopt;
+  return state;
+}
+
+} // namespace ps

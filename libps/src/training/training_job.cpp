@@ -1,0 +1,167 @@
+#include "ps/training/training_job.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/checkpoint/store.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/run/fault_spec.hpp"
+#include "core/run/log.hpp"
+#include "core/run/option_name.hpp"
+#include "ps/error.hpp"
+
+namespace ps {
+namespace {
+
+BitFlip parse_flip(std::string_view spec) {
+  const core::FaultSpec items(spec, {"bitflip", "worker", "step", "where", "element", "bit"},
+                              "bitflip,worker=W,step=S[,where=wire|compute][,element=E][,bit=B]");
+  (void)items.choice("bitflip", {""});
+  if (!items.has("worker")) items.refuse("worker=W is missing");
+  if (!items.has("step")) items.refuse("step=S is missing");
+  BitFlip flip{items.number("worker"), items.number("step"), items.choice("where", {"wire", "compute"}) == 0};
+  if (items.has("element")) flip.element = items.number("element");
+  if (items.has("bit")) flip.bit = items.number("bit");
+  return flip;
+}
+
+} // namespace
+
+std::variant<RankFault, BitFlip> parse_fault(std::string_view spec) {
+  if (spec.starts_with("bitflip")) return parse_flip(spec);
+  const core::FaultSpec items(spec, {"rank", "step", "signal", "where", "write"},
+                              "rank=R,step=S[,signal=KILL] or bitflip,worker=W,step=S");
+  const RankFault fault{items.rank(), items.number("step"), items.signal(),
+                        items.choice("where", {"compute", "recovery"}) == 1, items.number("write")};
+  if (items.has("write")) {
+    if (fault.failing_write == 0) items.refuse("writes are counted from 1");
+    if (items.has("signal") || items.has("where") || items.has("step")) items.refuse("write=N goes with rank=R alone");
+  } else if (items.has("step") == fault.in_recovery) {
+    items.refuse("give either step=S or where=recovery");
+  }
+  return fault;
+}
+
+TrainingJob::TrainingJob(core::Session& session, Roles roles, TrainingJobOptions options)
+    : session_(session), roles_(std::move(roles)), options_(std::move(options)), launched_(session.world().size()) {
+  for (const RankFault& fault : std::exchange(options_.faults, {})) {
+    if (fault.rank >= launched_)
+      throw core::InputError(
+          fmt::format("{} rank={}: the job has ranks 0 to {}", core::option_name("inject"), fault.rank, launched_ - 1));
+    if (fault.rank != session.first_rank()) continue;
+    if (fault.failing_write != 0)
+      core::checkpoint::fail_write_after(fault.failing_write);
+    else
+      options_.faults.push_back(fault);
+  }
+  if (options_.silence_limit > 0)
+    watchdog_ =
+        std::make_unique<core::Watchdog>(options_.silence_limit, fmt::format("rank {}", session.first_rank()), "step");
+}
+
+void TrainingJob::run(const std::function<void(const core::Communicator&, const Roles&)>& attempt) {
+  session_.until_completed(
+      [&] {
+        const core::Communicator& world = session_.world();
+        if (current_) {
+          current_->step = core::all_reduce_value(world, current_->step, core::Reduce::max);
+          current_->detect_seconds = core::all_reduce_value(world, current_->detect_seconds, core::Reduce::min);
+        }
+        attempt(world, roles_);
+      },
+      [this](const core::RankFailure& failure) { survive(failure); });
+  for (const RankFault& fault : options_.faults) // a drill in which nothing has failed must not seem passed
+    core::log_warning(fmt::format("warning: {}: the job ended without {} on rank {}, so nothing was injected there",
+                                  core::option_name("inject"),
+                                  fault.in_recovery ? "a recovery" : fmt::format("step {}", fault.step), fault.rank));
+}
+
+void TrainingJob::survive(const core::RankFailure& failure) {
+  if (!options_.survive) {
+    PsError error(
+        fmt::format("rank {} died; the job ends, as it was told to", fmt::join(failure.launcher_ranks, " and rank ")));
+    error.set_rank(failure.launcher_ranks.front()); // all survivors know
+    throw error;
+  }
+  roles_ = roles_.without(failure.ranks, options_.least_servers);
+  if (!current_) { // else training has not gone on yet, and this is the same recovery
+    current_ = Recovery{.ranks_before = failure.ranks_before, .step = step_, .detect_seconds = since_step_.seconds()};
+    since_failure_.lap();
+  }
+  current_->lost.insert(current_->lost.end(), failure.launcher_ranks.begin(), failure.launcher_ranks.end());
+}
+
+void TrainingJob::reach(std::uint64_t step) {
+  step_ = step;
+  since_step_.lap();
+  strike(false);
+}
+
+void TrainingJob::restoring() {
+  strike(true);
+}
+
+void TrainingJob::strike(bool in_recovery) {
+  const auto due = std::ranges::find_if(
+      options_.faults, [&](const RankFault& fault) { return fault.in_recovery == in_recovery && fault.step <= step_; });
+  if (due == options_.faults.end()) return;
+  const int signal = due->signal;
+  options_.faults.erase(due);
+  (void)std::raise(signal);
+}
+
+/// A death during a recovery may leave some ranks with the new state. Then none has gone on, and all have the old one.
+const InterruptedRun* TrainingJob::interrupted_run() const {
+  std::vector<int> all_have(static_cast<std::size_t>(launched_) + 1);
+  for (const auto& [ranks, run] : kept_) all_have[static_cast<std::size_t>(ranks)] = 1;
+  core::all_reduce(session_.world(), std::span(all_have), core::Reduce::min);
+  for (const auto& [ranks, run] : kept_)
+    if (all_have[static_cast<std::size_t>(ranks)] != 0) return &run;
+  return nullptr;
+}
+
+std::string TrainingJob::recovered(StateSource source, std::uint64_t restored_from, std::uint64_t updates_lost) {
+  kept_.clear();
+  Recovery& r = done_.emplace_back(*std::exchange(current_, std::nullopt));
+  r.ranks_after = session_.world().size();
+  r.source = source;
+  r.restored_from = restored_from;
+  r.step = std::max(r.step, restored_from);
+  r.updates_lost = updates_lost;
+  r.restore_seconds = since_failure_.seconds();
+  const std::array<std::string, 3> sources{"the start", fmt::format("the checkpoint of step {}", restored_from),
+                                           fmt::format("the surviving state of step {}", restored_from)};
+  std::string line = fmt::format(
+      "recovery: {} {} of {} died in step {}; {} {} on from {}, {} acknowledged update{} lost (noticed after {:.3f} s, "
+      "restored in {:.3f} s)",
+      r.lost.size() == 1 ? "rank" : "ranks", fmt::join(r.lost, ", "), launched_, r.step, r.ranks_after,
+      r.ranks_after == 1 ? "goes" : "go", sources[static_cast<std::size_t>(source)], updates_lost,
+      updates_lost == 1 ? "" : "s", r.detect_seconds, r.restore_seconds);
+  core::log_info(line);
+  return line;
+}
+
+nlohmann::json TrainingJob::recoveries() const {
+  constexpr std::array kSources{"start", "checkpoint", "survivors"};
+  nlohmann::json list = nlohmann::json::array();
+  for (const Recovery& r : done_) {
+    list.push_back(
+        {{"lost", r.lost},
+         {"step", r.step},
+         {"source", kSources[static_cast<std::size_t>(r.source)]},
+         {"restored_from", r.source == StateSource::start ? nlohmann::json() : nlohmann::json(r.restored_from)},
+         {"ranks_before", r.ranks_before},
+         {"ranks_after", r.ranks_after},
+         {"detect_seconds", r.detect_seconds},
+         {"restore_seconds", r.restore_seconds},
+         {"recomputed_steps", r.step - r.restored_from},
+         {"acknowledged_updates_lost", r.updates_lost}});
+  }
+  return list;
+}
+
+} // namespace ps
