@@ -50,9 +50,8 @@ bool MpiError::is_process_failure() const noexcept {
 void check_mpi(int mpi_code, const char* call) {
   if (mpi_code == MPI_SUCCESS) [[likely]]
     return;
-  const MpiError error(call, mpi_code);
-  if (error.is_process_failure()) detail::revoke_all();
-  throw error;
+  detail::revoke_all(); // whatever the class: Open MPI 5.0.7 reports some deaths as MPI_ERR_OTHER
+  throw MpiError(call, mpi_code);
 }
 
 } // namespace core

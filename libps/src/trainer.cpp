@@ -127,7 +127,7 @@ Trainer<T>::~Trainer() {
   if (job_ == nullptr || !has_state_ || !core::survives_failures()) return;
   SurvivingState state = strategy_->surviving_state();
   state.usable = state.usable && !checks_.has_finding();
-  job_->keep({std::move(state), measured_, monitor_.seconds(), monitor_.curve()});
+  job_->keep({std::move(state), measured_, monitor_.seconds(), monitor_.curve(), corruptions_, resumed_from_});
 }
 
 template <class T>
@@ -165,12 +165,17 @@ template <class T>
 void Trainer<T>::recover() {
   const InterruptedRun* const interrupted = job_->interrupted_run();
   std::optional<StartingPoint> point;
-  if (interrupted != nullptr) point = from_survivors(*comm_, *interrupted, options_, roles_->workers());
+  if (interrupted != nullptr) {
+    point = from_survivors(*comm_, *interrupted, options_, roles_->workers());
+    corruptions_ = interrupted->corruptions;
+    resumed_from_ = interrupted->resumed_from;
+  }
   if (!point) point = last_checkpoint(true);
   const std::uint64_t lost = interrupted != nullptr ? updates_lost(*comm_, *interrupted, *point) : 0;
   const StateSource source = point->source;
   begin_at(std::move(*point));
   const std::uint64_t step = std::min(rounds_ * steps_per_round_, options_.gradients);
+  checks_.drop_flips_before(step);
   const std::string line = job_->recovered(source, step, lost);
   if (!board_) return;
   options_.observer->begin(monitor_.curve(), std::nullopt);
@@ -185,8 +190,8 @@ void Trainer<T>::roll_back() {
     error.set_rank(0); // all ranks know
     throw error;
   }
-  make_strategy_anew();
   checks_.forget_finding();
+  make_strategy_anew();
   begin_at(last_checkpoint(true));
   if (comm_->rank() != 0) return;
   core::log_warning(fmt::format("warning: corrupted data, found by {}; going back to step {}", corruptions_.back(),
@@ -211,7 +216,7 @@ void Trainer<T>::begin_at(StartingPoint point) {
   monitor_.start(seconds_before_);
   has_state_ = true;
   core::quiet_barrier(*comm_);
-  monitor_.start(seconds_before_);
+  monitor_.start(seconds_before_); // again: the wait is no training
   if (board_) board_->begin(rounds_ * steps_per_round_);
 }
 

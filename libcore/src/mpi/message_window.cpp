@@ -177,7 +177,7 @@ void MessageWindow::flush(int first, int end, bool remotely) {
   server_->serve(); // also for a rank that polls its own memory
   for (int target = first; target < end; ++target) {
     for (auto& replies = targets_[static_cast<std::size_t>(target)].replies; !replies.empty(); replies.pop_front()) {
-      wait_serving_windows(replies.front().received);
+      wait_serving_windows([&] { return replies.front().received.test(); });
       const std::byte* next = replies.front().bytes.data();
       for (const std::span<std::byte> destination : replies.front().destinations) {
         std::memcpy(destination.data(), next, destination.size());
@@ -220,9 +220,9 @@ bool serve_windows() {
   return !window_servers.empty();
 }
 
-void wait_serving_windows(Request& request) {
+void wait_serving_windows(const std::function<bool()>& done) {
   Backoff backoff = window_servers.empty() ? Backoff() : Backoff(kLongestServingPause);
-  while (!request.test()) {
+  while (!done()) {
     const std::uint64_t before = requests_served;
     serve_windows();
     if (requests_served == before)

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <span>
 #include <vector>
@@ -76,8 +77,8 @@ class MessageWindow {
 
 /// Executes the requests that have arrived. False if this process has no such windows. Local.
 bool serve_windows();
-/// Waits for `request`, sleeping more than polling, and serves meanwhile. Local.
-void wait_serving_windows(Request& request);
+/// Waits until done(), sleeping more than polling, and serves meanwhile. Local.
+void wait_serving_windows(const std::function<bool()>& done);
 /// Before a call that blocks inside MPI, where no request is served. Does nothing if `comm` has no such windows.
 /// Collective.
 void serve_windows_until_all_arrive(const Communicator& comm);

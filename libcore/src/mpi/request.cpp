@@ -10,7 +10,7 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
-#include "core/mpi/collectives.hpp"
+#include "core/mpi/nonblocking_barrier.hpp"
 #include "mpi/message_window.hpp"
 
 namespace core {
@@ -104,8 +104,8 @@ std::optional<Arrival> detail::probe(const Communicator& comm, int tag, MPI_Data
 }
 
 void quiet_barrier(const Communicator& comm) {
-  Request barrier = start_barrier(comm);
-  detail::wait_serving_windows(barrier);
+  NonblockingBarrier barrier(comm);
+  detail::wait_serving_windows([&] { return barrier.test(); });
 }
 
 } // namespace core

@@ -1,10 +1,10 @@
 #include "core/run/session.hpp"
 
-#include <exception>
 #include <numeric>
 #include <utility>
 
 #include "core/error.hpp"
+#include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 
 namespace core {
@@ -12,7 +12,7 @@ namespace {
 
 // What ranks tell each other at the end of an attempt; the AND over all of them counts.
 constexpr int kCompleted = 1;
-constexpr int kSawNoDeath = 2;
+constexpr int kNotInterrupted = 2;
 
 } // namespace
 
@@ -31,31 +31,32 @@ void Session::until_completed(const std::function<void()>& attempt,
   completed_ = false;
   if (!survives_failures()) return attempt();
   for (;;) {
-    int flags = kSawNoDeath;
-    std::exception_ptr error;
+    int flags = kNotInterrupted;
+    std::optional<LocalFailure> error; // unless it only reports the failure of another rank
     try {
       attempt();
       flags |= kCompleted;
-    } catch (const Error& failure) {
-      if (!detail::is_revoked_on_failure(world()))
-        flags = 0; // a call has reported a death, whatever error has become of it
-      else if (!failure.rank())
-        throw; // this rank's alone: the driver ends the job
-      error = std::current_exception();
+    } catch (const MpiError& failure) {
+      flags = 0;
+      if (!failure.is_process_failure()) error = describe_current_exception();
+    } catch (...) {
+      error = describe_current_exception();
+      if (!error->rank) flags = 0; // this rank's alone, so others may be waiting for it
     }
+    if (flags == 0) detail::revoke_all();
     flags = agree_flags(world(), flags);
     if ((flags & kCompleted) != 0) {
       completed_ = true;
       return;
     }
-    if ((flags & kSawNoDeath) == 0) {
+    if ((flags & kNotInterrupted) == 0) {
       const RankFailure failure = shrink_world();
       if (!failure.ranks.empty()) {
         lost(failure);
         continue;
       }
     }
-    if (error) std::rethrow_exception(error);
+    agree_on_failure(world(), error);
     throw Error("another rank failed");
   }
 }

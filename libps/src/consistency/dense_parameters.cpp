@@ -73,7 +73,7 @@ bool DenseParameters<T>::apply_pushes(RunStatus& status) {
   for (const auto& letter : letters) {
     apply(channel_->open(letter));
     if (replicas_) {
-      replicas_->count_round(letter.worker);
+      replicas_->note_round(letter.worker, channel_->round_of(letter));
       replicas_->commit();
     }
     // The first server counts for all, and before the worker can know that its gradient has been applied.
@@ -84,10 +84,10 @@ bool DenseParameters<T>::apply_pushes(RunStatus& status) {
 }
 
 template <class T>
-void DenseParameters<T>::apply_round(std::span<const T> gradient) {
+void DenseParameters<T>::apply_round(std::uint64_t round, std::span<const T> gradient) {
   apply(gradient);
   if (!replicas_) return;
-  for (std::size_t worker = 0; worker < site_.roles.workers(); ++worker) replicas_->count_round(worker);
+  for (std::size_t worker = 0; worker < site_.roles.workers(); ++worker) replicas_->note_round(worker, round);
   replicas_->commit();
 }
 

@@ -50,7 +50,7 @@ class DenseParameters {
   /// Parameters that this server has; 0 on other ranks.
   [[nodiscard]] std::size_t shard_size() const noexcept { return table_.shard().size(); }
   /// On a server: applies its part of the round's gradient to its shard. Returns when the replicas have that too.
-  void apply_round(std::span<const T> gradient);
+  void apply_round(std::uint64_t round, std::span<const T> gradient);
 
   /// All parameters, not counted.
   void read(std::span<T> parameters) { table_.pull(0, parameters); }

@@ -83,9 +83,10 @@ class ElasticExchange final : public Exchange<T> {
   }
   void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t rule_steps,
                std::span<const std::uint64_t> rounds) override {
-    take_workers<T>(site_.comm, parts, site_.roles, copies_);
     for (const auto& rule : rules_) rule->set_steps(rule_steps);
     centre_.restore(parts, rule_steps, rounds);
+    if (has_worker_copies(site_.comm, parts)) return take_workers<T>(site_.comm, parts, site_.roles, copies_);
+    for (const CopyOfWorker<T>& copy : copies_) centre_.read(copy.parameters); // all workers have died
   }
   [[nodiscard]] SurvivingState surviving_state() override {
     SurvivingState state = centre_.surviving_state();

@@ -1,6 +1,7 @@
 #include "consistency/gradient_channel.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 namespace ps {
 
@@ -11,7 +12,7 @@ GradientChannel<T>::GradientChannel(const TrainingSite<T>& site, std::size_t sha
       shard_(shard),
       codec_(encodes_gradients(site.options) ? std::make_unique<GradientCodec<T>>(site) : nullptr),
       pieces_(cut_message()),
-      slot_bytes_(std::ranges::max(pieces_, {}, &Piece::bytes).bytes),
+      slot_bytes_(kRoundBytes + std::ranges::max(pieces_, {}, &Piece::bytes).bytes),
       mailboxes_(site.comm, slot_bytes_ * pieces_.size(), site.roles.servers(), site.roles.workers()),
       decoded_(site.roles.workers()) {}
 
@@ -45,6 +46,8 @@ void GradientChannel<T>::send(const Runner<T>& runner, std::span<const T> gradie
   for (std::size_t server = 0; server < pieces_.size(); ++server) {
     const Piece& piece = pieces_[server];
     mailboxes_.start_deposit(runner.worker->number(), server * slot_bytes_,
+                             {reinterpret_cast<const std::uint8_t*>(&runner.round), kRoundBytes});
+    mailboxes_.start_deposit(runner.worker->number(), server * slot_bytes_ + kRoundBytes,
                              {static_cast<const std::uint8_t*>(message) + piece.offset, piece.bytes});
     site_.measured.bytes_pushed += piece.bytes;
   }
@@ -56,15 +59,23 @@ template <class T>
 std::span<const T> GradientChannel<T>::open(const Letter& letter) {
   const Piece& piece = pieces_[shard_];
   if (piece.bytes == 0) return {};
-  if (!codec_) return {reinterpret_cast<const T*>(letter.gradient.data()), shards_.length(shard_)};
+  const std::span<const std::byte> message = std::as_bytes(letter.gradient).subspan(kRoundBytes);
+  if (!codec_) return {reinterpret_cast<const T*>(message.data()), shards_.length(shard_)};
   const std::size_t first = piece.blocks.front().first;
   std::vector<T>& values = decoded_[letter.worker];
   values.resize(piece.blocks.back().first + piece.blocks.back().count - first);
   for (const Block& block : piece.blocks) {
-    codec_->decode(block, std::as_bytes(letter.gradient).subspan(block.offset - piece.offset, block.bytes),
-                   letter.worker, std::span(values).subspan(block.first - first, block.count));
+    codec_->decode(block, message.subspan(block.offset - piece.offset, block.bytes), letter.worker,
+                   std::span(values).subspan(block.first - first, block.count));
   }
   return std::span(values).subspan(shards_.begin(shard_) - first, shards_.length(shard_));
+}
+
+template <class T>
+std::uint64_t GradientChannel<T>::round_of(const Letter& letter) {
+  std::uint64_t round = 0;
+  std::memcpy(&round, letter.gradient.data(), kRoundBytes);
+  return round;
 }
 
 template class GradientChannel<float>;

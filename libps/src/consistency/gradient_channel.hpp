@@ -1,5 +1,6 @@
 // The way of a gradient from a worker to the servers that apply it: mailboxes, and before them a codec where the options
-// ask for compression or checksums. A server gets the blocks that overlap its shard.
+// ask for compression or checksums. A server gets the number of the round, and the blocks
+// that overlap its shard.
 #pragma once
 
 #include <cstddef>
@@ -32,6 +33,8 @@ class GradientChannel {
   [[nodiscard]] std::vector<Letter> full() { return mailboxes_.full(); }
   /// This server's part of the gradient; valid until release().
   [[nodiscard]] std::span<const T> open(const Letter& letter);
+  /// The round of its worker.
+  [[nodiscard]] static std::uint64_t round_of(const Letter& letter);
   /// As Mailboxes::release().
   void release(std::size_t worker) { mailboxes_.release(worker); }
 
@@ -40,6 +43,7 @@ class GradientChannel {
 
  private:
   using Block = typename GradientCodec<T>::Block;
+  static constexpr std::size_t kRoundBytes = sizeof(std::uint64_t);
   /// What one server gets of a message.
   struct Piece {
     std::size_t offset = 0, bytes = 0;

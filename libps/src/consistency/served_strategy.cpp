@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/request.hpp"
 #include "core/threads/waiting.hpp"
 #include "ps/training/training_job.hpp"
@@ -40,10 +41,10 @@ void ServedStrategy<T>::train(std::uint64_t rounds, StopAsked stop_asked) {
     runner.waiting_since.lap();
   }
   core::Backoff backoff(exchange_->longest_pause());
-  core::Request meeting;
+  std::optional<core::NonblockingBarrier> meeting;
   Evictor evictor(site_.options.evict_after);
   const bool evicts = site_.options.evict_after > 0 && site_.is_first_server();
-  for (bool meeting_begun = false;;) {
+  for (;;) {
     const std::uint64_t served = core::window_requests_served();
     site_.pulse();
     if (evicts) status_.set_evicted(evictor.look(clocks_, site_.measured));
@@ -56,11 +57,8 @@ void ServedStrategy<T>::train(std::uint64_t rounds, StopAsked stop_asked) {
       stop_requested_ = true;
       stop_soon();
     }
-    if (!meeting_begun && all_parked()) {
-      meeting = core::start_barrier(site_.comm);
-      meeting_begun = true;
-    }
-    if (meeting_begun && meeting.test()) break;
+    if (!meeting && all_parked()) meeting.emplace(site_.comm);
+    if (meeting && meeting->test()) break;
     // Neither a worker's pause nor the wait of another rank must become longer by this rank's pause.
     if (moved || wakes_soon() || core::window_requests_served() != served) backoff.reset();
     if (!moved) backoff.pause();
@@ -171,11 +169,14 @@ void ServedStrategy<T>::compute(Runner<T>& runner) {
 }
 
 /// A clock advances when what its worker has brought has been applied. Before a common update all clocks advance, so
-/// that the smallest of them is never behind the updates: then each advances first.
+/// that the smallest of them is never behind the updates: then each advances first. Not so with eviction, which must
+/// see a worker as late until its gradient has arrived.
 template <class T>
 void ServedStrategy<T>::deliver(Runner<T>& runner) {
+  const bool evicts = site_.options.evict_after > 0;
+  if (evicts) exchange_->deliver(runner, status_);
   if (consistency_.has_common_updates()) (void)clocks_.advance(runner.worker->number());
-  exchange_->deliver(runner, status_);
+  if (!evicts) exchange_->deliver(runner, status_);
 }
 
 /// Goes straight on to the next round: a worker pulls right after its own push, not after those of the others on this
@@ -184,7 +185,7 @@ template <class T>
 bool ServedStrategy<T>::finish_round(Runner<T>& runner, std::uint64_t rounds) {
   if (!exchange_->is_delivered(runner)) return false;
   if (!consistency_.has_common_updates()) {
-    ++runner.acknowledged;
+    runner.acknowledged = runner.round + 1;
     (void)clocks_.advance(runner.worker->number());
   }
   stop_waiting(runner);
@@ -312,6 +313,9 @@ void ServedStrategy<T>::restore(std::span<const std::uint64_t> rounds, std::vect
 template <class T>
 SurvivingState ServedStrategy<T>::surviving_state() {
   SurvivingState state = exchange_->surviving_state();
+  for (SurvivingShard& shard : state.shards) { // where servers do not count rounds, the first one has the clocks
+    if (shard.rounds.empty()) shard.rounds.assign(clocks_.at_home().begin(), clocks_.at_home().end());
+  }
   state.in_lockstep = consistency_.has_common_updates();
   for (const Runner<T>& runner : runners_) state.acknowledged[runner.worker->number()] = runner.acknowledged;
   return state;

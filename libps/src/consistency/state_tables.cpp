@@ -109,6 +109,11 @@ Table copy_for(std::uint64_t worker, const Table& copies, std::size_t row) {
 
 } // namespace
 
+bool has_worker_copies(const core::Communicator& comm, std::span<const Part> parts) {
+  const bool here = std::ranges::any_of(parts, [](const Part& part) { return find_table(part, kWorkers) != nullptr; });
+  return core::all_reduce_value(comm, here ? 1 : 0, core::Reduce::max) != 0;
+}
+
 bool fit_worker_copies(const core::Communicator& comm, std::vector<Part>& parts, std::size_t workers) {
   Table copies;
   std::span<const std::uint64_t> mine;

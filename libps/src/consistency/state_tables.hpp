@@ -60,6 +60,9 @@ template <class T>
 void take_workers(const core::Communicator& comm, std::span<const core::checkpoint::Part> parts, const Roles& roles,
                   std::span<const CopyOfWorker<T>> copies);
 
+/// True if any rank has a table of copies. Collective.
+[[nodiscard]] bool has_worker_copies(const core::Communicator& comm, std::span<const core::checkpoint::Part> parts);
+
 /// Leaves in the tables of all ranks one copy for each of `workers`: a worker without one gets that of another, and
 /// those of further workers are removed. False if there is no copy at all. Collective.
 [[nodiscard]] bool fit_worker_copies(const core::Communicator& comm, std::vector<core::checkpoint::Part>& parts,

@@ -82,7 +82,7 @@ class SyncExchange final : public Exchange<T> {
       coded_->decode(chosen, gradients, combined_);
     else
       combine_(gradients, combined_);
-    parameters_.apply_round(combined_);
+    parameters_.apply_round(round, combined_);
     for (const std::size_t worker : chosen) channel_.release(worker);
     if (site_.is_first_server()) site_.measured.version_staleness.add(0, chosen.size());
     (void)status.count_update();
@@ -98,9 +98,11 @@ class SyncExchange final : public Exchange<T> {
     parameters_.restore(parts, rule_steps, rounds);
   }
   [[nodiscard]] SurvivingState surviving_state() override {
+    SurvivingState state = parameters_.surviving_state();
     // The same bits need what the compressors of the dead have remembered.
-    if (channel_.codec() != nullptr && channel_.codec()->has_state()) return {};
-    return parameters_.surviving_state();
+    const bool keeps_bits = !has_local_steps_ && !site_.options.passes_stragglers();
+    if (keeps_bits && channel_.codec() != nullptr && channel_.codec()->has_state()) state.usable = false;
+    return state;
   }
 
  private:

@@ -36,6 +36,7 @@ void ShardReplicas<T>::begin(std::span<const std::uint64_t> rounds) {
 
 template <class T>
 void ShardReplicas<T>::commit() {
+  if (site_.checks.has_finding()) return; // the damage must not outlive the only rank that knows of it
   ++version_;
   const std::uint64_t steps = rule_ != nullptr ? rule_->steps() : 0;
   for (std::size_t distance = 0; distance < holders_; ++distance) {

@@ -1,6 +1,6 @@
 // Copies of each shard on the next R servers: primary-backup replication (Li et al., "Scaling distributed machine
 // learning with the parameter server", OSDI 2014, section 4.4), direct instead of along a chain, so that an update waits
-// for one round trip and a replica's processor does nothing.
+// for one round trip, however many replicas there are.
 //
 //   server:  applies a gradient;  puts its shard to all replicas;  flushes;  releases the worker's mailbox
 //
@@ -31,8 +31,8 @@ class ShardReplicas {
 
   /// On a server: the shard as it is becomes the first version. `rounds` of each worker are in it.
   void begin(std::span<const std::uint64_t> rounds);
-  /// A further round of this worker is in the shard.
-  void count_round(std::size_t worker) { ++rounds_[worker]; }
+  /// This round of a worker is in the shard.
+  void note_round(std::size_t worker, std::uint64_t round) { rounds_[worker] = round + 1; }
   /// The shard as it is becomes the next version. Returns when all replicas have it.
   void commit();
 

@@ -34,18 +34,6 @@ std::map<std::uint64_t, Offer> choose_copies(const core::Communicator& comm, con
   return chosen;
 }
 
-/// Where shards do not count rounds, workers know their own, and the dead are taken to have been the slowest.
-std::vector<std::uint64_t> rounds_known_to_workers(const core::Communicator& comm, const SurvivingState& mine,
-                                                   std::size_t workers) {
-  std::vector<std::uint64_t> rounds(workers, kUnknownRounds);
-  for (const auto& [worker, acknowledged] : mine.acknowledged) rounds[worker] = acknowledged;
-  core::all_reduce(comm, std::span(rounds), core::Reduce::min);
-  const std::uint64_t slowest = std::ranges::min(rounds);
-  std::ranges::replace(rounds, kUnknownRounds, slowest);
-  if (mine.in_lockstep) std::ranges::fill(rounds, std::ranges::max(rounds));
-  return rounds;
-}
-
 } // namespace
 
 std::optional<AssembledState> assemble(const core::Communicator& comm, const SurvivingState& mine,
@@ -68,10 +56,11 @@ std::optional<AssembledState> assemble(const core::Communicator& comm, const Sur
   state.rule_steps = core::all_reduce_value(comm, state.rule_steps, core::Reduce::max);
   core::all_reduce(comm, std::span(state.rounds), core::Reduce::max);
   core::all_reduce(comm, std::span(state.in_all_shards), core::Reduce::min);
-  if (state.in_all_shards.front() == kUnknownRounds)
-    state.rounds = state.in_all_shards = rounds_known_to_workers(comm, mine, workers);
-  if (state.rounds.front() == kUnknownRounds) return std::nullopt;
-  if (mine.has_worker_copies && !fit_worker_copies(comm, state.parts, workers)) return std::nullopt;
+  const bool has_copies = mine.has_worker_copies && fit_worker_copies(comm, state.parts, workers);
+  if (mine.shard_count > 0) return state;
+  if (!has_copies) return std::nullopt;
+  // Workers alone, whose rules make one step a round: all go on with the furthest.
+  state.rounds = state.in_all_shards = std::vector(workers, state.rule_steps);
   return state;
 }
 

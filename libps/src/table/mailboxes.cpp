@@ -17,6 +17,7 @@
 //   put next gradient -> slot
 #include "ps/table/mailboxes.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -88,11 +89,13 @@ void Mailboxes<T>::announce(std::size_t worker, std::int64_t version_read) {
   if (version_read < 0) throw PsError(fmt::format("version {} of a gradient is negative", version_read));
   const std::int64_t word = version_read + 1;
   slots_.flush_all(); // before any word is written: see above
-  for (const int server : servers_) words_.accumulate(one(word), server, worker, core::RmaOperation::replace);
-  for (std::size_t server = 0; server < servers_.size(); ++server) {
-    words_.flush(servers_[server]);
-    unreleased_[worker * servers_.size() + server] = 1;
-  }
+  // The first server last: it may count on all others having what it has, even if this rank stops here.
+  for (const int server : std::span(servers_).subspan(1))
+    words_.accumulate(one(word), server, worker, core::RmaOperation::replace);
+  if (servers_.size() > 1) words_.flush_all();
+  words_.accumulate(one(word), servers_.front(), worker, core::RmaOperation::replace);
+  words_.flush(servers_.front());
+  std::fill_n(&unreleased_[worker * servers_.size()], servers_.size(), 1);
   traffic_.messages += servers_.size();
 }
 

@@ -20,6 +20,7 @@
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/request.hpp"
 #include "core/run/log.hpp"
 #include "core/threads/waiting.hpp"
@@ -108,7 +109,7 @@ class SparseTable<T>::Impl {
   }
 
   void barrier() {
-    core::Request all_here = core::start_barrier(comm_);
+    core::NonblockingBarrier all_here(comm_);
     wait_serving([&] { return all_here.test(); });
   }
 

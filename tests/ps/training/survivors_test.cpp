@@ -66,6 +66,20 @@ TEST(Survivors, HaveAllUpdatesWithOneReplica) {
   }
 }
 
+TEST(Survivors, OfElasticAveragingNeedNoWorker) {
+  TrainingOptions options = small_run("easgd");
+  options.replicas = 1;
+  const BareRun whole(world(), Roles::colocated(world().size(), kWorkers), options);
+  const std::vector<double> centre = whole.parameters_after(3);
+  InterruptedRun mine{whole.strategy->surviving_state(), whole.measured, 0, {}};
+  mine.state.of_workers.clear();
+  StartingPoint point = from_survivors(world(), mine, options, kWorkers).value();
+  whole.strategy->restore(point.rounds, std::move(point.parts), point.strategy);
+  const auto part = whole.strategy->save();
+  EXPECT_TRUE(
+      std::ranges::equal(require_table(part, "workers").column<double>("parameters").first(centre.size()), centre));
+}
+
 TEST(Survivors, ChooseAmongVersions) {
   SurvivingState state{.usable = true, .shard_count = 2};
   if (world().rank() == 0) state.shards = {{0, 7, 0, {7}}, {0, 8, 0, {8}}};

@@ -18,7 +18,7 @@ namespace core {
 namespace detail {
 
 // Ranks may wait in any communicator of a job, and requests that an exception destroys must not wait for peers. So the
-// first call that reports a death revokes all these communicators before it throws. All functions are local.
+// first call of MPI that fails revokes all these communicators before it throws. All functions are local.
 
 /// Adds `comm` to the communicators that a death revokes. It is never freed.
 void revoke_on_failure(Communicator& comm);

@@ -49,6 +49,10 @@ class GradientChecks {
   /// Flips the bits that are due in `message`, which holds the elements [first, first + count) of a worker's round.
   void inject_on_wire(std::size_t worker, std::uint64_t round, std::size_t first, std::size_t count,
                       std::span<std::byte> message);
+  /// Those have struck in an earlier attempt.
+  void drop_flips_before(std::uint64_t step) {
+    std::erase_if(flips_, [step](const BitFlip& flip) { return flip.step < step; });
+  }
   /// Warns of each flip that has not struck: a drill in which nothing has failed must not seem passed.
   void warn_of_unused_flips() const;
 

@@ -46,7 +46,7 @@ struct AssembledState {
   std::uint64_t rule_steps = 0;              ///< of the update rules
 };
 
-/// Nothing if some rank's part is not usable, or a shard, or all copies of workers, have died. Collective.
+/// Nothing if some rank's part is not usable, or some parameters have died with all their copies. Collective.
 [[nodiscard]] std::optional<AssembledState> assemble(const core::Communicator& comm, const SurvivingState& mine,
                                                      std::size_t workers);
 

@@ -43,6 +43,10 @@ class ClockTable {
   [[nodiscard]] std::int64_t minimum();
   /// The clock of each worker. Each is read atomically, not all at one moment.
   [[nodiscard]] std::vector<std::int64_t> all();
+  /// The clocks, as Counters::at_home() gives them.
+  [[nodiscard]] std::span<const std::int64_t> at_home() const noexcept {
+    return counters_.at_home().first(counters_.at_home().size() / 2);
+  }
   /// Number of clocks.
   [[nodiscard]] std::size_t workers() const noexcept { return counters_.size() / 2; }
 

@@ -33,6 +33,8 @@ class Counters {
   /// Makes it at least `value`.
   void raise(std::size_t counter, std::int64_t value);
 
+  /// All counters on the home rank, none elsewhere. Without MPI: for when no rank can change them any more.
+  [[nodiscard]] std::span<const std::int64_t> at_home() const noexcept { return window_.local(); }
   /// Number of counters; they are numbered from 0.
   [[nodiscard]] std::size_t size() const noexcept { return count_; }
 

@@ -73,10 +73,12 @@ struct Recovery {
 
 /// What one rank had when an attempt ended.
 struct InterruptedRun {
-  SurvivingState state;         ///< of the strategy
-  Measurements measured{0};     ///< this rank's
-  double seconds = 0;           ///< of training
-  std::vector<LossPoint> curve; ///< as far as this rank knows it
+  SurvivingState state;                        ///< of the strategy
+  Measurements measured{0};                    ///< this rank's
+  double seconds = 0;                          ///< of training
+  std::vector<LossPoint> curve;                ///< as far as this rank knows it
+  std::vector<std::string> corruptions{};      ///< as in TrainingReport
+  std::optional<std::uint64_t> resumed_from{}; ///< as in TrainingReport
 };
 
 /// Runs one training. Functions are local unless said otherwise.
