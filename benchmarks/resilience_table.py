@@ -66,9 +66,9 @@ def compression(options):
     print_head("`--compress`", "a9a: accuracy", "times fewer bytes", "digits network: accuracy", "times fewer bytes")
     whole = None
     for scheme in ["none", *options.schemes]:
-        # With checksums, so that the uncompressed run takes the same way instead of shared memory.
-        found = [train(options, [*problem, "--compress", *scheme.split(), "--verify", "checksum"], ranks=4)
-                 for problem in (a9a, digits_network(options))]
+        # The uncompressed run with checksums (4 bytes a block), so that it takes the same way instead of shared memory.
+        words = ["--compress", *scheme.split()] if whole else ["--verify", "checksum"]
+        found = [train(options, [*problem, *words], ranks=4) for problem in (a9a, digits_network(options))]
         whole = whole or found
         print_row(f"`{scheme}`", *(f"{m['test_accuracy']:.4f} | {w['bytes_pushed'] / m['bytes_pushed']:.1f}"
                                    for m, w in zip(found, whole)))
@@ -77,7 +77,7 @@ def compression(options):
 def epochs_to_target(options, words):
     """In halves. Found on this machine: the bits are the same on the cluster."""
     with tempfile.TemporaryDirectory() as checkpoints:
-        resuming = ["--checkpoint-dir", checkpoints, "--checkpoint-every", 20, "--resume"]
+        resuming = ["--checkpoint-dir", checkpoints, "--checkpoint-every", 10, "--resume"]
         for halves in range(2, 2 * MOST_EPOCHS + 1):
             if train(options, [*words, *resuming, "--epochs", halves / 2])["test_accuracy"] >= TARGET_ACCURACY:
                 return halves / 2
@@ -88,7 +88,7 @@ def network(options):
     runs = [[*digits_network(options), "--compress", *scheme.split()] for scheme in ["none", *options.schemes]]
     runs = [[*words, "--epochs", epochs_to_target(options, words)] for words in runs]
     os.environ["SUPERSTEP_CLUSTER"] = "resilience"
-    subprocess.run([CLUSTER, "up", "4", "200mbit"], check=True, stdout=sys.stderr)
+    subprocess.run([CLUSTER, "up", "4", options.rate], check=True, stdout=sys.stderr)
     try:
         found = in_turns(options, runs, launcher=[CLUSTER, "run", "env", "SUPERSTEP_WINDOWS=messages"])
     finally:
@@ -125,6 +125,7 @@ def main():
                         default="f16,bf16,sign,terngrad,qsgd,topk,randomk,powersgd,topk --error-feedback off")
     parser.add_argument("--strategy", default="allreduce")
     parser.add_argument("--batch", type=int, default=32, help="of the digits network")
+    parser.add_argument("--rate", default="200mbit", help="of the links of the virtual cluster")
     parser.add_argument("--rounds", type=int, default=3, help="of what is timed")
     options = parser.parse_args()
     if options.table in ("compression", "network") and not options.data:

@@ -7,7 +7,7 @@
 #   benchmarks/run_resilience.sh corruption                    what each check finds, and what it costs
 #   benchmarks/run_resilience.sh --skip-build ...              measures what is built already
 #
-# Further options (--schemes, --strategy, --batch, --rounds) are those of resilience_table.py --help.
+# Further options (--schemes, --strategy, --batch, --rate, --rounds) are those of resilience_table.py --help.
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 

@@ -15,10 +15,10 @@ template <class T>
 CompressedAllReduce<T>::CompressedAllReduce(const TrainingSite<T>& site)
     : site_(site),
       comm_(site.comm.duplicate()),
-      codec_(site, 2),
+      codec_(site, true),
       mean_(site.model.parameter_count()),
       decoded_(kLargestBlock),
-      messages_(site.workers.size() + 1, std::vector<std::byte>(codec_.bytes())),
+      messages_(site.workers.size(), std::vector<std::byte>(codec_.bytes())),
       means_(codec_.blocks().size()) {
   std::vector<std::size_t> owned(site.roles.workers()); // elements
   for (const Block& block : codec_.blocks()) {
@@ -39,7 +39,7 @@ void CompressedAllReduce<T>::begin(std::uint64_t round) {
     for (std::size_t b = blocks.size(); b-- > 0;)
       if (!addends_[b].empty()) receive(addends_[b][worker], blocks[b], worker, kAddendTag);
   }
-  for (std::size_t b = blocks.size(); b-- > 0;) receive(means_[b], blocks[b], owners_[b], kMeanTag);
+  for (std::size_t b = blocks.size(); b-- > 0;) receive(means_[b], codec_.blocks_of_means()[b], owners_[b], kMeanTag);
 }
 
 template <class T>
@@ -72,7 +72,7 @@ bool CompressedAllReduce<T>::advance() {
   const auto has_arrived = [](Incoming& incoming) { return incoming.request.test(); };
   while (to_average_ > 0 && std::ranges::all_of(addends_[to_average_ - 1], has_arrived)) average(--to_average_);
   while (to_decode_ > 0 && has_arrived(means_[to_decode_ - 1])) {
-    const Block& block = codec_.blocks()[--to_decode_];
+    const Block& block = codec_.blocks_of_means()[--to_decode_];
     codec_.decode(block, means_[to_decode_].bytes, owners_[to_decode_],
                   std::span(mean_).subspan(block.first, block.count));
   }
@@ -92,7 +92,8 @@ void CompressedAllReduce<T>::average(std::size_t b) {
   const auto workers = static_cast<T>(addends_[b].size());
   for (T& x : sum) x /= workers;
   const std::size_t place = owners_[b] - site_.workers.front().number();
-  const std::span<const std::byte> part = codec_.encode(block, mean_, place, round_, messages_.back(), 1);
+  const std::span<const std::byte> part =
+      codec_.encode(codec_.blocks_of_means()[b], mean_, place, round_, messages_[place]);
   for (int rank = 0; rank < comm_.size(); ++rank) send(part, rank, kMeanTag);
 }
 

@@ -55,7 +55,7 @@ class CompressedAllReduce {
   GradientCodec<T> codec_;
   std::vector<std::size_t> owners_; // by block
   std::vector<T> mean_, decoded_;
-  std::vector<std::vector<std::byte>> messages_; // of each of this rank's workers, and last of the means
+  std::vector<std::vector<std::byte>> messages_; // of each of this rank's workers
   std::vector<std::vector<Incoming>> addends_;   // by block and worker; empty for blocks of other ranks
   std::vector<Incoming> means_;                  // by block
   std::vector<core::Request> sends_;

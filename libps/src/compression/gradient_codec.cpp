@@ -15,40 +15,51 @@ bool encodes_gradients(const TrainingOptions& options) {
 }
 
 template <class T>
-GradientCodec<T>::GradientCodec(const TrainingSite<T>& site, std::size_t stages) : site_(site) {
-  for (const Tensor& tensor : site.model.tensors()) {
-    const bool is_matrix = tensor.shape.size() > 1 && tensor.shape.back() <= kLargestBlock;
-    const std::size_t columns = is_matrix ? tensor.shape.back() : 1;
-    const std::size_t rows = tensor.count / columns, most_rows = kLargestBlock / columns;
-    const ShardMap parts(rows, (rows + most_rows - 1) / most_rows);
-    for (std::size_t part = 0; part < parts.servers(); ++part) add_block(parts.length(part), columns);
-  }
-  states_.assign(site.workers.size(), std::vector<T>(stages * state_size_));
+GradientCodec<T>::GradientCodec(const TrainingSite<T>& site, bool with_means) : site_(site), blocks_(make_blocks(1)) {
+  if (with_means) blocks_of_means_ = make_blocks(site.roles.workers());
+  states_.assign(site.workers.size(), std::vector<T>(state_size_));
 }
 
 template <class T>
-void GradientCodec<T>::add_block(std::size_t rows, std::size_t columns) {
+auto GradientCodec<T>::make_blocks(std::size_t addends) -> std::vector<Block> {
+  std::vector<Block> blocks;
+  for (const Tensor& tensor : site_.model.tensors()) {
+    if (tensor.count == 0) continue;
+    const bool is_matrix = tensor.shape.size() > 1 && tensor.shape.back() <= kLargestBlock;
+    const std::size_t columns = is_matrix ? tensor.shape.back() : 1;
+    const std::size_t rows = tensor.count / columns, most_rows = kLargestBlock / columns;
+    const std::size_t count = (rows + most_rows - 1) / most_rows;
+    const ShardMap parts(rows, count);
+    for (std::size_t part = 0; part < count; ++part)
+      blocks.push_back(make_block(tensor.first + parts.begin(part) * columns,
+                                  {.rows = parts.length(part), .columns = columns, .addends = addends}));
+  }
+  return blocks;
+}
+
+template <class T>
+auto GradientCodec<T>::make_block(std::size_t first, CompressorOptions shape) -> Block {
   const TrainingOptions& options = site_.options;
-  const std::size_t first = blocks_.empty() ? 0 : blocks_.back().first + blocks_.back().count, count = rows * columns;
-  const std::uint64_t seed = core::CounterRandom(options.seed, first).next();
-  auto compressor = make_compressor<T>(
-      options.compression, {.rows = rows, .columns = columns, .unbiased = !options.error_feedback, .seed = seed});
-  if (options.compresses() && options.error_feedback) compressor = with_error_feedback(std::move(compressor), count);
+  shape.unbiased = !options.error_feedback;
+  shape.seed = core::CounterRandom(options.seed, first).next();
+  auto compressor = make_compressor<T>(options.compression, shape);
+  if (options.compresses() && options.error_feedback)
+    compressor = with_error_feedback(std::move(compressor), shape.count());
   if (options.verify.checksum) compressor = with_checksum(std::move(compressor));
-  const std::size_t offset = blocks_.empty() ? 0 : bytes(), length = compressor->bytes();
-  blocks_.push_back({first, count, offset, length, state_size_, std::move(compressor)});
-  state_size_ += blocks_.back().compressor->state_size();
+  Block block{first, shape.count(), bytes_, compressor->bytes(), state_size_, shape.addends > 1, std::move(compressor)};
+  bytes_ += block.bytes;
+  state_size_ += block.compressor->state_size();
+  return block;
 }
 
 template <class T>
 std::span<std::byte> GradientCodec<T>::encode(const Block& block, std::span<const T> gradient, std::size_t place,
-                                              std::uint64_t round, std::span<std::byte> message, std::size_t stage) {
+                                              std::uint64_t round, std::span<std::byte> message) {
   const std::size_t worker = site_.workers[place].number();
-  const std::span<T> state =
-      std::span(states_[place]).subspan(stage * state_size_ + block.state_offset, block.compressor->state_size());
+  const Sender<T> sender{block.is_mean ? kMostWorkers : worker, round,
+                         std::span(states_[place]).subspan(block.state_offset, block.compressor->state_size())};
   const std::span<std::byte> part = message.subspan(block.offset, block.bytes);
-  block.compressor->encode(gradient.subspan(block.first, block.count), {stage * kMostWorkers + worker, round, state},
-                           part);
+  block.compressor->encode(gradient.subspan(block.first, block.count), sender, part);
   site_.checks.inject_on_wire(worker, round, block.first, block.count, part);
   return part;
 }

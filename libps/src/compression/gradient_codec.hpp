@@ -25,21 +25,24 @@ class GradientCodec {
     std::size_t first, count;  ///< elements of the gradient
     std::size_t offset, bytes; ///< of the message
     std::size_t state_offset;
+    bool is_mean;
     std::unique_ptr<Compressor<T>> compressor;
   };
 
-  /// `stages`: how often a worker may encode a block in a round, each time with another state.
-  explicit GradientCodec(const TrainingSite<T>& site, std::size_t stages = 1);
+  /// `with_means`: workers also encode means over all workers, with a second state.
+  explicit GradientCodec(const TrainingSite<T>& site, bool with_means = false);
 
   /// In the order of the gradient.
   [[nodiscard]] std::span<const Block> blocks() const noexcept { return blocks_; }
-  /// Of the message of a whole gradient.
-  [[nodiscard]] std::size_t bytes() const noexcept { return blocks_.back().offset + blocks_.back().bytes; }
+  /// The same elements, for means. Their messages follow those of blocks().
+  [[nodiscard]] std::span<const Block> blocks_of_means() const noexcept { return blocks_of_means_; }
+  /// Of the messages of all blocks.
+  [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
   /// Encodes a block of the whole `gradient` into its part of the whole `message`, and returns that part. `place` is
   /// that of the sender among this rank's workers.
   std::span<std::byte> encode(const Block& block, std::span<const T> gradient, std::size_t place, std::uint64_t round,
-                              std::span<std::byte> message, std::size_t stage = 0);
+                              std::span<std::byte> message);
   /// Decodes the part of a block into its `values`. Damage is reported to the site's checks, naming `worker`.
   void decode(const Block& block, std::span<const std::byte> part, std::size_t worker, std::span<T> values);
 
@@ -51,11 +54,12 @@ class GradientCodec {
   void restore(std::span<const core::checkpoint::Part> parts);
 
  private:
-  void add_block(std::size_t rows, std::size_t columns);
+  [[nodiscard]] std::vector<Block> make_blocks(std::size_t addends);
+  [[nodiscard]] Block make_block(std::size_t first, CompressorOptions shape);
 
   TrainingSite<T> site_;
-  std::vector<Block> blocks_;
-  std::size_t state_size_ = 0;         // of one stage
+  std::size_t bytes_ = 0, state_size_ = 0;
+  std::vector<Block> blocks_, blocks_of_means_;
   std::vector<std::vector<T>> states_; // by place
 };
 

@@ -21,14 +21,19 @@ bool is_fraction(double x) {
   return x > 0 && x <= 1;
 }
 
-std::size_t kept_of(const CompressorOptions& options) {
-  return static_cast<std::size_t>(std::ceil(options.amount * static_cast<double>(options.count())));
+std::size_t kept_of(const CompressorOptions& options, std::size_t times = 1) {
+  const double kept = std::ceil(options.amount * static_cast<double>(times * options.count()));
+  return std::min(static_cast<std::size_t>(kept), options.count());
 }
+
+/// A mean of W sparse blocks has up to W k elements, and keeps so many times k at most. With only k, the digits network
+/// reached 0.971 on 4 workers instead of 0.978.
+constexpr std::size_t kMostFillIn = 3;
 
 template <class T>
 class TopK final : public Compressor<T> {
  public:
-  explicit TopK(const CompressorOptions& options) : kept_(kept_of(options)) {}
+  explicit TopK(const CompressorOptions& options) : kept_(kept_of(options, std::min(options.addends, kMostFillIn))) {}
   [[nodiscard]] std::size_t bytes() const noexcept override { return kept_ * (sizeof(std::uint16_t) + sizeof(float)); }
 
   void encode(std::span<const T> block, Sender<T> /*sender*/, std::span<std::byte> message) const override {

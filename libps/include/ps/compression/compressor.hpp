@@ -20,11 +20,12 @@ inline constexpr std::size_t kLargestBlock = 16384;
 
 /// What a compressor is made for.
 struct CompressorOptions {
-  std::size_t rows = 1,   ///< of the block
-      columns = 1;        ///< of the block, which is row-major
-  double amount = 0;      ///< the scheme's own number: a fraction, bits or a rank
-  bool unbiased = false;  ///< random rounding is right in expectation; else it has the least error
-  std::uint64_t seed = 0; ///< of this block, the same for all senders
+  std::size_t rows = 1,    ///< of the block
+      columns = 1;         ///< of the block, which is row-major
+  double amount = 0;       ///< the scheme's own number: a fraction, bits or a rank
+  bool unbiased = false;   ///< random rounding is right in expectation; else it has the least error
+  std::uint64_t seed = 0;  ///< of this block, the same for all senders
+  std::size_t addends = 1; ///< the block is the mean of so many that have been compressed before
 
   /// Elements of the block.
   [[nodiscard]] std::size_t count() const noexcept { return rows * columns; }
