@@ -59,7 +59,13 @@ function(superstep_program_test)
   math(EXPR backstop "${limit} * 10 + 20")
   set(command ${arg_COMMAND})
   if(arg_RANKS)
-    set(command ${MPIEXEC_EXECUTABLE} ${SUPERSTEP_MPI_LAUNCHER_FLAGS} ${MPIEXEC_NUMPROC_FLAG} ${arg_RANKS}
+    set(flags ${SUPERSTEP_MPI_LAUNCHER_FLAGS})
+    cmake_host_system_information(RESULT host_cores QUERY NUMBER_OF_LOGICAL_CORES)
+    if(ps IN_LIST arg_LABELS AND arg_RANKS LESS_EQUAL host_cores)
+      # Training polls MPI and sleeps by itself. Beside busy programs each yield of MPI costs a time slice: 28 s instead of 5.
+      string(REPLACE "mpi_yield_when_idle;1" "mpi_yield_when_idle;0" flags "${flags}")
+    endif()
+    set(command ${MPIEXEC_EXECUTABLE} ${flags} ${MPIEXEC_NUMPROC_FLAG} ${arg_RANKS}
       ${SUPERSTEP_TEST_PREFIX} ${arg_COMMAND})
   endif()
   if(NOT arg_CORES)

@@ -350,8 +350,8 @@ ps::Roles roles_of(const PstrainOptions& options, int ranks) {
   ps::require_strategy_fits(options.training, roles);
   ps::check_pace(options.training.pace, roles.workers());
   if (const std::size_t replicas = options.training.replicas; replicas > 0 && replicas >= roles.servers().size())
-    throw InputError(
-        fmt::format("--replicas {}: fewer than the servers, of which there are {}", replicas, roles.servers().size()));
+    throw InputError(fmt::format("--replicas {}: must be fewer than the servers, of which there are {}", replicas,
+                                 roles.servers().size()));
   return roles;
 }
 

@@ -126,8 +126,10 @@ void print_result(const core::Communicator& comm, const PstrainOptions& o, const
                   m.clock_lead.max(), m.version_staleness.mean(), m.version_staleness.max()));
   if (o.training.passes_stragglers())
     say(comm, o, fmt::format("  late gradients dropped: {}; evictions: {}", m.dropped_gradients, m.evictions));
-  if (o.training.compresses())
-    say(comm, o, fmt::format("  {}: {} sent", o.training.compression, core::bytes_text(m.bytes_pushed)));
+  if (o.training.compresses()) say(comm, o, fmt::format("  {}: {} bytes sent", o.training.compression, m.bytes_pushed));
+  const bool loss_has_grown = !report.curve.empty() && report.curve.back().loss > report.curve.front().loss;
+  if (o.training.compresses() && loss_has_grown && !report.diverged && comm.rank() == 0)
+    core::log_warning("warning: the loss has grown; strong compression needs a smaller --learning-rate");
   if (report.reached)
     say(comm, o,
         fmt::format("  target loss reached after {:.3f} s and {} gradients", report.reached->seconds,

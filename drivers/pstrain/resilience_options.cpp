@@ -135,7 +135,7 @@ void complete_resilience_options(PstrainOptions& o) {
   o.training.evict_after = o.evict ? o.timeout : 0;
   o.job.survive = o.on_failure != "abort";
   o.job.silence_limit = o.timeout * (o.evict ? kTimeoutsUntilKilled : 1);
-  o.job.least_servers = o.training.replicas + 1;
+  o.job.least_servers = std::min(o.training.replicas, ps::kMostWorkers) + 1; // too many are refused with the roles
   for (const std::string& spec : o.inject) {
     const auto fault = ps::parse_fault(spec);
     if (const auto* const flip = std::get_if<ps::BitFlip>(&fault))

@@ -9,12 +9,13 @@
 
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/mpi/fault_tolerance.hpp"
 #include "core/threads/waiting.hpp"
 
 namespace core::detail {
 namespace {
 
-constexpr int kRequestTag = 1, kReplyTag = 2;
+constexpr int kRequestTag = 1, kReplyTag = 2, kUnusedTag = 3;
 /// A request leaves before a flush when it, or its reply, has grown to this size.
 constexpr std::size_t kFullRequestBytes = std::size_t{16} << 20;
 /// Of a rank that others may be waiting for.
@@ -44,6 +45,8 @@ void append_padded(std::vector<std::byte>& request, const void* data, std::size_
 class WindowServer : public std::enable_shared_from_this<WindowServer> {
  public:
   explicit WindowServer(const Communicator& parent) : parent_(parent.native()), comm_(parent.duplicate()) {
+    if (survives_failures())
+      failure_watch_ = start_receive<std::byte>(comm_, {}, (comm_.rank() + 1) % comm_.size(), kUnusedTag);
     window_servers.push_back(this);
   }
   ~WindowServer() { std::erase(window_servers, this); }
@@ -70,6 +73,7 @@ class WindowServer : public std::enable_shared_from_this<WindowServer> {
 
   /// Never waits: an origin that is stopped in the middle of a long message must not hold up the others.
   void serve() {
+    (void)failure_watch_.test();
     while (const std::optional<Arrival> arrival = core::probe<std::byte>(comm_, kRequestTag)) {
       Message& message = incoming_.emplace_back(Message{arrival->source, std::vector<std::byte>(arrival->count), {}});
       message.request = start_receive<std::byte>(comm_, message.bytes, message.peer, kRequestTag);
@@ -107,6 +111,9 @@ class WindowServer : public std::enable_shared_from_this<WindowServer> {
   std::map<std::uint32_t, MessageWindow*> windows_;
   std::uint32_t added_ = 0;
   std::list<Message> incoming_, outgoing_;
+  // A probe reports no death, and ranks that poll a living target would wait for ever. So each rank keeps a receive
+  // from the next one pending, which nothing completes but an error.
+  Request failure_watch_;
 };
 
 struct MessageWindow::Operation {

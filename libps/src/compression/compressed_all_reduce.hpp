@@ -7,7 +7,8 @@
 //   all-gather       the owner compresses the mean, with error feedback of its own, and sends it to all ranks
 //
 // As many elements cross as in a ring, however many ranks there are. Blocks leave as soon as the backward pass has
-// finished them, from the last to the first; messages between two ranks therefore have a known order and need no labels.
+// finished them, from the last to the first; messages between two ranks therefore have a known order and need no
+// labels.
 #pragma once
 
 #include <cstddef>

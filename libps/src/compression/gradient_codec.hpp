@@ -1,6 +1,7 @@
 // A whole gradient as a message: its tensors cut into blocks, each encoded by the compressor that the options name.
 //
-// Blocks depend on the model alone, not on servers or ranks. So compressed training keeps its bits on any number of them.
+// Blocks depend on the model alone, not on servers or ranks. So compressed training keeps its bits on any number of
+// them.
 #pragma once
 
 #include <cstddef>

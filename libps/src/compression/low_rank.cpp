@@ -1,10 +1,10 @@
-// PowerSGD (Vogels, Karimireddy, Jaggi, NeurIPS 2019, algorithm 1): a matrix M travels as two thin factors, found by one
-// step of subspace iteration that starts from the Q of the round before.
+// PowerSGD (Vogels, Karimireddy, Jaggi, NeurIPS 2019, algorithm 1): a matrix M travels as two thin factors, found by
+// one step of subspace iteration that starts from the Q of the round before.
 //
 //   P = orthonormalise(M Q);   Q = Mᵀ P;   decoded: P Qᵀ
 //
-// Each sender has factors of its own, whereas the paper averages P and Q in two all-reduces: so the scheme serves pushes
-// too. A block whose factors would not be smaller, such as a bias, travels whole.
+// Each sender has factors of its own, whereas the paper averages P and Q in two all-reduces: so the scheme serves
+// pushes too. A block whose factors would not be smaller, such as a bias, travels whole.
 #include <cmath>
 #include <numeric>
 #include <vector>

@@ -1,5 +1,5 @@
-// Stochastic rounding to a few levels: an element x of a group becomes k norm / L for a whole k from -L to L, rounded up
-// or down at random so that its expectation is x.
+// Stochastic rounding to a few levels: an element x of a group becomes k norm / L for a whole k from -L to L, rounded
+// up or down at random so that its expectation is x.
 //
 // - TernGrad (Wen et al., NIPS 2017, section 3.1): L = 1, and the norm is the largest magnitude.
 // - QSGD (Alistarh, Grubic, Li, Tomioka, Vojnovic, NIPS 2017, section 3.1): the Euclidean norm. Levels have a fixed

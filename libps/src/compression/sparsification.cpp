@@ -27,7 +27,7 @@ std::size_t kept_of(const CompressorOptions& options, std::size_t times = 1) {
 }
 
 /// A mean of W sparse blocks has up to W k elements, and keeps so many times k at most. With only k, the digits network
-/// reached 0.971 on 4 workers instead of 0.978.
+/// reached 0.9707 on 4 workers instead of 0.9775.
 constexpr std::size_t kMostFillIn = 3;
 
 template <class T>

@@ -1,6 +1,6 @@
-// The way of a gradient from a worker to the servers that apply it: mailboxes, and before them a codec where the options
-// ask for compression or checksums. A server gets the number of the round, and the blocks
-// that overlap its shard.
+// The way of a gradient from a worker to the servers that apply it: mailboxes, and before them a codec where the
+// options ask for compression or checksums. A server gets the number of the round, and the blocks that overlap its
+// shard.
 #pragma once
 
 #include <cstddef>

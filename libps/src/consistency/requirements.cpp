@@ -36,7 +36,7 @@ void require_strategy_fits(const TrainingOptions& options, const Roles& roles) {
                                    option_name("coding")));
   }
   if (options.backups >= roles.workers())
-    throw InputError(fmt::format("{} {}: fewer than the workers, of which there are {}", option_name("backup"),
+    throw InputError(fmt::format("{} {}: must be fewer than the workers, of which there are {}", option_name("backup"),
                                  options.backups, roles.workers()));
   if (codes) (void)GradientCode(options.coding, roles.workers(), options.tolerated);
 }

@@ -71,7 +71,12 @@ void Recomputation<T>::finish() {
   core::quiet_barrier(comm_);
   const auto previous = static_cast<std::size_t>((comm_.rank() + comm_.size() - 1) % comm_.size());
   const std::uint64_t expected = core::all_gather(comm_, asked_)[previous];
-  for (core::Backoff backoff; compared_ < expected || !outgoing_.empty(); backoff.pause()) serve();
+  // Nothing is sent with this tag: unlike a probe, a receive reports the death of its sender.
+  core::Request failure_watch = core::start_receive<std::byte>(comm_, {}, static_cast<int>(previous), 1);
+  for (core::Backoff backoff; compared_ < expected || !outgoing_.empty(); backoff.pause()) {
+    (void)failure_watch.test();
+    serve();
+  }
 }
 
 template class Recomputation<float>;

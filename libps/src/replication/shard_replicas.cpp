@@ -1,6 +1,6 @@
-// A slot: version, steps of the rule, rounds of each worker, values, each state of the rule, and the version again. It is
-// read after a death only, so where windows use messages, which execute the puts of one origin in order: a slot is whole
-// when both versions agree.
+// A slot: version, steps of the rule, rounds of each worker, values, each state of the rule, and the version again. It
+// is read after a death only, so where windows use messages, which execute the puts of one origin in order: a slot is
+// whole when both versions agree.
 #include "replication/shard_replicas.hpp"
 
 #include <algorithm>

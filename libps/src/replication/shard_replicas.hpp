@@ -1,6 +1,6 @@
 // Copies of each shard on the next R servers: primary-backup replication (Li et al., "Scaling distributed machine
-// learning with the parameter server", OSDI 2014, section 4.4), direct instead of along a chain, so that an update waits
-// for one round trip, however many replicas there are.
+// learning with the parameter server", OSDI 2014, section 4.4), direct instead of along a chain, so that an update
+// waits for one round trip, however many replicas there are.
 //
 //   server:  applies a gradient;  puts its shard to all replicas;  flushes;  releases the worker's mailbox
 //

@@ -25,7 +25,7 @@ GradientCode::GradientCode(const std::string& scheme, std::size_t workers, std::
                                         core::option_name("tolerate"), tolerated, reason));
   };
   if (tolerated == 0 || tolerated >= workers)
-    throw refusal(fmt::format("at least 1, and fewer than the workers, of which there are {}", workers));
+    throw refusal(fmt::format("must be at least 1, and fewer than the workers, of which there are {}", workers));
   if (scheme == "repetition") {
     if (workers % (tolerated + 1) == 0) return;
     throw refusal(fmt::format("{} workers do not form groups of {}; take cyclic", workers, tolerated + 1));

@@ -1,6 +1,6 @@
-// Gradient coding (Tandon, Lei, Dimakis, Karampatziakis, "Gradient coding: avoiding stragglers in distributed learning",
-// ICML 2017): each of W workers computes the gradients of s + 1 shares and sends one combination of them, such that the
-// sum over all shares is a combination of what any W - s workers have sent.
+// Gradient coding (Tandon, Lei, Dimakis, Karampatziakis, "Gradient coding: avoiding stragglers in distributed
+// learning", ICML 2017): each of W workers computes the gradients of s + 1 shares and sends one combination of them,
+// such that the sum over all shares is a combination of what any W - s workers have sent.
 //
 // - repetition (section 3.1): groups of s + 1 workers compute the same sum. One of each group is enough, and the bits
 //   do not depend on which.

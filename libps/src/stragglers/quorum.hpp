@@ -1,6 +1,6 @@
-// Whose gradients go into a synchronous update: those of all workers; or of the first W - b, with b backup workers (Chen,
-// Pan, Monga, Bengio, Jozefowicz, "Revisiting distributed synchronous SGD", arXiv 1604.00981, section 3); or of all but
-// the evicted; or of enough to decode a gradient code.
+// Whose gradients go into a synchronous update: those of all workers; or of the first W - b, with b backup workers
+// (Chen, Pan, Monga, Bengio, Jozefowicz, "Revisiting distributed synchronous SGD", arXiv 1604.00981, section 3); or of
+// all but the evicted; or of enough to decode a gradient code.
 //
 // The first server chooses, and the others follow. A late worker may pull while servers update, and compute from
 // parameters of two rounds; but then the choice has been made without it.

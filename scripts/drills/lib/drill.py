@@ -71,6 +71,7 @@ class Reference:
 
 class Drill:
     executable = "pregel"
+    pause = 0.002  # between two searches for the ranks
 
     def __init__(self, title, options, columns):
         self.title, self.options, self.columns = title, options, columns
@@ -153,7 +154,7 @@ class Drill:
             if guarded:
                 complete = complete and len(job.guarded()) == self.options.ranks
             return ranks if complete else None
-        return job.until(ready, "all ranks were there")
+        return job.until(ready, "all ranks were there", self.pause)
 
     def wait_seconds(self, job, seconds, what):
         end = job.seconds() + seconds

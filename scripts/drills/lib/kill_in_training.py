@@ -19,6 +19,7 @@ COUNTING_LABEL = 2.0**80
 
 class TrainingDrill(drill.Drill):
     executable = "pstrain"
+    pause = 0.05
 
     def subject(self):
         return f"{'freezing' if self.options.freeze else 'killing'} {self.options.victim}"

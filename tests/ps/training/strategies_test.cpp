@@ -186,8 +186,8 @@ TEST(Ssp, KeepsItsBounds) {
   }
 }
 
-/// On a busy machine the slow worker is made slower until the others have time to run away. A strategy that let them wait
-/// would keep the lead near its bound at any factor.
+/// On a busy machine the slow worker is made slower until the others have time to run away. A strategy that let them
+/// wait would keep the lead near its bound at any factor.
 TEST(Async, RunsAwayFromASlowWorker) {
   TrainingOptions options = small_run("async");
   options.gradients = 12;
