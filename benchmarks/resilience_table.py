@@ -54,7 +54,7 @@ def stragglers(options):
     cases = {"no straggler": "0.05", "waiting for it": "0.05 --straggler 3:4", "`--backup 1`": "0.05 --straggler 3:4 --backup 1"}
     cases |= {f"`--coding {code}`": f"0.1 --straggler 3:4 --coding {code}" for code in ("repetition", "cyclic")}
     found = in_turns(options, [f"{job} {words}".split() for words in cases.values()], ranks=5)
-    print_head("", "seconds", "times the first row", "gradients dropped", "loss")
+    print_head("case", "seconds", "times the first row", "gradients dropped", "loss")
     for name, m in zip(cases, found):
         print_row(name, f"{m['train_seconds']:.2f}", f"{m['train_seconds'] / found[0]['train_seconds']:.2f}",
                   m["dropped_gradients"], f"{m['train_loss']:.12f}")

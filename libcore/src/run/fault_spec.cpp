@@ -66,7 +66,8 @@ void FaultSpec::refuse(const std::string& reason) const {
 }
 
 void FaultSpec::refuse_value(const std::string& key) const {
-  refuse(fmt::format("'{}={}' is not understood", key, values_.at(key)));
+  const bool has_value = text_.find(key + "=") != std::string::npos;
+  refuse(fmt::format("'{}' is not understood", has_value ? key + "=" + values_.at(key) : key));
 }
 
 } // namespace core

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <functional>
 #include <sstream>
 #include <string_view>
@@ -64,6 +65,7 @@ bool has_right_checksum(const std::string& path) {
 
 /// Before HDF5 sees the file. Files of the first release begin as plain HDF5 does, and have no checksum.
 void require_undamaged(const std::string& path) {
+  if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return; // open() names what it is
   constexpr std::string_view kHdf5 = "\x89HDF";
   const core::InputFile file(path);
   std::string after_head(kHdf5.size(), ' ');
