@@ -82,7 +82,7 @@ class AllReduce final : public Strategy<T> {
   bool pads_;     // some worker is slow on purpose
   std::vector<T> parameters_;
   std::span<T> mean_;
-  std::vector<std::vector<T>> gradients_; // of this rank's workers, unless one_each_
+  std::vector<std::vector<T>> gradients_; // of this rank's workers, where all are needed at once
   std::unique_ptr<UpdateRule<T>> rule_;
   std::unique_ptr<CompressedAllReduce<T>> compressed_; // in the place of the reducer, with compression or checksums
 };
@@ -101,7 +101,7 @@ AllReduce<T>::AllReduce(const TrainingSite<T>& site)
       rule_(make_update_rule<T>(site.options.update, parameters_.size())) {
   site.model.initialise(parameters_, site.options.seed);
   if (encodes_gradients(site.options)) compressed_ = std::make_unique<CompressedAllReduce<T>>(site);
-  if (one_each_) return;
+  if (one_each_ || (compressed_ && !pads_)) return; // gradients are computed in mean_
   gradients_.assign(site.workers.size(), std::vector<T>(parameters_.size()));
 }
 

@@ -17,6 +17,7 @@
 #include "core/reading/input_file.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
+#include "ps/integrity/gradient_checks.hpp"
 
 namespace ps {
 namespace {
@@ -44,9 +45,9 @@ std::vector<std::size_t> numbers_in(const std::string& text) {
 }
 
 /// The user block of a file whose other bytes have this checksum.
-std::string head_with(const core::checkpoint::Checksum& checksum) {
+std::string head_with(std::uint32_t checksum) {
   std::string head =
-      fmt::format("Superstep model\nHDF5 follows from byte {} on, CRC-32 {:08x}\n", kHeadBytes, checksum.value());
+      fmt::format("Superstep model\nHDF5 follows from byte {} on, CRC-32 {:08x}\n", kHeadBytes, checksum);
   head.resize(kHeadBytes, '\n');
   return head;
 }
@@ -60,7 +61,7 @@ bool has_right_checksum(const std::string& path) {
     file.read_at(piece.data(), piece.size(), offset);
     checksum.add(std::as_bytes(std::span(piece)));
   }
-  return file.starts_with(head_with(checksum));
+  return file.starts_with(head_with(checksum.value()));
 }
 
 /// Before HDF5 sees the file. Files of the first release begin as plain HDF5 does, and have no checksum.
@@ -182,10 +183,8 @@ void write_model(const std::string& path, const ModelOptions& options, const Mod
   for (const auto& [name, text] : notes) hdf5::write_string_attribute(file, "/", name, text);
   const std::vector<std::byte> image = file.image();
   const std::span<const std::byte> rest = std::span(image).subspan(kHeadBytes);
-  core::checkpoint::Checksum checksum;
-  checksum.add(rest);
   core::AtomicFile target(path);
-  target.write(head_with(checksum));
+  target.write(head_with(checksum_of(rest)));
   target.write({reinterpret_cast<const char*>(rest.data()), rest.size()});
   target.commit();
 }
