@@ -49,6 +49,7 @@ TEST(Survivors, HaveAllUpdatesWithOneReplica) {
     const BareRun whole(world(), Roles::parse(server_choices(name).front(), world().size(), kWorkers), options);
     const std::vector<double> at_the_death = whole.parameters_after(3);
     const InterruptedRun mine{whole.strategy->surviving_state(), whole.measured, 0, {}};
+    core::barrier(world()); // no rank pushes again while another still copies its state
     const std::vector<double> at_the_end = whole.parameters_after(5);
     victim = (victim + 1) % world().size();
     const core::Communicator living = world().split(world().rank() == victim ? 1 : 0, world().rank());
