@@ -16,5 +16,5 @@ if(SUPERSTEP_SHLIBDEPS)
 endif()
 set(CPACK_DEBIAN_PACKAGE_DEPENDS openmpi-bin)
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_RECOMMENDS g++ cmake libopenmpi-dev libboost-serialization-dev libhdf5-dev zlib1g-dev
-  libzstd-dev liblzma-dev libbz2-dev libfmt-dev libspdlog-dev nlohmann-json3-dev libeigen3-dev libcpp-httplib-dev)
+  libzstd-dev liblzma-dev libbz2-dev libscotch-dev libfmt-dev libspdlog-dev nlohmann-json3-dev libeigen3-dev libcpp-httplib-dev)
 include(CPack)

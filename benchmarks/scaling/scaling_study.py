@@ -60,7 +60,9 @@ class Graph:
     def words(self, point, metrics):
         weights = ",weights=int" if self.algorithm == "sssp" else ""
         return [BIN / "pregel", self.algorithm, *self.options(point), "--generate", f"kron:scale={point.scale}{weights}",
-                "--threads", point.threads, "--quiet", "--metrics", metrics]
+                "--threads", point.threads, "--quiet", "--metrics", metrics,
+                # the model of the time is of whole hubs and a plain exchange
+                "--hub-threshold=off", *(f"--{name}-exchange=off" for name in ("compress", "overlap", "relay"))]
 
     def read(self, metrics):
         steps = metrics["per_superstep"]

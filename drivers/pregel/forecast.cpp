@@ -160,6 +160,7 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
   Forecast f;
   f.size = size_of_input(comm, o, f.directed);
   pregel::BuildOptions build;
+  placement.apply_to(build);
   build.directed = f.directed;
   const bool cleans_itself = !o.generate.empty() && o.self_loops == "auto" && o.multi_edges == "auto" &&
                              pregel::parse_generator(o.generate).default_multi_edges() == pregel::MultiEdges::drop;

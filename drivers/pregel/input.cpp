@@ -100,7 +100,7 @@ GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOp
     }
     const auto same = std::ranges::find_if(plan.needs, [&](const pregel::GraphNeeds& other) {
       return other.path == needs.path && other.weights == needs.weights && other.directions == needs.directions &&
-             other.simple == needs.simple;
+             other.simple == needs.simple && (other.hubs == needs.hubs || !build.distribution.asks_for_cut());
     });
     plan.graph_of.push_back(static_cast<std::size_t>(same - plan.needs.begin()));
     if (same == plan.needs.end()) {
@@ -108,6 +108,7 @@ GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOp
     } else {
       same->push = same->push || needs.push;
       same->out_edges = same->out_edges || needs.out_edges;
+      same->hubs = std::min(same->hubs, needs.hubs);
       same->dense = same->dense || needs.dense;
     }
   }
@@ -119,6 +120,7 @@ std::optional<PreparedPlan> plan_prepared(const core::Communicator& comm, const 
   std::optional<pregel::PreparedGraph> prepared = pregel::find_prepared_graph(comm, source);
   if (!prepared) return std::nullopt;
   pregel::BuildOptions build;
+  placement.apply_to(build);
   build.directed = *prepared->size().directed;
   GraphPlan plan = plan_graphs(users, build, source.file.weighted);
   const auto served = [&](const pregel::GraphNeeds& needs) { return prepared->serves(needs, placement); };
@@ -154,7 +156,8 @@ LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o,
     return std::move(*prepared);
   pregel::GraphEdges edges = pregel::read_edges(comm, source, team);
   require_old_ids(o, edges);
-  placement.apply_to(edges.build);
+  const std::optional<pregel::PreparedGraph> saved = pregel::find_prepared_graph(comm, source);
+  (saved ? saved->placement_for(placement) : placement).apply_to(edges.build);
   const GraphPlan plan = plan_graphs(users, edges.build, edges.weighted);
   LoadedGraphs loaded{{}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids)};
   for (std::size_t g = 0; g < plan.needs.size(); ++g) {

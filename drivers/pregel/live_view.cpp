@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/run/status.hpp"
+#include "job_options.hpp"
 #include "monitor_options.hpp"
 
 namespace drivers {
@@ -29,7 +30,7 @@ nlohmann::json facts_of(const PregelOptions& o, int ranks) {
           {"load_seconds", nullptr},
           {"ranks_at_start", ranks},
           {"threads", o.threads},
-          {"partition", o.partition},
+          {"partition", pregel::partition_name(partition_kind_of(o))},
           {"max_supersteps", nullptr},
           {"run", {{"number", 1}, {"of", 1}}}};
 }
@@ -65,6 +66,7 @@ void PregelView::graph_is_there(const pregel::LoadedGraph& loaded) {
   facts_["vertices"] = loaded.graph.vertex_count;
   facts_["edges"] = loaded.graph.edge_count;
   facts_["directed"] = loaded.graph.directed;
+  facts_["partition"] = pregel::partition_name(loaded.graph.partitioner.kind());
   facts_["load_seconds"] = loaded.seconds;
 }
 

@@ -22,6 +22,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/metrics.hpp"
+#include "job_options.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/generators/generators.hpp"
 #include "pregel/results/results.hpp"
@@ -30,6 +31,8 @@ namespace drivers {
 namespace {
 
 using core::InputError;
+
+constexpr std::string_view kPartitionStats = "partition-stats";
 
 std::string list_algorithms() {
   std::string text = "Algorithms:\n";
@@ -58,16 +61,46 @@ void add_input_options(CLI::App& app, PregelOptions& o) {
       ->group("Input");
   app.add_option("--vertices", o.vertices, "Graphalytics .v file (default: beside the .e file)")->group("Input");
   add_graph_file_options(app, o);
-  app.add_option("--partition", o.partition, "who owns a vertex: hash, modulo or range")
-      ->check(CLI::IsMember({"hash", "modulo", "range"}))
-      ->capture_default_str()
-      ->group("Input");
   app.add_option("--layout", o.layout,
                  "how a rank keeps its arcs for algorithms that combine messages: rows, or segments, "
                  "which spare the cache; auto decides by the graph")
       ->check(CLI::IsMember({"auto", "rows", "segments"}))
       ->capture_default_str()
       ->group("Input");
+}
+
+std::vector<std::string_view> partition_names() {
+  std::vector<std::string_view> names;
+  for (const pregel::PartitionKind kind : pregel::computed_partitions()) names.push_back(pregel::partition_name(kind));
+  return names;
+}
+
+void add_distribution_options(CLI::App& app, PregelOptions& o) {
+  const std::vector<std::string_view> kinds = partition_names();
+  app.add_option(
+         "--partition", o.partition,
+         fmt::format("who owns a vertex: {}, or a file with `vertex part` or METIS' `part` a line (default: hash, or "
+                     "what a prepared graph has)",
+                     fmt::join(kinds, ", ")))
+      ->type_name(fmt::format("{{{}}} or FILE", fmt::join(kinds, ",")))
+      ->check(not_empty())
+      ->group("Distribution");
+  app.add_option(
+         "--hub-threshold", o.hub_threshold,
+         "vertices with more than N arcs in are cut over the ranks (pagerank, ppr, hits); auto: those that would "
+         "overload one")
+      ->check(whole_number(1) | CLI::IsMember({"auto", "off"}))
+      ->capture_default_str()
+      ->group("Distribution");
+  const auto add_use = [&](const char* name, std::string& value, const std::string& what) {
+    app.add_option(name, value, what + "; auto: between hosts with slow links")
+        ->check(CLI::IsMember({"auto", "on", "off"}))
+        ->capture_default_str()
+        ->group("Distribution");
+  };
+  add_use("--compress-exchange", o.compress_exchange, "send differences to the last messages, without loss");
+  add_use("--overlap-exchange", o.overlap_exchange, "send some messages while other vertices compute");
+  add_use("--relay-exchange", o.relay_exchange, "send a message once to each host, not to each rank");
 }
 
 void add_job_options(CLI::App& app, PregelOptions& o, std::vector<std::string>& then) {
@@ -116,6 +149,17 @@ void add_fault_options(CLI::App& app, PregelOptions& o) {
       ->group("Faults");
   app.add_flag("--checkpoint-memory", o.checkpoint_memory,
                "also keep each rank's state in the memory of the next rank (needs MPI with ULFM)")
+      ->group("Faults");
+  auto* log =
+      app.add_flag("--log-messages", o.log_messages,
+                   "log what each rank sends between checkpoints: after a failure only lost vertices compute again")
+          ->group("Faults");
+  app.add_option(
+         "--log-dir", o.log_dir,
+         "directory for this job's logs alone, best on each host's own disk (default: memory where the job survives in "
+         "place, else --checkpoint-dir)")
+      ->check(not_empty())
+      ->needs(log)
       ->group("Faults");
   app.add_flag("--resume", o.resume,
                "go on from the newest whole checkpoint in --checkpoint-dir, on any number of ranks; from the start if "
@@ -169,6 +213,7 @@ void check_fault_options(const PregelOptions& o) {
   if (o.resume && o.checkpoint_dir.empty()) throw InputError("--resume needs --checkpoint-dir");
   if (o.checkpoint_required && o.checkpoint_dir.empty())
     throw InputError("--checkpoint-required needs --checkpoint-dir");
+  if (o.log_messages && !o.saves()) throw InputError("--log-messages needs --checkpoint-dir");
   const PregelOptions usual;
   if (!o.saves() && (o.checkpoint_every != usual.checkpoint_every || o.keep != usual.keep || o.mtbf != usual.mtbf))
     throw InputError("--checkpoint-every, --keep and --mtbf need --checkpoint-dir");
@@ -214,6 +259,27 @@ void check_joined(const PregelOptions& o) {
   }
 }
 
+void check_distribution(const PregelOptions& o) {
+  const pregel::PartitionKind kind = partition_kind_of(o);
+  if (kind == pregel::PartitionKind::file && graph_source_of(o, o.graph, o.generate).renumber)
+    throw InputError("--partition " + o.partition + ": its ids would not be those of the renumbered graph");
+  if (o.memory != "auto" && o.memory != "off" && (o.log_messages || pregel::Partitioner::is_listed(kind)))
+    throw InputError(fmt::format("--memory-limit cannot be kept with {}",
+                                 o.log_messages ? "--log-messages" : "--partition " + o.partition));
+}
+
+void check_partition_stats(const PregelOptions& o) {
+  if (pregel::is_prepared_graph(o.graph))
+    throw InputError("partition-stats compares times to build: give the edges, not a prepared graph");
+  const bool writes =
+      !(o.output + o.joined + o.trace + o.trace_vertices + o.timeline + o.save_graph + o.old_ids).empty();
+  const bool shows = o.top != 0 || o.summary || !o.target.empty() || o.monitor.port || o.dry_run;
+  if (writes || shows || o.saves() || o.memory != "auto" || !o.others.empty())
+    throw InputError(
+        "partition-stats times one algorithm and writes --metrics only: leave out other outputs, --then, "
+        "--dry-run, --memory-limit and checkpoints");
+}
+
 void check_files(const PregelOptions& o) {
   std::vector<NamedFile> targets{{"--output", &o.output},
                                  {"--old-ids", &o.old_ids},
@@ -223,10 +289,16 @@ void check_files(const PregelOptions& o) {
                                  {"--trace", &o.trace},
                                  {"--trace-vertices", &o.trace_vertices}};
   const std::string beside_graph = vertex_file_beside(o.graph), properties = properties_beside(o.graph);
+  const std::string partition_file = partition_kind_of(o) == pregel::PartitionKind::file ? o.partition : "";
+  if (std::error_code error; !partition_file.empty() && !std::filesystem::exists(partition_file, error)) {
+    throw InputError(
+        fmt::format("--partition {}: neither a file nor one of {}", o.partition, fmt::join(partition_names(), ", ")));
+  }
   std::vector<NamedFile> inputs{{"--graph", &o.graph},
                                 {"the vertices of --graph", &beside_graph},
                                 {"the properties of --graph", &properties},
                                 {"--vertices", &o.vertices},
+                                {"--partition", &partition_file},
                                 {"--values", &o.values_file},
                                 {"--sources", &o.sources_file}};
   for (const AlgorithmChoice& other : o.others) {
@@ -264,19 +336,30 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
       "Runs a vertex program on a graph, with MPI ranks and threads; the result has the same bits for any number of "
       "both."};
   app.name(program_name());
-  app.footer(list_algorithms());
+  app.footer(fmt::format(
+      "{} {} [ALGORITHM] OPTIONS compares all partitions of a graph by running the algorithm (pagerank).\n\n{}",
+      program_name(), kPartitionStats, list_algorithms()));
   app.set_version_flag("--version", program_name() + " " + core::build_stamp().at("version").get<std::string>());
   add_input_options(app, options);
   std::vector<std::string> then;
   add_algorithm_options(app, options);
   add_job_options(app, options, then);
+  add_distribution_options(app, options);
   add_monitor_options(app, options.monitor);
   add_fault_options(app, options);
   for (const char* name :
        {"--graph", "--vertices", "--generate", "--save-graph", "--joined", "--checkpoint-dir", "--then"})
     app.get_option(name)->check(not_empty());
   for (const char* name : {"--metrics", "--timeline"}) app.get_option(name)->transform(output_name());
-  if (answers_itself(comm, app, argc, argv)) return std::nullopt;
+  std::vector<char*> words(argv, argv + argc);
+  std::string stats_flag = fmt::format("--{}", kPartitionStats); // as an option, ranks compare it like all others
+  if (argc > 1 && words[1] == kPartitionStats) {
+    words[1] = stats_flag.data();
+    app.add_flag(stats_flag, options.compares_partitions)->group("");
+    app.get_option("algorithm")->required(false);
+    options.algorithm = "pagerank";
+  }
+  if (answers_itself(comm, app, argc, words.data())) return std::nullopt;
   options.graph = pregel::prepared_graph_in(comm, options.graph);
   if (options.memory != "auto") options.memory_limit = parse_bytes(options.memory);
   for (const std::string& text : then) options.others.push_back(parse_then(text, options, app));
@@ -308,6 +391,8 @@ void check_pregel_options(const PregelOptions& o) {
   for (const AlgorithmChoice* choice : o.choices()) check_choice(*choice);
   check_weights(o);
   check_joined(o);
+  check_distribution(o);
+  if (o.compares_partitions) check_partition_stats(o);
   if (!o.generate.empty() && (!o.vertices.empty() || o.describe_file()))
     throw InputError(
         "--vertices, --format, --ids, --columns, --header and --separator describe files; they do not go with "

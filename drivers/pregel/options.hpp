@@ -17,7 +17,10 @@ namespace drivers {
 
 /// The command line, as typed.
 struct PregelOptions : GraphFileOptions, AlgorithmChoice {
-  std::string graph, generate, save_graph, partition = "hash", layout = "auto", mode = "sync";
+  std::string graph, generate, save_graph, layout = "auto", mode = "sync";
+  std::string partition; ///< empty: hash, or what a prepared graph has
+  std::string hub_threshold = "auto", compress_exchange = "auto", overlap_exchange = "auto", relay_exchange = "auto";
+  bool compares_partitions = false; ///< the first word was partition-stats
   int threads = 1;
   bool progress = false, quiet = false;
   std::string metrics, timeline, joined;
@@ -28,10 +31,10 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   std::vector<std::string> stragglers; ///< RANK:FACTOR each
   std::vector<AlgorithmChoice> others; ///< one a --then, in their order
 
-  std::string checkpoint_dir, checkpoint_every = "auto", on_failure = "auto";
+  std::string checkpoint_dir, log_dir, checkpoint_every = "auto", on_failure = "auto";
   int keep = 2;
   double mtbf = 24 * 3600, timeout = 0;
-  bool checkpoint_required = false, checkpoint_memory = false, resume = false;
+  bool checkpoint_required = false, checkpoint_memory = false, resume = false, log_messages = false;
   std::vector<std::string> inject;
 
   /// States are saved, on disk or in memory.

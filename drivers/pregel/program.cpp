@@ -29,8 +29,10 @@
 #include "forecast.hpp"
 #include "identity.hpp"
 #include "input.hpp"
+#include "job_options.hpp"
 #include "live_view.hpp"
 #include "options.hpp"
+#include "partition_stats.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/job/job.hpp"
@@ -50,17 +52,6 @@ using drivers::PregelOptions;
 using drivers::Source;
 using pregel::LoadedGraph;
 
-/// A restart may have fewer ranks than the launch whose faults it was given.
-std::vector<pregel::Fault> faults_of(const PregelOptions& o, int ranks) {
-  std::vector<pregel::Fault> faults;
-  for (const std::string& spec : o.inject) {
-    faults.push_back(pregel::parse_fault(spec));
-    if (const int rank = faults.back().rank; rank >= ranks && !o.resume)
-      throw InputError(fmt::format("--inject {}: there is no rank {} among {}", spec, rank, ranks));
-  }
-  return faults;
-}
-
 /// An algorithm of the list.
 struct Step {
   const AlgorithmChoice& choice;
@@ -69,27 +60,6 @@ struct Step {
   std::vector<Source> sources;
   std::vector<Source> target; // one, or none
 };
-
-pregel::JobOptions job_options_of(const PregelOptions& o, const core::Session& session) {
-  return {.threads = o.threads,
-          .partition = pregel::parse_partition_kind(o.partition),
-          .layout = o.layout == "segments" ? pregel::ArcLayout::segments : pregel::ArcLayout::automatic,
-          .checkpoints = {.directory = o.checkpoint_dir,
-                          .every = o.every(),
-                          .mtbf_seconds = o.mtbf,
-                          .keep = o.keep,
-                          .required = o.checkpoint_required,
-                          .memory = o.checkpoint_memory,
-                          .resume = o.resume,
-                          .graph_files = drivers::graph_files_of(o),
-                          .job_files = drivers::job_files_of(o)},
-          .identity = drivers::identity_of(o),
-          .graph_source = drivers::graph_identity_of(o),
-          .silence_limit = o.timeout,
-          .survive = o.on_failure != "abort",
-          .slowness = drivers::slowness_of(o, session.first_rank(), session.world().size()),
-          .faults = faults_of(o, session.world().size())};
-}
 
 /// The algorithms of the command line, on the graphs that they need.
 class AlgorithmList {
@@ -102,7 +72,7 @@ class AlgorithmList {
                   ? std::make_unique<drivers::PregelView>(options, session.first_rank(), session.world().size())
                   : nullptr),
         status_(options),
-        job_(session, observed(job_options_of(options, session))) {
+        job_(session, observed(drivers::job_options_of(options, session))) {
     timeline_.watch(job_.team());
     for (const AlgorithmChoice* choice : options.choices())
       steps_.push_back(
@@ -113,7 +83,7 @@ class AlgorithmList {
   void print_forecast() {
     if (o_.graph.empty() && o_.generate.empty())
       throw InputError("--dry-run looks at a graph: give --graph or --generate");
-    const std::vector<GraphUser> users = graph_users();
+    const std::vector<GraphUser> users = drivers::graph_users(o_);
     std::vector<GraphUser> graphs = users;
     if (!o_.save_graph.empty()) graphs.push_back(saved_graph());
     const drivers::Forecast forecast = drivers::forecast(world(), o_, graphs, job_.placement());
@@ -126,7 +96,7 @@ class AlgorithmList {
   /// Runs until all living ranks are done. Collective.
   void run() {
     if (view_) view_->serve(world(), o_.quiet);
-    job_.run([this] { attempt(); }, [this] { prepare(); });
+    job_.run([this] { o_.compares_partitions ? compare_partitions() : attempt(); }, [this] { prepare(); });
     if (view_) view_->end("finished");
   }
 
@@ -176,10 +146,25 @@ class AlgorithmList {
     timeline_.write(world());
   }
 
+  /// pregel partition-stats. Collective.
+  void compare_partitions() {
+    status_.speak_on(world());
+    std::vector<drivers::PartitionStats> rows;
+    for (const pregel::Placement& placement : drivers::placements_to_compare(job_.placement())) {
+      status_.loading();
+      loaded_ = {};
+      loaded_ = load_graphs(world(), o_, drivers::graph_users(o_), placement, job_.team());
+      prepare_step(0);
+      rows.push_back(drivers::stats_of(loaded_, run_all(steps_[0], graph_of(0).graph)));
+    }
+    for (const std::string& line : drivers::table_of(rows, o_.algorithm)) say(line);
+    drivers::write_partition_stats(world(), rows, o_.metrics);
+  }
+
   void obtain_graphs() {
     loaded_ = {};
     std::string saved;
-    std::vector<GraphUser> users = graph_users();
+    std::vector<GraphUser> users = drivers::graph_users(o_);
     const bool saves_graph =
         !o_.save_graph.empty() && !core::all_reduce_value(world(), graph_is_saved_, core::Reduce::min);
     if (saves_graph) users.push_back(saved_graph());
@@ -234,26 +219,6 @@ class AlgorithmList {
     return fmt::format("{}: graph saved, {}, {:.3f} s", o_.save_graph, core::bytes_text(bytes), watch.seconds());
   }
 
-  [[nodiscard]] std::vector<GraphUser> graph_users() const {
-    std::vector<GraphUser> users;
-    bool any_has_layouts = false;
-    for (const Step& step : steps_) {
-      GraphUser user{&step.algorithm, step.algorithm.needs(step.options)};
-      const bool combines_by_vertex =
-          step.algorithm.combines && std::ranges::count(step.algorithm.uncombined_variants, step.choice.variant) == 0 &&
-          std::ranges::count(step.algorithm.by_part, step.choice.variant) == 0;
-      const bool has_layouts = user.needs.dense || combines_by_vertex;
-      if (o_.layout != "auto") user.needs.dense = has_layouts && o_.layout == "segments";
-      if (step.choice.combiner == "off") user.needs.dense = false;
-      any_has_layouts = any_has_layouts || has_layouts;
-      users.push_back(user);
-    }
-    if (o_.layout != "auto" && !any_has_layouts)
-      throw core::InputError(fmt::format("--layout {}: {}{} has one layout only", o_.layout, o_.algorithm,
-                                         o_.variant == "standard" ? "" : " --variant " + o_.variant));
-    return users;
-  }
-
   void tell_of_graphs() const {
     const LoadedGraph& g = loaded_.graphs.front();
     say(fmt::format("{}: {} vertices, {} edges, {}, loaded in {:.3f} s on {} rank{} x {} thread{}{}", g.description,
@@ -261,6 +226,8 @@ class AlgorithmList {
                     world().size(), world().size() == 1 ? "" : "s", o_.threads, o_.threads == 1 ? "" : "s",
                     drivers::tell_guesses(loaded_.guessed)));
     say(core::describe(bindings_, o_.threads));
+    if (const std::uint64_t hubs = g.graph.cut.hub_count; hubs != 0)
+      say(fmt::format("vertex cut: {} hub{} folded in pieces", hubs, hubs == 1 ? " is" : "s are"));
     if (loaded_.graphs.size() == 1) return;
     std::vector<std::string> users(loaded_.graphs.size());
     for (std::size_t i = 0; i < steps_.size(); ++i) {

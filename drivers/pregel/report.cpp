@@ -11,6 +11,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/runtime.hpp"
+#include "partition_stats.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/error.hpp"
 #include "pregel/results/results.hpp"
@@ -78,6 +79,9 @@ nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& c
   entry["vertices"] = graph.vertex_count;
   entry["edges"] = graph.edge_count;
   entry["arcs"] = graph.arc_count;
+  entry["partition"] = pregel::partition_name(graph.partitioner.kind());
+  entry["arc_balance"] = balance_of(comm, graph.held_arcs());
+  entry["cut_hubs"] = graph.cut.hub_count;
   entry["directed"] = graph.directed;
   entry["run_seconds"] = outcome.median_seconds();
   entry["checkpoint_seconds"] = outcome.last.report.checkpoint_seconds;
@@ -191,7 +195,6 @@ void write_metrics(const core::Communicator& comm, const PregelOptions& options,
     document.update(
         {{"ranks", comm.size()},
          {"threads", options.threads},
-         {"partition", options.partition},
          {"load_seconds", facts.load_seconds},
          {"read_seconds", facts.read_seconds},
          {"bindings", core::to_json(facts.bindings)},

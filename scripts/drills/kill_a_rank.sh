@@ -14,6 +14,7 @@
 #   --graph SPEC         a generator's spec or a file (kron:scale=16)
 #   --iterations N       of pagerank (100)
 #   --checkpoint-every N supersteps (5; 1 for others than pagerank)
+#   --options="…"        further options of pregel; with --log-messages a victim's log on disk is removed
 #   --seed S             of victims and moments (random, and printed)
 #   --between A,B        moments from A to B only, as fractions of the undisturbed run's time (0,1)
 #   --limit SECONDS      a job that takes longer hangs (180)

@@ -29,17 +29,17 @@ struct NegativeArc {
 
 /// This rank's first arc along an edge whose weight is negative or no number, by target. Local.
 std::optional<NegativeArc> find_negative_arc(const DistributedGraph& graph) {
-  const Rows<Slot>& arcs = graph.in_arcs;
-  if (arcs.weights.empty()) return std::nullopt;
+  if (!graph.weighted) return std::nullopt;
   const double above_all = std::numeric_limits<double>::infinity(); // SignedWeight's sign for what is not allowed
-  for (const LocalId v : graph.ascending) {
-    for (std::uint64_t a = arcs.offsets[index(v)]; a < arcs.offsets[index(v) + std::size_t{1}]; ++a) {
+  std::optional<NegativeArc> first;
+  graph.for_each_row([&](GlobalId target, const Rows<Slot>& arcs, std::size_t row) {
+    for (std::uint64_t a = arcs.offsets[row]; a < arcs.offsets[row + 1]; ++a) {
       const double weight = arcs.weights[a];
       if (graph.signed_weights ? weight < above_all : weight >= 0) continue; // NaN is not, either
-      return NegativeArc{graph.slot_ids[index(arcs.entries[a])], graph.id_of(v), weight};
+      if (!first || target < first->target) first = NegativeArc{graph.slot_ids[index(arcs.entries[a])], target, weight};
     }
-  }
-  return std::nullopt;
+  });
+  return first;
 }
 
 /// A sum of weights as few doubles that add up to it exactly, and whose it is.
@@ -48,11 +48,10 @@ struct PartOfSum {
   double part;
 };
 
-/// What the arcs on this rank add to the sums of the senders first .. last-1. Sorted by sender, a sender's weights
+/// What `arcs` add to the sums of the senders first .. last-1. Sorted by sender, a sender's weights
 /// would begin at its offset.
-void add_parts(const DistributedGraph& graph, std::span<const std::uint64_t> offsets, std::size_t first,
-               std::size_t last, std::vector<PartOfSum>& parts) {
-  const Rows<Slot>& arcs = graph.in_arcs;
+void add_parts(const DistributedGraph& graph, const Rows<Slot>& arcs, std::span<const std::uint64_t> offsets,
+               std::size_t first, std::size_t last, std::vector<PartOfSum>& parts) {
   std::vector<double> weights(offsets[last] - offsets[first]);
   std::vector<std::uint64_t> end; // of each sender's weights, once they are in
   end.reserve(last - first);
@@ -78,14 +77,17 @@ void add_parts(const DistributedGraph& graph, std::span<const std::uint64_t> off
   }
 }
 
-/// The same of all senders.
+/// The same of all senders and all arcs on this rank.
 std::vector<PartOfSum> parts_here(const DistributedGraph& graph) {
-  std::vector<std::uint64_t> offsets(graph.slot_count() + std::size_t{1}, 0);
-  for (const Slot slot : graph.in_arcs.entries) ++offsets[index(slot) + std::size_t{1}];
-  for (std::size_t s = 0; s < graph.slot_count(); ++s) offsets[s + 1] += offsets[s];
   std::vector<PartOfSum> parts;
-  const std::vector<std::size_t> ranges = core::ranges_to_fill(offsets, sizeof(double));
-  for (std::size_t r = 1; r < ranges.size(); ++r) add_parts(graph, offsets, ranges[r - 1], ranges[r], parts);
+  for (const Rows<Slot>* const arcs : {&graph.in_arcs, &graph.cut.arcs}) {
+    if (arcs->entries.empty()) continue;
+    std::vector<std::uint64_t> offsets(graph.slot_count() + std::size_t{1}, 0);
+    for (const Slot slot : arcs->entries) ++offsets[index(slot) + std::size_t{1}];
+    for (std::size_t s = 0; s < graph.slot_count(); ++s) offsets[s + 1] += offsets[s];
+    const std::vector<std::size_t> ranges = core::ranges_to_fill(offsets, sizeof(double));
+    for (std::size_t r = 1; r < ranges.size(); ++r) add_parts(graph, *arcs, offsets, ranges[r - 1], ranges[r], parts);
+  }
   return parts;
 }
 
@@ -101,7 +103,7 @@ void require_non_negative_weights(const DistributedGraph& graph, const NameDirec
   const std::uint64_t target = mine ? number(mine->target) : number(kNoVertex);
   const std::uint64_t first = core::all_reduce_value(*graph.comm, target, core::Reduce::min);
   if (first == number(kNoVertex)) return;
-  // All arcs of a target are on one rank, so one rank has it. The others ask for no names.
+  // Ranks without an arc to that target ask for no names.
   std::vector<GlobalId> ends;
   if (target == first) ends = {mine->source, mine->target};
   if (!graph.directed) std::ranges::sort(ends);

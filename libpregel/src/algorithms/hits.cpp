@@ -122,7 +122,7 @@ HitsOptions hits_options(const AlgorithmOptions& all) {
 } // namespace
 
 GraphNeeds HitsOptions::needs() const {
-  return {.path = MessagePath::both_ways, .directions = true, .push = false, .dense = true};
+  return {.path = MessagePath::both_ways, .directions = true, .push = false, .dense = true, .hubs = HubSplit::by_block};
 }
 
 ResultTable HitsResult::table() && {

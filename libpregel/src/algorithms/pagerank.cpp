@@ -91,7 +91,10 @@ PageRankOptions pagerank_options(const AlgorithmOptions& all) {
 GraphNeeds PageRankOptions::needs() const {
   const bool standard = variant == PageRankVariant::standard;
   // In the standard variant every vertex sends in every superstep: PULL will do.
-  return {.weights = standard, .push = !standard, .dense = true};
+  return {.weights = standard,
+          .push = !standard,
+          .dense = true,
+          .hubs = standard ? HubSplit::by_sender : HubSplit::by_block};
 }
 
 ResultTable PageRankResult::table() && {

@@ -282,6 +282,12 @@ void read_arrays(const StoredPart& part, const GraphNeeds& needs, ArcLayout layo
   if (needs.out_edges) fill_out_edges(graph, {}, true);
 }
 
+std::vector<GlobalId> owned_vertices(const StoredPart& part) {
+  std::vector<GlobalId> ids = part.read<GlobalId>("slots", "id");
+  ids.resize(std::min<std::size_t>(ids.size(), part.elements("vertices", "out_degree")));
+  return ids;
+}
+
 void agree_on_exchange(DistributedGraph& graph) {
   const core::Communicator& comm = *graph.comm;
   std::vector<std::size_t> counts;

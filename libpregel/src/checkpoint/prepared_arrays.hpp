@@ -39,4 +39,7 @@ void agree_on_exchange(DistributedGraph& graph);
 /// Local.
 void append_edges(const core::checkpoint::StoredPart& part, GraphInput& input);
 
+/// The ids of the vertices that the rank owned that has saved `part`. Local.
+[[nodiscard]] std::vector<GlobalId> owned_vertices(const core::checkpoint::StoredPart& part);
+
 } // namespace pregel

@@ -17,6 +17,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
+#include "exchange/network.hpp"
 #include "prepared_arrays.hpp"
 
 namespace pregel {
@@ -42,6 +43,7 @@ std::optional<Partitioner> partitioner_from(const nlohmann::json& json, int rank
     case PartitionKind::hash: return Partitioner::hash(ranks);
     case PartitionKind::modulo: return Partitioner::modulo(ranks);
     case PartitionKind::range: break;
+    default: return std::nullopt; // listed: the parts have it
   }
   auto first_ids = json.at("first_ids").get<std::vector<std::uint64_t>>();
   if (first_ids.size() + 1 != static_cast<std::size_t>(ranks) || !std::ranges::is_sorted(first_ids))
@@ -122,7 +124,8 @@ struct PreparedGraph::Description {
   bool simple, named;
   std::uint64_t number, arcs, largest_id, fingerprint, fingerprint_without_weights;
   int ranks;
-  std::optional<Partitioner> partitioner; // nothing if no new job can have the same
+  std::optional<PartitionKind> partition; // nothing if no new job can have the same
+  std::optional<Partitioner> partitioner; // unless it is listed
 
   /// Throws JSON's exceptions for what is no description.
   explicit Description(const nlohmann::json& said)
@@ -145,6 +148,8 @@ struct PreparedGraph::Description {
     size.source = "the prepared graph";
     if (ranks < 1) refuse_arrays("the number of ranks");
     partitioner = partitioner_from(said.at("partition"), ranks);
+    if (!said.at("partition").is_null())
+      partition = parse_partition_kind(said.at("partition").at("kind").get<std::string>());
   }
 };
 
@@ -158,6 +163,7 @@ GraphNeeds needs_of_prepared_graphs() {
 std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& directory) {
   const DistributedGraph& graph = loaded.graph;
   const core::Communicator& comm = *graph.comm;
+  if (graph.cut.any()) throw core::InputError("a graph is saved with whole hubs: build it without a vertex cut");
   const bool narrow = core::all_reduce_value(comm, graph.in_arcs.weights.narrow() ? 1 : 0, core::Reduce::min) != 0;
   const SavedWeights weights = !graph.weighted ? SavedWeights::none
                                : narrow        ? SavedWeights::floats
@@ -228,12 +234,31 @@ bool PreparedGraph::named() const {
 }
 
 bool PreparedGraph::serves(const GraphNeeds& needs, const Placement& placement) const {
-  const std::optional<Partitioner>& partitioner = description_->partitioner;
-  if (!partitioner || description_->ranks != comm_.size()) return false;
-  if (placement.partitioner ? *placement.partitioner != *partitioner : placement.kind != partitioner->kind())
-    return false;
+  const Description& known = *description_;
+  if (!known.partition || known.ranks != comm_.size()) return false;
+  const bool same_kind = placement.distribution.keep_saved_partition ||
+                         (placement.kind == known.partition && placement.kind != PartitionKind::file);
+  if (placement.partitioner ? placement.partitioner != known.partitioner : !same_kind) return false;
+  if (needs.hubs != HubSplit::whole && placement.distribution.asks_for_cut()) return false;
   if (needs.simple && !simple()) return false;
   return !*size().directed || (needs.path == MessagePath::along_edges && !needs.out_edges);
+}
+
+/// A listed vertex belongs to the rank in whose part it was saved. Collective.
+Partitioner PreparedGraph::saved_partitioner() const {
+  if (description_->partitioner) return *description_->partitioner;
+  const std::vector<StoredPart> parts = Store(directory_of(index_), kPrefix, 1).open(comm_, description_->number);
+  const std::vector<GlobalId> mine = read_agreed(comm_, [&] {
+    if (parts.size() != 1) refuse_arrays("a part for each rank");
+    return owned_vertices(parts.front());
+  });
+  return Partitioner::listed(comm_, *description_->partition, mine, std::vector<int>(mine.size(), comm_.rank()));
+}
+
+Placement PreparedGraph::placement_for(Placement asked) const {
+  const bool fits = description_->partition && description_->ranks == comm_.size();
+  if (fits && asked.distribution.keep_saved_partition && !asked.partitioner) asked.partitioner = saved_partitioner();
+  return asked;
 }
 
 LoadedGraph PreparedGraph::load(const GraphNeeds& needs, const Placement& placement, core::ThreadTeam& team) const {
@@ -246,7 +271,7 @@ LoadedGraph PreparedGraph::load(const GraphNeeds& needs, const Placement& placem
   if (named()) loaded.names = read_names(comm_, parts);
   DistributedGraph& graph = loaded.graph;
   graph.comm = &comm_;
-  graph.partitioner = *known.partitioner;
+  graph.partitioner = saved_partitioner();
   graph.directed = *known.size.directed;
   graph.weighted = needs.weights;
   graph.vertex_count = known.size.vertices;
@@ -259,6 +284,7 @@ LoadedGraph PreparedGraph::load(const GraphNeeds& needs, const Placement& placem
     read_arrays(parts.front(), needs, placement.layout, team, graph);
   });
   agree_on_exchange(graph);
+  graph.network = explore_network(graph, placement.distribution.exchange);
   loaded.seconds = core::all_reduce_value(comm_, watch.seconds(), core::Reduce::max);
   return loaded;
 }

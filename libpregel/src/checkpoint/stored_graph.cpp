@@ -23,15 +23,17 @@ using core::checkpoint::Table;
 template <class Id>
 void add_sources(Table& vertices, const DistributedGraph& graph, std::vector<std::uint64_t> counts) {
   core::UntouchedVector<Id> sources;
-  sources.reserve(graph.in_arcs.entries.size());
-  for (const Slot slot : graph.in_arcs.entries) sources.push_back(static_cast<Id>(number(graph.slot_ids[index(slot)])));
+  sources.reserve(graph.held_arcs());
+  for (const Rows<Slot>* const arcs : {&graph.in_arcs, &graph.cut.arcs})
+    for (const Slot slot : arcs->entries) sources.push_back(static_cast<Id>(number(graph.slot_ids[index(slot)])));
   vertices.add_list<Id>("sources", std::move(counts), std::span<const Id>(sources));
 }
 
 void add_weights(Table& vertices, const DistributedGraph& graph, std::vector<std::uint64_t> counts) {
-  const ArcWeights& weights = graph.in_arcs.weights;
-  core::UntouchedVector<double> values(weights.size());
-  for (std::size_t a = 0; a < values.size(); ++a) values[a] = weights[a];
+  core::UntouchedVector<double> values;
+  values.reserve(graph.held_arcs());
+  for (const Rows<Slot>* const arcs : {&graph.in_arcs, &graph.cut.arcs})
+    for (std::size_t a = 0; a < arcs->entries.size(); ++a) values.push_back(arcs->weights[a]);
   vertices.add_list<double>("weights", std::move(counts), std::span<const double>(values));
 }
 
@@ -103,11 +105,14 @@ std::shared_ptr<const NameDirectory> load_names(const core::Communicator& comm, 
 }
 
 Part save_graph(const DistributedGraph& graph, const NameDirectory* names) {
-  Table vertices("vertices", graph.local_count);
-  vertices.add<GlobalId>("id", std::span<const GlobalId>(graph.slot_ids.data(), graph.local_count));
+  std::vector<GlobalId> ids;
   std::vector<std::uint64_t> counts;
-  counts.reserve(graph.local_count);
-  for (std::uint32_t v = 0; v < graph.local_count; ++v) counts.push_back(graph.in_arcs.length(v));
+  graph.for_each_row([&](GlobalId target, const Rows<Slot>& arcs, std::size_t row) {
+    ids.push_back(target);
+    counts.push_back(arcs.length(row));
+  });
+  Table vertices("vertices", ids.size());
+  vertices.add<GlobalId>("id", ids);
   // All ranks must choose the same type, so the choice hangs on a number that all of them know.
   if (graph.largest_id <= 0xffffffffULL)
     add_sources<std::uint32_t>(vertices, graph, counts);
@@ -148,6 +153,7 @@ LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part
   needs.weights = description.at("weighted").get<bool>();
   build.needs = needs;
   GraphInput input = core::agree(comm, [&] { return load_input(parts, needs.weights); });
+  input.names = loaded.names;
   loaded.graph = build_graph(comm, std::move(input), build, team);
   loaded.graph.directed = description.at("directed").get<bool>();
   loaded.graph.signed_weights = description.value("signed_weights", false);

@@ -50,10 +50,11 @@ void RunReport::reduce(const core::Communicator& comm) {
   const double largest = core::all_reduce_value(comm, compute_seconds, core::Reduce::max);
   const double mean = core::all_reduce_value(comm, compute_seconds, core::Reduce::sum) / comm.size();
   imbalance = mean > 0 ? largest / mean : 1;
-  std::array<std::uint64_t, 2> volume{values_sent, bytes_sent};
+  std::array<std::uint64_t, 3> volume{values_sent, bytes_sent, bytes_between_hosts};
   core::all_reduce(comm, std::span<std::uint64_t>(volume), core::Reduce::sum);
   values_sent = volume[0];
   bytes_sent = volume[1];
+  bytes_between_hosts = volume[2];
   std::vector<double> times;
   times.reserve(per_superstep.size() * 3);
   for (const SuperstepReport& row : per_superstep)
@@ -82,6 +83,12 @@ nlohmann::json RunReport::to_json() const {
   nlohmann::json named = nlohmann::json::object();
   for (const auto& [name, value] : aggregates) named[name] = value;
   const std::optional<std::uint64_t> delivered = messages_delivered();
+  nlohmann::json confined;
+  if (confined_recovery) {
+    confined = {{"supersteps", confined_recovery->supersteps},
+                {"vertices", confined_recovery->vertices},
+                {"vertex_computations", confined_recovery->vertex_computations}};
+  }
   return {{"run_seconds", run_seconds},
           {"supersteps", supersteps()},
           {"cut_short", cut_short},
@@ -89,6 +96,8 @@ nlohmann::json RunReport::to_json() const {
           {"messages_delivered", delivered ? nlohmann::json(*delivered) : nlohmann::json(nullptr)},
           {"values_sent", values_sent},
           {"bytes_sent", bytes_sent},
+          {"bytes_between_hosts", bytes_between_hosts},
+          {"confined_recovery", confined},
           {"wakeups", wakeups()},
           {"vertex_computations", vertex_computations()},
           {"imbalance", imbalance},

@@ -81,6 +81,7 @@ void save_report(const RunReport& report, bool with_supersteps, EngineState& sta
   core::checkpoint::Table traffic("traffic", 1);
   traffic.add<std::uint64_t>("values_sent", std::span(&report.values_sent, 1));
   traffic.add<std::uint64_t>("bytes_sent", std::span(&report.bytes_sent, 1));
+  traffic.add<std::uint64_t>("bytes_between_hosts", std::span(&report.bytes_between_hosts, 1));
   state.tables.push_back(std::move(traffic));
 
   nlohmann::json& aggregates = state.shared["aggregates"] = nlohmann::json::array();
@@ -95,6 +96,10 @@ void load_report(const EngineState& state, RunReport& report) {
     const auto bytes_sent = cells_of<std::uint64_t>(traffic, "bytes_sent");
     for (const std::uint64_t values : values_sent) report.values_sent += values;
     for (const std::uint64_t bytes : bytes_sent) report.bytes_sent += bytes;
+  }
+  if (traffic.has("bytes_between_hosts")) { // older checkpoints lack it
+    for (const std::uint64_t bytes : cells_of<std::uint64_t>(traffic, "bytes_between_hosts"))
+      report.bytes_between_hosts += bytes;
   }
   for (const auto& entry : state.shared.at("aggregates"))
     report.aggregates.emplace_back(entry.at(0), std::bit_cast<double>(entry.at(1).get<std::uint64_t>()));

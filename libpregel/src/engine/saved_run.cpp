@@ -1,5 +1,6 @@
 #include "pregel/engine/saved_run.hpp"
 
+#include <array>
 #include <cstring>
 #include <functional>
 #include <optional>
@@ -12,6 +13,14 @@ namespace pregel {
 namespace {
 
 using core::checkpoint::Table;
+
+/// std::memcpy() without a call for the commonest size.
+void copy_cell(std::byte* to, const std::byte* from, std::size_t bytes) {
+  if (bytes == 8)
+    std::memcpy(to, from, 8);
+  else
+    std::memcpy(to, from, bytes);
+}
 
 /// Adds a column of `rows` rows, row i of which is element position(i).
 template <class Position>
@@ -29,7 +38,7 @@ void add_column(Table& table, const char* name, const ElementArray& elements, st
     }
   } else if (bytes != 0) {
     column.data.resize(rows * bytes);
-    for (std::size_t i = 0; i < rows; ++i) std::memcpy(&column.data[i * bytes], elements.at(position(i)), bytes);
+    for (std::size_t i = 0; i < rows; ++i) copy_cell(&column.data[i * bytes], elements.at(position(i)), bytes);
   } else {
     return;
   }
@@ -47,8 +56,7 @@ void read_column(const Table& table, const char* name, const ElementArray& eleme
       elements.read(std::string(next, counts[i]), elements.at(position(i)));
   } else if (const std::size_t bytes = elements.type.bytes; bytes != 0) {
     const core::checkpoint::Column& column = column_of(table, name, elements.type);
-    for (std::size_t i = 0; i < table.rows(); ++i)
-      std::memcpy(elements.at(position(i)), &column.data[i * bytes], bytes);
+    for (std::size_t i = 0; i < table.rows(); ++i) copy_cell(elements.at(position(i)), &column.data[i * bytes], bytes);
   }
 }
 
@@ -104,6 +112,8 @@ Table save_vertices(const SavedParts& run) {
 Table save_messages(const SavedParts& run) {
   std::vector<std::uint32_t> published;
   std::vector<GlobalId> senders;
+  published.reserve(run.graph.local_count);
+  senders.reserve(run.graph.local_count);
   for (std::uint32_t v = 0; v < run.graph.local_count; ++v) {
     if (!run.all_published && !run.published.contains(v)) continue;
     published.push_back(v);
@@ -129,10 +139,9 @@ Table save_direct(const SavedParts& run) {
   return table;
 }
 
-void load_vertices(const Table& vertices, const SavedParts& run) {
-  const std::vector<std::uint32_t> at = read_values(vertices, run.graph, run.values);
+/// `at`: the vertices of the rows.
+void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, const SavedParts& run) {
   if (run.active == nullptr) return;
-  run.active->clear();
   const std::span<const std::uint8_t> active = cells_of<std::uint8_t>(vertices, "active");
   const std::span<const std::uint32_t> last_computed = cells_of<std::uint32_t>(vertices, "last_computed");
   for (std::size_t i = 0; i < at.size(); ++i) {
@@ -141,9 +150,8 @@ void load_vertices(const Table& vertices, const SavedParts& run) {
   }
 }
 
-void load_messages(const Table& messages, const SavedParts& run) {
+void add_messages(const Table& messages, const SavedParts& run) {
   const std::vector<std::uint32_t> at = positions_of(run.graph, cells_of<GlobalId>(messages, "sender"));
-  run.published.clear();
   for (const std::uint32_t v : at) run.published.insert(v);
   read_column(messages, "message", run.messages, each_of(at));
 }
@@ -158,6 +166,10 @@ void load_direct(const Table& table, const SavedParts& run,
     *reinterpret_cast<GlobalId*>(direct.senders.at(i)) = senders[i];
   }
   read_column(table, "message", direct.messages, std::identity());
+}
+
+std::array<std::pair<const char*, const ElementArray*>, 3> columns_of(const DirectElements& direct) {
+  return {{{"target", &direct.targets}, {"sender", &direct.senders}, {"message", &direct.messages}}};
 }
 
 } // namespace
@@ -184,9 +196,44 @@ core::checkpoint::Part save_run(const SavedParts& run) {
 
 void load_run(const core::checkpoint::Part& part, const SavedParts& run,
               const std::function<DirectElements(std::size_t)>& make_room) {
-  load_vertices(core::checkpoint::require_table(part, "vertices"), run);
-  load_messages(core::checkpoint::require_table(part, "messages"), run);
+  if (run.active != nullptr) run.active->clear();
+  run.published.clear();
+  const Table& vertices = core::checkpoint::require_table(part, "vertices");
+  add_activity(vertices, read_values(vertices, run.graph, run.values), run);
+  add_messages(core::checkpoint::require_table(part, "messages"), run);
   load_direct(core::checkpoint::require_table(part, "direct"), run, make_room);
+}
+
+core::checkpoint::Part save_sent(const SavedParts& sent) {
+  core::checkpoint::Part part;
+  part.push_back(save_vertices(sent));
+  part.push_back(save_messages(sent));
+  Table& direct = part.emplace_back("direct", sent.direct.count);
+  for (const auto& [name, elements] : columns_of(sent.direct))
+    if (direct.rows() != 0) add_column(direct, name, *elements, direct.rows(), std::identity());
+  return part;
+}
+
+void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent) {
+  const Table& messages = core::checkpoint::require_table(logged, "messages");
+  if (messages.rows() != 0) add_messages(messages, sent);
+  const Table& direct = core::checkpoint::require_table(logged, "direct");
+  const auto at_the_end = [&](std::size_t row) { return sent.direct.count - direct.rows() + row; };
+  for (const auto& [name, elements] : columns_of(sent.direct))
+    if (direct.rows() != 0) read_column(direct, name, *elements, at_the_end);
+  const Table* const vertices = core::checkpoint::find_table(logged, "vertices");
+  if (vertices == nullptr || vertices->rows() == 0) return;
+  const std::vector<std::uint32_t> at = positions_of(sent.graph, cells_of<GlobalId>(*vertices, "id"));
+  read_column(*vertices, "value", sent.values, each_of(at));
+  add_activity(*vertices, at, sent);
+}
+
+std::vector<bool> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph) {
+  const Table& vertices = core::checkpoint::require_table(part, "vertices");
+  std::vector<bool> found(graph.local_count);
+  if (vertices.rows() == 0) return found;
+  for (const std::uint32_t v : positions_of(graph, cells_of<GlobalId>(vertices, "id"))) found[v] = true;
+  return found;
 }
 
 } // namespace pregel

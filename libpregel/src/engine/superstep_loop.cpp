@@ -9,14 +9,18 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "checkpoint/cells.hpp"
 #include "core/clock.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/status.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/rank_times.hpp"
+#include "pregel/engine/saved_run.hpp"
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
+
 namespace pregel {
 namespace {
 
@@ -85,6 +89,7 @@ RunReport SuperstepLoop::run() {
     const SuperstepCounts mine = compute_vertices();
     synchronise(mine);
     const bool last = finished();
+    if (!last) log_or_replay();
     exchange_messages(last);
     close_superstep();
     if (last) return end_run();
@@ -92,6 +97,7 @@ RunReport SuperstepLoop::run() {
 }
 
 void SuperstepLoop::begin_run() {
+  require_fitting_graph();
   add_observers();
   sums_.assign(kControlWords + board_.sum_words(), 0);
   maxima_.assign(board_.max_words(), 0);
@@ -101,6 +107,34 @@ void SuperstepLoop::begin_run() {
   for (RunObserver* const observer : observers_) observer->run_begins(report_);
   core::barrier(*graph_.comm);
   run_time_ = core::Stopwatch();
+}
+
+void SuperstepLoop::compute_and_agree(const std::function<void()>& work) {
+  std::optional<core::LocalFailure> failure;
+  try {
+    begin_phase(Phase::compute);
+    work();
+  } catch (...) {
+    failure = core::describe_current_exception();
+  }
+  row_.compute_seconds += end_phase(Phase::compute);
+  begin_phase(Phase::barrier);
+  core::agree_on_failure(*graph_.comm, failure);
+}
+
+void SuperstepLoop::require_fitting_graph() const {
+  const bool traces = !options_.trace_file.empty() || !options_.trace_vertices_file.empty();
+  if (graph_.cut.split <= (traces ? HubSplit::whole : allowed_split())) return;
+  core::InputError error(
+      "the graph's hubs are cut in a way that this run cannot fold or trace: build it for its needs");
+  error.set_rank(0); // all ranks see the same
+  throw error;
+}
+
+void SuperstepLoop::count_sent(const ExchangeVolume& volume) {
+  report_.values_sent += volume.values;
+  report_.bytes_sent += volume.bytes;
+  report_.bytes_between_hosts += volume.bytes_between_hosts;
 }
 
 void SuperstepLoop::add_observers() {
@@ -134,17 +168,21 @@ SuperstepCounts SuperstepLoop::compute_vertices() {
   row_.superstep = superstep_;
   SuperstepCounts mine;
   phase_time_.lap();
+  if (graph_.cut.any()) {
+    count_sent(fold_cut_hubs());
+    row_.wait_seconds += end_phase(Phase::barrier);
+  }
   try {
     begin_phase(Phase::compute);
     const core::Stopwatch watch;
-    begin_superstep();
+    if (!graph_.cut.any()) begin_superstep();
     mine = compute();
     straggler_.stretch(watch);
     failure_.reset();
   } catch (...) {
     failure_ = core::describe_current_exception();
   }
-  row_.compute_seconds = end_phase(Phase::compute);
+  row_.compute_seconds += end_phase(Phase::compute);
   return mine;
 }
 
@@ -158,6 +196,7 @@ void SuperstepLoop::synchronise(const SuperstepCounts& mine) {
   sums_[kDirect] = static_cast<std::int64_t>(mine.direct);
   sums_[kStop] = options_.stop_requested && options_.stop_requested() ? 1 : 0;
   begin_phase(Phase::barrier);
+  await_early_messages();
   const std::span<std::int64_t> sums(sums_), maxima(maxima_);
   board_.pack(sums.subspan(kControlWords), maxima);
   if (rank_times_)
@@ -166,8 +205,9 @@ void SuperstepLoop::synchronise(const SuperstepCounts& mine) {
     core::all_reduce(*graph_.comm, sums, core::Reduce::sum);
   if (sums_[kFailed] != 0) core::agree_on_failure(*graph_.comm, failure_);
   if (!maxima.empty()) core::all_reduce(*graph_.comm, maxima, core::Reduce::max);
+  if (replaying()) take_logged_words();
   take_reduced_words();
-  row_.wait_seconds = end_phase(Phase::barrier);
+  row_.wait_seconds += end_phase(Phase::barrier);
 }
 
 void SuperstepLoop::take_reduced_words() {
@@ -196,9 +236,7 @@ void SuperstepLoop::exchange_messages(bool last) {
   } else {
     begin_phase(Phase::exchange);
     const bool all_published = totals_.published == graph_.vertex_count;
-    const ExchangeVolume volume = exchange(all_published, totals_.direct != 0);
-    report_.values_sent += volume.values;
-    report_.bytes_sent += volume.bytes;
+    count_sent(exchange(all_published, totals_.direct != 0));
     row_.all_published = all_published && totals_.direct == 0;
   }
   row_.exchange_seconds = end_phase(Phase::exchange);
@@ -248,7 +286,7 @@ void SuperstepLoop::remember_aggregates() {
 /// combiner for each pair of a target and a rank that has senders to it. Counted once, after the clock has stopped.
 void SuperstepLoop::fill_known_deliveries() {
   if (traced_ || std::ranges::none_of(report_.per_superstep, &SuperstepReport::all_published)) return;
-  std::uint64_t delivered = 0;
+  std::uint64_t delivered = graph_.cut.sending_ranks;
   std::vector<std::uint32_t> seen(static_cast<std::size_t>(graph_.comm->size()), ~0U);
   if (combining()) {
     std::vector<std::uint32_t> owner(graph_.slot_count());
@@ -276,8 +314,15 @@ void SuperstepLoop::fill_known_deliveries() {
 void SuperstepLoop::restore() {
   if (const char* const reason = why_not_saved())
     throw core::InputError(std::string("this program cannot be checkpointed: ") + reason);
+  if (options_.checkpointer->logs_messages() && (!can_replay() || traced_)) {
+    core::InputError error(core::option_name("log-messages") +
+                           (traced_ ? " does not go with a trace"
+                                    : " is for vertex programs; this algorithm works on whole parts of the graph"));
+    error.set_rank(0); // all ranks see the same
+    throw error;
+  }
   phase_time_.lap();
-  const std::optional<EngineState> state = options_.checkpointer->restore(graph_);
+  std::optional<EngineState> state = options_.checkpointer->restore(graph_);
   if (!state) return;
   if (state->superstep >= options_.max_supersteps) {
     core::InputError error(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
@@ -288,11 +333,12 @@ void SuperstepLoop::restore() {
   core::agree(*graph_.comm, [&] { take_state(*state); });
   const bool any_message = totals_.sent + totals_.direct != 0;
   refill_mirrors(any_message && totals_.published == graph_.vertex_count);
+  begin_replay(std::move(state->logged));
   (void)end_phase(Phase::restore);
 }
 
 void SuperstepLoop::save_if_due() {
-  if (options_.checkpointer == nullptr) return;
+  if (options_.checkpointer == nullptr || replaying()) return;
   const bool stopping = std::exchange(stop_agreed_, false);
   if (!options_.checkpointer->due(superstep_) && !stopping) return;
   phase_time_.lap();
@@ -340,6 +386,53 @@ void SuperstepLoop::take_state(const EngineState& state) {
   load_program(std::string(program.begin(), program.end()));
   load_tables(state.tables);
   load_report(state, report_);
+}
+
+// Confined recovery (Malewicz et al., "Pregel", SIGMOD 2010, section 4.2). From the checkpoint on, supersteps run as
+// ever, but only lost vertices compute: the messages of the others, and the aggregates, come from the logs. After the
+// last logged superstep the others get the values that they had then.
+
+SavedParts SuperstepLoop::sent_parts(std::size_t /*more_direct*/) {
+  throw GraphError("this loop cannot log its messages");
+}
+
+void SuperstepLoop::begin_replay(std::vector<core::checkpoint::Part> logged) {
+  if (logged.empty() || superstep_ + logged.size() >= options_.max_supersteps) return;
+  logged_ = std::move(logged);
+  std::vector<bool> surviving = core::agree(*graph_.comm, [&] { return vertices_in(logged_.back(), graph_); });
+  const auto mine = static_cast<std::uint64_t>(std::count(surviving.begin(), surviving.end(), false));
+  const std::uint64_t lost = core::all_reduce_value(*graph_.comm, mine, core::Reduce::sum);
+  skip_vertices(std::move(surviving));
+  report_.confined_recovery = {.supersteps = logged_.size(), .vertices = lost};
+  core::log_info(fmt::format("confined recovery: {} of {} vertices compute supersteps {} to {} again", lost,
+                             graph_.vertex_count, superstep_, superstep_ + logged_.size() - 1));
+}
+
+void SuperstepLoop::take_logged_words() {
+  report_.confined_recovery->vertex_computations += static_cast<std::uint64_t>(sums_[kComputed]);
+  const std::int64_t stop = sums_[kStop];
+  const auto words = cells_of<std::int64_t>(core::checkpoint::require_table(logged_.front(), "barrier"), "word");
+  if (words.size() != sums_.size() + maxima_.size()) throw GraphError("the log has other aggregators than the program");
+  std::ranges::copy(words.first(sums_.size()), sums_.begin());
+  std::ranges::copy(words.last(maxima_.size()), maxima_.begin());
+  sums_[kStop] = stop;
+}
+
+void SuperstepLoop::log_or_replay() {
+  if (options_.checkpointer == nullptr || !options_.checkpointer->logs_messages()) return;
+  core::agree(*graph_.comm, [&] {
+    if (replaying()) {
+      add_sent(logged_.front(), sent_parts(core::checkpoint::require_table(logged_.front(), "direct").rows()));
+      logged_.erase(logged_.begin());
+      if (!replaying()) skip_vertices({});
+      return;
+    }
+    core::checkpoint::Part tables = save_sent(sent_parts(0));
+    std::vector<std::int64_t> words = sums_;
+    words.insert(words.end(), maxima_.begin(), maxima_.end());
+    tables.emplace_back("barrier", words.size()).add<std::int64_t>("word", words);
+    options_.checkpointer->log(superstep_, std::move(tables));
+  });
 }
 
 } // namespace pregel

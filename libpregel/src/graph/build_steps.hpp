@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/mpi/communicator.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/threads/thread_team.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/graph_builder.hpp"
@@ -57,6 +57,13 @@ void announce_sources(const core::Communicator& comm, const Partitioner& partiti
 /// mirrors behind them, grouped by owner, by descending number of uses. Local.
 void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordinals& ordinals, DistributedGraph& graph);
 
+// vertex_cut.cpp: between sorting and assign_slots().
+
+/// Moves the arcs into hubs from `sorted` to graph.cut of the ranks that will fold them, where senders are ordinals for
+/// now. If there are any, `ids`, graph.index and all ordinals are renewed. Collective.
+void cut_hubs(const BuildOptions& options, int threads, Rows<std::uint32_t>& sorted, std::vector<std::uint64_t>& ids,
+              DistributedGraph& graph);
+
 // arc_rows.cpp: the rows of the graph.
 
 /// Fills ordinals.uses, which assign_slots() needs. GraphError for a degree that is too large. Local.
@@ -74,6 +81,8 @@ void fill_arcs_from_slots(const Ordinals& ordinals, core::ThreadTeam& team, Dist
 /// Collective.
 void agree_on_mirrors(const core::Communicator& comm, const Ordinals& ordinals, const ThreadRanges& ranges,
                       core::ThreadTeam& team, DistributedGraph& graph);
+/// Sets plan.send_offsets and the totals from the exchange in which ranks have asked for their mirrors. Local.
+void take_requests(const core::ExchangeCounts& exchange, ExchangePlan& plan);
 /// Fills plan.mirrors_of, the inverse of plan.send_vertices. Local.
 void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 

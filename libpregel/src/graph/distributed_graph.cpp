@@ -22,8 +22,8 @@ bool DistributedGraph::exists(GlobalId id) const {
 std::uint64_t DistributedGraph::bytes() const noexcept {
   const auto size = [](const auto& v) { return v.capacity() * sizeof(v[0]); };
   return size(slot_ids) + size(ascending) + size(out_degrees) + in_arcs.bytes() + arcs_from_slot.bytes() +
-         out_edges.bytes() + segments.bytes() + size(plan.send_vertices) + plan.mirrors_of.bytes() + index.bytes() +
-         size(slot_of_ordinal);
+         out_edges.bytes() + segments.bytes() + cut.arcs.bytes() + size(plan.send_vertices) + plan.mirrors_of.bytes() +
+         index.bytes() + size(slot_of_ordinal);
 }
 
 } // namespace pregel

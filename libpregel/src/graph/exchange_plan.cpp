@@ -35,14 +35,18 @@ struct MirrorRequest {
   exchange.update(comm, counts);
   std::vector<MirrorRequest> wanted(exchange.receive_total);
   core::all_to_all_varying(comm, requests.data(), wanted.data(), exchange);
-  plan.send_offsets = exchange.receive_offsets;
-  plan.send_offsets.push_back(exchange.receive_total);
-  plan.fits_int = exchange.fits_int;
-  plan.mirrors_everywhere = exchange.grand_total;
+  take_requests(exchange, plan);
   return wanted;
 }
 
 } // namespace
+
+void take_requests(const core::ExchangeCounts& exchange, ExchangePlan& plan) {
+  plan.send_offsets = exchange.receive_offsets;
+  plan.send_offsets.push_back(exchange.receive_total);
+  plan.fits_int = exchange.fits_int;
+  plan.mirrors_everywhere = exchange.grand_total;
+}
 
 void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count) {
   core::UntouchedVector<std::uint64_t>& offsets = plan.mirrors_of.offsets;

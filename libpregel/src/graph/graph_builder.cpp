@@ -5,7 +5,8 @@
 //   4. slots   hubs first, mirrors behind, grouped by owner                             (vertex_slots.cpp)
 //   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.cpp)
 //   6. plan    peers tell each other which vertices they mirror                         (exchange_plan.cpp)
-// Segments (arc_segments.cpp) and out-edges (out_edges.cpp) are made for programs that ask for them.
+// Segments (arc_segments.cpp), out-edges (out_edges.cpp) and a vertex cut (vertex_cut.cpp, after step 3) are made for
+// programs that ask for them.
 #include "pregel/graph/graph_builder.hpp"
 
 #include <algorithm>
@@ -22,6 +23,8 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/threads/thread_team.hpp"
+#include "exchange/network.hpp"
+#include "partition/methods.hpp"
 
 namespace pregel {
 namespace {
@@ -69,11 +72,16 @@ void lay_out(Rows<std::uint32_t>&& sorted, std::vector<std::uint64_t> ids, bool 
   const core::Communicator& comm = *graph.comm;
   Ordinals ordinals{.ids = std::move(ids)};
   core::agree(comm, [&] { count_uses(sorted, ordinals); });
+  for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
   assign_slots(comm.rank(), comm.size(), sorted, ordinals, graph);
   std::vector<std::uint64_t>().swap(ordinals.ids);
   trim_heap(sorted.entries.size()); // the next step takes most memory
   const ThreadRanges ranges = fill_in_arcs(std::move(sorted), ordinals, team, graph);
   agree_on_mirrors(comm, ordinals, ranges, team, graph);
+  for (Slot& sender : graph.cut.arcs.entries) { // pieces count for degrees, and are not among the arcs for PUSH
+    --ordinals.uses[index(sender)];
+    sender = Slot{graph.slot_of_ordinal[index(sender)]};
+  }
   if (push) fill_arcs_from_slots(ordinals, team, graph);
 }
 
@@ -109,6 +117,7 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
   std::vector<GlobalId>().swap(input.vertices);
   std::vector<std::uint64_t> ids = core::agree(comm, [&] { return graph.index.finish(); });
   SortedArcs sorted = sort_arcs(std::move(routed), graph.index, ids, options.multi_edges, label);
+  cut_hubs(options, team.size(), sorted.rows, ids, graph);
   lay_out(std::move(sorted.rows), std::move(ids), options.needs.push, team, graph);
   if (wants_segments(options.needs, options.layout, graph.slot_count())) {
     trim_heap(fair_share);
@@ -118,12 +127,13 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
 
   std::uint64_t fingerprint = sorted.fingerprint;
   for (std::uint32_t v = 0; v < graph.local_count; ++v) fingerprint += fingerprint_of_vertex(number(graph.slot_ids[v]));
-  std::array<std::uint64_t, 4> totals{graph.local_count, graph.in_arcs.entries.size(), sorted.loops, fingerprint};
+  std::array<std::uint64_t, 4> totals{graph.local_count, graph.held_arcs(), sorted.loops, fingerprint};
   core::all_reduce(comm, std::span<std::uint64_t>(totals), core::Reduce::sum);
   graph.vertex_count = totals[0];
   graph.arc_count = totals[1];
   graph.fingerprint = totals[3];
   graph.edge_count = count_edges(options, symmetric, summary.edges - dropped_loops, totals[1], totals[2]);
+  graph.network = explore_network(graph, options.distribution.exchange);
   trim_heap(fair_share);
   return graph;
 }
@@ -143,17 +153,7 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
     options.multi_edges = MultiEdges::drop;
   }
   const InputSummary summary = summarise(comm, input);
-  const auto make_partitioner = [&] {
-    if (options.partitioner) return *options.partitioner;
-    switch (options.partition) {
-      case PartitionKind::hash: return Partitioner::hash(comm.size());
-      case PartitionKind::modulo: return Partitioner::modulo(comm.size());
-      case PartitionKind::range: break;
-    }
-    return Partitioner::sampled_range(comm, input.edges, input.vertices, input.contiguous_vertices,
-                                      input.contiguous_first);
-  };
-  Partitioner partitioner = make_partitioner();
+  Partitioner partitioner = make_partitioner({comm, input, options, team});
   const bool compact = summary.largest_id < kCompactIds;
   if (options.needs.weights || label_for(options) != ArcLabel::weight) {
     return compact ? build<WeightedArc>(comm, std::move(input), options, team, std::move(partitioner), summary)

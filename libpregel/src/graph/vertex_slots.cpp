@@ -94,6 +94,7 @@ void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordina
   for (const std::uint32_t o : owned) {
     weight[o] = std::max(ordinals.uses[o], static_cast<std::uint32_t>(std::min<std::uint64_t>(sorted.length(o), ~0U)));
   }
+  for (const VertexCut::Piece& piece : graph.cut.awaited) weight[graph.index.ordinal(number(piece.hub))] = ~0U;
   ordinals.ordinal_of_slot = by_descending(owned, weight);
   const std::vector<std::uint32_t> owned_ascending = std::exchange(owned, {});
 

@@ -104,7 +104,7 @@ Placement Job::placement() {
   // A rank that died while the graph was being loaded has left some survivors with a partition and others without: what
   // not all have is void, or ranks would look for vertices where they are not.
   if (core::all_reduce_value(world(), partitioner_ ? 1 : 0, core::Reduce::min) == 0) partitioner_.reset();
-  return {options_.partition, partitioner_, options_.layout};
+  return {options_.partition, partitioner_, options_.layout, options_.distribution};
 }
 
 std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs) {

@@ -19,53 +19,15 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "message_log.hpp"
+#include "moving_rows.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
 namespace {
 
-using core::checkpoint::Part;
-using core::checkpoint::Table;
-
 constexpr const char* kGraphPrefix = "graph";
 constexpr const char* kStatePrefix = "superstep";
-
-/// Same rows on every rank: what rank 0 has after redistribution.
-Table broadcast_table(const core::Communicator& comm, Table table) {
-  Part part;
-  part.push_back(std::move(table));
-  std::vector<std::byte> block = core::checkpoint::pack(part);
-  const auto size = core::broadcast_value<std::uint64_t>(comm, block.size(), 0);
-  block.resize(size);
-  core::broadcast(comm, std::span<std::byte>(block), 0);
-  return std::move(core::checkpoint::unpack(block).front());
-}
-
-/// The rows of one table of all parts, in one table. Local.
-Table gather_table(std::vector<Part>& parts, const std::string& name) {
-  std::vector<Table> tables;
-  for (Part& part : parts) {
-    for (Table& table : part) {
-      if (table.name() == name) tables.push_back(std::move(table));
-    }
-  }
-  return tables.size() == 1 ? std::move(tables.front()) : core::checkpoint::concatenate(std::move(tables));
-}
-
-/// Each row to the owner of the vertex that column `key` names.
-Table to_owners(const DistributedGraph& graph, const Table& table, const char* key) {
-  std::vector<int> owners;
-  if (table.rows() > 0) {
-    owners.reserve(table.rows());
-    const std::span<const GlobalId> ids = cells_of<GlobalId>(table, key);
-    for (const GlobalId id : ids) owners.push_back(graph.owner(id));
-  }
-  return core::checkpoint::redistribute(*graph.comm, table, owners);
-}
-
-Table to_rank_0(const core::Communicator& comm, const Table& table) {
-  return core::checkpoint::redistribute(comm, table, std::vector<int>(table.rows(), 0));
-}
 
 } // namespace
 
@@ -77,9 +39,13 @@ JobCheckpoints::JobCheckpoints(CheckpointOptions options, nlohmann::json identit
       observers_(std::move(observers)),
       graphs_(options_.directory, kGraphPrefix, 1),
       states_(options_.directory, kStatePrefix, options_.keep),
-      interval_(options_.every, options_.mtbf_seconds) {}
+      interval_(options_.every, options_.mtbf_seconds),
+      log_(options_.log_messages ? std::make_unique<MessageLog>(options_.log_directory) : nullptr) {}
+
+JobCheckpoints::~JobCheckpoints() = default;
 
 void JobCheckpoints::prepare(const core::Communicator& comm) {
+  if (log_) core::agree(comm, [&] { log_->prepare(); });
   if (!on_disk()) return;
   core::agree(comm, [&] {
     if (comm.rank() != 0) return;
@@ -116,6 +82,7 @@ void JobCheckpoints::prepare(const core::Communicator& comm) {
 }
 
 void JobCheckpoints::complete(const core::Communicator& comm) const {
+  if (log_) log_->discard();
   if (!on_disk()) return;
   unless_required("the job is complete, but supervise may not know", [&] {
     core::agree(comm, [&] {
@@ -130,6 +97,7 @@ void JobCheckpoints::begin_attempt(const core::Communicator& comm, std::uint64_t
   graph_is_damaged_ = false;
   on_disk_.reset();
   restored_from_.reset();
+  new_log_due_ = 0;
 }
 
 bool JobCheckpoints::rank_0_sees(const std::function<bool()>& look) const {
@@ -254,6 +222,11 @@ std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph
     state.tables.push_back(to_owners(graph, rows_of(table), key));
   state.tables.push_back(broadcast_table(*comm_, to_rank_0(*comm_, rows_of("supersteps"))));
   state.tables.push_back(to_rank_0(*comm_, rows_of("traffic")));
+  if (log_) {
+    state.logged = log_->recover(graph, found->meta.value("log", std::uint64_t{0}), state.superstep);
+    if (state.logged.empty()) core::log_info("no message log follows the checkpoint: all vertices go on from it");
+    new_log_due_ = state.superstep + std::max<std::size_t>(1, state.logged.size());
+  }
   restored_from_ = found->superstep;
   if (found->on_disk || is_on_disk(found->superstep)) on_disk_ = found->superstep;
   return state;
@@ -263,20 +236,24 @@ bool JobCheckpoints::due(std::uint64_t superstep) {
   // In memory a restored state has to be kept again: the copies of the dead are gone, and ranks have other vertices
   // now.
   if (superstep == restored_from_) return options_.memory;
-  return interval_.due(*comm_, superstep);
+  return (log_ && superstep >= new_log_due_) || interval_.due(*comm_, superstep);
+}
+
+void JobCheckpoints::log(std::uint64_t superstep, Part&& tables) {
+  log_->append(superstep, std::move(tables));
 }
 
 bool JobCheckpoints::save(const DistributedGraph& graph, EngineState&& state) {
   const core::Stopwatch watch;
-  const nlohmann::json meta = {{"superstep", state.superstep},
-                               {"job", identity_},
-                               {"fingerprint", graph.fingerprint},
-                               {"ranks", comm_->size()},
-                               {"engine", std::move(state.shared)}};
+  const std::uint64_t log_name = log_ ? MessageLog::new_name(*comm_) : 0;
+  const nlohmann::json meta = {{"superstep", state.superstep}, {"job", identity_}, {"fingerprint", graph.fingerprint},
+                               {"ranks", comm_->size()},       {"log", log_name},  {"engine", std::move(state.shared)}};
   if (options_.memory) state_copies_.save(*comm_, attempt_, state.superstep, state.tables, meta);
   // What a state was restored from is not written again: replacing it would leave a moment without it.
   const bool kept = !on_disk() || on_disk_ == state.superstep || save_on_disk(state.superstep, state, meta);
   interval_.saved(state.superstep, core::all_reduce_value(*comm_, watch.seconds(), core::Reduce::max));
+  if (log_) log_->begin(log_name, comm_->rank());
+  new_log_due_ = state.superstep + MessageLog::kLongest;
   return kept;
 }
 

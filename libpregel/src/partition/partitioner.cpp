@@ -1,10 +1,9 @@
 #include "pregel/partition/partitioner.hpp"
 
-#include <string>
+#include <utility>
 
-#include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/run/option_name.hpp"
+#include "pregel/graph/id_index.hpp"
 
 namespace pregel {
 namespace {
@@ -35,21 +34,10 @@ std::vector<std::uint64_t> sample_ids(const core::Communicator& comm, const Edge
 
 } // namespace
 
-PartitionKind parse_partition_kind(std::string_view name) {
-  if (name == "hash") return PartitionKind::hash;
-  if (name == "modulo") return PartitionKind::modulo;
-  if (name == "range") return PartitionKind::range;
-  throw core::InputError(core::option_name("partition") + " " + std::string(name) + ": not one of hash, modulo, range");
-}
-
-std::string_view partition_name(PartitionKind kind) {
-  switch (kind) {
-    case PartitionKind::hash: return "hash";
-    case PartitionKind::modulo: return "modulo";
-    case PartitionKind::range: break;
-  }
-  return "range";
-}
+struct Partitioner::Owners {
+  IdIndex index;
+  std::vector<int> by_ordinal;
+};
 
 Partitioner Partitioner::hash(int ranks) {
   return {PartitionKind::hash, ranks};
@@ -75,6 +63,26 @@ Partitioner Partitioner::sampled_range(const core::Communicator& comm, const Edg
   const auto ranks = static_cast<std::size_t>(comm.size());
   for (std::size_t r = 1; r < ranks; ++r) first_ids.push_back(all.empty() ? 0 : all[r * all.size() / ranks]);
   return range(std::move(first_ids));
+}
+
+Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind kind, std::span<const GlobalId> ids,
+                                std::span<const int> owners) {
+  const std::vector<GlobalId> all_ids = core::all_gather_varying(comm, ids);
+  const std::vector<int> all_owners = core::all_gather_varying(comm, owners);
+  auto table = std::make_shared<Owners>();
+  table->index = IdIndex(all_ids.empty() ? 0 : number(std::ranges::max(all_ids)), all_ids.size());
+  for (const GlobalId id : all_ids) table->index.insert(number(id));
+  table->by_ordinal.resize(table->index.finish().size());
+  for (std::size_t i = 0; i < all_ids.size(); ++i)
+    table->by_ordinal[table->index.ordinal(number(all_ids[i]))] = all_owners[i];
+  Partitioner partitioner(kind, comm.size());
+  partitioner.owners_ = std::move(table);
+  return partitioner;
+}
+
+int Partitioner::listed_owner(GlobalId id) const noexcept {
+  if (const auto ordinal = owners_->index.find(number(id))) return owners_->by_ordinal[*ordinal];
+  return static_cast<int>(core::mix64(number(id)) % static_cast<unsigned>(first_ranks_));
 }
 
 Partitioner Partitioner::without(std::span<const int> lost) const {

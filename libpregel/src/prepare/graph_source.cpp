@@ -101,7 +101,8 @@ LoadedGraph load_graph(const core::Communicator& comm, const GraphSource& source
                        const Placement& placement, core::ThreadTeam& team) {
   core::barrier(comm);
   const core::Stopwatch watch;
-  if (const std::optional<PreparedGraph> prepared = find_prepared_graph(comm, source)) {
+  const std::optional<PreparedGraph> prepared = find_prepared_graph(comm, source);
+  if (prepared) {
     GraphNeeds found = needs;
     const bool declared = source.file.weights_if_declared && prepared->size().weighted;
     found.weights = needs.weights && (source.file.weighted || declared);
@@ -110,7 +111,7 @@ LoadedGraph load_graph(const core::Communicator& comm, const GraphSource& source
   GraphEdges edges = read_edges(comm, source, team);
   needs.weights = needs.weights && edges.weighted;
   edges.build.needs = needs;
-  placement.apply_to(edges.build);
+  (prepared ? prepared->placement_for(placement) : placement).apply_to(edges.build);
   LoadedGraph loaded;
   loaded.names = edges.input.names;
   loaded.description = edges.input.description;

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import shutil
 
 import processes
@@ -16,6 +17,8 @@ class KillARank:
     def __init__(self, drill):
         self.drill, self.options = drill, drill.options
         more = ["--timeout", "60"] if self.in_place else ["--progress"]
+        more += shlex.split(self.options.options)
+        self.confined = []  # the share of the vertices that each confined recovery computed again
         self.more = more  # guards show when ranks are up; the progress lines show the superstep
         os.environ["SUPERSTEP_PROGRESS_SECONDS"] = "0.1"
         self.reference = drill.reference(*more)
@@ -55,6 +58,8 @@ class KillARank:
             first_kill = job.seconds()
             moment = first_kill - ready
             last_kill = self.strike(job, pids, victims, pause)
+            for log in [log for victim in victims for log in work.glob(f"ck/log-*-{victim}")]:
+                shutil.rmtree(log, ignore_errors=True)  # as if its host had died
         except Ended:
             self.drill.expect_success(job)
             return TOO_LATE
@@ -65,6 +70,8 @@ class KillARank:
         shutil.rmtree(work)
         if story is TOO_LATE:
             return TOO_LATE
+        if metrics["confined_recovery"]:
+            self.confined.append(metrics["confined_recovery"]["vertices"] / metrics["vertices"])
         return [moment, sorted(victims), *story, "yes"]
 
     def strike(self, job, pids, victims, pause):
@@ -137,6 +144,7 @@ def main():
     p = parser(times=5)
     p.add_argument("--victims", type=int, default=1)
     p.add_argument("--between", type=fractions, default=(0, 1))
+    p.add_argument("--options", default="")
     options = parse(p)
     if not 1 <= options.victims < options.ranks:
         p.error("--victims must leave a rank alive")
@@ -146,6 +154,9 @@ def main():
             drill.once(f"{number} of {options.times}", drill.redrawn, kills.attempt, victims, number % 2 == 0)
         code = drill.finish()
         summarise(drill)
+        if kills.confined:
+            drill.say(f"{len(kills.confined)} recoveries were confined, to {min(kills.confined):.0%} to "
+                      f"{max(kills.confined):.0%} of the vertices")
         return code
 
 

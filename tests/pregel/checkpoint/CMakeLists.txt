@@ -19,3 +19,5 @@ superstep_mpi_test(NAME prepared_graph SOURCES prepared_graph_test.cpp
 superstep_mpi_test(NAME job_checkpoints SOURCES job_checkpoints_test.cpp job_failures_test.cpp
   LIBRARIES superstep_resumption RANKS 1 3
   LABELS checkpoint TIMEOUT 120)
+superstep_mpi_test(NAME confined_recovery SOURCES confined_recovery_test.cpp LIBRARIES superstep_resumption RANKS 2 4
+  LABELS recovery TIMEOUT 120)

@@ -7,6 +7,7 @@ superstep_mpi_test(NAME messages SOURCES messages_test.cpp serialized_messages_t
 superstep_mpi_test(NAME lifecycle SOURCES lifecycle_test.cpp failures_test.cpp LIBRARIES superstep_pregel_testing
   RANKS 1 2 3 4 7)
 superstep_mpi_test(NAME fold_modes SOURCES fold_modes_test.cpp LIBRARIES superstep_pregel_testing RANKS 1 2 3 4 7)
+superstep_mpi_test(NAME hubs SOURCES hubs_test.cpp LIBRARIES superstep_pregel_testing RANKS 1 2 5 TIMEOUT 120 THREADED)
 superstep_mpi_test(NAME engine_threads SOURCES engine_threads_test.cpp LIBRARIES superstep_pregel_testing RANKS 1 2
   TIMEOUT 120 THREADED)
 # The compiler's words are GCC's.

@@ -116,7 +116,9 @@ class Exchange : public testing::TestWithParam<std::tuple<std::size_t, Share, bo
     }
     EXPECT_EQ(slots.back(), kUntouched) << "written beyond the last slot";
     const std::uint64_t values = core::all_reduce_value(world(), volume.values, core::Reduce::sum);
-    EXPECT_EQ(values, core::all_reduce_value(world(), std::uint64_t{mirrors}, core::Reduce::sum));
+    const std::uint64_t filled = core::all_reduce_value(world(), std::uint64_t{mirrors}, core::Reduce::sum);
+    EXPECT_GE(values, filled);
+    EXPECT_LE(values, graph.network ? 2 * filled : filled) << "a relay has two hops";
     return volume;
   }
 };
@@ -132,6 +134,14 @@ INSTANTIATE_TEST_SUITE_P(All, Exchange,
                                                           Share::all_but_one, Share::all),
                                           testing::Bool()),
                          exchange_name);
+
+TEST_P(Exchange, FillsTheRightMirrorsCompressedAndRelayed) {
+  if (std::get<2>(GetParam())) return; // pieces are cut below both
+  const DistributedGraph graph =
+      build(oracle::random_graph(300, 1500, true, 3), {.distribution = {.exchange = {Use::on, Use::off, Use::on, 2}}});
+  BoundaryExchange exchange(graph, message_bytes());
+  for (const std::uint64_t round : {0, 0, 1, 2}) drive(graph, exchange, round, round == 1);
+}
 
 TEST_P(Exchange, FillsTheRightMirrors) {
   for (const PartitionKind partition : testing_support::kAllPartitions) {

@@ -65,8 +65,12 @@ class PreparedGraph {
   /// This rank's share of the edges, on any number of ranks. `weighted` only if the graph has weights. InputError on
   /// all ranks for damage. Collective.
   [[nodiscard]] GraphInput edges(bool weighted) const;
+  /// `asked`, for building from edges(): with the saved owners if it keeps them and the ranks are as many. Collective.
+  [[nodiscard]] Placement placement_for(Placement asked) const;
 
  private:
+  [[nodiscard]] Partitioner saved_partitioner() const;
+
   friend std::optional<GraphSize> size_of_prepared_graph(const std::string& index);
   struct Description;
   const core::Communicator& comm_;

@@ -2,7 +2,7 @@
 // along them, after clean-up: so a stored graph is rebuilt without the options that made it.
 //
 // Tables: "vertices" (id, sources: the ids of the senders of its arcs in, ascending, and with weights: weights, in the
-// same order), and with string ids "names" (name).
+// same order), and with string ids "names" (name). A hub that is cut has one more row for each of its pieces.
 #pragma once
 
 #include <memory>
@@ -47,12 +47,14 @@ struct Placement {
   PartitionKind kind = PartitionKind::hash; ///< of a new partitioner
   std::optional<Partitioner> partitioner{}; ///< instead of a new one of that kind
   ArcLayout layout = ArcLayout::automatic;  ///< no result depends on it
+  Distribution distribution{};              ///< vertex cut and exchange
 
   /// Sets the options that say so. Local.
   void apply_to(BuildOptions& build) const {
     build.partition = kind;
     build.partitioner = partitioner;
     build.layout = layout;
+    build.distribution = distribution;
   }
 };
 

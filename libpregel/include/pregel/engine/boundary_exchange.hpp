@@ -8,10 +8,15 @@
 //   indices   positions, then values          4 k + k s
 // When every vertex of the graph has published (PageRank's steady state) not even the counts are exchanged: values go
 // by one MPI_Alltoallv straight into the mirror slots.
+//
+// Between hosts, three things may be added (ExchangeOptions): values are compressed (src/exchange/difference_code.hpp),
+// they cross once for each host (src/exchange/network.hpp), and some are sent early, while other vertices compute.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <span>
 #include <vector>
 
 #include "core/mpi/collectives.hpp"
@@ -21,7 +26,7 @@
 namespace pregel {
 
 /// How the messages from one rank to another are encoded.
-enum class BoundaryEncoding : std::uint32_t { nothing, all, bitmap, indices };
+enum class BoundaryEncoding : std::uint16_t { nothing, all, bitmap, indices };
 
 /// The smallest encoding for k of n messages of s bytes.
 [[nodiscard]] BoundaryEncoding choose_encoding(std::size_t published, std::size_t boundary,
@@ -29,13 +34,15 @@ enum class BoundaryEncoding : std::uint32_t { nothing, all, bitmap, indices };
 
 /// What this rank has sent in an exchange.
 struct ExchangeVolume {
-  std::uint64_t values = 0; ///< messages sent to other ranks
-  std::uint64_t bytes = 0;  ///< bytes sent to other ranks
+  std::uint64_t values = 0;              ///< messages sent to other ranks
+  std::uint64_t bytes = 0;               ///< bytes sent to other ranks
+  std::uint64_t bytes_between_hosts = 0; ///< of these: by BoundaryExchange to other hosts
 
   /// Adds another exchange's numbers.
   ExchangeVolume& operator+=(const ExchangeVolume& other) noexcept {
     values += other.values;
     bytes += other.bytes;
+    bytes_between_hosts += other.bytes_between_hosts;
     return *this;
   }
 };
@@ -45,24 +52,28 @@ class BoundaryExchange {
  public:
   /// `graph` must outlive this.
   BoundaryExchange(const DistributedGraph& graph, std::size_t message_bytes);
+  ~BoundaryExchange();
 
   /// `slots` holds one message a slot; `published` the local slots that published, and on return also the mirrors that
   /// did. `all_published`: every vertex of the graph did, on every rank; then `published` is left alone. Collective.
   ExchangeVolume exchange(std::byte* slots, VertexSet& published, bool all_published);
 
- private:
-  ExchangeVolume exchange_all(std::byte* slots);
-  void find_published(const VertexSet& published);
-  void encode(const std::byte* slots, std::size_t peer);
-  void decode(std::byte* slots, VertexSet& published, std::size_t peer);
+  // Sending early, between two calls of exchange(), which then sends the other messages and delivers all.
+  /// The next superstep is likely to send many messages. Local; to be called on all ranks or none.
+  void expect_early() noexcept;
+  /// Whether that was called, and the graph's ExchangeOptions make use of it. Local.
+  [[nodiscard]] bool sends_early() const noexcept;
+  /// If sends_early(): starts to send the messages of the slots in the bitmap `published`. Returns at once.
+  void send_early(const std::byte* slots, std::span<const std::uint64_t> published);
+  /// After send_early(): lets MPI move them. Local.
+  void progress();
+  /// If sends_early(): waits until they have arrived. A rank need not have sent any. Collective, and the first such
+  /// call after send_early().
+  void await_early();
 
-  const DistributedGraph& graph_;
-  std::size_t message_bytes_;
-  core::ExchangeCounts all_counts_;                   // of exchange_all, in messages
-  core::ExchangeCounts counts_;                       // in bytes
-  std::vector<std::vector<std::uint32_t>> positions_; // per peer, ascending: which boundary vertices published
-  std::vector<std::size_t> block_bytes_;
-  std::vector<std::byte> send_, receive_;
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
 };
 
 } // namespace pregel

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -23,6 +24,10 @@ struct EngineState {
   std::uint64_t superstep = 0;   ///< the next one to run
   core::checkpoint::Part tables; ///< this rank's rows
   nlohmann::json shared;         ///< equal on every rank: counters, aggregates, the program's own state
+  /// For a confined recovery: what Checkpointer::log() was given in this superstep and the next ones, by the ranks
+  /// whose logs are left. "messages" are on the owners of their senders; "vertices", on their owners, are in the last
+  /// only.
+  std::vector<core::checkpoint::Part> logged{};
 };
 
 // What a state has of a run's report, so that a run that goes on from it reports all of its supersteps.
@@ -33,7 +38,7 @@ void save_report(const RunReport& report, bool with_supersteps, EngineState& sta
 /// The reverse; throws core::Error for a state without them. Local.
 void load_report(const EngineState& state, RunReport& report);
 
-/// Keeps states. All members are collective and give the same answer on every rank.
+/// Keeps states. Members are collective unless marked, and give the same answer on every rank.
 class Checkpointer {
  public:
   virtual ~Checkpointer() = default;
@@ -43,6 +48,12 @@ class Checkpointer {
   [[nodiscard]] virtual bool due(std::uint64_t superstep) = 0;
   /// False if the state is kept nowhere, and the run goes on without.
   virtual bool save(const DistributedGraph& graph, EngineState&& state) = 0;
+
+  /// Whether log() is to be called in every superstep but the last. Local.
+  [[nodiscard]] virtual bool logs_messages() const noexcept { return false; }
+  /// Keeps this rank's tables at the end of a superstep: "vertices", the "messages" and "direct" messages that they
+  /// have sent, and "barrier", the words that were reduced. Local.
+  virtual void log(std::uint64_t /*superstep*/, core::checkpoint::Part&& /*tables*/) {}
 };
 
 } // namespace pregel

@@ -7,10 +7,11 @@
 //   LIST  messages are listed by (target, sender), then read in that order (list.hpp): no combiner, or messages to
 //         given ids.
 // A vertex's messages are folded in ascending order of the sender's id, unless the combiner gives the same bits in any
-// order. So the choice cannot change a bit.
+// order; those of hubs in blocks (hubs.hpp). So the choice cannot change a bit.
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <string>
 #include <type_traits>
@@ -18,6 +19,7 @@
 #include <vector>
 
 #include "pregel/engine/checked_program.hpp"
+#include "pregel/engine/hubs.hpp"
 #include "pregel/engine/list.hpp"
 #include "pregel/engine/program.hpp"
 #include "pregel/engine/pull.hpp"
@@ -80,21 +82,57 @@ class Engine final : public SuperstepLoop {
     mode_ = superstep_ == 0 ? FoldMode::none : choose_mode();
     switch (mode_) {
       case FoldMode::none: run_.compute_active(); break;
-      case FoldMode::pull: pull(); break;
+      case FoldMode::pull: boundary_.raw().sends_early() && !replaying() ? pull_in_stages() : pull(); break;
       case FoldMode::push:
         if constexpr (HasCombiner<P>) compute_by_push(run_, totals_.sent);
         break;
       case FoldMode::list: compute_by_list(run_); break;
     }
+    if constexpr (OrderDependent<P>) {
+      if (mode_ == FoldMode::list || (mode_ == FoldMode::pull && !uses_segments()))
+        fold_blocks(run_, run_.incoming.all || (HasIdentityElement<P> && mode_ == FoldMode::pull));
+    }
+    if constexpr (HasCombiner<P>) {
+      if (run_.hubs.end() != 0) compute_hubs(run_);
+    }
     return run_.end_of_compute();
   }
 
-  void pull() {
+  [[nodiscard]] bool uses_segments() const {
+    return combining() && graph_.segments.built() && (GainsBySegments<P> || graph_.segments.forced) && !replaying();
+  }
+  [[gnu::noinline]] void pull() {
     if constexpr (HasCombiner<P>) {
-      const ArcSegments& segments = graph_.segments;
-      if (combining() && segments.built() && (GainsBySegments<P> || segments.forced)) return compute_by_segments(run_);
+      if (uses_segments()) return compute_by_segments(run_);
     }
     compute_by_pull(run_);
+  }
+  void pull_in_stages() {
+    if (!stages_) stages_.emplace(graph_, uses_segments(), team_.size());
+    run_.stage = &stages_->first;
+    pull();
+    boundary_.raw().send_early(reinterpret_cast<std::byte*>(run_.outgoing.messages.data()), run_.outgoing.set.words());
+    run_.in_transit = &boundary_.raw();
+    run_.stage = &stages_->second;
+    pull();
+    run_.in_transit = nullptr;
+    run_.stage = nullptr;
+  }
+  void await_early_messages() override { boundary_.raw().await_early(); }
+
+  [[nodiscard]] HubSplit allowed_split() const noexcept override {
+    if (!combining() || !core::Transferable<ReceivedOf<P>>) return HubSplit::whole;
+    return OrderIndependent<P> ? HubSplit::by_sender : HubSplit::by_block;
+  }
+  ExchangeVolume fold_cut_hubs() override {
+    std::vector<Partial<P>> held;
+    compute_and_agree([&] {
+      begin_superstep();
+      if constexpr (HasCombiner<P>) held = fold_pieces(run_);
+    });
+    const std::uint64_t sent =
+        exchange_pieces(graph_, run_.hubs, held.data(), run_.partials.data(), sizeof(Partial<P>));
+    return {sent, sent * sizeof(Partial<P>)};
   }
 
   [[nodiscard]] FoldMode choose_mode() const {
@@ -113,6 +151,7 @@ class Engine final : public SuperstepLoop {
   ExchangeVolume exchange(bool all_published, bool any_direct) override {
     ExchangeVolume volume = boundary_.exchange(run_.outgoing.messages, run_.outgoing.set, all_published);
     if (all_published) run_.outgoing.set.clear();
+    if (all_published && !any_direct) boundary_.raw().expect_early(); // all ranks will PULL
     std::swap(run_.incoming, run_.outgoing);
     run_.incoming.all = all_published;
     run_.direct.clear();
@@ -173,7 +212,16 @@ class Engine final : public SuperstepLoop {
     run_.incoming.all = all_published;
   }
 
+  [[nodiscard]] bool can_replay() const noexcept override { return true; }
+  [[nodiscard]] SavedParts sent_parts(std::size_t more_direct) override {
+    return pregel::sent_parts(run_, more_direct);
+  }
+  void skip_vertices(std::vector<bool> surviving) override {
+    run_.skipped = SkippedVertices(run_.hubs, std::move(surviving));
+  }
+
   RankRun<P> run_;
+  std::optional<Stages> stages_;
   BoundaryFor<Message> boundary_;
 };
 

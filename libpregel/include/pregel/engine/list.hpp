@@ -16,8 +16,10 @@ namespace detail {
 template <class P>
 void list_from(RankRun<P>& run, Slot slot) {
   const Rows<LocalId>& arcs = run.graph.arcs_from_slot;
-  for (std::uint64_t a = arcs.offsets[index(slot)]; a < arcs.offsets[index(slot) + std::size_t{1}]; ++a)
+  for (std::uint64_t a = arcs.offsets[index(slot)]; a < arcs.offsets[index(slot) + std::size_t{1}]; ++a) {
+    if (run.skipped.contains(index(arcs.entries[a]))) continue;
     run.direct.add({arcs.entries[a], run.graph.slot_ids[index(slot)], run.message_along(arcs.weights, a, slot)});
+  }
 }
 
 /// Adds the messages of all slots that have published, where the graph has no arcs_from_slot.
@@ -25,6 +27,7 @@ template <class P>
 void list_by_target(RankRun<P>& run) {
   const Rows<Slot>& arcs = run.graph.in_arcs;
   for (std::uint32_t v = 0; v < run.graph.local_count; ++v) {
+    if (run.skipped.contains(v)) continue;
     for (std::uint64_t a = arcs.offsets[v]; a < arcs.offsets[v + std::size_t{1}]; ++a) {
       const Slot from = arcs.entries[a];
       if (!run.incoming.all && !run.incoming.set.contains(index(from))) continue;

@@ -15,8 +15,8 @@
 // else one by one in ascending order of the senders' ids.
 //
 // Everything else is optional and found by its name:
-//   combine(a, b)          associative and commutative; folded in ascending order of the senders' ids, or in any where
-//                          the next is true
+//   combine(a, b)          associative and commutative; folded in ascending order of the senders' ids (more than 4096
+//                          in blocks: hubs.hpp), or in any where the next is true
 //   combine_in_any_order   true when the order cannot change a bit (min, max, and, or, integer sum): allows PUSH
 //   along(m, weight)       the edge function: applied, for each arc, to a message sent to all neighbours
 //   Received               a type: what along() makes of a message, and combine() folds, where that is not a Message
@@ -93,6 +93,9 @@ template <class P>
 concept OrderIndependent = HasCombiner<P> && requires {
   requires P::combine_in_any_order;
 };
+/// The order of a fold is part of its definition.
+template <class P>
+concept OrderDependent = HasCombiner<P> && !OrderIndependent<P>;
 template <class P>
 concept HasEdgeFunction = requires(const P& p, const typename P::Message& m) {
   { p.along(m, 1.0) } -> std::convertible_to<ReceivedOf<P>>;

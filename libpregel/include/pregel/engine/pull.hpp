@@ -133,7 +133,7 @@ template <Senders kSenders, class P, class Weights>
 
 template <class P>
 void compute_folded(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t v, const ReceivedOf<P>& folded, bool any) {
-  if (any || run.is_active(v)) run.compute(worker, v, std::span<const ReceivedOf<P>>(&folded, any ? 1 : 0));
+  if (any || run.is_active(v)) run.compute_unskipped(worker, v, std::span<const ReceivedOf<P>>(&folded, any ? 1 : 0));
 }
 
 /// Folds and computes begin .. end-1: the hottest loop.

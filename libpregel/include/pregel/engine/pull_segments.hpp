@@ -47,12 +47,24 @@ class SegmentFolder {
       std::fill_n(running_, count, P::neutral());
     else
       std::fill_n(has_value_.begin(), count, false);
-    for (std::size_t tile = segments_.first_tile[s]; tile < segments_.first_tile[s + 1]; ++tile)
+    first_ = first;
+    cursors_.clear();
+    for (std::uint32_t v = first; OrderDependent<P> && v < std::min(first + count, run_.hubs.end()); ++v)
+      cursors_.push_back({run_.hubs.first(v), run_.graph.in_arcs.offsets[v]});
+    for (std::size_t tile = segments_.first_tile[s]; tile < segments_.first_tile[s + 1]; ++tile) {
       run_.with_weights(segments_.arcs, [&](const auto& weights) { fold_tile(tile, weights); });
+      run_.let_messages_travel(worker_);
+    }
     compute(first, count);
   }
 
  private:
+  /// How far the fold of a hub is: its next arc in DistributedGraph::in_arcs, and the block that has it.
+  struct Cursor {
+    std::size_t block;
+    std::uint64_t arc;
+  };
+
   template <class Weights>
   [[gnu::flatten, gnu::noinline]] void fold_tile(std::size_t tile, Weights weights) {
     const ArcSegments::Arc* const arcs = segments_.arcs.entries.data();
@@ -92,6 +104,12 @@ class SegmentFolder {
     std::uint64_t a = segments_.arcs.offsets[tile];
     for (const ArcSegments::Run run : segments_.runs.row(tile)) {
       const std::uint64_t end = a + run.length;
+      if constexpr (OrderDependent<P>) {
+        if (run_.hubs.contains(first_ + run.target)) {
+          fold_into_blocks(cursors_[run.target], std::exchange(a, end), end, message_of);
+          continue;
+        }
+      }
       Received& running = running_[run.target];
       if (!HasIdentityElement<P> && !has_value_[run.target]) {
         while (a < end && !published_[arcs[a]]) ++a;
@@ -110,6 +128,23 @@ class SegmentFolder {
     }
   }
 
+  /// Folds a run of a hub, arcs a .. end-1.
+  template <class MessageOf>
+  [[gnu::noinline]] void fold_into_blocks(Cursor& cursor, std::uint64_t a, std::uint64_t end, MessageOf message_of) {
+    const ArcSegments::Arc* const arcs = segments_.arcs.entries.data();
+    const std::span<const HubBlocks::Block> blocks = run_.hubs.blocks();
+    while (a < end && cursor.block < blocks.size()) {
+      const std::uint64_t stop = std::min(end, a + (blocks[cursor.block].end - cursor.arc));
+      cursor.arc += stop - a;
+      Partial<P> partial = run_.partials[cursor.block];
+      for (; a < stop; a = opaque(a + 1)) {
+        if (HasIdentityElement<P> || published_[arcs[a]]) partial.add(run_.program, message_of(a));
+      }
+      run_.partials[cursor.block] = partial;
+      if (cursor.arc == blocks[cursor.block].end) ++cursor.block;
+    }
+  }
+
   /// Returns `a`, and keeps the compiler from vectorising the loop over it: runs are too short for that.
   [[nodiscard]] static std::uint64_t opaque(std::uint64_t a) noexcept {
     asm("" : "+r"(a));
@@ -117,8 +152,10 @@ class SegmentFolder {
   }
 
   [[gnu::flatten, gnu::noinline]] void compute(std::uint32_t first, std::uint32_t count) {
-    for (std::uint32_t i = 0; i < count; ++i)
+    for (std::uint32_t i = 0; i < count; ++i) {
+      if (run_.skipped.contains(first + i)) continue;
       compute_folded(run_, worker_, first + i, running_[i], has_received(i) && run_.needs_messages(first + i));
+    }
   }
   [[nodiscard]] bool has_received(std::uint32_t target) const {
     if constexpr (HasIdentityElement<P>)
@@ -131,6 +168,8 @@ class SegmentFolder {
   WorkerState<P>& worker_;
   const ArcSegments& segments_;
   Received* running_ = nullptr; // by target
+  std::uint32_t first_ = 0;     // vertex of the segment
+  std::vector<Cursor> cursors_; // by target, up to the last hub
   // Only for programs without an identity element:
   std::array<bool, ArcSegments::kTileSide> published_; // by place in the window
   std::array<bool, ArcSegments::kTileSide> has_value_; // by target
@@ -144,12 +183,18 @@ void compute_by_segments(RankRun<P>& run) {
   if constexpr (HasIdentityElement<P>) {
     if (!run.incoming.all) detail::fill_silent_slots(run);
   }
+  const std::vector<std::uint32_t>& bounds = run.graph.segments.bounds;
+  const std::size_t count = run.stage != nullptr ? run.stage->size() : run.graph.segments.count();
+  const auto segment = [&](std::size_t i) {
+    if (run.stage == nullptr) return i;
+    return static_cast<std::size_t>(std::ranges::lower_bound(bounds, (*run.stage)[i].begin) - bounds.begin());
+  };
   std::atomic<std::size_t> next{0};
   run.team.run([&](int thread) {
     WorkerState<P>& worker = run.workers[static_cast<std::size_t>(thread)];
     worker.begin(run.superstep, false);
     detail::SegmentFolder<P> folder(run, worker);
-    for (std::size_t s = next++; s < run.graph.segments.count(); s = next++) folder.fold_and_compute(s);
+    for (std::size_t i = next++; i < count; i = next++) folder.fold_and_compute(segment(i));
   });
 }
 

@@ -43,8 +43,14 @@ void push_from(RankRun<P>& run, WorkerState<P>& worker, Slot slot, std::uint32_t
     first += position(begin);
   }
   run.with_weights(arcs, [&](const auto& weights) {
-    for (std::uint64_t a = first; a < last; ++a)
-      receive(run, worker, index(arcs.entries[a]), run.message_along(weights, a, slot));
+    for (std::uint64_t a = first; a < last; ++a) {
+      const std::uint32_t v = index(arcs.entries[a]);
+      if (!OrderDependent<P> || !run.hubs.contains(v))
+        receive(run, worker, v, run.message_along(weights, a, slot));
+      else if (run.needs_messages(v))
+        run.partials[run.hubs.block_of(v, run.graph.slot_ids[index(slot)])].add(run.program,
+                                                                                run.message_along(weights, a, slot));
+    }
   });
 }
 

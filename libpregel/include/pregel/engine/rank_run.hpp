@@ -20,6 +20,7 @@
 #include "pregel/engine/program.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/engine/vertex.hpp"
+#include "pregel/engine/vertex_schedule.hpp"
 #include "pregel/engine/vertex_set.hpp"
 #include "pregel/engine/worker_state.hpp"
 #include "pregel/error.hpp"
@@ -36,6 +37,21 @@ struct PublishedMessages {
   VertexSet set;                      ///< the slots that have published
   core::HugeVector<Message> messages; ///< by slot; no elements where a message has no content
   bool all = false;                   ///< every vertex of the graph has published: `set` need not be looked at
+};
+
+/// The result of a part of a fold.
+template <class P>
+struct Partial {
+  ReceivedOf<P> value{}; ///< if `any`
+  bool any = false;      ///< the part had a message
+
+  /// Folds one more message in.
+  void add(const P& program, const ReceivedOf<P>& message) {
+    if (std::exchange(any, true))
+      value = program.combine(value, message);
+    else
+      value = message;
+  }
 };
 
 /// What a rank keeps while program P runs on its part of a graph. All members are local.
@@ -61,7 +77,10 @@ struct RankRun {
         outgoing(on),
         active(on.local_count),
         next_active(on.local_count),
-        touched(on.local_count) {
+        touched(on.local_count),
+        hubs(on, OrderDependent<P> && combines),
+        partials(hubs.blocks().size()),
+        skipped(hubs) {
     place(values);
     values.resize(graph.local_count);
     if constexpr (!AlwaysActive<P>) {
@@ -125,8 +144,13 @@ struct RankRun {
       body(UnitWeights{});
   }
 
-  /// Runs compute() on one vertex.
+  /// Runs compute() on one vertex, unless it is skipped.
   void compute(WorkerState<P>& worker, std::uint32_t v, std::span<const Received> messages) {
+    if (!skipped.contains(v)) [[likely]]
+      compute_unskipped(worker, v, messages);
+  }
+  /// Runs it in any case.
+  void compute_unskipped(WorkerState<P>& worker, std::uint32_t v, std::span<const Received> messages) {
     ++worker.counts.computed;
     if constexpr (!AlwaysActive<P>) {
       worker.counts.woken += superstep > 0 && last_computed[v] + std::uint64_t{1} != superstep;
@@ -169,16 +193,25 @@ struct RankRun {
   /// Works on vertices begin .. end-1. Called once a range, so its loop is compiled once and not into each caller.
   using RangeBody = std::function<void(WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end)>;
   /// Calls body(worker, begin, end) for pieces of all ranges, on all threads, each its own pieces before those of
-  /// others.
+  /// others; or for the ranges of `stage`. Skipped vertices are in no piece.
   [[gnu::noinline]] void for_ranges(const RangeBody& body) {
     for (WorkerState<P>& worker : workers) worker.begin(superstep, false);
-    if (team.size() == 1 || graph.local_count < kWorthThreads) {
-      body(workers[0], std::uint32_t{0}, graph.local_count);
-      return;
-    }
-    ranges.shared(team, [&](int thread, std::uint32_t begin, std::uint32_t end) {
-      body(workers[static_cast<std::size_t>(thread)], begin, end);
-    });
+    const auto on_thread = [&](int thread, std::uint32_t begin, std::uint32_t end) {
+      WorkerState<P>& worker = workers[static_cast<std::size_t>(thread)];
+      skipped.for_others({begin, end}, [&](std::uint32_t first, std::uint32_t last) { body(worker, first, last); });
+      let_messages_travel(worker);
+    };
+    if (stage != nullptr)
+      share_among_threads(team, stage->size(),
+                          [&](int thread, std::size_t i) { on_thread(thread, (*stage)[i].begin, (*stage)[i].end); });
+    else if (team.size() == 1 || graph.local_count < kWorthThreads)
+      on_thread(0, 0, graph.local_count);
+    else
+      ranges.shared(team, on_thread);
+  }
+  /// To be called now and then: MPI moves messages only while the main thread is inside it.
+  void let_messages_travel(const WorkerState<P>& worker) const {
+    if (in_transit != nullptr && &worker == workers.data()) in_transit->progress();
   }
   /// Calls body(worker, begin, end) once a thread with that thread's fixed range, or once with everything if `work` is
   /// little.
@@ -198,7 +231,7 @@ struct RankRun {
   void compute_active() {
     if (superstep == 0 || AlwaysActive<P>) {
       for_ranges([&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
-        for (std::uint32_t v = begin; v < end; ++v) compute(worker, v, {});
+        for (std::uint32_t v = begin; v < end; ++v) compute_unskipped(worker, v, {});
       });
     } else if (active.listed() && (team.size() == 1 || active.count() < kWorthThreads)) {
       for (WorkerState<P>& worker : workers) worker.begin(superstep, true);
@@ -231,14 +264,18 @@ struct RankRun {
     return total;
   }
 
-  /// All threads' messages to given ids, combined by target where the combiner allows it. combine() may throw.
-  [[nodiscard]] std::vector<DirectMessage<Received>> collect_outbox() {
-    std::vector<DirectMessage<Received>> outbox = std::move(workers[0].outbox);
-    workers[0].outbox.clear();
+  /// Moves all threads' messages to given ids to the first thread's outbox, and returns that.
+  [[gnu::noinline]] std::vector<DirectMessage<Received>>& merged_outbox() {
+    std::vector<DirectMessage<Received>>& outbox = workers[0].outbox;
     for (WorkerState<P>& worker : std::span(workers).subspan(1)) {
       outbox.insert(outbox.end(), worker.outbox.begin(), worker.outbox.end());
       worker.outbox.clear();
     }
+    return outbox;
+  }
+  /// Takes them out, combined by target where the combiner allows it. combine() may throw.
+  [[nodiscard]] std::vector<DirectMessage<Received>> collect_outbox() {
+    std::vector<DirectMessage<Received>> outbox = std::exchange(merged_outbox(), {});
     if constexpr (OrderIndependent<P>) {
       if (use_combiner)
         combine_by_target(outbox, [&](const Received& a, const Received& b) { return program.combine(a, b); });
@@ -264,6 +301,13 @@ struct RankRun {
 
   core::HugeVector<Received> inbox; ///< PUSH: what a touched vertex has received, folded
   VertexSet touched;                ///< PUSH and LIST: vertices that have received something
+
+  HubBlocks hubs;                   ///< vertices that are folded in blocks
+  std::vector<Partial<P>> partials; ///< by block
+  SkippedVertices skipped;          ///< that compute() leaves out
+
+  const std::vector<VertexRange>* stage = nullptr; ///< PULL computes these vertices; null: all
+  BoundaryExchange* in_transit = nullptr;          ///< has messages of the stage before on their way
 };
 
 // The members of Vertex that reach into the run.

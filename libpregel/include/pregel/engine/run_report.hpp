@@ -79,16 +79,25 @@ struct SuperstepReport {
   bool all_published = false;             ///< every vertex sent to all neighbours, and none to an id
 };
 
+/// A recovery in which only the lost vertices computed again.
+struct ConfinedRecovery {
+  std::uint64_t supersteps = 0;          ///< that they ran again
+  std::uint64_t vertices = 0;            ///< that were lost
+  std::uint64_t vertex_computations = 0; ///< calls of compute() in these supersteps, on all ranks
+};
+
 /// What a run did, and how long it took.
 struct RunReport {
-  std::vector<SuperstepReport> per_superstep; ///< in order, from superstep 0
-  double run_seconds = 0;                     ///< of the supersteps that count: what was done again counts once
-  double checkpoint_seconds = 0;              ///< of it
-  double compute_seconds = 0;                 ///< this rank's, summed over supersteps
-  bool cut_short = false;                     ///< max_supersteps ended the run while there was work left
-  double imbalance = 1;                       ///< largest over mean compute time of the ranks
-  std::uint64_t values_sent = 0;              ///< messages that crossed ranks (all ranks)
-  std::uint64_t bytes_sent = 0;               ///< payload handed to MPI for other ranks (all ranks)
+  std::vector<SuperstepReport> per_superstep;        ///< in order, from superstep 0
+  double run_seconds = 0;                            ///< of the supersteps that count: what was done again counts once
+  double checkpoint_seconds = 0;                     ///< of it
+  double compute_seconds = 0;                        ///< this rank's, summed over supersteps
+  bool cut_short = false;                            ///< max_supersteps ended the run while there was work left
+  double imbalance = 1;                              ///< largest over mean compute time of the ranks
+  std::uint64_t values_sent = 0;                     ///< messages that crossed ranks (all ranks)
+  std::uint64_t bytes_sent = 0;                      ///< payload handed to MPI for other ranks (all ranks)
+  std::uint64_t bytes_between_hosts = 0;             ///< of these: messages to neighbours on other hosts
+  std::optional<ConfinedRecovery> confined_recovery; ///< with which this attempt began
   std::vector<std::pair<std::string, double>> aggregates; ///< of the last superstep in which each was fed
 
   /// Supersteps run, those before a checkpoint included.

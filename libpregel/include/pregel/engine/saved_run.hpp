@@ -52,7 +52,7 @@ template <class T>
 /// Messages to given ids: as many of each.
 struct DirectElements {
   std::size_t count = 0;
-  ElementArray targets;  ///< of LocalId
+  ElementArray targets;  ///< of LocalId where they have arrived, of GlobalId before
   ElementArray senders;  ///< of GlobalId
   ElementArray messages; ///< what was sent
 };
@@ -81,11 +81,20 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
 /// Restores them; throws GraphError if the rows are not those of this rank's vertices. Local.
 void load_values(const core::checkpoint::Part& part, const DistributedGraph& graph, const ElementArray& values);
 
-/// The direct messages that have arrived; valid until their number changes.
-template <class Message>
-[[nodiscard]] DirectElements elements_of(DirectMessages<Message>& direct) {
-  ReceivedMessage<Message>* const first = direct.data();
-  constexpr std::size_t kStride = sizeof(ReceivedMessage<Message>);
+/// The same three tables of sent_parts(), for the message log. Local.
+[[nodiscard]] core::checkpoint::Part save_sent(const SavedParts& sent);
+/// Adds logged messages to those that were sent; the direct ones fill the end of `sent.direct`. Restores the vertices
+/// that `logged` has, if any. Throws as load_run(). Local.
+void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent);
+/// By LocalId: whether the table "vertices" has the vertex. Throws as load_run(). Local.
+[[nodiscard]] std::vector<bool> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph);
+
+/// A list of direct messages; valid until their number changes.
+template <class List>
+[[nodiscard]] DirectElements elements_of(List& direct) {
+  auto* const first = direct.data();
+  using Message = decltype(first->message);
+  constexpr std::size_t kStride = sizeof(*first);
   if (first == nullptr) return {0, {}, {}, elements_at(static_cast<Message*>(nullptr))};
   return {direct.size(), elements_at(&first->target, kStride), elements_at(&first->sender, kStride),
           elements_at(&first->message, kStride)};
@@ -102,6 +111,22 @@ template <class P>
           run.incoming.all,
           elements_at(run.incoming.messages.data()),
           elements_of(run.direct)};
+}
+
+/// The parts of `run` between the barrier and the exchange: messages are those that it has sent, with room for
+/// `more_direct` behind them.
+template <class P>
+[[nodiscard, gnu::cold]] SavedParts sent_parts(RankRun<P>& run, std::size_t more_direct) {
+  auto& outbox = run.merged_outbox();
+  outbox.resize(outbox.size() + more_direct);
+  return {run.graph,
+          elements_at(run.values.data()),
+          AlwaysActive<P> ? nullptr : &run.active,
+          run.last_computed,
+          run.outgoing.set,
+          false,
+          elements_at(run.outgoing.messages.data()),
+          elements_of(outbox)};
 }
 /// \endcond
 } // namespace pregel

@@ -79,6 +79,8 @@ class BoundaryFor {
       return exchange_one_by_one(slots, published, all_published);
     }
   }
+  /// For messages that are sent early, which those in archives never are. Local.
+  [[nodiscard]] BoundaryExchange& raw() noexcept { return raw_; }
 
  private:
   ExchangeVolume exchange_one_by_one(std::span<Message> slots, VertexSet& published, bool all_published) {

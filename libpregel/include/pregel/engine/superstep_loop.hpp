@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -23,6 +24,7 @@ namespace pregel {
 
 struct EngineState;      // checkpointer.hpp
 class RankTimesExchange; // rank_times.hpp
+struct SavedParts;       // saved_run.hpp
 struct TraceDetails;     // trace.hpp
 
 /// A rank that is slower than the others, on order: what a barrier costs when one machine lags. The difference is
@@ -69,6 +71,15 @@ class SuperstepLoop {
   /// Counts what was delivered at this barrier, and describes every vertex if asked. Local; may throw.
   virtual TraceDetails trace_details(bool describe_vertices) = 0;
 
+  /// Waits for the messages that compute() has sent early, also if it has thrown. Collective.
+  virtual void await_early_messages() {}
+  /// The most that the graph's hubs may be cut. Local.
+  [[nodiscard]] virtual HubSplit allowed_split() const noexcept { return HubSplit::whole; }
+  /// Where hubs are cut: calls begin_superstep(), folds their pieces, and sends the results to the owners. Collective.
+  virtual ExchangeVolume fold_cut_hubs() { return {}; }
+  /// Runs local work as a compute phase with a barrier: what it throws on one rank is thrown on all. Collective.
+  void compute_and_agree(const std::function<void()>& work);
+
   /// Why this program cannot be saved; null if it can. Local.
   [[nodiscard]] virtual const char* why_not_saved() const noexcept { return nullptr; }
   /// The program's own state. Local.
@@ -81,6 +92,16 @@ class SuperstepLoop {
   virtual void load_tables(const core::checkpoint::Part& part) = 0;
   /// After load_tables: brings the loaded messages to their mirrors. Collective.
   virtual void refill_mirrors(bool all_published) = 0;
+
+  // Confined recovery. All are local.
+  /// Whether the next two are there.
+  [[nodiscard]] virtual bool can_replay() const noexcept { return false; }
+  /// The vertices, and what they have sent in this superstep, with room for more messages to given ids.
+  [[nodiscard]] virtual SavedParts sent_parts(std::size_t more_direct);
+  /// These vertices, by LocalId, do not compute from now on; all do if it is empty.
+  virtual void skip_vertices(std::vector<bool> /*surviving*/) {}
+  /// Whether this superstep is run for lost vertices only.
+  [[nodiscard]] bool replaying() const noexcept { return !logged_.empty(); }
 
   const DistributedGraph& graph_;  ///< that the program runs on
   core::ThreadTeam& team_;         ///< this rank's threads
@@ -97,11 +118,14 @@ class SuperstepLoop {
   SuperstepCounts compute_vertices();
   void synchronise(const SuperstepCounts& mine);
   [[nodiscard]] bool finished();
+  void log_or_replay();
   void exchange_messages(bool last);
   void close_superstep();
   [[nodiscard]] RunReport end_run();
 
+  void require_fitting_graph() const;
   void add_observers();
+  void count_sent(const ExchangeVolume& volume);
   void begin_phase(Phase phase);
   /// Seconds since the phase before it ended.
   double end_phase(Phase phase);
@@ -112,6 +136,8 @@ class SuperstepLoop {
   void restore();
   [[nodiscard]] EngineState state();
   void take_state(const EngineState& state);
+  void begin_replay(std::vector<core::checkpoint::Part> logged);
+  void take_logged_words();
 
   std::vector<std::unique_ptr<RunObserver>> own_observers_; // that RunOptions ask for by a name
   std::vector<RunObserver*> observers_;
@@ -121,6 +147,7 @@ class SuperstepLoop {
   SuperstepReport row_;                       // of this superstep
   std::optional<core::LocalFailure> failure_; // of this rank, in this superstep
   std::vector<std::int64_t> sums_, maxima_;
+  std::vector<core::checkpoint::Part> logged_; // of the supersteps that are still to be replayed
   Straggler straggler_;
   core::Stopwatch run_time_, phase_time_;
   double earlier_seconds_ = 0; // of the supersteps before the checkpoint that the run goes on from

@@ -71,6 +71,14 @@ class VertexSet {
     count_ += count;
   }
 
+  /// Takes its members from a bitmap with as many words as its own.
+  void assign(std::span<const std::uint64_t> words) {
+    std::ranges::copy(words, words_.begin());
+    unlist();
+    count_ = 0;
+    for (const std::uint64_t word : words) count_ += static_cast<std::size_t>(std::popcount(word));
+  }
+
   /// For loops on several threads, each in its own 64-aligned range: sets the bit only; account() follows, once a
   /// thread.
   void set_bit(std::uint32_t i) noexcept { words_[i / kWordBits] |= std::uint64_t{1} << (i % kWordBits); }

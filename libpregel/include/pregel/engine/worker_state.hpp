@@ -28,10 +28,9 @@ struct alignas(128) WorkerState { // two cache lines: neighbours are prefetched 
   /// `c` is the thread's own.
   explicit WorkerState(Context c) : context(c) {}
 
-  /// Empties what the last superstep has left. `sparse` becomes `listing`.
+  /// Empties the lists that the last superstep has left. `sparse` becomes `listing`.
   void begin(std::uint64_t superstep, bool sparse) {
     context.enter_superstep(superstep);
-    counts = {};
     listing = sparse;
     published.clear();
     active.clear();

@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <vector>
@@ -24,10 +25,13 @@
 #include "pregel/graph/arc_segments.hpp"
 #include "pregel/graph/id_index.hpp"
 #include "pregel/graph/rows.hpp"
+#include "pregel/graph/vertex_cut.hpp"
 #include "pregel/input/types.hpp"
 #include "pregel/partition/partitioner.hpp"
 
 namespace pregel {
+
+struct Network; // src/exchange/network.hpp
 
 /// Where a local vertex is mirrored: on `peer`, as the `position`-th of the vertices that this rank sends there.
 struct MirrorReference {
@@ -69,8 +73,10 @@ struct DistributedGraph {
   Rows<LocalId> arcs_from_slot; ///< per slot: the local vertices that have an arc from it, ascending (for PUSH)
   Rows<GlobalId> out_edges;     ///< per local vertex: targets by ascending id (only when asked for)
   ArcSegments segments;         ///< in_arcs once more, for messages that outgrow the cache (only when asked for)
-  ExchangePlan plan;            ///< which messages travel between ranks
-  IdIndex index;                ///< ids that occur on this rank -> ordinal
+  VertexCut cut;                ///< arcs into hubs that are in none of the above (only when asked for)
+  std::shared_ptr<const Network> network;     ///< hosts and links; null if they do not matter
+  ExchangePlan plan;                          ///< which messages travel between ranks
+  IdIndex index;                              ///< ids that occur on this rank -> ordinal
   std::vector<std::uint32_t> slot_of_ordinal; ///< the slot of each id in `index`
 
   /// Local vertices and mirrors together. Local.
@@ -89,6 +95,14 @@ struct DistributedGraph {
   }
   /// True on every rank if any rank owns `id`. Collective.
   [[nodiscard]] bool exists(GlobalId id) const;
+  /// Arcs that this rank folds. Local.
+  [[nodiscard]] std::uint64_t held_arcs() const noexcept { return in_arcs.entries.size() + cut.arcs.entries.size(); }
+  /// Calls visit(target, rows, r) for the rows of in_arcs, then for the pieces of hubs that this rank holds. Local.
+  template <class Visit>
+  void for_each_row(Visit&& visit) const {
+    for (std::size_t v = 0; v < local_count; ++v) visit(slot_ids[v], in_arcs, v);
+    for (std::size_t piece = 0; piece < cut.held.size(); ++piece) visit(cut.held[piece].hub, cut.arcs, piece);
+  }
   /// Bytes held by the arrays above. Local.
   [[nodiscard]] std::uint64_t bytes() const noexcept;
 };

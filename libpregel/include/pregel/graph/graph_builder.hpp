@@ -9,6 +9,7 @@
 #include "core/threads/thread_team.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/input/graph_input.hpp"
+#include "pregel/partition/distribution.hpp"
 #include "pregel/partition/partitioner.hpp"
 
 namespace pregel {
@@ -26,10 +27,11 @@ struct GraphNeeds {
   /// both_ways of a directed graph: an arc's weight indicates where its edge points (ArcDirection, or with `weights`
   /// SignedWeight).
   bool directions = false;
-  bool push = true;       ///< arcs_from_slot too: cheap supersteps when few vertices send
-  bool simple = false;    ///< without loops and repeats, whatever BuildOptions say: neighbours are a set
-  bool out_edges = false; ///< out_edges too: for programs that read their edges
-  bool dense = false;     ///< most vertices send in most of many supersteps, which pays for making ArcSegments
+  bool push = true;                ///< arcs_from_slot too: cheap supersteps when few vertices send
+  bool simple = false;             ///< without loops and repeats, whatever BuildOptions say: neighbours are a set
+  bool out_edges = false;          ///< out_edges too: for programs that read their edges
+  bool dense = false;              ///< most vertices send in most of many supersteps, which pays for making ArcSegments
+  HubSplit hubs = HubSplit::whole; ///< where the arcs into a hub may lie; whole with `out_edges`
 };
 
 /// How the arcs are kept that a superstep walks in which most vertices send.
@@ -49,6 +51,7 @@ struct BuildOptions {
   ArcLayout layout = ArcLayout::automatic;          ///< for needs.dense; no result depends on it
   std::uint32_t tile_side = ArcSegments::kTileSide; ///< of segments; a test takes a smaller power of two
   GraphNeeds needs = {};                            ///< of the programs that will run
+  Distribution distribution = {};                   ///< vertex cut and exchange
 };
 
 /// Consumes `input`, which is read_graph()'s result, std::move(input), or input.copy() to build from it again: its

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,6 +24,8 @@
 
 namespace pregel {
 
+class MessageLog; // src/job/message_log.hpp
+
 /// Where and how often a job is saved.
 struct CheckpointOptions {
   std::string directory;              ///< empty: nothing on disk
@@ -32,6 +35,10 @@ struct CheckpointOptions {
   bool required = false;              ///< a checkpoint that cannot be written ends the job
   bool memory = false;                ///< copies in partners' memory too
   bool resume = false;                ///< go on from what is in the directory
+  /// Ranks log what they send, so that only lost vertices compute again after a failure. For vertex programs. There is
+  /// a checkpoint at least every 32 supersteps then, which empties the logs.
+  bool log_messages = false;
+  std::string log_directory{}; ///< of this job alone; may be local to each host. Empty: logs are in memory
   /// Files, by the names that messages give them, whose content must be the same as when the job began. All ranks
   /// together read them once to compare, if there is a directory.
   std::map<std::string, std::string> graph_files{}, ///< what the graph depends on
@@ -47,6 +54,7 @@ class JobCheckpoints final : public Checkpointer {
   explicit JobCheckpoints(CheckpointOptions options, nlohmann::json identity = nlohmann::json::object(),
                           nlohmann::json graph_source = nlohmann::json::object(),
                           std::vector<RunObserver*> observers = {});
+  ~JobCheckpoints() override;
 
   /// Before anything else: InputError on every rank if the directory cannot be used, or holds another job's checkpoints
   /// and --resume was not given. Makes the directory, and removes what an interrupted write has left. Collective.
@@ -70,6 +78,8 @@ class JobCheckpoints final : public Checkpointer {
   [[nodiscard]] std::optional<EngineState> restore(const DistributedGraph& graph) override;
   [[nodiscard]] bool due(std::uint64_t superstep) override;
   bool save(const DistributedGraph& graph, EngineState&& state) override;
+  [[nodiscard]] bool logs_messages() const noexcept override { return options_.log_messages; }
+  void log(std::uint64_t superstep, core::checkpoint::Part&& tables) override;
 
   /// Superstep of the state that the run of this attempt went on from; nothing if it began at the start. Local.
   [[nodiscard]] std::optional<std::uint64_t> restored_from() const noexcept { return restored_from_; }
@@ -106,12 +116,14 @@ class JobCheckpoints final : public Checkpointer {
   core::checkpoint::Store graphs_, states_;
   core::checkpoint::PartnerMemory graph_copies_{1}, state_copies_{2};
   CheckpointInterval interval_;
+  std::unique_ptr<MessageLog> log_;
   const core::Communicator* comm_ = nullptr;
   std::uint64_t attempt_ = 0;
   // Of this attempt, and so the same on all its ranks.
   bool graph_is_damaged_ = false;        // on disk: it has to be stored again
   std::optional<std::uint64_t> on_disk_; // superstep of the newest state that is on disk
   std::optional<std::uint64_t> restored_from_;
+  std::uint64_t new_log_due_ = 0; // superstep; a log begins with a checkpoint
   nlohmann::json written_ = nlohmann::json::array();
 };
 

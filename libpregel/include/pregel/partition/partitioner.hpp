@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -20,9 +21,15 @@ enum class PartitionKind {
   hash,   ///< mix64(id) scaled to the number of ranks: even whatever the ids look like
   modulo, ///< id mod ranks: the textbook's
   range,  ///< contiguous id ranges with about equal numbers of edge endpoints, from a sample of the edges
+  ldg,    ///< linear deterministic greedy: neighbours together (src/partition/streaming.cpp)
+  fennel, ///< the same with Fennel's objective
+  scotch, ///< multilevel, by the Scotch library on rank 0
+  file,   ///< as Distribution::partition_file lists them
 };
 
-/// "hash", "modulo" or "range"; InputError otherwise. Local.
+/// The kinds that this build can compute: all but `file`, and `scotch` only with its library. Local.
+[[nodiscard]] std::vector<PartitionKind> computed_partitions();
+/// The kind with the name of its enumerator; InputError if there is none. Local.
 [[nodiscard]] PartitionKind parse_partition_kind(std::string_view name);
 /// The name that parse_partition_kind() takes. Local.
 [[nodiscard]] std::string_view partition_name(PartitionKind kind);
@@ -41,6 +48,13 @@ class Partitioner {
   [[nodiscard]] static Partitioner sampled_range(const core::Communicator& comm, const EdgeBlocks& edges,
                                                  const std::vector<GlobalId>& vertices,
                                                  std::uint64_t contiguous_vertices, std::uint64_t contiguous_first = 0);
+
+  /// Vertex ids[i] belongs to rank owners[i]; each rank lists any share of the vertices, and all get the whole table,
+  /// of 4 bytes a vertex beside an IdIndex. Other ids are hashed. `kind`: how the owners were found. Collective.
+  [[nodiscard]] static Partitioner listed(const core::Communicator& comm, PartitionKind kind,
+                                          std::span<const GlobalId> ids, std::span<const int> owners);
+  /// Whether partitioners of this kind are made by listed(). Local.
+  [[nodiscard]] static bool is_listed(PartitionKind kind) noexcept { return kind > PartitionKind::range; }
 
   /// After the ranks `lost` (ascending) have died: the survivors, renumbered in order, keep what they have, and what
   /// the dead owned is dealt out evenly to all of them. Local.
@@ -65,6 +79,7 @@ class Partitioner {
   friend bool operator==(const Partitioner&, const Partitioner&) = default;
 
  private:
+  struct Owners;
   /// What one failure did to the numbering.
   struct Failure {
     std::vector<int> survivor; // new number of each rank, -1 if it died
@@ -82,15 +97,18 @@ class Partitioner {
                                 64);
       case PartitionKind::modulo: return static_cast<int>(n % static_cast<unsigned>(first_ranks_));
       case PartitionKind::range: break;
+      default: return listed_owner(id);
     }
     return static_cast<int>(std::upper_bound(first_ids_.begin(), first_ids_.end(), n) - first_ids_.begin());
   }
+  [[nodiscard, gnu::pure]] int listed_owner(GlobalId id) const noexcept;
   [[nodiscard]] int owner_after_failures(GlobalId id, int owner) const noexcept;
 
   PartitionKind kind_;
   int ranks_;
   int first_ranks_; // before any failure
   std::vector<std::uint64_t> first_ids_;
+  std::shared_ptr<const Owners> owners_;
   std::vector<Failure> failures_;
 };
 

@@ -1,0 +1,136 @@
+"""Measures partitioners, the vertex cut, the exchange between hosts and confined recovery; started by run_distribution.sh."""
+
+import argparse
+import json
+import os
+import pathlib
+import random
+import shlex
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+
+from resilience_table import CLUSTER, print_head, print_row
+
+PAGERANK = "pagerank --iterations 20"
+
+
+def pregel(options, words, ranks, may_fail=False):
+    """The metrics of a run in the working directory."""
+    metrics = pathlib.Path("metrics.json").resolve()
+    metrics.unlink(missing_ok=True)
+    command = [*options.launcher, "-n", str(ranks), options.bin / "pregel", *shlex.split(words), "--quiet", "--metrics", metrics]
+    ended = subprocess.run(command, capture_output=True, text=True, check=False, timeout=3600)
+    if not metrics.exists() and not may_fail:
+        sys.exit(f"pregel {words} failed:\n{ended.stderr}")
+    return json.loads(metrics.read_text()) if metrics.exists() else None
+
+
+def in_turns(options, runs, ranks, run=pregel):
+    """For each command its metrics, with the medians of the times."""
+    rounds = [[run(options, words, ranks) for words in runs] for _ in range(options.rounds)]
+    return [same[0] | {key: statistics.median(m[key] for m in same) for key in same[0] if key.endswith("_seconds")}
+            for same in zip(*rounds)]
+
+
+def shuffled(options, spec):
+    """An edge list whose ids say nothing about the graph."""
+    file = pathlib.Path(spec.split(":")[0] + ".txt")
+    subprocess.run([options.bin / "graphgen", spec, "--output", file, "--quiet"], check=True)
+    edges = [tuple(map(int, line.split())) for line in file.read_text().splitlines() if line[0].isdigit()]
+    ids = list(range(max(map(max, edges)) + 1))
+    random.Random(1).shuffle(ids)
+    file.write_text("".join(f"{ids[u]} {ids[v]}\n" for u, v in edges))
+    return file
+
+
+def partitions(options):
+    files = [shuffled(options, "grid:rows=500,cols=500"), shuffled(options, "smallworld:n=100000,k=8,p=0.05"), *options.graph]
+    tables = [pregel(options, f"partition-stats --graph {shlex.quote(str(file))} --undirected --iterations 100 --repeat 3",
+                     4)["partitions"] for file in files]
+    print_head("edges cut (balance of arcs)", *(f"`{row['partition']}`" for row in tables[0]))
+    for file, rows in zip(files, tables):
+        print_row(file.stem, *(f"{row['edges_cut']:.1%} ({row['arc_balance']:.2f})" for row in rows))
+    print()
+    print_head("on the grid", "pays after N supersteps", "whole time, times that of `hash`: N/4", "N", "4 N")
+    for row in tables[0]:
+        if (supersteps := row["pays_after_supersteps"]) and row["edges_cut"] < tables[0][0]["edges_cut"] / 2:
+            runs = [f"pagerank --graph {files[0]} --undirected --iterations {count} --partition {partition}"
+                    for count in (supersteps // 4, supersteps, 4 * supersteps) for partition in ("hash", row["partition"])]
+            seconds = [m["load_seconds"] + m["run_seconds"] for m in in_turns(options, runs, 4)]
+            print_row(f"`{row['partition']}`", supersteps, *(f"{b / a:.2f}" for a, b in zip(seconds[::2], seconds[1::2])))
+
+
+def hubs(options):
+    print_head("graph", "ranks x threads", "hubs cut", "largest rank's arcs / mean: whole", "cut", "PageRank, times faster")
+    star, kron = "star:n=1000001", "kron:scale=20"
+    for graph, ranks, threads in ((star, 1, 2), (star, 2, 1), (star, 4, 1), (star, 8, 1), (kron, 4, 1), (kron, 8, 1)):
+        job = f"{PAGERANK} --generate {graph} --undirected --threads {threads} --repeat 3 --hub-threshold"
+        whole, cut = in_turns(options, [f"{job} off", f"{job} auto"], ranks)
+        print_row(f"`{graph}`", f"{ranks} x {threads}", cut["cut_hubs"], f"{whole['arc_balance']:.3f}",
+                  f"{cut['arc_balance']:.3f}", f"{whole['run_seconds'] / cut['run_seconds']:.2f}")
+
+
+def network(options):
+    techniques = ("compress", "overlap", "relay")
+    only = lambda used: " ".join(f"--{name}-exchange {'on' if name == used else 'off'}" for name in techniques)
+    os.environ["SUPERSTEP_CLUSTER"] = "distribution"
+    options.launcher = [CLUSTER, "run"]
+    subprocess.run([CLUSTER, "up", "4", options.rate], check=True, stdout=sys.stderr)
+    try:
+        print_head("algorithm", "ranks", "technique", "seconds", "times that without any", "bytes between hosts, likewise")
+        for algorithm, ranks, alone in ((PAGERANK, 4, techniques[:2]), ("wcc", 4, ()), ("sssp --source 1", 4, ()),
+                                        (PAGERANK, 8, techniques[2:])):
+            job = f"{algorithm} --repeat 3 --generate kron:scale=18{',weights=int' * algorithm.startswith('sssp')}"
+            plain, *others = in_turns(options, [*(f"{job} {only(name)}" for name in (None, *alone)), job], ranks)
+            for name, m in zip((*alone, "default"), others):
+                print_row(m["algorithm"], ranks, name, f"{m['run_seconds']:.3f}",
+                          *(f"{m[key] / plain[key]:.2f}" for key in ("run_seconds", "bytes_between_hosts")))
+    finally:
+        subprocess.run([CLUSTER, "down"], check=True, stdout=sys.stderr)
+
+
+def lose_a_host(options, words, ranks):
+    """Ten supersteps after the checkpoint; goes on in place if the launcher allows it. The metrics, with more times."""
+    shutil.rmtree("ck", ignore_errors=True)
+    undisturbed = pregel(options, words, ranks)
+    shutil.rmtree("ck")
+    if not (m := pregel(options, f"{words} --inject rank=1,superstep=10", ranks, may_fail=True)):
+        for log in pathlib.Path("ck").glob("log-*-1"):
+            shutil.rmtree(log)
+        m = pregel(options, f"{words} --resume", ranks - 1)
+    return m | {"again_seconds": m["run_seconds"] - m["checkpoint_seconds"],
+                "undisturbed_seconds": undisturbed["run_seconds"] - undisturbed["checkpoint_seconds"]}
+
+
+def recovery(options):
+    print_head("algorithm", "vertices computed again", "building the graph again (s)", "supersteps 0 to 10: rollback (s)",
+               "confined (s)", "supersteps without a failure, times those without logs")
+    for algorithm in ("pagerank", "cdlp"):
+        job = f"{algorithm} --iterations 10 --generate kron:scale=18 --checkpoint-dir ck --checkpoint-every 20"
+        full, confined = in_turns(options, [job, f"{job} --log-messages"], 4, lose_a_host)
+        print_row(algorithm, f"{confined['confined_recovery']['vertices'] / confined['vertices']:.0%}",
+                  f"{full['load_seconds']:.2f}", f"{full['again_seconds']:.3f}", f"{confined['again_seconds']:.3f}",
+                  f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
+
+
+def main():
+    tables = {table.__name__: table for table in (partitions, hubs, network, recovery)}
+    absolute = lambda text: pathlib.Path(text).resolve()
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("table", choices=tables)
+    parser.add_argument("--bin", type=absolute, required=True)
+    parser.add_argument("--launcher", type=shlex.split, required=True)
+    parser.add_argument("--graph", type=absolute, action="append", default=[], help="one more edge list to partition")
+    parser.add_argument("--rate", default="200mbit", help="of the links of the virtual cluster")
+    parser.add_argument("--rounds", type=int, default=3, help="of what is timed")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as work:
+        os.chdir(work)
+        tables[options.table](options)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,76 @@
+// The fold of a hub. For a vertex with more than kBlockArcs arcs in, the fold is DEFINED as: each block of its senders
+// (block_starts()) in ascending order of id, then the blocks' results in order, then messages to its id in ascending
+// order of the sender. So any thread of any rank may fold a block, and no bit depends on who did.
+//
+// PULL, PUSH and LIST leave hubs out. The result of each block is put into RankRun::partials: by fold_blocks(), by PUSH
+// or the segments as they meet its arcs, or by the rank that holds it (graph/vertex_cut.hpp). Then hubs compute.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "pregel/engine/pull.hpp"
+#include "pregel/engine/rank_run.hpp"
+
+namespace pregel {
+/// \cond INTERNAL
+
+/// Folds arcs begin .. end-1 in order. `all`: every slot has a message, or the identity element. Local.
+template <HasCombiner P>
+[[nodiscard, gnu::noinline]] Partial<P> fold_arcs(const RankRun<P>& run, const Rows<Slot>& arcs, std::uint64_t begin,
+                                                  std::uint64_t end, bool all) {
+  const Slot* const senders = arcs.entries.data();
+  const auto has_sent = [&](std::uint64_t a) { return all || run.incoming.set.contains(index(senders[a])); };
+  while (begin < end && !has_sent(begin)) ++begin;
+  if (begin == end) return {};
+  ReceivedOf<P> running = run.message_along(arcs.weights, begin, senders[begin]);
+  for (std::uint64_t a = begin + 1; a < end && !ExitsEarly<P>; ++a) {
+    detail::prefetch_ahead(run, senders, a, end - 1);
+    if (has_sent(a)) running = run.program.combine(running, run.message_along(arcs.weights, a, senders[a]));
+  }
+  return {std::move(running), true};
+}
+
+/// Folds the blocks of the hubs that are not cut, on all threads. Local.
+template <HasCombiner P>
+void fold_blocks(RankRun<P>& run, bool all) {
+  share_among_threads(run.team, run.hubs.blocks().size(), [&](int, std::size_t b) {
+    const auto [hub, begin, end] = run.hubs.blocks()[b];
+    if (begin != end && !run.skipped.has_survived(hub) && run.needs_messages(hub))
+      run.partials[b] = fold_arcs(run, run.graph.in_arcs, begin, end, all);
+  });
+}
+
+/// The results of the pieces that this rank holds of hubs that are cut; on all threads. Local.
+template <HasCombiner P>
+[[nodiscard]] std::vector<Partial<P>> fold_pieces(const RankRun<P>& run) {
+  const Rows<Slot>& arcs = run.graph.cut.arcs;
+  std::vector<Partial<P>> results(run.graph.cut.held.size());
+  if (!run.incoming.all && run.incoming.set.empty()) return results;
+  share_among_threads(run.team, results.size(), [&](int, std::size_t piece) {
+    results[piece] = fold_arcs(run, arcs, arcs.offsets[piece], arcs.offsets[piece + 1], run.incoming.all);
+  });
+  return results;
+}
+
+/// Computes the hubs that are active or have messages, after all other vertices, and empties the partials. Local.
+template <HasCombiner P>
+[[gnu::cold]] void compute_hubs(RankRun<P>& run) {
+  for (std::uint32_t v = 0; v < run.hubs.end(); ++v) {
+    Partial<P> total;
+    for (std::size_t b = run.hubs.first(v); b < run.hubs.first(v + 1); ++b) {
+      if (std::exchange(run.partials[b].any, false)) total.add(run.program, run.partials[b].value);
+    }
+    if (!run.hubs.contains(v) || run.skipped.has_survived(v)) continue;
+    if constexpr (HasIdentityElement<P>) total.any = total.any && total.value != P::neutral();
+    for (const auto& direct : run.direct.in_range(v, v + 1)) total.add(run.program, direct.message);
+    const bool any = total.any && run.needs_messages(v);
+    if (any || run.superstep == 0 || run.is_active(v))
+      run.compute_unskipped(run.workers[0], v, std::span<const ReceivedOf<P>>(&total.value, any ? 1 : 0));
+  }
+}
+
+/// \endcond
+} // namespace pregel

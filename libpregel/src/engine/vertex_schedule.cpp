@@ -1,0 +1,125 @@
+#include "pregel/engine/vertex_schedule.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <cstring>
+#include <map>
+#include <utility>
+
+#include "core/mpi/collectives.hpp"
+
+namespace pregel {
+namespace {
+
+std::uint64_t work_of(const DistributedGraph& graph, VertexRange range) {
+  return graph.in_arcs.offsets[range.end] - graph.in_arcs.offsets[range.begin] + 4ULL * (range.end - range.begin);
+}
+
+/// Ranges that take some 100 microseconds each, so that MPI can make progress between them.
+std::vector<std::uint32_t> bounds_of_short_ranges(const DistributedGraph& graph) {
+  constexpr std::uint32_t kStep = 64; // no two threads write the same word of a bitmap
+  const std::uint64_t enough = std::min<std::uint64_t>(65536, work_of(graph, {0, graph.local_count}) / 16);
+  std::vector<std::uint32_t> bounds{0};
+  for (std::uint64_t v = kStep; v < graph.local_count; v += kStep) {
+    const auto end = static_cast<std::uint32_t>(v);
+    if (work_of(graph, {bounds.back(), end}) >= enough) bounds.push_back(end);
+  }
+  bounds.push_back(graph.local_count);
+  return bounds;
+}
+
+} // namespace
+
+void share_among_threads(core::ThreadTeam& team, std::size_t count, const std::function<void(int, std::size_t)>& body) {
+  if (count == 0) return;
+  std::atomic<std::size_t> next{0};
+  team.run([&](int thread) {
+    for (std::size_t i = next++; i < count; i = next++) body(thread, i);
+  });
+}
+
+HubBlocks::HubBlocks(const DistributedGraph& graph, bool order_matters) {
+  const Rows<Slot>& arcs = graph.in_arcs;
+  std::map<std::uint32_t, std::vector<Block>> by_hub;
+  for (const VertexCut::Piece& piece : graph.cut.awaited) {
+    const std::uint32_t hub = index(*graph.find(piece.hub));
+    by_hub[hub].push_back({hub, 0, 0});
+  }
+  for (std::uint32_t v = 0; order_matters && v < graph.local_count; ++v) {
+    if (arcs.length(v) <= kBlockArcs) continue;
+    const std::vector<std::size_t> starts = block_starts(arcs.row(v));
+    for (std::size_t b = 0; b + 1 < starts.size(); ++b)
+      by_hub[v].push_back({v, arcs.offsets[v] + starts[b], arcs.offsets[v] + starts[b + 1]});
+  }
+  for (const auto& [hub, blocks] : by_hub) {
+    end_ = hub + 1;
+    first_.resize(end_, blocks_.size());
+    blocks_.insert(blocks_.end(), blocks.begin(), blocks.end());
+    first_.push_back(blocks_.size());
+  }
+  for (const Block& block : blocks_)
+    first_senders_.push_back(block.begin == block.end ? kNoVertex : graph.slot_ids[index(arcs.entries[block.begin])]);
+}
+
+std::size_t HubBlocks::block_of(std::uint32_t hub, GlobalId sender) const noexcept {
+  const GlobalId* const all = first_senders_.data();
+  return static_cast<std::size_t>(std::upper_bound(all + first_[hub] + 1, all + first_[hub + 1], sender) - all) - 1;
+}
+
+std::uint64_t exchange_pieces(const DistributedGraph& graph, const HubBlocks& hubs, const void* held, void* by_block,
+                              std::size_t bytes) {
+  std::vector<std::size_t> to_owner(static_cast<std::size_t>(graph.comm->size()));
+  for (const VertexCut::Piece& piece : graph.cut.held)
+    to_owner[static_cast<std::size_t>(graph.owner(piece.hub))] += bytes;
+  std::vector<std::byte> received;
+  core::ExchangeCounts counts;
+  core::exchange_blocks(*graph.comm, static_cast<const std::byte*>(held), to_owner, received, counts);
+  for (std::size_t i = 0; i < graph.cut.awaited.size(); ++i) {
+    const VertexCut::Piece& piece = graph.cut.awaited[i];
+    const std::size_t block = hubs.first(index(*graph.find(piece.hub))) + piece.number;
+    std::memcpy(static_cast<std::byte*>(by_block) + block * bytes, &received[i * bytes], bytes);
+  }
+  return graph.cut.held.size() - to_owner[static_cast<std::size_t>(graph.comm->rank())] / bytes;
+}
+
+SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviving)
+    : surviving_(std::move(surviving)),
+      end_(std::max(hubs.end(), static_cast<std::uint32_t>(surviving_.size()))),
+      skipped_(end_) {
+  for (std::uint32_t v = 0; v < end_; ++v) skipped_[v] = hubs.contains(v) || has_survived(v) ? 1 : 0;
+}
+
+void SkippedVertices::for_others(VertexRange range,
+                                 const std::function<void(std::uint32_t, std::uint32_t)>& body) const {
+  std::uint32_t begin = range.begin;
+  for (std::uint32_t v = begin; v < std::min(range.end, end_); ++v) {
+    if (skipped_[v] == 0) continue;
+    if (begin < v) body(begin, v);
+    begin = v + 1;
+  }
+  if (begin < range.end) body(begin, range.end);
+}
+
+Stages::Stages(const DistributedGraph& graph, bool by_segments, int threads) {
+  if (graph.local_count == 0) return;
+  const std::vector<std::uint32_t> bounds = by_segments ? graph.segments.bounds : bounds_of_short_ranges(graph);
+  const auto& mirrors = graph.plan.mirrors_of.offsets;
+  const auto share_of_mirrors = [&](VertexRange range) {
+    return static_cast<double>(mirrors[range.end] - mirrors[range.begin]) / static_cast<double>(mirrors.back() + 1);
+  };
+  const auto share_of_work = [&](VertexRange range) {
+    return static_cast<double>(work_of(graph, range)) / static_cast<double>(work_of(graph, {0, graph.local_count}));
+  };
+  for (std::size_t i = 0; i + 1 < bounds.size(); ++i) second.push_back({bounds[i], bounds[i + 1]});
+  std::ranges::sort(second, {}, [&](VertexRange range) { return share_of_mirrors(range) / share_of_work(range); });
+  // What can be hidden is the smaller of the first stage's messages and the second stage's work.
+  const auto least = static_cast<std::size_t>(threads);
+  for (double sent = 0, left = 1; second.size() > least; second.pop_back()) {
+    left -= share_of_work(second.back());
+    if (left < sent && first.size() >= least) break;
+    sent += share_of_mirrors(second.back());
+    first.push_back(second.back());
+  }
+}
+
+} // namespace pregel

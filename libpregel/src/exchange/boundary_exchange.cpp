@@ -1,0 +1,97 @@
+#include "pregel/engine/boundary_exchange.hpp"
+
+#include <optional>
+#include <utility>
+
+#include "hop.hpp"
+#include "network.hpp"
+
+namespace pregel {
+
+struct BoundaryExchange::State {
+  enum class Early { none, expected, sent, arrived };
+
+  State(const DistributedGraph& on, std::size_t message_bytes)
+      : graph(on),
+        relay(on.network && on.network->relay ? &*on.network->relay : nullptr),
+        from_owners({*on.comm,
+                     relay != nullptr ? relay->from_owners : on.plan,
+                     relay != nullptr ? 0 : on.local_count,
+                     {},
+                     on.network.get()},
+                    message_bytes),
+        overlaps(on.network && on.network->overlap && message_bytes != 0 && from_owners.can_start()) {
+    if (overlaps) sent = VertexSet(on.slot_count());
+    if (relay == nullptr) return;
+    within_host.emplace(Route{relay->host, relay->within_host, 0, relay->mirror_slots, nullptr}, message_bytes);
+    const std::size_t count = relay->from_owners.receive_offsets.back();
+    relayed_messages.resize(count * message_bytes);
+    relayed = VertexSet(count);
+  }
+
+  /// The first hop, of those messages that were not sent early. Collective.
+  ExchangeVolume leave_owners(const std::byte* slots, const VertexSet& published, std::byte* to, VertexSet* arrived) {
+    if (std::exchange(early, Early::none) != Early::arrived)
+      return from_owners.exchange(slots, arrived != nullptr ? &published : nullptr, to, arrived);
+    std::vector<std::uint64_t> rest(published.words().begin(), published.words().end());
+    for (std::size_t w = 0; w < rest.size(); ++w) rest[w] &= ~sent.words()[w];
+    sent.assign(rest);
+    from_owners.decode(to, arrived);
+    return early_volume += from_owners.exchange(slots, &sent, to, arrived);
+  }
+
+  const DistributedGraph& graph;
+  const Relay* relay;
+  Hop from_owners;
+  std::optional<Hop> within_host;
+  std::vector<std::byte> relayed_messages;
+  VertexSet relayed;
+  bool overlaps;
+  Early early = Early::none;
+  VertexSet sent; // early, and then the rest
+  ExchangeVolume early_volume;
+};
+
+BoundaryExchange::BoundaryExchange(const DistributedGraph& graph, std::size_t message_bytes)
+    : state_(std::make_unique<State>(graph, message_bytes)) {}
+
+BoundaryExchange::~BoundaryExchange() = default;
+
+ExchangeVolume BoundaryExchange::exchange(std::byte* slots, VertexSet& published, bool all_published) {
+  State& state = *state_;
+  if (state.graph.comm->size() == 1) return {};
+  VertexSet* const arrived = all_published ? nullptr : &published;
+  if (state.relay == nullptr) return state.leave_owners(slots, published, slots, arrived);
+  state.relayed.clear();
+  VertexSet* const relayed = all_published ? nullptr : &state.relayed;
+  ExchangeVolume volume = state.leave_owners(slots, published, state.relayed_messages.data(), relayed);
+  return volume += state.within_host->exchange(state.relayed_messages.data(), relayed, slots, arrived);
+}
+
+void BoundaryExchange::expect_early() noexcept {
+  if (state_->overlaps) state_->early = State::Early::expected;
+}
+
+bool BoundaryExchange::sends_early() const noexcept {
+  return state_->early == State::Early::expected;
+}
+
+void BoundaryExchange::send_early(const std::byte* slots, std::span<const std::uint64_t> published) {
+  state_->sent.assign(published);
+  state_->early_volume = state_->from_owners.encode(slots, &state_->sent);
+  state_->from_owners.start();
+  state_->early = State::Early::sent;
+}
+
+void BoundaryExchange::progress() {
+  state_->from_owners.progress();
+}
+
+void BoundaryExchange::await_early() {
+  if (sends_early()) send_early(nullptr, std::vector<std::uint64_t>(state_->sent.words().size()));
+  if (std::exchange(state_->early, State::Early::none) != State::Early::sent) return;
+  state_->from_owners.wait();
+  state_->early = State::Early::arrived;
+}
+
+} // namespace pregel

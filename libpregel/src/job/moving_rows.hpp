@@ -1,0 +1,57 @@
+// From the tables that ranks have read of a checkpoint or a log to the rows that each of them needs.
+#pragma once
+
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "checkpoint/cells.hpp"
+#include "core/checkpoint/table.hpp"
+#include "core/mpi/collectives.hpp"
+#include "pregel/graph/distributed_graph.hpp"
+
+namespace pregel {
+
+using core::checkpoint::Part;
+using core::checkpoint::Table;
+
+/// The table of `root`, on every rank. Collective.
+[[nodiscard]] inline Table broadcast_table(const core::Communicator& comm, Table table, int root = 0) {
+  Part part;
+  part.push_back(std::move(table));
+  std::vector<std::byte> block = core::checkpoint::pack(part);
+  const auto size = core::broadcast_value<std::uint64_t>(comm, block.size(), root);
+  block.resize(size);
+  core::broadcast(comm, std::span<std::byte>(block), root);
+  return std::move(core::checkpoint::unpack(block).front());
+}
+
+/// The rows of one table of all parts, in one table. Local.
+[[nodiscard]] inline Table gather_table(std::vector<Part>& parts, const std::string& name) {
+  std::vector<Table> tables;
+  for (Part& part : parts) {
+    for (Table& table : part) {
+      if (table.name() == name) tables.push_back(std::move(table));
+    }
+  }
+  return tables.size() == 1 ? std::move(tables.front()) : core::checkpoint::concatenate(std::move(tables));
+}
+
+/// Each row to the owner of the vertex that column `key` names. Collective.
+[[nodiscard]] inline Table to_owners(const DistributedGraph& graph, const Table& table, const char* key) {
+  std::vector<int> owners;
+  if (table.rows() > 0) {
+    owners.reserve(table.rows());
+    const std::span<const GlobalId> ids = cells_of<GlobalId>(table, key);
+    for (const GlobalId id : ids) owners.push_back(graph.owner(id));
+  }
+  return core::checkpoint::redistribute(*graph.comm, table, owners);
+}
+
+/// Collective.
+[[nodiscard]] inline Table to_rank_0(const core::Communicator& comm, const Table& table) {
+  return core::checkpoint::redistribute(comm, table, std::vector<int>(table.rows(), 0));
+}
+
+} // namespace pregel

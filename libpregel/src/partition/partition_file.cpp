@@ -1,0 +1,108 @@
+// A partition that the user gives: `vertex part` a line, or as METIS writes it, a part a line for the vertices in
+// ascending order of id.
+#include <algorithm>
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
+#include "methods.hpp"
+#include "pregel/results/results.hpp"
+#include "text/text_head.hpp"
+#include "values/value_lines.hpp"
+
+namespace pregel {
+namespace {
+
+constexpr const char* kWhatAPartIs = "a part is a whole number from 0 to 2147483647";
+
+bool is_part(double value) {
+  return value >= 0 && value < 0x1p31 && value == std::floor(value);
+}
+
+/// By its first line that is no comment. Local.
+bool has_one_column(const std::string& path) {
+  TextHead head(path);
+  while (const std::optional<HeadLine> line = head.next()) {
+    const std::vector<std::string_view> fields = split_columns(line->text);
+    if (!fields.empty() && !fields[0].starts_with('#') && !fields[0].starts_with('%')) return fields.size() == 1;
+  }
+  return true;
+}
+
+/// This rank's share of a file with one column; ranks have the lines in order. Collective.
+std::vector<int> read_part_column(const core::Communicator& comm, const std::string& path) {
+  std::vector<int> parts;
+  const auto parse_line = [&](const char* p) -> const char* {
+    double part = 0;
+    if ((p = parse_value(p, part)) == nullptr || !is_part(part) || !ends_field(*skip_blanks(p))) return nullptr;
+    parts.push_back(static_cast<int>(part));
+    return finish_line(p);
+  };
+  core::ThreadTeam alone(1);
+  read_lines(comm, path, alone, {.in_order = true}, [&](int, std::string_view lines) {
+    return for_each_line(lines, parse_line,
+                         [](std::string_view) { return fmt::format("one part a line is expected; {}", kWhatAPartIs); });
+  });
+  return parts;
+}
+
+/// FileError for the first line whose second column is no part. Collective.
+void require_parts(const core::Communicator& comm, const std::string& path) {
+  core::ThreadTeam alone(1);
+  read_lines(comm, path, alone, {}, [](int, std::string_view lines) {
+    auto bad = parse_value_lines<std::string_view>(lines, [](std::string_view, double part) { return is_part(part); });
+    if (bad) bad->reason = fmt::format("a vertex and its part are expected; {}", kWhatAPartIs);
+    return bad;
+  });
+}
+
+/// The vertices of parts without a rank are dealt to all ranks: a job may be started again on fewer. Collective.
+void fit_to_ranks(const core::Communicator& comm, const std::string& path, std::vector<int>& parts) {
+  const int last = core::all_reduce_value(comm, parts.empty() ? -1 : std::ranges::max(parts), core::Reduce::max);
+  if (last < 0 || last == comm.size() - 1) return;
+  if (comm.rank() == 0) {
+    core::log_warning(fmt::format(
+        "warning: {} has parts 0 to {}, and ranks are 0 to {}: {}", path, last, comm.size() - 1,
+        last < comm.size() ? "the other ranks own no vertex" : "the vertices of the other parts are dealt out evenly"));
+  }
+  int next = comm.rank();
+  for (int& part : parts)
+    if (part >= comm.size()) part = next = (next + 1) % comm.size();
+}
+
+} // namespace
+
+Partitioner partition_by_file(const PartitionRequest& request) {
+  const core::Communicator& comm = request.comm;
+  const std::string& path = request.options.distribution.partition_file;
+  const bool one_column = core::agree(comm, [&] { return comm.rank() == 0 && has_one_column(path); });
+  const DistributedGraph graph = request.neighbours();
+  std::vector<GlobalId> ids;
+  std::vector<int> parts;
+  if (core::broadcast_value(comm, one_column, 0)) {
+    parts = core::gather_varying<int>(comm, read_part_column(comm, path), 0);
+    ids = core::gather_varying(comm, std::span(graph.slot_ids).first(graph.local_count), 0);
+    std::ranges::sort(ids);
+  } else {
+    require_parts(comm, path);
+    const auto pairs = read_values(comm, path, request.input.names.get());
+    require_values_of(comm, path, request.input.names.get(), graph, pairs);
+    for (const auto& [id, part] : pairs) {
+      ids.push_back(id);
+      parts.push_back(static_cast<int>(part));
+    }
+  }
+  const auto listed = core::all_reduce_value<std::uint64_t>(comm, parts.size(), core::Reduce::sum);
+  core::agree(comm, [&] {
+    if (listed != graph.vertex_count)
+      throw core::InputError(
+          fmt::format("{} has the parts of {} vertices, and the graph has {}", path, listed, graph.vertex_count));
+  });
+  fit_to_ranks(comm, path, parts);
+  return Partitioner::listed(comm, PartitionKind::file, ids, parts);
+}
+
+} // namespace pregel

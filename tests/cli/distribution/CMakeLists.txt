@@ -1,0 +1,1 @@
+superstep_cli_test(NAME distribution SCRIPT distribution_test.py TIMEOUT 240 CORES 4)

@@ -1,0 +1,97 @@
+"""Partitioners, the vertex cut, the techniques of the exchange and message logs: their effect, their bits, their refusals."""
+
+import itertools
+import random
+import shutil
+
+from superstep_cli import CliTest, main, read_json, run
+
+KRON = ["--generate", "kron:scale=10,weights=real"]
+CHAIN = ["--generate", "chain:n=4"]
+EXCHANGE = "--compress-exchange on --overlap-exchange on --relay-exchange on".split()
+
+
+class Distribution(CliTest):
+
+    def pregel(self, *words, ranks=3, output="--output"):
+        """The bytes of the result, and the metrics."""
+        self.run_well("pregel", *words, output, "out.txt", "--metrics", "m.json", ranks=ranks, cwd=self.work)
+        return (self.work / "out.txt").read_bytes(), read_json(self.work / "m.json")
+
+    def assert_refused(self, reason, *words):
+        self.assertIn(reason, self.run_well("pregel", *words, code=2, cwd=self.work).err)
+
+    def test_same_bits(self):
+        others = ["pagerank --precision float", "ppr --source 1", "hits", "sssp --source 1", "bfs --source 1", "wcc", "cdlp",
+                  "lcc", "kcore", "gcn", "coloring", "random-walk"]
+        job = ["pagerank", *KRON, *itertools.chain(*(["--then", other] for other in others))]
+        wanted, _ = self.pregel(*job, ranks=1, output="--joined")
+        for ranks, words in ((2, ["--partition", "ldg", "--threads", 2, *EXCHANGE[:4]]), (3, ["--partition", "fennel", *EXCHANGE])):
+            found, metrics = self.pregel(*job, *words, "--hub-threshold", 20, ranks=ranks, output="--joined")
+            self.assertTrue(found == wanted, words)
+            self.assertGreater(metrics["cut_hubs"], 100)
+
+    def test_a_star_is_cut_by_default(self):
+        for algorithm in ("pagerank", "hits"):
+            job = [algorithm, "--generate", "star:n=100000", "--undirected", "--iterations", 3]
+            (wanted, whole), (found, cut) = self.pregel(*job, "--hub-threshold", "off"), self.pregel(*job)
+            self.assertTrue(found == wanted)
+            self.assertGreater(whole["arc_balance"], 1.9)
+            self.assertLess(cut["arc_balance"], 1.05)
+            self.assertEqual(cut["messages_delivered"], whole["messages_delivered"])
+
+    def test_compression_halves_the_bytes_of_pagerank(self):
+        plain, coded = (self.pregel("pagerank", *KRON, "--iterations", 80, *more)[1] for more in ([], EXCHANGE[:2]))
+        self.assertLess(coded["bytes_sent"], plain["bytes_sent"] / 2)
+
+    def test_partitioners_find_a_shuffled_grid(self):
+        side = 100
+        ids = random.Random(1).sample(range(10**12), side * side)
+        pairs = [(v, v + 1) for v in range(side * side) if (v + 1) % side] + [(v, v + side) for v in range(side * (side - 1))]
+        (self.work / "grid.txt").write_text("".join(f"{ids[u]} {ids[v]}\n" for u, v in pairs))
+        (self.work / "strips").write_text("".join(f"{ids[v]} {4 * v // side**2}\n" for v in range(side * side)))
+        self.run_well("pregel", "partition-stats", "--graph", "grid.txt", "--undirected", "--iterations", 3, "--partition",
+                      "strips", "--metrics", "m.json", ranks=4, cwd=self.work)
+        rows = {row["partition"]: row for row in read_json(self.work / "m.json")["partitions"]}
+        self.assertEqual(rows["file"]["edges_cut"], 3 * side / len(pairs))
+        self.assertEqual(rows["file"]["mirrors_a_vertex"], 6 / side)
+        for name in {"ldg", "fennel"} | {"scotch"} & set(rows):
+            self.assertLess(rows[name]["edges_cut"], rows["hash"]["edges_cut"] / 3, name)
+            self.assertLess(rows[name]["arc_balance"], 1.06, name)
+
+    def test_a_prepared_graph_keeps_a_given_partition(self):
+        (self.work / "g.part.2").write_text("0\n0\n1\n1\n")
+        job = ["pagerank", "--iterations", 1, "--undirected"]
+        for source in ([*CHAIN, "--partition", "g.part.2", "--save-graph", "saved"], ["--graph", "saved"],
+                       ["--graph", "saved", "--hub-threshold", 9]):  # the last is built anew
+            _, metrics = self.pregel(*job, *source, ranks=2)
+            self.assertEqual((metrics["partition"], metrics["values_sent"]), ("file", 2))
+        self.assertIn("dealt out evenly", self.run_well("pregel", *job, *CHAIN, "--partition", "g.part.2", cwd=self.work).err)
+
+    def test_confined_recovery_by_relaunch(self):
+        job = ["pagerank", *KRON, "--iterations", 12, "--partition", "modulo", "--hub-threshold", 50]
+        wanted, _ = self.pregel(*job, ranks=1)
+        job += ["--checkpoint-dir", "ck", "--checkpoint-every", 5, "--log-messages"]
+        run("pregel", *job, "--on-failure", "abort", "--inject", "rank=1,superstep=9", ranks=4, cwd=self.work)
+        shutil.rmtree(next(self.work.glob("ck/log-*-1")))  # with its host
+        found, metrics = self.pregel(*job, "--resume")
+        self.assertTrue(found == wanted)
+        self.assertEqual(metrics["confined_recovery"], {"supersteps": 4, "vertices": 256, "vertex_computations": 1024})
+        self.assertEqual(list(self.work.glob("ck/log-*")), [])
+
+    def test_refusals(self):
+        for text, reason in (("0\n0\n", "parts of 2 vertices, and the graph has 4"), ("0\n-1\n", "p:2: "), ("0\n1 0\n", "p:2: "),
+                             ("0 0\n1 0.5\n", "p:2: "), ("0 0\n9 0\n", "not a vertex"), ("0 0\n0 0\n", "more than once")):
+            (self.work / "p").write_text(text)
+            self.assert_refused(reason, "wcc", *CHAIN, "--partition", "p")
+        self.assert_refused("neither a file nor one of hash", "wcc", *CHAIN, "--partition", "fenel")
+        self.assert_refused("--hub-threshold 5", "cdlp", *CHAIN, "--hub-threshold", 5)
+        self.assert_refused("needs --checkpoint-dir", "pagerank", *CHAIN, "--log-messages")
+        logging = [*CHAIN, "--log-messages", "--checkpoint-dir", "ck"]
+        self.assert_refused("for vertex programs", "msf", *logging)
+        self.assert_refused("cannot keep message logs", "pagerank", *logging, "--log-dir", "p")
+        self.assert_refused("--metrics only", "partition-stats", *CHAIN, "--output", "o.txt")
+
+
+if __name__ == "__main__":
+    main()
