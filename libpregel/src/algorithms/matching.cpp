@@ -52,6 +52,8 @@ class LocalMatching {
     candidates_.assign(graph.local_count, {kNotSearched});
     next_with_pick_.resize(graph.local_count);
     first_with_pick_.assign(graph.slot_count(), kNone);
+    for (std::uint32_t mirror = graph.local_count; mirror < graph.slot_count(); ++mirror)
+      if (matched_[mirror] != 0) note_match(part, mirror);
     search_next(part);
   }
 
@@ -59,7 +61,7 @@ class LocalMatching {
     part.for_each_changed([&](std::uint32_t mirror) {
       const Value& theirs = part.values()[mirror];
       if (theirs.partner != kNoVertex)
-        matched_[mirror] = 1;
+        note_match(part, mirror);
       else if (const std::optional<LocalId> picked = part.graph().find(theirs.pick))
         search(part, index(*picked));
       wake_those_with_pick(mirror);
@@ -74,6 +76,13 @@ class LocalMatching {
   /// Slots of free neighbours, by descending priority of the edge: the first is the pick. One search finds several,
   /// as picks are often matched with others. Behind the last: kNone if there are no more, or kNotKnown.
   using Candidates = std::array<std::uint32_t, 4>;
+
+  /// Of a vertex of another rank, which may have known first that its partner is one of these.
+  void note_match(LocalPart& part, std::uint32_t mirror) {
+    matched_[mirror] = 1;
+    const std::optional<LocalId> partner = part.graph().find(part.values()[mirror].partner);
+    if (partner && matched_[index(*partner)] == 0) match(part, index(*partner), mirror);
+  }
 
   /// Searches the neighbours of the next vertices, those with most neighbours first: most edges lead to one of these,
   /// and need no priority once it is matched.
@@ -111,12 +120,7 @@ class LocalMatching {
       constexpr std::uint64_t kAhead = 16; // goes on into the next rows
       __builtin_prefetch(&graph.slot_ids[index(arcs[std::min(a + kAhead, arcs.size() - 1)])]);
       std::uint32_t other = index(arcs[a]);
-      if (matched_[other] != 0) {
-        if (number(part.values()[other].partner) != id) continue;
-        found.fill(kNone); // its rank knew first
-        found.front() = other;
-        return found;
-      }
+      if (matched_[other] != 0) continue;
       const std::uint64_t other_id = number(graph.slot_ids[other]);
       std::pair priority{core::CounterRandom(seed_, std::min(id, other_id), std::max(id, other_id)).next(), other_id};
       if (found.back() != kNone && priority < priorities.back()) continue;
@@ -139,7 +143,7 @@ class LocalMatching {
     const Value& theirs = part.values()[other];
     const bool is_remote = other >= graph.local_count;
     if (!is_remote) search(part, other);
-    if (theirs.partner == id || (is_remote && theirs.pick == id)) return match(part, v, other);
+    if (is_remote && theirs.pick == id) return match(part, v, other);
     if (!is_remote && pick_of(other) == v) {
       match(part, v, other);
       return match(part, other, v);
@@ -170,11 +174,7 @@ class LocalMatching {
   }
   void drop_matched(const LocalPart& part, std::uint32_t v) {
     Candidates& candidates = candidates_[v];
-    const GlobalId id = part.graph().slot_ids[v];
-    const auto has_another = [&](std::uint32_t slot) {
-      return slot < kNotSearched && matched_[slot] != 0 && part.values()[slot].partner != id;
-    };
-    while (has_another(candidates.front())) {
+    while (candidates.front() < kNotSearched && matched_[candidates.front()] != 0) {
       std::shift_left(candidates.begin(), candidates.end(), 1);
       candidates.back() = candidates[candidates.size() - 2] == kNone ? kNone : kNotKnown;
     }
