@@ -115,6 +115,7 @@ void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Fo
   const std::uint64_t least = core::all_reduce_value(comm, share, core::Reduce::min);
   const std::uint64_t ranks_there =
       core::all_reduce_value(comm, share == least ? here : std::uint64_t{0}, core::Reduce::max);
+  f.is_limited = o.memory_limit.has_value();
   f.ranks_here = static_cast<int>(ranks_there);
   f.available = core::all_reduce_value(comm, share == least && here == ranks_there ? available : ~std::uint64_t{0},
                                        core::Reduce::min);
@@ -143,6 +144,39 @@ std::string needs_memory_by_edge(const PregelOptions& o) {
   }
   if (o.checkpoint_memory) return "--checkpoint-memory";
   return "";
+}
+
+/// Whether the ranks of a machine may find room with `bytes` each, if the forecast is too high.
+bool may_fit(const Forecast& f, std::uint64_t bytes) {
+  const double surely = f.size.exact ? kSurelyExact : kSurelySampled;
+  return static_cast<double>(bytes) * f.ranks_here * surely <= static_cast<double>(f.available);
+}
+
+bool gains_by_disk(const Forecast& f) {
+  return f.needs_edges.empty() && f.memory.least() < f.memory.peak();
+}
+
+enum class Fit { in_memory, on_disk, refused };
+
+Fit fit_of(const Forecast& f) {
+  if (!f.is_limited) return may_fit(f, f.memory.peak()) ? Fit::in_memory : Fit::refused;
+  if (f.of_machine(f.memory.peak()) <= f.available) return Fit::in_memory;
+  return gains_by_disk(f) && may_fit(f, f.memory.least()) ? Fit::on_disk : Fit::refused;
+}
+
+std::string refusal_of(const Forecast& f) {
+  const bool disk_suffices = gains_by_disk(f) && may_fit(f, f.memory.least());
+  const bool even_on_disk = gains_by_disk(f) && !disk_suffices;
+  const std::string available = core::bytes_text(f.available);
+  return fmt::format(
+      "{} vertices and {} edges take about {}{} on {} rank{}{}{}; take more machines, {}or "
+      "--memory-limit off to try",
+      f.size.vertices, f.size.edges, core::bytes_text(f.of_machine(even_on_disk ? f.memory.least() : f.memory.peak())),
+      even_on_disk ? " with the edges on disk" : "", f.ranks_here, f.ranks_here == 1 ? "" : "s",
+      f.is_limited ? ", where --memory-limit allows " + available
+                   : " of a machine that has " + available + " available",
+      f.needs_edges.empty() ? "" : ", and " + f.needs_edges + " needs edges in memory",
+      disk_suffices ? fmt::format("--memory-limit {}M to keep edges on disk, ", f.available >> 20) : "");
 }
 
 } // namespace
@@ -197,11 +231,15 @@ std::vector<std::string> lines_of(const Forecast& f) {
   lines.push_back(fmt::format("  messages  {:>9}", core::bytes_text(f.memory.messages)));
   lines.push_back(fmt::format("  process   {:>9}", core::bytes_text(f.memory.process)));
   lines.push_back(fmt::format("memory of a machine: {} for {} rank{}, {} available",
-                              core::bytes_text(f.memory.peak() * static_cast<std::uint64_t>(f.ranks_here)),
-                              f.ranks_here, f.ranks_here == 1 ? "" : "s", core::bytes_text(f.available)));
-  if (f.needs_edges.empty())
-    lines.push_back(fmt::format("  with edges on disk: {} (--memory-limit)",
-                                core::bytes_text(f.memory.least() * static_cast<std::uint64_t>(f.ranks_here))));
+                              core::bytes_text(f.of_machine(f.memory.peak())), f.ranks_here,
+                              f.ranks_here == 1 ? "" : "s", core::bytes_text(f.available)));
+  if (gains_by_disk(f))
+    lines.push_back(
+        fmt::format("  with edges on disk: {} (--memory-limit)", core::bytes_text(f.of_machine(f.memory.least()))));
+  if (const Fit fit = fit_of(f); fit == Fit::refused)
+    lines.push_back("  the job would be refused: " + refusal_of(f));
+  else if (fit == Fit::on_disk)
+    lines.emplace_back("  the job would keep its edges on disk");
   return lines;
 }
 
@@ -214,27 +252,15 @@ std::optional<std::uint64_t> plan_memory(const core::Communicator& comm, const P
   } catch (const core::InputError&) { // on all ranks; the reader is about to say the same, with the line
     return std::nullopt;
   }
-  const auto ranks = static_cast<std::uint64_t>(f.ranks_here);
-  const std::uint64_t needed = f.memory.peak() * ranks, least = f.memory.least() * ranks;
-  const double surely = f.size.exact ? kSurelyExact : kSurelySampled;
-  const auto available = static_cast<double>(f.available);
-  if (static_cast<double>(needed) * (o.memory_limit ? 1 : surely) <= available) return std::nullopt;
-  const std::string& by_edge = f.needs_edges;
-  const bool fits_on_disk = by_edge.empty() && static_cast<double>(least) * surely <= available;
-  if (o.memory_limit && fits_on_disk) {
-    if (least > f.available && comm.rank() == 0)
+  const Fit fit = fit_of(f);
+  if (fit == Fit::in_memory) return std::nullopt;
+  if (fit == Fit::on_disk) {
+    if (const std::uint64_t least = f.of_machine(f.memory.least()); least > f.available && comm.rank() == 0)
       core::log_warning(fmt::format("warning: with its edges on disk, the job may take {}, more than --memory-limit",
                                     core::bytes_text(least)));
-    return f.available / ranks;
+    return f.available / static_cast<std::uint64_t>(f.ranks_here);
   }
-  const bool even_on_disk = by_edge.empty() && !fits_on_disk;
-  core::InputError error(fmt::format(
-      "{} vertices and {} edges take about {}{} on {} rank{} of a machine that has {} available{}; take more "
-      "machines, {}or --memory-limit off to try",
-      f.size.vertices, f.size.edges, core::bytes_text(even_on_disk ? least : needed),
-      even_on_disk ? " with the edges on disk" : "", ranks, ranks == 1 ? "" : "s", core::bytes_text(f.available),
-      by_edge.empty() ? "" : ", and " + by_edge + " needs edges in memory",
-      fits_on_disk ? fmt::format("--memory-limit {}M to keep edges on disk, ", f.available >> 20) : ""));
+  core::InputError error(refusal_of(f));
   error.set_rank(0); // all ranks know
   throw error;
 }

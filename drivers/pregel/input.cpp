@@ -11,6 +11,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/readers.hpp"
 #include "pregel/generators/generators.hpp"
@@ -152,11 +153,15 @@ LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o,
   core::barrier(comm);
   const core::Stopwatch watch;
   const pregel::GraphSource source = graph_source_of(o, o.graph, o.generate);
+  const std::optional<pregel::PreparedGraph> saved = pregel::find_prepared_graph(comm, source);
+  const auto reads_weights = [](const GraphUser& user) { return user.algorithm && user.algorithm->reads_weights; };
+  if (saved && saved->size().weighted && !source.file.weighted && std::ranges::any_of(users, reads_weights) &&
+      comm.rank() == 0)
+    core::log_warning("warning: " + o.graph + " was saved with weights, which count only with --weighted");
   if (std::optional<LoadedGraphs> prepared = load_prepared(comm, source, users, placement, team))
     return std::move(*prepared);
   pregel::GraphEdges edges = pregel::read_edges(comm, source, team);
   require_old_ids(o, edges);
-  const std::optional<pregel::PreparedGraph> saved = pregel::find_prepared_graph(comm, source);
   (saved ? saved->placement_for(placement) : placement).apply_to(edges.build);
   const GraphPlan plan = plan_graphs(users, edges.build, edges.weighted);
   LoadedGraphs loaded{{}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids)};

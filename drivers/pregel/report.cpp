@@ -80,6 +80,7 @@ nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& c
   entry["edges"] = graph.edge_count;
   entry["arcs"] = graph.arc_count;
   entry["partition"] = pregel::partition_name(graph.partitioner.kind());
+  entry["layout"] = graph.segments.built() ? "segments" : "rows";
   entry["arc_balance"] = balance_of(comm, graph.held_arcs());
   entry["cut_hubs"] = graph.cut.hub_count;
   entry["directed"] = graph.directed;

@@ -1,6 +1,7 @@
 #include "core/threads/memory.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <fstream>
 #include <limits>
 #include <optional>
@@ -86,6 +87,7 @@ std::uint64_t machine_bytes() {
 
 std::string bytes_text(std::uint64_t bytes) {
   const double x = static_cast<double>(bytes);
+  if (bytes != 0 && x < 1e6) return fmt::format("{:.0f} kB", std::ceil(x / 1e3));
   return x < 1e9 ? fmt::format("{:.0f} MB", x / 1e6) : fmt::format("{:.1f} GB", x / 1e9);
 }
 

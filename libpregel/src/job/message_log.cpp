@@ -40,12 +40,6 @@ std::vector<std::string> logs_in(const fs::path& directory) {
   return names;
 }
 
-std::uint32_t crc_of(std::span<const std::byte> bytes) {
-  core::checkpoint::Checksum checksum;
-  checksum.add(bytes);
-  return checksum.value();
-}
-
 /// The rows of `name` in all parts; without columns if there are none.
 Table logged_rows(std::vector<Part>& parts, const char* name) {
   Table table = gather_table(parts, name);
@@ -98,7 +92,7 @@ void MessageLog::put(const fs::path& path, Part part) {
     return;
   }
   const std::vector<std::byte> block = core::checkpoint::pack(part);
-  const std::uint32_t crc = crc_of(block);
+  const std::uint32_t crc = core::checkpoint::checksum_of(block);
   fs::create_directories(path.parent_path());
   std::ofstream file(path, std::ios::binary);
   file.write(reinterpret_cast<const char*>(&crc), sizeof(crc));
@@ -115,7 +109,7 @@ std::optional<Part> MessageLog::take(const fs::path& path) {
   core::checkpoint::Bytes block(size - sizeof(crc));
   std::ifstream file(path, std::ios::binary);
   file.read(reinterpret_cast<char*>(&crc), sizeof(crc)).read(reinterpret_cast<char*>(block.data()), std::ssize(block));
-  if (!file || crc != crc_of(block)) return std::nullopt;
+  if (!file || crc != core::checkpoint::checksum_of(block)) return std::nullopt;
   return core::checkpoint::unpack(block);
 }
 

@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "compression/scheme_support.hpp"
-#include "ps/integrity/gradient_checks.hpp"
+#include "core/checkpoint/table.hpp"
 
 namespace ps {
 namespace {
@@ -44,12 +44,12 @@ class Checksummed final : public Compressor<T> {
     const std::span<std::byte> content = message.first(inner_->bytes());
     inner_->encode(block, sender, content);
     std::byte* end = content.data() + content.size();
-    write_next(end, checksum_of(content));
+    write_next(end, core::checkpoint::checksum_of(content));
   }
   [[nodiscard]] bool decode(std::span<const std::byte> message, std::span<T> block) const override {
     const std::span<const std::byte> content = message.first(inner_->bytes());
     const std::byte* end = content.data() + content.size();
-    return inner_->decode(content, block) && read_next<std::uint32_t>(end) == checksum_of(content);
+    return inner_->decode(content, block) && read_next<std::uint32_t>(end) == core::checkpoint::checksum_of(content);
   }
 
  private:

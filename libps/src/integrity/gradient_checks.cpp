@@ -23,12 +23,6 @@ constexpr double kNarrowing = 0.99; // of each bound, with each gradient
 
 } // namespace
 
-std::uint32_t checksum_of(std::span<const std::byte> bytes) noexcept {
-  core::checkpoint::Checksum checksum;
-  checksum.add(bytes);
-  return checksum.value();
-}
-
 template <class T>
 GradientChecks<T>::GradientChecks(const core::Communicator& comm, const Roles& roles, const TrainingOptions& options,
                                   Model<T>& model, TrainingJob* job)
@@ -77,14 +71,15 @@ double GradientChecks<T>::compute(std::size_t worker, std::uint64_t step, Model<
 
   inject(false, worker, step, 0, gradient.size(), std::as_writable_bytes(gradient));
   if (verify_.norm && !has_usual_norm(worker, gradient)) {
-    const std::uint32_t before = checksum_of(std::as_bytes(gradient));
+    const std::uint32_t before = core::checkpoint::checksum_of(std::as_bytes(gradient));
     (void)model.loss_and_gradient(parameters, batch, gradient);
-    if (checksum_of(std::as_bytes(gradient)) != before) {
+    if (core::checkpoint::checksum_of(std::as_bytes(gradient)) != before) {
       report(fmt::format("norm: step {} of worker {} gives another gradient the second time", step, worker));
       ranges_.erase(worker);
     }
   }
-  if (recomputed) recomputation_->ask(worker, step, parameters, batch, checksum_of(std::as_bytes(gradient)));
+  if (recomputed)
+    recomputation_->ask(worker, step, parameters, batch, core::checkpoint::checksum_of(std::as_bytes(gradient)));
   if (ready) ready(0, gradient.size());
   return loss;
 }

@@ -46,7 +46,7 @@ void Recomputation<T>::compare(std::span<const std::byte> bytes) {
   std::vector<T> gradient(model_->parameter_count());
   (void)model_->loss_and_gradient(table.column<T>("parameters"), batch, gradient);
   ++compared_;
-  if (checksum_of(std::as_bytes(std::span(gradient))) == number("checksum")) return;
+  if (core::checkpoint::checksum_of(std::as_bytes(std::span(gradient))) == number("checksum")) return;
   checks_->report(fmt::format("recompute: step {} of worker {} gives another gradient on rank {}", number("step"),
                               number("worker"), comm_.rank()));
 }

@@ -17,7 +17,6 @@
 #include "core/reading/input_file.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
-#include "ps/integrity/gradient_checks.hpp"
 
 namespace ps {
 namespace {
@@ -184,7 +183,7 @@ void write_model(const std::string& path, const ModelOptions& options, const Mod
   const std::vector<std::byte> image = file.image();
   const std::span<const std::byte> rest = std::span(image).subspan(kHeadBytes);
   core::AtomicFile target(path);
-  target.write(head_with(checksum_of(rest)));
+  target.write(head_with(core::checkpoint::checksum_of(rest)));
   target.write({reinterpret_cast<const char*>(rest.data()), rest.size()});
   target.commit();
 }

@@ -74,7 +74,9 @@ std::optional<core::checkpoint::Restored> TrainingCheckpoints::read_newest(const
   if (options_.elastic)
     for (const char* const option : {"workers", "learning-rate"}) compared.erase(core::option_name(option));
   if (const auto difference = core::checkpoint::first_difference(compared, run_of(found->meta), "model")) {
-    core::InputError error(fmt::format("cannot resume from {}: {}", options_.directory, *difference));
+    const bool other_workers = difference->starts_with(core::option_name("workers") + " ");
+    core::InputError error(fmt::format("cannot resume from {}: {}{}", options_.directory, *difference,
+                                       other_workers ? "; " + core::option_name("elastic") + " allows that" : ""));
     error.set_rank(0); // all ranks see the same
     throw error;
   }

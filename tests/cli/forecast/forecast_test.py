@@ -11,12 +11,12 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bad_input"
 from refusals import OUTPUTS, RefusalTest  # noqa: E402
 from superstep_cli import main, read_json, run  # noqa: E402
 
-UNITS = {"MB": 1e6, "GB": 1e9}
+UNITS = {"kB": 1e3, "MB": 1e6, "GB": 1e9}
 
 
 def bytes_of(text, head):
     """What follows `head` on its line, in bytes."""
-    number, unit = re.search(rf"{head} +([\d.]+) (MB|GB)", text).groups()
+    number, unit = re.search(rf"{head} +([\d.]+) (kB|MB|GB)", text).groups()
     return float(number) * UNITS[unit]
 
 
@@ -121,8 +121,8 @@ class Limits(RefusalTest):
     def test_a_job_that_cannot_fit_is_refused(self):
         job = ["wcc", "--generate", "kron:scale=22"]
         self.expect_refusal([*job, *OUTPUTS, "--memory-limit", "300M"], re.compile(
-            r"^4194304 vertices and 67108864 edges take about \d+ MB with the edges on disk on 2 ranks of a machine that has "
-            "315 MB available; take more machines, or --memory-limit off to try$"), ranks=(2,))
+            r"^4194304 vertices and 67108864 edges take about \d+ MB with the edges on disk on 2 ranks, where --memory-limit allows "
+            "315 MB; take more machines, or --memory-limit off to try$"), ranks=(2,))
         total = int(re.search(r"MemTotal: +(\d+)", pathlib.Path("/proc/meminfo").read_text()).group(1)) * 1024
         self.expect_refusal(["wcc", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
                             re.compile(r" edges take about [\d.]+ GB on 1 rank of a machine"), ranks=(1,))

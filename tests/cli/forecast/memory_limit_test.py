@@ -68,7 +68,7 @@ class MemoryLimit(RefusalTest):
         self.expect_refusal(["wcc", "--resume", "--checkpoint-dir", "saved", "--memory-limit", between],
                             "--memory-limit looks at a graph: give --graph or --generate too")
         self.expect_refusal(["triangles", *job, between],
-                            re.compile("available, and triangles needs edges in memory; take more"), ranks=(RANKS,))
+                            re.compile("MB, and triangles needs edges in memory; take more"), ranks=(RANKS,))
         self.expect_refusal(["gcn", "--variant", "sage", *job, between],
                             re.compile("and gcn --variant sage needs edges in memory; take more"), ranks=(RANKS,))
         self.expect_refusal(["pagerank", "--combiner", "off", *job, between],
@@ -78,6 +78,11 @@ class MemoryLimit(RefusalTest):
                             ranks=(RANKS,), environment={"TMPDIR": "/dev/shm"})
         self.expect_refusal(["wcc", *job, between], re.compile("^cannot keep arrays in /absent: No such file or directory"),
                             ranks=(1,), environment={"TMPDIR": "/absent"})
+
+    def test_a_small_graph_gains_nothing_by_the_disk(self):
+        out = self.run_well("pregel", "wcc", "--generate", "kron:scale=8", "--memory-limit", "20M", "--dry-run", ranks=1).out
+        self.assertRegex(out, r"would be refused: .* take about 3\d MB on 1 rank, where --memory-limit allows 21 MB")
+        self.assertNotIn("on disk", out)
 
     def test_a_full_disk(self):
         """A limit of the size of files ends a write as a full disk does. On one rank: a launcher would reset the signal."""

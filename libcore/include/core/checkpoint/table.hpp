@@ -170,4 +170,11 @@ class Checksum {
   std::uint32_t value_ = 0;
 };
 
+/// The CRC-32 of one piece. Local.
+[[nodiscard]] inline std::uint32_t checksum_of(std::span<const std::byte> bytes) noexcept {
+  Checksum checksum;
+  checksum.add(bytes);
+  return checksum.value();
+}
+
 } // namespace core::checkpoint

@@ -28,9 +28,6 @@ class TrainingJob;
 template <class T>
 class Recomputation;
 
-/// The CRC-32 of some bytes. Local.
-[[nodiscard]] std::uint32_t checksum_of(std::span<const std::byte> bytes) noexcept;
-
 /// The checks of one rank, and the bit flips that are injected there. Functions are local unless said otherwise.
 template <class T>
 class GradientChecks {
