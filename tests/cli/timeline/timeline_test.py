@@ -38,7 +38,7 @@ class Timelines(RefusalTest):
     def test_phases_and_their_sums(self):
         self.run_well("pregel", "pagerank", "--generate", "kron:scale=16,degree=8", "--iterations", 12, "--threads", 2,
                       "--checkpoint-dir", "saved", "--checkpoint-every", 4, "--output", "r.txt", "--metrics", "m.json",
-                      "--timeline", "t.json", "--quiet", ranks=2, cwd=self.work)
+                      "--timeline", "t.json", "--hub-threshold", "off", "--quiet", ranks=2, cwd=self.work)
         metrics, rows = read_json(self.work / "m.json"), rows_of(self.work / "t.json")
         self.assertEqual(set(rows), {(rank, thread) for rank in (0, 1) for thread in (0, 1)})
         self.check_rows(rows)
