@@ -3,6 +3,8 @@
 #include <bit>
 #include <cstring>
 
+#include "core/threads/batches.hpp"
+
 namespace pregel {
 namespace {
 
@@ -15,53 +17,73 @@ Word word_at(const std::byte* bytes) {
   return word;
 }
 
-/// Calls visit(i, where its last value is) for word i of the messages.
-template <class Word, class Visit>
-void for_each_word(std::span<const std::uint32_t> positions, std::byte* last, std::size_t message_bytes, Visit visit) {
-  std::size_t i = 0;
-  for (const std::uint32_t position : positions)
-    for (std::size_t b = 0; b < message_bytes; b += sizeof(Word)) visit(i++, last + position * message_bytes + b);
+template <class Word>
+void put_word(std::byte* bytes, Word word) {
+  std::memcpy(bytes, &word, sizeof(word));
 }
 
-// A code is all lengths, all differences, and a word of padding: words are written and read whole.
+/// Calls visit(word of the messages, its last value) for all words.
+template <class Word, class Visit>
+void for_each_word(std::span<const std::uint32_t> positions, std::byte* messages, std::byte* last,
+                   std::size_t message_bytes, Visit visit) {
+  const auto visit_run = [&](std::size_t first, std::size_t count) {
+    std::byte *const words = messages + first * message_bytes, *const old = last + positions[first] * message_bytes;
+    for (std::size_t b = 0; b < count * message_bytes; b += sizeof(Word)) visit(words + b, old + b);
+  };
+  for (std::size_t first = 0, end = 0; first < positions.size(); first = end) {
+    for (end = first + 1; end < positions.size() && positions[end] == positions[end - 1] + 1;) ++end;
+    visit_run(first, end - first);
+  }
+}
+
+// A code is all lengths, all differences, and a word of padding: words are written and read whole. Differences and
+// packing are separate loops: the first is vectorised, and in the second no read waits for the address of a write.
 
 template <class Word>
 std::size_t encode_words(std::span<const std::uint32_t> positions, std::byte* all_last, std::size_t message_bytes,
-                         const std::byte* messages, std::byte* code) {
-  std::byte* out = code + (positions.size() * message_bytes / sizeof(Word) + 1) / 2;
-  unsigned lengths = 0;
-  for_each_word<Word>(positions, all_last, message_bytes, [&](std::size_t i, std::byte* last) {
-    const Word word = word_at<Word>(messages + i * sizeof(Word));
-    const Word difference = word - word_at<Word>(last);
-    const Word zigzag = (difference << 1) ^ (Word{0} - (difference >> (8 * sizeof(Word) - 1)));
-    const unsigned length = (static_cast<unsigned>(std::bit_width(zigzag)) + 7) / 8;
-    lengths = i % 2 == 0 ? length : lengths | length << 4;
-    code[i / 2] = static_cast<std::byte>(lengths);
-    std::memcpy(last, &word, sizeof(Word));
-    std::memcpy(out, &zigzag, sizeof(Word));
-    out += length;
+                         std::byte* messages, std::byte* code) {
+  for_each_word<Word>(positions, messages, all_last, message_bytes, [](std::byte* message, std::byte* last) {
+    const Word word = word_at<Word>(message), difference = word - word_at<Word>(last);
+    put_word(last, word);
+    put_word<Word>(message, (difference << 1) ^ (Word{0} - (difference >> (8 * sizeof(Word) - 1)))); // zigzag
   });
+  const std::size_t words = positions.size() * message_bytes / sizeof(Word);
+  std::byte* out = code + (words + 1) / 2;
+  unsigned lengths = 0;
+  core::in_batches(
+      0, words, [=](std::size_t i) { return word_at<Word>(messages + i * sizeof(Word)); },
+      [&](std::size_t i, Word zigzag) {
+        const unsigned length = (static_cast<unsigned>(std::bit_width(zigzag)) + 7) / 8;
+        lengths = i % 2 == 0 ? length : lengths | length << 4;
+        code[i / 2] = static_cast<std::byte>(lengths);
+        put_word(out, zigzag);
+        out += length;
+      });
   return static_cast<std::size_t>(out - code) + sizeof(Word);
 }
 
 template <class Word>
 void decode_words(std::span<const std::uint32_t> positions, std::byte* all_last, std::size_t message_bytes,
                   const std::byte* code, std::byte* messages) {
-  const std::byte* in = code + (positions.size() * message_bytes / sizeof(Word) + 1) / 2;
-  for_each_word<Word>(positions, all_last, message_bytes, [&](std::size_t i, std::byte* last) {
+  const std::size_t words = positions.size() * message_bytes / sizeof(Word);
+  const std::byte* in = code + (words + 1) / 2;
+#pragma GCC unroll 2
+  for (std::size_t i = 0; i < words; ++i) {
     const unsigned length = static_cast<unsigned>(code[i / 2]) >> (i % 2 * 4) & 15;
-    const Word zigzag = word_at<Word>(in) & ((Word{1} << 4 * length << 4 * length) - 1); // no shift by a whole word
-    const Word word = word_at<Word>(last) + ((zigzag >> 1) ^ (Word{0} - (zigzag & 1)));
-    std::memcpy(last, &word, sizeof(Word));
-    std::memcpy(messages + i * sizeof(Word), &word, sizeof(Word));
+    const Word mask = (Word{1} << 4 * length << 4 * length) - 1; // no shift by a whole word
+    put_word<Word>(messages + i * sizeof(Word), word_at<Word>(in) & mask);
     in += length;
+  }
+  for_each_word<Word>(positions, messages, all_last, message_bytes, [](std::byte* message, std::byte* last) {
+    const Word zigzag = word_at<Word>(message), word = word_at<Word>(last) + ((zigzag >> 1) ^ (Word{0} - (zigzag & 1)));
+    put_word(last, word);
+    put_word(message, word);
   });
 }
 
 } // namespace
 
-std::size_t DifferenceCode::encode(std::span<const std::uint32_t> positions, const std::byte* messages,
-                                   std::byte* code) {
+std::size_t DifferenceCode::encode(std::span<const std::uint32_t> positions, std::byte* messages, std::byte* code) {
   last_.resize(vertices_ * message_bytes_);
   const auto encoder = message_bytes_ % 8 == 0 ? encode_words<std::uint64_t> : encode_words<std::uint32_t>;
   return encoder(positions, last_.data(), message_bytes_, messages, code);

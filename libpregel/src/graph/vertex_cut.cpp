@@ -21,7 +21,7 @@ using CutArcs = std::vector<core::HugeVector<CutArc>>; // by the owner of the hu
 /// Collective.
 std::uint64_t threshold_of(const BuildOptions& options, int threads, const core::Communicator& comm,
                            std::uint64_t arcs) {
-  constexpr std::uint64_t kHubsThatFillARank = 128;
+  constexpr std::uint64_t kHubsThatFillARank = 32; // a cut costs a barrier in each superstep
   if (const auto given = options.distribution.hub_threshold)
     return options.needs.hubs == HubSplit::by_block ? std::max<std::uint64_t>(*given, kBlockArcs) : *given;
   if (comm.size() == 1 && threads == 1) return Distribution::kNoCut;

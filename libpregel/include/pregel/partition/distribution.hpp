@@ -32,7 +32,7 @@ struct Distribution {
   std::string partition_file{};      ///< of PartitionKind::file
   bool keep_saved_partition = false; ///< a prepared graph keeps the partition that it has, of whatever kind
   /// Vertices with more arcs in are cut where GraphNeeds::hubs allows it (graph/vertex_cut.hpp). Nothing: those with
-  /// more than 1/128 of a rank's share of the arcs, and more than one block of them.
+  /// more than 1/32 of a rank's share of the arcs, and more than one block of them.
   std::optional<std::uint64_t> hub_threshold = kNoCut;
   ExchangeOptions exchange{}; ///< how messages travel
 
