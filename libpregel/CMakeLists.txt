@@ -21,7 +21,7 @@ endif()
 # The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the two
 # kernels that take longest to compile.
 superstep_unity(superstep_pregel EXCEPT table.cpp graph_convolution.cpp shortest_paths.cpp
-  COLD job/ checkpoint/prepared_graph "engine/(run_report|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
+  COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
     formats/graph_hdf5_writer)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.

@@ -25,7 +25,8 @@ void add_run_options(CLI::App& app, AlgorithmChoice& o) {
       ->group("Run");
   app.add_option("--target", o.target, "bfs, sssp: print the path from --source to this vertex")->group("Run");
   app.add_option("--iterations", o.iterations,
-                 "exactly N updates: pagerank, ppr, hits (instead of --tolerance), cdlp, random-walk (10)")
+                 "exactly N updates: pagerank, ppr, hits (instead of --tolerance), cdlp, random-walk (10); passes of "
+                 "louvain, leiden (2)")
       ->check(whole_number())
       ->group("Run");
   app.add_option("--damping", o.damping, "pagerank, ppr: probability of following an edge (0.85)")
@@ -43,9 +44,9 @@ void add_run_options(CLI::App& app, AlgorithmChoice& o) {
                  "stop after N supersteps (default: none); a run that had not ended ends with exit code 3")
       ->check(whole_number(1))
       ->group("Run");
-  app.add_option(
-         "--variant", o.variant,
-         "standard, textbook (pagerank, sssp, wcc, matching), sage (gcn) or local-halt (pagerank, wrong on purpose)")
+  app.add_option("--variant", o.variant,
+                 "standard, textbook (pagerank, sssp, wcc, matching), sage (gcn), contraction (msf) or local-halt "
+                 "(pagerank, wrong on purpose)")
       ->capture_default_str()
       ->group("Run");
   app.add_option("--combiner", o.combiner, "off: deliver every message by itself")
@@ -61,13 +62,22 @@ void add_run_options(CLI::App& app, AlgorithmChoice& o) {
   app.add_option("--q", o.walk_q, "random-walk: reluctance to go away from the last vertex's neighbours (1)")
       ->check(real_between(1e-3, 1e3))
       ->group("Run");
+  app.add_option("--resolution", o.resolution, "louvain, leiden: above 1 more and smaller communities (1)")
+      ->check(real_between(0, 1e9))
+      ->group("Run");
+  app.add_option("--unknown-target", o.unknown_target,
+                 "programs of your own: what becomes of a message or new edge to a vertex that does not exist")
+      ->check(CLI::IsMember({"error", "drop", "create"}))
+      ->capture_default_str()
+      ->group("Run");
   app.add_option("--layers", o.layers, "gcn: number of layers (2)")->check(CLI::Range(1, 1000))->group("Run");
   app.add_option("--width", o.width, "gcn: columns of a vertex's row (16)")->check(CLI::Range(1, 4096))->group("Run");
   app.add_option("--sample", o.sample, "gcn --variant sage: neighbours that a vertex draws in each layer (10)")
       ->check(whole_number(1))
       ->group("Run");
   app.add_flag("--parents", o.parents, "bfs, sssp: also write each vertex's parent on a shortest path")->group("Run");
-  app.add_option("--seed", o.seed, "of the random numbers of gcn, mis, coloring, matching and random-walk (1)")
+  app.add_option("--seed", o.seed,
+                 "of the random numbers of gcn, mis, coloring, matching, louvain, leiden and random-walk (1)")
       ->check(whole_number())
       ->group("Run");
   app.add_option("--repeat", o.repeat, "run N times; run_seconds is the median")
@@ -101,6 +111,8 @@ std::vector<std::string_view> given_algorithm_options(const AlgorithmChoice& o) 
   if (!o.target.empty()) given.emplace_back("target");
   if (o.walk_p) given.emplace_back("p");
   if (o.walk_q) given.emplace_back("q");
+  if (o.resolution) given.emplace_back("resolution");
+  if (o.unknown_target != "error") given.emplace_back("unknown-target");
   if (o.layers) given.emplace_back("layers");
   if (o.width) given.emplace_back("width");
   if (o.sample) given.emplace_back("sample");
@@ -141,12 +153,14 @@ void check_words(const AlgorithmChoice& o) {
     std::vector<std::string_view> readers;
     for (const pregel::Algorithm& other : pregel::algorithms())
       if (reads(other, option)) readers.push_back(other.name);
+    if (readers.empty()) readers.emplace_back("vertex programs of your own");
     throw InputError(
         fmt::format("--{} does not go with {}; it is for {}", option, o.algorithm, fmt::join(readers, ", ")));
   }
   if (o.combiner == "off" && std::ranges::find(algorithm.by_part, o.variant) != algorithm.by_part.end())
-    throw InputError(fmt::format("--combiner off: {} combines no messages{}", o.algorithm,
-                                 algorithm.variants.size() > 1 ? "; --variant textbook does" : ""));
+    throw InputError(
+        fmt::format("--combiner off: {} combines no messages{}", o.algorithm,
+                    std::ranges::count(algorithm.variants, "textbook") != 0 ? "; --variant textbook does" : ""));
   if (o.sample && o.variant != "sage") throw InputError("--sample goes with --variant sage only");
   check_end(o);
   if (o.precision != "double" && o.algorithm == "pagerank" && o.variant != "standard")
@@ -190,6 +204,8 @@ AlgorithmChoice inherited(const AlgorithmChoice& first, const pregel::Algorithm&
   if (!reads(algorithm, "precision")) choice.precision = "double";
   if (!reads(algorithm, "p")) choice.walk_p.reset();
   if (!reads(algorithm, "q")) choice.walk_q.reset();
+  if (!reads(algorithm, "resolution")) choice.resolution.reset();
+  if (!reads(algorithm, "unknown-target")) choice.unknown_target = "error";
   if (!reads(algorithm, "layers")) choice.layers.reset();
   if (!reads(algorithm, "width")) choice.width.reset();
   if (!reads(algorithm, "sample")) choice.sample.reset();

@@ -23,7 +23,8 @@ struct AlgorithmChoice {
   std::string algorithm;
   std::string source, sources_file, target, values_file, variant = "standard", precision = "double", combiner = "on";
   std::optional<std::uint64_t> iterations, layers, width, sample;
-  std::optional<double> damping, tolerance, walk_p, walk_q;
+  std::optional<double> damping, tolerance, walk_p, walk_q, resolution;
+  std::string unknown_target = "error";
   std::optional<std::uint64_t> seed;
   std::uint64_t max_supersteps = ~std::uint64_t{0};
   int repeat = 1;

@@ -18,6 +18,7 @@ pregel::AlgorithmOptions algorithm_options_of(const AlgorithmChoice& o) {
   options.parents = o.parents || !o.target.empty(); // a path is read off the tree
   options.walk_p = o.walk_p.value_or(options.walk_p);
   options.walk_q = o.walk_q.value_or(options.walk_q);
+  options.resolution = o.resolution.value_or(options.resolution);
   options.layers = o.layers.value_or(options.layers);
   options.width = o.width.value_or(options.width);
   options.sample = o.sample.value_or(options.sample);
@@ -26,6 +27,9 @@ pregel::AlgorithmOptions algorithm_options_of(const AlgorithmChoice& o) {
 
 nlohmann::json identity_of(const PregelOptions& o) {
   const pregel::AlgorithmOptions a = algorithm_options_of(o);
+  // Null is what checkpoints of older versions have for later options.
+  const auto if_given = [](bool given, const nlohmann::json& value) { return given ? value : nlohmann::json(); };
+  const ChangeOptions& c = o.changes;
   return {{"algorithm", o.algorithm},
           {"--variant", o.variant},
           {"--source", o.source},
@@ -40,6 +44,14 @@ nlohmann::json identity_of(const PregelOptions& o) {
           {"--width", a.width},
           {"--sample", a.sample},
           {"--values", o.values_file},
+          {"--resolution", if_given(a.resolution != 1, a.resolution)},
+          {"--unknown-target", if_given(o.unknown_target != "error", o.unknown_target)},
+          {"--delta", if_given(!c.delta.empty(), "given")},
+          {"--watch", if_given(!c.watch.empty(), "given")},
+          {"--from", if_given(!c.from.empty(), "given")},
+          {"--recompute", if_given(c.recompute, "given")},
+          {"--window", if_given(c.window.has_value(), c.window.value_or(0))},
+          {"--slide", if_given(c.slide.has_value(), c.slide.value_or(0))},
           {"--combiner", o.combiner},
           {"--seed", o.seed_or_usual()}};
 }
@@ -82,6 +94,7 @@ std::map<std::string, std::string> graph_files_of(const PregelOptions& o) {
 }
 
 std::map<std::string, std::string> job_files_of(const PregelOptions& o) {
+  if (!o.changes.delta.empty()) return {{"--delta", o.changes.delta}};
   if (o.values_file.empty()) return {};
   return {{"--values", o.values_file}};
 }

@@ -299,6 +299,8 @@ void check_files(const PregelOptions& o) {
                                 {"the properties of --graph", &properties},
                                 {"--vertices", &o.vertices},
                                 {"--partition", &partition_file},
+                                {"--delta", &o.changes.delta},
+                                {"--from", &o.changes.from},
                                 {"--values", &o.values_file},
                                 {"--sources", &o.sources_file}};
   for (const AlgorithmChoice& other : o.others) {
@@ -325,6 +327,7 @@ void check_files(const PregelOptions& o) {
     require_shared_target(choice->output, "results");
   }
   if (!o.joined.empty()) require_shared_target(o.joined, "results");
+  check_watched_directory(o);
   require_separate_files(inputs, targets);
 }
 
@@ -345,6 +348,7 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
   add_algorithm_options(app, options);
   add_job_options(app, options, then);
   add_distribution_options(app, options);
+  add_change_options(app, options.changes);
   add_monitor_options(app, options.monitor);
   add_fault_options(app, options);
   for (const char* name :
@@ -391,6 +395,7 @@ void check_pregel_options(const PregelOptions& o) {
   for (const AlgorithmChoice* choice : o.choices()) check_choice(*choice);
   check_weights(o);
   check_joined(o);
+  check_change_options(o);
   check_distribution(o);
   if (o.compares_partitions) check_partition_stats(o);
   if (!o.generate.empty() && (!o.vertices.empty() || o.describe_file()))

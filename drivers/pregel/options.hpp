@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "algorithm_choice.hpp"
+#include "change_options.hpp"
 #include "core/mpi/communicator.hpp"
 #include "graph_file_options.hpp"
 #include "monitor_options.hpp"
@@ -27,6 +28,7 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   bool dry_run = false;
   std::string memory = "auto";               ///< --memory-limit as typed
   std::optional<std::uint64_t> memory_limit; ///< bytes; nothing: what the machine has
+  ChangeOptions changes;
   MonitorOptions monitor;
   std::vector<std::string> stragglers; ///< RANK:FACTOR each
   std::vector<AlgorithmChoice> others; ///< one a --then, in their order

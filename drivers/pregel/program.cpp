@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdio>
 #include <filesystem>
 #include <memory>
 #include <optional>
@@ -18,6 +19,7 @@
 #include <fmt/format.h>
 
 #include "calibration.hpp"
+#include "changes.hpp"
 #include "command_line.hpp"
 #include "core/clock.hpp"
 #include "core/mpi/agreement.hpp"
@@ -109,6 +111,7 @@ class AlgorithmList {
     if (world().rank() != 0 || o_.quiet) return;
     const core::StatusPause pause;
     fmt::print("{}\n", line);
+    std::fflush(stdout);
   }
 
   [[nodiscard]] pregel::JobOptions observed(pregel::JobOptions options) {
@@ -155,7 +158,7 @@ class AlgorithmList {
       loaded_ = {};
       loaded_ = load_graphs(world(), o_, drivers::graph_users(o_), placement, job_.team());
       prepare_step(0);
-      rows.push_back(drivers::stats_of(loaded_, run_all(steps_[0], graph_of(0).graph)));
+      rows.push_back(drivers::stats_of(loaded_, run_all(steps_[0], graph_of(0))));
     }
     for (const std::string& line : drivers::table_of(rows, o_.algorithm)) say(line);
     drivers::write_partition_stats(world(), rows, o_.metrics);
@@ -165,8 +168,9 @@ class AlgorithmList {
     loaded_ = {};
     std::string saved;
     std::vector<GraphUser> users = drivers::graph_users(o_);
-    const bool saves_graph =
-        !o_.save_graph.empty() && !core::all_reduce_value(world(), graph_is_saved_, core::Reduce::min);
+    if (o_.changes.any()) users.front().needs = pregel::kNeedsOfFollowing;
+    const bool saves_graph = !o_.save_graph.empty() && !o_.changes.any() &&
+                             !core::all_reduce_value(world(), graph_is_saved_, core::Reduce::min);
     if (saves_graph) users.push_back(saved_graph());
     const pregel::Placement placement = job_.placement();
     const bool has_source = !o_.graph.empty() || !o_.generate.empty();
@@ -278,6 +282,9 @@ class AlgorithmList {
     pregel::RunOptions run = job_.run_options();
     run.max_supersteps = choice.max_supersteps;
     run.use_combiner = choice.combiner == "on";
+    if (choice.unknown_target != "error")
+      run.unknown_target =
+          choice.unknown_target == "drop" ? pregel::UnknownTarget::drop : pregel::UnknownTarget::create;
     run.seed = choice.seed_or_usual();
     run.progress = !o_.quiet || view_;
     run.trace_file = choice.trace;
@@ -292,7 +299,7 @@ class AlgorithmList {
     const LoadedGraph& loaded = graph_of(i);
     if (view_) view_->graph_is_there(loaded);
     timeline_.begins(choice.algorithm);
-    Outcome outcome = run_all(steps_[i], loaded.graph);
+    Outcome outcome = run_all(steps_[i], loaded);
     if (i + 1 == steps_.size()) job_.stop_at_once();
     if (outcome.cut_short()) unfinished_.push_back(drivers::why_cut_short(choice, outcome));
     for (const Source& target : steps_[i].target) drivers::take_path(world(), choice, loaded, *target.id, outcome);
@@ -312,6 +319,7 @@ class AlgorithmList {
     }
     nlohmann::json entry = drivers::entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
     if (choice.summary) entry["summary"] = std::move(summary);
+    if (o_.changes.any()) entry.update(changes_.to_json());
     join(i, outcome.last.result);
     return entry;
   }
@@ -319,14 +327,14 @@ class AlgorithmList {
   /// For --joined; the last result completes the table. Collective.
   void join(std::size_t i, const pregel::ResultTable& result) {
     if (o_.joined.empty()) return;
-    joined_.add(steps_[i].choice.algorithm, result);
+    core::agree(world(), [&] { joined_.add(steps_[i].choice.algorithm, result); });
     if (i + 1 != steps_.size()) return;
     timeline_.in_phase(core::Timeline::Kind::output,
                        [&] { pregel::write_results(world(), joined_.table(), graph_of(i).names.get(), o_.joined); });
     joined_ = {};
   }
 
-  [[nodiscard]] Outcome run_all(Step& step, const pregel::DistributedGraph& graph) {
+  [[nodiscard]] Outcome run_all(Step& step, const LoadedGraph& loaded) {
     std::vector<Source> sources = step.sources;
     if (step.algorithm.takes_sources) {
       step.options.sources.clear();
@@ -340,12 +348,29 @@ class AlgorithmList {
         step.options.source = source.id;
         status_.running(step.choice, outcome.runs.size() + 1, sources.size() * repeat);
         if (view_) view_->begin_run(step.choice, outcome.runs.size() + 1, sources.size() * repeat);
-        outcome.last = step.algorithm.run(graph, job_.team(), step.options, run_options(step.choice));
+        outcome.last = o_.changes.any() ? follow_changes(step, loaded) : run_once(step, loaded.graph);
         const pregel::RunReport& report = outcome.last.report;
         outcome.runs.push_back({source.word, report.run_seconds, report.supersteps(), report.cut_short});
       }
     }
     return outcome;
+  }
+
+  [[nodiscard]] pregel::AlgorithmRun run_once(const Step& step, const pregel::DistributedGraph& graph) {
+    pregel::AlgorithmRun run = step.algorithm.run(graph, job_.team(), step.options, run_options(step.choice));
+    if (!run.report.cut_short) run.result.origin = pregel::origin_of(step.algorithm, step.options, graph.fingerprint);
+    return run;
+  }
+
+  /// A request to stop is the usual end of --watch, so it has metrics too.
+  [[nodiscard]] pregel::AlgorithmRun follow_changes(const Step& step, const LoadedGraph& loaded) {
+    try {
+      return changes_.run(job_, loaded, step.options, run_options(step.choice));
+    } catch (const core::Error& error) {
+      if (error.exit_code() == core::ExitCode::requeue)
+        drivers::write_metrics(world(), o_, facts(), {changes_.to_json()});
+      throw;
+    }
   }
 
   [[nodiscard]] const LoadedGraph& graph_of(std::size_t step) const { return loaded_.graphs[loaded_.graph_of[step]]; }
@@ -368,6 +393,7 @@ class AlgorithmList {
   std::unique_ptr<drivers::PregelView> view_; // with --monitor
   drivers::JobStatus status_;
   pregel::Job job_;
+  drivers::GraphChanges changes_{o_, [this](const std::string& line) { say(line); }};
   std::vector<Step> steps_;
   LoadedGraphs loaded_;
   double load_seconds_ = 0;

@@ -207,7 +207,7 @@ void write_metrics(const core::Communicator& comm, const PregelOptions& options,
     stamp.update({{"command_line", facts.command_line},
                   {"seed", options.seed_or_usual()},
                   {"graph", facts.graph},
-                  {"graph_fingerprint", document.at("graph_fingerprint")}});
+                  {"graph_fingerprint", document["graph_fingerprint"]}});
     if (!options.stragglers.empty()) stamp["straggler"] = options.stragglers;
     document.erase("graph_fingerprint");
     document["stamp"] = stamp;

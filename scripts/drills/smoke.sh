@@ -52,6 +52,7 @@ if [ "$only" = no ]; then
   drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 2 --checkpoint-every 20 --options="--log-messages --hub-threshold 500"
   drill kill_during_checkpoint.sh "${small[@]}" --recovery in-place --times 2
   drill freeze_a_rank.sh "${small[@]}" --recovery in-place --times 1 --timeout 1
+  drill kill_in_a_stream.sh --ranks 3 --limit 90 --recovery in-place --batches 15 --times 3
   drill watch_a_recovery.sh
   drill kill_in_training.sh --recovery in-place --victim worker --times 1 --limit 60
   drill kill_in_training.sh --recovery in-place --victim server --strategies sync,async --times 1 --limit 60

@@ -22,4 +22,11 @@ class FileError : public core::OrderedInputError {
       : core::OrderedInputError(file + ":" + std::to_string(line) + ": " + reason, line) {}
 };
 
+/// Throws an InputError that every rank throws, because all see the same. Local.
+[[noreturn]] inline void refuse_on_all_ranks(const std::string& message) {
+  core::InputError error(message);
+  error.set_rank(0);
+  throw error;
+}
+
 } // namespace pregel

@@ -4,6 +4,7 @@
 #include "core/mpi/communicator.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/thread_team.hpp"
+#include "pregel/algorithms/communities.hpp"
 #include "pregel/algorithms/functions.hpp"
 #include "pregel/engine/engine.hpp"
 #include "pregel/engine/serialization.hpp"

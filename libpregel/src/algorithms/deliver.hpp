@@ -73,4 +73,15 @@ ExchangeVolume deliver(const core::Communicator& comm, const std::vector<Item>& 
   return volume;
 }
 
+/// The items that deliver() brings to this rank. Collective.
+template <class Item, class Owner>
+[[nodiscard]] std::vector<Item> delivered(const core::Communicator& comm, const std::vector<Item>& items,
+                                          Owner&& owner_of) {
+  std::vector<Item> mine;
+  mine.reserve(items.size() + items.size() / 8);
+  (void)deliver(comm, items, owner_of,
+                [&](std::span<const Item> arrived) { mine.insert(mine.end(), arrived.begin(), arrived.end()); });
+  return mine;
+}
+
 } // namespace pregel

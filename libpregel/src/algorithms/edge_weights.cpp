@@ -103,9 +103,10 @@ void require_non_negative_weights(const DistributedGraph& graph, const NameDirec
   const std::uint64_t target = mine ? number(mine->target) : number(kNoVertex);
   const std::uint64_t first = core::all_reduce_value(*graph.comm, target, core::Reduce::min);
   if (first == number(kNoVertex)) return;
-  // Ranks without an arc to that target ask for no names.
+  // Several ranks have arcs to a hub that is cut. Those without the first arc ask for no names.
+  const std::uint64_t source = number(target == first ? mine->source : kNoVertex);
   std::vector<GlobalId> ends;
-  if (target == first) ends = {mine->source, mine->target};
+  if (source == core::all_reduce_value(*graph.comm, source, core::Reduce::min)) ends = {mine->source, mine->target};
   if (!graph.directed) std::ranges::sort(ends);
   std::vector<std::string> words;
   for (const GlobalId id : ends) words.push_back(std::to_string(number(id)));

@@ -30,6 +30,14 @@ inline void require_directions_alone(const DistributedGraph& graph, const char* 
     throw GraphError(std::string(algorithm) + " reads directions alone: build its graph without weights");
 }
 
+/// One member of each item. Local.
+template <class Item, class T>
+[[nodiscard]] std::vector<T> members_of(const std::vector<Item>& items, T Item::*member) {
+  std::vector<T> members(items.size());
+  std::ranges::transform(items, members.begin(), member);
+  return members;
+}
+
 // Random orders of vertices that each rank can compute: what symmetry breaking needs.
 
 /// The priority of a vertex, a function of seed and id alone. Two vertices never have the same: every step of the
@@ -69,9 +77,7 @@ constexpr std::uint64_t kMostUpdates = 100'000;
 
 /// InputError for a run that --max-supersteps has ended before there was any result; alike on all ranks. Local.
 [[noreturn]] inline void refuse_cut_short(const std::string& before) {
-  core::InputError error(core::option_name("max-supersteps") + " ended the run before " + before + "; leave it out");
-  error.set_rank(0);
-  throw error;
+  refuse_on_all_ranks(core::option_name("max-supersteps") + " ended the run before " + before + "; leave it out");
 }
 
 // What algorithms need when they look at neighbours' values outside supersteps.

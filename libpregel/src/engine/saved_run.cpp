@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "algorithms/deliver.hpp"
 #include "checkpoint/cells.hpp"
 #include "pregel/error.hpp"
 
@@ -65,17 +66,11 @@ auto each_of(const std::vector<std::uint32_t>& positions) {
   return [&positions](std::size_t i) { return std::size_t{positions[i]}; };
 }
 
-LocalId local(const DistributedGraph& graph, GlobalId id) {
-  const std::optional<LocalId> v = graph.find(id);
-  if (!v) throw GraphError("the checkpoint has vertex " + std::to_string(number(id)) + ", which the graph lacks");
-  return *v;
-}
-
 /// The local vertices that a column of ids names.
 std::vector<std::uint32_t> positions_of(const DistributedGraph& graph, std::span<const GlobalId> ids) {
   std::vector<std::uint32_t> positions;
   positions.reserve(ids.size());
-  for (const GlobalId id : ids) positions.push_back(index(local(graph, id)));
+  for_each_local(graph, ids, std::identity(), [&](GlobalId, std::uint32_t v) { positions.push_back(v); });
   return positions;
 }
 
@@ -150,19 +145,22 @@ void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, c
   }
 }
 
-void add_messages(const Table& messages, const SavedParts& run) {
-  const std::vector<std::uint32_t> at = positions_of(run.graph, cells_of<GlobalId>(messages, "sender"));
+/// `at` becomes the senders, which are not looked up if it has them already.
+void add_messages(const Table& messages, const SavedParts& run, std::vector<std::uint32_t>& at) {
+  const std::span<const GlobalId> senders = cells_of<GlobalId>(messages, "sender");
+  if (!std::ranges::equal(at, senders, {}, [&](std::uint32_t v) { return run.graph.slot_ids[v]; }))
+    at = positions_of(run.graph, senders);
   for (const std::uint32_t v : at) run.published.insert(v);
   read_column(messages, "message", run.messages, each_of(at));
 }
 
 void load_direct(const Table& table, const SavedParts& run,
                  const std::function<DirectElements(std::size_t)>& make_room) {
-  const std::span<const GlobalId> targets = cells_of<GlobalId>(table, "target");
+  const std::vector<std::uint32_t> targets = positions_of(run.graph, cells_of<GlobalId>(table, "target"));
   const std::span<const GlobalId> senders = cells_of<GlobalId>(table, "sender");
   const DirectElements direct = make_room(table.rows());
   for (std::size_t i = 0; i < table.rows(); ++i) {
-    *reinterpret_cast<LocalId*>(direct.targets.at(i)) = local(run.graph, targets[i]);
+    *reinterpret_cast<LocalId*>(direct.targets.at(i)) = LocalId{targets[i]};
     *reinterpret_cast<GlobalId*>(direct.senders.at(i)) = senders[i];
   }
   read_column(table, "message", direct.messages, std::identity());
@@ -200,7 +198,8 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
   run.published.clear();
   const Table& vertices = core::checkpoint::require_table(part, "vertices");
   add_activity(vertices, read_values(vertices, run.graph, run.values), run);
-  add_messages(core::checkpoint::require_table(part, "messages"), run);
+  std::vector<std::uint32_t> senders;
+  add_messages(core::checkpoint::require_table(part, "messages"), run, senders);
   load_direct(core::checkpoint::require_table(part, "direct"), run, make_room);
 }
 
@@ -214,9 +213,9 @@ core::checkpoint::Part save_sent(const SavedParts& sent) {
   return part;
 }
 
-void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent) {
+void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent, std::vector<std::uint32_t>& senders) {
   const Table& messages = core::checkpoint::require_table(logged, "messages");
-  if (messages.rows() != 0) add_messages(messages, sent);
+  if (messages.rows() != 0) add_messages(messages, sent, senders);
   const Table& direct = core::checkpoint::require_table(logged, "direct");
   const auto at_the_end = [&](std::size_t row) { return sent.direct.count - direct.rows() + row; };
   for (const auto& [name, elements] : columns_of(sent.direct))

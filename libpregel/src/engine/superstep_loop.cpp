@@ -88,6 +88,7 @@ RunReport SuperstepLoop::run() {
     save_if_due();
     const SuperstepCounts mine = compute_vertices();
     synchronise(mine);
+    change_graph();
     const bool last = finished();
     if (!last) log_or_replay();
     exchange_messages(last);
@@ -123,12 +124,11 @@ void SuperstepLoop::compute_and_agree(const std::function<void()>& work) {
 }
 
 void SuperstepLoop::require_fitting_graph() const {
+  if (options_.unknown_target == UnknownTarget::create && !graph_changes_)
+    refuse_on_all_ranks(core::option_name("unknown-target") + " create is for programs that mutate");
   const bool traces = !options_.trace_file.empty() || !options_.trace_vertices_file.empty();
   if (graph_.cut.split <= (traces ? HubSplit::whole : allowed_split())) return;
-  core::InputError error(
-      "the graph's hubs are cut in a way that this run cannot fold or trace: build it for its needs");
-  error.set_rank(0); // all ranks see the same
-  throw error;
+  refuse_on_all_ranks("the graph's hubs are cut in a way that this run cannot fold or trace: build it for its needs");
 }
 
 void SuperstepLoop::count_sent(const ExchangeVolume& volume) {
@@ -237,7 +237,7 @@ void SuperstepLoop::exchange_messages(bool last) {
     begin_phase(Phase::exchange);
     const bool all_published = totals_.published == graph_.vertex_count;
     count_sent(exchange(all_published, totals_.direct != 0));
-    row_.all_published = all_published && totals_.direct == 0;
+    row_.all_published = all_published && totals_.direct == 0 && !graph_changes_;
   }
   row_.exchange_seconds = end_phase(Phase::exchange);
 }
@@ -272,14 +272,12 @@ void SuperstepLoop::count_exactly() {
 }
 
 void SuperstepLoop::remember_aggregates() {
-  for (auto& [name, value] : board_.named_values()) {
-    const auto known = std::ranges::find(
-        report_.aggregates, name, [](const auto& a) -> const auto& { return a.first; });
-    if (known == report_.aggregates.end())
-      report_.aggregates.emplace_back(name, value);
-    else
-      known->second = value;
-  }
+  for (const auto& [name, value] : board_.named_values()) reported(name) = value;
+}
+
+double& SuperstepLoop::reported(const std::string& name) {
+  const auto known = std::ranges::find(report_.aggregates, name, &std::pair<std::string, double>::first);
+  return known != report_.aggregates.end() ? known->second : report_.aggregates.emplace_back(name, 0).second;
 }
 
 /// Where all vertices publish, what is delivered is a property of the graph: one message for each arc, or with a
@@ -315,21 +313,20 @@ void SuperstepLoop::restore() {
   if (const char* const reason = why_not_saved())
     throw core::InputError(std::string("this program cannot be checkpointed: ") + reason);
   if (options_.checkpointer->logs_messages() && (!can_replay() || traced_)) {
-    core::InputError error(core::option_name("log-messages") +
-                           (traced_ ? " does not go with a trace"
-                                    : " is for vertex programs; this algorithm works on whole parts of the graph"));
-    error.set_rank(0); // all ranks see the same
-    throw error;
+    refuse_on_all_ranks(core::option_name("log-messages") +
+                        (traced_ ? " does not go with a trace"
+                         : graph_changes_
+                             ? " is for graphs that do not change"
+                             : " is for vertex programs; this algorithm works on whole parts of the graph"));
   }
   phase_time_.lap();
   std::optional<EngineState> state = options_.checkpointer->restore(graph_);
   if (!state) return;
   if (state->superstep >= options_.max_supersteps) {
-    core::InputError error(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
-                                       state->superstep, options_.max_supersteps));
-    error.set_rank(0); // all ranks see the same
-    throw error;
+    refuse_on_all_ranks(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
+                                    state->superstep, options_.max_supersteps));
   }
+  restore_graph(state->tables);
   core::agree(*graph_.comm, [&] { take_state(*state); });
   const bool any_message = totals_.sent + totals_.direct != 0;
   refill_mirrors(any_message && totals_.published == graph_.vertex_count);
@@ -422,7 +419,8 @@ void SuperstepLoop::log_or_replay() {
   if (options_.checkpointer == nullptr || !options_.checkpointer->logs_messages()) return;
   core::agree(*graph_.comm, [&] {
     if (replaying()) {
-      add_sent(logged_.front(), sent_parts(core::checkpoint::require_table(logged_.front(), "direct").rows()));
+      add_sent(logged_.front(), sent_parts(core::checkpoint::require_table(logged_.front(), "direct").rows()),
+               logged_senders_);
       logged_.erase(logged_.begin());
       if (!replaying()) skip_vertices({});
       return;

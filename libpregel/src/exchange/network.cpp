@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
+#include <numeric>
 #include <string_view>
 
 #include <unistd.h>
@@ -39,19 +41,46 @@ std::vector<Location> locate_ranks(const core::Communicator& comm, int ranks_per
   return locations;
 }
 
+constexpr std::size_t kProbeBytes = std::size_t{2} << 20;
+
+/// For each byte of a probe that all ranks do at once. The first of two also sets up connections and buffers.
+/// Collective.
+double seconds_a_byte_of(const core::Communicator& comm, const std::function<void()>& probe) {
+  const auto seconds = [&] {
+    core::barrier(comm);
+    const core::Stopwatch watch;
+    probe();
+    core::barrier(comm);
+    return core::all_reduce_value(comm, watch.seconds(), core::Reduce::max);
+  };
+  return std::min(seconds(), seconds()) / kProbeBytes;
+}
+
+/// Whether the links limit a run, and not the processors. Collective.
+bool are_slower_than_coding(const core::Communicator& comm, double link_seconds_a_byte) {
+  // Half of the bytes stay, and there are more passes and barriers than the code alone has: on 4 virtual hosts that
+  // share 2 cores, compression took 1.2 times as long at 1 Gbit/s, and 0.54 times at 200 Mbit/s.
+  constexpr double kMargin = 8;
+  std::vector<std::uint32_t> positions(kProbeBytes / 8);
+  std::iota(positions.begin(), positions.end(), 0U);
+  std::vector<std::byte> messages(kProbeBytes), coded(2 * kProbeBytes);
+  DifferenceCode code(positions.size(), 8);
+  const auto both_ways = [&] {
+    code.encode(positions, messages.data(), coded.data());
+    code.decode(positions, coded.data(), messages.data());
+  };
+  return link_seconds_a_byte > kMargin * seconds_a_byte_of(comm, both_ways);
+}
+
 /// Network::seconds_a_byte. Collective.
 double measure_links(const core::Communicator& comm, const std::vector<bool>& is_remote) {
-  constexpr std::size_t kBytes = std::size_t{2} << 20;
   const auto peers = static_cast<std::size_t>(std::count(is_remote.begin(), is_remote.end(), true));
   std::vector<std::size_t> bytes;
-  for (const bool remote : is_remote) bytes.push_back(remote ? kBytes / peers : 0);
+  for (const bool remote : is_remote) bytes.push_back(remote ? kProbeBytes / peers : 0);
   core::ExchangeCounts counts;
   counts.update(comm, bytes);
   std::vector<std::byte> sent(counts.send_total), received(counts.receive_total);
-  core::barrier(comm);
-  const core::Stopwatch watch;
-  core::all_to_all_varying(comm, sent.data(), received.data(), counts);
-  return core::all_reduce_value(comm, watch.seconds(), core::Reduce::max) / kBytes;
+  return seconds_a_byte_of(comm, [&] { core::all_to_all_varying(comm, sent.data(), received.data(), counts); });
 }
 
 using IdLists = std::vector<std::vector<GlobalId>>;
@@ -139,13 +168,15 @@ std::shared_ptr<const Network> explore_network(const DistributedGraph& graph, co
   if (hosts == 1 && !any_is(Use::on)) return nullptr;
 
   auto network = std::make_shared<Network>();
+  network->options = options;
   for (const Location& other : locations)
     network->is_remote.push_back(other.host != locations[static_cast<std::size_t>(comm.rank())].host);
   if (hosts > 1 && any_is(Use::automatic) && graph.plan.mirrors_everywhere > kFewMirrors * locations.size())
     network->seconds_a_byte = measure_links(comm, network->is_remote);
   const bool slow = network->seconds_a_byte > 2 * CompressionChoice::kSecondsAByte;
-  network->compress = options.compress == Use::automatic && !slow ? Use::off : options.compress;
-  network->overlap = use_without_ulfm(options.overlap, slow, "overlap-exchange");
+  const bool limiting = slow && are_slower_than_coding(comm, network->seconds_a_byte);
+  network->compress = options.compress == Use::automatic && !limiting ? Use::off : options.compress;
+  network->overlap = use_without_ulfm(options.overlap, limiting, "overlap-exchange");
   if (use_without_ulfm(options.relay, slow && hosts < locations.size(), "relay-exchange"))
     network->relay = plan_relay(graph, locations);
   return network;

@@ -24,6 +24,7 @@ struct Relay {
 
 /// All but `is_remote` and the content of `relay` is equal on all ranks.
 struct Network {
+  ExchangeOptions options;     ///< as they were asked for
   std::vector<bool> is_remote; ///< by rank: on another host
   double seconds_a_byte = 0;   ///< that a rank sends to other hosts while all do; 0 if it was not measured
   Use compress = Use::off;     ///< automatic: each rank decides for each peer
@@ -31,8 +32,8 @@ struct Network {
   std::optional<Relay> relay;
 };
 
-/// Null on one host, unless the options ask for something. Measures the links if that decides anything, by sending 2 MiB
-/// from each rank. InputError for what cannot be done. Collective.
+/// Null on one host, unless the options ask for something. Measures the links if that decides anything, by sending 2
+/// MiB from each rank. InputError for what cannot be done. Collective.
 [[nodiscard]] std::shared_ptr<const Network> explore_network(const DistributedGraph& graph,
                                                              const ExchangeOptions& options);
 

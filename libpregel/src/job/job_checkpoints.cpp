@@ -193,9 +193,7 @@ void JobCheckpoints::remove_incomplete_states(bool telling) const {
 void JobCheckpoints::require_same(const nlohmann::json& wanted, const nlohmann::json& saved, const char* whose) const {
   const auto difference = core::checkpoint::first_difference(wanted, saved);
   if (!difference) return;
-  core::InputError error(fmt::format("cannot resume from {}: for its {} {}", options_.directory, whose, *difference));
-  error.set_rank(0);
-  throw error;
+  refuse_on_all_ranks(fmt::format("cannot resume from {}: for its {} {}", options_.directory, whose, *difference));
 }
 
 std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph) {
@@ -207,9 +205,7 @@ std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph
   if (!found) return std::nullopt;
   require_same(identity_, found->meta.at("job"), "job");
   if (found->meta.at("fingerprint").get<std::uint64_t>() != graph.fingerprint) {
-    core::InputError error("cannot resume from " + options_.directory + ": its job ran on another graph");
-    error.set_rank(0);
-    throw error;
+    refuse_on_all_ranks("cannot resume from " + options_.directory + ": its job ran on another graph");
   }
 
   EngineState state;

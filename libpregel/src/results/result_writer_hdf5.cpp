@@ -77,7 +77,7 @@ hdf5::Datatype element_type(const DatasetPlan& plan) {
 
 /// Lays out the whole file under its temporary name; rank 0 does. Returns the datasets' places.
 std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vector<DatasetPlan>& plans,
-                                        std::uint64_t rows) {
+                                        std::uint64_t rows, const std::string& origin) {
   auto file = hdf5::File::create(path);
   std::vector<std::uint64_t> offsets;
   for (const DatasetPlan& plan : plans) {
@@ -87,6 +87,7 @@ std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vect
   hdf5::write_attribute(file, "/", "vertices", rows);
   hdf5::write_string_attribute(file, "/", "created_by",
                                "Superstep " + core::build_stamp().at("version").get<std::string>());
+  if (!origin.empty()) hdf5::write_string_attribute(file, "/", "origin", origin);
   file.close();
   return offsets;
 }
@@ -159,7 +160,7 @@ std::uint64_t write_hdf5_results(const core::Communicator& comm, const ResultTab
   std::vector<std::uint64_t> offsets(plans.size());
   core::agree(comm, [&] {
     try {
-      if (comm.rank() == 0) offsets = lay_out_file(file.temporary_path(), plans, stretches.total_rows());
+      if (comm.rank() == 0) offsets = lay_out_file(file.temporary_path(), plans, stretches.total_rows(), table.origin);
     } catch (const hdf5::Hdf5Error& error) { // it names the temporary file, which the user does not know
       throw GraphError(fmt::format("cannot write {}: {}", path, error.reason()));
     }

@@ -130,8 +130,8 @@ class Drill:
     def mpirun(self, words, ranks=None):
         return ["mpirun", *self.flags, "-n", str(ranks or self.options.ranks), *words]
 
-    def supervised(self, words, *options, ranks=None):
-        return [programs() / "supervise", "--delay", "0.1", *options, "--", *self.mpirun(words, ranks)]
+    def supervised(self, words, *options, ranks=None, delay=0.1):
+        return [programs() / "supervise", "--delay", delay, *options, "--", *self.mpirun(words, ranks)]
 
     def start(self, words, work):
         job = Job(words, program=self.executable, directory=self.work(f"{work.name}/tmp"), limit=self.options.limit)

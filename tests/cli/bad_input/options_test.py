@@ -104,7 +104,7 @@ class Pregel(OptionTest):
                     "--target wants the path of one run: give --source instead of --sources")
         for words, who in (["bfs", "--source", "1"], "bfs"), (["pagerank", "--variant", "textbook"], "pagerank --variant textbook"):
             self.expect([*words, "--graph", "graph.txt", "--weighted"],
-                        f"--weighted: {who} takes no notice of weights; pagerank, sssp, msf, cdlp, ppr do")
+                        f"--weighted: {who} takes no notice of weights; pagerank, sssp, msf, cdlp, louvain, leiden, ppr do")
         self.expect(["bfs", "--source", "1", "--graph", "graph.txt", "--columns", "1,2,3"],
                     re.compile("^--columns 1,2,3: the third is the weight, and bfs takes no notice of weights; "))
         self.expect([*sssp, "--values", "v.txt"], re.compile("^--values does not go with sssp; it is for gcn, aggregate"))

@@ -43,7 +43,9 @@ std::vector<Job> jobs(const oracle::Graph& graph) {
   AlgorithmOptions& floats = add("pagerank_floats", "pagerank");
   floats.iterations = 10;
   floats.single_precision = true;
-  for (const char* algorithm : {"kcore", "scc", "mis", "coloring", "diameter", "msf", "matching"}) add_brief(algorithm);
+  for (const char* algorithm :
+       {"kcore", "scc", "mis", "coloring", "diameter", "msf", "matching", "ktruss", "louvain", "leiden"})
+    add_brief(algorithm);
   AlgorithmOptions& walk = add_brief("random-walk");
   walk.iterations = 5;
   walk.walk_p = 0.5;
@@ -123,7 +125,7 @@ TEST_P(Determinism, SameBytes) {
         }
       }
     }
-    if (job.algorithm == "msf") continue; // a line an edge of the forest
+    if (find_algorithm(job.algorithm).result == ResultKind::edges) continue;
     EXPECT_EQ(std::ranges::count(*wanted, '\n'), static_cast<std::ptrdiff_t>(graph.vertices.size())) << job.name;
   }
 }

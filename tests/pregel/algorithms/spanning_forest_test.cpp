@@ -67,6 +67,15 @@ TEST_P(SpanningForestTest, IsKruskals) {
   });
 }
 
+TEST_P(SpanningForestTest, ByContraction) {
+  AlgorithmOptions options;
+  options.variant = "contraction";
+  for (const auto& [name, plain] : structure_graphs_for(GetParam())) {
+    const oracle::Graph graph = oracle::with_weights(plain, 31, 5);
+    EXPECT_EQ(lines_of(run_algorithm("msf", graph, GetParam(), options)), kruskal(graph)) << name;
+  }
+}
+
 TEST_P(SpanningForestTest, TakesNegativeAndBrokenWeights) {
   oracle::Graph graph = oracle::with_weights(oracle::random_graph(60, 200, false, 77), 78, 1000);
   for (double& weight : graph.weights) weight = (weight - 500) / 7;

@@ -27,6 +27,7 @@ std::vector<Case> cases() {
   for (const Algorithm& algorithm : algorithms()) {
     for (const std::string_view variant : algorithm.variants) {
       for (const bool use_combiner : {true, false}) {
+        if (!use_combiner && std::ranges::count(algorithm.by_part, variant) != 0) continue; // they have none
         Case next{std::string(algorithm.name) + "_" + std::string(variant), &algorithm, {}, use_combiner};
         if (!use_combiner) next.name += "_no_combiner";
         std::ranges::replace(next.name, '-', '_');

@@ -28,6 +28,7 @@ struct AlgorithmOptions {
   std::optional<std::uint64_t> iterations; ///< nothing: until `tolerance` is reached, or the algorithm's default
   double damping = 0.85;                   ///< PageRank: probability of following an edge
   double tolerance = 1e-9;                 ///< iterations end when values change by less
+  double resolution = 1;                   ///< of modularity
   double walk_p = 1,                       ///< random walks: reluctance to go back (node2vec)
       walk_q = 1;                          ///< random walks: reluctance to go away
   std::uint64_t layers = 2,                ///< graph convolutions: how many
@@ -51,8 +52,8 @@ struct Algorithm {
   std::string_view name;                                 ///< as find_algorithm() takes it
   std::string_view summary;                              ///< one line for the help
   std::vector<std::string_view> variants = {"standard"}; ///< the first one is the default
-  /// Those of damping, tolerance, iterations, precision, parents, target, values, p, q, layers, width, sample and seed
-  /// that it reads; the program refuses the others, because an option without effect is a mistake of the user's.
+  /// Those of damping, tolerance, iterations, precision, parents, target, values, p, q, layers, width, sample, seed,
+  /// resolution and unknown-target that it reads; the program refuses the others, which would have no effect.
   std::vector<std::string_view> options = {};
   bool needs_source = false;  ///< AlgorithmOptions::source must be set
   bool takes_sources = false; ///< --source or --sources are of one run; without them it takes all vertices

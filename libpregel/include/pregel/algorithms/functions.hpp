@@ -333,6 +333,7 @@ struct MatchingResult : VertexResult {
 
 /// Of msf().
 struct MsfOptions {
+  bool contraction = false; ///< by a vertex program that mutates the graph: slower, with the same result
   /// What the graph must be built with. Local.
   [[nodiscard]] GraphNeeds needs() const;
 };

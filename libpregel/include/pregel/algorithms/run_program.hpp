@@ -90,27 +90,33 @@ template <class Options>
   return {};
 }
 
+/// Runs `engine`; the result is one column, the value of each vertex. Collective.
+template <class P>
+[[nodiscard]] AlgorithmRun run_for_values(const DistributedGraph& graph, Engine<P>& engine) {
+  using Value = typename P::Value;
+  static_assert(std::constructible_from<ResultColumn, std::vector<Value>>,
+                "a result has values of type double, std::int64_t, std::uint64_t or GlobalId: use entry_of()");
+  std::vector<Value> column;
+  VertexResult result = run_engine<VertexResult>(
+      graph, engine, [&](VertexResult&, std::span<const Value> values) { column = rows(graph, values); });
+  return {std::move(result.report), table_of(std::move(result.ids), NamedColumn{"value", std::move(column)})};
+}
+
 /// A vertex program without options as an algorithm, whose result is one column: the value of each vertex, a number or
 /// a GlobalId. `P` is made anew for each run.
 template <class P>
 [[nodiscard]] Algorithm vertex_program(std::string_view name, std::string_view summary, GraphNeeds needs = {}) {
-  using Value = typename P::Value;
-  static_assert(std::constructible_from<ResultColumn, std::vector<Value>>,
-                "a result has values of type double, std::int64_t, std::uint64_t or GlobalId: use entry_of()");
+  static_assert(!Mutates<P>, "use mutating_program(), of pregel/mutation/mutating_engine.hpp");
   Algorithm entry{.name = name,
                   .summary = summary,
-                  .options = {"seed"},
+                  .options = {"seed", "unknown-target"},
                   .reads_weights = needs.weights,
                   .combines = HasCombiner<P>};
   entry.needs = [needs](const AlgorithmOptions&) { return needs; };
   entry.run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
                  const RunOptions& run_options) {
-    std::vector<Value> column;
-    VertexResult result =
-        run_program<VertexResult>(graph, team, P{}, run_options,
-                                  [&](VertexResult&, std::span<const Value> values) { column = rows(graph, values); });
-    return AlgorithmRun{std::move(result.report),
-                        table_of(std::move(result.ids), NamedColumn{"value", std::move(column)})};
+    Engine<P> engine(graph, P{}, team, run_options);
+    return run_for_values(graph, engine);
   };
   return entry;
 }

@@ -3,10 +3,13 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "core/random.hpp"
 #include "pregel/engine/aggregators.hpp"
+#include "pregel/error.hpp"
 #include "pregel/input/types.hpp"
+#include "pregel/mutation/mutation.hpp"
 
 namespace pregel {
 
@@ -37,15 +40,41 @@ class Context {
     return core::CounterRandom(seed_, number(id), superstep_);
   }
 
+  // Requests that are in force in the next superstep, in this order. GraphError unless a MutatingEngine runs them.
+  /// Removes the edge and its repeats, if there are any.
+  void remove_edge(GlobalId source, GlobalId target) { request({MutationKind::remove_edge, source, target}); }
+  /// Removes the vertex with its edges in and out, if there is one.
+  void remove_vertex(GlobalId id) { request({MutationKind::remove_vertex, id}); }
+  /// Adds an active vertex with Value{}, unless there is one.
+  void add_vertex(GlobalId id) { request({MutationKind::add_vertex, id}); }
+  /// Adds the edge; conflicts go to MutationRules::resolve, ends that do not exist to RunOptions::unknown_target.
+  void add_edge(GlobalId source, GlobalId target, double weight = 1) {
+    request({MutationKind::add_edge, source, target, weight + 0.0}); // -0 becomes 0, so that equal weights are alike
+  }
+
+  /// Called by an engine that applies requests.
+  void allow_mutations() noexcept { mutates_ = true; }
+  /// Called by it after the vertices have computed.
+  void move_mutations_to(std::vector<Mutation>& all) {
+    all.insert(all.end(), requests_.begin(), requests_.end());
+    requests_.clear();
+  }
   /// Called by the engine before the vertices of `superstep` compute.
   void enter_superstep(std::uint64_t superstep) noexcept { superstep_ = superstep; }
 
  private:
+  void request(const Mutation& mutation) {
+    if (!mutates_) throw GraphError("a program that changes the graph runs on a MutatingEngine");
+    requests_.push_back(mutation);
+  }
+
   const AggregatorBoard* board_;
   Accumulator* accumulators_;
   std::uint64_t superstep_ = 0;
   std::uint64_t vertex_count_;
   std::uint64_t seed_;
+  bool mutates_ = false;
+  std::vector<Mutation> requests_;
 };
 
 /// What master() sees after the barrier of a superstep: the same on every rank, so that its decisions need no message.

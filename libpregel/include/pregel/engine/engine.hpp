@@ -35,7 +35,7 @@ namespace pregel {
 
 /// Runs a vertex program P on one rank's part of a graph. run() is collective, the other members are local.
 template <class P>
-class Engine final : public SuperstepLoop {
+class Engine : public SuperstepLoop {
   static_assert(VertexProgram<P>, "compute(Vertex<P>&, std::span<const Message>, Context&) const is missing");
   static_assert(!std::is_same_v<typename P::Value, bool>,
                 "use a byte: vector<bool> packs bits that threads would share");
@@ -47,55 +47,60 @@ class Engine final : public SuperstepLoop {
 
   /// `graph` and `team` must outlive the engine. Local.
   [[gnu::noinline]] Engine(const DistributedGraph& graph, P program, core::ThreadTeam& team, RunOptions options)
-      : SuperstepLoop(graph, team, std::move(options)),
-        run_(graph, std::move(program), team, options_.use_combiner),
-        boundary_(graph) {
+      : SuperstepLoop(graph, team, std::move(options)) {
     AggregatorRegistry registry;
-    if constexpr (DeclaresAggregators<P>) run_.program.declare(registry);
+    if constexpr (DeclaresAggregators<P>) program.declare(registry);
     board_ = AggregatorBoard(registry.declarations(), team.size());
-    for (int t = 0; t < team.size(); ++t) {
-      run_.workers.emplace_back(Context(board_, board_.of_thread(t), graph.vertex_count, options_.seed));
-    }
+    lay_out(std::move(program));
   }
   /// Not inlined, as the constructor: the copies would only cost time to compile.
   [[gnu::noinline]] ~Engine() override = default;
 
   /// By LocalId.
-  [[nodiscard]] std::span<const Value> values() const noexcept { return run_.values; }
+  [[nodiscard]] std::span<const Value> values() const noexcept { return run_->values; }
   /// The same, to set start values before run().
-  [[nodiscard]] std::span<Value> values() noexcept { return run_.values; }
+  [[nodiscard]] std::span<Value> values() noexcept { return run_->values; }
   /// The program with what its master() has changed.
-  [[nodiscard]] const P& program() const noexcept { return run_.program; }
+  [[nodiscard]] const P& program() const noexcept { return run_->program; }
 
- private:
+ protected:
+  /// \cond INTERNAL
+  /// Makes the arrays of a run for the graph as it is now.
+  void lay_out(P program) {
+    run_.emplace(graph_, std::move(program), team_, options_.use_combiner);
+    boundary_.emplace(graph_);
+    for (int t = 0; t < team_.size(); ++t)
+      run_->workers.emplace_back(Context(board_, board_.of_thread(t), graph_.vertex_count, options_.seed));
+  }
+
   // An arc walked by PUSH costs about this many arcs walked by PULL: random writes instead of reads. Where PULL stops
   // at the first sender it looks at a small part of its arcs (GAP's direction-optimising BFS switches at 1/15).
   static constexpr double kPushCost = ExitsEarly<P> ? 15.0 : 4.0;
 
   void begin_superstep() override {
-    run_.superstep = superstep_;
-    run_.workers[0].context.enter_superstep(superstep_);
-    if constexpr (PreparesSupersteps<P>) run_.program.begin_superstep(std::as_const(run_.workers[0].context));
+    run_->superstep = superstep_;
+    run_->workers[0].context.enter_superstep(superstep_);
+    if constexpr (PreparesSupersteps<P>) run_->program.begin_superstep(std::as_const(run_->workers[0].context));
   }
 
   SuperstepCounts compute() override {
     mode_ = superstep_ == 0 ? FoldMode::none : choose_mode();
     switch (mode_) {
-      case FoldMode::none: run_.compute_active(); break;
-      case FoldMode::pull: boundary_.raw().sends_early() && !replaying() ? pull_in_stages() : pull(); break;
+      case FoldMode::none: run_->compute_active(); break;
+      case FoldMode::pull: boundary_->raw().sends_early() && !replaying() ? pull_in_stages() : pull(); break;
       case FoldMode::push:
-        if constexpr (HasCombiner<P>) compute_by_push(run_, totals_.sent);
+        if constexpr (HasCombiner<P>) compute_by_push(*run_, totals_.sent);
         break;
-      case FoldMode::list: compute_by_list(run_); break;
+      case FoldMode::list: compute_by_list(*run_); break;
     }
     if constexpr (OrderDependent<P>) {
       if (mode_ == FoldMode::list || (mode_ == FoldMode::pull && !uses_segments()))
-        fold_blocks(run_, run_.incoming.all || (HasIdentityElement<P> && mode_ == FoldMode::pull));
+        fold_blocks(*run_, run_->incoming.all || (HasIdentityElement<P> && mode_ == FoldMode::pull));
     }
     if constexpr (HasCombiner<P>) {
-      if (run_.hubs.end() != 0) compute_hubs(run_);
+      if (run_->hubs.end() != 0) compute_hubs(*run_);
     }
-    return run_.end_of_compute();
+    return run_->end_of_compute();
   }
 
   [[nodiscard]] bool uses_segments() const {
@@ -103,22 +108,23 @@ class Engine final : public SuperstepLoop {
   }
   [[gnu::noinline]] void pull() {
     if constexpr (HasCombiner<P>) {
-      if (uses_segments()) return compute_by_segments(run_);
+      if (uses_segments()) return compute_by_segments(*run_);
     }
-    compute_by_pull(run_);
+    compute_by_pull(*run_);
   }
   void pull_in_stages() {
     if (!stages_) stages_.emplace(graph_, uses_segments(), team_.size());
-    run_.stage = &stages_->first;
+    run_->stage = &stages_->first;
     pull();
-    boundary_.raw().send_early(reinterpret_cast<std::byte*>(run_.outgoing.messages.data()), run_.outgoing.set.words());
-    run_.in_transit = &boundary_.raw();
-    run_.stage = &stages_->second;
+    boundary_->raw().send_early(reinterpret_cast<std::byte*>(run_->outgoing.messages.data()),
+                                run_->outgoing.set.words());
+    run_->in_transit = &boundary_->raw();
+    run_->stage = &stages_->second;
     pull();
-    run_.in_transit = nullptr;
-    run_.stage = nullptr;
+    run_->in_transit = nullptr;
+    run_->stage = nullptr;
   }
-  void await_early_messages() override { boundary_.raw().await_early(); }
+  void await_early_messages() override { boundary_->raw().await_early(); }
 
   [[nodiscard]] HubSplit allowed_split() const noexcept override {
     if (!combining() || !core::Transferable<ReceivedOf<P>>) return HubSplit::whole;
@@ -128,20 +134,20 @@ class Engine final : public SuperstepLoop {
     std::vector<Partial<P>> held;
     compute_and_agree([&] {
       begin_superstep();
-      if constexpr (HasCombiner<P>) held = fold_pieces(run_);
+      if constexpr (HasCombiner<P>) held = fold_pieces(*run_);
     });
     const std::uint64_t sent =
-        exchange_pieces(graph_, run_.hubs, held.data(), run_.partials.data(), sizeof(Partial<P>));
+        exchange_pieces(graph_, run_->hubs, held.data(), run_->partials.data(), sizeof(Partial<P>));
     return {sent, sent * sizeof(Partial<P>)};
   }
 
   [[nodiscard]] FoldMode choose_mode() const {
     const bool any_order = OrderIndependent<P> && combining();
     const bool can_push = graph_.arcs_from_slot.built();
-    if (!run_.direct.empty()) return any_order && can_push ? FoldMode::push : FoldMode::list;
-    if (run_.incoming.all) return FoldMode::pull;
-    if (run_.incoming.set.empty()) return FoldMode::none;
-    if (!can_push || (!any_order && !run_.incoming.set.listed())) return FoldMode::pull;
+    if (!run_->direct.empty()) return any_order && can_push ? FoldMode::push : FoldMode::list;
+    if (run_->incoming.all) return FoldMode::pull;
+    if (run_->incoming.set.empty()) return FoldMode::none;
+    if (!can_push || (!any_order && !run_->incoming.set.listed())) return FoldMode::pull;
     const double share =
         static_cast<double>(totals_.sent) / static_cast<double>(std::max<std::uint64_t>(1, graph_.arc_count));
     if (share * kPushCost >= 1) return FoldMode::pull;
@@ -149,37 +155,39 @@ class Engine final : public SuperstepLoop {
   }
 
   ExchangeVolume exchange(bool all_published, bool any_direct) override {
-    ExchangeVolume volume = boundary_.exchange(run_.outgoing.messages, run_.outgoing.set, all_published);
-    if (all_published) run_.outgoing.set.clear();
-    if (all_published && !any_direct) boundary_.raw().expect_early(); // all ranks will PULL
-    std::swap(run_.incoming, run_.outgoing);
-    run_.incoming.all = all_published;
-    run_.direct.clear();
+    ExchangeVolume volume = boundary_->exchange(run_->outgoing.messages, run_->outgoing.set, all_published);
+    if (all_published) run_->outgoing.set.clear();
+    if (all_published && !any_direct && !Mutates<P>) boundary_->raw().expect_early(); // all ranks will PULL
+    std::swap(run_->incoming, run_->outgoing);
+    run_->incoming.all = all_published;
+    run_->direct.clear();
     if (any_direct) {
       std::vector<DirectMessage<ReceivedOf<P>>> outbox =
-          core::agree(*graph_.comm, [&] { return run_.collect_outbox(); });
-      volume += run_.direct.exchange(graph_, std::move(outbox), options_.unknown_target, superstep_);
+          core::agree(*graph_.comm, [&] { return run_->collect_outbox(); });
+      volume += run_->direct.exchange(graph_, std::move(outbox), options_.unknown_target, superstep_);
     }
     return volume;
   }
 
-  void discard_messages() override { run_.outgoing.set.clear(); }
+  void discard_messages() override { run_->outgoing.set.clear(); }
 
   void master([[maybe_unused]] MasterContext& context) override {
-    if constexpr (HasMaster<P>) run_.program.master(context);
+    if constexpr (HasMaster<P>) run_->program.master(context);
   }
 
   void wake_all() override {
     if constexpr (!AlwaysActive<P>) {
-      run_.active.clear();
-      run_.active.insert_range(0, graph_.local_count);
+      run_->active.clear();
+      run_->active.insert_range(0, graph_.local_count);
       // A vertex that the master calls was not woken by a message: for the count of those it has just computed.
-      std::ranges::fill(run_.last_computed, static_cast<std::uint32_t>(superstep_));
+      std::ranges::fill(run_->last_computed, static_cast<std::uint32_t>(superstep_));
     }
   }
 
-  [[nodiscard]] bool combining() const noexcept override { return run_.combining(); }
-  TraceDetails trace_details(bool describe_vertices) override { return pregel::trace_details(run_, describe_vertices); }
+  [[nodiscard]] bool combining() const noexcept override { return run_->combining(); }
+  TraceDetails trace_details(bool describe_vertices) override {
+    return pregel::trace_details(*run_, describe_vertices);
+  }
 
   [[nodiscard]] const char* why_not_saved() const noexcept override {
     if constexpr (HasMaster<P> && !HasConstantMaster<P> && !HasSerializableState<P>)
@@ -190,39 +198,40 @@ class Engine final : public SuperstepLoop {
   [[nodiscard]] std::string save_program() override {
     if constexpr (HasSerializableState<P>) {
       require_serialization<P>();
-      return Serialized<P>::write_state(run_.program);
+      return Serialized<P>::write_state(run_->program);
     } else {
       return {};
     }
   }
   void load_program([[maybe_unused]] const std::string& bytes) override {
-    if constexpr (HasSerializableState<P>) Serialized<P>::read_state(bytes, run_.program);
+    if constexpr (HasSerializableState<P>) Serialized<P>::read_state(bytes, run_->program);
   }
-  [[nodiscard]] core::checkpoint::Part save_tables() override { return save_run(saved_parts(run_)); }
+  [[nodiscard]] core::checkpoint::Part save_tables() override { return save_run(saved_parts(*run_)); }
   void load_tables(const core::checkpoint::Part& part) override {
-    load_run(part, saved_parts(run_), [this](std::size_t messages) {
-      run_.direct.resize(messages);
-      return elements_of(run_.direct);
+    load_run(part, saved_parts(*run_), [this](std::size_t messages) {
+      run_->direct.resize(messages);
+      return elements_of(run_->direct);
     });
-    run_.direct.sort();
+    run_->direct.sort();
   }
   void refill_mirrors(bool all_published) override {
-    (void)boundary_.exchange(run_.incoming.messages, run_.incoming.set, all_published);
-    if (all_published) run_.incoming.set.clear();
-    run_.incoming.all = all_published;
+    (void)boundary_->exchange(run_->incoming.messages, run_->incoming.set, all_published);
+    if (all_published) run_->incoming.set.clear();
+    run_->incoming.all = all_published;
   }
 
   [[nodiscard]] bool can_replay() const noexcept override { return true; }
   [[nodiscard]] SavedParts sent_parts(std::size_t more_direct) override {
-    return pregel::sent_parts(run_, more_direct);
+    return pregel::sent_parts(*run_, more_direct);
   }
   void skip_vertices(std::vector<bool> surviving) override {
-    run_.skipped = SkippedVertices(run_.hubs, std::move(surviving));
+    run_->skipped = SkippedVertices(run_->hubs, std::move(surviving));
   }
 
-  RankRun<P> run_;
+  std::optional<RankRun<P>> run_;
   std::optional<Stages> stages_;
-  BoundaryFor<Message> boundary_;
+  std::optional<BoundaryFor<Message>> boundary_;
+  /// \endcond
 };
 
 } // namespace pregel

@@ -26,6 +26,7 @@
 //   needs_messages(value)  false: messages to this vertex may be left out (it has settled); it is not computed for them
 //   one_is_enough          early exit: combine(first, any) == first, so PULL stops at the first published sender
 //   always_active          no vertex votes; the master ends the job (saves the bookkeeping of who is active)
+//   mutates                the program changes the graph, and runs on a MutatingEngine; its folds have no blocks
 //   declare(registry)      makes the aggregators (aggregators.hpp)
 //   begin_superstep(ctx)   on the program itself, before the vertices, once a superstep on each rank
 //   master(ctx)            after the barrier, on every rank with equal aggregates: read them, change the program, wake
@@ -115,6 +116,10 @@ concept ExitsEarly = requires {
 template <class P>
 concept AlwaysActive = requires {
   requires P::always_active;
+};
+template <class P>
+concept Mutates = requires {
+  requires P::mutates;
 };
 template <class P>
 concept DeclaresAggregators = requires(P& p, AggregatorRegistry& r) {

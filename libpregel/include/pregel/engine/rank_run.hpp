@@ -78,7 +78,7 @@ struct RankRun {
         active(on.local_count),
         next_active(on.local_count),
         touched(on.local_count),
-        hubs(on, OrderDependent<P> && combines),
+        hubs(on, OrderDependent<P> && !Mutates<P> && combines),
         partials(hubs.blocks().size()),
         skipped(hubs) {
     place(values);
@@ -306,6 +306,8 @@ struct RankRun {
   std::vector<Partial<P>> partials; ///< by block
   SkippedVertices skipped;          ///< that compute() leaves out
 
+  std::function<OutEdgeRange(LocalId)> out_edges; ///< of a graph that mutates
+
   const std::vector<VertexRange>* stage = nullptr; ///< PULL computes these vertices; null: all
   BoundaryExchange* in_transit = nullptr;          ///< has messages of the stage before on their way
 };
@@ -330,6 +332,7 @@ const typename P::Value& Vertex<P>::value() const noexcept {
 }
 template <class P>
 OutEdgeRange Vertex<P>::edges() const {
+  if (Mutates<P> && run_.out_edges) return run_.out_edges(local_);
   const Rows<GlobalId>& rows = run_.graph.out_edges;
   if (!rows.built()) throw GraphError("vertex.edges() needs a graph that was built with GraphNeeds::out_edges");
   return {rows, local_};

@@ -18,8 +18,9 @@ class Checkpointer;    // checkpointer.hpp
 class RankTimesReader; // rank_times.hpp
 class RunObserver;     // run_observer.hpp
 
-/// What happens to a message whose target does not exist.
-enum class UnknownTarget { error, drop };
+/// What happens to a message whose target does not exist, and to a new edge with such an end. `create` is for
+/// programs that mutate.
+enum class UnknownTarget { error, drop, create };
 
 /// How a run ends, what it records and who observes it.
 struct RunOptions {

@@ -84,8 +84,8 @@ void load_values(const core::checkpoint::Part& part, const DistributedGraph& gra
 /// The same three tables of sent_parts(), for the message log. Local.
 [[nodiscard]] core::checkpoint::Part save_sent(const SavedParts& sent);
 /// Adds logged messages to those that were sent; the direct ones fill the end of `sent.direct`. Restores the vertices
-/// that `logged` has, if any. Throws as load_run(). Local.
-void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent);
+/// that `logged` has, if any. `senders` is kept from call to call. Throws as load_run(). Local.
+void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent, std::vector<std::uint32_t>& senders);
 /// By LocalId: whether the table "vertices" has the vertex. Throws as load_run(). Local.
 [[nodiscard]] std::vector<bool> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph);
 

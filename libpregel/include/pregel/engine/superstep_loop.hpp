@@ -80,6 +80,13 @@ class SuperstepLoop {
   /// Runs local work as a compute phase with a barrier: what it throws on one rank is thrown on all. Collective.
   void compute_and_agree(const std::function<void()>& work);
 
+  /// Changes the graph after the barrier, and totals_ with it. Collective.
+  virtual void change_graph() {}
+  /// Before load_tables: makes the graph what it was when the tables were saved. Collective.
+  virtual void restore_graph(const core::checkpoint::Part& /*part*/) {}
+  /// An aggregate of the report that is no aggregator's; at first 0. All ranks keep it alike. Local.
+  [[nodiscard]] double& reported(const std::string& name);
+
   /// Why this program cannot be saved; null if it can. Local.
   [[nodiscard]] virtual const char* why_not_saved() const noexcept { return nullptr; }
   /// The program's own state. Local.
@@ -110,6 +117,7 @@ class SuperstepLoop {
   std::uint64_t superstep_ = 0;    ///< that is running
   SuperstepCounts totals_;         ///< of the last compute phase, over all ranks
   FoldMode mode_ = FoldMode::none; ///< of the last exchange
+  bool graph_changes_ = false;     ///< change_graph() does something
 
  private:
   // The steps of run(), in its order.
@@ -148,6 +156,7 @@ class SuperstepLoop {
   std::optional<core::LocalFailure> failure_; // of this rank, in this superstep
   std::vector<std::int64_t> sums_, maxima_;
   std::vector<core::checkpoint::Part> logged_; // of the supersteps that are still to be replayed
+  std::vector<std::uint32_t> logged_senders_;  // of the last one that was
   Straggler straggler_;
   core::Stopwatch run_time_, phase_time_;
   double earlier_seconds_ = 0; // of the supersteps before the checkpoint that the run goes on from

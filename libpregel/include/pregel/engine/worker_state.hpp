@@ -26,7 +26,7 @@ struct alignas(128) WorkerState { // two cache lines: neighbours are prefetched 
   using Received = ReceivedOf<P>; ///< what vertices receive
 
   /// `c` is the thread's own.
-  explicit WorkerState(Context c) : context(c) {}
+  explicit WorkerState(const Context& c) : context(c) {}
 
   /// Empties the lists that the last superstep has left. `sparse` becomes `listing`.
   void begin(std::uint64_t superstep, bool sparse) {

@@ -32,6 +32,7 @@ struct NamedColumn {
 struct ResultTable {
   std::vector<GlobalId> ids;        ///< the vertex of each row
   std::vector<NamedColumn> columns; ///< the same names and kinds on every rank
+  std::string origin{};             ///< an attribute of HDF5 files: what it is the result of (incremental/follow.hpp)
 };
 
 /// Writes `path` as HDF5 (.h5, .hdf5: datasets `id` and one a column), as a table (.csv, .tsv: a header, empty fields

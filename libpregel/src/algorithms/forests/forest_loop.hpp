@@ -61,4 +61,13 @@ class ForestLoop final : public SuperstepLoop {
   std::uint64_t delivered_ = 0; // proposals in the last exchange
 };
 
+/// What a run has found; each edge is on one rank.
+struct Forest {
+  RunReport report;
+  std::vector<ForestEdge> edges;
+};
+/// The same forest in another way (contraction.cpp). Collective.
+[[nodiscard]] Forest forest_by_contraction(const DistributedGraph& graph, core::ThreadTeam& team,
+                                           const RunOptions& options);
+
 } // namespace pregel

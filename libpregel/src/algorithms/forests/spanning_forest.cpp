@@ -16,6 +16,14 @@
 #include "forest_loop.hpp"
 
 namespace pregel {
+namespace {
+
+Forest forest_by_rounds(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& options) {
+  ForestLoop loop(graph, team, options);
+  return {loop.run(), loop.edges()};
+}
+
+} // namespace
 
 GraphNeeds MsfOptions::needs() const {
   return {.path = MessagePath::both_ways, .weights = true, .push = false, .simple = true};
@@ -25,16 +33,14 @@ ResultTable MsfResult::table() && {
   return table_of(std::move(from), NamedColumn{"to", std::move(to)}, NamedColumn{"weight", std::move(weight)});
 }
 
-MsfResult msf(const DistributedGraph& graph, core::ThreadTeam& team, const MsfOptions& /*options*/,
+MsfResult msf(const DistributedGraph& graph, core::ThreadTeam& team, const MsfOptions& options,
               const RunOptions& run_options) {
-  ForestLoop loop(graph, team, run_options);
+  Forest forest = (options.contraction ? forest_by_contraction : forest_by_rounds)(graph, team, run_options);
   MsfResult result;
-  result.report = loop.run();
+  result.report = std::move(forest.report);
   result.report.reduce(*graph.comm);
-  std::vector<ForestEdge> mine; // each on the owner of its smaller end
-  (void)deliver(
-      *graph.comm, loop.edges(), [&](const ForestEdge& edge) { return graph.owner(GlobalId{edge.u}); },
-      [&](std::span<const ForestEdge> arrived) { mine.insert(mine.end(), arrived.begin(), arrived.end()); });
+  std::vector<ForestEdge> mine =
+      delivered(*graph.comm, forest.edges, [&](const ForestEdge& edge) { return graph.owner(GlobalId{edge.u}); });
   std::ranges::sort(mine, {}, [](const ForestEdge& edge) { return std::pair(edge.u, edge.v); });
   for (const ForestEdge& edge : mine) {
     result.from.push_back(GlobalId{edge.u});
@@ -47,10 +53,11 @@ MsfResult msf(const DistributedGraph& graph, core::ThreadTeam& team, const MsfOp
 Algorithm msf_algorithm() {
   return entry_of({.name = "msf",
                    .summary = "minimum spanning forest; a line \"u v weight\" for each of its edges",
+                   .variants = {"standard", "contraction"},
                    .reads_weights = true,
                    .result = ResultKind::edges,
-                   .by_part = {"standard"}},
-                  msf, no_options<MsfOptions>);
+                   .by_part = {"standard", "contraction"}},
+                  msf, [](const AlgorithmOptions& all) { return MsfOptions{all.variant == "contraction"}; });
 }
 
 } // namespace pregel

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Builds the native preset and prints the tables of docs/changing_graphs.md.
+#
+#   benchmarks/run_changes.sh batches                    results that follow batches, beside recomputed ones
+#   benchmarks/run_changes.sh kernels                    ktruss, louvain, leiden beside igraph (python3-igraph)
+#   benchmarks/run_changes.sh modularity [--graph FILE]  beside NetworkX (python3-networkx)
+#   benchmarks/run_changes.sh --skip-build ...           measures what is built already
+#
+# Further options (--scale, --rounds, --bin) are those of changes_table.py --help.
+set -euo pipefail
+source "$(dirname "$0")/../scripts/lib/common.sh"
+
+take_table_arguments "$@"
+source "$repository/scripts/lib/mpi_env.sh"
+if [ "$skip_build" = no ]; then
+  build_preset native pregel graphgen
+fi
+# Debian's own Python, which has Debian's packages.
+exec /usr/bin/python3 "$repository/benchmarks/changes_table.py" --bin "$repository/build/native/bin" \
+  --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}

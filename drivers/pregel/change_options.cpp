@@ -1,0 +1,101 @@
+#include "change_options.hpp"
+
+#include <filesystem>
+#include <limits>
+#include <utility>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "command_line.hpp"
+#include "core/error.hpp"
+#include "core/files/compression.hpp"
+#include "options.hpp"
+#include "pregel/checkpoint/prepared_graph.hpp"
+
+namespace drivers {
+
+void add_change_options(CLI::App& app, ChangeOptions& o) {
+  const auto add = [&](const char* name, auto& value, const char* help) {
+    return app.add_option(name, value, help)->group("Change");
+  };
+  auto* delta = add("--delta", o.delta, "a batch to apply to the graph: `+ u v [weight]` or `- u v` a line");
+  auto* watch =
+      add("--watch", o.watch, "take batches as files appear in this directory; --output r.h5 becomes r-000001.h5, ...");
+  auto* from = add("--from", o.from, "the result before the change (.h5), to go on from it");
+  auto* window =
+      add("--window", o.window, "--graph has `u v time [weight]` a line: a result for each window of this length");
+  auto* slide = add("--slide", o.slide, "time from a window to the next (its length)")->needs(window);
+  add("--batches", o.batches, "--watch, --window: end after batch N")->check(whole_number(1));
+  app.add_flag("--recompute", o.recompute, "run the algorithm from its start for each batch")
+      ->excludes(from)
+      ->group("Change");
+  for (CLI::Option* const name : {delta, watch, from}) name->check(not_empty());
+  for (CLI::Option* const time : {window, slide}) time->check(real_between(1e-9, std::numeric_limits<double>::max()));
+  delta->excludes(watch);
+  window->excludes(delta, watch, from);
+}
+
+void check_change_options(const PregelOptions& o) {
+  const ChangeOptions& c = o.changes;
+  if (c.batches && !c.streams()) throw core::InputError("--batches needs --watch or --window");
+  if (!c.any()) {
+    if (!c.from.empty() || c.recompute) throw core::InputError("--from and --recompute need --delta or --watch");
+    return;
+  }
+  if (!c.watch.empty() && o.checkpoint_dir.empty())
+    throw core::InputError("--watch needs --checkpoint-dir, where it records the batches that it has taken");
+  if (!c.watch.empty() && !c.batches &&
+      (o.summary || o.top != 0 || !(o.save_graph + o.joined + o.trace + o.timeline).empty()))
+    throw core::InputError(
+        "--watch has no end for --save-graph, --summary, --top, --joined, --trace or --timeline: give --batches");
+  const bool cleans = o.self_loops != "auto" || o.multi_edges != "auto" || o.largest_component || o.symmetrise;
+  if (c.window && (o.graph.empty() || pregel::is_prepared_graph(o.graph) || o.describe_file() || cleans))
+    throw core::InputError(
+        "--window takes a --graph of lines `u v time [weight]` as it is, without options for its form or clean-up");
+  for (const auto& [name, given] : {std::pair{"--then", !o.others.empty()},
+                                    {"--repeat", o.repeat > 1},
+                                    {"--sources", !o.sources_file.empty()},
+                                    {"--target", !o.target.empty()},
+                                    {"--values", !o.values_file.empty()},
+                                    {"--max-supersteps", o.is_limited()},
+                                    {"--ids string", o.ids != "number"},
+                                    {"--relabel", o.relabel != "none"},
+                                    {"--memory-limit", o.memory != "auto" && o.memory != "off"},
+                                    {"--straggler", !o.stragglers.empty()},
+                                    {"--dry-run", o.dry_run},
+                                    {"partition-stats", o.compares_partitions}}) {
+    if (given)
+      throw core::InputError(
+          fmt::format("{} does not go with a graph that changes (--delta, --watch, --window)", name));
+  }
+}
+
+std::string numbered_name(std::string path, std::uint64_t number) {
+  const std::filesystem::path plain = core::without_compression_ending(path);
+  return path.insert(plain.string().size() - plain.extension().string().size(), fmt::format("-{:06}", number));
+}
+
+std::string journal_of(const PregelOptions& o) {
+  return o.checkpoint_dir + "/batches";
+}
+
+void check_watched_directory(const PregelOptions& o) {
+  namespace fs = std::filesystem;
+  const std::string& watched = o.changes.watch;
+  if (watched.empty()) return;
+  std::error_code error;
+  if (!fs::is_directory(watched, error)) throw core::InputError("--watch " + watched + ": no such directory");
+  for (const std::string& file :
+       {o.graph, o.changes.from, o.output, o.metrics, o.trace, o.timeline, o.joined, journal_of(o)}) {
+    if (!file.empty() && fs::equivalent(fs::absolute(file).parent_path(), watched, error))
+      throw core::InputError(fmt::format("--watch {}: the directory is for batches alone, not for {}", watched, file));
+  }
+  const bool has_journal = fs::exists(journal_of(o), error) && !fs::is_empty(journal_of(o), error);
+  if (has_journal && !o.resume)
+    throw core::InputError(journal_of(o) + " holds batches of an earlier job: go on with --resume, or remove it");
+  if (const std::string first = numbered_name(o.output, 1); !has_journal && fs::exists(first, error))
+    throw core::InputError(first + " is of an earlier job: remove its results, or choose another --output");
+}
+
+} // namespace drivers

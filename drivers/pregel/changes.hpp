@@ -1,0 +1,40 @@
+// pregel --delta, --watch and --window: the source of batches, and a file and a line for each result.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "options.hpp"
+#include "pregel/incremental/follow.hpp"
+#include "pregel/job/job.hpp"
+
+namespace drivers {
+
+class GraphChanges final : public pregel::RunObserver {
+ public:
+  using Print = std::function<void(const std::string&)>;
+  /// `options` must outlive it. Local.
+  GraphChanges(const PregelOptions& options, Print print) : o_(options), print_(std::move(print)) {}
+
+  /// Follows all batches, and saves the last graph if --save-graph is given. Collective.
+  [[nodiscard]] pregel::AlgorithmRun run(pregel::Job& job, const pregel::LoadedGraph& loaded,
+                                         const pregel::AlgorithmOptions& options, pregel::RunOptions run_options);
+  /// What the metrics have of the batches of this launch, also when it was stopped. Local.
+  [[nodiscard]] nlohmann::json to_json() const;
+
+  void superstep_done(const pregel::SuperstepReport& row, const pregel::RunReport& report) override;
+
+ private:
+  void deliver(const core::Communicator& comm, const pregel::BatchReport& batch, const pregel::ResultTable& result);
+
+  const PregelOptions& o_;
+  Print print_;
+  std::map<std::uint64_t, pregel::BatchReport> batches_; // by number
+  std::map<std::string, double> aggregates_;
+};
+
+} // namespace drivers

@@ -1,0 +1,156 @@
+// Truss numbers: for each edge the largest k such that it belongs to a subgraph in which every edge is in k-2 triangles
+// (Cohen, "Trusses: cohesive subgraphs for social network analysis", 2008). Found by peeling (Wang, Cheng, "Truss
+// decomposition in massive networks", PVLDB 5, 2012), a wave of edges in each superstep: at level k those in at most k-2
+// triangles are removed, which may weaken others. When none is left to remove, the level rises.
+//
+// Direction, loops and repeated edges do not count. A rank computes on one thread.
+#include <algorithm>
+#include <limits>
+#include <numeric>
+#include <vector>
+
+#include "algorithms/deliver.hpp"
+#include "algorithms/kernel_support.hpp"
+#include "checkpoint/cells.hpp"
+#include "edge_supports.hpp"
+#include "engine/round_loop.hpp"
+#include "pregel/algorithms/communities.hpp"
+
+namespace pregel {
+namespace {
+
+struct TrussEdge {
+  GlobalId from, to;
+  std::uint64_t truss;
+};
+
+class TrussLoop final : public RoundLoop {
+ public:
+  using RoundLoop::RoundLoop;
+
+  /// This rank's edges that have been removed, from their vertex here.
+  [[nodiscard]] std::vector<TrussEdge> removed() const {
+    std::vector<TrussEdge> edges;
+    for (std::uint32_t e = 0; e < truss_.size(); ++e)
+      if (truss_[e] != kStays) edges.push_back({supports_->ends(e).target, supports_->ends(e).source, truss_[e]});
+    return edges;
+  }
+
+ private:
+  static constexpr std::uint32_t kStays = 0, kNoLevel = std::numeric_limits<std::uint32_t>::max();
+
+  Round round() override {
+    if (!supports_) {
+      list_edges();
+      supports_->count(staying_);
+    }
+    std::uint64_t leaving = all_leaving();
+    if (leaving == 0) {
+      if (!find_level()) return {.is_last = true};
+      leaving = all_leaving();
+    }
+    std::vector<std::uint32_t> wave = std::exchange(leaving_, {});
+    std::ranges::sort(wave);
+    for (const std::uint32_t e : wave) truss_[e] = level_;
+    supports_->remove(wave, [this](std::uint32_t e) { check(e); });
+    reported("largest_truss") = level_;
+    return {.vertices = graph_.vertex_count, .changes = leaving};
+  }
+
+  void list_edges() {
+    supports_.emplace(graph_);
+    truss_.assign(supports_->size(), kStays);
+    chosen_.assign(supports_->size(), false);
+    staying_.resize(supports_->size());
+    std::iota(staying_.begin(), staying_.end(), 0U);
+  }
+  [[nodiscard]] std::uint64_t all_leaving() const {
+    return core::all_reduce_value<std::uint64_t>(*graph_.comm, leaving_.size(), core::Reduce::sum);
+  }
+  void check(std::uint32_t e) {
+    if (supports_->support(e) + 2 > level_ || chosen_[e]) return;
+    chosen_[e] = true;
+    leaving_.push_back(e);
+  }
+  /// Raises the level until edges leave; false if there are none.
+  bool find_level() {
+    std::erase_if(staying_, [this](std::uint32_t e) -> bool { return chosen_[e]; });
+    std::uint32_t lowest = kNoLevel;
+    for (const std::uint32_t e : staying_) lowest = std::min(lowest, supports_->support(e) + 2);
+    level_ = std::max(level_, core::all_reduce_value(*graph_.comm, lowest, core::Reduce::min));
+    for (const std::uint32_t e : staying_) check(e);
+    return level_ != kNoLevel;
+  }
+
+  [[nodiscard]] core::checkpoint::Part save_tables() override {
+    const std::vector<TrussEdge> edges = removed();
+    core::checkpoint::Table table("vertices", edges.size());
+    table.add<GlobalId>("id", members_of(edges, &TrussEdge::from));
+    table.add<GlobalId>("neighbour", members_of(edges, &TrussEdge::to));
+    table.add<std::uint64_t>("truss", members_of(edges, &TrussEdge::truss));
+    return state_of(std::move(table));
+  }
+  /// Supports are counted again, in what is left of the graph.
+  void restore_graph(const core::checkpoint::Part& part) override {
+    list_edges();
+    core::agree(*graph_.comm, [&] {
+      const core::checkpoint::Table& table = core::checkpoint::require_table(part, "vertices");
+      const auto ids = cells_of<GlobalId>(table, "id"), neighbours = cells_of<GlobalId>(table, "neighbour");
+      const auto trusses = cells_of<std::uint64_t>(table, "truss");
+      for (std::size_t i = 0; i < ids.size(); ++i) {
+        const std::uint32_t e = supports_->find({neighbours[i], ids[i]});
+        truss_[e] = static_cast<std::uint32_t>(trusses[i]);
+        chosen_[e] = true;
+        level_ = std::max(level_, truss_[e]);
+      }
+    });
+    level_ = core::all_reduce_value(*graph_.comm, level_, core::Reduce::max);
+    std::vector<std::uint32_t> gone;
+    for (const std::uint32_t e : std::exchange(staying_, {})) (chosen_[e] ? gone : staying_).push_back(e);
+    supports_->discard(gone);
+    supports_->count(staying_);
+  }
+
+  std::optional<EdgeSupports> supports_;
+  std::uint32_t level_ = 0;
+  std::vector<std::uint32_t> truss_;   // by edge, once it is removed
+  std::vector<bool> chosen_;           // by edge: removed, or in the next wave
+  std::vector<std::uint32_t> staying_; // edges, when the level began
+  std::vector<std::uint32_t> leaving_; // the next wave
+};
+
+} // namespace
+
+GraphNeeds KtrussOptions::needs() const {
+  return {.path = MessagePath::both_ways, .simple = true};
+}
+
+ResultTable KtrussResult::table() && {
+  std::vector<double> as_weights(truss.begin(), truss.end());
+  return table_of(std::move(from), NamedColumn{"to", std::move(to)}, NamedColumn{"truss", std::move(as_weights)});
+}
+
+KtrussResult ktruss(const DistributedGraph& graph, core::ThreadTeam& team, const KtrussOptions& /*options*/,
+                    const RunOptions& run_options) {
+  TrussLoop loop(graph, team, run_options);
+  RunReport report = loop.run();
+  report.reduce(*graph.comm);
+  std::vector<TrussEdge> edges = loop.removed();
+  for (TrussEdge& edge : edges)
+    if (edge.to < edge.from) std::swap(edge.from, edge.to);
+  edges = delivered(*graph.comm, edges, [&](const TrussEdge& edge) { return graph.owner(edge.from); });
+  std::ranges::sort(edges, {}, [](const TrussEdge& edge) { return std::pair(edge.from, edge.to); });
+  return {members_of(edges, &TrussEdge::from), members_of(edges, &TrussEdge::to), members_of(edges, &TrussEdge::truss),
+          std::move(report)};
+}
+
+Algorithm ktruss_algorithm() {
+  return entry_of({.name = "ktruss",
+                   .summary = "a line \"u v k\" an edge: largest k of a subgraph where all edges are in k-2 triangles",
+                   .result = ResultKind::edges,
+                   .by_part = {"standard"},
+                   .cost_growth = 0.3},
+                  ktruss, no_options<KtrussOptions>);
+}
+
+} // namespace pregel

@@ -1,0 +1,223 @@
+#include "pregel/incremental/follow.hpp"
+
+#include <algorithm>
+#include <array>
+#include <numeric>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "change_lines.hpp"
+#include "checkpoint/saved_edges.hpp"
+#include "core/run/log.hpp"
+#include "engine/round_loop.hpp"
+#include "pregel/checkpoint/prepared_graph.hpp"
+#include "saved_result.hpp"
+
+namespace pregel {
+namespace {
+
+/// Superstep 0 gets the result on the first graph; each later one takes a batch.
+class BatchLoop final : public RoundLoop {
+ public:
+  BatchLoop(const DistributedGraph& graph, core::ThreadTeam& team, const Algorithm& algorithm, BatchSource& batches,
+            const FollowOptions& options, const RunOptions& run_options)
+      : RoundLoop(graph, team, run_options),
+        algorithm_(algorithm),
+        batches_(batches),
+        asked_(options),
+        form_(options.recompute ? nullptr : find_incremental_form(algorithm.name, options.algorithm)),
+        last_batch_(std::min(options.last_batch, batches.count().value_or(options.last_batch))) {
+    if (options.algorithm.names != nullptr) refuse_on_all_ranks("a graph that changes has numbers as ids, not strings");
+    if (form_ == nullptr && !options.from.empty())
+      refuse_on_all_ranks(core::option_name("from") + " is for " + describe_incremental_forms());
+    if (options.from.empty() && batches.count() == 1) form_ = nullptr; // one run on the changed graph is enough
+  }
+
+  /// Collective.
+  FollowedRun run_to_end() {
+    FollowedRun followed{{run(), std::move(*result_)}, {}};
+    followed.run.report.cut_short = followed.run.report.cut_short || followed.run.result.origin.empty();
+    followed.run.report.reduce(*graph_.comm);
+    if (asked_.keep_graph) followed.graph = build(dynamic_->input(), needs_of_prepared_graphs());
+    return followed;
+  }
+
+ private:
+  Round round() override {
+    if (const std::uint64_t taken = std::max(done_, batches_.committed_before()); taken > last_batch_)
+      refuse_on_all_ranks(fmt::format("cannot end after batch {}: {} are done already", last_batch_, taken));
+    std::uint64_t changes = 0;
+    if (!dynamic_) {
+      begin();
+    } else if (const std::optional<Batch> batch = next_batch()) {
+      process(*batch);
+      changes = batch->changes.size();
+    }
+    if (done_ >= last_batch_ || superstep_ + 1 >= options_.max_supersteps) (void)result();
+    return {.vertices = dynamic_->size(), .changes = changes, .is_last = done_ >= last_batch_};
+  }
+
+  void begin() {
+    if (batches_.begins_without_edges()) {
+      GraphInput vertices;
+      vertices.edges = EdgeBlocks(graph_.weighted);
+      vertices.vertices.assign(graph_.slot_ids.begin(), graph_.slot_ids.begin() + graph_.local_count);
+      take_graph(build(std::move(vertices), kNeedsOfFollowing));
+    } else {
+      take_graph(graph_);
+    }
+    if (!asked_.from.empty())
+      incremental_->begin(words_of_result(*dynamic_, read_result(asked_.from, *dynamic_, *form_, origin())));
+    else if (incremental_)
+      (void)recompute();
+  }
+  void take_graph(const DistributedGraph& graph) {
+    dynamic_.emplace(graph, form_ != nullptr ? form_->view : GraphView::none);
+    if (form_ != nullptr) incremental_ = form_->make(*dynamic_, asked_.algorithm);
+  }
+
+  std::optional<Batch> next_batch() {
+    const auto stop = [this] {
+      const bool here = options_.stop_requested && options_.stop_requested();
+      return core::all_reduce_value(*graph_.comm, here ? 1 : 0, core::Reduce::max) != 0;
+    };
+    return done_ >= last_batch_ || stop() ? std::nullopt : batches_.take(done_ + 1, stop);
+  }
+
+  void process(const Batch& batch) {
+    BatchReport report = apply(batch);
+    reported("batches") = static_cast<double>(done_);
+    batches_.commit(done_, batch);
+    if (done_ < batches_.committed_before()) return;
+    report.may_be_delivered = done_ == batches_.committed_before();
+    if (asked_.deliver) asked_.deliver(report, result());
+    if (batch.arrival) note_latency(std::chrono::system_clock::now() - *batch.arrival);
+  }
+
+  BatchReport apply(const Batch& batch) {
+    // A change costs about as much as so many edges of a recomputation.
+    constexpr std::uint64_t kEdgesAChange = 16, kFewChanges = 10'000;
+    BatchReport report{.number = ++done_, .name = batch.name};
+    report.incremental =
+        incremental_ && batch.changes.size() <= std::max(kFewChanges, dynamic_->edge_count() / kEdgesAChange);
+    const bool refuses_negative = graph_.weighted && find_incremental_form(algorithm_.name, {}) != nullptr;
+    for (std::size_t i = 0; i < batch.changes.size(); ++i) {
+      const EdgeChange& change = batch.changes[i];
+      ++(change.inserts ? report.insertions : report.deletions);
+      if (refuses_negative && change.inserts && change.weight.value_or(1) < 0)
+        refuse_change(*graph_.comm, batch, i, std::string(algorithm_.name) + " needs weights that are not negative");
+    }
+    result_.reset();
+    core::Stopwatch watch;
+    const std::vector<ArcChange> changes = dynamic_->apply(batch, [&](const ArcChange& edge) {
+      if (report.incremental) incremental_->before_edge(edge);
+    });
+    std::array seconds{watch.lap(), 0.0};
+    if (report.incremental) {
+      incremental_->update(changes);
+      seconds[1] = watch.lap();
+    } else if (incremental_ || done_ >= batches_.committed_before()) {
+      const double building = recompute();
+      seconds = {seconds[0] + building, watch.lap() - building};
+    }
+    core::all_reduce(*graph_.comm, std::span<double>(seconds), core::Reduce::max);
+    report.graph_seconds = seconds[0];
+    report.compute_seconds = seconds[1];
+    report.vertices = dynamic_->size();
+    report.edges = dynamic_->edge_count();
+    return report;
+  }
+
+  [[nodiscard]] DistributedGraph build(GraphInput input, GraphNeeds needs) const {
+    needs.weights = graph_.weighted;
+    BuildOptions options{.directed = graph_.directed, .needs = needs};
+    asked_.placement.apply_to(options);
+    options.partitioner = graph_.partitioner;
+    return build_graph(*graph_.comm, std::move(input), options, team_);
+  }
+
+  /// Returns the seconds that it took to build the graph.
+  double recompute() {
+    const core::Stopwatch watch;
+    const DistributedGraph built = build(dynamic_->input(), asked_.needs.value_or(algorithm_.needs(asked_.algorithm)));
+    const double building = watch.seconds();
+    const RunOptions options{
+        .use_combiner = options_.use_combiner, .unknown_target = options_.unknown_target, .seed = options_.seed};
+    AlgorithmRun run = algorithm_.run(built, team_, asked_.algorithm, options);
+    if (incremental_) {
+      incremental_->begin(words_of_result(*dynamic_, run.result));
+      incremental_->update({}); // as exact as after any other batch
+      return building;
+    }
+    for (const std::string& name : std::exchange(aggregate_names_, {})) reported(name) = 0;
+    for (const auto& [name, value] : run.report.aggregates) reported(aggregate_names_.emplace_back(name)) = value;
+    if (run.report.cut_short && graph_.comm->rank() == 0)
+      core::log_warning(fmt::format("warning: the result of batch {} is not final: its run reached a limit", done_));
+    result_ = std::move(run.result);
+    if (!run.report.cut_short) result_->origin = origin();
+    return building;
+  }
+
+  [[nodiscard]] std::string origin() const { return origin_of(algorithm_, asked_.algorithm, dynamic_->fingerprint()); }
+
+  const ResultTable& result() {
+    if (result_) return *result_;
+    if (incremental_) {
+      result_ = result_of_words(*dynamic_, *form_, incremental_->result());
+      result_->origin = origin();
+      for (const auto& [name, value] : incremental_->aggregates()) reported(name) = value;
+    } else {
+      (void)recompute();
+    }
+    return *result_;
+  }
+
+  void note_latency(std::chrono::duration<double> latency) {
+    const double seconds = core::broadcast_value(*graph_.comm, latency.count(), 0);
+    latencies_.insert(std::ranges::upper_bound(latencies_, seconds), seconds);
+    reported("latency_mean_seconds") =
+        std::reduce(latencies_.begin(), latencies_.end()) / static_cast<double>(latencies_.size());
+    reported("latency_p99_seconds") = latencies_[(99 * latencies_.size() - 1) / 100];
+  }
+
+  [[nodiscard]] std::string save_program() override { return std::to_string(done_); }
+  void load_program(const std::string& bytes) override { done_ = std::stoull(bytes); }
+  [[nodiscard]] core::checkpoint::Part save_tables() override {
+    core::checkpoint::Table vertices = dynamic_ ? dynamic_->save() : core::checkpoint::Table("vertices", 0);
+    if (!dynamic_) vertices.add<GlobalId>("id", {});
+    if (incremental_) vertices.add<std::uint64_t>("value", incremental_->state());
+    return state_of(std::move(vertices));
+  }
+  void restore_graph(const core::checkpoint::Part& part) override {
+    const core::Communicator& comm = *graph_.comm;
+    const core::checkpoint::Table& vertices = core::checkpoint::require_table(part, "vertices");
+    if (!vertices.has("neighbours")) return; // of superstep 0
+    take_graph(
+        build(core::agree(comm, [&] { return SavedEdges::read(vertices, graph_.weighted, SavedEdges::End::source); }),
+              kNeedsOfFollowing));
+    if (!incremental_) return;
+    const auto values = core::agree(comm, [&] { return cells_of<std::uint64_t>(vertices, "value"); });
+    incremental_->restore(dynamic_->numbers().gather(comm, cells_of<GlobalId>(vertices, "id"), values));
+  }
+
+  const Algorithm& algorithm_;
+  BatchSource& batches_;
+  const FollowOptions& asked_;
+  const IncrementalForm* form_; // null: recompute
+  std::uint64_t last_batch_, done_ = 0;
+  std::optional<DynamicGraph> dynamic_;
+  std::unique_ptr<IncrementalAlgorithm> incremental_;
+  std::optional<ResultTable> result_;        // after the last batch, once it was asked for
+  std::vector<std::string> aggregate_names_; // of the last recomputation
+  std::vector<double> latencies_;            // ascending
+};
+
+} // namespace
+
+FollowedRun follow(const DistributedGraph& graph, core::ThreadTeam& team, const Algorithm& algorithm,
+                   BatchSource& batches, const FollowOptions& options, const RunOptions& run_options) {
+  return BatchLoop(graph, team, algorithm, batches, options, run_options).run_to_end();
+}
+
+} // namespace pregel

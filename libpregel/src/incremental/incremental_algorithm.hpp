@@ -1,0 +1,94 @@
+// An algorithm that brings its result up to date after a batch. A new one is a file here, and a line in table.cpp.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "dynamic_graph.hpp"
+#include "pregel/algorithms/algorithm.hpp"
+
+namespace pregel {
+
+/// A word for each vertex: the bits of its value.
+using Words = std::vector<std::uint64_t>;
+
+/// Members are collective unless marked.
+class IncrementalAlgorithm {
+ public:
+  /// `graph` must outlive it. Local.
+  explicit IncrementalAlgorithm(const DynamicGraph& graph) : graph_(graph) {}
+  virtual ~IncrementalAlgorithm() = default;
+
+  /// Goes on from the result on the graph as it is, by number.
+  virtual void begin(Words result) = 0;
+  /// See DynamicGraph::apply(). Local.
+  virtual void before_edge(const ArcChange& /*edge*/) {}
+  /// After these changes; the graph may have more vertices.
+  virtual void update(std::span<const ArcChange> changes) = 0;
+  /// For DynamicGraph::owned_by_id(). Local.
+  [[nodiscard]] virtual Words result() const = 0;
+  /// Of the result. Local.
+  [[nodiscard]] virtual std::vector<std::pair<std::string, double>> aggregates() const { return {}; }
+
+  /// What a checkpoint keeps, for DynamicGraph::owned_by_id(). Local.
+  [[nodiscard]] virtual Words state() const { return result(); }
+  /// Instead of begin(): goes on from the states of all vertices, by number, with the same bits as without a failure.
+  virtual void restore(Words state) { begin(std::move(state)); }
+
+ protected:
+  /// word_of(v) for this rank's vertices. Local.
+  template <class WordOf>
+  [[nodiscard]] Words for_owned(WordOf word_of) const {
+    Words words(graph_.owned().size());
+    std::ranges::transform(graph_.owned_by_id(), words.begin(), word_of);
+    return words;
+  }
+
+  const DynamicGraph& graph_;
+};
+
+/// Vertices that are to be looked at, each once. All members are local.
+class Worklist {
+ public:
+  void resize(std::size_t vertices) { is_listed_.resize(vertices); }
+  [[nodiscard]] bool contains(std::uint32_t v) const { return is_listed_[v]; }
+  void add(std::uint32_t v) {
+    if (is_listed_[v]) return;
+    is_listed_[v] = true;
+    list_.push_back(v);
+  }
+  /// Empties the list.
+  [[nodiscard]] std::vector<std::uint32_t> take() {
+    for (const std::uint32_t v : list_) is_listed_[v] = false;
+    return std::exchange(list_, {});
+  }
+
+ private:
+  std::vector<bool> is_listed_;
+  std::vector<std::uint32_t> list_;
+};
+
+using MakeIncremental = std::unique_ptr<IncrementalAlgorithm>(const DynamicGraph&, const AlgorithmOptions&);
+
+/// A line of the table.
+struct IncrementalForm {
+  std::string_view algorithm;
+  GraphView view;
+  NamedColumn column; ///< name and type of the result, without rows
+  MakeIncremental* make;
+};
+
+/// Null if the algorithm has none, or not with these options. Local.
+[[nodiscard]] const IncrementalForm* find_incremental_form(std::string_view algorithm, const AlgorithmOptions& options);
+/// Which have one, for messages. Local.
+[[nodiscard]] std::string describe_incremental_forms();
+
+MakeIncremental incremental_pagerank, incremental_sssp, incremental_bfs, incremental_wcc, incremental_kcore,
+    incremental_triangles;
+
+} // namespace pregel

@@ -1,0 +1,144 @@
+"""--delta, --from, --watch and --window, the commands of their page, and trusses and communities of real graphs."""
+
+import collections
+import os
+import re
+import shlex
+import subprocess
+import unittest
+
+from superstep_cli import BIN, LAUNCHER, REPOSITORY, CliTest, main, read_json, read_results, real_data, run, wait_for_end
+
+GRAPH = ["--graph", "g.txt"]
+WATCH = ["wcc", *GRAPH, "--watch", "in", "--checkpoint-dir", "ck", "--output", "r.txt", "--metrics", "m.json"]
+
+
+class ChangeTest(CliTest):
+
+    def setUp(self):
+        super().setUp()
+        self.write("g.txt", "1 2 5\n2 1 5\n2 3 1\n3 3 1\n3 4 2\n")
+        (self.work / "in").mkdir()
+
+    def write(self, name, text):
+        (self.work / name).write_text(text)
+
+    def values(self, name):
+        return " ".join(read_results(self.work / name).values())
+
+    def pregel(self, *words, **options):
+        return self.run_well("pregel", *words, cwd=self.work, **options)
+
+    def assert_refused(self, reason, *words, **options):
+        self.assertIn(reason, self.pregel(*words, code=2, **options).err)
+
+
+class Batches(ChangeTest):
+
+    def test_goes_on_from_a_result(self):
+        self.write("d", "# a comment\n- 3 4\r\n+ 1 3 0.5\n+ 0 4 1")
+        for job, wanted in (("wcc", "0 1 1 1 0"), ("kcore", "1 2 2 2 1"), ("triangles", "0 1 1 1 0"),
+                            ("sssp --source 1 --weighted", "infinity 0 5 0.5 infinity")):
+            self.pregel(*job.split(), *GRAPH, "--output", "r.h5")
+            out = self.pregel(*job.split(), *GRAPH, "--from", "r.h5", "--delta", "d", "--output", "r.txt", ranks=2).out
+            self.assertIn("+2 -1, now 6 edges, updated", out)
+            self.assertEqual(self.values("r.txt"), wanted)
+        for reason, job in (("another graph", "sssp --source 1"), ("source was 1", "sssp --source 2 --weighted"),
+                            ("algorithm was sssp", "wcc"), ("--from is for", "pagerank --iterations 3")):
+            self.assert_refused(reason, *job.split(), *GRAPH, "--from", "r.h5", "--delta", "d")
+        self.assert_refused("no such HDF5 file", "wcc", *GRAPH, "--from", "d", "--delta", "d")
+
+    def test_lines_that_do_not_fit(self):
+        for line, reason in (("- 3 4", "the graph has no edge 3 4 to"), ("- 1 2 4", "the graph has no edge 1 2 of weight 4"),
+                             ("1 2 3", "'1' is neither + nor -"), ("+ 1 2", "a column is missing"), ("+ 1 x 1", "vertex 'x'"),
+                             ("+ 1 2 -1", "sssp needs weights that are not negative")):
+            self.write("d", f"- 3 4\n\n{line}\n")
+            self.assert_refused(f"d:3: {reason}", "sssp", "--source", 1, *GRAPH, "--weighted", "--delta", "d", "--output", "r.txt",
+                                ranks=3 if line[0] == "-" else 1)
+        self.assertFalse((self.work / "r.txt").exists())
+        self.assert_refused("--then does not go", "wcc", *GRAPH, "--delta", "d", "--then", "kcore")
+        self.assert_refused("needs --checkpoint-dir", *WATCH[:5])
+        self.assert_refused("for batches alone", *WATCH, "--batches", 1, "--trace", "in/t.csv")
+
+    def test_windows(self):
+        for slide, wanted in ((1, ["1 2 2 2", "1 2 3 3", "1 2 3 4", "1 1 3 4"]), (4, ["1 2 2 2", "1 1 3 4"])):
+            self.pregel("wcc", *GRAPH, "--window", 2, "--slide", slide, "--output", f"s{slide}.txt", ranks=2)
+            self.assertEqual([self.values(path) for path in sorted(self.work.glob(f"s{slide}-*"))], wanted)
+
+    def test_a_kill_loses_and_doubles_no_batch(self):
+        for name, text in ("a", "- 2 3"), ("b", "+ 4 5"), ("c", "- 3 4"), ("d", "+ 1 5"), (".e", "torn"), ("b.tmp", "torn"):
+            self.write(f"in/{name}", text)
+        job = [*WATCH, "--batches", 4, "--checkpoint-every", 2]
+        run("pregel", *job, "--on-failure", "abort", "--inject", "rank=1,superstep=4,where=checkpoint", ranks=3, cwd=self.work)
+        for name in "in/b", "r-000002.txt":
+            (self.work / name).unlink()
+        self.assert_refused("--resume", *job)
+        self.assertEqual(re.findall(r"batch (\d)", self.pregel(*job, "--resume", ranks=2).out), ["4"])
+        self.assertEqual(self.values("r-000004.txt"), "1 1 3 1 1")
+        (self.work / "r-000004.txt").unlink()  # as after a death between the journal and the result
+        self.pregel(*job, "--resume")
+        self.assertEqual(self.values("r-000004.txt"), "1 1 3 1 1")
+
+    def test_waits_for_a_writer_and_ends_on_sigterm(self):
+        with open(self.work / "in/a", "w", encoding="ascii") as file, \
+                subprocess.Popen([BIN / "pregel", *WATCH], cwd=self.work, stdout=subprocess.PIPE, text=True) as job:
+            try:
+                next(line for line in job.stdout if line.startswith("waiting"))
+                self.assertRaises(subprocess.TimeoutExpired, job.wait, 0.2)
+                file.write("- 2 3\n")
+                file.close()
+                self.assertIn("batch 1 (a): +0 -1", next(job.stdout))
+            finally:
+                job.terminate()
+        self.assertEqual(job.returncode, 75)
+        self.assertGreater(read_json(self.work / "m.json")["aggregates"]["latency_p99_seconds"], 0)
+        self.write("in/b", "- 3 4\n")
+        self.pregel(*WATCH, "--resume", "--batches", 2, ranks=2)
+        self.assertEqual(self.values("r-000002.txt"), "1 1 3 4")
+
+    def test_the_commands_of_the_guide(self):
+        blocks = re.findall(r"^```bash\n(.*?)^```", (REPOSITORY / "docs/changing_graphs.md").read_text(), re.DOTALL | re.MULTILINE)
+        script = f'run_ranks() {{ {shlex.join(LAUNCHER)} "$@"; }}; mkdir results\n' + "".join(b for b in blocks if "run_ranks" in b)
+        with subprocess.Popen(["bash", "-ec", script], cwd=self.work, env=os.environ | {"PATH": f"{BIN}:{os.environ['PATH']}"},
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as shell:
+            out, _ = wait_for_end(shell, 120)
+        self.assertEqual(shell.returncode, 0, out)
+        self.assertEqual(len(list(self.work.glob("results/*-00000?.*"))), 5)
+
+
+def trusses_by_peeling(path):
+    neighbours = collections.defaultdict(set)
+    for u, v in (map(int, line.split()) for line in path.read_text().splitlines() if line[0] != "#"):
+        neighbours[u] |= {v} - {u}
+        neighbours[v] |= {u} - {v}
+    support = {(u, v): len(neighbours[u] & neighbours[v]) for u in neighbours for v in neighbours[u] if u < v}
+    while support:
+        level = min(support.values())
+        leaving = [edge for edge, triangles in support.items() if triangles == level]
+        for u, v in leaving:
+            yield u, v, level + 2
+            del support[u, v]
+            neighbours[u].remove(v)
+            neighbours[v].remove(u)
+            for edge in [(x, w) if x < w else (w, x) for w in neighbours[u] & neighbours[v] for x in (u, v)]:
+                support[edge] -= 1
+                if support[edge] == level:
+                    leaving.append(edge)
+
+
+@unittest.skipUnless(real_data(), "no real graphs here")
+class RealGraphs(ChangeTest):
+
+    def test_trusses_and_communities(self):
+        for name, of_networkx in ("ca-GrQc.txt", 0.8608), ("facebook_combined.txt", 0.8349):  # run_changes.sh modularity
+            path = real_data() / "graphs" / name
+            self.pregel("ktruss", "--graph", path, "--undirected", "--multi-edges", "drop", "--output", "r.txt", "--then", "louvain",
+                        "--then", "leiden", "--metrics", "m.json", ranks=3)
+            found = [tuple(map(int, line.split())) for line in (self.work / "r.txt").read_text().splitlines()]
+            self.assertTrue(found == sorted(trusses_by_peeling(path)), name)
+            for entry in read_json(self.work / "m.json")["then"]:
+                self.assertGreater(entry["aggregates"]["modularity"], of_networkx - 0.005)
+
+
+if __name__ == "__main__":
+    main()
