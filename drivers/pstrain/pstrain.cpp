@@ -281,7 +281,7 @@ class Training {
       nlohmann::json document = metrics(comm, o_, roles, report, quality, data.train.description, peak, command_line_);
       document["checkpoints"] = checkpoints_ ? checkpoints_->written() : nlohmann::json::array();
       document["recoveries"] = job_.recoveries();
-      document["parameters_crc32"] = fmt::format("{:08x}", ps::checksum_of(std::as_bytes(parameters)));
+      document["parameters_crc32"] = fmt::format("{:08x}", core::checkpoint::checksum_of(std::as_bytes(parameters)));
       core::write_json(o_.metrics, document);
     });
     if (report.diverged) {
