@@ -1,7 +1,6 @@
 #include "change_options.hpp"
 
 #include <filesystem>
-#include <limits>
 #include <utility>
 
 #include <CLI/CLI.hpp>
@@ -20,8 +19,9 @@ void add_change_options(CLI::App& app, ChangeOptions& o) {
     return app.add_option(name, value, help)->group("Change");
   };
   auto* delta = add("--delta", o.delta, "a batch to apply to the graph: `+ u v [weight]` or `- u v` a line");
-  auto* watch =
-      add("--watch", o.watch, "take batches as files appear in this directory; --output r.h5 becomes r-000001.h5, ...");
+  auto* watch = add("--watch", o.watch,
+                    "take batches as files appear in this directory (needs --checkpoint-dir); --output r.h5 becomes "
+                    "r-000001.h5, ...");
   auto* from = add("--from", o.from, "the result before the change (.h5), to go on from it");
   auto* window =
       add("--window", o.window, "--graph has `u v time [weight]` a line: a result for each window of this length");
@@ -31,7 +31,7 @@ void add_change_options(CLI::App& app, ChangeOptions& o) {
       ->excludes(from)
       ->group("Change");
   for (CLI::Option* const name : {delta, watch, from}) name->check(not_empty());
-  for (CLI::Option* const time : {window, slide}) time->check(real_between(1e-9, std::numeric_limits<double>::max()));
+  for (CLI::Option* const time : {window, slide}) time->check(real_between(1e-9, 1e27));
   delta->excludes(watch);
   window->excludes(delta, watch, from);
 }

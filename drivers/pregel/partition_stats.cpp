@@ -28,10 +28,11 @@ std::uint64_t count_cut_arcs(const pregel::DistributedGraph& graph) {
   return core::all_reduce_value(*graph.comm, cut, core::Reduce::sum);
 }
 
-/// The supersteps after which `row` has saved what it took longer to build than `base`; nothing if it saves no time.
+/// The supersteps after which `row` has saved what it took longer to build than `base`; nothing if it saves no more
+/// than noise.
 std::optional<std::uint64_t> pays_after(const PartitionStats& row, const PartitionStats& base) {
   const double saved = base.superstep_seconds - row.superstep_seconds;
-  if (saved <= 0) return std::nullopt;
+  if (saved <= 0.05 * base.superstep_seconds || base.edges_cut == 0) return std::nullopt;
   return static_cast<std::uint64_t>(std::ceil(std::max(0.0, row.build_seconds - base.build_seconds) / saved));
 }
 

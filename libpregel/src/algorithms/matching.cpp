@@ -52,8 +52,8 @@ class LocalMatching {
     candidates_.assign(graph.local_count, {kNotSearched});
     next_with_pick_.resize(graph.local_count);
     first_with_pick_.assign(graph.slot_count(), kNone);
-    for (std::uint32_t mirror = graph.local_count; mirror < graph.slot_count(); ++mirror)
-      if (matched_[mirror] != 0) note_match(part, mirror);
+    for (std::uint32_t slot = 0; slot < graph.slot_count(); ++slot)
+      if (part.values()[slot].partner != kNoVertex) note_match(part, slot);
     search_next(part);
   }
 
@@ -77,11 +77,11 @@ class LocalMatching {
   /// as picks are often matched with others. Behind the last: kNone if there are no more, or kNotKnown.
   using Candidates = std::array<std::uint32_t, 4>;
 
-  /// Of a vertex of another rank, which may have known first that its partner is one of these.
-  void note_match(LocalPart& part, std::uint32_t mirror) {
-    matched_[mirror] = 1;
-    const std::optional<LocalId> partner = part.graph().find(part.values()[mirror].partner);
-    if (partner && matched_[index(*partner)] == 0) match(part, index(*partner), mirror);
+  /// Of a vertex that was matched on another rank, or before a checkpoint: its partner may not know yet.
+  void note_match(LocalPart& part, std::uint32_t slot) {
+    matched_[slot] = 1;
+    const std::optional<LocalId> partner = part.graph().find(part.values()[slot].partner);
+    if (partner && matched_[index(*partner)] == 0) match(part, index(*partner), slot);
   }
 
   /// Searches the neighbours of the next vertices, those with most neighbours first: most edges lead to one of these,

@@ -316,7 +316,7 @@ void SuperstepLoop::restore() {
     refuse_on_all_ranks(core::option_name("log-messages") +
                         (traced_ ? " does not go with a trace"
                          : graph_changes_
-                             ? " is for graphs that do not change"
+                             ? " does not go with batches, or with an algorithm that changes its graph"
                              : " is for vertex programs; this algorithm works on whole parts of the graph"));
   }
   phase_time_.lap();
@@ -401,6 +401,8 @@ void SuperstepLoop::begin_replay(std::vector<core::checkpoint::Part> logged) {
   const std::uint64_t lost = core::all_reduce_value(*graph_.comm, mine, core::Reduce::sum);
   skip_vertices(std::move(surviving));
   report_.confined_recovery = {.supersteps = logged_.size(), .vertices = lost};
+  if (lost == 0)
+    return core::log_info("confined recovery: the logs of all ranks are there, so no vertex computes again");
   core::log_info(fmt::format("confined recovery: {} of {} vertices compute supersteps {} to {} again", lost,
                              graph_.vertex_count, superstep_, superstep_ + logged_.size() - 1));
 }

@@ -1,8 +1,6 @@
 #include "pregel/incremental/batches.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -36,58 +34,68 @@ class ListedBatches final : public BatchSource {
 
 class SlidingWindows final : public BatchSource {
  public:
-  SlidingWindows(const core::Communicator& comm, WindowOptions options) : comm_(comm), options_(std::move(options)) {
+  SlidingWindows(const core::Communicator& comm, WindowOptions options)
+      : comm_(comm),
+        options_(std::move(options)),
+        length_(ticks_of(fmt::to_string(options_.length), options_.length)),
+        slide_(ticks_of(fmt::to_string(options_.slide), options_.slide)) {
+    if (length_ <= 0 || slide_ <= 0) refuse_on_all_ranks("the length of a window and its slide are at least 1e-9");
     const char* const form = options_.weighted ? "u v time weight" : "u v time";
     read_change_lines(comm, options_.file, form, [&](ChangeLine line, std::uint64_t position) {
-      events_.push_back({line.edge(), line.real("time"), options_.weighted ? line.real("weight") : 1, position});
+      events_.push_back({line.edge(), line.time(), options_.weighted ? line.real("weight") : 1, position});
     });
     std::ranges::sort(events_, {}, &Event::time);
-    first_ = core::all_reduce_value(comm, events_.empty() ? kNever : events_.front().time, core::Reduce::min);
-    const double last =
-        core::all_reduce_value(comm, events_.empty() ? -kNever : events_.back().time, core::Reduce::max);
-    if (first_ == kNever) return;
-    constexpr std::uint64_t kMostWindows = 10'000'000;
-    for (count_ = 1; !(end(count_) > last); ++count_) {
-      if (count_ < kMostWindows) continue;
+    std::vector<Event> ends;
+    if (!events_.empty()) ends = {events_.front(), events_.back()};
+    if ((ends = core::all_gather_varying<Event>(comm, ends)).empty()) return;
+    first_ = std::ranges::min(ends, {}, &Event::time).time;
+    const Ticks last = std::ranges::max(ends, {}, &Event::time).time;
+    const Ticks count = last < end(1) ? 1 : (last - end(1)) / slide_ + 2;
+    if (constexpr Ticks kMostWindows = 10'000'000; count > kMostWindows) {
       refuse_on_all_ranks(fmt::format("{} {}: the times from {} to {} would be more than {} windows",
-                                      core::option_name("slide"), options_.slide, first_, last, kMostWindows));
+                                      core::option_name("slide"), options_.slide, text_of(first_), text_of(last),
+                                      kMostWindows));
     }
+    count_ = static_cast<std::uint64_t>(count);
   }
 
   [[nodiscard]] std::optional<std::uint64_t> count() const override { return count_; }
   [[nodiscard]] bool begins_without_edges() const override { return true; }
   [[nodiscard]] std::optional<Batch> take(std::uint64_t window, const std::function<bool()>& /*stop*/) override {
     std::vector<EdgeChange> mine;
-    const auto list = [&](double from, double to, bool inserts) {
+    const auto list = [&](Ticks from, Ticks to, bool inserts) {
       for (auto e = std::ranges::lower_bound(events_, from, {}, &Event::time); e != events_.end() && e->time < to; ++e)
         mine.push_back({e->edge, inserts, e->weight, e->position});
     };
     list(start(window - 1), std::min(end(window - 1), start(window)), false);
     list(std::max(end(window - 1), start(window)), end(window), true);
-    return Batch{gather_changes(comm_, mine), fmt::format("{} to {}", start(window), end(window)), options_.file};
+    return Batch{gather_changes(comm_, mine), fmt::format("{} to {}", text_of(start(window)), text_of(end(window))),
+                 options_.file};
   }
 
  private:
-  static constexpr double kNever = std::numeric_limits<double>::infinity();
   struct Event {
     Edge edge;
-    double time, weight;
+    Ticks time;
+    double weight;
     std::uint64_t position;
   };
 
-  [[nodiscard]] double start(std::uint64_t window) const {
-    return window == 0 ? -kNever : first_ + static_cast<double>(window - 1) * options_.slide;
+  /// Window 0 is empty.
+  [[nodiscard]] Ticks start(std::uint64_t window) const {
+    return first_ + (window == 0 ? -length_ : (window - 1) * slide_);
   }
-  [[nodiscard]] double end(std::uint64_t window) const {
-    const double slides = options_.length / options_.slide; // if whole: to the bit the start of a later window
-    if (window == 0 || slides != std::floor(slides)) return start(window) + options_.length;
-    return first_ + (static_cast<double>(window - 1) + slides) * options_.slide;
+  [[nodiscard]] Ticks end(std::uint64_t window) const { return start(window) + length_; }
+  [[nodiscard]] static std::string text_of(Ticks time) {
+    if (time < 0) return "-" + text_of(-time);
+    const std::string fraction = fmt::format(".{:09}", time % kTicksAUnit);
+    return fmt::format("{}{}", time / kTicksAUnit, fraction.substr(0, fraction.find_last_not_of(".0") + 1));
   }
 
   const core::Communicator& comm_;
   WindowOptions options_;
   std::vector<Event> events_; // this rank's, by time
-  double first_ = 0;
+  Ticks length_, slide_, first_ = 0;
   std::uint64_t count_ = 0;
 };
 

@@ -1,11 +1,29 @@
 #include "change_lines.hpp"
 
+#include <algorithm>
+#include <cmath>
+
 #include <fmt/format.h>
 
 #include "pregel/error.hpp"
 #include "pregel/text/text_lines.hpp"
 
 namespace pregel {
+
+Ticks ticks_of(std::string_view text, double number) {
+  if (!(std::abs(number) <= 1e27)) throw core::InputError(fmt::format("the time {} is beyond 1e27", text));
+  if (text.find_first_not_of("+-.0123456789") != text.npos) return ticks_of(fmt::format("{:.9f}", number), number);
+  const std::size_t point = std::min(text.find('.'), text.size());
+  Ticks ticks = 0;
+  for (std::size_t i = text.find_first_not_of("+-"); i <= point + 9; ++i)
+    if (i != point) ticks = 10 * ticks + (i < text.size() ? text[i] - '0' : 0);
+  return number < 0 ? -ticks : ticks;
+}
+
+Ticks ChangeLine::time() {
+  const std::string_view text(next_, end_of_field(next_));
+  return ticks_of(text, real("time"));
+}
 
 bool ChangeLine::has_more() const {
   return !ends_field(*next_);

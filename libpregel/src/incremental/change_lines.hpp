@@ -10,6 +10,12 @@
 
 namespace pregel {
 
+/// A time in billionths of its unit: exact for decimal fractions and for nanoseconds since 1970, as no double is.
+__extension__ using Ticks = __int128;
+inline constexpr Ticks kTicksAUnit = 1'000'000'000;
+/// Of a number, which is written as `text`. InputError beyond 1e27. Local.
+[[nodiscard]] Ticks ticks_of(std::string_view text, double number);
+
 /// The fields of a line, taken from the left. Each member throws InputError with the reason for a field that is bad or
 /// missing. Local.
 class ChangeLine {
@@ -22,6 +28,7 @@ class ChangeLine {
   [[nodiscard]] Edge edge();
   /// `what` names the column.
   [[nodiscard]] double real(std::string_view what);
+  [[nodiscard]] Ticks time();
   [[nodiscard]] bool has_more() const;
 
  private:

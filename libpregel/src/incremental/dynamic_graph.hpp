@@ -1,6 +1,6 @@
-// A graph to which batches are applied, at a cost that follows the batch. An arc lies on the owner of its target, in two
-// sorted lists: that of its target, and that of its source. All ranks number all vertices alike, so that algorithms can
-// replicate values and need no mirrors, which would change with each batch.
+// A graph to which batches are applied, at a cost that follows the batch. An arc lies on the owner of its target, in
+// two sorted lists: that of its target, and that of its source. All ranks number all vertices alike, so that algorithms
+// can replicate values and need no mirrors, which would change with each batch.
 #pragma once
 
 #include <cstdint>

@@ -87,6 +87,8 @@ class BatchLoop final : public RoundLoop {
 
   void process(const Batch& batch) {
     BatchReport report = apply(batch);
+    reported("vertices_now") = static_cast<double>(report.vertices);
+    reported("edges_now") = static_cast<double>(report.edges);
     reported("batches") = static_cast<double>(done_);
     batches_.commit(done_, batch);
     if (done_ < batches_.committed_before()) return;

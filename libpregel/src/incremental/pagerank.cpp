@@ -1,7 +1,7 @@
 // PageRank after a batch, by pushing residuals (Zhang, Lofgren, Goel, "Approximate personalized PageRank on dynamic
 // graphs", KDD 2016). A vertex keeps its share, the rank for a weight of 1, and not its rank: so a changed edge changes
-// the sum of its target alone. A vertex whose sum asks for another rank than its share stands for publishes a new share,
-// and its targets add the difference.
+// the sum of its target alone. A vertex whose sum asks for another rank than its share stands for publishes a new
+// share, and its targets add the difference.
 //
 // The residual that a vertex may keep is a fixed part of its rank, chosen so that the largest rank is right within the
 // tolerance; a fixed amount would add up at hubs. Sums are integers (shares.hpp) and a function of the shares alone, so
@@ -144,8 +144,12 @@ class IncrementalRanks final : public IncrementalAlgorithm {
         leaving.push_back(sum.value());
       }
     }
-    if (std::ranges::any_of(leaving, [](double sum) { return sum != 0 && (sum < 1e-290 || sum > 1e290); }))
-      refuse_on_all_ranks("the weights of a vertex's edges are too large or too small to divide its rank by their sum");
+    for (std::size_t i = 0; i < vertices.size(); ++i) {
+      if (leaving[i] == 0 || (leaving[i] > 1e-290 && leaving[i] < 1e290)) continue;
+      refuse_on_all_ranks("the weights of the edges from vertex " +
+                          std::to_string(number(graph_.numbers().id(vertices[i]))) +
+                          " are too large or too small to divide its rank by their sum");
+    }
     return leaving;
   }
 

@@ -84,7 +84,7 @@ ResultTable read_result(const std::string& path, const DynamicGraph& graph, cons
     });
   };
   if (!graph.may_have(with_file([&](const core::hdf5::File& file) { return check_origin(file, origin); })))
-    refuse_on_all_ranks(refusal + "it is the result on another graph");
+    refuse_on_all_ranks(refusal + "it is the result on another graph, or on this one with other weights or direction");
   return with_file([&](const core::hdf5::File& file) { return read_share(comm, file, form.column, graph.size()); });
 }
 

@@ -1,6 +1,6 @@
 // Triangles after a batch. An edge that comes or goes makes or breaks one with each common neighbour of its ends; each
-// rank finds those among its own vertices. All ranks change edges in one order, so a triangle with several changed edges
-// counts once.
+// rank finds those among its own vertices. All ranks change edges in one order, so a triangle with several changed
+// edges counts once.
 #include <algorithm>
 
 #include "incremental_algorithm.hpp"

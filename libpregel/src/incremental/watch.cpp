@@ -1,11 +1,12 @@
-// Batches from a directory. The journal is a write-ahead log: a batch is copied there, as NUMBER-NAME, before its result
-// is delivered. So it keeps its number after a failure, and its file may be removed once the result is there. Rank 0
-// looks at both directories.
+// Batches from a directory. The journal is a write-ahead log: a batch is copied there, as NUMBER-CHECKSUM-NAME, before
+// its result is delivered. So it keeps its number after a failure, and its file may be removed once the result is
+// there. Rank 0 looks at both directories.
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <thread>
 #include <utility>
@@ -22,6 +23,8 @@
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
+#include "pregel/error.hpp"
 #include "pregel/incremental/batches.hpp"
 
 namespace pregel {
@@ -60,10 +63,34 @@ bool is_being_written(const std::string& path) {
 /// Renaming sets the time of a file's last change of status.
 std::chrono::system_clock::time_point arrival_of(const std::string& path) {
   struct stat status {};
-  if (stat(path.c_str(), &status) != 0) return std::chrono::system_clock::now();
+  if (stat(path.c_str(), &status) != 0) return {};
   return std::chrono::system_clock::from_time_t(status.st_ctim.tv_sec) +
          std::chrono::microseconds(status.st_ctim.tv_nsec / 1000);
 }
+
+std::string lines_of(const Batch& batch) {
+  std::string text;
+  for (const EdgeChange& change : batch.changes) {
+    text += fmt::format("{} {} {}{}\n", change.inserts ? '+' : '-', number(change.edge.source),
+                        number(change.edge.target), change.weight ? fmt::format(" {}", *change.weight) : "");
+  }
+  return text;
+}
+
+/// The name of a batch's copy in the journal.
+struct JournalEntry {
+  static constexpr std::size_t kHead = 22, kLongestName = 180;
+  static constexpr std::string_view kEnding = ".txt"; // so that no name asks for compression
+
+  static std::string prefix(std::uint64_t number) { return fmt::format("{:012}-", number); }
+  static std::string of(std::uint64_t number, const std::string& lines, const std::string& name) {
+    return fmt::format("{}{:08x}-{}{}", prefix(number), core::checkpoint::checksum_of(std::as_bytes(std::span(lines))),
+                       name, kEnding);
+  }
+  static std::string name_in(const std::string& entry) {
+    return entry.substr(kHead, entry.size() - kHead - kEnding.size());
+  }
+};
 
 class WatchedBatches final : public BatchSource {
  public:
@@ -81,35 +108,28 @@ class WatchedBatches final : public BatchSource {
     std::string name;
     while ((name = name_of(number)).empty())
       if (stop()) return std::nullopt;
-    const bool is_new = number > before_;
-    Batch batch = read_batch(comm_, is_new ? path_of(name) : copy_of(number, name), options_.weighted);
-    batch.name = name;
-    if (is_new) batch.arrival = arrival_of(batch.file);
-    return batch;
+    if (number <= before_) return read_copy(number, name);
+    if (name.size() > JournalEntry::kLongestName)
+      refuse_on_all_ranks(
+          fmt::format("{}: a batch's name has at most {} bytes", path_of(name), JournalEntry::kLongestName));
+    const auto arrival = arrival_of(path_of(name));
+    return Batch{read_batch(comm_, path_of(name), options_.weighted).changes, name, path_of(name), arrival};
   }
 
   void commit(std::uint64_t number, const Batch& batch) override {
     core::agree(comm_, [&] {
       if (comm_.rank() != 0 || number <= before_) return;
-      core::AtomicFile copy(copy_of(number, batch.name));
-      for (const EdgeChange& change : batch.changes) {
-        copy.write(fmt::format("{} {} {}{}\n", change.inserts ? '+' : '-', pregel::number(change.edge.source),
-                               pregel::number(change.edge.target),
-                               change.weight ? fmt::format(" {}", *change.weight) : ""));
-      }
+      const std::string lines = lines_of(batch);
+      core::AtomicFile copy(copy_of(JournalEntry::of(number, lines, batch.name)));
+      copy.write(lines);
       copy.commit();
-      taken_.insert(batch.name);
+      taken_[batch.name] = batch.arrival.value();
     });
   }
 
  private:
-  static constexpr std::string_view kEnding = ".txt"; // so that no name asks for compression
-
-  [[nodiscard]] static std::string prefix_of(std::uint64_t number) { return fmt::format("{:012}-", number); }
   [[nodiscard]] std::string path_of(const std::string& name) const { return options_.directory + "/" + name; }
-  [[nodiscard]] std::string copy_of(std::uint64_t number, const std::string& name) const {
-    return fmt::format("{}/{}{}{}", options_.journal, prefix_of(number), name, kEnding);
-  }
+  [[nodiscard]] std::string copy_of(const std::string& entry) const { return options_.journal + "/" + entry; }
   [[noreturn]] void refuse_gap() const {
     throw core::InputError(fmt::format("the journal {} lacks batch {}", options_.journal, taken_.size() + 1));
   }
@@ -117,12 +137,32 @@ class WatchedBatches final : public BatchSource {
   void read_journal() {
     core::checkpoint::require_usable_directory(options_.journal);
     for (const std::string& entry : finished_names_in(options_.journal)) {
-      if (!entry.ends_with(kEnding)) continue; // a write that was cut short
-      const std::string prefix = prefix_of(journaled_.size() + 1);
-      if (!entry.starts_with(prefix)) refuse_gap();
-      journaled_.push_back(entry.substr(prefix.size(), entry.size() - prefix.size() - kEnding.size()));
-      taken_.insert(journaled_.back());
+      if (!entry.ends_with(JournalEntry::kEnding) || entry.size() < JournalEntry::kHead)
+        continue; // a write that was cut short
+      if (!entry.starts_with(JournalEntry::prefix(journaled_.size() + 1))) refuse_gap();
+      journaled_.push_back(entry);
+      taken_[JournalEntry::name_in(entry)] = arrival_of(copy_of(entry));
     }
+  }
+  /// Collective.
+  [[nodiscard]] Batch read_copy(std::uint64_t number, const std::string& entry) const {
+    Batch batch = read_batch(comm_, copy_of(entry), options_.weighted);
+    batch.name = JournalEntry::name_in(entry);
+    if (entry != JournalEntry::of(number, lines_of(batch), batch.name))
+      refuse_on_all_ranks(batch.file + " is damaged: replace it by the batch that it is a copy of");
+    return batch;
+  }
+
+  void warn_of_reused_names() {
+    if (since_check_ && since_check_->seconds() < 1) return;
+    for (const std::string& name : finished_names_in(options_.directory)) {
+      const auto found = taken_.find(name);
+      const auto changed = arrival_of(path_of(name));
+      if (found != taken_.end() && std::exchange(found->second, changed) < changed)
+        core::log_warning("warning: " + path_of(name) +
+                          " has changed since that name was taken, and is not taken again");
+    }
+    since_check_.emplace();
   }
 
   [[nodiscard]] std::string first_waiting() const {
@@ -131,13 +171,14 @@ class WatchedBatches final : public BatchSource {
     return "";
   }
 
-  /// Empty, after a pause, if no file waits. Collective.
-  [[nodiscard]] std::string name_of(std::uint64_t number) const {
+  /// In the journal, or else in the directory; empty, after a pause, if no file waits. Collective.
+  [[nodiscard]] std::string name_of(std::uint64_t number) {
     const core::Stopwatch watch;
     const auto look = [&]() -> std::string {
       if (comm_.rank() != 0) return "";
       if (number > taken_.size() + 1) refuse_gap();
       if (number <= before_) return journaled_[number - 1];
+      warn_of_reused_names();
       return first_waiting().empty() ? "" : first_waiting(); // a listing may miss a file that came just before
     };
     const std::string name = core::broadcast_string(comm_, core::agree(comm_, look), 0);
@@ -150,8 +191,9 @@ class WatchedBatches final : public BatchSource {
   const core::Communicator& comm_;
   WatchOptions options_;
   std::uint64_t before_ = 0;
-  std::vector<std::string> journaled_; // on rank 0: the names of batches 1 .. before_
-  std::set<std::string> taken_;        // on rank 0
+  std::vector<std::string> journaled_;                                 // on rank 0: the entries of batches 1 .. before_
+  std::map<std::string, std::chrono::system_clock::time_point> taken_; // on rank 0, with their arrivals
+  std::optional<core::Stopwatch> since_check_;
 };
 
 } // namespace

@@ -26,8 +26,11 @@ class RunWatch final : public RunObserver {
   /// A drill in which nothing has failed must not seem passed.
   ~RunWatch() override {
     for (const Fault& fault : faults_.pending()) {
+      const std::string phase = fault.place == FaultPlace::exchange     ? "an exchange in "
+                                : fault.place == FaultPlace::checkpoint ? "a checkpoint of "
+                                                                        : "";
       const std::string when =
-          fault.place == FaultPlace::recovery ? "a recovery" : "superstep " + std::to_string(fault.superstep);
+          fault.place == FaultPlace::recovery ? "a recovery" : phase + "superstep " + std::to_string(fault.superstep);
       core::log_warning("warning: " + core::option_name("inject") + ": the job ended without " + when + " on rank " +
                         std::to_string(fault.rank) + ", so nothing was injected there");
     }

@@ -117,7 +117,9 @@ json summarise_matching(const core::Communicator& comm, const std::vector<Global
 
 json summarise_edges(const core::Communicator& comm, const ResultTable& table) {
   json weights = summarise_column(comm, table.columns.back().values);
-  json summary{{"edges", weights.at("count")}, {"total_weight", weights.value("total", json(0))}};
+  json summary{{"column", table.columns.back().name},
+               {"edges", weights.at("count")},
+               {"total_weight", weights.value("total", json(0))}};
   if (weights.at("count") != 0) summary["weights"] = std::move(weights);
   return summary;
 }

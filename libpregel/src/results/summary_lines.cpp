@@ -110,11 +110,11 @@ void add_groups(std::vector<std::string>& lines, const json& summary, bool walks
 
 void add_edges(std::vector<std::string>& lines, const json& summary) {
   lines.push_back(fmt::format(
-      "  {}, total weight {}", counted(summary.at("edges"), "edge", "edges"),
+      "  {}, total {} {}", counted(summary.at("edges"), "edge", "edges"), summary.value("column", "weight"),
       summary.at("total_weight").is_null() ? "beyond the largest double" : text_of(summary.at("total_weight"))));
   if (!summary.contains("weights")) return;
   add_spread(lines, summary.at("weights"));
-  lines.emplace_back("  distribution of weights");
+  lines.push_back("  distribution by " + summary.value("column", "weight"));
   add_distribution(lines, summary.at("weights").at("distribution"));
 }
 

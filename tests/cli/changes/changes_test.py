@@ -5,6 +5,7 @@ import os
 import re
 import shlex
 import subprocess
+import time
 import unittest
 
 from superstep_cli import BIN, LAUNCHER, REPOSITORY, CliTest, main, read_json, read_results, real_data, run, wait_for_end
@@ -65,6 +66,11 @@ class Batches(ChangeTest):
             self.pregel("wcc", *GRAPH, "--window", 2, "--slide", slide, "--output", f"s{slide}.txt", ranks=2)
             self.assertEqual([self.values(path) for path in sorted(self.work.glob(f"s{slide}-*"))], wanted)
 
+    def test_times_are_exact(self):
+        for times, length, wanted in ((["-.1", 0.2, "3e-1"], 0.1, "10011"), ([17 * 10**17 + t for t in (1, 50, 120)], 50, "201")):
+            self.write("g.txt", "".join(f"1 2 {t}\n" for t in times))
+            self.assertEqual(re.findall(r"now (\d)", self.pregel("wcc", *GRAPH, "--window", length).out), list(wanted))
+
     def test_a_kill_loses_and_doubles_no_batch(self):
         for name, text in ("a", "- 2 3"), ("b", "+ 4 5"), ("c", "- 3 4"), ("d", "+ 1 5"), (".e", "torn"), ("b.tmp", "torn"):
             self.write(f"in/{name}", text)
@@ -78,6 +84,8 @@ class Batches(ChangeTest):
         (self.work / "r-000004.txt").unlink()  # as after a death between the journal and the result
         self.pregel(*job, "--resume")
         self.assertEqual(self.values("r-000004.txt"), "1 1 3 1 1")
+        max(self.work.glob("ck/batches/*")).write_text("")
+        self.assert_refused("is damaged", *job, "--resume")
 
     def test_waits_for_a_writer_and_ends_on_sigterm(self):
         with open(self.work / "in/a", "w", encoding="ascii") as file, \
@@ -93,7 +101,9 @@ class Batches(ChangeTest):
         self.assertEqual(job.returncode, 75)
         self.assertGreater(read_json(self.work / "m.json")["aggregates"]["latency_p99_seconds"], 0)
         self.write("in/b", "- 3 4\n")
-        self.pregel(*WATCH, "--resume", "--batches", 2, ranks=2)
+        time.sleep(0.02)  # the resolution of a file's times
+        os.utime(self.work / "in/a")
+        self.assertIn("in/a has changed", self.pregel(*WATCH, "--resume", "--batches", 2, ranks=2).err)
         self.assertEqual(self.values("r-000002.txt"), "1 1 3 4")
 
     def test_the_commands_of_the_guide(self):

@@ -51,7 +51,7 @@ class DryRun(RefusalTest):
         for name in names:
             self.assertRegex(text, rf"\n  {name} +[\d.e-]+ s  \(")
         self.assertIn(", 1 of 65536 sources)", text)  # bc
-        self.assertEqual(self.dry_run("wcc", "--generate", "er:n=0,edges=0").count("\n"), 12)
+        self.assertEqual(self.dry_run("wcc", "--generate", "er:n=0,edges=0").count("\n"), 11)
 
     def test_what_cannot_run_on_the_small_graph(self):
         """The variant needs a bipartite graph."""

@@ -67,6 +67,10 @@ class PreparedGraphs(RefusalTest):
             self.assertEqual((self.work / "found.csv").read_bytes(), (self.work / "wanted.csv").read_bytes())
         self.expect_refusal(["wcc", "--graph", "saved"], "saved: the vertices have names: give --ids string")
 
+    def test_weights_that_are_not_asked_for(self):
+        self.run_well("pregel", "msf", "--generate", "chain:n=4,weights=int", "--save-graph", "saved", cwd=self.work)
+        self.assertIn("count only with --weighted", self.run_well("pregel", "msf", "--graph", "saved", cwd=self.work).err)
+
 
 if __name__ == "__main__":
     main()

@@ -96,7 +96,7 @@ TEST(ResultSummary, of_reals_whose_sum_no_double_holds) {
   EXPECT_EQ(column_of(std::vector<double>{largest, largest, largest}).at("mean"), largest);
   EXPECT_EQ(column_of(std::vector<double>{-1.5e308, -1e308, -0.5e308}).at("mean"), -1e308);
   EXPECT_EQ(lines_of(std::vector<double>{largest, largest}, ResultKind::edges).at(0),
-            "  2 edges, total weight beyond the largest double");
+            "  2 edges, total value beyond the largest double");
 }
 
 TEST(ResultSummary, of_many_magnitudes_takes_powers_of_ten_in_the_end) {
@@ -124,7 +124,7 @@ TEST(ResultSummary, of_nothing_and_of_nothing_reachable) {
             (Lines{"  value of 0 vertices; 2 unreachable (100.0 %)"}));
   EXPECT_EQ(lines_of(labels({}), ResultKind::groups), (Lines{"  0 groups of 0 vertices"}));
   EXPECT_EQ(lines_of(labels({}), ResultKind::matching), (Lines{"  0 vertices matched in 0 edges, 0 free"}));
-  EXPECT_EQ(lines_of(std::vector<double>{}, ResultKind::edges), (Lines{"  0 edges, total weight 0"}));
+  EXPECT_EQ(lines_of(std::vector<double>{}, ResultKind::edges), (Lines{"  0 edges, total value 0"}));
 }
 
 TEST(ResultSummary, of_one_vertex) {
@@ -158,7 +158,7 @@ TEST(ResultSummary, of_walks_and_of_a_matching) {
 
 TEST(ResultSummary, of_edges) {
   const Lines lines = lines_of(std::vector<double>{1.5, 2.0, 4.0}, ResultKind::edges);
-  EXPECT_EQ(lines.at(0), "  3 edges, total weight 7.5");
+  EXPECT_EQ(lines.at(0), "  3 edges, total value 7.5");
   EXPECT_EQ(lines.at(1), "    minimum 1.5, mean 2.5, maximum 4");
 }
 

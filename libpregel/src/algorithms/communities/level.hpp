@@ -1,5 +1,5 @@
-// One level of Louvain and Leiden: a graph whose nodes are groups of vertices. Arcs are partitioned over the ranks; what
-// is known of a node is known to all. Weights are integers, so that no sum depends on its order.
+// One level of Louvain and Leiden: a graph whose nodes are groups of vertices. Arcs are partitioned over the ranks;
+// what is known of a node is known to all. Weights are integers, so that no sum depends on its order.
 #pragma once
 
 #include <cstdint>

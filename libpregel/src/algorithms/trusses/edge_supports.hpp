@@ -1,9 +1,9 @@
 // A graph from which edges are removed, with the support of each edge that is left: the triangles that it is in.
 //
-// Every rank keeps, for each vertex, the list of its own vertices among that vertex's neighbours. So the triangles of an
-// edge u v are found where their third vertices are: all ranks are told the edge, and each intersects its lists of u
-// and v. No list of neighbours travels. An edge belongs to the rank of its end with fewer neighbours; edges with the same
-// other end, their hub, are treated together, so that the hub's long list is marked once.
+// Every rank keeps, for each vertex, the list of its own vertices among that vertex's neighbours. So the triangles of
+// an edge u v are found where their third vertices are: all ranks are told the edge, and each intersects its lists of u
+// and v. No list of neighbours travels. An edge belongs to the rank of its end with fewer neighbours; edges with the
+// same other end, their hub, are treated together, so that the hub's long list is marked once.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Truss numbers: for each edge the largest k such that it belongs to a subgraph in which every edge is in k-2 triangles
 // (Cohen, "Trusses: cohesive subgraphs for social network analysis", 2008). Found by peeling (Wang, Cheng, "Truss
-// decomposition in massive networks", PVLDB 5, 2012), a wave of edges in each superstep: at level k those in at most k-2
-// triangles are removed, which may weaken others. When none is left to remove, the level rises.
+// decomposition in massive networks", PVLDB 5, 2012), a wave of edges in each superstep: at level k those in at most
+// k-2 triangles are removed, which may weaken others. When none is left to remove, the level rises.
 //
 // Direction, loops and repeated edges do not count. A rank computes on one thread.
 #include <algorithm>
