@@ -29,7 +29,8 @@ install(EXPORT SuperstepTargets NAMESPACE Superstep:: DESTINATION ${superstep_pa
 # All that is installed, without tests and benchmarks: `cmake --build DIRECTORY --target programs` before `cmake --install`.
 add_custom_target(programs)
 list(TRANSFORM SUPERSTEP_INSTALLED_LIBRARIES PREPEND superstep_ OUTPUT_VARIABLE superstep_installed_targets)
-add_dependencies(programs ${superstep_installed_targets})
+add_dependencies(programs ${superstep_installed_targets} superstep_allreduce)
+install(TARGETS superstep_allreduce LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR})
 foreach(program pregel pstrain ringbench graphgen supervise)
   if(TARGET ${program})
     add_dependencies(programs ${program})

@@ -12,3 +12,18 @@ target_link_libraries(superstep_collectives
   PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
 # The table of algorithms stays an object of its own: a program can be linked with another one.
 superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(algorithm|call_signature)[.]cpp")
+
+# The drop-in for MPI programs is a shared library with what it uses of both libraries in it. It takes their archives without
+# their dependencies: an HDF5 that came with it would replace the program's own.
+foreach(library superstep_core superstep_collectives)
+  set_target_properties(${library} PROPERTIES POSITION_INDEPENDENT_CODE ON)
+  target_compile_options(${library} PRIVATE -fno-semantic-interposition -ffunction-sections -fdata-sections)
+endforeach()
+add_library(superstep_allreduce SHARED drop_in/dispatcher.cpp drop_in/entry_points.cpp)
+set_target_properties(superstep_allreduce PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
+add_dependencies(superstep_allreduce superstep_collectives)
+target_include_directories(superstep_allreduce PRIVATE $<TARGET_PROPERTY:superstep_collectives,INTERFACE_INCLUDE_DIRECTORIES>)
+target_link_libraries(superstep_allreduce PRIVATE $<TARGET_FILE:superstep_collectives> $<TARGET_FILE:superstep_core>
+  superstep_options superstep_warnings MPI::MPI_CXX Threads::Threads fmt::fmt spdlog::spdlog ${CMAKE_DL_LIBS})
+target_link_options(superstep_allreduce PRIVATE
+  LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/drop_in/exports.map LINKER:--gc-sections,--no-undefined)

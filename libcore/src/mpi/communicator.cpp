@@ -2,6 +2,7 @@
 #include "core/mpi/communicator.hpp"
 
 #include <climits>
+#include <mutex>
 #include <utility>
 #include <vector>
 
@@ -149,6 +150,8 @@ void free_types_at_finalize() {
 } // namespace
 
 MPI_Datatype bytes_datatype(std::size_t bytes) {
+  static std::mutex mutex; // a program with the drop-in may communicate on several threads
+  const std::scoped_lock lock(mutex);
   for (const CachedType& cached : type_cache())
     if (cached.bytes == bytes) return cached.type;
   if (bytes == 0 || bytes > static_cast<std::size_t>(INT_MAX))

@@ -1,0 +1,173 @@
+#include "dispatcher.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <bit>
+#include <cstdlib>
+#include <mutex>
+#include <random>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/mpi/collectives.hpp"
+#include "core/mpi/fault_tolerance.hpp"
+
+namespace collectives::drop_in {
+namespace {
+
+/// The first of `allowed` if the variable is not set.
+std::string_view word_in(const char* variable, const std::vector<std::string_view>& allowed) {
+  const char* const value = std::getenv(variable);
+  if (value == nullptr || *value == '\0') return allowed.front();
+  if (std::ranges::count(allowed, value) == 0)
+    throw core::InputError(fmt::format("{}={}: it is one of {}", variable, value, fmt::join(allowed, ", ")));
+  return value;
+}
+
+void print_report(const std::map<CallKind, Tally>& tallies) {
+  constexpr std::array kNames{"MPI_Allreduce", "MPI_Reduce_scatter_block", "MPI_Allgather"};
+  std::string text = "superstep: calls of rank 0 that could be taken over:\n";
+  for (const auto& [kind, tally] : tallies) {
+    text += fmt::format("  {:<24} from {:>10} bytes: {} of {} taken", kNames[static_cast<std::size_t>(kind.collective)],
+                        std::uint64_t{1} << (kind.size_class - 1), tally.taken, tally.calls);
+    text += tally.saved_seconds > 0 ? fmt::format(", about {:.2g} s saved\n", tally.saved_seconds) : "\n";
+  }
+  fmt::print(stderr, "{}", text);
+}
+
+} // namespace
+
+const Settings& Settings::get() {
+  static const Settings settings = [] {
+    const std::string_view use = word_in("SUPERSTEP_ALLREDUCE", {"auto", "always", "never"});
+    const bool in_rank_order = word_in("SUPERSTEP_ALLREDUCE_ORDER", {"any", "ranks"}) == "ranks";
+    const bool never = use == "never" || core::survives_failures(); // shared memory would not report a death
+    if (never && (in_rank_order || use == "always"))
+      throw core::InputError(
+          "calls cannot be taken over with SUPERSTEP_ALLREDUCE=never, or where MPI survives failures");
+    return Settings{use == "always" || in_rank_order, never, in_rank_order,
+                    word_in("SUPERSTEP_ALLREDUCE_REPORT", {"0", "1"}) == "1"};
+  }();
+  return settings;
+}
+
+/// Owns the dispatchers of this process. MPI reports by attributes when a communicator is freed, and when it ends.
+class Registry {
+ public:
+  /// Never destroyed: a program may end MPI from its own handler of exit().
+  static Registry& get() {
+    static Registry& registry = *new Registry;
+    return registry;
+  }
+
+  Dispatcher* dispatcher_of(MPI_Comm comm) {
+    if (has_ended_) return nullptr;
+    Dispatcher* dispatcher = nullptr;
+    int found = 0, is_inter = 0, ranks = 0;
+    if (PMPI_Comm_get_attr(comm, key_, &dispatcher, &found) != MPI_SUCCESS || found != 0) return dispatcher;
+    PMPI_Comm_test_inter(comm, &is_inter);
+    PMPI_Comm_size(comm, &ranks);
+    if (is_inter == 0 && ranks > 1) {
+      const std::scoped_lock lock(mutex_);
+      dispatcher = all_.emplace_back(new Dispatcher(comm, static_cast<std::size_t>(ranks))).get();
+    }
+    core::check_mpi(PMPI_Comm_set_attr(comm, key_, dispatcher), "MPI_Comm_set_attr");
+    return dispatcher;
+  }
+
+ private:
+  Registry() {
+    key_ = new_key(
+        [](MPI_Comm, int, void* dispatcher, void*) { return get().release(static_cast<Dispatcher*>(dispatcher)); });
+    const int at_the_end = new_key([](MPI_Comm, int, void*, void*) { return get().end(); });
+    core::check_mpi(PMPI_Comm_set_attr(MPI_COMM_SELF, at_the_end, nullptr), "MPI_Comm_set_attr");
+  }
+  static int new_key(MPI_Comm_delete_attr_function* when_deleted) {
+    int key = 0;
+    core::check_mpi(PMPI_Comm_create_keyval(MPI_COMM_NULL_COPY_FN, when_deleted, &key, nullptr),
+                    "MPI_Comm_create_keyval");
+    return key;
+  }
+
+  /// Collective on its communicator.
+  int release(Dispatcher* dispatcher) {
+    if (dispatcher == nullptr || has_ended_) return MPI_SUCCESS;
+    const InsideCall inside;
+    dispatcher->reducer_.reset();
+    const std::scoped_lock lock(mutex_);
+    for (const auto& [kind, trial] : dispatcher->trials_) {
+      Tally& sum = tallies_[{.collective = kind.collective, .size_class = kind.size_class}];
+      sum = {sum.calls + trial.tally.calls, sum.taken + trial.tally.taken,
+             sum.saved_seconds + trial.tally.saved_seconds};
+    }
+    std::erase_if(all_, [dispatcher](const auto& owned) { return owned.get() == dispatcher; });
+    return MPI_SUCCESS;
+  }
+
+  /// Reducers are freed in the order of their names, so that no two ranks wait for each other in different ones.
+  int end() {
+    std::ranges::sort(all_, {}, [](const auto& dispatcher) { return dispatcher->name_; });
+    while (!all_.empty()) release(all_.back().get());
+    has_ended_ = true;
+    int rank = 0;
+    PMPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    if (rank == 0 && Settings::get().reports) print_report(tallies_);
+    return MPI_SUCCESS;
+  }
+
+  int key_ = MPI_KEYVAL_INVALID;
+  std::atomic<bool> has_ended_ = false;
+  std::mutex mutex_;
+  std::vector<std::unique_ptr<Dispatcher>> all_;
+  std::map<CallKind, Tally> tallies_; // of dispatchers that are gone
+};
+
+Dispatcher* Dispatcher::of(MPI_Comm comm) {
+  return Settings::get().never || comm == MPI_COMM_NULL ? nullptr : Registry::get().dispatcher_of(comm);
+}
+
+Dispatcher::Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
+  constexpr std::uint64_t kBytesACall = 4096, kWorthAReducer = std::uint64_t{64} << 20;
+  const bool always = Settings::get().always;
+  if (!reducer_ && (always || (work_ += bytes + kBytesACall) > kWorthAReducer)) make_reducer();
+  kind.size_class = static_cast<int>(std::bit_width(bytes));
+  Trial& trial = trials_[kind];
+  if (trial.tally.calls++ == 0) trial.is_over = trial.ours_won = always;
+  return trial;
+}
+
+/// On a split of the program's communicator: a duplicate would copy its attributes.
+void Dispatcher::make_reducer() {
+  MPI_Comm handle = MPI_COMM_NULL;
+  core::check_mpi(PMPI_Comm_split(comm_, 0, 0, &handle), "MPI_Comm_split");
+  const core::Communicator own = core::Communicator::adopt(handle);
+  std::random_device device;
+  name_ = core::broadcast_value(own, std::uniform_int_distribution<std::uint64_t>(1)(device), 0);
+  AllReduceOptions options;
+  options.reproducible = Settings::get().in_rank_order;
+  options.timeout_seconds = 0;
+  reducer_ = std::make_unique<AllReducer>(own, options);
+}
+
+/// The time of a call is that of the rank that came last, which is the shortest: the others have waited for the program.
+void Dispatcher::note_turn(Trial& trial, double seconds_a_byte) const {
+  constexpr double kClearlyFaster = 0.9;
+  const std::span<double> all = trial.seconds_a_byte;
+  all[trial.turns % 2 * kTurns + trial.turns / 2] = seconds_a_byte;
+  if (++trial.turns < all.size()) return;
+  core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, all.data(), 2 * kTurns, MPI_DOUBLE, MPI_MIN, comm_), "MPI_Allreduce");
+  const auto median = [](std::span<double> times) {
+    std::ranges::sort(times);
+    return times[times.size() / 2];
+  };
+  const double ours = median(all.first(kTurns)), theirs = median(all.last(kTurns));
+  trial.is_over = true;
+  trial.ours_won = ours < kClearlyFaster * theirs;
+  trial.gain_a_byte = theirs - ours;
+}
+
+} // namespace collectives::drop_in

@@ -1,0 +1,108 @@
+// Who carries out a collective call of the program: libcollectives, or MPI. All ranks must choose alike, so the choice
+// depends only on the calls that a communicator has had, and on times that its ranks have agreed on.
+//
+// MPI gets all calls until the communicator has done enough to pay for a reducer. Then the two take turns at each kind
+// of call for a short trial, and the faster one keeps that kind.
+#pragma once
+
+#include <array>
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+
+#include <mpi.h>
+
+#include "collectives/all_reduce.hpp"
+#include "core/clock.hpp"
+
+namespace collectives::drop_in {
+
+enum class Collective : std::uint8_t { all_reduce, reduce_scatter, all_gather };
+
+/// Calls that share a trial.
+struct CallKind {
+  Collective collective{};
+  ElementType type = ElementType::opaque;
+  Operation operation{};
+  int size_class = 0; ///< bits of the number of bytes
+  friend auto operator<=>(const CallKind&, const CallKind&) = default;
+};
+
+/// For the report.
+struct Tally {
+  std::uint64_t calls = 0, taken = 0;
+  double saved_seconds = 0; ///< by the times of the trial
+};
+
+/// From the environment, which must be the same on all ranks.
+struct Settings {
+  bool always = false, never = false, in_rank_order = false, reports = false;
+  /// InputError for a value that means nothing. Local.
+  [[nodiscard]] static const Settings& get();
+};
+
+/// Of one communicator, to which it is attached. MPI allows one collective call at a time there, so it needs no lock.
+class Dispatcher {
+ public:
+  /// Null where MPI gets all calls: one rank, intercommunicators, ULFM. Local.
+  [[nodiscard]] static Dispatcher* of(MPI_Comm comm);
+
+  /// Calls ours(reducer) or theirs(), which returns MPI's code. `bytes`: of the whole vector, not 0. Collective.
+  template <class Ours, class Theirs>
+  int run(CallKind kind, std::size_t bytes, Ours&& ours, Theirs&& theirs) {
+    Trial& trial = trial_of(kind, bytes);
+    const auto carry_out = [&](bool by_us) -> int {
+      if (!by_us) return theirs();
+      ours(*reducer_);
+      ++trial.tally.taken;
+      trial.tally.saved_seconds += trial.gain_a_byte * static_cast<double>(bytes);
+      return MPI_SUCCESS;
+    };
+    if (!reducer_ || trial.is_over) return carry_out(reducer_ && trial.ours_won);
+    const core::Stopwatch watch;
+    const int code = carry_out(trial.turns % 2 == 0);
+    note_turn(trial, watch.seconds() / static_cast<double>(bytes));
+    return code;
+  }
+  [[nodiscard]] std::size_t ranks() const noexcept { return ranks_; }
+
+ private:
+  friend class Registry;
+  static constexpr std::size_t kTurns = 7; // of each side
+  struct Trial {
+    std::array<double, 2 * kTurns> seconds_a_byte{}; // ours, then MPI's
+    std::size_t turns = 0;
+    bool is_over = false, ours_won = false;
+    double gain_a_byte = 0;
+    Tally tally;
+  };
+
+  Dispatcher(MPI_Comm comm, std::size_t ranks) : comm_(comm), ranks_(ranks) {}
+  Trial& trial_of(CallKind kind, std::size_t bytes);
+  void note_turn(Trial& trial, double seconds_a_byte) const;
+  void make_reducer();
+
+  MPI_Comm comm_;
+  std::size_t ranks_;
+  std::uint64_t work_ = 0; // in bytes, until there is a reducer
+  std::uint64_t name_ = 0; // of the reducer; equal on its ranks
+  std::unique_ptr<AllReducer> reducer_;
+  std::map<CallKind, Trial> trials_;
+};
+
+/// While one lives, this thread's calls are those of libcollectives itself, and go to MPI.
+class InsideCall {
+ public:
+  InsideCall() noexcept { ++depth_; }
+  ~InsideCall() { --depth_; }
+  InsideCall(const InsideCall&) = delete;
+  InsideCall& operator=(const InsideCall&) = delete;
+  [[nodiscard]] static bool now() noexcept { return depth_ != 0; }
+
+ private:
+  static inline thread_local int depth_ = 0;
+};
+
+} // namespace collectives::drop_in
