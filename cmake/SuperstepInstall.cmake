@@ -29,8 +29,11 @@ install(EXPORT SuperstepTargets NAMESPACE Superstep:: DESTINATION ${superstep_pa
 # All that is installed, without tests and benchmarks: `cmake --build DIRECTORY --target programs` before `cmake --install`.
 add_custom_target(programs)
 list(TRANSFORM SUPERSTEP_INSTALLED_LIBRARIES PREPEND superstep_ OUTPUT_VARIABLE superstep_installed_targets)
-add_dependencies(programs ${superstep_installed_targets} superstep_allreduce)
-install(TARGETS superstep_allreduce LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR})
+add_dependencies(programs ${superstep_installed_targets})
+if(TARGET superstep_allreduce)
+  add_dependencies(programs superstep_allreduce)
+  install(TARGETS superstep_allreduce LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR})
+endif()
 foreach(program pregel pstrain ringbench graphgen supervise)
   if(TARGET ${program})
     add_dependencies(programs ${program})

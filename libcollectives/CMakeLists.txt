@@ -15,6 +15,9 @@ superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(algorithm|call
 
 # The drop-in for MPI programs is a shared library with what it uses of both libraries in it. It takes their archives without
 # their dependencies: an HDF5 that came with it would replace the program's own.
+if(CMAKE_BUILD_TYPE MATCHES "Asan|Tsan|Coverage") # their run-time libraries cannot be preloaded with it
+  return()
+endif()
 foreach(library superstep_core superstep_collectives)
   set_target_properties(${library} PROPERTIES POSITION_INDEPENDENT_CODE ON)
   target_compile_options(${library} PRIVATE -fno-semantic-interposition -ffunction-sections -fdata-sections)

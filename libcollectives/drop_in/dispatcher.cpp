@@ -19,6 +19,8 @@
 namespace collectives::drop_in {
 namespace {
 
+std::atomic<int> live_reducers = 0;
+
 /// The first of `allowed` if the variable is not set.
 std::string_view word_in(const char* variable, const std::vector<std::string_view>& allowed) {
   const char* const value = std::getenv(variable);
@@ -64,8 +66,18 @@ class Registry {
     return registry;
   }
 
+  /// The first attribute of MPI_COMM_SELF is the last that MPI_Finalize deletes.
+  void start() {
+    key_ = new_key(
+        [](MPI_Comm, int, void* dispatcher, void*) { return get().release(static_cast<Dispatcher*>(dispatcher)); });
+    const int at_the_end = new_key([](MPI_Comm, int, void*, void*) { return get().end(); });
+    core::check_mpi(PMPI_Comm_set_attr(MPI_COMM_SELF, at_the_end, nullptr), "MPI_Comm_set_attr");
+    reports_ = Settings::get().reports;
+    is_running_ = true;
+  }
+
   Dispatcher* dispatcher_of(MPI_Comm comm) {
-    if (has_ended_) return nullptr;
+    if (!is_running_) return nullptr;
     Dispatcher* dispatcher = nullptr;
     int found = 0, is_inter = 0, ranks = 0;
     if (PMPI_Comm_get_attr(comm, key_, &dispatcher, &found) != MPI_SUCCESS || found != 0) return dispatcher;
@@ -80,12 +92,6 @@ class Registry {
   }
 
  private:
-  Registry() {
-    key_ = new_key(
-        [](MPI_Comm, int, void* dispatcher, void*) { return get().release(static_cast<Dispatcher*>(dispatcher)); });
-    const int at_the_end = new_key([](MPI_Comm, int, void*, void*) { return get().end(); });
-    core::check_mpi(PMPI_Comm_set_attr(MPI_COMM_SELF, at_the_end, nullptr), "MPI_Comm_set_attr");
-  }
   static int new_key(MPI_Comm_delete_attr_function* when_deleted) {
     int key = 0;
     core::check_mpi(PMPI_Comm_create_keyval(MPI_COMM_NULL_COPY_FN, when_deleted, &key, nullptr),
@@ -95,9 +101,9 @@ class Registry {
 
   /// Collective on its communicator.
   int release(Dispatcher* dispatcher) {
-    if (dispatcher == nullptr || has_ended_) return MPI_SUCCESS;
+    if (dispatcher == nullptr || !is_running_) return MPI_SUCCESS;
     const InsideCall inside;
-    dispatcher->reducer_.reset();
+    if (std::exchange(dispatcher->reducer_, nullptr)) --live_reducers;
     const std::scoped_lock lock(mutex_);
     for (const auto& [kind, trial] : dispatcher->trials_) {
       Tally& sum = tallies_[{.collective = kind.collective, .size_class = kind.size_class}];
@@ -112,19 +118,24 @@ class Registry {
   int end() {
     std::ranges::sort(all_, {}, [](const auto& dispatcher) { return dispatcher->name_; });
     while (!all_.empty()) release(all_.back().get());
-    has_ended_ = true;
+    is_running_ = false;
     int rank = 0;
     PMPI_Comm_rank(MPI_COMM_WORLD, &rank);
-    if (rank == 0 && Settings::get().reports) print_report(tallies_);
+    if (rank == 0 && reports_) print_report(tallies_);
     return MPI_SUCCESS;
   }
 
   int key_ = MPI_KEYVAL_INVALID;
-  std::atomic<bool> has_ended_ = false;
+  std::atomic<bool> is_running_ = false;
+  bool reports_ = false;
   std::mutex mutex_;
   std::vector<std::unique_ptr<Dispatcher>> all_;
   std::map<CallKind, Tally> tallies_; // of dispatchers that are gone
 };
+
+void Dispatcher::start() {
+  Registry::get().start();
+}
 
 Dispatcher* Dispatcher::of(MPI_Comm comm) {
   return Settings::get().never || comm == MPI_COMM_NULL ? nullptr : Registry::get().dispatcher_of(comm);
@@ -142,6 +153,12 @@ Dispatcher::Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
 
 /// On a split of the program's communicator: a duplicate would copy its attributes.
 void Dispatcher::make_reducer() {
+  constexpr int kMostReducers = 16; // each has shared memory, and up to four communicators
+  int most = live_reducers;
+  core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, &most, 1, MPI_INT, MPI_MAX, comm_), "MPI_Allreduce");
+  work_ = 0;
+  if (most >= kMostReducers && !Settings::get().always) return;
+  ++live_reducers;
   MPI_Comm handle = MPI_COMM_NULL;
   core::check_mpi(PMPI_Comm_split(comm_, 0, 0, &handle), "MPI_Comm_split");
   const core::Communicator own = core::Communicator::adopt(handle);
@@ -150,10 +167,12 @@ void Dispatcher::make_reducer() {
   AllReduceOptions options;
   options.reproducible = Settings::get().in_rank_order;
   options.timeout_seconds = 0;
+  options.announce_waits = false; // a message that is never received could reach a later communicator
   reducer_ = std::make_unique<AllReducer>(own, options);
 }
 
-/// The time of a call is that of the rank that came last, which is the shortest: the others have waited for the program.
+/// The time of a call is that of the rank that came last, which is the shortest: the others have waited for the
+/// program.
 void Dispatcher::note_turn(Trial& trial, double seconds_a_byte) const {
   constexpr double kClearlyFaster = 0.9;
   const std::span<double> all = trial.seconds_a_byte;

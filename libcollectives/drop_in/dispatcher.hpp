@@ -46,6 +46,8 @@ struct Settings {
 /// Of one communicator, to which it is attached. MPI allows one collective call at a time there, so it needs no lock.
 class Dispatcher {
  public:
+  /// After MPI_Init; until then, and from MPI_Finalize on, MPI gets all calls. Local.
+  static void start();
   /// Null where MPI gets all calls: one rank, intercommunicators, ULFM. Local.
   [[nodiscard]] static Dispatcher* of(MPI_Comm comm);
 

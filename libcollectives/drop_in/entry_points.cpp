@@ -21,7 +21,23 @@ Function* next_definition(const char* name) {
   return reinterpret_cast<Function*>(dlsym(RTLD_NEXT, name));
 }
 
-/// Returns dispatch(dispatcher), or theirs() if there is none. An exception goes to the communicator's error handler.
+/// Hands an error to the communicator's handler, and returns MPI's code for it.
+int report_error(MPI_Comm comm, const std::exception& error) {
+  fmt::print(stderr, "superstep: error: {}\n", error.what());
+  PMPI_Comm_call_errhandler(comm, MPI_ERR_OTHER);
+  return MPI_ERR_OTHER;
+}
+
+int start_after(int code_of_init) {
+  try {
+    if (code_of_init == MPI_SUCCESS) Dispatcher::start();
+    return code_of_init;
+  } catch (const std::exception& error) {
+    return report_error(MPI_COMM_WORLD, error);
+  }
+}
+
+/// Returns dispatch(dispatcher), or theirs() if there is none.
 template <class Theirs, class Dispatch>
 int intercept(MPI_Comm comm, Theirs&& theirs, Dispatch&& dispatch) {
   if (InsideCall::now()) return theirs();
@@ -29,10 +45,8 @@ int intercept(MPI_Comm comm, Theirs&& theirs, Dispatch&& dispatch) {
   try {
     Dispatcher* const dispatcher = Dispatcher::of(comm);
     return dispatcher != nullptr ? dispatch(*dispatcher) : theirs();
-  } catch (const core::Error& error) {
-    fmt::print(stderr, "superstep: error: {}\n", error.what());
-    PMPI_Comm_call_errhandler(comm, MPI_ERR_OTHER);
-    return MPI_ERR_OTHER;
+  } catch (const std::exception& error) {
+    return report_error(comm, error);
   }
 }
 
@@ -127,6 +141,14 @@ using namespace collectives::drop_in;
 
 extern "C" {
 
+int PMPI_Init(int* argc, char*** argv) {
+  return start_after(next_definition<decltype(PMPI_Init)>("PMPI_Init")(argc, argv));
+}
+
+int PMPI_Init_thread(int* argc, char*** argv, int required, int* provided) {
+  return start_after(next_definition<decltype(PMPI_Init_thread)>("PMPI_Init_thread")(argc, argv, required, provided));
+}
+
 int PMPI_Allreduce(const void* input, void* output, int count, MPI_Datatype type, MPI_Op op, MPI_Comm comm) {
   static const auto of_mpi = next_definition<decltype(PMPI_Allreduce)>("PMPI_Allreduce");
   return reduce(Collective::all_reduce, {input, output, count, type, op, comm}, of_mpi);
@@ -143,6 +165,8 @@ int PMPI_Allgather(const void* input, int input_count, MPI_Datatype input_type, 
   return gather({input, input_count, input_type, output, count, type, comm}, of_mpi);
 }
 
+[[gnu::alias("PMPI_Init")]] decltype(PMPI_Init) MPI_Init;
+[[gnu::alias("PMPI_Init_thread")]] decltype(PMPI_Init_thread) MPI_Init_thread;
 [[gnu::alias("PMPI_Allreduce")]] decltype(PMPI_Allreduce) MPI_Allreduce;
 [[gnu::alias("PMPI_Reduce_scatter_block")]] decltype(PMPI_Reduce_scatter_block) MPI_Reduce_scatter_block;
 [[gnu::alias("PMPI_Allgather")]] decltype(PMPI_Allgather) MPI_Allgather;

@@ -28,10 +28,11 @@ void for_each_message(std::size_t bytes, F&& piece) {
 
 } // namespace
 
-std::uint64_t marks_in_tags(MPI_Comm comm) {
+std::uint64_t marks_in_tags() {
   void* value = nullptr;
   int found = 0;
-  core::check_mpi(MPI_Comm_get_attr(comm, MPI_TAG_UB, static_cast<void*>(&value), &found), "MPI_Comm_get_attr");
+  core::check_mpi(MPI_Comm_get_attr(MPI_COMM_WORLD, MPI_TAG_UB, static_cast<void*>(&value), &found),
+                  "MPI_Comm_get_attr");
   const std::uint64_t room =
       found == 0 ? 0 : (static_cast<std::uint64_t>(*static_cast<const int*>(value)) + 1) >> kMarkAt;
   for (const std::uint64_t prime : {65521U, 8191U, 1021U, 251U}) {

@@ -36,7 +36,7 @@ static_assert(kCallsInTags * kStreams <= kAnnouncementTag);
 /// The bits above are Call::mark.
 inline constexpr int kMarkAt = 15;
 /// The largest prime number of marks that the MPI's tags have room for; 0 where that is too few to rely on. Local.
-[[nodiscard]] std::uint64_t marks_in_tags(MPI_Comm comm);
+[[nodiscard]] std::uint64_t marks_in_tags();
 
 /// Sends and receives under way. All functions are local.
 ///

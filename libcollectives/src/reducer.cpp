@@ -109,7 +109,7 @@ Reducer::Reducer(const core::Communicator& comm, AllReduceOptions options)
     : comm_(comm.duplicate()),
       options_(agreed(comm_, std::move(options))),
       nodes_(comm_, options_),
-      marks_(marks_in_tags(comm_.native())),
+      marks_(marks_in_tags()),
       record_(comm_) {
   timeout_seconds = options_.timeout_seconds;
   threads_on_node = nodes_.ranks_here();
@@ -245,7 +245,7 @@ void Reducer::move_on(Call& waiting) {
 }
 
 void Reducer::announce(const Call& waiting) {
-  record_.announce(waiting);
+  if (options_.announce_waits) record_.announce(waiting);
 }
 
 void Reducer::give_up(const Call& waiting, std::vector<int> missing) {

@@ -54,6 +54,7 @@ struct AllReduceOptions {
   int simulated_node_size = 0;               ///< take this many consecutive ranks as a node (for tests); 0: ask MPI
   bool use_shared_memory = true;             ///< false: as if each rank had a node of its own
   std::shared_ptr<const TuningTable> tuning; ///< null: the built-in rules
+  bool announce_waits = true;                ///< false: no message says what a waiting rank has called
 };
 
 /// One or more ranks did not take part in a call within the time-out.

@@ -8,7 +8,7 @@ namespace collectives::detail {
 /// The row that `NAME_algorithm()` of the algorithm's own file returns.
 #define ALGORITHM(name) [] { extern AlgorithmRow name##_algorithm(); return name##_algorithm(); }()
 const std::vector<AlgorithmRow>& algorithm_table() {
-  static const std::vector<AlgorithmRow> all{
+  static const auto& all = *new std::vector<AlgorithmRow>{ // never destroyed: handlers of exit() may reduce
       ALGORITHM(automatic), // stays the first: Algorithm::number()
       ALGORITHM(naive_ring),
       ALGORITHM(reduce_broadcast),

@@ -128,7 +128,7 @@ struct CachedType {
 
 // A program uses a handful of element sizes: a linear search beats a map.
 std::vector<CachedType>& type_cache() {
-  static std::vector<CachedType> cache;
+  static auto& cache = *new std::vector<CachedType>; // never destroyed: a handler of exit() may end MPI
   return cache;
 }
 

@@ -1,4 +1,4 @@
-if(CMAKE_BUILD_TYPE MATCHES "Asan|Tsan") # a sanitizer must be the first library of a process
+if(NOT TARGET superstep_allreduce)
   return()
 endif()
 add_executable(plain_mpi_program plain_mpi_program.c)

@@ -104,9 +104,15 @@ static void check_order(int rank) {
   for (int i = 0; i < 100000; ++i) require(x[i] == 0x1p53, "the order of ranks", 100000);
 }
 
+static void finish(void) {
+  check_reductions(MPI_COMM_WORLD, MPI_INT, MPI_SUM, 50);
+  MPI_Finalize();
+}
+
 int main(int argc, char** argv) {
   int rank, ranks, threading;
   MPI_Init_thread(&argc, &argv, MPI_THREAD_MULTIPLE, &threading);
+  atexit(finish);
   MPI_Comm_rank(MPI_COMM_WORLD, &rank);
   MPI_Comm_size(MPI_COMM_WORLD, &ranks);
   for (int count = atoi(argv[1]); count > 0; count /= 5) check_reductions(MPI_COMM_WORLD, MPI_DOUBLE, MPI_SUM, count);
@@ -117,5 +123,5 @@ int main(int argc, char** argv) {
   check_communicators(rank, ranks);
   if (threading == MPI_THREAD_MULTIPLE) check_threads();
   if (getenv("SUPERSTEP_ALLREDUCE_ORDER") != NULL) check_order(rank);
-  return MPI_Finalize();
+  return 0;
 }
