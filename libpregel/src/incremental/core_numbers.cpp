@@ -21,7 +21,10 @@ class IncrementalCores final : public IncrementalAlgorithm {
   using IncrementalAlgorithm::IncrementalAlgorithm;
 
   void begin(Words result) override {
+    if (std::ranges::any_of(result, [&](std::uint64_t core) { return core >= result.size(); }))
+      refuse_on_all_ranks("the values to go on from are no core numbers");
     cores_.assign(result.begin(), result.end());
+    for (std::uint32_t v = graph_.size(); v-- > 0;) note_core(v);
     grow();
     for (const std::uint32_t v : graph_.owned()) recount(v);
     update({}); // finds an order
@@ -63,6 +66,14 @@ class IncrementalCores final : public IncrementalAlgorithm {
     neighbours_.resize(graph_.size());
     for (Worklist* list : {&may_fall_, &may_rise_, &candidates_}) list->resize(graph_.size());
   }
+  void note_core(std::uint32_t v) {
+    if (last_with_.size() <= cores_[v]) last_with_.resize(cores_[v] + std::size_t{1});
+    for (std::uint32_t k = cores_[v]; k > 0 && last_with_[k] < v; --k) last_with_[k] = v;
+  }
+  /// The beginning of a list, with all its vertices of at least this number: they come early, as they have many edges.
+  [[nodiscard]] std::span<const std::uint32_t> head_of(std::span<const std::uint32_t> list, std::uint32_t core) const {
+    return {list.begin(), core == 0 ? list.end() : std::ranges::upper_bound(list, last_with_[core])};
+  }
   [[nodiscard]] Place place_of(std::uint32_t v) const { return {cores_[v], positions_[v]}; }
   [[nodiscard]] bool has_too_few(std::uint32_t v) const { return neighbours_[v].at_least < cores_[v]; }
   [[nodiscard]] bool has_too_many(std::uint32_t v) const { return neighbours_[v].not_before > cores_[v]; }
@@ -78,7 +89,7 @@ class IncrementalCores final : public IncrementalAlgorithm {
   }
   void recount(std::uint32_t v) {
     std::uint32_t above = 0, equal = 0, before = 0;
-    for (const std::uint32_t core = cores_[v]; const std::uint32_t u : graph_.in()[v]) {
+    for (const std::uint32_t core = cores_[v]; const std::uint32_t u : head_of(graph_.in()[v], core)) {
       above += cores_[u] > core;
       if (cores_[u] != core) continue;
       ++equal;
@@ -93,8 +104,9 @@ class IncrementalCores final : public IncrementalAlgorithm {
     const std::vector<NewCore> all = graph_.share(mine);
     for (const auto& [u, core] : all) {
       const Place old{std::exchange(cores_[u], core), std::exchange(positions_[u], position)};
+      note_core(u);
       const std::uint32_t low = std::min(old.first, core), range = std::max(old.first, core) - low;
-      for (const std::uint32_t v : graph_.out()[u]) {
+      for (const std::uint32_t v : head_of(graph_.out()[u], low)) {
         if (cores_[v] - low > range) continue;
         count_neighbour(v, old, ~0U);
         count_neighbour(v, place_of(u), 1);
@@ -116,7 +128,7 @@ class IncrementalCores final : public IncrementalAlgorithm {
     std::uint32_t k = neighbours_[v].at_least;
     if (k + 1 == cores_[v]) return k;
     std::vector<std::uint32_t> between;
-    for (const std::uint32_t u : graph_.in()[v])
+    for (const std::uint32_t u : head_of(graph_.in()[v], k))
       if (cores_[u] > k && cores_[u] < cores_[v]) between.push_back(cores_[u]);
     std::ranges::sort(between, std::greater());
     for (const std::uint32_t core : between) k += core > k;
@@ -149,7 +161,7 @@ class IncrementalCores final : public IncrementalAlgorithm {
     while (!(reached = graph_.share(reached)).empty()) {
       for (const std::uint32_t u : std::exchange(reached, {})) {
         Vertices& list = peers[u];
-        for (const std::uint32_t core = cores_[u]; const std::uint32_t v : graph_.out()[u])
+        for (const std::uint32_t core = cores_[u]; const std::uint32_t v : head_of(graph_.out()[u], core))
           if (cores_[v] == core) list.push_back(v);
         for (const std::uint32_t v : list) {
           neighbours_[v].not_before += positions_[u] < positions_[v];
@@ -173,8 +185,9 @@ class IncrementalCores final : public IncrementalAlgorithm {
 
   static constexpr std::int64_t kLast = std::numeric_limits<std::int64_t>::max();
 
-  std::vector<std::uint32_t> cores_;    // of all vertices
-  std::vector<std::int64_t> positions_; // of all vertices; between -clock_ and clock_
+  std::vector<std::uint32_t> cores_;     // of all vertices
+  std::vector<std::int64_t> positions_;  // of all vertices; between -clock_ and clock_
+  std::vector<std::uint32_t> last_with_; // by k: no later vertex has a number of at least k
   std::int64_t clock_ = 0;
   std::vector<Neighbours> neighbours_;
   Worklist may_fall_, may_rise_, candidates_;
