@@ -177,8 +177,9 @@ struct ConvolutionCase {
   ImageShape image;
   std::size_t filters, rows;
 };
-// One channel and several; a single output pixel; more images than fit into one group of patches.
-const ConvolutionCase kConvolutions[] = {{{3, 3, 1}, 1, 1}, {{5, 4, 1}, 3, 2}, {{6, 5, 2}, 4, 3}, {{4, 7, 3}, 2, 2}};
+// One channel and several; a single output pixel; channels for which the way back skips derivatives that are zero.
+const ConvolutionCase kConvolutions[] = {
+    {{3, 3, 1}, 1, 1}, {{5, 4, 1}, 3, 2}, {{6, 5, 2}, 4, 3}, {{4, 7, 3}, 2, 2}, {{4, 5, 16}, 3, 2}};
 
 TEST(Layers, ConvolutionEqualsTheDefinition) {
   std::vector<ConvolutionCase> cases(std::begin(kConvolutions), std::end(kConvolutions));

@@ -109,9 +109,10 @@ TEST(Learning, NetworksOnSyntheticImages) {
   options.test_part = true;
   const auto test = load<float>(options);
   EXPECT_EQ(test.shape.rows, 300u);
-  for (const std::string kind : {"mlp", "cnn"}) {
+  // At a rate of 1e-3 the cnn's accuracy swings between 0.88 and 0.99 with the epoch and with the order of additions.
+  for (const auto& [kind, rate] : {std::pair{"mlp", 1e-3}, {"cnn", 5e-4}}) {
     const auto model = make_model<float>(options_for(kind, data));
-    const auto found = descend(*model, data.shares[0], 10, 20, 1e-3, true);
+    const auto found = descend(*model, data.shares[0], 10, 20, rate, true);
     EXPECT_GT(accuracy(model->evaluate(found, test.shares[0].view()), test), 0.95) << kind;
   }
 }

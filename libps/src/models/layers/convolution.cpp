@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <Eigen/Core>
+
 #include "models/layers/products.hpp"
 
 namespace ps {
@@ -9,6 +11,7 @@ namespace {
 
 constexpr std::size_t kSide = 3;
 constexpr std::size_t kPatchBytes = std::size_t{512} << 10; // half of a second-level cache of 1 MiB
+constexpr std::size_t kPiece = 48;                          // sums that stay in registers: 3 pixels of 16 channels
 
 /// Copies `length` numbers. Runs of one channel are three numbers long: a call to memcpy would cost more than they do.
 template <class T>
@@ -20,6 +23,23 @@ inline void copy_run(const T* from, std::size_t length, T* to) {
   } else {
     std::copy_n(from, length, to);
   }
+}
+
+/// to += fromᵀ, where `from` is rows x columns.
+template <class T>
+void add_transposed(std::size_t rows, std::size_t columns, const T* from, T* to) {
+  for (std::size_t c = 0; c < columns; ++c)
+    for (std::size_t r = 0; r < rows; ++r) to[c * rows + r] += from[r * columns + c];
+}
+
+/// to[i] += the sum of factor · from[offset + i] over the terms, for i < kPiece.
+template <class Terms, class T>
+void add_terms(const Terms& terms, const T* from, T* to) {
+  using Piece = Eigen::Array<T, kPiece, 1>;
+  if (terms.empty()) return;
+  Piece sums = Eigen::Map<const Piece>(to);
+  for (const auto& term : terms) sums += term.factor * Eigen::Map<const Piece>(from + term.offset);
+  Eigen::Map<Piece>{to} = sums;
 }
 
 } // namespace
@@ -64,18 +84,19 @@ void Convolution<T>::gather_image(const T* image, T* patches) const {
 }
 
 template <class T>
-void Convolution<T>::gather_patches(const T* images, std::size_t count) {
+const T* Convolution<T>::padded(const T* image) {
+  if (ringed_.empty()) return image;
   const std::size_t line = input_.columns * input_.channels;
-  for (std::size_t i = 0; i < count; ++i) {
-    const T* image = images + i * input_.size();
-    if (!ringed_.empty()) {
-      for (std::size_t y = 0; y < input_.rows; ++y) {
-        std::copy_n(image + y * line, line, ringed_.data() + ((y + 1) * padded_.columns + 1) * padded_.channels);
-      }
-      image = ringed_.data();
-    }
-    gather_image(image, patches_.data() + i * positions() * patch());
+  for (std::size_t y = 0; y < input_.rows; ++y) {
+    std::copy_n(image + y * line, line, ringed_.data() + ((y + 1) * padded_.columns + 1) * padded_.channels);
   }
+  return ringed_.data();
+}
+
+template <class T>
+void Convolution<T>::gather_patches(const T* images, std::size_t count) {
+  for (std::size_t i = 0; i < count; ++i)
+    gather_image(padded(images + i * input_.size()), patches_.data() + i * positions() * patch());
 }
 
 template <class T>
@@ -95,14 +116,15 @@ void Convolution<T>::scatter_padded(const T* patches, T* image) const {
 }
 
 template <class T>
-void Convolution<T>::scatter_image(const T* patches, T* image) {
+template <class Add>
+void Convolution<T>::set_image_gradient(T* image, Add&& add) {
   if (ringed_.empty()) {
     std::fill_n(image, input_.size(), T{0});
-    scatter_padded(patches, image);
+    add(image);
     return;
   }
   std::fill(ringed_.begin(), ringed_.end(), T{0});
-  scatter_padded(patches, ringed_.data());
+  add(ringed_.data());
   const std::size_t line = input_.columns * input_.channels;
   for (std::size_t y = 0; y < input_.rows; ++y) {
     std::copy_n(ringed_.data() + ((y + 1) * padded_.columns + 1) * padded_.channels, line, image + y * line);
@@ -123,23 +145,81 @@ void Convolution<T>::forward(std::span<const T> parameters, const Batch<T>& inpu
 }
 
 template <class T>
-void Convolution<T>::backward(std::span<const T> parameters, const Batch<T>& input, std::span<const T>,
-                              std::span<const T> output_gradient, std::span<T> parameter_gradient,
-                              std::span<T> input_gradient) {
-  T* const weights = parameter_gradient.data();
+void Convolution<T>::back_by_products(const T* weights, const Batch<T>& input, const T* derivatives, T* gradient,
+                                      T* below) {
   for (std::size_t first = 0; first < input.rows; first += group_) {
     const std::size_t count = std::min(group_, input.rows - first);
     const std::size_t rows = count * positions();
-    const T* const derivatives = output_gradient.data() + first * outputs();
     gather_patches(input.dense.data() + first * inputs(), count);
-    add_transposed_product(patch(), rows, filters_, patches_.data(), derivatives, weights);
-    add_rows(rows, filters_, derivatives, weights + patch() * filters_);
-    if (input_gradient.empty()) continue;
-    set_product_transposed(rows, filters_, patch(), derivatives, parameters.data(), patches_.data());
+    add_transposed_product(patch(), rows, filters_, patches_.data(), derivatives + first * outputs(), gradient);
+    if (below == nullptr) continue;
+    set_product_transposed(rows, filters_, patch(), derivatives + first * outputs(), weights, patches_.data());
     for (std::size_t i = 0; i < count; ++i) {
-      scatter_image(patches_.data() + i * positions() * patch(), input_gradient.data() + (first + i) * inputs());
+      set_image_gradient(below + (first + i) * inputs(),
+                         [&](T* image) { scatter_padded(patches_.data() + i * positions() * patch(), image); });
     }
   }
+}
+
+template <class T>
+void Convolution<T>::list_terms(const T* derivatives) {
+  terms_of_pixel_.resize(positions());
+  terms_of_filter_.resize(filters_);
+  for (std::vector<Term>& terms : terms_of_filter_) terms.clear();
+  std::vector<std::uint32_t> filters(filters_);
+  for (std::size_t p = 0; p < positions(); ++p, derivatives += filters_) {
+    std::size_t count = 0;
+    for (std::uint32_t f = 0; f < filters_; ++f) { // without a branch, which would often be mispredicted
+      filters[count] = f;
+      count += derivatives[f] != T{0} ? 1 : 0;
+    }
+    const auto corner = static_cast<std::uint32_t>(corner_of(p));
+    terms_of_pixel_[p].clear();
+    for (const std::uint32_t f : std::span(filters).first(count)) {
+      terms_of_pixel_[p].push_back({static_cast<std::uint32_t>(f * patch()), derivatives[f]});
+      terms_of_filter_[f].push_back({corner, derivatives[f]});
+    }
+  }
+}
+
+template <class T>
+void Convolution<T>::back_by_terms(const T* weights, const Batch<T>& input, const T* derivatives, T* gradient,
+                                   T* below) {
+  const std::size_t run = kSide * padded_.channels, line = padded_.columns * padded_.channels;
+  const auto for_each_piece = [&](auto&& visit) { // with its place in a patch, and in the image from the patch's corner
+    for (std::size_t k = 0; k < patch(); k += kPiece) visit(k, k / run * line + k % run);
+  };
+  gradient_by_filter_.assign(filters_ * patch(), T{0});
+  weights_by_filter_.assign(filters_ * patch(), T{0});
+  add_transposed(patch(), filters_, weights, weights_by_filter_.data());
+  for (std::size_t i = 0; i < input.rows; ++i) {
+    list_terms(derivatives + i * outputs());
+    const T* const image = padded(input.dense.data() + i * inputs());
+    for_each_piece([&](std::size_t in_patch, std::size_t in_image) {
+      for (std::size_t f = 0; f < filters_; ++f)
+        add_terms(terms_of_filter_[f], image + in_image, &gradient_by_filter_[f * patch() + in_patch]);
+    });
+    if (below == nullptr) continue;
+    set_image_gradient(below + i * inputs(), [&](T* sums) {
+      for_each_piece([&](std::size_t in_patch, std::size_t in_image) {
+        for (std::size_t p = 0; p < positions(); ++p)
+          add_terms(terms_of_pixel_[p], &weights_by_filter_[in_patch], sums + corner_of(p) + in_image);
+      });
+    });
+  }
+  add_transposed(filters_, patch(), gradient_by_filter_.data(), gradient);
+}
+
+template <class T>
+void Convolution<T>::backward(std::span<const T> parameters, const Batch<T>& input, std::span<const T>,
+                              std::span<const T> output_gradient, std::span<T> parameter_gradient,
+                              std::span<T> input_gradient) {
+  T* const below = input_gradient.empty() ? nullptr : input_gradient.data();
+  if (kSide * input_.channels % kPiece == 0)
+    back_by_terms(parameters.data(), input, output_gradient.data(), parameter_gradient.data(), below);
+  else
+    back_by_products(parameters.data(), input, output_gradient.data(), parameter_gradient.data(), below);
+  add_rows(input.rows * positions(), filters_, output_gradient.data(), parameter_gradient.data() + patch() * filters_);
 }
 
 template class Convolution<float>;
