@@ -24,9 +24,9 @@ target_link_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-Wl,-z,relr
 # whose only change was elsewhere.
 target_compile_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-falign-functions=64>)
 # For code outside of hot loops, as programs and the live view: the standard library checks positions in its containers too,
-# and -O1 takes half the time to compile (measured on the options of pregel: 13 s instead of 22).
-# Without -ffinite-loops, -O1 keeps the empty loops over the elements of a vector that is freed.
-set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-O1> $<$<CONFIG:Release>:-ffinite-loops>)
+# and -Os takes half the time to compile. So does -O1, but it keeps an empty loop over the elements of a vector that is freed:
+# 0.2 s a rank for a graph of scale 22.
+set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-Os>)
 add_library(superstep_cold_code INTERFACE)
 target_compile_definitions(superstep_cold_code INTERFACE $<$<CONFIG:Release>:_GLIBCXX_ASSERTIONS>)
 target_compile_options(superstep_cold_code INTERFACE ${SUPERSTEP_COLD_FLAGS})

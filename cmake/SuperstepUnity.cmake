@@ -4,7 +4,7 @@
 # everywhere: SUPERSTEP_UNITY.
 #
 # COLD: regular expressions for the paths of sources without hot loops, above all those that use JSON. They are compiled all
-# together, whatever their directory, and with -O1, which takes half the time of -O3.
+# together, whatever their directory, and with -Os, which takes half the time of -O3.
 function(superstep_unity target)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT;COLD")
   if(NOT SUPERSTEP_UNITY)
