@@ -27,6 +27,9 @@ struct WideWeightedArc {
 inline void set_arc(PlainArc& arc, std::uint64_t target, std::uint64_t source, double) {
   arc.key = target << 32 | source;
 }
+inline void set_arc(NarrowWeightedArc& arc, std::uint64_t target, std::uint64_t source, double weight) {
+  arc = {target << 32 | source, static_cast<float>(weight)};
+}
 inline void set_arc(WeightedArc& arc, std::uint64_t target, std::uint64_t source, double weight) {
   arc = {target << 32 | source, weight};
 }

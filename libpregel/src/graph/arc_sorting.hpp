@@ -25,13 +25,14 @@ concept Weighted = requires(const Routed& arc) {
   arc.weight;
 };
 template <class Routed>
-using SortableArc = std::conditional_t<Weighted<Routed>, WeightedArc, PlainArc>;
+using SortableArc =
+    std::conditional_t<Compact<Routed>, Routed, std::conditional_t<Weighted<Routed>, WeightedArc, PlainArc>>;
 
 /// What an arc between these ids adds to the graph's fingerprint.
 template <class Arc>
 [[nodiscard]] std::uint64_t fingerprint_of(std::uint64_t target, std::uint64_t source, const Arc& arc) {
   std::uint64_t weight = 0;
-  if constexpr (Weighted<Arc>) weight = std::bit_cast<std::uint64_t>(arc.weight);
+  if constexpr (Weighted<Arc>) weight = std::bit_cast<std::uint64_t>(double{arc.weight});
   return fingerprint_of_arc(fingerprint_of_vertex(target), source, weight);
 }
 
@@ -79,8 +80,9 @@ inline bool same_way(ArcLabel label, double a, double b) {
 }
 
 /// Brings repeated arcs into ascending order of weight, so that their order is a property of the graph. Local.
-inline void order_repeats(std::span<WeightedArc> arcs, ArcLabel label) {
-  const auto before = [label](const WeightedArc& a, const WeightedArc& b) {
+template <Weighted Arc>
+void order_repeats(std::span<Arc> arcs, ArcLabel label) {
+  const auto before = [label](const Arc& a, const Arc& b) {
     if (!same_way(label, a.weight, b.weight)) return std::signbit(a.weight) || a.weight < b.weight;
     if (label == ArcLabel::signed_weight) return std::abs(a.weight) < std::abs(b.weight);
     return a.weight != b.weight ? a.weight < b.weight : std::signbit(a.weight) && !std::signbit(b.weight); // -0, +0

@@ -47,6 +47,13 @@ InputSummary summarise(const core::Communicator& comm, const GraphInput& input) 
   return summary;
 }
 
+/// Collective.
+bool all_weights_fit_floats(const core::Communicator& comm, const EdgeBlocks& edges) {
+  bool fit = true;
+  edges.for_each([&](Edge, double weight) { fit &= ArcWeights::fits_float(weight); });
+  return core::all_reduce_value(comm, fit ? 1 : 0, core::Reduce::min) == 1;
+}
+
 std::uint64_t count_edges(const BuildOptions& options, bool symmetric, std::uint64_t kept_input_edges,
                           std::uint64_t arcs, std::uint64_t loops) {
   if (options.multi_edges == MultiEdges::keep) return kept_input_edges;
@@ -156,6 +163,8 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
   Partitioner partitioner = make_partitioner({comm, input, options, team});
   const bool compact = summary.largest_id < kCompactIds;
   if (options.needs.weights || label_for(options) != ArcLabel::weight) {
+    if (compact && (!options.needs.weights || all_weights_fit_floats(comm, input.edges)))
+      return build<NarrowWeightedArc>(comm, std::move(input), options, team, std::move(partitioner), summary);
     return compact ? build<WeightedArc>(comm, std::move(input), options, team, std::move(partitioner), summary)
                    : build<WideWeightedArc>(comm, std::move(input), options, team, std::move(partitioner), summary);
   }

@@ -37,7 +37,9 @@ void fill_out_edges(DistributedGraph& graph, const std::vector<OutEdge>& routed,
   if (symmetric) { // what leaves a vertex is what enters it
     rows.offsets = graph.in_arcs.offsets;
     rows.weights = graph.in_arcs.weights;
-    for (const Slot slot : graph.in_arcs.entries) rows.entries.push_back(graph.slot_ids[index(slot)]);
+    rows.entries.resize(graph.in_arcs.entries.size());
+    std::ranges::transform(graph.in_arcs.entries, rows.entries.begin(),
+                           [&](Slot slot) { return graph.slot_ids[index(slot)]; });
     return;
   }
   for (const OutEdge& edge : routed) ++rows.offsets[index(*graph.find(GlobalId{edge.source})) + std::size_t{1}];

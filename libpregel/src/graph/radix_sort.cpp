@@ -41,7 +41,7 @@ class Buckets {
   }
 
  private:
-  static constexpr std::size_t kBlock = 1024 / sizeof(Item); // items
+  static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Item)); // items
 
   /// Collects the items in the buffers. A full one is written back over items that have been read.
   void form_blocks() {
@@ -124,6 +124,8 @@ void sort_in_pieces(core::HugeVector<Item> items, unsigned bits, const std::func
 template std::span<PlainArc> radix_sort(std::span<PlainArc>, PlainArc*, unsigned, unsigned);
 template std::span<WeightedArc> radix_sort(std::span<WeightedArc>, WeightedArc*, unsigned, unsigned);
 template void sort_in_pieces(core::HugeVector<PlainArc>, unsigned, const std::function<void(std::span<PlainArc>)>&);
+template void sort_in_pieces(core::HugeVector<NarrowWeightedArc>, unsigned,
+                             const std::function<void(std::span<NarrowWeightedArc>)>&);
 template void sort_in_pieces(core::HugeVector<WeightedArc>, unsigned,
                              const std::function<void(std::span<WeightedArc>)>&);
 

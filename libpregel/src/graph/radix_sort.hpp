@@ -1,5 +1,5 @@
 // Radix sorts of 64-bit keys: a few sequential passes, several times faster than comparison sorts at the sizes of a
-// loader. `Item` is PlainArc or WeightedArc.
+// loader. `Item` is one of the three arcs below.
 #pragma once
 
 #include <cstddef>
@@ -14,6 +14,11 @@ namespace pregel {
 /// An arc in the loader: (target ordinal, source ordinal) packed into one key, which sorts as the engine wants arcs.
 struct PlainArc {
   std::uint64_t key;
+};
+/// For weights that are exactly floats, such as small integers: 12 bytes to send and sort instead of 16.
+struct [[gnu::packed, gnu::aligned(4)]] NarrowWeightedArc {
+  std::uint64_t key;
+  float weight;
 };
 struct WeightedArc {
   std::uint64_t key;
