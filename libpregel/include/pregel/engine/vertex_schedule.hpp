@@ -62,7 +62,8 @@ class SkippedVertices {
   explicit SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviving = {});
 
   [[nodiscard]] bool contains(std::uint32_t v) const noexcept { return v < end_ && skipped_[v] != 0; }
-  [[nodiscard]] bool has_survived(std::uint32_t v) const noexcept { return !surviving_.empty() && surviving_[v]; }
+  [[nodiscard]] bool has_survivors() const noexcept { return !surviving_.empty(); }
+  [[nodiscard]] bool has_survived(std::uint32_t v) const noexcept { return has_survivors() && surviving_[v]; }
   /// Calls body(begin, end) for the stretches of `range` between them.
   void for_others(VertexRange range, const std::function<void(std::uint32_t, std::uint32_t)>& body) const;
 

@@ -47,7 +47,10 @@ SuperstepCounts WalkLoop::compute() {
 void WalkLoop::start_walks() {
   paths_.assign(graph_.local_count * rules_.steps, kNoVertex);
   if (rules_.steps == 0) return;
-  walkers_.reserve(graph_.local_count);
+  // Pages that stay unused cost nothing, whereas a vector that grows copies itself to new ones.
+  walkers_.reserve(2 * std::size_t{graph_.local_count});
+  movers_.front().leaving.reserve(2 * std::size_t{graph_.local_count});
+  movers_.front().reports.reserve(2 * std::size_t{graph_.local_count});
   for (std::uint32_t v = 0; v < graph_.local_count; ++v) {
     const std::uint64_t id = number(graph_.slot_ids[v]);
     walkers_.push_back({id, id, kNowhere, kNowhere, 0, 0});
@@ -104,7 +107,8 @@ GlobalId WalkLoop::needed_by(const Walker& walker) noexcept {
 /// The candidate is taken with a probability proportional to its weight, else another is drawn.
 void WalkLoop::turn(Mover& mover, Walker walker, GlobalId candidate) {
   const std::uint64_t to = number(candidate);
-  if (walker.from == kNowhere) return step_to(mover, walker, to); // nothing to be near to
+  const bool is_uniform = rules_.back == 1 && rules_.away == 1;
+  if (is_uniform || walker.from == kNowhere) return step_to(mover, walker, to);
   const double level = level_of(walker);
   const bool returns = to == walker.from;
   if (level < (returns ? rules_.back : std::min(1.0, rules_.away))) return step_to(mover, walker, to);
@@ -175,11 +179,18 @@ ExchangeVolume WalkLoop::deliver_reports() {
 
 void WalkLoop::take(std::span<const Report> reports) {
   const auto start_of = [](const Report& report) { return GlobalId{report.start}; };
-  for_each_local(graph_, reports, start_of, [&](const Report& report, std::uint32_t start) {
-    if (report.step == 0 || report.step > rules_.steps) // only a checkpoint that was changed from outside leads here
-      throw GraphError("a walk has not as many steps as were asked for");
-    paths_[start * rules_.steps + report.step - 1] = GlobalId{report.at};
-  });
+  std::array<GlobalId*, kGroup> places;
+  for (std::size_t begin = 0; begin < reports.size(); begin += kGroup) {
+    const std::span<const Report> group = reports.subspan(begin, std::min(kGroup, reports.size() - begin));
+    GlobalId** next = places.data();
+    for_each_local(graph_, group, start_of, [&](const Report& report, std::uint32_t start) {
+      if (report.step == 0 || report.step > rules_.steps) // only a checkpoint that was changed from outside leads here
+        throw GraphError("a walk has not as many steps as were asked for");
+      *next = &paths_[start * rules_.steps + report.step - 1];
+      __builtin_prefetch(*next++, 1);
+    });
+    for (std::size_t i = 0; i < group.size(); ++i) *places[i] = GlobalId{group[i].at};
+  }
 }
 
 /// The random numbers of a trial, a function of seed, start, step and trial: the candidate's first, then the level's.
