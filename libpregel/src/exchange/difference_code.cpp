@@ -38,6 +38,8 @@ void for_each_word(std::span<const std::uint32_t> positions, std::byte* messages
 
 // A code is all lengths, all differences, and a word of padding: words are written and read whole. Differences and
 // packing are separate loops: the first is vectorised, and in the second no read waits for the address of a write.
+// A length up to sizeof(Word) counts the low bytes of the difference in zigzag form; what it has above sizeof(Word)
+// counts the high bytes of the difference itself.
 
 template <class Word>
 std::size_t encode_words(std::span<const std::uint32_t> positions, std::byte* all_last, std::size_t message_bytes,
@@ -45,19 +47,29 @@ std::size_t encode_words(std::span<const std::uint32_t> positions, std::byte* al
   for_each_word<Word>(positions, messages, all_last, message_bytes, [](std::byte* message, std::byte* last) {
     const Word word = word_at<Word>(message), difference = word - word_at<Word>(last);
     put_word(last, word);
-    put_word<Word>(message, (difference << 1) ^ (Word{0} - (difference >> (8 * sizeof(Word) - 1)))); // zigzag
+    put_word(message, difference);
   });
   const std::size_t words = positions.size() * message_bytes / sizeof(Word);
   std::byte* out = code + (words + 1) / 2;
   unsigned lengths = 0;
   core::in_batches(
       0, words, [=](std::size_t i) { return word_at<Word>(messages + i * sizeof(Word)); },
-      [&](std::size_t i, Word zigzag) {
-        const unsigned length = (static_cast<unsigned>(std::bit_width(zigzag)) + 7) / 8;
+      [&](std::size_t i, Word difference) {
+        constexpr unsigned kBytes = sizeof(Word);
+        const Word zigzag = (difference << 1) ^ (Word{0} - (difference >> (8 * kBytes - 1)));
+        unsigned bytes = (static_cast<unsigned>(std::bit_width(zigzag)) + 7) / 8, length = bytes;
+        put_word(out, zigzag);
+        if (difference % 65536 == 0 && difference != 0) { // rare, or the rule: the branch is predicted
+          const unsigned zeros = static_cast<unsigned>(std::countr_zero(difference)) / 8;
+          if (kBytes - zeros < bytes) {
+            bytes = kBytes - zeros;
+            length = kBytes + bytes;
+            put_word<Word>(out, difference >> 8 * zeros);
+          }
+        }
         lengths = i % 2 == 0 ? length : lengths | length << 4;
         code[i / 2] = static_cast<std::byte>(lengths);
-        put_word(out, zigzag);
-        out += length;
+        out += bytes;
       });
   return static_cast<std::size_t>(out - code) + sizeof(Word);
 }
@@ -70,12 +82,18 @@ void decode_words(std::span<const std::uint32_t> positions, std::byte* all_last,
 #pragma GCC unroll 2
   for (std::size_t i = 0; i < words; ++i) {
     const unsigned length = static_cast<unsigned>(code[i / 2]) >> (i % 2 * 4) & 15;
+    if (length > sizeof(Word)) {
+      put_word<Word>(messages + i * sizeof(Word), word_at<Word>(in) << 8 * (2 * sizeof(Word) - length));
+      in += length - sizeof(Word);
+      continue;
+    }
     const Word mask = (Word{1} << 4 * length << 4 * length) - 1; // no shift by a whole word
-    put_word<Word>(messages + i * sizeof(Word), word_at<Word>(in) & mask);
+    const Word zigzag = word_at<Word>(in) & mask;
+    put_word<Word>(messages + i * sizeof(Word), (zigzag >> 1) ^ (Word{0} - (zigzag & 1)));
     in += length;
   }
   for_each_word<Word>(positions, messages, all_last, message_bytes, [](std::byte* message, std::byte* last) {
-    const Word zigzag = word_at<Word>(message), word = word_at<Word>(last) + ((zigzag >> 1) ^ (Word{0} - (zigzag & 1)));
+    const Word word = word_at<Word>(last) + word_at<Word>(message);
     put_word(last, word);
     put_word(message, word);
   });

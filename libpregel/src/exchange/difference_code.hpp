@@ -1,7 +1,8 @@
 // Lossless compression of the messages from one rank to another. Both remember the last message of each boundary
 // vertex that was coded. A new one travels word by word as its difference to that, without leading zero bytes, and half
-// a byte says how many are left: none for a word that has not changed. (Burtscher, Ratanaworabhan, "FPC", IEEE
-// Transactions on Computers 58, 2009, with the last value as the prediction.)
+// a byte says how many are left: none for a word that has not changed. Reals with few digits, such as sums of whole
+// weights, differ in their high bytes, and lose the trailing zero bytes instead. (Burtscher, Ratanaworabhan, "FPC",
+// IEEE Transactions on Computers 58, 2009, with the last value as the prediction.)
 #pragma once
 
 #include <cstddef>

@@ -59,8 +59,9 @@ double seconds_a_byte_of(const core::Communicator& comm, const std::function<voi
 /// Whether the links limit a run, and not the processors. Collective.
 bool are_slower_than_coding(const core::Communicator& comm, double link_seconds_a_byte) {
   // Half of the bytes stay, and there are more passes and barriers than the code alone has: on 4 virtual hosts that
-  // share 2 cores, compression took 1.2 times as long at 1 Gbit/s, and 0.54 times at 200 Mbit/s.
-  constexpr double kMargin = 8;
+  // share 2 cores, compression took 1.2 times as long at 1 Gbit/s, and 0.5 to 0.7 times at 200 Mbit/s. With a margin of
+  // 8 a noisy probe sometimes missed the second case.
+  constexpr double kMargin = 4;
   std::vector<std::uint32_t> positions(kProbeBytes / 8);
   std::iota(positions.begin(), positions.end(), 0U);
   std::vector<std::byte> messages(kProbeBytes), coded(2 * kProbeBytes);
