@@ -11,12 +11,15 @@ target_link_libraries(superstep_pregel
 find_path(SUPERSTEP_SCOTCH_INCLUDE_DIR scotch.h PATH_SUFFIXES scotch)
 find_library(SUPERSTEP_SCOTCH_LIBRARY scotch)
 find_library(SUPERSTEP_SCOTCH_ERROR_LIBRARY scotcherr)
-if(SUPERSTEP_SCOTCH_INCLUDE_DIR AND SUPERSTEP_SCOTCH_LIBRARY AND SUPERSTEP_SCOTCH_ERROR_LIBRARY)
+if(SUPERSTEP_SCOTCH_INCLUDE_DIR)
+  file(STRINGS ${SUPERSTEP_SCOTCH_INCLUDE_DIR}/scotch.h scotch_has_contexts REGEX SCOTCH_contextBindGraph) # from version 7 on
+endif()
+if(scotch_has_contexts AND SUPERSTEP_SCOTCH_LIBRARY AND SUPERSTEP_SCOTCH_ERROR_LIBRARY)
   target_compile_definitions(superstep_pregel PRIVATE SUPERSTEP_WITH_SCOTCH)
   target_include_directories(superstep_pregel SYSTEM PRIVATE ${SUPERSTEP_SCOTCH_INCLUDE_DIR})
   target_link_libraries(superstep_pregel PRIVATE ${SUPERSTEP_SCOTCH_LIBRARY} ${SUPERSTEP_SCOTCH_ERROR_LIBRARY})
 else()
-  message(STATUS "Scotch not found: its partitioner is refused")
+  message(STATUS "Scotch 7 not found: its partitioner is refused")
 endif()
 # The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the two
 # kernels that take longest to compile.

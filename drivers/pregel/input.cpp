@@ -162,7 +162,7 @@ LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o,
     return std::move(*prepared);
   pregel::GraphEdges edges = pregel::read_edges(comm, source, team);
   require_old_ids(o, edges);
-  (saved ? saved->placement_for(placement) : placement).apply_to(edges.build);
+  pregel::placement_for(comm, source, placement).apply_to(edges.build);
   const GraphPlan plan = plan_graphs(users, edges.build, edges.weighted);
   LoadedGraphs loaded{{}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids)};
   for (std::size_t g = 0; g < plan.needs.size(); ++g) {

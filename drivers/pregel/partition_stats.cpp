@@ -29,14 +29,18 @@ std::uint64_t count_cut_arcs(const pregel::DistributedGraph& graph) {
 }
 
 /// The supersteps after which `row` has saved what it took longer to build than `base`; nothing if it saves no more
-/// than noise.
+/// than noise. Supersteps are those of `base`: some algorithms take fewer with a better partition.
 std::optional<std::uint64_t> pays_after(const PartitionStats& row, const PartitionStats& base) {
-  const double saved = base.superstep_seconds - row.superstep_seconds;
-  if (saved <= 0.05 * base.superstep_seconds || base.edges_cut == 0) return std::nullopt;
+  const double saved = (base.run_seconds - row.run_seconds) * ratio_of(1, base.supersteps);
+  if (saved <= 0.05 * base.superstep_seconds() || base.edges_cut == 0) return std::nullopt;
   return static_cast<std::uint64_t>(std::ceil(std::max(0.0, row.build_seconds - base.build_seconds) / saved));
 }
 
 } // namespace
+
+double PartitionStats::superstep_seconds() const {
+  return run_seconds * ratio_of(1, supersteps);
+}
 
 std::vector<pregel::Placement> placements_to_compare(const pregel::Placement& asked) {
   std::vector<pregel::PartitionKind> kinds = pregel::computed_partitions();
@@ -58,7 +62,7 @@ PartitionStats stats_of(const LoadedGraphs& loaded, const Outcome& outcome) {
   const pregel::DistributedGraph& graph = loaded.graphs.front().graph;
   const core::Communicator& comm = *graph.comm;
   std::vector<double> seconds;
-  for (const RunSummary& run : outcome.runs) seconds.push_back(run.seconds * ratio_of(1, run.supersteps));
+  for (const RunSummary& run : outcome.runs) seconds.push_back(run.seconds);
   std::ranges::sort(seconds);
   return {.partition = pregel::partition_name(graph.partitioner.kind()),
           .edges_cut = ratio_of(count_cut_arcs(graph), graph.arc_count),
@@ -67,7 +71,8 @@ PartitionStats stats_of(const LoadedGraphs& loaded, const Outcome& outcome) {
           .arc_balance = balance_of(comm, graph.held_arcs()),
           .message_balance = balance_of(comm, graph.plan.send_offsets.back() + graph.plan.receive_offsets.back()),
           .build_seconds = loaded.graphs.front().seconds - loaded.read_seconds,
-          .superstep_seconds = seconds[seconds.size() / 2]};
+          .run_seconds = seconds[seconds.size() / 2],
+          .supersteps = outcome.runs.front().supersteps};
 }
 
 std::vector<std::string> table_of(const std::vector<PartitionStats>& rows, const std::string& algorithm) {
@@ -78,7 +83,7 @@ std::vector<std::string> table_of(const std::vector<PartitionStats>& rows, const
     const std::optional<std::uint64_t> supersteps = pays_after(row, rows.front());
     lines.push_back(fmt::format("{:<9} {:>6.2f} % {:>9.3f} {:>9.2f} {:>5.2f} {:>9.2f} {:>9.3f} {:>10.3f} {:>12}",
                                 row.partition, 100 * row.edges_cut, row.mirrors_a_vertex, row.vertex_balance,
-                                row.arc_balance, row.message_balance, row.build_seconds, 1e3 * row.superstep_seconds,
+                                row.arc_balance, row.message_balance, row.build_seconds, 1e3 * row.superstep_seconds(),
                                 supersteps            ? std::to_string(*supersteps)
                                 : &row == rows.data() ? "-"
                                                       : "never"));
@@ -98,7 +103,8 @@ void write_partition_stats(const core::Communicator& comm, const std::vector<Par
                           {"arc_balance", row.arc_balance},
                           {"message_balance", row.message_balance},
                           {"build_seconds", row.build_seconds},
-                          {"superstep_seconds", row.superstep_seconds},
+                          {"supersteps", row.supersteps},
+                          {"superstep_seconds", row.superstep_seconds()},
                           {"pays_after_supersteps", supersteps ? nlohmann::json(*supersteps) : nlohmann::json()}});
   }
   core::agree(comm, [&] {

@@ -18,7 +18,10 @@ struct PartitionStats {
   double vertex_balance = 1, arc_balance = 1;
   double message_balance = 1;   ///< of the values that ranks send and receive when all vertices send
   double build_seconds = 0;     ///< partitioning and building, without reading
-  double superstep_seconds = 0; ///< the mean of a run; the median of several
+  double run_seconds = 0;       ///< the median of several runs
+  std::uint64_t supersteps = 0; ///< of a run
+
+  [[nodiscard]] double superstep_seconds() const;
 };
 
 /// `asked` with each method, hash first, and with its file if it has one. Local.

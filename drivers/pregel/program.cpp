@@ -184,7 +184,8 @@ class AlgorithmList {
       say(fmt::format("edges are on disk, in {}: a rank may take {} of memory", directory,
                       core::bytes_text(*resident)));
     }
-    if (std::optional<LoadedGraph> stored = job_.stored_graph(users.front().needs)) { // then there is no --then
+    const pregel::GraphSource source = drivers::graph_source_of(o_, o_.graph, o_.generate);
+    if (std::optional<LoadedGraph> stored = job_.stored_graph(users.front().needs, source)) { // then there is no --then
       loaded_.graphs.push_back(std::move(*stored));
       loaded_.graph_of = {0};
       if (saves_graph && world().rank() == 0 && !std::filesystem::exists(o_.save_graph))

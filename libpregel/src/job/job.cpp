@@ -107,9 +107,17 @@ Placement Job::placement() {
   return {options_.partition, partitioner_, options_.layout, options_.distribution};
 }
 
-std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs) {
+std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs, const GraphSource& source) {
   if (!saves()) return std::nullopt;
-  return checkpoints_.load_graph(needs, placement(), team_);
+  Placement wanted = placement();
+  try {
+    if (options_.checkpoints.resume && !wanted.partitioner) wanted = placement_for(world(), source, wanted);
+  } catch (const core::MpiError&) {
+    throw;
+  } catch (const core::Error& error) { // on all ranks; the stored graph can do without
+    if (world().rank() == 0) core::log_warning(fmt::format("warning: the saved partition is lost: {}", error.what()));
+  }
+  return checkpoints_.load_graph(needs, wanted, team_);
 }
 
 void Job::keep_graph(const LoadedGraph& loaded) {
@@ -118,7 +126,7 @@ void Job::keep_graph(const LoadedGraph& loaded) {
 }
 
 LoadedGraph Job::load_graph(const GraphSource& source, const GraphNeeds& needs) {
-  std::optional<LoadedGraph> loaded = stored_graph(needs);
+  std::optional<LoadedGraph> loaded = stored_graph(needs, source);
   if (!loaded) loaded = pregel::load_graph(world(), source, needs, placement(), team_);
   keep_graph(*loaded);
   return std::move(*loaded);

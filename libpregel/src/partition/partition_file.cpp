@@ -59,18 +59,28 @@ void require_parts(const core::Communicator& comm, const std::string& path) {
   });
 }
 
-/// The vertices of parts without a rank are dealt to all ranks: a job may be started again on fewer. Collective.
+/// A job may be started again on fewer ranks. Each gets equally many whole parts; the rest is cut into a piece for
+/// each rank, of vertices that follow each other in the file. Collective.
 void fit_to_ranks(const core::Communicator& comm, const std::string& path, std::vector<int>& parts) {
   const int last = core::all_reduce_value(comm, parts.empty() ? -1 : std::ranges::max(parts), core::Reduce::max);
   if (last < 0 || last == comm.size() - 1) return;
   if (comm.rank() == 0) {
-    core::log_warning(fmt::format(
-        "warning: {} has parts 0 to {}, and ranks are 0 to {}: {}", path, last, comm.size() - 1,
-        last < comm.size() ? "the other ranks own no vertex" : "the vertices of the other parts are dealt out evenly"));
+    core::log_warning(
+        fmt::format("warning: {} has parts 0 to {}, and ranks are 0 to {}: {}", path, last, comm.size() - 1,
+                    last < comm.size() ? "the other ranks own no vertex" : "the parts are dealt out evenly"));
   }
-  int next = comm.rank();
-  for (int& part : parts)
-    if (part >= comm.size()) part = next = (next + 1) % comm.size();
+  if (last < comm.size()) return;
+  const auto ranks = static_cast<std::size_t>(comm.size());
+  const std::size_t whole_parts = (static_cast<std::size_t>(last) + 1) / ranks; // of a rank
+  std::vector<std::size_t> cut;
+  for (std::size_t v = 0; v < parts.size(); ++v) {
+    if (const std::size_t rank = static_cast<std::size_t>(parts[v]) / whole_parts; rank < ranks)
+      parts[v] = static_cast<int>(rank);
+    else
+      cut.push_back(v);
+  }
+  std::ranges::stable_sort(cut, {}, [&](std::size_t v) { return parts[v]; });
+  for (std::size_t i = 0; i < cut.size(); ++i) parts[cut[i]] = static_cast<int>(i * ranks / cut.size());
 }
 
 } // namespace

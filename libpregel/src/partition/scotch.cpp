@@ -62,7 +62,17 @@ std::vector<int> call_scotch(const ScotchInput& input, int parts) {
                           input.loads.data(), nullptr, input.offsets.back(), input.neighbours.data(), nullptr));
   check(SCOTCH_stratGraphMapBuild(&strategy, SCOTCH_STRATDEFAULT, parts, kLoadTolerance));
   ScotchArray found(input.loads.size());
-  check(SCOTCH_graphPart(&graph, parts, &strategy, found.data()));
+  // One thread and fresh random numbers: else the partition differs from call to call.
+  SCOTCH_randomReset();
+  SCOTCH_Context context;
+  check(SCOTCH_contextInit(&context));
+  const std::unique_ptr<SCOTCH_Context, decltype(&SCOTCH_contextExit)> frees_context(&context, SCOTCH_contextExit);
+  check(SCOTCH_contextThreadSpawn(&context, 1, nullptr));
+  SCOTCH_Graph bound;
+  check(SCOTCH_graphInit(&bound));
+  const std::unique_ptr<SCOTCH_Graph, decltype(&SCOTCH_graphExit)> frees_bound(&bound, SCOTCH_graphExit);
+  check(SCOTCH_contextBindGraph(&context, &graph, &bound));
+  check(SCOTCH_graphPart(&bound, parts, &strategy, found.data()));
   return {found.begin(), found.end()};
 }
 

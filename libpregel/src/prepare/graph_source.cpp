@@ -78,6 +78,12 @@ std::optional<PreparedGraph> find_prepared_graph(const core::Communicator& comm,
   return graph;
 }
 
+Placement placement_for(const core::Communicator& comm, const GraphSource& source, const Placement& asked) {
+  const bool keeps_ids = !source.renumber && source.first_id == 0;
+  if (!keeps_ids || !is_prepared_graph(source.file.graph_file)) return asked;
+  return PreparedGraph(comm, source.file.graph_file).placement_for(asked);
+}
+
 GraphEdges read_edges(const core::Communicator& comm, const GraphSource& source, core::ThreadTeam& team) {
   core::barrier(comm);
   const core::Stopwatch watch;
@@ -111,7 +117,7 @@ LoadedGraph load_graph(const core::Communicator& comm, const GraphSource& source
   GraphEdges edges = read_edges(comm, source, team);
   needs.weights = needs.weights && edges.weighted;
   edges.build.needs = needs;
-  (prepared ? prepared->placement_for(placement) : placement).apply_to(edges.build);
+  placement_for(comm, source, placement).apply_to(edges.build);
   LoadedGraph loaded;
   loaded.names = edges.input.names;
   loaded.description = edges.input.description;

@@ -26,7 +26,12 @@ class Distribution(CliTest):
                   "lcc", "kcore", "gcn", "coloring", "random-walk"]
         job = ["pagerank", *KRON, *itertools.chain(*(["--then", other] for other in others))]
         wanted, _ = self.pregel(*job, ranks=1, output="--joined")
-        for ranks, words in ((2, ["--partition", "ldg", "--threads", 2, *EXCHANGE[:4]]), (3, ["--partition", "fennel", *EXCHANGE])):
+        (self.work / "parts").write_text("".join(f"{v * v % 5}\n" for v in range(1024)))
+        spreads = [(2, ["--partition", "ldg", "--threads", 2, *EXCHANGE[:4]]), (3, ["--partition", "fennel", *EXCHANGE]),
+                   (4, ["--partition", "parts", "--layout", "segments", *EXCHANGE[2:]])]
+        if run("pregel", "wcc", *CHAIN, "--partition", "scotch").code == 0:  # if the build has it
+            spreads.append((3, ["--partition", "scotch", *EXCHANGE[:2], *EXCHANGE[4:]]))
+        for ranks, words in spreads:
             found, metrics = self.pregel(*job, *words, "--hub-threshold", 20, ranks=ranks, output="--joined")
             self.assertTrue(found == wanted, words)
             self.assertGreater(metrics["cut_hubs"], 100)
@@ -44,6 +49,12 @@ class Distribution(CliTest):
         plain, coded = (self.pregel("pagerank", *KRON, "--iterations", 80, *more)[1] for more in ([], EXCHANGE[:2]))
         self.assertLess(coded["bytes_sent"], plain["bytes_sent"] / 2)
 
+    def test_compression_shortens_whole_distances(self):
+        job = ["sssp", "--source", 1, "--generate", "er:n=4000,edges=40000,weights=int"]
+        (wanted, plain), (found, coded) = self.pregel(*job), self.pregel(*job, *EXCHANGE[:2])
+        self.assertTrue(found == wanted)
+        self.assertLess(coded["bytes_sent"], 0.6 * plain["bytes_sent"])
+
     def test_partitioners_find_a_shuffled_grid(self):
         side = 100
         ids = random.Random(1).sample(range(10**12), side * side)
@@ -58,15 +69,30 @@ class Distribution(CliTest):
         for name in {"ldg", "fennel"} | {"scotch"} & set(rows):
             self.assertLess(rows[name]["edges_cut"], rows["hash"]["edges_cut"] / 3, name)
             self.assertLess(rows[name]["arc_balance"], 1.06, name)
+        if "scotch" in rows:
+            self.assertLess(rows["scotch"]["edges_cut"], min(rows["ldg"]["edges_cut"], rows["fennel"]["edges_cut"]) / 2)
 
     def test_a_prepared_graph_keeps_a_given_partition(self):
         (self.work / "g.part.2").write_text("0\n0\n1\n1\n")
         job = ["pagerank", "--iterations", 1, "--undirected"]
         for source in ([*CHAIN, "--partition", "g.part.2", "--save-graph", "saved"], ["--graph", "saved"],
-                       ["--graph", "saved", "--hub-threshold", 9]):  # the last is built anew
+                       ["--graph", "saved", "--hub-threshold", 9], ["--graph", "saved", "--self-loops", "drop"],  # built anew
+                       ["--graph", "saved", "--checkpoint-dir", "ck"], ["--graph", "saved", "--checkpoint-dir", "ck", "--resume"]):
             _, metrics = self.pregel(*job, *source, ranks=2)
             self.assertEqual((metrics["partition"], metrics["values_sent"]), ("file", 2))
         self.assertIn("dealt out evenly", self.run_well("pregel", *job, *CHAIN, "--partition", "g.part.2", cwd=self.work).err)
+
+    def test_more_parts_than_ranks_keep_their_locality(self):
+        (self.work / "strips").write_text("".join(f"{v // 20}\n" for v in range(100)))
+        _, metrics = self.pregel("pagerank", "--iterations", 1, "--generate", "chain:n=100", "--undirected", "--partition", "strips",
+                                 ranks=2)
+        self.assertEqual((metrics["values_sent"], metrics["arc_balance"]), (6, 1))  # 40, 40, 10 and 10 vertices
+
+    def test_a_partition_that_saves_supersteps_pays(self):
+        self.run_well("pregel", "partition-stats", "wcc", "--generate", "chain:n=30000", "--repeat", 3, "--metrics", "m.json",
+                      ranks=2, cwd=self.work)
+        rows = {row["partition"]: row for row in read_json(self.work / "m.json")["partitions"]}
+        self.assertIsNotNone(rows["range"]["pays_after_supersteps"])
 
     def test_confined_recovery_by_relaunch(self):
         job = ["pagerank", *KRON, "--iterations", 12, "--partition", "modulo", "--hub-threshold", 50]

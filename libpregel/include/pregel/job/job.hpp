@@ -76,8 +76,8 @@ class Job {
   // For `attempt`.
   /// The stored graph, or else the one of `source`, which is stored if the job has checkpoints. Collective.
   [[nodiscard]] LoadedGraph load_graph(const GraphSource& source, const GraphNeeds& needs = {});
-  /// The stored graph if there is one. Collective.
-  [[nodiscard]] std::optional<LoadedGraph> stored_graph(const GraphNeeds& needs);
+  /// The stored graph if there is one. If `source` is a prepared graph, it gets the partition of that. Collective.
+  [[nodiscard]] std::optional<LoadedGraph> stored_graph(const GraphNeeds& needs, const GraphSource& source = {});
   /// Where the vertices belong: for a graph that is built by other means. Collective.
   [[nodiscard]] Placement placement();
   /// Remembers where the vertices are, and stores the graph if the job has checkpoints. Collective.

@@ -63,6 +63,10 @@ struct GraphEdges {
 [[nodiscard]] std::optional<PreparedGraph> find_prepared_graph(const core::Communicator& comm,
                                                                const GraphSource& source);
 
+/// `asked`; for a prepared graph whose vertices keep their ids, PreparedGraph::placement_for(). Collective.
+[[nodiscard]] Placement placement_for(const core::Communicator& comm, const GraphSource& source,
+                                      const Placement& asked);
+
 /// The graph of `source`, built, or as it was saved. Weights are kept if the source has them and `needs` say so.
 /// Collective.
 [[nodiscard]] LoadedGraph load_graph(const core::Communicator& comm, const GraphSource& source, GraphNeeds needs,
