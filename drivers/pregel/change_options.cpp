@@ -80,10 +80,13 @@ std::string journal_of(const PregelOptions& o) {
   return o.checkpoint_dir + "/batches";
 }
 
-void check_watched_directory(const PregelOptions& o) {
-  namespace fs = std::filesystem;
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Returns whether there is a journal to go on with.
+bool check_watched_directory(const PregelOptions& o) {
   const std::string& watched = o.changes.watch;
-  if (watched.empty()) return;
   std::error_code error;
   if (!fs::is_directory(watched, error)) throw core::InputError("--watch " + watched + ": no such directory");
   for (const std::string& file :
@@ -94,7 +97,16 @@ void check_watched_directory(const PregelOptions& o) {
   const bool has_journal = fs::exists(journal_of(o), error) && !fs::is_empty(journal_of(o), error);
   if (has_journal && !o.resume)
     throw core::InputError(journal_of(o) + " holds batches of an earlier job: go on with --resume, or remove it");
-  if (const std::string first = numbered_name(o.output, 1); !has_journal && fs::exists(first, error))
+  return has_journal;
+}
+
+} // namespace
+
+void check_stream_files(const PregelOptions& o) {
+  if (!o.changes.streams()) return;
+  const bool goes_on = o.changes.watch.empty() ? o.resume : check_watched_directory(o);
+  std::error_code error;
+  if (const std::string first = numbered_name(o.output, 1); !goes_on && fs::exists(first, error))
     throw core::InputError(first + " is of an earlier job: remove its results, or choose another --output");
 }
 

@@ -29,9 +29,9 @@ struct ChangeOptions {
 void add_change_options(CLI::App& app, ChangeOptions& options);
 /// InputError for options that do not go with them. Local.
 void check_change_options(const PregelOptions& options);
-/// InputError unless the directory to watch exists and gets none of the job's files, or if the journal is another
-/// job's. Local.
-void check_watched_directory(const PregelOptions& options);
+/// InputError unless the directory to watch exists and gets none of the job's files, or if the journal or the numbered
+/// results are another job's. Local.
+void check_stream_files(const PregelOptions& options);
 /// The file of a batch's result: r.txt.gz becomes r-000001.txt.gz. Local.
 [[nodiscard]] std::string numbered_name(std::string path, std::uint64_t number);
 /// Where --watch keeps the batches that it has taken. Local.

@@ -133,6 +133,16 @@ std::uint64_t row_bytes(const std::vector<const AlgorithmChoice*>& choices, std:
   return most * 8 * vertices;
 }
 
+/// What the algorithms take beside their graph for a rank's `edges`.
+std::uint64_t working_bytes(const std::vector<const AlgorithmChoice*>& choices, std::uint64_t edges) {
+  double most = 0;
+  for (const AlgorithmChoice* choice : choices) {
+    if (const auto bytes_an_edge = pregel::find_algorithm(choice->algorithm).bytes_an_edge)
+      most = std::max(most, bytes_an_edge(algorithm_options_of(*choice)));
+  }
+  return static_cast<std::uint64_t>(most * static_cast<double>(edges));
+}
+
 /// What takes memory by edge while it runs, as an algorithm does whose messages are not combined; or nothing.
 std::string needs_memory_by_edge(const PregelOptions& o) {
   for (const AlgorithmChoice* choice : o.choices()) {
@@ -210,6 +220,7 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
                        saves ? std::optional(plan.graph_of.back()) : std::nullopt);
   const std::vector<const AlgorithmChoice*> choices = o.choices();
   f.memory.values += row_bytes(choices, f.size.vertices / static_cast<std::uint64_t>(comm.size()));
+  f.memory.values += working_bytes(choices, f.size.edges / static_cast<std::uint64_t>(comm.size()));
   if (std::ranges::count(choices, "gcn", &AlgorithmChoice::algorithm) != 0)
     f.memory.messages *= 8; // columns of a message
   f.needs_edges = needs_memory_by_edge(o);

@@ -327,7 +327,7 @@ void check_files(const PregelOptions& o) {
     require_shared_target(choice->output, "results");
   }
   if (!o.joined.empty()) require_shared_target(o.joined, "results");
-  check_watched_directory(o);
+  check_stream_files(o);
   require_separate_files(inputs, targets);
 }
 

@@ -107,7 +107,11 @@ Batch read_batch(const core::Communicator& comm, const std::string& path, bool w
   read_change_lines(comm, path, form, [&](ChangeLine line, std::uint64_t position) {
     const bool inserts = line.sign();
     mine.push_back({line.edge(), inserts, std::nullopt, position});
-    if (weighted && (inserts || line.has_more())) mine.back().weight = line.real("weight");
+    if ((weighted && inserts) || line.has_more()) {
+      const double weight = line.real("weight");
+      if (weighted) mine.back().weight = weight;
+    }
+    line.require_end();
   });
   return {gather_changes(comm, mine), path, path};
 }

@@ -26,7 +26,12 @@ Ticks ChangeLine::time() {
 }
 
 bool ChangeLine::has_more() const {
-  return !ends_field(*next_);
+  return !ends_field(*next_) && *next_ != '#' && *next_ != '%';
+}
+
+void ChangeLine::require_end() {
+  if (has_more())
+    throw core::InputError(fmt::format("{} is a column too many: a line is {}", in_quotes(field()), form_));
 }
 
 std::string_view ChangeLine::field() {

@@ -29,7 +29,9 @@ class ChangeLine {
   /// `what` names the column.
   [[nodiscard]] double real(std::string_view what);
   [[nodiscard]] Ticks time();
+  /// A comment is no field.
   [[nodiscard]] bool has_more() const;
+  void require_end();
 
  private:
   [[nodiscard]] std::string_view field();

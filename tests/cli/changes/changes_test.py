@@ -8,7 +8,7 @@ import subprocess
 import time
 import unittest
 
-from superstep_cli import BIN, LAUNCHER, REPOSITORY, CliTest, main, read_json, read_results, real_data, run, wait_for_end
+from superstep_cli import BIN, FILES, LAUNCHER, REPOSITORY, CliTest, main, read_json, read_results, real_data, run, wait_for_end
 
 GRAPH = ["--graph", "g.txt"]
 WATCH = ["wcc", *GRAPH, "--watch", "in", "--checkpoint-dir", "ck", "--output", "r.txt", "--metrics", "m.json"]
@@ -37,7 +37,7 @@ class ChangeTest(CliTest):
 class Batches(ChangeTest):
 
     def test_goes_on_from_a_result(self):
-        self.write("d", "# a comment\n- 3 4\r\n+ 1 3 0.5\n+ 0 4 1")
+        self.write("d", "# a comment\n- 3 4 # another\r\n+ 1 3 0.5\n+ 0 4 1")
         for job, wanted in (("wcc", "0 1 1 1 0"), ("kcore", "1 2 2 2 1"), ("triangles", "0 1 1 1 0"),
                             ("sssp --source 1 --weighted", "infinity 0 5 0.5 infinity")):
             self.pregel(*job.split(), *GRAPH, "--output", "r.h5")
@@ -52,7 +52,7 @@ class Batches(ChangeTest):
     def test_lines_that_do_not_fit(self):
         for line, reason in (("- 3 4", "the graph has no edge 3 4 to"), ("- 1 2 4", "the graph has no edge 1 2 of weight 4"),
                              ("1 2 3", "'1' is neither + nor -"), ("+ 1 2", "a column is missing"), ("+ 1 x 1", "vertex 'x'"),
-                             ("+ 1 2 -1", "sssp needs weights that are not negative")):
+                             ("- 1 2 5 - 2 3", "'-' is a column too many"), ("+ 1 2 -1", "sssp needs weights that are not negative")):
             self.write("d", f"- 3 4\n\n{line}\n")
             self.assert_refused(f"d:3: {reason}", "sssp", "--source", 1, *GRAPH, "--weighted", "--delta", "d", "--output", "r.txt",
                                 ranks=3 if line[0] == "-" else 1)
@@ -65,6 +65,17 @@ class Batches(ChangeTest):
         for slide, wanted in ((1, ["1 2 2 2", "1 2 3 3", "1 2 3 4", "1 1 3 4"]), (4, ["1 2 2 2", "1 1 3 4"])):
             self.pregel("wcc", *GRAPH, "--window", 2, "--slide", slide, "--output", f"s{slide}.txt", ranks=2)
             self.assertEqual([self.values(path) for path in sorted(self.work.glob(f"s{slide}-*"))], wanted)
+        self.assert_refused("s1-000001.txt is of an earlier job", "wcc", *GRAPH, "--window", 9, "--output", "s1.txt")
+
+    def test_memory_of_algorithms_that_change_their_graph_is_foreseen(self):
+        for job in "ktruss", "leiden", "msf --variant contraction":
+            self.assert_refused("needs edges in memory", *job.split(), "--generate", "kron:scale=15", "--memory-limit", "50M")
+
+    def test_modularity_of_the_karate_club(self):
+        self.pregel("louvain", "--graph", FILES / "karate.txt", "--undirected", "--then", "leiden", "--metrics", "m.json", ranks=2)
+        metrics = read_json(self.work / "m.json")
+        for entry in metrics, *metrics["then"]:
+            self.assertGreater(entry["aggregates"]["modularity"], 0.4198 - 0.005)  # the largest that there is
 
     def test_times_are_exact(self):
         for times, length, wanted in ((["-.1", 0.2, "3e-1"], 0.1, "10011"), ([17 * 10**17 + t for t in (1, 50, 120)], 50, "201")):

@@ -47,6 +47,9 @@ struct AlgorithmRun {
   ResultTable result; ///< this rank's rows
 };
 
+/// Algorithm::bytes_an_edge of a vertex program that changes most of its edges.
+inline constexpr double kMutatingBytesAnEdge = 220;
+
 /// An algorithm's entry in the table: its name, the options it reads, and its functions.
 struct Algorithm {
   std::string_view name;                                 ///< as find_algorithm() takes it
@@ -72,6 +75,8 @@ struct Algorithm {
   std::vector<std::string_view> uncombined_variants = {}; ///< of one that combines: those that do not
   /// The time for an arc grows with the number of arcs to this power, on Kronecker graphs.
   double cost_growth = 0;
+  /// Memory that it takes beside its graph for each edge, as measured on Kronecker graphs; null: little. Local.
+  double (*bytes_an_edge)(const AlgorithmOptions&) = nullptr;
   /// What the graph must be built with for these options. Local.
   std::function<GraphNeeds(const AlgorithmOptions&)> needs = {};
   /// Runs on a graph built for needs(). Collective.

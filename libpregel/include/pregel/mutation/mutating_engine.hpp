@@ -155,6 +155,7 @@ template <Mutates P>
   needs.out_edges = true;
   Algorithm entry{
       .name = name, .summary = summary, .options = {"seed", "unknown-target"}, .reads_weights = needs.weights};
+  entry.bytes_an_edge = [](const AlgorithmOptions&) { return kMutatingBytesAnEdge; };
   entry.needs = [needs](const AlgorithmOptions&) { return needs; };
   entry.run = [needs, rules](const DistributedGraph& first, core::ThreadTeam& team, const AlgorithmOptions& options,
                              const RunOptions& run_options) {

@@ -153,11 +153,16 @@ CommunitiesResult leiden(const DistributedGraph& graph, core::ThreadTeam& team, 
 }
 
 Algorithm louvain_algorithm() {
-  return modularity_algorithm("louvain", "communities of high modularity, named by their smallest id", louvain);
+  Algorithm entry =
+      modularity_algorithm("louvain", "communities of high modularity, named by their smallest id", louvain);
+  entry.bytes_an_edge = [](const AlgorithmOptions&) { return 20.0; };
+  return entry;
 }
 
 Algorithm leiden_algorithm() {
-  return modularity_algorithm("leiden", "as louvain, and each community is connected", leiden);
+  Algorithm entry = modularity_algorithm("leiden", "as louvain, and each community is connected", leiden);
+  entry.bytes_an_edge = [](const AlgorithmOptions&) { return 70.0; };
+  return entry;
 }
 
 } // namespace pregel

@@ -51,13 +51,16 @@ MsfResult msf(const DistributedGraph& graph, core::ThreadTeam& team, const MsfOp
 }
 
 Algorithm msf_algorithm() {
-  return entry_of({.name = "msf",
-                   .summary = "minimum spanning forest; a line \"u v weight\" for each of its edges",
-                   .variants = {"standard", "contraction"},
-                   .reads_weights = true,
-                   .result = ResultKind::edges,
-                   .by_part = {"standard", "contraction"}},
-                  msf, [](const AlgorithmOptions& all) { return MsfOptions{all.variant == "contraction"}; });
+  return entry_of(
+      {.name = "msf",
+       .summary = "minimum spanning forest; a line \"u v weight\" for each of its edges",
+       .variants = {"standard", "contraction"},
+       .reads_weights = true,
+       .result = ResultKind::edges,
+       .by_part = {"standard", "contraction"},
+       .bytes_an_edge =
+           [](const AlgorithmOptions& all) { return all.variant == "contraction" ? kMutatingBytesAnEdge : 0; }},
+      msf, [](const AlgorithmOptions& all) { return MsfOptions{all.variant == "contraction"}; });
 }
 
 } // namespace pregel

@@ -149,7 +149,8 @@ Algorithm ktruss_algorithm() {
                    .summary = "a line \"u v k\" an edge: largest k of a subgraph where all edges are in k-2 triangles",
                    .result = ResultKind::edges,
                    .by_part = {"standard"},
-                   .cost_growth = 0.3},
+                   .cost_growth = 0.3,
+                   .bytes_an_edge = [](const AlgorithmOptions&) { return 115.0; }},
                   ktruss, no_options<KtrussOptions>);
 }
 
