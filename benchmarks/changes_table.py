@@ -75,7 +75,7 @@ def batches(options):
     for algorithm in options.only:
         job = f"{algorithm} --generate {spec}" + ",weights=int" * (algorithm == "sssp")
         job += f" --source {edges[0][0]}" * (algorithm in ("sssp", "bfs"))
-        for share in 1e-3, 1e-5:
+        for share in options.shares:
             texts = random_batches(edges, share)
             ours, again = watch(options, job, texts, "updated"), watch(options, f"{job} --recompute", texts, "again")
             if algorithm == "pagerank":
@@ -87,7 +87,7 @@ def batches(options):
 
 def largest_truss_by_igraph(graph):
     """By its C library: the Python module of 0.10 lacks the function."""
-    library = ctypes.CDLL(ctypes.util.find_library("igraph"))
+    library = ctypes.CDLL(ctypes.util.find_library("igraph") or sys.exit("igraph's C library is missing (libigraph3)"))
     trusses = ctypes.byref((ctypes.c_void_p * 3)())
     if library.igraph_vector_int_init(trusses, ctypes.c_int64(0)) or library.igraph_trussness(ctypes.c_void_p(graph._raw_pointer()), trusses):
         sys.exit("igraph_trussness failed")
@@ -133,6 +133,7 @@ def main():
     parser.add_argument("--launcher", type=shlex.split, required=True)
     parser.add_argument("--scale", type=int, default=18, help="of the Kronecker graph")
     parser.add_argument("--only", nargs="+", default=["wcc", "bfs", "sssp", "kcore", "triangles", "pagerank"], help="for batches")
+    parser.add_argument("--shares", type=float, nargs="+", default=[1e-3, 1e-5], help="of the edges that a batch changes")
     parser.add_argument("--graph", type=absolute, action="append", default=[], help="one more edge list for modularity")
     parser.add_argument("--rounds", type=int, default=1, help="of kernels; igraph's trusses take minutes")
     options = parser.parse_args()

@@ -101,12 +101,13 @@ def lose_a_host(options, words, ranks):
         for log in pathlib.Path("ck").glob("log-*-1"):
             shutil.rmtree(log)
         m = pregel(options, f"{words} --resume", ranks - 1)
-    return m | {"again_seconds": m["run_seconds"] - m["checkpoint_seconds"],
+    last = m["per_superstep"][-1]["compute_seconds"]  # which is not done again
+    return m | {"again_seconds": m["run_seconds"] - m["checkpoint_seconds"] - last,
                 "undisturbed_seconds": undisturbed["run_seconds"] - undisturbed["checkpoint_seconds"]}
 
 
 def recovery(options):
-    print_head("algorithm", "vertices computed again", "building the graph again (s)", "supersteps 0 to 10: rollback (s)",
+    print_head("algorithm", "vertices computed again", "building the graph again (s)", "supersteps 0 to 9: rollback (s)",
                "confined (s)", "supersteps without a failure, times those without logs")
     for algorithm in ("pagerank", "cdlp"):
         job = f"{algorithm} --iterations 10 --generate kron:scale=18 --checkpoint-dir ck --checkpoint-every 20"

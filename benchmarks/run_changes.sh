@@ -2,11 +2,11 @@
 # Builds the native preset and prints the tables of docs/changing_graphs.md.
 #
 #   benchmarks/run_changes.sh batches                    results that follow batches, beside recomputed ones
-#   benchmarks/run_changes.sh kernels                    ktruss, louvain, leiden beside igraph (python3-igraph)
+#   benchmarks/run_changes.sh kernels                    ktruss, louvain, leiden beside igraph (python3-igraph, libigraph3)
 #   benchmarks/run_changes.sh modularity [--graph FILE]  beside NetworkX (python3-networkx)
 #   benchmarks/run_changes.sh --skip-build ...           measures what is built already
 #
-# Further options (--scale, --rounds, --bin) are those of changes_table.py --help.
+# Further options (--scale, --shares, --rounds, --bin) are those of changes_table.py --help.
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 
