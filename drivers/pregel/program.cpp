@@ -153,10 +153,15 @@ class AlgorithmList {
   void compare_partitions() {
     status_.speak_on(world());
     std::vector<drivers::PartitionStats> rows;
-    for (const pregel::Placement& placement : drivers::placements_to_compare(job_.placement())) {
+    const auto load = [&](const pregel::Placement& placement) {
       status_.loading();
       loaded_ = {};
       loaded_ = load_graphs(world(), o_, drivers::graph_users(o_), placement, job_.team());
+    };
+    const std::vector<pregel::Placement> placements = drivers::placements_to_compare(job_.placement());
+    load(placements.front()); // not timed: a job's first build also pays for MPI's buffers and for new memory
+    for (const pregel::Placement& placement : placements) {
+      load(placement);
       prepare_step(0);
       rows.push_back(drivers::stats_of(loaded_, run_all(steps_[0], graph_of(0))));
     }
