@@ -20,13 +20,21 @@ namespace pregel {
 /// then those that were added. Members are local unless marked.
 class VertexNumbers {
  public:
+  /// What comes before the degree.
+  enum class Groups {
+    none,    ///< numbers do not depend on the partition
+    by_owner ///< a rank's vertices follow each other, so their values fill cache lines
+  };
+
   /// Collective.
-  explicit VertexNumbers(const DistributedGraph& graph) : index_(graph.largest_id, graph.vertex_count) {
+  explicit VertexNumbers(const DistributedGraph& graph, Groups groups = Groups::none)
+      : index_(graph.largest_id, graph.vertex_count) {
     std::vector<std::array<std::uint64_t, 2>> keys;
     for (std::uint32_t v = 0; v < graph.local_count; ++v)
       keys.push_back({~graph.in_arcs.length(v), number(graph.slot_ids[v])});
+    if (groups == Groups::by_owner) std::ranges::sort(keys);
     keys = core::all_gather_varying<std::array<std::uint64_t, 2>>(*graph.comm, keys);
-    std::ranges::sort(keys);
+    if (groups == Groups::none) std::ranges::sort(keys);
     for (const auto& key : keys) index_.insert(ids_.emplace_back(key.back()));
     by_ordinal_.resize(index_.finish().size());
     for (std::uint32_t v = 0; v < size(); ++v) by_ordinal_[index_.ordinal(ids_[v])] = v;

@@ -103,7 +103,7 @@ DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view)
       weighted_(graph.weighted),
       edge_count_(graph.edge_count),
       fingerprint_(graph.fingerprint),
-      numbers_(graph),
+      numbers_(graph, VertexNumbers::Groups::by_owner),
       is_owned_(size()),
       edges_(weighted_) {
   const std::vector<std::uint32_t> number_of = numbers_.by_slot(graph);

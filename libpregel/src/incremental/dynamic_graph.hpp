@@ -3,6 +3,7 @@
 // can replicate values and need no mirrors, which would change with each batch.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -31,6 +32,11 @@ class AdjacencyLists {
     const std::span<const std::uint32_t> ends = ends_[v];
     const double* const weights = weighted_ ? weights_[v].data() : nullptr;
     for (std::size_t i = 0; i < ends.size(); ++i) visit(ends[i], weights != nullptr ? weights[i] : 1);
+  }
+  /// Asks for the memory of a list's first entries.
+  void prefetch(std::uint32_t v) const noexcept {
+    constexpr std::size_t kLine = 16, kMost = 16 * kLine;
+    for (std::size_t i = 0; i < std::min(ends_[v].size(), kMost); i += kLine) __builtin_prefetch(&ends_[v][i]);
   }
   [[nodiscard]] bool contains(std::uint32_t v, std::uint32_t other) const;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <sstream>
 #include <utility>
 
 #include <fmt/format.h>
@@ -183,8 +184,14 @@ class BatchLoop final : public RoundLoop {
     reported("latency_p99_seconds") = latencies_[(99 * latencies_.size() - 1) / 100];
   }
 
-  [[nodiscard]] std::string save_program() override { return std::to_string(done_); }
-  void load_program(const std::string& bytes) override { done_ = std::stoull(bytes); }
+  [[nodiscard]] std::string save_program() override {
+    return fmt::format("{} {}", done_, incremental_ ? incremental_->common_state() : 0);
+  }
+  void load_program(const std::string& bytes) override {
+    std::uint64_t common = 0;
+    if (!(std::istringstream(bytes) >> done_ >> common)) throw GraphError("the checkpoint has no number of a batch");
+    if (incremental_) incremental_->restore_common(common);
+  }
   [[nodiscard]] core::checkpoint::Part save_tables() override {
     core::checkpoint::Table vertices = dynamic_ ? dynamic_->save() : core::checkpoint::Table("vertices", 0);
     if (!dynamic_) vertices.add<GlobalId>("id", {});

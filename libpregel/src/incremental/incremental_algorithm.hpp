@@ -39,6 +39,10 @@ class IncrementalAlgorithm {
   [[nodiscard]] virtual Words state() const { return result(); }
   /// Instead of begin(): goes on from the states of all vertices, by number, with the same bits as without a failure.
   virtual void restore(Words state) { begin(std::move(state)); }
+  /// State that belongs to no vertex, the same on all ranks. Local.
+  [[nodiscard]] virtual std::uint64_t common_state() const { return 0; }
+  /// After restore(). Local.
+  virtual void restore_common(std::uint64_t /*word*/) {}
 
  protected:
   /// word_of(v) for this rank's vertices. Local.

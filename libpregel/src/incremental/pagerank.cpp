@@ -3,9 +3,13 @@
 // the sum of its target alone. A vertex whose sum asks for another rank than its share stands for publishes a new
 // share, and its targets add the difference.
 //
-// The residual that a vertex may keep is a fixed part of its rank, chosen so that the largest rank is right within the
-// tolerance; a fixed amount would add up at hubs. Sums are integers (shares.hpp) and a function of the shares alone, so
-// errors do not grow from batch to batch, and no bit depends on ranks or failures.
+// The residual that a vertex may keep is a fixed part of its rank; a fixed amount would add up at hubs. The part is
+// such that no further iteration would change any rank by more than the tolerance, which is when a run stops too.
+//
+// Ranks are of any scale: they follow what a vertex gets by jumps, and the result divides them by their sum. So that
+// amount stays as it is while few vertices publish, and a small batch does not touch all vertices. Sums are integers
+// (shares.hpp) and a function of the shares alone, so errors do not grow from batch to batch, and no bit depends on
+// ranks or failures.
 #include <algorithm>
 #include <bit>
 #include <cmath>
@@ -28,6 +32,7 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     take(result);
     for (Sender& sender : senders_) sender.share /= sender.divisor();
     sum_up();
+    jump_ = balanced_jump();
   }
   void restore(Words state) override {
     take(state);
@@ -36,9 +41,11 @@ class IncrementalRanks final : public IncrementalAlgorithm {
   [[nodiscard]] Words state() const override {
     return for_owned([&](std::uint32_t v) { return std::bit_cast<std::uint64_t>(senders_[v].share); });
   }
+  [[nodiscard]] std::uint64_t common_state() const override { return std::bit_cast<std::uint64_t>(jump_); }
+  void restore_common(std::uint64_t word) override { jump_ = std::bit_cast<double>(word); }
   [[nodiscard]] Words result() const override {
-    const double jump = base(), total = share_of(mass_);
-    return for_owned([&](std::uint32_t v) { return std::bit_cast<std::uint64_t>(wanted(v, jump) / total); });
+    const double total = jump_ * graph_.size() + damping_ * share_of(linked_mass_);
+    return for_owned([&](std::uint32_t v) { return std::bit_cast<std::uint64_t>(wanted(v) / total); });
   }
 
   void update(std::span<const ArcChange> changes) override {
@@ -73,10 +80,12 @@ class IncrementalRanks final : public IncrementalAlgorithm {
   static std::uint64_t carried(double share, double weight) {
     return static_cast<std::uint64_t>(units_of(std::min(share * weight, 3.0)));
   }
-  /// What each vertex gets by jumps.
-  [[nodiscard]] double base() const { return (share_of(mass_) - damping_ * share_of(linked_mass_)) / graph_.size(); }
-  [[nodiscard]] double wanted(std::uint32_t v, double jump) const {
-    return jump + damping_ * share_of(static_cast<std::int64_t>(sums_[v]));
+  /// What each vertex must get by jumps for the sum of the ranks to stay.
+  [[nodiscard]] double balanced_jump() const {
+    return (share_of(mass_) - damping_ * share_of(linked_mass_)) / graph_.size();
+  }
+  [[nodiscard]] double wanted(std::uint32_t v) const {
+    return jump_ + damping_ * share_of(static_cast<std::int64_t>(sums_[v]));
   }
 
   void grow() {
@@ -179,49 +188,61 @@ class IncrementalRanks final : public IncrementalAlgorithm {
         [sums = sums_.data(), difference = more(1)](std::size_t, std::uint32_t v) { sums[v] += difference; });
   }
 
-  /// Ranks are of any scale; their sum stays where the integers have room and precision. Local.
-  void rescale() {
+  /// Keeps the sum of the ranks where the integers have room and precision. Returns whether it changed them. Local.
+  bool rescale() {
     const double total = share_of(mass_);
-    if (total > 0.5 && total < 1.5) return;
+    if (total > 0.5 && total < 1.5) return false;
     for (Sender& sender : senders_) sender.share /= total;
     sum_up();
+    jump_ = balanced_jump();
+    return true;
   }
 
-  /// The part of its rank that a vertex may keep as its residual; the base may lag by as much again.
-  [[nodiscard]] double allowed_residual(double jump) const {
-    double largest = 0;
-    for (const std::uint32_t v : graph_.owned()) largest = std::max(largest, wanted(v, jump));
-    largest = core::all_reduce_value(graph_.comm(), largest, core::Reduce::max) / share_of(mass_);
-    return std::clamp(tolerance_ * (1 - damping_) / (2 * largest), 1e-14, 1e-3);
+  /// The part of its rank that a vertex may keep as its residual.
+  [[nodiscard]] double allowed_residual() const {
+    std::uint64_t sum = 0;
+    for (const std::uint32_t v : graph_.owned()) sum = std::max(sum, sums_[v]);
+    sum = core::all_reduce_value(graph_.comm(), sum, core::Reduce::max);
+    const double largest = (jump_ + damping_ * share_of(static_cast<std::int64_t>(sum))) / share_of(mass_);
+    return std::clamp(tolerance_ / largest, 1e-14, 1e-3);
   }
 
   void converge() {
-    rescale();
-    double jump = base(), allowed = allowed_residual(jump);
+    (void)rescale();
+    double allowed = allowed_residual();
     // Only roundings are left after so many rounds.
     const double most_rounds = 100 + std::log(1e-18) / std::log(damping_);
     bool looks_at_all = true;
-    std::vector<NewShare> mine;
     for (int round = 0; round < most_rounds; ++round) {
       const std::vector<std::uint32_t> listed = work_.take();
-      mine.clear();
-      for (const std::uint32_t v : looks_at_all ? graph_.owned() : std::span(listed)) {
-        const double rank = wanted(v, jump);
-        if (std::abs(rank - senders_[v].rank()) > allowed * rank) mine.push_back({v, rank / senders_[v].divisor()});
+      const std::vector<NewShare> news = graph_.share(new_shares(looks_at_all ? graph_.owned() : listed, allowed));
+      if (news.empty()) {
+        const double earlier = std::exchange(allowed, allowed_residual()); // the largest rank may have grown
+        looks_at_all = allowed < 0.99 * earlier;
+        if (!looks_at_all) return;
+        continue;
       }
-      const std::vector<NewShare> news = graph_.share(mine);
-      if (news.empty()) return;
       looks_at_all = publish_all(news);
-      rescale();
-      if (std::abs(base() - jump) <= allowed * jump) continue;
-      allowed = allowed_residual(jump = base());
-      looks_at_all = true;
+      // Vertices would have to follow a change of the sum in many rounds, each a factor of the damping nearer.
+      if (rescale() || std::abs(balanced_jump() - jump_) > kLargestLag * allowed * jump_) {
+        jump_ = balanced_jump();
+        looks_at_all = true;
+      }
     }
     (void)work_.take();
   }
+  /// Of those of `vertices` whose residual is too large. Local.
+  [[nodiscard]] std::vector<NewShare> new_shares(std::span<const std::uint32_t> vertices, double allowed) const {
+    std::vector<NewShare> news;
+    for (const std::uint32_t v : vertices) {
+      const double rank = wanted(v);
+      if (std::abs(rank - senders_[v].rank()) > allowed * rank) news.push_back({v, rank / senders_[v].divisor()});
+    }
+    return news;
+  }
   /// Lists the targets, unless they are many: then it returns true. Local.
   bool publish_all(const std::vector<NewShare>& news) {
-    const std::size_t many = graph_.edge_count() / (2 * static_cast<std::size_t>(graph_.comm().size()));
+    const std::size_t many = graph_.edge_count() / static_cast<std::size_t>(graph_.comm().size());
     std::size_t arcs = 0;
     for (std::size_t i = 0; i < news.size() && arcs <= many; ++i) arcs += graph_.out()[news[i].vertex].size();
     if (arcs > many) {
@@ -229,14 +250,21 @@ class IncrementalRanks final : public IncrementalAlgorithm {
       pull();
       return true;
     }
-    for (const auto& [u, share] : news) publish(u, {share, senders_[u].leaving});
+    for (std::size_t i = 0; i < news.size(); ++i) {
+      graph_.out().prefetch(news[std::min(i + kListsAhead, news.size() - 1)].vertex);
+      publish(news[i].vertex, {news[i].share, senders_[news[i].vertex].leaving});
+    }
     if (arcs > graph_.owned().size() / 4) return true;
     for (const NewShare& sender : news)
       for (const std::uint32_t v : graph_.out()[sender.vertex]) work_.add(v);
     return false;
   }
 
+  static constexpr double kLargestLag = 16; // of jump_, in allowed residuals
+  static constexpr std::size_t kListsAhead = 8;
+
   double damping_, tolerance_;
+  double jump_ = 0;                  // what each vertex gets by jumps
   std::vector<Sender> senders_;      // all vertices
   std::vector<std::uint64_t> sums_;  // of this rank's vertices: what their arcs carry
   std::int64_t mass_ = 0;            // the sum of the ranks

@@ -50,7 +50,10 @@ struct History {
 
 class Incremental : public testing::TestWithParam<const char*> {
  protected:
-  Incremental() { options_.algorithm.source = GlobalId{10}; }
+  Incremental() {
+    options_.algorithm.source = GlobalId{10};
+    options_.algorithm.tolerance = 1e-9 * (1 - options_.algorithm.damping) / 2; // for an error of 1e-9 at worst
+  }
 
   [[nodiscard]] GraphNeeds needs(const History& history) const {
     return {.weights = algorithm_.reads_weights && !history.graphs[0].weights.empty(), .push = false};
