@@ -2,14 +2,19 @@
 #include "new_file.hpp"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cerrno>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/magic.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "core/checkpoint/store.hpp"
@@ -130,6 +135,27 @@ OldFile::~OldFile() {
 
 void OldFile::read_at(std::span<std::byte> bytes, std::uint64_t offset) const {
   read_fully(descriptor_, bytes, offset, path_);
+}
+
+bool OldFile::map_at(std::span<std::byte> pages, std::uint64_t offset) const {
+  // A file that another host removes would end this process with a signal.
+  constexpr std::array<long, 5> kLocal{EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, TMPFS_MAGIC,
+                                       OVERLAYFS_SUPER_MAGIC};
+  struct statfs system {};
+  if (fstatfs(descriptor_, &system) != 0 || std::ranges::count(kLocal, static_cast<long>(system.f_type)) == 0)
+    return false;
+  void* const mapped =
+      mmap(nullptr, pages.size(), PROT_READ | PROT_WRITE, MAP_PRIVATE, descriptor_, static_cast<off_t>(offset));
+  if (mapped == MAP_FAILED) return false;
+  const auto page = static_cast<std::size_t>(sysconf(_SC_PAGESIZE));
+  std::vector<unsigned char> cached((pages.size() + page - 1) / page);
+  const bool is_cached = mincore(mapped, pages.size(), cached.data()) == 0 &&
+                         std::ranges::all_of(cached, [](unsigned char flags) { return (flags & 1) != 0; });
+  if (is_cached &&
+      mremap(mapped, pages.size(), pages.size(), MREMAP_MAYMOVE | MREMAP_FIXED, pages.data()) != MAP_FAILED)
+    return true;
+  (void)munmap(mapped, pages.size());
+  return false;
 }
 
 std::uint64_t OldFile::size() const {

@@ -57,6 +57,9 @@ class OldFile {
   OldFile& operator=(const OldFile&) = delete;
 
   void read_at(std::span<std::byte> bytes, std::uint64_t offset) const;
+  /// Puts the file's pages from `offset` on in the place of `pages`, which must begin a mapping of their own. Does so
+  /// only if they are in the page cache and the file is on a local disk. Returns whether it did.
+  [[nodiscard]] bool map_at(std::span<std::byte> pages, std::uint64_t offset) const;
   [[nodiscard]] std::uint64_t size() const;
 
  private:

@@ -7,10 +7,12 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/error.hpp"
+#include "core/threads/disk_memory.hpp"
 #include "new_file.hpp"
 
 namespace core::checkpoint {
@@ -103,13 +105,20 @@ void write_dataset(NewFile& file, std::span<const std::byte> data, DatasetRecord
   record.checksum = checksum.value();
 }
 
+/// Whether the pages of a file serve an array (huge_vector.hpp) of so many bytes as well as pages of its own.
+bool is_worth_mapping(std::size_t bytes) {
+  static const bool has_domains = access("/sys/devices/system/node/node1", F_OK) == 0;
+  return bytes >= kHugePage && !has_domains && !is_memory_limited();
+}
+
 /// Reads a dataset into `data`, which has its size.
 void read_dataset(const OldFile& file, std::span<std::byte> data, const DatasetRecord& record, const std::string& path,
-                  const std::string& name) {
+                  const std::string& name, bool may_map) {
+  const bool mapped = may_map && is_worth_mapping(data.size()) && file.map_at(data, record.offset);
   Checksum checksum;
   for_each_block(data.size(), [&](std::size_t first, std::size_t bytes) {
     const auto block = data.subspan(first, bytes);
-    file.read_at(block, record.offset + first);
+    if (!mapped) file.read_at(block, record.offset + first);
     checksum.add(block);
   });
   if (checksum.value() != record.checksum)
@@ -215,8 +224,9 @@ struct StoredPart::File {
     }
     throw Error(fmt::format("{}: there is no column {} of a table {}", path, name, table));
   }
-  void read(std::span<std::byte> into, const DatasetRecord& dataset, std::string_view name) const {
-    read_dataset(content, into, dataset, path, std::string(name));
+  void read(std::span<std::byte> into, const DatasetRecord& dataset, std::string_view name,
+            bool may_map = false) const {
+    read_dataset(content, into, dataset, path, std::string(name), may_map);
   }
 
   PartRecord record;
@@ -253,7 +263,7 @@ std::vector<std::uint64_t> StoredPart::counts(std::string_view table, std::strin
 }
 
 void StoredPart::read_bytes(std::string_view table, std::string_view column, const ElementType& type,
-                            std::span<std::byte> into) const {
+                            std::span<std::byte> into, bool may_map) const {
   const ColumnRecord& stored = file_->column(table, column);
   if (stored.type != type)
     throw Error(fmt::format("{}: column {} of table {} is {}, not {}", file_->path, column, table,
@@ -261,7 +271,7 @@ void StoredPart::read_bytes(std::string_view table, std::string_view column, con
   if (into.size() != stored.values.elements * type.bytes)
     throw Error(
         fmt::format("{}: column {} of table {} has {} elements", file_->path, column, table, stored.values.elements));
-  file_->read(into, stored.values, values_path(*file_->find(table), stored));
+  file_->read(into, stored.values, values_path(*file_->find(table), stored), may_map);
 }
 
 Table StoredPart::read_table(std::string_view name) const {

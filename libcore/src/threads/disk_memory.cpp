@@ -138,6 +138,10 @@ void limit_resident_memory(std::uint64_t bytes, const std::string& directory) {
   disk_memory = new DiskMemory(bytes, directory); // NOLINT(cppcoreguidelines-owning-memory): see above
 }
 
+bool is_memory_limited() {
+  return disk_memory != nullptr;
+}
+
 void keep_memory_limit() {
   if (disk_memory != nullptr) disk_memory->trim();
 }

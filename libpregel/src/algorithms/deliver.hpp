@@ -57,8 +57,9 @@ void for_each_local(const DistributedGraph& graph, std::span<const Item> items, 
 
 /// Sends each item to the rank that owner_of(item) names, where take(span of items) gets it. Returns what has left this
 /// rank. An exception of take() is thrown on all ranks. Collective.
-template <class Item, class Owner, class Take>
-ExchangeVolume deliver(const core::Communicator& comm, const std::vector<Item>& items, Owner&& owner_of, Take&& take) {
+template <class Item, class Allocator, class Owner, class Take>
+ExchangeVolume deliver(const core::Communicator& comm, const std::vector<Item, Allocator>& items, Owner&& owner_of,
+                       Take&& take) {
   // Few a round, so that its memory is used again and not asked of the system each time.
   constexpr std::size_t kItemsPerRound = std::size_t{1} << 16;
   ExchangeVolume volume;

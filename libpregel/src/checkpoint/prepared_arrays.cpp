@@ -61,7 +61,7 @@ void read_weights(const StoredPart& part, const char* name, std::size_t entries,
   weights.resize(entries);
   const auto read = [&]<class Weight>(Weight) {
     core::UntouchedVector<Weight> cells(part.elements(name, "weight"));
-    part.read(name, "weight", std::span<Weight>(cells));
+    part.map_or_read(name, "weight", cells);
     require(cells.size() == entries, "as many weights as arcs");
     for (std::size_t a = 0; a < entries; ++a) {
       require(std::isfinite(cells[a]), "a weight is not finite");
@@ -110,7 +110,7 @@ Rows<Entry> read_rows(const StoredPart& part, const char* name, bool weighted, c
   }
   core::first_touch(team, rows.entries.data(), std::span<const std::size_t>(bounds));
   rows.entries.resize(entries);
-  part.read(name, "entry", std::span<Entry>(rows.entries));
+  part.map_or_read(name, "entry", rows.entries);
   if (weighted) read_weights(part, name, entries, rows.weights);
   return rows;
 }

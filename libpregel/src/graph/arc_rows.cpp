@@ -40,6 +40,13 @@ void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, std:
   }
 }
 
+/// For one of more arrays that are written from their front than the processor follows: asks for the next cache line.
+template <class T>
+void write_in_turn(T* place, T value) {
+  *place = value;
+  __builtin_prefetch(reinterpret_cast<const char*>(place) + 64, 1, 2);
+}
+
 /// Fills rows by sender from rows by target. Writing each arc to its row at once would miss the cache every time. So
 /// arcs are first dealt to a few hundred bands of rows, each written from its front, and then each band is brought into
 /// order within the cache.
@@ -64,8 +71,8 @@ class Transposition {
     LocalId* const targets = rows_.entries.data();
     [[maybe_unused]] Real* const new_weights = rows_.weights.data<Real>();
     deal(in, [=](std::uint64_t place, LocalId target, [[maybe_unused]] std::uint64_t a) {
-      targets[place] = target;
-      if constexpr (kWeighted) new_weights[place] = weights[a];
+      write_in_turn(targets + place, target);
+      if constexpr (kWeighted) write_in_turn(new_weights + place, weights[a]);
     });
     std::vector<LocalId> band_targets;
     std::vector<Real> band_weights;
@@ -96,7 +103,7 @@ class Transposition {
           [from, band_of = band_of_.data()](std::size_t a) { return band_of[index(from[a]) / kStep]; },
           [next = next_.data()](std::size_t band) { return next[band]++; },
           [=, senders = senders_.data()](std::size_t a, std::uint64_t place) {
-            senders[place] = static_cast<std::uint16_t>(index(from[a]));
+            write_in_turn(senders + place, static_cast<std::uint16_t>(index(from[a])));
             put(place, LocalId{v}, a);
           });
     }

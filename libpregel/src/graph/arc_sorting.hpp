@@ -49,7 +49,7 @@ template <class Routed>
     fingerprint += fingerprint_of(target_of(arc), source_of(arc), arc);
     if constexpr (Weighted<Routed>) {
       packed.weight = arc.weight;
-      narrow = narrow && ArcWeights::fits_float(arc.weight);
+      if constexpr (sizeof arc.weight != sizeof(float)) narrow = narrow && ArcWeights::fits_float(arc.weight);
     }
     return packed;
   };

@@ -33,6 +33,7 @@
 
 #include "core/checkpoint/table.hpp"
 #include "core/mpi/communicator.hpp"
+#include "core/threads/huge_vector.hpp"
 
 namespace core::checkpoint {
 
@@ -81,6 +82,13 @@ class StoredPart {
   void read(std::string_view table, std::string_view column, std::span<T> into) const {
     read_bytes(table, column, element_type<T>(), std::as_writable_bytes(into));
   }
+  /// The same into an array that nothing has touched. A large column that is in the page cache is not copied but mapped,
+  /// unless memory is limited or the machine has several memory domains. The file may then be removed or replaced, but
+  /// must not be written to while the array lives.
+  template <class T>
+  void map_or_read(std::string_view table, std::string_view column, UntouchedVector<T>& into) const {
+    read_bytes(table, column, element_type<T>(), std::as_writable_bytes(std::span(into)), true);
+  }
   /// The elements of a column, of type T.
   template <class T>
   [[nodiscard]] std::vector<T> read(std::string_view table, std::string_view column) const {
@@ -95,8 +103,8 @@ class StoredPart {
 
  private:
   struct File;
-  void read_bytes(std::string_view table, std::string_view column, const ElementType& type,
-                  std::span<std::byte> into) const;
+  void read_bytes(std::string_view table, std::string_view column, const ElementType& type, std::span<std::byte> into,
+                  bool may_map = false) const;
   std::unique_ptr<const File> file_;
 };
 

@@ -22,6 +22,9 @@ namespace core {
 /// InputError if that directory cannot hold them, or is itself in memory. A later call changes the limit. Local.
 void limit_resident_memory(std::uint64_t bytes, const std::string& directory);
 
+/// Whether limit_resident_memory() was called. Local.
+[[nodiscard]] bool is_memory_limited();
+
 /// Bytes that are always left to arrays on disk, however little of the limit is free.
 inline constexpr std::uint64_t kLeastWindow = std::uint64_t{24} << 20;
 

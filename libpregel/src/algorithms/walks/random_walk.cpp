@@ -45,11 +45,8 @@ RandomWalkResult random_walk(const DistributedGraph& graph, core::ThreadTeam& te
   (void)loop.deliver_reports(); // a run that was cut short has not
   result.report.reduce(*graph.comm);
   result.ids = ids_ascending(graph);
-  result.steps.assign(options.steps, std::vector<GlobalId>(result.ids.size()));
-  for (std::size_t row = 0; row < graph.ascending.size(); ++row) {
-    const std::span<const GlobalId> path = loop.path(graph.ascending[row]);
-    for (std::size_t step = 0; step < path.size(); ++step) result.steps[step][row] = path[step];
-  }
+  result.steps = std::move(loop).take_steps();
+  result.steps.resize(options.steps, std::vector(result.ids.size(), kNoVertex)); // if it had no superstep
   return result;
 }
 

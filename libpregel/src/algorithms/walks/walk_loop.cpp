@@ -18,23 +18,40 @@ constexpr std::uint64_t kNowhere = number(kNoVertex);
 constexpr std::size_t kGroup = 64;
 /// Walkers that a thread takes at a time: few enough for the cache.
 constexpr std::size_t kBlock = 8192;
+/// Only a checkpoint that was changed from outside leads to this.
+constexpr const char* kForeignWalk = "a walk does not fit the graph, or has not as many steps as were asked for";
 
 } // namespace
 
 WalkLoop::WalkLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options, const WalkRules& rules)
     : SuperstepLoop(graph, team, std::move(options)), rules_(rules), movers_(static_cast<std::size_t>(team.size())) {}
 
+/// A step then reads the index, which stays in the cache, the row and the edge.
+void WalkLoop::index_vertices() {
+  vertices_ = IdIndex(graph_.largest_id, graph_.local_count);
+  rows_.clear();
+  rows_.reserve(graph_.local_count + std::size_t{1});
+  for (std::uint32_t v = 0; v < graph_.local_count; ++v) vertices_.insert(number(graph_.slot_ids[v]));
+  for (const LocalId v : graph_.ascending)
+    rows_.push_back({graph_.out_edges.offsets[index(v)], graph_.out_edges.length(index(v))});
+  rows_.push_back({0, 0});
+  (void)vertices_.finish();
+  steps_.resize(rules_.steps);
+  for (std::vector<GlobalId>& step : steps_) {
+    step = core::lookup_table<GlobalId>(graph_.local_count);
+    std::ranges::fill(step, kNoVertex);
+  }
+}
+
 SuperstepCounts WalkLoop::compute() {
   mode_ = superstep_ == 0 ? FoldMode::none : FoldMode::list;
   if (superstep_ == 0) start_walks();
   SuperstepCounts counts;
-  counts.computed = walkers_.size();
+  counts.computed = superstep_ == 0 && rules_.steps > 0 ? graph_.local_count : walkers_.size();
   for_blocks(team_, walkers_.size(), kBlock, [&](int thread, std::size_t begin, std::size_t end) {
     Mover& mover = movers_[static_cast<std::size_t>(thread)];
     for (; begin < end; begin += kBlock) { // a single thread gets all at once
-      const auto first = walkers_.begin() + static_cast<std::ptrdiff_t>(begin);
-      mover.moving.assign(first, first + static_cast<std::ptrdiff_t>(std::min(kBlock, end - begin)));
-      move_all(mover);
+      move_all(mover, std::span(walkers_).subspan(begin, std::min(kBlock, end - begin)));
       take(mover.own_reports);
       mover.own_reports.clear();
     }
@@ -45,57 +62,53 @@ SuperstepCounts WalkLoop::compute() {
 }
 
 void WalkLoop::start_walks() {
-  paths_.assign(graph_.local_count * rules_.steps, kNoVertex);
+  index_vertices();
   if (rules_.steps == 0) return;
   // Pages that stay unused cost nothing, whereas a vector that grows copies itself to new ones.
   walkers_.reserve(2 * std::size_t{graph_.local_count});
   movers_.front().leaving.reserve(2 * std::size_t{graph_.local_count});
   movers_.front().reports.reserve(2 * std::size_t{graph_.local_count});
-  for (std::uint32_t v = 0; v < graph_.local_count; ++v) {
-    const std::uint64_t id = number(graph_.slot_ids[v]);
-    walkers_.push_back({id, id, kNowhere, kNowhere, 0, 0});
+  const Row* row = rows_.data();
+  for (const LocalId v : graph_.ascending) {
+    const std::uint64_t id = number(graph_.id_of(v));
+    if (row++->length > 0) walkers_.push_back({id, id, kNowhere, kNowhere, 0, 0});
   }
 }
 
 /// Moves walkers until all have ended or left.
-void WalkLoop::move_all(Mover& mover) {
-  while (!mover.moving.empty()) {
-    for (std::size_t begin = 0; begin < mover.moving.size(); begin += kGroup)
-      move_group(mover, begin, std::min(mover.moving.size(), begin + kGroup));
+void WalkLoop::move_all(Mover& mover, std::span<const Walker> walkers) {
+  while (!walkers.empty()) {
+    for (std::size_t begin = 0; begin < walkers.size(); begin += kGroup)
+      move_group(mover, walkers.subspan(begin, std::min(kGroup, walkers.size() - begin)));
     std::swap(mover.moving, mover.next);
     mover.next.clear();
+    walkers = mover.moving;
   }
 }
 
-/// One trial for each of moving[begin] .. moving[end-1].
-void WalkLoop::move_group(Mover& mover, std::size_t begin, std::size_t end) {
-  const Rows<GlobalId>& out = graph_.out_edges;
-  const std::span<const Walker> group = std::span(mover.moving).subspan(begin, end - begin);
-  std::array<LocalLookup, kGroup> lookups;
-  std::array<std::uint32_t, kGroup> rows;
+/// One trial for each walker.
+[[gnu::flatten]] void WalkLoop::move_group(Mover& mover, std::span<const Walker> group) {
+  const GlobalId* const targets = graph_.out_edges.entries.data();
+  std::array<const Row*, kGroup> rows;
   std::array<std::uint64_t, kGroup> edges;
-  for (std::size_t i = 0; i < group.size(); ++i) lookups[i] = LocalLookup(graph_, needed_by(group[i]));
   for (std::size_t i = 0; i < group.size(); ++i) {
-    rows[i] = lookups[i].result(graph_);
-    __builtin_prefetch(&out.offsets[rows[i]]);
+    rows[i] = &rows_[vertices_.ordinal(number(needed_by(group[i])))];
+    __builtin_prefetch(rows[i]);
   }
   for (std::size_t i = 0; i < group.size(); ++i) {
-    const std::uint64_t degree = out.length(rows[i]);
-    if (group[i].candidate != kNowhere)
-      edges[i] = out.offsets[rows[i]] + degree / 2; // where a search begins
-    else
-      edges[i] = degree == 0 ? kNowhere : out.offsets[rows[i]] + draws(group[i]).below(degree);
-    if (edges[i] != kNowhere) __builtin_prefetch(&out.entries[edges[i]]);
+    const std::uint64_t drawn = draws(group[i]).below(rows[i]->length), middle = rows[i]->length / 2;
+    edges[i] = rows[i]->begin + (group[i].candidate == kNowhere ? drawn : middle); // where a search begins
+    __builtin_prefetch(targets + edges[i]);
   }
   for (std::size_t i = 0; i < group.size(); ++i) {
     if (group[i].candidate != kNowhere)
-      answer(mover, group[i], rows[i]);
-    else if (edges[i] == kNowhere)
-      continue;                        // the walk ends here
-    else if (out.length(rows[i]) == 1) // whatever its weight
-      step_to(mover, group[i], number(out.entries[edges[i]]));
+      answer(mover, group[i], *rows[i]);
+    else if (rows[i]->length == 0)
+      continue;                                           // the walk ends here
+    else if (rules_.is_uniform() || rows[i]->length == 1) // whatever its weight
+      step_to(mover, group[i], number(targets[edges[i]]));
     else
-      turn(mover, group[i], out.entries[edges[i]]);
+      turn(mover, group[i], targets[edges[i]]);
   }
 }
 
@@ -107,8 +120,7 @@ GlobalId WalkLoop::needed_by(const Walker& walker) noexcept {
 /// The candidate is taken with a probability proportional to its weight, else another is drawn.
 void WalkLoop::turn(Mover& mover, Walker walker, GlobalId candidate) {
   const std::uint64_t to = number(candidate);
-  const bool is_uniform = rules_.back == 1 && rules_.away == 1;
-  if (is_uniform || walker.from == kNowhere) return step_to(mover, walker, to);
+  if (walker.from == kNowhere) return step_to(mover, walker, to);
   const double level = level_of(walker);
   const bool returns = to == walker.from;
   if (level < (returns ? rules_.back : std::min(1.0, rules_.away))) return step_to(mover, walker, to);
@@ -122,9 +134,10 @@ void WalkLoop::turn(Mover& mover, Walker walker, GlobalId candidate) {
 }
 
 /// On the rank of walker.from, whose edges are in `row`.
-void WalkLoop::answer(Mover& mover, Walker walker, std::uint32_t row) {
+void WalkLoop::answer(Mover& mover, Walker walker, Row row) {
   const std::uint64_t candidate = std::exchange(walker.candidate, kNowhere);
-  const bool near = OutEdgeRange(graph_.out_edges, LocalId{row}).contains(GlobalId{candidate});
+  const bool near = std::ranges::binary_search(std::span(graph_.out_edges.entries).subspan(row.begin, row.length),
+                                               GlobalId{candidate});
   if (level_of(walker) < (near ? 1.0 : rules_.away)) return step_to(mover, walker, candidate);
   ++walker.trial;
   go_on(mover, walker);
@@ -144,7 +157,7 @@ void WalkLoop::go_on(Mover& mover, const Walker& walker) {
 }
 
 ExchangeVolume WalkLoop::exchange(bool /*all_published*/, bool /*any_direct*/) {
-  std::vector<Walker>& leaving = join(&Mover::leaving);
+  core::HugeVector<Walker>& leaving = join(&Mover::leaving);
   ExchangeVolume volume = deliver(
       *graph_.comm, leaving, [&](const Walker& w) { return graph_.owner(needed_by(w)); },
       [&](std::span<const Walker> arrived) { walkers_.insert(walkers_.end(), arrived.begin(), arrived.end()); });
@@ -155,8 +168,8 @@ ExchangeVolume WalkLoop::exchange(bool /*all_published*/, bool /*any_direct*/) {
 
 /// Brings what all threads have put there to the first one.
 template <class Item>
-std::vector<Item>& WalkLoop::join(std::vector<Item> Mover::*items) {
-  std::vector<Item>& all = movers_.front().*items;
+core::HugeVector<Item>& WalkLoop::join(core::HugeVector<Item> Mover::*items) {
+  core::HugeVector<Item>& all = movers_.front().*items;
   for (Mover& mover : std::span(movers_).subspan(1)) {
     all.insert(all.end(), (mover.*items).begin(), (mover.*items).end());
     (mover.*items).clear();
@@ -166,7 +179,7 @@ std::vector<Item>& WalkLoop::join(std::vector<Item> Mover::*items) {
 
 ExchangeVolume WalkLoop::deliver_reports() {
   reports_taken_ = 0;
-  std::vector<Report>& reports = join(&Mover::reports);
+  core::HugeVector<Report>& reports = join(&Mover::reports);
   const ExchangeVolume volume = deliver(
       *graph_.comm, reports, [&](const Report& r) { return graph_.owner(GlobalId{r.start}); },
       [&](std::span<const Report> arrived) {
@@ -178,17 +191,15 @@ ExchangeVolume WalkLoop::deliver_reports() {
 }
 
 void WalkLoop::take(std::span<const Report> reports) {
-  const auto start_of = [](const Report& report) { return GlobalId{report.start}; };
   std::array<GlobalId*, kGroup> places;
   for (std::size_t begin = 0; begin < reports.size(); begin += kGroup) {
     const std::span<const Report> group = reports.subspan(begin, std::min(kGroup, reports.size() - begin));
-    GlobalId** next = places.data();
-    for_each_local(graph_, group, start_of, [&](const Report& report, std::uint32_t start) {
-      if (report.step == 0 || report.step > rules_.steps) // only a checkpoint that was changed from outside leads here
-        throw GraphError("a walk has not as many steps as were asked for");
-      *next = &paths_[start * rules_.steps + report.step - 1];
-      __builtin_prefetch(*next++, 1);
-    });
+    for (std::size_t i = 0; i < group.size(); ++i) {
+      const std::uint32_t start = vertices_.ordinal(group[i].start);
+      if (start >= graph_.local_count) throw GraphError(kForeignWalk);
+      places[i] = &steps_[group[i].step - 1][start];
+      __builtin_prefetch(places[i], 1);
+    }
     for (std::size_t i = 0; i < group.size(); ++i) *places[i] = GlobalId{group[i].at};
   }
 }
@@ -208,13 +219,12 @@ double WalkLoop::level_of(const Walker& walker) const noexcept {
 TraceDetails WalkLoop::trace_details(bool describe_vertices) {
   TraceDetails details;
   details.delivered = walkers_.size() + reports_taken_;
-  for (const LocalId v : graph_.ascending) {
-    if (!describe_vertices) break;
+  for (std::size_t start = 0; describe_vertices && start < graph_.local_count; ++start) {
     std::string text;
-    for (const GlobalId at : path(v)) {
-      if (at != kNoVertex) text += (text.empty() ? "" : " ") + trace_text(at);
+    for (const std::vector<GlobalId>& step : steps_) {
+      if (step[start] != kNoVertex) text += (text.empty() ? "" : " ") + trace_text(step[start]);
     }
-    details.vertices.push_back({graph_.id_of(v), true, 0, std::move(text), ""});
+    details.vertices.push_back({graph_.id_of(graph_.ascending[start]), true, 0, std::move(text), ""});
   }
   return details;
 }
@@ -224,9 +234,12 @@ TraceDetails WalkLoop::trace_details(bool describe_vertices) {
 core::checkpoint::Part WalkLoop::save_tables() {
   core::checkpoint::Part part;
   core::checkpoint::Table& vertices = part.emplace_back("vertices", graph_.local_count);
-  vertices.add<GlobalId>("id", std::span<const GlobalId>(graph_.slot_ids.data(), graph_.local_count));
-  const std::uint64_t steps = paths_.empty() ? 0 : rules_.steps; // there are no paths before superstep 0
-  vertices.add_list<GlobalId>("path", std::vector<std::uint64_t>(graph_.local_count, steps), paths_);
+  vertices.add<GlobalId>("id", ids_ascending(graph_));
+  std::vector<GlobalId> paths; // there are none before superstep 0
+  paths.reserve(graph_.local_count * steps_.size());
+  for (std::size_t start = 0; start < graph_.local_count; ++start)
+    for (const std::vector<GlobalId>& step : steps_) paths.push_back(step[start]);
+  vertices.add_list<GlobalId>("path", std::vector<std::uint64_t>(graph_.local_count, steps_.size()), paths);
   part.emplace_back("messages", 0).add<GlobalId>("sender", {});
   core::checkpoint::Table& direct = part.emplace_back("direct", walkers_.size());
   const auto add = [&]<class T>(const char* name, T, auto&& get) {
@@ -249,21 +262,27 @@ void WalkLoop::load_tables(const core::checkpoint::Part& part) {
   const std::span<const GlobalId> ids = cells_of<GlobalId>(vertices, "id");
   const std::span<const GlobalId> steps = vertices.column<GlobalId>("path");
   if (superstep_ == 0) return;
-  if (steps.size() != ids.size() * rules_.steps || ids.size() != graph_.local_count)
-    throw GraphError("a walk has not as many steps as were asked for");
-  paths_.resize(steps.size());
-  const auto local = [&](GlobalId id) { return std::size_t{LocalLookup(graph_, id).result(graph_)}; };
-  for (std::size_t i = 0; i < ids.size(); ++i)
-    std::ranges::copy(steps.subspan(i * rules_.steps, rules_.steps),
-                      paths_.begin() + static_cast<std::ptrdiff_t>(local(ids[i]) * rules_.steps));
+  if (steps.size() != ids.size() * rules_.steps || ids.size() != graph_.local_count) throw GraphError(kForeignWalk);
+  index_vertices();
+  for (std::size_t i = 0; i < ids.size(); ++i) {
+    const std::optional<std::uint32_t> start = vertices_.find(number(ids[i]));
+    if (!start) throw GraphError(kForeignWalk);
+    for (std::size_t step = 0; step < rules_.steps; ++step) steps_[step][*start] = steps[i * rules_.steps + step];
+  }
 
   const core::checkpoint::Table& direct = core::checkpoint::require_table(part, "direct");
   const auto numbers = [&](const char* name) { return cells_of<std::uint64_t>(direct, name); };
   const auto start = numbers("start"), at = numbers("at"), from = numbers("from"), candidate = numbers("candidate");
   const auto step = cells_of<std::uint32_t>(direct, "step"), trial = cells_of<std::uint32_t>(direct, "trial");
   walkers_.clear();
-  for (std::size_t i = 0; i < start.size(); ++i)
+  for (std::size_t i = 0; i < start.size(); ++i) {
     walkers_.push_back({start[i], at[i], from[i], candidate[i], step[i], trial[i]});
+    const auto is_id = [&](std::uint64_t id) { return id <= graph_.largest_id; };
+    const bool has_ids = is_id(start[i]) && is_id(at[i]) && (is_id(from[i]) || from[i] == kNowhere) &&
+                         (is_id(candidate[i]) || candidate[i] == kNowhere);
+    if (!has_ids || step[i] >= rules_.steps || !vertices_.find(number(needed_by(walkers_.back()))))
+      throw GraphError(kForeignWalk);
+  }
 }
 
 } // namespace pregel

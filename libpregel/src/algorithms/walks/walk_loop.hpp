@@ -21,6 +21,8 @@ namespace pregel {
 struct WalkRules {
   std::uint64_t seed = 1, steps = 10;
   double back = 1, away = 1; ///< 1/p and 1/q: weights of going back and of leaving the last vertex's neighbours
+
+  [[nodiscard]] bool is_uniform() const noexcept { return back == 1 && away == 1; }
 };
 
 class WalkLoop final : public SuperstepLoop {
@@ -32,10 +34,9 @@ class WalkLoop final : public SuperstepLoop {
   /// is cut short. Collective.
   ExchangeVolume deliver_reports();
 
-  /// The vertices after steps 1, 2, ... of the walk from a local vertex; kNoVertex once it has ended. Local.
-  [[nodiscard]] std::span<const GlobalId> path(LocalId start) const noexcept {
-    return std::span(paths_).subspan(index(start) * rules_.steps, rules_.steps);
-  }
+  /// For steps 1, 2, ... where the walks from the local vertices are after it, by ascending id of their start; kNoVertex
+  /// once a walk has ended. Local.
+  [[nodiscard]] std::vector<std::vector<GlobalId>> take_steps() && { return std::move(steps_); }
 
  private:
   /// On its way to the owner of `at`; or with a candidate, to the owner of `from`, which knows whether an edge leads
@@ -51,8 +52,12 @@ class WalkLoop final : public SuperstepLoop {
   };
   /// What one thread writes.
   struct alignas(128) Mover {
-    std::vector<Walker> moving, next, leaving;
-    std::vector<Report> reports, own_reports; ///< of walks that began on other ranks, and on this one
+    core::HugeVector<Walker> moving, next, leaving;
+    core::HugeVector<Report> reports, own_reports; ///< of walks that began on other ranks, and on this one
+  };
+  /// The edges that leave a vertex, in DistributedGraph::out_edges.
+  struct Row {
+    std::uint64_t begin, length;
   };
 
   SuperstepCounts compute() override;
@@ -65,12 +70,13 @@ class WalkLoop final : public SuperstepLoop {
   void refill_mirrors(bool) override {}
 
   template <class Item>
-  [[nodiscard]] std::vector<Item>& join(std::vector<Item> Mover::*items);
+  [[nodiscard]] core::HugeVector<Item>& join(core::HugeVector<Item> Mover::*items);
+  void index_vertices();
   void start_walks();
-  void move_all(Mover& mover);
-  void move_group(Mover& mover, std::size_t begin, std::size_t end);
+  void move_all(Mover& mover, std::span<const Walker> walkers);
+  void move_group(Mover& mover, std::span<const Walker> group);
   void turn(Mover& mover, Walker walker, GlobalId candidate);
-  void answer(Mover& mover, Walker walker, std::uint32_t row);
+  void answer(Mover& mover, Walker walker, Row row);
   void step_to(Mover& mover, Walker walker, std::uint64_t candidate);
   void go_on(Mover& mover, const Walker& walker);
   void take(std::span<const Report> reports);
@@ -79,10 +85,12 @@ class WalkLoop final : public SuperstepLoop {
   [[nodiscard]] double level_of(const Walker& walker) const noexcept;
 
   WalkRules rules_;
-  std::vector<Walker> walkers_;      // that have arrived
-  std::vector<Mover> movers_;        // one a thread
-  core::HugeVector<GlobalId> paths_; // by LocalId, then by step
-  std::uint64_t reports_taken_ = 0;  // in the last exchange
+  IdIndex vertices_;                         // the local ones; their ordinal is their place in ascending order
+  core::HugeVector<Row> rows_;               // by ordinal; an empty one at the end
+  core::HugeVector<Walker> walkers_;         // that have arrived
+  std::vector<Mover> movers_;                // one a thread
+  std::vector<std::vector<GlobalId>> steps_; // by step, then by ordinal of the start
+  std::uint64_t reports_taken_ = 0;          // in the last exchange
 };
 
 } // namespace pregel
