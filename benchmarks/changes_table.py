@@ -85,6 +85,19 @@ def batches(options):
                       f"{largest_difference('updated', 'again'):.1g}")
 
 
+def tolerances(options):
+    """What accuracy costs incremental PageRank, for the smallest batches."""
+    spec = f"kron:scale={options.scale}"
+    job, texts = f"pagerank --generate {spec}", random_batches(kronecker_edges(options, spec), min(options.shares))
+    watch(options, f"{job} --recompute --tolerance 1e-12", texts, "exact")
+    print_head("`--tolerance`", "update (ms)", "build and run (ms)", "times faster", "largest error: updated", "recomputed")
+    for tolerance in "1e-10", "1e-9", "3e-9", "1e-8", "3e-8":
+        ours = watch(options, f"{job} --tolerance {tolerance}", texts, "updated")
+        again = watch(options, f"{job} --tolerance {tolerance} --recompute", texts, "again")
+        print_row(tolerance, f"{1e3 * ours['all']:.1f}", f"{1e3 * again['all']:.0f}", f"{again['all'] / ours['all']:.0f}",
+                  *(f"{largest_difference(name, 'exact'):.0e}" for name in ("updated", "again")))
+
+
 def largest_truss_by_igraph(graph):
     """By its C library: the Python module of 0.10 lacks the function."""
     library = ctypes.CDLL(ctypes.util.find_library("igraph") or sys.exit("igraph's C library is missing (libigraph3)"))
@@ -125,7 +138,7 @@ def modularity(options):
 
 
 def main():
-    tables = {table.__name__: table for table in (batches, kernels, modularity)}
+    tables = {table.__name__: table for table in (batches, tolerances, kernels, modularity)}
     absolute = lambda text: pathlib.Path(text).resolve()
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("table", choices=tables)

@@ -110,6 +110,7 @@ GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOp
       same->push = same->push || needs.push;
       same->out_edges = same->out_edges || needs.out_edges;
       same->hubs = std::min(same->hubs, needs.hubs);
+      if (needs.dense) same->any_order = needs.any_order && (same->any_order || !same->dense);
       same->dense = same->dense || needs.dense;
     }
   }

@@ -94,6 +94,7 @@ GraphNeeds PageRankOptions::needs() const {
   return {.weights = standard,
           .push = !standard,
           .dense = true,
+          .any_order = standard,
           .hubs = standard ? HubSplit::by_sender : HubSplit::by_block};
 }
 

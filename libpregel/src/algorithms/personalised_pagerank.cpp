@@ -24,7 +24,7 @@ PprOptions ppr_options(const AlgorithmOptions& all) {
 } // namespace
 
 GraphNeeds PprOptions::needs() const {
-  return {.weights = true, .push = false, .dense = true, .hubs = HubSplit::by_sender};
+  return {.weights = true, .push = false, .dense = true, .any_order = true, .hubs = HubSplit::by_sender};
 }
 
 PageRankResult ppr(const DistributedGraph& graph, core::ThreadTeam& team, const PprOptions& options,

@@ -180,14 +180,16 @@ void require_tile(const ArcSegments& segments, std::size_t tile, std::uint32_t t
   require(largest_of(team, segments.arcs.row(tile)) < segments.senders.length(tile), "the arcs of a tile");
 }
 
-/// The saved segments, or new ones for a graph that was saved without, or for another number of threads.
-ArcSegments segments_from(const StoredPart& part, const DistributedGraph& graph, ArcLayout layout,
-                          core::ThreadTeam& team) {
+/// The saved segments, or new ones for a graph that was saved without, or for other threads or combiners.
+ArcSegments segments_from(const StoredPart& part, const DistributedGraph& graph, const GraphNeeds& needs,
+                          ArcLayout layout, core::ThreadTeam& team) {
   ArcSegments segments;
   segments.forced = layout == ArcLayout::segments;
   segments.bounds = segment_bounds(graph.in_arcs, team.size());
-  if (!part.has("segment_bounds") || part.read<std::uint32_t>("segment_bounds", "vertex") != segments.bounds)
-    return divide_arcs(graph, layout, team);
+  segments.any_order = part.has("segments_in_any_order");
+  if (!part.has("segment_bounds") || part.read<std::uint32_t>("segment_bounds", "vertex") != segments.bounds ||
+      (segments.any_order && !needs.any_order))
+    return divide_arcs(graph, needs, layout, team);
   segments.first_tile = part.read<std::uint64_t>("segment_tiles", "first");
   segments.senders = rows_from<Slot>(part, "segment_senders", graph.slot_count(), false, team);
   segments.runs = read_rows<ArcSegments::Run>(part, "segment_runs", false, team);
@@ -226,6 +228,7 @@ Part arrays_of(const DistributedGraph& graph, const NameDirectory* names, SavedW
     part.push_back(table_of("segment_runs", graph.segments.runs, SavedWeights::none));
     part.push_back(table_of("segment_senders", graph.segments.senders, SavedWeights::none));
     part.push_back(table_of("segment_arcs", graph.segments.arcs, weights));
+    if (graph.segments.any_order) part.emplace_back("segments_in_any_order", 0).add<std::uint8_t>("none", {});
   }
   const ExchangePlan& plan = graph.plan;
   part.push_back(table_of("sent", "vertex", std::span<const LocalId>(plan.send_vertices)));
@@ -278,7 +281,8 @@ void read_arrays(const StoredPart& part, const GraphNeeds& needs, ArcLayout layo
     graph.arcs_from_slot = rows_from<LocalId>(part, "arcs_from_slot", graph.local_count, needs.weights, team);
     require(graph.arcs_from_slot.offsets.size() == graph.slot_count() + std::size_t{1}, "a row for each slot");
   }
-  if (wants_segments(needs, layout, graph.slot_count())) graph.segments = segments_from(part, graph, layout, team);
+  if (wants_segments(needs, layout, graph.slot_count()))
+    graph.segments = segments_from(part, graph, needs, layout, team);
   if (needs.out_edges) fill_out_edges(graph, {}, true);
 }
 

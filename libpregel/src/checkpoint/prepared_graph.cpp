@@ -28,7 +28,7 @@ using core::checkpoint::Store;
 using core::checkpoint::StoredPart;
 
 constexpr const char* kPrefix = "prepared";
-constexpr std::uint32_t kLayout = 1; ///< raised when a reader of the older one would misunderstand the newer one
+constexpr std::uint32_t kLayout = 2; ///< raised when a reader of the older one would misunderstand the newer one
 
 nlohmann::json json_of(const Partitioner& partitioner) {
   if (partitioner.has_failures()) return nullptr; // another job would not get the same
@@ -157,6 +157,7 @@ GraphNeeds needs_of_prepared_graphs() {
   GraphNeeds needs;
   needs.weights = true;
   needs.dense = true;
+  needs.any_order = true;
   return needs;
 }
 

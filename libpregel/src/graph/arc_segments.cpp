@@ -3,21 +3,50 @@
 #include <algorithm>
 #include <bit>
 #include <limits>
+#include <numeric>
 #include <span>
 #include <utility>
 
 #include "build_steps.hpp"
 #include "core/threads/batches.hpp"
+#include "radix_sort.hpp"
 
 namespace pregel {
 namespace {
 
-/// Makes one segment after the other: scan(), append_tiles(), write(). No arc is sorted: rows ascend by the senders'
-/// ids, so a row falls into runs as it is.
+/// The order in which senders are dealt to tiles.
+struct SenderOrder {
+  std::vector<std::uint32_t> slots;  ///< in this order
+  std::vector<std::uint32_t> places; ///< by slot
+  bool is_by_id;                     ///< as rows are, which then fall into runs as they are
+};
+
+SenderOrder order_by_id(const DistributedGraph& graph) {
+  return {graph.slot_of_ordinal, inverse_of(graph.slot_of_ordinal), true};
+}
+
+/// The slots of each owner have hubs first: the first of all owners, then the second, and so on.
+SenderOrder order_hubs_first(const DistributedGraph& graph) {
+  std::vector<PlainArc> keys;
+  keys.reserve(graph.slot_count());
+  const auto add_slots = [&](std::uint64_t count) {
+    for (std::uint64_t i = 0; i < count; ++i) keys.push_back({i << 32 | keys.size()});
+  };
+  add_slots(graph.local_count);
+  const std::vector<std::size_t>& mirrors = graph.plan.receive_offsets;
+  for (std::size_t peer = 0; peer + 1 < mirrors.size(); ++peer) add_slots(mirrors[peer + 1] - mirrors[peer]);
+  radix_sort(keys, 64, 32);
+  std::vector<std::uint32_t> slots(keys.size());
+  std::ranges::transform(keys, slots.begin(), [](PlainArc key) { return static_cast<std::uint32_t>(key.key); });
+  std::vector<std::uint32_t> places = inverse_of(slots);
+  return {std::move(slots), std::move(places), false};
+}
+
+/// Makes one segment after the other: scan(), append_tiles(), write().
 class SegmentWriter {
  public:
-  SegmentWriter(const DistributedGraph& graph, std::span<const std::uint32_t> ordinal_of_slot, std::uint32_t tile_side)
-      : graph_(graph), ordinal_of_slot_(ordinal_of_slot), shift_(static_cast<unsigned>(std::countr_zero(tile_side))) {}
+  SegmentWriter(const DistributedGraph& graph, const SenderOrder& order, std::uint32_t tile_side)
+      : graph_(graph), order_(order), shift_(static_cast<unsigned>(std::countr_zero(tile_side))) {}
 
   /// Finds the senders and the runs of the arcs to vertices begin .. end-1.
   void scan(std::uint32_t begin, std::uint32_t end) {
@@ -28,6 +57,7 @@ class SegmentWriter {
     groups_.assign(tiles_ * kLengths, {});
     runs_.clear();
     for (std::size_t v = begin; v < end; ++v) {
+      if (!order_.is_by_id) group_by_tile(std::span(numbers_).subspan(in.offsets[v] - first_arc_, in.length(v)));
       const std::uint32_t* const row_end = numbers_.data() + (in.offsets[v + 1] - first_arc_);
       for (const std::uint32_t* arc = row_end - in.length(v); arc != row_end;) {
         const auto in_other_tile = [&](std::uint32_t sender) { return (sender ^ *arc) >= side(); };
@@ -59,7 +89,7 @@ class SegmentWriter {
   /// Fills that room.
   void write(ArcSegments& segments) {
     std::ranges::transform(senders_, segments.senders.entries.data() + first_sender_,
-                           [&](std::uint64_t ordinal) { return Slot{graph_.slot_of_ordinal[ordinal]}; });
+                           [&](std::uint64_t place) { return Slot{order_.slots[place]}; });
     const auto in_tile = [mask = side() - 1](std::uint32_t sender) {
       return static_cast<ArcSegments::Arc>(sender & mask);
     };
@@ -98,8 +128,8 @@ class SegmentWriter {
     numbers_.clear(); // nothing is copied when it grows
     numbers_.resize(arcs.size());
     for (std::size_t a = 0; a < arcs.size(); ++a) {
-      __builtin_prefetch(&ordinal_of_slot_[index(arcs[std::min(a + core::kPrefetchDistance, arcs.size() - 1)])]);
-      numbers_[a] = ordinal_of_slot_[index(arcs[a])];
+      __builtin_prefetch(&order_.places[index(arcs[std::min(a + core::kPrefetchDistance, arcs.size() - 1)])]);
+      numbers_[a] = order_.places[index(arcs[a])];
     }
     IdIndex senders(graph_.slot_count(), 8 * arcs.size()); // a bitmap, unless it would be nearly empty
     senders.insert_each(numbers_.size(), [all = numbers_.data()](std::size_t a) { return all[a]; });
@@ -107,15 +137,28 @@ class SegmentWriter {
     for (std::uint32_t& sender : numbers_) sender = senders.ordinal(sender);
   }
 
+  /// A counting sort of one row of numbers_.
+  void group_by_tile(std::span<std::uint32_t> row) {
+    if (row.size() < 2 || tiles_ < 2) return;
+    if (8 * row.size() < tiles_) return std::sort(row.begin(), row.end());
+    next_of_tile_.assign(tiles_, 0);
+    row_.assign(row.begin(), row.end());
+    for (const std::uint32_t sender : row_) ++next_of_tile_[sender >> shift_];
+    std::exclusive_scan(next_of_tile_.begin(), next_of_tile_.end(), next_of_tile_.begin(), std::size_t{0});
+    for (const std::uint32_t sender : row_) row[next_of_tile_[sender >> shift_]++] = sender;
+  }
+
   const DistributedGraph& graph_;
-  std::span<const std::uint32_t> ordinal_of_slot_;
+  const SenderOrder& order_;
   unsigned shift_;
   std::uint64_t first_arc_ = 0, first_sender_ = 0;
   std::size_t tiles_ = 0;
-  std::vector<std::uint64_t> senders_;           // their ordinals, ascending
+  std::vector<std::uint64_t> senders_;           // their places in the order, ascending
   core::UntouchedVector<std::uint32_t> numbers_; // by arc: the place of its sender in senders_
   core::HugeVector<ArcSegments::Run> runs_;      // in the order of the rows
   std::vector<Group> groups_;
+  std::vector<std::uint32_t> row_; // for group_by_tile()
+  std::vector<std::size_t> next_of_tile_;
 };
 
 /// Makes the tiles for segments.bounds, a segment on each thread at a time. Unless the segments are forced, gives up
@@ -123,8 +166,8 @@ class SegmentWriter {
 bool write_segments(const DistributedGraph& graph, std::uint32_t tile_side, core::ThreadTeam& team,
                     ArcSegments& segments) {
   constexpr std::size_t kArcsThatPayForASender = 3;
-  const std::vector<std::uint32_t> ordinal_of_slot = inverse_of(graph.slot_of_ordinal);
-  std::vector<SegmentWriter> writers(static_cast<std::size_t>(team.size()), {graph, ordinal_of_slot, tile_side});
+  const SenderOrder order = segments.any_order ? order_hubs_first(graph) : order_by_id(graph);
+  std::vector<SegmentWriter> writers(static_cast<std::size_t>(team.size()), {graph, order, tile_side});
   for (std::size_t first = 0; first < segments.count(); first += writers.size()) {
     const std::size_t count = std::min(writers.size(), segments.count() - first);
     team.run([&](int thread) {
@@ -163,12 +206,13 @@ std::vector<std::uint32_t> segment_bounds(const Rows<Slot>& in_arcs, int threads
   return bounds;
 }
 
-ArcSegments divide_arcs(const DistributedGraph& graph, ArcLayout layout, core::ThreadTeam& team,
-                        std::uint32_t tile_side) {
+ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, ArcLayout layout,
+                        core::ThreadTeam& team, std::uint32_t tile_side) {
   const Rows<Slot>& in = graph.in_arcs;
   tile_side = std::bit_floor(std::clamp(tile_side, 1U, ArcSegments::kTileSide));
   ArcSegments segments;
   segments.forced = layout == ArcLayout::segments;
+  segments.any_order = needs.any_order && !graph.weighted; // weights would have to be reordered too
   segments.bounds = segment_bounds(in, team.size(), tile_side);
   segments.first_tile.push_back(0);
   for (auto* const offsets : {&segments.senders.offsets, &segments.runs.offsets, &segments.arcs.offsets})

@@ -94,8 +94,8 @@ void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 [[nodiscard]] std::vector<std::uint32_t> segment_bounds(const Rows<Slot>& in_arcs, int threads,
                                                         std::uint32_t tile_side = ArcSegments::kTileSide);
 /// Divides graph.in_arcs, which stay. With the automatic layout, returns no segments where they would not pay. Local.
-[[nodiscard]] ArcSegments divide_arcs(const DistributedGraph& graph, ArcLayout layout, core::ThreadTeam& team,
-                                      std::uint32_t tile_side = ArcSegments::kTileSide);
+[[nodiscard]] ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, ArcLayout layout,
+                                      core::ThreadTeam& team, std::uint32_t tile_side = ArcSegments::kTileSide);
 
 // out_edges.cpp: the edges that leave each vertex, for programs that read them.
 

@@ -128,7 +128,7 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
   lay_out(std::move(sorted.rows), std::move(ids), options.needs.push, team, graph);
   if (wants_segments(options.needs, options.layout, graph.slot_count())) {
     trim_heap(fair_share);
-    graph.segments = divide_arcs(graph, options.layout, team, options.tile_side);
+    graph.segments = divide_arcs(graph, options.needs, options.layout, team, options.tile_side);
   }
   if (options.needs.out_edges) fill_out_edges(graph, out_edges, symmetric);
 

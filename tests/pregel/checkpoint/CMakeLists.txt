@@ -21,3 +21,5 @@ superstep_mpi_test(NAME job_checkpoints SOURCES job_checkpoints_test.cpp job_fai
   LABELS checkpoint TIMEOUT 120)
 superstep_mpi_test(NAME confined_recovery SOURCES confined_recovery_test.cpp LIBRARIES superstep_resumption RANKS 2 4
   LABELS recovery TIMEOUT 120)
+superstep_mpi_test(NAME combinations SOURCES combinations_test.cpp LIBRARIES superstep_resumption RANKS 2 4
+  LABELS checkpoint TIMEOUT 240)

@@ -2,6 +2,8 @@
 // are built anew from their edges. What was no such graph is refused.
 #include "pregel/checkpoint/prepared_graph.hpp"
 
+#include <filesystem>
+#include <fstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -90,6 +92,7 @@ std::vector<GraphNeeds> kinds_of_needs(bool weighted) {
     if (weights && !weighted) continue;
     all.push_back({.weights = weights});
     all.push_back({.weights = weights, .push = false, .dense = true});
+    if (weights == weighted) all.push_back({.weights = weights, .push = false, .dense = true, .any_order = true});
     all.push_back({.weights = weights, .out_edges = true});
     all.push_back({.path = MessagePath::both_ways, .weights = weights});
     all.push_back({.weights = weights, .simple = true});
@@ -134,6 +137,23 @@ TEST(PreparedGraph, MoreThreadsGetMoreSegments) {
   const ArcSegments made = prepared.load({.dense = true}, placement, four).graph.segments;
   EXPECT_GT(made.count(), saved.count());
   EXPECT_EQ(made.arcs.entries.size(), saved.arcs.entries.size());
+}
+
+/// Arrays of a huge page and more may be mapped.
+TEST(PreparedGraph, LargeArraysOutliveTheirFilesAndAreChecked) {
+  const ScratchDirectory scratch(world());
+  const oracle::Graph graph = oracle::random_graph(2000, 600'000 * static_cast<std::uint64_t>(world().size()), true, 8);
+  const std::filesystem::path index = save(scratch, graph, PartitionKind::hash, ArcLayout::rows);
+  const PreparedGraph prepared(world(), index);
+  const std::filesystem::path part = index.parent_path() / ("part-0000" + std::to_string(world().rank()) + ".h5");
+  const LoadedGraph loaded = prepared.load({}, {}, two_threads());
+
+  const std::filesystem::path copy = part.string() + ".new";
+  std::filesystem::copy_file(part, copy);
+  std::fstream(copy).seekp(1 << 20) << "damage";
+  std::filesystem::rename(copy, part);
+  EXPECT_THROW((void)prepared.load({}, {}, two_threads()), core::InputError);
+  expect_same_arrays(loaded.graph, build(graph));
 }
 
 /// The counts that hold for any number of ranks.

@@ -227,6 +227,24 @@ TEST_P(FoldModes, ArcsInSegmentsGiveTheSame) {
   EXPECT_EQ(modes, (std::set{FoldMode::none, FoldMode::pull}));
 }
 
+TEST_P(FoldModes, SegmentsInAnyOrderServeOnlyCombinersThatNeedNone) {
+  std::set<FoldMode> modes;
+  for (const auto& [name, plain] : cases()) {
+    SCOPED_TRACE(name);
+    if (!plain.weights.empty()) continue;
+    DistributedGraph graph = build(plain, {.partition = GetParam(),
+                                           .layout = ArcLayout::segments,
+                                           .tile_side = 64,
+                                           .needs = {.push = false, .dense = true, .any_order = true}});
+    ASSERT_TRUE(graph.segments.any_order);
+    expect_as_simulated<Folding::sum>(graph, plain, simulate<Folding::sum>(plain), {}, modes, 1);
+    std::ranges::fill(graph.in_arcs.entries, Slot{0}); // an engine that folds over rows now fails
+    expect_as_simulated<Folding::min_with_neutral>(graph, plain, simulate<Folding::min_with_neutral>(plain), {}, modes,
+                                                   2);
+  }
+  EXPECT_TRUE(modes.contains(FoldMode::pull));
+}
+
 /// --trace counts deliveries and must not change anything.
 TEST_P(FoldModes, DeliveriesAreTheSameInAllModes) {
   const test::TemporaryDirectory directory(world());

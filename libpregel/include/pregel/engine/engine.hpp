@@ -104,7 +104,9 @@ class Engine : public SuperstepLoop {
   }
 
   [[nodiscard]] bool uses_segments() const {
-    return combining() && graph_.segments.built() && (GainsBySegments<P> || graph_.segments.forced) && !replaying();
+    const ArcSegments& segments = graph_.segments;
+    if (!combining() || !segments.built() || (segments.any_order && !OrderIndependent<P>)) return false;
+    return (GainsBySegments<P> || segments.forced) && !replaying();
   }
   [[gnu::noinline]] void pull() {
     if constexpr (HasCombiner<P>) {

@@ -15,6 +15,9 @@
 // graph analytics", IEEE Big Data 2017; one message for each sender and range of targets from Lakhotia, Kannan,
 // Prasanna, "Accelerating PageRank using partition-centric processing", USENIX ATC 2018.)
 //
+// A combiner that needs no order gets its senders hubs first instead: they are then copied from ascending addresses, and
+// those that most arcs name lie together in the first-level cache (scale 22, Intel Skylake: 0.82 of the time by id).
+//
 // What decided, for a sum over those arcs on each of two cores of a busy AMD Zen 1: tiles of runs 165 ms; the same with
 // four or eight runs side by side 220 ms; segments sorted by sender, as the partition-centric method has them, 222 ms.
 #pragma once
@@ -47,10 +50,11 @@ struct ArcSegments {
 
   std::vector<std::uint32_t> bounds;     ///< segment s leads to local vertices bounds[s] .. bounds[s+1]-1
   std::vector<std::uint64_t> first_tile; ///< of each segment; one more at the end
-  Rows<Slot> senders;                    ///< per tile: the slots that its arcs come from, ascending by id
+  Rows<Slot> senders;                    ///< per tile: the slots that its arcs come from, in order
   Rows<Run> runs;                        ///< per tile: long ones first
   Rows<Arc> arcs;                        ///< per tile: in the order of its runs
   bool forced = false;                   ///< ArcLayout::segments: also for programs that would skip most arcs of rows
+  bool any_order = false;                ///< senders are not in order of id: for combiners that need no order
 
   /// False for a graph that was built without.
   [[nodiscard]] bool built() const noexcept { return arcs.built(); }

@@ -31,6 +31,7 @@ struct GraphNeeds {
   bool simple = false;             ///< without loops and repeats, whatever BuildOptions say: neighbours are a set
   bool out_edges = false;          ///< out_edges too: for programs that read their edges
   bool dense = false;              ///< most vertices send in most of many supersteps, which pays for making ArcSegments
+  bool any_order = false;          ///< with `dense`: the combiner needs no order, which makes segments faster
   HubSplit hubs = HubSplit::whole; ///< where the arcs into a hub may lie; whole with `out_edges`
 };
 
