@@ -4,6 +4,10 @@
 add_executable(rma_bench rma.cpp)
 target_link_libraries(rma_bench PRIVATE Superstep::ps superstep_command_line superstep_warnings)
 
+# MPI's collectives with and without the drop-in.
+add_executable(drop_in_turns micro/drop_in_turns.cpp)
+target_link_libraries(drop_in_turns PRIVATE MPI::MPI_CXX ${CMAKE_DL_LIBS} superstep_options superstep_warnings)
+
 add_subdirectory(reference)
 
 # Training speed of the convolutional network beside Eigen's products of the same shapes.

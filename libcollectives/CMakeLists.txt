@@ -22,7 +22,9 @@ foreach(library superstep_core superstep_collectives)
   set_target_properties(${library} PROPERTIES POSITION_INDEPENDENT_CODE ON)
   target_compile_options(${library} PRIVATE -fno-semantic-interposition -ffunction-sections -fdata-sections)
 endforeach()
-add_library(superstep_allreduce SHARED drop_in/dispatcher.cpp drop_in/entry_points.cpp)
+add_library(superstep_allreduce SHARED drop_in/dispatcher.cpp drop_in/entry_points.cpp drop_in/predefined.cpp)
+target_compile_options(superstep_allreduce PRIVATE -fno-semantic-interposition
+  -ftls-model=initial-exec) # a preloaded library's thread-local variables are found without a call
 set_target_properties(superstep_allreduce PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
 add_dependencies(superstep_allreduce superstep_collectives)
 target_include_directories(superstep_allreduce PRIVATE $<TARGET_PROPERTY:superstep_collectives,INTERFACE_INCLUDE_DIRECTORIES>)

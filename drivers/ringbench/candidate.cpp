@@ -60,12 +60,17 @@ class OurCandidate : public Candidate {
       case Collective::all_gather:
         reducer_.all_gather_erased(job.input, job.output, job.count, collectives::element_bytes(options_.type));
         break;
+      case Collective::broadcast:
+        reducer_.broadcast_erased(job.output, job.count, collectives::element_bytes(options_.type), options_.root);
+        break;
+      case Collective::all_to_all:
+        reducer_.all_to_all_erased(job.input, job.output, job.count, collectives::element_bytes(options_.type));
+        break;
     }
   }
   [[nodiscard]] const std::string& name() const override { return variant_.name; }
   [[nodiscard]] std::string runs_as(std::size_t count) const override {
-    if (options_.collective != Collective::all_reduce) return std::string(name_of(variant_.algorithm));
-    return std::string(name_of(reducer_.algorithm_for(count, options_.type)));
+    return std::string(name_of(reducer_.algorithm_for(count, options_.type, options_.collective)));
   }
   [[nodiscard]] std::optional<SentVolume> traffic() const override {
     return SentVolume{reducer_.bytes_sent(), reducer_.steps()};
@@ -83,20 +88,16 @@ class OurCandidate : public Candidate {
 /// The name in full, for the short ones.
 std::string_view canonical(std::string_view name) {
   if (name == "ring") return "chunked_ring";
+  if (name == "tree") return "binomial_trees";
   if (name == "naive") return "naive_ring";
   if (name == "auto") return "automatic";
   return name;
 }
 
-/// The other collectives have no way of their own for the algorithms that move whole vectors.
-bool has_own_way(Collective collective, Algorithm algorithm) {
-  return collective == Collective::all_reduce || traits_of(algorithm).has_halves;
-}
-
 std::vector<std::string_view> names_with_own_way(Collective collective) {
   std::vector<std::string_view> names{name_of(kAutomatic)};
   for (const Algorithm algorithm : collectives::all_algorithms()) {
-    if (has_own_way(collective, algorithm)) names.push_back(name_of(algorithm));
+    if (offers(algorithm, collective)) names.push_back(name_of(algorithm));
   }
   return names;
 }
@@ -104,10 +105,10 @@ std::vector<std::string_view> names_with_own_way(Collective collective) {
 Algorithm algorithm_from(const std::string& word, const Options& options) {
   std::vector<std::string> known =
       drivers::names_in(collectives::all_algorithms(), [](Algorithm a) { return collectives::name_of(a); });
-  known.insert(known.end(), {"automatic", "auto", "ring", "naive", kMpi});
+  known.insert(known.end(), {"automatic", "auto", "ring", "tree", "naive", kMpi});
   drivers::suggest_known("all-reduce algorithm", word, known);
   const Algorithm algorithm = collectives::algorithm_named(canonical(word));
-  if (!has_own_way(options.collective, algorithm))
+  if (!offers(algorithm, options.collective))
     throw core::InputError(fmt::format("--algorithms {}: {} has {} and mpi", word, name_of(options.collective),
                                        fmt::join(names_with_own_way(options.collective), ", ")));
   return algorithm;
@@ -124,7 +125,7 @@ std::vector<Variant> default_variants(const Options& options, const collectives:
   std::vector<Variant> variants;
   if (!options.tune) variants.push_back({"automatic", kAutomatic});
   for (const Algorithm algorithm : collectives::all_algorithms()) {
-    if (!has_own_way(options.collective, algorithm) || !differs_here(algorithm, node_layout)) continue;
+    if (!offers(algorithm, options.collective) || !differs_here(algorithm, node_layout)) continue;
     variants.push_back({std::string(name_of(algorithm)), algorithm});
   }
   if (!options.tune || node_layout.shared_memory || options.segment_bytes > 0 || options.channels > 0) return variants;

@@ -31,11 +31,6 @@ double percentile_99(std::vector<double> values) {
 
 } // namespace
 
-double traffic_factor(Collective collective, int ranks) noexcept {
-  const double one_way = static_cast<double>(ranks - 1) / ranks;
-  return collective == Collective::all_reduce ? 2 * one_way : one_way;
-}
-
 struct Measuring::Entrant {
   Candidate* candidate;
   Job job;
@@ -51,7 +46,7 @@ Measuring::Measuring(const core::Communicator& world, const Options& options,
     : world_(world), options_(options), candidates_(candidates), vectors_(options, world.rank(), world.size()) {
   const std::size_t element = collectives::element_bytes(options.type), longest = counts_of(options).back();
   core::agree(world, [&] {
-    if (!options.in_place) input_.resize(vectors_.input_count(longest) * element);
+    if (!works_in_place(options)) input_.resize(vectors_.input_count(longest) * element);
     output_.resize(vectors_.output_count(longest) * element);
   });
 }
@@ -61,7 +56,7 @@ std::vector<Measurement> Measuring::measure(std::size_t count) {
   for (const auto& candidate : candidates_) {
     if (candidate->can_take(count)) entrants.push_back({candidate.get(), job_for(*candidate, count)});
   }
-  if (!options_.in_place) vectors_.fill_input(input_.data(), count);
+  if (!works_in_place(options_)) vectors_.fill_input(input_.data(), count);
   for (Entrant& entrant : entrants) {
     verify_once(entrant);
     calibrate(entrant);
@@ -71,14 +66,14 @@ std::vector<Measurement> Measuring::measure(std::size_t count) {
 }
 
 Job Measuring::job_for(const Candidate& candidate, std::size_t count) {
-  if (!options_.in_place) return {input_.data(), output_.data(), count};
+  if (!works_in_place(options_)) return {input_.data(), output_.data(), count};
   std::byte* const data = candidate.memory() != nullptr ? candidate.memory() : output_.data();
   return {data, data, count};
 }
 
 /// So that what lies in the output afterwards is this call's doing.
 void Measuring::prepare(const Job& job) const {
-  if (options_.in_place)
+  if (options_.in_place || (options_.collective == Collective::broadcast && world_.rank() == options_.root))
     vectors_.fill_input(job.output, job.count);
   else
     vectors_.spoil_output(job.output, job.count);

@@ -31,9 +31,6 @@ struct Measurement {
   [[nodiscard]] double algorithm_bandwidth() const { return static_cast<double>(bytes) / median; }
 };
 
-/// Bytes that cross a link for one byte of the vector: 2(m-1)/m, or half of that.
-[[nodiscard]] double traffic_factor(Collective collective, int ranks) noexcept;
-
 /// The buffers that all candidates share, and one size after the other.
 class Measuring {
  public:

@@ -44,16 +44,16 @@ class MpiCandidate : public Candidate {
   void run(const Job& job) override {
     switch (options_.collective) {
       case Collective::all_reduce: all_reduce(job); break;
-      case Collective::reduce_scatter:
-        find_chunks(job.count);
-        core::check_mpi(MPI_Reduce_scatter(job.input, job.output, counts_.data(), type_, operation_, comm_.native()),
-                        "MPI_Reduce_scatter");
+      case Collective::reduce_scatter: reduce_scatter(job); break;
+      case Collective::all_gather: all_gather(job); break;
+      case Collective::broadcast:
+        core::check_mpi(MPI_Bcast(job.output, static_cast<int>(job.count), type_, options_.root, comm_.native()),
+                        "MPI_Bcast");
         break;
-      case Collective::all_gather:
+      case Collective::all_to_all:
         find_chunks(job.count);
-        core::check_mpi(MPI_Allgatherv(job.input, counts_[static_cast<std::size_t>(comm_.rank())], type_, job.output,
-                                       counts_.data(), offsets_.data(), type_, comm_.native()),
-                        "MPI_Allgatherv");
+        core::check_mpi(MPI_Alltoall(job.input, counts_[0], type_, job.output, counts_[0], type_, comm_.native()),
+                        "MPI_Alltoall");
         break;
     }
   }
@@ -71,6 +71,26 @@ class MpiCandidate : public Candidate {
       core::check_mpi(MPI_Allreduce(input, job.output + first * element, length, type_, operation_, comm_.native()),
                       "MPI_Allreduce");
     });
+  }
+  // Chunks of equal length get the calls that are made for them, as in a program.
+  void reduce_scatter(const Job& job) {
+    find_chunks(job.count);
+    if (counts_.front() == counts_.back())
+      core::check_mpi(MPI_Reduce_scatter_block(job.input, job.output, counts_[0], type_, operation_, comm_.native()),
+                      "MPI_Reduce_scatter_block");
+    else
+      core::check_mpi(MPI_Reduce_scatter(job.input, job.output, counts_.data(), type_, operation_, comm_.native()),
+                      "MPI_Reduce_scatter");
+  }
+  void all_gather(const Job& job) {
+    find_chunks(job.count);
+    const int mine = counts_[static_cast<std::size_t>(comm_.rank())];
+    if (counts_.front() == counts_.back())
+      core::check_mpi(MPI_Allgather(job.input, mine, type_, job.output, mine, type_, comm_.native()), "MPI_Allgather");
+    else
+      core::check_mpi(
+          MPI_Allgatherv(job.input, mine, type_, job.output, counts_.data(), offsets_.data(), type_, comm_.native()),
+          "MPI_Allgatherv");
   }
   void find_chunks(std::size_t count) {
     if (count == chunks_of_ && !counts_.empty()) return;
@@ -126,7 +146,7 @@ void allow_forced_mpi_algorithms(int argc, char** argv) {
 
 bool mpi_has(Collective collective, ElementType type, Operation operation) {
   const bool known_type = type != ElementType::f16 && type != ElementType::bf16;
-  return known_type && (collective == Collective::all_gather || operation != Operation::average);
+  return known_type && (!traits_of(collective).reduces || operation != Operation::average);
 }
 
 std::unique_ptr<Candidate> make_mpi_candidate(const core::Communicator& world, const Options& options) {

@@ -10,6 +10,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "collectives/algorithm.hpp"
@@ -23,9 +24,11 @@ namespace ringbench {
 namespace {
 
 constexpr const char* kDescription =
-    "Measures all-reduce algorithms beside MPI's, in the manner of nccl-tests: all of them take turns in the same\n"
+    "Measures algorithms for collectives beside MPI's, in the manner of nccl-tests. All of them take turns in the "
+    "same\n"
     "minutes, a call takes as long as its slowest rank, and results are verified exactly.\n"
-    "  algbw  bytes / seconds                        busbw  algbw * 2(m-1)/m on m ranks: what a link has to carry\n"
+    "  algbw  bytes / seconds\n"
+    "  busbw  what a link has to carry: algbw * 2(m-1)/m for allreduce on m ranks, algbw for broadcast, else (m-1)/m\n"
     "  x MPI  how many times faster than MPI's own collective (median over rounds; a round's runs are neighbours)\n";
 
 /// The text with its lines broken at blanks, so that none is longer than `columns`.
@@ -41,13 +44,21 @@ std::string wrapped(std::string text, std::size_t columns) {
 /// The end of the description.
 std::string names_and_sizes() {
   constexpr std::size_t kColumns = 114;
-  std::string names(name_of(collectives::kAutomatic));
-  for (const collectives::Algorithm algorithm : collectives::all_algorithms())
-    names += fmt::format(", {}", name_of(algorithm));
-  return wrapped(fmt::format("Algorithms: {}, and mpi; short names: auto, naive, ring. Sizes are bytes of the whole "
-                             "vector, with K, M, G for powers of 1024.",
-                             names),
-                 kColumns);
+  std::string text =
+      "Sizes are bytes of the whole vector, with K, M, G for powers of 1024. Every collective has the\n"
+      "algorithms automatic and mpi; auto, naive, ring and tree are short names. The others:\n";
+  for (const collectives::CollectiveTraits& collective : collectives::kCollectives) {
+    std::vector<std::string_view> names;
+    for (const collectives::Algorithm algorithm : collectives::all_algorithms()) {
+      if (offers(algorithm, collective.collective)) names.push_back(name_of(algorithm));
+    }
+    text += wrapped(fmt::format("  {}: {}", collective.name, fmt::join(names, ", ")), kColumns) + '\n';
+  }
+  return text;
+}
+
+std::vector<std::string> names_of_collectives() {
+  return drivers::names_in(collectives::kCollectives, [](const auto& collective) { return collective.name; });
 }
 
 /// Words before they are understood.
@@ -57,8 +68,12 @@ struct Words {
 };
 
 void declare(CLI::App& app, Options& o, Words& words) {
-  app.add_option("--op", words.collective, "allreduce, reducescatter or allgather")->capture_default_str();
-  app.add_option("--algorithms", o.algorithms, "what to measure (default: all that can run here)")->delimiter(',');
+  app.add_option("--op", words.collective, "the collective")
+      ->type_name(fmt::format("TEXT:{{{}}}", fmt::join(names_of_collectives(), ",")))
+      ->capture_default_str();
+  app.add_option("--root", o.root, "the rank that a broadcast comes from")->capture_default_str();
+  app.add_option("--algorithms,--algorithm", o.algorithms, "what to measure (default: all that can run here)")
+      ->delimiter(',');
   app.add_option("--min", words.min, "smallest vector, bytes")->capture_default_str();
   app.add_option("--max", words.max, "largest vector, bytes")->capture_default_str();
   app.add_option("--factor", o.factor, "each size is this many times the one before")->capture_default_str();
@@ -101,12 +116,13 @@ void declare(CLI::App& app, Options& o, Words& words) {
   app.set_version_flag("--version", "ringbench " + core::build_stamp().at("version").get<std::string>());
 }
 
-Collective collective_named(const std::string& name) {
-  for (const Collective collective : {Collective::all_reduce, Collective::reduce_scatter, Collective::all_gather}) {
-    if (name == name_of(collective)) return collective;
+Collective collective_from(const std::string& word) {
+  try {
+    return collectives::collective_named(word);
+  } catch (const core::InputError&) {
+    drivers::suggest_known("collective", word, names_of_collectives());
+    throw core::InputError(fmt::format("--op {}: one of {}", word, fmt::join(names_of_collectives(), ", ")));
   }
-  drivers::suggest_known("collective", name, std::vector<std::string>{"allreduce", "reducescatter", "allgather"});
-  throw core::InputError(fmt::format("--op {}: one of allreduce, reducescatter, allgather", name));
 }
 
 void require_writable(const std::optional<std::string>& path, const char* option, std::string_view ending) {
@@ -127,13 +143,17 @@ void require_different(std::initializer_list<std::pair<const char*, std::optiona
   }
 }
 
-/// An all-gather moves elements and computes nothing.
-void require_arithmetic(const CLI::App& app, Collective collective) {
-  if (collective != Collective::all_gather) return;
+/// Options that mean something for some collectives only.
+void require_fitting(const CLI::App& app, const Options& o, int ranks) {
   for (const char* option : {"--operation", "--exact", "--reproducible"}) {
-    if (app.get_option(option)->count() > 0)
-      throw core::InputError(fmt::format("{} does not go with --op allgather, which reduces nothing", option));
+    if (!traits_of(o.collective).reduces && app.get_option(option)->count() > 0)
+      throw core::InputError(
+          fmt::format("{} does not go with --op {}, which reduces nothing", option, name_of(o.collective)));
   }
+  if (o.collective != Collective::broadcast && app.get_option("--root")->count() > 0)
+    throw core::InputError("--root goes with --op broadcast only");
+  if (o.root < 0 || o.root >= ranks)
+    throw core::InputError(fmt::format("--root {}: the ranks are 0 to {}", o.root, ranks - 1));
 }
 
 void require_sense(const Options& o) {
@@ -146,8 +166,9 @@ void require_sense(const Options& o) {
   if (!(o.factor > 1 && o.factor <= 1e9)) throw core::InputError(fmt::format("--factor {}: more than 1", o.factor));
   if (counts_of(o).empty())
     throw core::InputError(
-        fmt::format("--min {} --max {}: no vector of {}, whose elements have {} bytes, is of such a size", o.min_bytes,
-                    o.max_bytes, name_of(o.type), collectives::element_bytes(o.type)));
+        fmt::format("--min {} --max {}: no vector of {}, whose elements have {} bytes, is of such a size{}",
+                    o.min_bytes, o.max_bytes, name_of(o.type), collectives::element_bytes(o.type),
+                    o.grain > 1 ? fmt::format(" and has {} chunks of equal length", o.grain) : ""));
   for (const std::string& name : o.algorithms) {
     if (name.empty()) throw core::InputError("--algorithms: a name is empty");
   }
@@ -157,7 +178,6 @@ void require_sense(const Options& o) {
   if (o.collective != Collective::all_reduce) {
     if (o.in_place || o.in_window) throw core::InputError("--in-place and --in-window go with --op allreduce only");
     if (o.compare_mpi) throw core::InputError("--compare-mpi goes with --op allreduce only");
-    if (o.tune) throw core::InputError("--tune goes with --op allreduce only");
   }
   const auto is_ours = [](const std::string& name) { return name != kMpi; };
   if (o.tune && !o.algorithms.empty() && std::ranges::none_of(o.algorithms, is_ours))
@@ -177,8 +197,9 @@ std::optional<Options> parse_options(const core::Communicator& comm, int argc, c
   CLI::App app(kDescription + names_and_sizes(), "ringbench");
   declare(app, options, words);
   if (drivers::answers_itself(comm, app, argc, argv)) return std::nullopt;
-  options.collective = collective_named(words.collective);
-  require_arithmetic(app, options.collective);
+  options.collective = collective_from(words.collective);
+  require_fitting(app, options, comm.size());
+  if (options.collective == Collective::all_to_all) options.grain = static_cast<std::size_t>(comm.size());
   options.type = collectives::element_type_named(words.type);
   options.operation = collectives::operation_named(words.operation);
   options.min_bytes = bytes_from(words.min, "--min");
@@ -209,19 +230,10 @@ std::size_t bytes_from(const std::string& text, const char* option) {
   return number << shift;
 }
 
-const char* name_of(Collective collective) noexcept {
-  switch (collective) {
-    case Collective::reduce_scatter: return "reducescatter";
-    case Collective::all_gather: return "allgather";
-    case Collective::all_reduce: break;
-  }
-  return "allreduce";
-}
-
 std::uint64_t buffer_bytes(const Options& options) {
   const std::size_t algorithms =
       options.algorithms.empty() ? collectives::all_algorithms().size() : options.algorithms.size();
-  const std::uint64_t vectors = (options.in_place ? 1 : 2) + (options.in_window ? algorithms : 0);
+  const std::uint64_t vectors = (works_in_place(options) ? 1 : 2) + (options.in_window ? algorithms : 0);
   std::uint64_t bytes = 0;
   if (__builtin_mul_overflow(vectors, std::uint64_t{options.max_bytes}, &bytes))
     return std::numeric_limits<std::uint64_t>::max();
@@ -229,13 +241,13 @@ std::uint64_t buffer_bytes(const Options& options) {
 }
 
 std::vector<std::size_t> counts_of(const Options& options) {
-  const std::size_t element = collectives::element_bytes(options.type);
-  const std::size_t first = (options.min_bytes - 1) / element + 1, last = options.max_bytes / element;
+  const std::size_t grain = options.grain, unit = grain * collectives::element_bytes(options.type);
+  const std::size_t first = ((options.min_bytes - 1) / unit + 1) * grain, last = options.max_bytes / unit * grain;
   std::vector<std::size_t> counts;
   if (first > last) return counts;
   for (auto bytes = static_cast<double>(options.min_bytes); bytes <= static_cast<double>(options.max_bytes);
        bytes *= options.factor) {
-    const std::size_t count = std::max(first, static_cast<std::size_t>(bytes) / element);
+    const std::size_t count = std::max(first, static_cast<std::size_t>(bytes) / unit * grain);
     if (counts.empty() || count != counts.back()) counts.push_back(count);
   }
   if (counts.back() != last) counts.push_back(last); // a range ends with its end

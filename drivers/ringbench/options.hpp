@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "collectives/collective.hpp"
 #include "collectives/element.hpp"
 #include "collectives/operation.hpp"
 #include "core/mpi/communicator.hpp"
@@ -16,10 +17,12 @@ namespace ringbench {
 /// The name of MPI's own collective, to which the others are compared.
 inline constexpr const char* kMpi = "mpi";
 
-enum class Collective { all_reduce, reduce_scatter, all_gather };
+using collectives::Collective;
 
 struct Options {
   Collective collective = Collective::all_reduce;
+  int root = 0;          ///< of a broadcast
+  std::size_t grain = 1; ///< counts are multiples of it: an all-to-all has a chunk of equal length for each rank
   std::vector<std::string> algorithms; ///< as the user named them; empty: all that can run here
   std::size_t min_bytes = 8, max_bytes = std::size_t{64} << 20;
   double factor = 2;
@@ -44,14 +47,17 @@ struct Options {
   bool quiet = false;
 };
 
+/// One buffer is input and output: where the user asks for it, and in every broadcast.
+[[nodiscard]] inline bool works_in_place(const Options& options) noexcept {
+  return options.in_place || options.collective == Collective::broadcast;
+}
+
 /// Parses and verifies the command line. Nothing when --help or --version was asked for and answered. Throws
 /// core::InputError, one line, also for ranks that were not started alike. Collective.
 [[nodiscard]] std::optional<Options> parse_options(const core::Communicator& comm, int argc, char** argv);
 
 /// "64", "8K", "64M", "1G": powers of 1024. Throws core::InputError that names `option`. Local.
 [[nodiscard]] std::size_t bytes_from(const std::string& text, const char* option);
-
-[[nodiscard]] const char* name_of(Collective collective) noexcept;
 
 /// The sizes to measure, in elements, ascending; none if no whole number of elements has a size from min_bytes to
 /// max_bytes. Local.

@@ -27,7 +27,13 @@ std::size_t most(std::span<const std::size_t> values) {
 }
 
 const char* place_of(const Options& options) {
-  return options.in_window ? "in the all-reducer's memory" : options.in_place ? "in place" : "out of place";
+  return options.in_window ? "in the all-reducer's memory" : works_in_place(options) ? "in place" : "out of place";
+}
+
+/// What follows the type in the head of the table.
+std::string particulars_of(const Options& options) {
+  if (options.collective == Collective::broadcast) return fmt::format(" from rank {}", options.root);
+  return traits_of(options.collective).reduces ? fmt::format(" {}", collectives::name_of(options.operation)) : "";
 }
 
 } // namespace
@@ -39,10 +45,9 @@ double load_average() {
 
 void print_head(const Options& options, const Circumstances& where, std::span<const std::string> remarks) {
   const collectives::NodeLayout& node_layout = where.node_layout;
-  fmt::print("# {}, {} ranks on {} node{}, {} {}, {}, load {:.1f}; bandwidths in GB/s\n", name_of(options.collective),
+  fmt::print("# {}, {} ranks on {} node{}, {}{}, {}, load {:.1f}; bandwidths in GB/s\n", name_of(options.collective),
              node_layout.ranks, node_layout.nodes, node_layout.nodes == 1 ? "" : "s", name_of(options.type),
-             options.collective == Collective::all_gather ? "" : collectives::name_of(options.operation),
-             place_of(options), where.load);
+             particulars_of(options), place_of(options), where.load);
   for (const std::string& remark : remarks) fmt::print("# {}\n", remark);
   fmt::print("{:>11} {:>10}  {:<22} {:>10} {:>10} {:>10} {:>8} {:>8} {:>6} {:>11} {:>6}\n", "bytes", "count",
              "algorithm", "median", "min", "p99", "algbw", "busbw", "x MPI", "sent", "errors");
@@ -54,7 +59,7 @@ void print_rows(const Options& options, int ranks, std::span<const Measurement> 
     const double bandwidth = m.algorithm_bandwidth();
     fmt::print("{:>11} {:>10}  {:<22} {:>10} {:>10} {:>10} {:>8} {:>8} {:>6} {:>11} {:>6}\n", m.bytes, m.count,
                m.algorithm, time_text(m.median), time_text(m.min), time_text(m.p99), bandwidth_text(bandwidth),
-               bandwidth_text(bandwidth * traffic_factor(options.collective, ranks)),
+               bandwidth_text(bandwidth * traits_of(options.collective).traffic_factor(ranks)),
                m.times_mpi ? fmt::format("{:.2f}", *m.times_mpi) : "-",
                m.bytes_sent.empty() ? "-" : fmt::format("{}", most(m.bytes_sent)), m.errors);
   }
@@ -65,7 +70,8 @@ void write_json_report(const Options& options, const Circumstances& where, std::
   const collectives::NodeLayout& node_layout = where.node_layout;
   nlohmann::json document;
   document["op"] = name_of(options.collective);
-  document["operation"] = collectives::name_of(options.operation);
+  if (traits_of(options.collective).reduces) document["operation"] = collectives::name_of(options.operation);
+  if (options.collective == Collective::broadcast) document["root"] = options.root;
   document["place"] = place_of(options);
   document["topology"] = {
       {"ranks", node_layout.ranks}, {"nodes", node_layout.nodes}, {"shared_memory", node_layout.shared_memory}};
@@ -84,7 +90,7 @@ void write_json_report(const Options& options, const Circumstances& where, std::
                        {"rounds", m.rounds},
                        {"calls_in_a_round", m.calls_in_a_round},
                        {"algbw", bandwidth},
-                       {"busbw", bandwidth * traffic_factor(options.collective, node_layout.ranks)},
+                       {"busbw", bandwidth * traits_of(options.collective).traffic_factor(node_layout.ranks)},
                        {"errors", m.errors}};
     row["times_mpi"] = m.times_mpi ? nlohmann::json(*m.times_mpi) : nlohmann::json();
     row["bytes_sent"] = m.bytes_sent.empty() ? nlohmann::json() : nlohmann::json(most(m.bytes_sent));
@@ -106,11 +112,12 @@ void write_csv_report(const Options& options, int ranks, std::span<const Measure
   for (const Measurement& m : measurements) {
     const double bandwidth = m.algorithm_bandwidth();
     const bool known = !m.bytes_sent.empty();
-    file.write(fmt::format(
-        "{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\n", name_of(options.collective), m.algorithm, m.runs_as, ranks,
-        m.bytes, m.count, name_of(options.type), m.median, m.min, m.p99, bandwidth,
-        bandwidth * traffic_factor(options.collective, ranks), m.times_mpi ? fmt::format("{}", *m.times_mpi) : "",
-        known ? fmt::format("{}", most(m.bytes_sent)) : "", known ? fmt::format("{}", m.steps) : "", m.errors));
+    file.write(fmt::format("{},{},{},{},{},{},{},{},{},{},{},{},{},{},{},{}\n", name_of(options.collective),
+                           m.algorithm, m.runs_as, ranks, m.bytes, m.count, name_of(options.type), m.median, m.min,
+                           m.p99, bandwidth, bandwidth * traits_of(options.collective).traffic_factor(ranks),
+                           m.times_mpi ? fmt::format("{}", *m.times_mpi) : "",
+                           known ? fmt::format("{}", most(m.bytes_sent)) : "", known ? fmt::format("{}", m.steps) : "",
+                           m.errors));
   }
   file.commit();
 }

@@ -1,4 +1,4 @@
-// ringbench: all-reduce algorithms side by side, by size. The parts are in drivers/ringbench.
+// ringbench: algorithms of a collective side by side, by size. The parts are in drivers/ringbench.
 #include <memory>
 #include <optional>
 #include <string>

@@ -94,17 +94,20 @@ TestVectors::TestVectors(const Options& options, int rank, int ranks)
       element_bytes_(collectives::element_bytes(options.type)),
       rank_(rank),
       ranks_(ranks),
+      root_(options.root),
       inputs_(static_cast<std::size_t>(ranks), Table(kPeriod * element_bytes_)),
       reduced_(kPeriod * element_bytes_) {
-  require_exact(options.type, ranks);
+  if (traits_of(collective_).reduces) require_exact(options.type, ranks);
+  // What is only copied may have more different values than a sum allows, as a maximum has.
+  const Operation operation = traits_of(collective_).reduces ? options.operation : Operation::max;
   collectives::with_element_type(options.type, [&]<class T>() {
     const auto put = [](Table& table, std::size_t i, T value) {
       std::memcpy(table.data() + i * sizeof(T), &value, sizeof(T));
     };
     for (std::size_t i = 0; i < kPeriod; ++i) {
       for (int r = 0; r < ranks; ++r)
-        put(inputs_[static_cast<std::size_t>(r)], i, element_of<T>(number_at(i, r, ranks, options.operation)));
-      put(reduced_, i, reduced_at<T>(i, ranks, options.operation));
+        put(inputs_[static_cast<std::size_t>(r)], i, element_of<T>(number_at(i, r, ranks, operation)));
+      put(reduced_, i, reduced_at<T>(i, ranks, operation));
     }
   });
 }
@@ -150,10 +153,14 @@ std::size_t TestVectors::errors(const std::byte* output, std::size_t count) cons
   if (collective_ == Collective::all_reduce) return errors_in(output, {0, count}, reduced_);
   if (collective_ == Collective::reduce_scatter)
     return errors_in(output, collectives::chunk_of(count, ranks_, rank_), reduced_);
+  if (collective_ == Collective::broadcast)
+    return errors_in(output, {0, count}, inputs_[static_cast<std::size_t>(root_)]);
   std::size_t wrong = 0;
   for (int owner = 0; owner < ranks_; ++owner) {
     const Chunk chunk = collectives::chunk_of(count, ranks_, owner);
-    wrong += errors_in(output + chunk.first * element_bytes_, chunk, inputs_[static_cast<std::size_t>(owner)]);
+    // The chunk of the owner's vector that is found there.
+    const Chunk sent = collective_ == Collective::all_to_all ? collectives::chunk_of(count, ranks_, rank_) : chunk;
+    wrong += errors_in(output + chunk.first * element_bytes_, sent, inputs_[static_cast<std::size_t>(owner)]);
   }
   return wrong;
 }

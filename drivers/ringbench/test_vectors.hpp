@@ -34,7 +34,7 @@ class TestVectors {
 
   Collective collective_;
   std::size_t element_bytes_;
-  int rank_, ranks_;
+  int rank_, ranks_, root_;
   std::vector<Table> inputs_; ///< of each rank
   Table reduced_;
 };

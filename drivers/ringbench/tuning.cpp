@@ -66,7 +66,7 @@ void write_tuning(const std::string& path, const Options& options, const collect
     before = best->algorithm;
   }
   collectives::TuningTable table = tuning_at(path);
-  table.set(node_layout, std::move(rows));
+  table.set(node_layout, std::move(rows), options.collective);
   core::AtomicFile file(path);
   file.write(table.to_json() + "\n");
   file.commit();

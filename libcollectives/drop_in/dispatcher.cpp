@@ -4,6 +4,7 @@
 #include <atomic>
 #include <bit>
 #include <cstdlib>
+#include <limits>
 #include <mutex>
 #include <random>
 #include <string_view>
@@ -21,6 +22,16 @@ namespace {
 
 std::atomic<int> live_reducers = 0;
 
+/// The communicator of this thread's latest call: asking MPI for an attribute takes a lock and a hash table. MPI uses
+/// the handle of a freed communicator again, so this holds only until any is freed.
+struct Latest {
+  MPI_Comm comm{};
+  Dispatcher* dispatcher = nullptr;
+  std::uint64_t generation = 0;
+};
+constinit thread_local Latest latest;
+std::atomic<std::uint64_t> generation = 1;
+
 /// The first of `allowed` if the variable is not set.
 std::string_view word_in(const char* variable, const std::vector<std::string_view>& allowed) {
   const char* const value = std::getenv(variable);
@@ -31,7 +42,7 @@ std::string_view word_in(const char* variable, const std::vector<std::string_vie
 }
 
 void print_report(const std::map<CallKind, Tally>& tallies) {
-  constexpr std::array kNames{"MPI_Allreduce", "MPI_Reduce_scatter_block", "MPI_Allgather"};
+  constexpr std::array kNames{"MPI_Allreduce", "MPI_Reduce_scatter_block", "MPI_Allgather", "MPI_Bcast"};
   std::string text = "superstep: calls of rank 0 that could be taken over:\n";
   for (const auto& [kind, tally] : tallies) {
     text += fmt::format("  {:<24} from {:>10} bytes: {} of {} taken", kNames[static_cast<std::size_t>(kind.collective)],
@@ -74,6 +85,7 @@ class Registry {
     core::check_mpi(PMPI_Comm_set_attr(MPI_COMM_SELF, at_the_end, nullptr), "MPI_Comm_set_attr");
     reports_ = Settings::get().reports;
     is_running_ = true;
+    ++generation;
   }
 
   Dispatcher* dispatcher_of(MPI_Comm comm) {
@@ -101,6 +113,7 @@ class Registry {
 
   /// Collective on its communicator.
   int release(Dispatcher* dispatcher) {
+    ++generation;
     if (dispatcher == nullptr || !is_running_) return MPI_SUCCESS;
     const InsideCall inside;
     if (std::exchange(dispatcher->reducer_, nullptr)) --live_reducers;
@@ -119,6 +132,7 @@ class Registry {
     std::ranges::sort(all_, {}, [](const auto& dispatcher) { return dispatcher->name_; });
     while (!all_.empty()) release(all_.back().get());
     is_running_ = false;
+    ++generation;
     int rank = 0;
     PMPI_Comm_rank(MPI_COMM_WORLD, &rank);
     if (rank == 0 && reports_) print_report(tallies_);
@@ -138,16 +152,23 @@ void Dispatcher::start() {
 }
 
 Dispatcher* Dispatcher::of(MPI_Comm comm) {
-  return Settings::get().never || comm == MPI_COMM_NULL ? nullptr : Registry::get().dispatcher_of(comm);
+  const std::uint64_t now = generation;
+  if (latest.comm == comm && latest.generation == now) return latest.dispatcher;
+  if (Settings::get().never || comm == MPI_COMM_NULL) return nullptr;
+  latest = {comm, Registry::get().dispatcher_of(comm), now};
+  return latest.dispatcher;
 }
 
 Dispatcher::Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
   constexpr std::uint64_t kBytesACall = 4096, kWorthAReducer = std::uint64_t{64} << 20;
-  const bool always = Settings::get().always;
-  if (!reducer_ && (always || (work_ += bytes + kBytesACall) > kWorthAReducer)) make_reducer();
+  if (!reducer_ && (always_ || (work_ += bytes + kBytesACall) > kWorthAReducer)) make_reducer();
   kind.size_class = static_cast<int>(std::bit_width(bytes));
-  Trial& trial = trials_[kind];
-  if (trial.tally.calls++ == 0) trial.is_over = trial.ours_won = always;
+  if (std::exchange(latest_kind_, kind) != kind) latest_trial_ = &trials_[kind];
+  Trial& trial = *latest_trial_;
+  if (trial.tally.calls++ == 0 && always_) {
+    trial.ours_won = true;
+    trial.begins_after = std::numeric_limits<std::uint64_t>::max();
+  }
   return trial;
 }
 
@@ -157,7 +178,7 @@ void Dispatcher::make_reducer() {
   int most = live_reducers;
   core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, &most, 1, MPI_INT, MPI_MAX, comm_), "MPI_Allreduce");
   work_ = 0;
-  if (most >= kMostReducers && !Settings::get().always) return;
+  if (most >= kMostReducers && !always_) return;
   ++live_reducers;
   MPI_Comm handle = MPI_COMM_NULL;
   core::check_mpi(PMPI_Comm_split(comm_, 0, 0, &handle), "MPI_Comm_split");
@@ -171,22 +192,26 @@ void Dispatcher::make_reducer() {
   reducer_ = std::make_unique<AllReducer>(own, options);
 }
 
-/// The time of a call is that of the rank that came last, which is the shortest: the others have waited for the
-/// program.
+/// A call takes as long as its slowest rank.
 void Dispatcher::note_turn(Trial& trial, double seconds_a_byte) const {
   constexpr double kClearlyFaster = 0.9;
   const std::span<double> all = trial.seconds_a_byte;
   all[trial.turns % 2 * kTurns + trial.turns / 2] = seconds_a_byte;
   if (++trial.turns < all.size()) return;
-  core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, all.data(), 2 * kTurns, MPI_DOUBLE, MPI_MIN, comm_), "MPI_Allreduce");
+  core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, all.data(), 2 * kTurns, MPI_DOUBLE, MPI_MAX, comm_), "MPI_Allreduce");
   const auto median = [](std::span<double> times) {
     std::ranges::sort(times);
     return times[times.size() / 2];
   };
   const double ours = median(all.first(kTurns)), theirs = median(all.last(kTurns));
-  trial.is_over = true;
+  trial.turns = 0;
   trial.ours_won = ours < kClearlyFaster * theirs;
   trial.gain_a_byte = theirs - ours;
+  // A turn costs at most a call of the slower side and a barrier, and trials shall take a hundredth of the time.
+  constexpr double kCallsATurn = 2 * 100, kLargestRatio = 100;
+  const double faster = std::min(ours, theirs), slower = std::max(ours, theirs);
+  const double ratio = slower < kLargestRatio * faster ? slower / faster : kLargestRatio;
+  trial.begins_after = trial.tally.calls + static_cast<std::uint64_t>(2 * kTurns * kCallsATurn * ratio);
 }
 
 } // namespace collectives::drop_in

@@ -2,7 +2,7 @@
 // depends only on the calls that a communicator has had, and on times that its ranks have agreed on.
 //
 // MPI gets all calls until the communicator has done enough to pay for a reducer. Then the two take turns at each kind
-// of call for a short trial, and the faster one keeps that kind.
+// of call for a short trial, and the faster one keeps that kind until the next trial: the load of a machine changes.
 #pragma once
 
 #include <array>
@@ -16,16 +16,14 @@
 
 #include "collectives/all_reduce.hpp"
 #include "core/clock.hpp"
+#include "predefined.hpp"
 
 namespace collectives::drop_in {
-
-enum class Collective : std::uint8_t { all_reduce, reduce_scatter, all_gather };
 
 /// Calls that share a trial.
 struct CallKind {
   Collective collective{};
-  ElementType type = ElementType::opaque;
-  Operation operation{};
+  Kernel kernel{};
   int size_class = 0; ///< bits of the number of bytes
   friend auto operator<=>(const CallKind&, const CallKind&) = default;
 };
@@ -62,7 +60,8 @@ class Dispatcher {
       trial.tally.saved_seconds += trial.gain_a_byte * static_cast<double>(bytes);
       return MPI_SUCCESS;
     };
-    if (!reducer_ || trial.is_over) return carry_out(reducer_ && trial.ours_won);
+    if (!reducer_ || trial.tally.calls <= trial.begins_after) return carry_out(reducer_ && trial.ours_won);
+    core::check_mpi(PMPI_Barrier(comm_), "MPI_Barrier"); // or the time would be that of waiting for the program
     const core::Stopwatch watch;
     const int code = carry_out(trial.turns % 2 == 0);
     note_turn(trial, watch.seconds() / static_cast<double>(bytes));
@@ -76,7 +75,8 @@ class Dispatcher {
   struct Trial {
     std::array<double, 2 * kTurns> seconds_a_byte{}; // ours, then MPI's
     std::size_t turns = 0;
-    bool is_over = false, ours_won = false;
+    std::uint64_t begins_after = 0; // calls
+    bool ours_won = false;
     double gain_a_byte = 0;
     Tally tally;
   };
@@ -88,10 +88,13 @@ class Dispatcher {
 
   MPI_Comm comm_;
   std::size_t ranks_;
+  bool always_ = Settings::get().always;
   std::uint64_t work_ = 0; // in bytes, until there is a reducer
   std::uint64_t name_ = 0; // of the reducer; equal on its ranks
   std::unique_ptr<AllReducer> reducer_;
   std::map<CallKind, Trial> trials_;
+  CallKind latest_kind_{.size_class = -1}; // mostly that of the next call, too
+  Trial* latest_trial_ = nullptr;
 };
 
 /// While one lives, this thread's calls are those of libcollectives itself, and go to MPI.

@@ -50,6 +50,14 @@ int intercept(MPI_Comm comm, Theirs&& theirs, Dispatch&& dispatch) {
   }
 }
 
+/// 0 also where the arguments are wrong, or the type has 2 GiB or more.
+std::size_t bytes_of(int count, MPI_Datatype type) {
+  int type_bytes = 0;
+  if (count <= 0 || type == MPI_DATATYPE_NULL || PMPI_Type_size(type, &type_bytes) != MPI_SUCCESS || type_bytes < 0)
+    return 0;
+  return static_cast<std::size_t>(count) * static_cast<std::size_t>(type_bytes);
+}
+
 /// The arguments of MPI_Allreduce and MPI_Reduce_scatter_block.
 struct Reduction {
   const void* input;
@@ -60,24 +68,43 @@ struct Reduction {
   MPI_Comm comm;
 };
 
+void all_reduce_by(AllReducer& reducer, const Reduction& call, const Kernel& kernel, std::size_t count) {
+  const void* const input = call.input == MPI_IN_PLACE ? call.output : call.input;
+  if (kernel.logic == Logic::none)
+    reducer.all_reduce_erased(input, call.output, count, kernel.type, kernel.operation);
+  else
+    reducer.all_reduce_erased(input, call.output, count, element_bytes(kernel.type), function_of(kernel));
+}
+
+/// In place MPI wants the result at the beginning of the vector, and the reducer in the place of its addends.
+void reduce_scatter_by(AllReducer& reducer, const Reduction& call, const Kernel& kernel, std::size_t count) {
+  const bool in_place = call.input == MPI_IN_PLACE;
+  const std::size_t element = element_bytes(kernel.type);
+  const Chunk own = chunk_of(count, reducer.size(), reducer.rank());
+  const void* const input = in_place ? call.output : call.input;
+  void* const output = static_cast<std::byte*>(call.output) + (in_place ? own.first * element : 0);
+  if (kernel.logic == Logic::none)
+    reducer.reduce_scatter_erased(input, output, count, kernel.type, kernel.operation);
+  else
+    reducer.reduce_scatter_erased(input, output, count, element, function_of(kernel));
+  if (output != call.output) std::memcpy(call.output, output, own.count * element);
+}
+
 int reduce(Collective collective, const Reduction& call, decltype(PMPI_Allreduce)* of_mpi) {
   const auto theirs = [&] { return of_mpi(call.input, call.output, call.count, call.type, call.op, call.comm); };
-  const std::optional<ElementType> type = element_type_for(call.type);
-  const std::optional<Operation> operation = type ? operation_for(call.op, *type) : std::nullopt;
-  if (!operation || call.count <= 0) return theirs();
+  const std::optional<Kernel> kernel = call.count > 0 ? kernel_for(call.type, call.op) : std::nullopt;
+  if (!kernel) return theirs();
   return intercept(call.comm, theirs, [&](Dispatcher& dispatcher) {
-    const bool scatters = collective == Collective::reduce_scatter, in_place = call.input == MPI_IN_PLACE;
-    const auto results = static_cast<std::size_t>(call.count);
+    const std::size_t results = static_cast<std::size_t>(call.count) * kernel->elements;
+    const bool scatters = collective == Collective::reduce_scatter;
     const std::size_t count = results * (scatters ? dispatcher.ranks() : 1);
     const auto ours = [&](AllReducer& reducer) {
-      if (!scatters)
-        return reducer.all_reduce_erased(in_place ? call.output : call.input, call.output, count, *type, operation);
-      if (!in_place) return reducer.reduce_scatter_erased(call.input, call.output, count, *type, operation);
-      std::vector<std::byte> chunk(results * element_bytes(*type));
-      reducer.reduce_scatter_erased(call.output, chunk.data(), count, *type, operation);
-      std::memcpy(call.output, chunk.data(), chunk.size());
+      if (scatters)
+        reduce_scatter_by(reducer, call, *kernel, count);
+      else
+        all_reduce_by(reducer, call, *kernel, count);
     };
-    return dispatcher.run({collective, *type, *operation}, count * element_bytes(*type), ours, theirs);
+    return dispatcher.run({collective, *kernel}, count * element_bytes(kernel->type), ours, theirs);
   });
 }
 
@@ -93,10 +120,6 @@ struct Gathering {
   MPI_Comm comm;
 };
 
-bool is_plain(MPI_Datatype type) {
-  return type == MPI_BYTE || type == MPI_CHAR || element_type_for(type);
-}
-
 void gather_by(AllReducer& reducer, Gathering call, std::size_t bytes) {
   if (call.input == MPI_IN_PLACE) {
     MPI_Aint lower_bound = 0, extent = 0;
@@ -104,9 +127,9 @@ void gather_by(AllReducer& reducer, Gathering call, std::size_t bytes) {
     call.input = static_cast<const std::byte*>(call.output) + extent * call.count * reducer.rank();
     call.input_count = call.count;
     call.input_type = call.type;
-  } else if (is_plain(call.input_type) && is_plain(call.type)) {
-    return reducer.all_gather_erased(call.input, call.output, bytes, 1);
   }
+  if (is_plain(call.input_type) && is_plain(call.type))
+    return reducer.all_gather_erased(call.input, call.output, bytes, 1);
   std::vector<std::byte> mine(bytes / static_cast<std::size_t>(reducer.size())), all(is_plain(call.type) ? 0 : bytes);
   int packed = 0, unpacked = 0;
   core::check_mpi(PMPI_Pack(call.input, call.input_count, call.input_type, mine.data(), static_cast<int>(mine.size()),
@@ -123,20 +146,58 @@ int gather(const Gathering& call, decltype(PMPI_Allgather)* of_mpi) {
   const auto theirs = [&] {
     return of_mpi(call.input, call.input_count, call.input_type, call.output, call.count, call.type, call.comm);
   };
-  int type_bytes = 0;
-  if (call.count <= 0 || PMPI_Type_size(call.type, &type_bytes) != MPI_SUCCESS || type_bytes <= 0) return theirs();
+  const std::size_t chunk = bytes_of(call.count, call.type);
+  if (chunk == 0 || chunk > INT_MAX) return theirs();
   return intercept(call.comm, theirs, [&](Dispatcher& dispatcher) {
-    const std::size_t bytes =
-        dispatcher.ranks() * static_cast<std::size_t>(call.count) * static_cast<std::size_t>(type_bytes);
+    const std::size_t bytes = dispatcher.ranks() * chunk;
     if (bytes > INT_MAX) return theirs();
     return dispatcher.run(
         {Collective::all_gather}, bytes, [&](AllReducer& reducer) { gather_by(reducer, call, bytes); }, theirs);
   });
 }
 
+/// The arguments of MPI_Bcast. As in a Gathering, only the number of bytes is the same on all ranks.
+struct Broadcast {
+  void* data;
+  int count;
+  MPI_Datatype type;
+  int root;
+  MPI_Comm comm;
+};
+
+void broadcast_by(AllReducer& reducer, const Broadcast& call, std::size_t bytes) {
+  if (is_plain(call.type)) return reducer.broadcast_erased(call.data, bytes, 1, call.root);
+  std::vector<std::byte> packed(bytes);
+  const bool is_root = reducer.rank() == call.root;
+  int done = 0;
+  if (is_root)
+    core::check_mpi(
+        PMPI_Pack(call.data, call.count, call.type, packed.data(), static_cast<int>(bytes), &done, call.comm),
+        "MPI_Pack");
+  reducer.broadcast(std::span(packed), call.root);
+  if (!is_root)
+    core::check_mpi(
+        PMPI_Unpack(packed.data(), static_cast<int>(bytes), &done, call.data, call.count, call.type, call.comm),
+        "MPI_Unpack");
+}
+
+int broadcast(const Broadcast& call, decltype(PMPI_Bcast)* of_mpi) {
+  // MPI lets the root of a short broadcast go on without waiting for the others, which ours on a node does not.
+  constexpr std::size_t kLeastBytes = std::size_t{32} << 10;
+  const auto theirs = [&] { return of_mpi(call.data, call.count, call.type, call.root, call.comm); };
+  const std::size_t bytes = bytes_of(call.count, call.type);
+  if (bytes < kLeastBytes || bytes > INT_MAX) return theirs();
+  return intercept(call.comm, theirs, [&](Dispatcher& dispatcher) {
+    if (static_cast<std::size_t>(call.root) >= dispatcher.ranks()) return theirs(); // for its error
+    return dispatcher.run(
+        {Collective::broadcast}, bytes, [&](AllReducer& reducer) { broadcast_by(reducer, call, bytes); }, theirs);
+  });
+}
+
 } // namespace
 } // namespace collectives::drop_in
 
+using collectives::Collective;
 using namespace collectives::drop_in;
 
 extern "C" {
@@ -165,9 +226,15 @@ int PMPI_Allgather(const void* input, int input_count, MPI_Datatype input_type, 
   return gather({input, input_count, input_type, output, count, type, comm}, of_mpi);
 }
 
+int PMPI_Bcast(void* data, int count, MPI_Datatype type, int root, MPI_Comm comm) {
+  static const auto of_mpi = next_definition<decltype(PMPI_Bcast)>("PMPI_Bcast");
+  return broadcast({data, count, type, root, comm}, of_mpi);
+}
+
 [[gnu::alias("PMPI_Init")]] decltype(PMPI_Init) MPI_Init;
 [[gnu::alias("PMPI_Init_thread")]] decltype(PMPI_Init_thread) MPI_Init_thread;
 [[gnu::alias("PMPI_Allreduce")]] decltype(PMPI_Allreduce) MPI_Allreduce;
 [[gnu::alias("PMPI_Reduce_scatter_block")]] decltype(PMPI_Reduce_scatter_block) MPI_Reduce_scatter_block;
 [[gnu::alias("PMPI_Allgather")]] decltype(PMPI_Allgather) MPI_Allgather;
+[[gnu::alias("PMPI_Bcast")]] decltype(PMPI_Bcast) MPI_Bcast;
 }

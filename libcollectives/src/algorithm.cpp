@@ -51,6 +51,20 @@ const AlgorithmTraits& traits_of(Algorithm algorithm) {
   return detail::row_of(algorithm).traits;
 }
 
+bool offers(Algorithm algorithm, Collective collective) {
+  return algorithm == kAutomatic || detail::row_of(algorithm).start_of(collective) != nullptr;
+}
+
+Collective collective_named(std::string_view name) {
+  std::string plain(name), known;
+  std::erase(plain, '_');
+  for (const CollectiveTraits& traits : kCollectives) {
+    if (traits.name == plain) return traits.collective;
+    known += fmt::format("{}{}", known.empty() ? "" : ", ", traits.name);
+  }
+  throw core::InputError(fmt::format("unknown collective '{}': one of {}", name, known));
+}
+
 Algorithm algorithm_named(std::string_view name) {
   const std::vector<detail::AlgorithmRow>& table = detail::algorithm_table();
   std::string known;
@@ -70,19 +84,23 @@ std::span<const Algorithm> all_algorithms() {
   return all;
 }
 
-void TuningTable::set(const NodeLayout& node_layout, std::vector<TuningRow> rows) {
-  std::erase_if(entries_, [&](const Entry& entry) { return entry.node_layout == node_layout; });
-  if (!rows.empty()) entries_.push_back({node_layout, std::move(rows)});
+void TuningTable::set(const NodeLayout& node_layout, std::vector<TuningRow> rows, Collective collective) {
+  std::erase_if(entries_,
+                [&](const Entry& entry) { return entry.node_layout == node_layout && entry.collective == collective; });
+  if (!rows.empty()) entries_.push_back({node_layout, std::move(rows), collective});
 }
 
-TuningRow TuningTable::choose(const NodeLayout& node_layout, std::size_t bytes) const {
+TuningRow TuningTable::choose(const NodeLayout& node_layout, std::size_t bytes, Collective collective) const {
   const Entry* nearest = nullptr;
   for (const Entry& entry : entries_) {
-    if (!comparable(entry.node_layout, node_layout)) continue;
+    if (entry.collective != collective || !comparable(entry.node_layout, node_layout)) continue;
     if (nearest == nullptr || distance(entry.node_layout, node_layout) < distance(nearest->node_layout, node_layout))
       nearest = &entry;
   }
-  if (nearest == nullptr) return {bytes, kAutomatic, 0, 0};
+  if (nearest == nullptr) {
+    const bool is_half = collective == Collective::reduce_scatter || collective == Collective::all_gather;
+    return is_half ? choose(node_layout, bytes) : TuningRow{bytes, kAutomatic, 0, 0};
+  }
   for (const TuningRow& row : nearest->rows) {
     if (bytes <= row.bytes) return row;
   }
@@ -112,7 +130,7 @@ TuningTable TuningTable::from_json(const std::string& text, const std::string& n
       for (const auto& row : entry.at("rows")) rows.push_back(row_from(row));
       if (!std::is_sorted(rows.begin(), rows.end(), [](const auto& a, const auto& b) { return a.bytes < b.bytes; }))
         throw core::InputError("rows are not in ascending order of bytes");
-      table.set(node_layout, std::move(rows));
+      table.set(node_layout, std::move(rows), collective_named(entry.value("op", "allreduce")));
     }
   } catch (const nlohmann::json::exception& error) {
     throw core::InputError(fmt::format("{}: not a tuning table: {}", name, error.what()));
@@ -133,7 +151,8 @@ std::string TuningTable::to_json() const {
                       {"segment_bytes", row.segment_bytes},
                       {"channels", row.channels}});
     }
-    document["tuning"].push_back({{"ranks", entry.node_layout.ranks},
+    document["tuning"].push_back({{"op", name_of(entry.collective)},
+                                  {"ranks", entry.node_layout.ranks},
                                   {"nodes", entry.node_layout.nodes},
                                   {"shared_memory", entry.node_layout.shared_memory},
                                   {"rows", std::move(rows)}});

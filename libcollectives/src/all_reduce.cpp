@@ -147,9 +147,34 @@ void AllReducer::reduce_scatter_erased(const void* input, void* chunk, std::size
                  nullptr});
 }
 
+void AllReducer::reduce_scatter_erased(const void* input, void* chunk, std::size_t count, std::size_t element_bytes,
+                                       const UserFunction& function) {
+  reducer_->run(
+      {detail::Kind::reduce_scatter, ElementType::opaque, element_bytes, {}, &function, {&input, 1}, chunk, count});
+}
+
 void AllReducer::all_gather_erased(const void* chunk, void* all, std::size_t count, std::size_t element_bytes) {
   reducer_->run(
       {detail::Kind::all_gather, ElementType::opaque, element_bytes, {}, nullptr, {&chunk, 1}, all, count, nullptr});
+}
+
+void AllReducer::broadcast_erased(void* data, std::size_t count, std::size_t element_bytes, int root) {
+  const void* const input = data;
+  reducer_->run({detail::Kind::broadcast,
+                 ElementType::opaque,
+                 element_bytes,
+                 {},
+                 nullptr,
+                 {&input, 1},
+                 data,
+                 count,
+                 nullptr,
+                 root});
+}
+
+void AllReducer::all_to_all_erased(const void* input, void* output, std::size_t count, std::size_t element_bytes) {
+  reducer_->run(
+      {detail::Kind::all_to_all, ElementType::opaque, element_bytes, {}, nullptr, {&input, 1}, output, count});
 }
 
 void AllReducer::all_reduce_many_erased(const WorkerLayout& layout, std::span<const void* const> addends, void* result,
@@ -174,8 +199,8 @@ const AllReduceOptions& AllReducer::options() const noexcept {
 const NodeLayout& AllReducer::node_layout() const noexcept {
   return reducer_->nodes().node_layout();
 }
-Algorithm AllReducer::algorithm_for(std::size_t count, ElementType type) const {
-  return detail::choose(options(), reducer_->nodes(), detail::Kind::all_reduce, type, options().operation,
+Algorithm AllReducer::algorithm_for(std::size_t count, ElementType type, Collective collective) const {
+  return detail::choose(options(), reducer_->nodes(), static_cast<detail::Kind>(collective), type, options().operation,
                         count * element_bytes(type))
       .algorithm;
 }

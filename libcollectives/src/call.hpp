@@ -26,7 +26,17 @@ class NodeMemory;    // node_memory.hpp
 struct AcrossNodes;  // nodes.hpp
 struct AlgorithmRow; // algorithms/table.hpp
 
-enum class Kind : std::uint8_t { all_reduce, reduce_scatter, all_gather, all_reduce_many };
+/// The collectives in their order, and one more.
+enum class Kind : std::uint8_t { all_reduce, reduce_scatter, all_gather, broadcast, all_to_all, all_reduce_many };
+static_assert(static_cast<std::size_t>(Kind::all_reduce_many) == kCollectives.size());
+
+[[nodiscard]] constexpr Collective collective_of(Kind kind) noexcept {
+  return kind == Kind::all_reduce_many ? Collective::all_reduce : static_cast<Collective>(kind);
+}
+/// False for calls that only copy.
+[[nodiscard]] constexpr bool reduces(Kind kind) noexcept {
+  return traits_of(collective_of(kind)).reduces;
+}
 
 /// What a waiting call needs from its reducer.
 class Surroundings {
@@ -132,6 +142,7 @@ struct Call {
   std::byte* output = nullptr;
   std::size_t count = 0; ///< elements of the whole vector
   const WorkerLayout* layout = nullptr;
+  int root = 0; ///< of a broadcast
   std::size_t segment_bytes = 0;
   int channels = 1;
   Note note;                                  ///< what all ranks must agree on

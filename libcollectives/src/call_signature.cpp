@@ -24,7 +24,8 @@ std::uint64_t field(std::uint64_t word, unsigned at, unsigned bits) noexcept {
   return word >> at & ((std::uint64_t{1} << bits) - 1);
 }
 
-constexpr std::array kKindNames = {"all_reduce", "reduce_scatter", "all_gather", "all_reduce_many"};
+constexpr std::array kKindNames = {"all_reduce", "reduce_scatter", "all_gather",
+                                   "broadcast",  "all_to_all",     "all_reduce_many"};
 
 std::string call_of(const Note& note) {
   return kKindNames.at(field(note.what, 0, kKindBits));
@@ -43,8 +44,14 @@ std::string algorithm_of(const Note& note) {
 std::string count_of(const Note& note) {
   return fmt::format("{}", note.count);
 }
+bool is_broadcast(const Note& note) noexcept {
+  return static_cast<Kind>(field(note.what, 0, kKindBits)) == Kind::broadcast;
+}
 std::string workers_of(const Note& note) {
-  return fmt::format("{}", note.what >> kWorkersAt);
+  return fmt::format("{}", is_broadcast(note) ? 0 : note.what >> kWorkersAt);
+}
+std::string root_of(const Note& note) {
+  return fmt::format("{}", is_broadcast(note) ? note.what >> kWorkersAt : 0);
 }
 
 /// "1000 on ranks 0, 2; 1001 on rank 1", or nothing when all have the same.
@@ -131,12 +138,13 @@ void require_equal(std::span<const Note> notes, const std::vector<int>& numbers,
   bool equal = true;
   for (const Note& note : notes) equal = equal && note.count == notes[0].count && note.what == notes[0].what;
   if (equal) return;
-  const std::array<std::pair<const char*, std::string (*)(const Note&)>, 6> fields = {
+  const std::array<std::pair<const char*, std::string (*)(const Note&)>, 7> fields = {
       {{"call", call_of},
        {"count", count_of},
        {"type", type_of},
        {"operation", operation_of},
        {"algorithm", algorithm_of},
+       {"root", root_of},
        {"number of workers", workers_of}}};
   std::vector<std::string> differences;
   for (const auto& [name, value_of] : fields) {

@@ -13,7 +13,7 @@ namespace collectives::detail {
 /// Throws core::Error on all ranks when their options differ. Collective.
 void require_equal_options(const core::Communicator& comm, const AllReduceOptions& options);
 
-/// What a rank is about to do, in two words (`where` stays 0).
+/// What a rank is about to do, in two words (`where` stays 0). `workers`: of a broadcast, its root.
 [[nodiscard]] Note call_signature(Kind kind, ElementType type, std::size_t element_bytes, Operation operation,
                                   Algorithm algorithm, std::size_t workers, std::size_t count) noexcept;
 

@@ -38,6 +38,10 @@ void require_buffers_apart(const Call& call, const Chunk& own) {
     case Kind::all_gather:
       if (call.output + call.bytes(own.first) != call.input()) require_apart(call.input(), part, call.output, whole);
       break;
+    case Kind::broadcast: break;
+    case Kind::all_to_all:
+      if (overlap(call.input(), whole, call.output, whole)) throw core::Error("all-to-all: input and output overlap");
+      break;
     case Kind::all_reduce_many:
       for (const std::byte* const addend : call.addends) require_apart(addend, whole, call.output, whole);
   }
@@ -45,7 +49,7 @@ void require_buffers_apart(const Call& call, const Chunk& own) {
 
 /// An average of 16-bit types scales what is added; in place where that is possible.
 void scale_addends(Call& call) {
-  if (call.kind == Kind::all_gather || !call.reduction.scales_addends()) return;
+  if (!call.reduction.scales_addends()) return;
   if (call.kind == Kind::all_reduce) {
     call.reduction.scale(call.output, call.input(), call.count);
     call.addends.front() = call.output;
@@ -64,7 +68,7 @@ void take_arguments(Call& call, const Order& order, Operation operation, std::si
   if (order.function != nullptr) {
     call.function = *order.function;
     call.reduction = Reduction::of_user(order.element_bytes, call.function);
-  } else if (order.kind == Kind::all_gather) {
+  } else if (!reduces(order.kind)) {
     call.reduction = Reduction::none(order.element_bytes);
   } else {
     call.reduction = Reduction::of(order.type, operation, workers, exact);
@@ -72,6 +76,7 @@ void take_arguments(Call& call, const Order& order, Operation operation, std::si
   call.kind = order.kind;
   call.count = order.count;
   call.layout = order.layout;
+  call.root = order.root;
   call.output = static_cast<std::byte*>(order.output);
   call.addends.clear();
   for (const void* const addend : order.addends) call.addends.push_back(static_cast<const std::byte*>(addend));
@@ -88,6 +93,10 @@ void prepare(Call& call, const Order& order, const AllReduceOptions& options, co
   if (order.layout != nullptr && order.layout->workers_of(all_ranks.rank) != call.addends.size())
     throw core::Error(fmt::format("all_reduce_many: {} vectors for {} workers of rank {}", call.addends.size(),
                                   order.layout->workers_of(all_ranks.rank), all_ranks.rank));
+  if (order.root < 0 || order.root >= all_ranks.size)
+    throw core::Error(fmt::format("broadcast: root {}, but the ranks are 0 to {}", order.root, all_ranks.size - 1));
+  if (order.kind == Kind::all_to_all && order.count % workers != 0)
+    throw core::Error(fmt::format("all-to-all: {} elements are not {} chunks of equal length", order.count, workers));
   require_buffers_apart(call, chunk_of(call.count, all_ranks.size, all_ranks.rank));
 
   TuningRow choice = choose(options, nodes, order.kind, order.type, operation, call.bytes(call.count));
@@ -98,10 +107,9 @@ void prepare(Call& call, const Order& order, const AllReduceOptions& options, co
   }
   call.segment_bytes = choice.segment_bytes;
   call.channels = choice.channels;
-  const bool reduces = order.kind != Kind::all_gather;
-  call.note =
-      call_signature(order.kind, order.type, call.reduction.element_bytes(), reduces ? operation : Operation::sum,
-                     choice.algorithm, order.layout != nullptr ? workers : 0, call.count);
+  call.note = call_signature(order.kind, order.type, call.reduction.element_bytes(),
+                             reduces(order.kind) ? operation : Operation::sum, choice.algorithm,
+                             order.layout != nullptr ? workers : static_cast<std::size_t>(order.root), call.count);
   call.window.clear();
   call.asks_for_window = false;
   if (call.algorithm->traits.memory == MemoryNeed::one_node && order.kind == Kind::all_reduce) nodes.find_window(call);

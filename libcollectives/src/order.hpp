@@ -21,6 +21,7 @@ struct Order {
   void* output = nullptr;
   std::size_t count = 0;
   const WorkerLayout* layout = nullptr;
+  int root = 0; ///< of a broadcast
 };
 
 /// Fills in everything of `call` that needs no other rank: its algorithm, its buffers and what ranks must agree on.

@@ -32,9 +32,13 @@ AllReduceOptions agreed(const core::Communicator& comm, AllReduceOptions options
 
 /// The coroutine of the call's algorithm.
 Task algorithm_of(Call& call, const Group& all_ranks) {
-  const Vector vector{call.addends.empty() ? nullptr : call.input(), call.output, call.count,
-                      call.kind != Kind::all_gather, call.kind != Kind::reduce_scatter};
-  return call.algorithm->start(call, all_ranks, vector);
+  const Vector vector{call.addends.empty() ? nullptr : call.input(),
+                      call.output,
+                      call.count,
+                      reduces(call.kind),
+                      call.kind != Kind::reduce_scatter,
+                      call.root};
+  return call.algorithm->start_of(collective_of(call.kind))(call, all_ranks, vector);
 }
 
 /// With the signatures first.
@@ -101,8 +105,9 @@ void Reducer::conclude(Call& call) {
 /// other, and find out (call_record.hpp). Shared memory finds out at once.
 bool Reducer::may_end_unnoticed(const Call& call) const noexcept {
   if (call.algorithm->traits.memory == MemoryNeed::one_node) return false;
-  const bool waits_for_all = call.kind == Kind::all_reduce || call.kind == Kind::all_reduce_many;
-  return marks_ == 0 || call.count < (waits_for_all ? 1 : static_cast<std::size_t>(size()));
+  // The root of a broadcast waits for no rank, but a check would cost more than the call: those that receive find out.
+  const bool in_chunks = collective_of(call.kind) != Collective::all_reduce && call.kind != Kind::broadcast;
+  return marks_ == 0 || call.count < (in_chunks ? static_cast<std::size_t>(size()) : 1);
 }
 
 Reducer::Reducer(const core::Communicator& comm, AllReduceOptions options)

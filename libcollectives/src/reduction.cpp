@@ -91,10 +91,6 @@ void Reduction::fold(std::byte* into, std::span<const std::byte* const> addends,
   }
 }
 
-void Reduction::finish(std::byte* data, std::size_t count) const {
-  if (divides_sum_) divide(type_, data, data, count, divisor_);
-}
-
 void Reduction::scale(std::byte* to, const std::byte* from, std::size_t count) const {
   divide(type_, to, from, count, divisor_);
 }

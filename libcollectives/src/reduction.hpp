@@ -25,7 +25,11 @@ class Reduction {
   /// into = all addends in their order, or exactly. `into` may be the first of them; another one only if exact.
   void fold(std::byte* into, std::span<const std::byte* const> addends, std::size_t count) const;
   /// What follows the last addend: an average's division, unless fold() has done it.
-  void finish(std::byte* data, std::size_t count) const;
+  void finish(std::byte* data, std::size_t count) const {
+    if (divides_sum_) divide(type_, data, data, count, divisor_);
+  }
+  /// What combine() calls, for loops over short pieces. Null where that is the user's function, or sums are exact.
+  [[nodiscard]] CombineFunction kernel() const noexcept { return exact_ ? nullptr : kernel_; }
 
   /// True where each addend must be scaled by scale() before anything else (an average of 16-bit types).
   [[nodiscard]] bool scales_addends() const noexcept { return scales_addends_; }

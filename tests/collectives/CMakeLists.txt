@@ -6,6 +6,8 @@ superstep_mpi_test(NAME all_reduce_properties SOURCES all_reduce_properties_test
   LABELS collectives RANKS 1 2 3 4 5 6 7 8)
 superstep_mpi_test(NAME all_reduce_calls SOURCES all_reduce_calls_test.cpp LIBRARIES Superstep::collectives
   LABELS collectives RANKS 1 2 3 4 5 6 7 8)
+superstep_mpi_test(NAME copying_collectives SOURCES copying_collectives_test.cpp LIBRARIES Superstep::collectives
+  LABELS collectives RANKS 1 2 4 7)
 superstep_mpi_test(NAME element_kernels SOURCES element_kernels_test.cpp LIBRARIES Superstep::collectives
   LABELS collectives RANKS 1)
 superstep_mpi_test(NAME all_reduce_safety SOURCES all_reduce_safety_test.cpp LIBRARIES Superstep::collectives

@@ -1,4 +1,4 @@
-// The all-reduce algorithms by name, and what `automatic` chooses among them.
+// The algorithms by name, and what `automatic` chooses among them.
 #pragma once
 
 #include <cstddef>
@@ -8,9 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include "collectives/collective.hpp"
+
 namespace collectives {
 
-/// One of the all-reduce algorithms. Each is a file in src/algorithms, which describes it with its cost, and a line of
+/// One of the algorithms, all of which can do an all-reduce. Each is a file in src/algorithms, which describes it with its cost, and a line of
 /// the table there. As cheap to copy and to compare as a number. Default-constructed it is `automatic`: the library
 /// chooses by node layout and size.
 class Algorithm {
@@ -52,6 +54,8 @@ struct AlgorithmTraits {
 [[nodiscard]] Algorithm algorithm_named(std::string_view name);
 /// What the algorithm can do. Local.
 [[nodiscard]] const AlgorithmTraits& traits_of(Algorithm algorithm);
+/// True where the algorithm has a way of its own to do the collective; else a reducer takes another one. Local.
+[[nodiscard]] bool offers(Algorithm algorithm, Collective collective);
 /// All but `automatic`. Local.
 [[nodiscard]] std::span<const Algorithm> all_algorithms();
 
@@ -80,10 +84,12 @@ struct TuningRow {
 class TuningTable {
  public:
   /// Rows in ascending order of bytes; the last one is for everything larger, whatever its bytes. Replaces the rows
-  /// of the same node layout. Local.
-  void set(const NodeLayout& node_layout, std::vector<TuningRow> rows);
-  /// The row for a vector of `bytes` bytes. Local.
-  [[nodiscard]] TuningRow choose(const NodeLayout& node_layout, std::size_t bytes) const;
+  /// of the same node layout and collective. Local.
+  void set(const NodeLayout& node_layout, std::vector<TuningRow> rows, Collective collective = Collective::all_reduce);
+  /// The row for a vector of `bytes` bytes. A reduce-scatter or an all-gather without rows of its own takes those of the
+  /// all-reduce. Local.
+  [[nodiscard]] TuningRow choose(const NodeLayout& node_layout, std::size_t bytes,
+                                 Collective collective = Collective::all_reduce) const;
 
   /// Reads a JSON file. Throws core::InputError with the file's name. Local.
   [[nodiscard]] static TuningTable from_file(const std::string& path);
@@ -96,6 +102,7 @@ class TuningTable {
   struct Entry {
     NodeLayout node_layout;
     std::vector<TuningRow> rows;
+    Collective collective;
   };
   std::vector<Entry> entries_;
 };

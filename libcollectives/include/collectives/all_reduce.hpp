@@ -1,5 +1,5 @@
 // All-reduce: every rank brings a vector of the same length and gets the element-wise sum (or another operation) of all
-// of them. Eight algorithms behind one class, none of which calls MPI_Allreduce.
+// of them. Also reduce-scatter, all-gather, broadcast and all-to-all. The algorithms are behind one class, and none calls a collective of MPI.
 //
 //   collectives::AllReducer reducer(world);                  // once, on all ranks
 //   reducer.all_reduce(std::span(gradients));                // in place, any number of times
@@ -15,7 +15,8 @@
 // - Counts are std::size_t; what passes an int is cut.
 // - Ranks that do not agree on what they call (count, type, operation) get an error that names ranks and values, and no
 //   memory is overwritten. In shared memory this happens at once. With messages it happens after a second of waiting,
-//   or at once with `check`, which costs one exchange of a few bytes a call.
+//   or at once with `check`, which costs one exchange of a few bytes a call. Without `check`, a broadcast by messages
+//   ends unaware on a rank that only sends.
 // - A rank that does not come is named after `timeout_seconds`.
 // - After an error every call of the reducer throws. MPI cannot take back a message that a late rank has not
 //   fetched yet: the buffers of the failed call have to stay until the process ends or that rank has ended.
@@ -139,7 +140,7 @@ class AllReduceHandle {
   int exceptions_ = 0;
 };
 
-/// All-reduce and its two halves, reduce-scatter and all-gather, on one communicator. All functions are collective
+/// All-reduce, its two halves (reduce-scatter and all-gather), broadcast and all-to-all on one communicator. All functions are collective
 /// unless marked Local: all ranks call the same ones in the same order, with equal counts, types and operations. Not
 /// thread-safe.
 class AllReducer {
@@ -208,6 +209,19 @@ class AllReducer {
     all_gather_erased(chunk.data(), all.data(), all.size(), sizeof(T));
   }
 
+  /// Every rank's `data` becomes that of `root`. Throws core::Error where there is no such rank.
+  template <core::Transferable T>
+  void broadcast(std::span<T> data, int root) {
+    broadcast_erased(data.data(), data.size(), sizeof(T), root);
+  }
+  /// Chunk q of the `input` of rank r becomes chunk r of the `output` of rank q. Throws core::Error unless both have
+  /// the same length, a multiple of size(), and do not overlap.
+  template <core::Transferable T>
+  void all_to_all(std::span<const T> input, std::span<T> output) {
+    require_equal_lengths(input.size(), output.size());
+    all_to_all_erased(input.data(), output.data(), input.size(), sizeof(T));
+  }
+
   /// The reduction of the vectors of all workers of `layout`, folded in the order of workers, or exactly; `addends` are
   /// those of this rank's workers. An average divides by the number of workers. The vectors must not overlap `result`.
   template <Element T>
@@ -236,8 +250,15 @@ class AllReducer {
   /// reduce_scatter() for an element type known at run time; `count` is the length of `input`.
   void reduce_scatter_erased(const void* input, void* chunk, std::size_t count, ElementType type,
                              std::optional<Operation> operation);
+  /// A reduce-scatter by a function of the user, for elements of `element_bytes` bytes.
+  void reduce_scatter_erased(const void* input, void* chunk, std::size_t count, std::size_t element_bytes,
+                             const UserFunction& function);
   /// all_gather() for elements of `element_bytes` bytes; `count` is the length of `all`.
   void all_gather_erased(const void* chunk, void* all, std::size_t count, std::size_t element_bytes);
+  /// broadcast() for elements of `element_bytes` bytes.
+  void broadcast_erased(void* data, std::size_t count, std::size_t element_bytes, int root);
+  /// all_to_all() for elements of `element_bytes` bytes; `count` is the length of `input`.
+  void all_to_all_erased(const void* input, void* output, std::size_t count, std::size_t element_bytes);
   /// all_reduce_many() for an element type known at run time; `count` is the length of each vector.
   void all_reduce_many_erased(const WorkerLayout& layout, std::span<const void* const> addends, void* result,
                               std::size_t count, ElementType type, std::optional<Operation> operation);
@@ -255,8 +276,9 @@ class AllReducer {
   [[nodiscard]] int size() const noexcept;                        ///< Ranks of the communicator.
   [[nodiscard]] const AllReduceOptions& options() const noexcept; ///< Those given to the constructor.
   [[nodiscard]] const NodeLayout& node_layout() const noexcept;   ///< As the constructor found it.
-  /// The algorithm that an all-reduce of `count` elements will use.
-  [[nodiscard]] Algorithm algorithm_for(std::size_t count, ElementType type) const;
+  /// The algorithm that a call with `count` elements in the whole vector will use.
+  [[nodiscard]] Algorithm algorithm_for(std::size_t count, ElementType type,
+                                        Collective collective = Collective::all_reduce) const;
   /// Bytes that this rank has sent, or put into shared memory for others, in all completed calls.
   [[nodiscard]] std::size_t bytes_sent() const noexcept;
   /// Steps of all completed calls in which this rank waited for others. A chunked ring takes 2(m-1), however many

@@ -7,6 +7,9 @@
 //
 // A chunk travels in blocks of one segment, received while the block before it is being folded. Scratch: two segments
 // for each addend of another rank.
+//
+// Broadcast: the root sends to every rank; (m-1) (alpha + n beta). The collective all-to-all: all chunks are sent at
+// once; (m-1) alpha + (m-1)/m n beta.
 #include "table.hpp"
 
 namespace collectives::detail {
@@ -130,12 +133,38 @@ Task all_to_all(Call& call, const Group& group, Vector vector) {
   call.steps += (vector.reduces ? 1U : 0U) + (vector.gathers ? 1U : 0U);
 }
 
+Task broadcast_directly(Call& call, const Group& group, Vector vector) {
+  Requests requests;
+  if (group.rank != vector.root) requests.receive(call, group, vector.output, call.bytes(vector.count), vector.root, 0);
+  for (int peer = 0; group.rank == vector.root && peer < group.size; ++peer) {
+    if (peer != group.rank) requests.send(call, group, vector.output, call.bytes(vector.count), peer, 0);
+  }
+  co_await until(call, requests);
+  ++call.steps;
+}
+
+Task all_to_all_directly(Call& call, const Group& group, Vector vector) {
+  const std::size_t bytes = call.bytes(vector.count) / static_cast<std::size_t>(group.size);
+  const auto at = [&](int rank) { return bytes * static_cast<std::size_t>(rank); };
+  Requests requests;
+  for (int distance = 1; distance < group.size; ++distance) {
+    const int from = wrapped(group.rank - distance, group.size), to = wrapped(group.rank + distance, group.size);
+    requests.receive(call, group, vector.output + at(from), bytes, from, 0);
+    requests.send(call, group, vector.input + at(to), bytes, to, 0);
+  }
+  copy_bytes(vector.output + at(group.rank), vector.input + at(group.rank), bytes);
+  co_await until(call, requests);
+  ++call.steps;
+}
+
 } // namespace
 
 AlgorithmRow all_to_all_algorithm() {
   return {.name = "all_to_all",
           .start = all_to_all,
-          .traits = {.has_halves = true, .folds_in_rank_order = true, .sees_all_addends = true}};
+          .traits = {.has_halves = true, .folds_in_rank_order = true, .sees_all_addends = true},
+          .broadcast = broadcast_directly,
+          .all_to_all = all_to_all_directly};
 }
 
 } // namespace collectives::detail

@@ -25,7 +25,8 @@ struct Preferred {
   Algorithm on_several_nodes = algorithm_named("hierarchical");
   Algorithm for_short_vectors = algorithm_named("recursive_doubling");
   Algorithm for_medium_vectors = algorithm_named("halving_doubling");
-  Algorithm for_long_vectors = algorithm_named("chunked_ring"); // has halves, too
+  Algorithm for_long_vectors = algorithm_named("chunked_ring"); // has all collectives
+  Algorithm in_few_steps = algorithm_named("binomial_trees");   // this one too
   Algorithm for_everything = algorithm_named("all_to_all");
 };
 const Preferred& preferred() {
@@ -34,8 +35,12 @@ const Preferred& preferred() {
 }
 
 /// What serves without a table.
-Algorithm built_in_choice(const NodeLayout& node_layout, std::size_t bytes) {
+Algorithm built_in_choice(const NodeLayout& node_layout, Collective collective, std::size_t bytes) {
   if (node_layout.shared_memory && node_layout.nodes == 1) return preferred().on_one_node;
+  if (collective == Collective::broadcast || collective == Collective::all_to_all) // their trees send more bytes
+    return bytes <= kDoublingUpTo ? preferred().in_few_steps : preferred().for_long_vectors;
+  if (collective != Collective::all_reduce)
+    return bytes <= kHalvingUpTo ? preferred().in_few_steps : preferred().for_long_vectors;
   if (bytes <= kDoublingUpTo) return preferred().for_short_vectors;
   if (node_layout.shared_memory) return preferred().on_several_nodes;
   return bytes <= kHalvingUpTo ? preferred().for_medium_vectors : preferred().for_long_vectors;
@@ -49,9 +54,9 @@ Algorithm possible(Algorithm wanted, const AlgorithmTraits& traits, const Nodes&
   if (traits.memory == MemoryNeed::several_nodes && nodes.all_share_memory()) return preferred().on_one_node;
   const bool lacks_memory = (traits.memory == MemoryNeed::one_node && !nodes.all_share_memory()) ||
                             (traits.memory == MemoryNeed::several_nodes && !nodes.have_memory());
-  const bool lacks_halves = (kind == Kind::reduce_scatter || kind == Kind::all_gather) && !traits.has_halves;
+  const bool lacks_collective = row_of(wanted).start_of(collective_of(kind)) == nullptr;
   const bool lacks_addends = needs_all_addends && !traits.sees_all_addends;
-  if (!lacks_memory && !lacks_halves && !lacks_addends) return wanted;
+  if (!lacks_memory && !lacks_collective && !lacks_addends) return wanted;
   return needs_all_addends ? preferred().for_everything : preferred().for_long_vectors;
 }
 
@@ -61,8 +66,8 @@ TuningRow choose(const AllReduceOptions& options, const Nodes& nodes, Kind kind,
                  std::size_t bytes) {
   TuningRow row{bytes, options.algorithm, 0, 0};
   if (row.algorithm == kAutomatic) {
-    if (options.tuning) row = options.tuning->choose(nodes.node_layout(), bytes);
-    if (row.algorithm == kAutomatic) row.algorithm = built_in_choice(nodes.node_layout(), bytes);
+    if (options.tuning) row = options.tuning->choose(nodes.node_layout(), bytes, collective_of(kind));
+    if (row.algorithm == kAutomatic) row.algorithm = built_in_choice(nodes.node_layout(), collective_of(kind), bytes);
   }
   if (options.segment_bytes > 0) row.segment_bytes = options.segment_bytes;
   if (row.segment_bytes == 0) row.segment_bytes = kDefaultSegment;
@@ -79,7 +84,7 @@ TuningRow choose(const AllReduceOptions& options, const Nodes& nodes, Kind kind,
                               (kind == Kind::all_reduce || traits.has_halves);
   const bool in_order = options.reproducible && rounds && !folds_in_order;
   const bool exact = options.exact && rounds && is_floating(type) && operation != Operation::product;
-  const bool needs_all_addends = kind == Kind::all_reduce_many || (kind != Kind::all_gather && (in_order || exact));
+  const bool needs_all_addends = kind == Kind::all_reduce_many || (reduces(kind) && (in_order || exact));
   row.algorithm = possible(row.algorithm, traits, nodes, kind, needs_all_addends);
   return row;
 }

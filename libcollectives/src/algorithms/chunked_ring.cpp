@@ -15,6 +15,10 @@
 // Why this does not deadlock, though sends may wait for their receiver: on its way through segment i a rank waits for
 // segment i to arrive and for sends of segments up to i only. Take the rank with the smallest i. Its left neighbour has
 // come at least as far, so it has started to send i; its right neighbour has too, so it has posted receives up to i.
+//
+// Broadcast: the segments go round the ring from the root, each sent on as soon as it is there. Cost for segments of S
+// bytes: (m-2 + n/S) (alpha + S beta). All-to-all: in step k a rank sends a chunk to the rank k places further round the
+// ring, so that every rank receives from one other at a time. Cost: (m-1) alpha + (m-1)/m n beta.
 #include "parts.hpp"
 
 namespace collectives::detail {
@@ -95,6 +99,65 @@ void for_each_part(const Call& call, std::size_t bytes, F&& part) {
   for (std::size_t at = 0; at < bytes; at += length) part(at, std::min(length, bytes - at), stream++);
 }
 
+/// Sends bytes to one rank while it receives as many from another, in segments. A rank of kNoRank leaves that side out;
+/// where `from` is `to`, a segment is sent once it has been received.
+struct RingTransfer {
+  static constexpr int kNoRank = -1;
+  const std::byte* from;
+  int receiver;
+  std::byte* to;
+  int sender;
+  std::size_t bytes;
+};
+
+Task transfer_segments(Call& call, const Group& group, RingTransfer transfer) {
+  constexpr std::size_t kQueue = kSegmentsAhead + 2;
+  Requests incoming[kQueue], outgoing[kQueue]; // segment g is in [g % kQueue]
+  const std::size_t segment = call.segment_bytes, segments = transfer.bytes / segment + (transfer.bytes % segment != 0);
+  const auto for_parts_of = [&](std::size_t g, auto&& f) {
+    for_each_part(call, std::min(segment, transfer.bytes - g * segment),
+                  [&](std::size_t at, std::size_t bytes, int stream) { f(g * segment + at, bytes, stream); });
+  };
+  const auto receive = [&](std::size_t g) {
+    if (transfer.sender == RingTransfer::kNoRank || g >= segments) return;
+    for_parts_of(g, [&](std::size_t at, std::size_t bytes, int stream) {
+      incoming[g % kQueue].receive(call, group, transfer.to + at, bytes, transfer.sender, stream);
+    });
+  };
+  for (std::size_t g = 0; g < kSegmentsAhead; ++g) receive(g);
+  for (std::size_t g = 0; g < segments; ++g) {
+    co_await until(call, incoming[(g + kSegmentsAhead) % kQueue]);
+    receive(g + kSegmentsAhead);
+    if (transfer.receiver == RingTransfer::kNoRank) continue;
+    if (transfer.from == transfer.to) co_await until(call, incoming[g % kQueue]);
+    co_await until(call, outgoing[g % kQueue]);
+    for_parts_of(g, [&](std::size_t at, std::size_t bytes, int stream) {
+      outgoing[g % kQueue].send(call, group, transfer.from + at, bytes, transfer.receiver, stream);
+    });
+  }
+  for (Requests& requests : incoming) co_await until(call, requests);
+  for (Requests& requests : outgoing) co_await until(call, requests);
+}
+
+Task broadcast_round_the_ring(Call& call, const Group& group, Vector vector) {
+  const int left = wrapped(group.rank - 1, group.size), right = wrapped(group.rank + 1, group.size);
+  call.steps += static_cast<std::size_t>(group.size - 1);
+  return transfer_segments(call, group,
+                           {vector.output, right == vector.root ? RingTransfer::kNoRank : right, vector.output,
+                            group.rank == vector.root ? RingTransfer::kNoRank : left, call.bytes(vector.count)});
+}
+
+Task all_to_all_round_the_ring(Call& call, const Group& group, Vector vector) {
+  const std::size_t bytes = call.bytes(vector.count) / static_cast<std::size_t>(group.size);
+  const auto at = [&](int rank) { return bytes * static_cast<std::size_t>(rank); };
+  copy_bytes(vector.output + at(group.rank), vector.input + at(group.rank), bytes);
+  for (int distance = 1; distance < group.size; ++distance, ++call.steps) {
+    const int from = wrapped(group.rank - distance, group.size), to = wrapped(group.rank + distance, group.size);
+    const RingTransfer transfer{vector.input + at(to), to, vector.output + at(from), from, bytes};
+    co_await transfer_segments(call, group, transfer);
+  }
+}
+
 } // namespace
 
 Task chunked_ring(Call& call, const Group& group, Vector vector) {
@@ -152,7 +215,11 @@ Task chunked_ring(Call& call, const Group& group, Vector vector) {
 }
 
 AlgorithmRow chunked_ring_algorithm() {
-  return {.name = "chunked_ring", .start = chunked_ring, .traits = {.has_halves = true}};
+  return {.name = "chunked_ring",
+          .start = chunked_ring,
+          .traits = {.has_halves = true},
+          .broadcast = broadcast_round_the_ring,
+          .all_to_all = all_to_all_round_the_ring};
 }
 
 } // namespace collectives::detail

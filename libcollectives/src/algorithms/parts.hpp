@@ -42,4 +42,50 @@ struct NodeWork {
 /// Takes the call's vector block by block through the memory of the node: shared_memory.cpp. The call has its turn.
 [[nodiscard]] Task run_stages(Call& call, NodeMemory& node, NodeWork work);
 
+// For shared_memory.cpp and the files that belong to it.
+
+/// How the chunks of the first `owners` ranks of a node are cut, so that a block has a segment of each, `addends` times.
+class NodeSegments {
+ public:
+  NodeSegments(const Call& call, const NodeMemory& node, int owners, std::size_t addends)
+      : call_(call), owners_(owners) {
+    const std::size_t parts = addends * static_cast<std::size_t>(owners);
+    const std::size_t longest = chunk_of(call.count, owners, 0).count;
+    const std::size_t most =
+        node.block_bytes() / parts / call.reduction.element_bytes(); // at least 1: Nodes::have_room
+    blocks_ = (longest + most - 1) / most;
+    // Blocks of equal length, and segments that begin with a cache line if the chunks do.
+    constexpr std::size_t kLine = 64;
+    segment_ = blocks_ == 0 ? 1 : (longest + blocks_ - 1) / blocks_;
+    const std::size_t grain = std::max<std::size_t>(1, kLine / call.reduction.element_bytes());
+    segment_ = std::min(most, (segment_ + grain - 1) / grain * grain);
+    blocks_ = (longest + segment_ - 1) / segment_;
+  }
+
+  [[nodiscard]] std::size_t blocks() const noexcept { return blocks_; }
+  /// Elements of block b of an owner's chunk; none beyond the last block.
+  [[nodiscard]] Chunk of(std::size_t b, int owner) const noexcept {
+    const Chunk chunk = chunk_of(call_.count, owners_, owner);
+    const std::size_t at = std::min(chunk.count, b * segment_);
+    return {chunk.first + at, std::min(segment_, chunk.count - at)};
+  }
+  /// Bytes from the beginning of a chunk to its block b.
+  [[nodiscard]] std::size_t offset_of(std::size_t b) const noexcept { return call_.bytes(b * segment_); }
+  /// Bytes from the beginning of a block to the segment that the addend at `position` has for an owner.
+  [[nodiscard]] std::size_t place_of(std::size_t position, int owner) const noexcept {
+    return offset_of(position * static_cast<std::size_t>(owners_) + static_cast<std::size_t>(owner));
+  }
+
+ private:
+  const Call& call_;
+  int owners_;
+  std::size_t segment_ = 1, blocks_ = 0;
+};
+
+/// shared_memory_round_trip.cpp: of at least two ranks and one element, by Reduction::kernel(). The call has its turn.
+[[nodiscard]] Task all_reduce_by_round_trip(Call& call, NodeMemory& node);
+/// shared_memory_copies.cpp.
+[[nodiscard]] Task broadcast_on_node(Call& call, const Group& all_ranks, Vector vector);
+[[nodiscard]] Task all_to_all_on_node(Call& call, const Group& all_ranks, Vector vector);
+
 } // namespace collectives::detail

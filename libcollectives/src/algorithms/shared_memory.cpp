@@ -1,5 +1,5 @@
 // Shared memory: for ranks that all are on one node. No messages; every rank reads the others' vectors where they are.
-// All three ways fold in rank order, so they are reproducible, and exact if asked.
+// All ways fold in rank order, so they are reproducible, and exact if asked.
 //
 // Small vectors: each rank copies its vector into its slot and arrives; each then folds all slots. One
 // synchronisation. Cost for n bytes and m ranks: s + n c + m n gamma (s: a synchronisation, c: copying a byte).
@@ -13,7 +13,8 @@
 // 3. each rank copies the finished segments of the others out.
 // While block k goes through 1, block k-1 goes through 2 and block k-2 through 3, so one synchronisation a block is
 // enough. Cost: (n/B + 2) s + 2 (m-1)/m n c + n gamma: with B the bytes of a block, each element is read from the
-// caller's memory once and written once, all else is traffic between caches.
+// caller's memory once and written once, all else is traffic between caches. The usual all-reduce, of one addend a rank by
+// a kernel of the library, takes the same stages through fewer cache lines: shared_memory_round_trip.cpp.
 //
 // A vector that lies in shared memory (AllReducer::allocate) needs no copying in: rank r reduces chunk r of all vectors
 // into its own, and after a synchronisation the others copy it. Cost: (n/B + 3) s + (m-1)/m n c + n gamma.
@@ -23,6 +24,7 @@
 #include "call_signature.hpp"
 #include "node_memory.hpp"
 #include "parts.hpp"
+#include "tiles.hpp"
 
 namespace collectives::detail {
 namespace {
@@ -62,21 +64,13 @@ Task all_reduce_slots(Call& call, NodeMemory& node) {
 /// Takes blocks through the three stages.
 class NodeStages {
  public:
-  NodeStages(Call& call, NodeMemory& node, const NodeWork& work) : call_(call), node_(node), work_(work) {
-    addends_ = work.reduces ? call.most_addends() : 1;
-    const std::size_t parts = addends_ * static_cast<std::size_t>(work.owners);
-    const std::size_t longest = chunk_of(call.count, work.owners, 0).count;
-    const std::size_t most =
-        node.block_bytes() / parts / call.reduction.element_bytes(); // at least 1: Nodes::have_room
-    blocks_ = (longest + most - 1) / most;
-    // Blocks of equal length, and segments that begin with a cache line if the chunks do.
-    constexpr std::size_t kLine = 64;
-    segment_ = blocks_ == 0 ? 1 : (longest + blocks_ - 1) / blocks_;
-    const std::size_t grain = std::max<std::size_t>(1, kLine / call.reduction.element_bytes());
-    segment_ = std::min(most, (segment_ + grain - 1) / grain * grain);
-    blocks_ = (longest + segment_ - 1) / segment_;
-    is_owner_ = node.rank() < work.owners;
-  }
+  NodeStages(Call& call, NodeMemory& node, const NodeWork& work)
+      : call_(call),
+        node_(node),
+        work_(work),
+        segments_(call, node, work.owners, work.reduces ? call.most_addends() : 1),
+        blocks_(segments_.blocks()),
+        is_owner_(node.rank() < work.owners) {}
 
   /// Phases between synchronisations.
   [[nodiscard]] std::size_t phases() const noexcept {
@@ -90,25 +84,14 @@ class NodeStages {
   }
 
  private:
-  /// Elements of block b of an owner's chunk.
-  [[nodiscard]] Chunk block(std::size_t b, int owner) const noexcept {
-    const Chunk chunk = chunk_of(call_.count, work_.owners, owner);
-    const std::size_t at = std::min(chunk.count, b * segment_);
-    return {chunk.first + at, std::min(segment_, chunk.count - at)};
-  }
-  [[nodiscard]] std::size_t place_in_block(std::size_t position, int owner) const noexcept {
-    return call_.bytes((position * static_cast<std::size_t>(work_.owners) + static_cast<std::size_t>(owner)) *
-                       segment_);
-  }
-
   void copy_in(std::size_t b) {
     std::byte* const incoming = node_.incoming(node_.rank(), incoming_turn_ = node_.incoming_turn++);
     for (std::size_t a = 0; a < call_.addends.size(); ++a) {
       for (int owner = 0; owner < work_.owners; ++owner) {
         if (owner == node_.rank()) continue;
-        const Chunk part = block(b, owner);
-        copy_bytes(incoming + place_in_block(a, owner), call_.addends[a] + call_.bytes(part.first),
-                   call_.bytes(part.count));
+        const Chunk part = segments_.of(b, owner);
+        copy_fetching(incoming + segments_.place_of(a, owner), call_.addends[a] + call_.bytes(part.first),
+                      call_.bytes(part.count));
         call_.bytes_sent += call_.bytes(part.count);
       }
     }
@@ -121,20 +104,20 @@ class NodeStages {
     std::byte* const outgoing = node_.outgoing(node_.rank(), node_.outgoing_turn);
     if (work_.gathers) outgoing_turn_ = node_.outgoing_turn++;
     if (!is_owner_) return;
-    const Chunk own = block(b, node_.rank());
-    std::byte* const kept = work_.own_chunk + call_.bytes(b * segment_);
+    const Chunk own = segments_.of(b, node_.rank());
+    std::byte* const kept = work_.own_chunk + segments_.offset_of(b);
     if (work_.reduces) {
       call_.sources.clear();
       for_each_addend(call_, node_, [&](int rank, std::size_t position) {
         call_.sources.push_back(rank == node_.rank()
                                     ? call_.addends[position] + call_.bytes(own.first)
-                                    : node_.incoming(rank, turn) + place_in_block(position, node_.rank()));
+                                    : node_.incoming(rank, turn) + segments_.place_of(position, node_.rank()));
       });
       call_.reduction.fold(outgoing, call_.sources, own.count);
       if (work_.finishes) call_.reduction.finish(outgoing, own.count);
       copy_bytes(kept, outgoing, call_.bytes(own.count));
     } else {
-      copy_bytes(outgoing, kept, call_.bytes(own.count));
+      copy_fetching(outgoing, kept, call_.bytes(own.count));
     }
     if (work_.gathers) call_.bytes_sent += call_.bytes(own.count);
   }
@@ -143,17 +126,18 @@ class NodeStages {
     const std::uint64_t turn = b + 1 < blocks_ ? outgoing_turn_ - 1 : outgoing_turn_;
     for (int owner = 0; owner < work_.owners; ++owner) {
       if (owner == node_.rank()) continue;
-      const Chunk part = block(b, owner);
-      copy_bytes(work_.all + call_.bytes(part.first), node_.outgoing(owner, turn), call_.bytes(part.count));
+      const Chunk part = segments_.of(b, owner);
+      copy_fetching(work_.all + call_.bytes(part.first), node_.outgoing(owner, turn), call_.bytes(part.count));
     }
   }
 
   Call& call_;
   NodeMemory& node_;
   NodeWork work_;
-  std::size_t addends_ = 1, segment_ = 1, blocks_ = 0;
+  NodeSegments segments_;
+  std::size_t blocks_;
   std::uint64_t incoming_turn_ = 0, outgoing_turn_ = 0; // the latest that were used
-  bool is_owner_ = true;
+  bool is_owner_;
 };
 
 } // namespace
@@ -257,6 +241,11 @@ Task shared_memory(Call& call, const Group& /*all_ranks*/, Vector vector) {
       co_return;
     }
   }
+  if (vector.reduces && vector.gathers && call.layout == nullptr && call.reduction.kernel() != nullptr &&
+      node.size() > 1) {
+    co_await all_reduce_by_round_trip(call, node);
+    co_return;
+  }
   NodeWork work{node.size(), vector.reduces, vector.gathers, true, vector.output, vector.output};
   const Chunk own = chunk_of(call.count, node.size(), node.rank());
   if (vector.gathers) work.own_chunk = vector.output + call.bytes(own.first);
@@ -267,11 +256,14 @@ Task shared_memory(Call& call, const Group& /*all_ranks*/, Vector vector) {
 } // namespace
 
 AlgorithmRow shared_memory_algorithm() {
-  return {
-      .name = "shared_memory",
-      .start = shared_memory,
-      .traits = {
-          .has_halves = true, .folds_in_rank_order = true, .sees_all_addends = true, .memory = MemoryNeed::one_node}};
+  return {.name = "shared_memory",
+          .start = shared_memory,
+          .traits = {.has_halves = true,
+                     .folds_in_rank_order = true,
+                     .sees_all_addends = true,
+                     .memory = MemoryNeed::one_node},
+          .broadcast = broadcast_on_node,
+          .all_to_all = all_to_all_on_node};
 }
 
 } // namespace collectives::detail

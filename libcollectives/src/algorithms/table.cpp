@@ -1,4 +1,4 @@
-// The all-reduce algorithms: the one place that lists them. Options, tuning tables, `ringbench --help`, error messages
+// The algorithms: the one place that lists them. Options, tuning tables, `ringbench --help`, error messages
 // and tests go through this table, in this order.
 #include "table.hpp"
 
@@ -15,6 +15,7 @@ const std::vector<AlgorithmRow>& algorithm_table() {
       ALGORITHM(all_to_all),
       ALGORITHM(recursive_doubling),
       ALGORITHM(halving_doubling),
+      ALGORITHM(binomial_trees),
       ALGORITHM(chunked_ring),
       ALGORITHM(shared_memory),
       ALGORITHM(hierarchical),

@@ -15,22 +15,34 @@ namespace collectives::detail {
 
 /// `count` elements that every rank has; the result goes to `output`, which may be `input`. An algorithm that has
 /// halves can be asked for one. Without `gathers`, output has room for this rank's chunk only; without `reduces`, input
-/// is this rank's chunk.
+/// is this rank's chunk. A broadcast works on the output; the count of an all-to-all is a multiple of the ranks.
 struct Vector {
   const std::byte* input = nullptr;
   std::byte* output = nullptr;
   std::size_t count = 0;
   bool reduces = true;
   bool gathers = true;
+  int root = 0; ///< of a broadcast
 };
 
 /// A row of the table.
 struct AlgorithmRow {
-  std::string_view name; ///< as options and tuning tables write it
   /// Makes the coroutine that does one call on the ranks of `group`, which outlives it. A single rank is left to
   /// all_to_all.
-  Task (*start)(Call& call, const Group& group, Vector vector) = nullptr;
+  using Start = Task (*)(Call& call, const Group& group, Vector vector);
+
+  std::string_view name; ///< as options and tuning tables write it
+  Start start = nullptr; ///< an all-reduce, or one of its halves
   AlgorithmTraits traits = {};
+  Start broadcast = nullptr, all_to_all = nullptr; ///< null where the algorithm has none
+
+  /// Null where the algorithm has no way of its own.
+  [[nodiscard]] Start start_of(Collective collective) const noexcept {
+    if (collective == Collective::all_reduce) return start;
+    if (collective == Collective::broadcast) return broadcast;
+    if (collective == Collective::all_to_all) return all_to_all;
+    return traits.has_halves ? start : nullptr;
+  }
 };
 
 /// All rows, that of `automatic` first. They are made on first use. Local.

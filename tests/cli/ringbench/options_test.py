@@ -6,7 +6,7 @@ from superstep_cli import CliTest, main, run
 
 RANKS = itertools.cycle((3, *[1] * 5))
 REFUSED = (
-    (["--op", "gather"], "--op gather: one of allreduce, reducescatter, allgather"),
+    (["--op", "gather"], "--op gather: one of allreduce, reducescatter, allgather, broadcast, alltoall"),
     (["--algorithms", "ring,square"], "unknown all-reduce algorithm 'square'"),
     (["--algorithms", "rign"], "unknown all-reduce algorithm 'rign'; did you mean ring?"),
     (["--algorithms", "ring,ring"], "ring is given twice"),
@@ -38,7 +38,9 @@ REFUSED = (
     (["--op", "allgather", "--exact"], "--exact does not go with --op allgather, which reduces nothing"),
     (["--op", "allgather", "--in-place"], "go with --op allreduce only"),
     (["--op", "reducescatter", "--compare-mpi"], "--compare-mpi goes with --op allreduce only"),
-    (["--op", "reducescatter", "--tune=t.json"], "--tune goes with --op allreduce only"),
+    (["--root", "0"], "--root goes with --op broadcast only"),
+    (["--op", "broadcast", "--root", "3"], "--root 3: the ranks are 0 to"),
+    (["--op", "alltoall", "--min", "4", "--max", "4"], "chunks of equal length", 2),
     (["--json", "absent/r.json"], "absent/r.json"),
     (["--csv", ""], "--csv: the value is empty"),
     (["--csv", "r.json"], "files of --csv are not written as .json"),

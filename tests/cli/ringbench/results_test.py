@@ -6,7 +6,8 @@ from superstep_cli import CliTest, main, read_csv, read_json
 
 TYPES = {"f32": 4, "f64": 8, "i8": 1, "i16": 2, "i32": 4, "i64": 8, "u8": 1, "u16": 2, "u32": 4, "u64": 8, "f16": 2,
          "bf16": 2}
-MESSAGES = ["naive_ring", "reduce_broadcast", "all_to_all", "recursive_doubling", "halving_doubling", "chunked_ring"]
+MESSAGES = ["naive_ring", "reduce_broadcast", "all_to_all", "recursive_doubling", "halving_doubling", "binomial_trees",
+            "chunked_ring"]
 QUICK = ["--iterations", "2", "--warmup", "0", "--check", "--quiet"]
 
 
@@ -42,12 +43,20 @@ class ResultsTest(CliTest):
                 self.assertEqual(row["errors"], 0, row)
 
     def test_other_collectives(self):
-        for op in "reducescatter", "allgather":
-            document = self.bench("--op", op, "--min", "4", "--max", "100000", "--factor", "157", ranks=3)
+        for op, share, *more in (("reducescatter", 2 / 3), ("allgather", 2 / 3), ("broadcast", 1, "--root", "2"), ("alltoall", 2 / 3)):
+            document = self.bench("--op", op, *more, "--min", "4", "--max", "100000", "--factor", "157", ranks=3)
             self.assertEqual(document["op"], op)
+            self.assertEqual({row["algorithm"] for row in document["results"]},
+                             {"automatic", "all_to_all", "binomial_trees", "chunked_ring", "shared_memory", "mpi"})
             for row in document["results"]:
                 self.assertEqual(row["errors"], 0, row)
-                self.assertAlmostEqual(row["busbw"], row["algbw"] * 2 / 3, delta=1e-6 * row["algbw"])
+                self.assertAlmostEqual(row["busbw"], row["algbw"] * share, delta=1e-6 * row["algbw"])
+
+    def test_bytes_and_steps_of_the_other_collectives(self):
+        """On 5 ranks, in fifths of the vector: what the busiest rank sends by ring and by trees."""
+        for op, by_ring, by_trees in ("reduce_scatter", 4, 4), ("all_gather", 4, 4), ("broadcast", 5, 15), ("all_to_all", 4, 5):
+            rows = self.bench("--op", op, "--algorithm", "ring,tree", "--min", "5000", "--max", "5000", ranks=5)["results"]
+            self.assertEqual([(row["bytes_sent"], row["steps"]) for row in rows], [(1000 * by_ring, 4), (1000 * by_trees, 3)], op)
 
     def test_in_place_and_in_the_window(self):
         for place in "--in-place", "--in-window":

@@ -39,6 +39,15 @@ class TuningTest(CliTest):
             if tuned:
                 self.assertEqual(choices, {"naive_ring"})
 
+    def test_each_collective_has_its_own_rows(self):
+        self.tune("--algorithms", "naive", "--messages", ranks=2)
+        tables = self.tune("--op", "broadcast", "--algorithms", "all_to_all", "--messages", ranks=2)
+        self.assertEqual([table["op"] for table in tables], ["allreduce", "broadcast"])
+        result = self.work / "result.json"
+        self.run_well("ringbench", *SMALL, "--op", "broadcast", "--algorithms", "auto", "--messages", "--json", result,
+                      "--tuning", self.table, ranks=2)
+        self.assertEqual({row["runs_as"] for row in read_json(result)["results"]}, {"all_to_all"})
+
     def test_second_name(self):
         self.run_well("ringbench", *SMALL, "--algorithms", "ring", "--write-tuning", self.table, ranks=2)
         self.assertEqual(len(read_json(self.table)["tuning"]), 1)

@@ -1,0 +1,121 @@
+// The all-reduce of large vectors in shared memory (shared_memory.cpp) where every rank has one addend and the operation
+// is a kernel of the library: results go back in the cache lines in which the addends came.
+//
+// A rank's block has a place for every other rank. The rank fills the place with its addends of that rank's segment; that
+// rank folds the places of all, in the order of ranks, and overwrites each with the result; the first rank copies the
+// result out and fills the place again. Each of the two reads and writes a line in one visit, so the line changes its
+// owner twice for an addend and a result, and is never shared. With blocks for either direction it would be read and
+// invalidated twice.
+//
+// Two blocks take turns: while the others fold block k-1, a rank empties block k-2 and fills it with block k.
+// Cost for n bytes in blocks of B: (n/B + 1) s + 3 (m-1)/m n c + n gamma, a third of the copying within the first-level
+// cache.
+#include <bit>
+
+#include "call_signature.hpp"
+#include "parts.hpp"
+#include "tiles.hpp"
+
+namespace collectives::detail {
+namespace {
+
+class RoundTrip {
+ public:
+  RoundTrip(Call& call, NodeMemory& node)
+      : call_(call),
+        node_(node),
+        segments_(call, node, node.size(), 1),
+        first_turn_(node.incoming_turn),
+        fetches_own_(call.bytes(call.count) >= kBeyondTheCache) {
+    node.incoming_turn += segments_.blocks();
+  }
+  [[nodiscard]] std::size_t blocks() const noexcept { return segments_.blocks(); }
+
+  /// Takes the results of block b-2 out of this rank's places, and puts the addends of block b in.
+  void refill(std::size_t b) {
+    for (int owner = 0; owner < node_.size(); ++owner) {
+      if (owner == node_.rank()) continue;
+      const Chunk done = b >= 2 ? segments_.of(b - 2, owner) : Chunk{0, 0}, next = segments_.of(b, owner);
+      std::byte* const shared = place(node_.rank(), b, owner);
+      std::byte* const output = call_.output + call_.bytes(done.first);
+      const std::byte* const input = call_.input() + call_.bytes(next.first);
+      const std::size_t out = call_.bytes(done.count), in = call_.bytes(next.count);
+      for_each_tile(std::max(out, in), [&](const Tile& whole) {
+        whole.fetch_to_write(shared);
+        if (whole.at < out) {
+          const Tile tile(whole.at, out);
+          if (fetches_own_) tile.fetch_to_write(output);
+          tile.copy(output, shared);
+        }
+        if (whole.at < in) {
+          const Tile tile(whole.at, in);
+          if (fetches_own_) tile.fetch_to_read(input);
+          tile.copy(shared, input);
+        }
+      });
+      call_.bytes_sent += in;
+    }
+  }
+
+  /// Folds this rank's segment of block b, and hands the result to all.
+  void fold(std::size_t b) {
+    const Chunk own = segments_.of(b, node_.rank());
+    std::byte* const output = call_.output + call_.bytes(own.first);
+    const std::byte* const input = call_.input() + call_.bytes(own.first);
+    std::vector<const std::byte*>& sources = call_.sources;
+    sources.clear();
+    for (int rank = 0; rank < node_.size(); ++rank)
+      sources.push_back(rank == node_.rank() ? input : place(rank, b, node_.rank()));
+    // One of the first two addends, so that none is overwritten before it is added.
+    std::byte* const sum = place(node_.rank() == 0 ? 1 : 0, b, node_.rank());
+    const CombineFunction combine = call_.reduction.kernel();
+    const int element_bits = std::countr_zero(call_.reduction.element_bytes());
+    for_each_tile(call_.bytes(own.count), [&](const Tile& tile) {
+      for (const std::byte* const source : sources) {
+        if (source != input) tile.fetch_to_write(source);
+      }
+      if (fetches_own_) {
+        tile.fetch_to_read(input);
+        tile.fetch_to_write(output);
+      }
+      const std::size_t count = tile.bytes >> element_bits;
+      for (std::size_t rank = 1; rank < sources.size(); ++rank)
+        combine(sum + tile.at, (rank == 1 ? sources[0] : sum) + tile.at, sources[rank] + tile.at, count);
+      call_.reduction.finish(sum + tile.at, count);
+      for (const std::byte* const source : sources) {
+        // All but the input are places in shared memory.
+        if (source != sum) tile.copy(source == input ? output : const_cast<std::byte*>(source), sum);
+      }
+    });
+    call_.bytes_sent += call_.bytes(own.count) * (sources.size() - 1);
+  }
+
+ private:
+  /// Where, in block b of a rank, the segment of `owner` lies.
+  [[nodiscard]] std::byte* place(int rank, std::size_t b, int owner) const noexcept {
+    return node_.incoming(rank, first_turn_ + b) + segments_.place_of(0, owner);
+  }
+
+  Call& call_;
+  NodeMemory& node_;
+  NodeSegments segments_;
+  std::uint64_t first_turn_;
+  bool fetches_own_;
+};
+
+} // namespace
+
+Task all_reduce_by_round_trip(Call& call, NodeMemory& node) {
+  RoundTrip trip(call, node);
+  NodeMemory::Round round(node);
+  trip.refill(0);
+  for (std::size_t b = 1; b < trip.blocks() + 2; ++b, ++call.steps) {
+    node.board().arrive(call.note);
+    co_await until(call, round);
+    if (b == 1) require_equal_notes(call, node);
+    trip.refill(b);
+    if (b <= trip.blocks()) trip.fold(b - 1);
+  }
+}
+
+} // namespace collectives::detail
