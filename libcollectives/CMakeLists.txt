@@ -22,7 +22,9 @@ foreach(library superstep_core superstep_collectives)
   set_target_properties(${library} PROPERTIES POSITION_INDEPENDENT_CODE ON)
   target_compile_options(${library} PRIVATE -fno-semantic-interposition -ffunction-sections -fdata-sections)
 endforeach()
-add_library(superstep_allreduce SHARED drop_in/dispatcher.cpp drop_in/entry_points.cpp drop_in/predefined.cpp)
+file(GLOB superstep_drop_in_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/drop_in/*.cpp)
+add_library(superstep_allreduce SHARED ${superstep_drop_in_sources})
+superstep_unity(superstep_allreduce)
 target_compile_options(superstep_allreduce PRIVATE -fno-semantic-interposition
   -ftls-model=initial-exec) # a preloaded library's thread-local variables are found without a call
 set_target_properties(superstep_allreduce PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)

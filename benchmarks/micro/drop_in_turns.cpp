@@ -73,8 +73,8 @@ void compare(const Side (&sides)[2], double seconds, int bytes, bool prints) {
     for (int call = 0; call < calls; ++call) sides[side](input.data(), output.data(), count);
     return slowest(MPI_Wtime() - begin) / calls;
   };
-  constexpr int kCallsOfATrial = 14, kRounds = 15;
-  time(1, kCallsOfATrial);
+  constexpr int kRounds = 15;
+  time(1, 14 * std::clamp((128 << 10) / bytes + 1, 1, 16)); // the calls of a trial
   // Both sides get the same time, which beside a busy job must be many time slices.
   int calls[2] = {1, 1};
   for (const int side : {0, 1}) {

@@ -4,7 +4,6 @@
 #include <atomic>
 #include <bit>
 #include <cstdlib>
-#include <limits>
 #include <mutex>
 #include <random>
 #include <string_view>
@@ -22,15 +21,13 @@ namespace {
 
 std::atomic<int> live_reducers = 0;
 
-/// The communicator of this thread's latest call: asking MPI for an attribute takes a lock and a hash table. MPI uses
-/// the handle of a freed communicator again, so this holds only until any is freed.
-struct Latest {
+/// The communicator of this thread's latest call: asking MPI for an attribute takes a lock and a hash table.
+struct LatestCommunicator {
   MPI_Comm comm{};
   Dispatcher* dispatcher = nullptr;
   std::uint64_t generation = 0;
 };
-constinit thread_local Latest latest;
-std::atomic<std::uint64_t> generation = 1;
+constinit thread_local LatestCommunicator remembered;
 
 /// The first of `allowed` if the variable is not set.
 std::string_view word_in(const char* variable, const std::vector<std::string_view>& allowed) {
@@ -120,8 +117,8 @@ class Registry {
     const std::scoped_lock lock(mutex_);
     for (const auto& [kind, trial] : dispatcher->trials_) {
       Tally& sum = tallies_[{.collective = kind.collective, .size_class = kind.size_class}];
-      sum = {sum.calls + trial.tally.calls, sum.taken + trial.tally.taken,
-             sum.saved_seconds + trial.tally.saved_seconds};
+      sum = {sum.calls + trial.tally().calls, sum.taken + trial.tally().taken,
+             sum.saved_seconds + trial.tally().saved_seconds};
     }
     std::erase_if(all_, [dispatcher](const auto& owned) { return owned.get() == dispatcher; });
     return MPI_SUCCESS;
@@ -153,23 +150,20 @@ void Dispatcher::start() {
 
 Dispatcher* Dispatcher::of(MPI_Comm comm) {
   const std::uint64_t now = generation;
-  if (latest.comm == comm && latest.generation == now) return latest.dispatcher;
+  if (remembered.comm == comm && remembered.generation == now) return remembered.dispatcher;
   if (Settings::get().never || comm == MPI_COMM_NULL) return nullptr;
-  latest = {comm, Registry::get().dispatcher_of(comm), now};
-  return latest.dispatcher;
+  remembered = {comm, Registry::get().dispatcher_of(comm), now};
+  return remembered.dispatcher;
 }
 
-Dispatcher::Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
+Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
   constexpr std::uint64_t kBytesACall = 4096, kWorthAReducer = std::uint64_t{64} << 20;
   if (!reducer_ && (always_ || (work_ += bytes + kBytesACall) > kWorthAReducer)) make_reducer();
   kind.size_class = static_cast<int>(std::bit_width(bytes));
-  if (std::exchange(latest_kind_, kind) != kind) latest_trial_ = &trials_[kind];
-  Trial& trial = *latest_trial_;
-  if (trial.tally.calls++ == 0 && always_) {
-    trial.ours_won = true;
-    trial.begins_after = std::numeric_limits<std::uint64_t>::max();
-  }
-  return trial;
+  if (std::exchange(latest_kind_, kind) != kind)
+    latest_trial_ = &trials_.try_emplace(kind, bytes, always_).first->second;
+  latest_trial_->count_call();
+  return *latest_trial_;
 }
 
 /// On a split of the program's communicator: a duplicate would copy its attributes.
@@ -190,28 +184,6 @@ void Dispatcher::make_reducer() {
   options.timeout_seconds = 0;
   options.announce_waits = false; // a message that is never received could reach a later communicator
   reducer_ = std::make_unique<AllReducer>(own, options);
-}
-
-/// A call takes as long as its slowest rank.
-void Dispatcher::note_turn(Trial& trial, double seconds_a_byte) const {
-  constexpr double kClearlyFaster = 0.9;
-  const std::span<double> all = trial.seconds_a_byte;
-  all[trial.turns % 2 * kTurns + trial.turns / 2] = seconds_a_byte;
-  if (++trial.turns < all.size()) return;
-  core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, all.data(), 2 * kTurns, MPI_DOUBLE, MPI_MAX, comm_), "MPI_Allreduce");
-  const auto median = [](std::span<double> times) {
-    std::ranges::sort(times);
-    return times[times.size() / 2];
-  };
-  const double ours = median(all.first(kTurns)), theirs = median(all.last(kTurns));
-  trial.turns = 0;
-  trial.ours_won = ours < kClearlyFaster * theirs;
-  trial.gain_a_byte = theirs - ours;
-  // A turn costs at most a call of the slower side and a barrier, and trials shall take a hundredth of the time.
-  constexpr double kCallsATurn = 2 * 100, kLargestRatio = 100;
-  const double faster = std::min(ours, theirs), slower = std::max(ours, theirs);
-  const double ratio = slower < kLargestRatio * faster ? slower / faster : kLargestRatio;
-  trial.begins_after = trial.tally.calls + static_cast<std::uint64_t>(2 * kTurns * kCallsATurn * ratio);
 }
 
 } // namespace collectives::drop_in

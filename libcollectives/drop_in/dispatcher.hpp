@@ -2,10 +2,10 @@
 // depends only on the calls that a communicator has had, and on times that its ranks have agreed on.
 //
 // MPI gets all calls until the communicator has done enough to pay for a reducer. Then the two take turns at each kind
-// of call for a short trial, and the faster one keeps that kind until the next trial: the load of a machine changes.
+// of call for a short trial (trial.hpp), and the faster one keeps that kind until the next trial.
 #pragma once
 
-#include <array>
+#include <atomic>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -17,6 +17,7 @@
 #include "collectives/all_reduce.hpp"
 #include "core/clock.hpp"
 #include "predefined.hpp"
+#include "trial.hpp"
 
 namespace collectives::drop_in {
 
@@ -28,17 +29,28 @@ struct CallKind {
   friend auto operator<=>(const CallKind&, const CallKind&) = default;
 };
 
-/// For the report.
-struct Tally {
-  std::uint64_t calls = 0, taken = 0;
-  double saved_seconds = 0; ///< by the times of the trial
-};
-
 /// From the environment, which must be the same on all ranks.
 struct Settings {
   bool always = false, never = false, in_rank_order = false, reports = false;
   /// InputError for a value that means nothing. Local.
   [[nodiscard]] static const Settings& get();
+};
+
+/// Changes when MPI starts or ends, and when a communicator is freed, whose handle MPI uses again: what a thread has
+/// remembered about a handle holds until then.
+inline std::atomic<std::uint64_t> generation = 1;
+
+/// While one lives, this thread's calls are those of libcollectives itself, and go to MPI.
+class InsideCall {
+ public:
+  InsideCall() noexcept { ++depth_; }
+  ~InsideCall() { --depth_; }
+  InsideCall(const InsideCall&) = delete;
+  InsideCall& operator=(const InsideCall&) = delete;
+  [[nodiscard]] static bool now() noexcept { return depth_ != 0; }
+
+ private:
+  static inline thread_local int depth_ = 0;
 };
 
 /// Of one communicator, to which it is attached. MPI allows one collective call at a time there, so it needs no lock.
@@ -52,38 +64,30 @@ class Dispatcher {
   /// Calls ours(reducer) or theirs(), which returns MPI's code. `bytes`: of the whole vector, not 0. Collective.
   template <class Ours, class Theirs>
   int run(CallKind kind, std::size_t bytes, Ours&& ours, Theirs&& theirs) {
+    const InsideCall inside;
     Trial& trial = trial_of(kind, bytes);
     const auto carry_out = [&](bool by_us) -> int {
       if (!by_us) return theirs();
       ours(*reducer_);
-      ++trial.tally.taken;
-      trial.tally.saved_seconds += trial.gain_a_byte * static_cast<double>(bytes);
+      trial.count_taken(bytes);
       return MPI_SUCCESS;
     };
-    if (!reducer_ || trial.tally.calls <= trial.begins_after) return carry_out(reducer_ && trial.ours_won);
-    core::check_mpi(PMPI_Barrier(comm_), "MPI_Barrier"); // or the time would be that of waiting for the program
+    if (!reducer_ || trial.is_decided()) return carry_out(reducer_ && trial.ours_won());
+    const bool by_us = trial.begin_call(comm_);
     const core::Stopwatch watch;
-    const int code = carry_out(trial.turns % 2 == 0);
-    note_turn(trial, watch.seconds() / static_cast<double>(bytes));
+    const int code = carry_out(by_us);
+    trial.end_call(comm_, watch.seconds(), bytes);
     return code;
   }
   [[nodiscard]] std::size_t ranks() const noexcept { return ranks_; }
+  /// That of the latest call; null while there is no reducer. Local.
+  [[nodiscard]] Trial* latest_trial() const noexcept { return reducer_ ? latest_trial_ : nullptr; }
 
  private:
   friend class Registry;
-  static constexpr std::size_t kTurns = 7; // of each side
-  struct Trial {
-    std::array<double, 2 * kTurns> seconds_a_byte{}; // ours, then MPI's
-    std::size_t turns = 0;
-    std::uint64_t begins_after = 0; // calls
-    bool ours_won = false;
-    double gain_a_byte = 0;
-    Tally tally;
-  };
 
   Dispatcher(MPI_Comm comm, std::size_t ranks) : comm_(comm), ranks_(ranks) {}
   Trial& trial_of(CallKind kind, std::size_t bytes);
-  void note_turn(Trial& trial, double seconds_a_byte) const;
   void make_reducer();
 
   MPI_Comm comm_;
@@ -95,19 +99,6 @@ class Dispatcher {
   std::map<CallKind, Trial> trials_;
   CallKind latest_kind_{.size_class = -1}; // mostly that of the next call, too
   Trial* latest_trial_ = nullptr;
-};
-
-/// While one lives, this thread's calls are those of libcollectives itself, and go to MPI.
-class InsideCall {
- public:
-  InsideCall() noexcept { ++depth_; }
-  ~InsideCall() { --depth_; }
-  InsideCall(const InsideCall&) = delete;
-  InsideCall& operator=(const InsideCall&) = delete;
-  [[nodiscard]] static bool now() noexcept { return depth_ != 0; }
-
- private:
-  static inline thread_local int depth_ = 0;
 };
 
 } // namespace collectives::drop_in

@@ -3,14 +3,13 @@
 // Each is defined under its PMPI name too, because that is what the Fortran bindings call. MPI's own is the next
 // definition in the dynamic linker's order.
 #include <climits>
-#include <cstring>
 #include <exception>
-#include <vector>
 
 #include <dlfcn.h>
 #include <fmt/format.h>
 
 #include "dispatcher.hpp"
+#include "mpi_calls.hpp"
 #include "predefined.hpp"
 
 namespace collectives::drop_in {
@@ -37,167 +36,126 @@ int start_after(int code_of_init) {
   }
 }
 
-/// Returns dispatch(dispatcher), or theirs() if there is none.
-template <class Theirs, class Dispatch>
-int intercept(MPI_Comm comm, Theirs&& theirs, Dispatch&& dispatch) {
+/// The arguments that decide who carries out a call.
+struct Signature {
+  MPI_Comm comm{};
+  int count = 0;
+  MPI_Datatype type{};
+  MPI_Op op{};
+  friend bool operator==(const Signature&, const Signature&) = default;
+};
+
+/// A thread's latest call of one function of MPI, so that an equal call reaches MPI by a few comparisons and a jump.
+/// The whole way takes 45 ns on a Xeon of 2 GHz, which is 6 % of MPI's shortest all-reduce there.
+template <class Function>
+class LatestCall {
+ public:
+  /// True where the call is MPI's, and has been counted.
+  [[nodiscard]] bool repeats(const Signature& call) const noexcept {
+    return call == signature_ && generation_ == generation && !InsideCall::now() &&
+           (trial_ == nullptr || trial_->count_call_of_mpi());
+  }
+  /// `trial` is null where all such calls are MPI's. Types of the program are not kept: their handles are used again.
+  void keep(const Signature& call, Trial* trial) {
+    if (call.type == MPI_DATATYPE_NULL || (call != signature_ && !is_plain(call.type))) return;
+    signature_ = call;
+    generation_ = generation;
+    trial_ = trial;
+  }
+
+  Function* of_mpi = nullptr; ///< set before a call is kept
+
+ private:
+  Signature signature_;
+  std::uint64_t generation_ = 0;
+  Trial* trial_ = nullptr;
+};
+constinit thread_local LatestCall<decltype(PMPI_Allreduce)> latest_all_reduce, latest_reduce_scatter;
+constinit thread_local LatestCall<decltype(PMPI_Allgather)> latest_all_gather;
+constinit thread_local LatestCall<decltype(PMPI_Bcast)> latest_broadcast;
+
+/// Has the call carried out by ours(reducer) or theirs(). bytes_for(ranks) are those of the whole vector; 0 leaves it to
+/// MPI.
+template <class Latest, class Bytes, class Ours, class Theirs>
+int dispatch(Latest& latest, const Signature& call, const CallKind& kind, Bytes&& bytes_for, Ours&& ours,
+             Theirs&& theirs) {
   if (InsideCall::now()) return theirs();
-  const InsideCall inside;
   try {
-    Dispatcher* const dispatcher = Dispatcher::of(comm);
-    return dispatcher != nullptr ? dispatch(*dispatcher) : theirs();
+    Dispatcher* const dispatcher = Dispatcher::of(call.comm);
+    const std::size_t bytes = dispatcher != nullptr ? bytes_for(dispatcher->ranks()) : 0;
+    if (bytes == 0) {
+      latest.keep(call, nullptr);
+      return theirs();
+    }
+    const int code = dispatcher->run(kind, bytes, ours, theirs);
+    if (Trial* const trial = dispatcher->latest_trial(); trial != nullptr && !trial->ours_won())
+      latest.keep(call, trial);
+    return code;
   } catch (const std::exception& error) {
-    return report_error(comm, error);
+    return report_error(call.comm, error);
   }
 }
 
-/// 0 also where the arguments are wrong, or the type has 2 GiB or more.
-std::size_t bytes_of(int count, MPI_Datatype type) {
-  int type_bytes = 0;
-  if (count <= 0 || type == MPI_DATATYPE_NULL || PMPI_Type_size(type, &type_bytes) != MPI_SUCCESS || type_bytes < 0)
-    return 0;
-  return static_cast<std::size_t>(count) * static_cast<std::size_t>(type_bytes);
-}
-
-/// The arguments of MPI_Allreduce and MPI_Reduce_scatter_block.
-struct Reduction {
-  const void* input;
-  void* output;
-  int count;
-  MPI_Datatype type;
-  MPI_Op op;
-  MPI_Comm comm;
-};
-
-void all_reduce_by(AllReducer& reducer, const Reduction& call, const Kernel& kernel, std::size_t count) {
-  const void* const input = call.input == MPI_IN_PLACE ? call.output : call.input;
-  if (kernel.logic == Logic::none)
-    reducer.all_reduce_erased(input, call.output, count, kernel.type, kernel.operation);
-  else
-    reducer.all_reduce_erased(input, call.output, count, element_bytes(kernel.type), function_of(kernel));
-}
-
-/// In place MPI wants the result at the beginning of the vector, and the reducer in the place of its addends.
-void reduce_scatter_by(AllReducer& reducer, const Reduction& call, const Kernel& kernel, std::size_t count) {
-  const bool in_place = call.input == MPI_IN_PLACE;
-  const std::size_t element = element_bytes(kernel.type);
-  const Chunk own = chunk_of(count, reducer.size(), reducer.rank());
-  const void* const input = in_place ? call.output : call.input;
-  void* const output = static_cast<std::byte*>(call.output) + (in_place ? own.first * element : 0);
-  if (kernel.logic == Logic::none)
-    reducer.reduce_scatter_erased(input, output, count, kernel.type, kernel.operation);
-  else
-    reducer.reduce_scatter_erased(input, output, count, element, function_of(kernel));
-  if (output != call.output) std::memcpy(call.output, output, own.count * element);
-}
-
-int reduce(Collective collective, const Reduction& call, decltype(PMPI_Allreduce)* of_mpi) {
-  const auto theirs = [&] { return of_mpi(call.input, call.output, call.count, call.type, call.op, call.comm); };
+int reduce(Collective collective, LatestCall<decltype(PMPI_Allreduce)>& latest, const Reduction& call) {
   const std::optional<Kernel> kernel = call.count > 0 ? kernel_for(call.type, call.op) : std::nullopt;
+  const auto theirs = [&] { return latest.of_mpi(call.input, call.output, call.count, call.type, call.op, call.comm); };
   if (!kernel) return theirs();
-  return intercept(call.comm, theirs, [&](Dispatcher& dispatcher) {
-    const std::size_t results = static_cast<std::size_t>(call.count) * kernel->elements;
-    const bool scatters = collective == Collective::reduce_scatter;
-    const std::size_t count = results * (scatters ? dispatcher.ranks() : 1);
-    const auto ours = [&](AllReducer& reducer) {
-      if (scatters)
-        reduce_scatter_by(reducer, call, *kernel, count);
-      else
-        all_reduce_by(reducer, call, *kernel, count);
-    };
-    return dispatcher.run({collective, *kernel}, count * element_bytes(kernel->type), ours, theirs);
-  });
+  const bool scatters = collective == Collective::reduce_scatter;
+  const std::size_t results = static_cast<std::size_t>(call.count) * kernel->elements * element_bytes(kernel->type);
+  return dispatch(
+      latest, {call.comm, call.count, call.type, call.op}, {collective, *kernel},
+      [&](std::size_t ranks) { return results * (scatters ? ranks : 1); },
+      [&](AllReducer& reducer) { (scatters ? reduce_scatter_by : all_reduce_by)(reducer, call, *kernel); }, theirs);
 }
 
-/// The arguments of MPI_Allgather. Ranks may describe the same data by different types: so a type cannot decide who
-/// carries out the call, and data that may have gaps is packed.
-struct Gathering {
-  const void* input;
-  int input_count;
-  MPI_Datatype input_type;
-  void* output;
-  int count;
-  MPI_Datatype type;
-  MPI_Comm comm;
-};
+// Out of line, so that the functions that come here need no stack when they repeat a call.
 
-void gather_by(AllReducer& reducer, Gathering call, std::size_t bytes) {
-  if (call.input == MPI_IN_PLACE) {
-    MPI_Aint lower_bound = 0, extent = 0;
-    PMPI_Type_get_extent(call.type, &lower_bound, &extent);
-    call.input = static_cast<const std::byte*>(call.output) + extent * call.count * reducer.rank();
-    call.input_count = call.count;
-    call.input_type = call.type;
-  }
-  if (is_plain(call.input_type) && is_plain(call.type))
-    return reducer.all_gather_erased(call.input, call.output, bytes, 1);
-  std::vector<std::byte> mine(bytes / static_cast<std::size_t>(reducer.size())), all(is_plain(call.type) ? 0 : bytes);
-  int packed = 0, unpacked = 0;
-  core::check_mpi(PMPI_Pack(call.input, call.input_count, call.input_type, mine.data(), static_cast<int>(mine.size()),
-                            &packed, call.comm),
-                  "MPI_Pack");
-  reducer.all_gather_erased(mine.data(), all.empty() ? call.output : all.data(), bytes, 1);
-  if (all.empty()) return;
-  core::check_mpi(PMPI_Unpack(all.data(), static_cast<int>(bytes), &unpacked, call.output, call.count * reducer.size(),
-                              call.type, call.comm),
-                  "MPI_Unpack");
+[[gnu::noinline]] int all_reduce(const void* input, void* output, int count, MPI_Datatype type, MPI_Op op,
+                                 MPI_Comm comm) {
+  static const auto of_mpi = next_definition<decltype(PMPI_Allreduce)>("PMPI_Allreduce");
+  latest_all_reduce.of_mpi = of_mpi;
+  return reduce(Collective::all_reduce, latest_all_reduce, {input, output, count, type, op, comm});
 }
 
-int gather(const Gathering& call, decltype(PMPI_Allgather)* of_mpi) {
-  const auto theirs = [&] {
-    return of_mpi(call.input, call.input_count, call.input_type, call.output, call.count, call.type, call.comm);
-  };
-  const std::size_t chunk = bytes_of(call.count, call.type);
-  if (chunk == 0 || chunk > INT_MAX) return theirs();
-  return intercept(call.comm, theirs, [&](Dispatcher& dispatcher) {
-    const std::size_t bytes = dispatcher.ranks() * chunk;
-    if (bytes > INT_MAX) return theirs();
-    return dispatcher.run(
-        {Collective::all_gather}, bytes, [&](AllReducer& reducer) { gather_by(reducer, call, bytes); }, theirs);
-  });
+[[gnu::noinline]] int reduce_scatter(const void* input, void* output, int count, MPI_Datatype type, MPI_Op op,
+                                     MPI_Comm comm) {
+  static const auto of_mpi = next_definition<decltype(PMPI_Reduce_scatter_block)>("PMPI_Reduce_scatter_block");
+  latest_reduce_scatter.of_mpi = of_mpi;
+  return reduce(Collective::reduce_scatter, latest_reduce_scatter, {input, output, count, type, op, comm});
 }
 
-/// The arguments of MPI_Bcast. As in a Gathering, only the number of bytes is the same on all ranks.
-struct Broadcast {
-  void* data;
-  int count;
-  MPI_Datatype type;
-  int root;
-  MPI_Comm comm;
-};
-
-void broadcast_by(AllReducer& reducer, const Broadcast& call, std::size_t bytes) {
-  if (is_plain(call.type)) return reducer.broadcast_erased(call.data, bytes, 1, call.root);
-  std::vector<std::byte> packed(bytes);
-  const bool is_root = reducer.rank() == call.root;
-  int done = 0;
-  if (is_root)
-    core::check_mpi(
-        PMPI_Pack(call.data, call.count, call.type, packed.data(), static_cast<int>(bytes), &done, call.comm),
-        "MPI_Pack");
-  reducer.broadcast(std::span(packed), call.root);
-  if (!is_root)
-    core::check_mpi(
-        PMPI_Unpack(packed.data(), static_cast<int>(bytes), &done, call.data, call.count, call.type, call.comm),
-        "MPI_Unpack");
+[[gnu::noinline]] int all_gather(const void* input, int input_count, MPI_Datatype input_type, void* output, int count,
+                                 MPI_Datatype type, MPI_Comm comm) {
+  static const auto of_mpi = next_definition<decltype(PMPI_Allgather)>("PMPI_Allgather");
+  latest_all_gather.of_mpi = of_mpi;
+  const std::size_t chunk = bytes_of(count, type);
+  return dispatch(
+      latest_all_gather, {comm, count, type}, {Collective::all_gather},
+      [&](std::size_t ranks) { return chunk <= INT_MAX && chunk * ranks <= INT_MAX ? chunk * ranks : 0; },
+      [&](AllReducer& reducer) {
+        all_gather_by(reducer, {input, input_count, input_type, output, count, type, comm});
+      },
+      [&] { return of_mpi(input, input_count, input_type, output, count, type, comm); });
 }
 
-int broadcast(const Broadcast& call, decltype(PMPI_Bcast)* of_mpi) {
+[[gnu::noinline]] int broadcast(void* data, int count, MPI_Datatype type, int root, MPI_Comm comm) {
   // MPI lets the root of a short broadcast go on without waiting for the others, which ours on a node does not.
   constexpr std::size_t kLeastBytes = std::size_t{32} << 10;
-  const auto theirs = [&] { return of_mpi(call.data, call.count, call.type, call.root, call.comm); };
-  const std::size_t bytes = bytes_of(call.count, call.type);
-  if (bytes < kLeastBytes || bytes > INT_MAX) return theirs();
-  return intercept(call.comm, theirs, [&](Dispatcher& dispatcher) {
-    if (static_cast<std::size_t>(call.root) >= dispatcher.ranks()) return theirs(); // for its error
-    return dispatcher.run(
-        {Collective::broadcast}, bytes, [&](AllReducer& reducer) { broadcast_by(reducer, call, bytes); }, theirs);
-  });
+  static const auto of_mpi = next_definition<decltype(PMPI_Bcast)>("PMPI_Bcast");
+  latest_broadcast.of_mpi = of_mpi;
+  const std::size_t bytes = bytes_of(count, type);
+  return dispatch(
+      latest_broadcast, {comm, count, type}, {Collective::broadcast},
+      [&](std::size_t) { return bytes >= kLeastBytes && bytes <= INT_MAX ? bytes : 0; },
+      [&](AllReducer& reducer) {
+        broadcast_by(reducer, {data, count, type, root, comm});
+      },
+      [&] { return of_mpi(data, count, type, root, comm); });
 }
 
 } // namespace
 } // namespace collectives::drop_in
 
-using collectives::Collective;
 using namespace collectives::drop_in;
 
 extern "C" {
@@ -211,24 +169,25 @@ int PMPI_Init_thread(int* argc, char*** argv, int required, int* provided) {
 }
 
 int PMPI_Allreduce(const void* input, void* output, int count, MPI_Datatype type, MPI_Op op, MPI_Comm comm) {
-  static const auto of_mpi = next_definition<decltype(PMPI_Allreduce)>("PMPI_Allreduce");
-  return reduce(Collective::all_reduce, {input, output, count, type, op, comm}, of_mpi);
+  const auto next = latest_all_reduce.repeats({comm, count, type, op}) ? latest_all_reduce.of_mpi : all_reduce;
+  return next(input, output, count, type, op, comm);
 }
 
 int PMPI_Reduce_scatter_block(const void* input, void* output, int count, MPI_Datatype type, MPI_Op op, MPI_Comm comm) {
-  static const auto of_mpi = next_definition<decltype(PMPI_Reduce_scatter_block)>("PMPI_Reduce_scatter_block");
-  return reduce(Collective::reduce_scatter, {input, output, count, type, op, comm}, of_mpi);
+  const auto next =
+      latest_reduce_scatter.repeats({comm, count, type, op}) ? latest_reduce_scatter.of_mpi : reduce_scatter;
+  return next(input, output, count, type, op, comm);
 }
 
 int PMPI_Allgather(const void* input, int input_count, MPI_Datatype input_type, void* output, int count,
                    MPI_Datatype type, MPI_Comm comm) {
-  static const auto of_mpi = next_definition<decltype(PMPI_Allgather)>("PMPI_Allgather");
-  return gather({input, input_count, input_type, output, count, type, comm}, of_mpi);
+  const auto next = latest_all_gather.repeats({comm, count, type}) ? latest_all_gather.of_mpi : all_gather;
+  return next(input, input_count, input_type, output, count, type, comm);
 }
 
 int PMPI_Bcast(void* data, int count, MPI_Datatype type, int root, MPI_Comm comm) {
-  static const auto of_mpi = next_definition<decltype(PMPI_Bcast)>("PMPI_Bcast");
-  return broadcast({data, count, type, root, comm}, of_mpi);
+  const auto next = latest_broadcast.repeats({comm, count, type}) ? latest_broadcast.of_mpi : broadcast;
+  return next(data, count, type, root, comm);
 }
 
 [[gnu::alias("PMPI_Init")]] decltype(PMPI_Init) MPI_Init;

@@ -16,6 +16,7 @@ struct PredefinedType {
   ElementType type;
   unsigned groups;
   std::uint8_t elements;
+  int bytes;
 };
 
 /// The most used come first. Sizes are asked of MPI, because those of Fortran's types depend on its compiler.
@@ -28,25 +29,33 @@ std::vector<PredefinedType> predefined_types() {
       if (handle != MPI_DATATYPE_NULL) PMPI_Type_size(handle, &bytes); // null: this MPI lacks it
       for (const ElementType type : candidates) {
         if (elements * element_bytes(type) == static_cast<std::size_t>(bytes))
-          types.push_back({handle, type, groups, elements});
+          types.push_back({handle, type, groups, elements, bytes});
       }
     }
   };
   using enum ElementType;
   constexpr unsigned kNumber = kSum | kArithmetic;
   add({MPI_DOUBLE, MPI_FLOAT, MPI_DOUBLE_PRECISION, MPI_REAL, MPI_REAL4, MPI_REAL8}, {f32, f64}, kNumber);
+  add({MPI_BYTE}, {u8}, kBitwise);
+  add({MPI_CHAR}, {u8}, 0);
   add({MPI_INT, MPI_LONG, MPI_LONG_LONG, MPI_SHORT, MPI_SIGNED_CHAR, MPI_INT8_T, MPI_INT16_T, MPI_INT32_T, MPI_INT64_T},
       {i8, i16, i32, i64}, kNumber | kBitwise | kLogical);
   add({MPI_INTEGER, MPI_INTEGER4, MPI_INTEGER8, MPI_AINT, MPI_OFFSET, MPI_COUNT}, {i32, i64}, kNumber | kBitwise);
   add({MPI_UNSIGNED, MPI_UNSIGNED_LONG, MPI_UNSIGNED_LONG_LONG, MPI_UNSIGNED_SHORT, MPI_UNSIGNED_CHAR, MPI_UINT8_T,
        MPI_UINT16_T, MPI_UINT32_T, MPI_UINT64_T},
       {u8, u16, u32, u64}, kNumber | kBitwise | kLogical);
-  add({MPI_BYTE}, {u8}, kBitwise);
   add({MPI_C_BOOL, MPI_CXX_BOOL}, {u8}, kLogical);
   add({MPI_C_FLOAT_COMPLEX, MPI_C_DOUBLE_COMPLEX, MPI_CXX_FLOAT_COMPLEX, MPI_CXX_DOUBLE_COMPLEX, MPI_COMPLEX,
        MPI_DOUBLE_COMPLEX},
       {f32, f64}, kSum, 2);
   return types;
+}
+
+/// Null for other types.
+const PredefinedType* find_type(MPI_Datatype type) {
+  static const auto& types = *new std::vector(predefined_types()); // never destroyed: handlers of exit() may reduce
+  const auto found = std::ranges::find(types, type, &PredefinedType::handle);
+  return found != types.end() ? &*found : nullptr;
 }
 
 template <class T, Logic kLogic>
@@ -71,9 +80,8 @@ UserFunction function_for(Logic logic) {
 } // namespace
 
 std::optional<Kernel> kernel_for(MPI_Datatype type, MPI_Op op) {
-  static const auto& types = *new std::vector(predefined_types()); // never destroyed: handlers of exit() may reduce
-  const auto found = std::ranges::find(types, type, &PredefinedType::handle);
-  if (found == types.end()) return std::nullopt;
+  const PredefinedType* const found = find_type(type);
+  if (found == nullptr) return std::nullopt;
   const auto kernel = [&](Group group, Operation operation, Logic logic = Logic::none) -> std::optional<Kernel> {
     if ((found->groups & group) == 0) return std::nullopt;
     return Kernel{found->type, operation, logic, found->elements};
@@ -100,7 +108,18 @@ UserFunction function_of(const Kernel& kernel) {
   }
 }
 
+std::size_t bytes_of(int count, MPI_Datatype type) {
+  if (count <= 0 || type == MPI_DATATYPE_NULL) return 0;
+  int bytes = 0;
+  if (const PredefinedType* const found = find_type(type)) // a call of MPI would be felt in a short broadcast
+    bytes = found->bytes;
+  else if (PMPI_Type_size(type, &bytes) != MPI_SUCCESS || bytes < 0)
+    return 0;
+  return static_cast<std::size_t>(count) * static_cast<std::size_t>(bytes);
+}
+
 bool is_plain(MPI_Datatype type) {
+  if (find_type(type) != nullptr) return true;
   int integers = 0, addresses = 0, types = 0, combiner = 0, bytes = 0;
   MPI_Aint lower_bound = 0, extent = 0;
   PMPI_Type_get_envelope(type, &integers, &addresses, &types, &combiner);

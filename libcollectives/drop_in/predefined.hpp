@@ -3,6 +3,7 @@
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 
@@ -30,6 +31,8 @@ struct Kernel {
 /// Of a kernel that has a `logic`.
 [[nodiscard]] UserFunction function_of(const Kernel& kernel);
 
+/// Of `count` elements of any type; 0 also where the arguments are wrong, or the type has 2 GiB or more.
+[[nodiscard]] std::size_t bytes_of(int count, MPI_Datatype type);
 /// True for predefined types without gaps, whose elements can be copied as bytes.
 [[nodiscard]] bool is_plain(MPI_Datatype type);
 

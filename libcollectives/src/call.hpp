@@ -61,15 +61,28 @@ inline void nap(std::chrono::microseconds longest) noexcept {
   std::this_thread::sleep_for(std::min(longest, kNap));
 }
 
+/// What it costs to look whether a condition holds.
+enum class Looks : std::uint8_t {
+  enter_mpi,   ///< which gives the core away each time
+  read_memory, ///< but the rank that is waited for may need this core
+  are_free     ///< they read memory, and no other rank of the node has been seen on this core
+};
+
 /// Waits politely (core/threads/waiting.hpp) and watches the clock, which it looks at only when the core was given
 /// away. What counts is time spent looking: of a pause between two looks (the process was stopped, or the owner of a
 /// background call did something else) at most a second.
 class TimedWait {
  public:
-  /// `looks_are_cheap`: a look reads memory, and does not enter MPI, which gives the core away each time.
-  void begin(const Surroundings& around, bool looks_are_cheap) noexcept {
-    constexpr unsigned kLooksBeforeYield = 10;
-    wait_ = looks_are_cheap ? core::usual_wait(around.threads_on_node) : core::PoliteWait(kLooksBeforeYield, 0);
+  void begin(const Surroundings& around, Looks looks) noexcept {
+    // Free looks go on for as long as a yield takes in a virtual machine, 1 to 2 microseconds. With fewer, a rank that
+    // has yielded comes late to the next meeting, at which the other one yields, and so on.
+    constexpr unsigned kLooksBeforeYield = 10, kFreeLooksBeforeYield = 40, kFreeLooksBeforeSleep = 1000;
+    if (looks == Looks::enter_mpi)
+      wait_ = core::PoliteWait(kLooksBeforeYield, 0);
+    else if (looks == Looks::are_free)
+      wait_ = core::PoliteWait(kFreeLooksBeforeYield, kFreeLooksBeforeSleep);
+    else
+      wait_ = core::usual_wait(around.threads_on_node);
     waited_ = {};
     timing_ = false;
     announced_ = false;
@@ -216,7 +229,7 @@ class Until {
   bool await_ready() {
     if (condition_.ready()) return true;
     if (!call_.blocking) return false;
-    call_.wait.begin(*call_.around, Condition::kLooksAreCheap);
+    call_.wait.begin(*call_.around, condition_.looks());
     do {
       call_.wait.look_again(call_, *call_.around, condition_);
     } while (!condition_.ready());
@@ -227,7 +240,7 @@ class Until {
     call_.condition = &condition_;
     call_.is_ready = [](void* condition) { return static_cast<Condition*>(condition)->ready(); };
     call_.missing_ranks = [](void* condition) { return static_cast<Condition*>(condition)->missing(); };
-    call_.wait.begin(*call_.around, Condition::kLooksAreCheap);
+    call_.wait.begin(*call_.around, condition_.looks());
   }
   void await_resume() const {
     if (call_.interruption) std::rethrow_exception(std::exchange(call_.interruption, nullptr));

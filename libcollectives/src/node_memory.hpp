@@ -1,16 +1,19 @@
 // The memory that the ranks of a node share, as one of them sees it. The owner of the memory (a window of MPI; in a
 // test, the heap) hands in where each rank's part begins.
 //
-// A rank's part: its line of the board, two slots for small vectors, two blocks that it fills for others to reduce, and
+// A rank's part: its line of the board, a line that says on which core it runs, two slots for small vectors, two blocks that it fills for others to reduce, and
 // two for results that others copy out. Which of two is next is counted here, on and on across calls: what was used
 // last may still be read by a slower rank, what was used before that may not (core/mpi/shared_board.hpp).
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <new>
 #include <utility>
 #include <vector>
+
+#include <sched.h>
 
 #include "call.hpp"
 #include "core/mpi/shared_board.hpp"
@@ -32,7 +35,7 @@ class NodeMemory {
         block_bytes_(block_bytes),
         board_(board_of(parts, rank)) {}
   [[nodiscard]] static std::size_t part_bytes(std::size_t small_bytes, std::size_t block_bytes) noexcept {
-    return sizeof(BoardLine) + 2 * small_bytes + 4 * block_bytes;
+    return kHead + 2 * small_bytes + 4 * block_bytes;
   }
 
   [[nodiscard]] int rank() const noexcept { return rank_; }
@@ -43,13 +46,13 @@ class NodeMemory {
 
   /// The slot, incoming block or outgoing block number `turn` of a rank.
   [[nodiscard]] std::byte* small(int rank, std::uint64_t turn) const noexcept {
-    return part(rank) + sizeof(BoardLine) + turn % 2 * small_bytes_;
+    return part(rank) + kHead + turn % 2 * small_bytes_;
   }
   [[nodiscard]] std::byte* incoming(int rank, std::uint64_t turn) const noexcept {
-    return part(rank) + sizeof(BoardLine) + 2 * small_bytes_ + turn % 2 * block_bytes_;
+    return part(rank) + kHead + 2 * small_bytes_ + turn % 2 * block_bytes_;
   }
   [[nodiscard]] std::byte* outgoing(int rank, std::uint64_t turn) const noexcept {
-    return part(rank) + sizeof(BoardLine) + 2 * small_bytes_ + (2 + turn % 2) * block_bytes_;
+    return part(rank) + kHead + 2 * small_bytes_ + (2 + turn % 2) * block_bytes_;
   }
   std::uint64_t small_turn = 0, incoming_turn = 0, outgoing_turn = 0; ///< the next to be used
 
@@ -65,7 +68,7 @@ class NodeMemory {
     ~Turn() {
       if (node_.serving_ == ticket_) ++node_.serving_;
     }
-    static constexpr bool kLooksAreCheap = true;
+    [[nodiscard]] static Looks looks() noexcept { return Looks::read_memory; }
     [[nodiscard]] bool ready() const noexcept { return node_.serving_ == ticket_; }
     /// Another call of this rank has the memory: what it waits for comes through MPI or its own round.
     void sleep(std::chrono::microseconds longest) const noexcept { nap(longest); }
@@ -79,8 +82,8 @@ class NodeMemory {
   /// A round of the board, to be awaited after arriving.
   class Round {
    public:
-    explicit Round(NodeMemory& node) : node_(node) {}
-    static constexpr bool kLooksAreCheap = true;
+    explicit Round(NodeMemory& node) : node_(node) { node.publish_core(); }
+    [[nodiscard]] Looks looks() const noexcept { return node_.has_own_core() ? Looks::are_free : Looks::read_memory; }
     [[nodiscard]] bool ready() noexcept { return node_.board_.all_arrived(); }
     void sleep(std::chrono::microseconds longest) noexcept { node_.board_.sleep(longest); }
     [[nodiscard]] std::vector<int> missing() const {
@@ -98,6 +101,23 @@ class NodeMemory {
   std::vector<int> numbers;
 
  private:
+  static constexpr std::size_t kHead = 2 * sizeof(BoardLine);
+
+  /// Where a rank began its latest call. Only a hint, and written when it changes, so that it stays in all caches.
+  [[nodiscard]] std::atomic_ref<int> core_of(int rank) const noexcept {
+    return std::atomic_ref(*std::launder(reinterpret_cast<int*>(part(rank) + sizeof(BoardLine))));
+  }
+  void publish_core() noexcept {
+    const int core = sched_getcpu();
+    if (std::exchange(core_, core) != core) core_of(rank_).store(core, std::memory_order_relaxed);
+  }
+  [[nodiscard]] bool has_own_core() const noexcept {
+    for (int rank = 0; rank < size(); ++rank) {
+      if (rank != rank_ && core_of(rank).load(std::memory_order_relaxed) == core_) return false;
+    }
+    return true;
+  }
+
   static SharedBoard board_of(const std::vector<std::byte*>& parts, int rank) {
     std::vector<BoardLine*> lines;
     lines.reserve(parts.size());
@@ -109,6 +129,7 @@ class NodeMemory {
 
   std::vector<std::byte*> parts_;
   int rank_;
+  int core_ = 0; // as published
   std::size_t small_bytes_, block_bytes_;
   SharedBoard board_;
   std::uint64_t next_ticket_ = 0, serving_ = 0;

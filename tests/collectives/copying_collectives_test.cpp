@@ -29,7 +29,7 @@ void for_each_reducer(F&& f) {
     AllReduceOptions options = where_it_runs(algorithm);
     options.check = false;
     AllReducer usual(world(), options);
-    f(usual, std::size_t{100'003});
+    f(usual, std::size_t{50'003});
     options.segment_bytes = 100;
     options.small_bytes = 64;
     options.block_bytes = 256;

@@ -223,7 +223,11 @@ Task shared_memory(Call& call, const Group& /*all_ranks*/, Vector vector) {
   NodeMemory& node = *call.node;
   NodeMemory::Turn turn(node, call.ticket);
   co_await until(call, turn);
-  if (vector.reduces && vector.gathers && fits_slot(call, node)) {
+  const bool has_round_trip = vector.reduces && vector.gathers && call.layout == nullptr &&
+                              call.reduction.kernel() != nullptr && node.size() > 1;
+  // Measured with 2 ranks and 64 KiB, which fill a slot: 19 microseconds by slots, 13 by the round trip.
+  const bool is_small = fits_slot(call, node) && (!has_round_trip || 2 * call.bytes(call.count) <= node.small_bytes());
+  if (vector.reduces && vector.gathers && is_small) {
     co_await all_reduce_slots(call, node);
     co_return;
   }
@@ -241,8 +245,7 @@ Task shared_memory(Call& call, const Group& /*all_ranks*/, Vector vector) {
       co_return;
     }
   }
-  if (vector.reduces && vector.gathers && call.layout == nullptr && call.reduction.kernel() != nullptr &&
-      node.size() > 1) {
+  if (has_round_trip) {
     co_await all_reduce_by_round_trip(call, node);
     co_return;
   }
