@@ -1,42 +1,130 @@
-"""How many times faster MPI_Allreduce is with the drop-in; started by run_drop_in.sh."""
+"""How many times faster MPI's collectives are with the drop-in; started by run_drop_in.sh, which lists the tables."""
 
 import argparse
-import json
+import contextlib
+import os
 import pathlib
 import shlex
 import subprocess
-import tempfile
+import sys
 from statistics import median
 
 from resilience_table import print_head, print_row
 
-
-def seconds_by_size(options, ranks, preload):
-    with tempfile.TemporaryDirectory() as work:
-        file = pathlib.Path(work, "times.json")
-        words = "--algorithms mpi --min 16 --max 16M --factor 4 --warmup 16 --seconds 0.2 --quiet --json".split()
-        subprocess.run([*options.launcher, "-n", str(ranks), "env", f"LD_PRELOAD={preload}", options.bin / "ringbench", *words, file],
-                       check=True, stdout=subprocess.DEVNULL)
-        return {row["bytes"]: row["seconds_median"] for row in json.loads(file.read_text())["results"]}
+REPOSITORY = pathlib.Path(__file__).resolve().parents[1]
+K, M = 1 << 10, 1 << 20
+SIZES = [16, 64, 256, K, 4 * K, 16 * K, 64 * K, 256 * K, 512 * K, M, 2 * M, 4 * M, 16 * M, 64 * M]
+FEWER_SIZES = [16, K, 16 * K, 64 * K, 256 * K, M, 4 * M, 16 * M]
+FUNCTIONS = {"allreduce": "all-reduce", "reducescatter": "reduce-scatter", "allgather": "all-gather", "broadcast": "broadcast"}
 
 
-def speedups(options, ranks):
-    library = options.bin.resolve().parent / "lib/libsuperstep_allreduce.so"
-    rounds = [[seconds_by_size(options, ranks, preload) for preload in ("", library)] for _ in range(options.rounds)]
-    return {size: median(plain[size] / preloaded[size] for plain, preloaded in rounds) for size in rounds[0][0]}
+def speedups(options, launcher, sizes, op="allreduce", seconds=0.15, turn=0.0005, variables=()):
+    """For each size the median over the runs of drop_in_turns, whose arguments these are."""
+    command = [*launcher, "env", f"LD_PRELOAD={options.build}/lib/libsuperstep_allreduce.so", *variables,
+               options.build / "bin/drop_in_turns", op, *map(str, (seconds, turn, *sizes))]
+    runs = [subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, timeout=600).stdout.splitlines()
+            for _ in range(options.runs)]
+    return [median(float(line.split()[3]) for line in lines) for lines in zip(*runs)]
+
+
+def print_table(sizes, columns):
+    print_head("bytes", *columns)
+    for size, *figures in zip(sizes, *columns.values()):
+        name = f"{size // M} MiB" if size >= M else f"{size // K} KiB" if size >= K else f"{size} B"
+        print_row(name, *(f"{figure:.2f}" for figure in figures))
+
+
+def on_ranks(options, ranks):
+    return [*options.launcher, "-n", str(ranks)]
+
+
+def layouts(options):
+    """A core for each rank, where MPI waits by spinning, is what mpirun does by itself."""
+    return {"2 ranks, a core each": ["mpirun", "-n", "2"], "2 ranks that yield": on_ranks(options, 2),
+            "4 ranks that yield": on_ranks(options, 4)}
+
+
+def node(options):
+    print_table(SIZES, {name: speedups(options, launcher, SIZES) for name, launcher in layouts(options).items()})
+
+
+@contextlib.contextmanager
+def busy_job():
+    loops = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in os.sched_getaffinity(0)]
+    try:
+        yield
+    finally:
+        for loop in loops:
+            loop.kill()
+            loop.wait()
+
+
+def busy(options):
+    with busy_job():
+        print_table(FEWER_SIZES, {f"busy: {name}": speedups(options, launcher, FEWER_SIZES, seconds=0.6, turn=0.015)
+                                  for name, launcher in layouts(options).items()})
+
+
+def others(options):
+    print_table(FEWER_SIZES, {f"{name}, {ranks} ranks": speedups(options, on_ranks(options, ranks), FEWER_SIZES, op)
+                              for op, name in FUNCTIONS.items() if op != "allreduce" for ranks in (2, 4)})
+
+
+def hosts(options):
+    sizes = [16, K, 64 * K, M]
+    script = REPOSITORY / "scripts/drills/virtual_cluster.sh"
+    os.environ["SUPERSTEP_CLUSTER"] = f"ssdrop{os.getpid()}"
+    try:
+        subprocess.run([script, "up", "4", "2gbit"], check=True, stdout=subprocess.DEVNULL)
+        print_table(sizes, {name: speedups(options, [script, "run"], sizes, op, seconds=0.5, turn=0.005)
+                            for op, name in FUNCTIONS.items()})
+    finally:
+        subprocess.run([script, "down"], check=False, stdout=subprocess.DEVNULL)
+
+
+def openmpi(options):
+    known = subprocess.run(["ompi_info"], check=True, capture_output=True, text=True).stdout
+    columns = {}
+    for component in "tuned", "han", "sm", "xhc":
+        if f"MCA coll: {component} " in known:
+            columns[component] = speedups(options, ["mpirun", "-n", "2"], FEWER_SIZES,
+                                          variables=[f"OMPI_MCA_coll_{component}_priority=100"])
+        else:
+            print(f"This Open MPI has no component {component}.", file=sys.stderr)
+    print_table(FEWER_SIZES, columns)
+
+
+def mpich(options):
+    settings = {"MPICH": [], "release_gather": ["MPIR_CVAR_ALLREDUCE_POSIX_INTRA_ALGORITHM=release_gather"]}
+    settings["release_gather, 1 MiB of cells"] = [*settings["release_gather"], f"MPIR_CVAR_REDUCE_INTRANODE_BUFFER_TOTAL_SIZE={M}",
+                                                  f"MPIR_CVAR_BCAST_INTRANODE_BUFFER_TOTAL_SIZE={M}"]
+    print_table(FEWER_SIZES, {name: speedups(options, ["mpiexec.mpich", "-bind-to", "core", "-n", "2"], FEWER_SIZES, variables=words)
+                              for name, words in settings.items()})
+
+
+TABLES = {table.__name__: table for table in (node, busy, others, hosts, openmpi, mpich)}
+
+
+def build(options):
+    of_mpich = ["-DMPI_CXX_COMPILER=mpicxx.mpich", "-DMPIEXEC_EXECUTABLE=mpiexec.mpich"] if options.table == "mpich" else []
+    for words in (["--preset", "native", "-B", options.build, *of_mpich],
+                  ["--build", options.build, "--target", "superstep_allreduce", "drop_in_turns"]):
+        subprocess.run(["cmake", *words], cwd=REPOSITORY, check=True, stdout=sys.stderr)
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", type=pathlib.Path, required=True)
+    parser = argparse.ArgumentParser(prog="run_drop_in.sh", description=__doc__)
+    parser.add_argument("table", choices=TABLES)
     parser.add_argument("--launcher", type=shlex.split, required=True)
-    parser.add_argument("--ranks", type=int, nargs="+", default=[2, 4])
-    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--build", type=pathlib.Path)
+    parser.add_argument("--skip-build", action="store_true")
+    parser.add_argument("--runs", type=int, default=3)
     options = parser.parse_args()
-    columns = [speedups(options, ranks) for ranks in options.ranks]
-    print_head("bytes", *(f"times faster, {ranks} ranks" for ranks in options.ranks))
-    for size in columns[0]:
-        print_row(f"{size:,}", *(f"{column[size]:.2f}" for column in columns))
+    options.build = (options.build or REPOSITORY / ("build/native-mpich" if options.table == "mpich" else "build/native")).resolve()
+    if not options.skip_build:
+        build(options)
+    os.environ.setdefault("OMPI_MCA_pml", "ob1")
+    TABLES[options.table](options)
 
 
 if __name__ == "__main__":

@@ -1,14 +1,22 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the table of docs/drop_in.md: MPI_Allreduce with and without the drop-in, in turns.
+# Prints the tables of docs/drop_in.md: how many times faster MPI's collectives are with the drop-in.
 #
-#   benchmarks/run_drop_in.sh [--skip-build] [--ranks N...] [--rounds N] [--bin DIRECTORY] [--launcher WORDS]
+#   benchmarks/run_drop_in.sh TABLE [--runs N] [--build DIRECTORY] [--skip-build]
+#
+#   node      MPI_Allreduce on 2 and 4 ranks of this machine
+#   busy      the same beside a job that keeps all cores busy
+#   others    MPI_Reduce_scatter_block, MPI_Allgather and MPI_Bcast
+#   hosts     all four on 4 virtual hosts (root, Open MPI 4)
+#   openmpi   MPI_Allreduce against each component for one node that this Open MPI has
+#   mpich     MPI_Allreduce against MPICH and its release_gather (Debian: mpich, libmpich-dev)
+#
+# The drop-in is built for this processor, in build/native (for MPICH in build/native-mpich) or in DIRECTORY.
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 
 take_table_arguments "$@"
+unset SUPERSTEP_ULFM # under which the drop-in takes nothing
 source "$repository/scripts/lib/mpi_env.sh"
-if [ "$skip_build" = no ]; then
-  build_preset native ringbench superstep_allreduce
-fi
-exec python3 "$repository/benchmarks/drop_in_table.py" --bin "$repository/build/native/bin" \
-  --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}
+options=(--launcher "mpirun ${mpi_flags[*]}")
+if [ "$skip_build" = yes ]; then options+=(--skip-build); fi
+exec python3 "$repository/benchmarks/drop_in_table.py" "${options[@]}" ${arguments[@]+"${arguments[@]}"}

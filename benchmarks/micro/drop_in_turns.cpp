@@ -1,10 +1,12 @@
 // How many times faster a collective of MPI is with the preloaded drop-in. The drop-in's function and MPI's own take
 // turns in one process, so that whatever disturbs the machine meets both. Needs nothing but MPI.
 //
-//   drop_in_turns allreduce|reducescatter|allgather|broadcast SECONDS BYTES...
+//   drop_in_turns allreduce|reducescatter|allgather|broadcast SECONDS TURN BYTES...
 //
-// Prints "bytes, MPI's seconds, the drop-in's seconds, times faster" for each size: medians over 15 rounds, which take about SECONDS
-// together. The drop-in's first trial is over by then, later ones are timed with it. Without the drop-in both sides are MPI's, which shows the noise.
+// A turn is a series of calls that lasts TURN seconds or more; beside a busy job that must be several time slices. A size
+// gets rounds for SECONDS, and at least five. Prints "bytes, MPI's seconds, the drop-in's seconds, times faster" for each
+// size, as medians over the rounds. The drop-in's first trial is over by then. Without the drop-in both sides are MPI's,
+// which shows the noise.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -64,7 +66,7 @@ double median_of(std::vector<double> values) {
   return (values[values.size() / 2] + values[(values.size() - 1) / 2]) / 2;
 }
 
-void compare(const Side (&sides)[2], double seconds, int bytes, bool prints) {
+void compare(const Side (&sides)[2], double seconds, double turn, int bytes, bool prints) {
   const int count = bytes / static_cast<int>(sizeof(float));
   std::vector<float> input(static_cast<std::size_t>(count), 1), output(input.size());
   const auto time = [&](int side, int calls) {
@@ -73,15 +75,15 @@ void compare(const Side (&sides)[2], double seconds, int bytes, bool prints) {
     for (int call = 0; call < calls; ++call) sides[side](input.data(), output.data(), count);
     return slowest(MPI_Wtime() - begin) / calls;
   };
-  constexpr int kRounds = 15;
   time(1, 14 * std::clamp((128 << 10) / bytes + 1, 1, 16)); // the calls of a trial
-  // Both sides get the same time, which beside a busy job must be many time slices.
   int calls[2] = {1, 1};
   for (const int side : {0, 1}) {
-    while (time(side, calls[side]) * calls[side] < seconds / kRounds / 3) calls[side] *= 2;
+    while (time(side, calls[side]) * calls[side] < turn) calls[side] *= 2;
   }
   std::vector<double> times[2], ratios;
-  for (int round = 0; round < kRounds; ++round) {
+  constexpr int kLeastRounds = 5;
+  const double begin = MPI_Wtime();
+  for (int round = 0; round < kLeastRounds || slowest(MPI_Wtime() - begin) < seconds; ++round) {
     for (const int side : {round % 2, 1 - round % 2}) times[side].push_back(time(side, calls[side]));
     ratios.push_back(times[0].back() / times[1].back());
   }
@@ -101,14 +103,14 @@ int main(int argc, char** argv) {
   int rank = 0, ranks = 0;
   MPI_Comm_rank(MPI_COMM_WORLD, &rank);
   MPI_Comm_size(MPI_COMM_WORLD, &ranks);
-  const bool understood = argc > 3 && side_of(argv[1], true, ranks);
+  const bool understood = argc > 4 && side_of(argv[1], true, ranks);
   if (understood) {
     do_enough_work(side_of("allreduce", true, ranks));
-    for (int word = 3; word < argc; ++word)
-      compare({side_of(argv[1], false, ranks), side_of(argv[1], true, ranks)}, std::atof(argv[2]),
+    for (int word = 4; word < argc; ++word)
+      compare({side_of(argv[1], false, ranks), side_of(argv[1], true, ranks)}, std::atof(argv[2]), std::atof(argv[3]),
               std::atoi(argv[word]), rank == 0);
   } else if (rank == 0) {
-    std::fputs("usage: drop_in_turns allreduce|reducescatter|allgather|broadcast SECONDS BYTES...\n", stderr);
+    std::fputs("usage: drop_in_turns allreduce|reducescatter|allgather|broadcast SECONDS TURN BYTES...\n", stderr);
   }
   MPI_Finalize();
   return understood ? 0 : 2;

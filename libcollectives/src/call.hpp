@@ -61,28 +61,18 @@ inline void nap(std::chrono::microseconds longest) noexcept {
   std::this_thread::sleep_for(std::min(longest, kNap));
 }
 
-/// What it costs to look whether a condition holds.
-enum class Looks : std::uint8_t {
-  enter_mpi,   ///< which gives the core away each time
-  read_memory, ///< but the rank that is waited for may need this core
-  are_free     ///< they read memory, and no other rank of the node has been seen on this core
-};
-
 /// Waits politely (core/threads/waiting.hpp) and watches the clock, which it looks at only when the core was given
 /// away. What counts is time spent looking: of a pause between two looks (the process was stopped, or the owner of a
 /// background call did something else) at most a second.
 class TimedWait {
  public:
-  void begin(const Surroundings& around, Looks looks) noexcept {
+  /// `looks_are_free`: a look only reads memory, and no other rank of the node has been seen on this core.
+  void begin(bool looks_are_free) noexcept {
     // Free looks go on for as long as a yield takes in a virtual machine, 1 to 2 microseconds. With fewer, a rank that
     // has yielded comes late to the next meeting, at which the other one yields, and so on.
     constexpr unsigned kLooksBeforeYield = 10, kFreeLooksBeforeYield = 40, kFreeLooksBeforeSleep = 1000;
-    if (looks == Looks::enter_mpi)
-      wait_ = core::PoliteWait(kLooksBeforeYield, 0);
-    else if (looks == Looks::are_free)
-      wait_ = core::PoliteWait(kFreeLooksBeforeYield, kFreeLooksBeforeSleep);
-    else
-      wait_ = core::usual_wait(around.threads_on_node);
+    wait_ = looks_are_free ? core::PoliteWait(kFreeLooksBeforeYield, kFreeLooksBeforeSleep)
+                           : core::PoliteWait(kLooksBeforeYield, 0);
     waited_ = {};
     timing_ = false;
     announced_ = false;
@@ -229,7 +219,7 @@ class Until {
   bool await_ready() {
     if (condition_.ready()) return true;
     if (!call_.blocking) return false;
-    call_.wait.begin(*call_.around, condition_.looks());
+    call_.wait.begin(condition_.looks_are_free());
     do {
       call_.wait.look_again(call_, *call_.around, condition_);
     } while (!condition_.ready());
@@ -240,7 +230,7 @@ class Until {
     call_.condition = &condition_;
     call_.is_ready = [](void* condition) { return static_cast<Condition*>(condition)->ready(); };
     call_.missing_ranks = [](void* condition) { return static_cast<Condition*>(condition)->missing(); };
-    call_.wait.begin(*call_.around, condition_.looks());
+    call_.wait.begin(condition_.looks_are_free());
   }
   void await_resume() const {
     if (call_.interruption) std::rethrow_exception(std::exchange(call_.interruption, nullptr));

@@ -55,7 +55,7 @@ class Requests {
   void send(Call& call, const Group& group, const std::byte* data, std::size_t bytes, int peer, int stream);
   void receive(Call& call, const Group& group, std::byte* data, std::size_t bytes, int peer, int stream);
 
-  [[nodiscard]] static Looks looks() noexcept { return Looks::enter_mpi; }
+  [[nodiscard]] static bool looks_are_free() noexcept { return false; } ///< MPI may give the core away each time
   /// True when all are complete; the group is then empty and can be used again. Gives MPI an opportunity to progress.
   [[nodiscard]] bool ready();
   void sleep(std::chrono::microseconds longest) const noexcept { nap(longest); }

@@ -68,7 +68,7 @@ class NodeMemory {
     ~Turn() {
       if (node_.serving_ == ticket_) ++node_.serving_;
     }
-    [[nodiscard]] static Looks looks() noexcept { return Looks::read_memory; }
+    [[nodiscard]] static bool looks_are_free() noexcept { return false; }
     [[nodiscard]] bool ready() const noexcept { return node_.serving_ == ticket_; }
     /// Another call of this rank has the memory: what it waits for comes through MPI or its own round.
     void sleep(std::chrono::microseconds longest) const noexcept { nap(longest); }
@@ -83,7 +83,7 @@ class NodeMemory {
   class Round {
    public:
     explicit Round(NodeMemory& node) : node_(node) { node.publish_core(); }
-    [[nodiscard]] Looks looks() const noexcept { return node_.has_own_core() ? Looks::are_free : Looks::read_memory; }
+    [[nodiscard]] bool looks_are_free() const noexcept { return node_.has_own_core(); }
     [[nodiscard]] bool ready() noexcept { return node_.board_.all_arrived(); }
     void sleep(std::chrono::microseconds longest) noexcept { node_.board_.sleep(longest); }
     [[nodiscard]] std::vector<int> missing() const {
