@@ -38,4 +38,4 @@ else()
 endif()
 
 include(SuperstepInstall)
-include(SuperstepPackage) # cpack
+include(packaging/packaging.cmake) # manual pages, the environment module, cpack

@@ -18,7 +18,7 @@ FEWER_SIZES = [16, K, 16 * K, 64 * K, 256 * K, M, 4 * M, 16 * M]
 FUNCTIONS = {"allreduce": "all-reduce", "reducescatter": "reduce-scatter", "allgather": "all-gather", "broadcast": "broadcast"}
 
 
-def speedups(options, launcher, sizes, op="allreduce", seconds=0.15, turn=0.0005, variables=()):
+def speedups(options, launcher, sizes, op="allreduce", seconds=0.25, turn=0.0005, variables=()):
     """For each size the median over the runs of drop_in_turns, whose arguments these are."""
     command = [*launcher, "env", f"LD_PRELOAD={options.build}/lib/libsuperstep_allreduce.so", *variables,
                options.build / "bin/drop_in_turns", op, *map(str, (seconds, turn, *sizes))]
@@ -27,11 +27,14 @@ def speedups(options, launcher, sizes, op="allreduce", seconds=0.15, turn=0.0005
     return [median(float(line.split()[3]) for line in lines) for lines in zip(*runs)]
 
 
+def name_of_size(size):
+    return f"{size // M} MiB" if size >= M else f"{size // K} KiB" if size >= K else f"{size} B"
+
+
 def print_table(sizes, columns):
     print_head("bytes", *columns)
     for size, *figures in zip(sizes, *columns.values()):
-        name = f"{size // M} MiB" if size >= M else f"{size // K} KiB" if size >= K else f"{size} B"
-        print_row(name, *(f"{figure:.2f}" for figure in figures))
+        print_row(name_of_size(size), *(f"{figure:.2f}" for figure in figures))
 
 
 def on_ranks(options, ranks):
@@ -70,16 +73,22 @@ def others(options):
                               for op, name in FUNCTIONS.items() if op != "allreduce" for ranks in (2, 4)})
 
 
-def hosts(options):
-    sizes = [16, K, 64 * K, M]
+@contextlib.contextmanager
+def virtual_hosts(rate):
+    """Gives the launcher of a rank on each of four hosts."""
     script = REPOSITORY / "scripts/drills/virtual_cluster.sh"
-    os.environ["SUPERSTEP_CLUSTER"] = f"ssdrop{os.getpid()}"
+    os.environ["SUPERSTEP_CLUSTER"] = f"sstable{os.getpid()}"
     try:
-        subprocess.run([script, "up", "4", "2gbit"], check=True, stdout=subprocess.DEVNULL)
-        print_table(sizes, {name: speedups(options, [script, "run"], sizes, op, seconds=0.5, turn=0.005)
-                            for op, name in FUNCTIONS.items()})
+        subprocess.run([script, "up", "4", rate], check=True, stdout=subprocess.DEVNULL)
+        yield [script, "run"]
     finally:
         subprocess.run([script, "down"], check=False, stdout=subprocess.DEVNULL)
+
+
+def hosts(options):
+    sizes = [16, K, 64 * K, M]
+    with virtual_hosts("2gbit") as launcher:
+        print_table(sizes, {name: speedups(options, launcher, sizes, op, seconds=0.5, turn=0.005) for op, name in FUNCTIONS.items()})
 
 
 def openmpi(options):

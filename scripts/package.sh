@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds the Debian package: programs, headers, static libraries, CMake package and bash completion.
+# Builds the Debian package: programs, headers, libraries, CMake package, manual pages, bash completion and, where
+# pybind11-dev, python3-dev and python3-numpy are installed, the Python package.
 #
 #   scripts/package.sh [DIRECTORY]
 #

@@ -75,7 +75,7 @@ void compare(const Side (&sides)[2], double seconds, double turn, int bytes, boo
     for (int call = 0; call < calls; ++call) sides[side](input.data(), output.data(), count);
     return slowest(MPI_Wtime() - begin) / calls;
   };
-  time(1, 14 * std::clamp((128 << 10) / bytes + 1, 1, 16)); // the calls of a trial
+  time(1, 14 * std::clamp((128 << 10) / bytes + 2, 2, 17)); // the calls of a trial
   int calls[2] = {1, 1};
   for (const int side : {0, 1}) {
     while (time(side, calls[side]) * calls[side] < turn) calls[side] *= 2;

@@ -31,11 +31,11 @@ constexpr const char* kDescription =
     "  busbw  what a link has to carry: algbw * 2(m-1)/m for allreduce on m ranks, algbw for broadcast, else (m-1)/m\n"
     "  x MPI  how many times faster than MPI's own collective (median over rounds; a round's runs are neighbours)\n";
 
-/// The text with its lines broken at blanks, so that none is longer than `columns`.
+/// The text with its lines broken at blanks and the further ones indented, so that none is longer than `columns`.
 std::string wrapped(std::string text, std::size_t columns) {
   for (std::size_t begin = 0; text.size() - begin > columns;) {
     const std::size_t blank = text.rfind(' ', begin + columns);
-    text[blank] = '\n';
+    text.replace(blank, 1, "\n    ");
     begin = blank + 1;
   }
   return text;

@@ -23,7 +23,7 @@ Trial::Trial(std::size_t bytes, bool always_ours) noexcept
     : decided_until_(always_ours ? std::numeric_limits<std::uint64_t>::max() : 0),
       ours_won_(always_ours),
       // By the size class alone, which is all that the calls of a kind have in common.
-      calls_a_turn_(std::clamp<std::size_t>(kBytesATurn / std::bit_floor(bytes), 1, kMostCallsATurn)) {}
+      calls_a_turn_(std::clamp<std::size_t>(kBytesATurn / std::bit_floor(bytes), 1, kMostCallsATurn) + 1) {}
 
 bool Trial::begin_call(MPI_Comm comm) const {
   if (calls_done_ % calls_a_turn_ == 0) core::check_mpi(PMPI_Barrier(comm), "MPI_Barrier");
@@ -31,8 +31,9 @@ bool Trial::begin_call(MPI_Comm comm) const {
 }
 
 void Trial::end_call(MPI_Comm comm, double seconds, std::size_t bytes) {
-  const std::size_t turn = calls_done_++ / calls_a_turn_;
-  seconds_a_byte_[turn % 2 * kTurns + turn / 2] += seconds / static_cast<double>(bytes * calls_a_turn_);
+  const std::size_t turn = calls_done_ / calls_a_turn_;
+  if (calls_done_++ % calls_a_turn_ != 0)
+    seconds_a_byte_[turn % 2 * kTurns + turn / 2] += seconds / static_cast<double>(bytes * (calls_a_turn_ - 1));
   if (calls_done_ == 2 * kTurns * calls_a_turn_) decide(comm);
 }
 

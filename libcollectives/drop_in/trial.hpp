@@ -1,8 +1,9 @@
 // Whether libcollectives or MPI is faster at one kind of call, measured on the program's own calls.
 //
 // The two take turns. A turn begins with a barrier, or its time would be that of waiting for the program, and takes as
-// long as its slowest rank. It is one call, or several where one is too short to be told from the barrier's end. The load
-// of a machine changes, so the trial is repeated, seldom enough to cost half a hundredth of the time.
+// long as its slowest rank. Its first call is not timed, because it finds the caches as the other side has left them;
+// one more follows, or several short ones. The load of a machine changes, so the trial is repeated, seldom enough to
+// cost half a hundredth of the time.
 #pragma once
 
 #include <array>

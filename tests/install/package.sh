@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The Debian package of a build: has everything in its place, its programs run, and their completion knows what they know.
+# The Debian package of a build: has everything in its place, its programs run, and their manual pages and
+# completion know what they know.
 #   package.sh SOURCE_DIR BUILD_DIR
 set -euo pipefail
 source_dir=$1
@@ -21,11 +22,29 @@ for file in bin/pregel bin/pstrain bin/ringbench bin/graphgen bin/supervise incl
   [ -f "$work/root/usr/$file" ] || { echo "the package has no $file"; exit 1; }
 done
 find "$work/root/usr" -name SuperstepConfig.cmake | grep -q .
-run_ranks 2 "$work/root/usr/bin/pregel" wcc --generate chain:n=10 --output "$work/result.txt" --quiet
-[ "$(wc -l <"$work/result.txt")" = 10 ]
+PATH=$work/root/usr/bin:$PATH
+if [ -d "$build_dir/python/superstep" ]; then
+  dpkg-deb --field "$package" Depends | grep -q 'python3 (<< 3.*python3-numpy'
+  [ -f "$work/root/usr/lib/python3/dist-packages/superstep/__init__.py" ]
+fi
+PYTHONPATH=$work/root/usr/lib/python3/dist-packages SUPERSTEP_MPI_FLAGS="${mpi_flags[*]}" \
+  bash "$source_dir/packaging/run_programs.sh" "$work/root/usr"
+
+# A page is formatted without a warning, and has every word of --help.
+words() { tr -cs 'A-Za-z0-9_-' '\n' | sort -u; }
+for program in pregel pstrain ringbench graphgen supervise; do
+  page=$work/root/usr/share/man/man1/$program.1.gz
+  [ -f "$page" ] || { echo "the package has no manual page of $program"; exit 1; }
+  command -v groff >/dev/null || { echo "SKIPPED: formatting $program.1, as there is no groff"; continue; }
+  zcat "$page" | groff -man -ww -Tascii -P-cbou -rLL=5000n >"$work/page.txt" 2>"$work/warnings"
+  missing=$(comm -23 <("$program" --help | sed 's/^Usage://; s/^Options:$/OPTIONS/' | words) <(words <"$work/page.txt"))
+  if [ -n "$missing" ] || [ -s "$work/warnings" ]; then
+    echo "$program.1 lacks '$missing', or is not well formed: $(cat "$work/warnings")"
+    exit 1
+  fi
+done
 
 # complete WORD PREVIOUS PROGRAM: what would be offered.
-PATH=$work/root/usr/bin:$PATH
 source "$work/root/usr/share/bash-completion/completions/pregel"
 offered() {
   _superstep "$3" "$1" "$2"
@@ -44,5 +63,7 @@ expect "$(offered pager --then pregel)" pagerank
 expect "$(offered '"degre' --then pregel)" degree
 expect "$(offered ss --strategy pstrain)" ssp
 expect "$(offered ri pstrain pstrain)" ridge
+expect "$(offered b --op ringbench)" broadcast
+expect "$(offered --ro ringbench ringbench)" --root
 expect "$(offered x --output pregel)" ""
 echo "package: complete, runs, and completes"

@@ -47,12 +47,11 @@ struct NodeWork {
 /// How the chunks of the first `owners` ranks of a node are cut, so that a block has a segment of each, `addends` times.
 class NodeSegments {
  public:
-  NodeSegments(const Call& call, const NodeMemory& node, int owners, std::size_t addends)
+  NodeSegments(const Call& call, std::size_t block_bytes, int owners, std::size_t addends)
       : call_(call), owners_(owners) {
     const std::size_t parts = addends * static_cast<std::size_t>(owners);
     const std::size_t longest = chunk_of(call.count, owners, 0).count;
-    const std::size_t most =
-        node.block_bytes() / parts / call.reduction.element_bytes(); // at least 1: Nodes::have_room
+    const std::size_t most = block_bytes / parts / call.reduction.element_bytes(); // at least 1: Nodes::have_room
     blocks_ = (longest + most - 1) / most;
     // Blocks of equal length, and segments that begin with a cache line if the chunks do.
     constexpr std::size_t kLine = 64;

@@ -68,7 +68,7 @@ class NodeStages {
       : call_(call),
         node_(node),
         work_(work),
-        segments_(call, node, work.owners, work.reduces ? call.most_addends() : 1),
+        segments_(call, node.block_bytes(), work.owners, work.reduces ? call.most_addends() : 1),
         blocks_(segments_.blocks()),
         is_owner_(node.rank() < work.owners) {}
 

@@ -1,14 +1,15 @@
-# Superstep in a container: the package is built in one stage and installed in another, which has no compiler.
+# Superstep in a container: the package is built in one stage and installed in another, which has no compiler. From the top
+# of the repository:
 #
-#   docker build -t superstep .
-#   docker run --rm superstep mpirun -n 4 pregel pagerank --generate kron:scale=18 --iterations 20 --top 5
+#   docker build -f packaging/container/Dockerfile -t superstep .
+#   docker run --rm --shm-size 1g superstep mpirun -n 4 pregel pagerank --generate kron:scale=18 --iterations 20 --top 5
 #
 # The steps are the scripts that one runs by hand. A container's ranks are root, on whatever cores there are: the
 # environment says so to Open MPI.
 FROM debian:12-slim AS build
 WORKDIR /src
 COPY scripts scripts
-RUN scripts/install_dependencies.sh
+RUN scripts/install_dependencies.sh && apt-get install -y --no-install-recommends file pybind11-dev python3-dev python3-numpy
 COPY . .
 RUN scripts/package.sh /package
 

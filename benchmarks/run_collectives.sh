@@ -1,0 +1,15 @@
+#!/usr/bin/env bash
+# Builds the native preset and prints the tables of docs/collectives.md: reduce-scatter, all-gather, broadcast and all-to-all
+# beside MPI's, on this machine and (root, Open MPI 4) on 4 virtual hosts. Exit code 1 for a wrong result.
+#
+#   benchmarks/run_collectives.sh [--skip-build]
+set -euo pipefail
+source "$(dirname "$0")/../scripts/lib/common.sh"
+
+take_table_arguments "$@"
+source "$repository/scripts/lib/mpi_env.sh"
+if [ "$skip_build" = no ]; then
+  build_preset native ringbench
+fi
+exec python3 "$repository/benchmarks/collectives_table.py" --bin "$repository/build/native/bin" \
+  --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}

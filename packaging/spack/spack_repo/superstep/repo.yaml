@@ -1,0 +1,3 @@
+repo:
+  namespace: superstep
+  api: v2.0
