@@ -21,6 +21,14 @@ namespace {
 
 std::atomic<int> live_reducers = 0;
 
+/// The communicator of this thread's latest call: asking MPI for an attribute takes a lock and a hash table.
+struct LatestCommunicator {
+  MPI_Comm comm{};
+  Dispatcher* dispatcher = nullptr;
+  std::uint64_t generation = 0;
+};
+constinit thread_local LatestCommunicator remembered;
+
 /// The first of `allowed` if the variable is not set.
 std::string_view word_in(const char* variable, const std::vector<std::string_view>& allowed) {
   const char* const value = std::getenv(variable);
@@ -31,7 +39,7 @@ std::string_view word_in(const char* variable, const std::vector<std::string_vie
 }
 
 void print_report(const std::map<CallKind, Tally>& tallies) {
-  constexpr std::array kNames{"MPI_Allreduce", "MPI_Reduce_scatter_block", "MPI_Allgather"};
+  constexpr std::array kNames{"MPI_Allreduce", "MPI_Reduce_scatter_block", "MPI_Allgather", "MPI_Bcast"};
   std::string text = "superstep: calls of rank 0 that could be taken over:\n";
   for (const auto& [kind, tally] : tallies) {
     text += fmt::format("  {:<24} from {:>10} bytes: {} of {} taken", kNames[static_cast<std::size_t>(kind.collective)],
@@ -74,6 +82,7 @@ class Registry {
     core::check_mpi(PMPI_Comm_set_attr(MPI_COMM_SELF, at_the_end, nullptr), "MPI_Comm_set_attr");
     reports_ = Settings::get().reports;
     is_running_ = true;
+    ++generation;
   }
 
   Dispatcher* dispatcher_of(MPI_Comm comm) {
@@ -101,14 +110,15 @@ class Registry {
 
   /// Collective on its communicator.
   int release(Dispatcher* dispatcher) {
+    ++generation;
     if (dispatcher == nullptr || !is_running_) return MPI_SUCCESS;
     const InsideCall inside;
     if (std::exchange(dispatcher->reducer_, nullptr)) --live_reducers;
     const std::scoped_lock lock(mutex_);
     for (const auto& [kind, trial] : dispatcher->trials_) {
       Tally& sum = tallies_[{.collective = kind.collective, .size_class = kind.size_class}];
-      sum = {sum.calls + trial.tally.calls, sum.taken + trial.tally.taken,
-             sum.saved_seconds + trial.tally.saved_seconds};
+      sum = {sum.calls + trial.tally().calls, sum.taken + trial.tally().taken,
+             sum.saved_seconds + trial.tally().saved_seconds};
     }
     std::erase_if(all_, [dispatcher](const auto& owned) { return owned.get() == dispatcher; });
     return MPI_SUCCESS;
@@ -119,6 +129,7 @@ class Registry {
     std::ranges::sort(all_, {}, [](const auto& dispatcher) { return dispatcher->name_; });
     while (!all_.empty()) release(all_.back().get());
     is_running_ = false;
+    ++generation;
     int rank = 0;
     PMPI_Comm_rank(MPI_COMM_WORLD, &rank);
     if (rank == 0 && reports_) print_report(tallies_);
@@ -138,17 +149,21 @@ void Dispatcher::start() {
 }
 
 Dispatcher* Dispatcher::of(MPI_Comm comm) {
-  return Settings::get().never || comm == MPI_COMM_NULL ? nullptr : Registry::get().dispatcher_of(comm);
+  const std::uint64_t now = generation;
+  if (remembered.comm == comm && remembered.generation == now) return remembered.dispatcher;
+  if (Settings::get().never || comm == MPI_COMM_NULL) return nullptr;
+  remembered = {comm, Registry::get().dispatcher_of(comm), now};
+  return remembered.dispatcher;
 }
 
-Dispatcher::Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
+Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
   constexpr std::uint64_t kBytesACall = 4096, kWorthAReducer = std::uint64_t{64} << 20;
-  const bool always = Settings::get().always;
-  if (!reducer_ && (always || (work_ += bytes + kBytesACall) > kWorthAReducer)) make_reducer();
+  if (!reducer_ && (always_ || (work_ += bytes + kBytesACall) > kWorthAReducer)) make_reducer();
   kind.size_class = static_cast<int>(std::bit_width(bytes));
-  Trial& trial = trials_[kind];
-  if (trial.tally.calls++ == 0) trial.is_over = trial.ours_won = always;
-  return trial;
+  if (std::exchange(latest_kind_, kind) != kind)
+    latest_trial_ = &trials_.try_emplace(kind, bytes, always_).first->second;
+  latest_trial_->count_call();
+  return *latest_trial_;
 }
 
 /// On a split of the program's communicator: a duplicate would copy its attributes.
@@ -157,7 +172,7 @@ void Dispatcher::make_reducer() {
   int most = live_reducers;
   core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, &most, 1, MPI_INT, MPI_MAX, comm_), "MPI_Allreduce");
   work_ = 0;
-  if (most >= kMostReducers && !Settings::get().always) return;
+  if (most >= kMostReducers && !always_) return;
   ++live_reducers;
   MPI_Comm handle = MPI_COMM_NULL;
   core::check_mpi(PMPI_Comm_split(comm_, 0, 0, &handle), "MPI_Comm_split");
@@ -169,24 +184,6 @@ void Dispatcher::make_reducer() {
   options.timeout_seconds = 0;
   options.announce_waits = false; // a message that is never received could reach a later communicator
   reducer_ = std::make_unique<AllReducer>(own, options);
-}
-
-/// The time of a call is that of the rank that came last, which is the shortest: the others have waited for the
-/// program.
-void Dispatcher::note_turn(Trial& trial, double seconds_a_byte) const {
-  constexpr double kClearlyFaster = 0.9;
-  const std::span<double> all = trial.seconds_a_byte;
-  all[trial.turns % 2 * kTurns + trial.turns / 2] = seconds_a_byte;
-  if (++trial.turns < all.size()) return;
-  core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, all.data(), 2 * kTurns, MPI_DOUBLE, MPI_MIN, comm_), "MPI_Allreduce");
-  const auto median = [](std::span<double> times) {
-    std::ranges::sort(times);
-    return times[times.size() / 2];
-  };
-  const double ours = median(all.first(kTurns)), theirs = median(all.last(kTurns));
-  trial.is_over = true;
-  trial.ours_won = ours < kClearlyFaster * theirs;
-  trial.gain_a_byte = theirs - ours;
 }
 
 } // namespace collectives::drop_in

@@ -26,7 +26,17 @@ class NodeMemory;    // node_memory.hpp
 struct AcrossNodes;  // nodes.hpp
 struct AlgorithmRow; // algorithms/table.hpp
 
-enum class Kind : std::uint8_t { all_reduce, reduce_scatter, all_gather, all_reduce_many };
+/// The collectives in their order, and one more.
+enum class Kind : std::uint8_t { all_reduce, reduce_scatter, all_gather, broadcast, all_to_all, all_reduce_many };
+static_assert(static_cast<std::size_t>(Kind::all_reduce_many) == kCollectives.size());
+
+[[nodiscard]] constexpr Collective collective_of(Kind kind) noexcept {
+  return kind == Kind::all_reduce_many ? Collective::all_reduce : static_cast<Collective>(kind);
+}
+/// False for calls that only copy.
+[[nodiscard]] constexpr bool reduces(Kind kind) noexcept {
+  return traits_of(collective_of(kind)).reduces;
+}
 
 /// What a waiting call needs from its reducer.
 class Surroundings {
@@ -56,10 +66,13 @@ inline void nap(std::chrono::microseconds longest) noexcept {
 /// background call did something else) at most a second.
 class TimedWait {
  public:
-  /// `looks_are_cheap`: a look reads memory, and does not enter MPI, which gives the core away each time.
-  void begin(const Surroundings& around, bool looks_are_cheap) noexcept {
-    constexpr unsigned kLooksBeforeYield = 10;
-    wait_ = looks_are_cheap ? core::usual_wait(around.threads_on_node) : core::PoliteWait(kLooksBeforeYield, 0);
+  /// `looks_are_free`: a look only reads memory, and no other rank of the node has been seen on this core.
+  void begin(bool looks_are_free) noexcept {
+    // Free looks go on for as long as a yield takes in a virtual machine, 1 to 2 microseconds. With fewer, a rank that
+    // has yielded comes late to the next meeting, at which the other one yields, and so on.
+    constexpr unsigned kLooksBeforeYield = 10, kFreeLooksBeforeYield = 40, kFreeLooksBeforeSleep = 1000;
+    wait_ = looks_are_free ? core::PoliteWait(kFreeLooksBeforeYield, kFreeLooksBeforeSleep)
+                           : core::PoliteWait(kLooksBeforeYield, 0);
     waited_ = {};
     timing_ = false;
     announced_ = false;
@@ -132,6 +145,7 @@ struct Call {
   std::byte* output = nullptr;
   std::size_t count = 0; ///< elements of the whole vector
   const WorkerLayout* layout = nullptr;
+  int root = 0; ///< of a broadcast
   std::size_t segment_bytes = 0;
   int channels = 1;
   Note note;                                  ///< what all ranks must agree on
@@ -205,7 +219,7 @@ class Until {
   bool await_ready() {
     if (condition_.ready()) return true;
     if (!call_.blocking) return false;
-    call_.wait.begin(*call_.around, Condition::kLooksAreCheap);
+    call_.wait.begin(condition_.looks_are_free());
     do {
       call_.wait.look_again(call_, *call_.around, condition_);
     } while (!condition_.ready());
@@ -216,7 +230,7 @@ class Until {
     call_.condition = &condition_;
     call_.is_ready = [](void* condition) { return static_cast<Condition*>(condition)->ready(); };
     call_.missing_ranks = [](void* condition) { return static_cast<Condition*>(condition)->missing(); };
-    call_.wait.begin(*call_.around, Condition::kLooksAreCheap);
+    call_.wait.begin(condition_.looks_are_free());
   }
   void await_resume() const {
     if (call_.interruption) std::rethrow_exception(std::exchange(call_.interruption, nullptr));
