@@ -31,6 +31,7 @@ if(SUPERSTEP_TESTS)
   enable_testing()
   add_subdirectory(tests)
 endif()
+add_subdirectory(python)
 if(SUPERSTEP_BENCHMARKS)
   add_subdirectory(benchmarks EXCLUDE_FROM_ALL) # --target benchmarks
 else()

@@ -75,6 +75,18 @@ pregel::JobOptions job_options_of(const PregelOptions& o, const core::Session& s
           .faults = faults_of(o, session.world().size())};
 }
 
+pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& job) {
+  pregel::RunOptions run = job.run_options();
+  run.max_supersteps = choice.max_supersteps;
+  run.use_combiner = choice.combiner == "on";
+  if (choice.unknown_target != "error")
+    run.unknown_target = choice.unknown_target == "drop" ? pregel::UnknownTarget::drop : pregel::UnknownTarget::create;
+  run.seed = choice.seed_or_usual();
+  run.trace_file = choice.trace;
+  run.trace_vertices_file = choice.trace_vertices;
+  return run;
+}
+
 std::vector<GraphUser> graph_users(const PregelOptions& o) {
   std::vector<GraphUser> users;
   bool any_has_layouts = false, any_cuts = false;

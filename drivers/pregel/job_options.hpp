@@ -15,6 +15,9 @@ namespace drivers {
 /// InputError for faults and stragglers on ranks that do not exist. Local.
 [[nodiscard]] pregel::JobOptions job_options_of(const PregelOptions& options, const core::Session& session);
 
+/// For a run of `choice` in `job`; progress is not asked for. Local.
+[[nodiscard]] pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& job);
+
 /// One for each algorithm of the list. InputError for a layout or a vertex cut that none of them can use. Local.
 [[nodiscard]] std::vector<GraphUser> graph_users(const PregelOptions& options);
 

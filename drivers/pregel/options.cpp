@@ -195,6 +195,16 @@ void add_fault_options(CLI::App& app, PregelOptions& o) {
       ->group("Faults");
 }
 
+void add_all_options(CLI::App& app, PregelOptions& options, std::vector<std::string>& then) {
+  add_input_options(app, options);
+  add_algorithm_options(app, options);
+  add_job_options(app, options, then);
+  add_distribution_options(app, options);
+  add_change_options(app, options.changes);
+  add_monitor_options(app, options.monitor);
+  add_fault_options(app, options);
+}
+
 /// Bytes, with K, M, G or T for powers of 1024; "off" is the largest number.
 std::uint64_t parse_bytes(const std::string& text) {
   if (text == "off") return std::numeric_limits<std::uint64_t>::max();
@@ -343,14 +353,8 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
       "{} {} [ALGORITHM] OPTIONS compares all partitions of a graph by running the algorithm (pagerank).\n\n{}",
       program_name(), kPartitionStats, list_algorithms()));
   app.set_version_flag("--version", program_name() + " " + core::build_stamp().at("version").get<std::string>());
-  add_input_options(app, options);
   std::vector<std::string> then;
-  add_algorithm_options(app, options);
-  add_job_options(app, options, then);
-  add_distribution_options(app, options);
-  add_change_options(app, options.changes);
-  add_monitor_options(app, options.monitor);
-  add_fault_options(app, options);
+  add_all_options(app, options, then);
   for (const char* name :
        {"--graph", "--vertices", "--generate", "--save-graph", "--joined", "--checkpoint-dir", "--then"})
     app.get_option(name)->check(not_empty());
@@ -368,6 +372,22 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
   if (options.memory != "auto") options.memory_limit = parse_bytes(options.memory);
   for (const std::string& text : then) options.others.push_back(parse_then(text, options, app));
   return options;
+}
+
+std::vector<OptionHelp> pregel_option_table() {
+  PregelOptions options;
+  std::vector<std::string> then;
+  CLI::App app;
+  add_all_options(app, options, then);
+  std::vector<OptionHelp> table;
+  for (const CLI::Option* option : std::as_const(app).get_options()) {
+    if (option->get_lnames().empty()) continue;
+    const bool is_flag = option->get_items_expected_max() == 0;
+    table.push_back({option->get_lnames().front(), option->get_group(), option->get_description(),
+                     is_flag ? "" : option->get_type_name(), option->get_default_str(),
+                     option->get_items_expected_max() > 1});
+  }
+  return table;
 }
 
 std::optional<std::uint64_t> PregelOptions::every() const {

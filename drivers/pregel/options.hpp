@@ -51,6 +51,17 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
 /// not started alike. Collective.
 [[nodiscard]] std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm, int argc, char** argv);
 
+/// An option as --help shows it.
+struct OptionHelp {
+  std::string name; ///< without dashes in front
+  std::string group, text;
+  std::string type;  ///< "TEXT:{on,off}", "FLOAT:NUMBER"; empty for a flag
+  std::string usual; ///< its default; empty where the text has it
+  bool repeats = false;
+};
+/// All options, for other front ends: the Python package makes its keywords of them. Local.
+[[nodiscard]] std::vector<OptionHelp> pregel_option_table();
+
 /// InputError for options that do not go together or not with their algorithm. Local.
 void check_pregel_options(const PregelOptions& options);
 

@@ -285,16 +285,8 @@ class AlgorithmList {
   }
 
   [[nodiscard]] pregel::RunOptions run_options(const AlgorithmChoice& choice) {
-    pregel::RunOptions run = job_.run_options();
-    run.max_supersteps = choice.max_supersteps;
-    run.use_combiner = choice.combiner == "on";
-    if (choice.unknown_target != "error")
-      run.unknown_target =
-          choice.unknown_target == "drop" ? pregel::UnknownTarget::drop : pregel::UnknownTarget::create;
-    run.seed = choice.seed_or_usual();
+    pregel::RunOptions run = drivers::run_options_of(choice, job_);
     run.progress = !o_.quiet || view_;
-    run.trace_file = choice.trace;
-    run.trace_vertices_file = choice.trace_vertices;
     run.rank_times = view_.get();
     return run;
   }

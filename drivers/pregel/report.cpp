@@ -186,12 +186,11 @@ void JoinedResults::add(std::string_view algorithm, const pregel::ResultTable& r
   }
 }
 
-void write_metrics(const core::Communicator& comm, const PregelOptions& options, const JobFacts& facts,
-                   const std::vector<nlohmann::json>& entries) {
+nlohmann::json metrics_of(const core::Communicator& comm, const PregelOptions& options, const JobFacts& facts,
+                          const std::vector<nlohmann::json>& entries) {
   const std::uint64_t peak =
       core::all_reduce_value(comm, std::uint64_t{core::peak_resident_bytes()}, core::Reduce::max);
-  core::agree(comm, [&] {
-    if (comm.rank() != 0 || options.metrics.empty()) return;
+  return core::agree(comm, [&] {
     nlohmann::json document = listed(entries);
     document.update(
         {{"ranks", comm.size()},
@@ -211,7 +210,16 @@ void write_metrics(const core::Communicator& comm, const PregelOptions& options,
     if (!options.stragglers.empty()) stamp["straggler"] = options.stragglers;
     document.erase("graph_fingerprint");
     document["stamp"] = stamp;
-    core::write_json(options.metrics, document);
+    return document;
+  });
+}
+
+void write_metrics(const core::Communicator& comm, const PregelOptions& options, const JobFacts& facts,
+                   const std::vector<nlohmann::json>& entries) {
+  if (options.metrics.empty()) return;
+  const nlohmann::json document = metrics_of(comm, options, facts, entries);
+  core::agree(comm, [&] {
+    if (comm.rank() == 0) core::write_json(options.metrics, document);
   });
 }
 

@@ -105,6 +105,10 @@ struct JobFacts {
   std::optional<std::uint64_t> resumed_from; ///< by --resume
 };
 
+/// `entries`: an algorithm each. Collective.
+[[nodiscard]] nlohmann::json metrics_of(const core::Communicator& comm, const PregelOptions& options,
+                                        const JobFacts& facts, const std::vector<nlohmann::json>& entries);
+
 /// Rank 0 writes the file, if one is wanted. `entries`: an algorithm each. Collective.
 void write_metrics(const core::Communicator& comm, const PregelOptions& options, const JobFacts& facts,
                    const std::vector<nlohmann::json>& entries);

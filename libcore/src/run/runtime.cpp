@@ -29,6 +29,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
+#include "core/run/mpi_lifetime.hpp"
 #include "core/run/started_alike.hpp"
 #include "core/run/status.hpp"
 #include "core/run/watchdog.hpp"
@@ -175,6 +176,24 @@ int conclude(const Session& session, const char* program, const Leaving& leaving
 
 } // namespace
 
+std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int thread_level) {
+  int provided = MPI_THREAD_SINGLE;
+  std::unique_ptr<CallDeadline> start_deadline = deadline_of_start(program);
+  const bool has_started = MPI_Init_thread(argc, argv, thread_level, &provided) == MPI_SUCCESS;
+  start_deadline.reset();
+  if (!has_started) return std::nullopt;
+  if (survives_failures()) crash_at_once();
+  return provided;
+}
+
+void end_mpi(int exit_code, bool has_lost_ranks) {
+  std::fflush(nullptr);
+  keep_libraries_loaded();
+  const CallDeadline deadline(has_lost_ranks ? kFinalizeDeadlineAfterFailure : kFinalizeDeadline,
+                              [exit_code] { _exit(exit_code); });
+  MPI_Finalize();
+}
+
 int run_driver(const char* program, int argc, char** argv, const DriverBody& body) {
   return run_session(program, argc, argv, [&body](Session& session, int count, char** words) {
     return body(session.world(), count, words);
@@ -183,38 +202,31 @@ int run_driver(const char* program, int argc, char** argv, const DriverBody& bod
 
 int run_session(const char* program, int argc, char** argv, const SessionBody& body) {
   if (const std::optional<int> guarded = run_as_guard(argc, argv)) return *guarded;
-  int provided = MPI_THREAD_SINGLE;
-  std::unique_ptr<CallDeadline> start_deadline = deadline_of_start(program);
-  const bool has_started = MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided) == MPI_SUCCESS;
-  start_deadline.reset();
-  if (!has_started) {
+  const std::optional<int> provided = start_mpi(program, &argc, &argv, MPI_THREAD_FUNNELED);
+  if (!provided) {
     print_line(fmt::format("{}: error: cannot initialise MPI", program));
     return static_cast<int>(ExitCode::failure);
   }
-  if (survives_failures()) crash_at_once();
   int exit_code = static_cast<int>(ExitCode::failure);
-  std::chrono::seconds finalize_deadline = kFinalizeDeadline;
+  bool has_lost_ranks = false;
   try {
     Session session;
     configure_logging(session.first_rank(), LogLevel::normal);
     const auto variable = [](const char* name) -> const char* { return std::getenv(name); };
     if (const auto warning = warning_of_separate_jobs(session.world().size(), variable)) log_warning(*warning);
     Leaving leaving;
-    if (provided < MPI_THREAD_FUNNELED) {
+    if (*provided < MPI_THREAD_FUNNELED) {
       leaving = {ExitCode::failure, LocalFailure{"this MPI does not support threads (MPI_THREAD_FUNNELED)"}};
     } else {
       leaving = run_body(session, argc, argv, body);
     }
     exit_code = conclude(session, program, leaving);
-    if (session.has_lost_ranks()) finalize_deadline = kFinalizeDeadlineAfterFailure;
+    has_lost_ranks = session.has_lost_ranks();
   } catch (const std::exception& error) { // from the duplicates: MPI itself does not work
     print_line(fmt::format("{}: error: {}", program, error.what()));
     abort_job(exit_code);
   }
-  std::fflush(nullptr);
-  keep_libraries_loaded();
-  const CallDeadline deadline(finalize_deadline, [exit_code] { _exit(exit_code); });
-  MPI_Finalize();
+  end_mpi(exit_code, has_lost_ranks);
   return exit_code;
 }
 

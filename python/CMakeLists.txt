@@ -1,0 +1,81 @@
+# The Python package. It is built where Python's headers, NumPy and pybind11 are found, and is then complete in the directory
+# python/ of the build: PYTHONPATH=build/release/python. `cmake --install --component python` installs it alone.
+option(SUPERSTEP_PYTHON "Build the Python package where what it needs is installed" ON)
+if(NOT SUPERSTEP_PYTHON OR CMAKE_BUILD_TYPE MATCHES "^(Asan|Tsan|Coverage)$") # an interpreter cannot load those
+  return()
+endif()
+
+function(superstep_has_numpy result interpreter)
+  execute_process(COMMAND ${interpreter} -c "import numpy" RESULT_VARIABLE failed OUTPUT_QUIET ERROR_QUIET)
+  if(failed)
+    set(${result} FALSE PARENT_SCOPE)
+  endif()
+endfunction()
+
+find_program(Python_EXECUTABLE NAMES python3 VALIDATOR superstep_has_numpy
+  DOC "The interpreter to build the Python package for; by default the first python3 that has NumPy")
+find_path(SUPERSTEP_PYBIND11_INCLUDE_DIR pybind11/pybind11.h DOC "What `python3 -m pybind11 --includes` prints")
+if(Python_EXECUTABLE)
+  find_package(Python 3.9 QUIET COMPONENTS Interpreter Development.Module)
+endif()
+set(missing "")
+if(NOT Python_EXECUTABLE)
+  list(APPEND missing "a python3 with NumPy (python3-numpy)")
+elseif(NOT Python_Development.Module_FOUND)
+  list(APPEND missing "the headers of ${Python_EXECUTABLE}, 3.9 or later (python3-dev)")
+endif()
+if(NOT SUPERSTEP_PYBIND11_INCLUDE_DIR)
+  list(APPEND missing "pybind11 (pybind11-dev)")
+endif()
+if(missing)
+  list(JOIN missing "; " missing)
+  message(STATUS "Python package: not built, as this is missing: ${missing}")
+  return()
+endif()
+message(STATUS "Python package: for ${Python_EXECUTABLE}")
+
+set(package ${CMAKE_CURRENT_BINARY_DIR}/superstep)
+file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/native/*.cpp)
+Python_add_library(superstep_python MODULE WITH_SOABI ${sources})
+set_target_properties(superstep_python PROPERTIES OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package}
+  CXX_VISIBILITY_PRESET hidden)
+# Options, reports and the live view are those of the program pregel.
+target_include_directories(superstep_python PRIVATE ${CMAKE_SOURCE_DIR}/drivers/pregel ${CMAKE_SOURCE_DIR}/drivers/common
+  ${CMAKE_SOURCE_DIR}/libmonitor/include)
+target_include_directories(superstep_python SYSTEM PRIVATE ${SUPERSTEP_PYBIND11_INCLUDE_DIR})
+target_link_libraries(superstep_python PRIVATE superstep_program Superstep::ps superstep_warnings superstep_cold_code)
+target_link_options(superstep_python PRIVATE -Wl,--exclude-libs,ALL) # calls between the libraries stay direct
+superstep_unity(superstep_python EXCEPT fold.cpp)
+set_source_files_properties(native/fold.cpp PROPERTIES COMPILE_OPTIONS "$<$<CONFIG:Release>:-O2;-U_GLIBCXX_ASSERTIONS>")
+
+# Links, so that a change of a Python file needs no build.
+file(GLOB_RECURSE python_files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/superstep superstep/*.py superstep/py.typed)
+foreach(file IN LISTS python_files)
+  cmake_path(GET file PARENT_PATH directory)
+  file(MAKE_DIRECTORY ${package}/${directory})
+  file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR}/superstep/${file} ${package}/${file} SYMBOLIC)
+endforeach()
+
+# The types of the methods that are made from the table of algorithms.
+add_custom_command(TARGET superstep_python POST_BUILD BYPRODUCTS ${package}/_algorithms.pyi VERBATIM
+  COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${CMAKE_CURRENT_BINARY_DIR}
+    ${Python_EXECUTABLE} -m superstep._stubs ${package}/_algorithms.pyi)
+
+# NetworkX finds its backends by the entry points of installed distributions.
+set(metadata ${CMAKE_CURRENT_BINARY_DIR}/superstep-${PROJECT_VERSION}.dist-info)
+file(CONFIGURE OUTPUT ${metadata}/METADATA CONTENT "Metadata-Version: 2.1\nName: superstep\nVersion: ${PROJECT_VERSION}\n")
+configure_file(entry_points.txt ${metadata}/entry_points.txt COPYONLY)
+
+set(SUPERSTEP_PYTHON_INSTALL_DIR lib/python3/dist-packages CACHE STRING
+  "Where the Python package is installed, below the prefix; Debian's python3 looks there under /usr")
+foreach(file IN LISTS python_files)
+  cmake_path(GET file PARENT_PATH directory)
+  install(FILES superstep/${file} DESTINATION ${SUPERSTEP_PYTHON_INSTALL_DIR}/superstep/${directory} COMPONENT python)
+endforeach()
+install(TARGETS superstep_python LIBRARY DESTINATION ${SUPERSTEP_PYTHON_INSTALL_DIR}/superstep COMPONENT python)
+install(FILES ${package}/_algorithms.pyi DESTINATION ${SUPERSTEP_PYTHON_INSTALL_DIR}/superstep COMPONENT python)
+install(DIRECTORY ${metadata} DESTINATION ${SUPERSTEP_PYTHON_INSTALL_DIR} COMPONENT python)
+
+if(SUPERSTEP_TESTS)
+  add_subdirectory(tests)
+endif()

@@ -1,0 +1,186 @@
+#include "graph.hpp"
+
+#include <cstring>
+#include <memory>
+#include <utility>
+
+#include "core/clock.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "job_options.hpp"
+#include "pregel/error.hpp"
+#include "pregel/prepare/prepare.hpp"
+
+namespace python {
+namespace {
+
+template <class T>
+[[gnu::always_inline]] inline T element(const ArrayView& array, std::size_t i) noexcept {
+  T value;
+  std::memcpy(&value, array.first + static_cast<std::ptrdiff_t>(i) * array.stride, sizeof(T));
+  return value;
+}
+
+/// This rank's share of the arrays. Collective.
+pregel::GraphInput input_of(const core::Communicator& comm, const EdgeArrays& arrays) {
+  pregel::GraphInput input;
+  std::vector<pregel::GlobalId> ids;
+  if (arrays.names)
+    input.names = std::make_shared<pregel::NameDirectory>(pregel::NameDirectory::build(comm, *arrays.names, ids));
+  const auto vertex = [&](const ArrayView& array, std::size_t i) __attribute__((always_inline)) {
+    const std::uint64_t number =
+        array.item_bytes == 4 ? element<std::uint32_t>(array, i) : element<std::uint64_t>(array, i);
+    return arrays.names ? ids.at(number) : pregel::GlobalId{number};
+  };
+  const auto ranks = static_cast<std::size_t>(arrays.whole ? comm.size() : 1);
+  const auto rank = static_cast<std::size_t>(arrays.whole ? comm.rank() : 0);
+  core::agree(comm, [&] {
+    input.edges = pregel::EdgeBlocks(arrays.weight.has_value());
+    const std::size_t edges = arrays.source.size, vertices = arrays.vertices.size;
+    for (std::size_t i = edges * rank / ranks, end = edges * (rank + 1) / ranks; i < end; ++i) {
+      input.edges.append({vertex(arrays.source, i), vertex(arrays.target, i)},
+                         arrays.weight ? element<double>(*arrays.weight, i) + 0.0 : 1.0); // -0 becomes 0
+    }
+    for (std::size_t i = vertices * rank / ranks; i < vertices * (rank + 1) / ranks; ++i)
+      input.vertices.push_back(vertex(arrays.vertices, i));
+  });
+  input.contiguous_vertices = arrays.contiguous_vertices;
+  input.description = "the graph";
+  return input;
+}
+
+/// What read_edges() does to the edges of a file. Collective.
+pregel::GraphInput cleaned(const core::Communicator& comm, pregel::GraphInput input, const pregel::GraphSource& source,
+                           bool directed, core::ThreadTeam& team) {
+  if (source.repeated_edges == pregel::RepeatedEdges::sum)
+    input = pregel::merge_repeats(comm, std::move(input), !directed, pregel::MergedWeight::sum);
+  if (source.repeated_edges == pregel::RepeatedEdges::first)
+    input = pregel::merge_repeats(comm, std::move(input), !directed, pregel::MergedWeight::first);
+  if (source.largest_component) input = pregel::keep_largest_component(comm, std::move(input), team);
+  return input;
+}
+
+} // namespace
+
+drivers::PregelOptions parse_words(const core::Communicator& comm, std::vector<std::string> words) {
+  words.insert(words.begin(), "superstep");
+  std::vector<char*> pointers;
+  for (std::string& word : words) pointers.push_back(word.data());
+  drivers::PregelOptions options =
+      drivers::parse_pregel_options(comm, static_cast<int>(pointers.size()), pointers.data()).value();
+  drivers::check_pregel_options(options);
+  drivers::check_pregel_files(comm, options);
+  return options;
+}
+
+Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std::optional<EdgeArrays> arrays)
+    : options_(std::move(options)), arrays_(std::move(arrays)), first_ranks_(comm.size()), comm_(&comm) {
+  if (pregel::is_prepared_graph(options_.graph)) { // it records what a file would need options for
+    const pregel::PreparedGraph prepared(comm, options_.graph);
+    options_.weighted = options_.weighted || prepared.size().weighted;
+    if (prepared.named()) options_.ids = "string";
+  }
+  const pregel::GraphSource from = source();
+  if (arrays_) {
+    build_.directed = from.file.directed.value_or(true);
+    build_.self_loops = from.self_loops.value_or(pregel::SelfLoops::keep);
+    if (from.repeated_edges.value_or(pregel::RepeatedEdges::keep) != pregel::RepeatedEdges::keep)
+      build_.multi_edges = pregel::MultiEdges::drop;
+    weighted_ = arrays_->weight.has_value();
+    description_ = "the graph";
+  } else if (const std::optional<pregel::PreparedGraph> prepared = pregel::find_prepared_graph(comm, from)) {
+    build_.directed = prepared->size().directed.value_or(true);
+    weighted_ = options_.weighted;
+    description_ = options_.graph;
+  } else {
+    core::ThreadTeam team(options_.threads);
+    read(comm, team);
+  }
+}
+
+pregel::GraphSource Graph::source() const {
+  return drivers::graph_source_of(options_, options_.graph, options_.generate);
+}
+
+void Graph::read(const core::Communicator& comm, core::ThreadTeam& team) {
+  pregel::GraphEdges edges = pregel::read_edges(comm, source(), team);
+  build_ = edges.build;
+  weighted_ = edges.weighted;
+  description_ = edges.input.description;
+  read_seconds_ = edges.read_seconds;
+  edges_ = std::move(edges.input);
+}
+
+pregel::GraphInput Graph::input(const core::Communicator& comm, core::ThreadTeam& team) {
+  if (!arrays_) {
+    if (!edges_) read(comm, team);
+    return core::agree(comm, [&] { return edges_->copy(); });
+  }
+  if (!arrays_->whole && comm.size() != first_ranks_) {
+    core::Error error(
+        "a rank has died, and its share of the edges with it: give the run a checkpoint_dir, or give "
+        "every rank the whole graph");
+    error.set_rank(0); // all ranks know
+    throw error;
+  }
+  return cleaned(comm, input_of(comm, *arrays_), source(), build_.directed, team);
+}
+
+pregel::LoadedGraph Graph::build(const core::Communicator& comm, const pregel::GraphNeeds& needs,
+                                 const pregel::Placement& placement, core::ThreadTeam& team) {
+  const core::Stopwatch watch;
+  const std::optional<pregel::PreparedGraph> prepared = pregel::find_prepared_graph(comm, source());
+  if (prepared && prepared->serves(needs, placement)) return prepared->load(needs, placement, team);
+  pregel::GraphInput edges = input(comm, team);
+  pregel::BuildOptions options = build_;
+  options.needs = needs;
+  pregel::placement_for(comm, source(), placement).apply_to(options);
+  pregel::LoadedGraph loaded;
+  loaded.names = edges.names;
+  loaded.description = edges.description;
+  loaded.graph = pregel::build_graph(comm, std::move(edges), options, team);
+  loaded.seconds = core::all_reduce_value(comm, watch.seconds(), core::Reduce::max);
+  return loaded;
+}
+
+const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, const drivers::GraphUser& user,
+                                            bool with_weights, pregel::Placement placement, const std::string& form,
+                                            core::ThreadTeam& team) {
+  if (std::exchange(comm_, &comm) != &comm) {
+    forms_.clear();
+    edges_.reset();
+  }
+  if (!forms_.empty()) placement.partitioner = forms_.front().loaded.graph.partitioner; // one owner in all forms
+  pregel::GraphNeeds needs = drivers::plan_graphs({user}, build_, weighted_ && with_weights).needs.front();
+  for (auto known = forms_.begin(); known != forms_.end(); ++known) {
+    const pregel::GraphNeeds& has = known->needs;
+    const drivers::GraphPlan both = drivers::plan_graphs({{nullptr, has}, {nullptr, needs}}, build_, needs.weights);
+    if (known->name != form || has.weights != needs.weights || both.needs.size() != 1) continue;
+    const pregel::GraphNeeds& wanted = both.needs.front();
+    if (has.push == wanted.push && has.out_edges == wanted.out_edges && has.dense == wanted.dense &&
+        known->loaded.graph.cut.split <= wanted.hubs)
+      return known->loaded;
+    needs = wanted; // one form serves both
+    forms_.erase(known);
+    break;
+  }
+  return forms_.emplace_back(Form{form, needs, build(comm, needs, placement, team)}).loaded;
+}
+
+const pregel::LoadedGraph& Graph::in_own_placement(core::Session& session, const drivers::GraphUser& user) {
+  const pregel::JobOptions job = drivers::job_options_of(options_, session);
+  core::ThreadTeam team(options_.threads);
+  return built_for(session.world(), user, true, {job.partition, {}, job.layout, job.distribution}, "", team);
+}
+
+const pregel::LoadedGraph& Graph::any_form(core::Session& session) {
+  if (comm_ == &session.world() && !forms_.empty()) return forms_.front().loaded;
+  return in_own_placement(session, drivers::graph_users(options_).front());
+}
+
+std::uint64_t Graph::save(core::Session& session, const std::string& directory) {
+  return pregel::save_prepared_graph(in_own_placement(session, {nullptr, pregel::needs_of_prepared_graphs()}),
+                                     directory);
+}
+
+} // namespace python

@@ -1,0 +1,86 @@
+// A graph of the Python package. Algorithms need their arcs in different forms (GraphNeeds), so it keeps its edges and
+// builds each form when it is first asked for.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <list>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/run/session.hpp"
+#include "core/threads/thread_team.hpp"
+#include "input.hpp"
+#include "options.hpp"
+#include "pregel/prepare/graph_source.hpp"
+
+namespace python {
+
+/// Words of pregel's command line, without the program's name. InputError as there. Collective.
+[[nodiscard]] drivers::PregelOptions parse_words(const core::Communicator& comm, std::vector<std::string> words);
+
+/// A NumPy array of one dimension, by reference.
+struct ArrayView {
+  const std::byte* first = nullptr;
+  std::ptrdiff_t stride = 0; ///< in bytes
+  std::size_t size = 0;
+  std::size_t item_bytes = 8; ///< 4 or 8 for integers, which are not negative; 8 for doubles
+};
+
+/// Edges that lie in arrays, which must outlive the graph.
+struct EdgeArrays {
+  ArrayView source, target, vertices;
+  std::optional<ArrayView> weight;
+  std::uint64_t contiguous_vertices = 0;         ///< 0 .. this-1 exist
+  std::optional<std::vector<std::string>> names; ///< the arrays hold positions in this list instead of ids
+  bool whole = false;                            ///< each rank has all edges, not its share
+};
+
+/// Functions are collective unless marked Local.
+class Graph {
+ public:
+  /// Reads or generates the edges that `options` name; with `arrays`, takes these.
+  Graph(const core::Communicator& comm, drivers::PregelOptions options, std::optional<EdgeArrays> arrays);
+
+  /// The graph as `user` needs it; valid until the next call. `form`: the options of `placement` that make it differ
+  /// from others, as text. After the death of a rank the edges are read again: Error if that rank alone had them.
+  [[nodiscard]] const pregel::LoadedGraph& built_for(const core::Communicator& comm, const drivers::GraphUser& user,
+                                                     bool with_weights, pregel::Placement placement,
+                                                     const std::string& form, core::ThreadTeam& team);
+  /// Any form; that of pagerank if there is none yet.
+  [[nodiscard]] const pregel::LoadedGraph& any_form(core::Session& session);
+  /// As a prepared graph. Returns the bytes of its files.
+  std::uint64_t save(core::Session& session, const std::string& directory);
+
+  [[nodiscard]] bool directed() const noexcept { return build_.directed; }               ///< Local, as all below.
+  [[nodiscard]] bool weighted() const noexcept { return weighted_; }                     ///< Its edges have weights.
+  [[nodiscard]] const std::string& description() const noexcept { return description_; } ///< For messages.
+  [[nodiscard]] double read_seconds() const noexcept { return read_seconds_; }           ///< Of the slowest rank.
+
+ private:
+  struct Form {
+    std::string name;
+    pregel::GraphNeeds needs;
+    pregel::LoadedGraph loaded;
+  };
+  [[nodiscard]] pregel::GraphSource source() const;
+  [[nodiscard]] pregel::GraphInput input(const core::Communicator& comm, core::ThreadTeam& team);
+  void read(const core::Communicator& comm, core::ThreadTeam& team);
+  [[nodiscard]] pregel::LoadedGraph build(const core::Communicator& comm, const pregel::GraphNeeds& needs,
+                                          const pregel::Placement& placement, core::ThreadTeam& team);
+  [[nodiscard]] const pregel::LoadedGraph& in_own_placement(core::Session& session, const drivers::GraphUser& user);
+
+  drivers::PregelOptions options_;
+  std::optional<EdgeArrays> arrays_;
+  int first_ranks_;                         // that have brought the arrays
+  const core::Communicator* comm_;          // of what follows
+  std::optional<pregel::GraphInput> edges_; // unless arrays or a prepared graph have them as they are needed
+  std::list<Form> forms_;
+  pregel::BuildOptions build_;
+  bool weighted_ = false;
+  std::string description_;
+  double read_seconds_ = 0;
+};
+
+} // namespace python

@@ -1,0 +1,128 @@
+// The module superstep._native: the session, all-reduce, tables and training. It is thin; the package around it checks
+// arguments, and lets one thread in at a time.
+#include <memory>
+
+#include "core/run/option_name.hpp"
+#include "interpreter.hpp"
+#include "training.hpp"
+
+namespace python {
+namespace {
+
+using Unlocked = py::call_guard<py::gil_scoped_release>;
+
+/// MPI ends after all else, so that other modules can use it while the interpreter ends.
+void end_at_exit(Runtime& runtime, int exit_code) {
+  static Runtime* ending = nullptr;
+  static int code = 0;
+  ending = &runtime;
+  code = exit_code;
+  (void)Py_AtExit([] { ending->end(code); });
+}
+
+void reduce_in_place(Runtime& runtime, const py::object& array, const std::string& type, const std::string& operation,
+                     const std::string& algorithm, bool reproducible, bool exact) {
+  const std::span<std::byte> bytes = elements_of<std::byte>(array);
+  const py::gil_scoped_release unlocked;
+  const collectives::ElementType element = collectives::element_type_named(type);
+  const collectives::Operation how = collectives::operation_named(operation);
+  // After an error a reducer refuses all calls.
+  if (!collectives::is_defined(how, element)) throw core::InputError(operation + " is for integers, not for " + type);
+  runtime.guarded([&] {
+    runtime.reducer(algorithm, reproducible, exact)
+        .all_reduce_erased(bytes.data(), bytes.data(), bytes.size() / collectives::element_bytes(element), element,
+                           how);
+  });
+}
+
+/// `shares`: for each worker (labels, dense rows) or (labels, values, row starts, keys). Returns (parameters, report).
+template <class T>
+py::tuple train_on(Runtime& runtime, const std::string& settings, const py::list& shares, std::size_t features) {
+  std::vector<ps::Examples<T>> all;
+  for (const py::handle share : shares) {
+    const auto arrays = share.cast<py::tuple>();
+    ps::Examples<T>& examples = all.emplace_back();
+    examples.labels = vector_of<T>(arrays[0]);
+    examples.rows = examples.labels.size();
+    examples.features = features;
+    (arrays.size() == 2 ? examples.dense : examples.values) = vector_of<T>(arrays[1]);
+    if (arrays.size() == 2) continue;
+    examples.row_begin = vector_of<std::size_t>(arrays[2]);
+    examples.keys = vector_of<std::uint64_t>(arrays[3]);
+  }
+  NativeCall call;
+  Trained<T> trained;
+  call.run([&] {
+    runtime.guarded([&] { trained = train<T>(runtime.world(), settings, std::move(all), call.interrupt_check()); });
+  });
+  return py::make_tuple(array_of(trained.parameters, sizeof(T) == 4 ? "float32" : "float64"), trained.report);
+}
+
+void bind_runtime(py::module_& module) {
+  py::class_<Runtime, std::unique_ptr<Runtime, py::nodelete>>(module, "Runtime")
+      .def(py::init<>())
+      .def("rank", [](const Runtime& runtime) { return runtime.world().rank(); })
+      .def("size", [](const Runtime& runtime) { return runtime.world().size(); })
+      .def("fortran_handle", [](const Runtime& runtime) { return MPI_Comm_c2f(runtime.world().native()); })
+      .def("meet", &Runtime::meet, Unlocked())
+      .def("leave", &Runtime::leave, Unlocked())
+      .def("end_at_exit", &end_at_exit)
+      .def("all_gather",
+           [](Runtime& runtime, const std::string& mine) {
+             py::list all;
+             for (const std::string& part : NativeCall().run([&] { return runtime.all_gather(mine); }))
+               all.append(py::bytes(part));
+             return all;
+           })
+      .def("all_reduce", &reduce_in_place)
+      .def("workers_here",
+           [](const Runtime& runtime, std::size_t workers) { return workers_here(runtime.world(), workers); })
+      .def("train_float32", &train_on<float>)
+      .def("train_float64", &train_on<double>);
+}
+
+/// Freeing a table is collective, so the garbage collector must not do it.
+void bind_table(py::module_& module) {
+  py::class_<ParameterTable, std::unique_ptr<ParameterTable, py::nodelete>>(module, "Table")
+      .def(py::init([](Runtime& runtime, std::size_t size) { return new ParameterTable(runtime.world(), size); }))
+      .def("free", [](ParameterTable* table) { delete table; })
+      .def("pull",
+           [](ParameterTable& table, std::size_t first, const py::object& array) {
+             const std::span<double> values = elements_of<double>(array);
+             NativeCall().run([&] { table.values.pull(first, values); });
+           })
+      .def("push",
+           [](ParameterTable& table, std::size_t first, const py::object& array) {
+             const std::span<const double> addend = elements_of<const double>(array);
+             NativeCall().run([&] { table.values.push(first, addend); });
+           })
+      .def(
+          "advance",
+          [](ParameterTable& table, std::int64_t rounds) {
+            table.clocks.advance(static_cast<std::size_t>(table.comm.rank()), rounds);
+          },
+          Unlocked())
+      .def(
+          "clocks", [](ParameterTable& table) { return table.clocks.all(); }, Unlocked());
+}
+
+void translate_error(std::exception_ptr thrown) { // NOLINT(performance-unnecessary-value-param): pybind11's signature
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const core::Error& error) {
+    const py::object made = py::module_::import("superstep._runtime")
+                                .attr("error_of")(string_of(error.what()), static_cast<int>(error.exit_code()));
+    PyErr_SetObject(reinterpret_cast<PyObject*>(Py_TYPE(made.ptr())), made.ptr());
+  }
+}
+
+} // namespace
+} // namespace python
+
+PYBIND11_MODULE(_native, module) {
+  core::set_option_prefix("--"); // the package turns options into keywords
+  pybind11::register_local_exception_translator(&python::translate_error);
+  python::bind_runtime(module);
+  python::bind_table(module);
+  python::bind_graphs(module);
+}

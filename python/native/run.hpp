@@ -1,0 +1,45 @@
+// One algorithm on a graph, as a job: what the program pregel does between loading and printing, with its options.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "array_program.hpp"
+#include "graph.hpp"
+#include "pregel/values/value_rows.hpp"
+#include "runtime.hpp"
+
+namespace python {
+
+/// What a run is given.
+struct RunRequest {
+  std::vector<std::string> words;          ///< of pregel's command line, but for the graph's
+  std::vector<std::string> sources;        ///< of one run, as --sources lists them
+  std::optional<pregel::ValueRows> values; ///< instead of the file of --values
+  bool with_weights = true;                ///< false: each edge counts 1
+  std::string identity;                    ///< of what words do not say, for checkpoints
+  ArrayProgram* program = nullptr;         ///< with the algorithm kArrayProgram
+};
+
+/// This rank's rows of a result.
+struct RunResult {
+  pregel::ResultTable table;
+  /// In a graph with names: those of the ids, then of each column; none for a column of numbers.
+  std::vector<std::vector<std::string>> names;
+  std::uint64_t largest_id = 0;
+  std::string metrics; ///< JSON, as --metrics writes it
+};
+
+/// Survives the death of ranks as pregel does. Collective.
+[[nodiscard]] RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request,
+                               const InterruptCheck& check);
+
+/// A result without columns: the vertices of this rank. Its metrics have the size of the graph. Collective.
+[[nodiscard]] RunResult vertices_of(Graph& graph, core::Session& session);
+
+/// The tables of algorithms and of options, as JSON. Local.
+[[nodiscard]] std::string describe_registries();
+
+} // namespace python

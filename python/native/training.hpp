@@ -1,0 +1,40 @@
+// libps for the Python package: a table of parameters with the clocks of its workers, and training on rows in memory.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "core/mpi/communicator.hpp"
+#include "ps/data/examples.hpp"
+#include "ps/table/clock_table.hpp"
+#include "ps/table/dense_table.hpp"
+#include "runtime.hpp"
+
+namespace python {
+
+/// Every rank is a worker and holds a shard. Construction and destruction are collective.
+struct ParameterTable {
+  ParameterTable(const core::Communicator& world, std::size_t size);
+
+  core::Communicator comm; ///< without the node's memory, in which a waiting rank would not serve its shard
+  ps::DenseTable<double> values;
+  ps::ClockTable clocks;
+};
+
+/// The workers that this rank carries, of so many. Local.
+[[nodiscard]] std::vector<std::size_t> workers_here(const core::Communicator& world, std::size_t workers);
+
+/// What has been learnt, on every rank.
+template <class T>
+struct Trained {
+  std::vector<T> parameters;
+  std::string report; ///< JSON: the trainer's, and the model's tensors
+};
+
+/// `settings`: JSON, made by superstep/learn.py. `shares`: the rows of workers_here(). Collective.
+template <class T>
+[[nodiscard]] Trained<T> train(const core::Communicator& world, const std::string& settings,
+                               std::vector<ps::Examples<T>> shares, const InterruptCheck& check);
+
+} // namespace python

@@ -1,0 +1,21 @@
+"""Graphs, all-reduce and a parameter server on MPI.
+
+    import superstep
+    graph = superstep.Graph.generate("kron:scale=16")
+    print(graph.pagerank().top(5))
+
+In one process the package uses threads. Under `mpirun -n P python3 job.py` every rank runs the same script. All ranks
+make the calls that are marked *collective*, in the same order; results have the same bits for any number of ranks.
+
+`superstep.learn` has estimators for scikit-learn, `superstep.networkx` the backend for NetworkX.
+"""
+
+from ._options import VERSION as __version__
+from ._runtime import Error, InputError, StopRequested, all_gather, barrier, mpi4py_communicator, rank, size
+from .graph import Graph
+from .program import Vertices, pregel
+from .result import Result, UnfinishedWarning
+from .table import Table, all_reduce
+
+__all__ = ["Error", "Graph", "InputError", "Result", "StopRequested", "Table", "UnfinishedWarning", "Vertices",
+           "__version__", "all_gather", "all_reduce", "barrier", "mpi4py_communicator", "pregel", "rank", "size"]

@@ -1,0 +1,58 @@
+"""A method for each row of the table of algorithms. The build writes their types to _algorithms.pyi."""
+
+from __future__ import annotations
+
+import inspect
+from typing import Any, Callable, Mapping
+
+from . import _options
+
+
+class Algorithms:
+    """The algorithms, as methods of Graph."""
+
+
+def method_name(algorithm: str) -> str:
+    return algorithm.replace("-", "_")
+
+
+def _docstring(algorithm: Mapping[str, Any]) -> str:
+    own = _options.own_keywords(algorithm)
+    texts = {"variant": "one of " + ", ".join(algorithm["variants"]), "source": "a vertex, by its id or its name",
+             "weighted": "False: every edge counts 1 (default: as the graph is)"}
+    parts = [f"{algorithm['summary'][0].upper()}{algorithm['summary'][1:]}.",
+             f"Collective. Returns a Result with a row for each of this rank's "
+             f"{'edges' if algorithm['gives_edges'] else 'vertices'}. Raises InputError for impossible options,\n"
+             "Error when the run fails, and KeyboardInterrupt at the next superstep after Ctrl-C."]
+    if own:
+        parts.append("Parameters\n----------\n" + _options.describe(own, texts))
+    parts.append("Other Parameters\n----------------\n" + _options.describe(_options.RUN_KEYWORDS))
+    return "\n\n".join(parts)
+
+
+def _method(algorithm: Mapping[str, Any]) -> Callable[..., Any]:
+    name = method_name(algorithm["name"])
+    keywords = _options.own_keywords(algorithm) + _options.RUN_KEYWORDS
+    positional = keywords[:1] if keywords[0] == "source" else []
+
+    def method(self: Any, *source: Any, **options: Any) -> Any:
+        if len(source) > len(positional) or (source and "source" in options):
+            raise TypeError(f"{name}() takes {'one source, and other' if positional else 'its'} options by keyword")
+        options.update(zip(positional, source))
+        _options.require_known(name, options, keywords)
+        if algorithm["needs_source"] and options.get("source") is None:
+            raise TypeError(f"{name}() needs a source")
+        return self._run_algorithm(algorithm, options)
+
+    parameter = inspect.Parameter
+    method.__name__, method.__qualname__, method.__doc__ = name, f"Graph.{name}", _docstring(algorithm)
+    method.__signature__ = inspect.Signature(  # type: ignore[attr-defined]
+        [parameter("self", parameter.POSITIONAL_OR_KEYWORD)] +
+        [parameter(keyword, parameter.POSITIONAL_OR_KEYWORD if keyword in positional else parameter.KEYWORD_ONLY,
+                   default=parameter.empty if keyword == "source" and algorithm["needs_source"] else None)
+         for keyword in keywords])
+    return method
+
+
+for _algorithm in _options.ALGORITHMS.values():
+    setattr(Algorithms, method_name(_algorithm["name"]), _method(_algorithm))

@@ -1,0 +1,127 @@
+"""From arrays of ids or names to what the library takes: integers that are not negative, and a list of names."""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+import pickle
+from typing import Any
+
+import numpy as np
+
+from ._runtime import InputError, agree, gather_for, size
+
+CALL = "making a graph"
+
+
+@dataclasses.dataclass
+class Edges:
+    """Read by native/graph_bindings.cpp."""
+
+    source: np.ndarray
+    target: np.ndarray
+    vertices: np.ndarray  # that exist even without an edge
+    weight: np.ndarray | None
+    names: list[bytes] | None = None  # the arrays then hold positions in this list
+    contiguous: int = 0  # so many ids from 0 on exist
+    whole: bool = False
+
+    def sizes(self) -> tuple[int, int]:
+        return len(self.source), len(self.vertices)
+
+    def digest(self) -> bytes:
+        digest = hashlib.sha1(pickle.dumps(self.names))
+        for array in (self.source, self.target, self.vertices, self.weight):
+            if array is not None:
+                digest.update(np.ascontiguousarray(array).data)
+        return digest.digest()
+
+
+def encoded(name: str) -> bytes:
+    return name.encode("utf-8", "surrogateescape")
+
+
+def _column(what: str, values: Any) -> np.ndarray:
+    """One dimension of integers, or of objects that should be strings."""
+    if not hasattr(values, "dtype"):  # NumPy would make strings of [1, "a"], and reals of [0, 2**63]
+        values = np.array(values if isinstance(values, (list, tuple)) else list(values), dtype=object)
+    array = np.asarray(values)
+    if array.ndim != 1:
+        raise InputError(f"{what} has {array.ndim} dimensions; one is wanted")
+    if len(array) == 0:
+        return np.empty(0, np.int64)
+    if array.dtype == object and not isinstance(array[0], str):
+        for i, value in enumerate(array):
+            if not isinstance(value, (int, np.integer)) or not 0 <= value < 2**64:
+                raise InputError(f"{what}[{i}] is {value!r}: vertices are all strings, or all whole numbers from 0")
+        array = array.astype(np.uint64)
+    if array.dtype.kind in "OU":
+        return array
+    if array.dtype.kind not in "iu":
+        raise InputError(f"{what} holds {array.dtype}: vertices are integers or strings"
+                         + (" (pandas makes reals of a column with missing values)" if array.dtype.kind == "f" else ""))
+    if array.dtype.kind == "i" and array.min() < 0:
+        raise InputError(f"{what}[{array.argmin()}] is {array.min()}: ids are not negative")
+    if array.dtype.kind == "u" and array.max() == 2**64 - 1:
+        raise InputError(f"{what}[{array.argmax()}] is 2**64 - 1, which stands for no vertex")
+    return array if array.itemsize >= 4 and array.dtype.isnative else array.astype(np.uint64)
+
+
+def _weights(values: Any, count: int) -> np.ndarray:
+    try:
+        if np.iscomplexobj(values):
+            raise TypeError("they are complex")
+        weight = np.asarray(values, dtype=np.float64)
+    except (TypeError, ValueError) as error:
+        raise InputError(f"weights are real numbers: {error}") from None
+    if weight.shape != (count,):
+        raise InputError(f"weight has the shape {weight.shape}, for {count} edges")
+    if not np.isfinite(weight).all():
+        first = np.isfinite(weight).argmin()
+        raise InputError(f"weight[{first}] is {weight[first]}: weights are finite")
+    return weight
+
+
+def _local_edges(source: Any, target: Any, weight: Any, vertices: Any) -> Edges:
+    counted = isinstance(vertices, (int, np.integer))
+    columns = {"source": _column("source", source), "target": _column("target", target),
+               "vertices": _column("vertices", [] if vertices is None or counted else vertices)}
+    count = len(columns["source"])
+    if len(columns["target"]) != count:
+        raise InputError(f"source has {count} elements, target {len(columns['target'])}")
+    names = None
+    if any(column.dtype.kind in "OU" for column in columns.values()):
+        positions: dict[Any, int] = {}
+        for what, column in columns.items():
+            columns[what] = np.array([positions.setdefault(name, len(positions)) for name in column.tolist()], np.int64)
+        for name in positions:
+            if not isinstance(name, str) or not name:
+                raise InputError(f"a vertex is {name!r}, while others have names: these are strings, and not empty")
+        names = [encoded(name) for name in positions]
+    if counted and (names is not None or not 0 <= vertices < 2**63):
+        raise InputError(f"vertices={vertices}: a number of vertices is not negative, and does not go with names")
+    return Edges(**columns, weight=None if weight is None else _weights(weight, count), names=names,
+                 contiguous=int(vertices) if counted else 0)
+
+
+def edges_of(source: Any, target: Any, weight: Any, vertices: Any, whole: bool | None) -> Edges:
+    """See Graph.from_arrays(). Collective."""
+    edges = agree(CALL, lambda: _local_edges(source, target, weight, vertices))
+    if size() == 1:
+        return edges
+    ranks = gather_for(CALL, {"names": edges.names is not None, "weights": edges.weight is not None, "whole": whole,
+                              "sizes": edges.sizes(), "contiguous": edges.contiguous})
+    bringing = [other for other in ranks if any(other["sizes"])] or ranks
+    for what, among in (("names", bringing), ("weights", bringing), ("whole", ranks)):
+        if any(other[what] != among[0][what] for other in among):
+            raise InputError(f"the ranks differ in {what}: all or none of them must give it")
+    if not any(edges.sizes()):
+        edges.names = [] if bringing[0]["names"] else None
+        edges.weight = np.empty(0) if bringing[0]["weights"] else None
+    edges.contiguous = max(other["contiguous"] for other in ranks)
+    if whole is not False:
+        edges.whole = (all(other["sizes"] == edges.sizes() for other in ranks)
+                       and len(set(gather_for(CALL, edges.digest()))) == 1)
+        if whole and not edges.whole:
+            raise InputError("the ranks have different edges, though each should have the whole graph")
+    return edges

@@ -1,0 +1,181 @@
+"""The ranks of the job, and its errors. MPI starts with the first call that needs it and ends with the interpreter."""
+
+from __future__ import annotations
+
+import atexit
+import os
+import pickle
+import sys
+import threading
+from typing import Any, Callable, TypeVar
+
+from . import _native
+from ._options import with_keywords
+
+T = TypeVar("T")
+
+
+class Error(RuntimeError):
+    """A run has failed. All ranks raise it. If nobody catches it, the script ends with `exit_code`."""
+
+    exit_code = 1
+
+
+class InputError(Error, ValueError):
+    """An argument or a file that the user can mend."""
+
+    exit_code = 2
+
+
+class StopRequested(Error):
+    """SIGTERM or SIGUSR1 has ended a run after a checkpoint; `resume=True` goes on from it."""
+
+    exit_code = 75
+
+
+def error_of(line: str, exit_code: int) -> BaseException:
+    """The exception for an error of the libraries."""
+    if line.startswith("KeyboardInterrupt:"):  # of another rank
+        return KeyboardInterrupt()
+    kind = {InputError.exit_code: InputError, StopRequested.exit_code: StopRequested}.get(exit_code, Error)
+    return kind(with_keywords(line))
+
+
+_lock = threading.RLock()  # MPI is called by one thread at a time
+_running: str | None = None  # the collective call that the thread with the lock is in
+_native_runtime: Any = None
+_process = 0  # that has started MPI
+_exit_code = 0  # of an exception that nobody caught
+open_tables: list[Any] = []  # in the order in which all ranks have made them
+
+
+def runtime() -> Any:
+    """The session of MPI; collective the first time."""
+    global _native_runtime, _process
+    if _native_runtime is None:
+        with _lock:
+            if _native_runtime is None:
+                _native_runtime, _process = _start(), os.getpid()
+    if _process != os.getpid():
+        raise Error("MPI does not work in a forked process: start it with the method 'spawn' of multiprocessing")
+    return _native_runtime
+
+
+def _start() -> Any:
+    # Without a launcher, Open MPI 4 would start a daemon and look for networks, which takes 0.3 s.
+    launched = any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_")) for name in os.environ)
+    alone = {} if launched else {"OMPI_MCA_ess_singleton_isolated": "1", "OMPI_MCA_pml": "ob1", "OMPI_MCA_btl": "self"}
+    alone = {name: value for name, value in alone.items() if name not in os.environ}
+    os.environ.update(alone)
+    try:
+        started = _native.Runtime()
+    finally:
+        for name in alone:
+            del os.environ[name]
+    atexit.register(_leave)
+    earlier_hook = sys.excepthook
+
+    def report(kind: Any, error: BaseException, traceback: Any) -> None:
+        global _exit_code
+        ours = isinstance(error, Error)
+        if not ours or started.size() == 1:
+            earlier_hook(kind, error, traceback)
+        else:  # most likely on all ranks: a line each is enough
+            sys.stderr.write(f"[rank {started.rank()}] superstep: {kind.__name__}: {error}\n")
+        if sys.flags.inspect or hasattr(sys, "ps1"):  # the session goes on
+            return
+        _exit_code = error.exit_code if isinstance(error, Error) else 1
+        if ours:
+            raise SystemExit(_exit_code)
+
+    sys.excepthook = report
+    return started
+
+
+def _leave() -> None:
+    if _process != os.getpid():
+        return
+    with _lock:
+        for stream in (sys.stdout, sys.stderr):
+            if stream is not None and not stream.closed:
+                stream.flush()
+        for table in open_tables:
+            table._stop_clock()
+        _native_runtime.leave(_exit_code)
+        _native_runtime.end_at_exit(_exit_code)
+
+
+class collective:
+    """`with collective("what") as native:` begins a call of all ranks; InputError unless all name the same."""
+
+    def __init__(self, call: str) -> None:
+        self.call = call
+
+    def __enter__(self) -> Any:
+        global _running
+        native = runtime()
+        _lock.acquire()
+        try:
+            if _running is not None:
+                raise InputError(f"{self.call} is collective and cannot be called during {_running}")
+            native.meet(self.call)
+        except BaseException:
+            _lock.release()
+            raise
+        _running = self.call
+        return native
+
+    def __exit__(self, *exception: Any) -> None:
+        global _running
+        _running = None
+        _lock.release()
+
+
+def rank() -> int:
+    """The number of this process among the living ranks, from 0. Local, once MPI has started."""
+    return runtime().rank()
+
+
+def size() -> int:
+    """The number of living ranks; 1 without a launcher. Local, once MPI has started."""
+    return runtime().size()
+
+
+def barrier() -> None:
+    """Returns when all ranks have called it. Collective."""
+    with collective("barrier"):
+        pass
+
+
+def gather_for(call: str, value: T) -> list[T]:
+    """all_gather() as a part of `call`."""
+    if size() == 1:
+        return [value]
+    with collective(call) as native:
+        return [pickle.loads(part) for part in native.all_gather(pickle.dumps(value, pickle.HIGHEST_PROTOCOL))]
+
+
+def all_gather(value: T) -> list[T]:
+    """The `value` of each rank, in the order of the ranks; anything that can be pickled. Collective."""
+    return gather_for("all_gather", value)
+
+
+def agree(call: str, work: Callable[[], T]) -> T:
+    """The result of the local `work`; if it raises on one rank, all ranks raise. Collective."""
+    try:
+        result = work()
+    except Exception as error:
+        gather_for(call, str(error))
+        raise
+    for other, line in enumerate(gather_for(call, None)):
+        if line is not None:
+            raise InputError(f"{line} (on rank {other})")
+    return result
+
+
+def mpi4py_communicator() -> Any:
+    """A new `mpi4py.MPI.Intracomm` of the living ranks, numbered as by rank(). ImportError without mpi4py. Collective."""
+    with collective("mpi4py_communicator") as native:
+        from mpi4py import MPI
+
+        return MPI.Intracomm.f2py(native.fortran_handle()).Dup()

@@ -1,0 +1,85 @@
+"""Start values of vertices, from the forms in which users have them."""
+
+from __future__ import annotations
+
+from typing import Any, Mapping
+
+import numpy as np
+
+from ._runtime import Error, InputError, agree, gather_for
+from .result import Result
+
+CALL = "taking start values"
+
+
+def _by_vertex(values: Any) -> tuple[list[Any] | None, np.ndarray]:
+    """The vertices, unless rows come in the order of Graph.vertices(); and the rows."""
+    if isinstance(values, Result):
+        columns = list(values.columns.values())
+        return values.vertices.tolist(), columns[0] if len(columns) == 1 else np.column_stack(columns)
+    if isinstance(values, Mapping):
+        return list(values), np.array(list(values.values()))
+    if hasattr(values, "index") and hasattr(values, "to_numpy"):  # of pandas
+        return values.index.tolist(), values.to_numpy()
+    return None, np.asarray(values)
+
+
+class VertexValues:
+    """A row for each of this rank's vertices. Construction and all methods but rows_of() are collective."""
+
+    def __init__(self, graph: Any, values: Any) -> None:
+        own = graph._own_vertices()
+        self.ids = own._ids
+        self.rows, given = agree(CALL, lambda: self._choose(own.vertices, values))
+        counts = gather_for(CALL, (given, len(self.ids), self.rows.dtype, self.rows.shape[1:]))
+        total = sum(count[1] for count in counts)
+        if any(given not in (owned, total) for given, owned, *_ in counts):
+            raise InputError("values name a vertex twice, or one that is not there: give those of the graph, or of this rank")
+        if not len(self.ids):  # an empty list has no type or width
+            like = next((count for count in counts if count[1]), counts[0])
+            self.rows = np.empty((0, *like[3]), like[2])
+        if len({count[3] for count in counts if count[1]}) > 1:
+            raise InputError("the rows of values differ in width between the ranks")
+
+    @staticmethod
+    def _choose(vertices: np.ndarray, values: Any) -> tuple[np.ndarray, int]:
+        keys, rows = _by_vertex(values)
+        if rows.dtype.kind not in "biuf" or rows.ndim > 2:
+            raise InputError(f"values are numbers, or rows of numbers; these are {rows.dtype} of the shape {rows.shape}")
+        if rows.ndim == 0:
+            return np.full(len(vertices), rows), len(vertices)
+        if keys is None:
+            if len(rows) != len(vertices):
+                raise InputError(f"values has {len(rows)} rows, and this rank {len(vertices)} vertices: an array follows "
+                                 "Graph.vertices(); a dict or a pandas Series may have all vertices")
+            return rows, len(rows)
+        position = {key: i for i, key in enumerate(keys)}
+        try:
+            return rows[np.array([position[vertex] for vertex in vertices.tolist()], np.int64)], len(keys)
+        except KeyError as missing:
+            raise InputError(f"values has nothing for the vertex {missing}") from None
+
+    def rows_of(self, ids: np.ndarray) -> np.ndarray:
+        """A copy of the rows, if `ids` are still this rank's. Local."""
+        if not np.array_equal(ids, self.ids):
+            raise Error("a rank has died, and its share of the values with it")
+        return self.rows.copy()
+
+    def as_start_values(self, rows: bool) -> tuple[np.ndarray, np.ndarray]:
+        """Ids and a matrix, for an algorithm of the table; `rows`: it takes several numbers a vertex."""
+        def matrix() -> np.ndarray:
+            made = np.ascontiguousarray(self.rows[:, None] if self.rows.ndim == 1 else self.rows, np.float64)
+            if not np.isfinite(made).all() or made.shape[1] == 0 or (made.shape[1] > 1 and not rows):
+                raise InputError(f"values are {'rows of finite numbers' if rows else 'one finite number a vertex'}")
+            return made
+
+        return self.ids, agree(CALL, matrix)
+
+    def fingerprint(self) -> int:
+        """Of all rows, however they are dealt to ranks; not a cryptographic hash."""
+        bits = np.ascontiguousarray(self.rows, np.float64).view(np.uint64)
+        bits = bits[:, None] if bits.ndim == 1 else bits
+        places = self.ids.astype(np.uint64)[:, None] * np.uint64(bits.shape[1]) + np.arange(bits.shape[1], dtype=np.uint64)
+        odd = np.uint64(0x9E3779B97F4A7C15)
+        mixed = (bits ^ (bits >> np.uint64(32)) ^ (places * odd)) * odd
+        return sum(gather_for(CALL, int((mixed ^ (mixed >> np.uint64(29))).sum(dtype=np.uint64)))) % 2**64

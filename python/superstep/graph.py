@@ -1,0 +1,271 @@
+"""A graph over all ranks: where it comes from, and how an algorithm of the table is run on it."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import json
+import os
+import textwrap
+import warnings
+from typing import Any, Callable, Hashable, Iterable, Mapping, TypeVar
+
+import numpy as np
+
+from . import _native, _options
+from ._algorithms import Algorithms, method_name
+from ._edges import CALL, Edges, edges_of
+from ._runtime import InputError, agree, collective, size
+from ._values import VertexValues
+from .result import Result, UnfinishedWarning
+
+F = TypeVar("F", bound=Callable[..., Any])
+GENERATOR_KEYWORDS = [*_options.ARRAY_KEYWORDS, "symmetrise"]
+
+
+def _with_options(keywords: list[str]) -> Callable[[F], F]:
+    """Appends the help of these options to a docstring."""
+    texts = {"directed": "whether edges have a direction (default: yes, unless the file or the generator says no)"}
+
+    def document(function: F) -> F:
+        section = "\nOther Parameters\n----------------\n" + _options.describe(keywords, texts)
+        function.__doc__ = (function.__doc__ or "").rstrip(" ") + textwrap.indent(section, " " * 8)
+        return function
+
+    return document
+
+
+def _objects(items: list[Any]) -> np.ndarray:
+    return np.fromiter(items, dtype=object, count=len(items))
+
+
+class Graph(Algorithms):
+    """A graph whose vertices are dealt to the ranks. Vertices are whole numbers from 0, or strings.
+
+    It is made by read(), generate() or one of the from_ functions, and never changes. Every algorithm of the program
+    pregel is a method. The first algorithm that needs the edges in a new form sorts them, and the graph keeps each form.
+    """
+
+    def __init__(self, options: dict[str, Any], edges: Edges | None = None) -> None:
+        """For the functions below."""
+        if not isinstance(options, dict) or not {"graph", "generate"} & set(options):
+            raise TypeError("a Graph is made by Graph.read(), .generate(), .from_arrays(), .from_pandas(), "
+                            ".from_scipy() or .from_networkx()")
+        if options.get("threads") is None and size() == 1 and "SLURM_CPUS_PER_TASK" not in os.environ:
+            options["threads"] = min(len(os.sched_getaffinity(0)), 1024)
+        self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition")}
+        self._labels: np.ndarray | None = None  # by id, for vertices that are neither numbers nor strings
+        words = [b"pagerank", *_options.words_of(options)]
+        with collective(CALL) as runtime:
+            self._native = _native.Graph(runtime, words, edges)
+        self._directed, self._weighted, self._description = self._native.facts()
+
+    @classmethod
+    @_with_options(_options.FILE_KEYWORDS)
+    def read(cls, path: str | os.PathLike[str], **options: Any) -> Graph:
+        """Reads a file in any format of the program pregel, each rank a part; or a directory that save() has made.
+
+        Collective. InputError, with file and line, for what cannot be read.
+        """
+        _options.require_known("read", options, _options.FILE_KEYWORDS)
+        return cls({"graph": os.fspath(path), **options})
+
+    @classmethod
+    @_with_options(GENERATOR_KEYWORDS)
+    def generate(cls, spec: str, **options: Any) -> Graph:
+        """Generates a graph: "kron:scale=16", "er:n=1000,edges=5000", "grid:rows=9,cols=9,weights=int", ...
+
+        Collective. InputError for an unknown generator or parameter.
+        """
+        _options.require_known("generate", options, GENERATOR_KEYWORDS)
+        return cls({"generate": spec, **options})
+
+    @classmethod
+    @_with_options(_options.ARRAY_KEYWORDS)
+    def from_arrays(cls, source: Any, target: Any, weight: Any = None, *, vertices: Any = None,
+                    whole: bool | None = None, **options: Any) -> Graph:
+        """The graph with the edges source[i] -> target[i]. Each rank brings its share, which may be empty.
+
+        Integers of 32 or 64 bits and weights of float64 are not copied: the graph refers to the arrays, which must not
+        change while it lives. Collective. InputError on all ranks for negative ids, missing values and unequal lengths.
+
+        Parameters
+        ----------
+        source, target : arrays of shape (edges,)
+            Whole numbers from 0, or strings.
+        weight : array of shape (edges,), optional
+            Finite numbers.
+        vertices : array or int, optional
+            Vertices that exist even without an edge; a number n stands for 0 .. n-1.
+        whole : bool, optional
+            True: every rank brings all edges, and each edge counts once. False: the ranks' edges add up. By default
+            it is true if all ranks bring the same arrays.
+        """
+        _options.require_known("from_arrays", options, _options.ARRAY_KEYWORDS)
+        return cls({"generate": "arrays", **options}, edges_of(source, target, weight, vertices, whole))
+
+    @classmethod
+    def from_pandas(cls, frame: Any, source: Hashable = "source", target: Hashable = "target",
+                    weight: Hashable | None = None, **options: Any) -> Graph:
+        """The graph with an edge for each row of a DataFrame; `source`, `target` and `weight` name its columns.
+
+        Options, and the shares of ranks, are those of from_arrays(). Collective. InputError for a missing column.
+        """
+        def column(name: Hashable) -> np.ndarray:
+            if name not in frame.columns:
+                raise InputError(f"there is no column {name!r}, but {', '.join(map(repr, frame.columns))}")
+            return frame[name].to_numpy()
+
+        arrays = agree(CALL, lambda: [column(source), column(target), None if weight is None else column(weight)])
+        return cls.from_arrays(*arrays, **options)
+
+    @classmethod
+    def from_scipy(cls, matrix: Any, *, weighted: bool = True, **options: Any) -> Graph:
+        """The graph on 0 .. n-1 with an edge i -> j for each stored entry of a sparse matrix of the shape (n, n).
+
+        Entries are weights unless `weighted` is false. With `directed=False`, the entries (i, j) and (j, i) are one
+        edge, with the smaller weight. Other options, and the shares of ranks, are those of from_arrays(). Collective.
+        """
+        def entries() -> Any:
+            if not hasattr(matrix, "tocoo") or matrix.shape != (matrix.shape[0],) * 2:
+                raise InputError(f"a square sparse matrix is wanted, not {type(matrix).__name__} of {np.shape(matrix)}")
+            found = matrix.tocoo(copy=True)
+            if not getattr(matrix, "has_canonical_format", False):
+                found.sum_duplicates()
+            return found
+
+        found = agree(CALL, entries)
+        if options.get("directed") is False:
+            options.setdefault("multi_edges", "drop")
+        return cls.from_arrays(found.row, found.col, found.data if weighted else None, vertices=matrix.shape[0], **options)
+
+    @classmethod
+    def from_networkx(cls, graph: Any, weight: Hashable | None = None, **options: Any) -> Graph:
+        """The nodes and edges of a graph of NetworkX; `weight` names an attribute of edges, 1 where one lacks it.
+
+        Nodes that are not all strings or all whole numbers from 0 are kept as they are, in the graph's order; then
+        every rank must bring the whole graph. Options are those of from_arrays(). Collective.
+        """
+        nodes = list(graph)
+        edges = list(graph.edges() if weight is None else graph.edges(data=weight, default=1))
+        ends = [[edge[side] for edge in edges] for side in (0, 1)]
+        weights = None if weight is None else [edge[2] for edge in edges]
+        options.setdefault("directed", graph.is_directed())
+        if (all(isinstance(node, str) and node for node in nodes)
+                or all(isinstance(node, (int, np.integer)) and 0 <= node < 2**63 for node in nodes)):
+            return cls.from_arrays(*ends, weights, vertices=nodes, **options)
+        ids = {node: i for i, node in enumerate(nodes)}
+        source, target = (np.array([ids[node] for node in side], np.int64) for side in ends)
+        made = cls.from_arrays(source, target, weights, vertices=len(nodes), **{**options, "whole": True})
+        made._labels = _objects([*nodes, None])  # -1 is no vertex
+        return made
+
+    def save(self, directory: str | os.PathLike[str]) -> None:
+        """Saves a prepared graph, which read() and `pregel --graph` load without sorting. Collective."""
+        self._require_no_labels("save()")
+        with collective(f"save to {os.fspath(directory)!r}") as runtime:
+            self._native.save(runtime, os.fsencode(directory))
+
+    @property
+    def directed(self) -> bool:
+        """Whether edges have a direction. Local."""
+        return self._directed
+
+    @property
+    def weighted(self) -> bool:
+        """Whether edges have weights. Local."""
+        return self._weighted
+
+    def vertices(self) -> np.ndarray:
+        """This rank's vertices, ascending: the rows of its results. Collective."""
+        return self._own_vertices().vertices
+
+    def vertex_count(self) -> int:
+        """The vertices of all ranks. Collective."""
+        return self._own_vertices().report["vertices"]
+
+    def edge_count(self) -> int:
+        """The edges of all ranks, after clean-up; undirected ones count once. Collective."""
+        return self._own_vertices().report["edges"]
+
+    def __repr__(self) -> str:
+        return (f"<Graph: {self._description}, {'directed' if self._directed else 'undirected'}"
+                f"{', weighted' if self._weighted else ''}>")
+
+    def __reduce__(self) -> Any:
+        raise TypeError("a Graph lies in the memory of all ranks and cannot be pickled or copied; save() writes it")
+
+    def _own_vertices(self) -> Result:
+        with collective("the vertices of a graph") as runtime:
+            return self._result_of(self._native.vertices(runtime))
+
+    def _require_no_labels(self, what: str) -> None:
+        if self._labels is not None:
+            raise InputError(f"{what} writes vertices to a file, so they must be strings or whole numbers from 0")
+
+    @functools.cached_property
+    def _ids_of_labels(self) -> dict[Hashable, int]:
+        return {} if self._labels is None else {label: i for i, label in enumerate(self._labels[:-1])}
+
+    def _word_of(self, role: str, vertex: Hashable) -> str:
+        if self._labels is None:
+            return str(vertex)
+        if vertex not in self._ids_of_labels:
+            raise InputError(f"{role} vertex {vertex!r} does not exist in the graph")
+        return str(self._ids_of_labels[vertex])
+
+    def _vertices_of(self, ids: np.ndarray, names: list[str] | None) -> np.ndarray:
+        """Ids as the user knows them."""
+        if names is not None:
+            return _objects([name or None for name in names])
+        return ids if self._labels is None else self._labels[ids]
+
+    def _result_of(self, returned: tuple, of_edges: bool = False) -> Result:
+        ids, names, columns, metrics = returned
+        table = {name: self._vertices_of(numbers, words) if of_vertices else
+                 numbers.view(np.int64) if numbers.dtype == np.uint64 else numbers  # counts
+                 for name, numbers, of_vertices, words in columns}
+        return Result(ids, self._vertices_of(ids, names), table, metrics, of_edges=of_edges,
+                      of_vertices=tuple(column[0] for column in columns if column[2]))
+
+    def _run(self, algorithm: str, options: Mapping[str, Any], *, identity: Any, sources: Iterable[str] = (),
+             values: tuple | None = None, program: Any = None, of_edges: bool = False) -> Result:
+        """`identity`: what options do not say of the run; equal on all ranks, and for a run that is resumed."""
+        options = {**self._inherited, **{keyword: value for keyword, value in options.items() if value is not None}}
+        weighted = options.pop("weighted", None)
+        if weighted and not self._weighted:
+            raise InputError("weighted=True: the graph has no weights")
+        options["quiet"] = not options.get("progress")
+        words = [os.fsencode(algorithm), *_options.words_of({"generate": "graph", **options})]
+        digest = hashlib.sha1(json.dumps([identity, bool(weighted or weighted is None)]).encode()).hexdigest()[:8]
+        with collective(f"{method_name(algorithm)} ({digest})") as runtime:
+            returned = self._native.run(runtime, words, [os.fsencode(source) for source in sources], values,
+                                        bool(weighted or weighted is None), digest, program)
+        result = self._result_of(returned, of_edges)
+        if '"cut_short":true' in result._metrics:
+            warnings.warn(f"{method_name(algorithm)} was stopped after {result.report['supersteps']} supersteps, before "
+                          "its end; see max_supersteps", UnfinishedWarning, stacklevel=3 if program else 4)
+        return result
+
+    def _run_algorithm(self, algorithm: Mapping[str, Any], options: dict[str, Any]) -> Result:
+        for role in ("source", "target"):
+            if options.get(role) is not None:
+                options[role] = self._word_of(role, options[role])
+        for keyword in ("output", "trace_vertices"):
+            if options.get(keyword) is not None:
+                self._require_no_labels(keyword)
+        sources, values, fingerprint = options.pop("sources", None), options.pop("values", None), None
+        words = [] if sources is None else [self._word_of("source", vertex) for vertex in sources]
+        if sources is not None and (not words or isinstance(sources, str) or options.get("source") is not None):
+            raise InputError("sources is a list of at least one vertex, and does not go with source")
+        if values is not None:
+            start = VertexValues(self, values)
+            values = start.as_start_values(rows=algorithm["reads_rows"])
+            fingerprint = start.fingerprint()
+        result = self._run(algorithm["name"], options, identity=[words, fingerprint], sources=words, values=values,
+                           of_edges=algorithm["gives_edges"])
+        if options.get("target") is not None and "path" in result.report:
+            path = result.report["path"]["vertices"]
+            named = self._labels is None and result.vertices.dtype == object
+            result.path = path if named else self._vertices_of(np.array(list(map(int, path)), np.uint64), None).tolist()
+        return result

@@ -1,0 +1,47 @@
+"""The backend "superstep" of NetworkX.
+
+    nx.pagerank(G, backend="superstep")           # NetworkX 3.2 and later
+    nx.pagerank(superstep.networkx.Graph(G))      # 3.0 and later; converts G once for all calls
+    superstep.networkx.pagerank(G)                # any version from 2.8
+
+The functions have the arguments and the definitions of NetworkX. What the kernels cannot answer raises
+NotImplementedError with the reason, upon which NetworkX falls back to its own code if it is configured to.
+Under mpirun every rank passes the whole graph, makes the same calls, and gets the whole answer.
+"""
+
+from typing import Any
+
+from . import centrality, paths, structure  # they fill FUNCTIONS
+from .graph import FUNCTIONS, Graph
+
+globals().update(FUNCTIONS)
+__all__ = ["Backend", "Graph", *FUNCTIONS]
+
+# NetworkX's tests that ask for more than its documentation promises.
+DIFFERING_TESTS: dict[str, str] = {}
+
+
+class Backend:
+    """What NetworkX loads: the functions by name, and conversions."""
+
+    @staticmethod
+    def convert_from_nx(graph: Any, *_: Any, **__: Any) -> Graph:
+        """Attributes are converted when a function asks for them."""
+        return Graph(graph)
+
+    @staticmethod
+    def convert_to_nx(result: Any, **_: Any) -> Any:
+        return result.graph if isinstance(result, Graph) else result
+
+    @staticmethod
+    def on_start_tests(items: list[Any]) -> None:
+        import pytest
+
+        for item in items:
+            reason = DIFFERING_TESTS.get(f"{item.path.name}::{item.originalname}")
+            if reason:
+                item.add_marker(pytest.mark.skip(reason=reason))
+
+
+for _name, _function in FUNCTIONS.items():
+    setattr(Backend, _name, staticmethod(_function))

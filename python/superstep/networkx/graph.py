@@ -1,0 +1,165 @@
+"""A graph of NetworkX as arrays, and what all functions of the backend share."""
+
+from __future__ import annotations
+
+import functools
+import itertools
+import re
+from typing import Any, Callable, Hashable, Iterable, Iterator
+
+import networkx as nx
+import numpy as np
+
+from .. import graph as kernels
+from .._runtime import all_gather
+
+NETWORKX_VERSION = tuple(map(int, re.findall(r"\d+", nx.__version__)[:2]))
+FUNCTIONS: dict[str, Callable[..., Any]] = {}
+
+
+def offered(*, not_for: Iterable[str] = ()) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+    """Enters a function in the table; it then takes graphs of NetworkX too. `not_for`: kinds that NetworkX refuses."""
+    def enter(function: Callable[..., Any]) -> Callable[..., Any]:
+        @functools.wraps(function)
+        def converting(G: Any, *arguments: Any, **keywords: Any) -> Any:
+            G = G if isinstance(G, Graph) else Graph(G)
+            kinds = {"directed": G.is_directed(), "undirected": not G.is_directed(), "multigraph": G.is_multigraph()}
+            for kind in not_for:
+                if kinds[kind]:
+                    raise nx.NetworkXNotImplemented(f"not implemented for {kind} type")
+            return function(G, *arguments, **keywords)
+
+        FUNCTIONS[function.__name__] = converting
+        return converting
+
+    return enter
+
+
+def refuse_if(condition: Any, what: str) -> None:
+    if condition:
+        raise NotImplementedError(f"the backend superstep has no kernel for {what}")
+
+
+def random_state(seed: Any) -> Any:
+    return nx.utils.create_py_random_state(seed)
+
+
+def drawn(value: Any) -> Any:
+    """Rank 0's: without a seed the ranks draw different numbers."""
+    return all_gather(value)[0]
+
+
+def as_reals(values: list[Any]) -> tuple[np.ndarray, bool]:
+    """The weights as float64, and whether all were integers."""
+    kinds = set(map(type, values))
+    refuse_if(not all(issubclass(kind, (int, float, np.integer, np.floating)) for kind in kinds),
+              "weights that are neither int nor float")
+    whole = all(issubclass(kind, (int, np.integer)) for kind in kinds)
+    refuse_if(whole and sum(map(abs, map(int, values))) > 2**53, "integers that a float cannot hold")
+    return np.array(values, np.float64), whole
+
+
+class Graph:
+    """A graph of the backend. It converts `graph` as far as functions need it, and keeps that for later calls.
+
+    `graph` must not change while this object is used. Vertex i of the kernels is the i-th node.
+    """
+
+    __networkx_backend__ = __networkx_plugin__ = "superstep"
+
+    def __init__(self, graph: Any) -> None:
+        self.graph = graph
+        self.nodes = list(graph)
+        self._forms: dict[Any, kernels.Graph] = {}
+        self._weights: dict[Hashable, tuple[np.ndarray, bool]] = {}
+
+    def is_directed(self) -> bool:
+        return self.graph.is_directed()
+
+    def is_multigraph(self) -> bool:
+        return self.graph.is_multigraph()
+
+    def __len__(self) -> int:
+        return len(self.nodes)
+
+    def __iter__(self) -> Iterator[Hashable]:
+        return iter(self.nodes)
+
+    def __contains__(self, node: Any) -> bool:
+        return node in self.graph
+
+    @functools.cached_property
+    def index(self) -> dict[Hashable, int]:
+        return dict(zip(self.nodes, itertools.count()))
+
+    @functools.cached_property
+    def _neighbours(self) -> list[Any]:
+        adjacency = dict(self.graph.adjacency())
+        return [adjacency[node] for node in self.nodes]
+
+    def _entries(self) -> Iterator[Any]:
+        """The attributes of each pair of neighbours; in a multigraph, of its edges by key."""
+        return itertools.chain.from_iterable(row.values() for row in self._neighbours)
+
+    @functools.cached_property
+    def arcs(self) -> tuple[np.ndarray, np.ndarray]:
+        """Sources and targets. An undirected edge is there in both directions, a loop once."""
+        degrees = np.fromiter(map(len, self._neighbours), np.int64, len(self))
+        target = np.fromiter(map(self.index.__getitem__, itertools.chain.from_iterable(self._neighbours)), np.int64,
+                             degrees.sum())
+        source = np.repeat(np.arange(len(self)), degrees)
+        if not self.is_multigraph():
+            return source, target
+        repeats = np.fromiter(map(len, self._entries()), np.int64, len(target))
+        return np.repeat(source, repeats), np.repeat(target, repeats)
+
+    def weights(self, name: Hashable) -> tuple[np.ndarray, bool]:
+        """For each of `arcs`, 1 where it lacks the attribute; and whether all are integers."""
+        if name is None:
+            return np.ones(len(self.arcs[0])), True
+        if name not in self._weights:
+            entries = self._entries()
+            if self.is_multigraph():
+                entries = itertools.chain.from_iterable(keyed.values() for keyed in entries)
+            self._weights[name] = as_reals([attributes.get(name, 1) for attributes in entries])
+        return self._weights[name]
+
+    def is_weighted(self, name: Hashable) -> bool:
+        """Whether some edge weighs other than 1."""
+        refuse_if(callable(name), "a function as weight")
+        return name is not None and bool((self.weights(name)[0] != 1).any())
+
+    def made_of(self, source: np.ndarray, target: np.ndarray, weight: np.ndarray | None, directed: bool) -> kernels.Graph:
+        if weight is not None:
+            refuse_if(not np.isfinite(weight).all() or (weight < 0).any(), "weights that are negative or not finite")
+        return kernels.Graph.from_arrays(source, target, weight, vertices=len(self), directed=directed, whole=True,
+                                         threads=1 if len(source) < 50_000 else None)
+
+    def form(self, weight: Hashable = None, *, reverse: bool = False, as_arcs: bool = False) -> kernels.Graph:
+        """The graph for the kernels. `as_arcs`: directed in any case."""
+        weight = weight if self.is_weighted(weight) else None
+        key = (weight, reverse and self.is_directed(), as_arcs or self.is_directed())
+        if key not in self._forms:
+            source, target = self.arcs[::-1] if key[1] else self.arcs
+            kept = slice(None) if key[2] else source <= target
+            self._forms[key] = self.made_of(source[kept], target[kept],
+                                            None if weight is None else self.weights(weight)[0][kept], key[2])
+        return self._forms[key]
+
+    def loops(self) -> np.ndarray:
+        """The number of loops at each vertex."""
+        source, target = self.arcs
+        return np.bincount(source[source == target], minlength=len(self))
+
+    def by_node(self, values: np.ndarray) -> dict[Hashable, Any]:
+        return dict(zip(self.nodes, values.tolist()))
+
+    def nodes_at(self, vertices: np.ndarray) -> list[Hashable]:
+        return list(map(self.nodes.__getitem__, vertices.tolist()))
+
+    def groups(self, labels: np.ndarray) -> Iterator[set[Hashable]]:
+        """The sets of nodes with equal labels, in the order of the labels."""
+        order = np.argsort(labels, kind="stable")
+        nodes = self.nodes_at(order)
+        starts = np.unique(labels[order], return_index=True)[1].tolist()
+        return (set(nodes[start:end]) for start, end in zip(starts, [*starts[1:], len(nodes)]))

@@ -1,0 +1,216 @@
+"""Vertex programs as functions on NumPy arrays of all vertices of a rank."""
+
+from __future__ import annotations
+
+import json
+from typing import Any, Callable, Literal, Mapping, NamedTuple
+
+import numpy as np
+
+from . import _native, _options
+from ._runtime import InputError
+from ._values import VertexValues
+from .graph import Graph
+from .result import Result
+
+# In the order of the enumerations in native/fold.hpp.
+FOLDS = ["sum", "product", "min", "max"]
+ALONG = [None, "times", "plus"]
+
+
+class Vertices:
+    """This rank's vertices, as the functions of a vertex program see them. All arrays have a row a vertex.
+
+    Attributes
+    ----------
+    ids : array of shape (len(vertices),)
+        Ascending. In a graph with names, the places of the names in bytewise order.
+    names : array of shape (len(vertices),)
+        The vertices as results show them.
+    in_degree, out_degree : arrays of int64
+        Messages that a vertex gets, and arcs along which its own leaves.
+    total : int
+        Vertices of the whole graph.
+    superstep : int
+        From 0.
+    previous : array
+        The values before this superstep's apply(); in superstep 0 the start values.
+    aggregates : dict from name to float
+        Of the superstep before, in until() of this one; empty while superstep 0 runs.
+    """
+
+    def __init__(self, ids: np.ndarray, names: np.ndarray, in_degree: np.ndarray, out_degree: np.ndarray,
+                 total: int) -> None:
+        self.ids, self.names, self.in_degree, self.out_degree, self.total = ids, names, in_degree, out_degree, total
+        self.superstep = 0
+        self.previous = np.empty(0)
+        self.aggregates: dict[str, float] = {}
+
+    def __len__(self) -> int:
+        return len(self.ids)
+
+
+class _Step(NamedTuple):
+    """An ArrayStep of native/array_program.hpp."""
+
+    messages: np.ndarray | None
+    fed: list[np.ndarray]
+    layout: str
+    changed: bool
+    last: bool
+
+
+def _bytes_of(array: np.ndarray) -> np.ndarray:
+    """A row of bytes a vertex."""
+    return np.ascontiguousarray(array if array.ndim == 2 else array[:, None]).view(np.uint8)
+
+
+class _Program:
+    """The methods of ArrayProgram in native/array_program.hpp, which calls them."""
+
+    def __init__(self, graph: Graph, start: Any, send: Any, fold: str, along: str | None, apply: Any,
+                 aggregate: Mapping[str, Any], iterations: int | None, until: Any, both_ways: bool) -> None:
+        self.graph, self.start, self.send, self.apply = graph, start, send, apply
+        self.fold, self.along, self.both_ways = FOLDS.index(fold), ALONG.index(along), bool(both_ways)
+        self.aggregators = [(name, FOLDS.index(kind)) for name, (kind, _) in aggregate.items()]
+        self.feeds = [feed for _, feed in aggregate.values()]
+        self.iterations, self.until = iterations, until
+        self.values = self.messages = self.received = np.empty(0)
+
+    def begin(self, ids: np.ndarray, names: list[str] | None, in_degree: np.ndarray, out_degree: np.ndarray,
+              total: int) -> None:
+        self.vertices = Vertices(ids, self.graph._vertices_of(ids, names), in_degree, out_degree, total)
+
+    def rows(self, what: str, returned: Any) -> np.ndarray:
+        array, count = np.asarray(returned), len(self.vertices)
+        if array.dtype.kind not in "biuf":
+            raise InputError(f"{what} must give numbers, not {'None' if returned is None else array.dtype}")
+        if array.ndim == 0:
+            return np.full(count, array)
+        if array.ndim > 2 or len(array) != count or 0 in array.shape[1:]:
+            raise InputError(f"{what} gave the shape {array.shape}; ({count},) or ({count}, width) is wanted")
+        return array
+
+    def inbox(self) -> np.ndarray:
+        self.received = np.empty_like(self.messages)
+        return self.received
+
+    def take_aggregates(self, superstep: int, aggregates: list[float]) -> None:
+        self.vertices.superstep = superstep
+        self.vertices.aggregates = {name: value for (name, _), value in zip(self.aggregators, aggregates)}
+
+    def step(self, superstep: int, aggregates: list[float]) -> _Step:
+        vertices = self.vertices
+        self.take_aggregates(superstep, aggregates)
+        if superstep == 0:
+            start = self.start.rows_of(vertices.ids) if isinstance(self.start, VertexValues) else self.start
+            vertices.previous = self.values = self.rows("values", start(vertices) if callable(start) else start)
+        else:
+            vertices.previous = self.values
+            self.values = self.rows("apply()", self.apply(self.values.copy(), self.received, vertices))
+        fed = [np.ascontiguousarray(feed(self.values, vertices), np.float64) for feed in self.feeds]
+        last = superstep == self.iterations
+        if not last:
+            sent = self.rows("send()", self.send(self.values, vertices))
+            self.messages = np.ascontiguousarray(sent, np.float64 if self.along or sent.dtype.kind == "f" else np.int64)
+        layout = json.dumps([(array.dtype.str, array.shape[1:]) for array in (self.values, self.messages)])
+        ends_by_itself = self.iterations is None and self.until is None and superstep > 0
+        changed = not ends_by_itself or not np.array_equal(self.values, vertices.previous, equal_nan=True)
+        return _Step(self.matrix(), fed, layout, changed, last)
+
+    def matrix(self) -> np.ndarray:
+        return self.messages if self.messages.ndim == 2 else self.messages[:, None]
+
+    def ends(self, superstep: int, aggregates: list[float]) -> bool:
+        self.take_aggregates(superstep, aggregates)
+        return superstep > 0 and bool(self.until(self.vertices))
+
+    def save(self) -> np.ndarray:
+        return np.ascontiguousarray(np.hstack([_bytes_of(self.values), _bytes_of(self.messages)]))
+
+    @staticmethod
+    def record(layout: str) -> np.dtype:
+        return np.dtype([("", kind, tuple(width)) for kind, width in json.loads(layout)])
+
+    def row_bytes(self, layout: str) -> int:
+        return self.record(layout).itemsize if layout else 1
+
+    def restore(self, layout: str, rows: bytes) -> np.ndarray:
+        record = self.record(layout)
+        if record.hasobject:
+            raise InputError("the checkpoint holds no numbers")
+        table = np.frombuffer(rows, record)
+        self.values, self.messages = table["f0"].copy(), table["f1"].copy()
+        return self.matrix()
+
+
+def pregel(graph: Graph, values: Any, *,
+           send: Callable[[np.ndarray, Vertices], Any],
+           fold: Literal["sum", "product", "min", "max"],
+           apply: Callable[[np.ndarray, np.ndarray, Vertices], Any],
+           along: Literal["times", "plus"] | None = None,
+           aggregate: Mapping[str, tuple[str, Callable[[np.ndarray, Vertices], Any]]] | None = None,
+           iterations: int | None = None,
+           until: Callable[[Vertices], bool] | None = None,
+           both_ways: bool = False,
+           **options: Any) -> Result:
+    """Runs a vertex program whose functions take and return arrays with a row for each vertex of this rank.
+
+    In superstep 0 every vertex sends its start value's message. In each later one it gets the fold of the messages of
+    its in-neighbours, applies it, and sends again. The run ends after `iterations` updates, or when `until` is true;
+    without both, when no value has changed. Messages are folded in ascending order of the senders and sums of
+    aggregators are exact: if the functions treat each row by itself, the result has the same bits for any number of
+    ranks and threads, and after a failure.
+
+    Collective; the functions must not make collective calls. Returns a Result with the column "value". What a function
+    raises is raised on its rank, and as an Error on the others.
+
+    Parameters
+    ----------
+    values : number, function of Vertices, dict, pandas Series or DataFrame, Result, or array
+        The start values: a number or a row of numbers a vertex. An array follows `graph.vertices()`; what has keys
+        covers this rank's vertices or all.
+    send : function (values, vertices) -> array of shape (rows,) or (rows, width)
+        The message of each vertex to all its out-neighbours. Reals travel as float64, all else as int64. A vertex
+        that has nothing to say sends the identity element of the fold.
+    fold : "sum", "product", "min" or "max"
+        Element by element. A vertex without in-neighbours receives 0, 1, or the largest or smallest number.
+    apply : function (values, received, vertices) -> new values
+    along : "times" or "plus", optional
+        What an edge does to a message with its weight, which is 1 in a graph without weights. Messages become reals.
+    aggregate : dict from name to ("sum", "min" or "max", function (values, vertices) -> array), optional
+        All elements that the function gives on any rank are reduced as float64, after apply(). The next superstep
+        reads the result in `vertices.aggregates`; the last one's is in `report["aggregates"]`.
+    iterations : int, optional
+    until : function (vertices) -> bool, optional
+        Asked after each update. It may read `aggregates` and `superstep` only, as all ranks must give the same answer.
+    both_ways : bool
+        Messages also travel against the edges of a directed graph.
+
+    Other Parameters
+    ----------------
+    """
+    _options.require_known("pregel", options, KEYWORDS)
+    aggregate = aggregate or {}
+    if not isinstance(graph, Graph):
+        raise TypeError(f"pregel() takes a superstep.Graph, not {type(graph).__name__}")
+    if fold not in FOLDS or along not in ALONG:
+        raise InputError(f"fold is one of {', '.join(FOLDS)}, and along is times, plus or None")
+    if iterations is not None and not (isinstance(iterations, (int, np.integer)) and iterations >= 0):
+        raise InputError(f"iterations: {iterations!r} is not a whole number of at least 0")
+    for name, entry in aggregate.items():
+        if not (name and isinstance(entry, tuple) and len(entry) == 2 and entry[0] in ("sum", "min", "max")):
+            raise InputError(f"aggregate[{name!r}] is a pair of 'sum', 'min' or 'max' and a function")
+    start = values if callable(values) or np.isscalar(values) else VertexValues(graph, values)
+    program = _Program(graph, start, send, fold, along, apply, aggregate, iterations, until, both_ways)
+    identity = [fold, along, program.aggregators, str(iterations), program.both_ways, until is None,
+                start.fingerprint() if isinstance(start, VertexValues) else None if callable(start) else str(start)]
+    result = graph._run(_native.ARRAY_PROGRAM, {**options, "weighted": None if along else False}, identity=identity,
+                        program=program)
+    result.columns["value"] = program.values
+    return result
+
+
+KEYWORDS = [keyword for keyword in _options.JOB_KEYWORDS if keyword not in ("hub_threshold", "log_messages", "log_dir",
+                                                                            "overlap_exchange")]
+pregel.__doc__ = (pregel.__doc__ or "") + _options.describe(KEYWORDS).replace("\n", "\n    ")

@@ -1,0 +1,124 @@
+"""What an algorithm returns: columns as NumPy arrays, and the report of the run."""
+
+from __future__ import annotations
+
+import functools
+import json
+from typing import Any, Hashable, Iterator
+
+import numpy as np
+
+from ._runtime import InputError, gather_for, size
+
+UNREACHABLE = 2**63 - 1  # in a column of integers
+
+
+class UnfinishedWarning(UserWarning):
+    """A limit on supersteps has ended a run that had work left."""
+
+
+class Result:
+    """This rank's rows of a result, in ascending order of the vertices (names: bytewise); in one process all rows.
+
+    `result["rank"]` is a column, a NumPy array with an element a row. Where a column holds vertices, "no vertex" is -1,
+    or None among names. An unreachable vertex has the distance `inf` and the depth 2**63 - 1.
+
+    Attributes
+    ----------
+    vertices : array of shape (rows,)
+        Ids (int64; uint64 if one needs all 64 bits), or objects for names. Where rows are edges, their smaller ends.
+    columns : dict from name to array of shape (rows,)
+        A vertex program's may have the shape (rows, width).
+    path : list or None
+        With `target=`: the vertices of a shortest path, on all ranks; empty if there is none.
+    """
+
+    def __init__(self, ids: np.ndarray, vertices: np.ndarray, columns: dict[str, np.ndarray], metrics: str, *,
+                 of_edges: bool = False, of_vertices: tuple[str, ...] = (), complete: bool = False) -> None:
+        self.vertices = vertices
+        self.columns = columns
+        self.path: list[Hashable] | None = None
+        self._ids, self._metrics, self._of_edges, self._of_vertices = ids, metrics, of_edges, of_vertices
+        self._complete = complete or size() == 1
+
+    @functools.cached_property
+    def report(self) -> dict[str, Any]:
+        """What the run did, as `pregel --metrics` writes it: supersteps, run_seconds, aggregates, recoveries, ... Local."""
+        return json.loads(self._metrics)
+
+    @property
+    def values(self) -> np.ndarray:
+        """The main column: the first one, or the last one where rows are edges. Local."""
+        return self.columns[self._main_column()]
+
+    def _main_column(self) -> str:
+        if not self.columns:
+            raise InputError("this result has no columns")
+        return list(self.columns)[-1 if self._of_edges else 0]
+
+    def __getitem__(self, column: str) -> np.ndarray:
+        if column not in self.columns:
+            raise KeyError(f"there is no column {column!r}, but {', '.join(self.columns)}; to_dict() is by vertex")
+        return self.columns[column]
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self.columns)
+
+    def __len__(self) -> int:
+        return len(self.vertices)
+
+    def __repr__(self) -> str:
+        where = "" if self._complete else " on this rank"
+        return f"<Result of {self.report['algorithm']}: {len(self)} rows{where}, columns {', '.join(self.columns)}>"
+
+    def _keys(self, rows: Any = slice(None)) -> list[Hashable]:
+        keys = self.vertices[rows].tolist()
+        return list(zip(keys, self.columns["to"][rows].tolist())) if self._of_edges else keys
+
+    def to_dict(self, column: str | None = None) -> dict[Hashable, Any]:
+        """This rank's rows of one column, by vertex or by (vertex, vertex). Local."""
+        return dict(zip(self._keys(), self[column or self._main_column()].tolist()))
+
+    def to_pandas(self) -> Any:
+        """This rank's rows as a DataFrame whose index is the vertex; after gather() all rows. Local."""
+        import pandas
+
+        table = {}
+        for name, column in self.columns.items():
+            table.update({name: column} if column.ndim == 1 else
+                         {f"{name}_{k + 1}": column[:, k] for k in range(column.shape[1])})
+        return pandas.DataFrame(table, index=pandas.Index(self.vertices, name="vertex", tupleize_cols=False))
+
+    def top(self, count: int = 10, column: str | None = None) -> list[tuple[Hashable, Any]]:
+        """The `count` rows of all ranks with the largest values, as (vertex, value), largest first.
+
+        Ties go to the smaller vertex; unreachable vertices and NaN are left out. InputError for a column that does not
+        hold one number a row. Collective, unless this result comes from gather().
+        """
+        name = column or self._main_column()
+        values = self[name]
+        if name in self._of_vertices or values.ndim != 1:
+            raise InputError(f"top() compares numbers, and the column {name} holds "
+                             + ("vertices" if values.ndim == 1 else "rows"))
+        if count < 0:
+            raise InputError(f"top({count}): the count is negative")
+        rows = np.flatnonzero(values < np.inf if values.dtype.kind == "f" else values != UNREACHABLE)
+        descending = -values[rows] if values.dtype.kind == "f" else ~values[rows]
+        rows = rows[np.argsort(descending, kind="stable")[:count]]
+        best = list(zip(values[rows].tolist(), self._ids[rows].tolist(), self._keys(rows)))
+        if not self._complete:
+            best = [row for part in gather_for("top", best) for row in part]
+        return [(key, value) for value, _, key in sorted(best, key=lambda row: (-row[0], row[1]))[:count]]
+
+    def gather(self) -> Result:
+        """The rows of all ranks, on every rank; each needs the memory for them. Collective."""
+        if self._complete:
+            return self
+        parts = gather_for("gather", (self._ids, self.vertices, self.columns))
+        ids = np.concatenate([part[0] for part in parts])
+        order = np.argsort(ids, kind="stable")
+        columns = {name: np.concatenate([part[2][name] for part in parts])[order] for name in self.columns}
+        whole = Result(ids[order], np.concatenate([part[1] for part in parts])[order], columns, self._metrics,
+                       of_edges=self._of_edges, of_vertices=self._of_vertices, complete=True)
+        whole.path = self.path
+        return whole
