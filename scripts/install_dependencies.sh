@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # Installs what Superstep is built from, on Debian 12 or 13 (and relatives), as root or through sudo.
 #
-#   scripts/install_dependencies.sh [--tests] [--list]
+#   scripts/install_dependencies.sh [--python | --tests] [--list]
 #
-#   --tests   also a browser, for the test of the live view; the test is skipped where it cannot be had
+#   --python  also what the Python package is built from
+#   --tests   also that, what its tests use, and a browser for the test of the live view; tests are skipped where
+#             these cannot be had
 #
 # Does nothing when everything is there, and does not touch an MPI that is installed already (Open MPI or MPICH, also
 # from a cluster's modules). --list prints the packages. On other systems install the list's equivalents yourself.
@@ -17,9 +19,18 @@ mpi_packages=(openmpi-bin libopenmpi-dev)
 
 # Chromium and what drives it.
 test_packages=(chromium chromium-driver python3-selenium)
-if [ "${1:-}" = --tests ]; then
+python_packages=(pybind11-dev python3-dev python3-numpy)
+python_test_packages=(python3-pytest python3-pandas python3-scipy python3-networkx python3-sklearn python3-mpi4py
+  python3-nbclient python3-ipykernel python3-pip python3-setuptools python3-wheel)
+if [ "${1:-}" = --python ]; then
+  shift
+  packages+=("${python_packages[@]}")
+elif [ "${1:-}" = --tests ]; then
   shift
   if command -v dpkg-query >/dev/null 2>&1; then
+    mapfile -t missing < <(missing_packages "${python_packages[@]}" "${python_test_packages[@]}")
+    [ ${#missing[@]} -eq 0 ] || install_packages install_python_dependencies "${missing[@]}" ||
+      say "SKIPPED: tests of the Python package, as ${missing[*]} cannot be installed"
     mapfile -t missing < <(missing_packages "${test_packages[@]}")
     [ ${#missing[@]} -eq 0 ] || install_packages install_test_dependencies "${missing[@]}" ||
       say "SKIPPED: the test of the live view in a browser, as ${missing[*]} cannot be installed"

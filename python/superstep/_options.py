@@ -89,6 +89,8 @@ OPTIONS["threads"] = Option("threads", "Run", "threads of each rank (default: th
                             "one process, else SLURM_CPUS_PER_TASK or 1)", "INT")
 OPTIONS["max_supersteps"] = Option("max-supersteps", "Run", "stop after so many supersteps; a run that had not ended "
                                    "gives an UnfinishedWarning", "UINT")
+OPTIONS["resume"] = Option("resume", "Faults", "go on from the newest whole checkpoint in checkpoint_dir, on any number "
+                           "of ranks; from the start if there is none", "")
 
 
 def _of_groups(*groups: str, without: Iterable[str] = ()) -> list[str]:

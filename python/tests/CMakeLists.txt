@@ -1,0 +1,23 @@
+# pytest, with the interpreter that the package is built for. A file whose packages are missing is skipped and names them.
+execute_process(COMMAND ${Python_EXECUTABLE} -c "import pytest" RESULT_VARIABLE no_pytest OUTPUT_QUIET ERROR_QUIET)
+if(no_pytest)
+  message(STATUS "Python package: not tested, as pytest is missing (python3-pytest)")
+  return()
+endif()
+
+list(JOIN SUPERSTEP_MPI_LAUNCHER_FLAGS " " launcher_flags)
+function(superstep_python_test name)
+  superstep_program_test(NAME python_${name} TIMEOUT 180 CORES 2 LABELS python ${ARGN}
+    COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1
+      PYTHONPATH=${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/tests/cli SUPERSTEP_BIN_DIR=${CMAKE_BINARY_DIR}/bin
+      "SUPERSTEP_LAUNCHER=${MPIEXEC_EXECUTABLE} ${launcher_flags} ${MPIEXEC_NUMPROC_FLAG}"
+      ${Python_EXECUTABLE} -m pytest -q -rs -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
+  set_tests_properties(python_${name} PROPERTIES SKIP_REGULAR_EXPRESSION "(^|\n)[0-9]+ skipped in ")
+endfunction()
+
+foreach(name graph program ranks)
+  superstep_python_test(${name})
+endforeach()
+foreach(name failures learn networkx guide install)
+  superstep_python_test(${name} thorough)
+endforeach()

@@ -12,13 +12,20 @@ Under mpirun every rank passes the whole graph, makes the same calls, and gets t
 from typing import Any
 
 from . import centrality, paths, structure  # they fill FUNCTIONS
-from .graph import FUNCTIONS, Graph
+from .graph import FUNCTIONS, NETWORKX_VERSION, Graph
 
 globals().update(FUNCTIONS)
 __all__ = ["Backend", "Graph", *FUNCTIONS]
 
 # NetworkX's tests that ask for more than its documentation promises.
-DIFFERING_TESTS: dict[str, str] = {}
+DIFFERING_TESTS = {
+    "test_strongly_connected.py::test_condensation_mapping_and_members": "expects components in the order of Tarjan's search",
+    "test_mis.py::test_random_seed": "expects the set that NetworkX draws from a seed",
+    **{f"test_louvain.py::test_{name}": "expects the communities that NetworkX draws from a seed"
+       for name in ("karate_club_partition", "none_weight_param", "undirected_selfloops", "multigraph")},
+}
+if NETWORKX_VERSION < (3, 3):
+    DIFFERING_TESTS["test_hits.py::test_hits_not_convergent"] = "expects SciPy's exceptions instead of the documented one"
 
 
 class Backend:

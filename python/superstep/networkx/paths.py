@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Iterator
+
 import networkx as nx
 import numpy as np
 
@@ -163,35 +165,38 @@ def approximate_diameter(G, seed=None):
     return farthest
 
 
-def _forest(G: Graph, algorithm, weight, ignore_nan, sign: int) -> list[tuple]:
-    """The edges that Kruskal's method takes, in its order, as G.edges() has them with keys and data.
-
-    The kernel gets each edge's place in the sorted order as its weight, so that ties are broken as NetworkX does.
-    """
+def _forest(G: Graph, algorithm, weight, ignore_nan, sign: int) -> Iterator[tuple]:
+    """The edges that Kruskal's method takes, in its order, as G.edges() has them with keys and data."""
     if algorithm not in ("kruskal", "prim", "boruvka", "borůvka"):
         raise ValueError(f"{algorithm} is not a valid choice for an algorithm.")
     refuse_if(algorithm != "kruskal", "spanning trees by another algorithm than kruskal")
+    return _lightest_edges(G, sign * G.weights(weight)[0], ignore_nan)
+
+
+def _lightest_edges(G: Graph, weights: np.ndarray, ignore_nan) -> Iterator[tuple]:
+    """The kernel gets each edge's place in the sorted order as its weight, so that ties are broken as NetworkX does."""
     source, target = G.arcs
     once = np.flatnonzero(source <= target)  # in the order of G.edges()
-    weights = G.weights(weight)[0][once]
+    weights = weights[once]
     if np.isnan(weights).any() and not ignore_nan:
         raise ValueError("NaN found as an edge weight.")
-    order = np.argsort(sign * weights, kind="stable")[:np.count_nonzero(~np.isnan(weights))]  # NaN comes last
+    order = np.argsort(weights, kind="stable")[:np.count_nonzero(~np.isnan(weights))]  # NaN comes last
     places = G.made_of(source[once[order]], target[once[order]], np.arange(len(order), dtype=np.float64), False)
     taken = order[np.sort(places.msf().gather().values).astype(np.int64)]
     if G.is_multigraph():
         edges = list(G.graph.edges(keys=True, data=True))
-        return [edges[i] for i in taken.tolist()]
-    return [(u, v, G.graph.get_edge_data(u, v))
-            for u, v in zip(G.nodes_at(source[once[taken]]), G.nodes_at(target[once[taken]]))]
+        yield from (edges[i] for i in taken.tolist())
+    else:
+        for u, v in zip(G.nodes_at(source[once[taken]]), G.nodes_at(target[once[taken]])):
+            yield u, v, G.graph.get_edge_data(u, v)
 
 
-def _edges(G: Graph, edges: list[tuple], keys: bool, data: bool):
+def _edges(G: Graph, edges: Iterator[tuple], keys: bool, data: bool):
     ends = 3 if keys and G.is_multigraph() else 2
     return ((*edge[:ends], edge[-1]) if data else edge[:ends] for edge in edges)
 
 
-def _tree(G: Graph, edges: list[tuple]):
+def _tree(G: Graph, edges: Iterator[tuple]):
     tree = G.graph.__class__()
     tree.graph.update(G.graph.graph)
     tree.add_nodes_from(G.graph.nodes(data=True))

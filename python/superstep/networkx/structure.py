@@ -215,8 +215,20 @@ def maximal_matching(G):
 @offered(not_for=["directed"])
 def maximal_independent_set(G, nodes=None, seed=None):
     """As networkx.maximal_independent_set; a seed leads to another set than there."""
-    refuse_if(nodes, "an independent set around given nodes")
-    return G.nodes_at(np.flatnonzero(G.form().mis(seed=_seed(seed)).gather().values))
+    if not nodes:
+        return G.nodes_at(np.flatnonzero(G.form().mis(seed=_seed(seed)).gather().values))
+    if not all(node in G for node in nodes):
+        raise nx.NetworkXUnfeasible(f"{set(nodes)} is not a subset of the nodes of G")
+    source, target = G.arcs
+    given = np.zeros(len(G), bool)
+    given[[G.index[node] for node in nodes]] = True
+    if (given[source] & given[target]).any():
+        raise nx.NetworkXUnfeasible(f"{set(nodes)} is not an independent set of G")
+    free = ~given
+    free[target[given[source]]] = False
+    kept = free[source] & free[target]
+    chosen = G.made_of(source[kept], target[kept], None, False).mis(seed=_seed(seed)).gather().values
+    return G.nodes_at(np.flatnonzero(given)) + G.nodes_at(np.flatnonzero(free & (chosen != 0)))
 
 
 @offered()

@@ -1,0 +1,24 @@
+"""What the tests share: starting scripts under the launcher, with a time limit (tests/cli/superstep_cli.py)."""
+
+import os
+import pathlib
+import sys
+
+import pytest
+import superstep_cli
+
+JOBS = pathlib.Path(__file__).parent / "jobs"
+os.environ.setdefault("OMPI_MCA_orte_tmpdir_base", superstep_cli.session_directory())
+
+
+@pytest.fixture
+def python(tmp_path):
+    """python(SCRIPT, ARGUMENTS, ranks=1, code=0) runs a file of jobs/, or any path, in tmp_path; code=None: any but 0."""
+    def run(script, *arguments, code=0, **options):
+        ended = superstep_cli.run(sys.executable, script if script == "-c" else JOBS / script, *arguments, cwd=tmp_path,
+                                  **options)
+        assert "not ended after" not in ended.err, str(ended)
+        assert ended.code != 0 if code is None else ended.code == code, str(ended)
+        return ended
+
+    return run

@@ -1,0 +1,238 @@
+"""Graphs and the algorithms of the table, in one process."""
+
+import ast
+import inspect
+import json
+import os
+import pathlib
+import re
+import signal
+import socket
+import threading
+import time
+import urllib.request
+
+import numpy as np
+import pytest
+import superstep_cli
+
+import superstep
+from superstep import Graph, InputError
+from superstep._options import ALGORITHMS
+
+pandas = pytest.importorskip("pandas")
+SPEC = "er:n=60,edges=200,weights=real"
+ENDLESS = {"iterations": 10**9}
+
+
+def run(graph, algorithm, source):
+    return getattr(graph, algorithm.replace("-", "_"))(*[source][:ALGORITHMS[algorithm]["needs_source"]])
+
+
+def test_every_algorithm_gives_the_bits_of_the_program(tmp_path):
+    steps = [f"{name} --output {name}.txt" + " --source 1" * entry["needs_source"] for name, entry in ALGORITHMS.items()]
+    ended = superstep_cli.run("pregel", "degree", "--generate", SPEC, "--directed", "--quiet",
+                              *(f"--then={step}" for step in steps), cwd=tmp_path)
+    assert ended.code == 0, str(ended)
+    graph = Graph.generate(SPEC, directed=True)  # one for all: each must find its own form
+    for name in ALGORITHMS:
+        result = run(graph, name, 1)
+        ours = [list(row) for row in zip(result.vertices.tolist(), *(result[column].tolist() for column in result))]
+        lines = (tmp_path / f"{name}.txt").read_text().splitlines()
+        assert ours == [[type(like)(word) for like, word in zip(ours[0], line.split())] for line in lines], name
+        assert result.report["algorithm"] == name
+
+
+@pytest.mark.parametrize("vertices", [0, 3])
+def test_graphs_without_edges(vertices):
+    graph = Graph.from_arrays([], [], vertices=vertices)
+    assert (graph.vertex_count(), graph.edge_count()) == (vertices, 0)
+    for name, entry in ALGORITHMS.items():
+        if vertices or not entry["needs_source"]:
+            result = run(graph, name, 0)
+            assert len(result.to_pandas()) == (0 if entry["gives_edges"] else vertices), name
+    assert len(graph.pagerank().top(5)) == vertices
+
+
+def test_all_ways_in_give_one_graph(tmp_path):
+    sparse, networkx = pytest.importorskip("scipy.sparse"), pytest.importorskip("networkx")
+    edges = np.array([[0, 1], [1, 2], [2, 0], [2, 3], [3, 3]])
+    weight = np.array([1, 2.5, 3, 0.25, 7])
+    frame = pandas.DataFrame({"a": edges[:, 0], "b": edges[:, 1], "w": weight})
+    frame.to_csv(tmp_path / "edges.csv", index=False)
+    first = Graph.from_arrays(edges[:, 0], edges[:, 1], weight)
+    first.save(tmp_path / "saved")
+    graphs = [Graph.from_arrays(*edges[::-1].T.astype(kind), weight[::-1]) for kind in ("i1", "i4", "u4", "u8", ">i8")]
+    graphs += [Graph.from_arrays(*edges.T.tolist(), weight.tolist()), Graph.from_pandas(frame, "a", "b", "w"),
+               Graph.read(tmp_path / "edges.csv", columns=["a", "b", "w"]), Graph.read(tmp_path / "saved"),
+               Graph.from_scipy(sparse.csr_matrix((weight, tuple(edges.T)))),
+               Graph.from_networkx(networkx.from_pandas_edgelist(frame, "a", "b", "w", networkx.DiGraph), "w")]
+    for graph in [first, *graphs]:
+        assert graph.directed and graph.weighted
+        assert graph.sssp(0).to_dict() == {0: 0, 1: 1, 2: 3.5, 3: 3.75}
+        assert graph.sssp(0, weighted=False).values.tolist() == [0, 1, 2, 3]
+        assert graph.pagerank().values.tobytes() == first.pagerank().values.tobytes()
+    symmetric = sparse.coo_matrix(([2.0, 2.0], ([0, 1], [1, 0])), shape=(3, 3))
+    assert Graph.from_scipy(symmetric, directed=False).degree().values.tolist() == [1, 1, 0]
+
+
+def test_arrays_that_fit_are_not_copied():
+    source, target = np.array([0, 1], np.int32), np.array([1, 2])
+    graph = Graph.from_arrays(source, target)
+    target[1] = 7  # which users must not do
+    del source, target
+    assert graph.vertices().tolist() == [0, 1, 7]
+
+
+def test_clean_up_of_arrays():
+    edges = [0, 0, 1, 5], [1, 1, 1, 6], [4, 2, 1, 1]
+    for policy, length in {"keep": 2, "drop": 2, "first": 4, "sum": 6}.items():
+        graph = Graph.from_arrays(*edges, multi_edges=policy, self_loops="drop", largest_component=True)
+        assert graph.sssp(0).to_dict() == {0: 0, 1: length}
+        assert graph.edge_count() == (2 if policy == "keep" else 1)
+
+
+def test_names(tmp_path):
+    graph = Graph.from_arrays(["Zoë", "Al B", "--x"], ["Al B", "--x", "7"], vertices=["alone"])
+    graph.save(tmp_path / "saved")
+    for same in (graph, Graph.read(tmp_path / "saved")):
+        result = same.bfs("Al B", parents=True, target="7")
+        assert result.vertices.tolist() == ["--x", "7", "Al B", "Zoë", "alone"]
+        assert result["parent"].tolist() == ["Al B", "--x", "Al B", None, None]
+        assert result.path == ["Al B", "--x", "7"]
+        assert result.top(9) == [("7", 2), ("--x", 1), ("Al B", 0)]
+    assert graph.bfs("--x", target="Zoë").path == []
+    assert graph.bc(sources=["Zoë"]).to_dict() == {"--x": 1, "7": 0, "Al B": 2, "Zoë": 0, "alone": 0}
+    assert graph.msf().to_dict() == {("--x", "7"): 1, ("--x", "Al B"): 1, ("Al B", "Zoë"): 1}
+
+
+def test_ids_of_64_bits_and_nodes_of_any_kind():
+    result = Graph.from_arrays([2**64 - 2], [5]).bfs(2**64 - 2, target=5)
+    assert (result.to_dict(), result.path) == ({5: 1, 2**64 - 2: 0}, [2**64 - 2, 5])
+    graph = Graph.from_networkx(pytest.importorskip("networkx").grid_2d_graph(2, 2))
+    assert graph.bfs((0, 0), target=(1, 1)).path == [(0, 0), (0, 1), (1, 1)]
+    assert graph.wcc().to_pandas()["component"].to_dict() == dict.fromkeys([(0, 0), (0, 1), (1, 0), (1, 1)], (0, 0))
+    with pytest.raises(InputError, match="must be strings or whole numbers"):
+        graph.wcc(output="never.txt")
+
+
+def test_start_values(tmp_path):
+    graph = Graph.from_arrays(["a", "b"], ["b", "c"])
+    for values in ([1, 2, 6], {"c": 6, "a": 1, "b": 2}, pandas.Series([6, 2, 1], ["c", "b", "a"])):
+        result = graph.aggregate(values=values)
+        assert (result.values.tolist(), result.report["aggregates"]["sum"]) == ([1, 2, 6], 9)
+    (tmp_path / "edges").write_text("a b\nb c\n")
+    (tmp_path / "rows").write_text("a 1 2\nb 3 4\nc 5 7\n")
+    superstep_cli.run("pregel", *"gcn --graph edges --ids string --values rows --output theirs".split(), cwd=tmp_path)
+    graph.gcn(values=[[1, 2], [3, 4], [5, 7]], output=tmp_path / "ours")
+    assert (tmp_path / "ours").read_bytes() == (tmp_path / "theirs").read_bytes()
+
+
+@pytest.mark.parametrize("call, error, line", [
+    (lambda g: g.pagerank(damping=2), InputError, "damping: 2 is not a number from 0 to 1"),
+    (lambda g: g.pagerank(dampng=0.5), TypeError, "pagerank() has no option dampng; did you mean damping?"),
+    (lambda g: g.wcc(damping=0.5), TypeError, "wcc() has no option damping; it is for pagerank, ppr"),
+    (lambda g: g.pagerank(0.5), TypeError, "pagerank() takes its options by keyword"),
+    (lambda g: g.pagerank(iterations=3, tolerance=0.1), InputError, "give either iterations or tolerance"),
+    (lambda g: g.pagerank(iterations=2.5), InputError, "iterations: 2.5 is not a whole number"),
+    (lambda g: g.pagerank(resume=True), InputError, "resume needs checkpoint_dir"),
+    (lambda g: g.pagerank(timeout=5), TypeError, "pagerank() has no option timeout; the program pregel has it"),
+    (lambda g: g.pagerank(weighted=True), InputError, "weighted=True: the graph has no weights"),
+    (lambda g: g.pagerank(output=""), InputError, "output: the value is empty"),
+    (lambda g: g.bfs(), TypeError, "bfs() needs a source"),
+    (lambda g: g.bfs(9), InputError, "source vertex 9 does not exist in chain:n=3"),
+    (lambda g: g.bfs(0, parents="no"), TypeError, "parents is True or False, not 'no'"),
+    (lambda g: g.bc(sources=[]), InputError, "sources is a list of at least one vertex"),
+    (lambda g: g.wcc().top(), InputError, "top() compares numbers, and the column component holds vertices"),
+    (lambda g: g.aggregate(values={0: 1}), InputError, "values has nothing for the vertex 1"),
+    (lambda g: g.aggregate(values=dict.fromkeys(range(4), 1)), InputError, "values name a vertex twice, or one that"),
+    (lambda g: g.aggregate(values=np.ones((3, 2))), InputError, "values are one finite number a vertex"),
+    (lambda g: Graph.read("/no/such--file"), InputError, "/no/such--file"),
+    (lambda g: Graph.generate("kron:scale=x"), InputError, "scale"),
+    (lambda g: Graph.from_arrays([0, 1], [1]), InputError, "source has 2 elements, target 1"),
+    (lambda g: Graph.from_arrays(np.array([0, -4]), [1, 2]), InputError, "source[1] is -4: ids are not negative"),
+    (lambda g: Graph.from_arrays([0, "a"], [1, 2]), InputError, "source[1] is 'a'"),
+    (lambda g: Graph.from_arrays(["a", None], ["b", "c"]), InputError, "a vertex is None, while others have names"),
+    (lambda g: Graph.from_arrays(np.ones(1), [1]), InputError, "source holds float64"),
+    (lambda g: Graph.from_arrays([0], [1], [np.nan]), InputError, "weight[0] is nan: weights are finite"),
+    (lambda g: Graph.from_arrays([0], [1], [-1]).sssp(0), superstep.Error, "negative"),
+    (lambda g: Graph.from_pandas(pandas.DataFrame({"a": [1]})), InputError, "there is no column 'source', but 'a'"),
+    (lambda g: Graph.from_scipy(np.ones((2, 2))), InputError, "a square sparse matrix is wanted"),
+])
+def test_refusals(call, error, line):
+    graph = Graph.generate("chain:n=3")
+    with pytest.raises(error, match=re.escape(line)) as raised:
+        call(graph)
+    assert "\n" not in str(raised.value) and " --" not in str(raised.value)
+    assert len(graph.wcc()) == 3
+
+
+def test_a_bad_file_is_refused_with_the_line_of_the_program(tmp_path):
+    (tmp_path / "edges.txt").write_text("1 2\n3\n")
+    with pytest.raises(InputError) as raised:
+        Graph.read(tmp_path / "edges.txt")
+    assert superstep_cli.run("pregel", "wcc", "--graph", tmp_path / "edges.txt").err == f"pregel: error: {raised.value}\n"
+
+
+def test_docstrings_and_stubs_follow_the_table():
+    stubs = ast.parse((pathlib.Path(superstep.__file__).parent / "_algorithms.pyi").read_text()).body[-1].body
+    assert [stub.name for stub in stubs] == [name.replace("-", "_") for name in ALGORITHMS]
+    for stub in stubs:
+        method = getattr(Graph, stub.name)
+        keywords = [argument.arg for argument in stub.args.args + stub.args.kwonlyargs]
+        assert keywords == list(inspect.signature(method).parameters)
+        assert all(f"\n{keyword} : " in method.__doc__ for keyword in keywords[1:])
+    assert "damping : float\n    pagerank, ppr: probability of following an edge (0.85)" in Graph.pagerank.__doc__
+
+
+def test_files_and_checkpoints_of_a_run(tmp_path, capfd):
+    graph = Graph.generate(SPEC)
+    saving = {"iterations": 12, "checkpoint_dir": tmp_path / "saved", "checkpoint_every": 4}
+    with pytest.warns(superstep.UnfinishedWarning, match="stopped after 7 supersteps"):
+        graph.pagerank(max_supersteps=7, **saving)
+    with pytest.raises(InputError, match="damping is 0.5"):
+        graph.pagerank(resume=True, damping=0.5, **saving)
+    with pytest.raises(InputError, match="another graph"):
+        Graph.generate(SPEC + ",seed=2").pagerank(resume=True, **saving)
+    result = graph.pagerank(resume=True, metrics=tmp_path / "m.json", timeline=tmp_path / "t.json", **saving)
+    assert result.report["resumed_from"] == 4
+    assert result.values.tobytes() == graph.pagerank(iterations=12, threads=3).values.tobytes()
+    assert json.loads((tmp_path / "m.json").read_text()) == result.report
+    assert "compute" in (tmp_path / "t.json").read_text()
+    assert capfd.readouterr().out == ""
+
+
+def test_ctrl_c_ends_a_run_that_other_threads_watch(capfd):
+    """The thread could neither ask the live view nor send the signal if the run kept the interpreter's lock."""
+    graph, seen = Graph.generate("kron:scale=10"), {}
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        port = probe.getsockname()[1]
+
+    def watch():
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        for _ in range(2000):
+            time.sleep(0.01)
+            try:
+                seen.update(json.load(opener.open(f"http://127.0.0.1:{port}/status.json")))
+            except OSError:
+                continue
+            seen["printed"] = seen.get("printed", "") + capfd.readouterr().err
+            if "superstep" in seen["printed"]:
+                break
+        os.kill(os.getpid(), signal.SIGINT)
+
+    threading.Thread(target=watch).start()
+    with pytest.raises(KeyboardInterrupt):
+        graph.pagerank(monitor=port, progress=True, **ENDLESS)
+    assert seen["algorithm"] == "pagerank" and "superstep" in seen["printed"]
+    assert graph.pagerank().values.sum() == pytest.approx(1)
+
+
+def test_threads_take_turns():
+    graph, results = Graph.generate(SPEC), []
+    threads = [threading.Thread(target=lambda: results.append(graph.pagerank().values.tobytes())) for _ in range(4)]
+    for step in ("start", "join"):
+        for thread in threads:
+            getattr(thread, step)()
+    assert results == [graph.pagerank().values.tobytes()] * 4

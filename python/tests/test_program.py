@@ -1,0 +1,92 @@
+"""Vertex programs on arrays, in one process, against the kernels and against plain loops."""
+
+import runpy
+
+import numpy as np
+import pytest
+from superstep_cli import REPOSITORY
+
+import superstep
+from superstep import Graph, InputError, pregel
+
+RANDOM = np.random.default_rng(1)
+SOURCE, TARGET, WEIGHT = RANDOM.integers(0, 30, 90), RANDOM.integers(0, 30, 90), RANDOM.random(90)
+SMALLEST = {"send": lambda x, v: x, "fold": "min", "apply": lambda x, received, v: np.minimum(x, received)}
+pagerank = runpy.run_path(str(REPOSITORY / "examples/python/pagerank.py"))["pagerank"]
+
+
+@pytest.fixture(scope="module")
+def graph():
+    return Graph.from_arrays(SOURCE, TARGET, WEIGHT, vertices=32)
+
+
+def test_the_answers_of_the_kernels(graph):
+    ours, theirs = pagerank(graph), graph.pagerank(weighted=False)
+    assert np.abs(ours.values - theirs.values).max() < 1e-15
+    assert ours.report["supersteps"] == theirs.report["supersteps"]
+    distances = pregel(graph, lambda v: np.where(v.ids == 0, 0, np.inf), along="plus", **SMALLEST)
+    assert distances.values.tobytes() == graph.sssp(0).values.tobytes()
+    assert pregel(graph, lambda v: v.ids, both_ways=True, **SMALLEST).to_dict() == graph.wcc().to_dict()
+    assert len(pregel(Graph.from_arrays([], []), 0, **SMALLEST)) == 0
+
+
+@pytest.mark.parametrize("fold", ["sum", "product", "min", "max"])
+@pytest.mark.parametrize("along, kind, shape", [(None, float, (32,)), (None, int, (32,)), ("times", float, (32, 3)),
+                                                ("plus", float, (32,)), (None, int, (32, 2))])
+def test_folds_in_the_order_of_the_senders(graph, fold, along, kind, shape):
+    start = (np.random.default_rng(2).normal(size=shape) * 100).astype(kind)
+    low, high = (-np.inf, np.inf) if kind is float else (-2**63, 2**63 - 1)
+    combine, identity = {"sum": (np.add, 0), "product": (np.multiply, 1), "min": (np.minimum, high),
+                         "max": (np.maximum, low)}[fold]
+    expected = np.full(shape, identity, kind)
+    for u, v, w in sorted(zip(SOURCE, TARGET, WEIGHT)):
+        expected[v] = combine(expected[v], start[u] * w if along == "times" else start[u] + w if along else start[u])
+    result = pregel(graph, start, send=lambda x, v: x, fold=fold, along=along, apply=lambda x, received, v: received,
+                    iterations=1, threads=3)
+    assert result.values.tobytes() == expected.tobytes()
+
+
+def test_aggregates_are_exact_and_read_one_superstep_later(graph):
+    read = []
+    result = pregel(graph, 0, send=lambda x, v: 0, fold="sum", iterations=2,
+                    apply=lambda x, received, v: read.append((v.superstep, v.aggregates)) or x + 1,
+                    aggregate={"sum": ("sum", lambda x, v: [1e100, x[0], -1e100]), "none": ("min", lambda x, v: []),
+                               "most": ("max", lambda x, v: v.in_degree)})
+    most = np.bincount(TARGET).max()
+    assert read == [(1, {"sum": 0, "none": np.inf, "most": most}), (2, {"sum": 1, "none": np.inf, "most": most})]
+    assert result.report["aggregates"] == {"sum": 2, "most": most}
+
+
+def test_a_function_that_changes_its_argument(graph):
+    in_place = {**SMALLEST, "apply": lambda x, received, v: np.minimum(x, received, out=x)}
+    assert pregel(graph, lambda v: v.ids, both_ways=True, **in_place).to_dict() == graph.wcc().to_dict()
+
+
+def test_resuming_keeps_values_messages_and_aggregates(graph, tmp_path):
+    program = {"send": lambda x, v: (x[:, 0] - v.previous[:, 1] + v.aggregates.get("all", 0)) / 999, "fold": "sum",
+               "apply": lambda x, received, v: (x + received[:, None]).astype(np.float32), "iterations": 9,
+               "aggregate": {"all": ("sum", lambda x, v: x)}}
+    start, saving = RANDOM.random((32, 3)), {"checkpoint_dir": tmp_path, "checkpoint_every": 3}
+    with pytest.warns(superstep.UnfinishedWarning):
+        pregel(graph, start, max_supersteps=5, **program, **saving)
+    with pytest.raises(InputError, match="cannot resume"):
+        pregel(graph, start + 1, resume=True, **program, **saving)
+    resumed = pregel(graph, start, resume=True, **program, **saving)
+    assert resumed.report["resumed_from"] == 3
+    assert resumed.values.tobytes() == pregel(graph, start, **program).values.tobytes()
+
+
+@pytest.mark.parametrize("change, error, line", [
+    ({"send": lambda x, v: 1 / 0}, ZeroDivisionError, "division by zero"),
+    ({"until": lambda v: v.aggregates["typo"]}, KeyError, "typo"),
+    ({"send": lambda x, v: x[1:]}, InputError, r"send\(\) gave the shape \(31,\)"),
+    ({"apply": lambda x, received, v: None}, InputError, r"apply\(\) must give numbers, not None"),
+    ({"send": lambda x, v: superstep.barrier()}, InputError, "barrier is collective and cannot be called during"),
+    ({"fold": "mean"}, InputError, "fold is one of sum, product, min, max"),
+    ({"aggregate": {"a": np.sum}}, InputError, r"aggregate\['a'\] is a pair"),
+    ({"trace": "t.csv"}, TypeError, "has no option trace"),
+])
+def test_errors_leave_the_graph_usable(graph, change, error, line):
+    with pytest.raises(error, match=line):
+        pregel(graph, lambda v: v.ids, **{**SMALLEST, **change})
+    assert len(pregel(graph, 1, **SMALLEST)) == 32

@@ -1,0 +1,27 @@
+"""Scripts under the launcher."""
+
+import json
+
+import pytest
+
+
+def test_same_bits_on_any_number_of_ranks(python):
+    one, three, seven = (json.loads(python("same_bits.py", ranks=ranks).out) for ranks in (1, 3, 7))
+    assert one == three == seven
+    assert one["whole"] == one["saved"] and one["shares"][:2] == [40, 150]
+
+
+def test_all_reduce_tables_and_ranks_that_disagree(python):
+    python("tables.py", ranks=3)
+
+
+@pytest.mark.parametrize("first", ["import mpi4py.MPI", "pass"])
+def test_beside_mpi4py(python, first):
+    """Either may start MPI."""
+    pytest.importorskip("mpi4py")
+    python("-c", f"""{first}
+import superstep
+comm = superstep.mpi4py_communicator()
+assert comm.allgather(superstep.rank()) == [0, 1] and superstep.all_gather(comm.rank) == [0, 1]
+assert superstep.Graph.generate("chain:n=5").vertex_count() == 5
+""", ranks=2)
