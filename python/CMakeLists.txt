@@ -45,8 +45,9 @@ target_include_directories(superstep_python PRIVATE ${CMAKE_SOURCE_DIR}/drivers/
 target_include_directories(superstep_python SYSTEM PRIVATE ${SUPERSTEP_PYBIND11_INCLUDE_DIR})
 target_link_libraries(superstep_python PRIVATE superstep_program Superstep::ps superstep_warnings superstep_cold_code)
 target_link_options(superstep_python PRIVATE -Wl,--exclude-libs,ALL) # calls between the libraries stay direct
-superstep_unity(superstep_python EXCEPT fold.cpp)
-set_source_files_properties(native/fold.cpp PROPERTIES COMPILE_OPTIONS "$<$<CONFIG:Release>:-O2;-U_GLIBCXX_ASSERTIONS>")
+superstep_unity(superstep_python EXCEPT edges.cpp fold.cpp) # the loops over all edges
+set_source_files_properties(native/edges.cpp native/fold.cpp PROPERTIES
+  COMPILE_OPTIONS "$<$<CONFIG:Release>:-O2;-U_GLIBCXX_ASSERTIONS>")
 
 # Links, so that a change of a Python file needs no build.
 file(GLOB_RECURSE python_files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/superstep superstep/*.py superstep/py.typed)

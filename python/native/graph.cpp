@@ -1,6 +1,5 @@
 #include "graph.hpp"
 
-#include <cstring>
 #include <memory>
 #include <utility>
 
@@ -14,37 +13,16 @@
 namespace python {
 namespace {
 
-template <class T>
-[[gnu::always_inline]] inline T element(const ArrayView& array, std::size_t i) noexcept {
-  T value;
-  std::memcpy(&value, array.first + static_cast<std::ptrdiff_t>(i) * array.stride, sizeof(T));
-  return value;
-}
-
 /// This rank's share of the arrays. Collective.
-pregel::GraphInput input_of(const core::Communicator& comm, const EdgeArrays& arrays) {
-  pregel::GraphInput input;
+pregel::GraphInput share_of(const core::Communicator& comm, const EdgeArrays& arrays, core::ThreadTeam& team) {
   std::vector<pregel::GlobalId> ids;
+  std::shared_ptr<const pregel::NameDirectory> names;
   if (arrays.names)
-    input.names = std::make_shared<pregel::NameDirectory>(pregel::NameDirectory::build(comm, *arrays.names, ids));
-  const auto vertex = [&](const ArrayView& array, std::size_t i) __attribute__((always_inline)) {
-    const std::uint64_t number =
-        array.item_bytes == 4 ? element<std::uint32_t>(array, i) : element<std::uint64_t>(array, i);
-    return arrays.names ? ids.at(number) : pregel::GlobalId{number};
-  };
-  const auto ranks = static_cast<std::size_t>(arrays.whole ? comm.size() : 1);
+    names = std::make_shared<pregel::NameDirectory>(pregel::NameDirectory::build(comm, *arrays.names, ids));
   const auto rank = static_cast<std::size_t>(arrays.whole ? comm.rank() : 0);
-  core::agree(comm, [&] {
-    input.edges = pregel::EdgeBlocks(arrays.weight.has_value());
-    const std::size_t edges = arrays.source.size, vertices = arrays.vertices.size;
-    for (std::size_t i = edges * rank / ranks, end = edges * (rank + 1) / ranks; i < end; ++i) {
-      input.edges.append({vertex(arrays.source, i), vertex(arrays.target, i)},
-                         arrays.weight ? element<double>(*arrays.weight, i) + 0.0 : 1.0); // -0 becomes 0
-    }
-    for (std::size_t i = vertices * rank / ranks; i < vertices * (rank + 1) / ranks; ++i)
-      input.vertices.push_back(vertex(arrays.vertices, i));
-  });
-  input.contiguous_vertices = arrays.contiguous_vertices;
+  const auto ranks = static_cast<std::size_t>(arrays.whole ? comm.size() : 1);
+  pregel::GraphInput input = core::agree(comm, [&] { return input_of(arrays, ids, rank, ranks, team); });
+  input.names = std::move(names);
   input.description = "the graph";
   return input;
 }
@@ -114,7 +92,9 @@ void Graph::read(const core::Communicator& comm, core::ThreadTeam& team) {
 pregel::GraphInput Graph::input(const core::Communicator& comm, core::ThreadTeam& team) {
   if (!arrays_) {
     if (!edges_) read(comm, team);
-    return core::agree(comm, [&] { return edges_->copy(); });
+    // A generator makes the same edges again, so they need no memory meanwhile. A file may have changed by then.
+    if (!options_.generate.empty()) return *std::exchange(edges_, std::nullopt);
+    return core::agree(comm, [&] { return copy_of(*edges_); });
   }
   if (!arrays_->whole && comm.size() != first_ranks_) {
     core::Error error(
@@ -123,7 +103,7 @@ pregel::GraphInput Graph::input(const core::Communicator& comm, core::ThreadTeam
     error.set_rank(0); // all ranks know
     throw error;
   }
-  return cleaned(comm, input_of(comm, *arrays_), source(), build_.directed, team);
+  return cleaned(comm, share_of(comm, *arrays_, team), source(), build_.directed, team);
 }
 
 pregel::LoadedGraph Graph::build(const core::Communicator& comm, const pregel::GraphNeeds& needs,

@@ -11,6 +11,7 @@
 
 #include "core/run/session.hpp"
 #include "core/threads/thread_team.hpp"
+#include "edges.hpp"
 #include "input.hpp"
 #include "options.hpp"
 #include "pregel/prepare/graph_source.hpp"
@@ -19,23 +20,6 @@ namespace python {
 
 /// Words of pregel's command line, without the program's name. InputError as there. Collective.
 [[nodiscard]] drivers::PregelOptions parse_words(const core::Communicator& comm, std::vector<std::string> words);
-
-/// A NumPy array of one dimension, by reference.
-struct ArrayView {
-  const std::byte* first = nullptr;
-  std::ptrdiff_t stride = 0; ///< in bytes
-  std::size_t size = 0;
-  std::size_t item_bytes = 8; ///< 4 or 8 for integers, which are not negative; 8 for doubles
-};
-
-/// Edges that lie in arrays, which must outlive the graph.
-struct EdgeArrays {
-  ArrayView source, target, vertices;
-  std::optional<ArrayView> weight;
-  std::uint64_t contiguous_vertices = 0;         ///< 0 .. this-1 exist
-  std::optional<std::vector<std::string>> names; ///< the arrays hold positions in this list instead of ids
-  bool whole = false;                            ///< each rank has all edges, not its share
-};
 
 /// Functions are collective unless marked Local.
 class Graph {

@@ -15,6 +15,7 @@
 #include "job_options.hpp"
 #include "live_view.hpp"
 #include "pregel/error.hpp"
+#include "pregel/incremental/follow.hpp"
 #include "ps/consistency/strategy.hpp"
 #include "report.hpp"
 #include "status.hpp"
@@ -180,6 +181,8 @@ class GraphJob {
     outcome.last = request_.program != nullptr ? run_array_program(*request_.program, loaded, job_->team(), run)
                                                : algorithm_.run(loaded.graph, job_->team(), options, run);
     const pregel::RunReport& report = outcome.last.report;
+    if (!report.cut_short)
+      outcome.last.result.origin = pregel::origin_of(algorithm_, options, loaded.graph.fingerprint);
     outcome.runs.push_back({o_.source, report.run_seconds, report.supersteps(), report.cut_short});
     return outcome;
   }

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import difflib
+import functools
 import json
 import os
 import re
@@ -151,12 +152,14 @@ def with_keywords(line: str) -> str:
                   lambda found: found[1].replace("-", "_") if found[1].replace("-", "_") in OPTIONS else found[0], line)
 
 
+@functools.lru_cache(maxsize=None)  # most options are in every docstring
+def _entry(keyword: str, text: str | None) -> str:
+    option = OPTIONS[keyword]
+    usual = f", default {option.usual}" if option.usual not in ("", "[]", "{}") else ""
+    paragraph = textwrap.fill(text or with_keywords(option.text), 104, initial_indent="    ", subsequent_indent="    ")
+    return f"{keyword} : {option.annotation}{usual}\n{paragraph}"
+
+
 def describe(keywords: Iterable[str], texts: Mapping[str, str] | None = None) -> str:
     """The options for a docstring; `texts` replace those of the table."""
-    lines = []
-    for keyword in keywords:
-        option = OPTIONS[keyword]
-        usual = f", default {option.usual}" if option.usual not in ("", "[]", "{}") else ""
-        text = (texts or {}).get(keyword) or with_keywords(option.text)
-        lines += [f"{keyword} : {option.annotation}{usual}", textwrap.indent(textwrap.fill(text, 100), "    ")]
-    return "\n".join(lines)
+    return "\n".join(_entry(keyword, (texts or {}).get(keyword)) for keyword in keywords)

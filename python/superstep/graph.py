@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
+import itertools
 import json
 import os
 import textwrap
@@ -21,6 +22,7 @@ from .result import Result, UnfinishedWarning
 
 F = TypeVar("F", bound=Callable[..., Any])
 GENERATOR_KEYWORDS = [*_options.ARRAY_KEYWORDS, "symmetrise"]
+_numbers = itertools.count(1)  # of graphs, which all ranks make in the same order
 
 
 def _with_options(keywords: list[str]) -> Callable[[F], F]:
@@ -58,6 +60,7 @@ class Graph(Algorithms):
         words = [b"pagerank", *_options.words_of(options)]
         with collective(CALL) as runtime:
             self._native = _native.Graph(runtime, words, edges)
+            self._name = f"graph {next(_numbers)}"
         self._directed, self._weighted, self._description = self._native.facts()
 
     @classmethod
@@ -163,7 +166,7 @@ class Graph(Algorithms):
     def save(self, directory: str | os.PathLike[str]) -> None:
         """Saves a prepared graph, which read() and `pregel --graph` load without sorting. Collective."""
         self._require_no_labels("save()")
-        with collective(f"save to {os.fspath(directory)!r}") as runtime:
+        with collective(f"saving {self._name} to {os.fspath(directory)!r}") as runtime:
             self._native.save(runtime, os.fsencode(directory))
 
     @property
@@ -196,7 +199,7 @@ class Graph(Algorithms):
         raise TypeError("a Graph lies in the memory of all ranks and cannot be pickled or copied; save() writes it")
 
     def _own_vertices(self) -> Result:
-        with collective("the vertices of a graph") as runtime:
+        with collective(f"the vertices of {self._name}") as runtime:
             return self._result_of(self._native.vertices(runtime))
 
     def _require_no_labels(self, what: str) -> None:
@@ -233,14 +236,15 @@ class Graph(Algorithms):
         """`identity`: what options do not say of the run; equal on all ranks, and for a run that is resumed."""
         options = {**self._inherited, **{keyword: value for keyword, value in options.items() if value is not None}}
         weighted = options.pop("weighted", None)
+        with_weights = bool(weighted or weighted is None)
         if weighted and not self._weighted:
             raise InputError("weighted=True: the graph has no weights")
         options["quiet"] = not options.get("progress")
         words = [os.fsencode(algorithm), *_options.words_of({"generate": "graph", **options})]
-        digest = hashlib.sha1(json.dumps([identity, bool(weighted or weighted is None)]).encode()).hexdigest()[:8]
-        with collective(f"{method_name(algorithm)} ({digest})") as runtime:
+        digest = hashlib.sha1(json.dumps([identity, with_weights]).encode()).hexdigest()[:8]
+        with collective(f"{method_name(algorithm)} of {self._name} (arguments {digest})") as runtime:
             returned = self._native.run(runtime, words, [os.fsencode(source) for source in sources], values,
-                                        bool(weighted or weighted is None), digest, program)
+                                        with_weights, digest, program)
         result = self._result_of(returned, of_edges)
         if '"cut_short":true' in result._metrics:
             warnings.warn(f"{method_name(algorithm)} was stopped after {result.report['supersteps']} supersteps, before "

@@ -192,7 +192,7 @@ class Ridge(RegressorMixin, _Estimator):
 
     _model = "ridge"
 
-    def __init__(self, alpha=1.0, *, epochs=100, batch_size=32, learning_rate=0.1, optimizer="adagrad",
+    def __init__(self, alpha=1.0, *, epochs=100, batch_size=32, learning_rate=0.2, optimizer="adagrad",
                  strategy="allreduce", staleness=None, local_steps=None, rho=None, topology=None, compress=None,
                  workers=None, random_state=None):
         self._remember(locals())

@@ -13,12 +13,12 @@ os.environ.setdefault("OMPI_MCA_orte_tmpdir_base", superstep_cli.session_directo
 
 @pytest.fixture
 def python(tmp_path):
-    """python(SCRIPT, ARGUMENTS, ranks=1, code=0) runs a file of jobs/, or any path, in tmp_path; code=None: any but 0."""
+    """python(SCRIPT, ARGUMENTS, ranks=1, code=0) runs a file of jobs/, or any path, in tmp_path."""
     def run(script, *arguments, code=0, **options):
         ended = superstep_cli.run(sys.executable, script if script == "-c" else JOBS / script, *arguments, cwd=tmp_path,
                                   **options)
         assert "not ended after" not in ended.err, str(ended)
-        assert ended.code != 0 if code is None else ended.code == code, str(ended)
+        assert ended.code == code, str(ended)
         return ended
 
     return run

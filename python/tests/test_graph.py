@@ -22,7 +22,6 @@ from superstep._options import ALGORITHMS
 
 pandas = pytest.importorskip("pandas")
 SPEC = "er:n=60,edges=200,weights=real"
-ENDLESS = {"iterations": 10**9}
 
 
 def run(graph, algorithm, source):
@@ -190,7 +189,7 @@ def test_files_and_checkpoints_of_a_run(tmp_path, capfd):
     saving = {"iterations": 12, "checkpoint_dir": tmp_path / "saved", "checkpoint_every": 4}
     with pytest.warns(superstep.UnfinishedWarning, match="stopped after 7 supersteps"):
         graph.pagerank(max_supersteps=7, **saving)
-    with pytest.raises(InputError, match="damping is 0.5"):
+    with pytest.raises(InputError, match="damping was 0.85, now it is 0.5"):
         graph.pagerank(resume=True, damping=0.5, **saving)
     with pytest.raises(InputError, match="another graph"):
         Graph.generate(SPEC + ",seed=2").pagerank(resume=True, **saving)
@@ -224,7 +223,7 @@ def test_ctrl_c_ends_a_run_that_other_threads_watch(capfd):
 
     threading.Thread(target=watch).start()
     with pytest.raises(KeyboardInterrupt):
-        graph.pagerank(monitor=port, progress=True, **ENDLESS)
+        graph.pagerank(monitor=port, progress=True, iterations=10**9)
     assert seen["algorithm"] == "pagerank" and "superstep" in seen["printed"]
     assert graph.pagerank().values.sum() == pytest.approx(1)
 

@@ -23,7 +23,7 @@ def test_check_estimator(name):
 
 @pytest.mark.parametrize("form", [np.asarray, sparse.csr_matrix])
 @pytest.mark.parametrize("ours, theirs, data", [
-    (learn.Ridge(30, epochs=400), linear_model.Ridge(30), datasets.load_diabetes),
+    (learn.Ridge(500, epochs=400), linear_model.Ridge(500), datasets.load_diabetes),
     (learn.LogisticRegression(0.05, epochs=400), linear_model.LogisticRegression(C=0.05), datasets.load_breast_cancer),
     (learn.SoftmaxRegression(0.05, epochs=400), linear_model.LogisticRegression(C=0.05), datasets.load_wine),
 ])

@@ -63,7 +63,8 @@ with Table(1, consistency="ssp", staleness=1) as table:  # unequal numbers of ro
 
 graph = Graph.generate("chain:n=9")
 raises(InputError, "ranks do different things", graph.wcc if rank else graph.pagerank)
-raises(InputError, "damping is 0.5 on rank", lambda: graph.pagerank(damping=0.5 if rank else 0.6))
+raises(InputError, "wcc of graph 1 ", [graph, Graph.generate("star:n=9")][rank % 2].wcc)
+raises(InputError, "damping is 0.6 on rank 0", lambda: graph.pagerank(damping=0.5 if rank else 0.6))
 raises(InputError, "ids are not negative", lambda: Graph.from_arrays(np.array([1 - rank]), [1]))
 raises(InputError, "differ in names", lambda: Graph.from_arrays(*[["a" if rank else 1]] * 2))
 raises(InputError, "different edges", lambda: Graph.from_arrays([rank], [1], whole=True))

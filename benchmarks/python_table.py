@@ -1,0 +1,211 @@
+"""The tables of docs/python.md. Competitors take turns, and figures are medians. See run_python.sh."""
+
+import argparse
+import json
+import os
+import pathlib
+import runpy
+import shlex
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+import warnings
+
+import numpy as np
+
+import superstep
+
+ROOT = pathlib.Path(__file__).resolve().parents[1]
+SLOW = 2  # seconds; what takes longer is measured once
+QUICK_START = {"OMPI_MCA_ess_singleton_isolated": "1", "OMPI_MCA_pml": "ob1"}  # no daemon, no look at networks
+
+SCRIPT = """
+import sys, superstep
+superstep.Graph.generate(sys.argv[1], threads=int(sys.argv[2])).pagerank(metrics=sys.argv[3])
+"""
+
+
+def seconds_of(work):
+    began = time.perf_counter()
+    answer = work()
+    if hasattr(answer, "__next__"):
+        list(answer)
+    return time.perf_counter() - began
+
+
+def medians(works, rounds):
+    """Of functions without arguments; None stays None."""
+    times = [[] for _ in works]
+    for _ in range(rounds):
+        for work, taken in zip(works, times):
+            if work is not None and not (taken and taken[0] > SLOW):
+                taken.append(seconds_of(work))
+    return [statistics.median(taken) if taken else None for taken in times]
+
+
+def row(*cells):
+    print("| " + " | ".join(cells) + " |", flush=True)
+
+
+def head(*cells):
+    row(*cells)
+    print("|" + "---|" * len(cells))
+
+
+def short(number):
+    return "-" if number is None else f"{number:.0f}" if number >= 9.95 else f"{number:#.2g}"
+
+
+def generated(options, scale, directory):
+    """A text file of a Kronecker graph with weights, and its columns."""
+    path = f"{directory}/edges.txt"
+    subprocess.run([options.bin / "graphgen", f"kron:scale={scale},weights=int", "--output", path, "--quiet"], check=True)
+    source, target, weight = np.loadtxt(path, np.int64).T
+    return np.ascontiguousarray(source), np.ascontiguousarray(target), weight.astype(float)
+
+
+def program(options, directory):
+    spec, missed = f"kron:scale={options.scale or 18}", False
+
+    def compare(what, ours, theirs, budget=None):
+        nonlocal missed
+        missed = missed or ours / theirs > (budget or np.inf)
+        row(what, f"{ours:.3f}", f"{theirs:.3f}", f"{ours / theirs:.2f}", f"{budget:g}" if budget else "-")
+
+    def process(launcher, threads, graph, in_python):
+        """Seconds from the start of the process to its end, and of its supersteps."""
+        metrics = pathlib.Path(directory, "metrics.json")
+        words = ([sys.executable, "-c", SCRIPT, graph, threads, metrics] if in_python else
+                 [options.bin / "pregel", "pagerank", "--generate", graph, "--threads", threads, "--quiet", "--metrics", metrics])
+        seconds = seconds_of(lambda: subprocess.run([*launcher, *words], check=True, env={**os.environ, **QUICK_START}))
+        return seconds, json.loads(metrics.read_text(encoding="utf-8"))["run_seconds"]
+
+    head("work", "seconds", "compared with, seconds", "ratio", "at most")
+    for how, launcher, threads in (("2 threads", [], "2"), ("2 ranks", [*shlex.split(options.launcher), "-n", "2"], "1")):
+        start, whole = np.median([[[process(launcher, threads, graph, in_python) for in_python in (True, False)]
+                                   for graph in ("chain:n=2", spec)] for _ in range(options.rounds)], axis=0)
+        compare(f"start of a script against that of `pregel` (a graph of one edge), {how}", *start[:, 0])
+        compare(f"the rest of the process: generating, building, PageRank, {how}", *(whole - start)[:, 0], 1.05)
+        compare(f"of that the supersteps, {how}", *whole[:, 1], 1.05)
+
+    graph = superstep.Graph.generate(spec, threads=2)
+    graph.vertex_count()  # builds it
+    on_arrays = runpy.run_path(str(ROOT / "examples/python/pagerank.py"))["pagerank"]
+    compare("PageRank as a vertex program in Python against `pagerank()`, 2 threads",
+            *medians([lambda: on_arrays(graph), graph.pagerank], options.rounds), 4)
+
+    path = f"{directory}/plain.txt"
+    subprocess.run([options.bin / "graphgen", spec, "--output", path, "--quiet"], check=True)
+    source, target = map(np.ascontiguousarray, np.loadtxt(path, np.int64).T)
+    same = {"directed": False, "threads": 2}
+    compare("`from_arrays()` against `read()` of a text file, each until the graph is built, 2 threads",
+            *medians([lambda: superstep.Graph.from_arrays(source, target, **same).edge_count(),
+                      lambda: superstep.Graph.read(path, **same).edge_count()], options.rounds), 1)
+    return int(missed)
+
+
+def networkx(options, directory):
+    import networkx as nx
+
+    import superstep.networkx as backend
+
+    source, target, weight = generated(options, options.scale or 14, directory)
+    edges = list(zip(source.tolist(), target.tolist(), weight.astype(int).tolist()))
+    undirected, plain, directed = nx.Graph(), nx.Graph(edge[:2] for edge in edges), nx.DiGraph()
+    undirected.add_weighted_edges_from(edges)
+    directed.add_edges_from((u, v) if w % 2 else (v, u) for u, v, w in edges)
+    connected = plain.subgraph(max(nx.connected_components(plain), key=len)).copy()
+    hub, far = int(np.bincount(source).argmax()), list(connected)[-1]
+    arguments = {"betweenness_centrality": {"k": 8, "seed": 1}, "k_truss": {"k": 3}, "node_connected_component": {"n": hub},
+                 "descendants_at_distance": {"source": hub, "distance": 2}, "greedy_color": {"strategy": "random_sequential"}}
+    head("function", "NetworkX, ms", "speed-up with conversion", "speed-up on a converted graph")
+    for name, ours in backend.FUNCTIONS.items():
+        theirs = (nx.approximation.diameter if name == "approximate_diameter" else
+                  getattr(nx, name, None) or getattr(nx.community, name, None))
+        if theirs is None or name == "leiden_communities":  # which NetworkX cannot compute
+            continue
+        has = ours.__wrapped__.__code__.co_varnames[:ours.__wrapped__.__code__.co_argcount]
+        given = arguments.get(name) or {key: value for key, value in (("source", hub), ("target", far)) if key in has}
+        graph = (connected if name == "approximate_diameter" else
+                 directed if any(word in name for word in ("in_degree", "out_degree", "weakly", "strongly", "hits")) else
+                 undirected if any(word in name for word in ("dijkstra", "bellman", "spanning", "pagerank")) else plain)
+        converted = backend.Graph(graph)
+        ours(converted, **given)
+        their_time, cold, warm = medians([lambda: theirs(graph, **given), lambda: ours(graph, **given),
+                                          lambda: ours(converted, **given)], options.rounds)
+        row(f"`{name}`", short(their_time * 1e3), short(their_time / cold), short(their_time / warm))
+    return 0
+
+
+def libraries(options, directory):
+    import igraph
+    from scipy import sparse
+    from scipy.sparse import csgraph, linalg
+
+    head("scale", "method", "ms", "speed-up over igraph", "speed-up over SciPy")
+    for scale in [options.scale] if options.scale else [14, 17]:
+        source, target, weight = generated(options, scale, directory)
+        n, hub = 2**scale, int(np.bincount(source).argmax())
+        tail, head_ = np.where(weight % 2, source, target), np.where(weight % 2, target, source)
+
+        def makers(u, v, directed):
+            both = (u, v) if directed else (np.r_[u, v], np.r_[v, u])
+            return [lambda: superstep.Graph.from_arrays(u, v, weight, vertices=n, directed=directed, threads=2),
+                    lambda: igraph.Graph(n, list(zip(u.tolist(), v.tolist())), directed=directed),
+                    lambda: sparse.csr_matrix((np.resize(weight, len(both[0])), both), (n, n))]
+
+        make = makers(source, target, False)
+        ours, theirs, matrix = (maker() for maker in make)
+        our_links, their_links, links = (maker() for maker in makers(tail, head_, True))
+        links.data[:], lengths, pattern = 1, weight.tolist(), (matrix != 0).astype(float)
+
+        def power_iteration():
+            degree, rank = np.diff(pattern.indptr), np.full(n, 1 / n)
+            while True:
+                before, rank = rank, 0.15 / n + 0.85 * (pattern @ (rank / np.maximum(degree, 1)) + rank[degree == 0].sum() / n)
+                if np.abs(rank - before).max() < 1e-9:
+                    return rank
+
+        for name, *works in [
+            ("from_arrays", lambda: make[0]().edge_count(), *make[1:]),
+            ("pagerank", lambda: ours.pagerank(weighted=False), theirs.pagerank, power_iteration),
+            ("ppr", lambda: ours.ppr(hub, weighted=False), lambda: theirs.personalized_pagerank(reset_vertices=hub), None),
+            ("hits", our_links.hits, lambda: (their_links.hub_score(), their_links.authority_score()),
+             lambda: linalg.svds(links, k=1, tol=1e-9)),
+            ("bfs", lambda: ours.bfs(hub), lambda: theirs.distances(hub), lambda: csgraph.breadth_first_order(matrix, hub)),
+            ("sssp", lambda: ours.sssp(hub), lambda: theirs.distances(hub, weights=lengths),
+             lambda: csgraph.dijkstra(matrix, indices=hub)),
+            ("wcc", ours.wcc, theirs.connected_components, lambda: csgraph.connected_components(links, connection="weak")),
+            ("scc", our_links.scc, their_links.connected_components,
+             lambda: csgraph.connected_components(links, connection="strong")),
+            ("kcore", ours.kcore, theirs.coreness, None),
+            ("lcc", ours.lcc, theirs.transitivity_local_undirected, None),
+            ("msf", ours.msf, lambda: theirs.spanning_tree(lengths, return_tree=False),
+             lambda: csgraph.minimum_spanning_tree(sparse.triu(matrix))),
+            ("louvain", lambda: ours.louvain(weighted=False), theirs.community_multilevel, None),
+            ("leiden", lambda: ours.leiden(weighted=False), lambda: theirs.community_leiden("modularity"), None),
+        ]:
+            works[0]()  # builds the form that it needs
+            mine, *others = medians(works, options.rounds)
+            row(str(scale), f"`{name}`", short(mine * 1e3), *(short(other and other / mine) for other in others))
+    return 0
+
+
+def main():
+    tables = {table.__name__: table for table in (program, networkx, libraries)}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("table", choices=tables)
+    parser.add_argument("--scale", type=int, help="of the Kronecker graph (program: 18, networkx: 14, libraries: 14 and 17)")
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--bin", type=pathlib.Path, required=True, help="directory of pregel and graphgen")
+    parser.add_argument("--launcher", default="mpirun")
+    options = parser.parse_args()
+    warnings.simplefilter("ignore")  # of the competitors
+    with tempfile.TemporaryDirectory() as directory:
+        return tables[options.table](options, directory)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,58 @@
+#include "edges.hpp"
+
+#include <cstring>
+#include <utility>
+
+namespace python {
+namespace {
+
+template <class T>
+T element(const ArrayView& array, std::size_t i) noexcept {
+  T value;
+  std::memcpy(&value, array.first + static_cast<std::ptrdiff_t>(i) * array.stride, sizeof(T));
+  return value;
+}
+
+pregel::GlobalId vertex_at(const ArrayView& array, std::size_t i, std::span<const pregel::GlobalId> ids) noexcept {
+  const std::uint64_t number =
+      array.item_bytes == 4 ? element<std::uint32_t>(array, i) : element<std::uint64_t>(array, i);
+  return ids.empty() ? pregel::GlobalId{number} : ids[number];
+}
+
+[[gnu::flatten]] pregel::EdgeBlocks edges_between(const EdgeArrays& arrays, std::span<const pregel::GlobalId> ids,
+                                                  std::size_t begin, std::size_t end) {
+  pregel::EdgeBlocks edges(arrays.weight.has_value());
+  for (std::size_t i = begin; i < end; ++i) {
+    edges.append({vertex_at(arrays.source, i, ids), vertex_at(arrays.target, i, ids)},
+                 arrays.weight ? element<double>(*arrays.weight, i) + 0.0 : 1.0); // -0 becomes 0
+  }
+  return edges;
+}
+
+} // namespace
+
+pregel::GraphInput input_of(const EdgeArrays& arrays, std::span<const pregel::GlobalId> ids, std::size_t part,
+                            std::size_t parts, core::ThreadTeam& team) {
+  const std::size_t begin = arrays.source.size * part / parts, count = arrays.source.size * (part + 1) / parts - begin;
+  // Each piece begins a block of its own.
+  const std::size_t used =
+      std::min(static_cast<std::size_t>(team.size()), count / pregel::EdgeBlocks::kEdgesPerBlock + 1);
+  std::vector<pregel::EdgeBlocks> pieces(used);
+  team.run([&](int thread) {
+    const auto t = static_cast<std::size_t>(thread);
+    if (t < used) pieces[t] = edges_between(arrays, ids, begin + count * t / used, begin + count * (t + 1) / used);
+  });
+  pregel::GraphInput input;
+  input.edges = pregel::EdgeBlocks(arrays.weight.has_value());
+  for (pregel::EdgeBlocks& piece : pieces) input.edges.splice(std::move(piece));
+  for (std::size_t i = arrays.vertices.size * part / parts; i < arrays.vertices.size * (part + 1) / parts; ++i)
+    input.vertices.push_back(vertex_at(arrays.vertices, i, ids));
+  input.contiguous_vertices = arrays.contiguous_vertices;
+  return input;
+}
+
+[[gnu::flatten]] pregel::GraphInput copy_of(const pregel::GraphInput& input) {
+  return input.copy();
+}
+
+} // namespace python

@@ -1,0 +1,40 @@
+// From NumPy's arrays to the input of the graph builder. The loops over all edges are here, as this file is optimised.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/threads/thread_team.hpp"
+#include "pregel/input/graph_input.hpp"
+
+namespace python {
+
+/// A NumPy array of one dimension, by reference.
+struct ArrayView {
+  const std::byte* first = nullptr;
+  std::ptrdiff_t stride = 0; ///< in bytes
+  std::size_t size = 0;
+  std::size_t item_bytes = 8; ///< 4 or 8 for integers, which are not negative; 8 for doubles
+};
+
+/// Edges that lie in arrays, which must outlive the graph.
+struct EdgeArrays {
+  ArrayView source, target, vertices;
+  std::optional<ArrayView> weight;
+  std::uint64_t contiguous_vertices = 0;         ///< 0 .. this-1 exist
+  std::optional<std::vector<std::string>> names; ///< the arrays hold positions in this list instead of ids
+  bool whole = false;                            ///< each rank has all edges, not its share
+};
+
+/// Part `part` of `parts` of the edges and vertices, in their order. `ids`: those of the arrays' names. Local.
+[[nodiscard]] pregel::GraphInput input_of(const EdgeArrays& arrays, std::span<const pregel::GlobalId> ids,
+                                          std::size_t part, std::size_t parts, core::ThreadTeam& team);
+
+/// GraphInput::copy(), which takes several times as long where it is compiled for size. Local.
+[[nodiscard]] pregel::GraphInput copy_of(const pregel::GraphInput& input);
+
+} // namespace python
