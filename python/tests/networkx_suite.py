@@ -65,6 +65,8 @@ def main():
         wanted += [name] if modules else []
         if NETWORKX_VERSION >= (3, 2):
             setattr(backend.Backend, name, staticmethod(counted(name, function)))
+            if name == "leiden_communities" and modules:  # its tests run for the backends that are listed there
+                nx.community.leiden_communities.backends.add("superstep")
             continue
         for module in modules:
             setattr(module, there, counted(name, function, getattr(module, there)))

@@ -96,6 +96,12 @@ def test_the_answers_of_networkx(kind, loops):
     assert compared >= 20
 
 
+def test_a_view_of_a_multigraph():
+    graph = nx.MultiGraph([(0, 1), (0, 1), (1, 2), (0, 2), (2, 3)]).edge_subgraph([(0, 1, 1), (2, 3, 0)])
+    assert backend.degree_centrality(graph) == nx.degree_centrality(graph)
+
+
+@pytest.mark.filterwarnings("ignore")
 def test_answers_that_are_one_of_many():
     graph = awkward(nx.Graph, loops=False)
     lengths = nx.single_source_dijkstra_path_length(graph, "a")

@@ -76,6 +76,8 @@ def betweenness_centrality(G, k=None, normalized=True, weight=None, endpoints=Fa
     n = len(G)
     if n == 0:
         return {}
+    if k == 0:
+        raise ZeroDivisionError("k is 0: a sample needs a source")
     sources = None if k in (None, n) else drawn(random_state(seed).sample(range(n), k))
     is_source = np.ones(n) if sources is None else np.bincount(sources, minlength=n)
     dependency = G.form(as_arcs=True).bc(sources=sources).gather().values  # summed over ordered pairs

@@ -95,7 +95,8 @@ class Graph:
     @functools.cached_property
     def _neighbours(self) -> list[Any]:
         adjacency = dict(self.graph.adjacency())
-        return [adjacency[node] for node in self.nodes]
+        rows = map(adjacency.__getitem__, self.nodes)  # the len() of a view of a multigraph counts hidden neighbours
+        return [row if isinstance(row, dict) else {node: row[node] for node in row} for row in rows]
 
     def _entries(self) -> Iterator[Any]:
         """The attributes of each pair of neighbours; in a multigraph, of its edges by key."""
