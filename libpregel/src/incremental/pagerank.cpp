@@ -207,9 +207,18 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     return std::clamp(tolerance_ / largest, 1e-14, 1e-3);
   }
 
+  /// If the sum of the ranks is far from what the jumps ask for, vertices would follow in many rounds, each a factor of
+  /// the damping nearer; with many new vertices it would overflow. Returns whether it changed the jumps. Local.
+  bool adjust_jump(double allowed) {
+    if (std::abs(balanced_jump() - jump_) <= kLargestLag * allowed * jump_) return false;
+    jump_ = balanced_jump();
+    return true;
+  }
+
   void converge() {
     (void)rescale();
     double allowed = allowed_residual();
+    (void)adjust_jump(allowed);
     // Only roundings are left after so many rounds.
     const double most_rounds = 100 + std::log(1e-18) / std::log(damping_);
     bool looks_at_all = true;
@@ -223,11 +232,7 @@ class IncrementalRanks final : public IncrementalAlgorithm {
         continue;
       }
       looks_at_all = publish_all(news);
-      // Vertices would have to follow a change of the sum in many rounds, each a factor of the damping nearer.
-      if (rescale() || std::abs(balanced_jump() - jump_) > kLargestLag * allowed * jump_) {
-        jump_ = balanced_jump();
-        looks_at_all = true;
-      }
+      if (rescale() || adjust_jump(allowed)) looks_at_all = true;
     }
     (void)work_.take();
   }

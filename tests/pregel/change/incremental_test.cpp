@@ -101,6 +101,22 @@ TEST_P(Incremental, EqualsRecomputation) {
   }
 }
 
+TEST_P(Incremental, FollowsAGraphThatGrowsAHundredfold) {
+  oracle::Graph graph;
+  graph.edges = {{10, 11}, {11, 12}};
+  oracle::normalise(graph);
+  const DistributedGraph first = build(graph, {.needs = {.push = false}});
+  std::vector<Batch> batches(2); // one batch alone would be recomputed
+  for (std::uint64_t v = 100; v < 370; ++v) {
+    graph.edges.push_back({v, 10});
+    batches[0].changes.push_back({{GlobalId{v}, GlobalId{10}}, true, 1});
+  }
+  oracle::normalise(graph);
+  options_.deliver = [&](const BatchReport&, const ResultTable& result) { expect_result_on(graph, result); };
+  core::ThreadTeam team(1);
+  expect_result_on(graph, follow(first, team, algorithm_, *listed_batches(batches), options_).run.result);
+}
+
 TEST_P(Incremental, GoesOnFromEveryBatchWithTheSameBits) {
   for (const std::uint64_t seed : {1U, 6U}) {
     const History history(seed, 4);
