@@ -124,7 +124,7 @@ def networkx(options, directory):
     for name, ours in backend.FUNCTIONS.items():
         theirs = (nx.approximation.diameter if name == "approximate_diameter" else
                   getattr(nx, name, None) or getattr(nx.community, name, None))
-        if theirs is None or name == "leiden_communities":  # which NetworkX cannot compute
+        if name == "leiden_communities" or name not in (options.only or [name]):  # NetworkX has no Leiden of its own
             continue
         has = ours.__wrapped__.__code__.co_varnames[:ours.__wrapped__.__code__.co_argcount]
         given = arguments.get(name) or {key: value for key, value in (("source", hub), ("target", far)) if key in has}
@@ -187,6 +187,8 @@ def libraries(options, directory):
             ("louvain", lambda: ours.louvain(weighted=False), theirs.community_multilevel, None),
             ("leiden", lambda: ours.leiden(weighted=False), lambda: theirs.community_leiden("modularity"), None),
         ]:
+            if name not in (options.only or [name]):
+                continue
             works[0]()  # builds the form that it needs
             mine, *others = medians(works, options.rounds)
             row(str(scale), f"`{name}`", short(mine * 1e3), *(short(other and other / mine) for other in others))
@@ -199,6 +201,7 @@ def main():
     parser.add_argument("table", choices=tables)
     parser.add_argument("--scale", type=int, help="of the Kronecker graph (program: 18, networkx: 14, libraries: 14 and 17)")
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--only", nargs="+", metavar="NAME", help="networkx, libraries: these rows alone")
     parser.add_argument("--bin", type=pathlib.Path, required=True, help="directory of pregel and graphgen")
     parser.add_argument("--launcher", default="mpirun")
     options = parser.parse_args()

@@ -6,7 +6,7 @@
 #   benchmarks/run_python.sh libraries          the methods beside igraph and SciPy (python3-igraph, python3-scipy)
 #   benchmarks/run_python.sh --skip-build ...   measures what is built already
 #
-# Further options (--scale, --rounds) are those of python_table.py --help.
+# Further options (--scale, --rounds, --only) are those of python_table.py --help.
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 

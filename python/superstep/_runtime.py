@@ -63,7 +63,7 @@ def runtime() -> Any:
 
 def _start() -> Any:
     # Without a launcher, Open MPI 4 would start a daemon and look for networks, which takes 0.3 s.
-    launched = any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_")) for name in os.environ)
+    launched = any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_", "SLURM_STEP_ID")) for name in os.environ)
     alone = {} if launched else {"OMPI_MCA_ess_singleton_isolated": "1", "OMPI_MCA_pml": "ob1", "OMPI_MCA_btl": "self"}
     alone = {name: value for name, value in alone.items() if name not in os.environ}
     os.environ.update(alone)
