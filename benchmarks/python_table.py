@@ -27,21 +27,21 @@ superstep.Graph.generate(sys.argv[1], threads=int(sys.argv[2])).pagerank(metrics
 """
 
 
-def seconds_of(work):
-    began = time.perf_counter()
+def seconds_of(work, clock=time.perf_counter):
+    began = clock()
     answer = work()
     if hasattr(answer, "__next__"):
         list(answer)
-    return time.perf_counter() - began
+    return clock() - began
 
 
-def medians(works, rounds):
-    """Of functions without arguments; None stays None."""
+def medians(works, rounds, first_clock=time.perf_counter):
+    """Seconds of functions without arguments; None stays None."""
     times = [[] for _ in works]
     for _ in range(rounds):
         for work, taken in zip(works, times):
             if work is not None and not (taken and taken[0] > SLOW):
-                taken.append(seconds_of(work))
+                taken.append(seconds_of(work, first_clock if work is works[0] else time.perf_counter))
     return [statistics.median(taken) if taken else None for taken in times]
 
 
@@ -133,8 +133,9 @@ def networkx(options, directory):
                  undirected if any(word in name for word in ("dijkstra", "bellman", "spanning", "pagerank")) else plain)
         converted = backend.Graph(graph)
         ours(converted, **given)
+        # NetworkX computes on one thread. Its processor time does not grow with other load, which would flatter us.
         their_time, cold, warm = medians([lambda: theirs(graph, **given), lambda: ours(graph, **given),
-                                          lambda: ours(converted, **given)], options.rounds)
+                                          lambda: ours(converted, **given)], options.rounds, time.thread_time)
         row(f"`{name}`", short(their_time * 1e3), short(their_time / cold), short(their_time / warm))
     return 0
 

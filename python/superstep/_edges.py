@@ -43,6 +43,8 @@ def encoded(name: str) -> bytes:
 
 def _column(what: str, values: Any) -> np.ndarray:
     """One dimension of integers, or of objects that should be strings."""
+    if np.isscalar(values):
+        raise InputError(f"{what} is {values!r}; an array of vertices is wanted")
     if not hasattr(values, "dtype"):  # NumPy would make strings of [1, "a"], and reals of [0, 2**63]
         values = np.array(values if isinstance(values, (list, tuple)) else list(values), dtype=object)
     array = np.asarray(values)

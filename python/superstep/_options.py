@@ -76,6 +76,8 @@ class Option:
                 return [word for each in value for word in self.words(each)]
             value = ",".join(map(str, value))
         text = os.fsdecode(value) if isinstance(value, (os.PathLike, bytes)) else str(value)
+        if "\0" in text:
+            raise ValueError(f"{self.keyword}: {text!r} holds a null character")
         return [f"--{self.name}={text}"] if text else [f"--{self.name}", ""]
 
 

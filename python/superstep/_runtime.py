@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import atexit
+import ctypes
+import itertools
 import os
 import pickle
 import sys
@@ -61,17 +63,29 @@ def runtime() -> Any:
     return _native_runtime
 
 
-def _start() -> Any:
-    # Without a launcher, Open MPI 4 would start a daemon and look for networks, which takes 0.3 s.
-    launched = any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_", "SLURM_STEP_ID")) for name in os.environ)
-    alone = {} if launched else {"OMPI_MCA_ess_singleton_isolated": "1", "OMPI_MCA_pml": "ob1", "OMPI_MCA_btl": "self"}
-    alone = {name: value for name, value in alone.items() if name not in os.environ}
-    os.environ.update(alone)
+def _environment() -> set[bytes]:
+    """The names of the variables, also those that libraries have set; os.environ does not show these."""
+    entries = ctypes.POINTER(ctypes.c_char_p).in_dll(ctypes.CDLL(None), "environ")
+    return {entry.partition(b"=")[0] for entry in itertools.takewhile(bool, map(entries.__getitem__, itertools.count()))}
+
+
+def _start_alone() -> Any:
+    """Without a launcher. What Open MPI leaves in the environment would make a child's mpirun fail."""
+    before = _environment()
+    # Open MPI 4 would start a daemon and look for networks.
+    for name, value in (("ess_singleton_isolated", "1"), ("pml", "ob1"), ("btl", "self")):
+        if f"OMPI_MCA_{name}".encode() not in before:
+            os.putenv(f"OMPI_MCA_{name}", value)
     try:
-        started = _native.Runtime()
+        return _native.Runtime()
     finally:
-        for name in alone:
-            del os.environ[name]
+        for added in _environment() - before:
+            os.unsetenv(added)
+
+
+def _start() -> Any:
+    launched = any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_", "SLURM_STEP_ID")) for name in os.environ)
+    started = _native.Runtime() if launched else _start_alone()
     atexit.register(_leave)
     earlier_hook = sys.excepthook
 

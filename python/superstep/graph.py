@@ -56,6 +56,7 @@ class Graph(Algorithms):
         if options.get("threads") is None and size() == 1 and "SLURM_CPUS_PER_TASK" not in os.environ:
             options["threads"] = min(len(os.sched_getaffinity(0)), 1024)
         self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition")}
+        self._read_from = options.get("graph") and os.path.realpath(options["graph"])
         self._labels: np.ndarray | None = None  # by id, for vertices that are neither numbers nor strings
         words = [b"pagerank", *_options.words_of(options)]
         with collective(CALL) as runtime:
@@ -166,7 +167,16 @@ class Graph(Algorithms):
     def save(self, directory: str | os.PathLike[str]) -> None:
         """Saves a prepared graph, which read() and `pregel --graph` load without sorting. Collective."""
         self._require_no_labels("save()")
-        with collective(f"saving {self._name} to {os.fspath(directory)!r}") as runtime:
+        path = os.fspath(directory)
+
+        def check() -> None:
+            if not path or (os.path.exists(path) and not os.path.isdir(path)):
+                raise InputError(f"cannot save the graph in {path!r}: that is no directory")
+            if os.path.realpath(path) == self._read_from:
+                raise InputError(f"cannot save the graph in {path!r}: it reads the graph that is there")
+
+        agree("saving a graph", check)
+        with collective(f"saving {self._name} to {path!r}") as runtime:
             self._native.save(runtime, os.fsencode(directory))
 
     @property

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 import json
-from typing import Any, Hashable, Iterator
+from typing import Any, Hashable
 
 import numpy as np
 
@@ -61,8 +61,8 @@ class Result:
             raise KeyError(f"there is no column {column!r}, but {', '.join(self.columns)}; to_dict() is by vertex")
         return self.columns[column]
 
-    def __iter__(self) -> Iterator[str]:
-        return iter(self.columns)
+    def __array__(self, dtype: Any = None, copy: bool | None = None) -> np.ndarray:
+        return np.array(self.values, dtype) if copy else np.asarray(self.values, dtype)
 
     def __len__(self) -> int:
         return len(self.vertices)

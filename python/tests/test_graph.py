@@ -36,7 +36,7 @@ def test_every_algorithm_gives_the_bits_of_the_program(tmp_path):
     graph = Graph.generate(SPEC, directed=True)  # one for all: each must find its own form
     for name in ALGORITHMS:
         result = run(graph, name, 1)
-        ours = [list(row) for row in zip(result.vertices.tolist(), *(result[column].tolist() for column in result))]
+        ours = [list(row) for row in zip(result.vertices.tolist(), *(column.tolist() for column in result.columns.values()))]
         lines = (tmp_path / f"{name}.txt").read_text().splitlines()
         assert ours == [[type(like)(word) for like, word in zip(ours[0], line.split())] for line in lines], name
         assert result.report["algorithm"] == name
@@ -100,6 +100,8 @@ def test_names(tmp_path):
         assert result["parent"].tolist() == ["Al B", "--x", "Al B", None, None]
         assert result.path == ["Al B", "--x", "7"]
         assert result.top(9) == [("7", 2), ("--x", 1), ("Al B", 0)]
+    with pytest.raises(InputError, match="it reads the graph that is there"):
+        same.save(tmp_path / "saved")
     assert graph.bfs("--x", target="Zoë").path == []
     assert graph.bc(sources=["Zoë"]).to_dict() == {"--x": 1, "7": 0, "Al B": 2, "Zoë": 0, "alone": 0}
     assert graph.msf().to_dict() == {("--x", "7"): 1, ("--x", "Al B"): 1, ("Al B", "Zoë"): 1}
@@ -146,6 +148,9 @@ def test_start_values(tmp_path):
     (lambda g: g.aggregate(values={0: 1}), InputError, "values has nothing for the vertex 1"),
     (lambda g: g.aggregate(values=dict.fromkeys(range(4), 1)), InputError, "values name a vertex twice, or one that"),
     (lambda g: g.aggregate(values=np.ones((3, 2))), InputError, "values are one finite number a vertex"),
+    (lambda g: g.bfs("1\0"), ValueError, "holds a null character"),
+    (lambda g: g.save(""), InputError, "cannot save the graph in '': that is no directory"),
+    (lambda g: Graph.from_arrays("source", "target"), InputError, "source is 'source'; an array of vertices is wanted"),
     (lambda g: Graph.read("/no/such--file"), InputError, "/no/such--file"),
     (lambda g: Graph.generate("kron:scale=x"), InputError, "scale"),
     (lambda g: Graph.from_arrays([0, 1], [1]), InputError, "source has 2 elements, target 1"),

@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from superstep_cli import LAUNCHER
 
 
 def test_same_bits_on_any_number_of_ranks(python):
@@ -25,3 +26,9 @@ comm = superstep.mpi4py_communicator()
 assert comm.allgather(superstep.rank()) == [0, 1] and superstep.all_gather(comm.rank) == [0, 1]
 assert superstep.Graph.generate("chain:n=5").vertex_count() == 5
 """, ranks=2)
+
+
+def test_a_single_process_can_start_a_job(python):
+    """As a notebook does."""
+    script = "import subprocess, sys, superstep; superstep.barrier(); subprocess.run(sys.argv[1:], check=True)"
+    assert python("-c", script, *LAUNCHER, 2, "echo", "started").out == "started\n" * 2

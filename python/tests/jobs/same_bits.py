@@ -25,7 +25,7 @@ found = {}
 
 def note(what, result):
     whole = result.gather()
-    text = repr([whole.vertices.tolist(), *(whole[column].tolist() for column in whole), result.path])
+    text = repr([whole.vertices.tolist(), *(column.tolist() for column in whole.columns.values()), result.path])
     found[what] = hashlib.sha1(text.encode()).hexdigest()
 
 
