@@ -57,7 +57,7 @@ node_classification() {
   grep -q '"test_accuracy"' metrics.json
 }
 
-mapfile -t examples < <(find examples -mindepth 1 -maxdepth 1 -type d -printf '%f\n' | sort -r) # node_classification takes longest
+mapfile -t examples < <(find examples -mindepth 1 -maxdepth 1 -type d ! -name python -printf '%f\n' | sort -r) # node_classification takes longest
 export -f build
 export generator compiler work
 printf '%s\0' "${examples[@]}" | xargs -0 -P 2 -I{} bash -c 'build {}' # on the two cores that the test has
