@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import signal
 import sys
 
 import pytest
@@ -9,6 +10,7 @@ import superstep_cli
 
 JOBS = pathlib.Path(__file__).parent / "jobs"
 os.environ.setdefault("OMPI_MCA_orte_tmpdir_base", superstep_cli.session_directory())
+signal.signal(signal.SIGINT, signal.default_int_handler)  # a job in the background ignores Ctrl-C
 
 
 @pytest.fixture

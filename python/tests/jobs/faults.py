@@ -1,7 +1,6 @@
 """faults.py WHAT: something goes wrong on rank 1."""
 
 import argparse
-import os
 import runpy
 import signal
 import sys
@@ -35,10 +34,9 @@ elif what == "raise":
         raise LookupError("of rank 1")
     threading.Event().wait()
 elif what == "interrupt":
-    if victim:
-        threading.Timer(0.2, os.kill, (os.getpid(), signal.SIGINT)).start()
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # a job in the background ignores the signal
     try:
-        graph.pagerank(iterations=10**9)
+        graph.pagerank(iterations=10**9, inject="rank=1,superstep=3,signal=INT")
     except KeyboardInterrupt:
         print(f"interrupted, then {graph.vertex_count()} vertices\n", end="")
 elif what == "refuse":

@@ -33,10 +33,12 @@ raises(InputError, "product", lambda: all_reduce(np.ones(1), "times"))
 raises(InputError, "C-contiguous", lambda: all_reduce(np.ones(4)[::2]))
 assert all_reduce(np.ones(1)) == 3
 
-# Element r counts the rounds of rank r. Rank 0 is slow: the others must be ahead of it, but not too far.
+# Element r counts the rounds of rank r. Rank 0 lets the others get as far ahead as they may, and then is slow.
 for consistency, staleness in (("sync", None), ("ssp", 0), ("ssp", 2)):
     with Table(size, consistency=consistency, staleness=staleness) as table:
         leads = []
+        while rank == 0 and consistency == "ssp" and table.pull()[1:].min() <= staleness:
+            time.sleep(0.001)
         for clock in range(8):
             leads.append(clock - table.pull().min())
             time.sleep(0.02 * (rank == 0))
