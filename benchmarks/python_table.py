@@ -27,21 +27,21 @@ superstep.Graph.generate(sys.argv[1], threads=int(sys.argv[2])).pagerank(metrics
 """
 
 
-def seconds_of(work):
-    began = time.perf_counter()
+def seconds_of(work, clock=time.perf_counter):
+    began = clock()
     answer = work()
     if hasattr(answer, "__next__"):
         list(answer)
-    return time.perf_counter() - began
+    return clock() - began
 
 
-def medians(works, rounds):
-    """Of functions without arguments; None stays None."""
+def medians(works, rounds, first_clock=time.perf_counter):
+    """Seconds of functions without arguments; None stays None."""
     times = [[] for _ in works]
     for _ in range(rounds):
         for work, taken in zip(works, times):
             if work is not None and not (taken and taken[0] > SLOW):
-                taken.append(seconds_of(work))
+                taken.append(seconds_of(work, first_clock if work is works[0] else time.perf_counter))
     return [statistics.median(taken) if taken else None for taken in times]
 
 
@@ -124,7 +124,7 @@ def networkx(options, directory):
     for name, ours in backend.FUNCTIONS.items():
         theirs = (nx.approximation.diameter if name == "approximate_diameter" else
                   getattr(nx, name, None) or getattr(nx.community, name, None))
-        if theirs is None or name == "leiden_communities":  # which NetworkX cannot compute
+        if name == "leiden_communities" or name not in (options.only or [name]):  # NetworkX has no Leiden of its own
             continue
         has = ours.__wrapped__.__code__.co_varnames[:ours.__wrapped__.__code__.co_argcount]
         given = arguments.get(name) or {key: value for key, value in (("source", hub), ("target", far)) if key in has}
@@ -133,8 +133,9 @@ def networkx(options, directory):
                  undirected if any(word in name for word in ("dijkstra", "bellman", "spanning", "pagerank")) else plain)
         converted = backend.Graph(graph)
         ours(converted, **given)
+        # NetworkX computes on one thread. Its processor time does not grow with other load, which would flatter us.
         their_time, cold, warm = medians([lambda: theirs(graph, **given), lambda: ours(graph, **given),
-                                          lambda: ours(converted, **given)], options.rounds)
+                                          lambda: ours(converted, **given)], options.rounds, time.thread_time)
         row(f"`{name}`", short(their_time * 1e3), short(their_time / cold), short(their_time / warm))
     return 0
 
@@ -187,6 +188,8 @@ def libraries(options, directory):
             ("louvain", lambda: ours.louvain(weighted=False), theirs.community_multilevel, None),
             ("leiden", lambda: ours.leiden(weighted=False), lambda: theirs.community_leiden("modularity"), None),
         ]:
+            if name not in (options.only or [name]):
+                continue
             works[0]()  # builds the form that it needs
             mine, *others = medians(works, options.rounds)
             row(str(scale), f"`{name}`", short(mine * 1e3), *(short(other and other / mine) for other in others))
@@ -199,6 +202,7 @@ def main():
     parser.add_argument("table", choices=tables)
     parser.add_argument("--scale", type=int, help="of the Kronecker graph (program: 18, networkx: 14, libraries: 14 and 17)")
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--only", nargs="+", metavar="NAME", help="networkx, libraries: these rows alone")
     parser.add_argument("--bin", type=pathlib.Path, required=True, help="directory of pregel and graphgen")
     parser.add_argument("--launcher", default="mpirun")
     options = parser.parse_args()
