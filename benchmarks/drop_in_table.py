@@ -104,18 +104,22 @@ def openmpi(options):
 
 
 def mpich(options):
-    settings = {"MPICH": [], "release_gather": ["MPIR_CVAR_ALLREDUCE_POSIX_INTRA_ALGORITHM=release_gather"]}
-    settings["release_gather, 1 MiB of cells"] = [*settings["release_gather"], f"MPIR_CVAR_REDUCE_INTRANODE_BUFFER_TOTAL_SIZE={M}",
-                                                  f"MPIR_CVAR_BCAST_INTRANODE_BUFFER_TOTAL_SIZE={M}"]
-    print_table(FEWER_SIZES, {name: speedups(options, ["mpiexec.mpich", "-bind-to", "core", "-n", "2"], FEWER_SIZES, variables=words)
-                              for name, words in settings.items()})
+    algorithm = "MPIR_CVAR_ALLREDUCE_POSIX_INTRA_ALGORITHM"
+    cells = [f"MPIR_CVAR_{part}_INTRANODE_BUFFER_TOTAL_SIZE={M}" for part in ("REDUCE", "BCAST")]
+    settings = {"messages": [f"{algorithm}=mpir"], "release_gather": [f"{algorithm}=release_gather"],
+                "release_gather, buffers of 1 MiB": [f"{algorithm}=release_gather", *cells]}
+    launcher = [options.mpich / "bin/mpiexec", "-bind-to", "core", "-n", "2"]
+    print_table(FEWER_SIZES, {name: speedups(options, launcher, FEWER_SIZES, variables=words) for name, words in settings.items()})
 
 
 TABLES = {table.__name__: table for table in (node, busy, others, hosts, openmpi, mpich)}
 
 
 def build(options):
-    of_mpich = ["-DMPI_CXX_COMPILER=mpicxx.mpich", "-DMPIEXEC_EXECUTABLE=mpiexec.mpich"] if options.table == "mpich" else []
+    of_mpich = []
+    if options.table == "mpich":
+        os.environ.setdefault("MPICH_CXX", "c++")
+        of_mpich = [f"-DMPI_CXX_COMPILER={options.mpich}/bin/mpicxx", f"-DMPIEXEC_EXECUTABLE={options.mpich}/bin/mpiexec"]
     for words in (["--preset", "native", "-B", options.build, *of_mpich],
                   ["--build", options.build, "--target", "superstep_allreduce", "drop_in_turns"]):
         subprocess.run(["cmake", *words], cwd=REPOSITORY, check=True, stdout=sys.stderr)
@@ -128,7 +132,10 @@ def main():
     parser.add_argument("--build", type=pathlib.Path)
     parser.add_argument("--skip-build", action="store_true")
     parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--mpich", type=pathlib.Path, default=os.environ.get("MPICH_ROOT"))
     options = parser.parse_args()
+    if options.table == "mpich" and not (options.mpich and (options.mpich / "bin/mpichversion").exists()):
+        parser.error("mpich: name the prefix of an MPICH by --mpich or MPICH_ROOT")
     options.build = (options.build or REPOSITORY / ("build/native-mpich" if options.table == "mpich" else "build/native")).resolve()
     if not options.skip_build:
         build(options)

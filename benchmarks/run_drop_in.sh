@@ -8,7 +8,8 @@
 #   others    MPI_Reduce_scatter_block, MPI_Allgather and MPI_Bcast
 #   hosts     all four on 4 virtual hosts (root, Open MPI 4)
 #   openmpi   MPI_Allreduce against each component for one node that this Open MPI has
-#   mpich     MPI_Allreduce against MPICH and its release_gather (Debian: mpich, libmpich-dev)
+#   mpich     MPI_Allreduce against release_gather of the MPICH below --mpich PREFIX or $MPICH_ROOT. Debian 12's MPICH
+#             leaves shared memory to UCX and ignores the setting; conda-forge's has it
 #
 # The drop-in is built for this processor, in build/native (for MPICH in build/native-mpich) or in DIRECTORY.
 set -euo pipefail

@@ -39,7 +39,7 @@ def report_in(text):
 
 
 class Programs:
-    """What is right wherever the ranks are. Has preloaded(), and `largest` in bytes."""
+    """What is right wherever the ranks are. The test has preloaded()."""
 
     def all_taken(self, *words):
         taken, calls = self.preloaded(*words)
@@ -47,25 +47,24 @@ class Programs:
         return taken
 
     def test_c_in_the_order_of_ranks(self):
-        self.assertEqual(set(self.all_taken(IN_ORDER, PROGRAM, self.largest // 8)), set(FUNCTIONS.values()))
+        self.assertEqual(set(self.all_taken(IN_ORDER, PROGRAM, LARGEST // 8)), set(FUNCTIONS.values()))
 
     @unittest.skipUnless(HAS_MPI4PY, "no python3-mpi4py")
     def test_mpi4py(self):
-        taken = self.all_taken(ALWAYS, *MPI4PY, self.largest)
+        taken = self.all_taken(ALWAYS, *MPI4PY, LARGEST)
         self.assertGreater(taken["MPI_Allreduce"], 2 * (2 * 4 + 10 * 10))  # all types and operations, in place and not
         self.assertEqual(taken["MPI_Bcast"], 1)
 
     def test_the_rows_of_mpi_in_ringbench(self):
         for op, function in FUNCTIONS.items():
             result = self.work / f"{op}.json"
-            taken = self.all_taken(ALWAYS, BIN / "ringbench", "--op", op, "--algorithms", "mpi", "--min", 16, "--max", self.largest,
+            taken = self.all_taken(ALWAYS, BIN / "ringbench", "--op", op, "--algorithms", "mpi", "--min", 16, "--max", LARGEST,
                                    "--factor", 64, "--iterations", 1, "--warmup", 0, "--check", "--quiet", "--json", result)
             self.assertGreater(taken[function], 0)
             self.assertEqual({row["errors"] for row in read_json(result)["results"]}, {0})
 
 
 class OnFourRanks(Programs, CliTest):
-    largest = LARGEST
 
     def preloaded(self, *words):
         return report_in(self.run_well(*PRELOAD, *words, ranks=4).err)
@@ -73,7 +72,6 @@ class OnFourRanks(Programs, CliTest):
 
 @unittest.skipIf(why_not(), why_not())
 class OnFourHosts(Programs, CliTest):
-    largest = LARGEST if os.environ.get("SUPERSTEP_TEST_LARGEST") else 2 << 20  # TCP takes a minute more for the largest
 
     @classmethod
     def setUpClass(cls):
