@@ -64,13 +64,17 @@ def busy_job():
 
 def busy(options):
     with busy_job():
-        print_table(FEWER_SIZES, {f"busy: {name}": speedups(options, launcher, FEWER_SIZES, seconds=0.6, turn=0.015)
+        print_table(FEWER_SIZES, {name: speedups(options, launcher, FEWER_SIZES, seconds=0.6, turn=0.015)
                                   for name, launcher in layouts(options).items()})
 
 
 def others(options):
-    print_table(FEWER_SIZES, {f"{name}, {ranks} ranks": speedups(options, on_ranks(options, ranks), FEWER_SIZES, op)
-                              for op, name in FUNCTIONS.items() if op != "allreduce" for ranks in (2, 4)})
+    columns = {}
+    for op, heading in (("reducescatter", "reduce-scatter, {ranks} ranks"), ("allgather", "all-gather, {ranks} ranks"),
+                        ("broadcast", "broadcast, {ranks} ranks")):
+        for ranks in 2, 4:
+            columns[heading.format(ranks=ranks)] = speedups(options, on_ranks(options, ranks), FEWER_SIZES, op)
+    print_table(FEWER_SIZES, columns)
 
 
 @contextlib.contextmanager
