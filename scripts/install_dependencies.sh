@@ -23,6 +23,8 @@ if [ "${1:-}" = --tests ]; then
     mapfile -t missing < <(missing_packages "${test_packages[@]}")
     [ ${#missing[@]} -eq 0 ] || install_packages install_test_dependencies "${missing[@]}" ||
       say "SKIPPED: the test of the live view in a browser, as ${missing[*]} cannot be installed"
+    command -v modulecmd >/dev/null || install_packages install_modules environment-modules ||
+      say "SKIPPED: the test of the environment module, as environment-modules cannot be installed"
   fi
 fi
 

@@ -10,8 +10,5 @@ if(NOT CMAKE_BUILD_TYPE MATCHES "Asan|Tsan|Coverage")
   superstep_program_test(NAME install_without_root TIMEOUT 120 CORES 2 LABELS install thorough
     COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/without_root.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
   set_tests_properties(package install_without_root PROPERTIES SKIP_RETURN_CODE 77)
-  if(Python_EXECUTABLE) # that the Python package is built for
-    set_property(TEST package install_without_root APPEND PROPERTY ENVIRONMENT SUPERSTEP_PYTHON=${Python_EXECUTABLE})
-  endif()
 endif()
 superstep_program_test(NAME spack_recipe CORES 1 LABELS install COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/spack_recipe_test.py)

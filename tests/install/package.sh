@@ -10,6 +10,8 @@ if ! command -v dpkg-deb >/dev/null 2>&1; then
   exit 77
 fi
 source "$source_dir/scripts/lib/mpi_env.sh"
+SUPERSTEP_PYTHON=$(sed -n 's/^Python_EXECUTABLE:[A-Z]*=//p' "$build_dir/CMakeCache.txt") # that the Python package is built for
+export SUPERSTEP_PYTHON
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cpack --config "$build_dir/CPackConfig.cmake" -G DEB -B "$work" >"$work/cpack.log" 2>&1 || { cat "$work/cpack.log"; exit 1; }

@@ -14,6 +14,8 @@ if [ "$(id -u)" -eq 0 ]; then
   exec "${nobody[@]}" bash "$0" "$@"
 fi
 source "$source_dir/scripts/lib/mpi_env.sh"
+SUPERSTEP_PYTHON=$(sed -n 's/^Python_EXECUTABLE:[A-Z]*=//p' "$build_dir/CMakeCache.txt") # that the Python package is built for
+export SUPERSTEP_PYTHON
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'echo "failed: $BASH_COMMAND"' ERR
