@@ -7,7 +7,7 @@ superstep_mpi_test(NAME all_reduce_properties SOURCES all_reduce_properties_test
 superstep_mpi_test(NAME all_reduce_calls SOURCES all_reduce_calls_test.cpp LIBRARIES Superstep::collectives
   LABELS collectives RANKS 1 2 3 4 5 6 7 8)
 superstep_mpi_test(NAME copying_collectives SOURCES copying_collectives_test.cpp LIBRARIES Superstep::collectives
-  LABELS collectives RANKS 1 2 4 7)
+  LABELS collectives RANKS 1 2 3 5)
 superstep_mpi_test(NAME element_kernels SOURCES element_kernels_test.cpp LIBRARIES Superstep::collectives
   LABELS collectives RANKS 1)
 superstep_mpi_test(NAME all_reduce_safety SOURCES all_reduce_safety_test.cpp LIBRARIES Superstep::collectives
@@ -16,6 +16,8 @@ superstep_mpi_test(NAME all_reduce_safety SOURCES all_reduce_safety_test.cpp LIB
 set_tests_properties(all_reduce_safety.ranks2 PROPERTIES PROCESSORS 1)
 superstep_mpi_test(NAME announcements SOURCES announcements_test.cpp LIBRARIES Superstep::collectives
   LABELS collectives RANKS 2)
+superstep_mpi_test(NAME drop_in_trial SOURCES drop_in_trial_test.cpp LIBRARIES Superstep::collectives LABELS collectives RANKS 2)
+target_sources(collectives_tests PRIVATE ${CMAKE_SOURCE_DIR}/libcollectives/drop_in/trial.cpp)
 target_include_directories(collectives_tests PRIVATE ${CMAKE_SOURCE_DIR}/libcollectives/src) # algorithms themselves
 if(SUPERSTEP_MPI_FLAVOUR STREQUAL openmpi4) # over TCP, where a message longer than the limit is read when it is received
   superstep_program_test(NAME announcements.rendezvous LABELS collectives CORES 2 TESTS_OF announcements_test.cpp
