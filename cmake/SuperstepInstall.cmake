@@ -37,10 +37,10 @@ endif()
 if(TARGET superstep_python) # python/CMakeLists.txt installs it
   add_dependencies(programs superstep_python)
 endif()
-set(SUPERSTEP_PROGRAMS pregel pstrain ringbench graphgen supervise)
-foreach(program IN LISTS SUPERSTEP_PROGRAMS)
+foreach(program pregel pstrain ringbench graphgen supervise)
   if(TARGET ${program})
     add_dependencies(programs ${program})
+    list(APPEND SUPERSTEP_PROGRAMS ${program})
     install(TARGETS ${program} RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
     install(FILES scripts/completion/superstep.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
       RENAME ${program})
