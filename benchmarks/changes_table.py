@@ -91,7 +91,7 @@ def tolerances(options):
     job, texts = f"pagerank --generate {spec}", random_batches(kronecker_edges(options, spec), min(options.shares))
     watch(options, f"{job} --recompute --tolerance 1e-12", texts, "exact")
     print_head("`--tolerance`", "update (ms)", "build and run (ms)", "times faster", "largest error: updated", "recomputed")
-    for tolerance in "1e-10", "1e-9", "3e-9", "1e-8", "3e-8":
+    for tolerance in "1e-9", "3e-9", "1e-8", "3e-8":
         ours = watch(options, f"{job} --tolerance {tolerance}", texts, "updated")
         again = watch(options, f"{job} --tolerance {tolerance} --recompute", texts, "again")
         print_row(tolerance, f"{1e3 * ours['all']:.1f}", f"{1e3 * again['all']:.0f}", f"{again['all'] / ours['all']:.0f}",

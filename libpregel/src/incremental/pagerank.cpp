@@ -209,8 +209,8 @@ class IncrementalRanks final : public IncrementalAlgorithm {
 
   /// If the sum of the ranks is far from what the jumps ask for, vertices would follow in many rounds, each a factor of
   /// the damping nearer; with many new vertices it would overflow. Returns whether it changed the jumps. Local.
-  bool adjust_jump(double allowed) {
-    if (std::abs(balanced_jump() - jump_) <= kLargestLag * allowed * jump_) return false;
+  bool adjust_jump(double allowed_lag) {
+    if (std::abs(balanced_jump() - jump_) <= allowed_lag * jump_) return false;
     jump_ = balanced_jump();
     return true;
   }
@@ -218,7 +218,7 @@ class IncrementalRanks final : public IncrementalAlgorithm {
   void converge() {
     (void)rescale();
     double allowed = allowed_residual();
-    (void)adjust_jump(allowed);
+    (void)adjust_jump(kLargestLag * allowed);
     // Only roundings are left after so many rounds.
     const double most_rounds = 100 + std::log(1e-18) / std::log(damping_);
     bool looks_at_all = true;
@@ -232,7 +232,8 @@ class IncrementalRanks final : public IncrementalAlgorithm {
         continue;
       }
       looks_at_all = publish_all(news);
-      if (rescale() || adjust_jump(allowed)) looks_at_all = true;
+      const bool most_change = 3 * news.size() > graph_.size(); // then new jumps cause no further work
+      if (rescale() || adjust_jump(most_change ? 0 : kLargestLag * allowed)) looks_at_all = true;
     }
     (void)work_.take();
   }
