@@ -15,7 +15,6 @@ import tempfile
 from resilience_table import CLUSTER, print_head, print_row
 
 PAGERANK = "pagerank --iterations 20"
-KEPT_LOG = "--log-dir ck/kept"  # where the log of a lost host outlives it, so that no vertex computes again
 
 
 def pregel(options, words, ranks, may_fail=False):
@@ -109,14 +108,12 @@ def lose_a_host(options, words, ranks):
 
 def recovery(options):
     print_head("algorithm", "vertices computed again", "building the graph again (s)", "supersteps 0 to 9: rollback (s)",
-               "confined (s)", "the replay alone (s)", "supersteps without a failure, times those without logs")
-    for algorithm, scale in ("cdlp", 18), ("pagerank", 18), ("pagerank", 20):
-        job = f"{algorithm} --iterations 10 --generate kron:scale={scale} --checkpoint-dir ck --checkpoint-every 20"
-        logged = f"{job} --log-messages"
-        full, confined, replayed = in_turns(options, [job, logged, f"{logged} {KEPT_LOG}"], 4, lose_a_host)
-        print_row(f"`{algorithm}`, scale {scale}", f"{confined['confined_recovery']['vertices'] / confined['vertices']:.0%}",
+               "confined (s)", "supersteps without a failure, times those without logs")
+    for algorithm in ("pagerank", "cdlp"):
+        job = f"{algorithm} --iterations 10 --generate kron:scale=18 --checkpoint-dir ck --checkpoint-every 20"
+        full, confined = in_turns(options, [job, f"{job} --log-messages"], 4, lose_a_host)
+        print_row(algorithm, f"{confined['confined_recovery']['vertices'] / confined['vertices']:.0%}",
                   f"{full['load_seconds']:.2f}", f"{full['again_seconds']:.3f}", f"{confined['again_seconds']:.3f}",
-                  f"{replayed['again_seconds']:.3f}",
                   f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
 
 

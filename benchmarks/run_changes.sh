@@ -2,6 +2,7 @@
 # Builds the native preset and prints the tables of docs/changing_graphs.md.
 #
 #   benchmarks/run_changes.sh batches                    results that follow batches, beside recomputed ones
+#   benchmarks/run_changes.sh tolerances                 time and error of PageRank that follows small batches
 #   benchmarks/run_changes.sh kernels                    ktruss, louvain, leiden beside igraph (python3-igraph, libigraph3)
 #   benchmarks/run_changes.sh modularity [--graph FILE]  beside NetworkX (python3-networkx)
 #   benchmarks/run_changes.sh --skip-build ...           measures what is built already
