@@ -32,7 +32,7 @@ std::uint64_t resident_bytes() {
 // The first: a process has one directory.
 TEST(DiskMemory, RefusesADirectoryInMemory) {
   EXPECT_EQ(test::message_of([] { limit_resident_memory(kMebi, "/absent"); }),
-            "cannot keep arrays in /absent: No such file or directory");
+            "cannot keep temporary files in /absent: No such file or directory");
   if (!std::filesystem::is_directory("/dev/shm")) GTEST_SKIP() << "there is no file system in memory here";
   EXPECT_EQ(test::message_of([] { limit_resident_memory(kMebi, "/dev/shm"); }),
             "/dev/shm is in memory, not on a disk: set TMPDIR to a directory that is");

@@ -9,6 +9,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "core/error.hpp"
@@ -27,6 +28,16 @@ int open_nameless(const std::string& directory) {
   const int named = mkostemp(name.data(), O_CLOEXEC);
   if (named >= 0) (void)unlink(name.c_str());
   return named;
+}
+
+void require_on_disk(const std::string& directory) {
+  struct statfs system {};
+  if (statfs(directory.c_str(), &system) != 0)
+    throw InputError(fmt::format("cannot keep temporary files in {}: {}", directory, reason_text(errno)));
+  constexpr long kTmpfs = 0x01021994, kRamfs = 0x858458f6;
+  const long kind = static_cast<long>(system.f_type);
+  if (kind == kTmpfs || kind == kRamfs)
+    throw InputError(directory + " is in memory, not on a disk: set TMPDIR to a directory that is");
 }
 
 int write_all(int descriptor, const char* data, std::size_t bytes, off_t offset) noexcept {

@@ -27,6 +27,9 @@ inline constexpr mode_t kNewFileMode = 0666; // less the user's umask
 /// none in `directory`.
 [[nodiscard]] int open_nameless(const std::string& directory);
 
+/// InputError for a directory that does not exist, or whose files take memory.
+void require_on_disk(const std::string& directory);
+
 /// Closes what it owns; errors show up for who closes by release().
 class Descriptor {
  public:

@@ -28,7 +28,6 @@
 #include "core/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/simulation.hpp"
 #include "core/run/log.hpp"
 #include "core/run/mpi_lifetime.hpp"
@@ -37,7 +36,6 @@
 #include "core/run/watchdog.hpp"
 #include "core/threads/waiting.hpp"
 #include "run/start_deadline.hpp"
-#include "start_deadline.hpp"
 
 namespace core {
 namespace {
@@ -92,35 +90,35 @@ void print_line(std::string text) {
   std::fflush(stderr);
 }
 
-/// Whether all ranks come within `deadline_seconds` (0: wait for ever), and MPI reports no failure.
-bool all_come(const Communicator& closing, double deadline_seconds) {
+/// Whether the request completes within `deadline_seconds` (0: wait for ever), and MPI reports no failure.
+bool completes(MPI_Request& request, double deadline_seconds) {
   const Stopwatch watch;
-  Backoff backoff; // ranks that are done must not take the processor from those that still work
-  try {
-    auto barrier = std::make_unique<NonblockingBarrier>(closing);
-    while (!barrier->test()) {
-      if (deadline_seconds > 0 && watch.seconds() > deadline_seconds) {
-        static_cast<void>(barrier.release()); // it never ends, and the job is aborted
-        return false;
-      }
-      backoff.pause();
-    }
-    return true;
-  } catch (const MpiError&) {
-    return false;
+  for (Backoff backoff;; backoff.pause()) { // ranks that are done must not take the processor from those that still work
+    int done = 0;
+    if (MPI_Test(&request, &done, MPI_STATUS_IGNORE) != MPI_SUCCESS) return false;
+    if (done != 0) return true;
+    if (deadline_seconds > 0 && watch.seconds() > deadline_seconds) return false;
   }
 }
 
-/// The closing exchange. Returns nothing when the ranks did not all come within `deadline_seconds` (0: wait for ever) or
-/// MPI reported a failure. Only a barrier is polled: a simulated MPI_Iallgather has a message for each pair of ranks.
+/// The closing exchange. Returns nothing when it did not complete within `deadline_seconds` (0: wait for ever) or MPI
+/// reported a failure.
 std::optional<std::vector<Outcome>> exchange_outcomes(const Communicator& closing, const Outcome& mine,
                                                       double deadline_seconds) {
-  if (!all_come(closing, deadline_seconds)) return std::nullopt;
-  std::vector<Outcome> all(static_cast<std::size_t>(closing.size()));
-  if (MPI_Allgather(&mine, sizeof(Outcome), MPI_BYTE, all.data(), sizeof(Outcome), MPI_BYTE, closing.native()) !=
-      MPI_SUCCESS)
+  auto all = std::make_unique<std::vector<Outcome>>(static_cast<std::size_t>(closing.size()));
+  // A simulated MPI_Iallgather has a message for each pair of ranks. Simulated ranks do not freeze, so there it is
+  // enough to know that all have come.
+  MPI_Request request = MPI_REQUEST_NULL;
+  const int started = kSimulated ? MPI_Ibarrier(closing.native(), &request)
+                                 : MPI_Iallgather(&mine, sizeof(Outcome), MPI_BYTE, all->data(), sizeof(Outcome),
+                                                  MPI_BYTE, closing.native(), &request);
+  if (started != MPI_SUCCESS || !completes(request, deadline_seconds)) {
+    static_cast<void>(all.release()); // it belongs to an exchange that never ends; the job is aborted
     return std::nullopt;
-  return all;
+  }
+  if (kSimulated)
+    MPI_Allgather(&mine, sizeof(Outcome), MPI_BYTE, all->data(), sizeof(Outcome), MPI_BYTE, closing.native());
+  return std::move(*all);
 }
 
 /// The same on this rank, with the failure's words.

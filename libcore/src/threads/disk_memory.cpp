@@ -18,7 +18,6 @@
 #include <malloc.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
 #include "../files/file_calls.hpp"
@@ -158,17 +157,6 @@ class DiskMemory {
 /// Never destroyed: arrays may be freed when static objects are gone.
 DiskMemory* disk_memory = nullptr;
 std::atomic<int> scopes{0};
-
-/// InputError for a directory whose files take memory.
-void require_on_disk(const std::string& directory) {
-  struct statfs system {};
-  if (statfs(directory.c_str(), &system) != 0)
-    throw InputError(fmt::format("cannot keep arrays in {}: {}", directory, reason_text(errno)));
-  constexpr long kTmpfs = 0x01021994, kRamfs = 0x858458f6;
-  const long kind = static_cast<long>(system.f_type);
-  if (kind == kTmpfs || kind == kRamfs)
-    throw InputError(directory + " is in memory, not on a disk: set TMPDIR to a directory that is");
-}
 
 } // namespace
 

@@ -2,30 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <cstdlib>
 #include <cstring>
-#include <string>
 #include <utility>
-
-#include <fcntl.h>
-#include <fmt/format.h>
-#include <linux/magic.h>
-#include <sys/vfs.h>
-#include <unistd.h>
-
-#include "core/error.hpp"
-#include "core/threads/disk_memory.hpp"
-#include "ps/error.hpp"
 
 namespace ps {
 namespace {
 
 constexpr std::size_t kWriteBytes = std::size_t{64} << 10;
-
-std::string about_scratch(const char* reason) {
-  return fmt::format("cannot keep rows on disk in {} (TMPDIR): {}", core::large_files_directory(), reason);
-}
 
 template <class Number>
 void append_bytes(std::vector<std::byte>& bytes, const Number* numbers, std::size_t count) {
@@ -43,43 +26,6 @@ const std::byte* take_numbers(const std::byte* bytes, std::size_t count, std::ve
 }
 
 } // namespace
-
-ScratchFile::~ScratchFile() {
-  if (descriptor_ >= 0) ::close(descriptor_);
-}
-
-void ScratchFile::open() {
-  std::string path = core::large_files_directory() + "/superstep-rows-XXXXXX";
-  descriptor_ = ::mkostemp(path.data(), O_CLOEXEC);
-  if (descriptor_ < 0) throw core::InputError(about_scratch(std::strerror(errno)));
-  ::unlink(path.c_str());
-  struct statfs system = {};
-  if (::fstatfs(descriptor_, &system) == 0 && system.f_type == TMPFS_MAGIC)
-    throw core::InputError(about_scratch("this directory is in memory"));
-}
-
-void ScratchFile::append(std::span<const std::byte> bytes) {
-  if (descriptor_ < 0) open();
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(descriptor_, bytes.data(), bytes.size());
-    if (written < 0 && errno != EINTR) throw PsError(about_scratch(std::strerror(errno)));
-    if (written > 0) bytes = bytes.subspan(static_cast<std::size_t>(written));
-  }
-}
-
-void ScratchFile::read(std::uint64_t offset, std::span<std::byte> bytes) const {
-  while (!bytes.empty()) {
-    const ssize_t got = ::pread(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) throw PsError(about_scratch(got == 0 ? "their file has been cut short" : std::strerror(errno)));
-    bytes = bytes.subspan(static_cast<std::size_t>(got));
-    offset += static_cast<std::uint64_t>(got);
-  }
-}
-
-void ScratchFile::read_ahead(std::uint64_t offset, std::uint64_t bytes) const noexcept {
-  (void)::posix_fadvise(descriptor_, static_cast<off_t>(offset), static_cast<off_t>(bytes), POSIX_FADV_WILLNEED);
-}
 
 template <class T>
 void RowFile<T>::take(Examples<T>& examples) {

@@ -1,6 +1,6 @@
 // Rows that do not fit into memory. The readers parse a source once, whatever its format and compression, and the rows
 // of each worker go to a temporary file in binary form. Training reads them from there in the order of BatchSchedule,
-// whose blocks the operating system is asked to fetch ahead. The files have no names: they end with the process.
+// whose blocks the operating system is asked to fetch ahead.
 //
 // A dense row is its label and its features. A sparse row is its label and its pairs of key and value; a second file
 // has the number of entries up to the end of each row.
@@ -12,30 +12,12 @@
 #include <span>
 #include <vector>
 
+#include "core/files/scratch_file.hpp"
 #include "ps/data/examples.hpp"
 
 namespace ps {
 
-/// A temporary file that grows at its end. Functions are local, and throw PsError for errors of the disk.
-class ScratchFile {
- public:
-  ScratchFile() = default;
-  ~ScratchFile();
-  ScratchFile(const ScratchFile&) = delete;
-  ScratchFile& operator=(const ScratchFile&) = delete;
-
-  /// The first call makes the file: InputError if its directory cannot hold it, or is itself in memory.
-  void append(std::span<const std::byte> bytes);
-  void read(std::uint64_t offset, std::span<std::byte> bytes) const;
-  void read_ahead(std::uint64_t offset, std::uint64_t bytes) const noexcept;
-
- private:
-  void open();
-
-  int descriptor_ = -1;
-};
-
-/// The rows of one share. Functions are local; errors are those of ScratchFile.
+/// The rows of one share. Functions are local; errors are those of core::ScratchFile.
 template <class T>
 class RowFile {
  public:
@@ -56,7 +38,7 @@ class RowFile {
   /// Where a row begins in `rows_`.
   [[nodiscard]] std::uint64_t offset_of(std::size_t row) const;
 
-  ScratchFile rows_, ends_;
+  core::ScratchFile rows_, ends_;
   bool sparse_ = false;
   std::size_t features_ = 0;  // of a dense row
   std::uint64_t entries_ = 0; // of all sparse rows

@@ -73,16 +73,21 @@ void unseal(std::span<const unsigned char> sealed, const Key& seed, std::span<un
                   "a sealed message has been changed");
 }
 
-void apply_mask(const Key& seed, bool subtract, std::span<std::uint64_t> words) {
+Key derive_seed(const Key& secret, std::uint64_t purpose, std::uint64_t number) {
   start_library();
-  std::array<std::uint64_t, 1024> mask{};
-  for (std::uint64_t first = 0; first < words.size(); first += mask.size()) { // `first` is the nonce of its piece
-    const std::size_t count = std::min<std::size_t>(mask.size(), words.size() - first);
-    require_success(crypto_stream_chacha20(reinterpret_cast<unsigned char*>(mask.data()), count * sizeof(mask[0]),
-                                           reinterpret_cast<const unsigned char*>(&first), seed.data()),
-                    "no mask");
-    for (std::size_t i = 0; i < count; ++i) words[first + i] += subtract ? 0 - mask[i] : mask[i];
-  }
+  const std::array<std::uint64_t, 2> name{purpose, number};
+  Key seed{};
+  require_success(crypto_generichash(seed.data(), seed.size(), reinterpret_cast<const unsigned char*>(name.data()),
+                                     sizeof name, secret.data(), secret.size()),
+                  "no hash");
+  return seed;
+}
+
+void fill_from_seed(const Key& seed, std::uint64_t nonce, std::span<std::uint64_t> words) {
+  start_library();
+  require_success(crypto_stream_chacha20(reinterpret_cast<unsigned char*>(words.data()), words.size_bytes(),
+                                         reinterpret_cast<const unsigned char*>(&nonce), seed.data()),
+                  "no key stream");
 }
 
 } // namespace cryptography
@@ -120,12 +125,24 @@ void seal(std::span<const unsigned char>, const Key&, std::span<unsigned char>) 
 void unseal(std::span<const unsigned char>, const Key&, std::span<unsigned char>) {
   lack_library();
 }
-void apply_mask(const Key&, bool, std::span<std::uint64_t>) {
+Key derive_seed(const Key&, std::uint64_t, std::uint64_t) {
+  lack_library();
+}
+void fill_from_seed(const Key&, std::uint64_t, std::span<std::uint64_t>) {
   lack_library();
 }
 
 } // namespace cryptography
 
 #endif
+
+void cryptography::apply_mask(const Key& seed, bool subtract, std::span<std::uint64_t> words) {
+  std::array<std::uint64_t, 1024> mask{};
+  for (std::size_t first = 0; first < words.size(); first += mask.size()) {
+    const std::size_t count = std::min(mask.size(), words.size() - first);
+    fill_from_seed(seed, first, std::span(mask).first(count));
+    for (std::size_t i = 0; i < count; ++i) words[first + i] += subtract ? 0 - mask[i] : mask[i];
+  }
+}
 
 } // namespace ps

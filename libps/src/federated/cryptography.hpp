@@ -1,6 +1,6 @@
-// The primitives of secure aggregation, all of them libsodium's: X25519 for key agreement, XSalsa20-Poly1305 for
-// messages between two workers, BLAKE2b to derive keys, ChaCha20 for masks, and the operating system's random numbers.
-// All functions are local, and throw PsError in a build without the library.
+// The primitives of secure aggregation and of privacy, all of them libsodium's: X25519 for key agreement,
+// XSalsa20-Poly1305 for messages between two workers, BLAKE2b to derive keys, ChaCha20 for masks and noise, and the
+// operating system's random numbers. All functions are local, and throw PsError in a build without the library.
 #pragma once
 
 #include <array>
@@ -28,6 +28,10 @@ void seal(std::span<const unsigned char> message, const Key& seed, std::span<uns
 /// The inverse. PsError if the message has been changed, or is for another one.
 void unseal(std::span<const unsigned char> sealed, const Key& seed, std::span<unsigned char> message);
 
+/// One of many independent seeds from one secret.
+[[nodiscard]] Key derive_seed(const Key& secret, std::uint64_t purpose, std::uint64_t number);
+/// Pseudorandom words; those of different `nonce`s are independent.
+void fill_from_seed(const Key& seed, std::uint64_t nonce, std::span<std::uint64_t> words);
 /// Adds the pseudorandom words of `seed` to `words`, or subtracts them, modulo 2^64.
 void apply_mask(const Key& seed, bool subtract, std::span<std::uint64_t> words);
 

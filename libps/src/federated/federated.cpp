@@ -21,9 +21,9 @@
 #include "consistency/lockstep_loop.hpp"
 #include "consistency/state_tables.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/random.hpp"
 #include "federated/participation.hpp"
 #include "federated/round_sum.hpp"
+#include "federated/secret_random.hpp"
 #include "ps/federated/accountant.hpp"
 
 namespace ps {
@@ -35,17 +35,19 @@ constexpr double kUnit = 0x1p-36, kLargestChange = 0x1p26;
 /// Words behind those of the parameters.
 enum Trailer : std::size_t { kRowsOfWorker, kOverflows, kTrailerWords };
 
-constexpr std::uint64_t kStreamOfNoise = std::uint64_t{1} << 60;
-
 UpdateOptions server_rule(const FederatedOptions& options) {
   if (options.method != FederatedMethod::fedadam) return {.learning_rate = options.server_learning_rate.value_or(1)};
   // The constants of Reddi et al., section 5.
   return {.rule = "adam", .learning_rate = options.server_learning_rate.value_or(0.01), .beta2 = 0.99, .epsilon = 1e-3};
 }
 
-std::uint64_t secret_seed() {
-  std::random_device device;
-  return std::uniform_int_distribution<std::uint64_t>()(device);
+/// From which the server draws noise and the workers of a round; zeros without noise.
+cryptography::Key make_secret(const PrivacyOptions& privacy) {
+  cryptography::Key secret{};
+  if (privacy.noise_multiplier == 0) return secret;
+  if (privacy.noise_seed) return cryptography::derive_seed(secret, 0, *privacy.noise_seed);
+  cryptography::fill_randomly(secret);
+  return secret;
 }
 
 template <class T>
@@ -86,6 +88,7 @@ class Federated final : public Strategy<T> {
   Pace::Time train_locally(Worker<T>& worker);
   /// Of local_, into words_.
   void encode_update(const Worker<T>& worker);
+  void add_noise(std::span<double> units) const;
   void apply(std::span<const std::uint64_t> sum);
 
   TrainingSite<T> site_;
@@ -95,7 +98,7 @@ class Federated final : public Strategy<T> {
   std::vector<T> parameters_, local_, gradient_;
   std::vector<std::uint64_t> words_;
   std::unique_ptr<UpdateRule<T>> rule_;                                    // on the server
-  std::uint64_t server_seed_;                                              // of its choice of workers, and of the noise
+  cryptography::Key secret_; // the server's counts
   std::uint64_t gradients_ = 0, asked_ = 0, vanished_ = 0, abandoned_ = 0; // of all ranks
 };
 
@@ -109,7 +112,7 @@ Federated<T>::Federated(const TrainingSite<T>& site)
       gradient_(parameters_.size()),
       words_(parameters_.size() + kTrailerWords),
       rule_(make_update_rule<T>(server_rule(options_), is_server() ? parameters_.size() : 0)),
-      server_seed_(adds_noise() ? options_.privacy.noise_seed.value_or(secret_seed()) : site.options.seed) {
+      secret_(make_secret(options_.privacy)) {
   site.model.initialise(parameters_, site.options.seed);
   for (Worker<T>& worker : site.workers) worker.drop_weight();
 }
@@ -117,7 +120,10 @@ Federated<T>::Federated(const TrainingSite<T>& site)
 template <class T>
 std::vector<std::size_t> Federated<T>::ask_members() {
   std::vector<std::size_t> members;
-  if (is_server()) members = choose_members(options_, site_.roles.workers(), server_seed_, loop_.round());
+  if (is_server()) {
+    members = adds_noise() ? choose_members_secretly(options_, site_.roles.workers(), secret_, loop_.round())
+                           : choose_members(options_, site_.roles.workers(), site_.options.seed, loop_.round());
+  }
   members.resize(core::broadcast_value(comm_, members.size(), server()));
   core::broadcast(comm_, std::span(members), server());
   return members;
@@ -168,6 +174,17 @@ void Federated<T>::encode_update(const Worker<T>& worker) {
   if (!adds_noise()) words_[count + kRowsOfWorker] = worker.share().rows;
 }
 
+/// The noise is whole units, as the sum is. The last bits of a floating-point noise would tell which sums are possible
+/// (Mironov, "On significance of the least significant bits for differential privacy", CCS 2012).
+template <class T>
+void Federated<T>::add_noise(std::span<double> units) const {
+  const PrivacyOptions& privacy = options_.privacy;
+  const double deviation = privacy.noise_multiplier * privacy.clip / static_cast<double>(site_.roles.workers());
+  SecretRandom random(secret_, SecretRandom::Purpose::noise, loop_.round());
+  std::normal_distribution<double> noise(0, deviation / kUnit);
+  for (double& sum : units) sum += std::round(noise(random));
+}
+
 template <class T>
 void Federated<T>::apply(std::span<const std::uint64_t> sum) {
   const std::size_t count = parameters_.size();
@@ -179,13 +196,11 @@ void Federated<T>::apply(std::span<const std::uint64_t> sum) {
       adds_noise() ? options_.participation
                    : static_cast<double>(sum[count + kRowsOfWorker]) / static_cast<double>(site_.data.shape.rows);
   if (answered == 0) return;
-  const PrivacyOptions& privacy = options_.privacy;
-  const double deviation = privacy.noise_multiplier * privacy.clip / static_cast<double>(site_.roles.workers());
-  core::CounterRandom random(server_seed_, kStreamOfNoise, loop_.round());
-  for (std::size_t i = 0; i < count; ++i) {
-    const double noise = adds_noise() ? deviation * random.normal() : 0;
-    gradient_[i] = static_cast<T>(-(static_cast<double>(static_cast<std::int64_t>(sum[i])) * kUnit + noise) / answered);
-  }
+  std::vector<double> units(count);
+  std::ranges::transform(sum.first(count), units.begin(),
+                         [](std::uint64_t word) { return static_cast<double>(static_cast<std::int64_t>(word)); });
+  if (adds_noise()) add_noise(units);
+  for (std::size_t i = 0; i < count; ++i) gradient_[i] = static_cast<T>(-units[i] * kUnit / answered);
   rule_->apply(parameters_, gradient_);
 }
 
@@ -221,12 +236,12 @@ void Federated<T>::train_round() {
   if (monitor.may_look() && monitor.due(loop_.round() + 1)) monitor.look(loop_.round() + 1, gradients_, parameters_);
 }
 
-/// The seed is in the checkpoint so that a round that is repeated gets the same noise, and reveals nothing new.
+/// The secret is in the checkpoint so that a round that is repeated gets the same noise, and reveals nothing new.
 template <class T>
 nlohmann::json Federated<T>::describe() {
   return {{"version", loop_.round()},
           {"rule_steps", core::broadcast_value(comm_, rule_->steps(), server())},
-          {"server_seed", core::broadcast_value(comm_, server_seed_, server())},
+          {"secret", core::broadcast_value(comm_, secret_, server())},
           {"gradients", gradients_},
           {"asked", asked_},
           {"vanished", vanished_},
@@ -241,7 +256,7 @@ void Federated<T>::restore(std::span<const std::uint64_t> rounds, std::vector<co
       rule_.get());
   core::broadcast(comm_, std::span(parameters_), server());
   rule_->set_steps(meta.at("rule_steps").get<std::uint64_t>());
-  meta.at("server_seed").get_to(server_seed_);
+  meta.at("secret").get_to(secret_);
   meta.at("gradients").get_to(gradients_);
   meta.at("asked").get_to(asked_);
   meta.at("vanished").get_to(vanished_);

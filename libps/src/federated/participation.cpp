@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <numeric>
+#include <random>
 #include <string>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "core/error.hpp"
 #include "core/random.hpp"
 #include "core/run/option_name.hpp"
+#include "federated/secret_random.hpp"
 #include "federated/secure_aggregation.hpp"
 #include "ps/federated/accountant.hpp"
 
@@ -18,6 +20,7 @@ namespace ps {
 namespace {
 
 constexpr std::uint64_t kStreamOfMembers = (std::uint64_t{1} << 60) + 1, kStreamOfDropOuts = kStreamOfMembers + 1;
+constexpr const char* kNoLibrary = "this build has no libsodium (Debian: libsodium-dev)";
 
 std::size_t members_of_a_round(const FederatedOptions& options, std::size_t workers) {
   return std::max<std::size_t>(
@@ -46,6 +49,7 @@ void check_privacy(const FederatedOptions& options) {
   require_option(privacy.noise_multiplier >= kLeastNoiseMultiplier && privacy.noise_multiplier <= 1e6,
                  "noise-multiplier", fmt::format("from {} to 1e6", kLeastNoiseMultiplier));
   require_option(privacy.clip > 0, "noise-multiplier", "needs " + core::option_name("clip"));
+  require_option(has_secure_aggregation(), "noise-multiplier", kNoLibrary);
   require_option(privacy.delta > 0 && privacy.delta < 1, "delta", "above 0 and below 1");
   require_option(options.drop_outs == 0, "drop-outs",
                  "the accountant needs workers that vanish independently: give " + core::option_name("drop-out-rate"));
@@ -63,7 +67,7 @@ void check_federated(const FederatedOptions& options, std::size_t workers) {
   const std::size_t members = members_of_a_round(options, workers);
   require_option(options.drop_outs < members, "drop-outs", fmt::format("fewer than the {} of a round", members));
   if (!options.secure) return;
-  require_option(has_secure_aggregation(), "secure-aggregation", "this build has no libsodium (Debian: libsodium-dev)");
+  require_option(has_secure_aggregation(), "secure-aggregation", kNoLibrary);
   require_option(members <= kMostSecureMembers, "secure-aggregation",
                  fmt::format("at most {} workers a round, not {}", kMostSecureMembers, members));
   require_option(members - options.drop_outs >= secure_threshold(members), "secure-aggregation",
@@ -75,9 +79,18 @@ std::vector<std::size_t> choose_members(const FederatedOptions& options, std::si
                                         std::uint64_t round) {
   std::vector<std::size_t> all(workers);
   std::iota(all.begin(), all.end(), std::size_t{0});
-  const core::CounterRandom random(seed, kStreamOfMembers, round);
-  if (options.privacy.noise_multiplier > 0) return draw(std::move(all), 0, options.participation, random);
-  return draw(std::move(all), members_of_a_round(options, workers), 0, random);
+  return draw(std::move(all), members_of_a_round(options, workers), 0,
+              core::CounterRandom(seed, kStreamOfMembers, round));
+}
+
+std::vector<std::size_t> choose_members_secretly(const FederatedOptions& options, std::size_t workers,
+                                                 const cryptography::Key& secret, std::uint64_t round) {
+  SecretRandom random(secret, SecretRandom::Purpose::members, round);
+  std::bernoulli_distribution is_asked(options.participation);
+  std::vector<std::size_t> members;
+  for (std::size_t worker = 0; worker < workers; ++worker)
+    if (is_asked(random)) members.push_back(worker);
+  return members;
 }
 
 std::vector<std::size_t> choose_drop_outs(const FederatedOptions& options, std::span<const std::size_t> members,

@@ -6,14 +6,17 @@
 #include <span>
 #include <vector>
 
+#include "federated/cryptography.hpp"
 #include "ps/federated/federated_options.hpp"
 
 namespace ps {
 
-/// The workers that the server asks, ascending: a fixed number of them; with noise each one by itself with the
-/// probability `participation`, as the accountant assumes.
+/// The workers that the server asks, ascending: a fixed number of them.
 [[nodiscard]] std::vector<std::size_t> choose_members(const FederatedOptions& options, std::size_t workers,
                                                       std::uint64_t seed, std::uint64_t round);
+/// The same with noise: each worker by itself with the probability `participation`, as the accountant assumes.
+[[nodiscard]] std::vector<std::size_t> choose_members_secretly(const FederatedOptions& options, std::size_t workers,
+                                                               const cryptography::Key& secret, std::uint64_t round);
 
 /// Those of `members` that vanish, ascending.
 [[nodiscard]] std::vector<std::size_t> choose_drop_outs(const FederatedOptions& options,

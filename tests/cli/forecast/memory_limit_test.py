@@ -77,7 +77,7 @@ class MemoryLimit(RefusalTest):
                             ranks=(RANKS,))
         self.expect_refusal(["wcc", *job, between], "/dev/shm is in memory, not on a disk: set TMPDIR to a directory that is",
                             ranks=(RANKS,), environment={"TMPDIR": "/dev/shm"})
-        self.expect_refusal(["wcc", *job, between], re.compile("^cannot keep arrays in /absent: No such file or directory"),
+        self.expect_refusal(["wcc", *job, between], re.compile("^cannot keep temporary files in /absent: No such file or directory"),
                             ranks=(1,), environment={"TMPDIR": "/absent"})
 
     def test_a_small_graph_gains_nothing_by_the_disk(self):

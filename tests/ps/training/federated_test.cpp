@@ -71,6 +71,7 @@ TEST(Federated, MethodsAreTheirDefinitions) {
 }
 
 TEST(Federated, NoiseHasItsDeviationAndIsSecret) {
+  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   TrainingOptions options = small_run("federated");
   options.gradients = options.local_steps; // one round from zero, in which the noise is far above the updates
   options.federated = {.participation = 0.5, .privacy = {.clip = 0.002, .noise_multiplier = 1000}};

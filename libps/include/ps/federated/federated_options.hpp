@@ -35,7 +35,7 @@ struct FederatedOptions {
   PrivacyOptions privacy{};                         ///< clipping and noise
 };
 
-/// True if this build has libsodium, which secure aggregation needs. Local.
+/// True if this build has libsodium, which secure aggregation and noise need. Local.
 [[nodiscard]] bool has_secure_aggregation() noexcept;
 
 /// InputError for options that make no sense with so many workers. Local.

@@ -1,0 +1,30 @@
+// A temporary file for what does not fit into memory. It has no name, so it ends with the process, also a killed one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+
+namespace core {
+
+/// A file in large_files_directory() (core/threads/disk_memory.hpp) that grows at its end. Functions are local, and
+/// throw Error for errors of the disk.
+class ScratchFile {
+ public:
+  ScratchFile() = default;
+  ~ScratchFile();
+  ScratchFile(const ScratchFile&) = delete;
+  ScratchFile& operator=(const ScratchFile&) = delete;
+
+  /// The first call makes the file: InputError if the directory cannot hold it, or is itself in memory.
+  void append(std::span<const std::byte> bytes);
+  /// Fills `bytes` with what was appended from `offset` on.
+  void read(std::uint64_t offset, std::span<std::byte> bytes) const;
+  /// Tells the operating system that these bytes will be read soon.
+  void read_ahead(std::uint64_t offset, std::uint64_t bytes) const noexcept;
+
+ private:
+  int descriptor_ = -1;
+};
+
+} // namespace core
