@@ -1,15 +1,11 @@
 """Compares supersteps with the modes without barriers; started by run_async.sh."""
 
-import argparse
-import os
 import pathlib
 import shlex
 import shutil
-import statistics
-import tempfile
 
-from distribution_table import pregel
-from tables import print_head, print_row, virtual_hosts
+from distribution_table import in_turns, pregel
+from tables import parser_of, print_chosen, print_head, print_row, virtual_hosts
 
 SIXTY = pathlib.Path(__file__).resolve().parents[1] / "tests/data/smallworld60.el"
 GRAPHS = {"kron": "--generate kron:scale=17{weights}",
@@ -25,13 +21,6 @@ def job_of(algorithm, graph):
     return "pagerank " + GRAPHS[graph].format(weights="")
 
 
-def medians(options, runs, ranks, run=pregel):
-    """For each command the medians of its numbers, from runs that took turns."""
-    rounds = [[run(options, words, ranks) for words in runs] for _ in range(options.rounds)]
-    return [{key: statistics.median(m[key] for m in same) for key, value in same[0].items() if type(value) in (int, float)}
-            for same in zip(*rounds)]
-
-
 def millions(count):
     return f"{count / 1e6:.2f} M" if count >= 1e5 else f"{count:.0f}"
 
@@ -44,7 +33,7 @@ def modes(options):
             if options.only not in f"{graph} {algorithm}":
                 continue
             runs = [f"{job_of(algorithm, graph)} --mode {mode}{slow}" for slow in ("", " --straggler 1:4") for mode in MODES]
-            measured = medians(options, runs, options.ranks)
+            measured = in_turns(options, runs, options.ranks)
             slowed = [m["run_seconds"] for m in measured[len(MODES):]]
             for mode, m, seconds in zip(MODES, measured, slowed):
                 print_row(graph, algorithm, f"`{mode}`", f"{1e3 * m['run_seconds']:.4g}",
@@ -68,7 +57,7 @@ def schedules(options):
         for threshold, option in (("falling", ""), ("fixed", "--fixed-threshold")):
             for ranks in numbers_of_ranks:
                 runs = [f"{job} --mode async {option} --schedule {schedule}" for schedule in ("fifo", "lifo", "priority")]
-                counts = [m["vertex_computations"] for m in medians(options, [job, *runs], ranks)]
+                counts = [m["vertex_computations"] for m in in_turns(options, [job, *runs], ranks)]
                 print_row(graph, threshold, ranks, *map(millions, counts), f"{counts[0] / counts[1]:.2f}",
                           f"{counts[2] / counts[1]:.2f}")
 
@@ -83,26 +72,19 @@ def snapshots(options):
     ways = {"at a barrier": "", "by markers": "--mode async", "by quiescence": "--mode async --snapshot quiescence"}
     for algorithm, graph, every in (("pagerank", "small world 10^6", 3), ("sssp", "grid", 100)):
         job = f"{job_of(algorithm, graph)} --checkpoint-every {every}"
-        measured = medians(options, [f"{job} {way}" for way in ways.values()], options.ranks, saving)
+        measured = in_turns(options, [f"{job} {way}" for way in ways.values()], options.ranks, saving)
         for way, m in zip(ways, measured):
             print_row(f"{algorithm}, {graph}", way, f"{m['bytes'] / 1e6:.1f}", f"{1e3 * m['seconds']:.1f}",
                       f"{m['seconds'] / measured[0]['seconds']:.2f}")
 
 
 def main():
-    tables = {table.__name__: table for table in (modes, hosts, schedules, snapshots)}
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("table", choices=tables)
-    parser.add_argument("--bin", type=lambda text: pathlib.Path(text).resolve(), required=True)
-    parser.add_argument("--launcher", type=shlex.split, required=True)
+    parser = parser_of(__doc__, modes, hosts, schedules, snapshots)
     parser.add_argument("--ranks", type=int, default=2, help="of modes and snapshots; at least 2")
     parser.add_argument("--only", default="", help="the rows whose `graph algorithm` contains this")
     parser.add_argument("--rate", default="1gbit", help="of the links of the virtual cluster")
     parser.add_argument("--rounds", type=int, default=3, help="of what is measured")
-    options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as work:
-        os.chdir(work)
-        tables[options.table](options)
+    print_chosen(parser.parse_args())
 
 
 if __name__ == "__main__":

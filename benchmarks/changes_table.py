@@ -1,6 +1,5 @@
 """Measures incremental results, trusses and communities on 2 ranks; started by run_changes.sh."""
 
-import argparse
 import concurrent.futures
 import ctypes
 import ctypes.util
@@ -11,12 +10,11 @@ import shlex
 import shutil
 import subprocess
 import sys
-import tempfile
 import time
 from statistics import median
 
 from distribution_table import pregel
-from tables import print_head, print_row
+from tables import absolute, parser_of, print_chosen, print_head, print_row
 
 BATCHES = 20
 
@@ -138,21 +136,13 @@ def modularity(options):
 
 
 def main():
-    tables = {table.__name__: table for table in (batches, tolerances, kernels, modularity)}
-    absolute = lambda text: pathlib.Path(text).resolve()
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("table", choices=tables)
-    parser.add_argument("--bin", type=absolute, required=True)
-    parser.add_argument("--launcher", type=shlex.split, required=True)
+    parser = parser_of(__doc__, batches, tolerances, kernels, modularity)
     parser.add_argument("--scale", type=int, default=18, help="of the Kronecker graph")
     parser.add_argument("--only", nargs="+", default=["wcc", "bfs", "sssp", "kcore", "triangles", "pagerank"], help="for batches")
     parser.add_argument("--shares", type=float, nargs="+", default=[1e-3, 1e-5], help="of the edges that a batch changes")
     parser.add_argument("--graph", type=absolute, action="append", default=[], help="one more edge list for modularity")
     parser.add_argument("--rounds", type=int, default=1, help="of kernels; igraph's trusses take minutes")
-    options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as work:
-        os.chdir(work)
-        tables[options.table](options)
+    print_chosen(parser.parse_args())
 
 
 if __name__ == "__main__":

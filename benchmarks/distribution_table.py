@@ -1,8 +1,6 @@
 """Measures partitioners, the vertex cut, the exchange between hosts and confined recovery; started by run_distribution.sh."""
 
-import argparse
 import json
-import os
 import pathlib
 import random
 import shlex
@@ -10,9 +8,8 @@ import shutil
 import statistics
 import subprocess
 import sys
-import tempfile
 
-from tables import print_head, print_row, virtual_hosts
+from tables import absolute, parser_of, print_chosen, print_head, print_row, virtual_hosts
 
 PAGERANK = "pagerank --iterations 20"
 
@@ -29,9 +26,9 @@ def pregel(options, words, ranks, may_fail=False):
 
 
 def in_turns(options, runs, ranks, run=pregel):
-    """For each command its metrics, with the medians of the times."""
+    """For each command its metrics, with the medians of the numbers."""
     rounds = [[run(options, words, ranks) for words in runs] for _ in range(options.rounds)]
-    return [same[0] | {key: statistics.median(m[key] for m in same) for key in same[0] if key.endswith("_seconds")}
+    return [same[0] | {key: statistics.median(m[key] for m in same) for key, value in same[0].items() if type(value) in (int, float)}
             for same in zip(*rounds)]
 
 
@@ -114,19 +111,11 @@ def recovery(options):
 
 
 def main():
-    tables = {table.__name__: table for table in (partitions, hubs, network, recovery)}
-    absolute = lambda text: pathlib.Path(text).resolve()
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("table", choices=tables)
-    parser.add_argument("--bin", type=absolute, required=True)
-    parser.add_argument("--launcher", type=shlex.split, required=True)
+    parser = parser_of(__doc__, partitions, hubs, network, recovery)
     parser.add_argument("--graph", type=absolute, action="append", default=[], help="one more edge list to partition")
     parser.add_argument("--rate", default="200mbit", help="of the links of the virtual cluster")
     parser.add_argument("--rounds", type=int, default=3, help="of what is timed")
-    options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as work:
-        os.chdir(work)
-        tables[options.table](options)
+    print_chosen(parser.parse_args())
 
 
 if __name__ == "__main__":

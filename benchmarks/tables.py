@@ -1,12 +1,36 @@
-"""What the scripts that print tables share: rows of Markdown, and virtual hosts to measure on."""
+"""What the scripts that print tables share: their command line, rows of Markdown, and virtual hosts to measure on."""
 
+import argparse
 import contextlib
 import os
 import pathlib
+import shlex
 import subprocess
 import sys
+import tempfile
 
 CLUSTER = pathlib.Path(__file__).resolve().parents[1] / "scripts/drills/virtual_cluster.sh"
+
+
+def absolute(text):
+    return pathlib.Path(text).resolve()
+
+
+def parser_of(description, *tables):
+    """The command line of a script whose first argument names one of the functions `tables`."""
+    parser = argparse.ArgumentParser(description=description)
+    parser.add_argument("table", choices=[table.__name__ for table in tables])
+    parser.add_argument("--bin", type=absolute, required=True)
+    parser.add_argument("--launcher", type=shlex.split, required=True)
+    parser.set_defaults(tables={table.__name__: table for table in tables})
+    return parser
+
+
+def print_chosen(options):
+    """Calls the function that the command line has named, in a temporary directory."""
+    with tempfile.TemporaryDirectory() as work:
+        os.chdir(work)
+        options.tables[options.table](options)
 
 
 def print_row(*cells):

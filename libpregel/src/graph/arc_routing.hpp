@@ -11,7 +11,6 @@
 #include "core/threads/batches.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "pregel/graph/graph_builder.hpp"
-#include "pregel/graph/id_index.hpp"
 #include "pregel/input/graph_input.hpp"
 #include "radix_sort.hpp"
 
@@ -25,41 +24,46 @@ struct WideWeightedArc {
   double weight;
 };
 
-inline void set_arc(PlainArc& arc, std::uint64_t target, std::uint64_t source, double) {
-  arc.key = target << 32 | source;
-}
-inline void set_arc(NarrowWeightedArc& arc, std::uint64_t target, std::uint64_t source, double weight) {
-  arc = {target << 32 | source, static_cast<float>(weight)};
-}
-inline void set_arc(WeightedArc& arc, std::uint64_t target, std::uint64_t source, double weight) {
-  arc = {target << 32 | source, weight};
-}
-inline void set_arc(WideArc& arc, std::uint64_t target, std::uint64_t source, double) {
-  arc = {target, source};
-}
-inline void set_arc(WideWeightedArc& arc, std::uint64_t target, std::uint64_t source, double weight) {
-  arc = {target, source, weight};
-}
-
 template <class Arc>
 concept Compact = requires(const Arc& arc) {
   arc.key;
 };
+template <class Arc>
+concept Weighted = requires(const Arc& arc) {
+  arc.weight;
+};
 
-template <class Arc>
-[[nodiscard]] std::uint64_t target_of(const Arc& arc) {
-  if constexpr (Compact<Arc>)
-    return arc.key >> 32;
-  else
-    return arc.target_id;
-}
-template <class Arc>
-[[nodiscard]] std::uint64_t source_of(const Arc& arc) {
-  if constexpr (Compact<Arc>)
-    return arc.key & 0xffffffffU;
-  else
-    return arc.source_id;
-}
+/// How the two ends of an arc share the key of a compact arc.
+struct ArcPacking {
+  unsigned bits; ///< of each end; at most 32
+
+  template <class Arc>
+  [[nodiscard]] Arc arc(std::uint64_t target, std::uint64_t source, [[maybe_unused]] double weight) const {
+    Arc made;
+    if constexpr (Compact<Arc>) {
+      made.key = target << bits | source;
+    } else {
+      made.target_id = target;
+      made.source_id = source;
+    }
+    if constexpr (Weighted<Arc>) made.weight = static_cast<decltype(made.weight)>(weight);
+    return made;
+  }
+  template <class Arc>
+  [[nodiscard]] std::uint64_t target(const Arc& arc) const {
+    if constexpr (Compact<Arc>)
+      return arc.key >> bits;
+    else
+      return arc.target_id;
+  }
+  template <class Arc>
+  [[nodiscard]] std::uint64_t source(const Arc& arc) const {
+    if constexpr (Compact<Arc>)
+      return arc.key & ((std::uint64_t{1} << bits) - 1);
+    else
+      return arc.source_id;
+  }
+};
 
 /// What the weights of arcs tell.
 enum class ArcLabel {
@@ -68,49 +72,55 @@ enum class ArcLabel {
   signed_weight, ///< SignedWeight
 };
 
-/// Sends each arc to its target's owner and returns the arcs that this rank owns, unordered. With `symmetric` an edge
-/// makes arcs both ways (a loop makes one). Their ends are inserted into `index`; with `symmetric` the sources only, as
-/// each target is a source somewhere (announce_sources()). Dropped loops leave their vertex in `input.vertices`.
-/// Collective.
+/// How edges become arcs.
+struct ArcRules {
+  bool symmetric; ///< an edge makes arcs both ways; a loop makes one
+  ArcLabel label;
+  SelfLoops loops;
+  ArcPacking packing;
+};
+
+/// Sends each arc to its target's owner and returns the arcs that this rank owns, unordered. Dropped loops leave their
+/// vertex in `input.vertices`. Collective.
 template <class Arc>
 [[nodiscard]] core::HugeVector<Arc> route_arcs(const core::Communicator& comm, GraphInput& input,
-                                               const Partitioner& partitioner, bool symmetric, ArcLabel label,
-                                               SelfLoops loops, std::uint64_t expected_arcs, IdIndex& index) {
-  constexpr std::size_t kEdgesAtATime = 512;
+                                               const Partitioner& partitioner, const ArcRules rules,
+                                               std::uint64_t expected_arcs) {
+  constexpr std::size_t kEdgesAtATime = 256;
   constexpr std::size_t kBytesPerRound = std::size_t{4} << 20;
   core::HugeVector<Arc> arcs;
   arcs.reserve(expected_arcs);
   const auto produce = [&](auto&& push) {
     core::interruption_point();
     std::array<Arc, 2 * kEdgesAtATime> made;
+    std::array<GlobalId, 2 * kEdgesAtATime> targets;
+    std::array<int, 2 * kEdgesAtATime> owners;
     std::size_t count = 0;
-    const bool more = input.edges.consume(kEdgesAtATime, [&](Edge edge, double weight) {
-      const std::uint64_t source = number(edge.source), target = number(edge.target);
-      if (source == target && loops == SelfLoops::drop) {
-        input.vertices.push_back(edge.source);
-        return;
-      }
+    const auto make = [&, packing = rules.packing](GlobalId target, GlobalId source, double weight) {
+      targets[count] = target;
+      made[count++] = packing.template arc<Arc>(number(target), number(source), weight);
+    };
+    const bool more = input.edges.consume(kEdgesAtATime, [&, rules](Edge edge, double weight) {
+      const bool is_loop = edge.source == edge.target;
+      if (is_loop && rules.loops == SelfLoops::drop) [[unlikely]]
+        return input.vertices.push_back(edge.source);
       double back = weight;
-      if (label == ArcLabel::direction) {
-        weight = source == target ? ArcDirection::kBoth : ArcDirection::kIn;
+      if (rules.label == ArcLabel::direction) {
+        weight = is_loop ? ArcDirection::kBoth : ArcDirection::kIn;
         back = ArcDirection::kOut;
-      } else if (label == ArcLabel::signed_weight) {
+      } else if (rules.label == ArcLabel::signed_weight) {
         back = SignedWeight::against(weight);
         weight = SignedWeight::along(weight);
       }
-      set_arc(made[count++], target, source, weight);
-      if (symmetric && source != target) set_arc(made[count++], source, target, back);
+      make(edge.target, edge.source, weight);
+      if (rules.symmetric && !is_loop) make(edge.source, edge.target, back);
     });
+    partitioner.find_owners(std::span(targets).first(count), owners.data());
     core::in_batches(
-        0, count, [&](std::size_t i) { return partitioner.owner(GlobalId{target_of(made[i])}); },
-        [&](std::size_t i, int owner) { push(owner, made[i]); });
+        0, count, [&](std::size_t i) { return owners[i]; }, [&](std::size_t i, int owner) { push(owner, made[i]); });
     return more;
   };
-  const auto consume = [&](int, std::span<const Arc> items) {
-    arcs.insert(arcs.end(), items.begin(), items.end());
-    index.insert_each(items.size(), [items](std::size_t i) { return source_of(items[i]); });
-    if (!symmetric) index.insert_each(items.size(), [items](std::size_t i) { return target_of(items[i]); });
-  };
+  const auto consume = [&](int, std::span<const Arc> items) { arcs.insert(arcs.end(), items.begin(), items.end()); };
   collectives::routed_exchange<Arc>(comm, produce, consume, kBytesPerRound / sizeof(Arc));
   return arcs;
 }

@@ -15,9 +15,9 @@
 namespace pregel {
 namespace {
 
-/// Fills graph.in_arcs for vertices begin .. end-1, from `first` on.
-void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, std::uint32_t begin, std::uint32_t end,
-               std::uint64_t first, DistributedGraph& graph) {
+/// Fills graph.in_arcs for vertices begin .. end-1, from `first` on. `slot_of` goes by the entries of `sorted`.
+void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, const std::uint32_t* slot_of,
+               std::uint32_t begin, std::uint32_t end, std::uint64_t first, DistributedGraph& graph) {
   constexpr std::uint32_t kRowsAhead = 8, kRowsBetweenChecks = 64;
   Rows<Slot>& rows = graph.in_arcs;
   Slot* const entries = rows.entries.data();
@@ -37,11 +37,12 @@ void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, std:
     rows.weights.copy(last, sorted.weights, sorted.offsets[o], row.size());
     last += row.size();
   }
-  const std::uint32_t* const slot_of = graph.slot_of_ordinal.data();
-  for (std::uint64_t a = first; a < last; ++a) { // the entries are still ordinals
-    __builtin_prefetch(slot_of + index(entries[std::min(a + core::kPrefetchDistance, last - 1)]));
+  std::uint64_t a = first;
+  for (; a + core::kPrefetchDistance < last; ++a) {
+    __builtin_prefetch(slot_of + index(entries[a + core::kPrefetchDistance]));
     entries[a] = Slot{slot_of[index(entries[a])]};
   }
+  for (; a < last; ++a) entries[a] = Slot{slot_of[index(entries[a])]};
 }
 
 /// For one of more arrays that are written from their front than the processor follows: asks for the next cache line.
@@ -134,22 +135,31 @@ class Transposition {
 
 } // namespace
 
-void count_uses(const Rows<std::uint32_t>& sorted, Ordinals& ordinals) {
-  ordinals.uses = core::lookup_table<std::uint32_t>(ordinals.ids.size());
-  std::uint32_t* const uses = ordinals.uses.data();
-  const std::span<const std::uint32_t> sources = sorted.entries;
-  const auto source = [=](std::size_t a) {
-    __builtin_prefetch(uses + sources[std::min(a + core::kPrefetchDistance, sources.size() - 1)]);
+std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t count, std::span<const std::uint64_t> ids) {
+  std::vector<std::uint32_t> counted = core::lookup_table<std::uint32_t>(count);
+  std::uint32_t* const uses = counted.data();
+  const std::span<const std::uint32_t> sources = sorted.rows.entries;
+  const auto use = [&](std::size_t, std::uint32_t source) {
+    if (++uses[source] == 0) throw_degree_too_large(sorted.entries_are_ids ? source : ids[source]);
+  };
+  const auto read_ahead = [=](std::size_t a) {
+    __builtin_prefetch(uses + sources[a + core::kPrefetchDistance]);
     return sources[a];
   };
-  core::in_batches(0, sources.size(), source, [&](std::size_t, std::uint32_t o) {
-    if (++uses[o] == 0) throw_degree_too_large(ordinals.ids[o]);
-  });
+  const std::size_t tail = sources.size() - std::min(sources.size(), core::kPrefetchDistance);
+  core::in_batches(0, tail, read_ahead, use);
+  for (std::size_t a = tail; a < sources.size(); ++a) use(a, sources[a]);
+  return counted;
 }
 
-ThreadRanges fill_in_arcs(Rows<std::uint32_t>&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
+ThreadRanges fill_in_arcs(SortedArcs&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
                           DistributedGraph& graph) {
-  const Rows<std::uint32_t> sorted = std::move(arcs);
+  const Rows<std::uint32_t> sorted = std::move(arcs.rows);
+  std::vector<std::uint32_t> slot_of_id =
+      core::lookup_table<std::uint32_t>(arcs.entries_are_ids ? graph.largest_id + 1 : 0);
+  if (arcs.entries_are_ids)
+    for (std::uint32_t slot = 0; slot < graph.slot_count(); ++slot) slot_of_id[number(graph.slot_ids[slot])] = slot;
+  const std::uint32_t* const slot_of = arcs.entries_are_ids ? slot_of_id.data() : graph.slot_of_ordinal.data();
   std::vector<std::uint64_t> offsets(graph.local_count + std::size_t{1});
   for (std::size_t v = 0; v < graph.local_count; ++v)
     offsets[v + 1] = offsets[v] + sorted.length(ordinals.ordinal_of_slot[v]);
@@ -163,7 +173,7 @@ ThreadRanges fill_in_arcs(Rows<std::uint32_t>&& arcs, const Ordinals& ordinals, 
   std::vector<std::uint64_t>().swap(offsets);
   rows.make_room(sorted.weights);
   ranges.fixed(team, [&](int, std::uint32_t begin, std::uint32_t end) {
-    fill_rows(sorted, ordinals, begin, end, rows.offsets[begin], graph);
+    fill_rows(sorted, ordinals, slot_of, begin, end, rows.offsets[begin], graph);
   });
   return ranges;
 }

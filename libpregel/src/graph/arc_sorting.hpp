@@ -1,5 +1,8 @@
-// From the arcs that a rank has received to rows of ordinals: sorted by target and source, and counted. The rows grow
-// while the received arcs are freed, so that sorting takes no more memory than routing.
+// From the arcs that a rank has received to rows: sorted by target and source, and counted. The rows grow while the
+// received arcs are freed, so that sorting takes no more memory than routing.
+//
+// Rows and entries are ordinals. But where a rank has many arcs for each id up to the largest, ids serve as they are,
+// and no arc is looked up in the index.
 #pragma once
 
 #include <algorithm>
@@ -22,10 +25,6 @@
 namespace pregel {
 
 template <class Routed>
-concept Weighted = requires(const Routed& arc) {
-  arc.weight;
-};
-template <class Routed>
 using SortableArc =
     std::conditional_t<Compact<Routed>, Routed, std::conditional_t<Weighted<Routed>, WeightedArc, PlainArc>>;
 
@@ -37,22 +36,28 @@ template <class Arc>
   return fingerprint_of_arc(fingerprint_of_vertex(target), source, weight);
 }
 
-/// Arcs as packed ordinals of `bits` bits each; compact arcs are rewritten in place. Sets the fingerprint of `sorted`
-/// and chooses how it keeps weights. Local.
+/// Inserts the ends of the arcs into `index`; if `symmetric` the sources only, as each target is a source somewhere
+/// (announce_sources()). Local.
+template <class Routed>
+void index_ends(std::span<const Routed> arcs, const ArcRules& rules, IdIndex& index) {
+  const ArcPacking packing = rules.packing;
+  index.insert_each(arcs.size(), [=](std::size_t a) { return packing.source(arcs[a]); });
+  if (!rules.symmetric) index.insert_each(arcs.size(), [=](std::size_t a) { return packing.target(arcs[a]); });
+}
+
+/// Arcs with ordinals, packed by `to`, in place of the ids packed by `from`; compact arcs are rewritten in place. Adds
+/// to `fingerprint`. Local.
 template <class Routed>
 [[nodiscard]] core::HugeVector<SortableArc<Routed>> to_ordinals(core::HugeVector<Routed> arcs, const IdIndex& index,
-                                                                unsigned bits, SortedArcs& sorted) {
-  std::uint64_t fingerprint = 0;
-  bool narrow = Weighted<Routed>;
+                                                                ArcPacking from, ArcPacking to,
+                                                                std::uint64_t& fingerprint) {
+  std::uint64_t sum = 0;
   const auto pack = [&](const Routed& arc) {
-    SortableArc<Routed> packed;
-    packed.key = std::uint64_t{index.ordinal(target_of(arc))} << bits | index.ordinal(source_of(arc));
-    fingerprint += fingerprint_of(target_of(arc), source_of(arc), arc);
-    if constexpr (Weighted<Routed>) {
-      packed.weight = arc.weight;
-      if constexpr (sizeof arc.weight != sizeof(float)) narrow = narrow && ArcWeights::fits_float(arc.weight);
-    }
-    return packed;
+    const std::uint64_t target = from.target(arc), source = from.source(arc);
+    sum += fingerprint_of(target, source, arc);
+    double weight = 0;
+    if constexpr (Weighted<Routed>) weight = arc.weight;
+    return to.arc<SortableArc<Routed>>(index.ordinal(target), index.ordinal(source), weight);
   };
   core::HugeVector<SortableArc<Routed>> packed;
   if constexpr (Compact<Routed>) {
@@ -65,8 +70,7 @@ template <class Routed>
       core::release_front(arcs, a, a + 1);
     }
   }
-  sorted.fingerprint = fingerprint;
-  sorted.rows.weights.choose(narrow);
+  fingerprint += sum;
   return packed;
 }
 
@@ -88,9 +92,11 @@ void order_repeats(std::span<Arc> arcs, ArcLabel label) {
     if (label == ArcLabel::signed_weight) return std::abs(a.weight) < std::abs(b.weight);
     return a.weight != b.weight ? a.weight < b.weight : std::signbit(a.weight) && !std::signbit(b.weight); // -0, +0
   };
-  for (auto begin = arcs.begin(), end = begin; begin != arcs.end(); begin = end) {
-    for (++end; end != arcs.end() && end->key == begin->key;) ++end;
-    if (end - begin > 1) std::sort(begin, end, before);
+  const auto repeats = [](const Arc& a, const Arc& b) { return a.key == b.key; };
+  for (auto begin = arcs.begin(); (begin = std::adjacent_find(begin, arcs.end(), repeats)) != arcs.end();) {
+    const auto end = std::find_if(begin, arcs.end(), [&](const Arc& arc) { return !repeats(arc, *begin); });
+    std::sort(begin, end, before);
+    begin = end;
   }
 }
 
@@ -110,49 +116,80 @@ template <class Arc, class Dropped>
   return arcs.first(last + 1);
 }
 
-/// Appends sorted arcs to the rows, and sets the length of their rows in offsets[1..]. Local.
-template <class Arc>
-void append_arcs(std::span<const Arc> arcs, unsigned bits, SortedArcs& sorted) {
+/// Appends sorted arcs to the rows, and sets the length of their rows in offsets[1..]. If `kOfIds` it adds to the
+/// fingerprint. Local.
+template <bool kOfIds, class Arc>
+void append_arcs(std::span<const Arc> arcs, ArcPacking packing, SortedArcs& sorted) {
   Rows<std::uint32_t>& rows = sorted.rows;
-  const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
   const std::size_t first = rows.entries.size();
   rows.entries.resize(first + arcs.size());
-  std::uint64_t loops = 0;
+  std::uint32_t* const entries = rows.entries.data() + first;
+  std::uint64_t loops = 0, fingerprint = 0;
   for (std::size_t a = 0; a < arcs.size();) {
-    const std::uint64_t target = arcs[a].key >> bits, begin = a;
-    for (; a < arcs.size() && arcs[a].key >> bits == target; ++a) {
-      rows.entries[first + a] = static_cast<std::uint32_t>(arcs[a].key & mask);
-      if constexpr (Weighted<Arc>) rows.weights.set(first + a, arcs[a].weight);
-      loops += (arcs[a].key & mask) == target;
+    const std::uint64_t target = packing.target(arcs[a]), begin = a, next_row = (target + 1) << packing.bits;
+    for (; a < arcs.size() && arcs[a].key < next_row; ++a) {
+      const std::uint64_t source = packing.source(arcs[a]);
+      entries[a] = static_cast<std::uint32_t>(source);
+      loops += source == target;
+      if constexpr (kOfIds) fingerprint += fingerprint_of(target, source, arcs[a]);
     }
     rows.offsets[target + 1] += a - begin;
   }
+  if constexpr (Weighted<Arc>) {
+    const auto copy = [&]<class Real>(Real* weights) {
+      std::ranges::transform(arcs, weights + first, [](const Arc& arc) { return static_cast<Real>(arc.weight); });
+    };
+    rows.weights.narrow() ? copy(rows.weights.data<float>()) : copy(rows.weights.data<double>());
+  }
   sorted.loops += loops;
+  sorted.fingerprint += fingerprint;
 }
 
-/// Sorts the arcs that this rank has received; `ids` are those of the finished `index`. Local.
-template <class Routed>
-[[nodiscard]] SortedArcs sort_arcs(core::HugeVector<Routed> routed, const IdIndex& index,
-                                   std::span<const std::uint64_t> ids, MultiEdges policy, ArcLabel label) {
-  using Arc = SortableArc<Routed>;
-  const unsigned bits = ordinal_bits(ids.size());
-  SortedArcs sorted;
-  core::HugeVector<Arc> arcs = to_ordinals(std::move(routed), index, bits, sorted);
+/// Sorts arcs whose ends are below `count` into sorted.rows, and calls dropped(arc) for those that `policy` drops.
+/// Local.
+template <bool kOfIds, class Arc, class Dropped>
+void sort_into_rows(core::HugeVector<Arc> arcs, std::size_t count, MultiEdges policy, ArcLabel label,
+                    const Dropped& dropped, SortedArcs& sorted) {
+  const ArcPacking packing{ordinal_bits(count)};
   Rows<std::uint32_t>& rows = sorted.rows;
-  rows.offsets.assign(ids.size() + 1, 0);
+  rows.offsets.assign(count + 1, 0);
   rows.entries.reserve(arcs.size());
-  if constexpr (Weighted<Arc>) rows.weights.resize(arcs.size());
-  const auto forget = [&](const Arc& arc) {
-    sorted.fingerprint -= fingerprint_of(ids[arc.key >> bits], ids[arc.key & ((std::uint64_t{1} << bits) - 1)], arc);
-  };
-  sort_in_pieces<Arc>(std::move(arcs), 2 * bits, [&](std::span<Arc> piece) {
+  if constexpr (Weighted<Arc>) {
+    rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc> ||
+                        std::ranges::all_of(arcs, [](const Arc& arc) { return ArcWeights::fits_float(arc.weight); }));
+    rows.weights.resize(arcs.size());
+  }
+  sort_in_pieces<Arc>(std::move(arcs), 2 * packing.bits, [&](std::span<Arc> piece) {
     core::interruption_point();
     if constexpr (Weighted<Arc>) order_repeats(piece, label);
-    if (policy == MultiEdges::drop) piece = drop_repeats(piece, label, forget);
-    append_arcs<Arc>(piece, bits, sorted);
+    if (policy == MultiEdges::drop) piece = drop_repeats(piece, label, dropped);
+    append_arcs<kOfIds, Arc>(piece, packing, sorted);
   });
   if constexpr (Weighted<Arc>) rows.weights.resize(rows.entries.size());
   std::partial_sum(rows.offsets.begin(), rows.offsets.end(), rows.offsets.begin());
+}
+
+/// Rows of ordinals from the arcs that this rank has received; `ids` are those of the finished `index`. Local.
+template <class Routed>
+[[nodiscard]] SortedArcs sort_by_ordinals(core::HugeVector<Routed> routed, const ArcRules& rules, MultiEdges policy,
+                                          const IdIndex& index, std::span<const std::uint64_t> ids) {
+  const ArcPacking packing{ordinal_bits(ids.size())};
+  SortedArcs sorted;
+  const auto forget = [&](const SortableArc<Routed>& arc) {
+    sorted.fingerprint -= fingerprint_of(ids[packing.target(arc)], ids[packing.source(arc)], arc);
+  };
+  sort_into_rows<false>(to_ordinals(std::move(routed), index, rules.packing, packing, sorted.fingerprint), ids.size(),
+                        policy, rules.label, forget, sorted);
+  return sorted;
+}
+
+/// Rows of ids, one for each id up to `largest_id`, which rules.packing must fit exactly. Local.
+template <Compact Arc>
+[[nodiscard]] SortedArcs sort_by_ids(core::HugeVector<Arc> routed, const ArcRules& rules, MultiEdges policy,
+                                     std::uint64_t largest_id) {
+  SortedArcs sorted{.entries_are_ids = true};
+  sort_into_rows<true>(
+      std::move(routed), largest_id + 1, policy, rules.label, [](const Arc&) {}, sorted);
   return sorted;
 }
 

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "core/mpi/collectives.hpp"
@@ -34,9 +35,10 @@ struct Ordinals {
   return count < 2 ? 1 : static_cast<unsigned>(std::bit_width(count - 1));
 }
 
-/// A rank's arcs after sort_arcs() (arc_sorting.hpp).
+/// A rank's arcs after sorting (arc_sorting.hpp).
 struct SortedArcs {
-  Rows<std::uint32_t> rows;      ///< by ordinal: the ordinals that its arcs come from; none for vertices of other ranks
+  Rows<std::uint32_t> rows = {}; ///< by ordinal: where its arcs come from; none for vertices of other ranks
+  bool entries_are_ids = false;  ///< else ordinals
   std::uint64_t loops = 0;       ///< among them
   std::uint64_t fingerprint = 0; ///< what they add to the graph's
 };
@@ -53,6 +55,11 @@ void route_vertices(const core::Communicator& comm, const GraphInput& input, con
 /// Owners learn the ids that other ranks know only as sources. Collective.
 void announce_sources(const core::Communicator& comm, const Partitioner& partitioner, IdIndex& index);
 
+/// For rows that have been sorted by id: inserts the ids that have arcs, or `uses`, into `index`. Local.
+void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, IdIndex& index);
+/// Makes those rows and `uses` go by the ordinals of `ids`. The entries stay ids. Local.
+void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id, std::vector<std::uint32_t>& uses);
+
 /// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger);
 /// mirrors behind them, grouped by owner, by descending number of uses. Local.
 void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordinals& ordinals, DistributedGraph& graph);
@@ -60,16 +67,17 @@ void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordina
 // vertex_cut.cpp: between sorting and assign_slots().
 
 /// Moves the arcs into hubs from `sorted` to graph.cut of the ranks that will fold them, where senders are ordinals for
-/// now. If there are any, `ids`, graph.index and all ordinals are renewed. Collective.
-void cut_hubs(const BuildOptions& options, int threads, Rows<std::uint32_t>& sorted, std::vector<std::uint64_t>& ids,
-              DistributedGraph& graph);
+/// now. If there are any, `ordinals` and graph.index are renewed. Collective.
+void cut_hubs(const BuildOptions& options, int threads, SortedArcs& arcs, Ordinals& ordinals, DistributedGraph& graph);
 
 // arc_rows.cpp: the rows of the graph.
 
-/// Fills ordinals.uses, which assign_slots() needs. GraphError for a degree that is too large. Local.
-void count_uses(const Rows<std::uint32_t>& sorted, Ordinals& ordinals);
+/// How often each number below `count` is an entry of `sorted`. GraphError for a degree that is too large; `ids` name
+/// the vertex, unless the entries are ids. Local.
+[[nodiscard]] std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t count,
+                                                    std::span<const std::uint64_t> ids);
 /// Fills graph.in_arcs and frees the sorted `arcs`. Returns which thread works on which vertices. Local.
-[[nodiscard]] ThreadRanges fill_in_arcs(Rows<std::uint32_t>&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
+[[nodiscard]] ThreadRanges fill_in_arcs(SortedArcs&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
                                         DistributedGraph& graph);
 /// Fills graph.arcs_from_slot, the same arcs by their senders. Local.
 void fill_arcs_from_slots(const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph);

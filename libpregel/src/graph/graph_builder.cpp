@@ -1,7 +1,8 @@
 // The loader's second half, in the order of build():
 //   1. route   arcs to the owners of their targets                                      (arc_routing.hpp)
 //   2. index   which ids occur here; owners learn of vertices that have no arcs in      (vertex_slots.cpp)
-//   3. sort    arcs by (target, source), as ordinals packed into 64-bit keys; repeats   (arc_sorting.hpp)
+//   3. sort    arcs by (target, source), packed into 64-bit keys; repeats               (arc_sorting.hpp)
+//              Where ids are dense this comes before the index, which then needs no look at the arcs.
 //   4. slots   hubs first, mirrors behind, grouped by owner                             (vertex_slots.cpp)
 //   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.cpp)
 //   6. plan    peers tell each other which vertices they mirror                         (exchange_plan.cpp)
@@ -22,6 +23,7 @@
 #include "build_steps.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/disk_memory.hpp"
 #include "core/threads/thread_team.hpp"
 #include "exchange/network.hpp"
 #include "partition/methods.hpp"
@@ -73,16 +75,49 @@ void trim_heap(std::uint64_t arcs) {
   if (arcs > kWorthTrimming) malloc_trim(0);
 }
 
-/// Steps 4 to 6. Collective.
-void lay_out(Rows<std::uint32_t>&& sorted, std::vector<std::uint64_t> ids, bool push, core::ThreadTeam& team,
-             DistributedGraph& graph) {
+/// Adds the vertices that this rank owns and has not met yet to graph.index, and returns all its ids. Collective.
+std::vector<std::uint64_t> finish_index(GraphInput& input, DistributedGraph& graph) {
+  announce_sources(*graph.comm, graph.partitioner, graph.index);
+  route_vertices(*graph.comm, input, graph.partitioner, graph.index);
+  std::vector<GlobalId>().swap(input.vertices);
+  return core::agree(*graph.comm, [&] { return graph.index.finish(); });
+}
+
+/// Whether tables by id, of 16 bytes an id together, are small beside so many arcs.
+bool are_ids_dense(std::uint64_t largest_id, std::uint64_t arcs) {
+  constexpr std::uint64_t kArcsAnId = 6;
+  return largest_id < std::min(arcs / kArcsAnId, kCompactIds / 2) && !core::is_memory_limited();
+}
+
+/// Steps 2 and 3. Fills the ids and uses of `ordinals`. Collective.
+template <class Routed>
+SortedArcs index_and_sort(core::HugeVector<Routed> routed, const ArcRules& rules, MultiEdges policy, bool dense,
+                          GraphInput& input, Ordinals& ordinals, DistributedGraph& graph) {
   const core::Communicator& comm = *graph.comm;
-  Ordinals ordinals{.ids = std::move(ids)};
-  core::agree(comm, [&] { count_uses(sorted, ordinals); });
+  if constexpr (Compact<Routed>) {
+    if (dense) {
+      SortedArcs sorted = sort_by_ids(std::move(routed), rules, policy, graph.largest_id);
+      ordinals.uses = core::agree(comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
+      index_rows(sorted.rows, ordinals.uses, graph.index);
+      ordinals.ids = finish_index(input, graph);
+      keep_rows_of(ordinals.ids, sorted.rows, ordinals.uses);
+      return sorted;
+    }
+  }
+  core::agree(comm, [&] { index_ends<Routed>(routed, rules, graph.index); });
+  ordinals.ids = finish_index(input, graph);
+  SortedArcs sorted = sort_by_ordinals(std::move(routed), rules, policy, graph.index, ordinals.ids);
+  ordinals.uses = core::agree(comm, [&] { return count_uses(sorted, ordinals.ids.size(), ordinals.ids); });
+  return sorted;
+}
+
+/// Steps 4 to 6. Collective.
+void lay_out(SortedArcs&& sorted, Ordinals ordinals, bool push, core::ThreadTeam& team, DistributedGraph& graph) {
+  const core::Communicator& comm = *graph.comm;
   for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
-  assign_slots(comm.rank(), comm.size(), sorted, ordinals, graph);
+  assign_slots(comm.rank(), comm.size(), sorted.rows, ordinals, graph);
   std::vector<std::uint64_t>().swap(ordinals.ids);
-  trim_heap(sorted.entries.size()); // the next step takes most memory
+  trim_heap(sorted.rows.entries.size()); // the next step takes most memory
   const ThreadRanges ranges = fill_in_arcs(std::move(sorted), ordinals, team, graph);
   agree_on_mirrors(comm, ordinals, ranges, team, graph);
   for (Slot& sender : graph.cut.arcs.entries) { // pieces count for degrees, and are not among the arcs for PUSH
@@ -110,31 +145,32 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
 
   const std::uint64_t all_arcs = summary.edges * (symmetric ? 2 : 1);
   const std::uint64_t fair_share = all_arcs / static_cast<std::uint64_t>(comm.size());
+  const bool dense =
+      core::all_reduce_value(comm, are_ids_dense(graph.largest_id, fair_share) ? 1 : 0, core::Reduce::min) == 1;
   const std::size_t listed_before = input.vertices.size();
   graph.index = IdIndex(graph.largest_id, 2 * fair_share + listed_before +
                                               input.contiguous_vertices / static_cast<std::uint64_t>(comm.size()));
+  const ArcRules rules{
+      symmetric, label, options.self_loops, {Compact<Routed> ? ordinal_bits(graph.largest_id + 1) : 0}};
   core::HugeVector<Routed> routed =
-      route_arcs<Routed>(comm, input, graph.partitioner, symmetric, label, options.self_loops,
-                         fair_share + fair_share / 16 + 64, graph.index);
+      route_arcs<Routed>(comm, input, graph.partitioner, rules, fair_share + fair_share / 16 + 64);
   const std::uint64_t dropped_loops =
       core::all_reduce_value(comm, std::uint64_t{input.vertices.size() - listed_before}, core::Reduce::sum);
 
-  announce_sources(comm, graph.partitioner, graph.index);
-  route_vertices(comm, input, graph.partitioner, graph.index);
-  std::vector<GlobalId>().swap(input.vertices);
-  std::vector<std::uint64_t> ids = core::agree(comm, [&] { return graph.index.finish(); });
-  SortedArcs sorted = sort_arcs(std::move(routed), graph.index, ids, options.multi_edges, label);
-  cut_hubs(options, team.size(), sorted.rows, ids, graph);
-  lay_out(std::move(sorted.rows), std::move(ids), options.needs.push, team, graph);
+  Ordinals ordinals;
+  SortedArcs sorted = index_and_sort(std::move(routed), rules, options.multi_edges, dense, input, ordinals, graph);
+  const std::uint64_t loops = sorted.loops;
+  std::uint64_t fingerprint = sorted.fingerprint;
+  cut_hubs(options, team.size(), sorted, ordinals, graph);
+  lay_out(std::move(sorted), std::move(ordinals), options.needs.push, team, graph);
   if (wants_segments(options.needs, options.layout, graph.slot_count())) {
     trim_heap(fair_share);
     graph.segments = divide_arcs(graph, options.needs, options.layout, team, options.tile_side);
   }
   if (options.needs.out_edges) fill_out_edges(graph, out_edges, symmetric);
 
-  std::uint64_t fingerprint = sorted.fingerprint;
   for (std::uint32_t v = 0; v < graph.local_count; ++v) fingerprint += fingerprint_of_vertex(number(graph.slot_ids[v]));
-  std::array<std::uint64_t, 4> totals{graph.local_count, graph.held_arcs(), sorted.loops, fingerprint};
+  std::array<std::uint64_t, 4> totals{graph.local_count, graph.held_arcs(), loops, fingerprint};
   core::all_reduce(comm, std::span<std::uint64_t>(totals), core::Reduce::sum);
   graph.vertex_count = totals[0];
   graph.arc_count = totals[1];

@@ -146,10 +146,11 @@ void fill_pieces(const CutArcs& received, DistributedGraph& graph) {
 
 } // namespace
 
-void cut_hubs(const BuildOptions& options, int threads, Rows<std::uint32_t>& sorted, std::vector<std::uint64_t>& ids,
-              DistributedGraph& graph) {
+void cut_hubs(const BuildOptions& options, int threads, SortedArcs& arcs, Ordinals& ordinals, DistributedGraph& graph) {
   if (options.needs.hubs == HubSplit::whole || options.needs.out_edges) return;
   const core::Communicator& comm = *graph.comm;
+  Rows<std::uint32_t>& sorted = arcs.rows;
+  std::vector<std::uint64_t>& ids = ordinals.ids;
   const std::uint64_t threshold = threshold_of(options, threads, comm, sorted.entries.size());
   std::vector<std::uint32_t> hubs;
   for (std::uint32_t o = 0; o < ids.size(); ++o)
@@ -157,11 +158,14 @@ void cut_hubs(const BuildOptions& options, int threads, Rows<std::uint32_t>& sor
   graph.cut.hub_count = core::all_reduce_value<std::uint64_t>(comm, hubs.size(), core::Reduce::sum);
   if (graph.cut.hub_count == 0) return;
   graph.cut.split = options.needs.hubs;
+  if (std::exchange(arcs.entries_are_ids, false))
+    for (std::uint32_t& sender : sorted.entries) sender = graph.index.ordinal(sender);
   const CutArcs received = HubDealer(sorted, ids, graph).deal(hubs);
   core::agree(comm, [&] {
     remove_hub_arcs(sorted, threshold);
     renew_ordinals(received, sorted, ids, graph);
     fill_pieces(received, graph);
+    ordinals.uses = count_uses(arcs, ids.size(), ids);
   });
 }
 

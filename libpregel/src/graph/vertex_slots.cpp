@@ -65,6 +65,21 @@ void announce_sources(const core::Communicator& comm, const Partitioner& partiti
   for (const std::uint64_t id : received) index.insert(id);
 }
 
+void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, IdIndex& index) {
+  for (std::size_t id = 0; id < uses.size(); ++id)
+    if (uses[id] != 0 || by_id.length(id) != 0) index.insert(id);
+}
+
+// An ordinal is never above its id, so both arrays shrink in place.
+void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id, std::vector<std::uint32_t>& uses) {
+  for (std::size_t o = 0; o < ids.size(); ++o) {
+    by_id.offsets[o + 1] = by_id.offsets[ids[o] + 1];
+    uses[o] = uses[ids[o]];
+  }
+  by_id.offsets.resize(ids.size() + 1);
+  uses.resize(ids.size());
+}
+
 namespace {
 
 /// `items` in descending order of weight[item]; ties keep their order.

@@ -80,6 +80,18 @@ Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind ki
   return partitioner;
 }
 
+void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const noexcept {
+  if (kind_ != PartitionKind::hash || has_failures()) {
+    std::ranges::transform(ids, owners, [this](GlobalId id) { return owner(id); });
+    return;
+  }
+  // The product of first_owner() from two halves, which the compiler can do for several ids at once.
+  std::ranges::transform(ids, owners, [ranks = std::uint64_t{static_cast<unsigned>(ranks_)}](GlobalId id) {
+    const std::uint64_t mixed = core::mix64(number(id));
+    return static_cast<int>(((mixed >> 32) * ranks + ((mixed & 0xffffffffU) * ranks >> 32)) >> 32);
+  });
+}
+
 int Partitioner::listed_owner(GlobalId id) const noexcept {
   if (const auto ordinal = owners_->index.find(number(id))) return owners_->by_ordinal[*ordinal];
   return static_cast<int>(core::mix64(number(id)) % static_cast<unsigned>(first_ranks_));

@@ -12,6 +12,7 @@
 // grammar.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <initializer_list>
 #include <optional>
@@ -34,7 +35,16 @@ enum class Column { vertex, source, target, weight, value };
 /// Calls sink(source, target, weight) for each edge; the weight is 1 unless `kWeighted`.
 template <class Id, bool kWeighted, class Sink>
 [[nodiscard]] std::optional<BadLine> parse_edge_lines(std::string_view lines, Sink&& sink) {
+  bool may_be_plain = true; // the lines of a block are alike: after one that is not, the attempt is spared
   const auto parse_line = [&](const char* p) -> const char* {
+    if constexpr (std::is_same_v<Id, std::uint64_t>) {
+      std::array<std::uint64_t, kWeighted ? 3 : 2> numbers{};
+      if (const char* const next = may_be_plain ? parse_plain_line(p, numbers) : nullptr) [[likely]] {
+        const double weight = kWeighted ? static_cast<std::int32_t>(numbers.back()) : 1;
+        return sink(numbers[0], numbers[1], weight) ? next : nullptr;
+      }
+      may_be_plain = false;
+    }
     Id source{};
     Id target{};
     double weight = 1;

@@ -75,6 +75,9 @@ class Partitioner {
     return failures_.empty() ? first : owner_after_failures(id, first);
   }
 
+  /// Sets owners[i] to owner(ids[i]), faster than one by one. Local.
+  void find_owners(std::span<const GlobalId> ids, int* owners) const noexcept;
+
   /// Whether both give every vertex the same owner, as far as kind and history tell.
   friend bool operator==(const Partitioner&, const Partitioner&) = default;
 

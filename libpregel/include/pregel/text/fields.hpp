@@ -9,6 +9,7 @@
 // (why_not_an_id and its relatives).
 #pragma once
 
+#include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -18,12 +19,16 @@
 #include <string_view>
 #include <vector>
 
+#ifdef __SSE2__
+#include <emmintrin.h>
+#endif
+
 #include "pregel/input/types.hpp"
 
 namespace pregel {
 
 /// Readable bytes after the last line of a block.
-inline constexpr std::size_t kFieldPadding = 16;
+inline constexpr std::size_t kFieldPadding = 32;
 /// The number above it is kNoVertex and cannot name a vertex.
 inline constexpr std::uint64_t kLargestId = number(kNoVertex) - 1;
 
@@ -56,6 +61,14 @@ struct DigitGroup {
   std::uint64_t value;
 };
 
+/// The number in the first `count` (1 to 8) bytes of a little-endian word, whose low four bits are digits.
+[[nodiscard, gnu::always_inline]] inline std::uint64_t value_of_digits(std::uint64_t word, unsigned count) noexcept {
+  word <<= 8 * (8 - count); // as if written with leading zeros
+  word = (word & 0x0f0f0f0f0f0f0f0fULL) * (10 << 8 | 1) >> 8;
+  word = (word & 0x00ff00ff00ff00ffULL) * (100 << 16 | 1) >> 16;
+  return (word & 0x0000ffff0000ffffULL) * (10000ULL << 32 | 1) >> 32;
+}
+
 [[nodiscard, gnu::always_inline]] inline DigitGroup read_digits(const char* p) noexcept {
   if constexpr (std::endian::native == std::endian::little) {
     std::uint64_t word = 0;
@@ -65,11 +78,7 @@ struct DigitGroup {
     const std::uint64_t others = ((word + 0x7676767676767676ULL) | word) & 0x8080808080808080ULL;
     const unsigned count = others == 0 ? 8 : static_cast<unsigned>(std::countr_zero(others)) / 8;
     if (count == 0) return {0, 0};
-    word <<= 8 * (8 - count); // as if written with leading zeros
-    word = (word * 10 + (word >> 8)) & 0x00ff00ff00ff00ffULL;
-    word = (word * 100 + (word >> 16)) & 0x0000ffff0000ffffULL;
-    word = (word * 10000 + (word >> 32)) & 0x00000000ffffffffULL;
-    return {count, word};
+    return {count, value_of_digits(word, count)};
   } else {
     DigitGroup group{0, 0};
     while (group.count < 8 && p[group.count] >= '0' && p[group.count] <= '9') {
@@ -99,6 +108,34 @@ struct DigitGroup {
     return p != nullptr && ends_field(*p) ? p : nullptr;
   }
   return first.count != 0 && ends_field(*p) ? p : nullptr;
+}
+
+/// The line that most graphs consist of: `kCount` (2 or 3) numbers of up to 8 digits, one blank between them, and a
+/// newline. Returns the next line, or null for any other line, and on a processor without SSE2. All ends of fields are
+/// found at once, so that no field waits for the one before it.
+template <std::size_t kCount>
+[[nodiscard, gnu::always_inline]] inline const char* parse_plain_line(
+    [[maybe_unused]] const char* p, [[maybe_unused]] std::array<std::uint64_t, kCount>& numbers) noexcept {
+#ifdef __SSE2__
+  const auto digits_at = [](const char* bytes) { // a bit for each of 16 bytes
+    const __m128i moved = _mm_add_epi8(_mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes)), _mm_set1_epi8(128 - '0'));
+    return static_cast<std::uint64_t>(_mm_movemask_epi8(_mm_cmplt_epi8(moved, _mm_set1_epi8(-128 + 10))));
+  };
+  std::uint64_t ends = ~(digits_at(p) | digits_at(p + 16) << 16);
+  unsigned begin = 0;
+#pragma GCC unroll 3
+  for (std::size_t i = 0; i < kCount; ++i, ends &= ends - 1) {
+    const auto end = static_cast<unsigned>(std::countr_zero(ends));
+    if (end - begin - 1 >= 8 || (i + 1 < kCount ? !is_blank(p[end]) : p[end] != '\n')) return nullptr;
+    std::uint64_t word = 0;
+    std::memcpy(&word, p + begin, sizeof word);
+    numbers[i] = detail::value_of_digits(word, end - begin);
+    begin = end + 1;
+  }
+  return p + begin;
+#else
+  return nullptr;
+#endif
 }
 
 /// Reads the name at `p`: any bytes but blanks, line ends and zero. Returns the end, or null.
