@@ -93,7 +93,8 @@ void print_line(std::string text) {
 /// Whether the request completes within `deadline_seconds` (0: wait for ever), and MPI reports no failure.
 bool completes(MPI_Request& request, double deadline_seconds) {
   const Stopwatch watch;
-  for (Backoff backoff;; backoff.pause()) { // ranks that are done must not take the processor from those that still work
+  for (Backoff backoff;;
+       backoff.pause()) { // ranks that are done must not take the processor from those that still work
     int done = 0;
     if (MPI_Test(&request, &done, MPI_STATUS_IGNORE) != MPI_SUCCESS) return false;
     if (done != 0) return true;

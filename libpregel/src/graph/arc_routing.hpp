@@ -9,7 +9,6 @@
 #include "core/mpi/communicator.hpp"
 #include "core/run/interruption.hpp"
 #include "core/threads/batches.hpp"
-#include "core/threads/huge_vector.hpp"
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/input/graph_input.hpp"
 #include "radix_sort.hpp"
@@ -80,16 +79,13 @@ struct ArcRules {
   ArcPacking packing;
 };
 
-/// Sends each arc to its target's owner and returns the arcs that this rank owns, unordered. Dropped loops leave their
-/// vertex in `input.vertices`. Collective.
-template <class Arc>
-[[nodiscard]] core::HugeVector<Arc> route_arcs(const core::Communicator& comm, GraphInput& input,
-                                               const Partitioner& partitioner, const ArcRules rules,
-                                               std::uint64_t expected_arcs) {
+/// Sends each arc to its target's owner, which calls take(span of arcs) as they arrive. Dropped loops leave their vertex
+/// in `input.vertices`. Collective.
+template <class Arc, class Take>
+void route_arcs(const core::Communicator& comm, GraphInput& input, const Partitioner& partitioner, const ArcRules rules,
+                const Take& take) {
   constexpr std::size_t kEdgesAtATime = 256;
   constexpr std::size_t kBytesPerRound = std::size_t{4} << 20;
-  core::HugeVector<Arc> arcs;
-  arcs.reserve(expected_arcs);
   const auto produce = [&](auto&& push) {
     core::interruption_point();
     std::array<Arc, 2 * kEdgesAtATime> made;
@@ -120,9 +116,8 @@ template <class Arc>
         0, count, [&](std::size_t i) { return owners[i]; }, [&](std::size_t i, int owner) { push(owner, made[i]); });
     return more;
   };
-  const auto consume = [&](int, std::span<const Arc> items) { arcs.insert(arcs.end(), items.begin(), items.end()); };
+  const auto consume = [&](int, std::span<const Arc> arcs) { take(arcs); };
   collectives::routed_exchange<Arc>(comm, produce, consume, kBytesPerRound / sizeof(Arc));
-  return arcs;
 }
 
 } // namespace pregel

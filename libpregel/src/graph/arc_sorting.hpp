@@ -148,18 +148,14 @@ void append_arcs(std::span<const Arc> arcs, ArcPacking packing, SortedArcs& sort
 /// Sorts arcs whose ends are below `count` into sorted.rows, and calls dropped(arc) for those that `policy` drops.
 /// Local.
 template <bool kOfIds, class Arc, class Dropped>
-void sort_into_rows(core::HugeVector<Arc> arcs, std::size_t count, MultiEdges policy, ArcLabel label,
+void sort_into_rows(PieceSorter<Arc>&& arcs, std::size_t count, MultiEdges policy, ArcLabel label,
                     const Dropped& dropped, SortedArcs& sorted) {
   const ArcPacking packing{ordinal_bits(count)};
   Rows<std::uint32_t>& rows = sorted.rows;
   rows.offsets.assign(count + 1, 0);
   rows.entries.reserve(arcs.size());
-  if constexpr (Weighted<Arc>) {
-    rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc> ||
-                        std::ranges::all_of(arcs, [](const Arc& arc) { return ArcWeights::fits_float(arc.weight); }));
-    rows.weights.resize(arcs.size());
-  }
-  sort_in_pieces<Arc>(std::move(arcs), 2 * packing.bits, [&](std::span<Arc> piece) {
+  if constexpr (Weighted<Arc>) rows.weights.resize(arcs.size());
+  std::move(arcs).sort([&](std::span<Arc> piece) {
     core::interruption_point();
     if constexpr (Weighted<Arc>) order_repeats(piece, label);
     if (policy == MultiEdges::drop) piece = drop_repeats(piece, label, dropped);
@@ -173,21 +169,28 @@ void sort_into_rows(core::HugeVector<Arc> arcs, std::size_t count, MultiEdges po
 template <class Routed>
 [[nodiscard]] SortedArcs sort_by_ordinals(core::HugeVector<Routed> routed, const ArcRules& rules, MultiEdges policy,
                                           const IdIndex& index, std::span<const std::uint64_t> ids) {
+  using Arc = SortableArc<Routed>;
   const ArcPacking packing{ordinal_bits(ids.size())};
   SortedArcs sorted;
-  const auto forget = [&](const SortableArc<Routed>& arc) {
+  const auto forget = [&](const Arc& arc) {
     sorted.fingerprint -= fingerprint_of(ids[packing.target(arc)], ids[packing.source(arc)], arc);
   };
-  sort_into_rows<false>(to_ordinals(std::move(routed), index, rules.packing, packing, sorted.fingerprint), ids.size(),
-                        policy, rules.label, forget, sorted);
+  core::HugeVector<Arc> arcs = to_ordinals(std::move(routed), index, rules.packing, packing, sorted.fingerprint);
+  if constexpr (Weighted<Arc>)
+    sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc> || std::ranges::all_of(arcs, [](const Arc& arc) {
+                                 return ArcWeights::fits_float(arc.weight);
+                               }));
+  sort_into_rows<false>(PieceSorter<Arc>(std::move(arcs), 2 * packing.bits), ids.size(), policy, rules.label, forget,
+                        sorted);
   return sorted;
 }
 
-/// Rows of ids, one for each id up to `largest_id`, which rules.packing must fit exactly. Local.
+/// Rows of ids, one for each id up to `largest_id`. Local.
 template <Compact Arc>
-[[nodiscard]] SortedArcs sort_by_ids(core::HugeVector<Arc> routed, const ArcRules& rules, MultiEdges policy,
+[[nodiscard]] SortedArcs sort_by_ids(PieceSorter<Arc>&& routed, const ArcRules& rules, MultiEdges policy,
                                      std::uint64_t largest_id) {
   SortedArcs sorted{.entries_are_ids = true};
+  sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc>);
   sort_into_rows<true>(
       std::move(routed), largest_id + 1, policy, rules.label, [](const Arc&) {}, sorted);
   return sorted;

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -75,41 +76,70 @@ void trim_heap(std::uint64_t arcs) {
   if (arcs > kWorthTrimming) malloc_trim(0);
 }
 
-/// Adds the vertices that this rank owns and has not met yet to graph.index, and returns all its ids. Collective.
-std::vector<std::uint64_t> finish_index(GraphInput& input, DistributedGraph& graph) {
-  announce_sources(*graph.comm, graph.partitioner, graph.index);
-  route_vertices(*graph.comm, input, graph.partitioner, graph.index);
-  std::vector<GlobalId>().swap(input.vertices);
-  return core::agree(*graph.comm, [&] { return graph.index.finish(); });
-}
-
-/// Whether tables by id, of 16 bytes an id together, are small beside so many arcs.
-bool are_ids_dense(std::uint64_t largest_id, std::uint64_t arcs) {
+/// Whether tables by id, of 16 bytes an id together, are small beside the arcs of a rank. Collective.
+bool are_ids_dense(const DistributedGraph& graph, std::uint64_t arcs) {
   constexpr std::uint64_t kArcsAnId = 6;
-  return largest_id < std::min(arcs / kArcsAnId, kCompactIds / 2) && !core::is_memory_limited();
+  const bool dense = graph.largest_id < std::min(arcs / kArcsAnId, kCompactIds / 2) && !core::is_memory_limited();
+  return core::all_reduce_value(*graph.comm, dense ? 1 : 0, core::Reduce::min) == 1;
 }
 
-/// Steps 2 and 3. Fills the ids and uses of `ordinals`. Collective.
+/// Steps 1 to 3: consumes the input, and fills graph.index and the ids and uses of `ordinals`. Members are collective.
 template <class Routed>
-SortedArcs index_and_sort(core::HugeVector<Routed> routed, const ArcRules& rules, MultiEdges policy, bool dense,
-                          GraphInput& input, Ordinals& ordinals, DistributedGraph& graph) {
-  const core::Communicator& comm = *graph.comm;
-  if constexpr (Compact<Routed>) {
-    if (dense) {
-      SortedArcs sorted = sort_by_ids(std::move(routed), rules, policy, graph.largest_id);
-      ordinals.uses = core::agree(comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
-      index_rows(sorted.rows, ordinals.uses, graph.index);
-      ordinals.ids = finish_index(input, graph);
-      keep_rows_of(ordinals.ids, sorted.rows, ordinals.uses);
-      return sorted;
+struct ArcGathering {
+  GraphInput& input;
+  ArcRules rules;
+  MultiEdges repeats;
+  std::uint64_t expected_arcs;
+  DistributedGraph& graph;
+  Ordinals ordinals{};
+  std::uint64_t dropped_loops = 0; ///< of all ranks
+
+  [[nodiscard]] SortedArcs sorted_arcs() {
+    if constexpr (Compact<Routed>) {
+      if (are_ids_dense(graph, expected_arcs)) return sort_then_index();
     }
+    return index_then_sort();
   }
-  core::agree(comm, [&] { index_ends<Routed>(routed, rules, graph.index); });
-  ordinals.ids = finish_index(input, graph);
-  SortedArcs sorted = sort_by_ordinals(std::move(routed), rules, policy, graph.index, ordinals.ids);
-  ordinals.uses = core::agree(comm, [&] { return count_uses(sorted, ordinals.ids.size(), ordinals.ids); });
-  return sorted;
-}
+
+  [[nodiscard]] SortedArcs index_then_sort() {
+    core::HugeVector<Routed> routed;
+    routed.reserve(expected_arcs);
+    route([&](std::span<const Routed> arcs) {
+      routed.insert(routed.end(), arcs.begin(), arcs.end());
+      index_ends(arcs, rules, graph.index);
+    });
+    finish_index();
+    SortedArcs sorted = sort_by_ordinals(std::move(routed), rules, repeats, graph.index, ordinals.ids);
+    ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, ordinals.ids.size(), ordinals.ids); });
+    return sorted;
+  }
+
+  [[nodiscard]] SortedArcs sort_then_index() {
+    PieceSorter<Routed> routed(expected_arcs, 2 * rules.packing.bits);
+    route([&](std::span<const Routed> arcs) { routed.add(arcs); });
+    SortedArcs sorted = sort_by_ids(std::move(routed), rules, repeats, graph.largest_id);
+    ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
+    index_rows(sorted.rows, ordinals.uses, graph.index);
+    finish_index();
+    keep_rows_of(ordinals.ids, sorted.rows, ordinals.uses);
+    return sorted;
+  }
+
+  void route(const std::function<void(std::span<const Routed>)>& take) {
+    const std::size_t listed = input.vertices.size();
+    route_arcs<Routed>(*graph.comm, input, graph.partitioner, rules, take);
+    dropped_loops =
+        core::all_reduce_value(*graph.comm, std::uint64_t{input.vertices.size() - listed}, core::Reduce::sum);
+  }
+
+  /// Adds the vertices that this rank owns and has not met in its arcs.
+  void finish_index() {
+    announce_sources(*graph.comm, graph.partitioner, graph.index);
+    route_vertices(*graph.comm, input, graph.partitioner, graph.index);
+    std::vector<GlobalId>().swap(input.vertices);
+    ordinals.ids = core::agree(*graph.comm, [&] { return graph.index.finish(); });
+  }
+};
 
 /// Steps 4 to 6. Collective.
 void lay_out(SortedArcs&& sorted, Ordinals ordinals, bool push, core::ThreadTeam& team, DistributedGraph& graph) {
@@ -145,24 +175,19 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
 
   const std::uint64_t all_arcs = summary.edges * (symmetric ? 2 : 1);
   const std::uint64_t fair_share = all_arcs / static_cast<std::uint64_t>(comm.size());
-  const bool dense =
-      core::all_reduce_value(comm, are_ids_dense(graph.largest_id, fair_share) ? 1 : 0, core::Reduce::min) == 1;
-  const std::size_t listed_before = input.vertices.size();
-  graph.index = IdIndex(graph.largest_id, 2 * fair_share + listed_before +
+  graph.index = IdIndex(graph.largest_id, 2 * fair_share + input.vertices.size() +
                                               input.contiguous_vertices / static_cast<std::uint64_t>(comm.size()));
-  const ArcRules rules{
-      symmetric, label, options.self_loops, {Compact<Routed> ? ordinal_bits(graph.largest_id + 1) : 0}};
-  core::HugeVector<Routed> routed =
-      route_arcs<Routed>(comm, input, graph.partitioner, rules, fair_share + fair_share / 16 + 64);
-  const std::uint64_t dropped_loops =
-      core::all_reduce_value(comm, std::uint64_t{input.vertices.size() - listed_before}, core::Reduce::sum);
-
-  Ordinals ordinals;
-  SortedArcs sorted = index_and_sort(std::move(routed), rules, options.multi_edges, dense, input, ordinals, graph);
+  const ArcPacking packing{Compact<Routed> ? ordinal_bits(graph.largest_id + 1) : 0};
+  ArcGathering<Routed> gathering{input,
+                                 {symmetric, label, options.self_loops, packing},
+                                 options.multi_edges,
+                                 fair_share + fair_share / 16 + 64,
+                                 graph};
+  SortedArcs sorted = gathering.sorted_arcs();
   const std::uint64_t loops = sorted.loops;
   std::uint64_t fingerprint = sorted.fingerprint;
-  cut_hubs(options, team.size(), sorted, ordinals, graph);
-  lay_out(std::move(sorted), std::move(ordinals), options.needs.push, team, graph);
+  cut_hubs(options, team.size(), sorted, gathering.ordinals, graph);
+  lay_out(std::move(sorted), std::move(gathering.ordinals), options.needs.push, team, graph);
   if (wants_segments(options.needs, options.layout, graph.slot_count())) {
     trim_heap(fair_share);
     graph.segments = divide_arcs(graph, options.needs, options.layout, team, options.tile_side);
@@ -175,7 +200,7 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
   graph.vertex_count = totals[0];
   graph.arc_count = totals[1];
   graph.fingerprint = totals[3];
-  graph.edge_count = count_edges(options, symmetric, summary.edges - dropped_loops, totals[1], totals[2]);
+  graph.edge_count = count_edges(options, symmetric, summary.edges - gathering.dropped_loops, totals[1], totals[2]);
   graph.network = explore_network(graph, options.distribution.exchange);
   trim_heap(fair_share);
   return graph;

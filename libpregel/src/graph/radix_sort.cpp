@@ -1,4 +1,4 @@
-// sort_in_pieces() divides the items by their most significant digit into buckets that fit the cache, and sorts each
+// PieceSorter divides the items by their most significant digit into buckets that fit the cache, and sorts each
 // there. The division is in place, by blocks (Axtmann, Witt, Ferizovic, Sanders, "Engineering in-place (shared-memory)
 // sorting algorithms", ACM TOPC 9, 2022, section 4.1).
 #include "radix_sort.hpp"
@@ -12,76 +12,13 @@
 
 #include "core/run/interruption.hpp"
 #include "core/threads/batches.hpp"
+#include "core/threads/disk_memory.hpp"
 
 namespace pregel {
 namespace {
 
 constexpr unsigned kLongestDigit = 11;        ///< bits; 2048 write streams still fit the second-level cache and the TLB
 constexpr std::size_t kItemsOfBucket = 16384; ///< aimed at
-
-/// Items by their most significant digit. A bucket is a run of full blocks in the array, and a buffer with the rest.
-template <class Item>
-class Buckets {
- public:
-  /// The bucket of an item is its key shifted by `shift`, which is below `count`.
-  Buckets(core::HugeVector<Item> items, std::size_t count, unsigned shift)
-      : items_(std::move(items)), shift_(shift), buffers_(count * kBlock), buffered_(count), first_block_(count + 1) {
-    form_blocks();
-    std::partial_sum(first_block_.begin(), first_block_.end(), first_block_.begin());
-    permute_blocks();
-  }
-
-  /// Replaces the content of `out` by a bucket. Each bucket is taken once, in ascending order.
-  void take(std::size_t bucket, core::UntouchedVector<Item>& out) {
-    const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
-    out.clear();
-    out.resize(end - begin + buffered_[bucket]);
-    std::copy_n(&buffers_[bucket * kBlock], buffered_[bucket],
-                std::copy_n(items_.data() + begin, end - begin, out.data()));
-    core::release_front(items_, begin, end);
-  }
-
- private:
-  static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Item)); // items
-
-  /// Collects the items in the buffers. A full one is written back over items that have been read.
-  void form_blocks() {
-    Item* const items = items_.data();
-    Item* const buffers = buffers_.data();
-    std::uint32_t* const buffered = buffered_.data();
-    Item* written = items;
-    core::in_batches(
-        0, items_.size(), [items, shift = shift_](std::size_t i) { return items[i].key >> shift; },
-        [=](std::size_t bucket) { return bucket * kBlock + buffered[bucket]++ % kBlock; },
-        [&](std::size_t i, std::size_t place) {
-          buffers[place] = items[i];
-          if (place % kBlock != kBlock - 1) [[likely]]
-            return;
-          written = std::copy_n(buffers + place + 1 - kBlock, kBlock, written);
-          ++first_block_[place / kBlock + 1];
-        });
-    for (std::uint32_t& count : buffered_) count %= kBlock;
-  }
-
-  /// Swaps each block into the run of its bucket.
-  void permute_blocks() {
-    std::vector<std::size_t> next(first_block_.begin(), first_block_.end() - 1);
-    for (std::size_t bucket = 0; bucket < next.size(); ++bucket) {
-      core::interruption_point();
-      while (next[bucket] < first_block_[bucket + 1]) {
-        Item* const block = &items_[next[bucket] * kBlock];
-        Item* const place = &items_[next[block->key >> shift_]++ * kBlock];
-        if (place != block) std::swap_ranges(block, block + kBlock, place);
-      }
-    }
-  }
-
-  core::HugeVector<Item> items_;
-  unsigned shift_;
-  std::vector<Item> buffers_;            // a block a bucket
-  std::vector<std::uint32_t> buffered_;  // by bucket: items in its buffer
-  std::vector<std::size_t> first_block_; // by bucket; one more at the end
-};
 
 } // namespace
 
@@ -109,26 +46,108 @@ std::span<Item> radix_sort(std::span<Item> items, Item* scratch, unsigned low, u
 }
 
 template <class Item>
-void sort_in_pieces(core::HugeVector<Item> items, unsigned bits, const std::function<void(std::span<Item>)>& take) {
-  const auto wanted = static_cast<unsigned>(std::bit_width(items.size() / kItemsOfBucket | 1));
+PieceSorter<Item>::PieceSorter(std::size_t expected, unsigned bits) {
+  make_buckets(expected, bits);
+  blocks_.reserve(expected);
+}
+
+template <class Item>
+PieceSorter<Item>::PieceSorter(core::HugeVector<Item> items, unsigned bits) : blocks_(std::move(items)) {
+  make_buckets(blocks_.size(), bits);
+  Item* written = blocks_.data(); // over items that have been read
+  collect(blocks_, [&](const Item* block) { written = std::copy_n(block, kBlock, written); });
+  blocks_.resize(static_cast<std::size_t>(written - blocks_.data()));
+}
+
+template <class Item>
+void PieceSorter<Item>::make_buckets(std::size_t expected, unsigned bits) {
+  const auto wanted = static_cast<unsigned>(std::bit_width(expected / kItemsOfBucket | 1));
   const unsigned width = std::min({wanted, kLongestDigit, bits});
-  const std::size_t count = std::size_t{1} << width;
-  Buckets<Item> buckets(std::move(items), count, bits - width);
+  shift_ = bits - width;
+  collected_.resize(std::size_t{1} << width);
+  buffers_.resize(collected_.size() * kBlock);
+  first_block_.resize(collected_.size() + 1);
+}
+
+template <class Item>
+void PieceSorter<Item>::add(std::span<const Item> items) {
+  collect(items, [this](const Item* block) { blocks_.insert(blocks_.end(), block, block + kBlock); });
+}
+
+/// Puts the items into the buffers, and calls full(block) for a buffer that has become full.
+template <class Item>
+template <class Full>
+void PieceSorter<Item>::collect(std::span<const Item> items, Full full) {
+  size_ += items.size();
+  Item* const buffers = buffers_.data();
+  core::in_batches(
+      0, items.size(), [items, shift = shift_](std::size_t i) { return items[i].key >> shift; },
+      [collected = collected_.data()](std::size_t bucket) { return bucket * kBlock + collected[bucket]++ % kBlock; },
+      [&](std::size_t i, std::size_t place) {
+        buffers[place] = items[i];
+        if (place % kBlock != kBlock - 1) [[likely]]
+          return;
+        full(buffers + place + 1 - kBlock);
+        bucket_of_block_.push_back(static_cast<std::uint16_t>(place / kBlock));
+      });
+}
+
+/// Moves each block into the run of its bucket, cycle by cycle of that permutation.
+template <class Item>
+void PieceSorter<Item>::permute_blocks() {
+  constexpr std::size_t kBlocksBetweenChecks = 64, kCacheLine = 64;
+  for (const std::size_t bucket : bucket_of_block_) ++first_block_[bucket + 1];
+  std::partial_sum(first_block_.begin(), first_block_.end(), first_block_.begin());
+  std::vector<std::size_t> next = first_block_, comes_from(bucket_of_block_.size());
+  for (std::size_t block = 0; block < comes_from.size(); ++block) comes_from[next[bucket_of_block_[block]]++] = block;
+
+  const auto at = [this](std::size_t block) { return blocks_.data() + block * kBlock; };
+  std::array<Item, kBlock> held;
+  for (std::size_t start = 0, moved = 0; start < comes_from.size(); ++start) {
+    if (comes_from[start] == start) continue;
+    std::copy_n(at(start), kBlock, held.data());
+    std::size_t place = start;
+    for (std::size_t from = 0; (from = std::exchange(comes_from[place], place)) != start; place = from) {
+      const auto* const ahead = reinterpret_cast<const char*>(at(comes_from[comes_from[from]]));
+      for (std::size_t byte = 0; byte < sizeof held; byte += kCacheLine) __builtin_prefetch(ahead + byte);
+      std::copy_n(at(from), kBlock, at(place));
+      if (++moved % kBlocksBetweenChecks != 0) continue;
+      core::interruption_point();
+      core::keep_memory_limit();
+    }
+    std::ranges::copy(held, at(place));
+  }
+}
+
+/// Replaces the content of `out` by a bucket. Each bucket is taken once, in ascending order.
+template <class Item>
+void PieceSorter<Item>::take_bucket(std::size_t bucket, core::UntouchedVector<Item>& out) {
+  const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
+  const std::size_t buffered = collected_[bucket] % kBlock;
+  out.clear();
+  out.resize(end - begin + buffered);
+  std::copy_n(&buffers_[bucket * kBlock], buffered, std::copy_n(blocks_.data() + begin, end - begin, out.data()));
+  core::release_front(blocks_, begin, end);
+}
+
+template <class Item>
+void PieceSorter<Item>::sort(const std::function<void(std::span<Item>)>& take) && {
+  permute_blocks();
   core::UntouchedVector<Item> piece, scratch;
-  for (std::size_t bucket = 0; bucket < count; ++bucket) {
-    buckets.take(bucket, piece);
+  for (std::size_t bucket = 0; bucket < collected_.size(); ++bucket) {
+    take_bucket(bucket, piece);
     scratch.clear();
     scratch.resize(piece.size());
-    if (!piece.empty()) take(radix_sort(std::span(piece), scratch.data(), 0, bits - width));
+    if (!piece.empty()) take(radix_sort(std::span(piece), scratch.data(), 0, shift_));
   }
+  core::HugeVector<Item>().swap(blocks_);
+  std::vector<Item>().swap(buffers_);
 }
 
 template std::span<PlainArc> radix_sort(std::span<PlainArc>, PlainArc*, unsigned, unsigned);
 template std::span<WeightedArc> radix_sort(std::span<WeightedArc>, WeightedArc*, unsigned, unsigned);
-template void sort_in_pieces(core::HugeVector<PlainArc>, unsigned, const std::function<void(std::span<PlainArc>)>&);
-template void sort_in_pieces(core::HugeVector<NarrowWeightedArc>, unsigned,
-                             const std::function<void(std::span<NarrowWeightedArc>)>&);
-template void sort_in_pieces(core::HugeVector<WeightedArc>, unsigned,
-                             const std::function<void(std::span<WeightedArc>)>&);
+template class PieceSorter<PlainArc>;
+template class PieceSorter<NarrowWeightedArc>;
+template class PieceSorter<WeightedArc>;
 
 } // namespace pregel

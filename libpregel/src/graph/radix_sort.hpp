@@ -2,10 +2,12 @@
 // loader. `Item` is one of the three arcs below.
 #pragma once
 
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <span>
+#include <vector>
 
 #include "core/threads/huge_vector.hpp"
 
@@ -37,10 +39,38 @@ void radix_sort(Items& items, unsigned high, unsigned low = 0) {
   if (radix_sort(std::span(items), scratch.data(), low, high).data() != items.data()) items.swap(scratch);
 }
 
-/// Sorts items whose keys are below 2^`bits`, and hands them to `take` in ascending pieces, one for each value of the
-/// highest bits; equal keys are in any order. Takes room for two copies of the largest piece, and gives the memory of
-/// `items` back as the pieces go. Local.
+/// Sorts more items than the cache holds, whose keys are below 2^`bits`. Members are local.
 template <class Item>
-void sort_in_pieces(core::HugeVector<Item> items, unsigned bits, const std::function<void(std::span<Item>)>& take);
+class PieceSorter {
+ public:
+  /// For about `expected` items, which add() will bring.
+  PieceSorter(std::size_t expected, unsigned bits);
+  /// For these items, in their own memory.
+  PieceSorter(core::HugeVector<Item> items, unsigned bits);
+
+  void add(std::span<const Item> items);
+  [[nodiscard]] std::size_t size() const noexcept { return size_; }
+  /// Hands all items to `take` in ascending pieces, one for each value of the highest bits; equal keys are in any
+  /// order. Takes room for two copies of the largest piece, and gives the memory of the items back as the pieces go.
+  void sort(const std::function<void(std::span<Item>)>& take) &&;
+
+ private:
+  static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Item)); // items
+
+  void make_buckets(std::size_t expected, unsigned bits);
+  template <class Full>
+  void collect(std::span<const Item> items, Full full);
+  void permute_blocks();
+  void take_bucket(std::size_t bucket, core::UntouchedVector<Item>& out);
+
+  // A bucket has the items of one most significant digit: full blocks in blocks_, and a buffer with the rest.
+  core::HugeVector<Item> blocks_;
+  std::size_t size_ = 0;
+  unsigned shift_ = 0;                   // from a key to its bucket
+  std::vector<Item> buffers_;            // a block a bucket
+  std::vector<std::uint32_t> collected_; // by bucket: its items, of which the last few are in its buffer
+  std::vector<std::uint16_t> bucket_of_block_;
+  std::vector<std::size_t> first_block_; // after permute_blocks(): by bucket, and one more
+};
 
 } // namespace pregel

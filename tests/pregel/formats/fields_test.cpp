@@ -52,6 +52,19 @@ TEST(ParseId, reads_every_number_of_digits) {
   }
 }
 
+TEST(ParsePlainLine, takes_short_numbers_with_one_blank_and_nothing_else) {
+  std::array<std::uint64_t, 3> numbers{};
+  for (const char* other :
+       {"1 2", "1 2 3 4", "1 2 3 ", " 1 2 3", "1  2 3", "1 2 3\r", "1,2 3", "1 2 3.5", "1 2 -3", "1 2 /",
+        "1 2 :", "1 \xb1 3", "123456789 2 3", "1 2 123456789", "1\n2 3", "", "1111111111111111111111111111111111"})
+    EXPECT_EQ(parse_plain_line(in_block(other).data(), numbers), nullptr) << other;
+#ifdef __SSE2__
+  const std::string line = in_block("99999999\t00000010 7");
+  EXPECT_EQ(parse_plain_line(line.data(), numbers), line.data() + 20);
+  EXPECT_EQ(numbers, (std::array<std::uint64_t, 3>{99999999, 10, 7}));
+#endif
+}
+
 TEST(ParseId, knows_its_borders) {
   EXPECT_EQ(id_of("0"), 0U);
   EXPECT_EQ(id_of("00000000"), 0U);

@@ -62,6 +62,30 @@ TEST_P(Policies, AgainstTheNaiveGraph) {
   }
 }
 
+/// With many arcs an id they are sorted by ids, and else by ordinals: the same graph with one far vertex goes the other way.
+TEST_P(Policies, DenseIdsGiveTheGraphOfSparseOnes) {
+  for (const bool directed : {false, true}) {
+    oracle::Graph dense{{}, {}, {}, directed};
+    core::CounterRandom random(5);
+    while (dense.edges.size() < 6000) { // even ids, among them some that only send or only receive; loops and repeats
+      dense.edges.push_back({2 * random.below(30), 2 * random.below(30) + 6});
+      dense.weights.push_back(static_cast<double>(random.below(3)) * (directed ? 0.1 : 1));
+    }
+    dense.vertices = {1, 71};
+    oracle::normalise(dense);
+    oracle::Graph sparse = dense;
+    sparse.vertices.push_back(1'000'000);
+    const BuildOptions how = options(PartitionKind::hash, true);
+    const DistributedGraph built = build(dense, how), other = build(sparse, how);
+    const ReferenceGraph reference = reference_of(dense, how);
+    EXPECT_EQ(built.vertex_count, reference.vertices.size());
+    EXPECT_EQ(gather_in_arcs(built), reference.arcs);
+    EXPECT_EQ(gather(built, built.out_degrees), reference.out_degrees());
+    EXPECT_EQ(built.edge_count, other.edge_count);
+    EXPECT_EQ(built.fingerprint + core::mix64(1'000'000), other.fingerprint);
+  }
+}
+
 oracle::Graph of_edges(std::vector<oracle::Edge> edges, std::vector<double> weights, bool directed) {
   oracle::Graph graph{{}, std::move(edges), std::move(weights), directed};
   oracle::normalise(graph);

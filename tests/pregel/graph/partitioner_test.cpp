@@ -65,6 +65,17 @@ TEST_P(Partitioners, EveryIdHasAnOwner) {
   }
 }
 
+TEST(HashPartitioner, FindsTheOwnersOfManyIdsAtOnce) {
+  std::vector<GlobalId> ids;
+  for (const std::uint64_t id : sample(1000, kLargestOwned)) ids.push_back(GlobalId{id});
+  for (const Partitioner& partitioner : {Partitioner::hash(1), Partitioner::hash(7), Partitioner::hash(2'000'000'011),
+                                         Partitioner::hash(7).without(std::vector{2})}) {
+    std::vector<int> owners(ids.size());
+    partitioner.find_owners(ids, owners.data());
+    for (std::size_t i = 0; i < ids.size(); ++i) EXPECT_EQ(owners[i], partitioner.owner(ids[i]));
+  }
+}
+
 TEST_P(Partitioners, RanksAgree) {
   const std::vector<std::uint64_t> ids = sample(1000, kLargestOwned);
   const Partitioner partitioner = make(GetParam(), ids);

@@ -43,19 +43,25 @@ TEST_P(RadixSort, IsAStableSort) {
 
 /// Enough items for many buckets of many blocks, and for memory that is given back; evenly spread, and nearly all in
 /// one.
-TEST(SortInPieces, LosesNothingAndKeepsEqualKeysTogether) {
+TEST(PieceSorter, LosesNothingAndKeepsEqualKeysTogether) {
   const auto whole = [](const WeightedArc& arc) { return std::pair(arc.key, arc.weight); };
   for (const auto& [count, used_bits, bits] :
        {std::tuple(0, 2U, 2U), std::tuple(1, 64U, 64U), std::tuple(70000, 2U, 2U), std::tuple(300000, 18U, 18U),
         std::tuple(50000, 64U, 64U), std::tuple(150000, 20U, 40U)}) {
-    std::vector<WeightedArc> wanted = random_arcs(static_cast<std::size_t>(count), used_bits), found;
-    sort_in_pieces<WeightedArc>({wanted.begin(), wanted.end()}, bits, [&](std::span<WeightedArc> piece) {
-      EXPECT_TRUE(found.empty() || found.back().key < piece.front().key);
-      EXPECT_TRUE(std::ranges::is_sorted(piece, {}, &WeightedArc::key));
-      found.insert(found.end(), piece.begin(), piece.end());
-    });
-    std::ranges::sort(found, {}, &WeightedArc::weight); // the position in the input
-    EXPECT_TRUE(std::ranges::equal(found, wanted, {}, whole, whole)) << count << " items";
+    const std::vector<WeightedArc> wanted = random_arcs(static_cast<std::size_t>(count), used_bits);
+    PieceSorter<WeightedArc> in_place({wanted.begin(), wanted.end()}, bits), by_portions(wanted.size() / 2, bits);
+    for (std::size_t first = 0; first < wanted.size(); first += 1001)
+      by_portions.add(std::span(wanted).subspan(first, std::min<std::size_t>(1001, wanted.size() - first)));
+    for (PieceSorter<WeightedArc>* const sorter : {&in_place, &by_portions}) {
+      std::vector<WeightedArc> found;
+      std::move(*sorter).sort([&](std::span<WeightedArc> piece) {
+        EXPECT_TRUE(found.empty() || found.back().key < piece.front().key);
+        EXPECT_TRUE(std::ranges::is_sorted(piece, {}, &WeightedArc::key));
+        found.insert(found.end(), piece.begin(), piece.end());
+      });
+      std::ranges::sort(found, {}, &WeightedArc::weight); // the position in the input
+      EXPECT_TRUE(std::ranges::equal(found, wanted, {}, whole, whole)) << count << " items";
+    }
   }
 }
 

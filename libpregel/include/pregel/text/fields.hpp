@@ -118,7 +118,8 @@ template <std::size_t kCount>
     [[maybe_unused]] const char* p, [[maybe_unused]] std::array<std::uint64_t, kCount>& numbers) noexcept {
 #ifdef __SSE2__
   const auto digits_at = [](const char* bytes) { // a bit for each of 16 bytes
-    const __m128i moved = _mm_add_epi8(_mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes)), _mm_set1_epi8(128 - '0'));
+    const __m128i moved =
+        _mm_add_epi8(_mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes)), _mm_set1_epi8(128 - '0'));
     return static_cast<std::uint64_t>(_mm_movemask_epi8(_mm_cmplt_epi8(moved, _mm_set1_epi8(-128 + 10))));
   };
   std::uint64_t ends = ~(digits_at(p) | digits_at(p + 16) << 16);
