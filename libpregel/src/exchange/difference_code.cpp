@@ -1,9 +1,10 @@
 #include "difference_code.hpp"
 
+#include <array>
 #include <bit>
 #include <cstring>
-
-#include "core/threads/batches.hpp"
+#include <type_traits>
+#include <utility>
 
 namespace pregel {
 namespace {
@@ -22,81 +23,102 @@ void put_word(std::byte* bytes, Word word) {
   std::memcpy(bytes, &word, sizeof(word));
 }
 
-/// Calls visit(word of the messages, its last value) for all words.
-template <class Word, class Visit>
-void for_each_word(std::span<const std::uint32_t> positions, std::byte* messages, std::byte* last,
-                   std::size_t message_bytes, Visit visit) {
-  const auto visit_run = [&](std::size_t first, std::size_t count) {
-    std::byte *const words = messages + first * message_bytes, *const old = last + positions[first] * message_bytes;
-    for (std::size_t b = 0; b < count * message_bytes; b += sizeof(Word)) visit(words + b, old + b);
-  };
-  for (std::size_t first = 0, end = 0; first < positions.size(); first = end) {
-    for (end = first + 1; end < positions.size() && positions[end] == positions[end - 1] + 1;) ++end;
-    visit_run(first, end - first);
+/// Replaces each word of `messages` by its difference to that of `last`, or if `kBack` by their sum. `last` gets the
+/// words that are no differences.
+template <class Word, bool kBack>
+void relate_run(std::byte* __restrict messages, std::byte* __restrict last, std::size_t bytes) {
+  for (std::size_t b = 0; b < bytes; b += sizeof(Word)) {
+    const Word given = word_at<Word>(messages + b), old = word_at<Word>(last + b);
+    put_word<Word>(messages + b, kBack ? old + given : given - old);
+    put_word<Word>(last + b, kBack ? old + given : given);
   }
 }
 
-// A code is all lengths, all differences, and a word of padding: words are written and read whole. Differences and
-// packing are separate loops: the first is vectorised, and in the second no read waits for the address of a write.
-// A length up to sizeof(Word) counts the low bytes of the difference in zigzag form; what it has above sizeof(Word)
-// counts the high bytes of the difference itself.
+/// The same for the messages of ascending `positions`.
+template <class Word, bool kBack>
+void relate(std::span<const std::uint32_t> positions, std::byte* messages, std::span<std::byte> last,
+            std::size_t message_bytes) {
+  if (positions.size() * message_bytes == last.size())
+    return relate_run<Word, kBack>(messages, last.data(), last.size());
+  for (const std::uint32_t position : positions) {
+    if (message_bytes == sizeof(Word)) // most often; this spares the loop
+      relate_run<Word, kBack>(messages, &last[position * sizeof(Word)], sizeof(Word));
+    else
+      relate_run<Word, kBack>(messages, &last[position * message_bytes], message_bytes);
+    messages += message_bytes;
+  }
+}
+
+// Differences are packed in groups of eight, without a branch. A group begins with two bytes: one has a bit for each
+// difference that is not zero, the other says how many trailing bytes are zero in all of them, and how many bytes the
+// longest has left in zigzag form. Words are written and read whole, so a word of padding ends the code.
+constexpr std::size_t kGroup = 8;
+
+/// Returns the end of the group.
+template <class Word>
+[[gnu::always_inline]] inline std::byte* pack_group(const std::byte* differences, std::size_t count, std::byte* out) {
+  using Signed = std::make_signed_t<Word>;
+  constexpr unsigned kBits = 8 * sizeof(Word);
+  std::array<Word, kGroup> words{};
+  std::memcpy(words.data(), differences, count * sizeof(Word));
+  Word any = Word{1} << (kBits - 1), longest = 0;
+  for (const Word word : words) any |= word;
+  const unsigned zeros = static_cast<unsigned>(std::countr_zero(any)) / 8;
+  for (Word& word : words) {
+    const Signed shortened = static_cast<Signed>(word) >> 8 * zeros;
+    word = static_cast<Word>(shortened) << 1 ^ static_cast<Word>(shortened >> (kBits - 1));
+    longest |= word;
+  }
+  const unsigned bytes = (static_cast<unsigned>(std::bit_width(longest)) + 7) / 8;
+  std::byte* const head = std::exchange(out, out + 2);
+  unsigned changed = 0;
+  for (std::size_t i = 0; i < kGroup; ++i) {
+    put_word(out, words[i]);
+    const unsigned has_changed = words[i] != 0 ? 1 : 0;
+    out += bytes * has_changed;
+    changed |= has_changed << i;
+  }
+  head[0] = static_cast<std::byte>(changed);
+  head[1] = static_cast<std::byte>(zeros << 4 | bytes);
+  return out;
+}
+
+/// The reverse.
+template <class Word>
+[[gnu::always_inline]] inline const std::byte* unpack_group(const std::byte* in, std::size_t count,
+                                                            std::byte* differences) {
+  const auto changed = static_cast<unsigned>(in[0]), zeros = static_cast<unsigned>(in[1]) >> 4,
+             bytes = static_cast<unsigned>(in[1]) & 15;
+  const Word mask = (Word{1} << 4 * bytes << 4 * bytes) - 1; // no shift by a whole word
+  in += 2;
+  for (std::size_t i = 0; i < count; ++i) {
+    const Word all_if_changed = Word{0} - (changed >> i & 1), zigzag = word_at<Word>(in) & mask & all_if_changed;
+    put_word<Word>(differences + i * sizeof(Word), (zigzag >> 1 ^ (Word{0} - (zigzag & 1))) << 8 * zeros);
+    in += bytes & all_if_changed;
+  }
+  return in;
+}
 
 template <class Word>
-std::size_t encode_words(std::span<const std::uint32_t> positions, std::byte* all_last, std::size_t message_bytes,
+std::size_t encode_words(std::span<const std::uint32_t> positions, std::span<std::byte> last, std::size_t message_bytes,
                          std::byte* messages, std::byte* code) {
-  for_each_word<Word>(positions, messages, all_last, message_bytes, [](std::byte* message, std::byte* last) {
-    const Word word = word_at<Word>(message), difference = word - word_at<Word>(last);
-    put_word(last, word);
-    put_word(message, difference);
-  });
-  const std::size_t words = positions.size() * message_bytes / sizeof(Word);
-  std::byte* out = code + (words + 1) / 2;
-  unsigned lengths = 0;
-  core::in_batches(
-      0, words, [=](std::size_t i) { return word_at<Word>(messages + i * sizeof(Word)); },
-      [&](std::size_t i, Word difference) {
-        constexpr unsigned kBytes = sizeof(Word);
-        const Word zigzag = (difference << 1) ^ (Word{0} - (difference >> (8 * kBytes - 1)));
-        unsigned bytes = (static_cast<unsigned>(std::bit_width(zigzag)) + 7) / 8, length = bytes;
-        put_word(out, zigzag);
-        if (difference % 65536 == 0 && difference != 0) { // rare, or the rule: the branch is predicted
-          const unsigned zeros = static_cast<unsigned>(std::countr_zero(difference)) / 8;
-          if (kBytes - zeros < bytes) {
-            bytes = kBytes - zeros;
-            length = kBytes + bytes;
-            put_word<Word>(out, difference >> 8 * zeros);
-          }
-        }
-        lengths = i % 2 == 0 ? length : lengths | length << 4;
-        code[i / 2] = static_cast<std::byte>(lengths);
-        out += bytes;
-      });
+  relate<Word, false>(positions, messages, last, message_bytes);
+  std::byte* out = code;
+  std::size_t left = positions.size() * message_bytes / sizeof(Word);
+  for (; left >= kGroup; left -= kGroup, messages += kGroup * sizeof(Word))
+    out = pack_group<Word>(messages, kGroup, out);
+  if (left != 0) out = pack_group<Word>(messages, left, out);
   return static_cast<std::size_t>(out - code) + sizeof(Word);
 }
 
 template <class Word>
-void decode_words(std::span<const std::uint32_t> positions, std::byte* all_last, std::size_t message_bytes,
+void decode_words(std::span<const std::uint32_t> positions, std::span<std::byte> last, std::size_t message_bytes,
                   const std::byte* code, std::byte* messages) {
-  const std::size_t words = positions.size() * message_bytes / sizeof(Word);
-  const std::byte* in = code + (words + 1) / 2;
-#pragma GCC unroll 2
-  for (std::size_t i = 0; i < words; ++i) {
-    const unsigned length = static_cast<unsigned>(code[i / 2]) >> (i % 2 * 4) & 15;
-    if (length > sizeof(Word)) {
-      put_word<Word>(messages + i * sizeof(Word), word_at<Word>(in) << 8 * (2 * sizeof(Word) - length));
-      in += length - sizeof(Word);
-      continue;
-    }
-    const Word mask = (Word{1} << 4 * length << 4 * length) - 1; // no shift by a whole word
-    const Word zigzag = word_at<Word>(in) & mask;
-    put_word<Word>(messages + i * sizeof(Word), (zigzag >> 1) ^ (Word{0} - (zigzag & 1)));
-    in += length;
-  }
-  for_each_word<Word>(positions, messages, all_last, message_bytes, [](std::byte* message, std::byte* last) {
-    const Word word = word_at<Word>(last) + word_at<Word>(message);
-    put_word(last, word);
-    put_word(message, word);
-  });
+  std::byte* out = messages;
+  std::size_t left = positions.size() * message_bytes / sizeof(Word);
+  for (; left >= kGroup; left -= kGroup, out += kGroup * sizeof(Word)) code = unpack_group<Word>(code, kGroup, out);
+  if (left != 0) unpack_group<Word>(code, left, out);
+  relate<Word, true>(positions, messages, last, message_bytes);
 }
 
 } // namespace
@@ -104,13 +126,13 @@ void decode_words(std::span<const std::uint32_t> positions, std::byte* all_last,
 std::size_t DifferenceCode::encode(std::span<const std::uint32_t> positions, std::byte* messages, std::byte* code) {
   last_.resize(vertices_ * message_bytes_);
   const auto encoder = message_bytes_ % 8 == 0 ? encode_words<std::uint64_t> : encode_words<std::uint32_t>;
-  return encoder(positions, last_.data(), message_bytes_, messages, code);
+  return encoder(positions, last_, message_bytes_, messages, code);
 }
 
 void DifferenceCode::decode(std::span<const std::uint32_t> positions, const std::byte* code, std::byte* messages) {
   last_.resize(vertices_ * message_bytes_);
   const auto decoder = message_bytes_ % 8 == 0 ? decode_words<std::uint64_t> : decode_words<std::uint32_t>;
-  decoder(positions, last_.data(), message_bytes_, code, messages);
+  decoder(positions, last_, message_bytes_, code, messages);
 }
 
 bool CompressionChoice::tries(std::size_t bytes) {

@@ -1,8 +1,8 @@
 // Lossless compression of the messages from one rank to another. Both remember the last message of each boundary
-// vertex that was coded. A new one travels word by word as its difference to that, without leading zero bytes, and half
-// a byte says how many are left: none for a word that has not changed. Reals with few digits, such as sums of whole
-// weights, differ in their high bytes, and lose the trailing zero bytes instead. (Burtscher, Ratanaworabhan, "FPC",
-// IEEE Transactions on Computers 58, 2009, with the last value as the prediction.)
+// vertex that was coded. A new one travels word by word as its difference to that, without the leading and trailing
+// zero bytes that eight neighbouring differences have in common; a word that has not changed takes one bit. Reals that
+// converge differ in their low bytes; those with few digits, such as sums of whole weights, in their high bytes.
+// (Burtscher, Ratanaworabhan, "FPC", IEEE Transactions on Computers 58, 2009, with the last value as the prediction.)
 #pragma once
 
 #include <cstddef>
@@ -23,8 +23,8 @@ class DifferenceCode {
   DifferenceCode(std::size_t vertices, std::size_t message_bytes)
       : vertices_(vertices), message_bytes_(message_bytes) {}
 
-  /// Codes `messages`, one for each of `positions`, and overwrites them. Returns the bytes of the code: at most 9/8 of
-  /// theirs, and 9 more.
+  /// Codes `messages`, one for each of the ascending `positions`, and overwrites them. Returns the bytes of the code: at most 9/8 of
+  /// theirs, and 10 more.
   std::size_t encode(std::span<const std::uint32_t> positions, std::byte* messages, std::byte* code);
   /// The reverse.
   void decode(std::span<const std::uint32_t> positions, const std::byte* code, std::byte* messages);

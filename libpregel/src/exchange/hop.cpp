@@ -202,10 +202,14 @@ void Hop::find_published(const VertexSet* published) {
     const std::size_t begin = plan.send_offsets[p], boundary = plan.send_offsets[p + 1] - begin;
     std::vector<std::uint32_t>& list = positions_[p];
     list.resize(boundary);
+    if (published == nullptr) {
+      std::iota(list.begin(), list.end(), 0U);
+      continue;
+    }
     std::size_t count = 0;
     for (std::size_t i = 0; i < boundary; ++i) { // branch-free: about half of the tests would be mispredicted
       list[count] = static_cast<std::uint32_t>(i);
-      count += published == nullptr || published->contains(index(plan.send_vertices[begin + i])) ? 1 : 0;
+      count += published->contains(index(plan.send_vertices[begin + i])) ? 1 : 0;
     }
     list.resize(count);
   }
@@ -237,16 +241,24 @@ void Hop::decode_block(std::byte* to, VertexSet* arrived, std::size_t peer) {
   positions_[peer].resize(header.count); // reused: encoding is over
   const std::span<std::uint32_t> places = positions_[peer];
   in = read_positions(header.encoding, places, all_counts_.receive_counts[peer], in + sizeof(header));
+  const auto first = static_cast<std::uint32_t>(route_.first_slot + route_.plan.receive_offsets[peer]);
+  const std::span<const std::uint32_t> slots = route_.slots;
+  if (header.encoding == BoundaryEncoding::all && slots.empty()) { // the mirrors follow each other
+    std::byte* const mirrors = to + std::size_t{first} * message_bytes_;
+    if (header.compressed != 0)
+      decoders_[peer].decode(places, in, mirrors);
+    else
+      std::copy_n(in, places.size() * message_bytes_, mirrors);
+    if (arrived != nullptr) arrived->insert_range(first, header.count);
+    return;
+  }
   if (header.compressed != 0) {
     decoders_[peer].decode(places, in, at_least(values_, places.size() * message_bytes_));
     in = values_.data();
   }
-  const auto first = static_cast<std::uint32_t>(route_.first_slot + route_.plan.receive_offsets[peer]);
-  const std::span<const std::uint32_t> slots = route_.slots;
   for (std::uint32_t& place : places) place = slots.empty() ? first + place : slots[first + place];
   scatter(to, in, message_bytes_, places.size(), [places](std::size_t i) { return places[i]; });
   if (arrived == nullptr) return;
-  if (header.encoding == BoundaryEncoding::all && slots.empty()) return arrived->insert_range(first, header.count);
   for (const std::uint32_t slot : places) arrived->insert_new(slot);
 }
 

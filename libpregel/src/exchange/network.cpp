@@ -56,12 +56,12 @@ double seconds_a_byte_of(const core::Communicator& comm, const std::function<voi
   return std::min(seconds(), seconds()) / kProbeBytes;
 }
 
-/// Whether the links limit a run, and not the processors. Collective.
-bool are_slower_than_coding(const core::Communicator& comm, double link_seconds_a_byte) {
-  // Half of the bytes stay, and there are more passes and barriers than the code alone has: on 4 virtual hosts that
-  // share 2 cores, compression took 1.2 times as long at 1 Gbit/s, and 0.5 to 0.7 times at 200 Mbit/s. With a margin of
-  // 8 a noisy probe sometimes missed the second case.
-  constexpr double kMargin = 4;
+// How many times as long as its coding a byte must travel for a technique to pay. PageRank on 4 virtual hosts that share
+// 2 cores took, at 1 Gbit/s, 0.91 of its time with compression and 1.07 with both; at 200 Mbit/s 0.76 and 0.58.
+constexpr double kMarginOfCompression = 2, kMarginOfOverlap = 10;
+
+/// Of coding and decoding, while all ranks do so. Collective.
+double measure_coding(const core::Communicator& comm) {
   std::vector<std::uint32_t> positions(kProbeBytes / 8);
   std::iota(positions.begin(), positions.end(), 0U);
   std::vector<std::byte> messages(kProbeBytes), coded(2 * kProbeBytes);
@@ -70,7 +70,7 @@ bool are_slower_than_coding(const core::Communicator& comm, double link_seconds_
     code.encode(positions, messages.data(), coded.data());
     code.decode(positions, coded.data(), messages.data());
   };
-  return link_seconds_a_byte > kMargin * seconds_a_byte_of(comm, both_ways);
+  return seconds_a_byte_of(comm, both_ways);
 }
 
 /// Network::seconds_a_byte. Collective.
@@ -175,9 +175,9 @@ std::shared_ptr<const Network> explore_network(const DistributedGraph& graph, co
   if (hosts > 1 && any_is(Use::automatic) && graph.plan.mirrors_everywhere > kFewMirrors * locations.size())
     network->seconds_a_byte = measure_links(comm, network->is_remote);
   const bool slow = network->seconds_a_byte > 2 * CompressionChoice::kSecondsAByte;
-  const bool limiting = slow && are_slower_than_coding(comm, network->seconds_a_byte);
-  network->compress = options.compress == Use::automatic && !limiting ? Use::off : options.compress;
-  network->overlap = use_without_ulfm(options.overlap, limiting, "overlap-exchange");
+  const double margin = slow ? network->seconds_a_byte / measure_coding(comm) : 0;
+  network->compress = options.compress == Use::automatic && margin < kMarginOfCompression ? Use::off : options.compress;
+  network->overlap = use_without_ulfm(options.overlap, margin >= kMarginOfOverlap, "overlap-exchange");
   if (use_without_ulfm(options.relay, slow && hosts < locations.size(), "relay-exchange"))
     network->relay = plan_relay(graph, locations);
   return network;
