@@ -161,6 +161,8 @@ void describe_federated(const PstrainOptions& o, const nlohmann::json& found, st
                                  count("asked"), count("vanished"));
   if (f.secure) line += fmt::format("; masked, {} rounds had too few to unmask", count("abandoned_rounds"));
   lines.push_back(line);
+  if (count("asked") == count("vanished") || count("abandoned_rounds") == count("rounds"))
+    lines.emplace_back("warning: no update has reached the server");
   if (f.privacy.noise_multiplier == 0) return;
   if (found.at("epsilon").is_null()) {
     lines.emplace_back("privacy: no epsilon, as the accountant does not cover rounds that could not be unmasked");

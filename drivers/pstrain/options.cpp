@@ -357,16 +357,17 @@ void check_pstrain_files(const core::Communicator& comm, const PstrainOptions& o
   });
 }
 
-void take_over_workers(const core::Communicator& comm, PstrainOptions& o) {
-  if (!o.checkpoints.resume || o.checkpoints.elastic || o.workers != 0) return;
-  std::uint64_t workers = 0;
-  core::agree(comm, [&] {
-    if (comm.rank() != 0) return;
-    const nlohmann::json before = ps::newest_identity(o.checkpoints.directory);
-    if (before.contains("--workers") && before.at("--workers").is_number_unsigned())
-      before.at("--workers").get_to(workers);
-  });
-  o.workers = core::broadcast_value(comm, workers, 0);
+void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& o) {
+  if (!o.checkpoints.resume) return;
+  const nlohmann::json before = core::agree(
+      comm, [&] { return comm.rank() == 0 ? ps::newest_identity(o.checkpoints.directory) : nlohmann::json(); });
+  const auto earlier = [&](const char* option, std::size_t otherwise) {
+    const bool has = before.contains(option) && before.at(option).is_number_unsigned();
+    return core::broadcast_value(comm, has ? before.at(option).get<std::size_t>() : otherwise, 0);
+  };
+  if (!o.checkpoints.elastic && o.workers == 0) o.workers = earlier("--workers", 0);
+  if (o.training.parallel && !o.given.contains("--micro-batches"))
+    o.training.parallel->micro_batches = o.spread.micro_batches = earlier("--micro-batches", o.spread.micro_batches);
 }
 
 ps::Roles roles_of(const PstrainOptions& options, int ranks) {

@@ -102,9 +102,9 @@ void complete_pstrain_options(PstrainOptions& options, int ranks);
 /// input. Collective.
 void check_pstrain_files(const core::Communicator& comm, const PstrainOptions& options);
 
-/// With --resume and without --workers or --elastic: as many workers as the run had that is gone on from, however
-/// many ranks are left. Collective.
-void take_over_workers(const core::Communicator& comm, PstrainOptions& options);
+/// With --resume: as many workers (unless --elastic) and micro-batches as the run had that is gone on from, where the
+/// command line does not give them. Collective.
+void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& options);
 
 /// Who does what. InputError when no rank is left for workers. Local.
 [[nodiscard]] ps::Roles roles_of(const PstrainOptions& options, int ranks);

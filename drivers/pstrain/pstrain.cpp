@@ -12,6 +12,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include "command_line.hpp"
 #include "core/files/atomic_file.hpp"
@@ -327,6 +328,16 @@ class Training {
   std::optional<ps::TrainingCheckpoints> checkpoints_;
 };
 
+/// What models and metrics record: without the seed of the noise.
+std::string public_command_line(std::vector<std::string> words) {
+  const std::string option = "--noise-seed";
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (words[i - 1] == option) words[i] = "SECRET";
+    if (words[i].starts_with(option + "=")) words[i] = option + "=SECRET";
+  }
+  return fmt::format("{}", fmt::join(words, " "));
+}
+
 void warn_of_useless_copies(const PstrainOptions& o) {
   if (core::survives_failures()) return;
   const std::string reason = " is of no use: this MPI ends a job whose rank has died";
@@ -411,9 +422,11 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   drivers::check_pstrain_files(world, *options);
   drivers::take_standard_input(world, options->data);
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);
-  const std::vector<std::string> words(argv, argv + argc);
-  const std::string command_line = fmt::format("{}", fmt::join(words, " "));
-  drivers::take_over_workers(world, *options);
+  const std::string command_line = public_command_line({argv, argv + argc});
+  // Checkpoints hold the secret of the noise.
+  if (options->training.federated.privacy.noise_multiplier > 0 && !options->checkpoints.directory.empty())
+    umask(S_IRWXG | S_IRWXO);
+  drivers::take_over_from_checkpoint(world, *options);
   if (world.rank() == 0) warn_of_useless_copies(*options);
   if (options->predicts()) {
     const ps::StoredModel stored = core::agree(world, [&] { return ps::read_model_options(options->predict); });

@@ -23,8 +23,8 @@ class DifferenceCode {
   DifferenceCode(std::size_t vertices, std::size_t message_bytes)
       : vertices_(vertices), message_bytes_(message_bytes) {}
 
-  /// Codes `messages`, one for each of the ascending `positions`, and overwrites them. Returns the bytes of the code: at most 9/8 of
-  /// theirs, and 10 more.
+  /// Codes `messages`, one for each of the ascending `positions`, and overwrites them. Returns the bytes of the code:
+  /// at most 9/8 of theirs, and 10 more.
   std::size_t encode(std::span<const std::uint32_t> positions, std::byte* messages, std::byte* code);
   /// The reverse.
   void decode(std::span<const std::uint32_t> positions, const std::byte* code, std::byte* messages);

@@ -79,8 +79,8 @@ struct ArcRules {
   ArcPacking packing;
 };
 
-/// Sends each arc to its target's owner, which calls take(span of arcs) as they arrive. Dropped loops leave their vertex
-/// in `input.vertices`. Collective.
+/// Sends each arc to its target's owner, which calls take(span of arcs) as they arrive. Dropped loops leave their
+/// vertex in `input.vertices`. Collective.
 template <class Arc, class Take>
 void route_arcs(const core::Communicator& comm, GraphInput& input, const Partitioner& partitioner, const ArcRules rules,
                 const Take& take) {

@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <numeric>
 #include <span>
 #include <utility>
 #include <vector>
@@ -76,11 +77,20 @@ void trim_heap(std::uint64_t arcs) {
   if (arcs > kWorthTrimming) malloc_trim(0);
 }
 
-/// Whether tables by id, of 16 bytes an id together, are small beside the arcs of a rank. Collective.
-bool are_ids_dense(const DistributedGraph& graph, std::uint64_t arcs) {
-  constexpr std::uint64_t kArcsAnId = 6;
-  const bool dense = graph.largest_id < std::min(arcs / kArcsAnId, kCompactIds / 2) && !core::is_memory_limited();
-  return core::all_reduce_value(*graph.comm, dense ? 1 : 0, core::Reduce::min) == 1;
+/// Whether ids can be sorted as they are: tables by id, of 16 bytes an id together, are small beside the `arcs` of a
+/// rank, and no narrow range of ids has many of them, which the sort would hold three times. Collective.
+bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::uint64_t arcs) {
+  constexpr std::uint64_t kArcsAnId = 6, kRanges = 256, kFullestRange = 8, kSamples = 4096;
+  if (graph.largest_id >= std::min(arcs / kArcsAnId, kCompactIds / 2)) return false;
+  if (core::all_reduce_value(*graph.comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max) == 1) return false;
+  std::array<std::uint64_t, kRanges> ends{};
+  const auto count = [&](Edge edge, double) {
+    for (const GlobalId id : {edge.source, edge.target}) ++ends[number(id) * kRanges / (graph.largest_id + 1)];
+  };
+  for (EdgeBlocks::Position at; edges.visit_some(at, 1, count);)
+    edges.visit_some(at, edges.size() / kSamples, [](Edge, double) {});
+  core::all_reduce(*graph.comm, std::span<std::uint64_t>(ends), core::Reduce::sum);
+  return std::ranges::max(ends) * kFullestRange <= std::accumulate(ends.begin(), ends.end(), std::uint64_t{0});
 }
 
 /// Steps 1 to 3: consumes the input, and fills graph.index and the ids and uses of `ordinals`. Members are collective.
@@ -96,7 +106,7 @@ struct ArcGathering {
 
   [[nodiscard]] SortedArcs sorted_arcs() {
     if constexpr (Compact<Routed>) {
-      if (are_ids_dense(graph, expected_arcs)) return sort_then_index();
+      if (are_ids_dense(graph, input.edges, expected_arcs)) return sort_then_index();
     }
     return index_then_sort();
   }

@@ -25,6 +25,7 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "compression/gradient_codec.hpp"
@@ -40,6 +41,20 @@ namespace {
 
 /// Rounds between two questions to all ranks whether to stop. Asked more often, neighbours would wait for all ranks.
 constexpr std::uint64_t kRoundsBetweenQuestions = 8;
+
+/// Push-sum divides a worker's step by its mass, which tends to a value that only the graph decides.
+void warn_of_small_masses(const Mixing& mixing, std::vector<double> masses) {
+  constexpr double kSmallMass = 0.05;
+  constexpr std::uint64_t kRounds = 100;
+  if (mixing.period() > 1) return; // every worker of the exponential graph keeps its mass
+  for (std::uint64_t round = 0; round < kRounds; ++round) mixing.mix(round, masses);
+  const auto smallest = std::ranges::min_element(masses);
+  if (*smallest >= kSmallMass) return;
+  core::log_warning(
+      fmt::format("warning: on this graph the steps of worker {} are {:.3g} times the learning rate, as "
+                  "little mass flows to it; pushsum may diverge",
+                  smallest - masses.begin(), 1 / *smallest));
+}
 
 /// Each worker averages its copy of the parameters with those of its neighbours in a Topology.
 template <class T>
@@ -119,6 +134,7 @@ Gossip<T>::Gossip(const TrainingSite<T>& site, bool pushes)
   if (comm_.rank() == 0 && !graph().keeps_sum())
     core::log_warning(
         "warning: on this directed graph gossip gives some workers more say than others; pushsum does not");
+  if (comm_.rank() == 0 && pushes) warn_of_small_masses(mixing_, masses_);
 }
 
 /// Both ends of a link find the same lists in the same order, so messages need no labels.

@@ -16,11 +16,13 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "consistency/lockstep_loop.hpp"
 #include "consistency/state_tables.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
 #include "federated/participation.hpp"
 #include "federated/round_sum.hpp"
 #include "federated/secret_random.hpp"
@@ -76,9 +78,11 @@ class Federated final : public Strategy<T> {
   [[nodiscard]] int server() const noexcept { return site_.roles.monitor_rank(); }
   [[nodiscard]] bool is_server() const noexcept { return comm_.rank() == server(); }
   [[nodiscard]] bool adds_noise() const noexcept { return options_.privacy.noise_multiplier > 0; }
-  /// Of a worker in this round: the last one may be shorter.
+  /// Of a worker in this round. The last one may be shorter, but not with noise: a longer run that went on from the
+  /// round before would add the same noise to another sum.
   [[nodiscard]] std::uint64_t steps() const noexcept {
     const TrainingOptions& all = site_.options;
+    if (adds_noise()) return all.local_steps;
     return std::min<std::uint64_t>(all.local_steps, all.gradients - loop_.round() * all.local_steps);
   }
   void train_round();
@@ -100,6 +104,7 @@ class Federated final : public Strategy<T> {
   std::unique_ptr<UpdateRule<T>> rule_;                                    // on the server
   cryptography::Key secret_;                                               // the server's counts
   std::uint64_t gradients_ = 0, asked_ = 0, vanished_ = 0, abandoned_ = 0; // of all ranks
+  bool has_withheld_ = false;                                              // an abandoned round had an update
 };
 
 template <class T>
@@ -115,6 +120,15 @@ Federated<T>::Federated(const TrainingSite<T>& site)
       secret_(make_secret(options_.privacy)) {
   site.model.initialise(parameters_, site.options.seed);
   for (Worker<T>& worker : site.workers) worker.drop_weight();
+  if (!options_.secure || !is_server()) return;
+  if (comm_.size() > 1 && !site.workers.empty())
+    core::log_warning("warning: the server's rank carries workers, and sees their updates without masks");
+  if (const double chance = chance_of_a_lone_member(options_, site.roles.workers()); adds_noise() && chance > 1e-6) {
+    core::log_warning(
+        fmt::format("warning: {:.2g} % of the rounds will have one worker alone, whose update cannot be "
+                    "unmasked; after such a round the run has no epsilon",
+                    100 * chance));
+  }
 }
 
 template <class T>
@@ -223,7 +237,10 @@ void Federated<T>::train_round() {
   }
   Pace::wait_until(ready_at);
   const core::Stopwatch waiting;
-  if (sum.close() == 0 && members.size() > gone.size()) ++abandoned_;
+  if (sum.close() == 0 && options_.secure) {
+    ++abandoned_;
+    has_withheld_ = has_withheld_ || members.size() > gone.size();
+  }
   if (is_server()) apply(sum.sum());
   core::broadcast(comm_, std::span(parameters_), server());
   for (const std::size_t worker : senders) site_.measured.wait_seconds[worker] += waiting.seconds();
@@ -245,7 +262,8 @@ nlohmann::json Federated<T>::describe() {
           {"gradients", gradients_},
           {"asked", asked_},
           {"vanished", vanished_},
-          {"abandoned", abandoned_}};
+          {"abandoned", abandoned_},
+          {"has_withheld", has_withheld_}};
 }
 
 template <class T>
@@ -261,6 +279,7 @@ void Federated<T>::restore(std::span<const std::uint64_t> rounds, std::vector<co
   meta.at("asked").get_to(asked_);
   meta.at("vanished").get_to(vanished_);
   meta.at("abandoned").get_to(abandoned_);
+  meta.at("has_withheld").get_to(has_withheld_);
   loop_.restore(rounds.front());
 }
 
@@ -270,7 +289,7 @@ void Federated<T>::add_findings(nlohmann::json& findings) {
   mine = {{"rounds", loop_.round()},        {"asked", asked_},    {"vanished", vanished_},
           {"abandoned_rounds", abandoned_}, {"epsilon", nullptr}, {"delta", nullptr}};
   // Whether a round is abandoned may depend on one worker, which then changes the sum by more than the clip.
-  if (!adds_noise() || abandoned_ > 0) return;
+  if (!adds_noise() || has_withheld_) return;
   const PrivacyOptions& privacy = options_.privacy;
   mine["epsilon"] = privacy_epsilon(options_.participation, privacy.noise_multiplier, loop_.round(), privacy.delta);
   mine["delta"] = privacy.delta;

@@ -93,6 +93,11 @@ std::vector<std::size_t> choose_members_secretly(const FederatedOptions& options
   return members;
 }
 
+double chance_of_a_lone_member(const FederatedOptions& options, std::size_t workers) {
+  const auto count = static_cast<double>(workers);
+  return count * options.participation * std::pow(1 - options.participation, count - 1);
+}
+
 std::vector<std::size_t> choose_drop_outs(const FederatedOptions& options, std::span<const std::size_t> members,
                                           std::uint64_t seed, std::uint64_t round) {
   return draw({members.begin(), members.end()}, options.drop_outs, options.drop_out_rate,

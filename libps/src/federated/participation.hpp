@@ -18,6 +18,9 @@ namespace ps {
 [[nodiscard]] std::vector<std::size_t> choose_members_secretly(const FederatedOptions& options, std::size_t workers,
                                                                const cryptography::Key& secret, std::uint64_t round);
 
+/// That choose_members_secretly() returns exactly one worker.
+[[nodiscard]] double chance_of_a_lone_member(const FederatedOptions& options, std::size_t workers);
+
 /// Those of `members` that vanish, ascending.
 [[nodiscard]] std::vector<std::size_t> choose_drop_outs(const FederatedOptions& options,
                                                         std::span<const std::size_t> members, std::uint64_t seed,

@@ -35,6 +35,15 @@ class MemoryLimit(RefusalTest):
                                  "m.json", ranks=ranks, cwd=self.work, timeout=120)
         return finished.out, [(self.work / output).read_bytes() for output in outputs]
 
+    def test_ids_in_a_narrow_range_take_no_more_memory(self):
+        def peak(last_line):
+            (self.work / "edges.txt").write_text(edges + last_line)
+            self.run_well("pregel", "degree", "--graph", "edges.txt", "--undirected", "--metrics", "m.json", cwd=self.work)
+            return read_json(self.work / "m.json")["peak_rss_bytes"]
+
+        edges = "".join(f"{u} {v}\n" for u in range(1500) for v in range(1500))
+        self.assertLess(peak("0 600000\n"), 1.2 * peak(""))
+
     def test_the_same_bytes_within_the_limit(self):
         self.assertLess(self.least, 0.7 * self.all_in_memory)
         limit = self.least * 1.05

@@ -57,14 +57,42 @@ class Modes(CliTest):
 
     def test_federated(self):
         lacks_sodium = "no libsodium" in run("pstrain", *SMALL.split(), "--federated", "--secure-aggregation").err
-        m = self.run_page("federated.md", ["--secure-aggregation"] * lacks_sodium + ["digits"] * (real_data() is None))
-        self.assertLess(m["private"]["federated"]["epsilon"], 1.9)
-        self.assertGreater(m["private"]["test_accuracy"], 0.55)
+        m = self.run_page("federated.md", ["--secure-aggregation", "--noise-multiplier"] * lacks_sodium + ["digits"] * (real_data() is None))
         if not lacks_sodium:
+            self.assertLess(m["private"]["federated"]["epsilon"], 1.9)
+            self.assertGreater(m["private"]["test_accuracy"], 0.55)
             self.assertEqual(m["masked"]["federated"]["vanished"], 3 * m["masked"]["federated"]["rounds"])
             self.assertEqual(m["masked"]["parameters_crc32"], m["plain"]["parameters_crc32"])
         if real_data() is not None:
             self.assertGreaterEqual(m["fedavg"]["test_accuracy"], 0.90)
+
+    def metrics_of(self, words, ranks=1):
+        self.run_well("pstrain", *f"{words} --metrics m.json".split(), ranks=ranks, cwd=self.work)
+        return read_json(self.work / "m.json")
+
+    def test_noise_stays_secret(self):
+        job = "softmax --data synthetic:softmax,rows=200 --workers 6 --federated --local-steps 5 --clip 1 --noise-multiplier 1"
+        if "no libsodium" in run("pstrain", *job.split(), "--gradients", "1").err:
+            self.skipTest("no libsodium")
+        first = self.metrics_of(f"{job} --gradients 21 --checkpoint-dir saved --checkpoint-every 5")
+        second = self.metrics_of(f"{job} --gradients 22 --checkpoint-dir saved --resume")
+        self.assertEqual(first["parameters_crc32"], second["parameters_crc32"], "the same noise hides another sum")
+        self.assertEqual({path.stat().st_mode & 0o077 for path in (self.work / "saved").rglob("*")}, {0})
+        for seed in ("--noise-seed 987654", "--noise-seed=987654"):
+            self.assertNotIn("987654", self.metrics_of(f"{job} --gradients 5 {seed} --output m.h5")["stamp"]["command_line"])
+            self.assertNotIn(b"987654", (self.work / "m.h5").read_bytes())
+        self.assertIn("no epsilon", run("pstrain", *job.split(), "--participation", "0.3", "--secure-aggregation", "--gradients", "5").err)
+
+    def test_a_resumed_pipeline_keeps_its_micro_batches(self):
+        job = "mlp --data synthetic:softmax,rows=101 --hidden 12,7,6 --gradients 9"
+        whole = self.metrics_of(f"{job} --parallel pipeline=2 --checkpoint-dir saved --checkpoint-every 4", ranks=2)
+        resumed = self.metrics_of(f"{job} --parallel pipeline=1 --checkpoint-dir saved --resume")
+        self.assertEqual(resumed["parameters_crc32"], whole["parameters_crc32"])
+
+    def test_push_sum_warns_of_small_masses(self):
+        (self.work / "chain.txt").write_text("".join(f"{w} -> 0\n{w - 1} -> {w}\n" for w in range(1, 12)))
+        ended = self.run_well("pstrain", *SMALL.split(), *"--workers 12 --strategy pushsum --topology chain.txt".split(), cwd=self.work)
+        self.assertIn("steps of worker 11", ended.err)
 
     def test_memory_shrinks(self):
         def most(words, *kinds, ranks=1):

@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
+#include "exchange/difference_code.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel {
@@ -141,6 +142,33 @@ TEST_P(Exchange, FillsTheRightMirrorsCompressedAndRelayed) {
       build(oracle::random_graph(300, 1500, true, 3), {.distribution = {.exchange = {Use::on, Use::off, Use::on, 2}}});
   BoundaryExchange exchange(graph, message_bytes());
   for (const std::uint64_t round : {0, 0, 1, 2}) drive(graph, exchange, round, round == 1);
+}
+
+/// Differences with every number of leading and trailing zero bytes, of both signs, among unchanged words; whole groups
+/// and a part of one; all positions and every other one.
+TEST(DifferenceCode, GivesBackEveryWordWithinItsBound) {
+  core::CounterRandom random(1);
+  for (const std::size_t message_bytes : {4, 8, 12, 16}) {
+    constexpr std::uint32_t kVertices = 27;
+    DifferenceCode sender(kVertices, message_bytes), receiver(kVertices, message_bytes);
+    std::vector<std::byte> current(kVertices * message_bytes);
+    for (std::uint32_t round = 0; round < 512; ++round) {
+      for (std::size_t b = 0; b < current.size(); ++b)
+        if ((round / 2 >> b % 8 & 1) != 0 && random.below(3) != 0) current[b] = static_cast<std::byte>(random.next());
+      std::vector<std::uint32_t> positions;
+      std::vector<std::byte> sent;
+      for (std::uint32_t v = 0; v < kVertices; v += 1 + round % 2) {
+        positions.push_back(v);
+        sent.insert(sent.end(), &current[v * message_bytes], &current[v * message_bytes] + message_bytes);
+      }
+      std::vector<std::byte> scratch = sent, code(sent.size() * 9 / 8 + 10), received(sent.size());
+      ASSERT_LE(sender.encode(positions, scratch.data(), code.data()), code.size());
+      receiver.decode(positions, code.data(), received.data());
+      ASSERT_EQ(received, sent) << message_bytes << " bytes, round " << round;
+      scratch = sent;
+      ASSERT_LE(sender.encode(positions, scratch.data(), code.data()), sent.size() / 16 + 10) << "nothing has changed";
+    }
+  }
 }
 
 TEST_P(Exchange, FillsTheRightMirrors) {

@@ -62,7 +62,7 @@ TEST_P(Policies, AgainstTheNaiveGraph) {
   }
 }
 
-/// With many arcs an id they are sorted by ids, and else by ordinals: the same graph with one far vertex goes the other way.
+/// Many arcs an id are sorted by ids; with one more vertex far away, by ordinals.
 TEST_P(Policies, DenseIdsGiveTheGraphOfSparseOnes) {
   for (const bool directed : {false, true}) {
     oracle::Graph dense{{}, {}, {}, directed};
