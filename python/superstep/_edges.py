@@ -45,6 +45,8 @@ def _column(what: str, values: Any) -> np.ndarray:
     """One dimension of integers, or of objects that should be strings."""
     if np.isscalar(values):
         raise InputError(f"{what} is {values!r}; an array of vertices is wanted")
+    if np.ma.is_masked(values):
+        raise InputError(f"{what} has masked elements")
     if not hasattr(values, "dtype"):  # NumPy would make strings of [1, "a"], and reals of [0, 2**63]
         values = np.array(values if isinstance(values, (list, tuple)) else list(values), dtype=object)
     array = np.asarray(values)
@@ -73,6 +75,8 @@ def _weights(values: Any, count: int) -> np.ndarray:
     try:
         if np.iscomplexobj(values):
             raise TypeError("they are complex")
+        if np.ma.is_masked(values) or (np.asarray(values).dtype.kind in "mM" and np.isnat(np.asarray(values)).any()):
+            raise ValueError("some are missing")
         weight = np.asarray(values, dtype=np.float64)
     except (TypeError, ValueError) as error:
         raise InputError(f"weights are real numbers: {error}") from None

@@ -16,7 +16,7 @@ import numpy as np
 from . import _native, _options
 from ._algorithms import Algorithms, method_name
 from ._edges import CALL, Edges, edges_of
-from ._runtime import InputError, agree, collective, size
+from ._runtime import InputError, agree, collective, gather_for, rank, size
 from ._values import VertexValues
 from .result import Result, UnfinishedWarning
 
@@ -118,7 +118,7 @@ class Graph(Algorithms):
         def column(name: Hashable) -> np.ndarray:
             if name not in frame.columns:
                 raise InputError(f"there is no column {name!r}, but {', '.join(map(repr, frame.columns))}")
-            return frame[name].to_numpy()
+            return frame[name].to_numpy(copy=True)  # the graph must not change with the frame
 
         arrays = agree(CALL, lambda: [column(source), column(target), None if weight is None else column(weight)])
         return cls.from_arrays(*arrays, **options)
@@ -148,8 +148,11 @@ class Graph(Algorithms):
         """The nodes and edges of a graph of NetworkX; `weight` names an attribute of edges, 1 where one lacks it.
 
         Nodes that are not all strings or all whole numbers from 0 are kept as they are, in the graph's order; then
-        every rank must bring the whole graph. Options are those of from_arrays(). Collective.
+        every rank must bring the whole graph, in the same order. With `directed=True` an undirected edge leads both
+        ways. Options are those of from_arrays(). Collective.
         """
+        if options.get("directed") and not graph.is_directed():
+            graph = graph.to_directed(as_view=True)
         nodes = list(graph)
         edges = list(graph.edges() if weight is None else graph.edges(data=weight, default=1))
         ends = [[edge[side] for edge in edges] for side in (0, 1)]
@@ -158,6 +161,8 @@ class Graph(Algorithms):
         if (all(isinstance(node, str) and node for node in nodes)
                 or all(isinstance(node, (int, np.integer)) and 0 <= node < 2**63 for node in nodes)):
             return cls.from_arrays(*ends, weights, vertices=nodes, **options)
+        if size() > 1 and not all(gather_for(CALL, gather_for(CALL, nodes if rank() == 0 else None)[0] == nodes)):
+            raise InputError("nodes that are not strings or whole numbers must be the same, and in the same order, on all ranks")
         ids = {node: i for i, node in enumerate(nodes)}
         source, target = (np.array([ids[node] for node in side], np.int64) for side in ends)
         made = cls.from_arrays(source, target, weights, vertices=len(nodes), **{**options, "whole": True})

@@ -163,12 +163,15 @@ class _Estimator(BaseEstimator):
     def _train_linear(self, rows: _Rows, labels: np.ndarray, penalty: float, classes: int = 0) -> tuple:
         """Coefficients (outputs, features) and intercepts that minimise the sum of the losses + penalty/2 |w|^2.
 
-        Dense features are centred, and all are divided by one number. Neither moves the minimum, and a step size then
-        suits data of any scale.
+        Features are centred, and all are divided by one number. Neither moves the minimum, and a step size then suits
+        data of any scale. A sparse feature that most rows lack stays as it is: its mean is below its deviation.
         """
         X = rows.X.astype(np.float64)
-        centre = np.zeros(X.shape[1]) if sparse.issparse(X) else rows.sum(X.sum(axis=0)) / rows.count
-        if not sparse.issparse(X):
+        centre = rows.sum(np.asarray(X.sum(axis=0)).ravel()) / rows.count
+        if sparse.issparse(X):
+            centre[2 * rows.sum(np.bincount(X.indices, minlength=X.shape[1])) <= rows.count] = 0
+            X = X - sparse.csr_matrix(np.ones((X.shape[0], 1))) @ sparse.csr_matrix(centre)
+        else:
             X -= centre
         scale = float(np.sqrt(rows.sum(np.square(X.data if sparse.issparse(X) else X).sum()) / rows.count)) or 1.0
         X /= scale

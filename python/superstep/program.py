@@ -112,7 +112,10 @@ class _Program:
         last = superstep == self.iterations
         if not last:
             sent = self.rows("send()", self.send(self.values, vertices))
-            self.messages = np.ascontiguousarray(sent, np.float64 if self.along or sent.dtype.kind == "f" else np.int64)
+            are_real = self.along or sent.dtype.kind == "f"
+            if not are_real and sent.dtype == np.uint64 and (sent >= np.uint64(2**63)).any():
+                raise InputError(f"send() has returned {sent.max()}: whole messages are signed numbers of 64 bits")
+            self.messages = np.ascontiguousarray(sent, np.float64 if are_real else np.int64)
         layout = json.dumps([(array.dtype.str, array.shape[1:]) for array in (self.values, self.messages)])
         ends_by_itself = self.iterations is None and self.until is None and superstep > 0
         changed = not ends_by_itself or not np.array_equal(self.values, vertices.previous, equal_nan=True)

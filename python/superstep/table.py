@@ -23,7 +23,7 @@ def all_reduce(array: np.ndarray, op: Literal["sum", "product", "min", "max", "a
     ----------
     array : writable, C-contiguous array of integers, float16, float32 or float64
     op : str
-        Integers wrap around; their average is rounded towards zero.
+        Sums of integers wrap around, also the one that "average" divides; that quotient is rounded towards zero.
     reproducible : bool
         Fold in the order of the ranks, whatever the algorithm and the nodes.
     exact : bool
@@ -34,14 +34,17 @@ def all_reduce(array: np.ndarray, op: Literal["sum", "product", "min", "max", "a
     if not isinstance(array, np.ndarray):
         raise TypeError(f"all_reduce() works in place on a NumPy array, not on {type(array).__name__}")
     kind, flags = array.dtype, array.flags
+    fault = ("" if flags.c_contiguous and flags.writeable and flags.aligned else
+             "all_reduce() works in place: the array must be writable, aligned and C-contiguous")
     if kind.kind not in "fiu" or kind.itemsize > 8 or not kind.isnative:
-        raise InputError(f"all_reduce() takes integers and reals of up to 64 bits, not {kind}")
-    if not (flags.c_contiguous and flags.writeable and flags.aligned):
-        raise InputError("all_reduce() works in place: the array must be writable, aligned and C-contiguous")
+        fault = f"all_reduce() takes integers and reals of up to 64 bits, not {kind}"
     element = f"{kind.kind}{8 * kind.itemsize}"
-    with collective(f"all_reduce of {array.shape} {element} by {op}, {algorithm}{', reproducible' * reproducible}"
-                    f"{', exact' * exact}") as native:
-        native.all_reduce(array, element, op, algorithm, reproducible, exact)
+    call = f"all_reduce of {array.shape} {element} by {op}, {algorithm}{', reproducible' * reproducible}{', exact' * exact}"
+    with collective(fault or call) as native:  # ranks without the fault learn of it there
+        if not fault:
+            native.all_reduce(array, element, op, algorithm, reproducible, exact)
+    if fault:
+        raise InputError(fault)
     return array
 
 

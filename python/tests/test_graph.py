@@ -75,6 +75,25 @@ def test_all_ways_in_give_one_graph(tmp_path):
     assert Graph.from_scipy(symmetric, directed=False).degree().values.tolist() == [1, 1, 0]
 
 
+def test_a_graph_does_not_change_with_its_frame():
+    frame = pandas.DataFrame({"source": [0, 1], "target": [1, 2], "w": [1.0, 2.0]})
+    graph = Graph.from_pandas(frame, weight="w")
+    frame["w"] *= 1000
+    assert graph.sssp(0).values.tolist() == [0, 1, 3]
+
+
+def test_missing_values_are_refused():
+    masked = np.ma.array([1, 2], mask=[False, True])
+    for source, weight in (([0, 1], masked), ([0, 1], pandas.to_timedelta([1, None], unit="s")), (masked, None)):
+        with pytest.raises(InputError, match="missing|masked"):
+            Graph.from_arrays(source, [1, 2], weight)
+
+
+def test_undirected_edges_lead_both_ways_in_a_directed_graph():
+    nx = pytest.importorskip("networkx")
+    assert Graph.from_networkx(nx.path_graph(3), directed=True).bfs(2).values.tolist() == [2, 1, 0]
+
+
 def test_arrays_that_fit_are_not_copied():
     source, target = np.array([0, 1], np.int32), np.array([1, 2])
     graph = Graph.from_arrays(source, target)

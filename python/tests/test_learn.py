@@ -21,6 +21,12 @@ def test_check_estimator(name):
     check_estimator(getattr(learn, name)())
 
 
+def test_sparse_features_far_from_zero():
+    X = np.random.default_rng(0).normal(size=(200, 3))
+    y, shifted = X @ [1, 2, 3] + 5, sparse.csr_matrix(X + 50)
+    assert learn.Ridge(random_state=1).fit(shifted, y).score(shifted, y) > 0.999
+
+
 @pytest.mark.parametrize("form", [np.asarray, sparse.csr_matrix])
 @pytest.mark.parametrize("ours, theirs, data", [
     (learn.Ridge(500, epochs=400), linear_model.Ridge(500), datasets.load_diabetes),

@@ -90,3 +90,8 @@ def test_errors_leave_the_graph_usable(graph, change, error, line):
     with pytest.raises(error, match=line):
         pregel(graph, lambda v: v.ids, **{**SMALLEST, **change})
     assert len(pregel(graph, 1, **SMALLEST)) == 32
+
+
+def test_messages_that_no_signed_number_holds(graph):
+    with pytest.raises(InputError, match="signed numbers of 64 bits"):
+        pregel(graph, np.uint64(2**63 + 1), **SMALLEST, iterations=1)

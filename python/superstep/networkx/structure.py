@@ -190,10 +190,10 @@ def _communities(G: Graph, method: str, weight, resolution, max_level, seed) -> 
 
 
 @offered()
-def louvain_communities(G, weight="weight", resolution=1, threshold=1e-07, max_level=None, seed=None):
+def louvain_communities(G, weight="weight", resolution=1, threshold=1e-07, *more, max_level=None, seed=None):
     """As networkx.community.louvain_communities; a seed leads to other communities than there."""
-    if NETWORKX_VERSION < (3, 3) and seed is None:  # which has no max_level, and passes the seed in its place
-        max_level, seed = None, max_level
+    by_position = dict(zip(("seed",) if NETWORKX_VERSION < (3, 3) else ("max_level", "seed"), more))
+    max_level, seed = by_position.get("max_level", max_level), by_position.get("seed", seed)
     refuse_if(threshold != 1e-07, "communities with threshold or max_level")
     return _communities(G, "louvain", weight, resolution, max_level, seed)
 

@@ -1,5 +1,6 @@
 """All-reduce and tables on three ranks, and mistakes that only several ranks can make."""
 
+import importlib.util
 import time
 
 import numpy as np
@@ -31,6 +32,7 @@ raises(InputError, "all_reduce of (1,) f64 by sum, automatic on rank 1", lambda:
 raises(InputError, "bit_or is for integers", lambda: all_reduce(np.ones(1), "bit_or"))
 raises(InputError, "product", lambda: all_reduce(np.ones(1), "times"))
 raises(InputError, "C-contiguous", lambda: all_reduce(np.ones(4)[::2]))
+raises(InputError, "C-contiguous", lambda: all_reduce(np.ones((2, 2), order="CFC"[rank])))
 assert all_reduce(np.ones(1)) == 3
 
 # Element r counts the rounds of rank r. Rank 0 lets the others get as far ahead as they may, and then is slow.
@@ -78,3 +80,10 @@ raises(InputError, "differ in type", lambda: superstep.pregel(graph, lambda v: 1
 raises(InputError, "some ranks only", lambda: superstep.pregel(graph, 0, until=lambda v: rank == 2, **program))
 assert graph.wcc().gather().values.tolist() == [0] * 9
 Table(5, consistency="ssp")  # one that is never closed
+
+if importlib.util.find_spec("networkx"):
+    import networkx as nx
+
+    nodes = [(i, i) for i in range(4)]
+    assert Graph.from_networkx(nx.path_graph(nodes)).edge_count() == 3
+    raises(InputError, "in the same order", lambda: Graph.from_networkx(nx.path_graph(nodes[::-1] if rank == 1 else nodes)))
