@@ -58,7 +58,7 @@ if [ "$only" = no ]; then
   drill watch_a_recovery.sh
   drill kill_in_training.sh --recovery in-place --victim worker --times 1 --limit 60
   drill kill_in_training.sh --recovery in-place --victim server --strategies sync,async --times 1 --limit 60
-  drill kill_in_training.sh --recovery in-place --strategies pipeline --times 1 --limit 60
+  drill kill_in_training.sh --recovery in-place --strategies pipeline,adpsgd --times 1 --limit 60
   drill kill_in_training.sh --recovery memory --freeze --strategies allreduce --options="--compress sign" --times 1 --limit 60
 fi
 drill kill_a_rank.sh "${small[@]}" --recovery relaunch --times 3

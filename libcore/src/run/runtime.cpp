@@ -28,6 +28,7 @@
 #include "core/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/simulation.hpp"
 #include "core/run/log.hpp"
 #include "core/run/mpi_lifetime.hpp"
@@ -90,15 +91,16 @@ void print_line(std::string text) {
   std::fflush(stderr);
 }
 
-/// Whether the request completes within `deadline_seconds` (0: wait for ever), and MPI reports no failure.
-bool completes(MPI_Request& request, double deadline_seconds) {
+/// Whether is_done() becomes true within `deadline_seconds` (0: wait for ever), and MPI reports no failure.
+bool ends_in_time(const std::function<bool()>& is_done, double deadline_seconds) {
   const Stopwatch watch;
-  for (Backoff backoff;;
-       backoff.pause()) { // ranks that are done must not take the processor from those that still work
-    int done = 0;
-    if (MPI_Test(&request, &done, MPI_STATUS_IGNORE) != MPI_SUCCESS) return false;
-    if (done != 0) return true;
-    if (deadline_seconds > 0 && watch.seconds() > deadline_seconds) return false;
+  Backoff backoff; // ranks that are done must not take the processor from those that still work
+  try {
+    for (; !is_done(); backoff.pause())
+      if (deadline_seconds > 0 && watch.seconds() > deadline_seconds) return false;
+    return true;
+  } catch (const MpiError&) {
+    return false;
   }
 }
 
@@ -106,20 +108,34 @@ bool completes(MPI_Request& request, double deadline_seconds) {
 /// reported a failure.
 std::optional<std::vector<Outcome>> exchange_outcomes(const Communicator& closing, const Outcome& mine,
                                                       double deadline_seconds) {
-  auto all = std::make_unique<std::vector<Outcome>>(static_cast<std::size_t>(closing.size()));
-  // A simulated MPI_Iallgather has a message for each pair of ranks. Simulated ranks do not freeze, so there it is
-  // enough to know that all have come.
-  MPI_Request request = MPI_REQUEST_NULL;
-  const int started = kSimulated ? MPI_Ibarrier(closing.native(), &request)
-                                 : MPI_Iallgather(&mine, sizeof(Outcome), MPI_BYTE, all->data(), sizeof(Outcome),
-                                                  MPI_BYTE, closing.native(), &request);
-  if (started != MPI_SUCCESS || !completes(request, deadline_seconds)) {
-    static_cast<void>(all.release()); // it belongs to an exchange that never ends; the job is aborted
-    return std::nullopt;
-  }
-  if (kSimulated)
-    MPI_Allgather(&mine, sizeof(Outcome), MPI_BYTE, all->data(), sizeof(Outcome), MPI_BYTE, closing.native());
-  return std::move(*all);
+  struct Exchange {
+    std::vector<Outcome> all;
+    std::optional<NonblockingBarrier> barrier{};
+    MPI_Request request = MPI_REQUEST_NULL;
+  };
+  auto exchange = std::make_unique<Exchange>();
+  exchange->all.resize(static_cast<std::size_t>(closing.size()));
+  const auto is_done = [&] {
+    // A simulated MPI_Iallgather has a message for each pair of ranks. Simulated ranks do not freeze, so it is enough
+    // there to know that all have come.
+    if (kSimulated) {
+      if (!exchange->barrier) exchange->barrier.emplace(closing);
+      if (!exchange->barrier->test()) return false;
+      exchange->all = all_gather(closing, mine);
+      return true;
+    }
+    if (exchange->request == MPI_REQUEST_NULL) {
+      check_mpi(MPI_Iallgather(&mine, sizeof(Outcome), MPI_BYTE, exchange->all.data(), sizeof(Outcome), MPI_BYTE,
+                               closing.native(), &exchange->request),
+                "MPI_Iallgather");
+    }
+    int done = 0;
+    check_mpi(MPI_Test(&exchange->request, &done, MPI_STATUS_IGNORE), "MPI_Test");
+    return done != 0;
+  };
+  if (ends_in_time(is_done, deadline_seconds)) return std::move(exchange->all);
+  static_cast<void>(exchange.release()); // it belongs to MPI, and never ends; the job is aborted
+  return std::nullopt;
 }
 
 /// The same on this rank, with the failure's words.

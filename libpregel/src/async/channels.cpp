@@ -4,13 +4,14 @@
 #include <cstring>
 #include <utility>
 
+#include "core/mpi/failure_watch.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/threads/waiting.hpp"
 
 namespace pregel {
 namespace {
 
-constexpr int kChannelTag = 31'002, kNeverSentTag = 31'003; // beside those of libcore
+constexpr int kChannelTag = 31'002; // beside those of libcore
 
 } // namespace
 
@@ -21,11 +22,8 @@ Channels::Channels(const core::Communicator& comm, const AsyncOptions& options, 
       report_(report),
       peers_(static_cast<std::size_t>(comm.size())),
       delays_(static_cast<std::uint64_t>(time_.started().time_since_epoch().count())) {
-  // A probe reports neither a death nor a revoked communicator; a receive does. So one that nothing matches waits for
-  // the next rank, in this rank's own channel, where receive() tests it.
   if (!core::survives_failures() || comm.size() == 1) return;
-  peer_at(comm.rank()).arriving.emplace_back().request =
-      core::start_receive<std::byte>(comm, {}, (comm.rank() + 1) % comm.size(), kNeverSentTag);
+  peer_at(comm.rank()).arriving.emplace_back().request = core::watch_for_failures(comm); // receive() tests it there
 }
 
 std::vector<std::byte> Channels::buffer(std::size_t bytes) {

@@ -23,6 +23,8 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/failure_watch.hpp"
+#include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/request.hpp"
 #include "core/random.hpp"
 #include "core/run/option_name.hpp"
@@ -99,6 +101,7 @@ class AsynchronousGossip final : public Strategy<T> {
 
   TrainingSite<T> site_;
   core::Communicator comm_;
+  core::Request failures_;
   Mixing mixing_;
   WorkerCopies<T> copies_;
   std::vector<State> states_;
@@ -112,6 +115,7 @@ template <class T>
 AsynchronousGossip<T>::AsynchronousGossip(const TrainingSite<T>& site)
     : site_(site),
       comm_(site.comm.duplicate()),
+      failures_(core::watch_for_failures(comm_)),
       mixing_(site.comm, site.options.topology, site.roles.workers(), false),
       copies_(site, mixing_),
       states_(site.workers.size()),
@@ -176,6 +180,7 @@ void AsynchronousGossip<T>::take_answer(const Message& answer) {
 template <class T>
 bool AsynchronousGossip<T>::serve() {
   site_.pulse();
+  (void)failures_.test();
   bool served = false;
   for (Message message;; served = true) {
     if (receive(kAnswer, message))
@@ -281,7 +286,7 @@ void AsynchronousGossip<T>::finish(bool has_called_stop) {
         backoff.pause();
     }
   };
-  core::Request all_have_ended = core::start_barrier(comm_);
+  core::NonblockingBarrier all_have_ended(comm_);
   serve_until([&] { return all_have_ended.test(); });
   const int stops = core::all_reduce_value(comm_, has_called_stop ? 1 : 0, core::Reduce::sum);
   serve_until([&] { return stops_heard_ == stops && sending_.empty(); });
