@@ -15,6 +15,9 @@
 namespace pregel {
 namespace {
 
+/// Most senders are hubs, whose entries in a table are cached, so loops over arcs must look far ahead for the others.
+constexpr std::size_t kArcsAhead = 160;
+
 /// Fills graph.in_arcs for vertices begin .. end-1, from `first` on. `slot_of` goes by the entries of `sorted`.
 void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, const std::uint32_t* slot_of,
                std::uint32_t begin, std::uint32_t end, std::uint64_t first, DistributedGraph& graph) {
@@ -38,8 +41,8 @@ void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, cons
     last += row.size();
   }
   std::uint64_t a = first;
-  for (; a + core::kPrefetchDistance < last; ++a) {
-    __builtin_prefetch(slot_of + index(entries[a + core::kPrefetchDistance]));
+  for (; a + kArcsAhead < last; ++a) {
+    __builtin_prefetch(slot_of + index(entries[a + kArcsAhead]), 0, 2);
     entries[a] = Slot{slot_of[index(entries[a])]};
   }
   for (; a < last; ++a) entries[a] = Slot{slot_of[index(entries[a])]};
@@ -143,10 +146,10 @@ std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t coun
     if (++uses[source] == 0) throw_degree_too_large(sorted.entries_are_ids ? source : ids[source]);
   };
   const auto read_ahead = [=](std::size_t a) {
-    __builtin_prefetch(uses + sources[a + core::kPrefetchDistance]);
+    __builtin_prefetch(uses + sources[a + kArcsAhead], 0, 2);
     return sources[a];
   };
-  const std::size_t tail = sources.size() - std::min(sources.size(), core::kPrefetchDistance);
+  const std::size_t tail = sources.size() - std::min(sources.size(), kArcsAhead);
   core::in_batches(0, tail, read_ahead, use);
   for (std::size_t a = tail; a < sources.size(); ++a) use(a, sources[a]);
   return counted;

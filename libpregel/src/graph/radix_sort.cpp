@@ -65,7 +65,7 @@ void PieceSorter<Item>::make_buckets(std::size_t expected, unsigned bits) {
   const unsigned width = std::min({wanted, kLongestDigit, bits});
   shift_ = bits - width;
   collected_.resize(std::size_t{1} << width);
-  buffers_.resize(collected_.size() * kBlock);
+  buffers_.resize((collected_.size() + 1) * kBlock); // collect() prefetches beyond the last
   first_block_.resize(collected_.size() + 1);
 }
 
@@ -85,6 +85,7 @@ void PieceSorter<Item>::collect(std::span<const Item> items, Full full) {
       [collected = collected_.data()](std::size_t bucket) { return bucket * kBlock + collected[bucket]++ % kBlock; },
       [&](std::size_t i, std::size_t place) {
         buffers[place] = items[i];
+        __builtin_prefetch(buffers + place + 128 / sizeof(Item), 1, 2); // all buffers together outgrow the cache
         if (place % kBlock != kBlock - 1) [[likely]]
           return;
         full(buffers + place + 1 - kBlock);
