@@ -57,7 +57,7 @@ double seconds_a_byte_of(const core::Communicator& comm, const std::function<voi
 }
 
 // How many times as long as its coding a byte must travel for a technique to pay. PageRank on 4 virtual hosts that
-// share 2 cores took, at 1 Gbit/s, 0.91 of its time with compression and 1.07 with both; at 200 Mbit/s 0.76 and 0.58.
+// share 2 cores took, at 1 Gbit/s, 0.91 of its time with compression and 1.07 with both; at 200 Mbit/s 0.61 and 0.56.
 constexpr double kMarginOfCompression = 2, kMarginOfOverlap = 10;
 
 /// Of coding and decoding, while all ranks do so. Collective.
