@@ -73,9 +73,10 @@ def _column(what: str, values: Any) -> np.ndarray:
 
 def _weights(values: Any, count: int) -> np.ndarray:
     try:
-        if np.iscomplexobj(values):
+        given = np.asarray(values)
+        if np.iscomplexobj(given):
             raise TypeError("they are complex")
-        if np.ma.is_masked(values) or (np.asarray(values).dtype.kind in "mM" and np.isnat(np.asarray(values)).any()):
+        if np.ma.is_masked(values) or (given.dtype.kind in "mM" and np.isnat(given).any()):
             raise ValueError("some are missing")
         weight = np.asarray(values, dtype=np.float64)
     except (TypeError, ValueError) as error:

@@ -29,6 +29,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
+#include "core/mpi/request.hpp"
 #include "core/mpi/simulation.hpp"
 #include "core/run/log.hpp"
 #include "core/run/mpi_lifetime.hpp"
@@ -91,17 +92,14 @@ void print_line(std::string text) {
   std::fflush(stderr);
 }
 
-/// Whether is_done() becomes true within `deadline_seconds` (0: wait for ever), and MPI reports no failure.
-bool ends_in_time(const std::function<bool()>& is_done, double deadline_seconds) {
+/// Whether a Request or a NonblockingBarrier ends within `deadline_seconds` (0: wait for ever).
+template <class Pending>
+bool ends_in_time(Pending& pending, double deadline_seconds) {
   const Stopwatch watch;
   Backoff backoff; // ranks that are done must not take the processor from those that still work
-  try {
-    for (; !is_done(); backoff.pause())
-      if (deadline_seconds > 0 && watch.seconds() > deadline_seconds) return false;
-    return true;
-  } catch (const MpiError&) {
-    return false;
-  }
+  for (; !pending.test(); backoff.pause())
+    if (deadline_seconds > 0 && watch.seconds() > deadline_seconds) return false;
+  return true;
 }
 
 /// The closing exchange. Returns nothing when it did not complete within `deadline_seconds` (0: wait for ever) or MPI
@@ -110,30 +108,26 @@ std::optional<std::vector<Outcome>> exchange_outcomes(const Communicator& closin
                                                       double deadline_seconds) {
   struct Exchange {
     std::vector<Outcome> all;
-    std::optional<NonblockingBarrier> barrier{};
-    MPI_Request request = MPI_REQUEST_NULL;
+    Request request;
+    std::optional<NonblockingBarrier> barrier;
   };
   auto exchange = std::make_unique<Exchange>();
-  exchange->all.resize(static_cast<std::size_t>(closing.size()));
-  const auto is_done = [&] {
-    // A simulated MPI_Iallgather has a message for each pair of ranks. Simulated ranks do not freeze, so it is enough
-    // there to know that all have come.
+  try {
     if (kSimulated) {
-      if (!exchange->barrier) exchange->barrier.emplace(closing);
-      if (!exchange->barrier->test()) return false;
-      exchange->all = all_gather(closing, mine);
-      return true;
-    }
-    if (exchange->request == MPI_REQUEST_NULL) {
+      // A simulated MPI_Iallgather has a message for each pair of ranks. Simulated ranks do not freeze, so it is enough
+      // to know that all have come.
+      if (ends_in_time(exchange->barrier.emplace(closing), deadline_seconds)) return all_gather(closing, mine);
+    } else {
+      exchange->all.resize(static_cast<std::size_t>(closing.size()));
+      MPI_Request handle = MPI_REQUEST_NULL;
       check_mpi(MPI_Iallgather(&mine, sizeof(Outcome), MPI_BYTE, exchange->all.data(), sizeof(Outcome), MPI_BYTE,
-                               closing.native(), &exchange->request),
+                               closing.native(), &handle),
                 "MPI_Iallgather");
+      exchange->request = Request::adopt(handle);
+      if (ends_in_time(exchange->request, deadline_seconds)) return std::move(exchange->all);
     }
-    int done = 0;
-    check_mpi(MPI_Test(&exchange->request, &done, MPI_STATUS_IGNORE), "MPI_Test");
-    return done != 0;
-  };
-  if (ends_in_time(is_done, deadline_seconds)) return std::move(exchange->all);
+  } catch (const MpiError&) { // ends as a missed deadline does
+  }
   static_cast<void>(exchange.release()); // it belongs to MPI, and never ends; the job is aborted
   return std::nullopt;
 }

@@ -102,7 +102,7 @@ class Federated final : public Strategy<T> {
   std::vector<T> parameters_, local_, gradient_;
   std::vector<std::uint64_t> words_;
   std::unique_ptr<UpdateRule<T>> rule_;                                    // on the server
-  cryptography::Key secret_;                                               // the server's counts
+  cryptography::Key secret_;                                               // only the server's is used
   std::uint64_t gradients_ = 0, asked_ = 0, vanished_ = 0, abandoned_ = 0; // of all ranks
   bool has_withheld_ = false;                                              // an abandoned round had an update
 };
