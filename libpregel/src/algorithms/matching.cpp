@@ -22,6 +22,7 @@
 
 #include "core/random.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
 #include "pregel/engine/part_engine.hpp"
 #include "pregel/error.hpp"
@@ -33,7 +34,7 @@ class LocalMatching {
  public:
   struct Value {
     GlobalId partner = kNoVertex;
-    GlobalId pick = kNoVertex; ///< known to other ranks only if it is theirs
+    GlobalId pick = kNoVertex; ///< the partner, or known to other ranks only if it is theirs
   };
   using LocalPart = Part<Value>;
 
@@ -58,14 +59,22 @@ class LocalMatching {
   }
 
   void go_on(LocalPart& part, Context& /*context*/) {
+    const DistributedGraph& graph = part.graph();
+    changed_.clear(); // a loop of its own, in which no branch waits for the slot
     part.for_each_changed([&](std::uint32_t mirror) {
-      const Value& theirs = part.values()[mirror];
-      if (theirs.partner != kNoVertex)
-        note_match(part, mirror);
-      else if (const std::optional<LocalId> picked = part.graph().find(theirs.pick))
-        search(part, index(*picked));
-      wake_those_with_pick(mirror);
+      const std::optional<std::uint32_t> ordinal = graph.index.find(number(part.values()[mirror].pick));
+      changed_.emplace_back(mirror, ordinal ? graph.slot_of_ordinal[*ordinal] : kNone);
     });
+    for (const auto& [mirror, picked] : changed_) {
+      const bool is_ours = picked < graph.local_count;
+      if (part.values()[mirror].partner != kNoVertex) {
+        matched_[mirror] = 1;
+        if (is_ours && matched_[picked] == 0) match(part, picked, mirror);
+      } else if (is_ours) {
+        search(part, picked);
+      }
+      wake_those_with_pick(mirror);
+    }
     match_waiting(part);
     search_next(part);
   }
@@ -77,7 +86,26 @@ class LocalMatching {
   /// as picks are often matched with others. Behind the last: kNone if there are no more, or kNotKnown.
   using Candidates = std::array<std::uint32_t, 4>;
 
-  /// Of a vertex that was matched on another rank, or before a checkpoint: its partner may not know yet.
+  /// The candidates so far. Of equal priorities the larger id comes first.
+  struct Best {
+    Candidates slots{kNone, kNone, kNone, kNone};
+    std::array<std::uint64_t, std::tuple_size_v<Candidates>> priorities{};
+
+    void insert(std::uint32_t slot, std::uint64_t priority, const GlobalId* ids) {
+#pragma GCC unroll 4
+      for (std::size_t i = 0; i < slots.size(); ++i) {
+        bool higher = priority > priorities[i];
+        if (priority == priorities[i] && slot != kNone) [[unlikely]]
+          higher = slots[i] == kNone || ids[slot] > ids[slots[i]];
+        const std::uint32_t other_bits = (slot ^ slots[i]) & -std::uint32_t{higher}; // a swap without a branch
+        slots[i] ^= other_bits;
+        slot ^= other_bits;
+        priority = std::min(priority, std::exchange(priorities[i], std::max(priority, priorities[i])));
+      }
+    }
+  };
+
+  /// Of a vertex that was matched before a checkpoint: its partner may not know yet.
   void note_match(LocalPart& part, std::uint32_t slot) {
     matched_[slot] = 1;
     const std::optional<LocalId> partner = part.graph().find(part.values()[slot].partner);
@@ -92,11 +120,16 @@ class LocalMatching {
     for (std::uint32_t v = searched_; v-- > begin;)
       if (not_searched(v)) waiting_.push_back(v);
     for_blocks(part.team(), waiting_.size(), 1024, [&](int, std::size_t first, std::size_t last) {
-      for (const std::uint32_t v : std::span(waiting_).subspan(first, last - first))
-        candidates_[v] = find_candidates(part, v);
+      for (std::size_t i = last; i-- > first;) { // in the order of the rows
+        if (i >= kAhead) prefetch_row(part.graph(), waiting_[i - kAhead]);
+        candidates_[waiting_[i]] = find_candidates(part, waiting_[i]);
+      }
     });
     match_waiting(part);
     if (searched_ < count) part.stay_active();
+  }
+  [[gnu::always_inline]] static void prefetch_row(const DistributedGraph& graph, std::uint32_t v) {
+    __builtin_prefetch(graph.in_arcs.row(v).data());
   }
   void search(const LocalPart& part, std::uint32_t v) {
     if (!not_searched(v)) return;
@@ -107,31 +140,37 @@ class LocalMatching {
     return matched_[v] == 0 && pick_of(v) == kNotSearched;
   }
 
-  [[nodiscard]] std::uint32_t pick_of(std::uint32_t v) const noexcept { return candidates_[v].front(); }
+  [[nodiscard]] std::uint32_t pick_of(std::uint32_t v) const noexcept {
+    return candidates_[v].front();
+  }
 
-  [[nodiscard]] Candidates find_candidates(const LocalPart& part, std::uint32_t v) const {
-    const DistributedGraph& graph = part.graph();
-    const std::uint64_t id = number(graph.slot_ids[v]);
-    Candidates found;
-    found.fill(kNone);
-    std::array<std::pair<std::uint64_t, std::uint64_t>, std::tuple_size_v<Candidates>> priorities{};
-    const core::UntouchedVector<Slot>& arcs = graph.in_arcs.entries;
-    for (std::uint64_t a = graph.in_arcs.offsets[v]; a < graph.in_arcs.offsets[v + std::size_t{1}]; ++a) {
-      constexpr std::uint64_t kAhead = 16; // goes on into the next rows
-      __builtin_prefetch(&graph.slot_ids[index(arcs[std::min(a + kAhead, arcs.size() - 1)])]);
-      std::uint32_t other = index(arcs[a]);
-      if (matched_[other] != 0) continue;
-      const std::uint64_t other_id = number(graph.slot_ids[other]);
-      std::pair priority{core::CounterRandom(seed_, std::min(id, other_id), std::max(id, other_id)).next(), other_id};
-      if (found.back() != kNone && priority < priorities.back()) continue;
-      for (std::size_t i = 0; i < found.size(); ++i) {
-        if (found[i] != kNone && priority < priorities[i]) continue;
-        std::swap(found[i], other);
-        std::swap(priorities[i], priority);
-        if (other == kNone) break;
+  /// Three loops for each batch of arcs: the first two have no branch to mispredict.
+  [[nodiscard, gnu::noinline]] Candidates find_candidates(const LocalPart& part, std::uint32_t v) const {
+    constexpr std::size_t kAtATime = 256;
+    const GlobalId* const ids = part.graph().slot_ids.data();
+    const std::uint64_t id = number(ids[v]);
+    const std::uint8_t* const matched = matched_.data();
+    Best best;
+    for (std::span<const Slot> arcs = part.graph().in_arcs.row(v); !arcs.empty();) {
+      std::array<std::uint32_t, kAtATime> free;
+      std::size_t count = 0;
+      core::in_batches(
+          0, std::min(kAtATime, arcs.size()), [=](std::size_t a) { return std::size_t{matched[index(arcs[a])]}; },
+          [&](std::size_t a, std::size_t is_matched) {
+            free[count] = index(arcs[a]);
+            __builtin_prefetch(ids + (index(arcs[a]) & (is_matched - 1)));
+            count += 1 - is_matched;
+          });
+      arcs = arcs.subspan(std::min(kAtATime, arcs.size()));
+      std::array<std::uint64_t, kAtATime> priorities;
+      for (std::size_t i = 0; i < count; ++i) {
+        const std::uint64_t other = number(ids[free[i]]);
+        priorities[i] = core::CounterRandom(seed_, std::min(id, other), std::max(id, other)).next();
       }
+      for (std::size_t i = 0; i < count; ++i)
+        if (priorities[i] >= best.priorities.back()) best.insert(free[i], priorities[i], ids);
     }
-    return found;
+    return best.slots;
   }
 
   /// Matches v with its pick if that has picked v.
@@ -167,9 +206,24 @@ class LocalMatching {
     while (!waiting_.empty()) {
       const std::uint32_t v = waiting_.back();
       waiting_.pop_back();
+      if (waiting_.size() >= 2 * kAhead) prefetch_pick(part, waiting_.end()[-kAhead], waiting_.end()[-2 * kAhead]);
       if (matched_[v] != 0) continue;
       drop_matched(part, v);
       propose(part, v);
+    }
+  }
+  /// What propose() will read for `soon`, and the candidates of `later`.
+  [[gnu::always_inline]] void prefetch_pick(const LocalPart& part, std::uint32_t soon, std::uint32_t later) const {
+    __builtin_prefetch(&candidates_[later]);
+    if (matched_[soon] != 0) return;
+    for (const std::uint32_t other : candidates_[soon]) {
+      if (other == kNotKnown) return prefetch_row(part.graph(), soon);
+      if (other >= kNotSearched) return;
+      if (matched_[other] != 0) continue;
+      __builtin_prefetch(&first_with_pick_[other]);
+      __builtin_prefetch(&part.graph().slot_ids[other]);
+      if (other < candidates_.size()) return __builtin_prefetch(&candidates_[other]);
+      return __builtin_prefetch(&part.values()[other]);
     }
   }
   void drop_matched(const LocalPart& part, std::uint32_t v) {
@@ -181,7 +235,9 @@ class LocalMatching {
     if (candidates.front() == kNotKnown) candidates = find_candidates(part, v);
   }
 
-  static constexpr std::uint64_t kFirstSearched = 1024, kGrowth = 4;
+  // Kronecker scale 20 on 2 ranks: 0.88 of the time with 1024 and 4, as ranks learn sooner who is matched.
+  static constexpr std::uint64_t kFirstSearched = 128, kGrowth = 2;
+  static constexpr int kAhead = 6; // vertices, for prefetches
 
   std::uint64_t seed_;
   std::uint32_t searched_ = 0;                 // vertices below this have been searched
@@ -190,6 +246,7 @@ class LocalMatching {
   std::vector<std::uint32_t> first_with_pick_; // by slot: a list of the vertices that have proposed to it
   std::vector<std::uint32_t> next_with_pick_;  // by LocalId
   std::vector<std::uint32_t> waiting_;         // vertices that may have to pick again
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> changed_; // slots of a mirror and of its pick
 };
 
 struct FourPhaseMatching {
