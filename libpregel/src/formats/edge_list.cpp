@@ -5,6 +5,8 @@
 #include "pregel/formats/edge_list.hpp"
 
 #include <algorithm>
+#include <array>
+#include <span>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -96,11 +98,20 @@ struct ListReading : Reading {
 };
 
 template <class Id, bool kWeighted>
-[[nodiscard]] std::optional<BadLine> load_edges(std::string_view lines, ThreadShare& share) {
-  return parse_edge_lines<Id, kWeighted>(lines, [&](Id source, Id target, double weight) {
-    share.edges.append({to_id(source, share.table), to_id(target, share.table)}, weight);
+[[nodiscard, gnu::flatten]] std::optional<BadLine> load_edges(std::string_view lines, ThreadShare& share) {
+  constexpr std::size_t kAtATime = 256;
+  std::array<Edge, kAtATime> edges;
+  std::array<double, kAtATime> weights;
+  std::size_t count = 0;
+  const auto append = [&] { share.edges.append(std::span(edges).first(std::exchange(count, 0)), weights); };
+  auto bad = parse_edge_lines<Id, kWeighted>(lines, [&](Id source, Id target, double weight) {
+    edges[count] = {to_id(source, share.table), to_id(target, share.table)};
+    if constexpr (kWeighted) weights[count] = weight;
+    if (++count == kAtATime) append();
     return true;
   });
+  append();
+  return bad;
 }
 
 template <class Id>

@@ -79,42 +79,78 @@ struct ArcRules {
   ArcPacking packing;
 };
 
+/// Some edges of the input, a column for each member, so that the compiler can work on several at once.
+struct EdgeColumns {
+  static constexpr std::size_t kMost = 256;
+  std::array<GlobalId, kMost> sources, targets;
+  std::array<double, kMost> weights;
+  std::size_t count = 0;
+
+  /// Takes them from the front of `edges`.
+  void take(EdgeBlocks& edges) {
+    if (!edges.weighted()) weights.fill(1);
+    count = edges.consume(kMost, sources.data(), targets.data(), weights.data());
+  }
+
+  /// Calls removed(vertex) for each loop. The order of the others changes.
+  template <class Removed>
+  void remove_loops(const Removed& removed) {
+    std::size_t loops = 0;
+    for (std::size_t i = 0; i < count; ++i) loops += sources[i] == targets[i] ? 1U : 0U;
+    for (std::size_t i = count; loops != 0 && i-- > 0;) {
+      if (sources[i] != targets[i]) continue;
+      removed(sources[i]);
+      --loops;
+      --count;
+      sources[i] = sources[count];
+      targets[i] = targets[count];
+      weights[i] = weights[count];
+    }
+  }
+
+  /// From the weights of the edges to those of the arcs along them.
+  void label_along(ArcLabel label) {
+    for (std::size_t i = 0; label != ArcLabel::weight && i < count; ++i) {
+      const double direction = sources[i] == targets[i] ? ArcDirection::kBoth : ArcDirection::kIn;
+      weights[i] = label == ArcLabel::direction ? direction : SignedWeight::along(weights[i]);
+    }
+  }
+  /// From these to the weights of the arcs against the edges.
+  void label_against(ArcLabel label) {
+    for (std::size_t i = 0; label != ArcLabel::weight && i < count; ++i)
+      weights[i] = label == ArcLabel::direction ? ArcDirection::kOut : -weights[i];
+  }
+};
+
 /// Sends each arc to its target's owner, which calls take(span of arcs) as they arrive. Dropped loops leave their
 /// vertex in `input.vertices`. Collective.
 template <class Arc, class Take>
 void route_arcs(const core::Communicator& comm, GraphInput& input, const Partitioner& partitioner, const ArcRules rules,
                 const Take& take) {
-  constexpr std::size_t kEdgesAtATime = 256;
   constexpr std::size_t kBytesPerRound = std::size_t{4} << 20;
+  EdgeColumns edges;
   const auto produce = [&](auto&& push) {
-    core::interruption_point();
-    std::array<Arc, 2 * kEdgesAtATime> made;
-    std::array<GlobalId, 2 * kEdgesAtATime> targets;
-    std::array<int, 2 * kEdgesAtATime> owners;
-    std::size_t count = 0;
-    const auto make = [&, packing = rules.packing](GlobalId target, GlobalId source, double weight) {
-      targets[count] = target;
-      made[count++] = packing.template arc<Arc>(number(target), number(source), weight);
+    const auto send = [&](const auto& targets, const auto& sources) {
+      std::array<int, EdgeColumns::kMost> owners;
+      std::array<Arc, EdgeColumns::kMost> arcs;
+      const std::size_t count = edges.count;
+      partitioner.find_owners(std::span(targets).first(count), owners.data());
+      for (std::size_t i = 0; i < count; ++i)
+        arcs[i] = rules.packing.template arc<Arc>(number(targets[i]), number(sources[i]), edges.weights[i]);
+      core::in_batches(
+          0, count, [&](std::size_t i) { return owners[i]; }, [&](std::size_t i, int owner) { push(owner, arcs[i]); });
     };
-    const bool more = input.edges.consume(kEdgesAtATime, [&, rules](Edge edge, double weight) {
-      const bool is_loop = edge.source == edge.target;
-      if (is_loop && rules.loops == SelfLoops::drop) [[unlikely]]
-        return input.vertices.push_back(edge.source);
-      double back = weight;
-      if (rules.label == ArcLabel::direction) {
-        weight = is_loop ? ArcDirection::kBoth : ArcDirection::kIn;
-        back = ArcDirection::kOut;
-      } else if (rules.label == ArcLabel::signed_weight) {
-        back = SignedWeight::against(weight);
-        weight = SignedWeight::along(weight);
-      }
-      make(edge.target, edge.source, weight);
-      if (rules.symmetric && !is_loop) make(edge.source, edge.target, back);
-    });
-    partitioner.find_owners(std::span(targets).first(count), owners.data());
-    core::in_batches(
-        0, count, [&](std::size_t i) { return owners[i]; }, [&](std::size_t i, int owner) { push(owner, made[i]); });
-    return more;
+    core::interruption_point();
+    edges.take(input.edges);
+    if (rules.loops == SelfLoops::drop) edges.remove_loops([&](GlobalId vertex) { input.vertices.push_back(vertex); });
+    edges.label_along(rules.label);
+    send(edges.targets, edges.sources);
+    if (rules.symmetric) {
+      edges.remove_loops([](GlobalId) {});
+      edges.label_against(rules.label);
+      send(edges.sources, edges.targets);
+    }
+    return input.edges.size() != 0;
   };
   const auto consume = [&](int, std::span<const Arc> arcs) { take(arcs); };
   collectives::routed_exchange<Arc>(comm, produce, consume, kBytesPerRound / sizeof(Arc));

@@ -21,10 +21,10 @@ constexpr std::size_t kArcsAhead = 160;
 /// Fills graph.in_arcs for vertices begin .. end-1, from `first` on. `slot_of` goes by the entries of `sorted`.
 void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, const std::uint32_t* slot_of,
                std::uint32_t begin, std::uint32_t end, std::uint64_t first, DistributedGraph& graph) {
-  constexpr std::uint32_t kRowsAhead = 8, kRowsBetweenChecks = 64;
+  constexpr std::uint32_t kRowsAhead = 8, kRowsBetweenChecks = 64, kArcsInCache = 4096;
   Rows<Slot>& rows = graph.in_arcs;
   Slot* const entries = rows.entries.data();
-  std::uint64_t last = first;
+  std::uint64_t last = first, a = first; // arcs before `last` have been copied, those before `a` have their slots
   for (std::uint32_t v = begin; v < end; ++v) {
     if (v % kRowsBetweenChecks == 0) {
       core::keep_memory_limit();
@@ -39,11 +39,11 @@ void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, cons
     std::ranges::transform(row, entries + last, [](std::uint32_t ordinal) { return Slot{ordinal}; });
     rows.weights.copy(last, sorted.weights, sorted.offsets[o], row.size());
     last += row.size();
-  }
-  std::uint64_t a = first;
-  for (; a + kArcsAhead < last; ++a) {
-    __builtin_prefetch(slot_of + index(entries[a + kArcsAhead]), 0, 2);
-    entries[a] = Slot{slot_of[index(entries[a])]};
+    if (last - a < kArcsInCache && v + 1 < end) continue;
+    for (; a + kArcsAhead < last; ++a) {
+      __builtin_prefetch(slot_of + index(entries[a + kArcsAhead]), 0, 2);
+      entries[a] = Slot{slot_of[index(entries[a])]};
+    }
   }
   for (; a < last; ++a) entries[a] = Slot{slot_of[index(entries[a])]};
 }
@@ -138,21 +138,26 @@ class Transposition {
 
 } // namespace
 
+// The lowest byte of each count has a table of its own, which stays in the cache for graphs four times as large.
 std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t count, std::span<const std::uint64_t> ids) {
-  std::vector<std::uint32_t> counted = core::lookup_table<std::uint32_t>(count);
-  std::uint32_t* const uses = counted.data();
-  const std::span<const std::uint32_t> sources = sorted.rows.entries;
-  const auto use = [&](std::size_t, std::uint32_t source) {
-    if (++uses[source] == 0) throw_degree_too_large(sorted.entries_are_ids ? source : ids[source]);
+  std::vector<std::uint32_t> uses = core::lookup_table<std::uint32_t>(count);
+  std::vector<std::uint8_t> lowest_bytes = core::lookup_table<std::uint8_t>(count);
+  std::uint8_t* const lowest = lowest_bytes.data();
+  const std::uint32_t* const sources = sorted.rows.entries.data();
+  const auto use = [&, lowest](std::size_t, std::uint32_t source) {
+    if (++lowest[source] != 0) [[likely]]
+      return;
+    if ((uses[source] += 256) == 0) throw_degree_too_large(sorted.entries_are_ids ? source : ids[source]);
   };
   const auto read_ahead = [=](std::size_t a) {
-    __builtin_prefetch(uses + sources[a + kArcsAhead], 0, 2);
+    __builtin_prefetch(lowest + sources[a + kArcsAhead], 0, 2);
     return sources[a];
   };
-  const std::size_t tail = sources.size() - std::min(sources.size(), kArcsAhead);
+  const std::size_t arcs = sorted.rows.entries.size(), tail = arcs - std::min(arcs, kArcsAhead);
   core::in_batches(0, tail, read_ahead, use);
-  for (std::size_t a = tail; a < sources.size(); ++a) use(a, sources[a]);
-  return counted;
+  for (std::size_t a = tail; a < arcs; ++a) use(a, sources[a]);
+  for (std::size_t i = 0; i < count; ++i) uses[i] += lowest[i];
+  return uses;
 }
 
 ThreadRanges fill_in_arcs(SortedArcs&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,

@@ -54,21 +54,14 @@ class SegmentWriter {
   void scan(std::uint32_t begin, std::uint32_t end) {
     begin_ = begin;
     end_ = end;
-    const IdIndex senders = find_senders();
+    number_senders();
     tiles_ = (senders_.size() + side() - 1) / side();
     groups_.assign(tiles_ * kLengths, {});
     by_tile_.assign(tiles_, 0);
     runs_.clear();
     std::vector<std::uint32_t> reached(tiles_ + 1); // the tiles of one row
     for (std::uint32_t v = begin; v < end; ++v) {
-      std::size_t count = 0;
-      for (std::uint32_t& sender : numbers_of(v)) {
-        sender = senders.ordinal(sender);
-        const std::uint32_t tile = sender >> shift_;
-        reached[count] = tile;
-        count += by_tile_[tile]++ == 0 ? 1U : 0U;
-      }
-      for (const std::uint32_t tile : std::span(reached).first(count)) {
+      for (const std::uint32_t tile : count_by_tile(numbers_of(v), reached)) {
         const WholeRun run{tile, static_cast<std::uint32_t>(std::exchange(by_tile_[tile], 0))};
         runs_.push_back(run);
         Group& group = group_of(run);
@@ -127,19 +120,41 @@ class SegmentWriter {
     return std::span(numbers_).subspan(in_.offsets[v] - in_.offsets[begin_], in_.length(v));
   }
 
-  /// Fills senders_, and numbers_ with places in the order. Returns the index from these to places in senders_.
-  [[nodiscard]] IdIndex find_senders() {
+  /// Fills senders_ and numbers_.
+  void number_senders() {
     const auto arcs = std::span(in_.entries).subspan(in_.offsets[begin_], in_.offsets[end_] - in_.offsets[begin_]);
     numbers_.clear(); // nothing is copied when it grows
     numbers_.resize(arcs.size());
-    for (std::size_t a = 0; a < arcs.size(); ++a) {
-      __builtin_prefetch(&order_.places[index(arcs[std::min(a + core::kPrefetchDistance, arcs.size() - 1)])]);
-      numbers_[a] = order_.places[index(arcs[a])];
-    }
+    std::uint32_t* const numbers = numbers_.data();
+    const std::uint32_t* const places = order_.places.data();
     IdIndex senders(order_.slots.size(), 8 * arcs.size()); // a bitmap, unless it would be nearly empty
-    senders.insert_each(numbers_.size(), [all = numbers_.data()](std::size_t a) { return all[a]; });
+    const std::size_t far = arcs.size() - std::min(arcs.size(), core::kPrefetchDistance);
+    senders.insert_each(far, [=](std::size_t a) {
+      __builtin_prefetch(places + index(arcs[a + core::kPrefetchDistance]));
+      return numbers[a] = places[index(arcs[a])];
+    });
+    for (std::size_t a = far; a < arcs.size(); ++a) senders.insert(numbers[a] = places[index(arcs[a])]);
     senders_ = senders.finish();
-    return senders;
+#pragma GCC unroll 4
+    for (std::uint32_t& sender : numbers_) sender = senders.ordinal(sender);
+  }
+
+  /// Counts the arcs of a row in by_tile_. Returns the tiles that have some, in `reached`.
+  [[nodiscard]] std::span<const std::uint32_t> count_by_tile(std::span<const std::uint32_t> row,
+                                                             std::span<std::uint32_t> reached) {
+    std::uint64_t* const counts = by_tile_.data();
+    const auto tile_of = [row, shift = shift_](std::size_t a) { return row[a] >> shift; };
+    std::size_t found = 0;
+    if (row.size() > tiles_) {
+      core::in_batches(0, row.size(), tile_of, [=](std::size_t, std::uint32_t tile) { ++counts[tile]; });
+      for (std::uint32_t tile = 0; tile < tiles_; found += counts[tile++] != 0 ? 1U : 0U) reached[found] = tile;
+    } else {
+      for (std::size_t a = 0; a < row.size(); ++a) {
+        const std::uint32_t tile = reached[found] = tile_of(a);
+        found += counts[tile]++ == 0 ? 1U : 0U;
+      }
+    }
+    return reached.first(found);
   }
 
   /// Notes in by_tile_ where its arcs go.
@@ -154,14 +169,14 @@ class SegmentWriter {
   /// `weights` are those of the rows, as ArcWeights::visit() gives them.
   template <class Weights>
   void write_arcs(std::uint32_t v, [[maybe_unused]] Weights weights, Rows<ArcSegments::Arc>& arcs) {
-    const unsigned shift = shift_;
-    const std::uint32_t mask = side() - 1;
-    [[maybe_unused]] std::uint64_t a = in_.offsets[v];
-    for (const std::uint32_t sender : numbers_of(v)) {
-      const std::uint64_t place = by_tile_[sender >> shift]++;
-      arcs.entries[place] = static_cast<ArcSegments::Arc>(sender & mask);
-      if constexpr (std::is_pointer_v<Weights>) arcs.weights.set(place, weights[a++]);
-    }
+    const std::span<const std::uint32_t> row = numbers_of(v);
+    core::in_batches(
+        0, row.size(), [row, shift = shift_](std::size_t i) { return row[i] >> shift; },
+        [next = by_tile_.data()](std::size_t tile) { return next[tile]++; },
+        [&, row, entries = arcs.entries.data(), mask = side() - 1](std::size_t i, std::uint64_t place) {
+          entries[place] = static_cast<ArcSegments::Arc>(row[i] & mask);
+          if constexpr (std::is_pointer_v<Weights>) arcs.weights.set(place, weights[in_.offsets[v] + i]);
+        });
   }
 
   const Rows<Slot>& in_;

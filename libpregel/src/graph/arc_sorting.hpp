@@ -48,9 +48,9 @@ void index_ends(std::span<const Routed> arcs, const ArcRules& rules, IdIndex& in
 /// Arcs with ordinals, packed by `to`, in place of the ids packed by `from`; compact arcs are rewritten in place. Adds
 /// to `fingerprint`. Local.
 template <class Routed>
-[[nodiscard]] core::HugeVector<SortableArc<Routed>> to_ordinals(core::HugeVector<Routed> arcs, const IdIndex& index,
-                                                                ArcPacking from, ArcPacking to,
-                                                                std::uint64_t& fingerprint) {
+[[nodiscard]] core::UntouchedVector<SortableArc<Routed>> to_ordinals(core::UntouchedVector<Routed> arcs,
+                                                                     const IdIndex& index, ArcPacking from,
+                                                                     ArcPacking to, std::uint64_t& fingerprint) {
   std::uint64_t sum = 0;
   const auto pack = [&](const Routed& arc) {
     const std::uint64_t target = from.target(arc), source = from.source(arc);
@@ -59,7 +59,7 @@ template <class Routed>
     if constexpr (Weighted<Routed>) weight = arc.weight;
     return to.arc<SortableArc<Routed>>(index.ordinal(target), index.ordinal(source), weight);
   };
-  core::HugeVector<SortableArc<Routed>> packed;
+  core::UntouchedVector<SortableArc<Routed>> packed;
   if constexpr (Compact<Routed>) {
     for (Routed& arc : arcs) arc = pack(arc);
     packed = std::move(arcs);
@@ -167,15 +167,15 @@ void sort_into_rows(PieceSorter<Arc>&& arcs, std::size_t count, MultiEdges polic
 
 /// Rows of ordinals from the arcs that this rank has received; `ids` are those of the finished `index`. Local.
 template <class Routed>
-[[nodiscard]] SortedArcs sort_by_ordinals(core::HugeVector<Routed> routed, const ArcRules& rules, MultiEdges policy,
-                                          const IdIndex& index, std::span<const std::uint64_t> ids) {
+[[nodiscard]] SortedArcs sort_by_ordinals(core::UntouchedVector<Routed> routed, const ArcRules& rules,
+                                          MultiEdges policy, const IdIndex& index, std::span<const std::uint64_t> ids) {
   using Arc = SortableArc<Routed>;
   const ArcPacking packing{ordinal_bits(ids.size())};
   SortedArcs sorted;
   const auto forget = [&](const Arc& arc) {
     sorted.fingerprint -= fingerprint_of(ids[packing.target(arc)], ids[packing.source(arc)], arc);
   };
-  core::HugeVector<Arc> arcs = to_ordinals(std::move(routed), index, rules.packing, packing, sorted.fingerprint);
+  core::UntouchedVector<Arc> arcs = to_ordinals(std::move(routed), index, rules.packing, packing, sorted.fingerprint);
   if constexpr (Weighted<Arc>)
     sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc> || std::ranges::all_of(arcs, [](const Arc& arc) {
                                  return ArcWeights::fits_float(arc.weight);

@@ -53,9 +53,7 @@ InputSummary summarise(const core::Communicator& comm, const GraphInput& input) 
 
 /// Collective.
 bool all_weights_fit_floats(const core::Communicator& comm, const EdgeBlocks& edges) {
-  bool fit = true;
-  edges.for_each([&](Edge, double weight) { fit &= ArcWeights::fits_float(weight); });
-  return core::all_reduce_value(comm, fit ? 1 : 0, core::Reduce::min) == 1;
+  return core::all_reduce_value(comm, edges.weights_fit_floats() ? 1 : 0, core::Reduce::min) == 1;
 }
 
 std::uint64_t count_edges(const BuildOptions& options, bool symmetric, std::uint64_t kept_input_edges,
@@ -112,7 +110,7 @@ struct ArcGathering {
   }
 
   [[nodiscard]] SortedArcs index_then_sort() {
-    core::HugeVector<Routed> routed;
+    core::UntouchedVector<Routed> routed;
     routed.reserve(expected_arcs);
     route([&](std::span<const Routed> arcs) {
       routed.insert(routed.end(), arcs.begin(), arcs.end());

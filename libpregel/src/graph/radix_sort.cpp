@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <limits>
 #include <numeric>
 #include <utility>
 #include <vector>
@@ -20,43 +21,71 @@ namespace {
 constexpr unsigned kLongestDigit = 11;        ///< bits; 2048 write streams still fit the second-level cache and the TLB
 constexpr std::size_t kItemsOfBucket = 16384; ///< aimed at
 
-} // namespace
-
-template <class Item>
-std::span<Item> radix_sort(std::span<Item> items, Item* scratch, unsigned low, unsigned high) {
+/// The passes of radix_sort(). Each digit of all items is counted in one walk; `Count` holds their number.
+template <class Count, unsigned kPasses, class Item>
+std::span<Item> sort_by_digits(std::span<Item> items, Item* scratch, unsigned low, unsigned width) {
   const std::size_t count = items.size();
-  const unsigned passes = (high - low + kLongestDigit - 1) / kLongestDigit;
-  if (passes == 0 || count < 2) return items;
-  const unsigned width = (high - low + passes - 1) / passes;
   const std::uint64_t mask = (std::uint64_t{1} << width) - 1;
-  std::array<std::size_t, std::size_t{1} << kLongestDigit> next;
+  std::array<std::array<Count, std::size_t{1} << kLongestDigit>, kPasses> counts;
+  for (auto& of_digit : counts) std::fill_n(of_digit.begin(), mask + 1, 0);
   Item *from = items.data(), *to = scratch;
-  for (unsigned shift = low; shift < high; shift += width) {
-    const auto digit = [=](std::size_t i) { return from[i].key >> shift & mask; };
-    std::fill_n(next.begin(), mask + 1, 0);
-    core::in_batches(0, count, digit, [&](std::size_t, std::size_t d) { ++next[d]; });
+  core::in_batches(
+      0, count, [=](std::size_t i) { return from[i].key >> low; },
+      [&](std::size_t, std::uint64_t digits) {
+        for (unsigned pass = 0; pass < kPasses; ++pass, digits >>= width) ++counts[pass][digits & mask];
+      });
+  for (unsigned pass = 0; pass < kPasses; ++pass) {
+    const auto digit = [=, shift = low + pass * width](std::size_t i) { return from[i].key >> shift & mask; };
+    Count* const next = counts[pass].data();
     if (next[digit(0)] == count) continue; // all have the same digit
-    for (std::size_t d = 0, start = 0; d <= mask; ++d) start += std::exchange(next[d], start);
-    core::in_batches(
-        0, count, digit, [&](std::size_t d) { return next[d]++; },
-        [=](std::size_t i, std::size_t place) { to[place] = from[i]; });
+    std::exclusive_scan(next, next + mask + 1, next, Count{0});
+    const auto place_of = [=](std::size_t d) {
+      __builtin_prefetch(to + next[d], 1);
+      return next[d]++;
+    };
+    core::in_batches(0, count, digit, place_of, [=](std::size_t i, std::size_t place) { to[place] = from[i]; });
     std::swap(from, to);
   }
   return {from, count};
 }
 
+} // namespace
+
 template <class Item>
-PieceSorter<Item>::PieceSorter(std::size_t expected, unsigned bits) {
-  make_buckets(expected, bits);
-  blocks_.reserve(expected);
+std::span<Item> radix_sort(std::span<Item> items, Item* scratch, unsigned low, unsigned high) {
+  if (items.size() < 2) return items;
+  const bool few =
+      items.size() <= std::numeric_limits<std::uint32_t>::max(); // small counts spare the first-level cache
+  while (low < high) {
+    const unsigned passes = (high - low + kLongestDigit - 1) / kLongestDigit,
+                   width = (high - low + passes - 1) / passes;
+    const unsigned now = few && passes >= 3 ? 3 : 1;
+    const std::span<Item> sorted = now == 3 ? sort_by_digits<std::uint32_t, 3>(items, scratch, low, width)
+                                            : sort_by_digits<std::size_t, 1>(items, scratch, low, width);
+    if (sorted.data() == scratch) scratch = items.data();
+    items = sorted;
+    low += now * width;
+  }
+  return items;
 }
 
 template <class Item>
-PieceSorter<Item>::PieceSorter(core::HugeVector<Item> items, unsigned bits) : blocks_(std::move(items)) {
-  make_buckets(blocks_.size(), bits);
-  Item* written = blocks_.data(); // over items that have been read
-  collect(blocks_, [&](const Item* block) { written = std::copy_n(block, kBlock, written); });
-  blocks_.resize(static_cast<std::size_t>(written - blocks_.data()));
+PieceSorter<Item>::PieceSorter(std::size_t expected, unsigned bits) {
+  make_buckets(expected, bits);
+  blocks_.reserve(expected + open_items());
+  blocks_.resize(open_items());
+}
+
+// The first items move to the end, which makes room for the open blocks: then no item is overwritten before it is read.
+template <class Item>
+PieceSorter<Item>::PieceSorter(core::UntouchedVector<Item> items, unsigned bits) : blocks_(std::move(items)) {
+  const std::size_t count = blocks_.size();
+  make_buckets(count, bits);
+  const std::size_t room = open_items() + kBlock, moved = std::min(room, count);
+  blocks_.reserve(count + room);
+  blocks_.resize(count + room);
+  std::copy_n(blocks_.data(), moved, blocks_.data() + count + room - moved);
+  collect(std::span(blocks_).subspan(room));
 }
 
 template <class Item>
@@ -64,32 +93,38 @@ void PieceSorter<Item>::make_buckets(std::size_t expected, unsigned bits) {
   const auto wanted = static_cast<unsigned>(std::bit_width(expected / kItemsOfBucket | 1));
   const unsigned width = std::min({wanted, kLongestDigit, bits});
   shift_ = bits - width;
-  collected_.resize(std::size_t{1} << width);
-  buffers_.resize((collected_.size() + 1) * kBlock); // collect() prefetches beyond the last
-  first_block_.resize(collected_.size() + 1);
+  next_.resize(std::size_t{1} << width);
+  for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) next_[bucket] = open_block(bucket);
 }
 
 template <class Item>
 void PieceSorter<Item>::add(std::span<const Item> items) {
-  collect(items, [this](const Item* block) { blocks_.insert(blocks_.end(), block, block + kBlock); });
+  blocks_.resize(blocks_.size() + items.size());
+  collect(items);
 }
 
-/// Puts the items into the buffers, and calls full(block) for a buffer that has become full.
+/// Returns the place of its first item.
 template <class Item>
-template <class Full>
-void PieceSorter<Item>::collect(std::span<const Item> items, Full full) {
+std::size_t PieceSorter<Item>::open_block(std::size_t bucket) {
+  bucket_of_block_.push_back(static_cast<std::uint16_t>(bucket));
+  return (bucket_of_block_.size() - 1) * kBlock;
+}
+
+/// Puts each item into the open block of its bucket.
+template <class Item>
+void PieceSorter<Item>::collect(std::span<const Item> items) {
   size_ += items.size();
-  Item* const buffers = buffers_.data();
+  const auto place_in = [this, next = next_.data()](std::size_t bucket) {
+    const std::size_t place = next[bucket]++;
+    if (place % kBlock == kBlock - 1) [[unlikely]]
+      next[bucket] = open_block(bucket);
+    return place;
+  };
   core::in_batches(
-      0, items.size(), [items, shift = shift_](std::size_t i) { return items[i].key >> shift; },
-      [collected = collected_.data()](std::size_t bucket) { return bucket * kBlock + collected[bucket]++ % kBlock; },
-      [&](std::size_t i, std::size_t place) {
-        buffers[place] = items[i];
-        __builtin_prefetch(buffers + place + 128 / sizeof(Item), 1, 2); // all buffers together outgrow the cache
-        if (place % kBlock != kBlock - 1) [[likely]]
-          return;
-        full(buffers + place + 1 - kBlock);
-        bucket_of_block_.push_back(static_cast<std::uint16_t>(place / kBlock));
+      0, items.size(), [items, shift = shift_](std::size_t i) { return items[i].key >> shift; }, place_in,
+      [items, blocks = blocks_.data()](std::size_t i, std::size_t place) {
+        blocks[place] = items[i];
+        __builtin_prefetch(reinterpret_cast<const char*>(blocks + place) + 128, 1, 2);
       });
 }
 
@@ -97,6 +132,7 @@ void PieceSorter<Item>::collect(std::span<const Item> items, Full full) {
 template <class Item>
 void PieceSorter<Item>::permute_blocks() {
   constexpr std::size_t kBlocksBetweenChecks = 64, kCacheLine = 64;
+  first_block_.resize(next_.size() + 1);
   for (const std::size_t bucket : bucket_of_block_) ++first_block_[bucket + 1];
   std::partial_sum(first_block_.begin(), first_block_.end(), first_block_.begin());
   std::vector<std::size_t> next = first_block_, comes_from(bucket_of_block_.size());
@@ -120,29 +156,23 @@ void PieceSorter<Item>::permute_blocks() {
   }
 }
 
-/// Replaces the content of `out` by a bucket. Each bucket is taken once, in ascending order.
-template <class Item>
-void PieceSorter<Item>::take_bucket(std::size_t bucket, core::UntouchedVector<Item>& out) {
-  const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
-  const std::size_t buffered = collected_[bucket] % kBlock;
-  out.clear();
-  out.resize(end - begin + buffered);
-  std::copy_n(&buffers_[bucket * kBlock], buffered, std::copy_n(blocks_.data() + begin, end - begin, out.data()));
-  core::release_front(blocks_, begin, end);
-}
-
+// A bucket is sorted in a copy: so the blocks are read once and never written, which counts where they are on disk.
 template <class Item>
 void PieceSorter<Item>::sort(const std::function<void(std::span<Item>)>& take) && {
   permute_blocks();
   core::UntouchedVector<Item> piece, scratch;
-  for (std::size_t bucket = 0; bucket < collected_.size(); ++bucket) {
-    take_bucket(bucket, piece);
-    scratch.clear();
-    scratch.resize(piece.size());
-    if (!piece.empty()) take(radix_sort(std::span(piece), scratch.data(), 0, shift_));
+  for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) {
+    const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
+    const std::size_t count = end - kBlock + next_[bucket] % kBlock - begin; // the open block is the last
+    for (core::UntouchedVector<Item>* const room : {&piece, &scratch}) {
+      room->clear();
+      room->resize(count);
+    }
+    std::copy_n(blocks_.data() + begin, count, piece.data());
+    core::release_front(blocks_, begin, end);
+    if (count != 0) take(radix_sort(std::span(piece), scratch.data(), 0, shift_));
   }
-  core::HugeVector<Item>().swap(blocks_);
-  std::vector<Item>().swap(buffers_);
+  core::UntouchedVector<Item>().swap(blocks_);
 }
 
 template std::span<PlainArc> radix_sort(std::span<PlainArc>, PlainArc*, unsigned, unsigned);

@@ -46,7 +46,7 @@ class PieceSorter {
   /// For about `expected` items, which add() will bring.
   PieceSorter(std::size_t expected, unsigned bits);
   /// For these items, in their own memory.
-  PieceSorter(core::HugeVector<Item> items, unsigned bits);
+  PieceSorter(core::UntouchedVector<Item> items, unsigned bits);
 
   void add(std::span<const Item> items);
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
@@ -58,17 +58,16 @@ class PieceSorter {
   static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Item)); // items
 
   void make_buckets(std::size_t expected, unsigned bits);
-  template <class Full>
-  void collect(std::span<const Item> items, Full full);
+  [[nodiscard]] std::size_t open_items() const noexcept { return next_.size() * kBlock; }
+  [[gnu::noinline]] std::size_t open_block(std::size_t bucket);
+  void collect(std::span<const Item> items);
   void permute_blocks();
-  void take_bucket(std::size_t bucket, core::UntouchedVector<Item>& out);
 
-  // A bucket has the items of one most significant digit: full blocks in blocks_, and a buffer with the rest.
-  core::HugeVector<Item> blocks_;
+  // A bucket has the items of one most significant digit: some full blocks, and an open one that is not full.
+  core::UntouchedVector<Item> blocks_;
   std::size_t size_ = 0;
-  unsigned shift_ = 0;                   // from a key to its bucket
-  std::vector<Item> buffers_;            // a block a bucket
-  std::vector<std::uint32_t> collected_; // by bucket: its items, of which the last few are in its buffer
+  unsigned shift_ = 0;            // from a key to its bucket
+  std::vector<std::size_t> next_; // by bucket: the place of its next item
   std::vector<std::uint16_t> bucket_of_block_;
   std::vector<std::size_t> first_block_; // after permute_blocks(): by bucket, and one more
 };

@@ -1,6 +1,8 @@
 // Edges keep their ids, weights and order across the borders of blocks, and when a block gets its first long id.
 #include "pregel/input/edge_blocks.hpp"
 
+#include <array>
+
 #include <gtest/gtest.h>
 
 namespace pregel {
@@ -46,6 +48,35 @@ TEST(EdgeBlocks, EveryWayOfReadingGivesWhatIsLeft) {
     EXPECT_EQ(visited.next, kListed);
   }
   EXPECT_EQ(consumed.next, kListed);
+}
+
+/// The first block has floats only; in the second a long id comes first, in the third a weight that is no float.
+TEST(EdgeBlocks, ManyAtOnceAreAsOneByOne) {
+  constexpr std::size_t kAtOnce = 250, kCount = kListed / kAtOnce * kAtOnce + 4 * kAtOnce;
+  const auto weight_of = [](std::uint64_t i) { return i == kCount - 300 ? 0.1 : static_cast<double>(i); };
+  EdgeBlocks edges(true);
+  std::array<Edge, kAtOnce> some;
+  std::array<double, kAtOnce> weights;
+  for (std::uint64_t i = 0; i < kCount; ++i) {
+    some[i % kAtOnce] = {GlobalId{i}, GlobalId{target_of_edge(i)}};
+    weights[i % kAtOnce] = weight_of(i);
+    if ((i + 1) % kAtOnce == 0) edges.append(some, weights);
+    if (i + 1 != 2 * kAtOnce) continue;
+    EXPECT_EQ(edges.largest_id(), target_of_edge(i));
+    EXPECT_TRUE(edges.weights_fit_floats());
+  }
+  EXPECT_EQ(edges.largest_id(), kLongId);
+  EXPECT_FALSE(edges.weights_fit_floats());
+
+  std::array<GlobalId, kAtOnce> sources, targets;
+  std::uint64_t next = 0, wrong = 0;
+  while (const std::size_t count = edges.consume(kAtOnce, sources.data(), targets.data(), weights.data())) {
+    for (std::size_t i = 0; i < count; ++i, ++next)
+      if (number(sources[i]) != next || number(targets[i]) != target_of_edge(next) || weights[i] != weight_of(next))
+        ++wrong;
+  }
+  EXPECT_EQ(next, kCount);
+  EXPECT_EQ(wrong, 0U);
 }
 
 TEST(EdgeBlocks, IdsBecomeLongAndShortAgain) {

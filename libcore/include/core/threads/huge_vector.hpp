@@ -3,6 +3,7 @@
 // with huge ones).
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <new>
@@ -94,8 +95,8 @@ using HugeVector = std::vector<T, HugePageAllocator<T>>;
 
 /// Gives the memory of elements `from` .. `to`-1 back to the system, in whole huge pages. No element before `to` may be
 /// read again. For an array that is consumed from its front while another one is made of it. Local.
-template <class T>
-void release_front(HugeVector<T>& items, std::size_t from, std::size_t to) noexcept {
+template <class T, std::derived_from<HugePageAllocator<T>> Allocator>
+void release_front(std::vector<T, Allocator>& items, std::size_t from, std::size_t to) noexcept {
   const std::size_t begin = from * sizeof(T) / kHugePage * kHugePage, end = to * sizeof(T) / kHugePage * kHugePage;
   if (begin < end) (void)madvise(reinterpret_cast<std::byte*>(items.data()) + begin, end - begin, MADV_DONTNEED);
 }

@@ -32,19 +32,20 @@ enum class Column { vertex, source, target, weight, value };
 /// be. `names`: ids are names.
 [[nodiscard]] std::string why_not_columns(std::string_view line, std::initializer_list<Column> columns, bool names);
 
-/// Calls sink(source, target, weight) for each edge; the weight is 1 unless `kWeighted`.
+/// Calls sink(source, target, weight) for each edge; the weight is 1 unless `kWeighted`. It may be asked twice about an edge that it refuses.
 template <class Id, bool kWeighted, class Sink>
 [[nodiscard]] std::optional<BadLine> parse_edge_lines(std::string_view lines, Sink&& sink) {
-  bool may_be_plain = true; // the lines of a block are alike: after one that is not, the attempt is spared
-  const auto parse_line = [&](const char* p) -> const char* {
-    if constexpr (std::is_same_v<Id, std::uint64_t>) {
-      std::array<std::uint64_t, kWeighted ? 3 : 2> numbers{};
-      if (const char* const next = may_be_plain ? parse_plain_line(p, numbers) : nullptr) [[likely]] {
-        const double weight = kWeighted ? static_cast<std::int32_t>(numbers.back()) : 1;
-        return sink(numbers[0], numbers[1], weight) ? next : nullptr;
-      }
-      may_be_plain = false;
+  // The lines of a block are alike: after one that is not plain, the attempt is spared.
+  const char *plain_end = lines.data(), *const end = plain_end + lines.size();
+  if constexpr (std::is_same_v<Id, std::uint64_t>) {
+    for (std::array<std::uint64_t, kWeighted ? 3 : 2> numbers; plain_end != end;) {
+      const char* const next = parse_plain_line(plain_end, numbers);
+      if (next == nullptr || !sink(numbers[0], numbers[1], kWeighted ? static_cast<std::int32_t>(numbers.back()) : 1))
+        break;
+      plain_end = next;
     }
+  }
+  const auto parse_line = [&](const char* p) -> const char* {
     Id source{};
     Id target{};
     double weight = 1;
@@ -56,11 +57,13 @@ template <class Id, bool kWeighted, class Sink>
     if ((p = finish_line(p)) == nullptr) return nullptr;
     return sink(source, target, weight) ? p : nullptr;
   };
-  return for_each_line(lines, parse_line, [](std::string_view line) {
+  auto bad = for_each_line({plain_end, end}, parse_line, [](std::string_view line) {
     constexpr bool kNames = std::is_same_v<Id, std::string_view>;
     return kWeighted ? why_not_columns(line, {Column::source, Column::target, Column::weight}, kNames)
                      : why_not_columns(line, {Column::source, Column::target}, kNames);
   });
+  if (bad) bad->offset += static_cast<std::size_t>(plain_end - lines.data());
+  return bad;
 }
 
 /// Calls sink(vertex) for each line.

@@ -1,11 +1,13 @@
 // A growing list of edges that never moves what it holds and gives memory back while it is read: a vector would need
-// up to three times the memory when it grows. An edge takes 8 bytes in a block whose ids are below 2^32, else 16.
+// up to three times the memory when it grows. An edge takes 8 bytes in a block whose ids are below 2^32, else 16;
+// its weight 4 bytes in a block whose weights are all exactly floats, else 8.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <span>
 #include <utility>
 
 #include "core/threads/huge_vector.hpp"
@@ -16,7 +18,7 @@ namespace pregel {
 /// A list of edges in blocks, with or without weights. All members are local.
 class EdgeBlocks {
  public:
-  static constexpr std::size_t kEdgesPerBlock = std::size_t{1} << 18; ///< which fill a huge page
+  static constexpr std::size_t kEdgesPerBlock = std::size_t{1} << 19; ///< whose floats fill a huge page
 
   /// `weighted`: each edge carries a double.
   explicit EdgeBlocks(bool weighted = false) : weighted_(weighted) {}
@@ -37,15 +39,22 @@ class EdgeBlocks {
   /// No endpoint has a larger id; 0 for a list that never had an edge.
   [[nodiscard]] std::uint64_t largest_id() const noexcept { return largest_id_; }
 
+  /// Whether every weight in the list's blocks is exactly a float.
+  [[nodiscard]] bool weights_fit_floats() const noexcept {
+    return std::ranges::all_of(blocks_, [](const Block& block) { return block.doubles.size() == 0; });
+  }
+
   /// Adds an edge at the end; `weight` is ignored in a list without weights.
   [[gnu::always_inline]] void append(Edge edge, double weight = 1.0) {
     if (blocks_.empty() || blocks_.back().count == kEdgesPerBlock) add_block();
     Block& block = blocks_.back();
     store(block, block.count, edge);
-    if (weighted_) block.weights[block.count] = weight;
+    if (weighted_) store_weight(block, weight);
     ++block.count;
     ++size_;
   }
+  /// The same for some hundred edges, several times faster. `weights` has one for each, unless the list has none.
+  void append(std::span<const Edge> edges, std::span<const double> weights);
 
   /// Moves all of `other`, which must have the same kind, to the end of this list. No edge is copied.
   void splice(EdgeBlocks&& other) {
@@ -105,6 +114,9 @@ class EdgeBlocks {
     if (at.block != 0) blocks_.pop_front();
     return !blocks_.empty();
   }
+  /// The same into three arrays with room for `most`, several times faster; `weights` is not written for a list without
+  /// weights. Returns how many edges it took: 0 only from an empty list.
+  std::size_t consume(std::size_t most, GlobalId* sources, GlobalId* targets, double* weights);
 
  private:
   /// The lower or the upper 32 bits of an edge's ids.
@@ -114,7 +126,8 @@ class EdgeBlocks {
   struct Block {
     core::HugeArray<Halves> lower;
     core::HugeArray<Halves> upper;   // empty while all are 0
-    core::HugeArray<double> weights; // empty when unweighted
+    core::HugeArray<float> floats;   // the weights while all are floats
+    core::HugeArray<double> doubles; // the weights otherwise
     std::size_t first = 0;           // edges before it have been consumed
     std::size_t count = 0;
 
@@ -123,7 +136,9 @@ class EdgeBlocks {
       return {GlobalId{std::uint64_t{high.source} << 32 | lower[i].source},
               GlobalId{std::uint64_t{high.target} << 32 | lower[i].target}};
     }
-    [[nodiscard]] double weight(std::size_t i) const noexcept { return weights.size() == 0 ? 1.0 : weights[i]; }
+    [[nodiscard]] double weight(std::size_t i) const noexcept {
+      return floats.size() != 0 ? floats[i] : doubles.size() != 0 ? doubles[i] : 1.0;
+    }
   };
 
   [[gnu::always_inline]] void store(Block& block, std::size_t i, Edge edge) {
@@ -132,20 +147,18 @@ class EdgeBlocks {
     if (block.upper.size() != 0 || (source | target) >> 32 != 0) store_upper(block, i, source, target);
     block.lower[i] = {static_cast<std::uint32_t>(source), static_cast<std::uint32_t>(target)};
   }
-  [[gnu::noinline]] static void store_upper(Block& block, std::size_t i, std::uint64_t source, std::uint64_t target) {
-    if (block.upper.size() == 0) {
-      block.upper = core::HugeArray<Halves>(kEdgesPerBlock);
-      std::fill_n(block.upper.data(), block.count, Halves{});
-    }
-    block.upper[i] = {static_cast<std::uint32_t>(source >> 32), static_cast<std::uint32_t>(target >> 32)};
+  static void store_upper(Block& block, std::size_t i, std::uint64_t source, std::uint64_t target);
+  /// Behind the last weight of the block.
+  [[gnu::always_inline]] static void store_weight(Block& block, double weight) {
+    if (block.floats.size() != 0 && static_cast<float>(weight) != weight) [[unlikely]]
+      widen_weights(block);
+    if (block.floats.size() != 0)
+      block.floats[block.count] = static_cast<float>(weight);
+    else
+      block.doubles[block.count] = weight;
   }
-
-  [[gnu::noinline]] void add_block() {
-    Block block;
-    block.lower = core::HugeArray<Halves>(kEdgesPerBlock);
-    if (weighted_) block.weights = core::HugeArray<double>(kEdgesPerBlock);
-    blocks_.push_back(std::move(block));
-  }
+  static void widen_weights(Block& block);
+  void add_block();
 
   std::deque<Block> blocks_;
   std::size_t size_ = 0;

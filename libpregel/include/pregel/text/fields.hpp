@@ -124,15 +124,25 @@ template <std::size_t kCount>
   };
   std::uint64_t ends = ~(digits_at(p) | digits_at(p + 16) << 16);
   unsigned begin = 0;
+  std::array<std::uint64_t, kCount> words; // the digits of each number, as if written with leading zeros
 #pragma GCC unroll 3
   for (std::size_t i = 0; i < kCount; ++i, ends &= ends - 1) {
     const auto end = static_cast<unsigned>(std::countr_zero(ends));
-    if (end - begin - 1 >= 8 || (i + 1 < kCount ? !is_blank(p[end]) : p[end] != '\n')) return nullptr;
-    std::uint64_t word = 0;
-    std::memcpy(&word, p + begin, sizeof word);
-    numbers[i] = detail::value_of_digits(word, end - begin);
+    if (end - begin - 1 >= 8) return nullptr;
+    if (p[end] != (i + 1 < kCount ? ' ' : '\n')) [[unlikely]] {
+      if (i + 1 == kCount || p[end] != '\t') return nullptr;
+    }
+    std::memcpy(&words[i], p + begin, sizeof words[i]);
+    words[i] <<= 8 * (8 - (end - begin));
     begin = end + 1;
   }
+  // value_of_digits() for the first two at once.
+  __m128i two = _mm_set_epi64x(static_cast<std::int64_t>(words[1]), static_cast<std::int64_t>(words[0]));
+  two = _mm_srli_epi16(_mm_mullo_epi16(_mm_and_si128(two, _mm_set1_epi8(0x0f)), _mm_set1_epi16(10 << 8 | 1)), 8);
+  two = _mm_madd_epi16(two, _mm_set1_epi32(1 << 16 | 100));
+  two = _mm_madd_epi16(_mm_packs_epi32(two, two), _mm_set1_epi32(1 << 16 | 10000));
+  _mm_storeu_si128(reinterpret_cast<__m128i*>(numbers.data()), _mm_unpacklo_epi32(two, _mm_setzero_si128()));
+  if constexpr (kCount == 3) numbers[2] = detail::value_of_digits(words[2], 8);
   return p + begin;
 #else
   return nullptr;
