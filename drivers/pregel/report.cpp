@@ -92,6 +92,7 @@ nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& c
   entry["directed"] = graph.directed;
   entry["run_seconds"] = outcome.median_seconds();
   entry["checkpoint_seconds"] = outcome.last.report.checkpoint_seconds;
+  entry["restore_seconds"] = outcome.last.report.restore_seconds;
   entry["output_seconds"] = output_seconds;
   entry["graph_bytes"] = core::all_reduce_value(comm, graph.bytes(), core::Reduce::sum);
   entry["graph_fingerprint"] = fmt::format("{:016x}", graph.fingerprint);

@@ -145,13 +145,14 @@ void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, c
   }
 }
 
-/// `at` becomes the senders, which are not looked up if it has them already.
-void add_messages(const Table& messages, const SavedParts& run, std::vector<std::uint32_t>& at) {
-  const std::span<const GlobalId> senders = cells_of<GlobalId>(messages, "sender");
-  if (!std::ranges::equal(at, senders, {}, [&](std::uint32_t v) { return run.graph.slot_ids[v]; }))
-    at = positions_of(run.graph, senders);
+/// `at`: the senders.
+void add_messages(const Table& messages, const SavedParts& run, const std::vector<std::uint32_t>& at) {
+  if (messages.rows() != at.size()) throw GraphError("the log has other numbers of vertices and messages");
   for (const std::uint32_t v : at) run.published.insert(v);
   read_column(messages, "message", run.messages, each_of(at));
+}
+void add_messages(const Table& messages, const SavedParts& run) {
+  add_messages(messages, run, positions_of(run.graph, cells_of<GlobalId>(messages, "sender")));
 }
 
 void load_direct(const Table& table, const SavedParts& run,
@@ -198,41 +199,42 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
   run.published.clear();
   const Table& vertices = core::checkpoint::require_table(part, "vertices");
   add_activity(vertices, read_values(vertices, run.graph, run.values), run);
-  std::vector<std::uint32_t> senders;
-  add_messages(core::checkpoint::require_table(part, "messages"), run, senders);
+  add_messages(core::checkpoint::require_table(part, "messages"), run);
   load_direct(core::checkpoint::require_table(part, "direct"), run, make_room);
 }
 
 core::checkpoint::Part save_sent(const SavedParts& sent) {
   core::checkpoint::Part part;
   part.push_back(save_vertices(sent));
-  part.push_back(save_messages(sent));
+  const std::size_t vertices = sent.graph.local_count;
+  if (vertices != 0 && sent.published.count() == vertices && sent.messages.type.bytes != 0)
+    add_column(part.emplace_back("messages", vertices), "message", sent.messages, vertices, std::identity());
+  else
+    part.push_back(save_messages(sent));
   Table& direct = part.emplace_back("direct", sent.direct.count);
   for (const auto& [name, elements] : columns_of(sent.direct))
     if (direct.rows() != 0) add_column(direct, name, *elements, direct.rows(), std::identity());
   return part;
 }
 
-void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent, std::vector<std::uint32_t>& senders) {
+void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent,
+              const std::vector<std::uint32_t>& surviving) {
   const Table& messages = core::checkpoint::require_table(logged, "messages");
-  if (messages.rows() != 0) add_messages(messages, sent, senders);
+  if (messages.rows() != 0)
+    messages.has("sender") ? add_messages(messages, sent) : add_messages(messages, sent, surviving);
   const Table& direct = core::checkpoint::require_table(logged, "direct");
   const auto at_the_end = [&](std::size_t row) { return sent.direct.count - direct.rows() + row; };
   for (const auto& [name, elements] : columns_of(sent.direct))
     if (direct.rows() != 0) read_column(direct, name, *elements, at_the_end);
   const Table* const vertices = core::checkpoint::find_table(logged, "vertices");
   if (vertices == nullptr || vertices->rows() == 0) return;
-  const std::vector<std::uint32_t> at = positions_of(sent.graph, cells_of<GlobalId>(*vertices, "id"));
-  read_column(*vertices, "value", sent.values, each_of(at));
-  add_activity(*vertices, at, sent);
+  read_column(*vertices, "value", sent.values, each_of(surviving));
+  add_activity(*vertices, surviving, sent);
 }
 
-std::vector<bool> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph) {
+std::vector<std::uint32_t> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph) {
   const Table& vertices = core::checkpoint::require_table(part, "vertices");
-  std::vector<bool> found(graph.local_count);
-  if (vertices.rows() == 0) return found;
-  for (const std::uint32_t v : positions_of(graph, cells_of<GlobalId>(vertices, "id"))) found[v] = true;
-  return found;
+  return vertices.rows() == 0 ? std::vector<std::uint32_t>() : positions_of(graph, cells_of<GlobalId>(vertices, "id"));
 }
 
 } // namespace pregel

@@ -334,7 +334,7 @@ void SuperstepLoop::restore() {
   const bool any_message = totals_.sent + totals_.direct != 0;
   refill_mirrors(any_message && totals_.published == graph_.vertex_count);
   begin_replay(std::move(state->logged));
-  (void)end_phase(Phase::restore);
+  report_.restore_seconds = end_phase(Phase::restore);
 }
 
 void SuperstepLoop::save_if_due() {
@@ -390,7 +390,9 @@ SavedParts SuperstepLoop::sent_parts(std::size_t /*more_direct*/) {
 void SuperstepLoop::begin_replay(std::vector<core::checkpoint::Part> logged) {
   if (logged.empty() || superstep_ + logged.size() >= options_.max_supersteps) return;
   logged_ = std::move(logged);
-  std::vector<bool> surviving = core::agree(*graph_.comm, [&] { return vertices_in(logged_.back(), graph_); });
+  surviving_ = core::agree(*graph_.comm, [&] { return vertices_in(logged_.back(), graph_); });
+  std::vector<bool> surviving(graph_.local_count);
+  for (const std::uint32_t v : surviving_) surviving[v] = true;
   const auto mine = static_cast<std::uint64_t>(std::count(surviving.begin(), surviving.end(), false));
   const std::uint64_t lost = core::all_reduce_value(*graph_.comm, mine, core::Reduce::sum);
   skip_vertices(std::move(surviving));
@@ -416,7 +418,7 @@ void SuperstepLoop::log_or_replay() {
   core::agree(*graph_.comm, [&] {
     if (replaying()) {
       add_sent(logged_.front(), sent_parts(core::checkpoint::require_table(logged_.front(), "direct").rows()),
-               logged_senders_);
+               surviving_);
       logged_.erase(logged_.begin());
       if (!replaying()) skip_vertices({});
       return;

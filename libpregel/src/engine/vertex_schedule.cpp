@@ -89,19 +89,17 @@ std::uint64_t exchange_pieces(const DistributedGraph& graph, const HubBlocks& hu
 SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviving)
     : surviving_(std::move(surviving)),
       end_(std::max(hubs.end(), static_cast<std::uint32_t>(surviving_.size()))),
-      skipped_(end_) {
-  for (std::uint32_t v = 0; v < end_; ++v) skipped_[v] = hubs.contains(v) || has_survived(v) ? 1 : 0;
+      next_other_(end_) {
+  for (std::uint32_t v = end_, next = end_; v-- > 0;)
+    next_other_[v] = next = hubs.contains(v) || has_survived(v) ? next : v;
 }
 
 void SkippedVertices::for_others(VertexRange range,
                                  const std::function<void(std::uint32_t, std::uint32_t)>& body) const {
-  std::uint32_t begin = range.begin;
-  for (std::uint32_t v = begin; v < std::min(range.end, end_); ++v) {
-    if (skipped_[v] == 0) continue;
-    if (begin < v) body(begin, v);
-    begin = v + 1;
+  for (std::uint32_t begin = range.begin, end = 0; (begin = next_other(begin, range.end)) < range.end; begin = end) {
+    for (end = begin + 1; end < range.end && !contains(end);) end = end < end_ ? end + 1 : range.end;
+    body(begin, end);
   }
-  if (begin < range.end) body(begin, range.end);
 }
 
 Stages::Stages(const DistributedGraph& graph, bool by_segments, int threads) {

@@ -260,4 +260,36 @@ ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, 
   return segments;
 }
 
+ArcSegments without_targets(const ArcSegments& all, const std::vector<bool>& left_out) {
+  ArcSegments some{all.bounds, all.first_tile, all.senders, {}, {}, all.forced, all.any_order};
+  some.runs.offsets.assign(1, 0);
+  some.runs.entries.resize(all.runs.entries.size() + 1); // pages that stay unused cost nothing
+  some.arcs.offsets = all.arcs.offsets;
+  some.arcs.make_room(all.arcs.weights);
+  std::vector<std::uint64_t> first_arcs; // of the runs of a tile that stay
+  std::uint64_t runs = 0, arcs = 0;
+  for (std::size_t s = 0; s < all.count(); ++s) {
+    for (std::size_t tile = all.first_tile[s]; tile < all.first_tile[s + 1]; ++tile) {
+      ArcSegments::Run* const kept = some.runs.entries.data() + runs;
+      first_arcs.resize(all.runs.length(tile) + 1);
+      std::size_t count = 0;
+      std::uint64_t first = all.arcs.offsets[tile];
+      for (const ArcSegments::Run run : all.runs.row(tile)) { // without a branch, which could not be predicted
+        kept[count] = run;
+        first_arcs[count] = std::exchange(first, first + run.length);
+        count += left_out[all.bounds[s] + run.target] ? 0U : 1U;
+      }
+      for (std::size_t r = 0; r < count; arcs += kept[r++].length) {
+        std::copy_n(all.arcs.entries.data() + first_arcs[r], kept[r].length, some.arcs.entries.data() + arcs);
+        some.arcs.weights.copy(arcs, all.arcs.weights, first_arcs[r], kept[r].length);
+      }
+      some.runs.offsets.push_back(runs += count);
+      some.arcs.offsets[tile + 1] = arcs;
+    }
+  }
+  some.runs.make_room({});
+  some.arcs.make_room(all.arcs.weights);
+  return some;
+}
+
 } // namespace pregel

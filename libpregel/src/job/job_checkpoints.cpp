@@ -138,6 +138,16 @@ std::optional<LoadedGraph> JobCheckpoints::load_graph(GraphNeeds needs, const Pl
   }
 }
 
+// A checkpoint follows each recovery, so the number of the last one tells launches apart.
+void JobCheckpoints::spread_lost_vertices(Placement& placement) const {
+  if (!log_ || !on_disk() || placement.partitioner || placement.kind != PartitionKind::hash) return;
+  const std::uint64_t salt = core::agree(*comm_, [&]() -> std::uint64_t {
+    const std::vector<std::uint64_t> states = comm_->rank() == 0 ? states_.committed() : std::vector<std::uint64_t>();
+    return states.empty() ? 0 : core::mix64(states.back());
+  });
+  placement.partitioner = Partitioner::hash(comm_->size(), core::broadcast_value(*comm_, salt, 0));
+}
+
 void JobCheckpoints::keep_graph(const LoadedGraph& loaded) {
   const bool to_disk = on_disk() && (graph_is_damaged_ || !graph_is_stored());
   if (!to_disk && !options_.memory) return;

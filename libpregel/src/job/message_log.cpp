@@ -46,12 +46,64 @@ Table logged_rows(std::vector<Part>& parts, const char* name) {
   return table.rows() == 0 ? Table(name, 0) : std::move(table);
 }
 
-/// Whether every rank owns the vertices that it has read, as survivors do. Collective.
-bool are_with_owners(const DistributedGraph& graph, const Table& vertices) {
-  const auto is_mine = [&](GlobalId id) { return graph.owner(id) == graph.comm->rank(); };
-  const bool all = vertices.rows() == 0 || std::ranges::all_of(cells_of<GlobalId>(vertices, "id"), is_mine);
-  return core::all_reduce_value(*graph.comm, all ? 1 : 0, core::Reduce::min) == 1;
-}
+/// Brings the rows of the logs that this rank has read to the owners of their vertices. Members are collective.
+class Delivery {
+ public:
+  /// `last`: the last superstep of each log.
+  Delivery(const DistributedGraph& graph, std::vector<Part>& last) : graph_(graph), comm_(*graph.comm) {
+    for (const Part& part : last) {
+      const Table& vertices = core::checkpoint::require_table(part, "vertices");
+      const auto ids = vertices.rows() == 0 ? std::span<const GlobalId>() : cells_of<GlobalId>(vertices, "id");
+      ids_.emplace_back(ids.begin(), ids.end());
+      owners_.resize(owners_.size() + ids.size());
+      graph.partitioner.find_owners(ids, owners_.data() + owners_.size() - ids.size());
+    }
+    with_owners_ = on_all_ranks(std::ranges::count(owners_, comm_.rank()) == std::ssize(owners_));
+  }
+
+  [[nodiscard]] Table rows_of(std::vector<Part>& parts, const char* name) const {
+    return core::agree(comm_, [&] { return logged_rows(parts, name); });
+  }
+  /// For a table with a row for each vertex of each log.
+  [[nodiscard]] Table as_vertices(std::vector<Part>& parts, const char* name) const {
+    Table rows = rows_of(parts, name);
+    return with_owners_ ? std::move(rows) : core::checkpoint::redistribute(comm_, rows, owners_);
+  }
+  /// Senders stay left out (save_sent()) only if all logs have left them out.
+  [[nodiscard]] Table messages(std::vector<Part>& parts) const {
+    const auto table_of = [&](std::size_t log) -> Table& {
+      return *std::ranges::find(parts[log], "messages", &Table::name);
+    };
+    bool all_sent = true;
+    for (std::size_t log = 0; log < parts.size(); ++log) all_sent &= ids_[log].empty() || !table_of(log).has("sender");
+    if (on_all_ranks(all_sent)) {
+      for (std::size_t log = 0; log < parts.size(); ++log)
+        if (ids_[log].empty()) table_of(log) = Table("messages", 0);
+      return as_vertices(parts, "messages");
+    }
+    for (std::size_t log = 0; log < parts.size(); ++log)
+      if (!table_of(log).has("sender")) table_of(log) = with_senders(table_of(log), ids_[log]);
+    Table rows = rows_of(parts, "messages");
+    return with_owners_ ? std::move(rows) : to_owners(graph_, rows, "sender");
+  }
+
+ private:
+  [[nodiscard]] bool on_all_ranks(bool truth) const {
+    return core::all_reduce_value(comm_, truth ? 1 : 0, core::Reduce::min) == 1;
+  }
+  [[nodiscard]] static Table with_senders(const Table& messages, std::span<const GlobalId> senders) {
+    Table whole("messages", senders.size());
+    whole.add<GlobalId>("sender", senders);
+    whole.add_column(messages.find("message"));
+    return whole;
+  }
+
+  const DistributedGraph& graph_;
+  const core::Communicator& comm_;
+  std::vector<std::vector<GlobalId>> ids_; // by log: its vertices
+  std::vector<int> owners_;                // of these
+  bool with_owners_;                       // every rank owns what it has read, as survivors do
+};
 
 } // namespace
 
@@ -190,25 +242,15 @@ std::vector<Part> MessageLog::recover(const DistributedGraph& graph, std::uint64
   const int reader = core::all_reduce_value(comm, logs.empty() ? -1 : comm.rank(), core::Reduce::max);
   if (reader < 0) return {};
   std::vector<Part> logged(core::broadcast_value(comm, logs.empty() ? 0 : logs[0].supersteps.size(), reader));
-  bool with_owners = false;
+  std::optional<Delivery> delivery;
   for (std::size_t s = logged.size(); s-- > 0;) {
     std::vector<Part> parts;
     for (Found& log : logs) parts.push_back(std::move(log.supersteps[s]));
-    const auto rows_of = [&](const char* table) {
-      return core::agree(comm, [&] { return logged_rows(parts, table); });
-    };
-    const auto deliver = [&](Table rows, const char* key) {
-      logged[s].push_back(with_owners ? std::move(rows) : to_owners(graph, rows, key));
-    };
-    if (s + 1 == logged.size()) {
-      Table vertices = rows_of("vertices");
-      with_owners = are_with_owners(graph, vertices);
-      deliver(std::move(vertices), "id");
-    }
-    deliver(rows_of("messages"), "sender");
-    logged[s].push_back(rows_of("direct")); // any rank can send them again
-    parts.resize(1);                        // all logs have the same words
-    logged[s].push_back(broadcast_table(comm, rows_of("barrier"), reader));
+    if (!delivery) logged[s].push_back(delivery.emplace(graph, parts).as_vertices(parts, "vertices"));
+    logged[s].push_back(delivery->messages(parts));
+    logged[s].push_back(delivery->rows_of(parts, "direct")); // any rank can send them again
+    parts.resize(1);                                         // all logs have the same words
+    logged[s].push_back(broadcast_table(comm, delivery->rows_of(parts, "barrier"), reader));
   }
   return logged;
 }

@@ -40,12 +40,8 @@ using core::checkpoint::Table;
 
 /// Each row to the owner of the vertex that column `key` names. Collective.
 [[nodiscard]] inline Table to_owners(const DistributedGraph& graph, const Table& table, const char* key) {
-  std::vector<int> owners;
-  if (table.rows() > 0) {
-    owners.reserve(table.rows());
-    const std::span<const GlobalId> ids = cells_of<GlobalId>(table, key);
-    for (const GlobalId id : ids) owners.push_back(graph.owner(id));
-  }
+  std::vector<int> owners(table.rows());
+  if (table.rows() > 0) graph.partitioner.find_owners(cells_of<GlobalId>(table, key), owners.data());
   return core::checkpoint::redistribute(*graph.comm, table, owners);
 }
 

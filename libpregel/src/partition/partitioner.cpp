@@ -39,8 +39,10 @@ struct Partitioner::Owners {
   std::vector<int> by_ordinal;
 };
 
-Partitioner Partitioner::hash(int ranks) {
-  return {PartitionKind::hash, ranks};
+Partitioner Partitioner::hash(int ranks, std::uint64_t salt) {
+  Partitioner partitioner(PartitionKind::hash, ranks);
+  partitioner.salt_ = salt;
+  return partitioner;
 }
 
 Partitioner Partitioner::modulo(int ranks) {
@@ -81,15 +83,16 @@ Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind ki
 }
 
 void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const noexcept {
-  if (kind_ != PartitionKind::hash || has_failures()) {
+  if (kind_ != PartitionKind::hash || !failures_.empty()) {
     std::ranges::transform(ids, owners, [this](GlobalId id) { return owner(id); });
     return;
   }
   // The product of first_owner() from two halves, which the compiler can do for several ids at once.
-  std::ranges::transform(ids, owners, [ranks = std::uint64_t{static_cast<unsigned>(ranks_)}](GlobalId id) {
-    const std::uint64_t mixed = core::mix64(number(id));
-    return static_cast<int>(((mixed >> 32) * ranks + ((mixed & 0xffffffffU) * ranks >> 32)) >> 32);
-  });
+  std::ranges::transform(
+      ids, owners, [salt = salt_, ranks = std::uint64_t{static_cast<unsigned>(ranks_)}](GlobalId id) {
+        const std::uint64_t mixed = core::mix64(number(id) + salt);
+        return static_cast<int>(((mixed >> 32) * ranks + ((mixed & 0xffffffffU) * ranks >> 32)) >> 32);
+      });
 }
 
 int Partitioner::listed_owner(GlobalId id) const noexcept {

@@ -106,7 +106,7 @@ class Engine : public SuperstepLoop {
   [[nodiscard]] bool uses_segments() const {
     const ArcSegments& segments = graph_.segments;
     if (!combining() || !segments.built() || (segments.any_order && !OrderIndependent<P>)) return false;
-    return (GainsBySegments<P> || segments.forced) && !replaying();
+    return GainsBySegments<P> || segments.forced;
   }
   [[gnu::noinline]] void pull() {
     if constexpr (HasCombiner<P>) {
@@ -227,6 +227,8 @@ class Engine : public SuperstepLoop {
     return pregel::sent_parts(*run_, more_direct);
   }
   void skip_vertices(std::vector<bool> surviving) override {
+    const bool by_segments = uses_segments() && !surviving.empty();
+    run_->lost_segments = by_segments ? without_targets(graph_.segments, surviving) : ArcSegments{};
     run_->skipped = SkippedVertices(run_->hubs, std::move(surviving));
   }
 

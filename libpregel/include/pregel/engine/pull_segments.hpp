@@ -29,7 +29,8 @@ class SegmentFolder {
  public:
   using Received = ReceivedOf<P>;
 
-  SegmentFolder(RankRun<P>& run, WorkerState<P>& worker) : run_(run), worker_(worker), segments_(run.graph.segments) {
+  SegmentFolder(RankRun<P>& run, WorkerState<P>& worker)
+      : run_(run), worker_(worker), segments_(run.lost_segments.built() ? run.lost_segments : run.graph.segments) {
     const std::size_t side = std::min(run.graph.slot_count(), ArcSegments::kTileSide);
     if (worker.tile_values.empty()) {
       const bool large = side == ArcSegments::kTileSide; // then both halves lie on one huge page
@@ -162,10 +163,8 @@ class SegmentFolder {
   }
 
   [[gnu::flatten, gnu::noinline]] void compute(std::uint32_t first, std::uint32_t count) {
-    for (std::uint32_t i = 0; i < count; ++i) {
-      if (run_.skipped.contains(first + i)) continue;
-      compute_folded(run_, worker_, first + i, running_[i], has_received(i) && run_.needs_messages(first + i));
-    }
+    for (std::uint32_t v = first, end = first + count; (v = run_.skipped.next_other(v, end)) < end; ++v)
+      compute_folded(run_, worker_, v, running_[v - first], has_received(v - first) && run_.needs_messages(v));
   }
   [[nodiscard]] bool has_received(std::uint32_t target) const {
     if constexpr (HasIdentityElement<P>)

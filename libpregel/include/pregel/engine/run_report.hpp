@@ -89,16 +89,17 @@ struct ConfinedRecovery {
 
 /// What a run did, and how long it took.
 struct RunReport {
-  std::vector<SuperstepReport> per_superstep;        ///< in order, from superstep 0
-  double run_seconds = 0;                            ///< of the supersteps that count: what was done again counts once
-  double checkpoint_seconds = 0;                     ///< of it
-  double compute_seconds = 0;                        ///< this rank's, summed over supersteps
-  bool cut_short = false;                            ///< max_supersteps ended the run while there was work left
-  double imbalance = 1;                              ///< largest over mean compute time of the ranks
-  std::uint64_t values_sent = 0;                     ///< messages that crossed ranks (all ranks)
-  std::uint64_t bytes_sent = 0;                      ///< payload handed to MPI for other ranks (all ranks)
-  std::uint64_t bytes_between_hosts = 0;             ///< of these: messages to neighbours on other hosts
-  std::optional<ConfinedRecovery> confined_recovery; ///< with which this attempt began
+  std::vector<SuperstepReport> per_superstep; ///< in order, from superstep 0
+  double run_seconds = 0;                     ///< of the supersteps that count: what was done again counts once
+  double checkpoint_seconds = 0;              ///< of it
+  double restore_seconds = 0;                 ///< before it, on this rank: to read a checkpoint and its message logs
+  double compute_seconds = 0;                 ///< this rank's, summed over supersteps
+  bool cut_short = false;                     ///< max_supersteps ended the run while there was work left
+  double imbalance = 1;                       ///< largest over mean compute time of the ranks
+  std::uint64_t values_sent = 0;              ///< messages that crossed ranks (all ranks)
+  std::uint64_t bytes_sent = 0;               ///< payload handed to MPI for other ranks (all ranks)
+  std::uint64_t bytes_between_hosts = 0;      ///< of these: messages to neighbours on other hosts
+  std::optional<ConfinedRecovery> confined_recovery;      ///< with which this attempt began
   std::vector<std::pair<std::string, double>> aggregates; ///< of the last superstep in which each was fed
 
   /// Supersteps run, those before a checkpoint included.

@@ -81,13 +81,15 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
 /// Restores them; throws GraphError if the rows are not those of this rank's vertices. Local.
 void load_values(const core::checkpoint::Part& part, const DistributedGraph& graph, const ElementArray& values);
 
-/// The same three tables of sent_parts(), for the message log. Local.
+/// The same three tables of sent_parts(), for the message log. Where every vertex has sent, "messages" has no column
+/// "sender": its rows are those of "vertices". Local.
 [[nodiscard]] core::checkpoint::Part save_sent(const SavedParts& sent);
+/// The LocalIds of the rows of the table "vertices". Throws as load_run(). Local.
+[[nodiscard]] std::vector<std::uint32_t> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph);
 /// Adds logged messages to those that were sent; the direct ones fill the end of `sent.direct`. Restores the vertices
-/// that `logged` has, if any. `senders` is kept from call to call. Throws as load_run(). Local.
-void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent, std::vector<std::uint32_t>& senders);
-/// By LocalId: whether the table "vertices" has the vertex. Throws as load_run(). Local.
-[[nodiscard]] std::vector<bool> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph);
+/// that `logged` has, if any. `surviving`: vertices_in() the last part of the log. Throws as load_run(). Local.
+void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent,
+              const std::vector<std::uint32_t>& surviving);
 
 /// A list of direct messages; valid until their number changes.
 template <class List>

@@ -156,7 +156,7 @@ class SuperstepLoop {
   std::optional<core::LocalFailure> failure_; // of this rank, in this superstep
   std::vector<std::int64_t> sums_, maxima_;
   std::vector<core::checkpoint::Part> logged_; // of the supersteps that are still to be replayed
-  std::vector<std::uint32_t> logged_senders_;  // of the last one that was
+  std::vector<std::uint32_t> surviving_;       // the vertices that these logs are of
   Straggler straggler_;
   core::Stopwatch run_time_, phase_time_;
   double earlier_seconds_ = 0; // of the supersteps before the checkpoint that the run goes on from

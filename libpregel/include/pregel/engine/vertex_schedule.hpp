@@ -1,6 +1,7 @@
 // Which of a rank's vertices compute when, where that is not simply all of them in order. Free of templates.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -61,7 +62,11 @@ class SkippedVertices {
   /// `surviving`: by vertex, or empty.
   explicit SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviving = {});
 
-  [[nodiscard]] bool contains(std::uint32_t v) const noexcept { return v < end_ && skipped_[v] != 0; }
+  [[nodiscard]] bool contains(std::uint32_t v) const noexcept { return v < end_ && next_other_[v] != v; }
+  /// The first vertex from `v` on that is not skipped, or `end` if that is smaller.
+  [[nodiscard]] std::uint32_t next_other(std::uint32_t v, std::uint32_t end) const noexcept {
+    return v < end_ ? std::min(next_other_[v], end) : v;
+  }
   [[nodiscard]] bool has_survivors() const noexcept { return !surviving_.empty(); }
   [[nodiscard]] bool has_survived(std::uint32_t v) const noexcept { return has_survivors() && surviving_[v]; }
   /// Calls body(begin, end) for the stretches of `range` between them.
@@ -70,7 +75,7 @@ class SkippedVertices {
  private:
   std::vector<bool> surviving_;
   std::uint32_t end_;
-  std::vector<std::uint8_t> skipped_;
+  std::vector<std::uint32_t> next_other_; // by vertex, up to end_
 };
 
 /// A superstep in two stages: the messages of the first travel while the second computes. The first has the ranges

@@ -64,4 +64,7 @@ struct ArcSegments {
   [[nodiscard]] std::uint64_t bytes() const noexcept { return senders.bytes() + runs.bytes() + arcs.bytes(); }
 };
 
+/// The same segments and tiles without the arcs to the vertices that are `left_out`, by LocalId. Local.
+[[nodiscard]] ArcSegments without_targets(const ArcSegments& all, const std::vector<bool>& left_out);
+
 } // namespace pregel

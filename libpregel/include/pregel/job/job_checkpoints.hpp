@@ -71,6 +71,9 @@ class JobCheckpoints final : public Checkpointer {
   /// damaged. InputError on every rank if it came from another source. Collective.
   [[nodiscard]] std::optional<LoadedGraph> load_graph(GraphNeeds needs, const Placement& placement,
                                                       core::ThreadTeam& team);
+  /// For a new launch whose `placement` is by hash: if logs will confine its recovery, another hash than that of the
+  /// launch before, so that all ranks get some of the lost vertices. Collective.
+  void spread_lost_vertices(Placement& placement) const;
   /// Stores the graph: on disk if it is not there yet, in memory for this attempt. Collective.
   void keep_graph(const LoadedGraph& loaded);
 

@@ -37,8 +37,8 @@ enum class PartitionKind {
 /// Maps every id to the rank that owns it.
 class Partitioner {
  public:
-  /// Even for any ids (PartitionKind::hash). Local.
-  [[nodiscard]] static Partitioner hash(int ranks);
+  /// Even for any ids (PartitionKind::hash). What a rank owns with one `salt` is spread over all ranks by another. Local.
+  [[nodiscard]] static Partitioner hash(int ranks, std::uint64_t salt = 0);
   /// Id mod `ranks` (PartitionKind::modulo). Local.
   [[nodiscard]] static Partitioner modulo(int ranks);
   /// `first_ids[r]` is the smallest id of rank r+1 (ranks-1 ascending values).
@@ -64,8 +64,8 @@ class Partitioner {
   [[nodiscard]] PartitionKind kind() const noexcept { return kind_; }
   /// Of ranges: the smallest id of rank 1, 2, ...; else empty.
   [[nodiscard]] std::span<const std::uint64_t> first_ids() const noexcept { return first_ids_; }
-  /// Whether ranks have been lost since (without()).
-  [[nodiscard]] bool has_failures() const noexcept { return !failures_.empty(); }
+  /// Whether failures have shaped it: by without(), or by a salt.
+  [[nodiscard]] bool has_failures() const noexcept { return !failures_.empty() || salt_ != 0; }
   /// Number of living ranks: owner() is below it.
   [[nodiscard]] int ranks() const noexcept { return ranks_; }
 
@@ -96,8 +96,8 @@ class Partitioner {
     const std::uint64_t n = number(id);
     switch (kind_) {
       case PartitionKind::hash:
-        return static_cast<int>((static_cast<core::Uint128>(core::mix64(n)) * static_cast<unsigned>(first_ranks_)) >>
-                                64);
+        return static_cast<int>(
+            (static_cast<core::Uint128>(core::mix64(n + salt_)) * static_cast<unsigned>(first_ranks_)) >> 64);
       case PartitionKind::modulo: return static_cast<int>(n % static_cast<unsigned>(first_ranks_));
       case PartitionKind::range: break;
       default: return listed_owner(id);
@@ -110,6 +110,7 @@ class Partitioner {
   PartitionKind kind_;
   int ranks_;
   int first_ranks_; // before any failure
+  std::uint64_t salt_ = 0;
   std::vector<std::uint64_t> first_ids_;
   std::shared_ptr<const Owners> owners_;
   std::vector<Failure> failures_;
