@@ -12,6 +12,7 @@ import sys
 from tables import absolute, parser_of, print_chosen, print_head, print_row, virtual_hosts
 
 PAGERANK = "pagerank --iterations 20"
+DENSE = "kron:scale=18,degree=64"
 
 
 def pregel(options, words, ranks, may_fail=False):
@@ -100,14 +101,16 @@ def lose_a_host(options, words, ranks):
 
 
 def recovery(options):
-    print_head("algorithm", "vertices computed again", "building the graph again (s)", "supersteps 0 to 9: rollback (s)",
-               "confined (s)", "supersteps without a failure, times those without logs")
-    for algorithm in ("pagerank", "cdlp"):
-        job = f"{algorithm} --iterations 10 --generate kron:scale=18 --checkpoint-dir ck --checkpoint-every 20"
+    print_head("algorithm", "vertices computed again", "building the graph again (s)", "rollback: reading (s)", "supersteps 0 to 9 (s)",
+               "confined: reading (s)", "supersteps 0 to 9 (s)", "rollback / confined: supersteps", "with reading",
+               "supersteps without a failure, times those without logs")
+    for algorithm, graph in (("pagerank", "kron:scale=18"), ("cdlp", "kron:scale=18"), ("pagerank", DENSE), ("cdlp", DENSE)):
+        job = f"{algorithm} --iterations 10 --generate {graph} --checkpoint-dir ck --checkpoint-every 20"
         full, confined = in_turns(options, [job, f"{job} --log-messages"], 4, lose_a_host)
-        print_row(algorithm, f"{confined['confined_recovery']['vertices'] / confined['vertices']:.0%}",
-                  f"{full['load_seconds']:.2f}", f"{full['again_seconds']:.3f}", f"{confined['again_seconds']:.3f}",
-                  f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
+        seconds = [m[key] for m in (full, confined) for key in ("restore_seconds", "again_seconds")]
+        print_row(f"{algorithm}, {graph}", f"{confined['confined_recovery']['vertices'] / confined['vertices']:.0%}",
+                  f"{full['load_seconds']:.2f}", *(f"{s:.3f}" for s in seconds), f"{seconds[1] / seconds[3]:.2f}",
+                  f"{sum(seconds[:2]) / sum(seconds[2:]):.2f}", f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
 
 
 def main():

@@ -18,15 +18,18 @@
 namespace pregel {
 namespace {
 
+constexpr std::size_t kShortestUrgentRound = 256; // vertices
+
 // A slow rank that delivered all that faster ones send would never compute. So a rank with work earns the arcs along
 // which it delivers arrivals by its own computations, at the ratio of the two kinds of arcs in its part, and at least 1.
 // Further packets stay unacknowledged, and their senders combine the messages that follow.
 constexpr double kMostIntake = 32768; // arcs that a rank can save up
 
-double intake_rate_of(const DistributedGraph& graph) {
+/// A rank's arcs from other ranks, for each arc and vertex inside.
+double crossing_share_of(const DistributedGraph& graph) {
   const auto inside = static_cast<double>(graph.arcs_from_slot.offsets[graph.local_count]);
   const auto all = static_cast<double>(graph.arcs_from_slot.offsets.back());
-  return std::max(1.0, (all - inside) / (inside + graph.local_count + 1));
+  return (all - inside) / (inside + graph.local_count + 1);
 }
 
 } // namespace
@@ -38,12 +41,12 @@ AsyncLoop::AsyncLoop(AsyncPart& part)
       async_(part.async_),
       counters_(part.async_report_),
       channels_(comm_, async_, part.outbox_, counters_),
-      clocks_(async_, comm_.rank(), comm_.size()),
+      clocks_(async_, comm_.rank(), comm_.size(), crossing_share_of(part.graph_)),
       waves_(channels_, comm_.rank(), comm_.size()),
       phases_(part),
       snapshots_(part, phases_, channels_),
       straggler_(options_.slowness),
-      intake_rate_(intake_rate_of(part.graph_)) {}
+      intake_rate_(std::max(1.0, crossing_share_of(part.graph_))) {}
 
 RunReport AsyncLoop::run() {
   begin_run(); // at the start, or at a snapshot
@@ -174,6 +177,9 @@ bool AsyncLoop::begin_round() {
   counters_.clock_lead.add(lead);
   lead_in_superstep_ = std::max(lead_in_superstep_, lead);
   left_in_round_ = async_.mode == Mode::block ? std::numeric_limits<std::uint64_t>::max() : scheduled;
+  if (async_.mode != Mode::block && async_.schedule == Schedule::priority) // so that ranks in step have like priorities
+    left_in_round_ =
+        std::min(scheduled, std::max<std::size_t>(kShortestUrgentRound, scheduled / AsyncWorklist::kUrgentShare));
   return true;
 }
 

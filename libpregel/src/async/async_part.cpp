@@ -23,7 +23,7 @@ AsyncPart::AsyncPart(const DistributedGraph& graph, core::ThreadTeam& team, RunO
   const ThreadRanges ranges(graph.in_arcs.offsets, team.size());
   const std::span<const std::uint32_t> bounds = ranges.bounds();
   for (std::size_t t = 0; t + 1 < bounds.size(); ++t)
-    lanes_.push_back({bounds[t], bounds[t + 1], AsyncWorklist(async_.schedule, bounds[t + 1] - bounds[t])});
+    lanes_.push_back({bounds[t], bounds[t + 1], AsyncWorklist(async_.schedule, bounds[t], bounds[t + 1])});
 }
 
 AsyncPart::~AsyncPart() = default;

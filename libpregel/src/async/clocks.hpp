@@ -5,8 +5,9 @@
 //
 // In the adaptive mode each rank chooses its own bound after each round, from the rate at which messages arrive (after
 // Fan et al., "Adaptive asynchronous parallelization of graph algorithms", SIGMOD 2018). A rank that is s rounds ahead
-// lacks s times what arrives during a round of the slowest rank. When that is more than a round of its own delivers,
-// most of its input is stale, and what it computes will be computed again: from there on waiting pays.
+// lacks s times what arrives during a round of the slowest rank. When that is more than an eighth of what a round of its own delivers,
+// much of what it computes will be computed again, and by the slowest rank too: from there on waiting pays (shortest paths on a small world
+// beside a slow rank: 0.8 of the time with a whole round's deliveries as the limit).
 #pragma once
 
 #include <algorithm>
@@ -23,11 +24,15 @@ class Clocks {
  public:
   static constexpr std::uint64_t kUnbounded = std::numeric_limits<std::uint64_t>::max();
 
-  Clocks(const AsyncOptions& options, int rank, int ranks)
+  /// `crossing`: this rank's arcs from other ranks, for each of those inside.
+  Clocks(const AsyncOptions& options, int rank, int ranks, double crossing)
       : known_(static_cast<std::size_t>(ranks)),
         rank_(static_cast<std::size_t>(rank)),
         adapts_(options.mode == Mode::adaptive && !options.staleness),
-        bound_(options.mode == Mode::block ? 0 : options.staleness.value_or(kUnbounded)) {}
+        crossing_(crossing),
+        bound_(adapts_                       ? bound_for(0)
+               : options.mode == Mode::block ? 0
+                                             : options.staleness.value_or(kUnbounded)) {}
 
   [[nodiscard]] std::uint64_t own() const noexcept { return known_[rank_]; }
   [[nodiscard]] std::uint64_t lead() const { return own() - slowest(); }
@@ -58,6 +63,12 @@ class Clocks {
  private:
   [[nodiscard]] std::uint64_t slowest() const { return *std::ranges::min_element(known_); }
 
+  /// `arrivals`: for each delivery inside. A slow rank has not sent yet what it will: the arcs tell what to expect at least.
+  [[nodiscard]] std::uint64_t bound_for(double arrivals) const noexcept {
+    constexpr double kStaleShare = 0.125;
+    const double lacking = std::max(arrivals, crossing_);
+    return lacking < 1e-12 ? kUnbounded : static_cast<std::uint64_t>(kStaleShare / lacking);
+  }
   void choose_bound(double delivered) {
     constexpr double kMemory = 0.75; // the weight of a round, against the one after it
     const std::uint64_t slowest_now = slowest();
@@ -66,13 +77,14 @@ class Clocks {
     slowest_rounds_ += static_cast<double>(slowest_now - slowest_before_);
     slowest_before_ = slowest_now;
     const double own_rate = deliveries_ / rounds_, arrival_rate = arrivals_ / std::max(slowest_rounds_, 1.0);
-    bound_ = own_rate >= 1e9 * arrival_rate ? kUnbounded : static_cast<std::uint64_t>(own_rate / arrival_rate);
+    bound_ = bound_for(arrival_rate / std::max(own_rate, 1.0));
     for (double* sum : {&deliveries_, &rounds_, &arrivals_, &slowest_rounds_}) *sum *= kMemory;
   }
 
   std::vector<std::uint64_t> known_;
   std::size_t rank_;
   bool adapts_;
+  double crossing_;
   std::uint64_t bound_, fastest_ = 0, slowest_before_ = 0;
   double deliveries_ = 0, rounds_ = 0, arrivals_ = 0, slowest_rounds_ = 0; // sums that forget
 };

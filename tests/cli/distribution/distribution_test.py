@@ -105,6 +105,17 @@ class Distribution(CliTest):
         self.assertEqual(metrics["confined_recovery"], {"supersteps": 4, "vertices": 256, "vertex_computations": 1024})
         self.assertEqual(list(self.work.glob("ck/log-*")), [])
 
+    def test_a_new_launch_hashes_anew_to_spread_the_lost_vertices(self):
+        job = ["pagerank", *KRON, "--iterations", 12]
+        wanted, whole = self.pregel(*job, ranks=3)
+        job += ["--checkpoint-dir", "ck", "--checkpoint-every", 5, "--log-messages"]
+        run("pregel", *job, "--on-failure", "abort", "--inject", "rank=1,superstep=9", ranks=3, cwd=self.work)
+        shutil.rmtree(next(self.work.glob("ck/log-*-1")))
+        found, metrics = self.pregel(*job, "--resume", ranks=3)
+        self.assertTrue(found == wanted)
+        self.assertEqual(metrics["confined_recovery"]["supersteps"], 4)
+        self.assertNotEqual(metrics["values_sent"], whole["values_sent"])  # which follow from the partition
+
     def test_refusals(self):
         for text, reason in (("0\n0\n", "parts of 2 vertices, and the graph has 4"), ("0\n-1\n", "p:2: "), ("0\n1 0\n", "p:2: "),
                              ("0 0\n1 0.5\n", "p:2: "), ("0 0\n9 0\n", "not a vertex"), ("0 0\n0 0\n", "more than once")):

@@ -1,4 +1,7 @@
 // When a run without barriers ends, how far ranks run ahead, what channels hold, and what becomes of errors.
+#include <ranges>
+#include <set>
+
 #include <nlohmann/json.hpp>
 
 #include "async/clocks.hpp"
@@ -124,8 +127,8 @@ TEST(Staleness, NoRankLeadsByMoreThanTheBound) {
 }
 
 TEST(Staleness, TheAdaptiveBoundFollowsTheArrivalRate) {
-  const auto bound_at = [](std::uint64_t arrivals) {
-    Clocks clocks({.mode = Mode::adaptive}, 0, 2);
+  const auto bound_at = [](std::uint64_t arrivals, double crossing = 0) {
+    Clocks clocks({.mode = Mode::adaptive}, 0, 2, crossing);
     for (std::uint64_t round = 1; round <= 20; ++round) {
       clocks.heard(1, round);
       clocks.arrived(arrivals);
@@ -133,9 +136,35 @@ TEST(Staleness, TheAdaptiveBoundFollowsTheArrivalRate) {
     }
     return clocks.bound();
   };
-  EXPECT_EQ(bound_at(3000), 0U);
-  EXPECT_EQ(bound_at(100), 10U);
+  EXPECT_EQ(bound_at(200), 0U);
+  EXPECT_EQ(bound_at(10), 13U);
   EXPECT_EQ(bound_at(0), Clocks::kUnbounded);
+  EXPECT_EQ(bound_at(0, 0.05), 2U);
+}
+
+/// The order in which a worklist for many vertices serves 8000 of them, which came in descending order with rising
+/// priorities. After the first, a message makes `hurried` the most urgent.
+std::vector<std::uint32_t> order_of_service(Schedule schedule, std::uint32_t hurried) {
+  constexpr std::uint32_t kBegin = 640, kEnd = kBegin + 200'000, kScheduled = 8000;
+  std::vector<WorkState> states(kEnd);
+  AsyncWorklist worklist(schedule, kBegin, kEnd);
+  for (std::uint32_t i = 0; i < kScheduled; ++i)
+    worklist.push(kBegin + kScheduled - 1 - i, states[kBegin + kScheduled - 1 - i], i / 1000 + 1);
+  std::vector<std::uint32_t> order;
+  while (worklist.size() != 0) {
+    order.push_back(worklist.pop([&](std::uint32_t v) -> WorkState& { return states[v]; }) - kBegin);
+    if (order.size() == 1) worklist.push(kBegin + hurried, states[kBegin + hurried], 0);
+  }
+  EXPECT_EQ(order.size(), kScheduled);
+  EXPECT_EQ(std::set(order.begin(), order.end()).size(), kScheduled);
+  return order;
+}
+
+TEST(Worklist, ALongOneIsServedInBatchesInTheOrderOfMemory) {
+  EXPECT_TRUE(std::ranges::is_sorted(order_of_service(Schedule::fifo, 7500)));
+  const std::vector<std::uint32_t> within = order_of_service(Schedule::priority, 7500);
+  EXPECT_TRUE(std::ranges::equal(std::span(within).first(1000), std::views::iota(7000U, 8000U)));
+  EXPECT_EQ(order_of_service(Schedule::priority, 5)[1000], 5U); // the first of the next batch
 }
 
 TEST(AsyncErrors, ReachAllRanksAndLeaveNoPacketBehind) {

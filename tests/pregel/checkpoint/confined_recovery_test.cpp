@@ -47,7 +47,7 @@ class ConfinedRecoveries : public testing::Test {
     EXPECT_LE(found.report.confined_recovery->vertex_computations, lost * supersteps);
   }
 
-  const oracle::Graph graph_ = oracle::random_graph(300, 1500, true, 5);
+  oracle::Graph graph_ = oracle::random_graph(300, 1500, true, 5);
   const Correspondents post_{&graph_.vertices};
   BuildOptions build_;
   core::ThreadTeam team_{1};
@@ -69,6 +69,14 @@ TEST_F(ConfinedRecoveries, GoWithAllOtherTechniques) {
             .distribution = {.hub_threshold = 6, .exchange = {Use::on, Use::on, Use::on, 2}}};
   expect_recovery(run_of(SmallestLetters{post_}));
   expect_recovery(run_of(find_algorithm("pagerank"), {}));
+}
+
+TEST_F(ConfinedRecoveries, FoldTheTilesOfLostVerticesWithTheirWeights) {
+  for (std::size_t e = 0; e < graph_.edges.size(); ++e) graph_.weights.push_back(0.1 * static_cast<double>(e % 7 + 1));
+  build_ = {.layout = ArcLayout::segments, .needs = {.weights = true, .dense = true}};
+  build_.tile_side = 16;
+  expect_recovery(run_of(find_algorithm("pagerank"), {}));
+  expect_recovery(run_of(find_algorithm("pagerank"), {}), [](const auto& log) { std::filesystem::remove_all(log); });
 }
 
 TEST_F(ConfinedRecoveries, UseWhatIsLeftOfTheLogOfTheDead) {

@@ -106,6 +106,17 @@ TEST(HashPartitioner, SpreadsIdsThatModuloWouldPutOnOneRank) {
   for (const int share : shares) EXPECT_NEAR(share, 1000, 150);
 }
 
+TEST(HashPartitioner, ASaltSpreadsTheIdsOfOneRank) {
+  const Partitioner before = Partitioner::hash(4), after = Partitioner::hash(4, 12345);
+  std::vector<GlobalId> lost;
+  for (std::uint64_t id = 0; lost.size() < 4000; ++id)
+    if (before.owner(GlobalId{id}) == 1) lost.push_back(GlobalId{id});
+  std::vector<int> owners(lost.size());
+  after.find_owners(lost, owners.data());
+  EXPECT_TRUE(std::ranges::equal(lost, owners, {}, [&](GlobalId id) { return after.owner(id); }));
+  for (int rank = 0; rank < 4; ++rank) EXPECT_NEAR(static_cast<double>(std::ranges::count(owners, rank)), 1000, 150);
+}
+
 TEST(ModuloPartitioner, IsTheTextbooks) {
   const Partitioner partitioner = Partitioner::modulo(3);
   for (std::uint64_t id = 0; id < 10; ++id) EXPECT_EQ(partitioner.owner(GlobalId{id}), static_cast<int>(id % 3));

@@ -6,10 +6,11 @@
 //
 // which promises that its result does not depend on when, in which order and in how many portions messages arrive, and
 // that along() distributes over combine(): messages are combined before they cross an arc too. Minimum and sum of
-// distances, labels and changes are of this kind. Two more members are optional:
+// distances, labels and changes are of this kind. Three more members are optional:
 //
 //   bool wakes(value, message) const   false: the vertex is not scheduled for this message, which is all that it has
 //                                      got since it computed last. The message stays, and is combined with later ones.
+//   static T digest(value)             the part of a value that wakes() needs, and gets instead: the less, the faster
 //   double priority(message) const     for Schedule::priority: the smallest computes first
 //
 // Context::superstep() is 0 in the first computation of each vertex, which has no messages, and 1 afterwards. When all
@@ -24,6 +25,7 @@
 #include <span>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "core/mpi/agreement.hpp"
@@ -39,10 +41,18 @@ template <class P>
 concept AsyncSafe = requires {
   requires P::async_safe;
 };
+/// What wakes() of program P gets of a value. Local.
+template <class P>
+[[nodiscard]] decltype(auto) digest_of(const typename P::Value& value) {
+  if constexpr (requires { &P::digest; })
+    return P::digest(value);
+  else
+    return value;
+}
 /// It says which messages are worth a computation.
 template <class P>
 concept FiltersWakeups = requires(const P& p, const typename P::Value& v, const typename P::Message& m) {
-  { p.wakes(v, m) } -> std::convertible_to<bool>;
+  { p.wakes(digest_of<P>(v), m) } -> std::convertible_to<bool>;
 };
 /// It says which messages are urgent.
 template <class P>
@@ -93,11 +103,21 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
   using Lane = typename Base::Lane;
   friend Base;
 
+  [[nodiscard]] static Message nothing() {
+    if constexpr (HasIdentityElement<P>)
+      return P::neutral();
+    else
+      return {};
+  }
+  using Digest = std::remove_cvref_t<decltype(digest_of<P>(std::declval<const Value&>()))>;
+  /// A small digest is copied into the inbox, so that a delivery touches one cache line.
+  static constexpr bool kCopiesDigests =
+      FiltersWakeups<P> && std::is_trivially_copyable_v<Digest> && sizeof(Digest) <= 16;
   struct Inbox {
-    Message message{}; // if state.has_message: all that has arrived since the vertex computed, combined
-    WorkState state;
+    Message message = nothing(); // all that has arrived since the vertex computed, combined
+    [[no_unique_address]] WorkState state;
+    [[no_unique_address]] std::conditional_t<kCopiesDigests, Digest, std::monostate> digest{};
   };
-  static constexpr bool kWakesByValue = FiltersWakeups<P> || SettlesVertices<P>;
   static constexpr std::uint8_t kHasMessage = 1, kScheduled = 2; // in a checkpoint's column "state"
 
   [[nodiscard]] WorkState& state_of(std::uint32_t v) noexcept { return inboxes_[v].state; }
@@ -108,11 +128,17 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
     else
       return message;
   }
-  [[nodiscard]] bool wakes([[maybe_unused]] std::uint32_t v, [[maybe_unused]] const Message& message) const {
-    if constexpr (FiltersWakeups<P>)
-      return run_.program.wakes(run_.values[v], message);
+  [[nodiscard]] bool wakes([[maybe_unused]] const Inbox& inbox, [[maybe_unused]] std::uint32_t v) const {
+    if constexpr (kCopiesDigests)
+      return run_.program.wakes(inbox.digest, inbox.message);
+    else if constexpr (FiltersWakeups<P>)
+      return run_.program.wakes(digest_of<P>(run_.values[v]), inbox.message);
     else
       return run_.needs_messages(v);
+  }
+
+  void copy_digest([[maybe_unused]] std::uint32_t v) {
+    if constexpr (kCopiesDigests) inboxes_[v].digest = digest_of<P>(run_.values[v]);
   }
 
   void schedule(Lane& lane, std::uint32_t v) {
@@ -124,23 +150,22 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
     lane.worklist.push(v, inbox.state, priority);
   }
 
-  [[gnu::always_inline]] void prefetch_target(std::uint32_t v) const noexcept {
-    __builtin_prefetch(&inboxes_[v]);
-    if constexpr (kWakesByValue) __builtin_prefetch(&run_.values[v]);
-  }
+  [[gnu::always_inline]] void prefetch_target(std::uint32_t v) const noexcept { Base::prefetch(&inboxes_[v]); }
   [[gnu::always_inline]] void prefetch_vertex(std::uint32_t v) const noexcept {
-    __builtin_prefetch(&inboxes_[v]);
-    __builtin_prefetch(&run_.values[v]);
-    __builtin_prefetch(&this->graph_.out_degrees[v]);
-    __builtin_prefetch(run_.outgoing.messages.data() + v);
+    Base::prefetch(&inboxes_[v]);
+    Base::prefetch(&run_.values[v]);
+    Base::prefetch(&this->graph_.out_degrees[v]);
+    Base::prefetch(run_.outgoing.messages.data() + v);
   }
   void compute_vertex(std::size_t thread, std::uint32_t v) {
     WorkerState<P>& worker = run_.workers[thread];
     Lane& lane = this->lanes_[thread];
     Inbox& inbox = inboxes_[v];
     const std::size_t messages = std::exchange(inbox.state.has_message, false) ? 1 : 0;
+    const Message message = std::exchange(inbox.message, nothing());
     Vertex<P> vertex(run_, worker, LocalId{v});
-    run_.program.compute(vertex, std::span<const Message>(&inbox.message, messages), worker.context);
+    run_.program.compute(vertex, std::span<const Message>(&message, messages), worker.context);
+    copy_digest(v);
     if (std::exchange(worker.counts.published, 0) != 0) {
       run_.outgoing.set.clear_word_of(v);
       this->emit(thread, v, run_.outgoing.messages[v]);
@@ -150,15 +175,40 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
   }
 
   void announce(std::uint32_t /*slot*/, const Message& /*message*/) {}
-  void deliver(Lane& lane, std::uint32_t v, const Message& message, double weight) {
-    receive(lane, v, along(message, weight));
+  /// The hottest loop. Most messages schedule nothing, and take no branch that is hard to predict.
+  template <class WeightOf>
+  void deliver(Lane& lane, std::span<const LocalId> targets, const Message message, WeightOf weight_of) {
+    constexpr std::size_t kAhead = 16;
+    Inbox* const inboxes = inboxes_.data();
+    const bool by_priority = lane.worklist.by_priority();
+    const auto deliver_to = [&](std::size_t i) {
+      const std::uint32_t v = index(targets[i]);
+      if (put(inboxes[v], v, along(message, weight_of(i)), by_priority)) [[unlikely]]
+        wake(lane, v);
+    };
+    std::size_t i = 0;
+    for (; i + kAhead < targets.size(); ++i) {
+      __builtin_prefetch(inboxes + index(targets[i + kAhead]));
+      deliver_to(i);
+    }
+    for (; i < targets.size(); ++i) deliver_to(i);
+  }
+  /// Returns whether the vertex is to be scheduled, or may move forward.
+  [[nodiscard]] bool put(Inbox& inbox, std::uint32_t v, const Message& message, bool by_priority) {
+    const bool had_message = std::exchange(inbox.state.has_message, true);
+    const Message before = inbox.message;
+    inbox.message = had_message || HasIdentityElement<P> ? combine(before, message) : message;
+    if constexpr (OrderIndependent<P> && std::equality_comparable<Message>) { // most minima stay what they were
+      if ((inbox.message == before) & had_message) return false;
+    }
+    return (inbox.state.scheduled & by_priority) | (!inbox.state.scheduled & wakes(inbox, v));
+  }
+  void wake(Lane& lane, std::uint32_t v) {
+    lane.counts.woken += inboxes_[v].state.scheduled ? 0 : 1;
+    schedule(lane, v);
   }
   void receive(Lane& lane, std::uint32_t v, const Message& message) {
-    Inbox& inbox = inboxes_[v];
-    inbox.message = std::exchange(inbox.state.has_message, true) ? combine(inbox.message, message) : message;
-    if (inbox.state.scheduled ? !lane.worklist.by_priority() : !wakes(v, inbox.message)) return;
-    lane.counts.woken += inbox.state.scheduled ? 0 : 1;
-    schedule(lane, v);
+    if (put(inboxes_[v], v, message, lane.worklist.by_priority())) wake(lane, v);
   }
 
   void receive(GlobalId target, const Message& message) {
@@ -248,6 +298,7 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
       const std::span<const std::uint8_t> states = table.column<std::uint8_t>("state");
       for (std::size_t row = 0; row < vertices.size(); ++row) {
         Lane& lane = this->lane_of(vertices[row]);
+        copy_digest(vertices[row]);
         if ((states[row] & kHasMessage) != 0) receive(lane, vertices[row], messages[row]);
         if ((states[row] & kScheduled) != 0) schedule(lane, vertices[row]);
       }

@@ -2,6 +2,7 @@
 // mirror of a local vertex, and one for each id that messages are addressed to.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -42,16 +43,30 @@ class Outbox {
   /// `graph` must outlive it.
   Outbox(const DistributedGraph& graph, std::size_t message_bytes);
 
-  /// A message of local vertex `v` to its mirrors. combine(earlier, later) makes one of two.
+  /// Messages of local vertices to their mirrors. combine(earlier, later) makes one of two. Each step from a vertex to
+  /// its cells misses the cache, so a step is taken for all vertices before the next.
   template <class Message, class Combine>
-  void put(std::uint32_t v, const Message& message, Combine&& combine) {
+  void put(std::span<const std::pair<std::uint32_t, Message>> sent, Combine&& combine) {
     if (waits_.empty()) return;
-    for (const MirrorReference& mirror : plan_.mirrors_of.row(v)) {
-      const auto peer = static_cast<std::size_t>(mirror.peer);
-      const std::size_t i = plan_.send_offsets[peer] + mirror.position;
-      const bool waits = std::exchange(waits_[i], std::uint8_t{1}) != 0;
-      if (!waits) peers_[peer].positions.push_back(mirror.position);
-      store(&messages_[i * sizeof(Message)], waits, message, combine);
+    for (constexpr std::size_t kAtATime = 64; !sent.empty(); sent = sent.subspan(std::min(kAtATime, sent.size()))) {
+      const auto some = sent.first(std::min(kAtATime, sent.size()));
+      for (const auto& one : some) __builtin_prefetch(plan_.mirrors_of.row(one.first).data(), 0, 2);
+      cells_.clear();
+      for (const auto& one : some) {
+        for (const MirrorReference& mirror : plan_.mirrors_of.row(one.first)) {
+          const std::size_t i = plan_.send_offsets[static_cast<std::size_t>(mirror.peer)] + mirror.position;
+          __builtin_prefetch(&messages_[i * sizeof(Message)], 0, 2);
+          __builtin_prefetch(&waits_[i], 0, 2);
+          cells_.push_back({mirror, static_cast<std::uint32_t>(&one - some.data())});
+        }
+      }
+      for (const auto& [mirror, sender] : cells_) {
+        const auto peer = static_cast<std::size_t>(mirror.peer);
+        const std::size_t i = plan_.send_offsets[peer] + mirror.position;
+        const bool waits = std::exchange(waits_[i], std::uint8_t{1}) != 0;
+        if (!waits) peers_[peer].positions.push_back(mirror.position);
+        store(&messages_[i * sizeof(Message)], waits, some[sender].second, combine);
+      }
     }
   }
   /// A message to vertex `target` of rank `peer`.
@@ -100,8 +115,9 @@ class Outbox {
   const ExchangePlan& plan_;
   std::size_t message_bytes_;
   std::vector<Peer> peers_;
-  std::vector<std::uint8_t> waits_; // as ExchangePlan::send_vertices
-  std::vector<std::byte> messages_; // likewise
+  std::vector<std::uint8_t> waits_;                              // as ExchangePlan::send_vertices
+  std::vector<std::byte> messages_;                              // likewise
+  std::vector<std::pair<MirrorReference, std::uint32_t>> cells_; // of put(): mirrors, with the places of their senders
   std::unordered_map<std::uint64_t, std::string> to_ids_;
 };
 

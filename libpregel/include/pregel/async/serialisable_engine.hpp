@@ -142,8 +142,10 @@ class SerialisableEngine final : public WorklistEngine<SerialisableEngine<P>, Ve
     if (slot < turns_.size() && (!sweeps_.serialisable || turns_[slot].missing_forks == 0))
       schedule(this->lane_of(slot), slot);
   }
-  void deliver(Lane& lane, std::uint32_t v, const Message& /*message*/, double /*weight*/) {
-    if (sweeps_.serialisable && --turns_[v].missing_forks == 0) schedule(lane, v);
+  template <class WeightOf>
+  void deliver(Lane& lane, std::span<const LocalId> targets, const Message& /*message*/, WeightOf /*weight_of*/) {
+    for (const LocalId v : targets)
+      if (sweeps_.serialisable && --turns_[index(v)].missing_forks == 0) schedule(lane, index(v));
   }
 
   /// Where a fork lies follows from the numbers of updates at its two ends, so a snapshot needs no channel.

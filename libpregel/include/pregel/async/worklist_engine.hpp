@@ -24,7 +24,7 @@ namespace pregel {
 ///   compute_vertex(thread, v)           computes it; calls emit() for its message to all neighbours
 ///   combine(earlier, later)             of two messages of one vertex
 ///   announce(slot, message)             once for each such message, on the main thread
-///   deliver(lane, v, message, weight)   once for each arc, on the thread of `lane`
+///   deliver(lane, targets, message, weight_of)   along arcs to vertices of `lane`, on its thread; weight_of(i)
 ///   send_to_ids(), take_to_ids(packet)  for messages to given ids, on the main thread
 template <class Engine, class Message>
 class WorklistEngine : public AsyncPart {
@@ -32,12 +32,19 @@ class WorklistEngine : public AsyncPart {
   WorklistEngine(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options, AsyncOptions async)
       : AsyncPart(graph, team, std::move(options), std::move(async), sizeof(Message)), emitted_(lanes_.size()) {}
 
+  /// Into the second-level cache, which can wait for several times as many lines as the first.
+  [[gnu::always_inline]] static void prefetch(const void* address) noexcept { __builtin_prefetch(address, 0, 2); }
+
   void emit(std::size_t thread, std::uint32_t slot, const Message& message) {
     emitted_[thread].list.push_back({slot, message});
   }
 
   void compute(std::size_t most) final {
-    if (lanes_.size() > 1 && std::min(most, scheduled()) >= kWorthThreads) {
+    if (lanes_.size() == 1) {
+      graph_.arcs_from_slot.weights.visit([&](auto weights) { compute_alone(most, weights); });
+      return send_emitted();
+    }
+    if (std::min(most, scheduled()) >= kWorthThreads) {
       team_.run([&](int thread) {
         const auto t = static_cast<std::size_t>(thread);
         for (std::size_t i = 0; i < most / lanes_.size() && lanes_[t].worklist.size() != 0; ++i) compute_next(t);
@@ -74,19 +81,14 @@ class WorklistEngine : public AsyncPart {
     std::size_t count = 0;
     for (const Emitted& emitted : emitted_) {
       count += emitted.list.size();
-      for (const auto& [slot, message] : emitted.list) {
-        engine().announce(slot, message);
-        if (slot >= graph_.local_count) continue;
-        outbox_.put(slot, message, [this](const Message& a, const Message& b) { return engine().combine(a, b); });
-      }
+      for (const auto& [slot, message] : emitted.list) engine().announce(slot, message);
     }
     if (lanes_.size() > 1 && count >= kWorthThreads) {
       team_.run([&](int thread) { deliver_to(lanes_[static_cast<std::size_t>(thread)]); });
     } else if (count != 0) {
       for (Lane& lane : lanes_) deliver_to(lane);
     }
-    for (Emitted& emitted : emitted_) emitted.list.clear();
-    engine().send_to_ids();
+    send_emitted();
   }
 
  private:
@@ -98,65 +100,88 @@ class WorklistEngine : public AsyncPart {
 
   [[nodiscard]] Engine& engine() noexcept { return static_cast<Engine&>(*this); }
 
-  void compute_next(std::size_t thread) {
+  /// Puts the messages of local vertices into the outbox.
+  [[gnu::noinline]] void send_to_mirrors(const std::vector<std::pair<std::uint32_t, Message>>& list) {
+    if (list.empty() || list.front().first >= graph_.local_count) return; // a packet's
+    outbox_.put(std::span(list), [this](const Message& a, const Message& b) { return engine().combine(a, b); });
+  }
+
+  /// On the only thread: a loop without calls, and then all that goes to other ranks.
+  template <class Weights>
+  [[gnu::flatten, gnu::noinline]] void compute_alone(std::size_t most, Weights weights) {
+    Lane& lane = lanes_.front();
+    const auto& emitted = emitted_.front().list;
+    for (; most != 0 && lane.worklist.size() != 0; --most) {
+      const std::size_t before = emitted.size();
+      compute_next(0, weights);
+      if (emitted.size() == before) continue;
+      const auto [slot, message] = emitted.back();
+      engine().announce(slot, message);
+      deliver_along(graph_.arcs_from_slot.row(slot), lane, message, weights);
+    }
+  }
+  void send_emitted() {
+    for (Emitted& emitted : emitted_) {
+      send_to_mirrors(emitted.list);
+      emitted.list.clear();
+    }
+    engine().send_to_ids();
+  }
+
+  template <class Weights = UnitWeights>
+  void compute_next(std::size_t thread, Weights weights = {}) {
     Lane& lane = lanes_[thread];
     ++lane.counts.computed;
-    prefetch_ahead(lane.worklist);
+    prefetch_ahead(lane.worklist, weights);
     const auto state_of = [this](std::uint32_t v) -> WorkState& { return engine().state_of(v); };
     engine().compute_vertex(thread, lane.worklist.pop(state_of));
   }
 
-  [[nodiscard]] const void* weight_at(std::uint64_t arc) const {
-    return graph_.arcs_from_slot.weights.visit([arc]<class Weights>([[maybe_unused]] Weights weights) -> const void* {
-      if constexpr (std::is_pointer_v<Weights>)
-        return weights + arc;
-      else
-        return nullptr;
-    });
-  }
-
   /// Vertices come in no order of memory, and each step from a vertex to its targets would wait for the one before.
   /// GCC drops calls of a function that only prefetches, unless it is inlined.
-  [[gnu::always_inline]] void prefetch_ahead(AsyncWorklist& worklist) {
+  template <class Weights>
+  [[gnu::always_inline]] void prefetch_ahead(const AsyncWorklist& worklist, [[maybe_unused]] Weights weights) {
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
-    const std::uint32_t far = worklist.upcoming(15), near = worklist.upcoming(7), next = worklist.upcoming(3);
+    constexpr std::size_t kFirstTargets = 6;
+    const auto [far, near, next] = worklist.upcoming<20, 12, 5>();
     engine().prefetch_vertex(far);
-    __builtin_prefetch(&arcs.offsets[far]);
-    __builtin_prefetch(graph_.plan.mirrors_of.offsets.data() + far);
-    __builtin_prefetch(arcs.entries.data() + arcs.offsets[near]);
-    __builtin_prefetch(weight_at(arcs.offsets[near]));
-    const std::span<const LocalId> targets = arcs.row(next);
-    for (const LocalId target : targets.first(std::min<std::size_t>(targets.size(), 8)))
-      engine().prefetch_target(index(target));
+    prefetch(&arcs.offsets[far]);
+    prefetch(arcs.entries.data() + arcs.offsets[near]);
+    if constexpr (std::is_pointer_v<Weights>) prefetch(weights + arcs.offsets[near]);
+    if (arcs.offsets[next] + kFirstTargets > arcs.entries.size()) return;
+    for (std::size_t i = 0; i < kFirstTargets; ++i) // also beyond a shorter row: its end would be mispredicted
+      engine().prefetch_target(index(arcs.entries[arcs.offsets[next] + i]));
   }
 
   void deliver_to(Lane& lane) {
+    graph_.arcs_from_slot.weights.visit([&](auto weights) {
+      for (const Emitted& emitted : emitted_) deliver_list(emitted.list, lane, weights);
+    });
+  }
+  template <class Weights>
+  [[gnu::flatten]] void deliver_list(const std::vector<std::pair<std::uint32_t, Message>>& list, Lane& lane,
+                                     Weights weights) {
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
-    for (const Emitted& emitted : emitted_) {
-      const auto& list = emitted.list;
-      for (std::size_t i = 0; i < list.size(); ++i) {
-        if (i + 8 < list.size()) {
-          __builtin_prefetch(&arcs.offsets[list[i + 8].first]);
-          __builtin_prefetch(arcs.entries.data() + arcs.offsets[list[i + 4].first]);
-        }
-        deliver_row(lane, list[i].first, list[i].second);
+    for (std::size_t i = 0; i < list.size(); ++i) {
+      if (i + 24 < list.size()) {
+        prefetch(&arcs.offsets[list[i + 24].first]);
+        prefetch(arcs.entries.data() + arcs.offsets[list[i + 16].first]);
+        if constexpr (std::is_pointer_v<Weights>) prefetch(weights + arcs.offsets[list[i + 16].first]);
+        if (const auto soon = arcs.row(list[i + 8].first); !soon.empty()) engine().prefetch_target(index(soon[0]));
       }
+      const std::span<const LocalId> row = arcs.row(list[i].first);
+      auto first = row.begin(), last = row.end();
+      if (lane.begin != 0) first = std::lower_bound(first, last, LocalId{lane.begin});
+      if (lane.end != graph_.local_count) last = std::lower_bound(first, last, LocalId{lane.end});
+      deliver_along({first, last}, lane, list[i].second, weights);
     }
   }
-
-  void deliver_row(Lane& lane, std::uint32_t slot, const Message message) {
-    const Rows<LocalId>& arcs = graph_.arcs_from_slot;
-    const LocalId* const targets = arcs.entries.data();
-    const LocalId *first = targets + arcs.offsets[slot], *last = targets + arcs.offsets[slot + std::size_t{1}];
-    if (lane.begin != 0) first = std::lower_bound(first, last, LocalId{lane.begin});
-    if (lane.end != graph_.local_count) last = std::lower_bound(first, last, LocalId{lane.end});
-    lane.counts.arcs += static_cast<std::uint64_t>(last - first);
-    arcs.weights.visit([&](const auto& weights) {
-      for (; first != last; ++first) {
-        if (last - first > 16) engine().prefetch_target(index(first[16]));
-        engine().deliver(lane, index(*first), message, weights[static_cast<std::uint64_t>(first - targets)]);
-      }
-    });
+  /// `targets` lie in DistributedGraph::arcs_from_slot.
+  template <class Weights>
+  void deliver_along(std::span<const LocalId> targets, Lane& lane, const Message message, Weights weights) {
+    const auto first = static_cast<std::uint64_t>(targets.data() - graph_.arcs_from_slot.entries.data());
+    lane.counts.arcs += targets.size();
+    engine().deliver(lane, targets, message, [=](std::size_t i) { return weights[first + i]; });
   }
 
   std::vector<Emitted> emitted_; // one a thread

@@ -5,6 +5,9 @@
 // An amount that is added wherever the surfer jumps to scales all ranks alike, and ranks are divided by their sum at the
 // end. So dangling vertices pass nothing on.
 //
+// A vertex with many edges waits for a change that is larger in proportion (Andersen, Chung, Lang, FOCS 2006): on a
+// Kronecker graph that takes 0.4 of the messages.
+//
 // The threshold falls from phase to phase until it is the tolerance: a rank that went down to the tolerance at once would
 // polish values that its neighbours' next messages overturn. Each phase begins with a sweep, in which every vertex
 // passes on what it has. PageRank's sweep also adds the amount that makes the waiting changes
@@ -32,13 +35,16 @@ namespace {
 struct RankChanges {
   struct Value {
     double rank = 0;
-    std::uint64_t phase = 0; ///< in which the vertex computed last
+    std::uint32_t phase = 0; ///< in which the vertex computed last
+    std::uint32_t cost = 1;  ///< of a computation, against that of a vertex of average degree; at least 1
   };
   using Message = double;
   static constexpr bool async_safe = true;
   static Message combine(Message a, Message b) { return a + b; }
+  static Message neutral() { return 0; }
   static Message along(Message change, double weight) { return change * weight; }
-  [[nodiscard]] bool wakes(const Value& /*value*/, Message change) const { return std::abs(change) >= threshold; }
+  static std::uint16_t digest(const Value& value) { return static_cast<std::uint16_t>(value.cost); }
+  [[nodiscard]] bool wakes(std::uint16_t cost, Message change) const { return std::abs(change) >= threshold * cost; }
   /// The largest first, in steps of a factor of 2: a finer order would move a vertex for every message.
   static double priority(Message change) { return -std::logb(change); }
 
@@ -73,7 +79,9 @@ struct RankChanges {
 
   /// PageRank begins at 1/n, as with barriers: the share of the jumps less that is the first change. Returns the rank.
   double begin(Vertex<RankChanges>& vertex, Context& context) const {
-    vertex.value() = {};
+    const double average = static_cast<double>(graph->arc_count + 1) / static_cast<double>(graph->vertex_count);
+    vertex.value() = {.cost = fall > 0 ? static_cast<std::uint32_t>(std::clamp(vertex.degree() / average, 1.0, 65535.0))
+                                       : 1};
     if (home) return vertex.id() == *home ? 1 - damping : 0;
     const double uniform = 1 / static_cast<double>(context.vertex_count());
     vertex.send(vertex.id(), -damping * uniform);
@@ -85,7 +93,8 @@ struct RankChanges {
     vertex.vote_to_halt();
     Value& value = vertex.value();
     double change = context.superstep() == 0 ? begin(vertex, context) : 0;
-    if (std::exchange(value.phase, context.superstep()) != context.superstep()) change += shift;
+    const auto phase = static_cast<std::uint32_t>(context.superstep());
+    if (std::exchange(value.phase, phase) != phase) change += shift;
     for (const Message m : messages) change += m;
     value.rank += change;
     const double leaving = graph->weighted ? leaving_weights[index(*graph->find(vertex.id()))] : vertex.degree();
@@ -106,6 +115,8 @@ struct RankChanges {
   }
 };
 
+constexpr double kFall = 0.25; // against 0.1: 0.7 of the messages on a Kronecker graph, 1.4 times those on a grid
+
 FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
                          const RunOptions& run_options, std::optional<GlobalId> home) {
   const AlgorithmOptions& asked = options.algorithm;
@@ -118,7 +129,7 @@ FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, 
   const std::vector<double> leaving =
       graph.weighted ? leaving_weights(graph, asked.names, false) : std::vector<double>();
   AsyncEngine<RankChanges> engine(
-      graph, {&graph, leaving, home, asked.damping, asked.tolerance, options.fixed_threshold ? 0 : 0.1}, team,
+      graph, {&graph, leaving, home, asked.damping, asked.tolerance, options.fixed_threshold ? 0 : kFall}, team,
       run_options, options.async);
   FormRun done = run_form(graph, engine, "rank", &RankChanges::Value::rank);
   auto& ranks = std::get<std::vector<double>>(done.run.result.columns.front().values);
