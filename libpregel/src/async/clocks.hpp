@@ -5,9 +5,9 @@
 //
 // In the adaptive mode each rank chooses its own bound after each round, from the rate at which messages arrive (after
 // Fan et al., "Adaptive asynchronous parallelization of graph algorithms", SIGMOD 2018). A rank that is s rounds ahead
-// lacks s times what arrives during a round of the slowest rank. When that is more than an eighth of what a round of its own delivers,
-// much of what it computes will be computed again, and by the slowest rank too: from there on waiting pays (shortest paths on a small world
-// beside a slow rank: 0.8 of the time with a whole round's deliveries as the limit).
+// lacks s times what arrives during a round of the slowest rank. When that is more than an eighth of what a round of its
+// own delivers, much of what it computes will be computed again, by the slowest rank too: from there on waiting pays.
+// (Shortest paths on a small world beside a slow rank: 2.0 million computations so, 2.5 million with a whole round.)
 #pragma once
 
 #include <algorithm>
@@ -63,7 +63,7 @@ class Clocks {
  private:
   [[nodiscard]] std::uint64_t slowest() const { return *std::ranges::min_element(known_); }
 
-  /// `arrivals`: for each delivery inside. A slow rank has not sent yet what it will: the arcs tell what to expect at least.
+  /// `arrivals`: for each delivery inside. A slow rank may have sent little so far: the arcs tell what to expect.
   [[nodiscard]] std::uint64_t bound_for(double arrivals) const noexcept {
     constexpr double kStaleShare = 0.125;
     const double lacking = std::max(arrivals, crossing_);

@@ -150,6 +150,7 @@ LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part
   placement.apply_to(build);
   needs.path = MessagePath::along_edges;
   needs.directions = false; // marks are stored as the weights they are
+  needs.simple = false;     // arcs are clean already, and two with different marks are no repeats
   needs.weights = description.at("weighted").get<bool>();
   build.needs = needs;
   GraphInput input = core::agree(comm, [&] { return load_input(parts, needs.weights); });

@@ -108,17 +108,12 @@ struct EdgeColumns {
     }
   }
 
-  /// From the weights of the edges to those of the arcs along them.
-  void label_along(ArcLabel label) {
-    for (std::size_t i = 0; label != ArcLabel::weight && i < count; ++i) {
-      const double direction = sources[i] == targets[i] ? ArcDirection::kBoth : ArcDirection::kIn;
-      weights[i] = label == ArcLabel::direction ? direction : SignedWeight::along(weights[i]);
-    }
-  }
-  /// From these to the weights of the arcs against the edges.
-  void label_against(ArcLabel label) {
-    for (std::size_t i = 0; label != ArcLabel::weight && i < count; ++i)
-      weights[i] = label == ArcLabel::direction ? ArcDirection::kOut : -weights[i];
+  /// What the weight of an arc tells of edge i: of the arc along the edge, or `against` it.
+  [[nodiscard]] double label_of(std::size_t i, ArcLabel label, bool against) const {
+    if (label == ArcLabel::weight) return weights[i];
+    if (label == ArcLabel::signed_weight)
+      return against ? SignedWeight::against(weights[i]) : SignedWeight::along(weights[i]);
+    return against ? ArcDirection::kOut : sources[i] == targets[i] ? ArcDirection::kBoth : ArcDirection::kIn;
   }
 };
 
@@ -130,25 +125,25 @@ void route_arcs(const core::Communicator& comm, GraphInput& input, const Partiti
   constexpr std::size_t kBytesPerRound = std::size_t{4} << 20;
   EdgeColumns edges;
   const auto produce = [&](auto&& push) {
-    const auto send = [&](const auto& targets, const auto& sources) {
+    const auto send = [&](bool against) {
+      const auto &targets = against ? edges.sources : edges.targets, &sources = against ? edges.targets : edges.sources;
       std::array<int, EdgeColumns::kMost> owners;
       std::array<Arc, EdgeColumns::kMost> arcs;
       const std::size_t count = edges.count;
       partitioner.find_owners(std::span(targets).first(count), owners.data());
       for (std::size_t i = 0; i < count; ++i)
-        arcs[i] = rules.packing.template arc<Arc>(number(targets[i]), number(sources[i]), edges.weights[i]);
+        arcs[i] = rules.packing.template arc<Arc>(number(targets[i]), number(sources[i]),
+                                                  edges.label_of(i, rules.label, against));
       core::in_batches(
           0, count, [&](std::size_t i) { return owners[i]; }, [&](std::size_t i, int owner) { push(owner, arcs[i]); });
     };
     core::interruption_point();
     edges.take(input.edges);
     if (rules.loops == SelfLoops::drop) edges.remove_loops([&](GlobalId vertex) { input.vertices.push_back(vertex); });
-    edges.label_along(rules.label);
-    send(edges.targets, edges.sources);
+    send(false);
     if (rules.symmetric) {
       edges.remove_loops([](GlobalId) {});
-      edges.label_against(rules.label);
-      send(edges.sources, edges.targets);
+      send(true);
     }
     return input.edges.size() != 0;
   };

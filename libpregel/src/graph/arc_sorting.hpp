@@ -64,7 +64,7 @@ template <class Routed>
     for (Routed& arc : arcs) arc = pack(arc);
     packed = std::move(arcs);
   } else {
-    packed.reserve(arcs.size());
+    packed.reserve(arcs.size() + PieceSorter<SortableArc<Routed>>::room());
     for (std::size_t a = 0; a < arcs.size(); ++a) {
       packed.push_back(pack(arcs[a]));
       core::release_front(arcs, a, a + 1);

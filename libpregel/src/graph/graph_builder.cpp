@@ -111,8 +111,11 @@ struct ArcGathering {
 
   [[nodiscard]] SortedArcs index_then_sort() {
     core::UntouchedVector<Routed> routed;
-    routed.reserve(expected_arcs);
+    const std::size_t room = PieceSorter<SortableArc<Routed>>::room();
+    routed.reserve(expected_arcs + room);
     route([&](std::span<const Routed> arcs) {
+      if (const std::size_t needed = routed.size() + arcs.size() + room; needed > routed.capacity())
+        routed.reserve(2 * needed);
       routed.insert(routed.end(), arcs.begin(), arcs.end());
       index_ends(arcs, rules, graph.index);
     });

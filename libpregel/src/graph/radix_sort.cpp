@@ -81,11 +81,16 @@ template <class Item>
 PieceSorter<Item>::PieceSorter(core::UntouchedVector<Item> items, unsigned bits) : blocks_(std::move(items)) {
   const std::size_t count = blocks_.size();
   make_buckets(count, bits);
-  const std::size_t room = open_items() + kBlock, moved = std::min(room, count);
-  blocks_.reserve(count + room);
-  blocks_.resize(count + room);
-  std::copy_n(blocks_.data(), moved, blocks_.data() + count + room - moved);
-  collect(std::span(blocks_).subspan(room));
+  const std::size_t gap = open_items() + kBlock, moved = std::min(gap, count);
+  blocks_.reserve(count + gap);
+  blocks_.resize(count + gap);
+  std::copy_n(blocks_.data(), moved, blocks_.data() + count + gap - moved);
+  collect(std::span(blocks_).subspan(gap));
+}
+
+template <class Item>
+std::size_t PieceSorter<Item>::room() noexcept {
+  return ((std::size_t{1} << kLongestDigit) + 1) * kBlock;
 }
 
 template <class Item>

@@ -45,8 +45,9 @@ class PieceSorter {
  public:
   /// For about `expected` items, which add() will bring.
   PieceSorter(std::size_t expected, unsigned bits);
-  /// For these items, in their own memory.
+  /// For these items, in their own memory, which is copied unless it has capacity for room() more.
   PieceSorter(core::UntouchedVector<Item> items, unsigned bits);
+  [[nodiscard]] static std::size_t room() noexcept;
 
   void add(std::span<const Item> items);
   [[nodiscard]] std::size_t size() const noexcept { return size_; }

@@ -47,6 +47,16 @@ TEST(AsyncRanks, SmallChangesAddUpAtAHub) {
   EXPECT_TRUE(form.agrees(form.run({})));
 }
 
+// Under lifo the sum of ranks shrinks, by which errors are divided, and a hub may compute before all its leaves.
+TEST(AsyncRanks, AreExactOnJoinedStarsUnderEverySchedule) {
+  oracle::Graph stars{.vertices = {}, .edges = {{0, 1}}, .weights = {}, .directed = false};
+  for (oracle::Id leaf = 2; leaf < 12000; ++leaf) stars.edges.push_back({leaf < 3000 ? 0U : 1U, leaf});
+  oracle::normalise(stars);
+  FormOnGraph form("pagerank", stars);
+  form.options.algorithm.damping = 0.95;
+  for (const Schedule schedule : kSchedules) EXPECT_TRUE(form.agrees(form.run({.schedule = schedule})));
+}
+
 // SUPERSTEP_DELAYED_RUNS asks for more runs (scripts/drills/delay_messages.sh).
 TEST(AsyncDelays, RunsEndWithTheRightResult) {
   const char* const asked = std::getenv("SUPERSTEP_DELAYED_RUNS");

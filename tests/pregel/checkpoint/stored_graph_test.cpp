@@ -142,6 +142,13 @@ TEST(StoredGraph, BothWays) {
   }
 }
 
+TEST(StoredGraph, SimpleWithEdgesInBothDirections) {
+  BuildOptions options;
+  options.needs.path = MessagePath::both_ways;
+  options.needs.directions = options.needs.simple = true;
+  expect_stored(oracle::random_graph(20, 200, true, 4), options);
+}
+
 TEST(StoredGraph, AfterCleanUp) {
   for (const bool directed : {true, false}) {
     BuildOptions options;

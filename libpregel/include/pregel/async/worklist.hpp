@@ -107,9 +107,9 @@ class PriorityBuckets {
   std::size_t entries_ = 0;
 };
 
-/// Where vertices outgrow the cache, a long list is served in batches, each in the order of memory: all that wait under fifo, the most urgent eighth by
-/// priority (rho-stepping: Dong, Gu, Sun, Zhang, "Efficient stepping algorithms and implementations for parallel
-/// shortest paths", SPAA 2021). All members are local.
+/// Where vertices outgrow the cache, a long list is served in batches, each in the order of memory: all that wait under
+/// fifo, the most urgent eighth by priority (rho-stepping: Dong, Gu, Sun, Zhang, "Efficient stepping algorithms and
+/// implementations for parallel shortest paths", SPAA 2021). All members are local.
 class AsyncWorklist {
  public:
   /// The priority of a vertex that has no message.

@@ -32,7 +32,8 @@ enum class Column { vertex, source, target, weight, value };
 /// be. `names`: ids are names.
 [[nodiscard]] std::string why_not_columns(std::string_view line, std::initializer_list<Column> columns, bool names);
 
-/// Calls sink(source, target, weight) for each edge; the weight is 1 unless `kWeighted`. It may be asked twice about an edge that it refuses.
+/// Calls sink(source, target, weight) for each edge; the weight is 1 unless `kWeighted`.
+/// It may be asked twice about an edge that it refuses.
 template <class Id, bool kWeighted, class Sink>
 [[nodiscard]] std::optional<BadLine> parse_edge_lines(std::string_view lines, Sink&& sink) {
   // The lines of a block are alike: after one that is not plain, the attempt is spared.

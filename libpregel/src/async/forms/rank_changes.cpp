@@ -6,7 +6,7 @@
 // end. So dangling vertices pass nothing on.
 //
 // A vertex with many edges waits for a change that is larger in proportion (Andersen, Chung, Lang, FOCS 2006): on a
-// Kronecker graph that takes 0.4 of the messages.
+// Kronecker graph that spares more than half of the messages.
 //
 // The threshold falls from phase to phase until it is the tolerance: a rank that went down to the tolerance at once would
 // polish values that its neighbours' next messages overturn. Each phase begins with a sweep, in which every vertex
@@ -36,7 +36,7 @@ struct RankChanges {
   struct Value {
     double rank = 0;
     std::uint32_t phase = 0; ///< in which the vertex computed last
-    std::uint32_t cost = 1;  ///< of a computation, against that of a vertex of average degree; at least 1
+    std::uint32_t cost = 0;  ///< of a computation, against that of a vertex of average degree
   };
   using Message = double;
   static constexpr bool async_safe = true;
@@ -44,12 +44,15 @@ struct RankChanges {
   static Message neutral() { return 0; }
   static Message along(Message change, double weight) { return change * weight; }
   static std::uint16_t digest(const Value& value) { return static_cast<std::uint16_t>(value.cost); }
-  [[nodiscard]] bool wakes(std::uint16_t cost, Message change) const { return std::abs(change) >= threshold * cost; }
+  [[nodiscard]] bool wakes(std::uint16_t cost, Message change) const {
+    return std::abs(change) >= std::max(threshold, threshold_of_cost * cost);
+  }
   /// The largest first, in steps of a factor of 2: a finer order would move a vertex for every message.
   static double priority(Message change) { return -std::logb(change); }
 
   /// In a sweep a vertex gets its own change and those of its neighbours, each just below the tolerance.
   static constexpr double kSlack = 10;
+  static constexpr double kLeastTolerance = 1e-18;
   /// Shifts end so many phases after the threshold has fallen: only without them is every sweep sure to contract.
   static constexpr double kMoreShifts = 10;
 
@@ -57,14 +60,19 @@ struct RankChanges {
   std::span<const double> leaving_weights; // by LocalId; none without weights
   std::optional<GlobalId> home;            // where the surfer jumps to; nothing: anywhere
   double damping, tolerance;
-  double fall;                     // of the threshold in each phase
-  double threshold = 0, shift = 0; // of this phase
+  double fall; // of the threshold in each phase
+  // Of this phase:
+  double sum = 1;                              // of the ranks before it
+  double least_threshold = 0;                  // the tolerance, for ranks that are not yet divided by their sum
+  double threshold = 0, threshold_of_cost = 0; // costs count only until the threshold has fallen
+  double shift = 0;
   MaxAggregator<double> max_delta{}, max_rank{};
-  SumAggregator<std::int64_t> mass_change{}, waiting_mass{}; // units (shares.hpp)
+  SumAggregator<std::int64_t> mass{}, mass_change{}, waiting_mass{}; // units (shares.hpp)
 
   void declare(AggregatorRegistry& registry) {
     max_delta = registry.max<double>("max_delta");
     max_rank = registry.max<double>("");
+    mass = registry.sum<std::int64_t>("");
     mass_change = registry.sum<std::int64_t>("");
     waiting_mass = registry.sum<std::int64_t>("");
   }
@@ -72,7 +80,10 @@ struct RankChanges {
   void begin_superstep(const Context& context) {
     const auto vertices = static_cast<double>(context.vertex_count());
     const auto phase = static_cast<double>(std::max<std::uint64_t>(context.superstep(), 1));
-    threshold = std::max(tolerance, std::pow(fall, phase) / vertices);
+    sum = std::clamp(std::abs(share_of(context.aggregated(mass).value_or(units_of(1)))), 1e-9, 1.0);
+    least_threshold = std::max(kLeastTolerance, tolerance * sum);
+    threshold = std::max(least_threshold, std::pow(fall, phase) / vertices);
+    threshold_of_cost = threshold > least_threshold ? threshold : 0;
     const bool shifts = !home && fall > 0 && std::pow(fall, phase - kMoreShifts) / vertices > tolerance;
     shift = shifts ? -share_of(context.aggregated(waiting_mass).value_or(0)) / vertices : 0;
   }
@@ -80,8 +91,7 @@ struct RankChanges {
   /// PageRank begins at 1/n, as with barriers: the share of the jumps less that is the first change. Returns the rank.
   double begin(Vertex<RankChanges>& vertex, Context& context) const {
     const double average = static_cast<double>(graph->arc_count + 1) / static_cast<double>(graph->vertex_count);
-    vertex.value() = {.cost = fall > 0 ? static_cast<std::uint32_t>(std::clamp(vertex.degree() / average, 1.0, 65535.0))
-                                       : 1};
+    vertex.value() = {.cost = static_cast<std::uint32_t>(std::min(vertex.degree() / average, 65535.0))};
     if (home) return vertex.id() == *home ? 1 - damping : 0;
     const double uniform = 1 / static_cast<double>(context.vertex_count());
     vertex.send(vertex.id(), -damping * uniform);
@@ -94,14 +104,16 @@ struct RankChanges {
     Value& value = vertex.value();
     double change = context.superstep() == 0 ? begin(vertex, context) : 0;
     const auto phase = static_cast<std::uint32_t>(context.superstep());
-    if (std::exchange(value.phase, phase) != phase) change += shift;
+    const bool sweeps = std::exchange(value.phase, phase) != phase;
+    if (sweeps) change += shift;
     for (const Message m : messages) change += m;
     value.rank += change;
     const double leaving = graph->weighted ? leaving_weights[index(*graph->find(vertex.id()))] : vertex.degree();
     const double passed_on = leaving == 0 ? 0 : damping * change;
     if (passed_on != 0) vertex.send_to_neighbors(passed_on / leaving);
     context.aggregate(waiting_mass, units_of(passed_on - change));
-    if (threshold > tolerance) return;
+    if (phase != 0) context.aggregate(mass, units_of(sweeps ? value.rank : change));
+    if (threshold > least_threshold) return;
     context.aggregate(max_delta, std::abs(change));
     context.aggregate(max_rank, value.rank);
     context.aggregate(mass_change, units_of(change));
@@ -110,8 +122,8 @@ struct RankChanges {
   void master(MasterContext& context) const {
     const double by_sum =
         std::abs(share_of(context.aggregated(mass_change).value_or(0))) * context.aggregated(max_rank).value_or(0);
-    const double moved = std::max(context.aggregated(max_delta).value_or(0), by_sum);
-    if (context.superstep() < 2 || threshold > tolerance || moved > kSlack * tolerance) context.wake_all();
+    const double moved = std::max(context.aggregated(max_delta).value_or(0), by_sum / sum);
+    if (context.superstep() < 2 || threshold > least_threshold || moved > kSlack * least_threshold) context.wake_all();
   }
 };
 
@@ -121,7 +133,7 @@ FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, 
                          const RunOptions& run_options, std::optional<GlobalId> home) {
   const AlgorithmOptions& asked = options.algorithm;
   // Changes shrink by the damping at each step. Beyond these limits they take for ever, or round to themselves.
-  if (asked.damping > 0.9999 || asked.tolerance < 1e-18) {
+  if (asked.damping > 0.9999 || asked.tolerance < RankChanges::kLeastTolerance) {
     refuse_on_all_ranks("without barriers " + core::option_name("damping") + " can be at most 0.9999, and " +
                         core::option_name("tolerance") + " must be at least 1e-18");
   }
