@@ -162,19 +162,28 @@ class WorklistEngine : public AsyncPart {
   [[gnu::flatten]] void deliver_list(const std::vector<std::pair<std::uint32_t, Message>>& list, Lane& lane,
                                      Weights weights) {
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
+    constexpr std::size_t kRowsAtATime = 128;
     for (std::size_t i = 0; i < list.size(); ++i) {
-      if (i + 24 < list.size()) {
-        prefetch(&arcs.offsets[list[i + 24].first]);
-        prefetch(arcs.entries.data() + arcs.offsets[list[i + 16].first]);
-        if constexpr (std::is_pointer_v<Weights>) prefetch(weights + arcs.offsets[list[i + 16].first]);
-        if (const auto soon = arcs.row(list[i + 8].first); !soon.empty()) engine().prefetch_target(index(soon[0]));
-      }
+      if (i % kRowsAtATime == 0)
+        prefetch_rows(std::span(list).subspan(i, std::min(kRowsAtATime, list.size() - i)), weights);
       const std::span<const LocalId> row = arcs.row(list[i].first);
       auto first = row.begin(), last = row.end();
       if (lane.begin != 0) first = std::lower_bound(first, last, LocalId{lane.begin});
       if (lane.end != graph_.local_count) last = std::lower_bound(first, last, LocalId{lane.end});
       deliver_along({first, last}, lane, list[i].second, weights);
     }
+  }
+  /// Each step from a sender to its first target is taken for all senders before the next.
+  template <class Weights>
+  [[gnu::always_inline]] void prefetch_rows(std::span<const std::pair<std::uint32_t, Message>> sent,
+                                            [[maybe_unused]] Weights weights) {
+    const Rows<LocalId>& arcs = graph_.arcs_from_slot;
+    for (const auto& one : sent) {
+      prefetch(arcs.entries.data() + arcs.offsets[one.first]);
+      if constexpr (std::is_pointer_v<Weights>) prefetch(weights + arcs.offsets[one.first]);
+    }
+    for (const auto& one : sent)
+      if (const auto row = arcs.row(one.first); !row.empty()) engine().prefetch_target(index(row.front()));
   }
   /// `targets` lie in DistributedGraph::arcs_from_slot.
   template <class Weights>

@@ -14,7 +14,7 @@
 // sum to 0, as they do in supersteps: their sum would fade only by the damping.
 //
 // Many changes below the tolerance can add up at a hub, or in the sum of ranks. So the run ends only when a phase has
-// moved no rank by more than kSlack tolerances.
+// moved no rank by more than slack() tolerances.
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
@@ -50,8 +50,9 @@ struct RankChanges {
   /// The largest first, in steps of a factor of 2: a finer order would move a vertex for every message.
   static double priority(Message change) { return -std::logb(change); }
 
-  /// In a sweep a vertex gets its own change and those of its neighbours, each just below the tolerance.
-  static constexpr double kSlack = 10;
+  /// In a sweep a vertex gets its own change and those of its neighbours, each just below the tolerance: so ranks may
+  /// move by some tolerances. By fewer for a damping near 1, where much is still to come after a small change.
+  [[nodiscard]] double slack() const { return std::clamp(70 * (1 - damping), 1.0, 10.0); }
   static constexpr double kLeastTolerance = 1e-18;
   /// Shifts end so many phases after the threshold has fallen: only without them is every sweep sure to contract.
   static constexpr double kMoreShifts = 10;
@@ -123,7 +124,7 @@ struct RankChanges {
     const double by_sum =
         std::abs(share_of(context.aggregated(mass_change).value_or(0))) * context.aggregated(max_rank).value_or(0);
     const double moved = std::max(context.aggregated(max_delta).value_or(0), by_sum / sum);
-    if (context.superstep() < 2 || threshold > least_threshold || moved > kSlack * least_threshold) context.wake_all();
+    if (context.superstep() < 2 || threshold > least_threshold || moved > slack() * least_threshold) context.wake_all();
   }
 };
 
