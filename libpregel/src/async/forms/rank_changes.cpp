@@ -35,15 +35,16 @@ namespace {
 struct RankChanges {
   struct Value {
     double rank = 0;
-    std::uint32_t phase = 0; ///< in which the vertex computed last
-    std::uint32_t cost = 0;  ///< of a computation, against that of a vertex of average degree
+    std::uint16_t phase = 0; ///< in which the vertex computed last, modulo 2^16
+    std::uint16_t cost = 0;  ///< of a computation, against that of a vertex of average degree
+    float moved = 0;         ///< the rank, in that phase
   };
   using Message = double;
   static constexpr bool async_safe = true;
   static Message combine(Message a, Message b) { return a + b; }
   static Message neutral() { return 0; }
   static Message along(Message change, double weight) { return change * weight; }
-  static std::uint16_t digest(const Value& value) { return static_cast<std::uint16_t>(value.cost); }
+  static std::uint16_t digest(const Value& value) { return value.cost; }
   [[nodiscard]] bool wakes(std::uint16_t cost, Message change) const {
     return std::abs(change) >= std::max(threshold, threshold_of_cost * cost);
   }
@@ -92,7 +93,7 @@ struct RankChanges {
   /// PageRank begins at 1/n, as with barriers: the share of the jumps less that is the first change. Returns the rank.
   double begin(Vertex<RankChanges>& vertex, Context& context) const {
     const double average = static_cast<double>(graph->arc_count + 1) / static_cast<double>(graph->vertex_count);
-    vertex.value() = {.cost = static_cast<std::uint32_t>(std::min(vertex.degree() / average, 65535.0))};
+    vertex.value() = {.cost = static_cast<std::uint16_t>(std::min(vertex.degree() / average, 65535.0))};
     if (home) return vertex.id() == *home ? 1 - damping : 0;
     const double uniform = 1 / static_cast<double>(context.vertex_count());
     vertex.send(vertex.id(), -damping * uniform);
@@ -104,7 +105,7 @@ struct RankChanges {
     vertex.vote_to_halt();
     Value& value = vertex.value();
     double change = context.superstep() == 0 ? begin(vertex, context) : 0;
-    const auto phase = static_cast<std::uint32_t>(context.superstep());
+    const auto phase = static_cast<std::uint16_t>(context.superstep());
     const bool sweeps = std::exchange(value.phase, phase) != phase;
     if (sweeps) change += shift;
     for (const Message m : messages) change += m;
@@ -113,9 +114,10 @@ struct RankChanges {
     const double passed_on = leaving == 0 ? 0 : damping * change;
     if (passed_on != 0) vertex.send_to_neighbors(passed_on / leaving);
     context.aggregate(waiting_mass, units_of(passed_on - change));
-    if (phase != 0) context.aggregate(mass, units_of(sweeps ? value.rank : change));
+    if (context.superstep() != 0) context.aggregate(mass, units_of(sweeps ? value.rank : change));
     if (threshold > least_threshold) return;
-    context.aggregate(max_delta, std::abs(change));
+    value.moved = (sweeps ? 0 : value.moved) + static_cast<float>(change);
+    context.aggregate(max_delta, double{std::abs(value.moved)});
     context.aggregate(max_rank, value.rank);
     context.aggregate(mass_change, units_of(change));
   }
