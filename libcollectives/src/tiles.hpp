@@ -15,7 +15,7 @@ namespace collectives::detail {
 inline constexpr std::size_t kFetchedTile = 512, kFetchAhead = 2048;
 /// Of a vector: the caller's own buffers are fetched ahead from this size on. Below it they are in the cache, and
 /// asking for them costs a tenth.
-inline constexpr std::size_t kBeyondTheCache = std::size_t{1} << 20;
+inline constexpr std::size_t kBeyondTheCache = std::size_t{256} << 10;
 
 /// A tile of a range of bytes. All functions are local.
 class Tile {

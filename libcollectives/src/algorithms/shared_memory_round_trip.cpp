@@ -19,10 +19,10 @@
 namespace collectives::detail {
 namespace {
 
-/// Short blocks leave more of the cache to the vector, long ones need fewer synchronisations. Measured with 2 ranks and
-/// 512 KiB: eight blocks at most, of segments of at least 64 KiB, are 1.2 times as fast as one block.
+/// Short blocks leave more of the cache to the vector, long ones need fewer synchronisations. Measured from 256 KiB to
+/// 2 MiB: against 8 blocks of segments of 64 KiB, these are as fast with 2 ranks, and 1.1 times as fast with 4 on 2 cores.
 std::size_t block_bytes_for(const Call& call, const NodeMemory& node) noexcept {
-  constexpr std::size_t kBlocks = 8, kLeastSegment = std::size_t{64} << 10;
+  constexpr std::size_t kBlocks = 32, kLeastSegment = std::size_t{32} << 10;
   return std::min(node.block_bytes(),
                   std::max(kLeastSegment * static_cast<std::size_t>(node.size()), call.bytes(call.count) / kBlocks));
 }
