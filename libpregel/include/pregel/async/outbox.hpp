@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -50,14 +51,21 @@ class Outbox {
     if (waits_.empty()) return;
     for (constexpr std::size_t kAtATime = 64; !sent.empty(); sent = sent.subspan(std::min(kAtATime, sent.size()))) {
       const auto some = sent.first(std::min(kAtATime, sent.size()));
-      for (const auto& one : some) __builtin_prefetch(plan_.mirrors_of.row(one.first).data(), 0, 2);
+      std::array<std::uint32_t, kAtATime + 1> mirrored; // places in `some`
+      std::size_t count = 0;
+      for (std::uint32_t i = 0; i < some.size(); ++i) { // without a branch, which could not be predicted
+        const std::span<const MirrorReference> mirrors = plan_.mirrors_of.row(some[i].first);
+        __builtin_prefetch(mirrors.data(), 0, 2);
+        mirrored[count] = i;
+        count += mirrors.empty() ? 0U : 1U;
+      }
       cells_.clear();
-      for (const auto& one : some) {
-        for (const MirrorReference& mirror : plan_.mirrors_of.row(one.first)) {
+      for (const std::uint32_t sender : std::span(mirrored).first(count)) {
+        for (const MirrorReference& mirror : plan_.mirrors_of.row(some[sender].first)) {
           const std::size_t i = plan_.send_offsets[static_cast<std::size_t>(mirror.peer)] + mirror.position;
           __builtin_prefetch(&messages_[i * sizeof(Message)], 0, 2);
           __builtin_prefetch(&waits_[i], 0, 2);
-          cells_.push_back({mirror, static_cast<std::uint32_t>(&one - some.data())});
+          cells_.emplace_back(mirror, sender);
         }
       }
       for (const auto& [mirror, sender] : cells_) {

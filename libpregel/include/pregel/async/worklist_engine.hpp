@@ -142,15 +142,33 @@ class WorklistEngine : public AsyncPart {
   template <class Weights>
   [[gnu::always_inline]] void prefetch_ahead(const AsyncWorklist& worklist, [[maybe_unused]] Weights weights) {
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
-    constexpr std::size_t kFirstTargets = 6;
     const auto [far, near, next] = worklist.upcoming<20, 12, 5>();
     engine().prefetch_vertex(far);
     prefetch(&arcs.offsets[far]);
-    prefetch(arcs.entries.data() + arcs.offsets[near]);
-    if constexpr (std::is_pointer_v<Weights>) prefetch(weights + arcs.offsets[near]);
-    if (arcs.offsets[next] + kFirstTargets > arcs.entries.size()) return;
-    for (std::size_t i = 0; i < kFirstTargets; ++i) // also beyond a shorter row: its end would be mispredicted
-      engine().prefetch_target(index(arcs.entries[arcs.offsets[next] + i]));
+    prefetch_row(near, weights);
+    prefetch_targets(next);
+  }
+  template <class Weights>
+  [[gnu::always_inline]] void prefetch_row(std::uint32_t slot, [[maybe_unused]] Weights weights) {
+    constexpr std::uint64_t kArcsOfLine = 16, kMost = 128;
+    const Rows<LocalId>& arcs = graph_.arcs_from_slot;
+    const std::uint64_t first = arcs.offsets[slot], end = first + std::min(arcs.length(slot), kMost);
+    std::uint64_t a = first;
+    do {
+      prefetch(arcs.entries.data() + a);
+      if constexpr (std::is_pointer_v<Weights>) prefetch(weights + a);
+    } while ((a += kArcsOfLine) < end);
+  }
+  /// The first ones: deliver() fetches the others. Four at a time, also beyond the row, whose end would be mispredicted.
+  [[gnu::always_inline]] void prefetch_targets(std::uint32_t slot) {
+    constexpr std::uint64_t kAtATime = 4, kMost = 16;
+    const Rows<LocalId>& arcs = graph_.arcs_from_slot;
+    std::uint64_t a = arcs.offsets[slot];
+    if (a + kMost > arcs.entries.size()) return;
+    const std::uint64_t end = a + std::min(arcs.length(slot), kMost);
+    do {
+      for (std::size_t i = 0; i < kAtATime; ++i) engine().prefetch_target(index(arcs.entries[a + i]));
+    } while ((a += kAtATime) + kAtATime <= end);
   }
 
   void deliver_to(Lane& lane) {
@@ -162,7 +180,7 @@ class WorklistEngine : public AsyncPart {
   [[gnu::flatten]] void deliver_list(const std::vector<std::pair<std::uint32_t, Message>>& list, Lane& lane,
                                      Weights weights) {
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
-    constexpr std::size_t kRowsAtATime = 128;
+    constexpr std::size_t kRowsAtATime = 64;
     for (std::size_t i = 0; i < list.size(); ++i) {
       if (i % kRowsAtATime == 0)
         prefetch_rows(std::span(list).subspan(i, std::min(kRowsAtATime, list.size() - i)), weights);
@@ -177,13 +195,8 @@ class WorklistEngine : public AsyncPart {
   template <class Weights>
   [[gnu::always_inline]] void prefetch_rows(std::span<const std::pair<std::uint32_t, Message>> sent,
                                             [[maybe_unused]] Weights weights) {
-    const Rows<LocalId>& arcs = graph_.arcs_from_slot;
-    for (const auto& one : sent) {
-      prefetch(arcs.entries.data() + arcs.offsets[one.first]);
-      if constexpr (std::is_pointer_v<Weights>) prefetch(weights + arcs.offsets[one.first]);
-    }
-    for (const auto& one : sent)
-      if (const auto row = arcs.row(one.first); !row.empty()) engine().prefetch_target(index(row.front()));
+    for (const auto& one : sent) prefetch_row(one.first, weights);
+    for (const auto& one : sent) prefetch_targets(one.first);
   }
   /// `targets` lie in DistributedGraph::arcs_from_slot.
   template <class Weights>
