@@ -54,25 +54,20 @@ class LocalMatching {
     next_with_pick_.resize(graph.local_count);
     first_with_pick_.assign(graph.slot_count(), kNone);
     for (std::uint32_t slot = 0; slot < graph.slot_count(); ++slot)
-      if (part.values()[slot].partner != kNoVertex) note_match(part, slot);
+      if (part.values()[slot].partner != kNoVertex) note_match(part, slot, slot_of(graph, part.values()[slot].partner));
     search_next(part);
   }
 
   void go_on(LocalPart& part, Context& /*context*/) {
     const DistributedGraph& graph = part.graph();
     changed_.clear(); // a loop of its own, in which no branch waits for the slot
-    part.for_each_changed([&](std::uint32_t mirror) {
-      const std::optional<std::uint32_t> ordinal = graph.index.find(number(part.values()[mirror].pick));
-      changed_.emplace_back(mirror, ordinal ? graph.slot_of_ordinal[*ordinal] : kNone);
-    });
+    part.for_each_changed(
+        [&](std::uint32_t mirror) { changed_.emplace_back(mirror, slot_of(graph, part.values()[mirror].pick)); });
     for (const auto& [mirror, picked] : changed_) {
-      const bool is_ours = picked < graph.local_count;
-      if (part.values()[mirror].partner != kNoVertex) {
-        matched_[mirror] = 1;
-        if (is_ours && matched_[picked] == 0) match(part, picked, mirror);
-      } else if (is_ours) {
+      if (part.values()[mirror].partner != kNoVertex)
+        note_match(part, mirror, picked);
+      else if (picked < graph.local_count)
         search(part, picked);
-      }
       wake_those_with_pick(mirror);
     }
     match_waiting(part);
@@ -105,11 +100,15 @@ class LocalMatching {
     }
   };
 
-  /// Of a vertex that was matched before a checkpoint: its partner may not know yet.
-  void note_match(LocalPart& part, std::uint32_t slot) {
+  /// kNone for a vertex that this rank neither owns nor mirrors.
+  [[nodiscard]] static std::uint32_t slot_of(const DistributedGraph& graph, GlobalId id) {
+    const std::optional<std::uint32_t> ordinal = graph.index.find(number(id));
+    return ordinal ? graph.slot_of_ordinal[*ordinal] : kNone;
+  }
+  /// Of a vertex that was matched on another rank, or before a checkpoint: its partner may not know yet.
+  void note_match(LocalPart& part, std::uint32_t slot, std::uint32_t partner) {
     matched_[slot] = 1;
-    const std::optional<LocalId> partner = part.graph().find(part.values()[slot].partner);
-    if (partner && matched_[index(*partner)] == 0) match(part, index(*partner), slot);
+    if (partner < part.graph().local_count && matched_[partner] == 0) match(part, partner, slot);
   }
 
   /// Searches the neighbours of the next vertices, those with most neighbours first: most edges lead to one of these,
@@ -235,7 +234,7 @@ class LocalMatching {
     if (candidates.front() == kNotKnown) candidates = find_candidates(part, v);
   }
 
-  // Kronecker scale 20 on 2 ranks: 0.88 of the time with 1024 and 4, as ranks learn sooner who is matched.
+  // Kronecker scale 20 on 2 ranks: these take 0.88 of the time that 1024 and 4 take, as ranks learn sooner who is matched.
   static constexpr std::uint64_t kFirstSearched = 128, kGrowth = 2;
   static constexpr int kAhead = 6; // vertices, for prefetches
 

@@ -18,7 +18,13 @@
 namespace pregel {
 namespace {
 
-constexpr std::size_t kShortestUrgentRound = 256; // vertices
+/// In computations. By priority a round has the most urgent vertices only, so that ranks in step have like priorities.
+std::uint64_t length_of_round(const AsyncOptions& async, std::size_t scheduled) {
+  constexpr std::size_t kShortestUrgentRound = 256;
+  if (async.mode == Mode::block) return std::numeric_limits<std::uint64_t>::max();
+  if (async.schedule != Schedule::priority) return scheduled;
+  return std::min(scheduled, std::max(kShortestUrgentRound, scheduled / AsyncWorklist::kUrgentShare));
+}
 
 // A slow rank that delivered all that faster ones send would never compute. So a rank with work earns the arcs along
 // which it delivers arrivals by its own computations, at the ratio of the two kinds of arcs in its part, and at least 1.
@@ -176,10 +182,7 @@ bool AsyncLoop::begin_round() {
   if (lead > clocks_.bound()) return false;
   counters_.clock_lead.add(lead);
   lead_in_superstep_ = std::max(lead_in_superstep_, lead);
-  left_in_round_ = async_.mode == Mode::block ? std::numeric_limits<std::uint64_t>::max() : scheduled;
-  if (async_.mode != Mode::block && async_.schedule == Schedule::priority) // so that ranks in step have like priorities
-    left_in_round_ =
-        std::min(scheduled, std::max<std::size_t>(kShortestUrgentRound, scheduled / AsyncWorklist::kUrgentShare));
+  left_in_round_ = length_of_round(async_, scheduled);
   return true;
 }
 

@@ -7,7 +7,8 @@
 // Fan et al., "Adaptive asynchronous parallelization of graph algorithms", SIGMOD 2018). A rank that is s rounds ahead
 // lacks s times what arrives during a round of the slowest rank. When that is more than an eighth of what a round of its
 // own delivers, much of what it computes will be computed again, by the slowest rank too: from there on waiting pays.
-// (Shortest paths on a small world beside a slow rank: 2.0 million computations so, 2.5 million with a whole round.)
+// (Shortest paths on a small world beside a slow rank: 2.0 million computations under a bound of 0 to 2, and 2.5 million
+// where it came from the arrivals alone and rounds had all scheduled vertices.)
 #pragma once
 
 #include <algorithm>

@@ -96,9 +96,13 @@ SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviv
 
 void SkippedVertices::for_others(VertexRange range,
                                  const std::function<void(std::uint32_t, std::uint32_t)>& body) const {
-  for (std::uint32_t begin = range.begin, end = 0; (begin = next_other(begin, range.end)) < range.end; begin = end) {
-    for (end = begin + 1; end < range.end && !contains(end);) end = end < end_ ? end + 1 : range.end;
+  std::uint32_t begin = next_other(range.begin, range.end);
+  while (begin < range.end) {
+    std::uint32_t end = begin + 1;
+    while (end < std::min(range.end, end_) && !contains(end)) ++end;
+    if (end >= end_) end = range.end; // none is skipped from end_ on
     body(begin, end);
+    begin = next_other(end, range.end);
   }
 }
 

@@ -51,13 +51,15 @@ class Delivery {
  public:
   /// `last`: the last superstep of each log.
   Delivery(const DistributedGraph& graph, std::vector<Part>& last) : graph_(graph), comm_(*graph.comm) {
-    for (const Part& part : last) {
-      const Table& vertices = core::checkpoint::require_table(part, "vertices");
-      const auto ids = vertices.rows() == 0 ? std::span<const GlobalId>() : cells_of<GlobalId>(vertices, "id");
-      ids_.emplace_back(ids.begin(), ids.end());
-      owners_.resize(owners_.size() + ids.size());
-      graph.partitioner.find_owners(ids, owners_.data() + owners_.size() - ids.size());
-    }
+    core::agree(comm_, [&] {
+      for (const Part& part : last) {
+        const Table& vertices = core::checkpoint::require_table(part, "vertices");
+        const auto ids = vertices.rows() == 0 ? std::span<const GlobalId>() : cells_of<GlobalId>(vertices, "id");
+        ids_.emplace_back(ids.begin(), ids.end());
+        owners_.resize(owners_.size() + ids.size());
+        graph.partitioner.find_owners(ids, owners_.data() + owners_.size() - ids.size());
+      }
+    });
     with_owners_ = on_all_ranks(std::ranges::count(owners_, comm_.rank()) == std::ssize(owners_));
   }
 
