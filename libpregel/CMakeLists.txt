@@ -21,6 +21,16 @@ if(scotch_has_contexts AND SUPERSTEP_SCOTCH_LIBRARY AND SUPERSTEP_SCOTCH_ERROR_L
 else()
   message(STATUS "Scotch 7 not found: its partitioner is refused")
 endif()
+find_path(SUPERSTEP_HIGHWAY_INCLUDE_DIR hwy/contrib/sort/vqsort.h)
+find_library(SUPERSTEP_HIGHWAY_LIBRARY hwy_contrib)
+find_library(SUPERSTEP_HIGHWAY_BASE_LIBRARY hwy)
+if(SUPERSTEP_HIGHWAY_INCLUDE_DIR AND SUPERSTEP_HIGHWAY_LIBRARY AND SUPERSTEP_HIGHWAY_BASE_LIBRARY)
+  target_compile_definitions(superstep_pregel PRIVATE SUPERSTEP_WITH_HIGHWAY)
+  target_include_directories(superstep_pregel SYSTEM PRIVATE ${SUPERSTEP_HIGHWAY_INCLUDE_DIR})
+  target_link_libraries(superstep_pregel PRIVATE ${SUPERSTEP_HIGHWAY_LIBRARY} ${SUPERSTEP_HIGHWAY_BASE_LIBRARY})
+else()
+  message(STATUS "Highway not found (libhwy-dev): graphs load a little slower")
+endif()
 # The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the two
 # kernels that take longest to compile.
 superstep_unity(superstep_pregel EXCEPT table.cpp graph_convolution.cpp shortest_paths.cpp

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <limits>
+#include <numeric>
 #include <span>
 #include <type_traits>
 #include <utility>
@@ -14,33 +15,39 @@
 namespace pregel {
 namespace {
 
-/// The order in which senders are dealt to tiles.
+constexpr std::uint32_t kWordBits = 64;
+
+/// The order in which senders are dealt to tiles. A sender has a bit in a bitmap, whose words are taken in this order.
 struct SenderOrder {
-  std::vector<std::uint32_t> slots;  ///< in this order
-  std::vector<std::uint32_t> places; ///< by slot
+  std::vector<std::uint32_t> words;
+  std::span<const std::uint32_t> slot_of_bit = {}; ///< empty where a sender's bit is its slot
+  std::vector<std::uint32_t> bit_of_slot = {};     ///< likewise
 };
 
-SenderOrder order_by_id(const DistributedGraph& graph) {
-  return {graph.slot_of_ordinal, inverse_of(graph.slot_of_ordinal)};
+std::uint32_t words_before(std::size_t bit) {
+  return static_cast<std::uint32_t>((bit + kWordBits - 1) / kWordBits);
 }
 
-/// The slots of each owner have hubs first: the first of all owners, then the second, and so on.
+SenderOrder order_by_id(const DistributedGraph& graph) {
+  std::vector<std::uint32_t> words(words_before(graph.slot_count()));
+  std::iota(words.begin(), words.end(), 0U);
+  return {std::move(words), graph.slot_of_ordinal, inverse_of(graph.slot_of_ordinal)};
+}
+
+/// The slots of each owner have hubs first: the first word of all owners, then the second, and so on.
 SenderOrder order_hubs_first(const DistributedGraph& graph) {
-  struct Slots {
-    std::size_t next, end;
+  struct Words {
+    std::uint32_t next, end;
   };
-  std::vector<Slots> owners{{0, graph.local_count}};
-  const std::vector<std::size_t>& mirrors = graph.plan.receive_offsets;
-  for (std::size_t peer = 0; peer + 1 < mirrors.size(); ++peer)
-    owners.push_back({graph.local_count + mirrors[peer], graph.local_count + mirrors[peer + 1]});
-  std::vector<std::uint32_t> slots;
-  slots.reserve(graph.slot_count());
-  while (slots.size() < graph.slot_count()) {
-    std::erase_if(owners, [](const Slots& owner) { return owner.next == owner.end; });
-    for (Slots& owner : owners) slots.push_back(static_cast<std::uint32_t>(owner.next++));
+  std::vector<Words> owners;
+  for (const std::size_t mirrors : graph.plan.receive_offsets)
+    owners.push_back({owners.empty() ? 0 : owners.back().end, words_before(graph.local_count + mirrors)});
+  SenderOrder order;
+  while (order.words.size() < words_before(graph.slot_count())) {
+    std::erase_if(owners, [](const Words& owner) { return owner.next == owner.end; });
+    for (Words& owner : owners) order.words.push_back(owner.next++);
   }
-  std::vector<std::uint32_t> places = inverse_of(slots);
-  return {std::move(slots), std::move(places)};
+  return order;
 }
 
 /// Makes one segment after the other: scan(), append_tiles(), write(). Together they are a counting sort of the arcs by
@@ -89,8 +96,7 @@ class SegmentWriter {
 
   /// Fills that room.
   void write(ArcSegments& segments) {
-    std::ranges::transform(senders_, segments.senders.entries.data() + first_sender_,
-                           [&](std::uint64_t place) { return Slot{order_.slots[place]}; });
+    std::ranges::copy(senders_, segments.senders.entries.data() + first_sender_);
     const WholeRun* run = runs_.data();
     for (std::uint32_t v = begin_; v < end_; ++v) {
       for (std::uint64_t left = in_.length(v); left != 0; left -= run++->length) write_run(v, *run, segments);
@@ -126,17 +132,40 @@ class SegmentWriter {
     numbers_.clear(); // nothing is copied when it grows
     numbers_.resize(arcs.size());
     std::uint32_t* const numbers = numbers_.data();
-    const std::uint32_t* const places = order_.places.data();
-    IdIndex senders(order_.slots.size(), 8 * arcs.size()); // a bitmap, unless it would be nearly empty
-    const std::size_t far = arcs.size() - std::min(arcs.size(), core::kPrefetchDistance);
-    senders.insert_each(far, [=](std::size_t a) {
-      __builtin_prefetch(places + index(arcs[a + core::kPrefetchDistance]));
-      return numbers[a] = places[index(arcs[a])];
+    if (order_.bit_of_slot.empty()) return number_bits([arcs](std::size_t a) { return index(arcs[a]); });
+    const std::uint32_t* const bit_of = order_.bit_of_slot.data();
+    for (std::size_t a = 0; a < arcs.size(); ++a) {
+      __builtin_prefetch(bit_of + index(arcs[std::min(a + core::kPrefetchDistance, arcs.size() - 1)]));
+      numbers[a] = bit_of[index(arcs[a])];
+    }
+    number_bits([numbers](std::size_t a) { return numbers[a]; });
+  }
+
+  /// The same, given the bit of each arc's sender. The bitmap stays in the cache where a table by slot would not.
+  template <class BitOf>
+  void number_bits(BitOf bit_of) {
+    bitmap_.assign(order_.words.size(), 0);
+    before_word_.resize(order_.words.size());
+    std::uint64_t* const bitmap = bitmap_.data();
+    std::uint32_t* const before = before_word_.data();
+    core::in_batches(0, numbers_.size(), bit_of, [=](std::size_t, std::size_t bit) {
+      bitmap[bit / kWordBits] |= std::uint64_t{1} << bit % kWordBits;
     });
-    for (std::size_t a = far; a < arcs.size(); ++a) senders.insert(numbers[a] = places[index(arcs[a])]);
-    senders_ = senders.finish();
+    senders_.clear();
+    for (const std::uint32_t word : order_.words) {
+      before[word] = static_cast<std::uint32_t>(senders_.size());
+      for (std::uint64_t bits = bitmap[word]; bits != 0; bits &= bits - 1) {
+        const std::uint32_t bit = word * kWordBits + static_cast<unsigned>(std::countr_zero(bits));
+        senders_.push_back(Slot{order_.slot_of_bit.empty() ? bit : order_.slot_of_bit[bit]});
+      }
+    }
+    std::uint32_t* const numbers = numbers_.data();
 #pragma GCC unroll 4
-    for (std::uint32_t& sender : numbers_) sender = senders.ordinal(sender);
+    for (std::size_t a = 0, arcs = numbers_.size(); a < arcs; ++a) {
+      const std::size_t bit = bit_of(a), word = bit / kWordBits;
+      numbers[a] = before[word] +
+                   static_cast<unsigned>(std::popcount(bitmap[word] & ((std::uint64_t{1} << bit % kWordBits) - 1)));
+    }
   }
 
   /// Counts the arcs of a row in by_tile_. Returns the tiles that have some, in `reached`.
@@ -185,7 +214,9 @@ class SegmentWriter {
   std::uint32_t begin_ = 0, end_ = 0; // the segment's vertices
   std::uint64_t first_sender_ = 0;
   std::size_t tiles_ = 0;
-  std::vector<std::uint64_t> senders_;           // their places in the order, ascending
+  std::vector<std::uint64_t> bitmap_;            // of the senders
+  std::vector<std::uint32_t> before_word_;       // senders in the words that come earlier in the order
+  std::vector<Slot> senders_;                    // in the order
   core::UntouchedVector<std::uint32_t> numbers_; // by arc: the place of its sender in senders_
   core::HugeVector<WholeRun> runs_;              // in the order of the rows
   std::vector<Group> groups_;

@@ -28,6 +28,11 @@ template <class Routed>
 using SortableArc =
     std::conditional_t<Compact<Routed>, Routed, std::conditional_t<Weighted<Routed>, WeightedArc, PlainArc>>;
 
+template <class Routed>
+using ShortFormOf =
+    std::conditional_t<std::same_as<Routed, PlainArc>, ShortArc,
+                       std::conditional_t<std::same_as<Routed, NarrowWeightedArc>, ShortWeightedArc, Routed>>;
+
 /// What an arc between these ids adds to the graph's fingerprint.
 template <class Arc>
 [[nodiscard]] std::uint64_t fingerprint_of(std::uint64_t target, std::uint64_t source, const Arc& arc) {
@@ -116,23 +121,29 @@ template <class Arc, class Dropped>
   return arcs.first(last + 1);
 }
 
-/// Appends sorted arcs to the rows, and sets the length of their rows in offsets[1..]. If `kOfIds` it adds to the
-/// fingerprint. Local.
+/// Appends sorted arcs, whose keys `high_bits` complete, to the rows, and sets the length of their rows in offsets[1..].
+/// If `kOfIds` it adds to the fingerprint. Local.
 template <bool kOfIds, class Arc>
-void append_arcs(std::span<const Arc> arcs, ArcPacking packing, SortedArcs& sorted) {
+void append_arcs(std::span<const Arc> arcs, std::uint64_t high_bits, ArcPacking packing, SortedArcs& sorted) {
   Rows<std::uint32_t>& rows = sorted.rows;
   const std::size_t first = rows.entries.size();
   rows.entries.resize(first + arcs.size());
   std::uint32_t* const entries = rows.entries.data() + first;
+  const auto whole = [=](std::size_t a) { return PlainArc{high_bits | arcs[a].key}; };
   std::uint64_t loops = 0, fingerprint = 0;
   for (std::size_t a = 0; a < arcs.size();) {
-    const std::uint64_t target = packing.target(arcs[a]), begin = a, next_row = (target + 1) << packing.bits;
-    for (; a < arcs.size() && arcs[a].key < next_row; ++a) {
-      const std::uint64_t source = packing.source(arcs[a]);
-      entries[a] = static_cast<std::uint32_t>(source);
+    const std::uint64_t target = packing.target(whole(a)), begin = a, next_row = (target + 1) << packing.bits;
+    constexpr std::size_t kAtATime = 16; // a loop whose end is known works on several arcs at once
+    const auto append = [&](std::size_t i) {
+      const std::uint64_t source = packing.source(whole(i));
+      entries[i] = static_cast<std::uint32_t>(source);
       loops += source == target;
-      if constexpr (kOfIds) fingerprint += fingerprint_of(target, source, arcs[a]);
-    }
+      if constexpr (kOfIds) fingerprint += fingerprint_of(target, source, arcs[i]);
+    };
+    std::size_t end = a;
+    while (arcs.size() - end >= kAtATime && whole(end + kAtATime - 1).key < next_row) end += kAtATime;
+    for (; a < end; ++a) append(a);
+    for (; a < arcs.size() && whole(a).key < next_row; ++a) append(a);
     rows.offsets[target + 1] += a - begin;
   }
   if constexpr (Weighted<Arc>) {
@@ -147,19 +158,19 @@ void append_arcs(std::span<const Arc> arcs, ArcPacking packing, SortedArcs& sort
 
 /// Sorts arcs whose ends are below `count` into sorted.rows, and calls dropped(arc) for those that `policy` drops.
 /// Local.
-template <bool kOfIds, class Arc, class Dropped>
-void sort_into_rows(PieceSorter<Arc>&& arcs, std::size_t count, MultiEdges policy, ArcLabel label,
+template <bool kOfIds, class Routed, class Arc, class Dropped>
+void sort_into_rows(PieceSorter<Routed, Arc>&& arcs, std::size_t count, MultiEdges policy, ArcLabel label,
                     const Dropped& dropped, SortedArcs& sorted) {
   const ArcPacking packing{ordinal_bits(count)};
   Rows<std::uint32_t>& rows = sorted.rows;
   rows.offsets.assign(count + 1, 0);
   rows.entries.reserve(arcs.size());
   if constexpr (Weighted<Arc>) rows.weights.resize(arcs.size());
-  std::move(arcs).sort([&](std::span<Arc> piece) {
+  std::move(arcs).sort([&](std::span<Arc> piece, std::uint64_t high_bits) {
     core::interruption_point();
     if constexpr (Weighted<Arc>) order_repeats(piece, label);
     if (policy == MultiEdges::drop) piece = drop_repeats(piece, label, dropped);
-    append_arcs<kOfIds, Arc>(piece, packing, sorted);
+    append_arcs<kOfIds, Arc>(piece, high_bits, packing, sorted);
   });
   if constexpr (Weighted<Arc>) rows.weights.resize(rows.entries.size());
   std::partial_sum(rows.offsets.begin(), rows.offsets.end(), rows.offsets.begin());
@@ -186,13 +197,13 @@ template <class Routed>
 }
 
 /// Rows of ids, one for each id up to `largest_id`. Local.
-template <Compact Arc>
-[[nodiscard]] SortedArcs sort_by_ids(PieceSorter<Arc>&& routed, const ArcRules& rules, MultiEdges policy,
+template <Compact Arc, class Kept>
+[[nodiscard]] SortedArcs sort_by_ids(PieceSorter<Arc, Kept>&& routed, const ArcRules& rules, MultiEdges policy,
                                      std::uint64_t largest_id) {
   SortedArcs sorted{.entries_are_ids = true};
   sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc>);
   sort_into_rows<true>(
-      std::move(routed), largest_id + 1, policy, rules.label, [](const Arc&) {}, sorted);
+      std::move(routed), largest_id + 1, policy, rules.label, [](const Kept&) {}, sorted);
   return sorted;
 }
 

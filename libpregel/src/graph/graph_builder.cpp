@@ -104,7 +104,9 @@ struct ArcGathering {
 
   [[nodiscard]] SortedArcs sorted_arcs() {
     if constexpr (Compact<Routed>) {
-      if (are_ids_dense(graph, input.edges, expected_arcs)) return sort_then_index();
+      using Short = PieceSorter<Routed, ShortFormOf<Routed>>;
+      if (are_ids_dense(graph, input.edges, expected_arcs))
+        return Short::holds(2 * rules.packing.bits) ? sort_then_index<Short>() : sort_then_index<PieceSorter<Routed>>();
     }
     return index_then_sort();
   }
@@ -125,8 +127,9 @@ struct ArcGathering {
     return sorted;
   }
 
+  template <class Sorter>
   [[nodiscard]] SortedArcs sort_then_index() {
-    PieceSorter<Routed> routed(expected_arcs, 2 * rules.packing.bits);
+    Sorter routed(expected_arcs, 2 * rules.packing.bits);
     route([&](std::span<const Routed> arcs) { routed.add(arcs); });
     SortedArcs sorted = sort_by_ids(std::move(routed), rules, repeats, graph.largest_id);
     ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });

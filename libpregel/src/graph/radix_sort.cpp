@@ -11,6 +11,10 @@
 #include <utility>
 #include <vector>
 
+#ifdef SUPERSTEP_WITH_HIGHWAY
+#include <hwy/contrib/sort/vqsort.h>
+#endif
+
 #include "core/run/interruption.hpp"
 #include "core/threads/batches.hpp"
 #include "core/threads/disk_memory.hpp"
@@ -49,6 +53,27 @@ std::span<Item> sort_by_digits(std::span<Item> items, Item* scratch, unsigned lo
   return {from, count};
 }
 
+template <class Kept, class Item>
+Kept kept_as(const Item& item) {
+  Kept kept;
+  kept.key = static_cast<decltype(kept.key)>(item.key);
+  if constexpr (requires { item.weight; }) kept.weight = item.weight;
+  return kept;
+}
+
+/// As radix_sort() of the lowest `bits`, but not stable. Highway's vectorised quicksort takes half the time for keys of
+/// 32 bits; for longer items it is no faster with AVX-512, and slower with AVX2.
+template <class Item>
+std::span<Item> sort_piece(std::span<Item> items, Item* scratch, unsigned bits) {
+#ifdef SUPERSTEP_WITH_HIGHWAY
+  if constexpr (std::same_as<Item, ShortArc>) {
+    hwy::Sorter()(reinterpret_cast<std::uint32_t*>(items.data()), items.size(), hwy::SortAscending());
+    return items;
+  }
+#endif
+  return radix_sort(items, scratch, 0, bits);
+}
+
 } // namespace
 
 template <class Item>
@@ -69,16 +94,17 @@ std::span<Item> radix_sort(std::span<Item> items, Item* scratch, unsigned low, u
   return items;
 }
 
-template <class Item>
-PieceSorter<Item>::PieceSorter(std::size_t expected, unsigned bits) {
+template <class Item, class Kept>
+PieceSorter<Item, Kept>::PieceSorter(std::size_t expected, unsigned bits) {
   make_buckets(expected, bits);
   blocks_.reserve(expected + open_items());
   blocks_.resize(open_items());
 }
 
 // The first items move to the end, which makes room for the open blocks: then no item is overwritten before it is read.
-template <class Item>
-PieceSorter<Item>::PieceSorter(core::UntouchedVector<Item> items, unsigned bits) : blocks_(std::move(items)) {
+template <class Item, class Kept>
+PieceSorter<Item, Kept>::PieceSorter(core::UntouchedVector<Item> items, unsigned bits) requires std::same_as<Item, Kept>
+    : blocks_(std::move(items)) {
   const std::size_t count = blocks_.size();
   make_buckets(count, bits);
   const std::size_t gap = open_items() + kBlock, moved = std::min(gap, count);
@@ -88,36 +114,36 @@ PieceSorter<Item>::PieceSorter(core::UntouchedVector<Item> items, unsigned bits)
   collect(std::span(blocks_).subspan(gap));
 }
 
-template <class Item>
-std::size_t PieceSorter<Item>::room() noexcept {
+template <class Item, class Kept>
+std::size_t PieceSorter<Item, Kept>::room() noexcept {
   return ((std::size_t{1} << kLongestDigit) + 1) * kBlock;
 }
 
-template <class Item>
-void PieceSorter<Item>::make_buckets(std::size_t expected, unsigned bits) {
+template <class Item, class Kept>
+void PieceSorter<Item, Kept>::make_buckets(std::size_t expected, unsigned bits) {
   const auto wanted = static_cast<unsigned>(std::bit_width(expected / kItemsOfBucket | 1));
-  const unsigned width = std::min({wanted, kLongestDigit, bits});
+  const unsigned width = std::max(std::min({wanted, kLongestDigit, bits}), bits - std::min(bits, kKeyBits));
   shift_ = bits - width;
   next_.resize(std::size_t{1} << width);
   for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) next_[bucket] = open_block(bucket);
 }
 
-template <class Item>
-void PieceSorter<Item>::add(std::span<const Item> items) {
+template <class Item, class Kept>
+void PieceSorter<Item, Kept>::add(std::span<const Item> items) {
   blocks_.resize(blocks_.size() + items.size());
   collect(items);
 }
 
 /// Returns the place of its first item.
-template <class Item>
-std::size_t PieceSorter<Item>::open_block(std::size_t bucket) {
+template <class Item, class Kept>
+std::size_t PieceSorter<Item, Kept>::open_block(std::size_t bucket) {
   bucket_of_block_.push_back(static_cast<std::uint16_t>(bucket));
   return (bucket_of_block_.size() - 1) * kBlock;
 }
 
 /// Puts each item into the open block of its bucket.
-template <class Item>
-void PieceSorter<Item>::collect(std::span<const Item> items) {
+template <class Item, class Kept>
+void PieceSorter<Item, Kept>::collect(std::span<const Item> items) {
   size_ += items.size();
   const auto place_in = [this, next = next_.data()](std::size_t bucket) {
     const std::size_t place = next[bucket]++;
@@ -128,14 +154,14 @@ void PieceSorter<Item>::collect(std::span<const Item> items) {
   core::in_batches(
       0, items.size(), [items, shift = shift_](std::size_t i) { return items[i].key >> shift; }, place_in,
       [items, blocks = blocks_.data()](std::size_t i, std::size_t place) {
-        blocks[place] = items[i];
+        blocks[place] = kept_as<Kept>(items[i]);
         __builtin_prefetch(reinterpret_cast<const char*>(blocks + place) + 128, 1, 2);
       });
 }
 
 /// Moves each block into the run of its bucket, cycle by cycle of that permutation.
-template <class Item>
-void PieceSorter<Item>::permute_blocks() {
+template <class Item, class Kept>
+void PieceSorter<Item, Kept>::permute_blocks() {
   constexpr std::size_t kBlocksBetweenChecks = 64, kCacheLine = 64;
   first_block_.resize(next_.size() + 1);
   for (const std::size_t bucket : bucket_of_block_) ++first_block_[bucket + 1];
@@ -144,7 +170,7 @@ void PieceSorter<Item>::permute_blocks() {
   for (std::size_t block = 0; block < comes_from.size(); ++block) comes_from[next[bucket_of_block_[block]]++] = block;
 
   const auto at = [this](std::size_t block) { return blocks_.data() + block * kBlock; };
-  std::array<Item, kBlock> held;
+  std::array<Kept, kBlock> held;
   for (std::size_t start = 0, moved = 0; start < comes_from.size(); ++start) {
     if (comes_from[start] == start) continue;
     std::copy_n(at(start), kBlock, held.data());
@@ -162,22 +188,22 @@ void PieceSorter<Item>::permute_blocks() {
 }
 
 // A bucket is sorted in a copy: so the blocks are read once and never written, which counts where they are on disk.
-template <class Item>
-void PieceSorter<Item>::sort(const std::function<void(std::span<Item>)>& take) && {
+template <class Item, class Kept>
+void PieceSorter<Item, Kept>::sort(const Take& take) && {
   permute_blocks();
-  core::UntouchedVector<Item> piece, scratch;
+  core::UntouchedVector<Kept> piece, scratch;
   for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) {
     const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
     const std::size_t count = end - kBlock + next_[bucket] % kBlock - begin; // the open block is the last
-    for (core::UntouchedVector<Item>* const room : {&piece, &scratch}) {
+    for (core::UntouchedVector<Kept>* const room : {&piece, &scratch}) {
       room->clear();
       room->resize(count);
     }
     std::copy_n(blocks_.data() + begin, count, piece.data());
     core::release_front(blocks_, begin, end);
-    if (count != 0) take(radix_sort(std::span(piece), scratch.data(), 0, shift_));
+    if (count != 0) take(sort_piece(std::span(piece), scratch.data(), shift_), std::uint64_t{bucket} << shift_);
   }
-  core::UntouchedVector<Item>().swap(blocks_);
+  core::UntouchedVector<Kept>().swap(blocks_);
 }
 
 template std::span<PlainArc> radix_sort(std::span<PlainArc>, PlainArc*, unsigned, unsigned);
@@ -185,5 +211,7 @@ template std::span<WeightedArc> radix_sort(std::span<WeightedArc>, WeightedArc*,
 template class PieceSorter<PlainArc>;
 template class PieceSorter<NarrowWeightedArc>;
 template class PieceSorter<WeightedArc>;
+template class PieceSorter<PlainArc, ShortArc>;
+template class PieceSorter<NarrowWeightedArc, ShortWeightedArc>;
 
 } // namespace pregel

@@ -1,8 +1,9 @@
 // Radix sorts of 64-bit keys: a few sequential passes, several times faster than comparison sorts at the sizes of a
-// loader. `Item` is one of the three arcs below.
+// loader. `Item` is one of the arcs below.
 #pragma once
 
 #include <bit>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -27,6 +28,15 @@ struct WeightedArc {
   double weight;
 };
 
+/// The same with the low half of the key, for PieceSorter's buckets, whose numbers tell the rest.
+struct ShortArc {
+  std::uint32_t key;
+};
+struct ShortWeightedArc {
+  std::uint32_t key;
+  float weight;
+};
+
 /// Sorts by bits `low` .. `high`-1 of the keys, least significant digit first; stable. Bits from `high` on must be the
 /// same in all keys. `scratch` has room for as many items. Returns where the result is: `items` or `scratch`. Local.
 template <class Item>
@@ -39,24 +49,31 @@ void radix_sort(Items& items, unsigned high, unsigned low = 0) {
   if (radix_sort(std::span(items), scratch.data(), low, high).data() != items.data()) items.swap(scratch);
 }
 
-/// Sorts more items than the cache holds, whose keys are below 2^`bits`. Members are local.
-template <class Item>
+/// Sorts more items than the cache holds, whose keys are below 2^`bits`. They are kept as `Kept`, which may be their
+/// short form if holds(bits): less to move, and to sort. Members are local.
+template <class Item, class Kept = Item>
 class PieceSorter {
  public:
+  /// Gets a piece, and the bits that complete its keys by `|`.
+  using Take = std::function<void(std::span<Kept>, std::uint64_t high_bits)>;
+
   /// For about `expected` items, which add() will bring.
   PieceSorter(std::size_t expected, unsigned bits);
   /// For these items, in their own memory, which is copied unless it has capacity for room() more.
-  PieceSorter(core::UntouchedVector<Item> items, unsigned bits);
+  PieceSorter(core::UntouchedVector<Item> items, unsigned bits) requires std::same_as<Item, Kept>;
   [[nodiscard]] static std::size_t room() noexcept;
+  [[nodiscard]] static bool holds(unsigned bits) noexcept { return bits <= kKeyBits + kMostBucketBits; }
 
   void add(std::span<const Item> items);
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
   /// Hands all items to `take` in ascending pieces, one for each value of the highest bits; equal keys are in any
   /// order. Takes room for two copies of the largest piece, and gives the memory of the items back as the pieces go.
-  void sort(const std::function<void(std::span<Item>)>& take) &&;
+  void sort(const Take& take) &&;
 
  private:
-  static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Item)); // items
+  static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Kept)); // items
+  static constexpr unsigned kKeyBits = 8 * sizeof(Kept::key);
+  static constexpr unsigned kMostBucketBits = 14; // a cache line of each bucket: 1 MiB
 
   void make_buckets(std::size_t expected, unsigned bits);
   [[nodiscard]] std::size_t open_items() const noexcept { return next_.size() * kBlock; }
@@ -65,7 +82,7 @@ class PieceSorter {
   void permute_blocks();
 
   // A bucket has the items of one most significant digit: some full blocks, and an open one that is not full.
-  core::UntouchedVector<Item> blocks_;
+  core::UntouchedVector<Kept> blocks_;
   std::size_t size_ = 0;
   unsigned shift_ = 0;            // from a key to its bucket
   std::vector<std::size_t> next_; // by bucket: the place of its next item

@@ -2,6 +2,7 @@
 #include "graph/radix_sort.hpp"
 
 #include <algorithm>
+#include <array>
 #include <tuple>
 
 #include <gtest/gtest.h>
@@ -54,7 +55,7 @@ TEST(PieceSorter, LosesNothingAndKeepsEqualKeysTogether) {
       by_portions.add(std::span(wanted).subspan(first, std::min<std::size_t>(1001, wanted.size() - first)));
     for (PieceSorter<WeightedArc>* const sorter : {&in_place, &by_portions}) {
       std::vector<WeightedArc> found;
-      std::move(*sorter).sort([&](std::span<WeightedArc> piece) {
+      std::move(*sorter).sort([&](std::span<WeightedArc> piece, std::uint64_t) {
         EXPECT_TRUE(found.empty() || found.back().key < piece.front().key);
         EXPECT_TRUE(std::ranges::is_sorted(piece, {}, &WeightedArc::key));
         found.insert(found.end(), piece.begin(), piece.end());
@@ -62,6 +63,32 @@ TEST(PieceSorter, LosesNothingAndKeepsEqualKeysTogether) {
       std::ranges::sort(found, {}, &WeightedArc::weight); // the position in the input
       EXPECT_TRUE(std::ranges::equal(found, wanted, {}, whole, whole)) << count << " items";
     }
+  }
+}
+
+/// Keys that fit the short form as they are, and longer ones up to the longest that it holds.
+TEST(PieceSorter, ShortArcsAreCompletedByTheirBucket) {
+  using Plain = PieceSorter<PlainArc, ShortArc>;
+  ASSERT_TRUE(Plain::holds(46) && !Plain::holds(47));
+  for (const unsigned bits : {2U, 31U, 32U, 33U, 40U, 46U}) {
+    std::vector<std::uint64_t> keys, found, found_with_weights;
+    Plain plain(100000, bits);
+    PieceSorter<NarrowWeightedArc, ShortWeightedArc> weighted(100000, bits);
+    for (const WeightedArc& arc : random_arcs(100000, bits)) {
+      keys.push_back(arc.key);
+      plain.add(std::array{PlainArc{arc.key}});
+      weighted.add(std::array{NarrowWeightedArc{arc.key, static_cast<float>(arc.key % 1000)}});
+    }
+    std::move(plain).sort([&](std::span<ShortArc> piece, std::uint64_t high_bits) {
+      for (const ShortArc arc : piece) found.push_back(high_bits | arc.key);
+    });
+    std::move(weighted).sort([&](std::span<ShortWeightedArc> piece, std::uint64_t high_bits) {
+      for (const ShortWeightedArc arc : piece)
+        if (arc.weight == static_cast<float>((high_bits | arc.key) % 1000))
+          found_with_weights.push_back(high_bits | arc.key);
+    });
+    std::ranges::sort(keys);
+    EXPECT_TRUE(found == keys && found_with_weights == keys) << bits << " bits";
   }
 }
 

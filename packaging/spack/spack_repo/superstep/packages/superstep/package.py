@@ -38,6 +38,7 @@ class Superstep(CMakePackage):
     depends_on("spdlog@1.10:1.15")
     depends_on("nlohmann-json@3.11:")
     depends_on("cpp-httplib@0.11:0.18")
+    depends_on("highway@1:")
     depends_on("scotch@7:~mpi")
     depends_on("libsodium")
     depends_on("cli11@2.1:2.4", type="build")
