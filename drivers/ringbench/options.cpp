@@ -113,6 +113,8 @@ void declare(CLI::App& app, Options& o, Words& words) {
   app.add_option("--json", o.json, "write all results to this file")->transform(drivers::output_name());
   app.add_option("--csv", o.csv, "write all results to this file")->transform(drivers::output_name());
   app.add_flag("--quiet", o.quiet, "print no table");
+  app.add_flag("--dry-run", o.dry_run, "measure nothing: print which algorithm `automatic` takes for each size")
+      ->excludes("--algorithms", "--in-window", "--compare-mpi", "--tune", "--json", "--csv", "--quiet");
   app.set_version_flag("--version", "ringbench " + core::build_stamp().at("version").get<std::string>());
 }
 
@@ -206,6 +208,7 @@ std::optional<Options> parse_options(const core::Communicator& comm, int argc, c
   options.max_bytes = bytes_from(words.max, "--max");
   options.segment_bytes = bytes_from(words.segment, "--segment");
   options.in_place = options.in_place || options.in_window;
+  if (options.dry_run) options.algorithms = {"automatic"};
   require_sense(options);
   return options;
 }

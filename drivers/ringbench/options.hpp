@@ -44,7 +44,7 @@ struct Options {
   double timeout_seconds = 600;
 
   std::optional<std::string> json, csv, tune, tuning;
-  bool quiet = false;
+  bool quiet = false, dry_run = false;
 };
 
 /// One buffer is input and output: where the user asks for it, and in every broadcast.

@@ -36,18 +36,28 @@ std::size_t our_errors(const std::vector<Measurement>& measurements) {
   return errors;
 }
 
+void print_choices(const Options& options, const ringbench::Candidate& automatic) {
+  for (const std::size_t count : ringbench::counts_of(options))
+    fmt::print("{:>11}  {}\n", count * collectives::element_bytes(options.type), automatic.runs_as(count));
+}
+
 core::ExitCode run(const core::Communicator& world, const Options& options, const std::string& command_line) {
   const bool speaks = world.rank() == 0;
   core::agree(world, [&] {
     if (options.tuning) (void)collectives::TuningTable::from_file(*options.tuning);
     if (options.tune) (void)ringbench::tuning_at(*options.tune);
   });
-  core::require_available(world, ringbench::buffer_bytes(options), fmt::format("--max {}", options.max_bytes));
+  if (!options.dry_run)
+    core::require_available(world, ringbench::buffer_bytes(options), fmt::format("--max {}", options.max_bytes));
   if (options.tuning) core::require_same_file(world, *options.tuning);
   std::vector<std::string> remarks;
   const ringbench::Circumstances where{ringbench::node_layout_of(world, options), ringbench::load_average(),
                                        command_line};
   const auto candidates = ringbench::candidates_of(world, options, remarks);
+  if (options.dry_run) {
+    if (speaks) print_choices(options, *candidates.front());
+    return core::ExitCode::success;
+  }
   ringbench::Measuring measuring(world, options, candidates);
 
   if (speaks && !options.quiet) ringbench::print_head(options, where, remarks);

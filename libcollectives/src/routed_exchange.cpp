@@ -1,6 +1,8 @@
 // The messages of routed_exchange(): one word per pair of ranks to announce a round, then the items themselves.
 #include "collectives/routed_exchange.hpp"
 
+#include "core/mpi/simulation.hpp"
+
 namespace collectives::detail {
 namespace {
 
@@ -43,29 +45,40 @@ RoundChannel::Verdict RoundChannel::announce(std::span<const std::size_t> counts
 }
 
 void RoundChannel::start(std::span<const void* const> outgoing, void* incoming) {
-  // All receives first, so that every message finds its place; then the sends, each rank beginning with the one after
-  // itself, so that not all of them fall upon rank 0 together.
-  receives_.clear();
-  for (std::size_t source = 0; source < words_in_.size(); ++source) {
-    first_receive_[source] = receives_.size();
+  const auto receive_from = [&](std::size_t source) {
     core::for_each_piece(incoming_count(source), [&](std::size_t first, int length) {
       std::byte* const target = static_cast<std::byte*>(incoming) + (incoming_offsets_[source] + first) * item_bytes_;
       receives_.push_back(core::Request::receive(comm_, target, static_cast<std::size_t>(length), item_type_,
                                                  static_cast<int>(source), kItemsTag));
     });
+  };
+  const auto send_to = [&](std::size_t destination) {
+    core::for_each_piece(outgoing_counts_[destination], [&](std::size_t first, int length) {
+      const std::byte* const source = static_cast<const std::byte*>(outgoing[destination]) + first * item_bytes_;
+      sends_.push_back(core::Request::send(comm_, source, static_cast<std::size_t>(length), item_type_,
+                                           static_cast<int>(destination), kItemsTag));
+    });
+  };
+  const std::size_t ranks = words_in_.size(), self = static_cast<std::size_t>(comm_.rank());
+  receives_.clear();
+  sends_.clear();
+  if (core::kSimulated) { // pair by pair: what a message costs the simulator grows with the messages under way
+    for (std::size_t step = 1; step < ranks; ++step) {
+      receive_from((self + ranks - step) % ranks);
+      send_to((self + step) % ranks);
+      core::wait_all(receives_);
+      receives_.clear();
+    }
+    return; // first_receive_ stays 0: nothing is left to wait for
+  }
+  // All receives first, so that every message finds its place; then the sends, each rank beginning with the one after
+  // itself, so that not all of them fall upon rank 0 together.
+  for (std::size_t source = 0; source < ranks; ++source) {
+    first_receive_[source] = receives_.size();
+    receive_from(source);
   }
   first_receive_.back() = receives_.size();
-
-  sends_.clear();
-  for (int step = 1; step < comm_.size(); ++step) {
-    const int destination = (comm_.rank() + step) % comm_.size();
-    const auto index = static_cast<std::size_t>(destination);
-    core::for_each_piece(outgoing_counts_[index], [&](std::size_t first, int length) {
-      const std::byte* const source = static_cast<const std::byte*>(outgoing[index]) + first * item_bytes_;
-      sends_.push_back(
-          core::Request::send(comm_, source, static_cast<std::size_t>(length), item_type_, destination, kItemsTag));
-    });
-  }
+  for (std::size_t step = 1; step < ranks; ++step) send_to((self + step) % ranks);
 }
 
 void RoundChannel::wait_for(std::size_t source) {

@@ -71,6 +71,7 @@ TEST(AllReduceCost, AllRanksTogetherSendWhatTheFormulasSay) {
   EXPECT_EQ(total_of("naive_ring"), 2 * (m - 1) * bytes);
   EXPECT_EQ(total_of("reduce_broadcast"), 2 * (m - 1) * bytes);
   EXPECT_EQ(total_of("all_to_all"), 2 * (m - 1) * bytes);
+  EXPECT_EQ(total_of("all_to_all_2d"), 2 * (m - 1) * bytes);
   EXPECT_EQ(total_of("chunked_ring"), 2 * (m - 1) * bytes);
   const std::size_t power = std::bit_floor(m), outside = 2 * (m - power);
   EXPECT_EQ(total_of("recursive_doubling"),

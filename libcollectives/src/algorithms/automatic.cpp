@@ -4,8 +4,13 @@
 #include "automatic.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
+#include <limits>
+#include <ranges>
+#include <utility>
 
-#include "table.hpp"
+#include "parts.hpp"
 
 namespace collectives::detail {
 namespace {
@@ -16,15 +21,15 @@ namespace {
 constexpr std::size_t kDefaultSegment = std::size_t{128} << 10;
 constexpr int kDefaultChannels = 8;
 /// Of vectors between nodes: below the first, the number of steps decides; below the second, steps and bytes.
-constexpr std::size_t kDoublingUpTo = std::size_t{8} << 10;
-constexpr std::size_t kHalvingUpTo = std::size_t{256} << 10;
+constexpr std::size_t kShortUpTo = std::size_t{8} << 10;
+constexpr std::size_t kMediumUpTo = std::size_t{256} << 10;
 
 /// Looked up once: a call of few bytes takes less time than a few comparisons of names.
 struct Preferred {
   Algorithm on_one_node = algorithm_named("shared_memory");
   Algorithm on_several_nodes = algorithm_named("hierarchical");
   Algorithm for_short_vectors = algorithm_named("recursive_doubling");
-  Algorithm for_medium_vectors = algorithm_named("halving_doubling");
+  Algorithm on_a_grid = algorithm_named("all_to_all_2d");
   Algorithm for_long_vectors = algorithm_named("chunked_ring"); // has all collectives
   Algorithm in_few_steps = algorithm_named("binomial_trees");   // this one too
   Algorithm for_everything = algorithm_named("all_to_all");
@@ -34,17 +39,41 @@ const Preferred& preferred() {
   return algorithms;
 }
 
+Algorithm algorithm_of(Pattern pattern) {
+  switch (pattern) {
+    case Pattern::doubling: return preferred().for_short_vectors;
+    case Pattern::trees: return preferred().in_few_steps;
+    case Pattern::grid: return preferred().on_a_grid;
+    case Pattern::direct: return preferred().for_everything;
+    case Pattern::ring: break;
+  }
+  return preferred().for_long_vectors;
+}
+
+/// Microseconds of a step in which each rank sends so many messages and bytes, on the simulated cluster of
+/// docs/simulation.md: LogGP with a latency of 5, an overhead of 1, and 10 Gbit/s.
+double time_of_step(int messages, double bytes) {
+  constexpr double kLatency = 5, kOverhead = 1, kBytesAMicrosecond = 1250;
+  return messages == 0 ? 0 : kLatency + std::max(messages * kOverhead, kOverhead + bytes / kBytesAMicrosecond);
+}
+
+/// Of a reduce-scatter and an all-gather in which each of so many ranks sends to all others.
+double time_of_direct(int ranks, double bytes) {
+  return 2 * time_of_step(ranks - 1, bytes * (ranks - 1) / ranks);
+}
+
 /// What serves without a table.
 Algorithm built_in_choice(const NodeLayout& node_layout, Collective collective, std::size_t bytes) {
   if (node_layout.shared_memory && node_layout.nodes == 1) return preferred().on_one_node;
   if (collective == Collective::broadcast || collective == Collective::all_to_all) // their trees send more bytes
-    return bytes <= kDoublingUpTo ? preferred().in_few_steps : preferred().for_long_vectors;
+    return bytes <= kShortUpTo ? preferred().in_few_steps : preferred().for_long_vectors;
   if (collective != Collective::all_reduce)
-    return bytes <= kHalvingUpTo ? preferred().in_few_steps : preferred().for_long_vectors;
-  if (bytes <= kDoublingUpTo) return preferred().for_short_vectors;
-  if (node_layout.shared_memory) return preferred().on_several_nodes;
-  if (has_too_many_nodes_for_a_ring(node_layout.ranks, bytes)) return preferred().in_few_steps;
-  return bytes <= kHalvingUpTo ? preferred().for_medium_vectors : preferred().for_long_vectors;
+    return bytes <= kMediumUpTo ? preferred().in_few_steps : preferred().for_long_vectors;
+  if (!node_layout.shared_memory) return algorithm_of(pattern_between(node_layout.ranks, bytes, true));
+  // With recursive doubling each rank of a node sends its vector over the node's link.
+  const std::size_t on_link = bytes * static_cast<std::size_t>(node_layout.ranks / node_layout.nodes);
+  const bool doubles = on_link <= kShortUpTo && pattern_between(node_layout.nodes, on_link, true) == Pattern::doubling;
+  return doubles ? preferred().for_short_vectors : preferred().on_several_nodes;
 }
 
 /// What serves instead where an algorithm cannot do what is asked for, or not here (a table may come from elsewhere).
@@ -90,13 +119,34 @@ TuningRow choose(const AllReduceOptions& options, const Nodes& nodes, Kind kind,
   return row;
 }
 
-// A ring has two steps for each node, binomial trees send as few bytes in a logarithmic number. Simulated on 16 to 64
-// hosts with 10 Gbit/s and 5 microseconds (docs/simulation.md), the ring comes within a tenth of them at chunks of 64 KiB.
-// From there on it is preferred: it needs less memory, and only links between neighbours.
-bool has_too_many_nodes_for_a_ring(int nodes, std::size_t bytes) noexcept {
-  constexpr int kNodesMeasured = 8; // on real links, for the rules above
-  constexpr std::size_t kLongChunk = std::size_t{64} << 10;
-  return nodes > kNodesMeasured && bytes / static_cast<std::size_t>(nodes) <= kLongChunk;
+// Long vectors: a ring has two steps for each node, binomial trees send as few bytes in a logarithmic number. Simulated
+// (docs/simulation.md), the ring comes within a tenth of them at chunks of 64 KiB. From there on it is preferred: it needs
+// less memory, and only links between neighbours.
+//
+// Others go by a model of that simulation. On many networks a message costs more than there, over TCP ten times as much:
+// so a pattern of more messages must gain clearly, and no rank sends to more than 31 others at once.
+Pattern pattern_between(int nodes, std::size_t bytes, bool may_double) noexcept {
+  constexpr int kNodesMeasured = 8; // on real links
+  constexpr std::size_t kLongChunk = std::size_t{64} << 10, kAlwaysDoubling = 512;
+  constexpr int kLongestLine = 32;
+  constexpr double kClearGain = 1.05, kNever = std::numeric_limits<double>::infinity();
+  const bool many = nodes > kNodesMeasured;
+  if (bytes > kMediumUpTo)
+    return many && bytes / static_cast<std::size_t>(nodes) <= kLongChunk ? Pattern::trees : Pattern::ring;
+  if (may_double && bytes <= kAlwaysDoubling) return Pattern::doubling;
+
+  const auto n = static_cast<double>(bytes);
+  const int levels = static_cast<int>(std::bit_width(static_cast<unsigned>(nodes - 1))), rows = rows_of_grid(nodes);
+  const int doublings = std::has_single_bit(static_cast<unsigned>(nodes)) ? levels : levels + 1;
+  const bool has_grid = rows > 1 && nodes / rows <= kLongestLine;
+  const std::array<std::pair<Pattern, double>, 4> times{{
+      {Pattern::doubling, may_double ? doublings * time_of_step(1, n) : kNever},
+      {Pattern::trees, 2 * levels * time_of_step(1, n * (nodes - 1) / nodes / std::max(levels, 1))},
+      {Pattern::grid, has_grid ? time_of_direct(nodes / rows, n) + time_of_direct(rows, n * rows / nodes) : kNever},
+      {Pattern::direct, nodes <= kLongestLine ? time_of_direct(nodes, n) : kNever},
+  }};
+  const double good_enough = kClearGain * std::ranges::min(times | std::views::values);
+  return std::ranges::find_if(times, [&](const auto& time) { return time.second <= good_enough; })->first;
 }
 
 Algorithm algorithm_for_everything() {

@@ -14,8 +14,10 @@ namespace collectives::detail {
 [[nodiscard]] TuningRow choose(const AllReduceOptions& options, const Nodes& nodes, Kind kind, ElementType type,
                                Operation operation, std::size_t bytes);
 
-/// Whether an all-reduce of so many bytes between so many nodes has too short chunks for a ring. Local.
-[[nodiscard]] bool has_too_many_nodes_for_a_ring(int nodes, std::size_t bytes) noexcept;
+/// The ways of an all-reduce between nodes.
+enum class Pattern { doubling, trees, grid, direct, ring };
+/// The one that the built-in rules take for so many bytes; `doubling` only if `may_double`. Local.
+[[nodiscard]] Pattern pattern_between(int nodes, std::size_t bytes, bool may_double) noexcept;
 
 /// The algorithm that can do every call everywhere. Local.
 [[nodiscard]] Algorithm algorithm_for_everything();

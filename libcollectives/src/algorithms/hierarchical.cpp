@@ -8,7 +8,7 @@
 // mixed-precision", 2018, section 5.1, has leaders; Cho, Finkler, Kung, Hunter, "BlueConnect", 2019, section 4, all
 // ranks).
 //
-// Between many nodes, vectors whose chunks would be short go along binomial trees instead of round the ring.
+// Vectors whose chunks would be short go between the nodes in fewer steps than the ring has (automatic.cpp).
 //
 // Does not fold in the order of ranks.
 #include "automatic.hpp"
@@ -17,6 +17,18 @@
 
 namespace collectives::detail {
 namespace {
+
+/// The owners of a node share its link, so the whole vector decides.
+Task between_nodes(Call& call, const Group& group, Vector vector) {
+  switch (pattern_between(group.size, call.bytes(call.count), false)) {
+    case Pattern::direct: return all_to_all_by_rows(call, group, vector, 1);
+    case Pattern::grid: return all_to_all_by_rows(call, group, vector, rows_of_grid(group.size));
+    case Pattern::ring: return chunked_ring(call, group, vector);
+    case Pattern::doubling: // not asked for
+    case Pattern::trees: break;
+  }
+  return binomial_trees(call, group, vector);
+}
 
 Task hierarchical(Call& call, const Group& /*all_ranks*/, Vector vector) {
   NodeMemory& node = *call.node;
@@ -27,10 +39,8 @@ Task hierarchical(Call& call, const Group& /*all_ranks*/, Vector vector) {
   const Chunk own = is_owner ? chunk_of(call.count, across.owners, node.rank()) : Chunk{0, 0};
   std::byte* const chunk = vector.output + call.bytes(own.first);
   co_await run_stages(call, node, {across.owners, true, false, across.group.size == 1, chunk, nullptr});
-  if (const int nodes = across.group.size; is_owner && nodes > 1) {
-    const bool few_steps = has_too_many_nodes_for_a_ring(nodes, call.bytes(call.count));
-    co_await (few_steps ? binomial_trees : chunked_ring)(call, across.group, {chunk, chunk, own.count, true, true});
-  }
+  if (is_owner && across.group.size > 1)
+    co_await between_nodes(call, across.group, {chunk, chunk, own.count, true, true});
   co_await run_stages(call, node, {across.owners, false, true, false, chunk, vector.output});
 }
 

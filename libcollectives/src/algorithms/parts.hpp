@@ -24,12 +24,16 @@ struct PowerOfTwo {
 
 inline constexpr int kFoldInStream = 0, kFoldOutStream = 1, kDoublingStream = 2, kHalvingStream = 3;
 
-// For hierarchical.cpp.
+// For hierarchical.cpp and automatic.cpp.
 
 /// The algorithm of chunked_ring.cpp, on any group.
 [[nodiscard]] Task chunked_ring(Call& call, const Group& group, Vector vector);
 /// That of binomial_trees.cpp.
 [[nodiscard]] Task binomial_trees(Call& call, const Group& group, Vector vector);
+/// That of all_to_all_2d.cpp with so many rows, which divide the size of the group; with one it has two steps.
+[[nodiscard]] Task all_to_all_by_rows(Call& call, const Group& group, Vector vector, int rows);
+/// The rows of the squarest grid of so many ranks: 1 for a prime number.
+[[nodiscard]] int rows_of_grid(int ranks) noexcept;
 
 /// What a run of blocks through the node does. The first `owners` ranks of the node own a chunk each.
 struct NodeWork {

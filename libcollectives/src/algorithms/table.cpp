@@ -13,6 +13,7 @@ const std::vector<AlgorithmRow>& algorithm_table() {
       ALGORITHM(naive_ring),
       ALGORITHM(reduce_broadcast),
       ALGORITHM(all_to_all),
+      ALGORITHM(all_to_all_2d),
       ALGORITHM(recursive_doubling),
       ALGORITHM(halving_doubling),
       ALGORITHM(binomial_trees),

@@ -6,8 +6,8 @@ from superstep_cli import CliTest, main, read_csv, read_json
 
 TYPES = {"f32": 4, "f64": 8, "i8": 1, "i16": 2, "i32": 4, "i64": 8, "u8": 1, "u16": 2, "u32": 4, "u64": 8, "f16": 2,
          "bf16": 2}
-MESSAGES = ["naive_ring", "reduce_broadcast", "all_to_all", "recursive_doubling", "halving_doubling", "binomial_trees",
-            "chunked_ring"]
+MESSAGES = ["naive_ring", "reduce_broadcast", "all_to_all", "all_to_all_2d", "recursive_doubling", "halving_doubling",
+            "binomial_trees", "chunked_ring"]
 QUICK = ["--iterations", "2", "--warmup", "0", "--check", "--quiet"]
 
 
@@ -41,6 +41,11 @@ class ResultsTest(CliTest):
             for row in self.bench("--operation", operation, "--type", "u32", "--min", "1K", "--max", "1K",
                                   ranks=3)["results"]:
                 self.assertEqual(row["errors"], 0, row)
+
+    def test_dry_run_names_the_choices_also_for_vectors_that_would_not_fit(self):
+        printed = self.run_well("ringbench", "--dry-run", "--messages", "--min", "1K", "--max", "1024G", "--factor", "64", ranks=3).out
+        self.assertEqual(printed.split()[:6], ["1024", "recursive_doubling", "65536", "all_to_all", "4194304", "chunked_ring"])
+        self.assertEqual(printed.split()[-2], str(1 << 40))
 
     def test_other_collectives(self):
         for op, share, *more in (("reducescatter", 2 / 3), ("allgather", 2 / 3), ("broadcast", 1, "--root", "2"), ("alltoall", 2 / 3)):
