@@ -12,6 +12,7 @@
 #   --latency TIME       between two hosts of one switch: 500ns, 5us, 1ms (5us)
 #   --topology NAME      cluster (one switch without a limit), fat-tree, torus or dragonfly (cluster)
 #   --speeds FILE        a number a line: how fast each host computes, where this machine is 1 (all 1)
+#   --shared-cores N     all hosts together have N cores, as virtual hosts on one machine do
 #   --free-computing     only the network takes time, and times are the same in every run
 #   --platform FILE      keep SimGrid's description of the cluster there
 #   --cfg=NAME:VALUE     a setting of SimGrid; so is --log=…
@@ -29,7 +30,7 @@ while [ $# -gt 0 ]; do
     -h | --help) print_usage "$0"; exit 0 ;;
     --free-computing) settings+=(--cfg=smpi/simulate-computation:no); shift; continue ;;
     --cfg=* | --log=*) settings+=("$1"); shift; continue ;;
-    --hosts | --ranks-per-host | --rate | --latency | --topology | --speeds | --platform) [ $# -gt 1 ] || refuse "$1 needs a value" ;;
+    --hosts | --ranks-per-host | --rate | --latency | --topology | --speeds | --shared-cores | --platform) [ $# -gt 1 ] || refuse "$1 needs a value" ;;
     -*) refuse "unknown option $1 (see --help)" ;;
     *) break ;;
   esac

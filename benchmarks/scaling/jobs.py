@@ -22,12 +22,13 @@ def default_launch():
 
 
 def run(words, limit=600):
-    """Runs a command for at most `limit` seconds; ends the study with what it said if it fails."""
+    """Runs a command for at most `limit` seconds; returns its output, or ends the study with it if it fails."""
     words = [str(word) for word in words]
     ended = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=limit)
     if ended.returncode != 0:
         sys.exit(f"{pathlib.Path(sys.argv[0]).name}: failed (exit code {ended.returncode}): {' '.join(words)}\n"
                  f"{ended.stdout}{ended.stderr}")
+    return ended.stdout
 
 
 def numbers(text):

@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import csv
+import functools
 import json
 import math
 import os
@@ -18,7 +19,9 @@ from tables import print_head, print_row, virtual_hosts  # pylint: disable=wrong
 
 SIMULATE = REPOSITORY / "scripts/simulate.sh"
 KIB, MIB = 1 << 10, 1 << 20
+LINK = 1.25e9  # bytes a second, unless a study names a rate
 GRAPH_JOBS = ["pagerank --iterations 5", "bfs --source {hub}", "wcc"]
+GRAPH_HEADINGS = ["PageRank, 5 rounds (ms)", "BFS (ms)", "components (ms)"]
 
 
 @contextlib.contextmanager
@@ -52,13 +55,14 @@ def metrics_of(start, program, *words):
     return json.loads(pathlib.Path("metrics.json").read_text(encoding="utf-8"))
 
 
-def all_reduces(start, algorithms, size, rounds=1):
-    """The results by algorithm."""
+def all_reduces(start, algorithms, size, rounds=1, options=()):
+    """Seconds by algorithm."""
     found = metrics_of(start, "ringbench", "--algorithms", ",".join(algorithms), "--min", size, "--max", size,
-                       "--iterations", rounds, "--warmup", 0)
-    return {row["algorithm"]: row for row in found["results"]}
+                       "--iterations", rounds, "--warmup", 0, *options)
+    return {row["algorithm"]: row["seconds_median"] for row in found["results"]}
 
 
+@functools.cache
 def hub_of(graph):
     """The vertex with most edges: many others of a Kronecker graph have none."""
     metrics_of([], "pregel", "degree", "--generate", graph, "--output", "degrees.txt")
@@ -83,31 +87,47 @@ def milliseconds(seconds):
     return f"{seconds * 1e3:.3g}" if seconds < 1 else f"{seconds * 1e3:.0f}"
 
 
+def all_reduces_in_small(hosts, algorithms, size):
+    """Seconds for a vector that is too long to simulate: those of 1 MiB, uncut, on links that are as much slower."""
+    shrink = size // MIB
+    start = simulated(hosts, "--rate", f"{LINK * 8e-6 / shrink}mbit", "--free-computing")
+    return all_reduces(start, algorithms, MIB, options=["--segment", MIB, "--channels", 1])
+
+
 def messages_of(algorithm, ranks, size):
     """About how many one call has: what a simulation costs."""
     segments = max(1, size // (16 * KIB))
     if algorithm == "all_to_all":  # all at once, which costs the simulator much more
         return 8 * ranks * max(ranks, segments)
-    if algorithm == "chunked_ring":
-        return 2 * ranks * max(ranks, segments)
-    return ranks * segments * (math.ceil(math.log2(ranks)) if algorithm == "recursive_doubling" else 2)
+    return 2 * ranks * max(ranks, segments) if algorithm == "chunked_ring" else 0
+
+
+def least_seconds(hosts, ranks, size):
+    """Of chunked_ring and all_to_all: a rank sends a message to each chunk twice, and the bytes pass a host's link."""
+    return max(2 * (min(ranks, size // 4) - 1) * 1e-6, 2 * (hosts - 1) / hosts * size / LINK)
 
 
 def allreduce(options):
-    names = ["naive_ring", "reduce_broadcast", "all_to_all", "recursive_doubling", "halving_doubling", "binomial_trees",
-             "chunked_ring", *["hierarchical"] * (options.ranks_per_host > 1)]
-    with table(options, "allreduce", "hosts", "bytes", *names, "automatic takes", "its time / best") as add:
+    flat = options.ranks_per_host == 1
+    names = ["naive_ring", "reduce_broadcast", "all_to_all", "all_to_all_2d", "recursive_doubling", "halving_doubling",
+             "binomial_trees", "chunked_ring", *["hierarchical"] * (not flat)]
+    with table(options, "allreduce" if flat else "nodes", "hosts", "bytes", *names, "automatic takes", "its time / best") as add:
         for hosts in options.hosts or (4, 16, 24, 64, 256, 1024):
             ranks = hosts * options.ranks_per_host
             start = simulated(hosts, "--ranks-per-host", options.ranks_per_host, "--free-computing")
-            for size in (KIB, 16 * KIB, 256 * KIB, 4 * MIB, 64 * MIB, 256 * MIB):
-                affordable = [name for name in names if messages_of(name, ranks, size) <= options.messages]
-                if "halving_doubling" not in affordable:
+            for line in run([*start, "ringbench", "--dry-run", "--min", "1K", "--max", "256M", "--factor", 4], 7200).splitlines():
+                size, chosen = int(line.split()[0]), line.split()[1]
+                fits = ranks * size <= options.bytes
+                if not fits and not flat:  # ranks of a host would be too fast beside the slower links
                     break
-                found = all_reduces(start, [*affordable, "automatic"], size)
-                seconds = {name: row["seconds_median"] for name, row in found.items()}
-                add(hosts, size_text(size), *(milliseconds(seconds[name]) if name in seconds else "" for name in names),
-                    found["automatic"]["runs_as"], f"{seconds['automatic'] / min(seconds[name] for name in affordable):.2f}")
+                true_size = fits or size <= MIB
+                affordable = [name for name in names
+                              if name == chosen or messages_of(name, ranks, size if true_size else 0) <= options.messages]
+                seconds = all_reduces(start, affordable, size) if true_size else all_reduces_in_small(hosts, affordable, size)
+                bound = least_seconds(hosts, ranks, size)
+                add(hosts, size_text(size) + "*" * (not true_size),
+                    *(milliseconds(seconds[name]) if name in seconds else f"> {milliseconds(bound)}" for name in names),
+                    chosen, f"{seconds[chosen] / min(seconds.get(name, bound) for name in names):.2f}")
 
 
 def textbook(options):
@@ -116,14 +136,13 @@ def textbook(options):
         for hosts in options.hosts or (4, 16, 64, 256, 1024):
             size = min(8 * MIB, (2 << 30) // hosts)  # all ranks are in one process
             found = all_reduces(simulated(hosts, "--rate", "1gbit", "--free-computing"), ["naive_ring", "chunked_ring"], size)
-            naive, chunked = (found[name]["seconds_median"] for name in ("naive_ring", "chunked_ring"))
+            naive, chunked = found["naive_ring"], found["chunked_ring"]
             add(hosts, size_text(size), f"{naive:.3g}", f"{hosts * size / link:.3g}", f"{chunked:.3g}",
                 f"{2 * (hosts - 1) / hosts * size / link:.3g}", f"{naive / chunked:.1f}")
 
 
 def graphs(options):
-    with table(options, "graphs", "scaling", "hosts", "scale", "PageRank, 5 rounds (ms)", "BFS (ms)", "components (ms)",
-               "bits of one real rank") as add:
+    with table(options, "graphs", "scaling", "hosts", "scale", *GRAPH_HEADINGS, "bits of one real rank") as add:
         for scaling in ("strong", "weak"):
             for hosts in options.hosts or (8, 32, 256):
                 scale = 16 if scaling == "strong" else 12 + round(math.log2(hosts))
@@ -138,27 +157,28 @@ def graphs(options):
 def techniques(options):
     plain = {"--partition": "hash", "--hub-threshold": "off", "--overlap-exchange": "off", "--compress-exchange": "off"}
     changes = [{}, {"--partition": "fennel"}, {"--hub-threshold": "auto"}, {"--overlap-exchange": "on"}, {"--compress-exchange": "on"}]
-    with table(options, "techniques", "graph", "hosts", "with", "PageRank, 20 rounds (ms)", "MB sent") as add:
+    with table(options, "techniques", "graph", "hosts", "with", *GRAPH_HEADINGS, "MB sent") as add:
         for graph in ("kron:scale=16", "smallworld:n=65536,k=16,p=0.05"):
-            for hosts in options.hosts or (16,):
+            for hosts in options.hosts or (8, 64):
                 for change in changes:
                     words = [word for option in (plain | change).items() for word in option]
-                    found = metrics_of(simulated(hosts, "--rate", "1gbit"), "pregel", "pagerank", "--iterations", 20,
-                                       "--generate", graph, *words)
+                    found, _ = graph_jobs(simulated(hosts, "--rate", "1gbit"), graph, *words)
                     add(graph.split(":", maxsplit=1)[0], hosts, "".join(f"`{name} {value}`" for name, value in change.items()),
-                        milliseconds(found["run_seconds"]), f"{found['bytes_sent'] / 1e6:.1f}")
+                        *(milliseconds(job["run_seconds"]) for job in found), f"{sum(job['bytes_sent'] for job in found) / 1e6:.1f}")
 
 
 def tree(options):
-    with table(options, "tree", "graph", "hosts", "supersteps", "shortest paths (ms)", "computing", "exchange", "barriers") as add:
-        for graph, source in ((f"tree:n={1 << 22}", 0), ("kron:scale=18", hub_of("kron:scale=18"))):
-            for hosts in options.hosts or (12, 50):
-                found = metrics_of(simulated(hosts, "--rate", "1gbit", "--latency", "50us"), "pregel", "sssp", "--source", source,
-                                   "--generate", graph)
-                computing, exchange = (sum(step[f"{phase}_seconds"] for step in found["per_superstep"])
-                                       for phase in ("compute", "exchange"))
-                rest = max(0, found["run_seconds"] - computing - exchange)
-                add(graph, hosts, found["supersteps"], *map(milliseconds, (found["run_seconds"], computing, exchange, rest)))
+    # A tree of 2^30 vertices does not fit. One of 2^24 takes its place, on links that are as much slower.
+    jobs = [("tree of 2^30", f"tree:n={1 << 24}", 0, 64), ("kron:scale=18", "kron:scale=18", hub_of("kron:scale=18"), 1)]
+    with table(options, "tree", "graph", "hosts", "supersteps", "shortest paths (ms)", "computing", "network") as add:
+        for name, graph, source, shrink in jobs:
+            job = ["sssp", "--source", source, "--generate", graph, "--compress-exchange", "off", "--overlap-exchange", "off"]
+            one_rank = metrics_of([], "pregel", *job, "--threads", 1, "--repeat", 3)["run_seconds"]
+            for hosts in options.hosts or (50, 200, 800):
+                start = simulated(hosts, "--rate", f"{1000 / shrink}mbit", "--latency", "50us", "--free-computing")
+                found = metrics_of(start, "pregel", *job)
+                computing, network = one_rank * shrink / hosts, found["run_seconds"]
+                add(name, hosts, found["supersteps"], *map(milliseconds, (computing + network, computing, network)))
 
 
 def training(options):
@@ -213,31 +233,49 @@ def intervals(options):
             add(hosts, f"{mtbf:.0f}", f"{young:.0f}", f"{daly:.0f}", *(f"{share:.1%}" for share in lost))
 
 
-def network_of(launcher):
-    """The options of a simulation, from the times of a short and a long exchange between two hosts."""
-    short, long = (all_reduces([*launcher, "--hosts", 2], ["recursive_doubling"], size, rounds)["recursive_doubling"]["seconds_median"]
-                   for size, rounds in ((8, 200), (16 * MIB, 3)))
-    return ["--rate", f"{16 * MIB * 8 / (long - short) / 1e6:.1f}mbit", "--latency", f"{short * 1e6:.1f}us"]
+def ping_pong(launcher, hosts, size, rounds=200):
+    """Seconds in which pairs of hosts exchange a message, all pairs at once: a step of recursive doubling."""
+    tries = [all_reduces([*launcher, "--hosts", hosts], ["recursive_doubling"], size, rounds) for _ in range(5)]
+    return statistics.median(found["recursive_doubling"] for found in tries) / math.log2(hosts)
+
+
+def processor_costs():
+    """Seconds of a core for sending and receiving a message, and a byte of it: all that an unlimited link takes."""
+    with virtual_hosts("100gbit", 2) as launcher:
+        short, long = (ping_pong(launcher, 2, size) for size in (8, 128 * KIB))
+    return short, (long - short) / (128 * KIB)
+
+
+def simulation_of(launcher, hosts, rate, costs):
+    """The words that start a simulation of these virtual hosts, which share this machine's cores. `rate`: bytes a second."""
+    cores = min(hosts, len(os.sched_getaffinity(0)))
+    per_message, per_byte = (cost * hosts / cores for cost in costs)
+    latency = max(1e-6, ping_pong(launcher, hosts, 8) - per_message)  # mostly the wait for a core
+    print(f"{hosts} hosts: {rate * 8e-6:.0f} Mbit/s, latency {latency * 1e6:.0f} us, "
+          f"{per_message * 1e6:.0f} us a message and {per_byte * 1e9:.2f} ns a byte", file=sys.stderr)
+    return simulated(hosts, "--rate", f"{rate * 8e-6:.1f}mbit", "--latency", f"{latency * 1e6:.1f}us", "--shared-cores", cores,
+                     *(f"--cfg=smpi/{end}:0:{per_message / 2}:{per_byte / 2}" for end in ("os", "ois", "or")))
 
 
 def validation(options):
     plain = ["--compress-exchange", "off", "--overlap-exchange", "off", "--undirected"]
 
-    def seconds_of(start, rounds):
-        works = {"all-reduce, 4 MiB": all_reduces(start, ["chunked_ring"], 4 * MIB, rounds)["chunked_ring"]["seconds_median"]}
-        found, _ = graph_jobs(start, "kron:scale=18", *plain, "--repeat", rounds)
+    def seconds_of(start):
+        works = {"all-reduce, 4 MiB": all_reduces(start, ["chunked_ring"], 4 * MIB, 3)["chunked_ring"]}
+        found, _ = graph_jobs(start, options.graph, *plain, "--repeat", 3)
         return works | {job["algorithm"]: job["run_seconds"] for job in found}
 
+    costs = processor_costs()
     with table(options, "validation", "links", "hosts", "work", "simulated (ms)", "virtual hosts (ms)", "error") as add:
-        for rate in options.rates:
-            with virtual_hosts(rate, max(options.hosts or (8,))) as launcher:
-                network = network_of(launcher)
-                print(f"{rate}: {' '.join(network)}", file=sys.stderr)
+        for links in options.rates:
+            with virtual_hosts(links, max(options.hosts or (8,))) as launcher:
+                rate = 8 * MIB / ping_pong(launcher, 2, 8 * MIB, 1)
                 for hosts in options.hosts or (2, 4, 8):
-                    predicted, real = seconds_of(simulated(hosts, *network), 1), seconds_of([*launcher, "--hosts", hosts], 5)
-                    for work, seconds in real.items():
-                        add(rate, hosts, work, milliseconds(predicted[work]), milliseconds(seconds),
-                            f"{predicted[work] / seconds - 1:+.0%}")
+                    starts = simulation_of(launcher, hosts, rate, costs), [*launcher, "--hosts", hosts]
+                    rounds = [[seconds_of(start) for start in starts] for _ in range(options.rounds)]
+                    for work in rounds[0][0]:
+                        predicted, real = (statistics.median(turn[work] for turn in turns) for turns in zip(*rounds))
+                        add(links, hosts, work, milliseconds(predicted), milliseconds(real), f"{predicted / real - 1:+.0%}")
 
 
 def main():
@@ -248,9 +286,12 @@ def main():
     parser.add_argument("--hosts", type=numbers, help="instead of the study's own")
     parser.add_argument("--results", type=lambda text: pathlib.Path(text).resolve(), help="directory for the tables as CSV")
     parser.add_argument("--ranks-per-host", type=int, default=1, help="of allreduce")
-    parser.add_argument("--messages", type=int, default=150000, help="allreduce leaves out calls with more")
+    parser.add_argument("--messages", type=int, default=150000, help="allreduce gives a lower bound for calls with more")
+    parser.add_argument("--bytes", type=int, default=256 * MIB, help="allreduce shrinks vectors that have more on all ranks together")
     parser.add_argument("--largest-scale", type=int, default=20, help="of the weak scaling of graphs")
     parser.add_argument("--rates", type=lambda text: text.split(","), default=["200mbit", "1gbit"], help="of validation")
+    parser.add_argument("--graph", default="kron:scale=20", help="of validation")
+    parser.add_argument("--rounds", type=int, default=9, help="of validation, in turns")
     options = parser.parse_args()
     options.launcher, options.failed = default_launch().split()[:-2], False
     with tempfile.TemporaryDirectory() as work:

@@ -10,6 +10,9 @@
 
 #include <mpi.h>
 #include <simgrid/host.h>
+#include <simgrid/s4u/Actor.hpp>
+#include <simgrid/s4u/Exec.hpp>
+#include <simgrid/s4u/Host.hpp>
 #include <smpi/smpi_helpers_internal.h>
 #include <unistd.h>
 
@@ -21,6 +24,16 @@ bool runs_ranks() {
   thread_local const bool is_first_thread = gettid() == getpid();
   return is_first_thread;
 }
+
+/// Where the platform has a host of this name (scripts/simulate.sh --shared-cores), all ranks compute on it. Each rank
+/// loads a copy of the program; the first one speaks for all.
+[[maybe_unused]] const bool kSharesCores = [] {
+  namespace s4u = simgrid::s4u;
+  s4u::Host* const cores = s4u::Host::by_name_or_null("shared-cores");
+  if (cores != nullptr && s4u::this_actor::get_host()->get_name() == "host0")
+    s4u::Exec::on_start_cb([cores](const s4u::Exec& work) { const_cast<s4u::Exec&>(work).set_host(cores); });
+  return cores != nullptr;
+}();
 
 } // namespace
 

@@ -34,8 +34,15 @@ say "the chunked ring takes 2(m-1)/m d/b: 15.7 ms for 1 MiB on 16 hosts with 1 G
 simulate --rate 1gbit --free-computing ringbench --algorithms ring --min 1M --max 1M "${once[@]}" |
   awk '{ print } $3 == "ring" && $5 == "ms" && $4 > 15.7 && $4 < 16.5 { near = 1 } END { exit !near }' || fail "another time"
 
+say "8 hosts that share one core take more than twice as long as with a core each"
+seconds_with() { simulate --hosts 8 --rate 1000gbit "$@" ringbench --algorithms ring --min 8M --max 8M --segment 1M --channels 1 \
+  --iterations 5 --warmup 0 | awk '$3 == "ring" { print $4 * ($5 == "us" ? 1e-6 : $5 == "ms" ? 1e-3 : 1) }'; }
+awk -v shared="$(seconds_with --shared-cores 1)" -v own="$(seconds_with)" 'BEGIN { print shared, own; exit !(shared > 2 * own) }' ||
+  fail "shared cores"
+
 say "what cannot be done ends with exit code 2"
-for words in "--hosts 0 ringbench" "--rate fast ringbench" "--topology mesh ringbench" "supervise" "ringbench --min x"; do
+for words in "--hosts 0 ringbench" "--rate fast ringbench" "--topology mesh ringbench" "--shared-cores 0 ringbench" \
+  "supervise" "ringbench --min x"; do
   status=0
   # shellcheck disable=SC2086 # words
   simulate $words || status=$?

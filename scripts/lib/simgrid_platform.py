@@ -25,7 +25,7 @@ def quantity(option, text, units):
 
 
 def count(option, text):
-    return int(text) if text.isdecimal() and int(text) > 0 else refuse(f"{option} {text}: a number from 1 on")
+    return int(text) if text.isdecimal() and 0 < int(text) < 1 << 31 else refuse(f"{option} {text}: a number from 1 on")
 
 
 def sides(hosts, dimensions):
@@ -61,8 +61,10 @@ def speeds_in(path, hosts):
     return speeds
 
 
-def switch_of_unequal_hosts(speeds, cores, link):
+def switch_of_unequal_hosts(speeds, cores, link, shared_cores):
     lines = ['<zone id="cluster" routing="Cluster">']
+    if shared_cores is not None:  # libcore/simulation/simulated_system.cpp knows the name
+        lines += [f'<host id="shared-cores" speed="1Gf" core="{count("--shared-cores", shared_cores)}"/>']
     for host, speed in enumerate(speeds):
         lines += [f'<host id="host{host}" speed="{speed}Gf" core="{cores}"/>',
                   f'<link id="link{host}" bandwidth="{link[0]}" latency="{link[1]}" sharing_policy="SPLITDUPLEX"/>',
@@ -73,17 +75,19 @@ def switch_of_unequal_hosts(speeds, cores, link):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     for option, usual in (("--hosts", "16"), ("--ranks-per-host", "1"), ("--rate", "10gbit"), ("--latency", "5us"),
-                          ("--topology", "cluster"), ("--speeds", None), ("platform", None), ("host_list", None)):
+                          ("--topology", "cluster"), ("--speeds", None), ("--shared-cores", None),
+                          ("platform", None), ("host_list", None)):
         parser.add_argument(option, default=usual)
     options = parser.parse_args()
     hosts, cores = count("--hosts", options.hosts), count("--ranks-per-host", options.ranks_per_host)
     # A message between two hosts of a switch crosses two links.
     link = f"{quantity('--rate', options.rate, RATES) / 8}Bps", f"{quantity('--latency', options.latency, TIMES) / 2}s"
     present, attributes = shape(options.topology, hosts)
-    if options.speeds and (attributes or cores > 1):
-        refuse("--speeds goes with the topology cluster and one rank a host")
-    if options.speeds:
-        network = switch_of_unequal_hosts(speeds_in(options.speeds, hosts), cores, link)
+    if options.speeds or options.shared_cores is not None:
+        if attributes or cores > 1 or (options.speeds and options.shared_cores):
+            refuse("--speeds and --shared-cores go with the topology cluster and one rank a host, and not with each other")
+        speeds = speeds_in(options.speeds, hosts) if options.speeds else [1] * hosts
+        network = switch_of_unequal_hosts(speeds, cores, link, options.shared_cores)
     else:
         network = (f'<cluster id="cluster" prefix="host" suffix="" radical="0-{present - 1}" speed="1Gf" core="{cores}" '
                    f'bw="{link[0]}" lat="{link[1]}" sharing_policy="SPLITDUPLEX" {WITHIN_HOST} {attributes}/>')

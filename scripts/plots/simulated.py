@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Plots of the simulated studies: python3 scripts/plots/simulated.py DIR
 
-DIR is what benchmarks/scaling/simulated.sh --results has filled. For each of its tables allreduce, textbook, graphs and
-training this writes NAME.png and NAME.svg there. Needs matplotlib (Debian: python3-matplotlib).
+DIR is what benchmarks/scaling/simulated.sh --results has filled. For each of its tables allreduce, nodes, textbook, graphs
+and training this writes NAME.png and NAME.svg there. Needs matplotlib (Debian: python3-matplotlib).
 """
 
 import argparse
@@ -14,6 +14,7 @@ from figures import pyplot, save
 # By table: the column whose values get a panel each, that of the x axis, and those that are lines.
 PLOTS = {
     "allreduce": ("bytes", "hosts", slice(2, -2), "ms"),
+    "nodes": ("bytes", "hosts", slice(2, -2), "ms"),
     "textbook": ("bytes", "hosts", slice(2, -1), "s"),
     "graphs": ("scaling", "hosts", slice(3, -1), "ms"),
     "training": ("strategy", "workers", slice(3, 4), "gradients a second"),
@@ -23,11 +24,13 @@ PLOTS = {
 def plot(path, panel, x, lines, unit):
     with open(path, encoding="utf-8", newline="") as file:
         rows = list(csv.DictReader(file))
-    panels = list(dict.fromkeys(row[panel] for row in rows))
-    figure, axes = pyplot.subplots(1, len(panels), figsize=(3.6 * len(panels), 3.4), squeeze=False, layout="constrained")
-    for title, axis in zip(panels, axes[0]):
+    panels = list(dict.fromkeys(row[panel].strip("*") for row in rows))
+    across = min(len(panels), 5)
+    down = -(-len(panels) // across)
+    figure, axes = pyplot.subplots(down, across, figsize=(3.6 * across, 3.4 * down), squeeze=False, layout="constrained")
+    for title, axis in zip(panels, axes.flat):
         for column in list(rows[0])[lines]:
-            points = [(float(row[x]), float(row[column])) for row in rows if row[panel] == title and row[column]]
+            points = [(float(row[x]), float(row[column])) for row in rows if row[panel].strip("*") == title and row[column][0] != ">"]
             axis.loglog([p[0] for p in points], [p[1] for p in points], marker="o", label=column)
         axis.set(title=title.strip("`"), xlabel=x, ylabel=unit)
     figure.legend(*axes[0][0].get_legend_handles_labels(), loc="center left", bbox_to_anchor=(1, 0.5))

@@ -43,8 +43,8 @@ class ResultsTest(CliTest):
                 self.assertEqual(row["errors"], 0, row)
 
     def test_dry_run_names_the_choices_also_for_vectors_that_would_not_fit(self):
-        printed = self.run_well("ringbench", "--dry-run", "--messages", "--min", "1K", "--max", "1024G", "--factor", "64", ranks=3).out
-        self.assertEqual(printed.split()[:6], ["1024", "recursive_doubling", "65536", "all_to_all", "4194304", "chunked_ring"])
+        printed = self.run_well("ringbench", "--dry-run", "--messages", "--min", "256", "--max", "1024G", "--factor", "256", ranks=3).out
+        self.assertEqual(printed.split()[:6], ["256", "recursive_doubling", "65536", "all_to_all", "16777216", "chunked_ring"])
         self.assertEqual(printed.split()[-2], str(1 << 40))
 
     def test_other_collectives(self):
