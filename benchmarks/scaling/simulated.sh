@@ -7,7 +7,7 @@
 #   textbook     the naive and the chunked ring beside their formulas
 #   graphs       PageRank, BFS and components: strong and weak scaling, and the bits of one real rank
 #   techniques   partitions, vertex cut, hidden and compressed exchange
-#   tree         shortest paths on a binary tree, as in the Pregel paper, and on a Kronecker graph
+#   tree         shortest paths on a binary tree, as in the Pregel paper, and on a Kronecker graph (half an hour, 11 GB)
 #   training     strategies with workers whose speeds have a long tail
 #   bits_of_training   64 simulated workers against the same on 2 real ranks
 #   intervals    checkpoint intervals against simulated failures; needs no SimGrid
