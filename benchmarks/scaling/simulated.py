@@ -95,7 +95,7 @@ def all_reduces_in_small(hosts, algorithms, size):
 
 
 def messages_of(algorithm, ranks, size):
-    """About how many one call has: what a simulation costs."""
+    """About how many one call has: what a simulation costs. 0 for the algorithms that are always simulated."""
     segments = max(1, size // (16 * KIB))
     if algorithm == "all_to_all":  # all at once, which costs the simulator much more
         return 8 * ranks * max(ranks, segments)
@@ -107,6 +107,12 @@ def least_seconds(hosts, ranks, size):
     return max(2 * (min(ranks, size // 4) - 1) * 1e-6, 2 * (hosts - 1) / hosts * size / LINK)
 
 
+def choices_of_automatic(start):
+    """The sizes of the study, each with the algorithm that `automatic` takes."""
+    printed = run([*start, "ringbench", "--dry-run", "--min", "1K", "--max", "256M", "--factor", 4], limit=7200)
+    return [(int(size), algorithm) for size, algorithm in map(str.split, printed.splitlines())]
+
+
 def allreduce(options):
     flat = options.ranks_per_host == 1
     names = ["naive_ring", "reduce_broadcast", "all_to_all", "all_to_all_2d", "recursive_doubling", "halving_doubling",
@@ -115,8 +121,7 @@ def allreduce(options):
         for hosts in options.hosts or (4, 16, 24, 64, 256, 1024):
             ranks = hosts * options.ranks_per_host
             start = simulated(hosts, "--ranks-per-host", options.ranks_per_host, "--free-computing")
-            for line in run([*start, "ringbench", "--dry-run", "--min", "1K", "--max", "256M", "--factor", 4], 7200).splitlines():
-                size, chosen = int(line.split()[0]), line.split()[1]
+            for size, chosen in choices_of_automatic(start):
                 fits = ranks * size <= options.bytes
                 if not fits and not flat:  # ranks of a host would be too fast beside the slower links
                     break
