@@ -20,10 +20,10 @@ struct MirrorRequest {
 };
 
 /// Sends a request for each mirror, and returns those for this rank's vertices, by rank. Collective.
-[[nodiscard]] std::vector<MirrorRequest> exchange_requests(const core::Communicator& comm, const Ordinals& ordinals,
+[[nodiscard]] core::UntouchedVector<MirrorRequest> exchange_requests(const core::Communicator& comm, const Ordinals& ordinals,
                                                            DistributedGraph& graph) {
   ExchangePlan& plan = graph.plan;
-  std::vector<MirrorRequest> requests;
+  core::UntouchedVector<MirrorRequest> requests;
   requests.reserve(ordinals.size() - graph.local_count);
   for (std::size_t s = graph.local_count; s < ordinals.size(); ++s) {
     requests.push_back({number(graph.slot_ids[s]), ordinals.uses[ordinals.ordinal_of_slot[s]]});
@@ -33,7 +33,7 @@ struct MirrorRequest {
     counts.push_back(plan.receive_offsets[p + 1] - plan.receive_offsets[p]);
   core::ExchangeCounts exchange;
   exchange.update(comm, counts);
-  std::vector<MirrorRequest> wanted(exchange.receive_total);
+  core::UntouchedVector<MirrorRequest> wanted(exchange.receive_total);
   core::all_to_all_varying(comm, requests.data(), wanted.data(), exchange);
   take_requests(exchange, plan);
   return wanted;
@@ -65,7 +65,7 @@ void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count) {
 
 void agree_on_mirrors(const core::Communicator& comm, const Ordinals& ordinals, const ThreadRanges& ranges,
                       core::ThreadTeam& team, DistributedGraph& graph) {
-  const std::vector<MirrorRequest> wanted = exchange_requests(comm, ordinals, graph);
+  const core::UntouchedVector<MirrorRequest> wanted = exchange_requests(comm, ordinals, graph);
   graph.out_degrees.resize(graph.local_count);
   ranges.fixed(team, [&](int, std::uint32_t begin, std::uint32_t end) {
     for (std::uint32_t v = begin; v < end; ++v) graph.out_degrees[v] = ordinals.uses[ordinals.ordinal_of_slot[v]];

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -66,8 +67,15 @@ void announce_sources(const core::Communicator& comm, const Partitioner& partiti
 }
 
 void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, IdIndex& index) {
-  for (std::size_t id = 0; id < uses.size(); ++id)
-    if (uses[id] != 0 || by_id.length(id) != 0) index.insert(id);
+  std::array<std::uint64_t, 1024> ids; // chosen without a branch, which could not be predicted
+  for (std::size_t begin = 0; begin < uses.size(); begin += ids.size()) {
+    std::size_t count = 0;
+    for (std::size_t id = begin; id < std::min(begin + ids.size(), uses.size()); ++id) {
+      ids[count] = id;
+      count += (uses[id] | by_id.length(id)) != 0 ? 1U : 0U;
+    }
+    index.insert_each(count, [&](std::size_t i) { return ids[i]; });
+  }
 }
 
 // An ordinal is never above its id, so both arrays shrink in place.
@@ -85,13 +93,12 @@ namespace {
 /// `items` in descending order of weight[item]; ties keep their order.
 std::vector<std::uint32_t> by_descending(const std::vector<std::uint32_t>& items,
                                          const std::vector<std::uint32_t>& weight) {
-  std::vector<PlainArc> keys;
-  keys.reserve(items.size());
-  for (const std::uint32_t item : items) keys.push_back({std::uint64_t{~weight[item]} << 32 | item});
+  core::UntouchedVector<PlainArc> keys(items.size());
+  std::ranges::transform(items, keys.begin(),
+                         [&](std::uint32_t item) { return PlainArc{std::uint64_t{~weight[item]} << 32 | item}; });
   radix_sort(keys, 64, 32);
-  std::vector<std::uint32_t> order;
-  order.reserve(items.size());
-  for (const PlainArc& key : keys) order.push_back(static_cast<std::uint32_t>(key.key));
+  std::vector<std::uint32_t> order(items.size());
+  std::ranges::transform(keys, order.begin(), [](PlainArc key) { return static_cast<std::uint32_t>(key.key); });
   return order;
 }
 

@@ -21,6 +21,7 @@
 #include <type_traits>
 
 #include "pregel/text/fields.hpp"
+#include "pregel/text/plain_lines.hpp"
 #include "pregel/text/text_lines.hpp"
 
 namespace pregel {
@@ -32,20 +33,31 @@ enum class Column { vertex, source, target, weight, value };
 /// be. `names`: ids are names.
 [[nodiscard]] std::string why_not_columns(std::string_view line, std::initializer_list<Column> columns, bool names);
 
+/// Calls sink(source, target, weight) for the plain lines at the front of `lines`, up to one that it refuses. Returns
+/// the other lines.
+template <bool kWeighted, class Sink>
+[[nodiscard]] std::string_view parse_plain_edges(std::string_view lines, Sink& sink) {
+  constexpr std::size_t kColumns = kWeighted ? 3 : 2, kAtATime = 256;
+  for (std::array<std::uint64_t, kAtATime * kColumns> numbers;;) {
+    std::string_view taken = lines;
+    const std::size_t count = take_plain_lines<kColumns>(lines, numbers);
+    for (std::size_t line = 0; line < count; ++line) {
+      const std::uint64_t* const fields = &numbers[line * kColumns];
+      if (sink(fields[0], fields[1], kWeighted ? static_cast<std::int32_t>(fields[kColumns - 1]) : 1)) continue;
+      for (; line != 0; --line) taken.remove_prefix(taken.find('\n') + 1);
+      return taken;
+    }
+    if (count < kAtATime) return lines;
+  }
+}
+
 /// Calls sink(source, target, weight) for each edge; the weight is 1 unless `kWeighted`.
 /// It may be asked twice about an edge that it refuses.
 template <class Id, bool kWeighted, class Sink>
 [[nodiscard]] std::optional<BadLine> parse_edge_lines(std::string_view lines, Sink&& sink) {
   // The lines of a block are alike: after one that is not plain, the attempt is spared.
-  const char *plain_end = lines.data(), *const end = plain_end + lines.size();
-  if constexpr (std::is_same_v<Id, std::uint64_t>) {
-    for (std::array<std::uint64_t, kWeighted ? 3 : 2> numbers; plain_end != end;) {
-      const char* const next = parse_plain_line(plain_end, numbers);
-      if (next == nullptr || !sink(numbers[0], numbers[1], kWeighted ? static_cast<std::int32_t>(numbers.back()) : 1))
-        break;
-      plain_end = next;
-    }
-  }
+  std::string_view others = lines;
+  if constexpr (std::is_same_v<Id, std::uint64_t>) others = parse_plain_edges<kWeighted>(lines, sink);
   const auto parse_line = [&](const char* p) -> const char* {
     Id source{};
     Id target{};
@@ -58,12 +70,12 @@ template <class Id, bool kWeighted, class Sink>
     if ((p = finish_line(p)) == nullptr) return nullptr;
     return sink(source, target, weight) ? p : nullptr;
   };
-  auto bad = for_each_line({plain_end, end}, parse_line, [](std::string_view line) {
+  auto bad = for_each_line(others, parse_line, [](std::string_view line) {
     constexpr bool kNames = std::is_same_v<Id, std::string_view>;
     return kWeighted ? why_not_columns(line, {Column::source, Column::target, Column::weight}, kNames)
                      : why_not_columns(line, {Column::source, Column::target}, kNames);
   });
-  if (bad) bad->offset += static_cast<std::size_t>(plain_end - lines.data());
+  if (bad) bad->offset += lines.size() - others.size();
   return bad;
 }
 

@@ -9,7 +9,6 @@
 // (why_not_an_id and its relatives).
 #pragma once
 
-#include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -18,10 +17,6 @@
 #include <string>
 #include <string_view>
 #include <vector>
-
-#ifdef __SSE2__
-#include <emmintrin.h>
-#endif
 
 #include "pregel/input/types.hpp"
 
@@ -108,45 +103,6 @@ struct DigitGroup {
     return p != nullptr && ends_field(*p) ? p : nullptr;
   }
   return first.count != 0 && ends_field(*p) ? p : nullptr;
-}
-
-/// The line that most graphs consist of: `kCount` (2 or 3) numbers of up to 8 digits, one blank between them, and a
-/// newline. Returns the next line, or null for any other line, and on a processor without SSE2. All ends of fields are
-/// found at once, so that no field waits for the one before it.
-template <std::size_t kCount>
-[[nodiscard, gnu::always_inline]] inline const char* parse_plain_line(
-    [[maybe_unused]] const char* p, [[maybe_unused]] std::array<std::uint64_t, kCount>& numbers) noexcept {
-#ifdef __SSE2__
-  const auto digits_at = [](const char* bytes) { // a bit for each of 16 bytes
-    const __m128i moved =
-        _mm_add_epi8(_mm_loadu_si128(reinterpret_cast<const __m128i*>(bytes)), _mm_set1_epi8(128 - '0'));
-    return static_cast<std::uint64_t>(_mm_movemask_epi8(_mm_cmplt_epi8(moved, _mm_set1_epi8(-128 + 10))));
-  };
-  std::uint64_t ends = ~(digits_at(p) | digits_at(p + 16) << 16);
-  unsigned begin = 0;
-  std::array<std::uint64_t, kCount> words; // the digits of each number, as if written with leading zeros
-#pragma GCC unroll 3
-  for (std::size_t i = 0; i < kCount; ++i, ends &= ends - 1) {
-    const auto end = static_cast<unsigned>(std::countr_zero(ends));
-    if (end - begin - 1 >= 8) return nullptr;
-    if (p[end] != (i + 1 < kCount ? ' ' : '\n')) [[unlikely]] {
-      if (i + 1 == kCount || p[end] != '\t') return nullptr;
-    }
-    std::memcpy(&words[i], p + begin, sizeof words[i]);
-    words[i] <<= 8 * (8 - (end - begin));
-    begin = end + 1;
-  }
-  // value_of_digits() for the first two at once.
-  __m128i two = _mm_set_epi64x(static_cast<std::int64_t>(words[1]), static_cast<std::int64_t>(words[0]));
-  two = _mm_srli_epi16(_mm_mullo_epi16(_mm_and_si128(two, _mm_set1_epi8(0x0f)), _mm_set1_epi16(10 << 8 | 1)), 8);
-  two = _mm_madd_epi16(two, _mm_set1_epi32(1 << 16 | 100));
-  two = _mm_madd_epi16(_mm_packs_epi32(two, two), _mm_set1_epi32(1 << 16 | 10000));
-  _mm_storeu_si128(reinterpret_cast<__m128i*>(numbers.data()), _mm_unpacklo_epi32(two, _mm_setzero_si128()));
-  if constexpr (kCount == 3) numbers[2] = detail::value_of_digits(words[2], 8);
-  return p + begin;
-#else
-  return nullptr;
-#endif
 }
 
 /// Reads the name at `p`: any bytes but blanks, line ends and zero. Returns the end, or null.
