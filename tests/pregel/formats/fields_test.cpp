@@ -1,6 +1,7 @@
 // Ids and weights one by one: the borders, and random ones against strtoull and strtod.
 #include "pregel/text/fields.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
@@ -11,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
+#include "pregel/text/plain_lines.hpp"
 
 namespace pregel {
 namespace {
@@ -52,18 +54,58 @@ TEST(ParseId, reads_every_number_of_digits) {
   }
 }
 
-TEST(ParsePlainLine, takes_short_numbers_with_one_blank_and_nothing_else) {
-  std::array<std::uint64_t, 3> numbers{};
+#ifdef __x86_64__
+/// `count` plain lines whose numbers, which are appended to `numbers`, have up to `longest` digits.
+std::string plain_lines(std::size_t count, std::size_t columns, std::uint64_t longest,
+                        std::vector<std::uint64_t>& numbers) {
+  core::CounterRandom random(count * 100 + longest);
+  std::string text;
+  for (std::size_t field = 1; field <= count * columns; ++field) {
+    const std::uint64_t digits = 1 + random.below(longest);
+    numbers.push_back(random.below(detail::kPowersOfTen[digits]));
+    text += fmt::format("{:0{}}{}", numbers.back(), digits, field % columns == 0 ? '\n' : " \t"[random.below(2)]);
+  }
+  return text;
+}
+
+/// Wherever the line stands among plain ones, they are read up to it.
+template <std::size_t kColumns>
+void expect_to_stop_at(const std::string& other) {
+  for (std::size_t before = 0; before < 40; ++before) {
+    for (const std::uint64_t longest : {1U, 4U, 8U}) {
+      std::vector<std::uint64_t> expected, ignored, numbers(200);
+      const std::string front = plain_lines(before, kColumns, longest, expected),
+                        rest = other + '\n' + plain_lines(before % 2 * 20, kColumns, longest, ignored),
+                        text = front + rest + std::string(kFieldPadding, '1');
+      std::string_view lines(text.data(), front.size() + rest.size());
+      numbers.resize(kColumns * take_plain_lines<kColumns>(lines, numbers));
+      ASSERT_EQ(numbers, expected) << other;
+      ASSERT_EQ(lines, rest);
+    }
+  }
+}
+
+TEST(PlainLines, are_short_numbers_with_one_blank_and_nothing_else) {
   for (const char* other :
        {"1 2", "1 2 3 4", "1 2 3 ", " 1 2 3", "1  2 3", "1 2 3\r", "1,2 3", "1 2 3.5", "1 2 -3", "1 2 /",
         "1 2 :", "1 \xb1 3", "123456789 2 3", "1 2 123456789", "1\n2 3", "", "1111111111111111111111111111111111"})
-    EXPECT_EQ(parse_plain_line(in_block(other).data(), numbers), nullptr) << other;
-#ifdef __SSE2__
-  const std::string line = in_block("99999999\t00000010 7");
-  EXPECT_EQ(parse_plain_line(line.data(), numbers), line.data() + 20);
-  EXPECT_EQ(numbers, (std::array<std::uint64_t, 3>{99999999, 10, 7}));
-#endif
+    expect_to_stop_at<3>(other);
+  for (const char* other : {"1", "1 2 3", "1 ", " 1", "1 2\r", "1 123456789", "# 1", ""}) expect_to_stop_at<2>(other);
+  expect_to_stop_at<2>(std::string(70, '1') + " 2");
 }
+
+TEST(PlainLines, are_read_as_far_as_there_is_room) {
+  for (std::size_t room = 0; room < 30; ++room) {
+    std::vector<std::uint64_t> expected, numbers(room + 8, 77);
+    const std::string text = plain_lines(50, 3, 8, expected) + std::string(kFieldPadding, '1');
+    std::string_view lines(text.data(), text.size() - kFieldPadding);
+    ASSERT_EQ(take_plain_lines<3>(lines, std::span(numbers).first(room)), room / 3);
+    EXPECT_TRUE(std::ranges::equal(std::span(numbers).first(room / 3 * 3), std::span(expected).first(room / 3 * 3)));
+    EXPECT_EQ(std::ranges::count(std::span(numbers).last(8), 77U), 8);
+    EXPECT_EQ(std::ranges::count(lines, '\n'), 50 - room / 3);
+  }
+}
+#endif
 
 TEST(ParseId, knows_its_borders) {
   EXPECT_EQ(id_of("0"), 0U);
