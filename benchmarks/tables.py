@@ -2,6 +2,7 @@
 
 import argparse
 import contextlib
+import itertools
 import os
 import pathlib
 import shlex
@@ -10,6 +11,7 @@ import sys
 import tempfile
 
 CLUSTER = pathlib.Path(__file__).resolve().parents[1] / "scripts/drills/virtual_cluster.sh"
+CLUSTER_NUMBERS = itertools.count()
 
 
 def absolute(text):
@@ -43,11 +45,12 @@ def print_head(*columns):
 
 
 @contextlib.contextmanager
-def virtual_hosts(rate, hosts=4):
-    """Gives the launcher of a rank on each of so many hosts, whose links have `rate` ("200mbit"). Needs root."""
-    os.environ["SUPERSTEP_CLUSTER"] = f"sstable{os.getpid()}"
+def virtual_hosts(rate, hosts=4, burst=256):
+    """Gives the launcher of a rank on each of so many hosts, whose links have `rate` ("200mbit") and let `burst` KiB pass
+    at once. Needs root."""
+    cluster = ["env", f"SUPERSTEP_CLUSTER=sstable{os.getpid()}n{next(CLUSTER_NUMBERS)}", CLUSTER]
     try:
-        subprocess.run([CLUSTER, "up", str(hosts), rate], check=True, stdout=sys.stderr)
-        yield [CLUSTER, "run"]
+        subprocess.run([*cluster, "up", str(hosts), rate, str(burst)], check=True, stdout=sys.stderr)
+        yield [*cluster, "run"]
     finally:
-        subprocess.run([CLUSTER, "down"], check=True, stdout=sys.stderr)
+        subprocess.run([*cluster, "down"], check=True, stdout=sys.stderr)

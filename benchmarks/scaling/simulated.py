@@ -238,23 +238,25 @@ def intervals(options):
             add(hosts, f"{mtbf:.0f}", f"{young:.0f}", f"{daly:.0f}", *(f"{share:.1%}" for share in lost))
 
 
+@contextlib.contextmanager
+def plain_virtual_hosts(rate, hosts, burst):
+    """Virtual hosts without two effects that the simulator lacks: a link saves up little in a pause, and Open MPI sends long
+    messages without a handshake, whose answer would wait in the link's queue."""
+    with virtual_hosts(rate, hosts, burst) as launcher:
+        yield [*launcher, "--mca", "btl_tcp_eager_limit", 4 * MIB, "--mca", "btl_tcp_max_send_size", 4 * MIB]
+
+
 def ping_pong(launcher, hosts, size, rounds=200):
     """Seconds in which pairs of hosts exchange a message, all pairs at once: a step of recursive doubling."""
-    tries = [all_reduces([*launcher, "--hosts", hosts], ["recursive_doubling"], size, rounds) for _ in range(5)]
-    return statistics.median(found["recursive_doubling"] for found in tries) / math.log2(hosts)
+    return all_reduces([*launcher, "--hosts", hosts], ["recursive_doubling"], size, rounds)["recursive_doubling"] / math.log2(hosts)
 
 
-def processor_costs():
-    """Seconds of a core for sending and receiving a message, and a byte of it: all that an unlimited link takes."""
-    with virtual_hosts("100gbit", 2) as launcher:
-        short, long = (ping_pong(launcher, 2, size) for size in (8, 128 * KIB))
-    return short, (long - short) / (128 * KIB)
-
-
-def simulation_of(launcher, hosts, rate, costs):
-    """The words that start a simulation of these virtual hosts, which share this machine's cores. `rate`: bytes a second."""
+def simulation_of(launcher, hosts, rate, unlimited):
+    """The words that start a simulation of these virtual hosts, which share this machine's cores. `rate`: bytes a second.
+    `unlimited` launches on two hosts whose links take no time: what remains is the processor's."""
+    short, long = (ping_pong(unlimited, 2, size) for size in (8, 128 * KIB))
     cores = min(hosts, len(os.sched_getaffinity(0)))
-    per_message, per_byte = (cost * hosts / cores for cost in costs)
+    per_message, per_byte = (cost * hosts / cores for cost in (short, max(0, long - short) / (128 * KIB)))
     latency = max(1e-6, ping_pong(launcher, hosts, 8) - per_message)  # mostly the wait for a core
     print(f"{hosts} hosts: {rate * 8e-6:.0f} Mbit/s, latency {latency * 1e6:.0f} us, "
           f"{per_message * 1e6:.0f} us a message and {per_byte * 1e9:.2f} ns a byte", file=sys.stderr)
@@ -264,20 +266,24 @@ def simulation_of(launcher, hosts, rate, costs):
 
 def validation(options):
     plain = ["--compress-exchange", "off", "--overlap-exchange", "off", "--undirected"]
+    sizes = options.hosts or (2, 4, 8)
+    if min(sizes) < 2:
+        sys.exit("simulated.py: error: validation needs 2 hosts or more")
 
     def seconds_of(start):
         works = {"all-reduce, 4 MiB": all_reduces(start, ["chunked_ring"], 4 * MIB, 3)["chunked_ring"]}
         found, _ = graph_jobs(start, options.graph, *plain, "--repeat", 3)
         return works | {job["algorithm"]: job["run_seconds"] for job in found}
 
-    costs = processor_costs()
     with table(options, "validation", "links", "hosts", "work", "simulated (ms)", "virtual hosts (ms)", "error") as add:
-        for links in options.rates:
-            with virtual_hosts(links, max(options.hosts or (8,))) as launcher:
-                rate = 8 * MIB / ping_pong(launcher, 2, 8 * MIB, 1)
-                for hosts in options.hosts or (2, 4, 8):
-                    starts = simulation_of(launcher, hosts, rate, costs), [*launcher, "--hosts", hosts]
-                    rounds = [[seconds_of(start) for start in starts] for _ in range(options.rounds)]
+        for megabits in options.rates:
+            links, burst = f"{megabits}mbit", max(16, megabits * 16 // 200)  # KiB: what a link carries in 0.65 ms
+            with plain_virtual_hosts(links, max(sizes), burst) as launcher, plain_virtual_hosts("100gbit", 2, burst) as unlimited:
+                rate = 4 * MIB / ping_pong(launcher, 2, 4 * MIB, 5)
+                for hosts in sizes:
+                    # The machine's speed varies, so each round measures the processor's costs anew, before its jobs.
+                    rounds = [(seconds_of(simulation_of(launcher, hosts, rate, unlimited)), seconds_of([*launcher, "--hosts", hosts]))
+                              for _ in range(options.rounds)]
                     for work in rounds[0][0]:
                         predicted, real = (statistics.median(turn[work] for turn in turns) for turns in zip(*rounds))
                         add(links, hosts, work, milliseconds(predicted), milliseconds(real), f"{predicted / real - 1:+.0%}")
@@ -294,7 +300,7 @@ def main():
     parser.add_argument("--messages", type=int, default=150000, help="allreduce gives a lower bound for calls with more")
     parser.add_argument("--bytes", type=int, default=256 * MIB, help="allreduce shrinks vectors that have more on all ranks together")
     parser.add_argument("--largest-scale", type=int, default=20, help="of the weak scaling of graphs")
-    parser.add_argument("--rates", type=lambda text: text.split(","), default=["200mbit", "1gbit"], help="of validation")
+    parser.add_argument("--rates", type=numbers, default=[200, 1000], help="of validation, in Mbit/s")
     parser.add_argument("--graph", default="kron:scale=20", help="of validation")
     parser.add_argument("--rounds", type=int, default=9, help="of validation, in turns")
     options = parser.parse_args()

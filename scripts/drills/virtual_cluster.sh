@@ -2,7 +2,8 @@
 # A cluster on one machine: hosts with a network of limited speed between them, and MPI jobs that run across it. Needs
 # root, iproute2 (ip, tc) and Open MPI 4.
 #
-#   scripts/drills/virtual_cluster.sh up N RATE            N hosts, links of RATE (200mbit, 1gbit) in both directions
+#   scripts/drills/virtual_cluster.sh up N RATE [BURST]    N hosts, links of RATE (200mbit, 1gbit) in both directions;
+#                                                          after a pause BURST KiB pass at once (default 256; from 16 on)
 #   scripts/drills/virtual_cluster.sh run [OPTIONS] COMMAND…   one rank on each host
 #   scripts/drills/virtual_cluster.sh status               the hosts, their limits and their processes
 #   scripts/drills/virtual_cluster.sh down                 removes all of it; nothing to do is no error
@@ -68,7 +69,9 @@ down() {
 
 limit() { # NAMESPACE DEVICE
   # What waits longer than 50 ms is dropped, which slows a TCP sender down.
-  ip netns exec "$1" tc qdisc add dev "$2" root tbf rate "$rate" burst 256kb latency 50ms
+  ip netns exec "$1" tc qdisc add dev "$2" root tbf rate "$rate" burst "${burst}kb" latency 50ms
+  # A packet that does not fit into the bucket would be cut into frames, which takes the processor long.
+  ip -n "$1" link set "$2" gso_max_size $((burst < 128 ? burst * 512 : 65536))
 }
 
 make_host() {
@@ -85,13 +88,14 @@ make_host() {
 }
 
 up() {
-  [ $# -eq 2 ] || fail "up N RATE, for example: up 4 200mbit" 2
+  [ $# -eq 2 ] || [ $# -eq 3 ] || fail "up N RATE [BURST], for example: up 4 200mbit" 2
   local hosts=$1 number
-  rate=$2
+  rate=$2 burst=${3:-256}
+  if ! [[ $burst =~ ^[1-9][0-9]{1,5}$ ]] || [ "$burst" -lt 16 ]; then fail "up $*: a burst of 16 KiB or more" 2; fi
   if ! [[ $hosts =~ ^[1-9][0-9]?$ ]] || [ "$hosts" -gt 64 ]; then fail "up $hosts: 1 to 64 hosts" 2; fi
   [[ $rate =~ ^[0-9]+(\.[0-9]+)?[kmg]bit$ ]] || fail "up $hosts $rate: a rate such as 200mbit or 1gbit" 2
   if [ "$(hosts_up)" -gt 0 ]; then
-    [ "$(cat "$state" 2>/dev/null)" = "$hosts $rate" ] ||
+    [ "$(cat "$state" 2>/dev/null)" = "$*" ] ||
       fail "another cluster is up ($(cat "$state" 2>/dev/null || echo incomplete)); $program down removes it"
     say "already up: $hosts hosts, $rate"
     return
@@ -103,7 +107,7 @@ up() {
   ip -n "$switch" link add bridge type bridge
   ip -n "$switch" link set bridge up
   for ((number = 1; number <= hosts; ++number)); do make_host "$number"; done
-  echo "$hosts $rate" >"$state"
+  echo "$*" >"$state"
   trap - EXIT INT TERM
   say "up: $hosts hosts, $rate"
 }
