@@ -61,28 +61,6 @@ std::optional<Table> agree_on_columns(const Communicator& comm, const Table& min
   });
 }
 
-/// Which rows go to whom.
-struct Routes {
-  std::vector<std::size_t> rows_for;  ///< one a rank
-  std::vector<std::size_t> row_order; ///< rows by owner, each owner's in their order
-};
-
-Routes route(const Table& mine, std::span<const int> owner_of_row, int ranks) {
-  if (owner_of_row.size() != mine.rows())
-    throw Error(fmt::format("table {}: {} owners for {} rows", mine.name(), owner_of_row.size(), mine.rows()));
-  Routes routes{std::vector<std::size_t>(static_cast<std::size_t>(ranks)), std::vector<std::size_t>(mine.rows())};
-  for (const int owner : owner_of_row) {
-    if (owner < 0 || owner >= ranks)
-      throw Error(fmt::format("table {}: a row is meant for rank {} of {}", mine.name(), owner, ranks));
-    ++routes.rows_for[static_cast<std::size_t>(owner)];
-  }
-  std::vector<std::size_t> next(routes.rows_for.size());
-  std::exclusive_scan(routes.rows_for.begin(), routes.rows_for.end(), next.begin(), std::size_t{0});
-  for (std::size_t row = 0; row < mine.rows(); ++row)
-    routes.row_order[next[static_cast<std::size_t>(owner_of_row[row])]++] = row;
-  return routes;
-}
-
 /// Copies one element; the usual sizes without a call.
 void copy_element(std::byte* to, const std::byte* from, std::size_t bytes) noexcept {
   switch (bytes) {
@@ -96,8 +74,9 @@ void copy_element(std::byte* to, const std::byte* from, std::size_t bytes) noexc
 Bytes elements_in_order(const Column& column, std::span<const std::size_t> row_order) {
   const std::size_t bytes = column.type.bytes;
   Bytes sorted(column.data.size());
-  for (std::size_t i = 0; i < row_order.size(); ++i)
-    copy_element(&sorted[i * bytes], &column.data[row_order[i] * bytes], bytes);
+  const std::byte* const from = column.data.data();
+  for (std::byte* to = sorted.data(); const std::size_t row : row_order)
+    copy_element(std::exchange(to, to + bytes), from + row * bytes, bytes);
   return sorted;
 }
 
@@ -141,25 +120,25 @@ Bytes exchange_elements(const Communicator& comm, const Bytes& sorted, std::size
   return received;
 }
 
-Column exchange_column(const Communicator& comm, const Column& description, const Column* mine, const Routes& routes,
-                       const ExchangeCounts& rows) {
+Column exchange_column(const Communicator& comm, const Column& description, const Column* mine,
+                       std::span<const std::size_t> row_order, const ExchangeCounts& rows) {
   Column result{description.name, description.type, description.is_list, {}, {}};
   const std::size_t bytes = description.type.bytes;
   Bytes sorted;
   if (!description.is_list) {
-    if (mine != nullptr) sorted = elements_in_order(*mine, routes.row_order);
+    if (mine != nullptr) sorted = elements_in_order(*mine, row_order);
     result.data = exchange_elements(comm, sorted, bytes, rows);
     return result;
   }
   std::vector<std::uint64_t> counts;
   if (mine != nullptr) {
-    counts = counts_in_order(*mine, routes.row_order);
-    sorted = lists_in_order(*mine, routes.row_order);
+    counts = counts_in_order(*mine, row_order);
+    sorted = lists_in_order(*mine, row_order);
   }
   result.counts.resize(rows.receive_total);
   all_to_all_varying<std::uint64_t>(comm, counts.data(), result.counts.data(), rows);
   ExchangeCounts entries;
-  entries.update(comm, entries_for(counts, routes.rows_for));
+  entries.update(comm, entries_for(counts, rows.send_counts));
   result.data = exchange_elements(comm, sorted, bytes, entries);
   return result;
 }
@@ -171,18 +150,39 @@ void append(Vector& to, const Vector& from) {
 
 } // namespace
 
-Table redistribute(const Communicator& comm, const Table& mine, std::span<const int> owner_of_row) {
-  const std::optional<Table> description = agree_on_columns(comm, mine);
-  const Routes routes = agree(comm, [&] { return route(mine, owner_of_row, comm.size()); });
+Redistribution::Redistribution(const Communicator& comm, std::span<const int> owner_of_row)
+    : comm_(comm), row_order_(owner_of_row.size()) {
+  std::vector<std::size_t> rows_for(static_cast<std::size_t>(comm.size()));
+  agree(comm, [&] {
+    for (const int owner : owner_of_row) {
+      if (owner < 0 || owner >= comm.size())
+        throw Error(fmt::format("a row is meant for rank {} of {}", owner, comm.size()));
+      ++rows_for[static_cast<std::size_t>(owner)];
+    }
+  });
+  rows_.update(comm, rows_for);
+  std::vector<std::size_t> next = rows_.send_offsets;
+  for (std::size_t row = 0; row < owner_of_row.size(); ++row)
+    row_order_[next[static_cast<std::size_t>(owner_of_row[row])]++] = row;
+}
+
+Table Redistribution::move(const Table& mine) const {
+  const std::optional<Table> description = agree_on_columns(comm_, mine);
+  agree(comm_, [&] {
+    if (row_order_.size() != mine.rows())
+      throw Error(fmt::format("table {}: {} owners for {} rows", mine.name(), row_order_.size(), mine.rows()));
+  });
   if (!description) return mine;
-  ExchangeCounts rows;
-  rows.update(comm, routes.rows_for);
-  Table result(description->name(), rows.receive_total);
+  Table result(description->name(), rows_.receive_total);
   for (std::size_t i = 0; i < description->columns().size(); ++i) {
     const Column* const own = mine.columns().empty() ? nullptr : &mine.columns()[i];
-    result.add_column(exchange_column(comm, description->columns()[i], own, routes, rows));
+    result.add_column(exchange_column(comm_, description->columns()[i], own, row_order_, rows_));
   }
   return result;
+}
+
+Table redistribute(const Communicator& comm, const Table& mine, std::span<const int> owner_of_row) {
+  return Redistribution(comm, owner_of_row).move(mine);
 }
 
 Table concatenate(std::vector<Table> tables) {

@@ -56,14 +56,16 @@ void read_column(const Table& table, const char* name, const ElementArray& eleme
     for (std::size_t i = 0; i < counts.size(); next += counts[i++])
       elements.read(std::string(next, counts[i]), elements.at(position(i)));
   } else if (const std::size_t bytes = elements.type.bytes; bytes != 0) {
-    const core::checkpoint::Column& column = column_of(table, name, elements.type);
-    for (std::size_t i = 0; i < table.rows(); ++i) copy_cell(elements.at(position(i)), &column.data[i * bytes], bytes);
+    const std::byte* const cells = column_of(table, name, elements.type).data.data();
+    const ElementArray own = elements; // a write of bytes could change any other
+    for (std::size_t i = 0, rows = table.rows(); i < rows; ++i)
+      copy_cell(own.at(position(i)), cells + i * bytes, bytes);
   }
 }
 
 /// The positions in a list.
 auto each_of(const std::vector<std::uint32_t>& positions) {
-  return [&positions](std::size_t i) { return std::size_t{positions[i]}; };
+  return [first = positions.data()](std::size_t i) { return std::size_t{first[i]}; };
 }
 
 /// The local vertices that a column of ids names.
@@ -145,10 +147,15 @@ void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, c
   }
 }
 
-/// `at`: the senders.
+/// `at`: the senders, none of which has published yet.
 void add_messages(const Table& messages, const SavedParts& run, const std::vector<std::uint32_t>& at) {
   if (messages.rows() != at.size()) throw GraphError("the log has other numbers of vertices and messages");
-  for (const std::uint32_t v : at) run.published.insert(v);
+  if (run.published.count() + at.size() == run.graph.local_count) {
+    run.published.clear();
+    run.published.insert_range(0, run.graph.local_count);
+  } else {
+    for (const std::uint32_t v : at) run.published.insert(v);
+  }
   read_column(messages, "message", run.messages, each_of(at));
 }
 void add_messages(const Table& messages, const SavedParts& run) {

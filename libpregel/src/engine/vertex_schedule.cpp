@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstring>
+#include <limits>
 #include <map>
 #include <utility>
 
@@ -92,18 +93,21 @@ SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviv
       next_other_(end_) {
   for (std::uint32_t v = end_, next = end_; v-- > 0;)
     next_other_[v] = next = hubs.contains(v) || has_survived(v) ? next : v;
+  constexpr std::uint32_t kNoEnd = std::numeric_limits<std::uint32_t>::max();
+  for (std::uint32_t begin = next_other(0, kNoEnd); begin != kNoEnd;
+       begin = next_other(stretches_.back().end, kNoEnd)) {
+    std::uint32_t end = begin;
+    while (end < end_ && !contains(end)) ++end;
+    stretches_.push_back({begin, end < end_ ? end : kNoEnd});
+  }
 }
 
 void SkippedVertices::for_others(VertexRange range,
                                  const std::function<void(std::uint32_t, std::uint32_t)>& body) const {
-  std::uint32_t begin = next_other(range.begin, range.end);
-  while (begin < range.end) {
-    std::uint32_t end = begin + 1;
-    while (end < std::min(range.end, end_) && !contains(end)) ++end;
-    if (end >= end_) end = range.end; // none is skipped from end_ on
-    body(begin, end);
-    begin = next_other(end, range.end);
-  }
+  if (range.begin == range.end) return;
+  auto stretch = std::ranges::upper_bound(stretches_, range.begin, {}, &VertexRange::end);
+  for (; stretch != stretches_.end() && stretch->begin < range.end; ++stretch)
+    body(std::max(stretch->begin, range.begin), std::min(stretch->end, range.end));
 }
 
 Stages::Stages(const DistributedGraph& graph, bool by_segments, int threads) {

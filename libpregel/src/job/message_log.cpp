@@ -51,16 +51,18 @@ class Delivery {
  public:
   /// `last`: the last superstep of each log.
   Delivery(const DistributedGraph& graph, std::vector<Part>& last) : graph_(graph), comm_(*graph.comm) {
+    std::vector<int> owners;
     core::agree(comm_, [&] {
       for (const Part& part : last) {
         const Table& vertices = core::checkpoint::require_table(part, "vertices");
         const auto ids = vertices.rows() == 0 ? std::span<const GlobalId>() : cells_of<GlobalId>(vertices, "id");
         ids_.emplace_back(ids.begin(), ids.end());
-        owners_.resize(owners_.size() + ids.size());
-        graph.partitioner.find_owners(ids, owners_.data() + owners_.size() - ids.size());
+        owners.resize(owners.size() + ids.size());
+        graph.partitioner.find_owners(ids, owners.data() + owners.size() - ids.size());
       }
     });
-    with_owners_ = on_all_ranks(std::ranges::count(owners_, comm_.rank()) == std::ssize(owners_));
+    if (!on_all_ranks(std::ranges::count(owners, comm_.rank()) == std::ssize(owners)))
+      to_owners_.emplace(comm_, owners);
   }
 
   [[nodiscard]] Table rows_of(std::vector<Part>& parts, const char* name) const {
@@ -69,7 +71,7 @@ class Delivery {
   /// For a table with a row for each vertex of each log.
   [[nodiscard]] Table as_vertices(std::vector<Part>& parts, const char* name) const {
     Table rows = rows_of(parts, name);
-    return with_owners_ ? std::move(rows) : core::checkpoint::redistribute(comm_, rows, owners_);
+    return to_owners_ ? to_owners_->move(rows) : std::move(rows);
   }
   /// Senders stay left out (save_sent()) only if all logs have left them out.
   [[nodiscard]] Table messages(std::vector<Part>& parts) const {
@@ -86,7 +88,7 @@ class Delivery {
     for (std::size_t log = 0; log < parts.size(); ++log)
       if (!table_of(log).has("sender")) table_of(log) = with_senders(table_of(log), ids_[log]);
     Table rows = rows_of(parts, "messages");
-    return with_owners_ ? std::move(rows) : to_owners(graph_, rows, "sender");
+    return to_owners_ ? to_owners(graph_, rows, "sender") : std::move(rows);
   }
 
  private:
@@ -103,8 +105,8 @@ class Delivery {
   const DistributedGraph& graph_;
   const core::Communicator& comm_;
   std::vector<std::vector<GlobalId>> ids_; // by log: its vertices
-  std::vector<int> owners_;                // of these
-  bool with_owners_;                       // every rank owns what it has read, as survivors do
+  /// Of these; nothing if every rank owns what it has read, as survivors do.
+  std::optional<core::checkpoint::Redistribution> to_owners_;
 };
 
 } // namespace

@@ -18,6 +18,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/mpi/collectives.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/huge_vector.hpp"
 
@@ -148,6 +149,20 @@ using Part = std::vector<Table>;
 /// it needs room for one column. Throws the same core::Error on all ranks when columns differ or an owner is no rank.
 /// Collective.
 [[nodiscard]] Table redistribute(const Communicator& comm, const Table& mine, std::span<const int> owner_of_row);
+
+/// redistribute() for several tables whose rows have the same owners. Members are collective.
+class Redistribution {
+ public:
+  /// `comm` must outlive it.
+  Redistribution(const Communicator& comm, std::span<const int> owner_of_row);
+  /// The rows for this rank.
+  [[nodiscard]] Table move(const Table& mine) const;
+
+ private:
+  const Communicator& comm_;
+  std::vector<std::size_t> row_order_; // by owner, each owner's in their order
+  ExchangeCounts rows_;
+};
 
 /// The rows of all tables, in order; for a rank that has read several parts. Tables without rows and columns are left
 /// out; throws core::Error when others differ in their columns. Local.

@@ -253,8 +253,10 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
     if constexpr (PreparesSupersteps<P>) run_.program.begin_superstep(std::as_const(run_.workers[0].context));
   }
   void wake_all() override {
-    for (Lane& lane : this->lanes_)
+    for (Lane& lane : this->lanes_) {
+      if (lane.worklist.push_all(lane.end, [this](std::uint32_t v) -> WorkState& { return state_of(v); })) continue;
       for (std::uint32_t v = lane.begin; v < lane.end; ++v) schedule(lane, v);
+    }
   }
 
   // Snapshots. A message in a channel is recorded in the inboxes of its targets, so that any partition can take it.

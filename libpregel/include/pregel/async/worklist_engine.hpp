@@ -141,6 +141,7 @@ class WorklistEngine : public AsyncPart {
   /// GCC drops calls of a function that only prefetches, unless it is inlined.
   template <class Weights>
   [[gnu::always_inline]] void prefetch_ahead(const AsyncWorklist& worklist, [[maybe_unused]] Weights weights) {
+    if (worklist.is_sweeping()) return prefetch_targets(worklist.upcoming<8>().front());
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
     const auto [far, near, next] = worklist.upcoming<20, 12, 5>();
     engine().prefetch_vertex(far);

@@ -76,6 +76,7 @@ class SkippedVertices {
   std::vector<bool> surviving_;
   std::uint32_t end_;
   std::vector<std::uint32_t> next_other_; // by vertex, up to end_
+  std::vector<VertexRange> stretches_;    // of the others, ascending; the last has no end
 };
 
 /// A superstep in two stages: the messages of the first travel while the second computes. The first has the ranges

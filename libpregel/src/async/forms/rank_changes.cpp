@@ -67,7 +67,7 @@ struct RankChanges {
   double sum = 1;                              // of the ranks before it
   double least_threshold = 0;                  // the tolerance, for ranks that are not yet divided by their sum
   double threshold = 0, threshold_of_cost = 0; // costs count only until the threshold has fallen
-  double shift = 0;
+  double shift = 0;                            // what each vertex adds in the sweep
   MaxAggregator<double> max_delta{}, max_rank{};
   SumAggregator<std::int64_t> mass{}, mass_change{}, waiting_mass{}; // units (shares.hpp)
 
@@ -88,21 +88,21 @@ struct RankChanges {
     threshold_of_cost = threshold > least_threshold ? threshold : 0;
     const bool shifts = !home && fall > 0 && std::pow(fall, phase - kMoreShifts) / vertices > tolerance;
     shift = shifts ? -share_of(context.aggregated(waiting_mass).value_or(0)) / vertices : 0;
+    if (!home && context.superstep() == 1) shift = -damping / vertices; // the share of the jumps, less the first rank
   }
 
-  /// PageRank begins at 1/n, as with barriers: the share of the jumps less that is the first change. Returns the rank.
+  /// PageRank begins at 1/n, as with barriers. Returns the rank.
   double begin(Vertex<RankChanges>& vertex, Context& context) const {
     const double average = static_cast<double>(graph->arc_count + 1) / static_cast<double>(graph->vertex_count);
     vertex.value() = {.cost = static_cast<std::uint16_t>(std::min(vertex.degree() / average, 65535.0))};
     if (home) return vertex.id() == *home ? 1 - damping : 0;
     const double uniform = 1 / static_cast<double>(context.vertex_count());
-    vertex.send(vertex.id(), -damping * uniform);
     context.aggregate(waiting_mass, units_of((1 - damping) * uniform));
     return uniform;
   }
 
   void compute(Vertex<RankChanges>& vertex, std::span<const Message> messages, Context& context) const {
-    vertex.vote_to_halt();
+    if (context.superstep() != 0 || home) vertex.vote_to_halt();
     Value& value = vertex.value();
     double change = context.superstep() == 0 ? begin(vertex, context) : 0;
     const auto phase = static_cast<std::uint16_t>(context.superstep());
