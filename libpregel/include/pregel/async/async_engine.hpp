@@ -102,6 +102,7 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
   using Base = WorklistEngine<AsyncEngine, Message>;
   using Lane = typename Base::Lane;
   friend Base;
+  static constexpr bool kSweeps = true;
 
   [[nodiscard]] static Message nothing() {
     if constexpr (HasIdentityElement<P>)
@@ -175,29 +176,51 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
   }
 
   void announce(std::uint32_t /*slot*/, const Message& /*message*/) {}
-  /// The hottest loop. Most messages schedule nothing, and take no branch that is hard to predict.
-  template <class WeightOf>
-  void deliver(Lane& lane, std::span<const LocalId> targets, const Message message, WeightOf weight_of) {
+  /// Calls visit(inbox, v, message along the arc) for each target.
+  template <class WeightOf, class Visit>
+  void for_targets(std::span<const LocalId> targets, const Message message, WeightOf weight_of, Visit visit) {
     constexpr std::size_t kAhead = 16;
     Inbox* const inboxes = inboxes_.data();
-    const bool by_priority = lane.worklist.by_priority();
-    const auto deliver_to = [&](std::size_t i) {
+    const auto visit_target = [&](std::size_t i) {
       const std::uint32_t v = index(targets[i]);
-      if (put(inboxes[v], v, along(message, weight_of(i)), by_priority)) [[unlikely]]
-        wake(lane, v);
+      visit(inboxes[v], v, along(message, weight_of(i)));
     };
     std::size_t i = 0;
     for (; i + kAhead < targets.size(); ++i) {
       __builtin_prefetch(inboxes + index(targets[i + kAhead]));
-      deliver_to(i);
+      visit_target(i);
     }
-    for (; i < targets.size(); ++i) deliver_to(i);
+    for (; i < targets.size(); ++i) visit_target(i);
+  }
+  /// The hottest loop. Most messages schedule nothing, and take no branch that is hard to predict.
+  template <class WeightOf>
+  void deliver(Lane& lane, std::span<const LocalId> targets, const Message message, WeightOf weight_of) {
+    const bool by_priority = lane.worklist.by_priority();
+    for_targets(targets, message, weight_of, [&](Inbox& inbox, std::uint32_t v, const Message& arrived) {
+      if (put(inbox, v, arrived, by_priority)) [[unlikely]]
+        wake(lane, v);
+    });
+  }
+  template <class WeightOf>
+  void add(std::span<const LocalId> targets, const Message message, WeightOf weight_of) {
+    for_targets(targets, message, weight_of,
+                [this](Inbox& inbox, std::uint32_t, const Message& arrived) { add(inbox, arrived); });
+  }
+  [[gnu::noinline]] void wake_receivers(Lane& lane) {
+    for (std::uint32_t v = lane.begin; v < lane.end; ++v) {
+      const Inbox& inbox = inboxes_[v];
+      if (inbox.state.has_message && wakes(inbox, v)) wake(lane, v);
+    }
+  }
+  void add(Inbox& inbox, const Message& message) {
+    const bool had_message = std::exchange(inbox.state.has_message, true);
+    inbox.message = had_message || HasIdentityElement<P> ? combine(inbox.message, message) : message;
   }
   /// Returns whether the vertex is to be scheduled, or may move forward.
   [[nodiscard]] bool put(Inbox& inbox, std::uint32_t v, const Message& message, bool by_priority) {
-    const bool had_message = std::exchange(inbox.state.has_message, true);
+    const bool had_message = inbox.state.has_message;
     const Message before = inbox.message;
-    inbox.message = had_message || HasIdentityElement<P> ? combine(before, message) : message;
+    add(inbox, message);
     if constexpr (OrderIndependent<P> && std::equality_comparable<Message>) { // most minima stay what they were
       if ((inbox.message == before) & had_message) return false;
     }

@@ -92,6 +92,7 @@ class SerialisableEngine final : public WorklistEngine<SerialisableEngine<P>, Ve
   using Base = WorklistEngine<SerialisableEngine, Message>;
   using Lane = typename Base::Lane;
   friend Base;
+  static constexpr bool kSweeps = false; // each message hands over a fork
 
   struct Turn {
     std::uint64_t missing_forks = 0;

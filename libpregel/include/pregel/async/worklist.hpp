@@ -139,9 +139,6 @@ class AsyncWorklist {
     return {ring_[(first_ + kAfter) & (ring_.size() - 1)]...};
   }
 
-  /// Whether pop() walks through memory so densely that the processor fetches ahead by itself.
-  [[nodiscard]] bool is_sweeping() const noexcept { return !batch_.empty() && is_batch_dense_; }
-
   /// Schedules all its vertices, up to `end`, as one batch. Returns false and does nothing where push() has to.
   template <class StateOf>
   [[nodiscard]] bool push_all(std::uint32_t end, StateOf&& state_of) {
@@ -149,7 +146,7 @@ class AsyncWorklist {
     batch_.resize(end - first_vertex_);
     std::iota(batch_.rbegin(), batch_.rend(), first_vertex_);
     for (std::uint32_t v = first_vertex_; v < end; ++v) state_of(v).scheduled = true;
-    return is_batch_dense_ = true;
+    return true;
   }
 
   /// Schedules `v`. If it is scheduled already, it can only move forward by a smaller priority.
@@ -194,7 +191,6 @@ class AsyncWorklist {
   template <class StateOf>
   [[gnu::noinline]] void fill_batch(StateOf& state_of) {
     batch_.resize(by_priority() ? size_ / kUrgentShare : size_);
-    is_batch_dense_ = batch_.size() >= in_batch_.size() * 64 / 4;
     for (std::size_t i = 0; i < batch_.size(); ++i) {
       if (by_priority()) __builtin_prefetch(&state_of(buckets_.upcoming(16)), 0, 2);
       const std::uint32_t v = take_first(state_of), place = v - first_vertex_;
@@ -216,7 +212,6 @@ class AsyncWorklist {
   std::vector<std::uint64_t> in_batch_; // a bit a vertex, to sort a batch
   std::size_t long_list_;               // vertices
   std::vector<std::uint32_t> batch_;    // descending
-  bool is_batch_dense_ = false;         // it began with a quarter of the vertices or more
 };
 
 /// \endcond

@@ -3,6 +3,9 @@
 // One thread delivers a vertex's messages before it computes the next vertex, which therefore sees them. Several threads
 // work in two steps: each computes vertices from the worklist of its own range, then each delivers what all have sent to
 // its own range. No two threads touch one vertex, so there are neither locks nor atomic operations.
+//
+// A sweep begins when all vertices of the only thread wait in FIFO order. Its messages are only combined, and one pass
+// at its end finds the vertices that they wake: that spares a test for each arc, and the vertices whose messages cancel.
 #pragma once
 
 #include <algorithm>
@@ -25,6 +28,7 @@ namespace pregel {
 ///   combine(earlier, later)             of two messages of one vertex
 ///   announce(slot, message)             once for each such message, on the main thread
 ///   deliver(lane, targets, message, weight_of)   along arcs to vertices of `lane`, on its thread; weight_of(i)
+///   kSweeps; if true: add(targets, message, weight_of), as deliver() but wakes nobody, and wake_receivers(lane)
 ///   send_to_ids(), take_to_ids(packet)  for messages to given ids, on the main thread
 template <class Engine, class Message>
 class WorklistEngine : public AsyncPart {
@@ -111,13 +115,19 @@ class WorklistEngine : public AsyncPart {
   [[gnu::flatten, gnu::noinline]] void compute_alone(std::size_t most, Weights weights) {
     Lane& lane = lanes_.front();
     const auto& emitted = emitted_.front().list;
+    if (Engine::kSweeps && left_in_sweep_ == 0 && async_.schedule == Schedule::fifo && lane.worklist.size() == lane.end)
+      left_in_sweep_ = lane.end;
     for (; most != 0 && lane.worklist.size() != 0; --most) {
       const std::size_t before = emitted.size();
       compute_next(0, weights);
-      if (emitted.size() == before) continue;
-      const auto [slot, message] = emitted.back();
-      engine().announce(slot, message);
-      deliver_along(graph_.arcs_from_slot.row(slot), lane, message, weights);
+      if (emitted.size() != before) {
+        const auto [slot, message] = emitted.back();
+        engine().announce(slot, message);
+        deliver_along(graph_.arcs_from_slot.row(slot), lane, message, weights);
+      }
+      if constexpr (Engine::kSweeps) {
+        if (left_in_sweep_ != 0 && --left_in_sweep_ == 0) engine().wake_receivers(lane);
+      }
     }
   }
   void send_emitted() {
@@ -141,7 +151,7 @@ class WorklistEngine : public AsyncPart {
   /// GCC drops calls of a function that only prefetches, unless it is inlined.
   template <class Weights>
   [[gnu::always_inline]] void prefetch_ahead(const AsyncWorklist& worklist, [[maybe_unused]] Weights weights) {
-    if (worklist.is_sweeping()) return prefetch_targets(worklist.upcoming<8>().front());
+    if (left_in_sweep_ != 0) return prefetch_targets(worklist.upcoming<8>().front()); // the processor finds the rest
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
     const auto [far, near, next] = worklist.upcoming<20, 12, 5>();
     engine().prefetch_vertex(far);
@@ -204,11 +214,16 @@ class WorklistEngine : public AsyncPart {
   void deliver_along(std::span<const LocalId> targets, Lane& lane, const Message message, Weights weights) {
     const auto first = static_cast<std::uint64_t>(targets.data() - graph_.arcs_from_slot.entries.data());
     lane.counts.arcs += targets.size();
-    engine().deliver(lane, targets, message, [=](std::size_t i) { return weights[first + i]; });
+    const auto weight_of = [=](std::size_t i) { return weights[first + i]; };
+    if constexpr (Engine::kSweeps) {
+      if (left_in_sweep_ != 0) return engine().add(targets, message, weight_of);
+    }
+    engine().deliver(lane, targets, message, weight_of);
   }
 
-  std::vector<Emitted> emitted_; // one a thread
-  std::size_t turn_ = 0;         // the lane that the main thread served last
+  std::vector<Emitted> emitted_;    // one a thread
+  std::size_t turn_ = 0;            // the lane that the main thread served last
+  std::uint32_t left_in_sweep_ = 0; // computations; at least so many vertices are scheduled
 };
 
 /// \endcond
