@@ -84,7 +84,9 @@ struct RankChanges {
     const auto phase = static_cast<double>(std::max<std::uint64_t>(context.superstep(), 1));
     sum = std::clamp(std::abs(share_of(context.aggregated(mass).value_or(units_of(1)))), 1e-9, 1.0);
     least_threshold = std::max(kLeastTolerance, tolerance * sum);
-    threshold = std::max(least_threshold, std::pow(fall, phase) / vertices);
+    // The last step is at most a factor of 2: then one phase at the tolerance mostly ends the run.
+    const bool was_far = fall > 0 && std::pow(fall, phase - 1) / vertices > 2 * least_threshold;
+    threshold = std::max((was_far ? 2 : 1) * least_threshold, std::pow(fall, phase) / vertices);
     threshold_of_cost = threshold > least_threshold ? threshold : 0;
     const bool shifts = !home && fall > 0 && std::pow(fall, phase - kMoreShifts) / vertices > tolerance;
     shift = shifts ? -share_of(context.aggregated(waiting_mass).value_or(0)) / vertices : 0;
@@ -130,7 +132,7 @@ struct RankChanges {
   }
 };
 
-constexpr double kFall = 0.25; // against 0.1: 0.7 of the messages on a Kronecker graph, 1.4 times those on a grid
+constexpr double kFall = 0.2; // against 0.25: 0.88 of the messages on a grid, and as many on a Kronecker graph
 
 FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
                          const RunOptions& run_options, std::optional<GlobalId> home) {
