@@ -79,6 +79,7 @@ void run_model_async(const core::Communicator& comm, int argc, char** argv) {
   std::string graph;
   bool real = false;
   double unit = 1e-3;
+  std::optional<double> slowness;
   app.add_option("--graph", graph, "directed edges `u v` between vertices from 0 (the textbook's small world)")
       ->check(not_empty());
   add_model_options(app, options);
@@ -88,10 +89,15 @@ void run_model_async(const core::Communicator& comm, int argc, char** argv) {
       ->check(real_between(1e-6, 10))
       ->capture_default_str()
       ->needs(on_ranks);
+  app.add_option("--slow-rank", slowness, "compare all modes instead, while rank 1 takes so many times as long")
+      ->check(real_between(1, 1e6))
+      ->needs(on_ranks)
+      ->excludes("--straggler-cost", "--hot", "--peripheral");
   if (answers_itself(comm, app, argc, argv)) return;
   if (!graph.empty()) options.edges = read_model_edges(comm, graph);
-  const std::vector<pregel::ModelRow> rows =
-      real ? pregel::measured_table(comm, options, unit) : pregel::model_table(options);
+  const std::vector<pregel::ModelRow> rows = slowness ? pregel::measured_modes(comm, options, unit, *slowness)
+                                             : real   ? pregel::measured_table(comm, options, unit)
+                                                      : pregel::model_table(options);
   if (comm.rank() == 0) print_model_rows(rows);
 }
 

@@ -142,7 +142,7 @@ void AsyncLoop::take(const Packet& packet) {
     part_.take(packet.messages);
   });
   const std::uint64_t arcs = part_.counts().arcs - arcs_before;
-  clocks_.arrived(arcs);
+  clocks_.arrived(arcs, watch.seconds());
   intake_ -= static_cast<double>(arcs);
   straggler_.stretch(watch);
   row_.compute_seconds += watch.seconds();
@@ -198,12 +198,13 @@ void AsyncLoop::compute_slice(double wanted_seconds) {
   intake_ = std::min(kMostIntake, intake_ + intake_rate_ * static_cast<double>(work));
   left_in_round_ = part_.scheduled() == 0 ? 0 : left_in_round_ - (after.computed - before.computed);
   const double seconds = watch.seconds();
+  seconds_in_round_ += seconds;
   if (seconds > 2 * wanted_seconds) slice_ = std::max<std::size_t>(1, slice_ / 2);
   if (seconds < wanted_seconds / 2 && whole) slice_ *= 2;
 }
 
 void AsyncLoop::end_round() {
-  clocks_.round_done(std::exchange(arcs_in_round_, 0));
+  clocks_.round_done(std::exchange(arcs_in_round_, 0), std::exchange(seconds_in_round_, 0));
   round_done_ = true;
   // A watchdog must see that rounds end, also while a slow rank keeps the superstep from ending.
   if (phase_time_.seconds() > 0.01) enter(Phase::compute);

@@ -78,6 +78,7 @@ class AsyncLoop {
   core::Stopwatch run_time_, phase_time_, step_time_, since_poll_, since_progress_;
 
   std::uint64_t left_in_round_ = 0, arcs_in_round_ = 0, lead_in_superstep_ = 0;
+  double seconds_in_round_ = 0;
   AsyncPart::Counts told_;                                 // to the last wave
   std::size_t slice_ = 1;                                  // vertices between two looks at the clock
   double poll_seconds_ = 0;                                // that a look at the channels has taken of late

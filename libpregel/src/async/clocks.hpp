@@ -9,6 +9,10 @@
 // own delivers, much of what it computes will be computed again, by the slowest rank too: from there on waiting pays.
 // (Shortest paths on a small world beside a slow rank: 2.0 million computations under a bound of 0 to 2, and 2.5 million
 // where it came from the arrivals alone and rounds had all scheduled vertices.)
+//
+// Where vertices compute so long that messages cost next to nothing, there is no bound: a rank that runs ahead then puts
+// no load on the slowest, and gives it better values. (PageRank of 60 vertices that take a millisecond each, on 4 ranks:
+// half the time.)
 #pragma once
 
 #include <algorithm>
@@ -53,11 +57,15 @@ class Clocks {
   /// This rank has no work.
   void catch_up() { known_[rank_] = std::max(own(), fastest_); }
 
-  /// Messages of other ranks were delivered along so many arcs.
-  void arrived(std::uint64_t arcs) noexcept { arrivals_ += static_cast<double>(arcs); }
-  /// A round has ended that delivered messages along so many arcs inside the rank.
-  void round_done(std::uint64_t arcs) {
+  /// Messages of other ranks were delivered along so many arcs, in so many seconds.
+  void arrived(std::uint64_t arcs, double seconds) noexcept {
+    arrivals_ += static_cast<double>(arcs);
+    arrival_seconds_ += seconds;
+  }
+  /// A round has ended that delivered messages along so many arcs inside the rank, and computed for so many seconds.
+  void round_done(std::uint64_t arcs, double seconds) {
     ++known_[rank_];
+    round_seconds_ += seconds;
     if (adapts_) choose_bound(static_cast<double>(arcs));
   }
 
@@ -72,6 +80,7 @@ class Clocks {
   }
   void choose_bound(double delivered) {
     constexpr double kMemory = 0.75; // the weight of a round, against the one after it
+    constexpr double kNegligible = 1.0 / 64;
     const std::uint64_t slowest_now = slowest();
     deliveries_ += delivered;
     rounds_ += 1;
@@ -79,7 +88,11 @@ class Clocks {
     slowest_before_ = slowest_now;
     const double own_rate = deliveries_ / rounds_, arrival_rate = arrivals_ / std::max(slowest_rounds_, 1.0);
     bound_ = bound_for(arrival_rate / std::max(own_rate, 1.0));
-    for (double* sum : {&deliveries_, &rounds_, &arrivals_, &slowest_rounds_}) *sum *= kMemory;
+    const double expected_arrivals = std::max(arrivals_, crossing_ * deliveries_);
+    if (arrivals_ >= 1 && expected_arrivals * arrival_seconds_ / arrivals_ < kNegligible * round_seconds_)
+      bound_ = kUnbounded;
+    for (double* sum : {&deliveries_, &rounds_, &arrivals_, &slowest_rounds_, &arrival_seconds_, &round_seconds_})
+      *sum *= kMemory;
   }
 
   std::vector<std::uint64_t> known_;
@@ -88,6 +101,7 @@ class Clocks {
   double crossing_;
   std::uint64_t bound_, fastest_ = 0, slowest_before_ = 0;
   double deliveries_ = 0, rounds_ = 0, arrivals_ = 0, slowest_rounds_ = 0; // sums that forget
+  double arrival_seconds_ = 0, round_seconds_ = 0;                         // likewise
 };
 
 } // namespace pregel

@@ -44,6 +44,13 @@ class Model(CliTest):
         self.assertEqual([rows[i][1] for i in (0, 2, 4)], ["1080 (18 rounds)", "1080", "1080"])
         self.assertTrue(all(rows[i][1].isdigit() for i in (1, 3, 5, 6)), rows)
 
+    def test_beside_a_slow_rank(self):
+        """18 rounds of 30 vertices that take 4 units each."""
+        rows = self.rows("--real", "--unit", 1e-4, "--slow-rank", 4, ranks=2)
+        self.assertGreaterEqual(int(rows[0][0]), 18 * 30 * 4 * 0.95)
+        self.assertEqual([row[1].isdigit() for row in rows], [False, True, True, True])
+        self.expect_line(run("pregel", "model-async", "--real", "--slow-rank", 4), "a slow rank needs 2 ranks", code=2)
+
 
 class Modes(CheckpointTest):
 

@@ -127,12 +127,12 @@ TEST(Staleness, NoRankLeadsByMoreThanTheBound) {
 }
 
 TEST(Staleness, TheAdaptiveBoundFollowsTheArrivalRate) {
-  const auto bound_at = [](std::uint64_t arrivals, double crossing = 0) {
+  const auto bound_at = [](std::uint64_t arrivals, double crossing = 0, double round_seconds = 1e-5) {
     Clocks clocks({.mode = Mode::adaptive}, 0, 2, crossing);
     for (std::uint64_t round = 1; round <= 20; ++round) {
       clocks.heard(1, round);
-      clocks.arrived(arrivals);
-      clocks.round_done(1050);
+      clocks.arrived(arrivals, 2e-8 * static_cast<double>(arrivals));
+      clocks.round_done(1050, round_seconds);
     }
     return clocks.bound();
   };
@@ -140,6 +140,8 @@ TEST(Staleness, TheAdaptiveBoundFollowsTheArrivalRate) {
   EXPECT_EQ(bound_at(10), 13U);
   EXPECT_EQ(bound_at(0), Clocks::kUnbounded);
   EXPECT_EQ(bound_at(0, 0.05), 2U);
+  EXPECT_EQ(bound_at(200, 1, 0.01), Clocks::kUnbounded); // messages cost nothing beside such rounds
+  EXPECT_EQ(bound_at(1, 1, 1e-4), 0U);                   // the slow rank has sent little so far
 }
 
 /// The order in which a worklist for many vertices serves 8000 of them, which came in descending order with rising

@@ -38,8 +38,8 @@ struct ModelOptions {
 
 /// One case of the comparison.
 struct ModelRow {
-  std::string mode;                 ///< "sync", "async" or "async, LIFO"
-  std::string straggler;            ///< "none", "hot" or "peripheral"
+  std::string mode;                 ///< "sync", the name of a Mode, or "async, LIFO"
+  std::string straggler;            ///< "none", "hot", "peripheral" or "rank 1"
   double time = 0;                  ///< in units
   std::uint64_t recomputations = 0; ///< until then
   std::uint64_t rounds = 0;         ///< of "sync"
@@ -55,5 +55,9 @@ struct ModelRow {
 /// errors. Collective.
 [[nodiscard]] std::vector<ModelRow> measured_table(const core::Communicator& comm, const ModelOptions& options,
                                                    double unit_seconds);
+/// As measured_table(), but a row for each mode, while all vertices of rank 1 take `slowness` times as long. InputError
+/// on a single rank. Collective.
+[[nodiscard]] std::vector<ModelRow> measured_modes(const core::Communicator& comm, const ModelOptions& options,
+                                                   double unit_seconds, double slowness);
 
 } // namespace pregel

@@ -26,13 +26,13 @@ struct TimedUpdate {
 /// The updates of one rank, and the time that they take.
 class UpdateLog {
  public:
-  UpdateLog(const ModelGraph& graph, const ModelCase& of, double unit_seconds)
-      : graph_(graph), of_(of), unit_seconds_(unit_seconds) {}
+  UpdateLog(const ModelGraph& graph, const ModelCase& of, double unit_seconds, double slowness)
+      : graph_(graph), of_(of), unit_seconds_(unit_seconds), slowness_(slowness) {}
 
   void start() { time_.lap(); }
   /// What the system sleeps too long is taken off the next sleep.
   void add(std::uint64_t vertex, double rank, std::uint64_t superstep) {
-    const double wanted = graph_.cost(of_, vertex) * unit_seconds_ - overslept_, before = time_.seconds();
+    const double wanted = graph_.cost(of_, vertex) * slowness_ * unit_seconds_ - overslept_, before = time_.seconds();
     std::this_thread::sleep_for(std::chrono::duration<double>(wanted));
     updates_.push_back({time_.seconds(), rank, vertex, superstep});
     overslept_ = std::min(updates_.back().seconds - before - wanted, unit_seconds_ / 2);
@@ -60,7 +60,7 @@ class UpdateLog {
  private:
   const ModelGraph& graph_;
   const ModelCase& of_;
-  double unit_seconds_, overslept_ = 0;
+  double unit_seconds_, slowness_, overslept_ = 0;
   core::Stopwatch time_;
   std::vector<TimedUpdate> updates_;
 };
@@ -99,24 +99,54 @@ DistributedGraph distributed(const core::Communicator& comm, const ModelGraph& g
   return build_graph(comm, std::move(input), {.partition = PartitionKind::modulo});
 }
 
+/// Runs cases of the model on the ranks of a communicator. Members are collective.
+class Experiment {
+ public:
+  Experiment(const core::Communicator& comm, const ModelOptions& options, double unit_seconds)
+      : model_(options), graph_(distributed(comm, model_)), unit_seconds_(unit_seconds) {
+    if (!(unit_seconds > 0)) refuse_on_all_ranks("the unit of time must be above 0");
+  }
+
+  [[nodiscard]] std::vector<ModelCase> cases() const { return model_.cases(); }
+
+  /// `mode`: unless the case is synchronous. `slowness`: of this rank.
+  [[nodiscard]] ModelRow run(const ModelCase& of, Mode mode = Mode::async, double slowness = 1) {
+    UpdateLog log(model_, of, unit_seconds_, slowness);
+    const SlowRanks program{model_.options().damping, model_.options().threshold, &log};
+    if (of.synchronous) { // it has no end of its own; one round more than the model needs
+      const RunOptions run{.max_supersteps = model_supersteps(model_, of).rounds + 2};
+      (void)Engine<SlowRanks>(graph_, program, team_, run).run();
+    } else {
+      const AsyncOptions async{.mode = mode, .schedule = of.lifo ? Schedule::lifo : Schedule::fifo};
+      (void)AsyncEngine<SlowRanks>(graph_, program, team_, {}, async).run();
+    }
+    return log.row(*graph_.comm);
+  }
+
+ private:
+  ModelGraph model_;
+  DistributedGraph graph_;
+  core::ThreadTeam team_{1};
+  double unit_seconds_;
+};
+
 } // namespace
 
 std::vector<ModelRow> measured_table(const core::Communicator& comm, const ModelOptions& options, double unit_seconds) {
-  if (!(unit_seconds > 0)) refuse_on_all_ranks("the unit of time must be above 0");
-  const ModelGraph model(options);
-  const DistributedGraph graph = distributed(comm, model);
-  core::ThreadTeam team(1);
+  Experiment experiment(comm, options, unit_seconds);
   std::vector<ModelRow> rows;
-  for (const ModelCase& of : model.cases()) {
-    UpdateLog log(model, of, unit_seconds);
-    const SlowRanks program{options.damping, options.threshold, &log};
-    if (of.synchronous) // it has no end of its own; one round more than the model needs
-      (void)Engine<SlowRanks>(graph, program, team, {.max_supersteps = model_supersteps(model, of).rounds + 2}).run();
-    else
-      (void)AsyncEngine<SlowRanks>(graph, program, team, {}, {.schedule = of.lifo ? Schedule::lifo : Schedule::fifo})
-          .run();
-    rows.push_back(log.row(comm));
-  }
+  for (const ModelCase& of : experiment.cases()) rows.push_back(experiment.run(of));
+  return rows;
+}
+
+std::vector<ModelRow> measured_modes(const core::Communicator& comm, const ModelOptions& options, double unit_seconds,
+                                     double slowness) {
+  if (comm.size() < 2) refuse_on_all_ranks("a slow rank needs 2 ranks or more");
+  Experiment experiment(comm, options, unit_seconds);
+  const double mine = comm.rank() == 1 ? slowness : 1;
+  std::vector<ModelRow> rows{experiment.run({{"sync", "rank 1"}, true, false, {}}, {}, mine)};
+  for (const Mode mode : {Mode::block, Mode::async, Mode::adaptive})
+    rows.push_back(experiment.run({{name_of(mode), "rank 1"}, false, false, {}}, mode, mine));
   return rows;
 }
 
