@@ -159,28 +159,16 @@ void PieceSorter<Item, Kept>::collect(std::span<const Item> items) {
       });
 }
 
-/// Fills first_block_. Returns the blocks in the order of their buckets.
+/// Moves each block into the run of its bucket, cycle by cycle of that permutation.
 template <class Item, class Kept>
-std::vector<std::size_t> PieceSorter<Item, Kept>::order_blocks() {
+void PieceSorter<Item, Kept>::permute_blocks() {
+  constexpr std::size_t kBlocksBetweenChecks = 64, kCacheLine = 64;
   first_block_.resize(next_.size() + 1);
   for (const std::size_t bucket : bucket_of_block_) ++first_block_[bucket + 1];
   std::partial_sum(first_block_.begin(), first_block_.end(), first_block_.begin());
-  std::vector<std::size_t> next = first_block_, blocks(bucket_of_block_.size());
-  for (std::size_t block = 0; block < blocks.size(); ++block) blocks[next[bucket_of_block_[block]]++] = block;
-  return blocks;
-}
+  std::vector<std::size_t> next = first_block_, comes_from(bucket_of_block_.size());
+  for (std::size_t block = 0; block < comes_from.size(); ++block) comes_from[next[bucket_of_block_[block]]++] = block;
 
-template <class Item, class Kept>
-inline void PieceSorter<Item, Kept>::prefetch_block(std::size_t block) const noexcept {
-  constexpr std::size_t kCacheLine = 64;
-  const auto* const first = reinterpret_cast<const char*>(blocks_.data() + block * kBlock);
-  for (std::size_t byte = 0; byte < kBlock * sizeof(Kept); byte += kCacheLine) __builtin_prefetch(first + byte);
-}
-
-/// Moves block comes_from[i] to place i, cycle by cycle, after which comes_from[i] is i.
-template <class Item, class Kept>
-void PieceSorter<Item, Kept>::permute_blocks(std::span<std::size_t> comes_from) {
-  constexpr std::size_t kBlocksBetweenChecks = 64;
   const auto at = [this](std::size_t block) { return blocks_.data() + block * kBlock; };
   std::array<Kept, kBlock> held;
   for (std::size_t start = 0, moved = 0; start < comes_from.size(); ++start) {
@@ -188,7 +176,8 @@ void PieceSorter<Item, Kept>::permute_blocks(std::span<std::size_t> comes_from) 
     std::copy_n(at(start), kBlock, held.data());
     std::size_t place = start;
     for (std::size_t from = 0; (from = std::exchange(comes_from[place], place)) != start; place = from) {
-      prefetch_block(comes_from[comes_from[from]]);
+      const auto* const ahead = reinterpret_cast<const char*>(at(comes_from[comes_from[from]]));
+      for (std::size_t byte = 0; byte < sizeof held; byte += kCacheLine) __builtin_prefetch(ahead + byte);
       std::copy_n(at(from), kBlock, at(place));
       if (++moved % kBlocksBetweenChecks != 0) continue;
       core::interruption_point();
@@ -201,10 +190,7 @@ void PieceSorter<Item, Kept>::permute_blocks(std::span<std::size_t> comes_from) 
 // A bucket is sorted in a copy: so the blocks are read once and never written, which counts where they are on disk.
 template <class Item, class Kept>
 void PieceSorter<Item, Kept>::sort(const Take& take) && {
-  // Short items are no larger than what is made of them, so their memory may stay to the end.
-  constexpr bool kReleases = std::same_as<Item, Kept>;
-  std::vector<std::size_t> order = order_blocks();
-  if (kReleases) permute_blocks(order);
+  permute_blocks();
   core::UntouchedVector<Kept> piece, scratch;
   for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) {
     const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
@@ -213,11 +199,8 @@ void PieceSorter<Item, Kept>::sort(const Take& take) && {
       room->clear();
       room->resize(count);
     }
-    for (std::size_t done = 0, place = first_block_[bucket]; done < count; done += kBlock, ++place) {
-      prefetch_block(order[std::min(place + 2, order.size() - 1)]);
-      std::copy_n(blocks_.data() + order[place] * kBlock, std::min(kBlock, count - done), piece.data() + done);
-    }
-    if (kReleases) core::release_front(blocks_, begin, end);
+    std::copy_n(blocks_.data() + begin, count, piece.data());
+    core::release_front(blocks_, begin, end);
     if (count != 0) take(sort_piece(std::span(piece), scratch.data(), shift_), std::uint64_t{bucket} << shift_);
   }
   core::UntouchedVector<Kept>().swap(blocks_);

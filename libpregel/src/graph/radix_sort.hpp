@@ -67,7 +67,7 @@ class PieceSorter {
   void add(std::span<const Item> items);
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
   /// Hands all items to `take` in ascending pieces, one for each value of the highest bits; equal keys are in any
-  /// order. Takes room for two copies of the largest piece, and gives the memory of the items back as the pieces go; that of short ones at the end.
+  /// order. Takes room for two copies of the largest piece, and gives the memory of the items back as the pieces go.
   void sort(const Take& take) &&;
 
  private:
@@ -79,9 +79,7 @@ class PieceSorter {
   [[nodiscard]] std::size_t open_items() const noexcept { return next_.size() * kBlock; }
   [[gnu::noinline]] std::size_t open_block(std::size_t bucket);
   void collect(std::span<const Item> items);
-  [[nodiscard]] std::vector<std::size_t> order_blocks();
-  [[gnu::always_inline]] inline void prefetch_block(std::size_t block) const noexcept;
-  void permute_blocks(std::span<std::size_t> comes_from);
+  void permute_blocks();
 
   // A bucket has the items of one most significant digit: some full blocks, and an open one that is not full.
   core::UntouchedVector<Kept> blocks_;
@@ -89,7 +87,7 @@ class PieceSorter {
   unsigned shift_ = 0;            // from a key to its bucket
   std::vector<std::size_t> next_; // by bucket: the place of its next item
   std::vector<std::uint16_t> bucket_of_block_;
-  std::vector<std::size_t> first_block_; // after order_blocks(): by bucket, and one more
+  std::vector<std::size_t> first_block_; // after permute_blocks(): by bucket, and one more
 };
 
 } // namespace pregel
