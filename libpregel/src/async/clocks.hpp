@@ -10,9 +10,9 @@
 // (Shortest paths on a small world beside a slow rank: 2.0 million computations under a bound of 0 to 2, and 2.5 million
 // where it came from the arrivals alone and rounds had all scheduled vertices.)
 //
-// Where vertices compute so long that messages cost next to nothing, there is no bound: a rank that runs ahead then puts
-// no load on the slowest, and gives it better values. (PageRank of 60 vertices that take a millisecond each, on 4 ranks:
-// half the time.)
+// Where arrivals take next to none of a rank's time, because they are few or vertices compute long, there is no bound:
+// a rank that runs ahead then puts no load on the slowest, and gives it better values. (PageRank of 60 vertices that
+// take a millisecond each, on 4 ranks: half the time.)
 #pragma once
 
 #include <algorithm>

@@ -20,8 +20,9 @@ struct MirrorRequest {
 };
 
 /// Sends a request for each mirror, and returns those for this rank's vertices, by rank. Collective.
-[[nodiscard]] core::UntouchedVector<MirrorRequest> exchange_requests(const core::Communicator& comm, const Ordinals& ordinals,
-                                                           DistributedGraph& graph) {
+[[nodiscard]] core::UntouchedVector<MirrorRequest> exchange_requests(const core::Communicator& comm,
+                                                                     const Ordinals& ordinals,
+                                                                     DistributedGraph& graph) {
   ExchangePlan& plan = graph.plan;
   core::UntouchedVector<MirrorRequest> requests;
   requests.reserve(ordinals.size() - graph.local_count);

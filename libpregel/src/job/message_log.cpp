@@ -62,7 +62,7 @@ class Delivery {
       }
     });
     if (!on_all_ranks(std::ranges::count(owners, comm_.rank()) == std::ssize(owners)))
-      to_owners_.emplace(comm_, owners);
+      redistribution_.emplace(comm_, owners);
   }
 
   [[nodiscard]] Table rows_of(std::vector<Part>& parts, const char* name) const {
@@ -71,7 +71,7 @@ class Delivery {
   /// For a table with a row for each vertex of each log.
   [[nodiscard]] Table as_vertices(std::vector<Part>& parts, const char* name) const {
     Table rows = rows_of(parts, name);
-    return to_owners_ ? to_owners_->move(rows) : std::move(rows);
+    return redistribution_ ? redistribution_->move(rows) : std::move(rows);
   }
   /// Senders stay left out (save_sent()) only if all logs have left them out.
   [[nodiscard]] Table messages(std::vector<Part>& parts) const {
@@ -88,7 +88,7 @@ class Delivery {
     for (std::size_t log = 0; log < parts.size(); ++log)
       if (!table_of(log).has("sender")) table_of(log) = with_senders(table_of(log), ids_[log]);
     Table rows = rows_of(parts, "messages");
-    return to_owners_ ? to_owners(graph_, rows, "sender") : std::move(rows);
+    return redistribution_ ? to_owners(graph_, rows, "sender") : std::move(rows);
   }
 
  private:
@@ -106,7 +106,7 @@ class Delivery {
   const core::Communicator& comm_;
   std::vector<std::vector<GlobalId>> ids_; // by log: its vertices
   /// Of these; nothing if every rank owns what it has read, as survivors do.
-  std::optional<core::checkpoint::Redistribution> to_owners_;
+  std::optional<core::checkpoint::Redistribution> redistribution_;
 };
 
 } // namespace

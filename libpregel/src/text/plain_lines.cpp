@@ -76,7 +76,8 @@ template <std::size_t kColumns>
     const char*& p, std::uint64_t* numbers) noexcept {
   const __m512i bytes = _mm512_loadu_si512(p), digits = _mm512_sub_epi8(bytes, _mm512_set1_epi8('0'));
   const std::uint64_t others = _mm512_cmpgt_epu8_mask(digits, _mm512_set1_epi8(9));
-  const std::size_t fields = std::min(static_cast<std::size_t>(std::popcount(others)), kVectorWords) / kColumns * kColumns;
+  const std::size_t fields =
+      std::min(static_cast<std::size_t>(std::popcount(others)), kVectorWords) / kColumns * kColumns;
   if (fields == 0) return 0;
 
   const __m512i separators = _mm512_maskz_compress_epi8(others, bytes);

@@ -4,8 +4,9 @@
 // work in two steps: each computes vertices from the worklist of its own range, then each delivers what all have sent to
 // its own range. No two threads touch one vertex, so there are neither locks nor atomic operations.
 //
-// A sweep begins when all vertices of the only thread wait in FIFO order. Its messages are only combined, and one pass
-// at its end finds the vertices that they wake: that spares a test for each arc, and the vertices whose messages cancel.
+// A sweep begins when all vertices of the only thread wait in FIFO order. Its messages along arcs are only combined,
+// and one pass at its end finds the vertices that they wake. That spares a test for each arc, and the computations of
+// vertices whose messages cancel.
 #pragma once
 
 #include <algorithm>

@@ -90,7 +90,8 @@ struct RankChanges {
     threshold_of_cost = threshold > least_threshold ? threshold : 0;
     const bool shifts = !home && fall > 0 && std::pow(fall, phase - kMoreShifts) / vertices > tolerance;
     shift = shifts ? -share_of(context.aggregated(waiting_mass).value_or(0)) / vertices : 0;
-    if (!home && context.superstep() == 1) shift = -damping / vertices; // the share of the jumps, less the first rank
+    // PageRank has begun at 1/n, where the jumps give only (1-d)/n.
+    if (!home && context.superstep() == 1) shift = -damping / vertices;
   }
 
   /// PageRank begins at 1/n, as with barriers. Returns the rank.
@@ -104,6 +105,7 @@ struct RankChanges {
   }
 
   void compute(Vertex<RankChanges>& vertex, std::span<const Message> messages, Context& context) const {
+    // PageRank's vertices stay awake at first: each must add the shift of phase 1.
     if (context.superstep() != 0 || home) vertex.vote_to_halt();
     Value& value = vertex.value();
     double change = context.superstep() == 0 ? begin(vertex, context) : 0;
