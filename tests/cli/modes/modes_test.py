@@ -49,7 +49,6 @@ class Model(CliTest):
         rows = self.rows("--real", "--unit", 1e-4, "--slow-rank", 4, ranks=2)
         self.assertGreaterEqual(int(rows[0][0]), 18 * 30 * 4 * 0.95)
         self.assertEqual([row[1].isdigit() for row in rows], [False, True, True, True])
-        self.expect_line(run("pregel", "model-async", "--real", "--slow-rank", 4), "a slow rank needs 2 ranks", code=2)
 
 
 class Modes(CheckpointTest):
@@ -123,6 +122,7 @@ class Modes(CheckpointTest):
             with self.subTest(words):
                 self.expect_line(self.pregel(*words.split(), *GRID, ranks=1), line, code=2)
         self.expect_line(run("pregel", "model-async", "--hot", 60), "the straggler 60 is no vertex", code=2)
+        self.expect_line(run("pregel", "model-async", "--real", "--slow-rank", 4), "a slow rank needs 2 ranks", code=2)
 
 
 if __name__ == "__main__":
