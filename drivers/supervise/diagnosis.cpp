@@ -246,6 +246,7 @@ void Diagnosis::read_slurm(std::string_view line) {
 }
 
 void Diagnosis::read_obstacle(std::string_view line) {
+  if (contains(line, "PMIX ERROR: UNREACHABLE") && contains(line, "connection_hdlr")) lost_a_connection_ = true;
   if (const auto slots = number_after(line, "not enough slots available in the system to satisfy the"))
     return not_started(Obstacle::slots, fmt::format("has not enough slots for {} ranks", *slots));
   for (const std::string_view marker : {"execvp error on file ", "slurmstepd: error: execve(): "}) {

@@ -46,6 +46,9 @@ class Diagnosis {
   /// The failure, given how the launcher ended (the status of waitpid). Ends the last line.
   [[nodiscard]] Failure conclude(int wait_status);
 
+  /// Whether the launcher has lost a rank that was just connecting to it.
+  [[nodiscard]] bool lost_a_connection() const noexcept { return lost_a_connection_; }
+
  private:
   enum class Evidence { not_started, silent, killed, agreed, exited, error, aborted, none };
 
@@ -63,7 +66,8 @@ class Diagnosis {
   std::string banner_; // a banner of several lines, joined
   int banner_lines_left_ = 0;
   std::optional<int> mpich_rank_;
-  bool program_is_missing_ = false;  // its name follows
+  bool program_is_missing_ = false; // its name follows
+  bool lost_a_connection_ = false;
   bool slurm_cleans_up_ = false;     // what dies from here on was killed by Slurm
   std::map<int, std::string> words_; // the first error that a rank printed
   std::string agreed_words_;         // the first error that all ranks had in common

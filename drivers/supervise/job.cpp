@@ -104,6 +104,7 @@ struct JobRunner::Running {
   BannerFilter filter;
   Clock::time_point start = Clock::now();
   std::optional<Clock::time_point> kill_at;
+  std::optional<Clock::time_point> alone_since; // the launcher has had no process below it
   Ending ending;
 
   /// Passes on what there is to read, and forgets the pipe at its end.
@@ -172,7 +173,7 @@ void JobRunner::start(const Words& words, Running& job) {
 /// Until the launcher has ended. At the deadline after a stop signal everything is killed.
 void JobRunner::wait(Running& job) {
   while (!job.ended) {
-    int timeout = -1;
+    int timeout = job.diagnosis.lost_a_connection() ? 500 : -1; // milliseconds
     if (job.kill_at) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(*job.kill_at - Clock::now()).count();
       timeout = static_cast<int>(std::max<std::int64_t>(left, 0));
@@ -188,7 +189,19 @@ void JobRunner::wait(Running& job) {
       for (const pid_t process : living()) kill(process, SIGKILL);
       job.kill_at.reset();
     }
+    if (!job.ended && job.diagnosis.lost_a_connection()) end_stuck_launcher(job);
   }
+}
+
+/// When a rank dies while it connects, Open MPI 4.1's mpirun ends the other ranks and may then wait for ever.
+void JobRunner::end_stuck_launcher(Running& job) {
+  const pid_t launcher = find_launcher_process(job.process);
+  if (!std::ranges::all_of(descendants(launcher), &Process::ended)) return job.alone_since.reset();
+  if (!job.alone_since) job.alone_since = Clock::now();
+  if (seconds_since(*job.alone_since) < grace_seconds_) return;
+  report_(fmt::format("the launcher has had no ranks for {:g} s and does not end; killing it", grace_seconds_));
+  kill(launcher, SIGKILL);
+  job.alone_since.reset();
 }
 
 void JobRunner::handle_signals(Running& job) {

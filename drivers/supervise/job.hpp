@@ -42,6 +42,7 @@ class JobRunner {
 
   void start(const Words& words, Running& job);
   void wait(Running& job);
+  void end_stuck_launcher(Running& job);
   void handle_signals(Running& job);
   void reap(Running& job);
   void wait_for_helpers() const;

@@ -56,6 +56,13 @@ class Signals(SuperviseTest):
         help_text = subprocess.run([BIN / "supervise", "--help"], capture_output=True, text=True, timeout=30, check=True).stdout
         self.assertRegex(help_text, r"--grace FLOAT.*=10\n")
 
+    def test_a_launcher_that_has_lost_its_ranks_and_waits_is_killed(self):
+        lost = "[host:995] PMIX ERROR: UNREACHABLE in file ptl_base_connection_hdlr.c at line 388\n"
+        self.plan({"err": lost, "wait": 100}, {"err": lost, "orphan": "group", "wait": 3})
+        finished = self.supervise(*COMMAND, options=["--grace", "2", "--delay", "0.01"])
+        self.assertEqual((finished.code, len(self.launches())), (0, 2), finished.err)
+        self.assertEqual(finished.err.count("has had no ranks for 2 s"), 1, finished.err)
+
     def test_user_signals_reach_the_job_and_it_goes_on(self):
         self.plan({"on_signal": "ignore", "wait": 1})
         process = self.start(*COMMAND)
