@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The studies of docs/simulation.md: our programs on simulated clusters. Needs SimGrid (libsimgrid-dev).
 #
-#   benchmarks/scaling/simulated.sh STUDY [--hosts 4,16,64] [--results DIR]
+#   benchmarks/scaling/simulated.sh [--skip-build] STUDY [--hosts 4,16,64] [--results DIR]
 #
 #   allreduce    every algorithm on many hosts and sizes; --ranks-per-host 4 for the node-aware one
 #   textbook     the naive and the chunked ring beside their formulas
