@@ -3,20 +3,24 @@
 
 #include <array>
 #include <bit>
+#include <cstring>
 #include <limits>
+#include <span>
 #include <string>
 #include <type_traits>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "cache_lines.hpp"
 #include "core/error.hpp"
 
 // The iterations are independent even where `into` is `left` or `right`: what an alias check at run time would miss.
+// GCC would unroll a loop over one cache line completely, and then fail to vectorise some.
 #if defined(__clang__)
 #define SUPERSTEP_INDEPENDENT _Pragma("clang loop vectorize(assume_safety)")
 #else
-#define SUPERSTEP_INDEPENDENT _Pragma("GCC ivdep")
+#define SUPERSTEP_INDEPENDENT _Pragma("GCC ivdep") _Pragma("GCC unroll 4")
 #endif
 
 namespace collectives {
@@ -116,23 +120,6 @@ void combine(void* into, const void* left, const void* right, std::size_t count)
 }
 
 template <class T>
-CombineFunction function_for(Operation operation) {
-  switch (operation) {
-    case Operation::sum:
-    case Operation::average: return combine<T, Sum<T>>;
-    case Operation::product: return combine<T, Product<T>>;
-    case Operation::min: return combine<T, Min<T>>;
-    case Operation::max: return combine<T, Max<T>>;
-    default: break;
-  }
-  if constexpr (std::integral<T>) {
-    if (operation == Operation::bit_and) return combine<T, BitAnd<T>>;
-    if (operation == Operation::bit_or) return combine<T, BitOr<T>>;
-  }
-  return nullptr;
-}
-
-template <class T>
 void divide_elements(void* to, const void* from, std::size_t count, std::size_t divisor) {
   auto* const out = static_cast<T*>(to);
   const auto* const in = static_cast<const T*>(from);
@@ -147,6 +134,72 @@ void divide_elements(void* to, const void* from, std::size_t count, std::size_t 
     SUPERSTEP_INDEPENDENT
     for (std::size_t i = 0; i < count; ++i) out[i] = static_cast<T>(static_cast<Wide>(in[i]) / wide_divisor);
   }
+}
+
+/// `places` are those of `fold`, in an array of this function's own if there are two: they then stay in registers.
+template <class T, class Function, class Places>
+void fold_lines(const detail::SharedFold fold, const Places places) {
+  using Line = std::array<T, detail::kCacheLine / sizeof(T)>;
+  const auto fetch = [&](std::size_t at) {
+    detail::fetch_to_read(fold.input + at);
+    for (const std::byte* const place : places) detail::fetch_to_write(place + at);
+  };
+  detail::for_each_line(
+      fold.bytes, fetch, [&](std::size_t at, std::size_t bytes) __attribute__((always_inline)) {
+        const auto addends_of = [&](std::size_t rank) { return (rank == fold.rank ? fold.input : places[rank]) + at; };
+        const std::size_t count = bytes / sizeof(T);
+        Line line;
+        combine<T, Function>(line.data(), addends_of(0), addends_of(1), count);
+        for (std::size_t rank = 2; rank < places.size(); ++rank)
+          combine<T, Function>(line.data(), line.data(), addends_of(rank), count);
+        if constexpr (std::same_as<Function, Sum<T>>)
+          if (fold.divisor != 1) divide_elements<T>(line.data(), line.data(), count, fold.divisor);
+        for (std::byte* const place : places) {
+          SUPERSTEP_INDEPENDENT
+          for (std::size_t i = 0; i < count; ++i) reinterpret_cast<T*>(place + at)[i] = line[i];
+        }
+      });
+}
+
+template <class T, class Function>
+[[gnu::flatten]] void fold_shared(const detail::SharedFold& fold) {
+  if (fold.places.size() == 2) return fold_lines<T, Function>(fold, std::array{fold.places[0], fold.places[1]});
+  fold_lines<T, Function>(fold, fold.places);
+}
+
+/// The loops of one type and operation.
+struct Kernels {
+  CombineFunction combine = nullptr;
+  detail::SharedFoldFunction fold_shared = nullptr;
+};
+template <class T, template <class> class Function>
+constexpr Kernels kKernels{combine<T, Function<T>>, fold_shared<T, Function<T>>};
+
+template <class T>
+Kernels kernels_for(Operation operation) {
+  switch (operation) {
+    case Operation::sum:
+    case Operation::average: return kKernels<T, Sum>;
+    case Operation::product: return kKernels<T, Product>;
+    case Operation::min: return kKernels<T, Min>;
+    case Operation::max: return kKernels<T, Max>;
+    default: break;
+  }
+  if constexpr (std::integral<T>) {
+    if (operation == Operation::bit_and) return kKernels<T, BitAnd>;
+    if (operation == Operation::bit_or) return kKernels<T, BitOr>;
+  }
+  return {};
+}
+
+Kernels kernels_of(Operation operation, ElementType type) {
+  const Kernels kernels = is_defined(operation, type)
+                              ? with_element_type(type, [&]<class T>() { return kernels_for<T>(operation); })
+                              : Kernels{};
+  if (kernels.combine == nullptr)
+    throw core::Error(
+        fmt::format("operation {} is not defined for elements of type {}", name_of(operation), name_of(type)));
+  return kernels;
 }
 
 constexpr std::array<std::string_view, 13> kTypeNames = {"f32", "f64", "i8",  "i16", "i32",  "i64",   "u8",
@@ -186,14 +239,11 @@ bool is_defined(Operation operation, ElementType type) noexcept {
 }
 
 CombineFunction combine_function(Operation operation, ElementType type) {
-  const CombineFunction function =
-      is_defined(operation, type)
-          ? with_element_type(type, [&]<class T>() -> CombineFunction { return function_for<T>(operation); })
-          : nullptr;
-  if (function == nullptr)
-    throw core::Error(
-        fmt::format("operation {} is not defined for elements of type {}", name_of(operation), name_of(type)));
-  return function;
+  return kernels_of(operation, type).combine;
+}
+
+detail::SharedFoldFunction detail::shared_fold_function(Operation operation, ElementType type) {
+  return kernels_of(operation, type).fold_shared;
 }
 
 void divide(ElementType type, void* to, const void* from, std::size_t count, std::size_t divisor) {

@@ -23,6 +23,7 @@ Reduction Reduction::none(std::size_t element_bytes) {
 Reduction Reduction::of(ElementType type, Operation operation, std::size_t addends, bool exact) {
   Reduction reduction;
   reduction.kernel_ = combine_function(operation, type);
+  reduction.shared_fold_ = shared_fold_function(operation, type);
   reduction.type_ = type;
   reduction.element_bytes_ = collectives::element_bytes(type);
   reduction.exact_ = exact && is_floating(type) && (operation == Operation::sum || operation == Operation::average);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <span>
 
+#include "cache_lines.hpp"
 #include "collectives/all_reduce.hpp"
 
 namespace collectives::detail {
@@ -28,8 +29,12 @@ class Reduction {
   void finish(std::byte* data, std::size_t count) const {
     if (divides_sum_) divide(type_, data, data, count, divisor_);
   }
-  /// What combine() calls, for loops over short pieces. Null where that is the user's function, or sums are exact.
-  [[nodiscard]] CombineFunction kernel() const noexcept { return exact_ ? nullptr : kernel_; }
+  /// False for the user's function and for exact sums.
+  [[nodiscard]] bool folds_shared() const noexcept { return shared_fold_ != nullptr && !exact_; }
+  /// If folds_shared(): fold() and finish() of the addends of all ranks, whose places get the result (SharedFold).
+  void fold_shared(std::span<std::byte* const> places, int rank, const std::byte* input, std::size_t count) const {
+    shared_fold_({places, static_cast<std::size_t>(rank), input, bytes(count), divides_sum_ ? divisor_ : 1});
+  }
 
   /// True where each addend must be scaled by scale() before anything else (an average of 16-bit types).
   [[nodiscard]] bool scales_addends() const noexcept { return scales_addends_; }
@@ -40,6 +45,7 @@ class Reduction {
 
   std::size_t element_bytes_ = 1;
   CombineFunction kernel_ = nullptr;
+  SharedFoldFunction shared_fold_ = nullptr;
   const UserFunction* user_ = nullptr;
   ElementType type_ = ElementType::opaque;
   std::size_t divisor_ = 1;

@@ -4,7 +4,9 @@
 #include <limits>
 
 #include "all_reduce_support.hpp"
+#include "cache_lines.hpp"
 #include "core/exact_sum.hpp"
+#include "core/random.hpp"
 
 namespace {
 
@@ -160,6 +162,45 @@ TYPED_TEST(Kernels, AgreeWithTheirDefinition) {
               << name_of(operation) << " of " << static_cast<double>(left[i]) << " and "
               << static_cast<double>(right[i]) << " is " << static_cast<double>(got);
         }
+      }
+    }
+  }
+}
+
+/// Whole lines and a short one, for each rank of 2 to 4, in place and not.
+TYPED_TEST(Kernels, SharedFoldGivesAllRanksWhatCombiningInOrderGives) {
+  using T = TypeParam;
+  constexpr ElementType kType = element_type_of<T>();
+  const std::vector<T> values = this->values();
+  const std::size_t count = 16 * 64 / sizeof(T) + 3;
+  const auto is_same = [](T a, T b) {
+    return std::memcmp(&a, &b, sizeof(T)) == 0 ||
+           (std::isnan(static_cast<double>(a)) && std::isnan(static_cast<double>(b)));
+  };
+  core::CounterRandom random(1);
+  for (const Operation operation : {Operation::sum, Operation::product, Operation::min, Operation::max,
+                                    Operation::average, Operation::bit_and, Operation::bit_or}) {
+    if (!is_defined(operation, kType)) continue;
+    for (std::size_t ranks = 2; ranks <= 4; ++ranks) {
+      for (std::size_t turn = 0; turn < 2 * ranks; ++turn) {
+        const std::size_t rank = turn % ranks, divisor = operation == Operation::average ? ranks : 1;
+        std::vector<std::vector<T>> vectors(ranks, std::vector<T>(count));
+        std::vector<std::byte*> places;
+        for (std::vector<T>& vector : vectors) {
+          std::ranges::generate(vector, [&] { return values[random.below(values.size())]; });
+          places.push_back(reinterpret_cast<std::byte*>(vector.data()));
+        }
+        std::vector<T> wanted = vectors[0], input = vectors[rank];
+        for (std::size_t r = 1; r < ranks; ++r)
+          combine_function(operation, kType)(wanted.data(), wanted.data(), vectors[r].data(), count);
+        divide(kType, wanted.data(), wanted.data(), count, divisor);
+        const bool in_place = turn < ranks;
+        if (!in_place) std::ranges::fill(vectors[rank], T{});
+        detail::shared_fold_function(
+            operation, kType)({places, rank, in_place ? places[rank] : reinterpret_cast<std::byte*>(input.data()),
+                               count * sizeof(T), divisor});
+        for (const std::vector<T>& vector : vectors)
+          ASSERT_TRUE(std::ranges::equal(vector, wanted, is_same)) << name_of(operation) << ", " << ranks << " ranks";
       }
     }
   }

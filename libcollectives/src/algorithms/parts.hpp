@@ -87,7 +87,7 @@ class NodeSegments {
   std::size_t segment_ = 1, blocks_ = 0;
 };
 
-/// shared_memory_round_trip.cpp: of at least two ranks and one element, by Reduction::kernel(). The call has its turn.
+/// shared_memory_round_trip.cpp: of at least two ranks and one element, by Reduction::fold_shared(). The call has its turn.
 [[nodiscard]] Task all_reduce_by_round_trip(Call& call, NodeMemory& node);
 /// shared_memory_copies.cpp.
 [[nodiscard]] Task broadcast_on_node(Call& call, const Group& all_ranks, Vector vector);

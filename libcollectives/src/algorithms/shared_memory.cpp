@@ -21,10 +21,10 @@
 //
 // (Jain, Kaleem, Balmana, Langer, Durnov, Sannikov, Garzaran, "Framework for scalable intra-node collective operations
 // using shared memory", 2018, sections 3 and 4, compare such designs.)
+#include "cache_lines.hpp"
 #include "call_signature.hpp"
 #include "node_memory.hpp"
 #include "parts.hpp"
-#include "tiles.hpp"
 
 namespace collectives::detail {
 namespace {
@@ -223,8 +223,8 @@ Task shared_memory(Call& call, const Group& /*all_ranks*/, Vector vector) {
   NodeMemory& node = *call.node;
   NodeMemory::Turn turn(node, call.ticket);
   co_await until(call, turn);
-  const bool has_round_trip = vector.reduces && vector.gathers && call.layout == nullptr &&
-                              call.reduction.kernel() != nullptr && node.size() > 1;
+  const bool has_round_trip =
+      vector.reduces && vector.gathers && call.layout == nullptr && call.reduction.folds_shared() && node.size() > 1;
   // Measured with 2 ranks and 64 KiB, which fill a slot: 19 microseconds by slots, 13 by the round trip.
   const bool is_small = fits_slot(call, node) && (!has_round_trip || 2 * call.bytes(call.count) <= node.small_bytes());
   if (vector.reduces && vector.gathers && is_small) {

@@ -3,9 +3,9 @@
 //
 // Cost for n bytes in blocks of B. Broadcast: n/B s + (n + B) c, because the root copies in while the others copy out.
 // All-to-all: n/B s + (2m-1)/m n c.
+#include "cache_lines.hpp"
 #include "call_signature.hpp"
 #include "parts.hpp"
-#include "tiles.hpp"
 
 namespace collectives::detail {
 

@@ -8,13 +8,13 @@
 // invalidated twice.
 //
 // Two blocks take turns: while the others fold block k-1, a rank empties block k-2 and fills it with block k.
-// Cost for n bytes in blocks of B: (n/B + 1) s + 3 (m-1)/m n c + n gamma, a third of the copying within the first-level
-// cache.
-#include <bit>
+// Cost for n bytes in blocks of B: (n/B + 1) s + 3 (m-1)/m n c + n gamma, a third of the copying from registers.
+#include <algorithm>
+#include <vector>
 
+#include "cache_lines.hpp"
 #include "call_signature.hpp"
 #include "parts.hpp"
-#include "tiles.hpp"
 
 namespace collectives::detail {
 namespace {
@@ -34,7 +34,7 @@ class RoundTrip {
         node_(node),
         segments_(call, block_bytes_for(call, node), node.size(), 1),
         first_turn_(node.incoming_turn),
-        fetches_own_(call.bytes(call.count) >= kBeyondTheCache) {
+        places_(static_cast<std::size_t>(node.size())) {
     node.incoming_turn += segments_.blocks();
   }
   [[nodiscard]] std::size_t blocks() const noexcept { return segments_.blocks(); }
@@ -48,19 +48,10 @@ class RoundTrip {
       std::byte* const output = call_.output + call_.bytes(done.first);
       const std::byte* const input = call_.input() + call_.bytes(next.first);
       const std::size_t out = call_.bytes(done.count), in = call_.bytes(next.count);
-      for_each_tile(std::max(out, in), [&](const Tile& whole) {
-        whole.fetch_to_write(shared);
-        if (whole.at < out) {
-          const Tile tile(whole.at, out);
-          if (fetches_own_) tile.fetch_to_write(output);
-          tile.copy(output, shared);
-        }
-        if (whole.at < in) {
-          const Tile tile(whole.at, in);
-          if (fetches_own_) tile.fetch_to_read(input);
-          tile.copy(shared, input);
-        }
-      });
+      const std::size_t both = std::min(out, in);
+      refill_fetching(output, shared, input, both);
+      copy_fetching(output + both, shared + both, out - both);
+      copy_fetching(shared + both, input + both, in - both);
       call_.bytes_sent += in;
     }
   }
@@ -69,33 +60,10 @@ class RoundTrip {
   void fold(std::size_t b) {
     const Chunk own = segments_.of(b, node_.rank());
     std::byte* const output = call_.output + call_.bytes(own.first);
-    const std::byte* const input = call_.input() + call_.bytes(own.first);
-    std::vector<const std::byte*>& sources = call_.sources;
-    sources.clear();
     for (int rank = 0; rank < node_.size(); ++rank)
-      sources.push_back(rank == node_.rank() ? input : place(rank, b, node_.rank()));
-    // One of the first two addends, so that none is overwritten before it is added.
-    std::byte* const sum = place(node_.rank() == 0 ? 1 : 0, b, node_.rank());
-    const CombineFunction combine = call_.reduction.kernel();
-    const int element_bits = std::countr_zero(call_.reduction.element_bytes());
-    for_each_tile(call_.bytes(own.count), [&](const Tile& tile) {
-      for (const std::byte* const source : sources) {
-        if (source != input) tile.fetch_to_write(source);
-      }
-      if (fetches_own_) {
-        tile.fetch_to_read(input);
-        tile.fetch_to_write(output);
-      }
-      const std::size_t count = tile.bytes >> element_bits;
-      for (std::size_t rank = 1; rank < sources.size(); ++rank)
-        combine(sum + tile.at, (rank == 1 ? sources[0] : sum) + tile.at, sources[rank] + tile.at, count);
-      call_.reduction.finish(sum + tile.at, count);
-      for (const std::byte* const source : sources) {
-        // All but the input are places in shared memory.
-        if (source != sum) tile.copy(source == input ? output : const_cast<std::byte*>(source), sum);
-      }
-    });
-    call_.bytes_sent += call_.bytes(own.count) * (sources.size() - 1);
+      places_[static_cast<std::size_t>(rank)] = rank == node_.rank() ? output : place(rank, b, node_.rank());
+    call_.reduction.fold_shared(places_, node_.rank(), call_.input() + call_.bytes(own.first), own.count);
+    call_.bytes_sent += call_.bytes(own.count) * (places_.size() - 1);
   }
 
  private:
@@ -108,7 +76,7 @@ class RoundTrip {
   NodeMemory& node_;
   NodeSegments segments_;
   std::uint64_t first_turn_;
-  bool fetches_own_;
+  std::vector<std::byte*> places_; // of fold()
 };
 
 } // namespace
