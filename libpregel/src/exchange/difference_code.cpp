@@ -6,6 +6,10 @@
 #include <type_traits>
 #include <utility>
 
+#ifdef __x86_64__
+#include <immintrin.h>
+#endif
+
 namespace pregel {
 namespace {
 
@@ -99,25 +103,92 @@ template <class Word>
   return in;
 }
 
+#ifdef __x86_64__
+
+// The same code for whole groups of words of 8 bytes, each of which is one register of AVX-512.
+using Vector = std::int64_t __attribute__((vector_size(64)));
+using UnsignedVector = std::uint64_t __attribute__((vector_size(64)));
+#define SUPERSTEP_AVX512 [[gnu::target("avx512bw,avx512vbmi2,bmi,bmi2,popcnt")]]
+
+/// Bit b is set if byte b of any word is not zero.
+SUPERSTEP_AVX512 unsigned bytes_in_use(__m512i words) {
+  std::uint64_t bits = _mm512_test_epi8_mask(words, words);
+  for (const unsigned half : {32U, 16U, 8U}) bits |= bits >> half;
+  return bits & 255;
+}
+
+/// A bit for each of the low `bytes` of the words that have `changed`.
+SUPERSTEP_AVX512 std::uint64_t bytes_kept(unsigned changed, unsigned bytes) {
+  return _pdep_u64(changed, 0x0101'0101'0101'0101) * ((1U << bytes) - 1);
+}
+
+SUPERSTEP_AVX512 std::byte* pack_vectors(const std::byte* differences, std::size_t groups, std::byte* out) {
+  for (; groups > 0; --groups, differences += sizeof(Vector)) {
+    const __m512i words = _mm512_loadu_si512(differences);
+    const auto zeros = static_cast<unsigned>(std::countr_zero(bytes_in_use(words) | 128));
+    const Vector shortened = Vector(words) >> 8 * zeros;
+    const auto zigzag = __m512i(UnsignedVector(shortened) << 1 ^ UnsignedVector(shortened >> 63));
+    const unsigned changed = _mm512_test_epi64_mask(words, words), bytes = std::bit_width(bytes_in_use(zigzag));
+    const unsigned length = bytes * static_cast<unsigned>(std::popcount(changed));
+    out[0] = static_cast<std::byte>(changed);
+    out[1] = static_cast<std::byte>(zeros << 4 | bytes);
+    _mm512_mask_storeu_epi8(out + 2, _bzhi_u64(~0ULL, length),
+                            _mm512_maskz_compress_epi8(bytes_kept(changed, bytes), zigzag));
+    out += 2 + length;
+  }
+  return out;
+}
+
+SUPERSTEP_AVX512 const std::byte* unpack_vectors(const std::byte* in, std::size_t groups, std::byte* differences) {
+  for (; groups > 0; --groups, differences += sizeof(Vector)) {
+    const auto changed = static_cast<unsigned>(in[0]), zeros = static_cast<unsigned>(in[1]) >> 4,
+               bytes = static_cast<unsigned>(in[1]) & 15;
+    const auto zigzag = UnsignedVector(_mm512_maskz_expandloadu_epi8(bytes_kept(changed, bytes), in + 2));
+    _mm512_storeu_si512(differences, __m512i((zigzag >> 1 ^ -(zigzag & 1)) << 8 * zeros));
+    in += 2 + bytes * static_cast<unsigned>(std::popcount(changed));
+  }
+  return in;
+}
+
+#undef SUPERSTEP_AVX512
+#endif
+
+/// pack_group() for whole groups.
+template <class Word>
+std::byte* pack_groups(const std::byte* differences, std::size_t groups, std::byte* out) {
+#ifdef __x86_64__
+  if (sizeof(Word) == 8 && __builtin_cpu_supports("avx512vbmi2")) return pack_vectors(differences, groups, out);
+#endif
+  for (; groups > 0; --groups, differences += kGroup * sizeof(Word)) out = pack_group<Word>(differences, kGroup, out);
+  return out;
+}
+
+/// The reverse.
+template <class Word>
+const std::byte* unpack_groups(const std::byte* in, std::size_t groups, std::byte* differences) {
+#ifdef __x86_64__
+  if (sizeof(Word) == 8 && __builtin_cpu_supports("avx512vbmi2")) return unpack_vectors(in, groups, differences);
+#endif
+  for (; groups > 0; --groups, differences += kGroup * sizeof(Word)) in = unpack_group<Word>(in, kGroup, differences);
+  return in;
+}
+
 template <class Word>
 std::size_t encode_words(std::span<const std::uint32_t> positions, std::span<std::byte> last, std::size_t message_bytes,
                          std::byte* messages, std::byte* code) {
   relate<Word, false>(positions, messages, last, message_bytes);
-  std::byte* out = code;
-  std::size_t left = positions.size() * message_bytes / sizeof(Word);
-  for (; left >= kGroup; left -= kGroup, messages += kGroup * sizeof(Word))
-    out = pack_group<Word>(messages, kGroup, out);
-  if (left != 0) out = pack_group<Word>(messages, left, out);
+  const std::size_t words = positions.size() * message_bytes / sizeof(Word), left = words % kGroup;
+  std::byte* out = pack_groups<Word>(messages, words / kGroup, code);
+  if (left != 0) out = pack_group<Word>(messages + (words - left) * sizeof(Word), left, out);
   return static_cast<std::size_t>(out - code) + sizeof(Word);
 }
 
 template <class Word>
 void decode_words(std::span<const std::uint32_t> positions, std::span<std::byte> last, std::size_t message_bytes,
                   const std::byte* code, std::byte* messages) {
-  std::byte* out = messages;
-  std::size_t left = positions.size() * message_bytes / sizeof(Word);
-  for (; left >= kGroup; left -= kGroup, out += kGroup * sizeof(Word)) code = unpack_group<Word>(code, kGroup, out);
-  if (left != 0) unpack_group<Word>(code, left, out);
+  const std::size_t words = positions.size() * message_bytes / sizeof(Word), left = words % kGroup;
+  code = unpack_groups<Word>(code, words / kGroup, messages);
+  if (left != 0) unpack_group<Word>(code, left, messages + (words - left) * sizeof(Word));
   relate<Word, true>(positions, messages, last, message_bytes);
 }
 

@@ -4,6 +4,7 @@
 
 #include <climits>
 #include <cstring>
+#include <numeric>
 #include <tuple>
 
 #include <gtest/gtest.h>
@@ -167,6 +168,30 @@ TEST(DifferenceCode, GivesBackEveryWordWithinItsBound) {
       ASSERT_EQ(received, sent) << message_bytes << " bytes, round " << round;
       scratch = sent;
       ASSERT_LE(sender.encode(positions, scratch.data(), code.data()), sent.size() / 16 + 10) << "nothing has changed";
+    }
+  }
+}
+
+/// Only whole groups are coded by AVX-512, which one of two hosts may lack.
+TEST(DifferenceCode, IsTheSameForAWholeGroupAndForAShortOne) {
+  const auto code_of = [](std::vector<std::uint64_t> words) {
+    std::vector<std::uint32_t> positions(words.size());
+    std::iota(positions.begin(), positions.end(), 0U);
+    std::vector<std::byte> code(128);
+    DifferenceCode sender(words.size(), 8);
+    const std::size_t bytes = sender.encode(positions, reinterpret_cast<std::byte*>(words.data()), code.data());
+    code.resize(bytes - 8); // without the padding
+    return code;
+  };
+  core::CounterRandom random(2);
+  for (unsigned high = 0; high < 64; ++high) {
+    for (unsigned low = 0; low < 64; ++low) {
+      std::vector<std::uint64_t> words(8);
+      for (std::size_t i = 0; i < 7; ++i) {
+        const std::uint64_t size = random.below(4) == 0 ? 0 : random.next() >> high << low;
+        words[i] = random.below(2) == 0 ? size : -size;
+      }
+      ASSERT_EQ(code_of(words), code_of({words.begin(), words.end() - 1})) << high << ", " << low;
     }
   }
 }
