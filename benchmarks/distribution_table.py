@@ -46,7 +46,7 @@ def shuffled(options, spec):
 
 def partitions(options):
     files = [shuffled(options, "grid:rows=500,cols=500"), shuffled(options, "smallworld:n=100000,k=8,p=0.05"), *options.graph]
-    tables = [pregel(options, f"partition-stats --graph {shlex.quote(str(file))} --undirected --iterations 100 --repeat 3",
+    tables = [pregel(options, f"partition-stats --graph {shlex.quote(str(file))} --undirected --iterations 100 --repeat {options.rounds}",
                      4)["partitions"] for file in files]
     print_head("edges cut (balance of arcs)", *(f"`{row['partition']}`" for row in tables[0]))
     for file, rows in zip(files, tables):

@@ -18,6 +18,12 @@ double ratio_of(std::uint64_t count, std::uint64_t total) {
   return static_cast<double>(count) / static_cast<double>(std::max<std::uint64_t>(total, 1));
 }
 
+template <class Row>
+double median_of(std::vector<Row> rows, double Row::*seconds) {
+  std::ranges::sort(rows, {}, seconds);
+  return rows[rows.size() / 2].*seconds;
+}
+
 /// Of all ranks. Collective.
 std::uint64_t count_cut_arcs(const pregel::DistributedGraph& graph) {
   std::uint64_t cut = 0;
@@ -61,9 +67,6 @@ double balance_of(const core::Communicator& comm, std::uint64_t mine) {
 PartitionStats stats_of(const LoadedGraphs& loaded, const Outcome& outcome) {
   const pregel::DistributedGraph& graph = loaded.graphs.front().graph;
   const core::Communicator& comm = *graph.comm;
-  std::vector<double> seconds;
-  for (const RunSummary& run : outcome.runs) seconds.push_back(run.seconds);
-  std::ranges::sort(seconds);
   return {.partition = pregel::partition_name(graph.partitioner.kind()),
           .edges_cut = ratio_of(count_cut_arcs(graph), graph.arc_count),
           .mirrors_a_vertex = ratio_of(graph.plan.mirrors_everywhere, graph.vertex_count),
@@ -71,8 +74,15 @@ PartitionStats stats_of(const LoadedGraphs& loaded, const Outcome& outcome) {
           .arc_balance = balance_of(comm, graph.held_arcs()),
           .message_balance = balance_of(comm, graph.plan.send_offsets.back() + graph.plan.receive_offsets.back()),
           .build_seconds = loaded.graphs.front().seconds - loaded.read_seconds,
-          .run_seconds = seconds[seconds.size() / 2],
+          .run_seconds = median_of(outcome.runs, &RunSummary::seconds),
           .supersteps = outcome.runs.front().supersteps};
+}
+
+PartitionStats medians_of(const std::vector<PartitionStats>& rounds) {
+  PartitionStats row = rounds.front();
+  row.build_seconds = median_of(rounds, &PartitionStats::build_seconds);
+  row.run_seconds = median_of(rounds, &PartitionStats::run_seconds);
+  return row;
 }
 
 std::vector<std::string> table_of(const std::vector<PartitionStats>& rows, const std::string& algorithm) {

@@ -33,6 +33,9 @@ struct PartitionStats {
 /// Of the first graph, and the runs on it. Collective.
 [[nodiscard]] PartitionStats stats_of(const LoadedGraphs& loaded, const Outcome& outcome);
 
+/// One row of several of the same partition, with the medians of their times. Local.
+[[nodiscard]] PartitionStats medians_of(const std::vector<PartitionStats>& rounds);
+
 /// For the screen; rows are compared with the first. Local.
 [[nodiscard]] std::vector<std::string> table_of(const std::vector<PartitionStats>& rows, const std::string& algorithm);
 

@@ -153,7 +153,6 @@ class AlgorithmList {
   /// pregel partition-stats. Collective.
   void compare_partitions() {
     status_.speak_on(world());
-    std::vector<drivers::PartitionStats> rows;
     const auto load = [&](const pregel::Placement& placement) {
       status_.loading();
       loaded_ = {};
@@ -161,11 +160,16 @@ class AlgorithmList {
     };
     const std::vector<pregel::Placement> placements = drivers::placements_to_compare(job_.placement());
     load(placements.front()); // not timed: a job's first build also pays for MPI's buffers and for new memory
-    for (const pregel::Placement& placement : placements) {
-      load(placement);
-      prepare_step(0);
-      rows.push_back(drivers::stats_of(loaded_, run_all(steps_[0], graph_of(0))));
+    std::vector<std::vector<drivers::PartitionStats>> rounds(placements.size());
+    for (int round = 0; round < o_.repeat; ++round) { // in turns, so that a slow minute of the machine meets all
+      for (std::size_t p = 0; p < placements.size(); ++p) {
+        load(placements[p]);
+        prepare_step(0);
+        rounds[p].push_back(drivers::stats_of(loaded_, run_all(steps_[0], graph_of(0), 1)));
+      }
     }
+    std::vector<drivers::PartitionStats> rows(rounds.size());
+    std::ranges::transform(rounds, rows.begin(), drivers::medians_of);
     for (const std::string& line : drivers::table_of(rows, o_.algorithm)) say(line);
     drivers::write_partition_stats(world(), rows, o_.metrics);
   }
@@ -298,7 +302,7 @@ class AlgorithmList {
     const LoadedGraph& loaded = graph_of(i);
     if (view_) view_->graph_is_there(loaded);
     timeline_.begins(choice.algorithm);
-    Outcome outcome = run_all(steps_[i], loaded);
+    Outcome outcome = run_all(steps_[i], loaded, steps_[i].choice.repeat);
     if (i + 1 == steps_.size()) job_.stop_at_once();
     if (outcome.cut_short()) unfinished_.push_back(drivers::why_cut_short(choice, outcome));
     for (const Source& target : steps_[i].target) drivers::take_path(world(), choice, loaded, *target.id, outcome);
@@ -333,7 +337,7 @@ class AlgorithmList {
     joined_ = {};
   }
 
-  [[nodiscard]] Outcome run_all(Step& step, const LoadedGraph& loaded) {
+  [[nodiscard]] Outcome run_all(Step& step, const LoadedGraph& loaded, int repetitions) {
     std::vector<Source> sources = step.sources;
     if (step.algorithm.takes_sources) {
       step.options.sources.clear();
@@ -341,8 +345,8 @@ class AlgorithmList {
     }
     if (sources.empty()) sources.emplace_back(); // one run without a source
     Outcome outcome;
-    const auto repeat = static_cast<std::size_t>(step.choice.repeat);
-    for (int repetition = 0; repetition < step.choice.repeat; ++repetition) {
+    const auto repeat = static_cast<std::size_t>(repetitions);
+    for (int repetition = 0; repetition < repetitions; ++repetition) {
       for (const Source& source : sources) {
         step.options.source = source.id;
         status_.running(step.choice, outcome.runs.size() + 1, sources.size() * repeat);
