@@ -84,15 +84,13 @@ def hosts(options):
 
 
 def openmpi(options):
-    known = subprocess.run(["ompi_info"], check=True, capture_output=True, text=True).stdout
-    columns = {}
-    for component in "tuned", "han", "sm", "xhc":
-        if f"MCA coll: {component} " in known:
-            columns[component] = speedups(options, ["mpirun", "-n", "2"], FEWER_SIZES,
-                                          variables=[f"OMPI_MCA_coll_{component}_priority=100"])
-        else:
-            print(f"This Open MPI has no component {component}.", file=sys.stderr)
-    print_table(FEWER_SIZES, columns)
+    ompi_info = options.openmpi / "bin/ompi_info" if options.openmpi else "ompi_info"
+    known = subprocess.run([ompi_info], check=True, capture_output=True, text=True).stdout
+    settings = {name: [f"OMPI_MCA_coll_{name}_priority=100"] for name in ("tuned", "han", "sm", "xhc") if f"MCA coll: {name} " in known}
+    if "xhc" in settings and not os.path.exists("/dev/xpmem"):  # it crashes on vectors that it does not copy
+        settings["xhc"].append(f"OMPI_MCA_coll_xhc_cico_max={max(FEWER_SIZES)}")
+    print_table(FEWER_SIZES, {name: speedups(options, ["mpirun", "-n", "2"], FEWER_SIZES, variables=words)
+                              for name, words in settings.items()})
 
 
 def mpich(options):
@@ -108,11 +106,11 @@ TABLES = {table.__name__: table for table in (node, busy, others, hosts, openmpi
 
 
 def build(options):
-    of_mpich = []
+    of_mpi = [f"-DMPI_CXX_COMPILER={options.openmpi}/bin/mpicxx"] if options.openmpi else []
     if options.table == "mpich":
         os.environ.setdefault("MPICH_CXX", "c++")
-        of_mpich = [f"-DMPI_CXX_COMPILER={options.mpich}/bin/mpicxx", f"-DMPIEXEC_EXECUTABLE={options.mpich}/bin/mpiexec"]
-    for words in (["--preset", "native", "-B", options.build, *of_mpich],
+        of_mpi = [f"-DMPI_CXX_COMPILER={options.mpich}/bin/mpicxx", f"-DMPIEXEC_EXECUTABLE={options.mpich}/bin/mpiexec"]
+    for words in (["--preset", "native", "-B", options.build, *of_mpi],
                   ["--build", options.build, "--target", "superstep_allreduce", "drop_in_turns"]):
         subprocess.run(["cmake", *words], cwd=REPOSITORY, check=True, stdout=sys.stderr)
 
@@ -125,10 +123,14 @@ def main():
     parser.add_argument("--skip-build", action="store_true")
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--mpich", type=pathlib.Path, default=os.environ.get("MPICH_ROOT"))
+    parser.add_argument("--openmpi", type=pathlib.Path)
     options = parser.parse_args()
     if options.table == "mpich" and not (options.mpich and (options.mpich / "bin/mpichversion").exists()):
         parser.error("mpich: name the prefix of an MPICH by --mpich or MPICH_ROOT")
-    options.build = (options.build or REPOSITORY / ("build/native-mpich" if options.table == "mpich" else "build/native")).resolve()
+    if options.openmpi and not (options.table == "openmpi" and (options.openmpi / "bin/ompi_info").exists()):
+        parser.error("--openmpi is the prefix of an Open MPI, for the table openmpi")
+    directory = "native-mpich" if options.table == "mpich" else "native-openmpi" if options.openmpi else "native"
+    options.build = (options.build or REPOSITORY / "build" / directory).resolve()
     if not options.skip_build:
         build(options)
     os.environ.setdefault("OMPI_MCA_pml", "ob1")

@@ -8,11 +8,13 @@
 #   others    MPI_Reduce_scatter_block, MPI_Allgather and MPI_Bcast
 #   hosts     all four on 4 virtual hosts (root, Open MPI 4)
 #   openmpi   MPI_Allreduce against each component for one node that Open MPI 5 has; where this machine has
-#             version 4, by scripts/drills/with_openmpi5.sh
+#             version 4, by scripts/drills/with_openmpi5.sh. With --openmpi PREFIX against those of the Open MPI there,
+#             which the mpirun in PATH starts: xhc comes with version 6
 #   mpich     MPI_Allreduce against release_gather of the MPICH below --mpich PREFIX or $MPICH_ROOT. Debian 12's MPICH
 #             leaves shared memory to UCX and ignores the setting; conda-forge's has it
 #
-# The drop-in is built for this processor, in build/native (for MPICH in build/native-mpich) or in DIRECTORY.
+# The drop-in is built for this processor, in build/native (for another MPI in build/native-mpich or
+# build/native-openmpi) or in DIRECTORY.
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
 
@@ -20,7 +22,7 @@ take_table_arguments "$@"
 # Settings of with_openmpi5.sh: under ULFM the drop-in takes nothing, and ranks shall have a core each.
 unset SUPERSTEP_ULFM PRTE_MCA_hwloc_default_binding_policy OMPI_MCA_mpi_yield_when_idle
 source "$repository/scripts/lib/mpi_env.sh"
-if [ "${1:-}" = openmpi ] && [ "$mpi_flavour" = openmpi4 ]; then
+if [ "${1:-}" = openmpi ] && [ "$mpi_flavour" = openmpi4 ] && [[ "$*" != *--openmpi* ]]; then
   exec "$repository/scripts/drills/with_openmpi5.sh" "$repository/benchmarks/run_drop_in.sh" "$@"
 fi
 options=(--launcher "mpirun ${mpi_flags[*]}")
