@@ -86,11 +86,17 @@ def hosts(options):
 def openmpi(options):
     ompi_info = options.openmpi / "bin/ompi_info" if options.openmpi else "ompi_info"
     known = subprocess.run([ompi_info], check=True, capture_output=True, text=True).stdout
-    settings = {name: [f"OMPI_MCA_coll_{name}_priority=100"] for name in ("tuned", "han", "sm", "xhc") if f"MCA coll: {name} " in known}
+    settings = {}
+    for component in "tuned", "han", "sm", "xhc":
+        if f"MCA coll: {component} " in known:
+            settings[component] = [f"OMPI_MCA_coll_{component}_priority=100"]
+        else:
+            print(f"This Open MPI has no component {component}.", file=sys.stderr)
+    own_launcher = options.openmpi and (options.openmpi / "bin/mpirun").exists()  # a build without PRRTE has none
+    launcher = [options.openmpi / "bin/mpirun" if own_launcher else "mpirun", "-n", "2"]
     if "xhc" in settings and not os.path.exists("/dev/xpmem"):  # it crashes on vectors that it does not copy
         settings["xhc"].append(f"OMPI_MCA_coll_xhc_cico_max={max(FEWER_SIZES)}")
-    print_table(FEWER_SIZES, {name: speedups(options, ["mpirun", "-n", "2"], FEWER_SIZES, variables=words)
-                              for name, words in settings.items()})
+    print_table(FEWER_SIZES, {name: speedups(options, launcher, FEWER_SIZES, variables=words) for name, words in settings.items()})
 
 
 def mpich(options):

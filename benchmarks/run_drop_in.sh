@@ -8,8 +8,8 @@
 #   others    MPI_Reduce_scatter_block, MPI_Allgather and MPI_Bcast
 #   hosts     all four on 4 virtual hosts (root, Open MPI 4)
 #   openmpi   MPI_Allreduce against each component for one node that Open MPI 5 has; where this machine has
-#             version 4, by scripts/drills/with_openmpi5.sh. With --openmpi PREFIX against those of the Open MPI there,
-#             which the mpirun in PATH starts: xhc comes with version 6
+#             version 4, by scripts/drills/with_openmpi5.sh. With --openmpi PREFIX against those of the Open MPI there:
+#             xhc comes with version 6
 #   mpich     MPI_Allreduce against release_gather of the MPICH below --mpich PREFIX or $MPICH_ROOT. Debian 12's MPICH
 #             leaves shared memory to UCX and ignores the setting; conda-forge's has it
 #

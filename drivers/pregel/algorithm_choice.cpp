@@ -80,7 +80,7 @@ void add_run_options(CLI::App& app, AlgorithmChoice& o) {
                  "of the random numbers of gcn, mis, coloring, matching, louvain, leiden and random-walk (1)")
       ->check(whole_number())
       ->group("Run");
-  app.add_option("--repeat", o.repeat, "run N times; run_seconds is the median")
+  app.add_option("--repeat", o.repeat, "run N times (partition-stats also builds N times); times are medians")
       ->check(CLI::Range(1, 1000000))
       ->capture_default_str()
       ->group("Run");

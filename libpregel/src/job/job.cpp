@@ -48,8 +48,7 @@ void Job::run(const std::function<void()>& attempt, const std::function<void()>&
   if (options_.checkpoints.memory && !core::survives_failures() && world().rank() == 0)
     core::log_warning("warning: " + core::option_name("checkpoint-memory") +
                       " is of no use: this MPI ends a job whose rank has died");
-  // A signal that comes while the graph is loaded counts after the first superstep, also in a later attempt.
-  if (!options_.checkpoints.directory.empty() && !stop_request_) stop_request_ = std::make_unique<core::StopRequest>();
+  accept_stop_requests();
   if (options_.silence_limit > 0) watch_->limit_silence(options_.silence_limit, session_.first_rank());
   session_.until_completed(
       [&] {
@@ -60,7 +59,13 @@ void Job::run(const std::function<void()>& attempt, const std::function<void()>&
       [this](const core::RankFailure& failure) { survive(failure); });
 }
 
+/// A signal that comes while the graph is loaded counts after the first superstep; one of an earlier attempt still does.
+void Job::accept_stop_requests() {
+  if (!options_.checkpoints.directory.empty() && !stop_request_) stop_request_ = std::make_unique<core::StopRequest>();
+}
+
 void Job::begin_attempt(const std::function<void()>& prepare) {
+  accept_stop_requests(); // the attempt before may have come as far as stop_at_once()
   recoveries_.begin_attempt(world());
   checkpoints_.begin_attempt(world(), attempts_);
   if (core::all_reduce_value(world(), prepared_ ? 1 : 0, core::Reduce::min) == 0) {

@@ -98,6 +98,7 @@ class Job {
 
  private:
   [[nodiscard]] bool saves() const noexcept;
+  void accept_stop_requests();
   void begin_attempt(const std::function<void()>& prepare);
   void survive(const core::RankFailure& failure);
   void supersteps_begin();
