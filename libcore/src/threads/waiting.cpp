@@ -22,21 +22,29 @@ using Clock = std::chrono::steady_clock;
 /// Yields that take longer have given the core to a thread that used up its time slice (2.8 ms and more); one that
 /// yields itself, or waits for something, gives it back sooner.
 constexpr std::chrono::microseconds kSlow{1500};
-/// Sleeping is preferred then for so many times as long: trying to yield again costs a fiftieth of the time.
+/// Sleeping is preferred if that happens again within so many times as long: once, it may have been a rank that computed
+/// or an interruption of the machine.
+constexpr int kAgainWithin = 10;
+/// It is preferred for so many times as long: trying to yield again costs a fiftieth of the time.
 constexpr int kSleepFor = 50;
 
-/// When yields may be tried again; of all threads of this process.
-std::atomic<Clock::rep> yields_again_at{0};
+// Of all threads of this process.
+std::atomic<Clock::time_point> yields_again_at{};
+std::atomic<Clock::time_point> suspicious_until{}; ///< a slow yield that begins before is not the first
 
 } // namespace
 
 bool yield_core() noexcept {
   const Clock::time_point begin = Clock::now();
-  if (begin.time_since_epoch().count() < yields_again_at.load(std::memory_order_relaxed)) return false;
+  if (begin < yields_again_at.load(std::memory_order_relaxed)) return false;
   sched_yield();
   const Clock::time_point end = Clock::now();
-  if (end - begin > kSlow)
-    yields_again_at.store((end + kSleepFor * (end - begin)).time_since_epoch().count(), std::memory_order_relaxed);
+  const Clock::duration lost = end - begin;
+  if (lost <= kSlow) return true;
+  const Clock::time_point again =
+      begin < suspicious_until.load(std::memory_order_relaxed) ? end + kSleepFor * lost : end;
+  yields_again_at.store(again, std::memory_order_relaxed);
+  suspicious_until.store(again + kAgainWithin * lost, std::memory_order_relaxed);
   return true;
 }
 
