@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "cache_lines.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 
@@ -26,8 +27,7 @@ constexpr std::size_t kDefaultBlocks = std::size_t{4} << 20, kMostBlock = std::s
 constexpr std::size_t kDefaultSlots = std::size_t{128} << 10, kLeastSmall = std::size_t{4} << 10;
 
 std::size_t rounded_up(std::size_t bytes) noexcept {
-  constexpr std::size_t kLine = 64;
-  return (bytes + kLine - 1) / kLine * kLine;
+  return (bytes + kCacheLine - 1) / kCacheLine * kCacheLine;
 }
 
 core::Communicator ranks_of_node(const core::Communicator& comm, const AllReduceOptions& options) {

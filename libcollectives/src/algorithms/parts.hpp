@@ -1,6 +1,7 @@
 // Parts that one algorithm takes from another.
 #pragma once
 
+#include "cache_lines.hpp"
 #include "node_memory.hpp"
 #include "table.hpp"
 
@@ -60,9 +61,8 @@ class NodeSegments {
     const std::size_t most = block_bytes / parts / call.reduction.element_bytes(); // at least 1: Nodes::have_room
     blocks_ = (longest + most - 1) / most;
     // Blocks of equal length, and segments that begin with a cache line if the chunks do.
-    constexpr std::size_t kLine = 64;
     segment_ = blocks_ == 0 ? 1 : (longest + blocks_ - 1) / blocks_;
-    const std::size_t grain = std::max<std::size_t>(1, kLine / call.reduction.element_bytes());
+    const std::size_t grain = std::max<std::size_t>(1, kCacheLine / call.reduction.element_bytes());
     segment_ = std::min(most, (segment_ + grain - 1) / grain * grain);
     blocks_ = (longest + segment_ - 1) / segment_;
   }
