@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <climits>
 #include <map>
+#include <numeric>
 #include <stdexcept>
 #include <string>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -104,6 +106,27 @@ TEST(RoutedExchangeStage, GrowsForLongProduceCalls) {
 }
 TEST(RoutedExchangeStage, ManyRoundsOfFullBuffers) {
   check_exchange(kItemsPerRound / 64, 4096, [](auto from, auto) { return 100'000U + from; });
+}
+
+TEST_P(RoutedExchange, SpansArriveInOrder) {
+  std::vector<std::uint32_t> numbers(20'000), next(static_cast<std::size_t>(world().size()));
+  std::iota(numbers.begin(), numbers.end(), 0U);
+  std::span<const std::uint32_t> left = numbers;
+  std::size_t length = 0, wrong = 0; // 0, 1, 4, 13, ...: the last ones are longer than the stage
+  const auto produce = [&](auto&& push) {
+    const std::span<const std::uint32_t> some =
+        left.first(std::min(std::exchange(length, 3 * length + 1), left.size()));
+    for (int rank = 0; rank < world().size(); ++rank) push.all(rank, some);
+    left = left.subspan(some.size());
+    return !left.empty();
+  };
+  const auto consume = [&](int source, std::span<const std::uint32_t> items) {
+    for (const std::uint32_t item : items) wrong += item != next[static_cast<std::size_t>(source)]++;
+  };
+  core::set_count_limit(INT_MAX); // thousands of messages would take seconds
+  routed_exchange<std::uint32_t>(world(), produce, consume, items_per_round());
+  EXPECT_EQ(wrong, 0U);
+  EXPECT_EQ(next, std::vector<std::uint32_t>(next.size(), 20'000));
 }
 
 /// Runs an exchange of 1000 items per pair in which `produce_check(k)` and `consume_check()` may throw.

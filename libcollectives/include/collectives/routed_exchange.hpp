@@ -26,7 +26,8 @@ inline constexpr std::size_t kItemsPerRound = std::size_t{1} << 20;
 /// Delivers items of type T to their owners.
 ///
 /// `produce(push)` is called again and again on this rank; each call pushes at most a few thousand items (more is
-/// correct, but enlarges the stage) by push(destination, item) and returns true while there is more.
+/// correct, but enlarges the stage) by push(destination, item) or push.all(destination, span of items), and returns
+/// true while there is more.
 /// `consume(source_rank, std::span<const T> items)` receives what arrived, never from inside produce. Neither may
 /// communicate. An exception thrown by either on one rank is thrown on all, in the form that core::agree gives it, at
 /// the next round. When it names a place in the input (core::OrderedInputError), the other ranks first go through the

@@ -61,6 +61,17 @@ class RoutedStage {
     ++segment.next;
   }
 
+  void push(int destination, std::span<const T> items) {
+    assert(destination >= 0 && static_cast<std::size_t>(destination) < segments_.size());
+    Segment& segment = segments_[static_cast<std::size_t>(destination)];
+    while (!items.empty()) {
+      if (segment.next == segment.end) make_room(segment);
+      const std::size_t count = std::min(items.size(), static_cast<std::size_t>(segment.end - segment.next));
+      segment.next = std::uninitialized_copy_n(items.data(), count, segment.next);
+      items = items.subspan(count);
+    }
+  }
+
   /// A segment for another rank has reached its threshold: time for a round.
   [[nodiscard]] bool remote_full() const noexcept { return remote_full_; }
   /// The segment for this rank has reached its threshold.
@@ -126,6 +137,15 @@ class RoutedStage {
   std::vector<Segment> segments_;
   RawBuffer<T> block_;
   bool remote_full_ = false, local_full_ = false;
+};
+
+/// What a produce function gets.
+template <class T>
+struct Push {
+  RoutedStage<T>& stage;
+
+  void operator()(int destination, const T& item) const { stage.push(destination, item); }
+  void all(int destination, std::span<const T> items) const { stage.push(destination, items); }
 };
 
 /// The messages of the rounds, untyped. One object serves one routed_exchange().
@@ -233,7 +253,7 @@ void routed_exchange(const core::Communicator& comm, Produce&& produce, Consume&
   detail::RawBuffer<T> incoming;
   detail::RoundChannel channel(comm, core::datatype_of<T>(), sizeof(T)); // after its buffers: requests end first
   detail::FailureKeeper keeper;
-  const auto push = [&stage](int destination, const T& item) { stage.push(destination, item); };
+  const detail::Push<T> push{stage};
 
   bool has_more = true;
   for (bool all_dry = false; !all_dry;) {
