@@ -104,13 +104,25 @@ template <class Id, bool kWeighted>
   std::array<double, kAtATime> weights;
   std::size_t count = 0;
   const auto append = [&] { share.edges.append(std::span(edges).first(std::exchange(count, 0)), weights); };
-  auto bad = parse_edge_lines<Id, kWeighted>(lines, [&](Id source, Id target, double weight) {
+  std::string_view others = lines;
+  if constexpr (std::is_same_v<Id, std::uint64_t>) { // plain lines need no call for each edge
+    constexpr std::size_t kColumns = kWeighted ? 3 : 2;
+    std::array<std::uint64_t, kAtATime * kColumns> numbers;
+    for (; (count = take_plain_lines<kColumns>(others, numbers)) != 0; append()) {
+      for (std::size_t i = 0; i < count; ++i) {
+        edges[i] = {GlobalId{numbers[i * kColumns]}, GlobalId{numbers[i * kColumns + 1]}};
+        if constexpr (kWeighted) weights[i] = static_cast<std::int32_t>(numbers[i * kColumns + 2]);
+      }
+    }
+  }
+  auto bad = parse_edge_lines<Id, kWeighted>(others, [&](Id source, Id target, double weight) {
     edges[count] = {to_id(source, share.table), to_id(target, share.table)};
     if constexpr (kWeighted) weights[count] = weight;
     if (++count == kAtATime) append();
     return true;
   });
   append();
+  if (bad) bad->offset += lines.size() - others.size();
   return bad;
 }
 

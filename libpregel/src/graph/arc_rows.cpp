@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "build_steps.hpp"
@@ -18,13 +19,66 @@ namespace {
 /// Most senders are hubs, whose entries in a table are cached, so loops over arcs must look far ahead for the others.
 constexpr std::size_t kArcsAhead = 160;
 
-/// Fills graph.in_arcs for vertices begin .. end-1, from `first` on. `slot_of` goes by the entries of `sorted`.
+/// The processor follows a row only after it has missed its first cache lines.
+void prefetch_lines(const void* row) {
+  for (const int byte : {0, 64}) __builtin_prefetch(static_cast<const char*>(row) + byte);
+}
+
+/// As fill_rows() for the long rows from `begin` on, and returns the vertex behind them. Rows are sorted, so all can be
+/// filled for one slice of `slot_of` after the other, which stays in the cache and the TLB (Kronecker scale 22: 0.85
+/// of the time for all rows).
+std::uint32_t fill_long_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals,
+                             std::span<const std::uint32_t> slot_of, std::uint32_t begin, std::uint32_t end,
+                             Rows<Slot>& rows) {
+  constexpr std::size_t kSlice = std::size_t{1} << 19, kLine = 16, kLinesAhead = 5, kRowsAhead = 4;
+  const std::size_t slices = (slot_of.size() + kSlice - 1) / kSlice;
+  if (slices <= 2 || core::is_memory_limited()) return begin;
+  struct Rest {
+    const std::uint32_t *from, *end;
+    Slot* to;
+
+    void prefetch(std::size_t line) const {
+      __builtin_prefetch(from + line * kLine, 0, 0);
+      __builtin_prefetch(to + line * kLine, 1);
+    }
+  };
+  std::vector<Rest> rests;
+  for (; begin < end && rows.length(begin) >= 2 * kLine * slices; ++begin) {
+    const std::uint32_t o = ordinals.ordinal_of_slot[begin];
+    const std::span<const std::uint32_t> row = sorted.row(o);
+    rests.push_back({row.data(), row.data() + row.size(), &rows.entries[rows.offsets[begin]]});
+    rows.weights.copy(rows.offsets[begin], sorted.weights, sorted.offsets[o], row.size());
+  }
+  for (std::size_t slice = 1; slice <= slices; ++slice) {
+    core::interruption_point();
+    for (std::size_t r = 0; r < rests.size(); ++r) {
+      for (std::size_t line = 0; line < kLinesAhead; ++line)
+        rests[std::min(r + kRowsAhead, rests.size() - 1)].prefetch(line);
+      Rest rest = rests[r];
+      const auto fill_one = [&] {
+        std::uint32_t sender = *rest.from++;
+        asm("" : "+r"(sender)); // gather instructions are slower
+        *rest.to++ = Slot{slot_of[sender]};
+      };
+      while (static_cast<std::size_t>(rest.end - rest.from) >= kLine && *rest.from < slice * kSlice) {
+        rest.prefetch(kLinesAhead);
+#pragma GCC unroll 16
+        for (std::size_t i = 0; i < kLine; ++i) fill_one();
+      }
+      while (slice == slices && rest.from != rest.end) fill_one();
+      rests[r] = rest;
+    }
+  }
+  return begin;
+}
+
+/// Fills the `rows` of vertices begin .. end-1. `slot_of` goes by the entries of `sorted`.
 void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, const std::uint32_t* slot_of,
-               std::uint32_t begin, std::uint32_t end, std::uint64_t first, DistributedGraph& graph) {
+               std::uint32_t begin, std::uint32_t end, Rows<Slot>& rows) {
   constexpr std::uint32_t kRowsAhead = 8, kRowsBetweenChecks = 64, kArcsInCache = 4096;
-  Rows<Slot>& rows = graph.in_arcs;
   Slot* const entries = rows.entries.data();
-  std::uint64_t last = first, a = first; // arcs before `last` have been copied, those before `a` have their slots
+  std::uint64_t last = rows.offsets[begin],
+                a = last; // arcs before `last` have been copied, those before `a` have their slots
   for (std::uint32_t v = begin; v < end; ++v) {
     if (v % kRowsBetweenChecks == 0) {
       core::keep_memory_limit();
@@ -32,7 +86,11 @@ void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, cons
     }
     if (end - v > 2 * kRowsAhead) {
       __builtin_prefetch(&sorted.offsets[ordinals.ordinal_of_slot[v + 2 * kRowsAhead]]);
-      __builtin_prefetch(sorted.entries.data() + sorted.offsets[ordinals.ordinal_of_slot[v + kRowsAhead]]);
+      const std::uint64_t ahead = sorted.offsets[ordinals.ordinal_of_slot[v + kRowsAhead]];
+      prefetch_lines(sorted.entries.data() + ahead);
+      sorted.weights.visit([&](auto weights) {
+        if constexpr (std::is_pointer_v<decltype(weights)>) prefetch_lines(weights + ahead);
+      });
     }
     const std::uint32_t o = ordinals.ordinal_of_slot[v];
     const std::span<const std::uint32_t> row = sorted.row(o);
@@ -58,14 +116,17 @@ void write_in_turn(T* place, T value) {
 /// Fills rows by sender from rows by target. Writing each arc to its row at once would miss the cache every time. So
 /// arcs are first dealt to a few hundred bands of rows, each written from its front, and then each band is brought into
 /// order within the cache.
+///
+/// A dealt arc has the low 16 bits of its sender and of its target. The band tells the rest of the sender; targets come
+/// in ascending order, so the place in the band tells the rest of the target.
 class Transposition {
  public:
   /// `rows` have their offsets, and room.
-  explicit Transposition(Rows<LocalId>& rows) : rows_(rows), senders_(rows.entries.size()) {
+  explicit Transposition(Rows<LocalId>& rows) : rows_(rows) {
     const std::size_t slots = rows.offsets.size() - 1;
     const std::uint64_t enough_arcs = std::max<std::uint64_t>(32768, rows.entries.size() / 512);
     for (std::size_t s = 0; s < slots; s += kStep) {
-      if (s % kWidest == 0 || rows.offsets[s] - rows.offsets[bounds_.back()] >= enough_arcs) bounds_.push_back(s);
+      if (s % kSide == 0 || rows.offsets[s] - rows.offsets[bounds_.back()] >= enough_arcs) bounds_.push_back(s);
       band_of_.push_back(static_cast<std::uint32_t>(bounds_.size() - 1));
     }
     bounds_.push_back(slots);
@@ -76,64 +137,72 @@ class Transposition {
   void fill(const Rows<Slot>& in, Weights weights) {
     constexpr bool kWeighted = std::is_pointer_v<Weights>;
     using Real = std::remove_cvref_t<decltype(weights[0])>;
-    LocalId* const targets = rows_.entries.data();
+    LocalId* const entries = rows_.entries.data();
     [[maybe_unused]] Real* const new_weights = rows_.weights.data<Real>();
-    deal(in, [=](std::uint64_t place, LocalId target, [[maybe_unused]] std::uint64_t a) {
-      write_in_turn(targets + place, target);
+    deal(in, [=](std::uint64_t place, std::uint32_t dealt, [[maybe_unused]] std::uint64_t a) {
+      write_in_turn(entries + place, LocalId{dealt});
       if constexpr (kWeighted) write_in_turn(new_weights + place, weights[a]);
     });
-    std::vector<LocalId> band_targets;
-    std::vector<Real> band_weights;
+    core::UntouchedVector<LocalId> band_entries;
+    core::UntouchedVector<Real> band_weights;
     for (std::size_t band = 0; band + 1 < bounds_.size(); ++band) {
       core::interruption_point();
       const std::uint64_t begin = rows_.offsets[bounds_[band]], end = rows_.offsets[bounds_[band + 1]];
-      band_targets.assign(targets + begin, targets + end);
+      band_entries.assign(entries + begin, entries + end);
       if constexpr (kWeighted) band_weights.assign(new_weights + begin, new_weights + end);
-      order(band, [&](std::uint64_t a, std::uint64_t place) {
-        targets[place] = band_targets[a - begin];
-        if constexpr (kWeighted) new_weights[place] = band_weights[a - begin];
-      });
+      order(band, band_entries.data(),
+            [=, old_weights = band_weights.data()](std::size_t a, LocalId target, std::uint64_t place) {
+              entries[place] = target;
+              if constexpr (kWeighted) new_weights[place] = old_weights[a];
+            });
     }
   }
 
  private:
   static constexpr std::size_t kStep = 64;      // bands begin at multiples of it
-  static constexpr std::size_t kWidest = 65536; // and at all multiples of this: 16 bits name a row of a band
+  static constexpr std::uint32_t kSide = 65536; // and at all multiples of this
 
-  /// Calls put(place, target, arc) with the next place in the band of each arc's sender.
+  /// Calls put(place, dealt arc, a) with the next place in the band of the sender of each arc `a`.
   template <class Put>
   void deal(const Rows<Slot>& in, Put put) {
     next_.clear();
     for (const std::size_t slot : bounds_) next_.push_back(rows_.offsets[slot]);
     const Slot* const from = in.entries.data();
-    for (std::uint32_t v = 0; v + std::size_t{1} < in.offsets.size(); ++v) {
+    const std::size_t targets = in.offsets.size() - 1;
+    for (std::uint32_t v = 0; v < targets; ++v) {
       if (v % kStep == 0) core::interruption_point();
       core::in_batches(
           in.offsets[v], in.offsets[v + std::size_t{1}],
           [from, band_of = band_of_.data()](std::size_t a) { return band_of[index(from[a]) / kStep]; },
           [next = next_.data()](std::size_t band) { return next[band]++; },
-          [=, senders = senders_.data()](std::size_t a, std::uint64_t place) {
-            write_in_turn(senders + place, static_cast<std::uint16_t>(index(from[a])));
-            put(place, LocalId{v}, a);
-          });
+          [=](std::size_t a, std::uint64_t place) { put(place, index(from[a]) * kSide + v % kSide, a); });
+      if ((v + 1) % kSide == 0 || v + 1 == targets) ends_.push_back(next_);
     }
   }
 
-  /// Calls move(a, place) for each arc that was dealt to a band, with the next place in its row.
+  /// Calls move(a, target, place) for each of the arcs that were `dealt` to a band, with the next place in its row.
   template <class Move>
-  void order(std::size_t band, Move move) {
+  void order(std::size_t band, const LocalId* dealt, Move move) {
     next_.assign(&rows_.offsets[bounds_[band]], &rows_.offsets[bounds_[band + 1]]);
-    core::in_batches(
-        next_.front(), rows_.offsets[bounds_[band + 1]],
-        [senders = senders_.data(), first = bounds_[band] % kWidest](std::size_t a) { return senders[a] - first; },
-        [next = next_.data()](std::size_t row) { return next[row]++; }, move);
+    const std::uint64_t first_arc = next_.front();
+    std::size_t done = 0;
+    std::uint32_t high_bits = 0;
+    for (const std::vector<std::uint64_t>& ends : ends_) {
+      const std::size_t end = ends[band] - first_arc;
+      core::in_batches(
+          std::exchange(done, end), end,
+          [dealt, first = bounds_[band] % kSide](std::size_t a) { return index(dealt[a]) / kSide - first; },
+          [next = next_.data()](std::size_t row) { return next[row]++; },
+          [=](std::size_t a, std::uint64_t place) { move(a, LocalId{high_bits | index(dealt[a]) % kSide}, place); });
+      high_bits += kSide;
+    }
   }
 
   Rows<LocalId>& rows_;
-  core::UntouchedVector<std::uint16_t> senders_; // beside rows_.entries: the low bits of the sender's slot
   std::vector<std::size_t> bounds_;              // the first slot of each band; one more at the end
   std::vector<std::uint32_t> band_of_;           // by slot / kStep
   std::vector<std::uint64_t> next_;              // where each band, or each row of one, goes on
+  std::vector<std::vector<std::uint64_t>> ends_; // by target / kSide, by band: where its arcs end
 };
 
 } // namespace
@@ -160,15 +229,19 @@ std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t coun
   return uses;
 }
 
-ThreadRanges fill_in_arcs(SortedArcs&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
-                          DistributedGraph& graph) {
+std::vector<std::uint32_t> slots_by_id(const SortedArcs& arcs, std::span<const std::uint64_t> ids,
+                                       const DistributedGraph& graph) {
+  if (!arcs.entries_are_ids) return {};
+  std::vector<std::uint32_t> slots = core::lookup_table<std::uint32_t>(graph.largest_id + 1);
+  for (std::size_t o = 0; o < ids.size(); ++o) slots[ids[o]] = graph.slot_of_ordinal[o];
+  return slots;
+}
+
+ThreadRanges fill_in_arcs(SortedArcs&& arcs, std::vector<std::uint32_t> slot_of_id, const Ordinals& ordinals,
+                          core::ThreadTeam& team, DistributedGraph& graph) {
   const Rows<std::uint32_t> sorted = std::move(arcs.rows);
-  std::vector<std::uint32_t> slot_of_id =
-      core::lookup_table<std::uint32_t>(arcs.entries_are_ids ? graph.largest_id + 1 : 0);
-  if (arcs.entries_are_ids)
-    for (std::uint32_t slot = 0; slot < graph.slot_count(); ++slot) slot_of_id[number(graph.slot_ids[slot])] = slot;
-  const std::uint32_t* const slot_of = arcs.entries_are_ids ? slot_of_id.data() : graph.slot_of_ordinal.data();
-  std::vector<std::uint64_t> offsets(graph.local_count + std::size_t{1});
+  const std::span<const std::uint32_t> slot_of = arcs.entries_are_ids ? slot_of_id : graph.slot_of_ordinal;
+  std::vector<std::uint64_t> offsets = core::lookup_table<std::uint64_t>(graph.local_count + std::size_t{1});
   for (std::size_t v = 0; v < graph.local_count; ++v)
     offsets[v + 1] = offsets[v] + sorted.length(ordinals.ordinal_of_slot[v]);
   ThreadRanges ranges(offsets, team.size());
@@ -181,7 +254,8 @@ ThreadRanges fill_in_arcs(SortedArcs&& arcs, const Ordinals& ordinals, core::Thr
   std::vector<std::uint64_t>().swap(offsets);
   rows.make_room(sorted.weights);
   ranges.fixed(team, [&](int, std::uint32_t begin, std::uint32_t end) {
-    fill_rows(sorted, ordinals, slot_of, begin, end, rows.offsets[begin], graph);
+    begin = fill_long_rows(sorted, ordinals, slot_of, begin, end, rows);
+    fill_rows(sorted, ordinals, slot_of.data(), begin, end, rows);
   });
   return ranges;
 }

@@ -11,11 +11,12 @@
 #include "build_steps.hpp"
 #include "core/run/interruption.hpp"
 #include "core/threads/batches.hpp"
+#include "sender_numbers.hpp"
 
 namespace pregel {
 namespace {
 
-constexpr std::uint32_t kWordBits = 64;
+constexpr std::uint32_t kWordBits = SenderNumbers::kWordBits;
 
 /// The order in which senders are dealt to tiles. A sender has a bit in a bitmap, whose words are taken in this order.
 struct SenderOrder {
@@ -31,7 +32,9 @@ std::uint32_t words_before(std::size_t bit) {
 SenderOrder order_by_id(const DistributedGraph& graph) {
   std::vector<std::uint32_t> words(words_before(graph.slot_count()));
   std::iota(words.begin(), words.end(), 0U);
-  return {std::move(words), graph.slot_of_ordinal, inverse_of(graph.slot_of_ordinal)};
+  std::vector<std::uint32_t> ordinals = core::lookup_table<std::uint32_t>(graph.slot_count());
+  for (std::uint32_t o = 0; o < ordinals.size(); ++o) ordinals[graph.slot_of_ordinal[o]] = o;
+  return {std::move(words), graph.slot_of_ordinal, std::move(ordinals)};
 }
 
 /// The slots of each owner have hubs first: the first word of all owners, then the second, and so on.
@@ -52,6 +55,9 @@ SenderOrder order_hubs_first(const DistributedGraph& graph) {
 
 /// Makes one segment after the other: scan(), append_tiles(), write(). Together they are a counting sort of the arcs by
 /// tile and length of their run, which keeps the order within a run.
+///
+/// Where hubs come first, half of the arcs are in the first tile. Unless arcs have weights, those may be set apart when
+/// they are numbered, and copied run by run; only the others are counted and moved one by one.
 class SegmentWriter {
  public:
   SegmentWriter(const DistributedGraph& graph, const SenderOrder& order, std::uint32_t tile_side)
@@ -61,20 +67,27 @@ class SegmentWriter {
   void scan(std::uint32_t begin, std::uint32_t end) {
     begin_ = begin;
     end_ = end;
-    number_senders();
+    const std::span<const SenderBit> bits = bits_of_arcs();
+    senders_ = numbering_.assign(bits, order_.words);
     tiles_ = (senders_.size() + side() - 1) / side();
     groups_.assign(tiles_ * kLengths, {});
     by_tile_.assign(tiles_, 0);
     runs_.clear();
+    apart_counts_.clear();
+    make_room(apart_, bits.size());
+    make_room(numbers_, bits.size());
+    std::uint16_t* apart = apart_.data();
+    std::uint32_t* numbers = numbers_.data();
     std::vector<std::uint32_t> reached(tiles_ + 1); // the tiles of one row
     for (std::uint32_t v = begin; v < end; ++v) {
-      for (const std::uint32_t tile : count_by_tile(numbers_of(v), reached)) {
-        const WholeRun run{tile, static_cast<std::uint32_t>(std::exchange(by_tile_[tile], 0))};
-        runs_.push_back(run);
-        Group& group = group_of(run);
-        group.runs += (run.length + kLongestRun - 1) / kLongestRun;
-        group.arcs += run.length;
-      }
+      const auto row = bits.subspan(in_.offsets[v] - in_.offsets[begin], in_.length(v));
+      const std::size_t set_apart = numbering_.split(row, in_.weights.empty() ? side() : 0, apart, numbers);
+      apart_counts_.push_back(static_cast<std::uint32_t>(set_apart));
+      if (set_apart != 0) count_run({0, apart_counts_.back()});
+      for (const std::uint32_t tile : count_by_tile({numbers, row.size() - set_apart}, reached))
+        count_run({tile, static_cast<std::uint32_t>(std::exchange(by_tile_[tile], 0))});
+      apart += set_apart;
+      numbers += row.size() - set_apart;
     }
   }
 
@@ -96,11 +109,19 @@ class SegmentWriter {
 
   /// Fills that room.
   void write(ArcSegments& segments) {
-    std::ranges::copy(senders_, segments.senders.entries.data() + first_sender_);
+    std::ranges::transform(senders_, segments.senders.entries.data() + first_sender_, [this](SenderBit bit) {
+      return order_.slot_of_bit.empty() ? bit : Slot{order_.slot_of_bit[index(bit)]};
+    });
     const WholeRun* run = runs_.data();
+    const std::uint16_t* apart = apart_.data();
+    const std::uint32_t* numbers = numbers_.data();
     for (std::uint32_t v = begin_; v < end_; ++v) {
       for (std::uint64_t left = in_.length(v); left != 0; left -= run++->length) write_run(v, *run, segments);
-      in_.weights.visit([&](auto weights) { write_arcs(v, weights, segments.arcs); });
+      const std::size_t set_apart = apart_counts_[v - begin_], others = in_.length(v) - set_apart;
+      if (set_apart != 0) std::copy_n(apart, set_apart, &segments.arcs.entries[by_tile_[0]]);
+      in_.weights.visit([&](auto weights) { write_arcs(v, {numbers, others}, weights, segments.arcs); });
+      apart += set_apart;
+      numbers += others;
     }
   }
 
@@ -122,50 +143,30 @@ class SegmentWriter {
   [[nodiscard]] Group& group_of(WholeRun run) {
     return groups_[run.tile * kLengths + kLengths - std::min<std::size_t>(run.length, kLengths)];
   }
-  [[nodiscard]] std::span<std::uint32_t> numbers_of(std::uint32_t v) {
-    return std::span(numbers_).subspan(in_.offsets[v] - in_.offsets[begin_], in_.length(v));
+  template <class T>
+  static void make_room(core::UntouchedVector<T>& numbers, std::size_t count) {
+    numbers.clear(); // nothing is copied when it grows
+    numbers.resize(count + SenderNumbers::kSlack);
   }
 
-  /// Fills senders_ and numbers_.
-  void number_senders() {
+  /// The bit of the sender of each arc of the segment.
+  [[nodiscard]] std::span<const SenderBit> bits_of_arcs() {
     const auto arcs = std::span(in_.entries).subspan(in_.offsets[begin_], in_.offsets[end_] - in_.offsets[begin_]);
-    numbers_.clear(); // nothing is copied when it grows
-    numbers_.resize(arcs.size());
-    std::uint32_t* const numbers = numbers_.data();
-    if (order_.bit_of_slot.empty()) return number_bits([arcs](std::size_t a) { return index(arcs[a]); });
+    if (order_.bit_of_slot.empty()) return arcs;
+    make_room(bits_, arcs.size());
     const std::uint32_t* const bit_of = order_.bit_of_slot.data();
     for (std::size_t a = 0; a < arcs.size(); ++a) {
       __builtin_prefetch(bit_of + index(arcs[std::min(a + core::kPrefetchDistance, arcs.size() - 1)]));
-      numbers[a] = bit_of[index(arcs[a])];
+      bits_[a] = SenderBit{bit_of[index(arcs[a])]};
     }
-    number_bits([numbers](std::size_t a) { return numbers[a]; });
+    return {bits_.data(), arcs.size()};
   }
 
-  /// The same, given the bit of each arc's sender. The bitmap stays in the cache where a table by slot would not.
-  template <class BitOf>
-  void number_bits(BitOf bit_of) {
-    bitmap_.assign(order_.words.size(), 0);
-    before_word_.resize(order_.words.size());
-    std::uint64_t* const bitmap = bitmap_.data();
-    std::uint32_t* const before = before_word_.data();
-    core::in_batches(0, numbers_.size(), bit_of, [=](std::size_t, std::size_t bit) {
-      bitmap[bit / kWordBits] |= std::uint64_t{1} << bit % kWordBits;
-    });
-    senders_.clear();
-    for (const std::uint32_t word : order_.words) {
-      before[word] = static_cast<std::uint32_t>(senders_.size());
-      for (std::uint64_t bits = bitmap[word]; bits != 0; bits &= bits - 1) {
-        const std::uint32_t bit = word * kWordBits + static_cast<unsigned>(std::countr_zero(bits));
-        senders_.push_back(Slot{order_.slot_of_bit.empty() ? bit : order_.slot_of_bit[bit]});
-      }
-    }
-    std::uint32_t* const numbers = numbers_.data();
-#pragma GCC unroll 4
-    for (std::size_t a = 0, arcs = numbers_.size(); a < arcs; ++a) {
-      const std::size_t bit = bit_of(a), word = bit / kWordBits;
-      numbers[a] = before[word] +
-                   static_cast<unsigned>(std::popcount(bitmap[word] & ((std::uint64_t{1} << bit % kWordBits) - 1)));
-    }
+  void count_run(WholeRun run) {
+    runs_.push_back(run);
+    Group& group = group_of(run);
+    group.runs += run.length <= kLongestRun ? 1 : (run.length + kLongestRun - 1) / kLongestRun;
+    group.arcs += run.length;
   }
 
   /// Counts the arcs of a row in by_tile_. Returns the tiles that have some, in `reached`.
@@ -190,15 +191,18 @@ class SegmentWriter {
   void write_run(std::uint32_t v, WholeRun run, ArcSegments& segments) {
     Group& place = group_of(run);
     by_tile_[run.tile] = std::exchange(place.arcs, place.arcs + run.length);
-    for (std::uint64_t done = 0; done < run.length; done += kLongestRun) {
+    const auto append = [&](std::uint64_t length) {
       segments.runs.entries[place.runs++] = {static_cast<std::uint16_t>(v - begin_),
-                                             static_cast<std::uint16_t>(std::min(run.length - done, kLongestRun))};
-    }
+                                             static_cast<std::uint16_t>(length)};
+    };
+    std::uint64_t left = run.length;
+    for (; left > kLongestRun; left -= kLongestRun) [[unlikely]] append(kLongestRun);
+    append(left);
   }
   /// `weights` are those of the rows, as ArcWeights::visit() gives them.
   template <class Weights>
-  void write_arcs(std::uint32_t v, [[maybe_unused]] Weights weights, Rows<ArcSegments::Arc>& arcs) {
-    const std::span<const std::uint32_t> row = numbers_of(v);
+  void write_arcs([[maybe_unused]] std::uint32_t v, std::span<const std::uint32_t> row,
+                  [[maybe_unused]] Weights weights, Rows<ArcSegments::Arc>& arcs) {
     core::in_batches(
         0, row.size(), [row, shift = shift_](std::size_t i) { return row[i] >> shift; },
         [next = by_tile_.data()](std::size_t tile) { return next[tile]++; },
@@ -214,10 +218,12 @@ class SegmentWriter {
   std::uint32_t begin_ = 0, end_ = 0; // the segment's vertices
   std::uint64_t first_sender_ = 0;
   std::size_t tiles_ = 0;
-  std::vector<std::uint64_t> bitmap_;            // of the senders
-  std::vector<std::uint32_t> before_word_;       // senders in the words that come earlier in the order
-  std::vector<Slot> senders_;                    // in the order
-  core::UntouchedVector<std::uint32_t> numbers_; // by arc: the place of its sender in senders_
+  SenderNumbers numbering_;
+  std::span<const SenderBit> senders_;           // their bits, by number
+  core::UntouchedVector<SenderBit> bits_;        // by arc, unless they are the slots
+  core::UntouchedVector<std::uint16_t> apart_;   // for each arc that is set apart: its sender's number
+  core::UntouchedVector<std::uint32_t> numbers_; // the same for the other arcs
+  std::vector<std::uint32_t> apart_counts_;      // by vertex
   core::HugeVector<WholeRun> runs_;              // in the order of the rows
   std::vector<Group> groups_;
   std::vector<std::uint64_t> by_tile_; // for one row: scan() counts its arcs, write() has the place of the next

@@ -43,9 +43,6 @@ struct SortedArcs {
   std::uint64_t fingerprint = 0; ///< what they add to the graph's
 };
 
-/// From ordinals by slot to slots by ordinal, or back. Local.
-[[nodiscard]] std::vector<std::uint32_t> inverse_of(const std::vector<std::uint32_t>& permutation);
-
 /// Always throws a GraphError. Local.
 [[noreturn]] void throw_degree_too_large(std::uint64_t id);
 
@@ -55,6 +52,11 @@ void route_vertices(const core::Communicator& comm, const GraphInput& input, con
 /// Owners learn the ids that other ranks know only as sources. Collective.
 void announce_sources(const core::Communicator& comm, const Partitioner& partitioner, IdIndex& index);
 
+/// count_uses() for the rows by id of a symmetric graph, without a table that is written in random order: as many arcs
+/// of a rank come from a vertex as that has senders there, so its owner counts them. Collective.
+[[nodiscard]] std::vector<std::uint32_t> uses_from_owners(const core::Communicator& comm,
+                                                          const Partitioner& partitioner,
+                                                          const Rows<std::uint32_t>& by_id);
 /// For rows that have been sorted by id: inserts the ids that have arcs, or `uses`, into `index`. Local.
 void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, IdIndex& index);
 /// Makes those rows and `uses` go by the ordinals of `ids`. The entries stay ids. Local.
@@ -76,9 +78,12 @@ void cut_hubs(const BuildOptions& options, int threads, SortedArcs& arcs, Ordina
 /// the vertex, unless the entries are ids. Local.
 [[nodiscard]] std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t count,
                                                     std::span<const std::uint64_t> ids);
+/// If the entries of `arcs` are ids, the slot of each; else nothing. `ids` go by ordinal. Local.
+[[nodiscard]] std::vector<std::uint32_t> slots_by_id(const SortedArcs& arcs, std::span<const std::uint64_t> ids,
+                                                     const DistributedGraph& graph);
 /// Fills graph.in_arcs and frees the sorted `arcs`. Returns which thread works on which vertices. Local.
-[[nodiscard]] ThreadRanges fill_in_arcs(SortedArcs&& arcs, const Ordinals& ordinals, core::ThreadTeam& team,
-                                        DistributedGraph& graph);
+[[nodiscard]] ThreadRanges fill_in_arcs(SortedArcs&& arcs, std::vector<std::uint32_t> slot_of_id,
+                                        const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph);
 /// Fills graph.arcs_from_slot, the same arcs by their senders. Local.
 void fill_arcs_from_slots(const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph);
 

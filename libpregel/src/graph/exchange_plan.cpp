@@ -1,12 +1,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <numeric>
 #include <optional>
 #include <vector>
 
 #include "build_steps.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/batches.hpp"
 
 namespace pregel {
 namespace {
@@ -52,15 +54,18 @@ void take_requests(const core::ExchangeCounts& exchange, ExchangePlan& plan) {
 void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count) {
   core::UntouchedVector<std::uint64_t>& offsets = plan.mirrors_of.offsets;
   offsets.assign(local_count + std::size_t{1}, 0);
-  for (const LocalId v : plan.send_vertices) ++offsets[index(v) + std::size_t{1}];
-  for (std::size_t v = 0; v < local_count; ++v) offsets[v + 1] += offsets[v];
+  const auto vertex = [&](std::size_t i) { return index(plan.send_vertices[i]); };
+  std::uint64_t* const next = offsets.data() + 1; // by vertex: its count, then its next place, at last its end
+  core::in_batches(0, plan.send_vertices.size(), vertex, [=](std::size_t, std::size_t v) { ++next[v]; });
+  std::exclusive_scan(next, next + local_count, next, std::uint64_t{0});
   plan.mirrors_of.entries.resize(plan.send_vertices.size());
-  std::vector<std::uint64_t> next(offsets.begin(), offsets.end() - 1);
   for (std::size_t p = 0; p + 1 < plan.send_offsets.size(); ++p) {
-    for (std::size_t i = plan.send_offsets[p]; i < plan.send_offsets[p + 1]; ++i) {
-      plan.mirrors_of.entries[next[index(plan.send_vertices[i])]++] = {
-          Rank{static_cast<std::int32_t>(p)}, static_cast<std::uint32_t>(i - plan.send_offsets[p])};
-    }
+    core::in_batches(
+        plan.send_offsets[p], plan.send_offsets[p + 1], vertex, [=](std::size_t v) { return next[v]++; },
+        [&](std::size_t i, std::uint64_t place) {
+          plan.mirrors_of.entries[place] = {Rank{static_cast<std::int32_t>(p)},
+                                            static_cast<std::uint32_t>(i - plan.send_offsets[p])};
+        });
   }
 }
 
@@ -71,15 +76,18 @@ void agree_on_mirrors(const core::Communicator& comm, const Ordinals& ordinals, 
   ranges.fixed(team, [&](int, std::uint32_t begin, std::uint32_t end) {
     for (std::uint32_t v = begin; v < end; ++v) graph.out_degrees[v] = ordinals.uses[ordinals.ordinal_of_slot[v]];
   });
-  graph.plan.send_vertices.reserve(wanted.size());
+  std::vector<LocalId>& sent = graph.plan.send_vertices = core::lookup_table<LocalId>(wanted.size());
+  // A loop for each table, so that its cache misses overlap.
+  for (std::size_t i = 0; i < sent.size(); ++i) sent[i] = LocalId{graph.index.ordinal(wanted[i].id)};
+  for (LocalId& v : sent) v = LocalId{graph.slot_of_ordinal[index(v)]};
   std::optional<GlobalId> too_large;
-  for (const MirrorRequest& request : wanted) {
-    const LocalId v{graph.slot_of_ordinal[graph.index.ordinal(request.id)]};
-    graph.plan.send_vertices.push_back(v);
-    const std::uint64_t degree = graph.out_degrees[index(v)] + request.uses;
-    if (degree > kLargestDegree) too_large = graph.id_of(v);
-    graph.out_degrees[index(v)] = static_cast<std::uint32_t>(degree);
-  }
+  core::in_batches(
+      0, sent.size(), [&](std::size_t i) { return sent[i]; },
+      [&](std::size_t i, LocalId v) {
+        const std::uint64_t degree = graph.out_degrees[index(v)] + wanted[i].uses;
+        if (degree > kLargestDegree) too_large = graph.id_of(v);
+        graph.out_degrees[index(v)] = static_cast<std::uint32_t>(degree);
+      });
   core::agree(comm, [&] {
     if (too_large) throw_degree_too_large(number(*too_large));
   });

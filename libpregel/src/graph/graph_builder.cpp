@@ -121,6 +121,7 @@ struct ArcGathering {
       routed.insert(routed.end(), arcs.begin(), arcs.end());
       index_ends(arcs, rules, graph.index);
     });
+    announce_sources(*graph.comm, graph.partitioner, graph.index);
     finish_index();
     SortedArcs sorted = sort_by_ordinals(std::move(routed), rules, repeats, graph.index, ordinals.ids);
     ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, ordinals.ids.size(), ordinals.ids); });
@@ -132,8 +133,11 @@ struct ArcGathering {
     Sorter routed(expected_arcs, 2 * rules.packing.bits);
     route([&](std::span<const Routed> arcs) { routed.add(arcs); });
     SortedArcs sorted = sort_by_ids(std::move(routed), rules, repeats, graph.largest_id);
-    ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
+    ordinals.uses = rules.symmetric && graph.partitioner.kind() == PartitionKind::hash
+                        ? uses_from_owners(*graph.comm, graph.partitioner, sorted.rows)
+                        : core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
     index_rows(sorted.rows, ordinals.uses, graph.index);
+    if (!rules.symmetric) announce_sources(*graph.comm, graph.partitioner, graph.index); // else each has a row
     finish_index();
     keep_rows_of(ordinals.ids, sorted.rows, ordinals.uses);
     return sorted;
@@ -146,9 +150,8 @@ struct ArcGathering {
         core::all_reduce_value(*graph.comm, std::uint64_t{input.vertices.size() - listed}, core::Reduce::sum);
   }
 
-  /// Adds the vertices that this rank owns and has not met in its arcs.
+  /// Adds the vertices that the input lists.
   void finish_index() {
-    announce_sources(*graph.comm, graph.partitioner, graph.index);
     route_vertices(*graph.comm, input, graph.partitioner, graph.index);
     std::vector<GlobalId>().swap(input.vertices);
     ordinals.ids = core::agree(*graph.comm, [&] { return graph.index.finish(); });
@@ -160,9 +163,9 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, bool push, core::ThreadTeam
   const core::Communicator& comm = *graph.comm;
   for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
   assign_slots(comm.rank(), comm.size(), sorted.rows, ordinals, graph);
-  std::vector<std::uint64_t>().swap(ordinals.ids);
+  std::vector<std::uint32_t> slot_of_id = slots_by_id(sorted, std::exchange(ordinals.ids, {}), graph);
   trim_heap(sorted.rows.entries.size()); // the next step takes most memory
-  const ThreadRanges ranges = fill_in_arcs(std::move(sorted), ordinals, team, graph);
+  const ThreadRanges ranges = fill_in_arcs(std::move(sorted), std::move(slot_of_id), ordinals, team, graph);
   agree_on_mirrors(comm, ordinals, ranges, team, graph);
   for (Slot& sender : graph.cut.arcs.entries) { // pieces count for degrees, and are not among the arcs for PUSH
     --ordinals.uses[index(sender)];

@@ -52,15 +52,14 @@ void IdIndex::grow() {
 }
 
 std::vector<std::uint64_t> IdIndex::finish() {
-  std::vector<std::uint64_t> ids;
   std::uint64_t count = 0;
   for (const Word& word : words_) count += static_cast<std::uint64_t>(std::popcount(word.bits));
   count += used_;
   if (count > std::numeric_limits<std::uint32_t>::max() - 1) {
     throw GraphError("more than 2^32-2 vertices meet on one rank; use more ranks");
   }
-  ids.reserve(count);
-  for_each([&](std::uint64_t id) { ids.push_back(id); });
+  std::vector<std::uint64_t> ids = core::lookup_table<std::uint64_t>(count);
+  for_each([next = ids.data()](std::uint64_t id) mutable { *next++ = id; });
   if (dense_) {
     std::uint32_t before = 0;
     for (Word& word : words_) {

@@ -6,11 +6,15 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <cstring>
 #include <limits>
 #include <numeric>
 #include <utility>
 #include <vector>
 
+#ifdef __x86_64__
+#include <immintrin.h>
+#endif
 #ifdef SUPERSTEP_WITH_HIGHWAY
 #include <hwy/contrib/sort/vqsort.h>
 #endif
@@ -51,6 +55,18 @@ std::span<Item> sort_by_digits(std::span<Item> items, Item* scratch, unsigned lo
     std::swap(from, to);
   }
   return {from, count};
+}
+
+/// Writes to memory without reading its cache lines first. Both addresses are multiples of 16.
+template <std::size_t kBytes>
+void copy_past_cache(const void* from, void* to) {
+#ifdef __x86_64__
+  static_assert(kBytes % sizeof(__m128i) == 0);
+  for (std::size_t i = 0; i < kBytes / sizeof(__m128i); ++i)
+    _mm_stream_si128(static_cast<__m128i*>(to) + i, _mm_load_si128(static_cast<const __m128i*>(from) + i));
+#else
+  std::memcpy(to, from, kBytes);
+#endif
 }
 
 template <class Kept, class Item>
@@ -125,7 +141,11 @@ void PieceSorter<Item, Kept>::make_buckets(std::size_t expected, unsigned bits) 
   const unsigned width = std::max(std::min({wanted, kLongestDigit, bits}), bits - std::min(bits, kKeyBits));
   shift_ = bits - width;
   next_.resize(std::size_t{1} << width);
-  for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) next_[bucket] = open_block(bucket);
+  stages_.resize(next_.size() * kStaged);
+  for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) {
+    next_[bucket] = open_block(bucket);
+    next_staged_.push_back(static_cast<std::uint32_t>(bucket * kStaged));
+  }
 }
 
 template <class Item, class Kept>
@@ -141,21 +161,27 @@ std::size_t PieceSorter<Item, Kept>::open_block(std::size_t bucket) {
   return (bucket_of_block_.size() - 1) * kBlock;
 }
 
-/// Puts each item into the open block of its bucket.
+/// Moves a full stage into the open block of its bucket.
+template <class Item, class Kept>
+void PieceSorter<Item, Kept>::write_stage(std::size_t bucket) {
+  copy_past_cache<kStaged * sizeof(Kept)>(&stages_[bucket * kStaged], blocks_.data() + next_[bucket]);
+  if ((next_[bucket] += kStaged) % kBlock == 0) next_[bucket] = open_block(bucket);
+}
+
 template <class Item, class Kept>
 void PieceSorter<Item, Kept>::collect(std::span<const Item> items) {
   size_ += items.size();
-  const auto place_in = [this, next = next_.data()](std::size_t bucket) {
-    const std::size_t place = next[bucket]++;
-    if (place % kBlock == kBlock - 1) [[unlikely]]
-      next[bucket] = open_block(bucket);
+  const auto place_in = [next = next_staged_.data()](std::size_t bucket) {
+    const std::size_t place = next[bucket];
+    next[bucket] = static_cast<std::uint32_t>(bucket * kStaged + (place + 1) % kStaged);
     return place;
   };
   core::in_batches(
       0, items.size(), [items, shift = shift_](std::size_t i) { return items[i].key >> shift; }, place_in,
-      [items, blocks = blocks_.data()](std::size_t i, std::size_t place) {
-        blocks[place] = kept_as<Kept>(items[i]);
-        __builtin_prefetch(reinterpret_cast<const char*>(blocks + place) + 128, 1, 2);
+      [this, items, stages = stages_.data()](std::size_t i, std::size_t place) {
+        stages[place] = kept_as<Kept>(items[i]);
+        if (place % kStaged == kStaged - 1) [[unlikely]]
+          write_stage(place / kStaged);
       });
 }
 
@@ -195,13 +221,14 @@ void PieceSorter<Item, Kept>::sort(const Take& take) && {
   for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) {
     const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
     const std::size_t count = end - kBlock + next_[bucket] % kBlock - begin; // the open block is the last
+    const std::size_t staged = next_staged_[bucket] % kStaged;
     for (core::UntouchedVector<Kept>* const room : {&piece, &scratch}) {
       room->clear();
-      room->resize(count);
+      room->resize(count + staged);
     }
-    std::copy_n(blocks_.data() + begin, count, piece.data());
+    std::copy_n(&stages_[bucket * kStaged], staged, std::copy_n(blocks_.data() + begin, count, piece.data()));
     core::release_front(blocks_, begin, end);
-    if (count != 0) take(sort_piece(std::span(piece), scratch.data(), shift_), std::uint64_t{bucket} << shift_);
+    if (!piece.empty()) take(sort_piece(std::span(piece), scratch.data(), shift_), std::uint64_t{bucket} << shift_);
   }
   core::UntouchedVector<Kept>().swap(blocks_);
 }

@@ -42,11 +42,11 @@ struct ShortWeightedArc {
 template <class Item>
 [[nodiscard]] std::span<Item> radix_sort(std::span<Item> items, Item* scratch, unsigned low, unsigned high);
 
-/// The same for a vector, which holds the result. Local.
+/// The same for the lowest `bits` of a vector, which holds the result. Local.
 template <class Items>
-void radix_sort(Items& items, unsigned high, unsigned low = 0) {
+void radix_sort(Items& items, unsigned bits) {
   Items scratch(items.size());
-  if (radix_sort(std::span(items), scratch.data(), low, high).data() != items.data()) items.swap(scratch);
+  if (radix_sort(std::span(items), scratch.data(), 0, bits).data() != items.data()) items.swap(scratch);
 }
 
 /// Sorts more items than the cache holds, whose keys are below 2^`bits`. They are kept as `Kept`, which may be their
@@ -72,12 +72,14 @@ class PieceSorter {
 
  private:
   static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Kept)); // items
+  static constexpr std::size_t kStaged = std::bit_ceil(128 / sizeof(Kept));  // items: whole cache lines
   static constexpr unsigned kKeyBits = 8 * sizeof(Kept::key);
-  static constexpr unsigned kMostBucketBits = 14; // a cache line of each bucket: 1 MiB
+  static constexpr unsigned kMostBucketBits = 14; // their stages take 2 MiB
 
   void make_buckets(std::size_t expected, unsigned bits);
   [[nodiscard]] std::size_t open_items() const noexcept { return next_.size() * kBlock; }
-  [[gnu::noinline]] std::size_t open_block(std::size_t bucket);
+  std::size_t open_block(std::size_t bucket);
+  [[gnu::noinline]] void write_stage(std::size_t bucket);
   void collect(std::span<const Item> items);
   void permute_blocks();
 
@@ -85,7 +87,10 @@ class PieceSorter {
   core::UntouchedVector<Kept> blocks_;
   std::size_t size_ = 0;
   unsigned shift_ = 0;            // from a key to its bucket
-  std::vector<std::size_t> next_; // by bucket: the place of its next item
+  std::vector<std::size_t> next_; // by bucket: the place of its next full stage
+  // Items first go to the small stage of their bucket. All stages stay in the cache and need few entries of the TLB.
+  core::UntouchedVector<Kept> stages_;
+  std::vector<std::uint32_t> next_staged_; // by bucket: the place of its next item in stages_
   std::vector<std::uint16_t> bucket_of_block_;
   std::vector<std::size_t> first_block_; // after permute_blocks(): by bucket, and one more
 };

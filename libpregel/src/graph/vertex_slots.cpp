@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <numeric>
 #include <span>
 #include <string>
 #include <utility>
@@ -8,19 +9,13 @@
 #include "build_steps.hpp"
 #include "collectives/routed_exchange.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/batches.hpp"
 #include "pregel/error.hpp"
-#include "radix_sort.hpp"
 
 namespace pregel {
 
 void throw_degree_too_large(std::uint64_t id) {
   throw GraphError("vertex " + std::to_string(id) + " has more than 2^32-1 edges, which is the largest degree");
-}
-
-std::vector<std::uint32_t> inverse_of(const std::vector<std::uint32_t>& permutation) {
-  std::vector<std::uint32_t> inverse = core::lookup_table<std::uint32_t>(permutation.size());
-  for (std::uint32_t i = 0; i < permutation.size(); ++i) inverse[permutation[i]] = i;
-  return inverse;
 }
 
 void route_vertices(const core::Communicator& comm, const GraphInput& input, const Partitioner& partitioner,
@@ -66,6 +61,78 @@ void announce_sources(const core::Communicator& comm, const Partitioner& partiti
   for (const std::uint64_t id : received) index.insert(id);
 }
 
+namespace {
+
+/// How many of the owners in one list after the other are each rank.
+class OwnerCounts {
+ public:
+  explicit OwnerCounts(int ranks) : counts_(static_cast<std::size_t>(ranks)), reached_(counts_.size() + 1) {}
+
+  void add(std::span<const int> owners) {
+    constexpr std::size_t kFewRanks = 8; // a pass for each is done by vectors
+    if (counts_.size() > kFewRanks || owners.size() < 4 * counts_.size()) {
+      for (const int owner : owners) add(owner, 1);
+      return;
+    }
+    for (int rank = 0; rank < std::ssize(counts_); ++rank) {
+      std::uint32_t count = 0;
+      for (const int owner : owners) count += owner == rank ? 1U : 0U;
+      if (count != 0) add(rank, count);
+    }
+  }
+  /// Calls take(rank, count) for the counts that are not 0, and begins anew.
+  template <class Take>
+  void take_all(const Take& take) {
+    for (const int rank : std::span(reached_).first(std::exchange(reached_count_, 0)))
+      take(rank, std::exchange(counts_[static_cast<std::size_t>(rank)], 0));
+  }
+
+ private:
+  void add(int rank, std::uint32_t count) {
+    std::uint32_t& sum = counts_[static_cast<std::size_t>(rank)];
+    reached_[reached_count_] = rank;
+    reached_count_ += std::exchange(sum, sum + count) == 0 ? 1U : 0U;
+  }
+
+  std::vector<std::uint32_t> counts_; // by rank
+  std::vector<int> reached_;          // begins with the ranks whose count is not 0
+  std::size_t reached_count_ = 0;
+};
+
+} // namespace
+
+std::vector<std::uint32_t> uses_from_owners(const core::Communicator& comm, const Partitioner& partitioner,
+                                            const Rows<std::uint32_t>& by_id) {
+  struct Uses {
+    std::uint32_t id, count;
+  };
+  constexpr std::size_t kAtATime = 1024;
+  OwnerCounts counts(comm.size());
+  std::uint32_t id = 0;
+  std::uint64_t next = 0; // arc
+  const auto produce = [&](auto&& push) {
+    const std::uint64_t first = next, end = std::min<std::uint64_t>(first + kAtATime, by_id.entries.size());
+    std::array<GlobalId, kAtATime> senders;
+    std::array<int, kAtATime> owners;
+    for (std::uint64_t a = first; a < end; ++a) senders[a - first] = GlobalId{by_id.entries[a]};
+    partitioner.find_owners(std::span(senders).first(end - first), owners.data());
+    while (next < end) {
+      while (by_id.offsets[id + 1] == next) ++id;
+      if (by_id.length(id) > ~0U) throw_degree_too_large(id);
+      const std::uint64_t begin = std::exchange(next, std::min(end, by_id.offsets[id + 1]));
+      counts.add(std::span(owners).subspan(begin - first, next - begin));
+      if (next == by_id.offsets[id + 1])
+        counts.take_all([&](int rank, std::uint32_t count) { push(rank, Uses{id, count}); });
+    }
+    return next < by_id.entries.size();
+  };
+  std::vector<std::uint32_t> uses = core::lookup_table<std::uint32_t>(by_id.offsets.size() - 1);
+  collectives::routed_exchange<Uses>(comm, produce, [&](int, std::span<const Uses> told) {
+    for (const Uses one : told) uses[one.id] = one.count;
+  });
+  return uses;
+}
+
 void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t> uses, IdIndex& index) {
   std::array<std::uint64_t, 1024> ids; // chosen without a branch, which could not be predicted
   for (std::size_t begin = 0; begin < uses.size(); begin += ids.size()) {
@@ -90,48 +157,66 @@ void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id
 
 namespace {
 
-/// `items` in descending order of weight[item]; ties keep their order.
-std::vector<std::uint32_t> by_descending(const std::vector<std::uint32_t>& items,
-                                         const std::vector<std::uint32_t>& weight) {
-  core::UntouchedVector<PlainArc> keys(items.size());
-  std::ranges::transform(items, keys.begin(),
-                         [&](std::uint32_t item) { return PlainArc{std::uint64_t{~weight[item]} << 32 | item}; });
-  radix_sort(keys, 64, 32);
-  std::vector<std::uint32_t> order(items.size());
-  std::ranges::transform(keys, order.begin(), [](PlainArc key) { return static_cast<std::uint32_t>(key.key); });
-  return order;
+/// By ordinal: the place of its owner's slots, 0 for this rank's.
+std::vector<int> groups_of(std::span<const std::uint64_t> ids, const Partitioner& partitioner, int rank) {
+  std::vector<int> groups = core::lookup_table<int>(ids.size());
+  std::array<GlobalId, 1024> some;
+  for (std::size_t first = 0; first < ids.size(); first += some.size()) {
+    const std::size_t count = std::min(some.size(), ids.size() - first);
+    std::ranges::transform(ids.subspan(first, count), some.begin(), [](std::uint64_t id) { return GlobalId{id}; });
+    partitioner.find_owners(std::span(some).first(count), &groups[first]);
+  }
+  for (int& group : groups) group = group == rank ? 0 : group + 1;
+  return groups;
 }
 
 } // namespace
 
+// A counting sort by group and weight, in which all weights from `heavy` on count as one. Few vertices have those, and
+// they are sorted afterwards. Ties are in ascending order of id.
 void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordinals& ordinals, DistributedGraph& graph) {
-  std::vector<std::vector<std::uint32_t>> groups(static_cast<std::size_t>(ranks));
-  for (std::size_t o = 0; o < ordinals.size(); ++o) {
-    groups[static_cast<std::size_t>(graph.partitioner.owner(GlobalId{ordinals.ids[o]}))].push_back(
-        static_cast<std::uint32_t>(o));
-  }
-  std::vector<std::uint32_t>& owned = groups[static_cast<std::size_t>(rank)];
-  graph.local_count = static_cast<std::uint32_t>(owned.size());
-  std::vector<std::uint32_t> weight = ordinals.uses;
-  for (const std::uint32_t o : owned) {
-    weight[o] = std::max(ordinals.uses[o], static_cast<std::uint32_t>(std::min<std::uint64_t>(sorted.length(o), ~0U)));
-  }
-  for (const VertexCut::Piece& piece : graph.cut.awaited) weight[graph.index.ordinal(number(piece.hub))] = ~0U;
-  ordinals.ordinal_of_slot = by_descending(owned, weight);
-  const std::vector<std::uint32_t> owned_ascending = std::exchange(owned, {});
+  const std::size_t count = ordinals.size(), group_count = static_cast<std::size_t>(ranks) + 1;
+  const std::vector<int> groups = groups_of(ordinals.ids, graph.partitioner, rank);
+  std::vector<std::uint32_t> weights = core::lookup_table<std::uint32_t>(count);
+  for (std::size_t o = 0; o < count; ++o)
+    weights[o] = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(sorted.length(o), ordinals.uses[o], ~0U));
+  for (const VertexCut::Piece& piece : graph.cut.awaited) weights[graph.index.ordinal(number(piece.hub))] = ~0U;
 
-  graph.plan.receive_offsets.assign(1, 0);
-  for (const std::vector<std::uint32_t>& group : groups) {
-    const std::vector<std::uint32_t> order = by_descending(group, weight);
-    ordinals.ordinal_of_slot.insert(ordinals.ordinal_of_slot.end(), order.begin(), order.end());
-    graph.plan.receive_offsets.push_back(ordinals.ordinal_of_slot.size() - graph.local_count);
+  const std::size_t heavy = std::min<std::size_t>(1023, count / group_count), classes = heavy + 1;
+  const auto class_of = [&](std::size_t o) {
+    return static_cast<std::size_t>(groups[o]) * classes + heavy - std::min<std::size_t>(weights[o], heavy);
+  };
+  std::vector<std::uint32_t> first(group_count * classes + 1);
+  core::in_batches(0, count, class_of, [&](std::size_t, std::size_t of_vertex) { ++first[of_vertex + 1]; });
+  std::partial_sum(first.begin(), first.end(), first.begin());
+
+  ordinals.ordinal_of_slot = core::lookup_table<std::uint32_t>(count);
+  graph.slot_of_ordinal = core::lookup_table<std::uint32_t>(count);
+  graph.slot_ids = core::lookup_table<GlobalId>(count);
+  const auto assign = [&](std::size_t o, std::uint32_t slot) {
+    ordinals.ordinal_of_slot[slot] = static_cast<std::uint32_t>(o);
+    graph.slot_of_ordinal[o] = slot;
+    graph.slot_ids[slot] = GlobalId{ordinals.ids[o]};
+  };
+  std::vector<std::uint32_t> next = first;
+  core::in_batches(
+      0, count, class_of, [&](std::size_t of_vertex) { return next[of_vertex]++; }, assign);
+  for (std::size_t group = 0; group < group_count; ++group) {
+    const std::uint32_t begin = first[group * classes], end = first[group * classes + 1];
+    std::vector<std::pair<std::uint32_t, std::uint32_t>> order;
+    for (const std::uint32_t o : std::span(ordinals.ordinal_of_slot).subspan(begin, end - begin))
+      order.emplace_back(~weights[o], o);
+    std::ranges::sort(order);
+    for (std::uint32_t slot = begin; slot < end; ++slot) assign(order[slot - begin].second, slot);
   }
-  graph.slot_of_ordinal = inverse_of(ordinals.ordinal_of_slot);
-  graph.slot_ids.resize(ordinals.size());
-  std::ranges::transform(ordinals.ordinal_of_slot, graph.slot_ids.begin(),
-                         [&](std::uint32_t o) { return GlobalId{ordinals.ids[o]}; });
-  graph.ascending.reserve(owned_ascending.size());
-  for (const std::uint32_t o : owned_ascending) graph.ascending.push_back(LocalId{graph.slot_of_ordinal[o]});
+
+  graph.local_count = first[classes];
+  graph.plan.receive_offsets.clear();
+  for (std::size_t group = 1; group <= group_count; ++group)
+    graph.plan.receive_offsets.push_back(first[group * classes] - graph.local_count);
+  graph.ascending = core::lookup_table<LocalId>(graph.local_count);
+  for (std::size_t o = 0, found = 0; found < graph.local_count; found += groups[o++] == 0 ? 1U : 0U)
+    graph.ascending[found] = LocalId{graph.slot_of_ordinal[o]};
 }
 
 } // namespace pregel

@@ -1,5 +1,7 @@
 #include "pregel/partition/partitioner.hpp"
 
+#include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "core/mpi/collectives.hpp"
@@ -85,6 +87,13 @@ Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind ki
 void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const noexcept {
   if (kind_ != PartitionKind::hash || !failures_.empty()) {
     std::ranges::transform(ids, owners, [this](GlobalId id) { return owner(id); });
+    return;
+  }
+  // For a power of two, the product of first_owner() is a shift.
+  if (const auto ranks = static_cast<unsigned>(ranks_); ranks > 1 && std::has_single_bit(ranks)) {
+    std::ranges::transform(ids, owners, [salt = salt_, shift = 64 - std::countr_zero(ranks)](GlobalId id) {
+      return static_cast<int>(core::mix64(number(id) + salt) >> shift);
+    });
     return;
   }
   // The product of first_owner() from two halves, which the compiler can do for several ids at once.

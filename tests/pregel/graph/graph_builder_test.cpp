@@ -3,6 +3,7 @@
 #include "pregel/graph/graph_builder.hpp"
 
 #include <algorithm>
+#include <array>
 #include <climits>
 #include <map>
 #include <set>
@@ -139,26 +140,28 @@ TEST_P(GraphBuilder, OutEdgesAscendByTarget) {
 }
 
 /// The rows for PUSH are the in-arcs turned round, each row ascending by local id.
+void expect_transposed_arcs(const DistributedGraph& graph) {
+  using LocalArc = std::tuple<std::uint32_t, std::uint32_t, double>; // slot, vertex, weight
+  const auto weight = [](const auto& rows, std::uint64_t a) { return rows.weights.empty() ? 1.0 : rows.weights[a]; };
+  std::vector<LocalArc> in, from;
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) {
+    for (std::uint64_t a = graph.in_arcs.offsets[v]; a < graph.in_arcs.offsets[v + 1]; ++a)
+      in.emplace_back(index(graph.in_arcs.entries[a]), v, weight(graph.in_arcs, a));
+  }
+  const Rows<LocalId>& rows = graph.arcs_from_slot;
+  ASSERT_EQ(rows.offsets.size(), graph.slot_count() + std::size_t{1});
+  for (std::uint32_t s = 0; s < graph.slot_count(); ++s) {
+    EXPECT_TRUE(std::ranges::is_sorted(rows.row(s)));
+    for (std::uint64_t a = rows.offsets[s]; a < rows.offsets[s + 1]; ++a)
+      from.emplace_back(s, index(rows.entries[a]), weight(rows, a));
+  }
+  std::ranges::sort(in);
+  std::ranges::sort(from);
+  EXPECT_EQ(in, from);
+}
+
 TEST_P(GraphBuilder, PushRowsAreTheTransposedArcs) {
-  for_each_graph([](const DistributedGraph& graph, const ReferenceGraph&) {
-    using LocalArc = std::tuple<std::uint32_t, std::uint32_t, double>; // slot, vertex, weight
-    const auto weight = [](const auto& rows, std::uint64_t a) { return rows.weights.empty() ? 1.0 : rows.weights[a]; };
-    std::vector<LocalArc> in, from;
-    for (std::uint32_t v = 0; v < graph.local_count; ++v) {
-      for (std::uint64_t a = graph.in_arcs.offsets[v]; a < graph.in_arcs.offsets[v + 1]; ++a)
-        in.emplace_back(index(graph.in_arcs.entries[a]), v, weight(graph.in_arcs, a));
-    }
-    const Rows<LocalId>& rows = graph.arcs_from_slot;
-    ASSERT_EQ(rows.offsets.size(), graph.slot_count() + std::size_t{1});
-    for (std::uint32_t s = 0; s < graph.slot_count(); ++s) {
-      EXPECT_TRUE(std::ranges::is_sorted(rows.row(s)));
-      for (std::uint64_t a = rows.offsets[s]; a < rows.offsets[s + 1]; ++a)
-        from.emplace_back(s, index(rows.entries[a]), weight(rows, a));
-    }
-    std::ranges::sort(in);
-    std::ranges::sort(from);
-    EXPECT_EQ(in, from);
-  });
+  for_each_graph([](const DistributedGraph& graph, const ReferenceGraph&) { expect_transposed_arcs(graph); });
 }
 
 /// Sent in the agreed order, ids must arrive exactly as the receiver's mirror slots name them.
@@ -213,6 +216,53 @@ TEST_P(GraphBuilder, MirrorsAreNeededAndKnown) {
     for (std::uint32_t s = graph.local_count; s < graph.slot_count(); ++s)
       EXPECT_GT(graph.arcs_from_slot.length(s), 0U);
   });
+}
+
+/// Ids are dense, so owners count the uses of their vertices; some rows are longer than what they count at a time.
+TEST(LargeGraphs, DegreesOfDenseIdsAreCountedByOwners) {
+  oracle::Graph plain = oracle::random_graph(500, 30'000, false, 3);
+  for (std::uint64_t i = 0; i < 9000; ++i) plain.edges.push_back({7 * (i % 3), i * i % 500});
+  oracle::normalise(plain);
+  for (const MultiEdges repeats : {MultiEdges::keep, MultiEdges::drop}) {
+    BuildOptions options;
+    options.multi_edges = repeats;
+    const DistributedGraph graph = build(plain, options);
+    EXPECT_EQ(gather(graph, graph.out_degrees), reference_of(plain, options).out_degrees());
+    expect_transposed_arcs(graph);
+  }
+}
+
+/// A rank with more than 2^20 slots fills long rows slice by slice, and its targets need more than 16 bits.
+TEST(LargeGraphs, RowsHaveTheirSendersAndWeights) {
+  if (world().size() > 2) GTEST_SKIP() << "the size of a rank's part counts";
+  constexpr std::uint64_t kVertices = 1'100'000;
+  constexpr std::array<std::uint64_t, 4> kSteps{1, 7, 1009, 50'021}; // hub h has an arc from each multiple of step h
+  const auto weight_of = [](std::uint64_t source, std::uint64_t target) { return double((source + 3 * target) % 251); };
+  GraphInput input{.edges = EdgeBlocks(true)};
+  std::uint64_t edges = 0;
+  const auto add = [&](std::uint64_t source, std::uint64_t target) {
+    if (edges++ % static_cast<unsigned>(world().size()) == static_cast<unsigned>(world().rank()))
+      input.edges.append({GlobalId{source}, GlobalId{target}}, weight_of(source, target));
+  };
+  for (std::uint64_t hub = 0; hub < kSteps.size(); ++hub)
+    for (std::uint64_t v = 0; v < kVertices; v += kSteps[hub]) add(v, hub);
+  for (std::uint64_t v = 10; v < kVertices; v += 5) add(v * v % kVertices, v);
+  BuildOptions options;
+  options.needs.weights = true;
+  const DistributedGraph graph = build_graph(world(), std::move(input), options);
+
+  EXPECT_EQ(graph.arc_count, edges);
+  std::size_t wrong = 0;
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) {
+    const std::uint64_t target = number(graph.slot_ids[v]), first = graph.in_arcs.offsets[v];
+    for (std::uint64_t i = 0; i < graph.in_arcs.length(v); ++i) {
+      const std::uint64_t source = target < kSteps.size() ? i * kSteps[target] : target * target % kVertices;
+      wrong += number(graph.slot_ids[index(graph.in_arcs.entries[first + i])]) != source ||
+               graph.in_arcs.weights[first + i] != weight_of(source, target);
+    }
+  }
+  EXPECT_EQ(wrong, 0U);
+  expect_transposed_arcs(graph);
 }
 
 /// What a program does not ask for is not built.

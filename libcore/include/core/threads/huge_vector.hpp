@@ -52,7 +52,8 @@ void unmap_huge(void* block, std::size_t bytes) noexcept;
 } // namespace detail
 
 /// Allocates blocks of 2 MiB and more on 2 MiB boundaries and asks the kernel for huge pages (where transparent huge
-/// pages are `madvise` or `always`; elsewhere the advice has no effect). Smaller blocks come from the ordinary heap.
+/// pages are `madvise` or `always`; elsewhere the advice has no effect). Smaller blocks come from the ordinary heap,
+/// at multiples of 16 bytes.
 template <class T>
 struct HugePageAllocator {
   using value_type = T; ///< required of an allocator
@@ -65,7 +66,7 @@ struct HugePageAllocator {
   /// Memory for `count` elements, not initialised. Throws std::bad_alloc that knows the size (OutOfMemory).
   [[nodiscard]] T* allocate(std::size_t count) {
     const std::size_t bytes = count * sizeof(T);
-    if (bytes < kHugePage) return static_cast<T*>(::operator new (bytes, std::align_val_t{alignof(T)}));
+    if (bytes < kHugePage) return static_cast<T*>(::operator new(bytes, kAlignment));
     if (void* const block = detail::map_on_disk(mapped_bytes(count))) return static_cast<T*>(block);
     void* const block = detail::map_huge(mapped_bytes(count));
     if (block == nullptr) detail::throw_out_of_memory(bytes);
@@ -76,7 +77,7 @@ struct HugePageAllocator {
   /// Frees what allocate(count) returned.
   void deallocate(T* block, std::size_t count) noexcept {
     if (count * sizeof(T) < kHugePage)
-      ::operator delete (block, std::align_val_t{alignof(T)});
+      ::operator delete(block, kAlignment);
     else
       detail::unmap_huge(block, mapped_bytes(count));
   }
@@ -84,6 +85,8 @@ struct HugePageAllocator {
   friend bool operator==(const HugePageAllocator&, const HugePageAllocator&) noexcept { return true; }
 
  private:
+  static constexpr std::align_val_t kAlignment{alignof(T) > 16 ? alignof(T) : 16};
+
   static std::size_t mapped_bytes(std::size_t count) noexcept {
     return (count * sizeof(T) + kHugePage - 1) / kHugePage * kHugePage;
   }
