@@ -10,9 +10,12 @@
 // dangling mass is an exact sum. Neither depends on the partition.
 #pragma once
 
+#include <algorithm>
+#include <bit>
 #include <cmath>
 #include <concepts>
 #include <cstdint>
+#include <limits>
 #include <numeric>
 #include <optional>
 #include <span>
@@ -99,16 +102,56 @@ struct RankProgram {
       rank = static_cast<Real>(!is_target ? 0.0 : home ? 1.0 : 1.0 / static_cast<double>(context.vertex_count()));
       if constexpr (kWeighted) vertex.value().leaving = leaving_weights[index(*graph->find(vertex.id()))];
     } else {
-      const double sum = share_of(std::accumulate(messages.begin(), messages.end(), Received{0}));
-      const auto updated = static_cast<Real>((is_target ? base : 0.0) + damping * sum);
+      const bool folded = messages.size() == 1; // spares the start of a vector loop
+      const Received sum = folded ? messages[0] : std::reduce(messages.begin(), messages.end());
+      const Real updated = rank_from(is_target ? base : 0.0, damping, sum);
       if (!iterations) context.aggregate(max_delta, change_of(rank, updated));
       rank = updated;
     }
     if (leaving(vertex) == 0) context.aggregate(dangling, static_cast<double>(rank));
-    if (!iterations || context.superstep() < *iterations) vertex.send_to_neighbors(message_for(rank, leaving(vertex)));
+    if (sends(context)) vertex.send_to_neighbors(message_for(rank, leaving(vertex)));
+  }
+  /// The same for the supersteps of PageRank between the first and the last.
+  bool compute_arrays(VertexArrays<RankProgram> vertices, Context& context) const {
+    if (home || context.superstep() == 0 || !sends(context)) return false;
+    const auto leaving_of = [vertices](std::size_t i) -> double {
+      if constexpr (kWeighted)
+        return vertices.values[i].leaving;
+      else
+        return vertices.degrees[i];
+    };
+    const std::size_t count = vertices.values.size();
+    const double jumped = base, kept = damping; // no store can change the copies
+    if (!iterations) {
+      std::int64_t largest = 0; // as bits, which are in the order of reals from 0 on
+      for (std::size_t i = 0; i < count; ++i) {
+        const double change = change_of(rank_of(vertices.values[i]), rank_from(jumped, kept, vertices.folded[i]));
+        largest = std::max(largest, std::bit_cast<std::int64_t>(change));
+      }
+      context.aggregate(max_delta, std::bit_cast<double>(largest));
+    }
+    std::size_t without_edges = 0;
+    for (std::size_t i = 0; i < count; ++i) {
+      const Real updated = rank_of(vertices.values[i]) = rank_from(jumped, kept, vertices.folded[i]);
+      without_edges += leaving_of(i) == 0 ? 1U : 0U;
+      vertices.sent[i] = message_for(updated, leaving_of(i));
+    }
+    for (std::size_t i = 0; without_edges != 0; ++i) {
+      if (leaving_of(i) != 0) continue;
+      context.aggregate(dangling, static_cast<double>(rank_of(vertices.values[i])));
+      --without_edges;
+    }
+    return true;
+  }
+  [[nodiscard]] bool sends(const Context& context) const { return !iterations || context.superstep() < *iterations; }
+  static Real rank_from(double jumped, double kept, Received sum) {
+    return static_cast<Real>(jumped + kept * share_of(sum));
   }
   static Message message_for(Real rank, double leaving) {
-    const double share = leaving == 0 ? 0.0 : static_cast<double>(rank) / leaving;
+    // A dangling vertex sends 0. With a branch for it, no loop could be vectorised.
+    constexpr auto kInfinity = std::bit_cast<std::uint64_t>(std::numeric_limits<double>::infinity());
+    const double share =
+        static_cast<double>(rank) / (leaving + std::bit_cast<double>(kInfinity & -std::uint64_t{leaving == 0}));
     if constexpr (kWeighted)
       return static_cast<Message>(share);
     else

@@ -294,6 +294,52 @@ TEST_P(FoldModes, WithoutACombinerEveryMessageIsDelivered) {
   EXPECT_EQ(report.per_superstep.at(0).delivered, graph.arc_count);
 }
 
+// ---- arrays ---------------------------------------------------------------------------------------------------------
+
+/// Adds up what arrives. While `as_arrays`, it counts the vertices that compute_arrays() has had.
+struct Accumulate {
+  using Value = std::uint64_t;
+  using Message = std::uint64_t;
+  static constexpr bool always_active = true;
+  static constexpr bool combine_in_any_order = true;
+  static Message combine(Message a, Message b) { return a + b; }
+  static Message neutral() { return 0; }
+
+  std::uint64_t* as_arrays;
+
+  void compute(Vertex<Accumulate>& vertex, std::span<const Message> messages, Context& context) const {
+    vertex.value() += context.superstep() == 0 ? number(vertex.id()) : messages.empty() ? 0 : messages[0];
+    vertex.send_to_neighbors(vertex.value() + vertex.degree());
+  }
+  bool compute_arrays(VertexArrays<Accumulate> vertices, Context& context) const {
+    if (as_arrays == nullptr || context.superstep() == 2) return false;
+    for (std::size_t i = 0; i < vertices.values.size(); ++i)
+      vertices.sent[i] = (vertices.values[i] += vertices.folded[i]) + vertices.degrees[i];
+    *as_arrays += vertices.values.size();
+    return true;
+  }
+  void master(MasterContext& context) const {
+    if (context.superstep() == 4) context.halt();
+  }
+};
+
+TEST(ComputeArrays, ChangesNoValueAndNoCount) {
+  core::ThreadTeam team(1);
+  for (const ArcLayout layout : {ArcLayout::rows, ArcLayout::segments}) {
+    BuildOptions build_options;
+    build_options.needs.dense = true;
+    build_options.layout = layout;
+    const DistributedGraph graph = build(oracle::random_graph(5000, 9000, true, 7), build_options);
+    std::uint64_t as_arrays = 0;
+    Engine<Accumulate> plain(graph, {nullptr}, team, {}), fast(graph, {&as_arrays}, team, {});
+    const RunReport wanted = plain.run(), found = fast.run();
+    EXPECT_GT(as_arrays, 2 * graph.local_count);
+    EXPECT_TRUE(std::ranges::equal(fast.values(), plain.values()));
+    const auto counts = [](const SuperstepReport& row) { return std::tuple(row.active, row.sent, row.all_published); };
+    EXPECT_TRUE(std::ranges::equal(found.per_superstep, wanted.per_superstep, {}, counts, counts));
+  }
+}
+
 // ---- settled vertices ---------------------------------------------------------------------------------------------
 
 /// A search that stops listening once it has been reached: the hints must not change who is reached when and by whom.

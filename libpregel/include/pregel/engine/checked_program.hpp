@@ -19,7 +19,7 @@ namespace detail {
 #define PREGEL_MEMBER(name) int name;
 struct HookNames {
   int combine, combine_in_any_order, along, neutral, needs_messages, one_is_enough, always_active, declare,
-      begin_superstep, master, serialize;
+      begin_superstep, master, serialize, compute_arrays;
 };
 struct MisspeltHookNames {
   PREGEL_NEARLY_COMBINE(PREGEL_MEMBER)
@@ -104,6 +104,9 @@ struct CheckedProgram {
   PREGEL_REQUIRE_MEMBER(declare, DeclaresAggregators<P>, "void declare(pregel::AggregatorRegistry&)");
   PREGEL_REQUIRE_MEMBER(begin_superstep, PreparesSupersteps<P>, "void begin_superstep(const pregel::Context&)");
   PREGEL_REQUIRE_MEMBER(master, HasMaster<P>, "void master(pregel::MasterContext&)");
+  PREGEL_REQUIRE_MEMBER(compute_arrays, ComputesArrays<P>,
+                        "bool compute_arrays(pregel::VertexArrays<P>, pregel::Context&) const, beside always_active "
+                        "and neutral(), without needs_messages()");
   static constexpr bool kSerializeIsFunction = requires {
     typename detail::MemberFunction<&P::serialize>;
   };

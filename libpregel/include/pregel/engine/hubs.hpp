@@ -26,7 +26,9 @@ template <HasCombiner P>
   while (begin < end && !has_sent(begin)) ++begin;
   if (begin == end) return {};
   ReceivedOf<P> running = run.message_along(arcs.weights, begin, senders[begin]);
-  for (std::uint64_t a = begin + 1; a < end && !ExitsEarly<P>; ++a) {
+  std::uint64_t a = begin + 1;
+  if (all && !ExitsEarly<P>) detail::fold_eights(run, arcs, arcs.weights, a, end, running);
+  for (; a < end && !ExitsEarly<P>; ++a) {
     detail::prefetch_ahead(run, senders, a, end - 1);
     if (has_sent(a)) running = run.program.combine(running, run.message_along(arcs.weights, a, senders[a]));
   }

@@ -36,6 +36,9 @@
 // A member with one of these names and another signature does not compile, nor does a name that is nearly one of them
 // (checked_program.hpp): the engine would not find it.
 //
+// For speed alone, an always active program with neutral() may have compute_arrays(vertices, context): what compute()
+// does, for many vertices in loops that the compiler can vectorise (VertexArrays).
+//
 // A Message that is not trivially copyable travels by Boost.Serialization and needs its serialize(). Inside it ids must
 // be written as std::uint64_t, because Boost.Serialization cuts every enum to an int.
 #pragma once
@@ -116,6 +119,21 @@ concept ExitsEarly = requires {
 template <class P>
 concept AlwaysActive = requires {
   requires P::always_active;
+};
+/// Local vertices that follow each other, for compute_arrays(). That sets the message of EVERY one of them to all its
+/// neighbours and returns true, or does nothing and returns false; then compute() runs. Both must give the same bits.
+template <class P>
+struct VertexArrays {
+  std::span<typename P::Value> values;    ///< what each vertex keeps
+  std::span<const std::uint32_t> degrees; ///< as Vertex::degree()
+  std::span<const ReceivedOf<P>> folded;  ///< its messages; neutral() if it has none
+  std::span<typename P::Message> sent;    ///< to be set
+};
+template <class P>
+concept ComputesArrays =
+    AlwaysActive<P> && HasIdentityElement<P> && !SettlesVertices<P> && !std::is_empty_v<typename P::Message> &&
+    requires(const P& p, VertexArrays<P> vertices, Context& context) {
+  { p.compute_arrays(vertices, context) } -> std::same_as<bool>;
 };
 template <class P>
 concept Mutates = requires {

@@ -5,6 +5,8 @@
 //   - Fold and compute are one loop: the combined message of a vertex never goes through memory. The loop is flattened,
 //     so that the program's compute() is part of it, and the running value of a fold is a local variable; through a
 //     reference it would be stored once an arc (1.3 x slower).
+//     A program with compute_arrays() is the exception: some hundred vertices fold, one after the other, and then
+//     compute in vector loops (PageRank of a star: 2.5 ns a vertex instead of 13).
 //   - No test an arc. When all slots have published there is nothing to test; else silent slots are first given the
 //     program's identity element. With half of the slots published the test would be mispredicted for every fourth arc
 //     (a superstep of WCC: 74 ms with the test, 15 ms without).
@@ -44,13 +46,32 @@ inline constexpr std::uint32_t kLanes = 4;
 template <class P>
 inline constexpr bool kFoldLanes = std::is_floating_point_v<ReceivedOf<P>> && !SettlesVertices<P> && !ExitsEarly<P>;
 
-/// Messages of so many bytes mostly stay in a cache: then four folds at a time are faster than prefetching.
-inline constexpr std::size_t kCachedBytes = std::size_t{1} << 22;
-/// Asks for the message of the arc that is 64 arcs behind arc `a` in the list `senders`, whose last entry is `last`.
+/// Messages of so many bytes mostly stay in the second-level cache: then four folds at a time are faster than
+/// prefetching. (With 1.4 MB, on Ice Lake, prefetching takes 0.8 of their time.)
+inline constexpr std::size_t kCachedBytes = std::size_t{1} << 20;
+/// Vertices of one call of compute_arrays(): their arrays stay in the first-level cache.
+inline constexpr std::uint32_t kArrayVertices = 512;
+inline constexpr std::uint64_t kArcsAhead = 64;
+/// Asks for the message of the arc that is kArcsAhead behind arc `a` in the list `senders`, whose last entry is `last`.
 template <class P>
 void prefetch_ahead(const RankRun<P>& run, const Slot* senders, std::uint64_t a, std::uint64_t last) {
   if constexpr (RankRun<P>::kHasContent)
-    __builtin_prefetch(&run.incoming.messages[index(senders[std::min(a + 64, last)])]);
+    __builtin_prefetch(&run.incoming.messages[index(senders[std::min(a + kArcsAhead, last)])]);
+}
+
+/// Folds arcs a .. end-1 into `running`, eight at a time, and leaves `a` at the rest. All slots have messages.
+template <class P, class Weights>
+void fold_eights(const RankRun<P>& run, const Rows<Slot>& arcs, const Weights& weights, std::uint64_t& a,
+                 std::uint64_t end, ReceivedOf<P>& running) {
+  const Slot* const senders = arcs.entries.data();
+  constexpr std::uint64_t kNoLast = std::numeric_limits<std::uint64_t>::max();
+  for (; a + 8 <= end && a + 8 + kArcsAhead <= arcs.entries.size(); a += 8) {
+#pragma GCC unroll 8
+    for (std::uint64_t k = 0; k < 8; ++k) {
+      prefetch_ahead(run, senders, a + k, kNoLast);
+      running = run.program.combine(running, run.message_along(weights, a + k, senders[a + k]));
+    }
+  }
 }
 
 /// Gives every slot that did not publish the message that changes nothing.
@@ -78,7 +99,9 @@ template <Senders kSenders, bool kFar, class P, class Weights>
   if constexpr (!ExitsEarly<P>) {
     const std::uint64_t last = arcs.entries.size() - 1;
     if constexpr (kFar) prefetch_ahead(run, senders, a, last);
-    for (++a; a < end; ++a) {
+    ++a;
+    if constexpr (kFar && kSenders != Senders::some) fold_eights(run, arcs, weights, a, end, running);
+    for (; a < end; ++a) {
       if constexpr (kFar) prefetch_ahead(run, senders, a, last);
       if constexpr (kSenders == Senders::some) {
         if (!run.incoming.set.contains(index(senders[a]))) continue;
@@ -136,12 +159,35 @@ void compute_folded(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t v, co
   if (any || run.is_active(v)) run.compute_unskipped(worker, v, std::span<const ReceivedOf<P>>(&folded, any ? 1 : 0));
 }
 
+/// Computes as many vertices from `first` on as have `folded` messages, as arrays where the program can.
+template <ComputesArrays P>
+[[gnu::flatten, gnu::noinline]] void compute_all_folded(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t first,
+                                                        std::span<const ReceivedOf<P>> folded) {
+  constexpr std::size_t kWorthArrays = 16;
+  for (std::size_t count = 0; !folded.empty(); folded = folded.subspan(count)) {
+    count = std::min<std::size_t>(folded.size(), kArrayVertices);
+    const bool done = count >= kWorthArrays && run.compute_arrays(worker, first, folded.first(count));
+    for (std::uint32_t i = 0; !done && i < count; ++i)
+      compute_folded(run, worker, first + i, folded[i], folded[i] != P::neutral());
+    first += static_cast<std::uint32_t>(count);
+  }
+}
+
 /// Folds and computes begin .. end-1: the hottest loop.
 template <Senders kSenders, bool kFar, class P, class Weights>
 [[gnu::flatten, gnu::noinline]] void pull_range(RankRun<P>& run, WorkerState<P>& worker, Weights weights,
                                                 std::uint32_t begin, std::uint32_t end) {
   std::uint32_t v = begin;
-  if constexpr (kFoldLanes<P> && kSenders != Senders::some && !kFar) {
+  if constexpr (ComputesArrays<P>) {
+    for (std::array<ReceivedOf<P>, kArrayVertices> folded; v < end;) {
+      const std::uint32_t first = v, count = std::min(kArrayVertices, end - v);
+      for (; v < first + count; ++v) {
+        if (!fold<kSenders, kFar>(run, v, weights, folded[v - first])) folded[v - first] = P::neutral();
+      }
+      compute_all_folded(run, worker, first, std::span(folded).first(count));
+    }
+    return;
+  } else if constexpr (kFoldLanes<P> && kSenders != Senders::some && !kFar) {
     for (; v + kLanes <= end; v += kLanes) {
       std::array<ReceivedOf<P>, kLanes> folded;
       const std::array<bool, kLanes> any = fold_lanes<kSenders>(run, v, weights, folded);

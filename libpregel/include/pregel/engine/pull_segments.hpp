@@ -56,6 +56,13 @@ class SegmentFolder {
       run_.with_weights(segments_.arcs, [&](const auto& weights) { fold_tile(tile, weights); });
       run_.let_messages_travel(worker_);
     }
+    if constexpr (ComputesArrays<P>) {
+      if (!run_.skipped.has_survivors()) { // else few vertices follow each other
+        return run_.skipped.for_others({first, first + count}, [this](std::uint32_t begin, std::uint32_t end) {
+          compute_all_folded(run_, worker_, begin, {running_ + (begin - first_), end - begin});
+        });
+      }
+    }
     compute(first, count);
   }
 
@@ -124,8 +131,9 @@ class SegmentFolder {
         for (std::size_t k = 0; k < count; ++k) folded = program.combine(folded, message_of(a + k));
         a = opaque(a + count);
       };
-      if (GainsBySegments<P> && all) {
-        const std::uint64_t length = end - a;
+      if (const std::uint64_t length = end - a; GainsBySegments<P> && all && length == 1) { // most runs
+        fold_next(1);
+      } else if (GainsBySegments<P> && all) {
         for (const std::uint64_t last = end - length % 8; a != last;) fold_next(8);
         if ((length & 4) != 0) fold_next(4);
         if ((length & 2) != 0) fold_next(2);

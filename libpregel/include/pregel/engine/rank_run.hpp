@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <numeric>
 #include <span>
 #include <string>
 #include <type_traits>
@@ -165,6 +166,23 @@ struct RankRun {
       next_active.set_bit(v);
       if (worker.listing) worker.active.push_back(v);
     }
+  }
+
+  /// Runs compute_arrays() on as many vertices from `first` on as have `folded` messages; none of them is skipped.
+  /// False if the program leaves them to compute(). Not while the worker is listing.
+  [[gnu::noinline]] bool compute_arrays(WorkerState<P>& worker, std::uint32_t first,
+                                        std::span<const Received> folded) requires ComputesArrays<P> {
+    const auto count = static_cast<std::uint32_t>(folded.size());
+    const VertexArrays<P> vertices{std::span(values).subspan(first, count),
+                                   std::span(graph.out_degrees).subspan(first, count), folded,
+                                   std::span(outgoing.messages).subspan(first, count)};
+    if (!program.compute_arrays(vertices, worker.context)) return false;
+    outgoing.set.set_bits(first, count);
+    worker.counts.computed += count;
+    worker.counts.still_active += count;
+    worker.counts.published += count;
+    worker.counts.sent += std::accumulate(vertices.degrees.begin(), vertices.degrees.end(), std::uint64_t{0});
+    return true;
   }
 
   /// Takes a message of `v` to all its neighbours.

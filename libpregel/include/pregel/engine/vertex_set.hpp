@@ -60,14 +60,7 @@ class VertexSet {
       return;
     }
     if (count != 0 && listed_) unlist();
-    for (std::uint32_t i = first; i < first + count;) {
-      if (i % kWordBits == 0 && first + count - i >= kWordBits) {
-        words_[i / kWordBits] = ~std::uint64_t{0};
-        i += kWordBits;
-      } else {
-        set_bit(i++);
-      }
-    }
+    set_bits(first, count);
     count_ += count;
   }
 
@@ -82,7 +75,18 @@ class VertexSet {
   /// For loops on several threads, each in its own 64-aligned range: sets the bit only; account() follows, once a
   /// thread.
   void set_bit(std::uint32_t i) noexcept { words_[i / kWordBits] |= std::uint64_t{1} << (i % kWordBits); }
-  /// The reverse, where all members of i's word are leaving.
+  /// set_bit() for `count` numbers from `first` on.
+  void set_bits(std::uint32_t first, std::uint32_t count) noexcept {
+    for (std::uint32_t i = first; i < first + count;) {
+      if (i % kWordBits == 0 && first + count - i >= kWordBits) {
+        words_[i / kWordBits] = ~std::uint64_t{0};
+        i += kWordBits;
+      } else {
+        set_bit(i++);
+      }
+    }
+  }
+  /// The reverse of set_bit(), where all members of i's word are leaving.
   void clear_word_of(std::uint32_t i) noexcept { words_[i / kWordBits] = 0; }
   /// `count` bits were set by set_bit; `members` lists them, or is ignored unless `list_is_complete`.
   void account(std::size_t count, std::span<const std::uint32_t> members, bool list_is_complete) {
