@@ -21,6 +21,7 @@ from tables import print_head, print_row
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 SLOW = 2  # seconds; what takes longer is measured once
 QUICK_START = {"OMPI_MCA_ess_singleton_isolated": "1", "OMPI_MCA_pml": "ob1"}  # no daemon, no look at networks
+QUICK_START["OPENBLAS_NUM_THREADS"] = "1"  # else its threads spin for a while after the import of NumPy, beside ours
 
 SCRIPT = """
 import sys, superstep

@@ -25,17 +25,13 @@ class ShortUnits {
   /// `units`: from 0 to 2^62.
   constexpr explicit ShortUnits(std::int64_t units) noexcept {
     const auto exact = static_cast<std::uint64_t>(units);
-    int place = static_cast<int>(std::bit_width(exact)) - kBits;
-    if (place <= 0) {
-      bits_ = static_cast<std::uint32_t>(exact << kPlaceBits);
-      return;
-    }
-    std::uint64_t rounded = (exact + (std::uint64_t{1} << (place - 1))) >> place;
-    if (rounded >> kBits != 0) {
-      rounded >>= 1;
-      ++place;
-    }
-    bits_ = static_cast<std::uint32_t>(rounded << kPlaceBits | static_cast<unsigned>(place));
+    // Loops over this are vectorised: it has no branch, and the exponent of a real tells the highest bit. The bit below
+    // is cleared, so that the conversion cannot round up to the next power of two.
+    const std::uint64_t wide = exact | std::uint64_t{1} << (kBits - 1);
+    const auto real = static_cast<double>(static_cast<std::int64_t>(wide & ~(wide >> 1)));
+    const std::uint64_t place = (std::bit_cast<std::uint64_t>(real) >> 52) - 1022 - kBits;
+    const std::uint64_t rounded = ((2 * exact >> place) + 1) / 2, carry = rounded >> kBits;
+    bits_ = static_cast<std::uint32_t>(rounded >> carry << kPlaceBits | (place + carry));
   }
   /// As they were given, rounded.
   [[nodiscard]] constexpr std::int64_t units() const noexcept {

@@ -153,6 +153,8 @@ void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id
   }
   by_id.offsets.resize(ids.size() + 1);
   uses.resize(ids.size());
+  by_id.offsets.shrink_to_fit(); // both live on while the rows are copied, which takes most memory
+  uses.shrink_to_fit();
 }
 
 namespace {
