@@ -238,7 +238,8 @@ TEST(LargeGraphs, RowsHaveTheirSendersAndWeights) {
   constexpr std::uint64_t kVertices = 1'100'000;
   constexpr std::array<std::uint64_t, 4> kSteps{1, 7, 1009, 50'021}; // hub h has an arc from each multiple of step h
   const auto weight_of = [](std::uint64_t source, std::uint64_t target) { return double((source + 3 * target) % 251); };
-  GraphInput input{.edges = EdgeBlocks(true)};
+  GraphInput input;
+  input.edges = EdgeBlocks(true);
   std::uint64_t edges = 0;
   const auto add = [&](std::uint64_t source, std::uint64_t target) {
     if (edges++ % static_cast<unsigned>(world().size()) == static_cast<unsigned>(world().rank()))
