@@ -40,7 +40,7 @@ PROGRAMS = {
     "void serialize(int) {}": "`serialize`, but",
     "bool always_active = true;": "`always_active`, but",
     "bool one_is_enough() const { return true; }": "`one_is_enough`, but",
-    "bool compute_arrays(int) const { return false; }": "member `compute_arrays`",
+    "bool compute_arrays(int) const { return false; }": "`compute_arrays`, but",
     "void beginSuperstep(const pregel::Context&) {}": "nearly `begin_superstep`",
 }
 
