@@ -6,13 +6,17 @@
 //
 // Measured with an all-reduce of 2 ranks on a Xeon (Ice Lake), 256 KiB to 16 MiB: up to 1.2 times as fast as a call of
 // memcpy() or of the kernel for every 512 bytes. Other distances, several streams in turns and `rep movsb` gain nothing.
-// Stores that bypass the cache gain a fifth at 1 MiB, but leave the caller to read the result from main memory.
+// Stores that bypass the cache gain a fifth at 1 MiB, but call and reading of the result together take 1.4 times as long.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstring>
 #include <span>
+
+#ifdef __AVX512F__
+#include <immintrin.h>
+#endif
 
 #include "collectives/operation.hpp"
 
@@ -31,6 +35,14 @@ inline void fetch_to_write(const std::byte* place) noexcept {
 #else
   __builtin_prefetch(place, 1);
 #endif
+}
+
+/// Copies at most a line. Where a register holds one, GCC's memcpy() would take two (up to 1.1 times as slow).
+[[gnu::always_inline]] inline void copy_line(void* to, const void* from, std::size_t bytes) noexcept {
+#ifdef __AVX512F__
+  if (bytes == kCacheLine) return _mm512_storeu_si512(to, _mm512_loadu_si512(from));
+#endif
+  std::memcpy(to, from, bytes);
 }
 
 /// Calls use(offset, bytes) for the lines of a range, of which the last may be short, and fetch(offset) for each some
@@ -55,7 +67,7 @@ inline void copy_fetching(std::byte* to, const std::byte* from, std::size_t byte
         fetch_to_read(from + at);
         fetch_to_write(to + at);
       },
-      [=](std::size_t at, std::size_t length) { std::memcpy(to + at, from + at, length); });
+      [=](std::size_t at, std::size_t length) { copy_line(to + at, from + at, length); });
 }
 
 /// Copies `shared` to `output`, and `input` to `shared`; the ranges do not overlap. Local.
@@ -68,8 +80,8 @@ inline void refill_fetching(std::byte* output, std::byte* shared, const std::byt
         fetch_to_write(output + at);
       },
       [=](std::size_t at, std::size_t length) {
-        std::memcpy(output + at, shared + at, length);
-        std::memcpy(shared + at, input + at, length);
+        copy_line(output + at, shared + at, length);
+        copy_line(shared + at, input + at, length);
       });
 }
 

@@ -70,9 +70,9 @@ class TimedWait {
  public:
   /// `looks_are_free`: a look only reads memory, and no other rank of the node has been seen on this core.
   void begin(bool looks_are_free) noexcept {
-    // Free looks go on for as long as a yield takes in a virtual machine, 1 to 2 microseconds. With fewer, a rank that
-    // has yielded comes late to the next meeting, at which the other one yields, and so on.
-    constexpr unsigned kLooksBeforeYield = 10, kFreeLooksBeforeYield = 40, kFreeLooksBeforeSleep = 1000;
+    // Free looks go on for several times as long as a yield takes in a virtual machine, 1 to 2 microseconds. With fewer,
+    // a rank that has yielded comes late to the next meeting, at which the other one yields, and so on.
+    constexpr unsigned kLooksBeforeYield = 10, kFreeLooksBeforeYield = 400, kFreeLooksBeforeSleep = 1000;
     wait_ = looks_are_free ? core::PoliteWait(kFreeLooksBeforeYield, kFreeLooksBeforeSleep)
                            : core::PoliteWait(kLooksBeforeYield, 0);
     waited_ = {};

@@ -147,16 +147,13 @@ void fold_lines(const detail::SharedFold fold, const Places places) {
       fold.bytes, fetch, [&](std::size_t at, std::size_t bytes) __attribute__((always_inline)) {
         const auto addends_of = [&](std::size_t rank) { return (rank == fold.rank ? fold.input : places[rank]) + at; };
         const std::size_t count = bytes / sizeof(T);
-        Line line;
+        Line line{};
         combine<T, Function>(line.data(), addends_of(0), addends_of(1), count);
         for (std::size_t rank = 2; rank < places.size(); ++rank)
           combine<T, Function>(line.data(), line.data(), addends_of(rank), count);
         if constexpr (std::same_as<Function, Sum<T>>)
           if (fold.divisor != 1) divide_elements<T>(line.data(), line.data(), count, fold.divisor);
-        for (std::byte* const place : places) {
-          SUPERSTEP_INDEPENDENT
-          for (std::size_t i = 0; i < count; ++i) reinterpret_cast<T*>(place + at)[i] = line[i];
-        }
+        for (std::byte* const place : places) detail::copy_line(place + at, line.data(), bytes);
       });
 }
 
