@@ -41,6 +41,11 @@ def encoded(name: str) -> bytes:
     return name.encode("utf-8", "surrogateescape")
 
 
+def _hint_for(vertex: Any) -> str:
+    missing = isinstance(vertex, float) and vertex != vertex
+    return " (pandas reads a name such as NA as missing, unless keep_default_na=False)" if missing else ""
+
+
 def _column(what: str, values: Any) -> np.ndarray:
     """One dimension of integers, or of objects that should be strings."""
     if np.isscalar(values):
@@ -57,7 +62,8 @@ def _column(what: str, values: Any) -> np.ndarray:
     if array.dtype == object and not isinstance(array[0], str):
         for i, value in enumerate(array):
             if not isinstance(value, (int, np.integer)) or not 0 <= value < 2**64:
-                raise InputError(f"{what}[{i}] is {value!r}: vertices are all strings, or all whole numbers from 0")
+                raise InputError(f"{what}[{i}] is {value!r}: vertices are all strings, or all whole numbers from 0"
+                                 + _hint_for(value))
         array = array.astype(np.uint64)
     if array.dtype.kind in "OU":
         return array
@@ -103,7 +109,8 @@ def _local_edges(source: Any, target: Any, weight: Any, vertices: Any) -> Edges:
             columns[what] = np.array([positions.setdefault(name, len(positions)) for name in column.tolist()], np.int64)
         for name in positions:
             if not isinstance(name, str) or not name:
-                raise InputError(f"a vertex is {name!r}, while others have names: these are strings, and not empty")
+                raise InputError(f"a vertex is {name!r}, while others have names: these are strings, and not empty"
+                                 + _hint_for(name))
         names = [encoded(name) for name in positions]
     if counted and (names is not None or not 0 <= vertices < 2**63):
         raise InputError(f"vertices={vertices}: a number of vertices is not negative, and does not go with names")

@@ -175,6 +175,8 @@ def test_start_values(tmp_path):
     (lambda g: Graph.from_arrays([0, 1], [1]), InputError, "source has 2 elements, target 1"),
     (lambda g: Graph.from_arrays(np.array([0, -4]), [1, 2]), InputError, "source[1] is -4: ids are not negative"),
     (lambda g: Graph.from_arrays([0, "a"], [1, 2]), InputError, "source[1] is 'a'"),
+    (lambda g: Graph.from_arrays([np.nan, "a"], ["b", "c"]), InputError, "unless keep_default_na=False"),
+    (lambda g: Graph.from_arrays(["a", np.nan], ["b", "c"]), InputError, "unless keep_default_na=False"),
     (lambda g: Graph.from_arrays(["a", None], ["b", "c"]), InputError, "a vertex is None, while others have names"),
     (lambda g: Graph.from_arrays(np.ones(1), [1]), InputError, "source holds float64"),
     (lambda g: Graph.from_arrays([0], [1], [np.nan]), InputError, "weight[0] is nan: weights are finite"),
