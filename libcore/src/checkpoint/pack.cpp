@@ -10,30 +10,27 @@ namespace {
 
 constexpr std::uint64_t kMagic = 0x31747261'70636b70; // a block of something else is refused
 
+using Write = std::function<void(std::span<const std::byte>)>;
+using Read = std::function<void(std::span<std::byte>)>;
+
 class Packer {
  public:
-  explicit Packer(std::size_t expected_bytes) { block_.reserve(expected_bytes); }
+  explicit Packer(const Write& write) : write_(write) {}
 
-  void number(std::uint64_t value) { bytes(&value, sizeof value); }
+  void number(std::uint64_t value) { write_(std::as_bytes(std::span(&value, 1))); }
   template <class Range>
   void range(const Range& values) {
     number(values.size());
-    bytes(values.data(), values.size() * sizeof(*values.data()));
+    write_(std::as_bytes(std::span(values)));
   }
-  std::vector<std::byte> take() { return std::move(block_); }
 
  private:
-  void bytes(const void* data, std::size_t count) {
-    const auto* const first = static_cast<const std::byte*>(data);
-    block_.insert(block_.end(), first, first + count);
-  }
-
-  std::vector<std::byte> block_;
+  const Write& write_;
 };
 
 class Unpacker {
  public:
-  explicit Unpacker(std::span<const std::byte> block) : rest_(block) {}
+  Unpacker(std::size_t bytes, const Read& read) : left_(bytes), read_(read) {}
 
   std::uint64_t number() {
     std::uint64_t value = 0;
@@ -44,23 +41,24 @@ class Unpacker {
   Range range() {
     constexpr std::size_t kElement = sizeof(typename Range::value_type);
     const std::uint64_t length = number();
-    if (length > rest_.size() / kElement) refuse();
+    if (length > left_ / kElement) refuse();
     Range values;
     values.resize(length);
     bytes(values.data(), length * kElement);
     return values;
   }
-  [[nodiscard]] bool empty() const noexcept { return rest_.empty(); }
+  [[nodiscard]] bool empty() const noexcept { return left_ == 0; }
   [[noreturn]] static void refuse() { throw Error("the copy of a checkpoint part is not whole"); }
 
  private:
   void bytes(void* data, std::size_t count) {
-    if (count > rest_.size()) refuse();
-    if (count > 0) std::memcpy(data, rest_.data(), count);
-    rest_ = rest_.subspan(count);
+    if (count > left_) refuse();
+    if (count > 0) read_({static_cast<std::byte*>(data), count});
+    left_ -= count;
   }
 
-  std::span<const std::byte> rest_;
+  std::size_t left_;
+  const Read& read_;
 };
 
 } // namespace
@@ -69,7 +67,14 @@ std::vector<std::byte> pack(const Part& part) {
   constexpr std::size_t kRoomForNames = 256;
   std::size_t expected = kRoomForNames;
   for (const Table& table : part) expected += table.bytes() + kRoomForNames * (table.columns().size() + 1);
-  Packer packer(expected);
+  std::vector<std::byte> block;
+  block.reserve(expected);
+  pack(part, [&](std::span<const std::byte> piece) { block.insert(block.end(), piece.begin(), piece.end()); });
+  return block;
+}
+
+void pack(const Part& part, const Write& write) {
+  Packer packer(write);
   packer.number(kMagic);
   packer.number(part.size());
   for (const Table& table : part) {
@@ -85,11 +90,17 @@ std::vector<std::byte> pack(const Part& part) {
       packer.range(column.data);
     }
   }
-  return packer.take();
 }
 
 Part unpack(std::span<const std::byte> block) {
-  Unpacker unpacker(block);
+  return unpack(block.size(), [&](std::span<std::byte> piece) {
+    std::memcpy(piece.data(), block.data(), piece.size());
+    block = block.subspan(piece.size());
+  });
+}
+
+Part unpack(std::size_t bytes, const Read& read) {
+  Unpacker unpacker(bytes, read);
   if (unpacker.number() != kMagic) Unpacker::refuse();
   Part part;
   for (std::uint64_t tables = unpacker.number(); tables > 0; --tables) {

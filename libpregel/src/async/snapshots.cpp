@@ -55,7 +55,8 @@ bool Snapshots::save(std::uint64_t superstep, double seconds, const RunReport& r
 }
 
 bool Snapshots::restore(RunReport& report) {
-  const std::optional<EngineState> state = part_.options_.checkpointer->restore(part_.graph_);
+  const std::optional<EngineState> state =
+      part_.options_.checkpointer->restore(part_.graph_, part_.options_.max_supersteps);
   if (!state) return false;
   if (!state->shared.contains("phases")) refuse_on_all_ranks("the checkpoint is of a run with barriers");
   if (state->superstep >= part_.options_.max_supersteps) {

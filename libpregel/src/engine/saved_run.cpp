@@ -8,6 +8,9 @@
 
 #include "algorithms/deliver.hpp"
 #include "checkpoint/cells.hpp"
+#include "core/threads/batches.hpp"
+#include "numbers_where.hpp"
+#include "pregel/engine/checkpointer.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
@@ -39,7 +42,9 @@ void add_column(Table& table, const char* name, const ElementArray& elements, st
     }
   } else if (bytes != 0) {
     column.data.resize(rows * bytes);
-    for (std::size_t i = 0; i < rows; ++i) copy_cell(&column.data[i * bytes], elements.at(position(i)), bytes);
+    std::byte* const cells = column.data.data();
+    const ElementArray own = elements; // a write of bytes could change any other
+    for (std::size_t i = 0; i < rows; ++i) copy_cell(cells + i * bytes, own.at(position(i)), bytes);
   } else {
     return;
   }
@@ -58,45 +63,39 @@ void read_column(const Table& table, const char* name, const ElementArray& eleme
   } else if (const std::size_t bytes = elements.type.bytes; bytes != 0) {
     const std::byte* const cells = column_of(table, name, elements.type).data.data();
     const ElementArray own = elements; // a write of bytes could change any other
-    for (std::size_t i = 0, rows = table.rows(); i < rows; ++i)
-      copy_cell(own.at(position(i)), cells + i * bytes, bytes);
+    core::in_batches(
+        0, table.rows(), [&](std::size_t i) { return position(i); },
+        [&own, cells, bytes](std::size_t i, std::size_t to) { copy_cell(own.at(to), cells + i * bytes, bytes); });
   }
 }
 
 /// The positions in a list.
-auto each_of(const std::vector<std::uint32_t>& positions) {
+auto each_of(std::span<const std::uint32_t> positions) {
   return [first = positions.data()](std::size_t i) { return std::size_t{first[i]}; };
 }
 
-/// The local vertices that a column of ids names.
-std::vector<std::uint32_t> positions_of(const DistributedGraph& graph, std::span<const GlobalId> ids) {
-  std::vector<std::uint32_t> positions;
-  positions.reserve(ids.size());
-  for_each_local(graph, ids, std::identity(), [&](GlobalId, std::uint32_t v) { positions.push_back(v); });
-  return positions;
+Table table_of_ids(const char* name, const DistributedGraph& graph) {
+  Table table(name, graph.local_count);
+  table.add<GlobalId>("id", std::span<const GlobalId>(graph.slot_ids.data(), graph.local_count));
+  return table;
 }
 
-Table table_of_values(const DistributedGraph& graph, const ElementArray& values) {
-  Table vertices("vertices", graph.local_count);
-  vertices.add<GlobalId>("id", std::span<const GlobalId>(graph.slot_ids.data(), graph.local_count));
-  add_column(vertices, "value", values, graph.local_count, std::identity());
-  return vertices;
-}
-
-/// Returns the vertices of the rows.
-std::vector<std::uint32_t> read_values(const Table& vertices, const DistributedGraph& graph,
-                                       const ElementArray& values) {
-  if (vertices.rows() != graph.local_count)
-    throw GraphError("the checkpoint has " + std::to_string(vertices.rows()) + " of this rank's " +
+/// Returns the vertices of the rows, which are all but `left_out` of this rank's.
+std::vector<std::uint32_t> read_values(const Table& vertices, const DistributedGraph& graph, const ElementArray& values,
+                                       std::size_t left_out = 0) {
+  if (vertices.rows() + left_out != graph.local_count)
+    throw GraphError("the checkpoint has " + std::to_string(vertices.rows() + left_out) + " of this rank's " +
                      std::to_string(graph.local_count) + " vertices");
+  if (vertices.rows() == 0) return {};
   std::vector<std::uint32_t> at = positions_of(graph, cells_of<GlobalId>(vertices, "id"));
   read_column(vertices, "value", values, each_of(at));
   return at;
 }
 
-Table save_vertices(const SavedParts& run) {
+/// Adds the state of each vertex to a table with a row for each.
+Table with_state(Table vertices, const SavedParts& run) {
   const std::size_t count = run.graph.local_count;
-  Table vertices = table_of_values(run.graph, run.values);
+  add_column(vertices, "value", run.values, count, std::identity());
   if (run.active != nullptr) {
     std::vector<std::uint8_t> active(count);
     for (std::uint32_t v = 0; v < count; ++v) active[v] = run.active->contains(v) ? 1 : 0;
@@ -106,20 +105,20 @@ Table save_vertices(const SavedParts& run) {
   return vertices;
 }
 
-Table save_messages(const SavedParts& run) {
-  std::vector<std::uint32_t> published;
-  std::vector<GlobalId> senders;
-  published.reserve(run.graph.local_count);
-  senders.reserve(run.graph.local_count);
-  for (std::uint32_t v = 0; v < run.graph.local_count; ++v) {
-    if (!run.all_published && !run.published.contains(v)) continue;
-    published.push_back(v);
-    senders.push_back(run.graph.slot_ids[v]);
+/// The messages of these vertices; with their ids unless `dense`.
+Table save_messages(const SavedParts& run, std::span<const std::uint32_t> senders, bool dense = false) {
+  Table messages("messages", senders.size());
+  if (!dense) {
+    std::vector<GlobalId> ids(senders.size());
+    std::ranges::transform(senders, ids.begin(), [&](std::uint32_t v) { return run.graph.slot_ids[v]; });
+    messages.add<GlobalId>("sender", ids);
   }
-  Table messages("messages", published.size());
-  messages.add<GlobalId>("sender", senders);
-  add_column(messages, "message", run.messages, published.size(), each_of(published));
+  add_column(messages, "message", run.messages, senders.size(), each_of(senders));
   return messages;
+}
+
+bool has_published(const SavedParts& run, std::size_t v) {
+  return run.all_published || run.published.contains(static_cast<std::uint32_t>(v));
 }
 
 Table save_direct(const SavedParts& run) {
@@ -138,7 +137,7 @@ Table save_direct(const SavedParts& run) {
 
 /// `at`: the vertices of the rows.
 void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, const SavedParts& run) {
-  if (run.active == nullptr) return;
+  if (run.active == nullptr || at.empty()) return;
   const std::span<const std::uint8_t> active = cells_of<std::uint8_t>(vertices, "active");
   const std::span<const std::uint32_t> last_computed = cells_of<std::uint32_t>(vertices, "last_computed");
   for (std::size_t i = 0; i < at.size(); ++i) {
@@ -147,9 +146,9 @@ void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, c
   }
 }
 
-/// `at`: the senders, none of which has published yet.
-void add_messages(const Table& messages, const SavedParts& run, const std::vector<std::uint32_t>& at) {
-  if (messages.rows() != at.size()) throw GraphError("the log has other numbers of vertices and messages");
+/// None of the senders has published yet.
+void add_messages(const Table& messages, const SavedParts& run) {
+  const std::vector<std::uint32_t> at = positions_of(run.graph, cells_of<GlobalId>(messages, "sender"));
   if (run.published.count() + at.size() == run.graph.local_count) {
     run.published.clear();
     run.published.insert_range(0, run.graph.local_count);
@@ -157,9 +156,6 @@ void add_messages(const Table& messages, const SavedParts& run, const std::vecto
     for (const std::uint32_t v : at) run.published.insert(v);
   }
   read_column(messages, "message", run.messages, each_of(at));
-}
-void add_messages(const Table& messages, const SavedParts& run) {
-  add_messages(messages, run, positions_of(run.graph, cells_of<GlobalId>(messages, "sender")));
 }
 
 void load_direct(const Table& table, const SavedParts& run,
@@ -182,7 +178,7 @@ std::array<std::pair<const char*, const ElementArray*>, 3> columns_of(const Dire
 
 core::checkpoint::Part save_values(const DistributedGraph& graph, const ElementArray& values) {
   core::checkpoint::Part part;
-  part.push_back(table_of_values(graph, values));
+  add_column(part.emplace_back(table_of_ids("vertices", graph)), "value", values, graph.local_count, std::identity());
   part.emplace_back("messages", 0).add<GlobalId>("sender", {});
   part.emplace_back("direct", 0).add<GlobalId>("target", {});
   return part;
@@ -194,8 +190,9 @@ void load_values(const core::checkpoint::Part& part, const DistributedGraph& gra
 
 core::checkpoint::Part save_run(const SavedParts& run) {
   core::checkpoint::Part part;
-  part.push_back(save_vertices(run));
-  part.push_back(save_messages(run));
+  part.push_back(with_state(table_of_ids("vertices", run.graph), run));
+  part.push_back(
+      save_messages(run, numbers_where(run.graph.local_count, [&](std::size_t v) { return has_published(run, v); })));
   part.push_back(save_direct(run));
   return part;
 }
@@ -205,43 +202,50 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
   if (run.active != nullptr) run.active->clear();
   run.published.clear();
   const Table& vertices = core::checkpoint::require_table(part, "vertices");
-  add_activity(vertices, read_values(vertices, run.graph, run.values), run);
+  add_activity(vertices, read_values(vertices, run.graph, run.values, run.survivors), run);
   add_messages(core::checkpoint::require_table(part, "messages"), run);
   load_direct(core::checkpoint::require_table(part, "direct"), run, make_room);
 }
 
-core::checkpoint::Part save_sent(const SavedParts& sent) {
+Table logged_ids(const DistributedGraph& graph) {
+  std::vector<std::uint8_t> has_arcs(graph.local_count);
+  std::ranges::transform(graph.out_degrees, has_arcs.begin(), [](std::uint32_t degree) { return degree != 0; });
+  Table ids = table_of_ids("ids", graph);
+  ids.add<std::uint8_t>("has_arcs", has_arcs);
+  return ids;
+}
+
+core::checkpoint::Part save_sent(const SavedParts& sent, bool dense) {
   core::checkpoint::Part part;
-  part.push_back(save_vertices(sent));
-  const std::size_t vertices = sent.graph.local_count;
-  if (vertices != 0 && sent.published.count() == vertices && sent.messages.type.bytes != 0)
-    add_column(part.emplace_back("messages", vertices), "message", sent.messages, vertices, std::identity());
-  else
-    part.push_back(save_messages(sent));
+  part.push_back(with_state(Table("vertices", sent.graph.local_count), sent));
+  const auto is_logged = [&, degrees = sent.graph.out_degrees.data()](std::size_t v) {
+    return (degrees[v] != 0) & (dense || has_published(sent, v));
+  };
+  part.push_back(save_messages(sent, numbers_where(sent.graph.local_count, is_logged), dense));
   Table& direct = part.emplace_back("direct", sent.direct.count);
   for (const auto& [name, elements] : columns_of(sent.direct))
     if (direct.rows() != 0) add_column(direct, name, *elements, direct.rows(), std::identity());
   return part;
 }
 
-void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent,
-              const std::vector<std::uint32_t>& surviving) {
-  const Table& messages = core::checkpoint::require_table(logged, "messages");
-  if (messages.rows() != 0)
-    messages.has("sender") ? add_messages(messages, sent) : add_messages(messages, sent, surviving);
-  const Table& direct = core::checkpoint::require_table(logged, "direct");
+std::vector<std::uint32_t> positions_of(const DistributedGraph& graph, std::span<const GlobalId> ids) {
+  std::vector<std::uint32_t> positions(ids.size());
+  for_each_local(graph, ids, std::identity(),
+                 [next = positions.data()](GlobalId, std::uint32_t v) mutable { *next++ = v; });
+  return positions;
+}
+
+void add_sent(const Table& messages, const Table& direct, const SavedParts& sent) {
+  if (messages.rows() != 0) add_messages(messages, sent);
   const auto at_the_end = [&](std::size_t row) { return sent.direct.count - direct.rows() + row; };
   for (const auto& [name, elements] : columns_of(sent.direct))
     if (direct.rows() != 0) read_column(direct, name, *elements, at_the_end);
-  const Table* const vertices = core::checkpoint::find_table(logged, "vertices");
-  if (vertices == nullptr || vertices->rows() == 0) return;
-  read_column(*vertices, "value", sent.values, each_of(surviving));
-  add_activity(*vertices, surviving, sent);
 }
 
-std::vector<std::uint32_t> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph) {
-  const Table& vertices = core::checkpoint::require_table(part, "vertices");
-  return vertices.rows() == 0 ? std::vector<std::uint32_t>() : positions_of(graph, cells_of<GlobalId>(vertices, "id"));
+void load_logged(const Table& vertices, const std::vector<std::uint32_t>& at, const SavedParts& run) {
+  if (vertices.rows() != at.size()) throw GraphError("the log has other numbers of ids and vertices");
+  if (!at.empty()) read_column(vertices, "value", run.values, each_of(at));
+  add_activity(vertices, at, run);
 }
 
 } // namespace pregel

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "checkpoint/cells.hpp"
 #include "core/clock.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
@@ -21,6 +20,7 @@
 #include "pregel/engine/saved_run.hpp"
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
+#include "replay.hpp"
 #include "stopped_on_request.hpp"
 
 namespace pregel {
@@ -224,6 +224,9 @@ bool SuperstepLoop::finished() {
   master(context);
   const bool new_phase = context.wakes_all() && graph_.vertex_count != 0;
   const bool has_work = new_phase || totals_.still_active != 0 || totals_.sent != 0 || totals_.direct != 0;
+  if (replaying() && (context.halted() || !has_work)) // the surviving vertices have no state of this superstep
+    refuse_on_all_ranks(
+        fmt::format("the program ends in superstep {}, and the message logs are of a run that went on", superstep_));
   if (context.halted() || !has_work) return true;
   cut_short_ = superstep_ + 1 >= options_.max_supersteps;
   if (new_phase && !cut_short_) wake_all();
@@ -323,17 +326,17 @@ void SuperstepLoop::restore() {
                              : " is for vertex programs; this algorithm works on whole parts of the graph"));
   }
   phase_time_.lap();
-  std::optional<EngineState> state = options_.checkpointer->restore(graph_);
+  std::optional<EngineState> state = options_.checkpointer->restore(graph_, options_.max_supersteps);
   if (!state) return;
   if (state->superstep >= options_.max_supersteps) {
     refuse_on_all_ranks(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
                                     state->superstep, options_.max_supersteps));
   }
   restore_graph(state->tables);
+  if (!state->logged.supersteps.empty()) begin_replay(*state);
   core::agree(*graph_.comm, [&] { take_state(*state); });
   const bool any_message = totals_.sent + totals_.direct != 0;
   refill_mirrors(any_message && totals_.published == graph_.vertex_count);
-  begin_replay(std::move(state->logged));
   report_.restore_seconds = end_phase(Phase::restore);
 }
 
@@ -379,51 +382,49 @@ void SuperstepLoop::take_state(const EngineState& state) {
   load_report(state, report_);
 }
 
-// Confined recovery (Malewicz et al., "Pregel", SIGMOD 2010, section 4.2). From the checkpoint on, supersteps run as
-// ever, but only lost vertices compute: the messages of the others, and the aggregates, come from the logs. After the
-// last logged superstep the others get the values that they had then.
+// Confined recovery: see replay.hpp.
 
 SavedParts SuperstepLoop::sent_parts(std::size_t /*more_direct*/) {
   throw GraphError("this loop cannot log its messages");
 }
 
-void SuperstepLoop::begin_replay(std::vector<core::checkpoint::Part> logged) {
-  if (logged.empty() || superstep_ + logged.size() >= options_.max_supersteps) return;
-  logged_ = std::move(logged);
-  surviving_ = core::agree(*graph_.comm, [&] { return vertices_in(logged_.back(), graph_); });
-  std::vector<bool> surviving(graph_.local_count);
-  for (const std::uint32_t v : surviving_) surviving[v] = true;
-  const auto mine = static_cast<std::uint64_t>(std::count(surviving.begin(), surviving.end(), false));
-  const std::uint64_t lost = core::all_reduce_value(*graph_.comm, mine, core::Reduce::sum);
-  skip_vertices(std::move(surviving));
-  report_.confined_recovery = {.supersteps = logged_.size(), .vertices = lost};
+void SuperstepLoop::begin_replay(EngineState& state) {
+  const std::size_t supersteps = state.logged.supersteps.size();
+  replay_ = std::make_unique<Replay>(graph_, std::move(state.logged));
+  core::agree(*graph_.comm, [&] { replay_->find_read_slots(skip_vertices(replay_->surviving())); });
+  const std::uint64_t lost = core::all_reduce_value(*graph_.comm, replay_->lost(), core::Reduce::sum);
+  report_.confined_recovery = {.supersteps = supersteps, .vertices = lost};
   if (lost == 0)
     return core::log_info("confined recovery: the logs of all ranks are there, so no vertex computes again");
   core::log_info(fmt::format("confined recovery: {} of {} vertices compute supersteps {} to {} again", lost,
-                             graph_.vertex_count, superstep_, superstep_ + logged_.size() - 1));
+                             graph_.vertex_count, state.superstep, state.superstep + supersteps - 1));
 }
 
 void SuperstepLoop::take_logged_words() {
   report_.confined_recovery->vertex_computations += static_cast<std::uint64_t>(sums_[kComputed]);
   const std::int64_t stop = sums_[kStop];
-  const auto words = cells_of<std::int64_t>(core::checkpoint::require_table(logged_.front(), "barrier"), "word");
+  const std::span<const std::int64_t> words = replay_->barrier_words();
   if (words.size() != sums_.size() + maxima_.size()) throw GraphError("the log has other aggregators than the program");
   std::ranges::copy(words.first(sums_.size()), sums_.begin());
   std::ranges::copy(words.last(maxima_.size()), maxima_.begin());
   sums_[kStop] = stop;
 }
 
+void SuperstepLoop::replay_messages() {
+  const SavedParts sent = core::agree(*graph_.comm, [&] { return sent_parts(replay_->direct_messages()); });
+  mirrors_filled_ = replay_->add_messages(sent, is_dense(sent, totals_));
+  if (!replay_->finished()) return;
+  count_sent(replay_->traffic());
+  skip_vertices({});
+  replay_.reset();
+}
+
 void SuperstepLoop::log_or_replay() {
   if (options_.checkpointer == nullptr || !options_.checkpointer->logs_messages()) return;
+  if (replaying()) return replay_messages();
   core::agree(*graph_.comm, [&] {
-    if (replaying()) {
-      add_sent(logged_.front(), sent_parts(core::checkpoint::require_table(logged_.front(), "direct").rows()),
-               surviving_);
-      logged_.erase(logged_.begin());
-      if (!replaying()) skip_vertices({});
-      return;
-    }
-    core::checkpoint::Part tables = save_sent(sent_parts(0));
+    const SavedParts sent = sent_parts(0);
+    core::checkpoint::Part tables = save_sent(sent, is_dense(sent, totals_));
     std::vector<std::int64_t> words = sums_;
     words.insert(words.end(), maxima_.begin(), maxima_.end());
     tables.emplace_back("barrier", words.size()).add<std::int64_t>("word", words);

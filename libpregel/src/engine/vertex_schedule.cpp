@@ -9,6 +9,7 @@
 
 #include "core/mpi/collectives.hpp"
 #include "core/run/interruption.hpp"
+#include "numbers_where.hpp"
 
 namespace pregel {
 namespace {
@@ -87,19 +88,23 @@ std::uint64_t exchange_pieces(const DistributedGraph& graph, const HubBlocks& hu
   return graph.cut.held.size() - to_owner[static_cast<std::size_t>(graph.comm->rank())] / bytes;
 }
 
-SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviving)
-    : surviving_(std::move(surviving)),
-      end_(std::max(hubs.end(), static_cast<std::uint32_t>(surviving_.size()))),
+// In a confined recovery it is chance which vertices are skipped, so these loops have no branches.
+SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::span<const std::uint8_t> surviving)
+    : surviving_(surviving),
+      survivors_(static_cast<std::size_t>(std::ranges::count(surviving, 1))),
+      end_(std::max(hubs.end(), static_cast<std::uint32_t>(surviving.size()))),
       next_other_(end_) {
-  for (std::uint32_t v = end_, next = end_; v-- > 0;)
-    next_other_[v] = next = hubs.contains(v) || has_survived(v) ? next : v;
-  constexpr std::uint32_t kNoEnd = std::numeric_limits<std::uint32_t>::max();
-  for (std::uint32_t begin = next_other(0, kNoEnd); begin != kNoEnd;
-       begin = next_other(stretches_.back().end, kNoEnd)) {
-    std::uint32_t end = begin;
-    while (end < end_ && !contains(end)) ++end;
-    stretches_.push_back({begin, end < end_ ? end : kNoEnd});
-  }
+  std::vector<std::uint8_t> skipped(end_ + std::size_t{1});
+  std::ranges::copy(surviving, skipped.begin());
+  for (std::uint32_t v = 0; v < hubs.end(); ++v) skipped[v] |= hubs.contains(v) ? 1 : 0;
+  for (std::uint32_t v = end_, next = end_; v-- > 0;) next_other_[v] = next = v + skipped[v] * (next - v);
+
+  // Where stretches begin and end, in turn.
+  const auto is_bound = [&](std::size_t v) { return skipped[v] != (v == 0 ? 1 : skipped[v - 1]); };
+  core::UntouchedVector<std::uint32_t> bounds = numbers_where(end_ + 1, is_bound);
+  bounds.push_back(std::numeric_limits<std::uint32_t>::max());
+  stretches_.resize(bounds.size() / 2);
+  for (std::size_t i = 0; i < stretches_.size(); ++i) stretches_[i] = {bounds[2 * i], bounds[2 * i + 1]};
 }
 
 void SkippedVertices::for_others(VertexRange range,

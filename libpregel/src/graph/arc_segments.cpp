@@ -253,6 +253,26 @@ bool write_segments(const DistributedGraph& graph, std::uint32_t tile_side, core
   return true;
 }
 
+/// Appends those of a tile's `senders` that `arcs` come from to `kept`, and makes the arcs name their new places.
+void keep_used_senders(std::span<const Slot> senders, std::span<ArcSegments::Arc> arcs, Rows<Slot>& kept) {
+  std::vector<ArcSegments::Arc> places(senders.size()); // first 1 for a sender that is used
+  ArcSegments::Arc* const place_of = places.data();
+  const auto arc = [first = arcs.data()](std::size_t a) { return first[a]; };
+  core::in_batches(0, arcs.size(), arc, [=](std::size_t, ArcSegments::Arc sender) { place_of[sender] = 1; });
+  Slot* const used = kept.entries.data() + kept.offsets.back();
+  std::size_t count = 0;
+  core::in_batches(
+      0, senders.size(), [=](std::size_t i) { return std::pair(senders[i], place_of[i]); },
+      [&](std::size_t i, std::pair<Slot, ArcSegments::Arc> sender) {
+        used[count] = sender.first;
+        place_of[i] = static_cast<ArcSegments::Arc>(std::exchange(count, count + sender.second));
+      });
+  kept.offsets.push_back(kept.offsets.back() + count);
+  core::in_batches(
+      0, arcs.size(), [=](std::size_t a) { return place_of[arc(a)]; },
+      [first = arcs.data()](std::size_t a, ArcSegments::Arc place) { first[a] = place; });
+}
+
 } // namespace
 
 bool wants_segments(const GraphNeeds& needs, ArcLayout layout, std::size_t slots) {
@@ -297,8 +317,10 @@ ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, 
   return segments;
 }
 
-ArcSegments without_targets(const ArcSegments& all, const std::vector<bool>& left_out) {
-  ArcSegments some{all.bounds, all.first_tile, all.senders, {}, {}, all.forced, all.any_order};
+ArcSegments without_targets(const ArcSegments& all, std::span<const std::uint8_t> left_out) {
+  ArcSegments some{all.bounds, all.first_tile, {}, {}, {}, all.forced, all.any_order};
+  some.senders.offsets.assign(1, 0);
+  some.senders.entries.resize(all.senders.entries.size());
   some.runs.offsets.assign(1, 0);
   some.runs.entries.resize(all.runs.entries.size() + 1); // pages that stay unused cost nothing
   some.arcs.offsets = all.arcs.offsets;
@@ -314,7 +336,7 @@ ArcSegments without_targets(const ArcSegments& all, const std::vector<bool>& lef
       for (const ArcSegments::Run run : all.runs.row(tile)) { // without a branch, which could not be predicted
         kept[count] = run;
         first_arcs[count] = std::exchange(first, first + run.length);
-        count += left_out[all.bounds[s] + run.target] ? 0U : 1U;
+        count += 1U - left_out[all.bounds[s] + run.target];
       }
       for (std::size_t r = 0; r < count; arcs += kept[r++].length) {
         std::copy_n(all.arcs.entries.data() + first_arcs[r], kept[r].length, some.arcs.entries.data() + arcs);
@@ -322,8 +344,11 @@ ArcSegments without_targets(const ArcSegments& all, const std::vector<bool>& lef
       }
       some.runs.offsets.push_back(runs += count);
       some.arcs.offsets[tile + 1] = arcs;
+      keep_used_senders(all.senders.row(tile),
+                        {some.arcs.entries.data() + some.arcs.offsets[tile], some.arcs.length(tile)}, some.senders);
     }
   }
+  some.senders.make_room({});
   some.runs.make_room({});
   some.arcs.make_room(all.arcs.weights);
   return some;

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "checkpoint/cells.hpp"
+#include "checkpoint/moving_rows.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/clock.hpp"
@@ -20,7 +21,6 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "message_log.hpp"
-#include "moving_rows.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
@@ -206,7 +206,7 @@ void JobCheckpoints::require_same(const nlohmann::json& wanted, const nlohmann::
   refuse_on_all_ranks(fmt::format("cannot resume from {}: for its {} {}", options_.directory, whose, *difference));
 }
 
-std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph) {
+std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph, std::uint64_t max_supersteps) {
   std::optional<Found> found = find_state();
   if (found || attempt_ > 0) {
     for (RunObserver* const observer : observers_) observer->phase_begins(Phase::restore, found ? found->superstep : 0);
@@ -221,6 +221,13 @@ std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph
   EngineState state;
   state.superstep = found->superstep;
   state.shared = std::move(found->meta.at("engine"));
+  if (log_) {
+    state.logged = log_->recover(*comm_, found->meta.value("log", std::uint64_t{0}), state.superstep, max_supersteps,
+                                 found->parts);
+    if (state.logged.supersteps.empty())
+      core::log_info("no message log follows the checkpoint: all vertices go on from it");
+    new_log_due_ = state.superstep + std::max<std::size_t>(1, state.logged.supersteps.size());
+  }
   const auto rows_of = [&](const char* table) {
     return core::agree(*comm_, [&] { return gather_table(found->parts, table); });
   };
@@ -228,11 +235,6 @@ std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph
     state.tables.push_back(to_owners(graph, rows_of(table), key));
   state.tables.push_back(broadcast_table(*comm_, to_rank_0(*comm_, rows_of("supersteps"))));
   state.tables.push_back(to_rank_0(*comm_, rows_of("traffic")));
-  if (log_) {
-    state.logged = log_->recover(graph, found->meta.value("log", std::uint64_t{0}), state.superstep);
-    if (state.logged.empty()) core::log_info("no message log follows the checkpoint: all vertices go on from it");
-    new_log_due_ = state.superstep + std::max<std::size_t>(1, state.logged.size());
-  }
   restored_from_ = found->superstep;
   if (found->on_disk || is_on_disk(found->superstep)) on_disk_ = found->superstep;
   return state;
@@ -254,11 +256,12 @@ bool JobCheckpoints::save(const DistributedGraph& graph, EngineState&& state) {
   const std::uint64_t log_name = log_ ? MessageLog::new_name(*comm_) : 0;
   const nlohmann::json meta = {{"superstep", state.superstep}, {"job", identity_}, {"fingerprint", graph.fingerprint},
                                {"ranks", comm_->size()},       {"log", log_name},  {"engine", std::move(state.shared)}};
+  if (log_) state.tables.push_back(MessageLog::writer_table(comm_->rank()));
   if (options_.memory) state_copies_.save(*comm_, attempt_, state.superstep, state.tables, meta);
   // What a state was restored from is not written again: replacing it would leave a moment without it.
   const bool kept = !on_disk() || on_disk_ == state.superstep || save_on_disk(state.superstep, state, meta);
   interval_.saved(state.superstep, core::all_reduce_value(*comm_, watch.seconds(), core::Reduce::max));
-  if (log_) log_->begin(log_name, comm_->rank());
+  if (log_) core::agree(*comm_, [&] { log_->begin(log_name, comm_->rank(), logged_ids(graph)); });
   new_log_due_ = state.superstep + MessageLog::kLongest;
   return kept;
 }

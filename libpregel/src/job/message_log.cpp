@@ -3,17 +3,15 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
-#include <cstring>
 #include <fstream>
-#include <limits>
 #include <random>
 
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "checkpoint/moving_rows.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/log.hpp"
-#include "moving_rows.hpp"
 
 namespace pregel {
 namespace {
@@ -46,68 +44,45 @@ Table logged_rows(std::vector<Part>& parts, const char* name) {
   return table.rows() == 0 ? Table(name, 0) : std::move(table);
 }
 
-/// Brings the rows of the logs that this rank has read to the owners of their vertices. Members are collective.
-class Delivery {
- public:
-  /// `last`: the last superstep of each log.
-  Delivery(const DistributedGraph& graph, std::vector<Part>& last) : graph_(graph), comm_(*graph.comm) {
-    std::vector<int> owners;
-    core::agree(comm_, [&] {
-      for (const Part& part : last) {
-        const Table& vertices = core::checkpoint::require_table(part, "vertices");
-        const auto ids = vertices.rows() == 0 ? std::span<const GlobalId>() : cells_of<GlobalId>(vertices, "id");
-        ids_.emplace_back(ids.begin(), ids.end());
-        owners.resize(owners.size() + ids.size());
-        graph.partitioner.find_owners(ids, owners.data() + owners.size() - ids.size());
-      }
+Part part_of(Table table) {
+  Part part;
+  part.push_back(std::move(table));
+  return part;
+}
+
+/// Throws std::system_error.
+void write_file(const fs::path& path, const Part& part) {
+  fs::create_directories(path.parent_path());
+  std::ofstream file(path, std::ios::binary);
+  core::checkpoint::Checksum checksum;
+  core::checkpoint::pack(part, [&](std::span<const std::byte> piece) {
+    checksum.add(piece);
+    file.write(reinterpret_cast<const char*>(piece.data()), std::ssize(piece));
+  });
+  const std::uint32_t crc = checksum.value();
+  file.write(reinterpret_cast<const char*>(&crc), sizeof(crc));
+  if (!file.flush()) throw std::system_error(errno, std::generic_category());
+}
+
+/// Nothing if the file is missing or damaged.
+std::optional<Part> read_file(const fs::path& path) {
+  std::uint32_t crc = 0;
+  std::error_code error;
+  const std::uintmax_t size = fs::file_size(path, error);
+  if (error || size <= sizeof(crc)) return std::nullopt;
+  std::ifstream file(path, std::ios::binary);
+  core::checkpoint::Checksum checksum;
+  try {
+    Part part = core::checkpoint::unpack(size - sizeof(crc), [&](std::span<std::byte> piece) {
+      if (!file.read(reinterpret_cast<char*>(piece.data()), std::ssize(piece))) throw core::Error("cannot read a log");
+      checksum.add(piece);
     });
-    if (!on_all_ranks(std::ranges::count(owners, comm_.rank()) == std::ssize(owners)))
-      redistribution_.emplace(comm_, owners);
+    if (file.read(reinterpret_cast<char*>(&crc), sizeof(crc)) && crc == checksum.value()) return part;
+    return std::nullopt;
+  } catch (const core::Error&) { // damage to the lengths shows before the checksum does
+    return std::nullopt;
   }
-
-  [[nodiscard]] Table rows_of(std::vector<Part>& parts, const char* name) const {
-    return core::agree(comm_, [&] { return logged_rows(parts, name); });
-  }
-  /// For a table with a row for each vertex of each log.
-  [[nodiscard]] Table as_vertices(std::vector<Part>& parts, const char* name) const {
-    Table rows = rows_of(parts, name);
-    return redistribution_ ? redistribution_->move(rows) : std::move(rows);
-  }
-  /// Senders stay left out (save_sent()) only if all logs have left them out.
-  [[nodiscard]] Table messages(std::vector<Part>& parts) const {
-    const auto table_of = [&](std::size_t log) -> Table& {
-      return *std::ranges::find(parts[log], "messages", &Table::name);
-    };
-    bool all_sent = true;
-    for (std::size_t log = 0; log < parts.size(); ++log) all_sent &= ids_[log].empty() || !table_of(log).has("sender");
-    if (on_all_ranks(all_sent)) {
-      for (std::size_t log = 0; log < parts.size(); ++log)
-        if (ids_[log].empty()) table_of(log) = Table("messages", 0);
-      return as_vertices(parts, "messages");
-    }
-    for (std::size_t log = 0; log < parts.size(); ++log)
-      if (!table_of(log).has("sender")) table_of(log) = with_senders(table_of(log), ids_[log]);
-    Table rows = rows_of(parts, "messages");
-    return redistribution_ ? to_owners(graph_, rows, "sender") : std::move(rows);
-  }
-
- private:
-  [[nodiscard]] bool on_all_ranks(bool truth) const {
-    return core::all_reduce_value(comm_, truth ? 1 : 0, core::Reduce::min) == 1;
-  }
-  [[nodiscard]] static Table with_senders(const Table& messages, std::span<const GlobalId> senders) {
-    Table whole("messages", senders.size());
-    whole.add<GlobalId>("sender", senders);
-    whole.add_column(messages.find("message"));
-    return whole;
-  }
-
-  const DistributedGraph& graph_;
-  const core::Communicator& comm_;
-  std::vector<std::vector<GlobalId>> ids_; // by log: its vertices
-  /// Of these; nothing if every rank owns what it has read, as survivors do.
-  std::optional<core::checkpoint::Redistribution> redistribution_;
-};
+}
 
 } // namespace
 
@@ -132,62 +107,66 @@ fs::path MessageLog::path_of(int writer, const char* kind, std::uint64_t superst
   return directory_ / fmt::format("{}{}/{}-{}", prefix(), writer, kind, superstep);
 }
 
-void MessageLog::begin(std::uint64_t name, int rank) {
+Table MessageLog::writer_table(int rank) {
+  Table table("log", 1);
+  table.add<int>("writer", std::span(&rank, 1));
+  return table;
+}
+
+void MessageLog::begin(std::uint64_t name, int rank, Table ids) {
   name_ = name;
   rank_ = rank;
-  is_open_ = name != 0;
+  is_open_ = true;
+  remove_other_logs();
+  put("ids", 0, part_of(std::move(ids)));
+}
+
+void MessageLog::discard() {
+  name_ = 0;
+  is_open_ = false;
+  remove_other_logs();
+}
+
+void MessageLog::remove_other_logs() {
   in_memory_.clear();
   std::error_code raced; // all ranks that see an old log remove it
   for (const std::string& log : logs_in(directory_))
     if (!log.starts_with(prefix())) fs::remove_all(directory_ / log, raced);
 }
 
-void MessageLog::put(const fs::path& path, Part part) {
+void MessageLog::put(const char* kind, std::uint64_t superstep, Part part) {
+  if (!is_open_) return;
+  const fs::path path = path_of(rank_, kind, superstep);
   if (directory_.empty()) {
     in_memory_[path] = std::move(part);
     return;
   }
-  const std::vector<std::byte> block = core::checkpoint::pack(part);
-  const std::uint32_t crc = core::checkpoint::checksum_of(block);
-  fs::create_directories(path.parent_path());
-  std::ofstream file(path, std::ios::binary);
-  file.write(reinterpret_cast<const char*>(&crc), sizeof(crc));
-  file.write(reinterpret_cast<const char*>(block.data()), std::ssize(block));
-  if (!file.flush()) throw std::system_error(errno, std::generic_category());
-}
-
-std::optional<Part> MessageLog::take(const fs::path& path) {
-  if (auto entry = in_memory_.extract(path)) return std::move(entry.mapped());
-  std::uint32_t crc = 0;
-  std::error_code error;
-  const std::uintmax_t size = directory_.empty() ? 0 : fs::file_size(path, error);
-  if (error || size <= sizeof(crc)) return std::nullopt;
-  core::checkpoint::Bytes block(size - sizeof(crc));
-  std::ifstream file(path, std::ios::binary);
-  file.read(reinterpret_cast<char*>(&crc), sizeof(crc)).read(reinterpret_cast<char*>(block.data()), std::ssize(block));
-  if (!file || crc != core::checkpoint::checksum_of(block)) return std::nullopt;
-  return core::checkpoint::unpack(block);
-}
-
-void MessageLog::append(std::uint64_t superstep, Part tables) {
-  if (!is_open_) return;
-  const auto state = std::ranges::find(tables, "vertices", &Table::name);
-  Part vertices;
-  vertices.push_back(std::move(*state));
-  tables.erase(state);
   try {
-    const fs::path outdated = path_of(rank_, "vertices", superstep - 2);
-    in_memory_.erase(outdated);
-    if (!directory_.empty()) fs::remove(outdated);
-    put(path_of(rank_, "vertices", superstep), std::move(vertices));
-    put(path_of(rank_, "sent", superstep), std::move(tables));
+    write_file(path, part);
   } catch (const std::system_error& error) {
     is_open_ = false;
     core::log_warning(fmt::format("warning: rank {} logs no messages until the next checkpoint: cannot write to {}: {}",
                                   rank_, directory_.string(), error.code().message()));
     std::error_code ignored; // the checkpoint needs the room more
-    fs::remove_all(path_of(rank_, "sent", superstep).parent_path(), ignored);
+    fs::remove_all(path.parent_path(), ignored);
   }
+}
+
+std::optional<Part> MessageLog::take(const fs::path& path) {
+  if (auto entry = in_memory_.extract(path)) return std::move(entry.mapped());
+  return directory_.empty() ? std::nullopt : read_file(path);
+}
+
+void MessageLog::append(std::uint64_t superstep, Part tables) {
+  if (!is_open_) return;
+  const fs::path outdated = path_of(rank_, "vertices", superstep - 2);
+  in_memory_.erase(outdated);
+  std::error_code ignored; // it costs disk space only
+  if (!directory_.empty()) fs::remove(outdated, ignored);
+  const auto vertices = std::ranges::find(tables, "vertices", &Table::name);
+  put("vertices", superstep, part_of(std::move(*vertices)));
+  tables.erase(vertices);
+  put("sent", superstep, std::move(tables));
 }
 
 /// The ranks whose logs this one reads: each log is read by one of the ranks that see it. Collective.
@@ -209,7 +188,7 @@ std::vector<int> MessageLog::claim_writers(const core::Communicator& comm) const
   return claimed;
 }
 
-/// Logs of equal length on all ranks, with "vertices" in the last superstep. Collective.
+/// Logs of equal length on all ranks, with "ids" and "vertices" in the last superstep. Collective.
 std::vector<MessageLog::Found> MessageLog::read_logs(const core::Communicator& comm, std::uint64_t first) {
   std::vector<Found> logs;
   for (const int writer : claim_writers(comm)) logs.push_back({writer, {}});
@@ -229,8 +208,10 @@ std::vector<MessageLog::Found> MessageLog::read_logs(const core::Communicator& c
   core::agree(comm, [&] {
     for (Found& log : logs) {
       std::optional<Part> vertices = take(path_of(log.writer, "vertices", first + length - 1));
-      if (log.supersteps.size() < length || !vertices) continue;
+      std::optional<Part> ids = take(path_of(log.writer, "ids", 0));
+      if (log.supersteps.size() < length || !vertices || !ids) continue;
       log.supersteps.resize(length);
+      log.supersteps.back().push_back(std::move(ids->at(0)));
       log.supersteps.back().push_back(std::move(vertices->at(0)));
       whole.push_back(std::move(log));
     }
@@ -238,24 +219,39 @@ std::vector<MessageLog::Found> MessageLog::read_logs(const core::Communicator& c
   return whole;
 }
 
-std::vector<Part> MessageLog::recover(const DistributedGraph& graph, std::uint64_t name, std::uint64_t superstep) {
-  const core::Communicator& comm = *graph.comm;
+LoggedSupersteps MessageLog::recover(const core::Communicator& comm, std::uint64_t name, std::uint64_t superstep,
+                                     std::uint64_t max_supersteps, std::vector<Part>& checkpoint) {
   name_ = name;
   is_open_ = false;
   std::vector<Found> logs = read_logs(comm, superstep);
   const int reader = core::all_reduce_value(comm, logs.empty() ? -1 : comm.rank(), core::Reduce::max);
   if (reader < 0) return {};
-  std::vector<Part> logged(core::broadcast_value(comm, logs.empty() ? 0 : logs[0].supersteps.size(), reader));
-  std::optional<Delivery> delivery;
-  for (std::size_t s = logged.size(); s-- > 0;) {
+  const std::size_t length = core::broadcast_value(comm, logs.empty() ? 0 : logs[0].supersteps.size(), reader);
+  if (superstep + length >= max_supersteps) return {};
+
+  std::vector<int> writers;
+  for (const Found& log : logs) writers.push_back(log.writer);
+  writers = core::all_gather_varying<int>(comm, writers);
+  LoggedSupersteps logged{{}, {}, std::vector<Part>(length)};
+  std::vector<Table> barriers(length);
+  core::agree(comm, [&] {
+    for (Part& part : checkpoint) {
+      const int writer = cells_of<int>(core::checkpoint::require_table(part, "log"), "writer")[0];
+      if (std::ranges::count(writers, writer) != 0)
+        std::erase_if(part, [](const Table& table) { return table.name() == "vertices"; });
+    }
     std::vector<Part> parts;
-    for (Found& log : logs) parts.push_back(std::move(log.supersteps[s]));
-    if (!delivery) logged[s].push_back(delivery.emplace(graph, parts).as_vertices(parts, "vertices"));
-    logged[s].push_back(delivery->messages(parts));
-    logged[s].push_back(delivery->rows_of(parts, "direct")); // any rank can send them again
-    parts.resize(1);                                         // all logs have the same words
-    logged[s].push_back(broadcast_table(comm, delivery->rows_of(parts, "barrier"), reader));
-  }
+    for (std::size_t s = 0; s < length; ++s) {
+      parts.clear();
+      for (Found& log : logs) parts.push_back(std::move(log.supersteps[s]));
+      for (const char* table : {"messages", "direct"}) logged.supersteps[s].push_back(logged_rows(parts, table));
+      if (!parts.empty()) barriers[s] = core::checkpoint::require_table(parts[0], "barrier"); // the same in all logs
+    }
+    logged.ids = logged_rows(parts, "ids");
+    logged.vertices = logged_rows(parts, "vertices");
+  });
+  for (std::size_t s = 0; s < length; ++s)
+    logged.supersteps[s].push_back(broadcast_table(comm, std::move(barriers[s]), reader));
   return logged;
 }
 

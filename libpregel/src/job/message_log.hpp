@@ -2,7 +2,7 @@
 // their state after the last two, because a failure may find ranks a superstep apart.
 //
 // A log has the random name that its checkpoint records, so it is never used with another. On disk it is a directory
-// log-NAME-RANK with files sent-SUPERSTEP and vertices-SUPERSTEP, each a packed part behind its CRC-32. They are not
+// log-NAME-RANK with files ids-0, sent-SUPERSTEP and vertices-SUPERSTEP, each a packed part and its CRC-32. They are not
 // flushed: a log that is missing, damaged or behind the others is left out, and its vertices count as lost.
 #pragma once
 
@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "core/checkpoint/table.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/engine/checkpointer.hpp"
 
 namespace pregel {
 
@@ -32,16 +32,20 @@ class MessageLog {
 
   /// Never 0. Collective.
   [[nodiscard]] static std::uint64_t new_name(const core::Communicator& comm);
-  /// Begins a new log, and removes those of other names. Local.
-  void begin(std::uint64_t name, int rank);
+  /// For a rank's part of a checkpoint: names the log that follows it. Local.
+  [[nodiscard]] static core::checkpoint::Table writer_table(int rank);
+  /// Begins a new log of the vertices `ids` (logged_ids()), and removes those of other names. Local.
+  void begin(std::uint64_t name, int rank, core::checkpoint::Table ids);
   /// Removes all logs. Local.
-  void discard() { begin(0, 0); }
+  void discard();
   /// See Checkpointer::log(). A log that cannot be written ends, with a warning. Local.
   void append(std::uint64_t superstep, Part tables);
 
-  /// EngineState::logged for the checkpoint of `superstep`, from the logs of this name that any rank can read. Nothing
+  /// What follows the checkpoint of `superstep` in the logs of this name that any rank can read; nothing if they reach
+  /// `max_supersteps`. Takes the vertices of these logs out of `checkpoint`, the parts that this rank has read. Nothing
   /// is appended afterwards until begin(). Collective.
-  [[nodiscard]] std::vector<Part> recover(const DistributedGraph& graph, std::uint64_t name, std::uint64_t superstep);
+  [[nodiscard]] LoggedSupersteps recover(const core::Communicator& comm, std::uint64_t name, std::uint64_t superstep,
+                                         std::uint64_t max_supersteps, std::vector<Part>& checkpoint);
 
  private:
   /// What is left of a rank's log.
@@ -54,7 +58,8 @@ class MessageLog {
   [[nodiscard]] std::vector<Found> read_logs(const core::Communicator& comm, std::uint64_t first);
   [[nodiscard]] std::string prefix() const;
   [[nodiscard]] std::filesystem::path path_of(int writer, const char* kind, std::uint64_t superstep) const;
-  void put(const std::filesystem::path& path, Part part);
+  void remove_other_logs();
+  void put(const char* kind, std::uint64_t superstep, Part part);
   [[nodiscard]] std::optional<Part> take(const std::filesystem::path& path);
 
   std::filesystem::path directory_;

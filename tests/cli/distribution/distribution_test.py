@@ -116,6 +116,23 @@ class Distribution(CliTest):
         self.assertEqual(metrics["confined_recovery"]["supersteps"], 4)
         self.assertNotEqual(metrics["values_sent"], whole["values_sent"])  # which follow from the partition
 
+    def test_a_replay_sends_only_what_lost_vertices_read(self):
+        job = ["pagerank", "--generate", "er:n=4000,edges=8000", "--iterations", 12]
+        wanted, whole = self.pregel(*job, ranks=3)
+        job += ["--checkpoint-dir", "ck", "--checkpoint-every", 20, "--log-messages"]
+        run("pregel", *job, "--on-failure", "abort", "--inject", "rank=1,superstep=12", ranks=4, cwd=self.work)
+        shutil.rmtree(next(self.work.glob("ck/log-*-1")))
+        shutil.copytree(self.work / "ck", self.work / "copy")
+        found, metrics = self.pregel(*job, "--resume", ranks=3)
+        self.assertTrue(found == wanted)
+        self.assertLess(metrics["bytes_sent"], 0.7 * whole["bytes_sent"])
+
+        # Logs that reach beyond the end of a run are not used.
+        run("pregel", *job[:5], "--checkpoint-dir", "copy", "--log-messages", "--resume", "--max-supersteps", 5, "--metrics", "m.json",
+            ranks=2, cwd=self.work)
+        short = read_json(self.work / "m.json")
+        self.assertEqual((short["supersteps"], short["confined_recovery"]), (5, None))
+
     def test_refusals(self):
         for text, reason in (("0\n0\n", "parts of 2 vertices, and the graph has 4"), ("0\n-1\n", "p:2: "), ("0\n1 0\n", "p:2: "),
                              ("0 0\n1 0.5\n", "p:2: "), ("0 0\n9 0\n", "not a vertex"), ("0 0\n0 0\n", "more than once")):

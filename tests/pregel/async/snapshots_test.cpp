@@ -12,7 +12,9 @@ class KeptStates final : public Checkpointer {
   KeptStates() = default;
   explicit KeptStates(EngineState from) : from_(std::move(from)) {}
 
-  std::optional<EngineState> restore(const DistributedGraph& /*graph*/) override { return from_; }
+  std::optional<EngineState> restore(const DistributedGraph& /*graph*/, std::uint64_t /*max_supersteps*/) override {
+    return from_;
+  }
   bool due(std::uint64_t superstep) override { return !from_ && superstep % 2 == 0 && superstep <= 12; }
   bool save(const DistributedGraph& /*graph*/, EngineState&& state) override {
     // Rank 0 alone saves the rows of the report; a store gives them to all.

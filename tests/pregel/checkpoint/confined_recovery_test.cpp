@@ -1,6 +1,7 @@
 // Confined recovery with any MPI: a run of all ranks ends early, and all but the last go on from their logs.
 #include <filesystem>
 #include <fstream>
+#include <stdexcept>
 
 #include "aggregating_programs.hpp"
 #include "job_testing.hpp"
@@ -8,17 +9,23 @@
 namespace pregel::testing_support {
 namespace {
 
+AlgorithmOptions iterating(std::uint64_t iterations) {
+  AlgorithmOptions options;
+  options.iterations = iterations;
+  return options;
+}
+
 class ConfinedRecoveries : public testing::Test {
  protected:
   using Damage = std::function<void(const std::filesystem::path& log)>;
-  static constexpr std::uint64_t kLogged = 4; // supersteps 0 to 3
 
   /// Without `damage`, which is done to the last rank's log on disk, logs are in memory. Collective.
   void expect_recovery(const Runner& run, const Damage& damage = nullptr, bool loses_log = true,
-                       std::uint64_t supersteps = kLogged) {
+                       std::uint64_t damaged_supersteps = 0) {
+    const std::uint64_t supersteps = logged_ - damaged_supersteps;
     const test::TemporaryDirectory directory(world());
     const CheckpointOptions options{.directory = "",
-                                    .every = 100,
+                                    .every = checkpoint_ == 0 ? 100 : checkpoint_,
                                     .memory = true,
                                     .log_messages = true,
                                     .log_directory = damage ? directory.path() : ""};
@@ -27,7 +34,7 @@ class ConfinedRecoveries : public testing::Test {
     checkpoints.begin_attempt(world(), 0);
     const DistributedGraph whole = build(graph_, build_);
     const RunOutcome wanted = run(whole, team_, {});
-    run(whole, team_, {.max_supersteps = kLogged + 1, .checkpointer = &checkpoints});
+    run(whole, team_, {.max_supersteps = checkpoint_ + logged_ + 1, .checkpointer = &checkpoints});
 
     const int victim = world().size() - 1;
     for (const auto& log : std::filesystem::directory_iterator(directory.path()))
@@ -43,13 +50,14 @@ class ConfinedRecoveries : public testing::Test {
     ASSERT_TRUE(found.report.confined_recovery);
     EXPECT_EQ(found.report.confined_recovery->supersteps, supersteps);
     EXPECT_EQ(found.report.confined_recovery->vertices, lost);
-    EXPECT_GE(found.report.confined_recovery->vertex_computations, lost);
+    EXPECT_GE(found.report.confined_recovery->vertex_computations, checkpoint_ == 0 ? lost : 0);
     EXPECT_LE(found.report.confined_recovery->vertex_computations, lost * supersteps);
   }
 
   oracle::Graph graph_ = oracle::random_graph(300, 1500, true, 5);
   const Correspondents post_{&graph_.vertices};
   BuildOptions build_;
+  std::uint64_t checkpoint_ = 0, logged_ = 4; // its superstep, and those that follow in the logs
   core::ThreadTeam team_{1};
 };
 
@@ -62,6 +70,54 @@ TEST_F(ConfinedRecoveries, ComputeOnlyLostVerticesOfEveryKindOfProgram) {
   }
 }
 
+TEST_F(ConfinedRecoveries, GoOnFromALaterCheckpoint) {
+  checkpoint_ = 3;
+  logged_ = 2;
+  for (const Runner& run : {run_of(Letters{post_}), run_of(SmallestLetters{post_}), run_of(SummedLetters{post_}),
+                            run_of(Chronicle{post_}), run_of(Knocks{post_}), run_of(Census{})}) {
+    expect_recovery(run);
+    expect_recovery(run, [](const auto& log) { std::filesystem::remove_all(log); });
+  }
+}
+
+/// Spreads from one vertex, few vertices at a time, and needs a value that superstep 0 has set.
+struct Spreading {
+  using Value = std::uint64_t; // 0 before superstep 0, 1 until it is reached, then 2 + the superstep
+  using Message = std::uint64_t;
+  GlobalId source;
+
+  static Message combine(Message a, Message b) { return std::min(a, b); }
+  static bool needs_messages(const Value& value) {
+    if (value == 0) throw std::logic_error("a value was not restored");
+    return value == 1;
+  }
+  void compute(Vertex<Spreading>& vertex, std::span<const Message> messages, Context& context) const {
+    if (context.superstep() == 0) vertex.value() = 1;
+    if (!messages.empty() || (context.superstep() == 0 && vertex.id() == source)) {
+      vertex.value() = 2 + context.superstep();
+      vertex.send_to_neighbors(context.superstep());
+    }
+    vertex.vote_to_halt();
+  }
+};
+
+TEST_F(ConfinedRecoveries, ShowProgramsNoValuesThatAreStillInTheLogs) {
+  logged_ = 3;
+  build_.needs.push = true;
+  expect_recovery(run_of(Spreading{GlobalId{graph_.edges.front().source}}));
+}
+
+TEST_F(ConfinedRecoveries, RefuseAProgramThatEndsBeforeItsLogs) {
+  JobCheckpoints checkpoints({.directory = "", .every = 100, .memory = true, .log_messages = true});
+  const DistributedGraph whole = build(graph_, build_);
+  const auto run_for = [&](std::uint64_t iterations, std::uint64_t attempt) {
+    checkpoints.begin_attempt(world(), attempt);
+    run_of(find_algorithm("pagerank"), iterating(iterations))(whole, team_, {.checkpointer = &checkpoints});
+  };
+  run_for(6, 0);
+  EXPECT_THROW(run_for(3, 1), core::Error);
+}
+
 TEST_F(ConfinedRecoveries, GoWithAllOtherTechniques) {
   build_ = {.partition = PartitionKind::ldg,
             .layout = ArcLayout::segments,
@@ -69,6 +125,23 @@ TEST_F(ConfinedRecoveries, GoWithAllOtherTechniques) {
             .distribution = {.hub_threshold = 6, .exchange = {Use::on, Use::on, Use::on, 2}}};
   expect_recovery(run_of(SmallestLetters{post_}));
   expect_recovery(run_of(find_algorithm("pagerank"), {}));
+}
+
+TEST_F(ConfinedRecoveries, GoWithEveryCombinationOfThem) {
+  for (const char* name : {"pagerank", "hits"}) { // the sum of hits depends on the order
+    const Algorithm& algorithm = find_algorithm(name);
+    for (unsigned bits = 0; bits < 32; ++bits) {
+      SCOPED_TRACE(std::string(name) + ", combination " + std::to_string(bits));
+      const auto is_on = [bits](unsigned bit) { return (bits >> bit & 1) != 0; };
+      const auto use = [&](unsigned bit) { return is_on(bit) ? Use::on : Use::off; };
+      build_ = {.layout = is_on(4) ? ArcLayout::segments : ArcLayout::rows,
+                .tile_side = 64,
+                .needs = algorithm.needs({}),
+                .distribution = {.hub_threshold = is_on(3) ? 6 : Distribution::kNoCut,
+                                 .exchange = {use(0), use(1), use(2), 2}}};
+      expect_recovery(run_of(algorithm, iterating(6)), [](const auto& log) { std::filesystem::remove_all(log); });
+    }
+  }
 }
 
 TEST_F(ConfinedRecoveries, FoldTheTilesOfLostVerticesWithTheirWeights) {
@@ -84,9 +157,23 @@ TEST_F(ConfinedRecoveries, UseWhatIsLeftOfTheLogOfTheDead) {
   expect_recovery(
       run, [](const auto&) {}, false);
   expect_recovery(
-      run, [](const auto& log) { std::filesystem::resize_file(log / "sent-3", 50); }, false, kLogged - 1);
+      run, [](const auto& log) { std::filesystem::resize_file(log / "sent-3", 50); }, false, 1);
   expect_recovery(run, [](const auto& log) { std::fstream(log / "sent-1").seekp(200) << "damage"; });
+  expect_recovery(run, [](const auto& log) { std::fstream(log / "sent-1").seekp(8) << "a length"; });
   expect_recovery(run, [](const auto& log) { std::filesystem::remove(log / "vertices-3"); });
+  expect_recovery(run, [](const auto& log) { std::filesystem::remove(log / "ids-0"); });
+}
+
+TEST_F(ConfinedRecoveries, FeedDenseSuperstepsWhereFewVerticesHaveArcs) {
+  const Damage removal = [](const auto& log) { std::filesystem::remove_all(log); };
+  for (const oracle::Graph& graph : {oracle::random_graph(300, 60, true, 7), oracle::random_graph(40, 0, true, 7)}) {
+    graph_ = graph;
+    for (const ArcLayout layout : {ArcLayout::rows, ArcLayout::segments}) {
+      build_ = {.layout = layout, .needs = {.dense = true}};
+      expect_recovery(run_of(find_algorithm("pagerank"), iterating(9)));
+      expect_recovery(run_of(find_algorithm("pagerank"), iterating(9)), removal);
+    }
+  }
 }
 
 } // namespace

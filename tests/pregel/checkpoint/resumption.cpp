@@ -147,7 +147,7 @@ std::string text_of_cell(const NamedColumn& column, std::size_t row) {
 
 } // namespace
 
-std::optional<EngineState> Keeper::restore(const DistributedGraph& graph) {
+std::optional<EngineState> Keeper::restore(const DistributedGraph& graph, std::uint64_t /*max_supersteps*/) {
   if (from_ == nullptr) return std::nullopt;
   EngineState state;
   state.superstep = from_->superstep;

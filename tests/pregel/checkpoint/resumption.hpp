@@ -43,7 +43,7 @@ class Keeper final : public Checkpointer {
   explicit Keeper(const KeptState* from = nullptr, std::optional<std::uint64_t> stop_at = std::nullopt)
       : from_(from), stop_at_(stop_at) {}
 
-  std::optional<EngineState> restore(const DistributedGraph& graph) override;
+  std::optional<EngineState> restore(const DistributedGraph& graph, std::uint64_t max_supersteps) override;
   bool due(std::uint64_t) override { return true; }
   bool save(const DistributedGraph& graph, EngineState&& state) override;
 

@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -172,6 +173,10 @@ class Redistribution {
 [[nodiscard]] std::vector<std::byte> pack(const Part& part);
 /// What pack() was given; throws core::Error when the block is not whole. Local.
 [[nodiscard]] Part unpack(std::span<const std::byte> block);
+/// Gives the same block to `write` piece by piece, without a copy of the columns. Local.
+void pack(const Part& part, const std::function<void(std::span<const std::byte>)>& write);
+/// unpack() of a block of so many bytes, with whose next piece `read` fills its argument. Local.
+[[nodiscard]] Part unpack(std::size_t bytes, const std::function<void(std::span<std::byte>)>& read);
 
 // CRC-32 as in zlib and gzip, so that other tools can check the checksums of a checkpoint (Python: zlib.crc32).
 

@@ -14,6 +14,19 @@
 
 namespace pregel {
 
+/// For a confined recovery: what is left of the logs that follow a checkpoint. Each log is on one rank, which need not
+/// own its vertices; a table has the rows of all logs of this rank, and no columns if it has no rows.
+struct LoggedSupersteps {
+  core::checkpoint::Table ids;      ///< logged_ids() of the ranks that wrote the logs
+  core::checkpoint::Table vertices; ///< the state of each of these after the last superstep
+  /// From that of the checkpoint on, equally many on all ranks: "messages" (sender, message; without a column "sender",
+  /// the rows are those of `ids` that have arcs), "direct" (target, sender, message), and on every rank "barrier".
+  std::vector<core::checkpoint::Part> supersteps;
+};
+
+/// The vertices that a rank logs, in the order of their rows: id, and whether any arc leaves them (has_arcs). Local.
+[[nodiscard]] core::checkpoint::Table logged_ids(const DistributedGraph& graph);
+
 /// A run at the start of a superstep: everything that the rest of it depends on, and the counters so far.
 ///
 /// Tables, a row each for what this rank owns: "vertices" (id, value, and unless the program is always active: active,
@@ -24,10 +37,7 @@ struct EngineState {
   std::uint64_t superstep = 0;   ///< the next one to run
   core::checkpoint::Part tables; ///< this rank's rows
   nlohmann::json shared;         ///< equal on every rank: counters, aggregates, the program's own state
-  /// For a confined recovery: what Checkpointer::log() was given in this superstep and the next ones, by the ranks
-  /// whose logs are left. "messages" are on the owners of their senders; "vertices", on their owners, are in the last
-  /// only.
-  std::vector<core::checkpoint::Part> logged{};
+  LoggedSupersteps logged{};     ///< if there are any, "vertices" has only those that are in no log
 };
 
 // What a state has of a run's report, so that a run that goes on from it reports all of its supersteps.
@@ -42,8 +52,10 @@ void load_report(const EngineState& state, RunReport& report);
 class Checkpointer {
  public:
   virtual ~Checkpointer() = default;
-  /// The state to go on from, its rows on the owners of their vertices; nothing to start at superstep 0.
-  [[nodiscard]] virtual std::optional<EngineState> restore(const DistributedGraph& graph) = 0;
+  /// The state to go on from, its rows on the owners of their vertices; nothing to start at superstep 0. It has no
+  /// logs that reach `max_supersteps`, where the run ends.
+  [[nodiscard]] virtual std::optional<EngineState> restore(const DistributedGraph& graph,
+                                                           std::uint64_t max_supersteps) = 0;
   /// Whether to save at the start of `superstep`. Called once a superstep; must be cheap.
   [[nodiscard]] virtual bool due(std::uint64_t superstep) = 0;
   /// False if the state is kept nowhere, and the run goes on without.
@@ -51,8 +63,8 @@ class Checkpointer {
 
   /// Whether log() is to be called in every superstep but the last. Local.
   [[nodiscard]] virtual bool logs_messages() const noexcept { return false; }
-  /// Keeps this rank's tables at the end of a superstep: "vertices", the "messages" and "direct" messages that they
-  /// have sent, and "barrier", the words that were reduced. Local.
+  /// Keeps this rank's tables at the end of a superstep: "vertices" without their ids, the "messages" that those with arcs
+  /// have sent, "direct" messages, and "barrier", the words that were reduced. Local.
   virtual void log(std::uint64_t /*superstep*/, core::checkpoint::Part&& /*tables*/) {}
 };
 

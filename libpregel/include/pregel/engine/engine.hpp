@@ -87,7 +87,7 @@ class Engine : public SuperstepLoop {
     mode_ = superstep_ == 0 ? FoldMode::none : choose_mode();
     switch (mode_) {
       case FoldMode::none: run_->compute_active(); break;
-      case FoldMode::pull: boundary_->raw().sends_early() && !replaying() ? pull_in_stages() : pull(); break;
+      case FoldMode::pull: boundary_->raw().sends_early() ? pull_in_stages() : pull(); break;
       case FoldMode::push:
         if constexpr (HasCombiner<P>) compute_by_push(*run_, totals_.sent);
         break;
@@ -157,9 +157,11 @@ class Engine : public SuperstepLoop {
   }
 
   ExchangeVolume exchange(bool all_published, bool any_direct) override {
-    ExchangeVolume volume = boundary_->exchange(run_->outgoing.messages, run_->outgoing.set, all_published);
+    ExchangeVolume volume;
+    if (!mirrors_filled_) volume = boundary_->exchange(run_->outgoing.messages, run_->outgoing.set, all_published);
     if (all_published) run_->outgoing.set.clear();
-    if (all_published && !any_direct && !Mutates<P>) boundary_->raw().expect_early(); // all ranks will PULL
+    if (all_published && !any_direct && !Mutates<P> && !replaying())
+      boundary_->raw().expect_early(); // all ranks will PULL
     std::swap(run_->incoming, run_->outgoing);
     run_->incoming.all = all_published;
     run_->direct.clear();
@@ -226,10 +228,11 @@ class Engine : public SuperstepLoop {
   [[nodiscard]] SavedParts sent_parts(std::size_t more_direct) override {
     return pregel::sent_parts(*run_, more_direct);
   }
-  void skip_vertices(std::vector<bool> surviving) override {
+  const ArcSegments* skip_vertices(std::span<const std::uint8_t> surviving) override {
     const bool by_segments = uses_segments() && !surviving.empty();
     run_->lost_segments = by_segments ? without_targets(graph_.segments, surviving) : ArcSegments{};
-    run_->skipped = SkippedVertices(run_->hubs, std::move(surviving));
+    run_->skipped = SkippedVertices(run_->hubs, surviving);
+    return by_segments ? &run_->lost_segments : nullptr;
   }
 
   std::optional<RankRun<P>> run_;

@@ -205,7 +205,7 @@ template <Senders kSenders, bool kFar, class P, class Weights>
 template <Senders kSenders, class P>
 void pull_combined(RankRun<P>& run) {
   // A confined recovery reads few rows, so that few of their messages are in the cache yet.
-  const bool far = run.graph.slot_count() * sizeof(typename P::Message) > kCachedBytes || run.skipped.has_survivors();
+  const bool far = run.graph.slot_count() * sizeof(typename P::Message) > kCachedBytes || run.skipped.survivors() != 0;
   run.for_ranges([&run, far](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
     run.with_weights(run.graph.in_arcs, [&](const auto& weights) {
       if (far)

@@ -57,7 +57,7 @@ class SegmentFolder {
       run_.let_messages_travel(worker_);
     }
     if constexpr (ComputesArrays<P>) {
-      if (!run_.skipped.has_survivors()) { // else few vertices follow each other
+      if (run_.skipped.survivors() == 0) { // else few vertices follow each other
         return run_.skipped.for_others({first, first + count}, [this](std::uint32_t begin, std::uint32_t end) {
           compute_all_folded(run_, worker_, begin, {running_ + (begin - first_), end - begin});
         });

@@ -110,10 +110,10 @@ struct RankRun {
   [[nodiscard]] bool combining() const noexcept { return HasCombiner<P> && use_combiner; }
   /// Whether a vertex computes without any message.
   [[nodiscard]] bool is_active(std::uint32_t v) const noexcept { return AlwaysActive<P> || active.contains(v); }
-  /// False for a vertex that has settled.
+  /// False for a vertex that has settled. The program does not see values that a confined recovery restores later.
   [[nodiscard]] bool needs_messages([[maybe_unused]] std::uint32_t v) const {
     if constexpr (SettlesVertices<P>)
-      return program.needs_messages(values[v]);
+      return !skipped.has_survived(v) && program.needs_messages(values[v]);
     else
       return true;
   }

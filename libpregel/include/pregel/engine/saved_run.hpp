@@ -67,6 +67,7 @@ struct SavedParts {
   bool all_published;                     ///< every vertex has, and `published` is empty
   ElementArray messages;                  ///< of these, by slot
   DirectElements direct;
+  std::size_t survivors = 0; ///< vertices that a confined recovery restores from logs, and load_run() does not
 };
 
 /// The tables "vertices", "messages" and "direct" of EngineState (checkpointer.hpp). Local.
@@ -81,15 +82,18 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
 /// Restores them; throws GraphError if the rows are not those of this rank's vertices. Local.
 void load_values(const core::checkpoint::Part& part, const DistributedGraph& graph, const ElementArray& values);
 
-/// The same three tables of sent_parts(), for the message log. Where every vertex has sent, "messages" has no column
-/// "sender": its rows are those of "vertices". Local.
-[[nodiscard]] core::checkpoint::Part save_sent(const SavedParts& sent);
-/// The LocalIds of the rows of the table "vertices". Throws as load_run(). Local.
-[[nodiscard]] std::vector<std::uint32_t> vertices_in(const core::checkpoint::Part& part, const DistributedGraph& graph);
-/// Adds logged messages to those that were sent; the direct ones fill the end of `sent.direct`. Restores the vertices
-/// that `logged` has, if any. `surviving`: vertices_in() the last part of the log. Throws as load_run(). Local.
-void add_sent(const core::checkpoint::Part& logged, const SavedParts& sent,
-              const std::vector<std::uint32_t>& surviving);
+// For the message log; the tables are those of LoggedSupersteps (checkpointer.hpp).
+
+/// The tables "vertices", "messages" and "direct" of sent_parts(), as Checkpointer::log() takes them. Of a `dense`
+/// superstep (src/engine/replay.hpp), "messages" has no column "sender". Local.
+[[nodiscard]] core::checkpoint::Part save_sent(const SavedParts& sent, bool dense);
+/// The LocalIds of these ids. Throws as load_run(). Local.
+[[nodiscard]] std::vector<std::uint32_t> positions_of(const DistributedGraph& graph, std::span<const GlobalId> ids);
+/// Adds logged messages of this rank's vertices to those that were sent; the direct ones fill the end of `sent.direct`.
+/// Throws as load_run(). Local.
+void add_sent(const core::checkpoint::Table& messages, const core::checkpoint::Table& direct, const SavedParts& sent);
+/// Restores logged vertices; `at` has the LocalId of each row. Throws as load_run(). Local.
+void load_logged(const core::checkpoint::Table& vertices, const std::vector<std::uint32_t>& at, const SavedParts& run);
 
 /// A list of direct messages; valid until their number changes.
 template <class List>
@@ -112,7 +116,8 @@ template <class P>
           run.incoming.set,
           run.incoming.all,
           elements_at(run.incoming.messages.data()),
-          elements_of(run.direct)};
+          elements_of(run.direct),
+          run.skipped.survivors()};
 }
 
 /// The parts of `run` between the barrier and the exchange: messages are those that it has sent, with room for

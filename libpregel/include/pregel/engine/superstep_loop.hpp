@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,7 @@ namespace pregel {
 
 struct EngineState;      // checkpointer.hpp
 class RankTimesExchange; // rank_times.hpp
+class Replay;            // src/engine/replay.hpp
 struct SavedParts;       // saved_run.hpp
 struct TraceDetails;     // trace.hpp
 
@@ -105,10 +107,11 @@ class SuperstepLoop {
   [[nodiscard]] virtual bool can_replay() const noexcept { return false; }
   /// The vertices, and what they have sent in this superstep, with room for more messages to given ids.
   [[nodiscard]] virtual SavedParts sent_parts(std::size_t more_direct);
-  /// These vertices, by LocalId, do not compute from now on; all do if it is empty.
-  virtual void skip_vertices(std::vector<bool> /*surviving*/) {}
+  /// The vertices with a 1, by LocalId, neither compute nor are restored until the next call; all do if it is empty.
+  /// Returns the segments over which the others PULL until then; null if they do not use segments.
+  virtual const ArcSegments* skip_vertices(std::span<const std::uint8_t> /*surviving*/) { return nullptr; }
   /// Whether this superstep is run for lost vertices only.
-  [[nodiscard]] bool replaying() const noexcept { return !logged_.empty(); }
+  [[nodiscard]] bool replaying() const noexcept { return replay_ != nullptr; }
 
   const DistributedGraph& graph_;  ///< that the program runs on
   core::ThreadTeam& team_;         ///< this rank's threads
@@ -118,6 +121,7 @@ class SuperstepLoop {
   SuperstepCounts totals_;         ///< of the last compute phase, over all ranks
   FoldMode mode_ = FoldMode::none; ///< of the last exchange
   bool graph_changes_ = false;     ///< change_graph() does something
+  bool mirrors_filled_ = false;    ///< a replay has done that part of this superstep's exchange()
 
  private:
   // The steps of run(), in its order.
@@ -144,8 +148,9 @@ class SuperstepLoop {
   void restore();
   [[nodiscard]] EngineState state();
   void take_state(const EngineState& state);
-  void begin_replay(std::vector<core::checkpoint::Part> logged);
+  void begin_replay(EngineState& state);
   void take_logged_words();
+  void replay_messages();
 
   std::vector<std::unique_ptr<RunObserver>> own_observers_; // that RunOptions ask for by a name
   std::vector<RunObserver*> observers_;
@@ -155,8 +160,7 @@ class SuperstepLoop {
   SuperstepReport row_;                       // of this superstep
   std::optional<core::LocalFailure> failure_; // of this rank, in this superstep
   std::vector<std::int64_t> sums_, maxima_;
-  std::vector<core::checkpoint::Part> logged_; // of the supersteps that are still to be replayed
-  std::vector<std::uint32_t> surviving_;       // the vertices that these logs are of
+  std::unique_ptr<Replay> replay_; // during a confined recovery
   Straggler straggler_;
   core::Stopwatch run_time_, phase_time_;
   double earlier_seconds_ = 0; // of the supersteps before the checkpoint that the run goes on from

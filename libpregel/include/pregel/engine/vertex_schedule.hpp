@@ -59,24 +59,26 @@ std::uint64_t exchange_pieces(const DistributedGraph& graph, const HubBlocks& hu
 /// vertices that were not lost. All members are local.
 class SkippedVertices {
  public:
-  /// `surviving`: by vertex, or empty.
-  explicit SkippedVertices(const HubBlocks& hubs, std::vector<bool> surviving = {});
+  /// `surviving`: 1 or 0 by vertex, or empty; must outlive this.
+  explicit SkippedVertices(const HubBlocks& hubs, std::span<const std::uint8_t> surviving = {});
 
   [[nodiscard]] bool contains(std::uint32_t v) const noexcept { return v < end_ && next_other_[v] != v; }
   /// The first vertex from `v` on that is not skipped, or `end` if that is smaller.
   [[nodiscard]] std::uint32_t next_other(std::uint32_t v, std::uint32_t end) const noexcept {
     return v < end_ ? std::min(next_other_[v], end) : v;
   }
-  [[nodiscard]] bool has_survivors() const noexcept { return !surviving_.empty(); }
-  [[nodiscard]] bool has_survived(std::uint32_t v) const noexcept { return has_survivors() && surviving_[v]; }
+  /// Vertices that were not lost.
+  [[nodiscard]] std::size_t survivors() const noexcept { return survivors_; }
+  [[nodiscard]] bool has_survived(std::uint32_t v) const noexcept { return survivors_ != 0 && surviving_[v] != 0; }
   /// Calls body(begin, end) for the stretches of `range` between them.
   void for_others(VertexRange range, const std::function<void(std::uint32_t, std::uint32_t)>& body) const;
 
  private:
-  std::vector<bool> surviving_;
+  std::span<const std::uint8_t> surviving_;
+  std::size_t survivors_;
   std::uint32_t end_;
-  std::vector<std::uint32_t> next_other_; // by vertex, up to end_
-  std::vector<VertexRange> stretches_;    // of the others, ascending; the last has no end
+  core::UntouchedVector<std::uint32_t> next_other_; // by vertex, up to end_
+  core::UntouchedVector<VertexRange> stretches_;    // of the others, ascending; the last has no end
 };
 
 /// A superstep in two stages: the messages of the first travel while the second computes. The first has the ranges

@@ -24,6 +24,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "pregel/graph/rows.hpp"
@@ -64,7 +65,8 @@ struct ArcSegments {
   [[nodiscard]] std::uint64_t bytes() const noexcept { return senders.bytes() + runs.bytes() + arcs.bytes(); }
 };
 
-/// The same segments and tiles without the arcs to the vertices that are `left_out`, by LocalId. Local.
-[[nodiscard]] ArcSegments without_targets(const ArcSegments& all, const std::vector<bool>& left_out);
+/// The same segments and tiles without the arcs to the vertices that are `left_out` (by LocalId: 1, else 0), and without
+/// the senders of those arcs only. Local.
+[[nodiscard]] ArcSegments without_targets(const ArcSegments& all, std::span<const std::uint8_t> left_out);
 
 } // namespace pregel

@@ -78,7 +78,8 @@ class JobCheckpoints final : public Checkpointer {
   void keep_graph(const LoadedGraph& loaded);
 
   // Checkpointer.
-  [[nodiscard]] std::optional<EngineState> restore(const DistributedGraph& graph) override;
+  [[nodiscard]] std::optional<EngineState> restore(const DistributedGraph& graph,
+                                                   std::uint64_t max_supersteps) override;
   [[nodiscard]] bool due(std::uint64_t superstep) override;
   bool save(const DistributedGraph& graph, EngineState&& state) override;
   [[nodiscard]] bool logs_messages() const noexcept override { return options_.log_messages; }

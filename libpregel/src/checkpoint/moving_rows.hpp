@@ -35,6 +35,7 @@ using core::checkpoint::Table;
       if (table.name() == name) tables.push_back(std::move(table));
     }
   }
+  if (tables.empty()) return {name, 0};
   return tables.size() == 1 ? std::move(tables.front()) : core::checkpoint::concatenate(std::move(tables));
 }
 
