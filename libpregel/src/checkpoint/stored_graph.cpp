@@ -1,6 +1,7 @@
 #include "pregel/checkpoint/stored_graph.hpp"
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <utility>
 
@@ -58,13 +59,21 @@ void load_arcs(const Table& vertices, GraphInput& input) {
   const std::span<const std::uint64_t> counts = vertices.counts("sources");
   const std::span<const double> weights =
       vertices.has("weights") ? vertices.column<double>("weights") : std::span<const double>();
-  if (!weights.empty() && weights.size() != sources.size())
+  if (input.edges.weighted() && weights.size() != sources.size())
     throw GraphError("the stored graph has other numbers of arcs and weights");
-  std::size_t a = 0;
-  for (std::size_t v = 0; v < ids.size(); ++v) {
-    input.vertices.push_back(ids[v]);
-    for (std::uint64_t i = 0; i < counts[v]; ++i, ++a)
-      input.edges.append({GlobalId{sources[a]}, ids[v]}, weights.empty() ? 1.0 : weights[a]);
+  input.vertices.insert(input.vertices.end(), ids.begin(), ids.end());
+  std::array<Edge, 512> batch;
+  std::size_t v = 0;
+  std::uint64_t left = counts[0]; // arcs of vertex v
+  for (std::size_t first = 0; first < sources.size(); first += batch.size()) {
+    const std::size_t count = std::min(batch.size(), sources.size() - first);
+    for (std::size_t i = 0; i < count;) {
+      while (left == 0) left = counts[++v];
+      const std::size_t end = i + std::min<std::uint64_t>(left, count - i);
+      left -= end - i;
+      for (const GlobalId target = ids[v]; i < end; ++i) batch[i] = {GlobalId{sources[first + i]}, target};
+    }
+    input.edges.append(std::span(batch).first(count), input.edges.weighted() ? weights.subspan(first, count) : weights);
   }
 }
 

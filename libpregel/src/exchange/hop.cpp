@@ -7,6 +7,8 @@
 #include <numeric>
 #include <utility>
 
+#include "core/threads/batches.hpp"
+
 namespace pregel {
 namespace {
 
@@ -51,6 +53,17 @@ void with_message_type(std::size_t message_bytes, Body&& body) {
   }
 }
 
+/// Calls copy(i, slot_at(i)) for i < count, and prefetches the messages of `bytes` bytes in these slots.
+template <class SlotAt, class Copy>
+void for_each_slot(const std::byte* slots, std::size_t bytes, std::size_t count, SlotAt slot_at, Copy copy) {
+  std::size_t i = 0;
+  for (; i + core::kPrefetchDistance < count; ++i) {
+    __builtin_prefetch(slots + slot_at(i + core::kPrefetchDistance) * bytes);
+    copy(i, slot_at(i));
+  }
+  for (; i < count; ++i) copy(i, slot_at(i));
+}
+
 /// target[i] = slots[slot_at(i)] for i < count.
 template <class SlotAt>
 void gather(std::byte* target, const std::byte* slots, std::size_t message_bytes, std::size_t count, SlotAt&& slot_at) {
@@ -58,7 +71,9 @@ void gather(std::byte* target, const std::byte* slots, std::size_t message_bytes
   with_message_type(message_bytes, [&]<class T>(std::type_identity<T>) {
     const std::size_t bytes =
         std::is_void_v<T> ? message_bytes : sizeof(std::conditional_t<std::is_void_v<T>, char, T>);
-    for (std::size_t i = 0; i < count; ++i) std::memcpy(target + i * bytes, slots + slot_at(i) * bytes, bytes);
+    for_each_slot(slots, bytes, count, slot_at, [=](std::size_t i, std::size_t slot) {
+      std::memcpy(target + i * bytes, slots + slot * bytes, bytes);
+    });
   });
 }
 
@@ -70,7 +85,9 @@ void scatter(std::byte* slots, const std::byte* source, std::size_t message_byte
   with_message_type(message_bytes, [&]<class T>(std::type_identity<T>) {
     const std::size_t bytes =
         std::is_void_v<T> ? message_bytes : sizeof(std::conditional_t<std::is_void_v<T>, char, T>);
-    for (std::size_t i = 0; i < count; ++i) std::memcpy(slots + slot_at(i) * bytes, source + i * bytes, bytes);
+    for_each_slot(slots, bytes, count, slot_at, [=](std::size_t i, std::size_t slot) {
+      std::memcpy(slots + slot * bytes, source + i * bytes, bytes);
+    });
   });
 }
 

@@ -73,17 +73,6 @@ std::vector<std::uint64_t> IdIndex::finish() {
   return ids;
 }
 
-std::optional<std::uint32_t> IdIndex::find(std::uint64_t id) const noexcept {
-  if (dense_) {
-    if (id / 64 >= words_.size() || (words_[id / 64].bits >> (id % 64) & 1) == 0) return std::nullopt;
-    return ordinal(id);
-  }
-  if (table_.empty()) return std::nullopt;
-  const Entry& entry = table_[probe(id)];
-  if (entry.used == 0) return std::nullopt;
-  return entry.ordinal;
-}
-
 std::vector<std::uint64_t> distinct_endpoints(const EdgeBlocks& edges) {
   IdIndex index(edges.largest_id(), 2 * edges.size());
   edges.for_each([&](Edge edge, double) {

@@ -86,7 +86,8 @@ Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind ki
 
 void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const noexcept {
   if (kind_ != PartitionKind::hash || !failures_.empty()) {
-    std::ranges::transform(ids, owners, [this](GlobalId id) { return owner(id); });
+    for (std::size_t i = 0; i < ids.size(); ++i) // a stored graph has the arcs to a vertex one after the other
+      owners[i] = i != 0 && ids[i] == ids[i - 1] ? owners[i - 1] : owner(ids[i]);
     return;
   }
   // For a power of two, the product of first_owner() is a shift.

@@ -37,8 +37,8 @@ struct Serialized {
   }
   /// Makes `x` what write() was given. Local.
   static void read(const std::string& bytes, T& x) {
-    std::istringstream in(bytes);
-    boost::archive::binary_iarchive(in, boost::archive::no_header) >> x;
+    std::stringbuf in(bytes, std::ios::in);
+    boost::archive::binary_iarchive(in, kFlags) >> x;
   }
 
   /// What serialize() of a program saves: the state that its master() changes. Local.
@@ -47,17 +47,20 @@ struct Serialized {
   }
   /// The reverse. Local.
   static void read_state(const std::string& bytes, T& program) {
-    std::istringstream in(bytes);
-    boost::archive::binary_iarchive archive(in, boost::archive::no_header);
+    std::stringbuf in(bytes, std::ios::in);
+    boost::archive::binary_iarchive archive(in, kFlags);
     program.serialize(archive, 0U);
   }
 
  private:
+  // A checkpoint makes an archive for each vertex, so archives do without a stream and its locale.
+  static constexpr unsigned kFlags = boost::archive::no_header | boost::archive::no_codecvt;
+
   template <class Write>
   static std::string archived(Write&& write) {
-    std::ostringstream out;
+    std::stringbuf out(std::ios::out);
     {
-      boost::archive::binary_oarchive archive(out, boost::archive::no_header);
+      boost::archive::binary_oarchive archive(out, kFlags);
       write(archive);
     }
     return out.str();

@@ -50,7 +50,16 @@ class IdIndex {
     return table_[probe(id)].ordinal;
   }
   /// After finish(), for any id.
-  [[nodiscard]] std::optional<std::uint32_t> find(std::uint64_t id) const noexcept;
+  [[nodiscard]] std::optional<std::uint32_t> find(std::uint64_t id) const noexcept {
+    if (dense_) {
+      if (id / 64 >= words_.size() || (words_[id / 64].bits >> (id % 64) & 1) == 0) return std::nullopt;
+      return ordinal(id);
+    }
+    if (table_.empty()) return std::nullopt;
+    const Entry& entry = table_[probe(id)];
+    if (entry.used == 0) return std::nullopt;
+    return entry.ordinal;
+  }
   /// The ids inserted so far, in no particular order.
   template <class Visit>
   void for_each(Visit&& visit) const {
