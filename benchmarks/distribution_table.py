@@ -96,21 +96,27 @@ def lose_a_host(options, words, ranks):
             shutil.rmtree(log)
         m = pregel(options, f"{words} --resume", ranks - 1)
     last = m["per_superstep"][-1]["compute_seconds"]  # which is not done again
-    return m | {"again_seconds": m["run_seconds"] - m["checkpoint_seconds"] - last,
+    again = m["restore_seconds"] + m["run_seconds"] - m["checkpoint_seconds"] - last
+    return m | {"again_seconds": again, "whole_seconds": m["load_seconds"] + again + m["checkpoint_seconds"],
                 "undisturbed_seconds": undisturbed["run_seconds"] - undisturbed["checkpoint_seconds"]}
 
 
 def recovery(options):
-    print_head("algorithm", "vertices computed again", "building the graph again (s)", "rollback: reading (s)", "supersteps 0 to 9 (s)",
-               "confined: reading (s)", "supersteps 0 to 9 (s)", "rollback / confined: supersteps", "with reading",
+    print_head("job", "rollback (s)", "confined (s)", "rollback / confined", "bytes sent, confined / rollback",
+               "building the graph again (s)", "rollback / confined, with building", "at most, if confined recovery took no time",
                "supersteps without a failure, times those without logs")
-    for algorithm, graph in (("pagerank", "kron:scale=18"), ("cdlp", "kron:scale=18"), ("pagerank", DENSE), ("cdlp", DENSE)):
-        job = f"{algorithm} --iterations 10 --generate {graph} --checkpoint-dir ck --checkpoint-every 20"
-        full, confined = in_turns(options, [job, f"{job} --log-messages"], 4, lose_a_host)
-        seconds = [m[key] for m in (full, confined) for key in ("restore_seconds", "again_seconds")]
-        print_row(f"{algorithm}, {graph}", f"{confined['confined_recovery']['vertices'] / confined['vertices']:.0%}",
-                  f"{full['load_seconds']:.2f}", *(f"{s:.3f}" for s in seconds), f"{seconds[1] / seconds[3]:.2f}",
-                  f"{sum(seconds[:2]) / sum(seconds[2:]):.2f}", f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
+    graphs = ("kron:scale=18", "kron:scale=20", DENSE)
+    jobs = [f"{algorithm} --iterations 10 --generate {graph}" for algorithm in ("pagerank", "cdlp") for graph in graphs]
+    for job in (*jobs, "gcn --layers 10 --width 8 --generate kron:scale=18"):
+        saved = f"{job} --checkpoint-dir ck --checkpoint-every 20"
+        full, confined = in_turns(options, [saved, f"{saved} --log-messages"], 4, lose_a_host)
+        if confined["confined_recovery"]["supersteps"] != 10 or not confined["confined_recovery"]["vertices"]:
+            sys.exit(f"pregel {job} did not recover as planned: {confined['confined_recovery']}")
+        faster, faster_in_all = (f"{full[key] / confined[key]:.2f}" for key in ("again_seconds", "whole_seconds"))
+        print_row(f"{job.split()[0]}, {job.split()[-1]}", f"{full['again_seconds']:.3f}", f"{confined['again_seconds']:.3f}", faster,
+                  f"{confined['bytes_sent'] / full['bytes_sent']:.2f}", f"{full['load_seconds']:.2f}", faster_in_all,
+                  f"{full['whole_seconds'] / full['load_seconds']:.2f}",
+                  f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
 
 
 def main():
