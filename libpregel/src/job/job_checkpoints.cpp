@@ -225,7 +225,7 @@ std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph
     state.logged = log_->recover(*comm_, found->meta.value("log", std::uint64_t{0}), state.superstep, max_supersteps,
                                  found->parts);
     if (state.logged.supersteps.empty())
-      core::log_info("no message log follows the checkpoint: all vertices go on from it");
+      core::log_info("no usable message log follows the checkpoint: all vertices go on from it");
     new_log_due_ = state.superstep + std::max<std::size_t>(1, state.logged.supersteps.size());
   }
   const auto rows_of = [&](const char* table) {

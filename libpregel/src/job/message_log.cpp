@@ -50,11 +50,19 @@ Part part_of(Table table) {
   return part;
 }
 
+/// Begins with the names of the log and the file, so that a file under another name counts as damaged.
+core::checkpoint::Checksum checksum_for(const fs::path& path) {
+  const std::string name = path.parent_path().filename() / path.filename();
+  core::checkpoint::Checksum checksum;
+  checksum.add(std::as_bytes(std::span(name)));
+  return checksum;
+}
+
 /// Throws std::system_error.
 void write_file(const fs::path& path, const Part& part) {
   fs::create_directories(path.parent_path());
   std::ofstream file(path, std::ios::binary);
-  core::checkpoint::Checksum checksum;
+  core::checkpoint::Checksum checksum = checksum_for(path);
   core::checkpoint::pack(part, [&](std::span<const std::byte> piece) {
     checksum.add(piece);
     file.write(reinterpret_cast<const char*>(piece.data()), std::ssize(piece));
@@ -64,14 +72,14 @@ void write_file(const fs::path& path, const Part& part) {
   if (!file.flush()) throw std::system_error(errno, std::generic_category());
 }
 
-/// Nothing if the file is missing or damaged.
+/// Nothing if the file is damaged.
 std::optional<Part> read_file(const fs::path& path) {
   std::uint32_t crc = 0;
   std::error_code error;
   const std::uintmax_t size = fs::file_size(path, error);
   if (error || size <= sizeof(crc)) return std::nullopt;
   std::ifstream file(path, std::ios::binary);
-  core::checkpoint::Checksum checksum;
+  core::checkpoint::Checksum checksum = checksum_for(path);
   try {
     Part part = core::checkpoint::unpack(size - sizeof(crc), [&](std::span<std::byte> piece) {
       if (!file.read(reinterpret_cast<char*>(piece.data()), std::ssize(piece))) throw core::Error("cannot read a log");
@@ -154,7 +162,11 @@ void MessageLog::put(const char* kind, std::uint64_t superstep, Part part) {
 
 std::optional<Part> MessageLog::take(const fs::path& path) {
   if (auto entry = in_memory_.extract(path)) return std::move(entry.mapped());
-  return directory_.empty() ? std::nullopt : read_file(path);
+  std::error_code unreadable;
+  if (directory_.empty() || !fs::exists(path, unreadable)) return std::nullopt;
+  std::optional<Part> part = read_file(path);
+  if (!part) core::log_warning(fmt::format("warning: {} is incomplete or damaged, and is not used", path.string()));
+  return part;
 }
 
 void MessageLog::append(std::uint64_t superstep, Part tables) {

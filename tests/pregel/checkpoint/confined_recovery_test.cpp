@@ -162,6 +162,9 @@ TEST_F(ConfinedRecoveries, UseWhatIsLeftOfTheLogOfTheDead) {
   expect_recovery(run, [](const auto& log) { std::fstream(log / "sent-1").seekp(8) << "a length"; });
   expect_recovery(run, [](const auto& log) { std::filesystem::remove(log / "vertices-3"); });
   expect_recovery(run, [](const auto& log) { std::filesystem::remove(log / "ids-0"); });
+  expect_recovery(run, [](const auto& log) {
+    std::filesystem::copy_file(log / "sent-0", log / "sent-1", std::filesystem::copy_options::overwrite_existing);
+  });
 }
 
 TEST_F(ConfinedRecoveries, FeedDenseSuperstepsWhereFewVerticesHaveArcs) {
