@@ -10,6 +10,7 @@ namespace core {
 /// exception; one at a time. All members are local.
 class Interruptible {
  public:
+  /// `check` is called on this thread only.
   explicit Interruptible(std::function<void()> check);
   ~Interruptible();
   Interruptible(const Interruptible&) = delete;
