@@ -16,11 +16,16 @@ namespace pregel {
 using core::checkpoint::Part;
 using core::checkpoint::Table;
 
-/// The table of `root`, on every rank. Collective.
-[[nodiscard]] inline Table broadcast_table(const core::Communicator& comm, Table table, int root = 0) {
+/// A part of one table, which a list in braces would copy. Local.
+[[nodiscard]] inline Part part_of(Table table) {
   Part part;
   part.push_back(std::move(table));
-  std::vector<std::byte> block = core::checkpoint::pack(part);
+  return part;
+}
+
+/// The table of `root`, on every rank. Collective.
+[[nodiscard]] inline Table broadcast_table(const core::Communicator& comm, Table table, int root = 0) {
+  std::vector<std::byte> block = core::checkpoint::pack(part_of(std::move(table)));
   const auto size = core::broadcast_value<std::uint64_t>(comm, block.size(), root);
   block.resize(size);
   core::broadcast(comm, std::span<std::byte>(block), root);

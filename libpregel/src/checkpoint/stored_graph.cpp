@@ -59,7 +59,7 @@ void load_arcs(const Table& vertices, GraphInput& input) {
   const std::span<const std::uint64_t> counts = vertices.counts("sources");
   const std::span<const double> weights =
       vertices.has("weights") ? vertices.column<double>("weights") : std::span<const double>();
-  if (input.edges.weighted() && weights.size() != sources.size())
+  if ((input.edges.weighted() || !weights.empty()) && weights.size() != sources.size())
     throw GraphError("the stored graph has other numbers of arcs and weights");
   input.vertices.insert(input.vertices.end(), ids.begin(), ids.end());
   std::array<Edge, 512> batch;

@@ -125,28 +125,34 @@ const std::byte* Replay::dense_messages(const SavedParts& sent) const {
   });
 }
 
-void Replay::find_read_slots(const ArcSegments* segments) {
-  is_read_.resize(graph_.slot_count());
-  const auto mark = [marks = is_read_.data()](std::span<const Slot> senders) {
+/// By slot: 1 or 0.
+std::vector<std::uint8_t> Replay::slots_read_by_lost_vertices() const {
+  std::vector<std::uint8_t> is_read(graph_.slot_count());
+  const auto mark = [marks = is_read.data()](std::span<const Slot> senders) {
     core::in_batches(
         0, senders.size(), [=](std::size_t a) { return index(senders[a]); },
         [=](std::size_t, std::uint32_t slot) { marks[slot] = 1; });
   };
   mark(graph_.cut.arcs.entries); // the holder of a piece does not know whether its hub is lost
-  if (segments != nullptr) return mark(segments->senders.entries);
-  for (const std::uint32_t v : numbers_where(graph_.local_count, [&](std::size_t u) { return surviving_[u] == 0; }))
-    mark(graph_.in_arcs.row(v));
+  if (segments_ != nullptr) {
+    mark(segments_->senders.entries);
+  } else {
+    for (const std::uint32_t v : numbers_where(graph_.local_count, [&](std::size_t u) { return surviving_[u] == 0; }))
+      mark(graph_.in_arcs.row(v));
+  }
+  return is_read;
 }
 
 /// Fills the slots that lost vertices read, and leaves all others as they are. Collective.
 void Replay::feed_lost_vertices(const SavedParts& sent) {
   if (!from_logs_) {
+    const auto is_read = core::agree(*graph_.comm, [&] { return slots_read_by_lost_vertices(); });
     VertexSet unused;
     traffic_ +=
         BoundaryExchange(graph_, sizeof(Origin)).exchange(reinterpret_cast<std::byte*>(origins_.data()), unused, true);
-    const auto is_logged = [&](std::size_t s) { return (is_read_[s] & ~origins_[s].is_lost) != 0; };
+    const auto is_logged = [&](std::size_t s) { return (is_read[s] & ~origins_[s].is_lost) != 0; };
     const auto is_lost_mirror = [&](std::size_t s) {
-      return s >= graph_.local_count && (is_read_[s] & origins_[s].is_lost) != 0;
+      return s >= graph_.local_count && (is_read[s] & origins_[s].is_lost) != 0;
     };
     const std::size_t bytes = sent.messages.type.bytes;
     from_logs_ = std::make_unique<Feed>(*this, numbers_where(graph_.slot_count(), is_logged), bytes);

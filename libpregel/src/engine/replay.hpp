@@ -35,8 +35,8 @@ class Replay {
   [[nodiscard]] std::span<const std::uint8_t> surviving() const noexcept { return surviving_; }
   /// The number of this rank's other vertices.
   [[nodiscard]] std::uint64_t lost() const noexcept { return graph_.local_count - survivors_.size(); }
-  /// Before the first superstep: finds the slots that lost vertices read, faster from their `segments` if there are any.
-  void find_read_slots(const ArcSegments* segments);
+  /// The segments over which lost vertices PULL, if any: the slots that they read are found faster there than in rows.
+  void use_segments(const ArcSegments* segments) noexcept { segments_ = segments; }
 
   /// What was reduced at the barrier of this superstep.
   [[nodiscard]] std::span<const std::int64_t> barrier_words() const;
@@ -62,6 +62,7 @@ class Replay {
   [[nodiscard]] core::checkpoint::Table to_owners_of_ids(core::checkpoint::Table rows) const;
   [[nodiscard]] const core::checkpoint::Table& logged_table(const char* name) const;
   [[nodiscard]] const std::byte* dense_messages(const SavedParts& sent) const;
+  [[nodiscard]] std::vector<std::uint8_t> slots_read_by_lost_vertices() const;
   void feed_lost_vertices(const SavedParts& sent);
   void feed_owners(const SavedParts& sent);
 
@@ -73,7 +74,7 @@ class Replay {
   std::optional<core::checkpoint::Redistribution> redistribution_;
   std::vector<std::uint32_t> survivors_; // LocalIds, in the order in which their rows arrive
   std::vector<std::uint8_t> surviving_;
-  std::vector<std::uint8_t> is_read_;     // by slot
+  const ArcSegments* segments_ = nullptr;
   core::UntouchedVector<Origin> origins_; // by slot; those of mirrors from the first dense superstep on
   std::unique_ptr<Feed> from_logs_, from_lost_vertices_;
   ExchangeVolume traffic_;

@@ -391,7 +391,7 @@ SavedParts SuperstepLoop::sent_parts(std::size_t /*more_direct*/) {
 void SuperstepLoop::begin_replay(EngineState& state) {
   const std::size_t supersteps = state.logged.supersteps.size();
   replay_ = std::make_unique<Replay>(graph_, std::move(state.logged));
-  core::agree(*graph_.comm, [&] { replay_->find_read_slots(skip_vertices(replay_->surviving())); });
+  core::agree(*graph_.comm, [&] { replay_->use_segments(skip_vertices(replay_->surviving())); });
   const std::uint64_t lost = core::all_reduce_value(*graph_.comm, replay_->lost(), core::Reduce::sum);
   report_.confined_recovery = {.supersteps = supersteps, .vertices = lost};
   if (lost == 0)

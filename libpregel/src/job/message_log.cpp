@@ -44,12 +44,6 @@ Table logged_rows(std::vector<Part>& parts, const char* name) {
   return table.rows() == 0 ? Table(name, 0) : std::move(table);
 }
 
-Part part_of(Table table) {
-  Part part;
-  part.push_back(std::move(table));
-  return part;
-}
-
 /// Begins with the names of the log and the file, so that a file under another name counts as damaged.
 core::checkpoint::Checksum checksum_for(const fs::path& path) {
   const std::string name = path.parent_path().filename() / path.filename();
