@@ -24,7 +24,7 @@ class DifferenceCode {
       : vertices_(vertices), message_bytes_(message_bytes) {}
 
   /// Codes `messages`, one for each of the ascending `positions`, and overwrites them. Returns the bytes of the code:
-  /// at most 9/8 of theirs, and 10 more.
+  /// at most 9/8 of theirs, and 18 more.
   std::size_t encode(std::span<const std::uint32_t> positions, std::byte* messages, std::byte* code);
   /// The reverse.
   void decode(std::span<const std::uint32_t> positions, const std::byte* code, std::byte* messages);

@@ -243,8 +243,12 @@ std::size_t Hop::encode_block(const std::byte* from, std::size_t peer, std::byte
   std::memcpy(out, &header, sizeof(header));
   std::byte* const values = write_positions(header.encoding, positions, boundary, out + sizeof(header));
   const LocalId* const vertices = route_.plan.send_vertices.data() + route_.plan.send_offsets[peer];
-  gather(compressed ? at_least(values_, plain) : values, from, message_bytes_, positions.size(),
-         [=](std::size_t i) { return index(vertices[positions[i]]); });
+  std::byte* const gathered = compressed ? at_least(values_, plain) : values;
+  if (header.encoding == BoundaryEncoding::all)
+    gather(gathered, from, message_bytes_, boundary, [=](std::size_t i) { return index(vertices[i]); });
+  else
+    gather(gathered, from, message_bytes_, positions.size(),
+           [=](std::size_t i) { return index(vertices[positions[i]]); });
   const std::size_t bytes = compressed ? encoders_[peer].encode(positions, values_.data(), values) : plain;
   if (compressed) choices_[peer].learn(plain, bytes);
   return round_up_to_word(static_cast<std::size_t>(values - out) + bytes);

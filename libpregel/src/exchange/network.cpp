@@ -56,9 +56,9 @@ double seconds_a_byte_of(const core::Communicator& comm, const std::function<voi
   return std::min(seconds(), seconds()) / kProbeBytes;
 }
 
-// How many times as long as its coding a byte must travel for a technique to pay. PageRank on 4 virtual hosts that
-// share 2 cores took, at 1 Gbit/s, 0.91 of its time with compression and 1.07 with both; at 200 Mbit/s 0.61 and 0.56.
-constexpr double kMarginOfCompression = 2, kMarginOfOverlap = 10;
+// How many times as long as its coding a byte must travel for a technique to be used. On 4 virtual hosts that share 2
+// cores this is about 15 at 1 Gbit/s, where compression leaves 0.71 of PageRank's time and the overlap adds a tenth.
+constexpr double kMarginOfCompression = 2, kMarginOfOverlap = 40;
 
 /// Of coding and decoding, while all ranks do so. Collective.
 double measure_coding(const core::Communicator& comm) {

@@ -4,13 +4,13 @@
 
 #include <climits>
 #include <cstring>
-#include <numeric>
 #include <tuple>
 
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
 #include "exchange/difference_code.hpp"
+#include "exchange/group_packing.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel {
@@ -162,36 +162,42 @@ TEST(DifferenceCode, GivesBackEveryWordWithinItsBound) {
         positions.push_back(v);
         sent.insert(sent.end(), &current[v * message_bytes], &current[v * message_bytes] + message_bytes);
       }
-      std::vector<std::byte> scratch = sent, code(sent.size() * 9 / 8 + 10), received(sent.size());
+      std::vector<std::byte> scratch = sent, code(sent.size() * 9 / 8 + 18), received(sent.size());
       ASSERT_LE(sender.encode(positions, scratch.data(), code.data()), code.size());
       receiver.decode(positions, code.data(), received.data());
       ASSERT_EQ(received, sent) << message_bytes << " bytes, round " << round;
       scratch = sent;
-      ASSERT_LE(sender.encode(positions, scratch.data(), code.data()), sent.size() / 16 + 10) << "nothing has changed";
+      ASSERT_LE(sender.encode(positions, scratch.data(), code.data()), sent.size() / 16 + 18) << "nothing has changed";
     }
   }
 }
 
-/// Only whole groups are coded by AVX-512, which one of two hosts may lack.
-TEST(DifferenceCode, IsTheSameForAWholeGroupAndForAShortOne) {
-  const auto code_of = [](std::vector<std::uint64_t> words) {
-    std::vector<std::uint32_t> positions(words.size());
-    std::iota(positions.begin(), positions.end(), 0U);
-    std::vector<std::byte> code(128);
-    DifferenceCode sender(words.size(), 8);
-    const std::size_t bytes = sender.encode(positions, reinterpret_cast<std::byte*>(words.data()), code.data());
-    code.resize(bytes - 8); // without the padding
-    return code;
-  };
+/// Two hosts may have different processors. Two whole groups and a part of one.
+TEST(GroupPacking, IsTheSameWithEveryInstructionSet) {
+  using Word = std::uint64_t;
   core::CounterRandom random(2);
   for (unsigned high = 0; high < 64; ++high) {
     for (unsigned low = 0; low < 64; ++low) {
-      std::vector<std::uint64_t> words(8);
-      for (std::size_t i = 0; i < 7; ++i) {
-        const std::uint64_t size = random.below(4) == 0 ? 0 : random.next() >> high << low;
-        words[i] = random.below(2) == 0 ? size : -size;
+      std::vector<Word> words(19);
+      for (Word& word : words) {
+        const Word size = random.below(4) == 0 ? 0 : random.next() >> high << low;
+        word = random.below(2) == 0 ? size : -size;
       }
-      ASSERT_EQ(code_of(words), code_of({words.begin(), words.end() - 1})) << high << ", " << low;
+      const auto pack = [&](InstructionSet set) {
+        std::vector<std::byte> code(256);
+        const std::byte* end = pack_words<Word>(std::as_bytes(std::span(words)).data(), words.size(), code.data(), set);
+        code.resize(static_cast<std::size_t>(end - code.data()));
+        return code;
+      };
+      for (const InstructionSet set : {InstructionSet::scalar, InstructionSet::avx2, InstructionSet::avx512}) {
+        if (set > widest_instruction_set()) break;
+        std::vector<std::byte> code = pack(set);
+        ASSERT_EQ(code, pack(InstructionSet::scalar)) << high << ", " << low;
+        code.resize(code.size() + kPackingPadding, std::byte{0xff});
+        std::vector<Word> unpacked(words.size());
+        unpack_words<Word>(code.data(), words.size(), std::as_writable_bytes(std::span(unpacked)).data(), set);
+        ASSERT_EQ(unpacked, words) << high << ", " << low;
+      }
     }
   }
 }
