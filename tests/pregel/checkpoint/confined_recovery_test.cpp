@@ -5,6 +5,7 @@
 
 #include "aggregating_programs.hpp"
 #include "job_testing.hpp"
+#include "pregel/engine/run_observer.hpp"
 
 namespace pregel::testing_support {
 namespace {
@@ -14,6 +15,13 @@ AlgorithmOptions iterating(std::uint64_t iterations) {
   options.iterations = iterations;
   return options;
 }
+
+/// Ends a run on all ranks.
+struct FailureInSuperstep2 : RunObserver {
+  void superstep_done(const SuperstepReport& row, const RunReport& /*report*/) override {
+    if (row.superstep == 2) throw core::Error("a second failure");
+  }
+};
 
 class ConfinedRecoveries : public testing::Test {
  protected:
@@ -45,8 +53,18 @@ class ConfinedRecoveries : public testing::Test {
     BuildOptions again = build_;
     if (!damage) again.partitioner = whole.partitioner.without(std::vector{victim});
     checkpoints.begin_attempt(survivors, 1);
-    const RunOutcome found = run(build(graph_, again, survivors), team_, {.checkpointer = &checkpoints});
+    const DistributedGraph rest = build(graph_, again, survivors);
+    if (fails_again_) {
+      FailureInSuperstep2 failure;
+      EXPECT_THROW(run(rest, team_, {.checkpointer = &checkpoints, .observers = {&failure}}), core::Error);
+      checkpoints.begin_attempt(survivors, 2);
+    }
+    const RunOutcome found = run(rest, team_, {.checkpointer = &checkpoints});
     expect_same_outcome(found, wanted);
+    if (fails_again_ && !damage) { // logs in memory are used up, so all vertices go back to the checkpoint
+      EXPECT_FALSE(found.report.confined_recovery);
+      return;
+    }
     ASSERT_TRUE(found.report.confined_recovery);
     EXPECT_EQ(found.report.confined_recovery->supersteps, supersteps);
     EXPECT_EQ(found.report.confined_recovery->vertices, lost);
@@ -58,6 +76,7 @@ class ConfinedRecoveries : public testing::Test {
   const Correspondents post_{&graph_.vertices};
   BuildOptions build_;
   std::uint64_t checkpoint_ = 0, logged_ = 4; // its superstep, and those that follow in the logs
+  bool fails_again_ = false;                  // while lost vertices compute again
   core::ThreadTeam team_{1};
 };
 
@@ -75,6 +94,14 @@ TEST_F(ConfinedRecoveries, GoOnFromALaterCheckpoint) {
   logged_ = 2;
   for (const Runner& run : {run_of(Letters{post_}), run_of(SmallestLetters{post_}), run_of(SummedLetters{post_}),
                             run_of(Chronicle{post_}), run_of(Knocks{post_}), run_of(Census{})}) {
+    expect_recovery(run);
+    expect_recovery(run, [](const auto& log) { std::filesystem::remove_all(log); });
+  }
+}
+
+TEST_F(ConfinedRecoveries, KeepTheBitsThroughASecondFailure) {
+  fails_again_ = true;
+  for (const Runner& run : {run_of(Letters{post_}), run_of(find_algorithm("pagerank"), iterating(9))}) {
     expect_recovery(run);
     expect_recovery(run, [](const auto& log) { std::filesystem::remove_all(log); });
   }
