@@ -11,6 +11,7 @@
 #include "core/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "graph/row_routing.hpp"
 #include "pregel/error.hpp"
 #include "pregel/input/graph_input.hpp"
 
@@ -23,11 +24,14 @@ using core::checkpoint::Table;
 /// The senders of all arcs, as ids of type Id: four bytes where all ids fit.
 template <class Id>
 void add_sources(Table& vertices, const DistributedGraph& graph, std::vector<std::uint64_t> counts) {
-  core::UntouchedVector<Id> sources;
-  sources.reserve(graph.held_arcs());
+  core::UntouchedVector<Id> ids(graph.slot_count()); // in four bytes, more of them are in the cache
+  std::ranges::transform(graph.slot_ids, ids.begin(), [](GlobalId id) { return static_cast<Id>(number(id)); });
+  core::checkpoint::Column sources{"sources", core::checkpoint::element_type<Id>(), true, {}, std::move(counts)};
+  sources.data.resize(graph.held_arcs() * sizeof(Id));
+  Id* next = reinterpret_cast<Id*>(sources.data.data());
   for (const Rows<Slot>* const arcs : {&graph.in_arcs, &graph.cut.arcs})
-    for (const Slot slot : arcs->entries) sources.push_back(static_cast<Id>(number(graph.slot_ids[index(slot)])));
-  vertices.add_list<Id>("sources", std::move(counts), std::span<const Id>(sources));
+    next = std::ranges::transform(arcs->entries, next, [&](Slot slot) { return ids[index(slot)]; }).out;
+  vertices.add_column(std::move(sources));
 }
 
 void add_weights(Table& vertices, const DistributedGraph& graph, std::vector<std::uint64_t> counts) {
@@ -52,15 +56,20 @@ std::vector<std::string> names_in(const std::vector<Part>& parts) {
   return names;
 }
 
+std::span<const double> weights_of(const Table& vertices, bool weighted) {
+  const std::span<const double> weights =
+      vertices.has("weights") ? vertices.column<double>("weights") : std::span<const double>();
+  if ((weighted || !weights.empty()) && weights.size() != vertices.find("sources").elements())
+    throw GraphError("the stored graph has other numbers of arcs and weights");
+  return weights;
+}
+
 template <class Id>
 void load_arcs(const Table& vertices, GraphInput& input) {
   const std::span<const GlobalId> ids = cells_of<GlobalId>(vertices, "id");
   const std::span<const Id> sources = vertices.column<Id>("sources");
   const std::span<const std::uint64_t> counts = vertices.counts("sources");
-  const std::span<const double> weights =
-      vertices.has("weights") ? vertices.column<double>("weights") : std::span<const double>();
-  if ((input.edges.weighted() || !weights.empty()) && weights.size() != sources.size())
-    throw GraphError("the stored graph has other numbers of arcs and weights");
+  const std::span<const double> weights = weights_of(vertices, input.edges.weighted());
   input.vertices.insert(input.vertices.end(), ids.begin(), ids.end());
   std::array<Edge, 512> batch;
   std::size_t v = 0;
@@ -89,6 +98,31 @@ GraphInput load_input(const std::vector<Part>& parts, bool weighted) {
       load_arcs<std::uint64_t>(vertices, input);
   }
   return input;
+}
+
+/// Nothing if ids take eight bytes.
+std::optional<std::vector<InputRows>> rows_in(const std::vector<Part>& parts, bool weighted) {
+  std::vector<InputRows> rows;
+  for (const Part& part : parts) {
+    const Table& vertices = core::checkpoint::require_table(part, "vertices");
+    if (vertices.rows() == 0) continue;
+    if (vertices.find("sources").type.bytes != 4) return std::nullopt;
+    rows.push_back({cells_of<GlobalId>(vertices, "id"), vertices.counts("sources"),
+                    vertices.column<std::uint32_t>("sources"), weights_of(vertices, weighted)});
+  }
+  return rows;
+}
+
+/// From whole rows where that is possible, else from single edges. Collective.
+DistributedGraph build_from_parts(const core::Communicator& comm, const std::vector<Part>& parts,
+                                  std::shared_ptr<const NameDirectory> names, const BuildOptions& options,
+                                  core::ThreadTeam& team) {
+  const auto rows = core::agree(comm, [&] { return rows_in(parts, options.needs.weights); });
+  if (core::all_reduce_value(comm, rows && can_build_from_rows(options) ? 1 : 0, core::Reduce::min) == 1)
+    return build_from_rows(comm, *rows, options, team);
+  GraphInput input = core::agree(comm, [&] { return load_input(parts, options.needs.weights); });
+  input.names = std::move(names);
+  return build_graph(comm, std::move(input), options, team);
 }
 
 } // namespace
@@ -162,9 +196,7 @@ LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part
   needs.simple = false;     // arcs are clean already, and two with different marks are no repeats
   needs.weights = description.at("weighted").get<bool>();
   build.needs = needs;
-  GraphInput input = core::agree(comm, [&] { return load_input(parts, needs.weights); });
-  input.names = loaded.names;
-  loaded.graph = build_graph(comm, std::move(input), build, team);
+  loaded.graph = build_from_parts(comm, parts, loaded.names, build, team);
   loaded.graph.directed = description.at("directed").get<bool>();
   loaded.graph.signed_weights = description.value("signed_weights", false);
   loaded.graph.edge_count = description.at("edges").get<std::uint64_t>();

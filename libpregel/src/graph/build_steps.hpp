@@ -35,6 +35,9 @@ struct Ordinals {
   return count < 2 ? 1 : static_cast<unsigned>(std::bit_width(count - 1));
 }
 
+/// Tables go by id, not by ordinal, where a rank has so many arcs for each id up to the largest.
+inline constexpr std::uint64_t kArcsOfADenseId = 6;
+
 /// A rank's arcs after sorting (arc_sorting.hpp).
 struct SortedArcs {
   Rows<std::uint32_t> rows = {}; ///< by ordinal: where its arcs come from; none for vertices of other ranks

@@ -7,7 +7,7 @@
 //   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.cpp)
 //   6. plan    peers tell each other which vertices they mirror                         (exchange_plan.cpp)
 // Segments (arc_segments.cpp), out-edges (out_edges.cpp) and a vertex cut (vertex_cut.cpp, after step 3) are made for
-// programs that ask for them.
+// programs that ask for them. A stored graph has sorted rows already; row_routing.hpp has its steps 1 to 3.
 #include "pregel/graph/graph_builder.hpp"
 
 #include <algorithm>
@@ -29,6 +29,7 @@
 #include "core/threads/thread_team.hpp"
 #include "exchange/network.hpp"
 #include "partition/methods.hpp"
+#include "row_routing.hpp"
 
 namespace pregel {
 namespace {
@@ -78,8 +79,8 @@ void trim_heap(std::uint64_t arcs) {
 /// Whether ids can be sorted as they are: tables by id, of 16 bytes an id together, are small beside the `arcs` of a
 /// rank, and no narrow range of ids has many of them, which the sort would hold three times. Collective.
 bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::uint64_t arcs) {
-  constexpr std::uint64_t kArcsAnId = 6, kRanges = 256, kFullestRange = 8, kSamples = 4096;
-  if (graph.largest_id >= std::min(arcs / kArcsAnId, kCompactIds / 2)) return false;
+  constexpr std::uint64_t kRanges = 256, kFullestRange = 8, kSamples = 4096;
+  if (graph.largest_id >= std::min(arcs / kArcsOfADenseId, kCompactIds / 2)) return false;
   if (core::all_reduce_value(*graph.comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max) == 1) return false;
   std::array<std::uint64_t, kRanges> ends{};
   const auto count = [&](Edge edge, double) {
@@ -174,6 +175,26 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, bool push, core::ThreadTeam
   if (push) fill_arcs_from_slots(ordinals, team, graph);
 }
 
+/// All that follows step 3, but for out-edges and the number of edges. Collective.
+void complete(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options, core::ThreadTeam& team,
+              DistributedGraph& graph) {
+  std::uint64_t fingerprint = sorted.fingerprint;
+  cut_hubs(options, team.size(), sorted, ordinals, graph);
+  lay_out(std::move(sorted), std::move(ordinals), options.needs.push, team, graph);
+  if (wants_segments(options.needs, options.layout, graph.slot_count())) {
+    trim_heap(graph.held_arcs());
+    graph.segments = divide_arcs(graph, options.needs, options.layout, team, options.tile_side);
+  }
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) fingerprint += fingerprint_of_vertex(number(graph.slot_ids[v]));
+  std::array<std::uint64_t, 3> totals{graph.local_count, graph.held_arcs(), fingerprint};
+  core::all_reduce(*graph.comm, std::span<std::uint64_t>(totals), core::Reduce::sum);
+  graph.vertex_count = totals[0];
+  graph.arc_count = totals[1];
+  graph.fingerprint = totals[2];
+  graph.network = explore_network(graph, options.distribution.exchange);
+  trim_heap(graph.arc_count / static_cast<std::uint64_t>(graph.comm->size()));
+}
+
 template <class Routed>
 DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const BuildOptions& options,
                        core::ThreadTeam& team, Partitioner partitioner, const InputSummary& summary) {
@@ -201,25 +222,10 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
                                  fair_share + fair_share / 16 + 64,
                                  graph};
   SortedArcs sorted = gathering.sorted_arcs();
-  const std::uint64_t loops = sorted.loops;
-  std::uint64_t fingerprint = sorted.fingerprint;
-  cut_hubs(options, team.size(), sorted, gathering.ordinals, graph);
-  lay_out(std::move(sorted), std::move(gathering.ordinals), options.needs.push, team, graph);
-  if (wants_segments(options.needs, options.layout, graph.slot_count())) {
-    trim_heap(fair_share);
-    graph.segments = divide_arcs(graph, options.needs, options.layout, team, options.tile_side);
-  }
+  const std::uint64_t loops = core::all_reduce_value(comm, sorted.loops, core::Reduce::sum);
+  complete(std::move(sorted), std::move(gathering.ordinals), options, team, graph);
   if (options.needs.out_edges) fill_out_edges(graph, out_edges, symmetric);
-
-  for (std::uint32_t v = 0; v < graph.local_count; ++v) fingerprint += fingerprint_of_vertex(number(graph.slot_ids[v]));
-  std::array<std::uint64_t, 4> totals{graph.local_count, graph.held_arcs(), loops, fingerprint};
-  core::all_reduce(comm, std::span<std::uint64_t>(totals), core::Reduce::sum);
-  graph.vertex_count = totals[0];
-  graph.arc_count = totals[1];
-  graph.fingerprint = totals[3];
-  graph.edge_count = count_edges(options, symmetric, summary.edges - gathering.dropped_loops, totals[1], totals[2]);
-  graph.network = explore_network(graph, options.distribution.exchange);
-  trim_heap(fair_share);
+  graph.edge_count = count_edges(options, symmetric, summary.edges - gathering.dropped_loops, graph.arc_count, loops);
   return graph;
 }
 
@@ -248,6 +254,24 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
   }
   return compact ? build<PlainArc>(comm, std::move(input), options, team, std::move(partitioner), summary)
                  : build<WideArc>(comm, std::move(input), options, team, std::move(partitioner), summary);
+}
+
+bool can_build_from_rows(const BuildOptions& options) {
+  const bool by_id = options.partition == PartitionKind::hash || options.partition == PartitionKind::modulo;
+  return (by_id || options.partitioner) && !options.needs.out_edges && !core::is_memory_limited();
+}
+
+DistributedGraph build_from_rows(const core::Communicator& comm, std::span<const InputRows> input,
+                                 const BuildOptions& options, core::ThreadTeam& team) {
+  DistributedGraph graph;
+  graph.comm = &comm;
+  graph.partitioner = make_partitioner({comm, GraphInput(), options, team});
+  graph.weighted = options.needs.weights;
+  Ordinals ordinals;
+  SortedArcs sorted = route_rows(input, ordinals, graph);
+  complete(std::move(sorted), std::move(ordinals), options, team, graph);
+  graph.edge_count = graph.arc_count;
+  return graph;
 }
 
 } // namespace pregel
