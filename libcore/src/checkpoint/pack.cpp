@@ -11,7 +11,7 @@ namespace {
 constexpr std::uint64_t kMagic = 0x31747261'70636b70; // a block of something else is refused
 
 using Write = std::function<void(std::span<const std::byte>)>;
-using Read = std::function<void(std::span<std::byte>)>;
+using ReadAt = std::function<void(std::size_t place, std::span<std::byte> piece)>;
 
 class Packer {
  public:
@@ -30,18 +30,23 @@ class Packer {
 
 class Unpacker {
  public:
-  Unpacker(std::size_t bytes, const Read& read) : left_(bytes), read_(read) {}
+  Unpacker(std::size_t bytes, ReadAt read) : size_(bytes), left_(bytes), read_(std::move(read)) {}
 
   std::uint64_t number() {
     std::uint64_t value = 0;
     bytes(&value, sizeof value);
     return value;
   }
+  /// Empty if it is `skipped`.
   template <class Range>
-  Range range() {
+  Range range(bool skipped = false) {
     constexpr std::size_t kElement = sizeof(typename Range::value_type);
     const std::uint64_t length = number();
     if (length > left_ / kElement) refuse();
+    if (skipped) {
+      left_ -= length * kElement;
+      return {};
+    }
     Range values;
     values.resize(length);
     bytes(values.data(), length * kElement);
@@ -53,13 +58,37 @@ class Unpacker {
  private:
   void bytes(void* data, std::size_t count) {
     if (count > left_) refuse();
-    if (count > 0) read_({static_cast<std::byte*>(data), count});
+    if (count > 0) read_(size_ - left_, {static_cast<std::byte*>(data), count});
     left_ -= count;
   }
 
-  std::size_t left_;
-  const Read& read_;
+  std::size_t size_, left_;
+  ReadAt read_;
 };
+
+Part unpack_tables(Unpacker unpacker, const NameFilter& wanted) {
+  if (unpacker.number() != kMagic) Unpacker::refuse();
+  Part part;
+  for (std::uint64_t tables = unpacker.number(); tables > 0; --tables) {
+    std::string name = unpacker.range<std::string>();
+    const std::uint64_t rows = unpacker.number();
+    const bool skipped = wanted && !wanted(name);
+    Table table = name.empty() && rows == 0 ? Table() : Table(std::move(name), rows);
+    for (std::uint64_t columns = unpacker.number(); columns > 0; --columns) {
+      Column column;
+      column.name = unpacker.range<std::string>();
+      column.type.kind = static_cast<ElementKind>(unpacker.number());
+      column.type.bytes = static_cast<std::uint32_t>(unpacker.number());
+      column.is_list = unpacker.number() != 0;
+      column.counts = unpacker.range<std::vector<std::uint64_t>>(skipped);
+      column.data = unpacker.range<Bytes>(skipped);
+      if (!skipped) table.add_column(std::move(column));
+    }
+    if (!skipped) part.push_back(std::move(table));
+  }
+  if (!unpacker.empty()) Unpacker::refuse();
+  return part;
+}
 
 } // namespace
 
@@ -92,35 +121,15 @@ void pack(const Part& part, const Write& write) {
   }
 }
 
-Part unpack(std::span<const std::byte> block) {
-  return unpack(block.size(), [&](std::span<std::byte> piece) {
-    std::memcpy(piece.data(), block.data(), piece.size());
-    block = block.subspan(piece.size());
-  });
+Part unpack(std::span<const std::byte> block, const NameFilter& wanted) {
+  const auto read_at = [block](std::size_t place, std::span<std::byte> piece) {
+    std::memcpy(piece.data(), block.data() + place, piece.size());
+  };
+  return unpack_tables(Unpacker(block.size(), read_at), wanted);
 }
 
-Part unpack(std::size_t bytes, const Read& read) {
-  Unpacker unpacker(bytes, read);
-  if (unpacker.number() != kMagic) Unpacker::refuse();
-  Part part;
-  for (std::uint64_t tables = unpacker.number(); tables > 0; --tables) {
-    std::string name = unpacker.range<std::string>();
-    const std::uint64_t rows = unpacker.number();
-    Table table = name.empty() && rows == 0 ? Table() : Table(std::move(name), rows);
-    for (std::uint64_t columns = unpacker.number(); columns > 0; --columns) {
-      Column column;
-      column.name = unpacker.range<std::string>();
-      column.type.kind = static_cast<ElementKind>(unpacker.number());
-      column.type.bytes = static_cast<std::uint32_t>(unpacker.number());
-      column.is_list = unpacker.number() != 0;
-      column.counts = unpacker.range<std::vector<std::uint64_t>>();
-      column.data = unpacker.range<Bytes>();
-      table.add_column(std::move(column));
-    }
-    part.push_back(std::move(table));
-  }
-  if (!unpacker.empty()) Unpacker::refuse();
-  return part;
+Part unpack(std::size_t bytes, const std::function<void(std::span<std::byte>)>& read) {
+  return unpack_tables(Unpacker(bytes, [&](std::size_t, std::span<std::byte> piece) { read(piece); }), nullptr);
 }
 
 } // namespace core::checkpoint

@@ -288,9 +288,10 @@ Table StoredPart::read_table(std::string_view name) const {
   return table;
 }
 
-Part StoredPart::read_all() const {
+Part StoredPart::read_all(const NameFilter& wanted) const {
   Part part;
-  for (const TableRecord& entry : file_->record.tables) part.push_back(read_table(entry.name));
+  for (const TableRecord& entry : file_->record.tables)
+    if (!wanted || wanted(entry.name)) part.push_back(read_table(entry.name));
   return part;
 }
 

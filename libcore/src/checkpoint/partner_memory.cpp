@@ -39,13 +39,23 @@ std::optional<std::pair<Generation, Givers>> newest_whole(const std::vector<Hold
   return std::nullopt;
 }
 
+/// pack() for a block that may be as large as a graph.
+Bytes packed_on_huge_pages(const Part& part) {
+  std::size_t size = 0;
+  pack(part, [&](std::span<const std::byte> piece) { size += piece.size(); });
+  Bytes block(size);
+  std::byte* next = block.data();
+  pack(part, [&](std::span<const std::byte> piece) { next = std::ranges::copy(piece, next).out; });
+  return block;
+}
+
 /// Sends `block` to the next rank and returns what the previous one sent. Collective.
-std::vector<std::byte> pass_on(const Communicator& comm, const std::vector<std::byte>& block) {
+Bytes pass_on(const Communicator& comm, const Bytes& block) {
   std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()), 0);
   counts[static_cast<std::size_t>((comm.rank() + 1) % comm.size())] = block.size();
   ExchangeCounts exchange;
   exchange.update(comm, counts);
-  std::vector<std::byte> received(exchange.receive_total);
+  Bytes received(exchange.receive_total);
   all_to_all_varying(comm, block.data(), received.data(), exchange);
   return received;
 }
@@ -54,7 +64,7 @@ std::vector<std::byte> pass_on(const Communicator& comm, const std::vector<std::
 
 void PartnerMemory::save(const Communicator& comm, std::uint64_t world, std::uint64_t number, const Part& mine,
                          const nlohmann::json& meta) {
-  Block own{world, number, comm.rank(), comm.size(), pack(mine), meta};
+  Block own{world, number, comm.rank(), comm.size(), packed_on_huge_pages(mine), meta};
   if (comm.size() > 1) {
     const int previous = (comm.rank() + comm.size() - 1) % comm.size();
     copies_.push_back({world, number, previous, comm.size(), pass_on(comm, own.packed), meta});
@@ -65,7 +75,7 @@ void PartnerMemory::save(const Communicator& comm, std::uint64_t world, std::uin
   }
 }
 
-std::optional<PartnerMemory::Restored> PartnerMemory::restore(const Communicator& comm) {
+std::optional<PartnerMemory::Restored> PartnerMemory::restore(const Communicator& comm, const TableChoice& choose) {
   std::vector<Holding> holdings;
   for (const std::deque<Block>* blocks : {&mine_, &copies_}) {
     for (const Block& block : *blocks)
@@ -78,19 +88,25 @@ std::optional<PartnerMemory::Restored> PartnerMemory::restore(const Communicator
   const Givers& givers = whole->second;
   Restored restored;
   restored.number = generation.second;
+  std::vector<const Block*> given;
   for (std::deque<Block>* blocks : {&mine_, &copies_}) {
     std::erase_if(*blocks, [&](const Block& block) { return Generation{block.world, block.number} > generation; });
     for (const Block& block : *blocks) {
       if (Generation{block.world, block.number} != generation) continue;
       const Holding& giver = givers.at(block.rank);
       if (giver.holder != comm.rank() || (giver.copy != 0) != (blocks == &copies_)) continue;
-      restored.parts.push_back(unpack(block.packed));
+      given.push_back(&block);
       restored.meta = block.meta;
     }
   }
   // A rank whose save() was cut short may have nothing of a generation that its partner has whole.
   const std::string meta = broadcast_string(comm, restored.meta.dump(), givers.begin()->second.holder);
   restored.meta = nlohmann::json::parse(meta);
+  const TableFilter wanted = choose ? choose(restored.number, restored.meta) : nullptr;
+  for (const Block* const block : given) {
+    const auto is_wanted = [&](std::string_view table) { return !wanted || wanted(block->rank, table); };
+    restored.parts.push_back(unpack(block->packed, is_wanted));
+  }
   return restored;
 }
 

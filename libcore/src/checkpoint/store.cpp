@@ -79,16 +79,16 @@ Index read_index_on_all(const Communicator& comm, const StoreLayout& layout, std
   return index_from_text(broadcast_string(comm, text, 0));
 }
 
-/// Opens this rank's parts and makes of each what `read(part)` returns. Throws InputError on all ranks: that of the
+/// Opens this rank's parts and makes of each what `read(part, its number)` returns. Throws InputError on all ranks: that of the
 /// first damaged part. Collective.
 template <class Read>
 auto read_parts(const Communicator& comm, const std::string& directory, const Index& index, const Read& read) {
   const auto ranks = static_cast<std::size_t>(comm.size());
   return agree_to_read(comm, [&] {
-    std::vector<decltype(read(std::declval<StoredPart>()))> parts;
+    std::vector<decltype(read(std::declval<StoredPart>(), 0))> parts;
     for (std::size_t part = static_cast<std::size_t>(comm.rank()); part < index.parts.size(); part += ranks) {
       try {
-        parts.push_back(read(StoredPart(directory, index.parts[part])));
+        parts.push_back(read(StoredPart(directory, index.parts[part]), static_cast<int>(part)));
       } catch (const Error& error) {
         throw OrderedInputError(error.what(), part);
       }
@@ -199,7 +199,8 @@ std::vector<std::uint64_t> Store::incomplete() const {
   return StoreLayout(directory_, prefix_).list().incomplete;
 }
 
-std::optional<Restored> Store::read_latest(const Communicator& comm, std::uint64_t at_most) const {
+std::optional<Restored> Store::read_latest(const Communicator& comm, std::uint64_t at_most,
+                                           const TableChoice& choose) const {
   const StoreLayout layout(directory_, prefix_);
   const StoreLayout::Listing listing = list_on_all(comm, layout);
   std::vector<std::uint64_t> candidates;
@@ -216,8 +217,11 @@ std::optional<Restored> Store::read_latest(const Communicator& comm, std::uint64
     }
     try {
       Index index = read_index_on_all(comm, layout, number);
-      std::vector<Part> parts =
-          read_parts(comm, layout.directory_of(number), index, [](const StoredPart& part) { return part.read_all(); });
+      const TableFilter wanted = choose ? choose(number, index.meta) : nullptr;
+      const auto read = [&](const StoredPart& part, int rank) {
+        return part.read_all([&](std::string_view table) { return !wanted || wanted(rank, table); });
+      };
+      std::vector<Part> parts = read_parts(comm, layout.directory_of(number), index, read);
       return Restored{number, std::move(index.meta), std::move(parts), std::move(rejected)};
     } catch (const InputError& error) {
       rejected.push_back(error.what());
@@ -233,7 +237,7 @@ std::optional<Restored> Store::read_latest(const Communicator& comm, std::uint64
 std::vector<StoredPart> Store::open(const Communicator& comm, std::uint64_t number) const {
   const StoreLayout layout(directory_, prefix_);
   const Index index = read_index_on_all(comm, layout, number);
-  return read_parts(comm, layout.directory_of(number), index, [](StoredPart&& part) { return std::move(part); });
+  return read_parts(comm, layout.directory_of(number), index, [](StoredPart&& part, int) { return std::move(part); });
 }
 
 nlohmann::json Store::read_meta(std::uint64_t number) const {

@@ -118,6 +118,8 @@ TEST(Concatenate, SkipsWhatSaysNothing) {
 TEST(Pack, BlocksComeBack) {
   const Part part = sample_part(1, world().rank());
   expect_equal(unpack(pack(part)), part);
+  for (const Table& table : part)
+    expect_equal(unpack(pack(part), [&](std::string_view name) { return name == table.name(); }), {table});
   expect_equal(unpack(pack({})), {});
   expect_equal(unpack(pack({Table()})), {Table()});
 }

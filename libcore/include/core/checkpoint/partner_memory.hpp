@@ -42,7 +42,7 @@ class PartnerMemory {
   /// The newest generation of which every part is still in some rank's memory; nothing if there is none. Drops the
   /// parts of newer generations, which are incomplete: they would displace this one when the next is copied, and a
   /// death at that moment would leave none. Collective.
-  [[nodiscard]] std::optional<Restored> restore(const Communicator& comm);
+  [[nodiscard]] std::optional<Restored> restore(const Communicator& comm, const TableChoice& choose = nullptr);
 
   /// Bytes held. Local.
   [[nodiscard]] std::size_t bytes() const noexcept;
@@ -51,7 +51,7 @@ class PartnerMemory {
   struct Block {
     std::uint64_t world, number;
     int rank, ranks; ///< whose part, of how many
-    std::vector<std::byte> packed;
+    Bytes packed;
     nlohmann::json meta;
   };
 

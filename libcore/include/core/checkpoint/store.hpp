@@ -98,8 +98,8 @@ class StoredPart {
   }
   /// A whole table.
   [[nodiscard]] Table read_table(std::string_view name) const;
-  /// All tables.
-  [[nodiscard]] Part read_all() const;
+  /// All tables, or those whose names are `wanted`.
+  [[nodiscard]] Part read_all(const NameFilter& wanted = nullptr) const;
 
  private:
   struct File;
@@ -133,9 +133,10 @@ class Store {
 
   /// Reads the newest checkpoint that is whole, of those numbered `at_most` and less, as written by any number of
   /// ranks. Nothing when there is none with an index; core::Error on all ranks when there are some and all are damaged.
-  /// Collective.
-  [[nodiscard]] std::optional<Restored> read_latest(
-      const Communicator& comm, std::uint64_t at_most = std::numeric_limits<std::uint64_t>::max()) const;
+  /// Tables that `choose` leaves out are not checked. Collective.
+  [[nodiscard]] std::optional<Restored> read_latest(const Communicator& comm,
+                                                    std::uint64_t at_most = std::numeric_limits<std::uint64_t>::max(),
+                                                    const TableChoice& choose = nullptr) const;
   /// This rank's parts of one checkpoint, open for reading: part p is on rank p % ranks. Throws InputError on all ranks
   /// for damage that shows in the index or in a part's structure. Collective.
   [[nodiscard]] std::vector<StoredPart> open(const Communicator& comm, std::uint64_t number) const;

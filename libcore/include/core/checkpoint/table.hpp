@@ -19,6 +19,8 @@
 #include <utility>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/huge_vector.hpp"
@@ -136,6 +138,13 @@ class Table {
 /// What one rank saves.
 using Part = std::vector<Table>;
 
+/// Whether to read the table of this name.
+using NameFilter = std::function<bool(std::string_view)>;
+/// The same for the part that a rank has saved.
+using TableFilter = std::function<bool(int rank, std::string_view table)>;
+/// Is called on all ranks with the number and the description of a checkpoint before it is read, and may communicate.
+using TableChoice = std::function<TableFilter(std::uint64_t number, const nlohmann::json& meta)>;
+
 /// The table of this name, or null when the part has none.
 [[nodiscard]] const Table* find_table(const Part& part, std::string_view name) noexcept;
 /// The table of this name; throws core::Error when the part has none.
@@ -171,8 +180,9 @@ class Redistribution {
 
 /// A part as one block of bytes, for ranks of the same program: byte order and layout are this machine's. Local.
 [[nodiscard]] std::vector<std::byte> pack(const Part& part);
-/// What pack() was given; throws core::Error when the block is not whole. Local.
-[[nodiscard]] Part unpack(std::span<const std::byte> block);
+/// What pack() was given, or those of its tables whose names are `wanted`; throws core::Error when the block is not
+/// whole. Local.
+[[nodiscard]] Part unpack(std::span<const std::byte> block, const NameFilter& wanted = nullptr);
 /// Gives the same block to `write` piece by piece, without a copy of the columns. Local.
 void pack(const Part& part, const std::function<void(std::span<const std::byte>)>& write);
 /// unpack() of a block of so many bytes, with whose next piece `read` fills its argument. Local.
