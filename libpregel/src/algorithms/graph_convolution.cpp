@@ -26,7 +26,6 @@
 #include <optional>
 #include <ranges>
 
-#include <boost/serialization/vector.hpp>
 #include <fmt/format.h>
 
 #include "collectives/routed_exchange.hpp"
@@ -79,15 +78,7 @@ class Weights {
 /// Neighbours are added up in doubles whatever Real is.
 template <class Real>
 struct GraphConvolution {
-  struct Value {
-    std::vector<Real> row; ///< before the layer at hand
-    std::vector<Real>
-        next; ///< after it, block by block; a block whose neighbours have not been added up is what is sent of it
-    template <class Archive>
-    void serialize(Archive& archive, unsigned /*version*/) {
-      archive& row& next;
-    }
-  };
+  using Value = std::vector<Real>; ///< next_of(), then row_of(): one vector is saved and logged fastest
   using Message = FeatureBlock<kBlock, Real>;
   using Received = Block;
   static constexpr bool always_active = true;
@@ -97,7 +88,7 @@ struct GraphConvolution {
     std::ranges::copy(message.columns, received.columns.begin());
     return received;
   }
-  static std::string describe(const Value& value) { return fmt::format("{:.6g}", fmt::join(value.row, " ")); }
+  std::string describe(const Value& value) const { return fmt::format("{:.6g}", fmt::join(row_of(value), " ")); }
   static std::string describe(const Received& block) { return fmt::format("{:.6g}", fmt::join(block.columns, " ")); }
 
   std::uint64_t seed, layers, width, sample;
@@ -107,6 +98,13 @@ struct GraphConvolution {
   std::span<const Row> start_rows{};                   ///< by LocalId; none: they are drawn
   std::size_t blocks = (width + kBlock - 1) / kBlock;  ///< of a row: supersteps of a layer
   std::vector<Weights<Real>> weights{}, own_weights{}; ///< by layer; the latter for sage
+
+  /// The row after the layer at hand, block by block; a block whose neighbours have not been added up is what is sent.
+  [[nodiscard]] std::span<Real> next_of(Value& value) const { return std::span(value).first(blocks * kBlock); }
+  /// The row before it.
+  [[nodiscard]] std::span<const Real> row_of(const Value& value) const {
+    return std::span(value).subspan(std::min(value.size(), blocks * kBlock));
+  }
 
   void draw_weights() {
     for (std::uint64_t layer = 0; layer < layers; ++layer) {
@@ -120,19 +118,20 @@ struct GraphConvolution {
     const std::uint64_t superstep = context.superstep();
     Value& value = vertex.value();
     if (superstep == 0) {
-      value.row = start_row(vertex.id());
+      value = start_row(vertex.id());
+      value.insert(value.begin(), blocks * kBlock, Real{0});
     } else {
       require_sizes(value, superstep - 1);
       receive(vertex, messages, superstep - 1);
     }
     if (superstep == layers * blocks) return;
     if (superstep % blocks == 0) {
-      value.next.assign(blocks * kBlock, Real{0});
-      weights[superstep / blocks].add_product(value.row, value.next);
-      if (!sage) scale(value.next, convolution_scale(vertex));
+      std::ranges::fill(next_of(value), Real{0});
+      weights[superstep / blocks].add_product(row_of(value), next_of(value));
+      if (!sage) scale(next_of(value), convolution_scale(vertex));
     }
     Message message;
-    std::copy_n(&value.next[superstep % blocks * kBlock], kBlock, message.columns.begin());
+    std::copy_n(&next_of(value)[superstep % blocks * kBlock], kBlock, message.columns.begin());
     vertex.send_to_neighbors(message);
   }
   void master(MasterContext& context) const {
@@ -155,14 +154,14 @@ struct GraphConvolution {
   /// Of a value from a checkpoint that was changed from outside; `sent` as below.
   void require_sizes(const Value& value, std::uint64_t sent) const {
     const std::size_t inputs = sent < blocks ? features : width;
-    if (sent >= layers * blocks || value.row.size() != inputs || value.next.size() != blocks * kBlock) refuse_state();
+    if (sent >= layers * blocks || value.size() != blocks * kBlock + inputs) refuse_state();
   }
 
   /// Finishes the block that was sent in superstep `sent`, and with the last one the layer.
   void receive(Vertex<GraphConvolution>& vertex, std::span<const Received> messages, std::uint64_t sent) const {
     Value& value = vertex.value();
     const std::uint64_t layer = sent / blocks, block = sent % blocks;
-    const std::span<Real> columns = std::span(value.next).subspan(block * kBlock, kBlock);
+    const std::span<Real> columns = next_of(value).subspan(block * kBlock, kBlock);
     if (sage) {
       average(core::CounterRandom(seed, number(vertex.id()), layer * blocks), messages, columns);
     } else {
@@ -172,10 +171,10 @@ struct GraphConvolution {
       scale(columns, convolution_scale(vertex));
     }
     if (block + 1 < blocks) return;
-    if (sage) own_weights[layer].add_product(value.row, value.next);
-    value.row.assign(value.next.begin(), value.next.begin() + static_cast<std::ptrdiff_t>(width));
-    if (layer + 1 < layers)
-      for (Real& x : value.row) x = std::max(x, Real{0});
+    if (sage) own_weights[layer].add_product(row_of(value), next_of(value));
+    value.resize(blocks * kBlock + width);
+    for (std::size_t c = 0; c < width; ++c)
+      value[blocks * kBlock + c] = layer + 1 < layers ? std::max(value[c], Real{0}) : value[c];
   }
 
   /// The mean of a sample of the messages; 0 without any. All blocks of a layer draw the same sample.
@@ -234,15 +233,16 @@ GcnResult run_gcn(const DistributedGraph& graph, core::ThreadTeam& team, const G
                   .start_rows = start_rows};
   program.draw_weights();
   return run_program<GcnResult>(
-      graph, team, std::move(program), run_options,
-      [&](GcnResult& result, std::span<const typename Program::Value> values) {
-        const bool complete = std::ranges::all_of(
-            values, [&](const typename Program::Value& value) { return value.row.size() == options.width; });
+      graph, team, program, run_options, [&](GcnResult& result, std::span<const typename Program::Value> values) {
+        const bool complete = std::ranges::all_of(values, [&](const typename Program::Value& value) {
+          return program.row_of(value).size() == options.width;
+        });
         if (core::all_reduce_value(*graph.comm, complete ? 1 : 0, core::Reduce::min) == 0)
           result.report.cut_short ? refuse_cut_short("its first layer was complete") : Program::refuse_state();
         for (std::uint64_t c = 0; c < options.width; ++c)
-          result.columns.push_back(rows(
-              graph, values, [&](const typename Program::Value& value) { return static_cast<double>(value.row[c]); }));
+          result.columns.push_back(rows(graph, values, [&](const typename Program::Value& value) {
+            return static_cast<double>(program.row_of(value)[c]);
+          }));
       });
 }
 

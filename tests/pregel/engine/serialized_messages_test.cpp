@@ -169,5 +169,20 @@ TEST(EmptyMessages, AreCounted) {
   }
 }
 
+TEST(SerializedVectors, OfRealsHaveTheBytesOfTheirArchives) {
+  using Reals = std::vector<float>;
+  for (const Reals& reals : {Reals{}, Reals{1.5F, -0.0F, 3e30F}}) {
+    std::stringbuf archive;
+    boost::archive::binary_oarchive(archive, boost::archive::no_header) << reals;
+    const std::string bytes = Serialized<Reals>::write(reals);
+    EXPECT_EQ(bytes, archive.str());
+    Reals read(7);
+    Serialized<Reals>::read(bytes, read);
+    EXPECT_EQ(read, reals);
+    for (const std::string& damaged : {bytes.substr(0, bytes.size() - 1), bytes + "more", std::string(8, '\xff')})
+      EXPECT_THROW(Serialized<Reals>::read(damaged, read), core::InputError);
+  }
+}
+
 } // namespace
 } // namespace pregel

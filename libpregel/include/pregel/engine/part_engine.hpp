@@ -129,7 +129,7 @@ class PartEngine final : public SuperstepLoop {
     received_.for_each([&](std::uint32_t slot) { details.delivered += slot >= graph_.local_count ? 1 : 0; });
     for (const LocalId v : graph_.ascending) {
       if (describe_vertices)
-        details.vertices.push_back({graph_.id_of(v), true, 0, detail::describe<P>(values_[index(v)]), ""});
+        details.vertices.push_back({graph_.id_of(v), true, 0, detail::describe(program_, values_[index(v)]), ""});
     }
     return details;
   }

@@ -2,8 +2,11 @@
 // is not trivially copyable, or if it has a serialize() of its own; others compile faster without it.
 #pragma once
 
+#include <concepts>
+#include <cstddef>
 #include <sstream>
 #include <string>
+#include <vector>
 
 #include <boost/archive/binary_iarchive.hpp>
 #include <boost/archive/binary_oarchive.hpp>
@@ -11,6 +14,7 @@
 #include <boost/serialization/utility.hpp>
 #include <boost/serialization/vector.hpp>
 
+#include "core/error.hpp"
 #include "pregel/engine/worker_state.hpp"
 
 namespace boost::serialization {
@@ -64,6 +68,29 @@ struct Serialized {
       write(archive);
     }
     return out.str();
+  }
+};
+
+/// A vector of reals has the bytes of its archive, its length and its elements, without the cost of making one.
+template <std::floating_point Real>
+struct Serialized<std::vector<Real>> {
+  /// Local.
+  [[nodiscard]] static std::string write(const std::vector<Real>& reals) {
+    const std::size_t length = reals.size();
+    std::string bytes;
+    bytes.reserve(sizeof(length) + length * sizeof(Real));
+    bytes.append(reinterpret_cast<const char*>(&length), sizeof(length));
+    bytes.append(reinterpret_cast<const char*>(reals.data()), length * sizeof(Real));
+    return bytes;
+  }
+  /// Throws core::InputError for other bytes than those of write(). Local.
+  static void read(const std::string& bytes, std::vector<Real>& reals) {
+    std::size_t length = 0;
+    bytes.copy(reinterpret_cast<char*>(&length), sizeof(length));
+    if (length > bytes.size() || bytes.size() != sizeof(length) + length * sizeof(Real))
+      throw core::InputError("a saved value is no vector of reals: it is from another version of the program");
+    reals.resize(length);
+    bytes.copy(reinterpret_cast<char*>(reals.data()), length * sizeof(Real), sizeof(length));
   }
 };
 

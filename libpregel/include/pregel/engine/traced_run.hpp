@@ -41,9 +41,9 @@ void collect_deliveries(const RankRun<P>& run, std::uint32_t v, Deliveries<Recei
 
 /// A value or message as text.
 template <class P, class T>
-[[nodiscard]] std::string describe(const T& x) {
-  if constexpr (requires { P::describe(x); })
-    return P::describe(x);
+[[nodiscard]] std::string describe([[maybe_unused]] const P& program, const T& x) {
+  if constexpr (requires { program.describe(x); })
+    return program.describe(x);
   else if constexpr (requires { trace_text(x); })
     return trace_text(x);
   else
@@ -57,10 +57,10 @@ template <class P>
     if (run.use_combiner) {
       ReceivedOf<P> folded = messages.front();
       for (std::size_t i = 1; i < messages.size(); ++i) folded = run.program.combine(folded, messages[i]);
-      return describe<P>(folded);
+      return describe(run.program, folded);
     }
   }
-  for (const ReceivedOf<P>& m : messages) text += (text.empty() ? "" : ";") + describe<P>(m);
+  for (const ReceivedOf<P>& m : messages) text += (text.empty() ? "" : ";") + describe(run.program, m);
   return text;
 }
 
@@ -81,7 +81,7 @@ template <class P>
     const bool woken = delivered != 0 && !computed && run.needs_messages(v); // the settled do not listen
     details.wakeups += woken ? 1 : 0;
     if (!describe_vertices) continue;
-    VertexTrace row{run.graph.slot_ids[v], computed, delivered, detail::describe<P>(run.values[v]), ""};
+    VertexTrace row{run.graph.slot_ids[v], computed, delivered, detail::describe(run.program, run.values[v]), ""};
     if (woken) row.woken_by = detail::describe_all(run, found.messages);
     details.vertices.push_back(std::move(row));
   }
