@@ -198,7 +198,7 @@ class AlgorithmList {
     if (std::optional<LoadedGraph> stored = job_.stored_graph(users.front().needs, source)) { // then there is no --then
       loaded_.graphs.push_back(std::move(*stored));
       loaded_.graph_of = {0};
-      if (saves_graph && world().rank() == 0 && !std::filesystem::exists(o_.save_graph))
+      if (saves_graph && pregel::prepared_graph_in(world(), o_.save_graph) == o_.save_graph && world().rank() == 0)
         core::log_warning("warning: --save-graph is not written, as the graph comes from " + o_.checkpoint_dir);
     } else {
       if (!has_source)
