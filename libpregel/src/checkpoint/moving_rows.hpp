@@ -23,17 +23,17 @@ using core::checkpoint::Table;
   return part;
 }
 
-/// The table of `root`, on every rank. Collective.
-[[nodiscard]] inline Table broadcast_table(const core::Communicator& comm, Table table, int root = 0) {
+/// The table of rank 0, on every rank. Collective.
+[[nodiscard]] inline Table broadcast_table(const core::Communicator& comm, Table table) {
   std::vector<std::byte> block = core::checkpoint::pack(part_of(std::move(table)));
-  const auto size = core::broadcast_value<std::uint64_t>(comm, block.size(), root);
+  const auto size = core::broadcast_value<std::uint64_t>(comm, block.size(), 0);
   block.resize(size);
-  core::broadcast(comm, std::span<std::byte>(block), root);
+  core::broadcast(comm, std::span<std::byte>(block), 0);
   return std::move(core::checkpoint::unpack(block).front());
 }
 
 /// The rows of one table of all parts, in one table. Local.
-[[nodiscard]] inline Table gather_table(std::vector<Part>& parts, const std::string& name) {
+[[nodiscard]] inline Table gather_table(std::span<Part> parts, const std::string& name) {
   std::vector<Table> tables;
   for (Part& part : parts) {
     for (Table& table : part) {

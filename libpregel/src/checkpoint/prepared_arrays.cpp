@@ -185,7 +185,7 @@ ArcSegments segments_from(const StoredPart& part, const DistributedGraph& graph,
                           ArcLayout layout, core::ThreadTeam& team) {
   ArcSegments segments;
   segments.forced = layout == ArcLayout::segments;
-  segments.bounds = segment_bounds(graph.in_arcs, team.size());
+  segments.bounds = segment_bounds(graph, team.size());
   segments.any_order = part.has("segments_in_any_order");
   if (!part.has("segment_bounds") || part.read<std::uint32_t>("segment_bounds", "vertex") != segments.bounds ||
       (segments.any_order && !needs.any_order))

@@ -18,6 +18,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
 #include "exchange/network.hpp"
+#include "partition/description.hpp"
 #include "prepared_arrays.hpp"
 
 namespace pregel {
@@ -32,23 +33,7 @@ constexpr std::uint32_t kLayout = 2; ///< raised when a reader of the older one 
 
 nlohmann::json json_of(const Partitioner& partitioner) {
   if (partitioner.has_failures()) return nullptr; // another job would not get the same
-  const std::span<const std::uint64_t> first_ids = partitioner.first_ids();
-  return {{"kind", partition_name(partitioner.kind())},
-          {"first_ids", std::vector<std::uint64_t>(first_ids.begin(), first_ids.end())}};
-}
-
-std::optional<Partitioner> partitioner_from(const nlohmann::json& json, int ranks) {
-  if (json.is_null()) return std::nullopt;
-  switch (parse_partition_kind(json.at("kind").get<std::string>())) {
-    case PartitionKind::hash: return Partitioner::hash(ranks);
-    case PartitionKind::modulo: return Partitioner::modulo(ranks);
-    case PartitionKind::range: break;
-    default: return std::nullopt; // listed: the parts have it
-  }
-  auto first_ids = json.at("first_ids").get<std::vector<std::uint64_t>>();
-  if (first_ids.size() + 1 != static_cast<std::size_t>(ranks) || !std::ranges::is_sorted(first_ids))
-    refuse_arrays("the ranges of ids");
-  return Partitioner::range(std::move(first_ids));
+  return describe_partitioner(partitioner);
 }
 
 std::string directory_of(const std::string& index) {
@@ -147,9 +132,9 @@ struct PreparedGraph::Description {
     size.exact = true;
     size.source = "the prepared graph";
     if (ranks < 1) refuse_arrays("the number of ranks");
-    partitioner = partitioner_from(said.at("partition"), ranks);
-    if (!said.at("partition").is_null())
-      partition = parse_partition_kind(said.at("partition").at("kind").get<std::string>());
+    if (said.at("partition").is_null()) return;
+    partitioner = described_partitioner(said.at("partition"), ranks); // the parts have one that is listed
+    partition = parse_partition_kind(said.at("partition").at("kind").get<std::string>());
   }
 };
 

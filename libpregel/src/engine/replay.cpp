@@ -9,49 +9,64 @@
 #include "core/mpi/collectives.hpp"
 #include "core/threads/batches.hpp"
 #include "exchange/hop.hpp"
-#include "graph/build_steps.hpp"
 #include "numbers_where.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
+namespace {
 
-/// Brings messages from the arrays of other ranks into some of this rank's slots. Members are collective.
-class Replay::Feed {
+/// How many of the ascending `places` are before each of the `offsets`.
+std::vector<std::size_t> offsets_among(std::span<const std::uint32_t> places, std::vector<std::size_t> offsets) {
+  for (std::size_t& offset : offsets)
+    offset = static_cast<std::size_t>(std::ranges::lower_bound(places, offset) - places.begin());
+  return offsets;
+}
+
+std::span<const GlobalId> ids_in(const Table& table) {
+  return table.rows() == 0 ? std::span<const GlobalId>() : cells_of<GlobalId>(table, "id");
+}
+
+} // namespace
+
+/// The graph's exchange for some of its mirrors. Members are collective.
+class Replay::PartialExchange {
  public:
-  /// For the slots `wanted`, from the ranks and rows of their origins. Adds to the traffic of `replay`.
-  Feed(Replay& replay, std::span<const std::uint32_t> wanted, std::size_t message_bytes) : traffic_(replay.traffic_) {
-    const core::Communicator& comm = *replay.graph_.comm;
-    const auto origin = [wanted, origins = replay.origins_.data()](std::size_t i) { return origins[wanted[i]]; };
-    std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()));
-    core::in_batches(0, wanted.size(), origin, [&](std::size_t, Origin of) { ++counts[of.rank]; });
+  /// `wanted`: 1 or 0 for each mirror of this rank.
+  PartialExchange(const DistributedGraph& graph, std::span<const std::uint8_t> wanted, std::size_t message_bytes) {
+    const ExchangePlan& whole = graph.plan;
+    std::vector<std::size_t> counts;
+    for (std::size_t p = 0; p + 1 < whole.receive_offsets.size(); ++p)
+      counts.push_back(whole.receive_offsets[p + 1] - whole.receive_offsets[p]);
     core::ExchangeCounts requests;
-    requests.update(comm, counts);
-    plan_.receive_offsets = requests.send_offsets;
-    plan_.receive_offsets.push_back(wanted.size());
+    requests.update(*graph.comm, counts);
+    core::UntouchedVector<std::uint8_t> asked(requests.receive_total);
+    core::all_to_all_varying(*graph.comm, wanted.data(), asked.data(), requests);
 
-    std::vector<std::size_t> next = requests.send_offsets;
-    core::UntouchedVector<LocalId> rows(wanted.size());
-    slots_.resize(wanted.size());
-    core::in_batches(
-        0, wanted.size(), origin, [&](Origin of) { return std::pair(next[of.rank]++, of.row); },
-        [&](std::size_t i, std::pair<std::size_t, std::uint32_t> place_and_row) {
-          slots_[place_and_row.first] = wanted[i];
-          rows[place_and_row.first] = LocalId{place_and_row.second};
-        });
-    plan_.send_vertices.resize(requests.receive_total);
-    core::all_to_all_varying(comm, rows.data(), plan_.send_vertices.data(), requests);
-    traffic_.bytes += (wanted.size() - counts[static_cast<std::size_t>(comm.rank())]) * sizeof(LocalId);
-    take_requests(requests, plan_);
-    hop_.emplace(Route{comm, plan_, 0, slots_, replay.graph_.network.get()}, message_bytes);
+    plan_.send_offsets = {0};
+    plan_.send_vertices.reserve(asked.size());
+    for (std::size_t p = 0; p < counts.size(); ++p) {
+      const std::size_t first = whole.send_offsets[p];
+      for (const std::uint32_t i : places_of_ones(std::span(asked).subspan(first, requests.receive_counts[p])))
+        plan_.send_vertices.push_back(whole.send_vertices[first + i]);
+      plan_.send_offsets.push_back(plan_.send_vertices.size());
+    }
+    slots_ = places_of_ones(wanted);
+    plan_.receive_offsets = offsets_among(slots_, whole.receive_offsets);
+    for (std::uint32_t& slot : slots_) slot += graph.local_count;
+    plan_.fits_int = whole.fits_int;
+    plan_.mirrors_everywhere = core::all_reduce_value<std::uint64_t>(*graph.comm, slots_.size(), core::Reduce::sum);
+    hop_.emplace(Route{*graph.comm, plan_, 0, slots_, graph.network.get()}, message_bytes);
   }
 
-  /// `rows`: the messages that this rank has as a source.
-  void deliver(const std::byte* rows, std::byte* slots) { traffic_ += hop_->exchange(rows, nullptr, slots, nullptr); }
+  ExchangeVolume exchange(std::byte* slots) { return hop_->exchange(slots, nullptr, slots, nullptr); }
 
  private:
-  ExchangeVolume& traffic_;
+  static core::UntouchedVector<std::uint32_t> places_of_ones(std::span<const std::uint8_t> marks) {
+    return numbers_where(static_cast<std::uint32_t>(marks.size()), [=](std::size_t i) { return marks[i] != 0; });
+  }
+
   ExchangePlan plan_;
-  core::UntouchedVector<std::uint32_t> slots_; // in the order in which their messages arrive
+  core::UntouchedVector<std::uint32_t> slots_; // ascending
   std::optional<Hop> hop_;
 };
 
@@ -60,69 +75,54 @@ bool is_dense(const SavedParts& sent, const SuperstepCounts& totals) noexcept {
 }
 
 Replay::Replay(const DistributedGraph& graph, LoggedSupersteps logged) : graph_(graph), logged_(std::move(logged)) {
-  const core::Communicator& comm = *graph.comm;
-  const auto rank = static_cast<std::uint32_t>(comm.rank());
-  core::UntouchedVector<int> owners(logged_.ids.rows());
-  core::agree(comm, [&] {
-    if (owners.empty()) return;
-    graph.partitioner.find_owners(cells_of<GlobalId>(logged_.ids, "id"), owners.data());
-    core::checkpoint::Column column{"origin", core::checkpoint::element_type<Origin>(), false, {}, {}};
-    column.data.resize(owners.size() * sizeof(Origin));
-    auto* origin = reinterpret_cast<Origin*>(column.data.data());
-    std::uint32_t row = 0;
-    for (const std::uint8_t has_arcs : cells_of<std::uint8_t>(logged_.ids, "has_arcs"))
-      *origin++ = {false, rank, std::exchange(row, row + has_arcs)};
-    logged_senders_ = row;
-    logged_.ids.add_column(std::move(column));
-  });
-  const bool moves = std::ranges::count(owners, comm.rank()) != std::ssize(owners);
-  if (core::all_reduce_value(comm, moves ? 1 : 0, core::Reduce::max) == 1) redistribution_.emplace(comm, owners);
-
-  const Table ids = to_owners_of_ids(std::move(logged_.ids));
-  core::agree(comm, [&] {
+  plan_moves();
+  const Table ids = moves_ ? moves_->vertices.move(logged_.ids) : std::move(logged_.ids);
+  logged_.ids = {};
+  core::agree(*graph.comm, [&] {
+    survivors_ = positions_of(graph, ids_in(ids));
+    const auto survivor = [at = survivors_.data()](std::size_t i) { return at[i]; };
     surviving_.resize(graph.local_count);
-    origins_.resize(graph.slot_count());
-    for (std::uint32_t v = 0; v < graph.local_count; ++v) origins_[v] = {true, rank, v};
-    if (ids.rows() == 0) return;
-    survivors_ = positions_of(graph, cells_of<GlobalId>(ids, "id"));
-    core::in_batches(
-        0, survivors_.size(),
-        [at = survivors_.data(), of = cells_of<Origin>(ids, "origin")](std::size_t i) {
-          return std::pair(at[i], of[i]);
-        },
-        [marks = surviving_.data(), origins = origins_.data()](std::size_t, std::pair<std::uint32_t, Origin> survivor) {
-          marks[survivor.first] = 1;
-          origins[survivor.first] = survivor.second;
-        });
+    core::in_batches(0, survivors_.size(), survivor,
+                     [marks = surviving_.data()](std::size_t, std::uint32_t v) { marks[v] = 1; });
+    senders_ = numbers_where(static_cast<std::uint32_t>(survivors_.size()),
+                             [&](std::size_t i) { return graph.out_degrees[survivor(i)] != 0; });
+    std::ranges::transform(senders_, senders_.begin(), survivor);
   });
+  lost_ = core::all_reduce_value<std::uint64_t>(*graph.comm, graph.local_count - survivors_.size(), core::Reduce::sum);
 }
 
 Replay::~Replay() = default;
 
-/// For a table with a row for each of the logged ids. Collective.
-Table Replay::to_owners_of_ids(Table rows) const {
-  return redistribution_ ? redistribution_->move(rows) : std::move(rows);
-}
+/// Sets moves_ unless every rank owns what it has read. Collective.
+void Replay::plan_moves() {
+  const core::Communicator& comm = *graph_.comm;
+  const auto on_all_ranks = [&](bool holds) { return core::all_reduce_value(comm, +holds, core::Reduce::min) == 1; };
+  const std::span<const GlobalId> ids = core::agree(comm, [&] { return ids_in(logged_.ids); });
+  if (on_all_ranks(ids_in_local_order(graph_, ids) == ids.size())) return;
 
-const Table& Replay::logged_table(const char* name) const {
-  return core::checkpoint::require_table(logged_.supersteps[superstep_], name);
-}
-
-std::span<const std::int64_t> Replay::barrier_words() const {
-  return cells_of<std::int64_t>(logged_table("barrier"), "word");
-}
-
-std::size_t Replay::direct_messages() const {
-  return logged_table("direct").rows();
-}
-
-/// This rank's logged messages of a dense superstep. Collective.
-const std::byte* Replay::dense_messages(const SavedParts& sent) const {
-  return core::agree(*graph_.comm, [&]() -> const std::byte* {
-    const Table& messages = logged_table("messages");
-    if (messages.rows() != logged_senders_) throw GraphError("the log has other numbers of vertices and messages");
-    return messages.rows() == 0 ? nullptr : column_of(messages, "message", sent.messages.type).data.data();
+  std::vector<int> owners(ids.size()), owners_of_senders;
+  graph_.partitioner.find_owners(ids, owners.data());
+  const auto of_others = [&](std::span<const int> ranks) {
+    return ranks.size() - static_cast<std::size_t>(std::ranges::count(ranks, comm.rank()));
+  };
+  if (on_all_ranks(of_others(owners) == 0)) return;
+  core::agree(comm, [&] {
+    if (ids.empty()) return;
+    for (std::size_t row = 0; const std::uint8_t has_arcs : cells_of<std::uint8_t>(logged_.ids, "has_arcs"))
+      if (const int owner = owners[row++]; has_arcs != 0) owners_of_senders.push_back(owner);
   });
+  moves_.emplace(Moves{{comm, owners}, {comm, owners_of_senders}, of_others(owners_of_senders)});
+}
+
+Table Replay::take_unread_messages() {
+  Table read = std::move(logged_.unread);
+  return moves_ ? to_owners(graph_, read, "sender") : std::move(read);
+}
+
+std::size_t Replay::read_messages() {
+  read_.clear();
+  read_ = logged_.take_sent(superstep_);
+  return core::checkpoint::require_table(read_, "direct").rows();
 }
 
 /// By slot: 1 or 0.
@@ -133,60 +133,66 @@ std::vector<std::uint8_t> Replay::slots_read_by_lost_vertices() const {
         0, senders.size(), [=](std::size_t a) { return index(senders[a]); },
         [=](std::size_t, std::uint32_t slot) { marks[slot] = 1; });
   };
+  const auto mark_rows_from = [&](const Rows<Slot>& rows, std::size_t first) {
+    mark(std::span(rows.entries).subspan(rows.offsets[first]));
+  };
   mark(graph_.cut.arcs.entries); // the holder of a piece does not know whether its hub is lost
-  if (segments_ != nullptr) {
-    mark(segments_->senders.entries);
-  } else {
+  const std::optional<std::uint32_t> first_lost = start_of_lost_range(surviving_);
+  if (!first_lost) {
     for (const std::uint32_t v : numbers_where(graph_.local_count, [&](std::size_t u) { return surviving_[u] == 0; }))
       mark(graph_.in_arcs.row(v));
+  } else if (const ArcSegments& segments = graph_.segments; segments.built()) {
+    mark_rows_from(segments.senders, segments.first_tile[segments.segment_of(*first_lost)]);
+  } else {
+    mark_rows_from(graph_.in_arcs, *first_lost);
   }
   return is_read;
 }
 
-/// Fills the slots that lost vertices read, and leaves all others as they are. Collective.
-void Replay::feed_lost_vertices(const SavedParts& sent) {
-  if (!from_logs_) {
-    const auto is_read = core::agree(*graph_.comm, [&] { return slots_read_by_lost_vertices(); });
-    VertexSet unused;
-    traffic_ +=
-        BoundaryExchange(graph_, sizeof(Origin)).exchange(reinterpret_cast<std::byte*>(origins_.data()), unused, true);
-    const auto is_logged = [&](std::size_t s) { return (is_read[s] & ~origins_[s].is_lost) != 0; };
-    const auto is_lost_mirror = [&](std::size_t s) {
-      return s >= graph_.local_count && (is_read[s] & origins_[s].is_lost) != 0;
-    };
-    const std::size_t bytes = sent.messages.type.bytes;
-    from_logs_ = std::make_unique<Feed>(*this, numbers_where(graph_.slot_count(), is_logged), bytes);
-    from_lost_vertices_ = std::make_unique<Feed>(*this, numbers_where(graph_.slot_count(), is_lost_mirror), bytes);
-  }
-  from_logs_->deliver(dense_messages(sent), sent.messages.first);
-  from_lost_vertices_->deliver(sent.messages.first, sent.messages.first);
+/// Brings the logged messages of a dense superstep into the slots of their senders. Collective.
+void Replay::add_dense_messages(const SavedParts& sent) {
+  const Table& read = core::checkpoint::require_table(read_, "messages");
+  const Table moved = moves_ ? moves_->senders.move(read) : Table();
+  if (moves_) traffic_ += {moves_->leaving_senders, moves_->leaving_senders * sent.messages.type.bytes};
+  core::agree(*graph_.comm, [&] { load_dense(moves_ ? moved : read, senders_, sent); });
 }
 
-/// Brings the logged messages of a dense superstep to the owners of their senders. Collective.
-void Replay::feed_owners(const SavedParts& sent) {
-  const auto is_logged = [&](std::size_t v) { return (surviving_[v] != 0) & (graph_.out_degrees[v] != 0); };
-  Feed feed(*this, numbers_where(graph_.local_count, is_logged), sent.messages.type.bytes);
-  feed.deliver(dense_messages(sent), sent.messages.first);
+/// Fills those that lost vertices read, and leaves the others as they are. Collective.
+void Replay::fill_mirrors(const SavedParts& sent) {
+  if (!to_mirrors_) {
+    const auto is_read = core::agree(*graph_.comm, [&] { return slots_read_by_lost_vertices(); });
+    const std::span<const std::uint8_t> wanted = std::span(is_read).subspan(graph_.local_count);
+    to_mirrors_ = std::make_unique<PartialExchange>(graph_, wanted, sent.messages.type.bytes);
+    traffic_.bytes += wanted.size();
+  }
+  traffic_ += to_mirrors_->exchange(sent.messages.first);
+}
+
+/// Collective.
+void Replay::restore_survivors(const SavedParts& run) {
+  to_mirrors_.reset();
+  const Table vertices = moves_ ? moves_->vertices.move(logged_.vertices) : std::move(logged_.vertices);
+  core::agree(*graph_.comm, [&] { load_logged(vertices, survivors_, run); });
 }
 
 bool Replay::add_messages(const SavedParts& sent, bool dense) {
-  const core::Communicator& comm = *graph_.comm;
-  const bool last = superstep_ + 1 == logged_.supersteps.size(); // all vertices will read its messages
-  if (dense && !last) {
-    feed_lost_vertices(sent);
-  } else if (dense) {
-    feed_owners(sent);
+  ++superstep_;
+  if (dense && !finished()) { // else all vertices will read these messages
+    if (lost_ == 0 && !graph_.cut.any()) return true;
+    add_dense_messages(sent);
+    fill_mirrors(sent);
+    return true;
+  }
+  if (dense) {
+    add_dense_messages(sent);
   } else {
-    const Table& read = logged_table("messages");
-    const Table moved = redistribution_ ? to_owners(graph_, read, "sender") : Table();
-    core::agree(comm, [&] { add_sent(redistribution_ ? moved : read, logged_table("direct"), sent); });
+    const Table& read = core::checkpoint::require_table(read_, "messages");
+    const Table& direct = core::checkpoint::require_table(read_, "direct");
+    const Table moved = moves_ ? to_owners(graph_, read, "sender") : Table();
+    core::agree(*graph_.comm, [&] { add_sent(moves_ ? moved : read, direct, sent); });
   }
-  logged_.supersteps[superstep_++].clear();
-  if (last) {
-    const Table vertices = to_owners_of_ids(std::move(logged_.vertices));
-    core::agree(comm, [&] { load_logged(vertices, survivors_, sent); });
-  }
-  return dense && !last;
+  if (finished()) restore_survivors(sent);
+  return false;
 }
 
 } // namespace pregel

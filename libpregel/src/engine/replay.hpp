@@ -2,9 +2,12 @@
 // ever, but only lost vertices compute: the messages of the others, and the aggregates, come from the logs. After the
 // last logged superstep the others get the state that they had then.
 //
-// Logged messages go to the owners of their senders, and from there by the ordinary exchange. In a dense superstep, in
-// which every vertex has sent, that would cost as much as computing them again. So each rank asks once for the slots
-// that its lost vertices read, and gets only these, straight from the ranks that have read the logs.
+// Logged messages go to the owners of their senders, and from there to the mirrors. Three things make that cheap:
+//   - Survivors keep their vertices, also in a new launch where that is possible, so a log is read by its owner.
+//   - The graph is built with the lost vertices last (BuildOptions::is_lost). They have segments of their own and
+//     compute as arrays, and the others mostly keep their LocalIds, so that a log is copied in order.
+//   - In a dense superstep, in which every vertex has sent, only the mirrors that lost vertices read are filled.
+// The result depends on none of them.
 #pragma once
 
 #include <cstddef>
@@ -33,50 +36,48 @@ class Replay {
 
   /// By LocalId: 1 for a vertex that is in a log, else 0.
   [[nodiscard]] std::span<const std::uint8_t> surviving() const noexcept { return surviving_; }
-  /// The number of this rank's other vertices.
-  [[nodiscard]] std::uint64_t lost() const noexcept { return graph_.local_count - survivors_.size(); }
-  /// The segments over which lost vertices PULL, if any: the slots that they read are found faster there than in rows.
-  void use_segments(const ArcSegments* segments) noexcept { segments_ = segments; }
+  /// The number of the other vertices, of all ranks.
+  [[nodiscard]] std::uint64_t lost() const noexcept { return lost_; }
+
+  /// The rows of the checkpoint's "messages" that this rank's surviving vertices have sent. Once. Collective.
+  [[nodiscard]] core::checkpoint::Table take_unread_messages();
 
   /// What was reduced at the barrier of this superstep.
-  [[nodiscard]] std::span<const std::int64_t> barrier_words() const;
-  /// The logged messages to given ids that this rank sends again in this superstep.
-  [[nodiscard]] std::size_t direct_messages() const;
-  /// Adds this superstep's logged messages to those that lost vertices have `sent`, and goes on to the next; after the
+  [[nodiscard]] std::span<const std::int64_t> barrier_words() const { return logged_.barriers[superstep_]; }
+  /// Reads this superstep from the logs. Returns how many messages to given ids this rank sends again. May throw.
+  [[nodiscard]] std::size_t read_messages();
+  /// Adds what was read to the messages that lost vertices have `sent`, and goes on to the next superstep; after the
   /// last it restores the surviving vertices. Returns whether it has filled the mirrors too. Collective.
   bool add_messages(const SavedParts& sent, bool dense);
   /// Whether that was done for all logged supersteps.
-  [[nodiscard]] bool finished() const noexcept { return superstep_ == logged_.supersteps.size(); }
+  [[nodiscard]] bool finished() const noexcept { return superstep_ == logged_.barriers.size(); }
   /// What this rank has sent for dense supersteps, with the requests for their messages.
   [[nodiscard]] const ExchangeVolume& traffic() const noexcept { return traffic_; }
 
  private:
-  /// Where a slot's message of a dense superstep is.
-  struct Origin {
-    std::uint32_t is_lost : 1;
-    std::uint32_t rank : 31; ///< that has read its log; for a lost vertex, its owner
-    std::uint32_t row;       ///< of that rank's logged messages; for a lost vertex, its LocalId
+  class PartialExchange;
+  /// For logs that were read by other ranks than the owners of their vertices.
+  struct Moves {
+    core::checkpoint::Redistribution vertices, senders; ///< all logged vertices; those with arcs
+    std::uint64_t leaving_senders;                      ///< that other ranks own
   };
-  class Feed;
 
-  [[nodiscard]] core::checkpoint::Table to_owners_of_ids(core::checkpoint::Table rows) const;
-  [[nodiscard]] const core::checkpoint::Table& logged_table(const char* name) const;
-  [[nodiscard]] const std::byte* dense_messages(const SavedParts& sent) const;
+  void plan_moves();
   [[nodiscard]] std::vector<std::uint8_t> slots_read_by_lost_vertices() const;
-  void feed_lost_vertices(const SavedParts& sent);
-  void feed_owners(const SavedParts& sent);
+  void add_dense_messages(const SavedParts& sent);
+  void fill_mirrors(const SavedParts& sent);
+  void restore_survivors(const SavedParts& run);
 
   const DistributedGraph& graph_;
   LoggedSupersteps logged_;
-  std::size_t superstep_ = 0;      // counted from the checkpoint
-  std::size_t logged_senders_ = 0; // rows of a dense superstep on this rank
-  /// Of logged_.ids; nothing if every rank owns what it has read, as in a recovery in place.
-  std::optional<core::checkpoint::Redistribution> redistribution_;
-  std::vector<std::uint32_t> survivors_; // LocalIds, in the order in which their rows arrive
+  std::size_t superstep_ = 0;   // counted from the checkpoint
+  core::checkpoint::Part read_; // of this superstep
+  std::optional<Moves> moves_;
+  std::vector<std::uint32_t> survivors_;         // LocalIds, in the order in which their rows arrive
+  core::UntouchedVector<std::uint32_t> senders_; // those of them with arcs: the rows of a dense superstep
   std::vector<std::uint8_t> surviving_;
-  const ArcSegments* segments_ = nullptr;
-  core::UntouchedVector<Origin> origins_; // by slot; those of mirrors from the first dense superstep on
-  std::unique_ptr<Feed> from_logs_, from_lost_vertices_;
+  std::uint64_t lost_ = 0;
+  std::unique_ptr<PartialExchange> to_mirrors_; // from the first dense superstep on
   ExchangeVolume traffic_;
 };
 

@@ -1,8 +1,10 @@
 #include "pregel/engine/saved_run.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <functional>
+#include <numeric>
 #include <optional>
 #include <vector>
 
@@ -26,6 +28,15 @@ void copy_cell(std::byte* to, const std::byte* from, std::size_t bytes) {
     std::memcpy(to, from, bytes);
 }
 
+/// Whether the elements at the first `rows` positions, at least one, are the front of a plain array in its order.
+template <class Position>
+bool is_one_block(const ElementArray& elements, std::size_t rows, Position&& position) {
+  if (rows == 0 || elements.stride != elements.type.bytes || position(rows - 1) != rows - 1) return false;
+  std::size_t differences = 0;
+  for (std::size_t i = 0; i < rows; ++i) differences |= position(i) ^ i;
+  return differences == 0;
+}
+
 /// Adds a column of `rows` rows, row i of which is element position(i).
 template <class Position>
 void add_column(Table& table, const char* name, const ElementArray& elements, std::size_t rows, Position&& position) {
@@ -34,17 +45,24 @@ void add_column(Table& table, const char* name, const ElementArray& elements, st
   if (elements.write) {
     column.type = core::checkpoint::element_type<std::uint8_t>();
     column.is_list = true;
+    column.counts.reserve(rows);
+    constexpr std::size_t kUsualCellBytes = 512; // the first cell is of a hub, and may be far longer than the others
     for (std::size_t i = 0; i < rows; ++i) {
       const std::string cell = elements.write(elements.at(position(i)));
-      const auto* const first = reinterpret_cast<const std::byte*>(cell.data());
-      column.data.insert(column.data.end(), first, first + cell.size());
+      if (i == 0) column.data.reserve(rows * std::min(cell.size(), kUsualCellBytes));
+      const std::size_t before = column.data.size();
+      column.data.resize(before + cell.size());
+      cell.copy(reinterpret_cast<char*>(column.data.data() + before), cell.size());
       column.counts.push_back(cell.size());
     }
   } else if (bytes != 0) {
     column.data.resize(rows * bytes);
     std::byte* const cells = column.data.data();
     const ElementArray own = elements; // a write of bytes could change any other
-    for (std::size_t i = 0; i < rows; ++i) copy_cell(cells + i * bytes, own.at(position(i)), bytes);
+    if (is_one_block(own, rows, position))
+      std::memcpy(cells, own.first, rows * bytes);
+    else
+      for (std::size_t i = 0; i < rows; ++i) copy_cell(cells + i * bytes, own.at(position(i)), bytes);
   } else {
     return;
   }
@@ -63,6 +81,10 @@ void read_column(const Table& table, const char* name, const ElementArray& eleme
   } else if (const std::size_t bytes = elements.type.bytes; bytes != 0) {
     const std::byte* const cells = column_of(table, name, elements.type).data.data();
     const ElementArray own = elements; // a write of bytes could change any other
+    if (is_one_block(own, table.rows(), position)) {
+      std::memcpy(own.first, cells, table.rows() * bytes);
+      return;
+    }
     core::in_batches(
         0, table.rows(), [&](std::size_t i) { return position(i); },
         [&own, cells, bytes](std::size_t i, std::size_t to) { copy_cell(own.at(to), cells + i * bytes, bytes); });
@@ -148,6 +170,7 @@ void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, c
 
 /// None of the senders has published yet.
 void add_messages(const Table& messages, const SavedParts& run) {
+  if (messages.rows() == 0) return;
   const std::vector<std::uint32_t> at = positions_of(run.graph, cells_of<GlobalId>(messages, "sender"));
   if (run.published.count() + at.size() == run.graph.local_count) {
     run.published.clear();
@@ -203,7 +226,8 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
   run.published.clear();
   const Table& vertices = core::checkpoint::require_table(part, "vertices");
   add_activity(vertices, read_values(vertices, run.graph, run.values, run.survivors), run);
-  add_messages(core::checkpoint::require_table(part, "messages"), run);
+  for (const Table& table : part) // a confined recovery has two
+    if (table.name() == "messages") add_messages(table, run);
   load_direct(core::checkpoint::require_table(part, "direct"), run, make_room);
 }
 
@@ -228,18 +252,30 @@ core::checkpoint::Part save_sent(const SavedParts& sent, bool dense) {
   return part;
 }
 
+std::size_t ids_in_local_order(const DistributedGraph& graph, std::span<const GlobalId> ids) {
+  const std::span<const GlobalId> local(graph.slot_ids.data(), graph.local_count);
+  return static_cast<std::size_t>(std::ranges::mismatch(ids, local).in1 - ids.begin());
+}
+
 std::vector<std::uint32_t> positions_of(const DistributedGraph& graph, std::span<const GlobalId> ids) {
   std::vector<std::uint32_t> positions(ids.size());
-  for_each_local(graph, ids, std::identity(),
-                 [next = positions.data()](GlobalId, std::uint32_t v) mutable { *next++ = v; });
+  const std::size_t in_order = ids_in_local_order(graph, ids);
+  std::iota(positions.data(), positions.data() + in_order, 0U);
+  for_each_local(graph, ids.subspan(in_order), std::identity(),
+                 [next = positions.data() + in_order](GlobalId, std::uint32_t v) mutable { *next++ = v; });
   return positions;
 }
 
 void add_sent(const Table& messages, const Table& direct, const SavedParts& sent) {
-  if (messages.rows() != 0) add_messages(messages, sent);
+  add_messages(messages, sent);
   const auto at_the_end = [&](std::size_t row) { return sent.direct.count - direct.rows() + row; };
   for (const auto& [name, elements] : columns_of(sent.direct))
     if (direct.rows() != 0) read_column(direct, name, *elements, at_the_end);
+}
+
+void load_dense(const Table& messages, std::span<const std::uint32_t> at, const SavedParts& sent) {
+  if (messages.rows() != at.size()) throw GraphError("the log has other numbers of vertices and messages");
+  if (!at.empty()) read_column(messages, "message", sent.messages, each_of(at));
 }
 
 void load_logged(const Table& vertices, const std::vector<std::uint32_t>& at, const SavedParts& run) {

@@ -333,7 +333,7 @@ void SuperstepLoop::restore() {
                                     state->superstep, options_.max_supersteps));
   }
   restore_graph(state->tables);
-  if (!state->logged.supersteps.empty()) begin_replay(*state);
+  if (!state->logged.barriers.empty()) begin_replay(*state);
   core::agree(*graph_.comm, [&] { take_state(*state); });
   const bool any_message = totals_.sent + totals_.direct != 0;
   refill_mirrors(any_message && totals_.published == graph_.vertex_count);
@@ -389,10 +389,11 @@ SavedParts SuperstepLoop::sent_parts(std::size_t /*more_direct*/) {
 }
 
 void SuperstepLoop::begin_replay(EngineState& state) {
-  const std::size_t supersteps = state.logged.supersteps.size();
+  const std::size_t supersteps = state.logged.barriers.size();
   replay_ = std::make_unique<Replay>(graph_, std::move(state.logged));
-  core::agree(*graph_.comm, [&] { replay_->use_segments(skip_vertices(replay_->surviving())); });
-  const std::uint64_t lost = core::all_reduce_value(*graph_.comm, replay_->lost(), core::Reduce::sum);
+  state.tables.push_back(replay_->take_unread_messages());
+  core::agree(*graph_.comm, [&] { skip_vertices(replay_->surviving()); });
+  const std::uint64_t lost = replay_->lost();
   report_.confined_recovery = {.supersteps = supersteps, .vertices = lost};
   if (lost == 0)
     return core::log_info("confined recovery: the logs of all ranks are there, so no vertex computes again");
@@ -411,7 +412,7 @@ void SuperstepLoop::take_logged_words() {
 }
 
 void SuperstepLoop::replay_messages() {
-  const SavedParts sent = core::agree(*graph_.comm, [&] { return sent_parts(replay_->direct_messages()); });
+  const SavedParts sent = core::agree(*graph_.comm, [&] { return sent_parts(replay_->read_messages()); });
   mirrors_filled_ = replay_->add_messages(sent, is_dense(sent, totals_));
   if (!replay_->finished()) return;
   count_sent(replay_->traffic());

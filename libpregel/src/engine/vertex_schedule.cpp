@@ -5,11 +5,11 @@
 #include <cstring>
 #include <limits>
 #include <map>
+#include <string_view>
 #include <utility>
 
 #include "core/mpi/collectives.hpp"
 #include "core/run/interruption.hpp"
-#include "numbers_where.hpp"
 
 namespace pregel {
 namespace {
@@ -29,6 +29,12 @@ std::vector<std::uint32_t> bounds_of_short_ranges(const DistributedGraph& graph)
   }
   bounds.push_back(graph.local_count);
   return bounds;
+}
+
+/// The first place from `from` on that has `mark`, or the end.
+std::uint32_t find_mark(std::span<const std::uint8_t> marks, std::uint32_t from, char mark) {
+  const std::string_view text(reinterpret_cast<const char*>(marks.data()), marks.size()); // searched by vectors
+  return static_cast<std::uint32_t>(std::min(text.find(mark, from), text.size()));
 }
 
 } // namespace
@@ -88,23 +94,24 @@ std::uint64_t exchange_pieces(const DistributedGraph& graph, const HubBlocks& hu
   return graph.cut.held.size() - to_owner[static_cast<std::size_t>(graph.comm->rank())] / bytes;
 }
 
-// In a confined recovery it is chance which vertices are skipped, so these loops have no branches.
+std::optional<std::uint32_t> start_of_lost_range(std::span<const std::uint8_t> surviving) {
+  const std::uint32_t first_lost = find_mark(surviving, 0, 0);
+  return find_mark(surviving, first_lost, 1) == surviving.size() ? std::optional(first_lost) : std::nullopt;
+}
+
 SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::span<const std::uint8_t> surviving)
     : surviving_(surviving),
       survivors_(static_cast<std::size_t>(std::ranges::count(surviving, 1))),
       end_(std::max(hubs.end(), static_cast<std::uint32_t>(surviving.size()))),
-      next_other_(end_) {
-  std::vector<std::uint8_t> skipped(end_ + std::size_t{1});
-  std::ranges::copy(surviving, skipped.begin());
-  for (std::uint32_t v = 0; v < hubs.end(); ++v) skipped[v] |= hubs.contains(v) ? 1 : 0;
-  for (std::uint32_t v = end_, next = end_; v-- > 0;) next_other_[v] = next = v + skipped[v] * (next - v);
-
-  // Where stretches begin and end, in turn.
-  const auto is_bound = [&](std::size_t v) { return skipped[v] != (v == 0 ? 1 : skipped[v - 1]); };
-  core::UntouchedVector<std::uint32_t> bounds = numbers_where(end_ + 1, is_bound);
-  bounds.push_back(std::numeric_limits<std::uint32_t>::max());
-  stretches_.resize(bounds.size() / 2);
-  for (std::size_t i = 0; i < stretches_.size(); ++i) stretches_[i] = {bounds[2 * i], bounds[2 * i + 1]};
+      first_lost_(start_of_lost_range(surviving)),
+      skipped_(end_) {
+  std::ranges::copy(surviving, skipped_.begin());
+  for (const HubBlocks::Block& block : hubs.blocks()) skipped_[block.hub] = 1;
+  do {
+    const std::uint32_t begin = find_mark(skipped_, stretches_.empty() ? 0 : stretches_.back().end, 0);
+    stretches_.push_back({begin, find_mark(skipped_, begin, 1)});
+  } while (stretches_.back().end != end_);
+  stretches_.back().end = std::numeric_limits<std::uint32_t>::max();
 }
 
 void SkippedVertices::for_others(VertexRange range,

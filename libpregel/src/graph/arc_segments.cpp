@@ -37,18 +37,21 @@ SenderOrder order_by_id(const DistributedGraph& graph) {
   return {std::move(words), graph.slot_of_ordinal, std::move(ordinals)};
 }
 
-/// The slots of each owner have hubs first: the first word of all owners, then the second, and so on.
+/// The slots of each owner have hubs first: the first word of all owners, then the second, and so on. So have
+/// lost vertices, which are fewer, and take their turn as much less often.
 SenderOrder order_hubs_first(const DistributedGraph& graph) {
   struct Words {
-    std::uint32_t next, end;
+    std::uint32_t next, end, period = 1;
   };
-  std::vector<Words> owners;
+  std::vector<Words> owners{{0, words_before(graph.local_count - graph.lost_count)}};
   for (const std::size_t mirrors : graph.plan.receive_offsets)
-    owners.push_back({owners.empty() ? 0 : owners.back().end, words_before(graph.local_count + mirrors)});
+    owners.push_back({owners.back().end, words_before(graph.local_count + mirrors)});
+  if (graph.lost_count != 0) owners[1].period = graph.local_count / graph.lost_count;
   SenderOrder order;
-  while (order.words.size() < words_before(graph.slot_count())) {
+  for (std::uint64_t turn = 0; order.words.size() < words_before(graph.slot_count()); ++turn) {
     std::erase_if(owners, [](const Words& owner) { return owner.next == owner.end; });
-    for (Words& owner : owners) order.words.push_back(owner.next++);
+    for (Words& owner : owners)
+      if (turn % owner.period == 0) order.words.push_back(owner.next++);
   }
   return order;
 }
@@ -253,26 +256,6 @@ bool write_segments(const DistributedGraph& graph, std::uint32_t tile_side, core
   return true;
 }
 
-/// Appends those of a tile's `senders` that `arcs` come from to `kept`, and makes the arcs name their new places.
-void keep_used_senders(std::span<const Slot> senders, std::span<ArcSegments::Arc> arcs, Rows<Slot>& kept) {
-  std::vector<ArcSegments::Arc> places(senders.size()); // first 1 for a sender that is used
-  ArcSegments::Arc* const place_of = places.data();
-  const auto arc = [first = arcs.data()](std::size_t a) { return first[a]; };
-  core::in_batches(0, arcs.size(), arc, [=](std::size_t, ArcSegments::Arc sender) { place_of[sender] = 1; });
-  Slot* const used = kept.entries.data() + kept.offsets.back();
-  std::size_t count = 0;
-  core::in_batches(
-      0, senders.size(), [=](std::size_t i) { return std::pair(senders[i], place_of[i]); },
-      [&](std::size_t i, std::pair<Slot, ArcSegments::Arc> sender) {
-        used[count] = sender.first;
-        place_of[i] = static_cast<ArcSegments::Arc>(std::exchange(count, count + sender.second));
-      });
-  kept.offsets.push_back(kept.offsets.back() + count);
-  core::in_batches(
-      0, arcs.size(), [=](std::size_t a) { return place_of[arc(a)]; },
-      [first = arcs.data()](std::size_t a, ArcSegments::Arc place) { first[a] = place; });
-}
-
 } // namespace
 
 bool wants_segments(const GraphNeeds& needs, ArcLayout layout, std::size_t slots) {
@@ -282,16 +265,23 @@ bool wants_segments(const GraphNeeds& needs, ArcLayout layout, std::size_t slots
 
 // A segment is the work of one thread, so it ends when it has half a thread's arcs; one and two threads have the same
 // bounds. These are multiples of 64, so that no two threads write the same word of a bitmap.
-std::vector<std::uint32_t> segment_bounds(const Rows<Slot>& in_arcs, int threads, std::uint32_t tile_side) {
-  constexpr std::size_t kStep = 64;
-  const std::size_t vertices = in_arcs.offsets.size() - 1;
-  const std::uint64_t enough_arcs = in_arcs.entries.size() / (2 * static_cast<std::uint64_t>(std::max(threads, 2)));
+// Lost vertices begin a segment, and have one for each thread at least.
+std::vector<std::uint32_t> segment_bounds(const DistributedGraph& graph, int threads, std::uint32_t tile_side) {
+  constexpr std::uint32_t kStep = 64;
+  const auto& offsets = graph.in_arcs.offsets;
   std::vector<std::uint32_t> bounds{0};
-  for (std::size_t v = kStep; v < vertices; v += kStep) {
-    if (v - bounds.back() >= tile_side || in_arcs.offsets[v] - in_arcs.offsets[bounds.back()] > enough_arcs)
-      bounds.push_back(static_cast<std::uint32_t>(v));
-  }
-  bounds.push_back(static_cast<std::uint32_t>(vertices));
+  const auto divide_up_to = [&](std::uint32_t end, std::uint64_t enough_arcs) {
+    for (std::size_t v = std::size_t{bounds.back()} + kStep; v < end; v += kStep) {
+      if (v - bounds.back() >= tile_side || offsets[v] - offsets[bounds.back()] > enough_arcs)
+        bounds.push_back(static_cast<std::uint32_t>(v));
+    }
+    bounds.push_back(end);
+  };
+  const std::uint32_t survivors = (graph.local_count - graph.lost_count) / kStep * kStep;
+  const auto shares = static_cast<unsigned>(threads);
+  const bool has_both = graph.lost_count != 0 && survivors != 0;
+  divide_up_to(has_both ? survivors : graph.local_count, offsets.back() / (2 * std::max(shares, 2U)));
+  if (has_both) divide_up_to(graph.local_count, (offsets.back() - offsets[survivors]) / shares);
   return bounds;
 }
 
@@ -302,7 +292,7 @@ ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, 
   ArcSegments segments;
   segments.forced = layout == ArcLayout::segments;
   segments.any_order = needs.any_order;
-  segments.bounds = segment_bounds(in, team.size(), tile_side);
+  segments.bounds = segment_bounds(graph, team.size(), tile_side);
   segments.first_tile.push_back(0);
   for (auto* const offsets : {&segments.senders.offsets, &segments.runs.offsets, &segments.arcs.offsets})
     offsets->push_back(0);
@@ -315,43 +305,6 @@ ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, 
   segments.senders.entries.shrink_to_fit();
   segments.runs.entries.shrink_to_fit();
   return segments;
-}
-
-ArcSegments without_targets(const ArcSegments& all, std::span<const std::uint8_t> left_out) {
-  ArcSegments some{all.bounds, all.first_tile, {}, {}, {}, all.forced, all.any_order};
-  some.senders.offsets.assign(1, 0);
-  some.senders.entries.resize(all.senders.entries.size());
-  some.runs.offsets.assign(1, 0);
-  some.runs.entries.resize(all.runs.entries.size() + 1); // pages that stay unused cost nothing
-  some.arcs.offsets = all.arcs.offsets;
-  some.arcs.make_room(all.arcs.weights);
-  std::vector<std::uint64_t> first_arcs; // of the runs of a tile that stay
-  std::uint64_t runs = 0, arcs = 0;
-  for (std::size_t s = 0; s < all.count(); ++s) {
-    for (std::size_t tile = all.first_tile[s]; tile < all.first_tile[s + 1]; ++tile) {
-      ArcSegments::Run* const kept = some.runs.entries.data() + runs;
-      first_arcs.resize(all.runs.length(tile) + 1);
-      std::size_t count = 0;
-      std::uint64_t first = all.arcs.offsets[tile];
-      for (const ArcSegments::Run run : all.runs.row(tile)) { // without a branch, which could not be predicted
-        kept[count] = run;
-        first_arcs[count] = std::exchange(first, first + run.length);
-        count += 1U - left_out[all.bounds[s] + run.target];
-      }
-      for (std::size_t r = 0; r < count; arcs += kept[r++].length) {
-        std::copy_n(all.arcs.entries.data() + first_arcs[r], kept[r].length, some.arcs.entries.data() + arcs);
-        some.arcs.weights.copy(arcs, all.arcs.weights, first_arcs[r], kept[r].length);
-      }
-      some.runs.offsets.push_back(runs += count);
-      some.arcs.offsets[tile + 1] = arcs;
-      keep_used_senders(all.senders.row(tile),
-                        {some.arcs.entries.data() + some.arcs.offsets[tile], some.arcs.length(tile)}, some.senders);
-    }
-  }
-  some.senders.make_room({});
-  some.runs.make_room({});
-  some.arcs.make_room(all.arcs.weights);
-  return some;
 }
 
 } // namespace pregel

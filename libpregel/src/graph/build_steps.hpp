@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -65,9 +66,10 @@ void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t>
 /// Makes those rows and `uses` go by the ordinals of `ids`. The entries stay ids. Local.
 void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id, std::vector<std::uint32_t>& uses);
 
-/// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger);
-/// mirrors behind them, grouped by owner, by descending number of uses. Local.
-void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordinals& ordinals, DistributedGraph& graph);
+/// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger),
+/// those for which `is_lost` holds after the others; then mirrors, grouped by owner, by descending number of uses. Local.
+void assign_slots(const Rows<std::uint32_t>& sorted, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
+                  DistributedGraph& graph);
 
 // vertex_cut.cpp: between sorting and assign_slots().
 
@@ -107,7 +109,7 @@ void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 /// Whether a graph for such programs has them. Ranks may differ. Local.
 [[nodiscard]] bool wants_segments(const GraphNeeds& needs, ArcLayout layout, std::size_t slots);
 /// ArcSegments::bounds for so many threads. Local.
-[[nodiscard]] std::vector<std::uint32_t> segment_bounds(const Rows<Slot>& in_arcs, int threads,
+[[nodiscard]] std::vector<std::uint32_t> segment_bounds(const DistributedGraph& graph, int threads,
                                                         std::uint32_t tile_side = ArcSegments::kTileSide);
 /// Divides graph.in_arcs, which stay. With the automatic layout, returns no segments where they would not pay. Local.
 [[nodiscard]] ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, ArcLayout layout,

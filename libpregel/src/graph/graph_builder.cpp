@@ -160,10 +160,11 @@ struct ArcGathering {
 };
 
 /// Steps 4 to 6. Collective.
-void lay_out(SortedArcs&& sorted, Ordinals ordinals, bool push, core::ThreadTeam& team, DistributedGraph& graph) {
+void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options, core::ThreadTeam& team,
+             DistributedGraph& graph) {
   const core::Communicator& comm = *graph.comm;
   for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
-  assign_slots(comm.rank(), comm.size(), sorted.rows, ordinals, graph);
+  assign_slots(sorted.rows, options.is_lost, ordinals, graph);
   std::vector<std::uint32_t> slot_of_id = slots_by_id(sorted, std::exchange(ordinals.ids, {}), graph);
   trim_heap(sorted.rows.entries.size()); // the next step takes most memory
   const ThreadRanges ranges = fill_in_arcs(std::move(sorted), std::move(slot_of_id), ordinals, team, graph);
@@ -172,7 +173,7 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, bool push, core::ThreadTeam
     --ordinals.uses[index(sender)];
     sender = Slot{graph.slot_of_ordinal[index(sender)]};
   }
-  if (push) fill_arcs_from_slots(ordinals, team, graph);
+  if (options.needs.push) fill_arcs_from_slots(ordinals, team, graph);
 }
 
 /// All that follows step 3, but for out-edges and the number of edges. Collective.
@@ -180,7 +181,7 @@ void complete(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& option
               DistributedGraph& graph) {
   std::uint64_t fingerprint = sorted.fingerprint;
   cut_hubs(options, team.size(), sorted, ordinals, graph);
-  lay_out(std::move(sorted), std::move(ordinals), options.needs.push, team, graph);
+  lay_out(std::move(sorted), std::move(ordinals), options, team, graph);
   if (wants_segments(options.needs, options.layout, graph.slot_count())) {
     trim_heap(graph.held_arcs());
     graph.segments = divide_arcs(graph, options.needs, options.layout, team, options.tile_side);
@@ -192,7 +193,6 @@ void complete(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& option
   graph.arc_count = totals[1];
   graph.fingerprint = totals[2];
   graph.network = explore_network(graph, options.distribution.exchange);
-  trim_heap(graph.arc_count / static_cast<std::uint64_t>(graph.comm->size()));
 }
 
 template <class Routed>
@@ -226,6 +226,7 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
   complete(std::move(sorted), std::move(gathering.ordinals), options, team, graph);
   if (options.needs.out_edges) fill_out_edges(graph, out_edges, symmetric);
   graph.edge_count = count_edges(options, symmetric, summary.edges - gathering.dropped_loops, graph.arc_count, loops);
+  trim_heap(fair_share);
   return graph;
 }
 

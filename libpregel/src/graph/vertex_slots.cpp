@@ -159,8 +159,12 @@ void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id
 
 namespace {
 
-/// By ordinal: the place of its owner's slots, 0 for this rank's.
-std::vector<int> groups_of(std::span<const std::uint64_t> ids, const Partitioner& partitioner, int rank) {
+// Groups of slots: this rank's vertices, those of them that were lost, and from there on the mirrors of each rank.
+constexpr int kOwnGroup = 0, kLostGroup = 1, kFirstMirrorGroup = 2;
+
+/// By ordinal.
+std::vector<int> groups_of(std::span<const std::uint64_t> ids, const Partitioner& partitioner, int rank,
+                           const std::function<bool(GlobalId)>& is_lost) {
   std::vector<int> groups = core::lookup_table<int>(ids.size());
   std::array<GlobalId, 1024> some;
   for (std::size_t first = 0; first < ids.size(); first += some.size()) {
@@ -168,7 +172,9 @@ std::vector<int> groups_of(std::span<const std::uint64_t> ids, const Partitioner
     std::ranges::transform(ids.subspan(first, count), some.begin(), [](std::uint64_t id) { return GlobalId{id}; });
     partitioner.find_owners(std::span(some).first(count), &groups[first]);
   }
-  for (int& group : groups) group = group == rank ? 0 : group + 1;
+  for (int& group : groups) group = group == rank ? kOwnGroup : kFirstMirrorGroup + group;
+  for (std::size_t o = 0; is_lost && o < ids.size(); ++o)
+    if (groups[o] == kOwnGroup) groups[o] = is_lost(GlobalId{ids[o]}) ? kLostGroup : kOwnGroup;
   return groups;
 }
 
@@ -176,9 +182,11 @@ std::vector<int> groups_of(std::span<const std::uint64_t> ids, const Partitioner
 
 // A counting sort by group and weight, in which all weights from `heavy` on count as one. Few vertices have those, and
 // they are sorted afterwards. Ties are in ascending order of id.
-void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordinals& ordinals, DistributedGraph& graph) {
-  const std::size_t count = ordinals.size(), group_count = static_cast<std::size_t>(ranks) + 1;
-  const std::vector<int> groups = groups_of(ordinals.ids, graph.partitioner, rank);
+void assign_slots(const Rows<std::uint32_t>& sorted, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
+                  DistributedGraph& graph) {
+  const std::size_t count = ordinals.size(),
+                    group_count = static_cast<std::size_t>(graph.comm->size()) + kFirstMirrorGroup;
+  const std::vector<int> groups = groups_of(ordinals.ids, graph.partitioner, graph.comm->rank(), is_lost);
   std::vector<std::uint32_t> weights = core::lookup_table<std::uint32_t>(count);
   for (std::size_t o = 0; o < count; ++o)
     weights[o] = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(sorted.length(o), ordinals.uses[o], ~0U));
@@ -212,12 +220,13 @@ void assign_slots(int rank, int ranks, const Rows<std::uint32_t>& sorted, Ordina
     for (std::uint32_t slot = begin; slot < end; ++slot) assign(order[slot - begin].second, slot);
   }
 
-  graph.local_count = first[classes];
+  graph.local_count = first[kFirstMirrorGroup * classes];
+  graph.lost_count = graph.local_count - first[kLostGroup * classes];
   graph.plan.receive_offsets.clear();
-  for (std::size_t group = 1; group <= group_count; ++group)
+  for (std::size_t group = kFirstMirrorGroup; group <= group_count; ++group)
     graph.plan.receive_offsets.push_back(first[group * classes] - graph.local_count);
   graph.ascending = core::lookup_table<LocalId>(graph.local_count);
-  for (std::size_t o = 0, found = 0; found < graph.local_count; found += groups[o++] == 0 ? 1U : 0U)
+  for (std::size_t o = 0, found = 0; found < graph.local_count; found += groups[o++] < kFirstMirrorGroup ? 1U : 0U)
     graph.ascending[found] = LocalId{graph.slot_of_ordinal[o]};
 }
 

@@ -121,7 +121,7 @@ std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs, const Grap
   } catch (const core::Error& error) { // on all ranks; the stored graph can do without
     if (world().rank() == 0) core::log_warning(fmt::format("warning: the saved partition is lost: {}", error.what()));
   }
-  if (options_.checkpoints.resume) checkpoints_.spread_lost_vertices(wanted);
+  checkpoints_.place_lost_vertices(wanted);
   return checkpoints_.load_graph(needs, wanted, team_);
 }
 

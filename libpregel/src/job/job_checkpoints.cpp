@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <limits>
 #include <span>
 #include <system_error>
 #include <utility>
@@ -21,6 +22,7 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "message_log.hpp"
+#include "partition/description.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
@@ -28,6 +30,19 @@ namespace {
 
 constexpr const char* kGraphPrefix = "graph";
 constexpr const char* kStatePrefix = "superstep";
+
+/// Of the logs that follow a checkpoint; 0 if none do.
+std::uint64_t log_name_in(const nlohmann::json& meta) {
+  const nlohmann::json::json_pointer name("/log/name");
+  return meta.contains(name) && meta[name].is_number_unsigned() ? meta[name].get<std::uint64_t>() : 0;
+}
+
+/// Tells whether one of `ranks` owns a vertex.
+std::function<bool(GlobalId)> vertices_of(const Partitioner& partitioner, std::span<const int> ranks) {
+  std::vector<std::uint8_t> is_meant(static_cast<std::size_t>(partitioner.ranks()));
+  for (const int rank : ranks) is_meant[static_cast<std::size_t>(rank)] = 1;
+  return [=](GlobalId id) { return is_meant[static_cast<std::size_t>(partitioner.owner(id))] != 0; };
+}
 
 } // namespace
 
@@ -138,14 +153,49 @@ std::optional<LoadedGraph> JobCheckpoints::load_graph(GraphNeeds needs, const Pl
   }
 }
 
-// A checkpoint follows each recovery, so the number of the last one tells launches apart.
-void JobCheckpoints::spread_lost_vertices(Placement& placement) const {
-  if (!log_ || !on_disk() || placement.partitioner || placement.kind != PartitionKind::hash) return;
-  const std::uint64_t salt = core::agree(*comm_, [&]() -> std::uint64_t {
-    const std::vector<std::uint64_t> states = comm_->rank() == 0 ? states_.committed() : std::vector<std::uint64_t>();
-    return states.empty() ? 0 : core::mix64(states.back());
-  });
-  placement.partitioner = Partitioner::hash(comm_->size(), core::broadcast_value(*comm_, salt, 0));
+/// Nothing without a checkpoint, or if the last one's index is damaged, which restore() will report. Collective.
+std::optional<JobCheckpoints::LogSet> JobCheckpoints::logs_of_last_launch() const {
+  try {
+    const std::string text = core::agree(*comm_, [&]() -> std::string {
+      const auto states = comm_->rank() == 0 ? states_.committed() : std::vector<std::uint64_t>();
+      return states.empty() ? "null" : states_.read_meta(states.back()).dump();
+    });
+    const nlohmann::json meta = nlohmann::json::parse(core::broadcast_string(*comm_, text, 0));
+    if (log_name_in(meta) == 0) return std::nullopt;
+    return core::agree(*comm_, [&] {
+      return LogSet{log_name_in(meta), meta.at("superstep"),
+                    described_partitioner(meta["log"].at("partition"), meta.at("ranks"))};
+    });
+  } catch (const core::MpiError&) {
+    throw;
+  } catch (const core::Error&) { // on all ranks
+    return std::nullopt;
+  }
+}
+
+std::optional<Partitioner> JobCheckpoints::LogSet::partitioner_of_next_launch(PartitionKind kind, int ranks,
+                                                                              std::span<const int> lost) const {
+  if (partitioner && partitioner->kind() == kind && partitioner->ranks() - std::ssize(lost) == ranks)
+    return lost.empty() ? *partitioner : partitioner->without(lost);
+  if (kind != PartitionKind::hash) return std::nullopt;
+  // A checkpoint follows each recovery, so its superstep tells launches apart.
+  return Partitioner::hash(ranks, core::mix64(superstep));
+}
+
+void JobCheckpoints::place_lost_vertices(Placement& placement) const {
+  if (!log_) return;
+  const bool launched_anew = options_.resume && on_disk() && (attempt_ == 0 || !placement.partitioner);
+  const std::optional<LogSet> logs = launched_anew ? logs_of_last_launch() : own_logs_;
+  if (!logs) return;
+  const std::vector<int> writers = log_->writers(*comm_, logs->name);
+  if (writers.empty()) return;
+  const std::optional<Partitioner>& before = logs->partitioner;
+  std::vector<int> lost;
+  for (int rank = 0; before && rank < before->ranks(); ++rank)
+    if (!std::ranges::binary_search(writers, rank)) lost.push_back(rank);
+  if (!lost.empty()) placement.is_lost = vertices_of(*before, lost);
+  if (launched_anew && !placement.partitioner)
+    placement.partitioner = logs->partitioner_of_next_launch(placement.kind, comm_->size(), lost);
 }
 
 void JobCheckpoints::keep_graph(const LoadedGraph& loaded) {
@@ -170,13 +220,14 @@ bool JobCheckpoints::unless_required(const std::string& consequence, const std::
   return core::checkpoint::write_or_warn(*comm_, options_.required, consequence, write);
 }
 
-std::optional<JobCheckpoints::Found> JobCheckpoints::find_state() {
+std::optional<JobCheckpoints::Found> JobCheckpoints::find_state(const core::checkpoint::TableChoice& choose) {
   if (options_.memory) {
-    if (auto found = state_copies_.restore(*comm_))
+    if (auto found = state_copies_.restore(*comm_, choose))
       return Found{found->number, std::move(found->meta), std::move(found->parts), false};
   }
   if (!on_disk()) return std::nullopt;
-  std::optional<core::checkpoint::Restored> found = states_.read_latest(*comm_);
+  std::optional<core::checkpoint::Restored> found =
+      states_.read_latest(*comm_, std::numeric_limits<std::uint64_t>::max(), choose);
   remove_incomplete_states(!found);
   if (!found) return std::nullopt;
   for (const std::string& line : found->rejected) warn(line);
@@ -207,7 +258,13 @@ void JobCheckpoints::require_same(const nlohmann::json& wanted, const nlohmann::
 }
 
 std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph, std::uint64_t max_supersteps) {
-  std::optional<Found> found = find_state();
+  EngineState state;
+  std::optional<Found> found = find_state([&](std::uint64_t superstep, const nlohmann::json& meta) {
+    if (log_) state.logged = log_->recover(*comm_, log_name_in(meta), superstep, max_supersteps);
+    return [&writers = state.logged.writers](int rank, std::string_view table) {
+      return (table != "vertices" && table != "messages") || std::ranges::count(writers, rank) == 0;
+    };
+  });
   if (found || attempt_ > 0) {
     for (RunObserver* const observer : observers_) observer->phase_begins(Phase::restore, found ? found->superstep : 0);
   }
@@ -218,15 +275,12 @@ std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph
     refuse_on_all_ranks("cannot resume from " + options_.directory + ": its job ran on another graph");
   }
 
-  EngineState state;
   state.superstep = found->superstep;
   state.shared = std::move(found->meta.at("engine"));
   if (log_) {
-    state.logged = log_->recover(*comm_, found->meta.value("log", std::uint64_t{0}), state.superstep, max_supersteps,
-                                 found->parts);
-    if (state.logged.supersteps.empty())
+    if (state.logged.barriers.empty())
       core::log_info("no usable message log follows the checkpoint: all vertices go on from it");
-    new_log_due_ = state.superstep + std::max<std::size_t>(1, state.logged.supersteps.size());
+    new_log_due_ = state.superstep + std::max<std::size_t>(1, state.logged.barriers.size());
   }
   const auto rows_of = [&](const char* table) {
     return core::agree(*comm_, [&] { return gather_table(found->parts, table); });
@@ -254,14 +308,21 @@ void JobCheckpoints::log(std::uint64_t superstep, Part&& tables) {
 bool JobCheckpoints::save(const DistributedGraph& graph, EngineState&& state) {
   const core::Stopwatch watch;
   const std::uint64_t log_name = log_ ? MessageLog::new_name(*comm_) : 0;
-  const nlohmann::json meta = {{"superstep", state.superstep}, {"job", identity_}, {"fingerprint", graph.fingerprint},
-                               {"ranks", comm_->size()},       {"log", log_name},  {"engine", std::move(state.shared)}};
-  if (log_) state.tables.push_back(MessageLog::writer_table(comm_->rank()));
+  nlohmann::json meta = {{"superstep", state.superstep},
+                         {"job", identity_},
+                         {"fingerprint", graph.fingerprint},
+                         {"ranks", comm_->size()},
+                         {"engine", std::move(state.shared)}};
+  if (log_) meta["log"] = {{"name", log_name}, {"partition", describe_partitioner(graph.partitioner)}};
   if (options_.memory) state_copies_.save(*comm_, attempt_, state.superstep, state.tables, meta);
   // What a state was restored from is not written again: replacing it would leave a moment without it.
   const bool kept = !on_disk() || on_disk_ == state.superstep || save_on_disk(state.superstep, state, meta);
   interval_.saved(state.superstep, core::all_reduce_value(*comm_, watch.seconds(), core::Reduce::max));
-  if (log_) core::agree(*comm_, [&] { log_->begin(log_name, comm_->rank(), logged_ids(graph)); });
+  if (log_) {
+    own_logs_ = {log_name, state.superstep, graph.partitioner};
+    Table unread = gather_table({&state.tables, 1}, "messages");
+    core::agree(*comm_, [&] { log_->begin(log_name, comm_->rank(), logged_ids(graph), std::move(unread)); });
+  }
   new_log_due_ = state.superstep + MessageLog::kLongest;
   return kept;
 }

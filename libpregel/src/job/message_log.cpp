@@ -20,6 +20,10 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kLogPrefixLength = 21; // log-, 16 digits, -
 
+std::string prefix_of(std::uint64_t name) {
+  return fmt::format("log-{:016x}-", name);
+}
+
 /// The rank that wrote the log in this directory; nothing if it is no log.
 std::optional<int> writer_of(const std::string& name) {
   if (!name.starts_with("log-") || name.find_first_not_of("0123456789abcdef", 4) != kLogPrefixLength - 1)
@@ -101,26 +105,18 @@ std::uint64_t MessageLog::new_name(const core::Communicator& comm) {
   return core::broadcast_value(comm, std::uniform_int_distribution<std::uint64_t>(1)(device), 0);
 }
 
-std::string MessageLog::prefix() const {
-  return fmt::format("log-{:016x}-", name_);
-}
-
 fs::path MessageLog::path_of(int writer, const char* kind, std::uint64_t superstep) const {
-  return directory_ / fmt::format("{}{}/{}-{}", prefix(), writer, kind, superstep);
+  return directory_ / fmt::format("{}{}/{}-{}", prefix_of(name_), writer, kind, superstep);
 }
 
-Table MessageLog::writer_table(int rank) {
-  Table table("log", 1);
-  table.add<int>("writer", std::span(&rank, 1));
-  return table;
-}
-
-void MessageLog::begin(std::uint64_t name, int rank, Table ids) {
+void MessageLog::begin(std::uint64_t name, int rank, Table ids, Table unread) {
   name_ = name;
   rank_ = rank;
   is_open_ = true;
   remove_other_logs();
-  put("ids", 0, part_of(std::move(ids)));
+  Part start = part_of(std::move(ids));
+  start.push_back(std::move(unread));
+  put("start", 0, std::move(start));
 }
 
 void MessageLog::discard() {
@@ -133,7 +129,7 @@ void MessageLog::remove_other_logs() {
   in_memory_.clear();
   std::error_code raced; // all ranks that see an old log remove it
   for (const std::string& log : logs_in(directory_))
-    if (!log.starts_with(prefix())) fs::remove_all(directory_ / log, raced);
+    if (!log.starts_with(prefix_of(name_))) fs::remove_all(directory_ / log, raced);
 }
 
 void MessageLog::put(const char* kind, std::uint64_t superstep, Part part) {
@@ -176,14 +172,14 @@ void MessageLog::append(std::uint64_t superstep, Part tables) {
 }
 
 /// The ranks whose logs this one reads: each log is read by one of the ranks that see it. Collective.
-std::vector<int> MessageLog::claim_writers(const core::Communicator& comm) const {
-  if (directory_.empty()) return {rank_};
+std::vector<int> MessageLog::claim_writers(const core::Communicator& comm, std::uint64_t name) const {
+  if (directory_.empty()) return in_memory_.empty() || name != name_ ? std::vector<int>() : std::vector{rank_};
   struct Sighting {
     int writer, reader;
   };
   std::vector<Sighting> mine;
   for (const std::string& log : logs_in(directory_))
-    if (log.starts_with(prefix())) mine.push_back({*writer_of(log), comm.rank()});
+    if (log.starts_with(prefix_of(name))) mine.push_back({*writer_of(log), comm.rank()});
   std::map<int, std::vector<int>> readers;
   for (const Sighting& seen : core::all_gather_varying<Sighting>(comm, mine))
     readers[seen.writer].push_back(seen.reader);
@@ -194,16 +190,47 @@ std::vector<int> MessageLog::claim_writers(const core::Communicator& comm) const
   return claimed;
 }
 
-/// Logs of equal length on all ranks, with "ids" and "vertices" in the last superstep. Collective.
+std::vector<int> MessageLog::writers(const core::Communicator& comm, std::uint64_t name) const {
+  std::vector<int> all = core::all_gather_varying<int>(comm, claim_writers(comm, name));
+  std::ranges::sort(all);
+  return all;
+}
+
+/// Nothing if what was sent in that superstep is missing or damaged.
+std::optional<std::vector<std::int64_t>> MessageLog::barrier_in(const fs::path& path) {
+  const auto words_of = [](const Part& sent) {
+    const auto words = cells_of<std::int64_t>(core::checkpoint::require_table(sent, "barrier"), "word");
+    return std::vector<std::int64_t>(words.begin(), words.end());
+  };
+  if (const auto kept = in_memory_.find(path); kept != in_memory_.end()) return words_of(kept->second);
+  if (const std::optional<Part> read = take(path)) return words_of(*read);
+  return std::nullopt;
+}
+
+/// See LoggedSupersteps::take_sent.
+Part MessageLog::take_sent(const std::vector<int>& writers, std::uint64_t superstep) {
+  std::vector<Part> parts;
+  for (const int writer : writers) {
+    const fs::path path = path_of(writer, "sent", superstep);
+    std::optional<Part> part = take(path);
+    if (!part) throw core::Error(path.string() + " was changed or removed during the recovery: resume the job again");
+    parts.push_back(std::move(*part));
+  }
+  Part sent;
+  for (const char* table : {"messages", "direct"}) sent.push_back(logged_rows(parts, table));
+  return sent;
+}
+
+/// Logs of equal length on all ranks. Collective.
 std::vector<MessageLog::Found> MessageLog::read_logs(const core::Communicator& comm, std::uint64_t first) {
   std::vector<Found> logs;
-  for (const int writer : claim_writers(comm)) logs.push_back({writer, {}});
+  for (const int writer : claim_writers(comm, name_)) logs.push_back({writer});
   std::vector<std::size_t> lengths;
   core::agree(comm, [&] {
     for (Found& log : logs) {
-      while (std::optional<Part> sent = take(path_of(log.writer, "sent", first + log.supersteps.size())))
-        log.supersteps.push_back(std::move(*sent));
-      if (!log.supersteps.empty()) lengths.push_back(log.supersteps.size());
+      while (auto words = barrier_in(path_of(log.writer, "sent", first + log.barriers.size())))
+        log.barriers.push_back(std::move(*words));
+      if (!log.barriers.empty()) lengths.push_back(log.barriers.size());
     }
   });
   lengths = core::all_gather_varying<std::size_t>(comm, lengths);
@@ -214,11 +241,11 @@ std::vector<MessageLog::Found> MessageLog::read_logs(const core::Communicator& c
   core::agree(comm, [&] {
     for (Found& log : logs) {
       std::optional<Part> vertices = take(path_of(log.writer, "vertices", first + length - 1));
-      std::optional<Part> ids = take(path_of(log.writer, "ids", 0));
-      if (log.supersteps.size() < length || !vertices || !ids) continue;
-      log.supersteps.resize(length);
-      log.supersteps.back().push_back(std::move(ids->at(0)));
-      log.supersteps.back().push_back(std::move(vertices->at(0)));
+      std::optional<Part> start = take(path_of(log.writer, "start", 0));
+      if (log.barriers.size() < length || !vertices || !start) continue;
+      log.barriers.resize(length);
+      log.state = std::move(*start);
+      log.state.push_back(std::move(vertices->at(0)));
       whole.push_back(std::move(log));
     }
   });
@@ -226,38 +253,33 @@ std::vector<MessageLog::Found> MessageLog::read_logs(const core::Communicator& c
 }
 
 LoggedSupersteps MessageLog::recover(const core::Communicator& comm, std::uint64_t name, std::uint64_t superstep,
-                                     std::uint64_t max_supersteps, std::vector<Part>& checkpoint) {
+                                     std::uint64_t max_supersteps) {
   name_ = name;
   is_open_ = false;
   std::vector<Found> logs = read_logs(comm, superstep);
   const int reader = core::all_reduce_value(comm, logs.empty() ? -1 : comm.rank(), core::Reduce::max);
   if (reader < 0) return {};
-  const std::size_t length = core::broadcast_value(comm, logs.empty() ? 0 : logs[0].supersteps.size(), reader);
+  const std::size_t length = core::broadcast_value(comm, logs.empty() ? 0 : logs[0].barriers.size(), reader);
   if (superstep + length >= max_supersteps) return {};
 
-  std::vector<int> writers;
-  for (const Found& log : logs) writers.push_back(log.writer);
-  writers = core::all_gather_varying<int>(comm, writers);
-  LoggedSupersteps logged{{}, {}, std::vector<Part>(length)};
-  std::vector<Table> barriers(length);
+  std::vector<int> claimed;
+  for (const Found& log : logs) claimed.push_back(log.writer);
+  LoggedSupersteps logged;
+  logged.writers = core::all_gather_varying<int>(comm, claimed);
+  logged.take_sent = [this, claimed, superstep](std::size_t i) { return take_sent(claimed, superstep + i); };
   core::agree(comm, [&] {
-    for (Part& part : checkpoint) {
-      const int writer = cells_of<int>(core::checkpoint::require_table(part, "log"), "writer")[0];
-      if (std::ranges::count(writers, writer) != 0)
-        std::erase_if(part, [](const Table& table) { return table.name() == "vertices"; });
-    }
     std::vector<Part> parts;
-    for (std::size_t s = 0; s < length; ++s) {
-      parts.clear();
-      for (Found& log : logs) parts.push_back(std::move(log.supersteps[s]));
-      for (const char* table : {"messages", "direct"}) logged.supersteps[s].push_back(logged_rows(parts, table));
-      if (!parts.empty()) barriers[s] = core::checkpoint::require_table(parts[0], "barrier"); // the same in all logs
-    }
+    for (Found& log : logs) parts.push_back(std::move(log.state));
     logged.ids = logged_rows(parts, "ids");
     logged.vertices = logged_rows(parts, "vertices");
+    logged.unread = logged_rows(parts, "messages");
   });
-  for (std::size_t s = 0; s < length; ++s)
-    logged.supersteps[s].push_back(broadcast_table(comm, std::move(barriers[s]), reader));
+  if (!logs.empty()) logged.barriers = std::move(logs[0].barriers); // the same in all logs
+  logged.barriers.resize(length);
+  for (std::vector<std::int64_t>& words : logged.barriers) {
+    words.resize(core::broadcast_value(comm, words.size(), reader));
+    core::broadcast(comm, std::span(words), reader);
+  }
   return logged;
 }
 

@@ -2,8 +2,9 @@
 // their state after the last two, because a failure may find ranks a superstep apart.
 //
 // A log has the random name that its checkpoint records, so it is never used with another. On disk it is a directory
-// log-NAME-RANK with files ids-0, sent-SUPERSTEP and vertices-SUPERSTEP, each a packed part and its CRC-32. They are not
-// flushed: a log that is missing, damaged or behind the others is left out, and its vertices count as lost.
+// log-NAME-RANK with files start-0, sent-SUPERSTEP and vertices-SUPERSTEP, each a packed part and its CRC-32. They are
+// not flushed: a log that is missing, damaged or behind the others is left out, and its vertices count as lost. So a
+// recovery reads the files of messages twice: all of them to check them, then one superstep's at a time.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +23,7 @@ namespace pregel {
 class MessageLog {
  public:
   using Part = core::checkpoint::Part;
-  /// Most supersteps in a log, all of which a recovery has in memory.
+  /// Most supersteps in a log.
   static constexpr std::uint64_t kLongest = 32;
 
   /// Without a directory the log is in memory. Local.
@@ -32,31 +33,34 @@ class MessageLog {
 
   /// Never 0. Collective.
   [[nodiscard]] static std::uint64_t new_name(const core::Communicator& comm);
-  /// For a rank's part of a checkpoint: names the log that follows it. Local.
-  [[nodiscard]] static core::checkpoint::Table writer_table(int rank);
-  /// Begins a new log of the vertices `ids` (logged_ids()), and removes those of other names. Local.
-  void begin(std::uint64_t name, int rank, core::checkpoint::Table ids);
+  /// Begins a new log of the vertices `ids` (logged_ids()) and the checkpoint's table of their `unread` messages, and
+  /// removes the logs of other names. Local.
+  void begin(std::uint64_t name, int rank, core::checkpoint::Table ids, core::checkpoint::Table unread);
   /// Removes all logs. Local.
   void discard();
   /// See Checkpointer::log(). A log that cannot be written ends, with a warning. Local.
   void append(std::uint64_t superstep, Part tables);
 
+  /// The ranks, ascending, that wrote the logs of this name which any rank can see. Collective.
+  [[nodiscard]] std::vector<int> writers(const core::Communicator& comm, std::uint64_t name) const;
+
   /// What follows the checkpoint of `superstep` in the logs of this name that any rank can read; nothing if they reach
-  /// `max_supersteps`. Takes the vertices of these logs out of `checkpoint`, the parts that this rank has read. Nothing
-  /// is appended afterwards until begin(). Collective.
+  /// `max_supersteps`. Nothing is appended afterwards until begin(). The result reads from this log. Collective.
   [[nodiscard]] LoggedSupersteps recover(const core::Communicator& comm, std::uint64_t name, std::uint64_t superstep,
-                                         std::uint64_t max_supersteps, std::vector<Part>& checkpoint);
+                                         std::uint64_t max_supersteps);
 
  private:
   /// What is left of a rank's log.
   struct Found {
     int writer;
-    std::vector<Part> supersteps;
+    std::vector<std::vector<std::int64_t>> barriers{}; ///< of the supersteps that are whole
+    Part state{};                                      ///< what begin() was given, and "vertices" after the last
   };
 
-  [[nodiscard]] std::vector<int> claim_writers(const core::Communicator& comm) const;
+  [[nodiscard]] std::vector<int> claim_writers(const core::Communicator& comm, std::uint64_t name) const;
+  [[nodiscard]] std::optional<std::vector<std::int64_t>> barrier_in(const std::filesystem::path& path);
+  [[nodiscard]] Part take_sent(const std::vector<int>& writers, std::uint64_t superstep);
   [[nodiscard]] std::vector<Found> read_logs(const core::Communicator& comm, std::uint64_t first);
-  [[nodiscard]] std::string prefix() const;
   [[nodiscard]] std::filesystem::path path_of(int writer, const char* kind, std::uint64_t superstep) const;
   void remove_other_logs();
   void put(const char* kind, std::uint64_t superstep, Part part);

@@ -34,6 +34,20 @@ std::vector<std::uint64_t> sample_ids(const core::Communicator& comm, const Edge
   return sample;
 }
 
+/// Partitioner::first_owner() by hash, in loops that are vectorised.
+void find_hashed_owners(std::span<const GlobalId> ids, std::uint64_t salt, unsigned ranks, int* owners) noexcept {
+  if (ranks > 1 && std::has_single_bit(ranks)) { // the product is a shift
+    std::ranges::transform(ids, owners, [salt, shift = 64 - std::countr_zero(ranks)](GlobalId id) {
+      return static_cast<int>(core::mix64(number(id) + salt) >> shift);
+    });
+    return;
+  }
+  std::ranges::transform(ids, owners, [=](GlobalId id) { // the product from two halves
+    const std::uint64_t mixed = core::mix64(number(id) + salt);
+    return static_cast<int>(((mixed >> 32) * ranks + ((mixed & 0xffffffffU) * ranks >> 32)) >> 32);
+  });
+}
+
 } // namespace
 
 struct Partitioner::Owners {
@@ -85,24 +99,12 @@ Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind ki
 }
 
 void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const noexcept {
-  if (kind_ != PartitionKind::hash || !failures_.empty()) {
-    for (std::size_t i = 0; i < ids.size(); ++i) // a stored graph has the arcs to a vertex one after the other
-      owners[i] = i != 0 && ids[i] == ids[i - 1] ? owners[i - 1] : owner(ids[i]);
-    return;
-  }
-  // For a power of two, the product of first_owner() is a shift.
-  if (const auto ranks = static_cast<unsigned>(ranks_); ranks > 1 && std::has_single_bit(ranks)) {
-    std::ranges::transform(ids, owners, [salt = salt_, shift = 64 - std::countr_zero(ranks)](GlobalId id) {
-      return static_cast<int>(core::mix64(number(id) + salt) >> shift);
-    });
-    return;
-  }
-  // The product of first_owner() from two halves, which the compiler can do for several ids at once.
-  std::ranges::transform(
-      ids, owners, [salt = salt_, ranks = std::uint64_t{static_cast<unsigned>(ranks_)}](GlobalId id) {
-        const std::uint64_t mixed = core::mix64(number(id) + salt);
-        return static_cast<int>(((mixed >> 32) * ranks + ((mixed & 0xffffffffU) * ranks >> 32)) >> 32);
-      });
+  if (kind_ == PartitionKind::hash)
+    find_hashed_owners(ids, salt_, static_cast<unsigned>(first_ranks_), owners);
+  else
+    std::ranges::transform(ids, owners, [this](GlobalId id) { return first_owner(id); });
+  if (failures_.empty()) return;
+  for (std::size_t i = 0; i < ids.size(); ++i) owners[i] = owner_after_failures(ids[i], owners[i]);
 }
 
 int Partitioner::listed_owner(GlobalId id) const noexcept {
@@ -119,6 +121,16 @@ Partitioner Partitioner::without(std::span<const int> lost) const {
   after.ranks_ = failure.ranks;
   after.failures_.push_back(std::move(failure));
   return after;
+}
+
+std::vector<std::vector<int>> Partitioner::lost_ranks() const {
+  std::vector<std::vector<int>> all;
+  for (const Failure& failure : failures_) {
+    std::vector<int>& lost = all.emplace_back();
+    for (std::size_t rank = 0; rank < failure.survivor.size(); ++rank)
+      if (failure.survivor[rank] < 0) lost.push_back(static_cast<int>(rank));
+  }
+  return all;
 }
 
 int Partitioner::owner_after_failures(GlobalId id, int owner) const noexcept {

@@ -50,10 +50,11 @@ class ConfinedRecoveries : public testing::Test {
     const std::uint64_t lost = core::broadcast_value(world(), loses_log ? whole.local_count : 0, victim);
     const core::Communicator survivors = world().split(world().rank() == victim ? 1 : 0, world().rank());
     if (world().rank() == victim) return;
-    BuildOptions again = build_;
-    if (!damage) again.partitioner = whole.partitioner.without(std::vector{victim});
     checkpoints.begin_attempt(survivors, 1);
-    const DistributedGraph rest = build(graph_, again, survivors);
+    const DistributedGraph rest = build(graph_, placed_again(checkpoints, whole, !damage), survivors);
+    if (!damage && numbers_lost_last_) {
+      EXPECT_EQ(core::all_reduce_value<std::uint64_t>(survivors, rest.lost_count, core::Reduce::sum), lost);
+    }
     if (fails_again_) {
       FailureInSuperstep2 failure;
       EXPECT_THROW(run(rest, team_, {.checkpointer = &checkpoints, .observers = {&failure}}), core::Error);
@@ -72,12 +73,24 @@ class ConfinedRecoveries : public testing::Test {
     EXPECT_LE(found.report.confined_recovery->vertex_computations, lost * supersteps);
   }
 
+  /// Unless `in_place`, most vertices get other owners. Collective.
+  [[nodiscard]] BuildOptions placed_again(const JobCheckpoints& checkpoints, const DistributedGraph& whole,
+                                          bool in_place) const {
+    Placement placement;
+    if (numbers_lost_last_) checkpoints.place_lost_vertices(placement);
+    BuildOptions again = build_;
+    if (placement.is_lost) again.is_lost = placement.is_lost;
+    if (in_place) again.partitioner = whole.partitioner.without(std::vector{world().size() - 1});
+    return again;
+  }
+
   oracle::Graph graph_ = oracle::random_graph(300, 1500, true, 5);
   const Correspondents post_{&graph_.vertices};
   BuildOptions build_;
   std::uint64_t checkpoint_ = 0, logged_ = 4; // its superstep, and those that follow in the logs
   bool fails_again_ = false;                  // while lost vertices compute again
-  core::ThreadTeam team_{1};
+  bool numbers_lost_last_ = true;             // where their log is missing
+  core::ThreadTeam team_{2};
 };
 
 TEST_F(ConfinedRecoveries, ComputeOnlyLostVerticesOfEveryKindOfProgram) {
@@ -157,10 +170,11 @@ TEST_F(ConfinedRecoveries, GoWithAllOtherTechniques) {
 TEST_F(ConfinedRecoveries, GoWithEveryCombinationOfThem) {
   for (const char* name : {"pagerank", "hits"}) { // the sum of hits depends on the order
     const Algorithm& algorithm = find_algorithm(name);
-    for (unsigned bits = 0; bits < 32; ++bits) {
+    for (unsigned bits = 0; bits < 64; ++bits) {
       SCOPED_TRACE(std::string(name) + ", combination " + std::to_string(bits));
       const auto is_on = [bits](unsigned bit) { return (bits >> bit & 1) != 0; };
       const auto use = [&](unsigned bit) { return is_on(bit) ? Use::on : Use::off; };
+      numbers_lost_last_ = is_on(5);
       build_ = {.layout = is_on(4) ? ArcLayout::segments : ArcLayout::rows,
                 .tile_side = 64,
                 .needs = algorithm.needs({}),
@@ -179,6 +193,83 @@ TEST_F(ConfinedRecoveries, FoldTheTilesOfLostVerticesWithTheirWeights) {
   expect_recovery(run_of(find_algorithm("pagerank"), {}), [](const auto& log) { std::filesystem::remove_all(log); });
 }
 
+TEST_F(ConfinedRecoveries, DoNotDependOnWhichVerticesAreNumberedLast) {
+  numbers_lost_last_ = false;
+  checkpoint_ = 5;
+  for (const unsigned every : {1U, 2U, 1000U}) {
+    build_ = {.layout = ArcLayout::segments, .tile_side = 64, .needs = {.dense = true}};
+    build_.is_lost = [every](GlobalId id) { return number(id) % every == 0; };
+    expect_recovery(run_of(find_algorithm("pagerank"), iterating(12)));
+  }
+}
+
+// In an undirected graph the survivors keep their LocalIds, and hubs lie at the front of both ranges.
+TEST_F(ConfinedRecoveries, FoldLostAndSurvivingHubsInBlocks) {
+  graph_ = oracle::random_graph(5000, 3000, false, 3);
+  for (std::size_t hub = 0; hub < 8; ++hub)
+    for (const auto leaf : graph_.vertices) graph_.edges.push_back({graph_.vertices[hub], leaf});
+  checkpoint_ = 5;
+  const Algorithm& hits = find_algorithm("hits");
+  for (const ArcLayout layout : {ArcLayout::rows, ArcLayout::segments}) {
+    build_ = {.partition = PartitionKind::modulo, .layout = layout, .tile_side = 512, .needs = hits.needs({})};
+    expect_recovery(run_of(hits, iterating(12)));
+  }
+}
+
+TEST_F(ConfinedRecoveries, EndOnAllRanksIfALogVanishesMeanwhile) {
+  struct Removal : RunObserver {
+    const test::TemporaryDirectory directory{world()};
+    void run_begins(const RunReport& /*report*/) override {
+      if (world().rank() == 0)
+        std::filesystem::remove_all(std::filesystem::directory_iterator(directory.path())->path());
+    }
+  } removal;
+  JobCheckpoints checkpoints(
+      {.directory = "", .every = 100, .memory = true, .log_messages = true, .log_directory = removal.directory.path()});
+  const DistributedGraph whole = build(graph_, build_);
+  const Runner run = run_of(find_algorithm("pagerank"), iterating(6));
+  checkpoints.begin_attempt(world(), 0);
+  const RunOutcome wanted = run(whole, team_, {.checkpointer = &checkpoints});
+  checkpoints.begin_attempt(world(), 1);
+  EXPECT_THROW(run(whole, team_, {.checkpointer = &checkpoints, .observers = {&removal}}), core::Error);
+  checkpoints.begin_attempt(world(), 2);
+  expect_same_outcome(run(whole, team_, {.checkpointer = &checkpoints}), wanted);
+}
+
+// A launch for each number of ranks; the first rank is lost with its log each time.
+TEST_F(ConfinedRecoveries, LeaveSurvivorsTheirVerticesFromLaunchToLaunch) {
+  const Runner run = run_of(find_algorithm("pagerank"), iterating(30));
+  for (const PartitionKind kind : {PartitionKind::hash, PartitionKind::modulo, PartitionKind::range}) {
+    const test::TemporaryDirectory directory(world());
+    std::vector<GlobalId> owned;
+    for (int dead = 0; dead < world().size(); ++dead) {
+      const core::Communicator living = world().split(world().rank() < dead ? 1 : 0, world().rank());
+      if (world().rank() < dead) continue;
+      JobCheckpoints checkpoints({.directory = directory.path(),
+                                  .every = 100,
+                                  .resume = true,
+                                  .log_messages = true,
+                                  .log_directory = directory.path()});
+      checkpoints.begin_attempt(living, 0);
+      Placement placement{kind};
+      checkpoints.place_lost_vertices(placement);
+      placement.apply_to(build_);
+      const DistributedGraph graph = build(graph_, build_, living);
+      EXPECT_TRUE(std::ranges::all_of(owned, [&](GlobalId id) { return graph.find(id).has_value(); }));
+      EXPECT_EQ(graph.lost_count, dead == 0 ? 0 : graph.local_count - owned.size());
+      owned.assign(graph.slot_ids.begin(), graph.slot_ids.begin() + graph.local_count);
+
+      const std::uint64_t end = 4 * static_cast<std::uint64_t>(dead + 1);
+      const RunOutcome found = run(graph, team_, {.max_supersteps = end, .checkpointer = &checkpoints});
+      EXPECT_TRUE(found.values == run(graph, team_, {.max_supersteps = end}).values);
+      EXPECT_EQ(found.report.confined_recovery.has_value(), dead != 0);
+      for (const auto& log : std::filesystem::directory_iterator(directory.path()))
+        if (living.rank() == 0 && log.path().string().ends_with("-0")) std::filesystem::remove_all(log.path());
+    }
+    core::barrier(world());
+  }
+}
+
 TEST_F(ConfinedRecoveries, UseWhatIsLeftOfTheLogOfTheDead) {
   const Runner run = run_of(Letters{post_});
   expect_recovery(
@@ -188,7 +279,7 @@ TEST_F(ConfinedRecoveries, UseWhatIsLeftOfTheLogOfTheDead) {
   expect_recovery(run, [](const auto& log) { std::fstream(log / "sent-1").seekp(200) << "damage"; });
   expect_recovery(run, [](const auto& log) { std::fstream(log / "sent-1").seekp(8) << "a length"; });
   expect_recovery(run, [](const auto& log) { std::filesystem::remove(log / "vertices-3"); });
-  expect_recovery(run, [](const auto& log) { std::filesystem::remove(log / "ids-0"); });
+  expect_recovery(run, [](const auto& log) { std::filesystem::remove(log / "start-0"); });
   expect_recovery(run, [](const auto& log) {
     std::filesystem::copy_file(log / "sent-0", log / "sent-1", std::filesystem::copy_options::overwrite_existing);
   });

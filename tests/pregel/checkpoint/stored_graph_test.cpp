@@ -158,6 +158,23 @@ TEST(StoredGraph, AfterCleanUp) {
   }
 }
 
+TEST(StoredGraph, WithRowsLongerThanARoundOfTheExchange) {
+  expect_stored(oracle::random_graph(2, 400000, true, 4), {});
+}
+
+TEST(StoredGraph, JoinsThePiecesOfCutHubs) {
+  const oracle::Graph graph = oracle::with_weights(oracle::random_graph(6, 40000, true, 4), 5);
+  for (const HubSplit split : {HubSplit::by_sender, HubSplit::by_block}) {
+    LoadedGraph loaded;
+    loaded.graph = build(graph, {.needs = {.weights = true, .hubs = split}, .distribution = {.hub_threshold = 100}});
+    ASSERT_TRUE(loaded.graph.cut.any());
+    const auto parts = gather_parts(save_graph(loaded.graph, nullptr));
+    const LoadedGraph rebuilt =
+        rebuild_graph(world(), share_of_parts(world(), parts), describe_graph(loaded), {}, {}, one_thread());
+    expect_same_graph(rebuilt.graph, build(graph, {.needs = {.weights = true}}));
+  }
+}
+
 /// Whatever the tables and the description say, it is the graph that was stored or an exception. Each rank tries its
 /// own.
 TEST(StoredGraph, Forged) {

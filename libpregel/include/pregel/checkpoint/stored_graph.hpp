@@ -5,6 +5,7 @@
 // same order), and with string ids "names" (name). A hub that is cut has one more row for each of its pieces.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -48,6 +49,7 @@ struct Placement {
   std::optional<Partitioner> partitioner{}; ///< instead of a new one of that kind
   ArcLayout layout = ArcLayout::automatic;  ///< no result depends on it
   Distribution distribution{};              ///< vertex cut and exchange
+  std::function<bool(GlobalId)> is_lost{};  ///< see BuildOptions
 
   /// Sets the options that say so. Local.
   void apply_to(BuildOptions& build) const {
@@ -55,6 +57,7 @@ struct Placement {
     build.partitioner = partitioner;
     build.layout = layout;
     build.distribution = distribution;
+    build.is_lost = is_lost;
   }
 };
 

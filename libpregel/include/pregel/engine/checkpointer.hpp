@@ -2,7 +2,9 @@
 // the business of pregel/checkpoint and pregel/job.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -17,11 +19,15 @@ namespace pregel {
 /// For a confined recovery: what is left of the logs that follow a checkpoint. Each log is on one rank, which need not
 /// own its vertices; a table has the rows of all logs of this rank, and no columns if it has no rows.
 struct LoggedSupersteps {
-  core::checkpoint::Table ids;      ///< logged_ids() of the ranks that wrote the logs
+  std::vector<int> writers;         ///< the ranks that wrote the logs, of all ranks
+  core::checkpoint::Table ids;      ///< their logged_ids()
   core::checkpoint::Table vertices; ///< the state of each of these after the last superstep
-  /// From that of the checkpoint on, equally many on all ranks: "messages" (sender, message; without a column "sender",
-  /// the rows are those of `ids` that have arcs), "direct" (target, sender, message), and on every rank "barrier".
-  std::vector<core::checkpoint::Part> supersteps;
+  core::checkpoint::Table unread;   ///< their rows of the checkpoint's "messages"
+  /// For each superstep from that of the checkpoint on: the words that were reduced. Equal on all ranks.
+  std::vector<std::vector<std::int64_t>> barriers;
+  /// What was sent in the i-th of them: "messages" (sender, message; without a column "sender", the rows are those of
+  /// `ids` that have arcs) and "direct" (target, sender, message). Once for each. Local; may throw.
+  std::function<core::checkpoint::Part(std::size_t i)> take_sent;
 };
 
 /// The vertices that a rank logs, in the order of their rows: id, and whether any arc leaves them (has_arcs). Local.
@@ -37,7 +43,7 @@ struct EngineState {
   std::uint64_t superstep = 0;   ///< the next one to run
   core::checkpoint::Part tables; ///< this rank's rows
   nlohmann::json shared;         ///< equal on every rank: counters, aggregates, the program's own state
-  LoggedSupersteps logged{};     ///< if there are any, "vertices" has only those that are in no log
+  LoggedSupersteps logged{};     ///< "vertices" and "messages" lack the rows that these have
 };
 
 // What a state has of a run's report, so that a run that goes on from it reports all of its supersteps.

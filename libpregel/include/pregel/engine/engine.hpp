@@ -106,6 +106,7 @@ class Engine : public SuperstepLoop {
   [[nodiscard]] bool uses_segments() const {
     const ArcSegments& segments = graph_.segments;
     if (!combining() || !segments.built() || (segments.any_order && !OrderIndependent<P>)) return false;
+    if (!run_->skipped.first_lost()) return false; // lost vertices are scattered over all segments
     return GainsBySegments<P> || segments.forced;
   }
   [[gnu::noinline]] void pull() {
@@ -228,11 +229,8 @@ class Engine : public SuperstepLoop {
   [[nodiscard]] SavedParts sent_parts(std::size_t more_direct) override {
     return pregel::sent_parts(*run_, more_direct);
   }
-  const ArcSegments* skip_vertices(std::span<const std::uint8_t> surviving) override {
-    const bool by_segments = uses_segments() && !surviving.empty();
-    run_->lost_segments = by_segments ? without_targets(graph_.segments, surviving) : ArcSegments{};
+  void skip_vertices(std::span<const std::uint8_t> surviving) override {
     run_->skipped = SkippedVertices(run_->hubs, surviving);
-    return by_segments ? &run_->lost_segments : nullptr;
   }
 
   std::optional<RankRun<P>> run_;

@@ -60,12 +60,13 @@ template <HasCombiner P>
 /// Computes the hubs that are active or have messages, after all other vertices, and empties the partials. Local.
 template <HasCombiner P>
 [[gnu::cold]] void compute_hubs(RankRun<P>& run) {
-  for (std::uint32_t v = 0; v < run.hubs.end(); ++v) {
+  for (std::size_t b = 0; b < run.hubs.blocks().size();) {
+    const std::uint32_t v = run.hubs.blocks()[b].hub;
     Partial<P> total;
-    for (std::size_t b = run.hubs.first(v); b < run.hubs.first(v + 1); ++b) {
+    for (; b < run.hubs.first(v + 1); ++b) {
       if (std::exchange(run.partials[b].any, false)) total.add(run.program, run.partials[b].value);
     }
-    if (!run.hubs.contains(v) || run.skipped.has_survived(v)) continue;
+    if (run.skipped.has_survived(v)) continue;
     if constexpr (HasIdentityElement<P>) total.any = total.any && total.value != P::neutral();
     for (const auto& direct : run.direct.in_range(v, v + 1)) total.add(run.program, direct.message);
     const bool any = total.any && run.needs_messages(v);

@@ -29,8 +29,7 @@ class SegmentFolder {
  public:
   using Received = ReceivedOf<P>;
 
-  SegmentFolder(RankRun<P>& run, WorkerState<P>& worker)
-      : run_(run), worker_(worker), segments_(run.lost_segments.built() ? run.lost_segments : run.graph.segments) {
+  SegmentFolder(RankRun<P>& run, WorkerState<P>& worker) : run_(run), worker_(worker), segments_(run.graph.segments) {
     const std::size_t side = std::min(run.graph.slot_count(), ArcSegments::kTileSide);
     if (worker.tile_values.empty()) {
       const bool large = side == ArcSegments::kTileSide; // then both halves lie on one huge page
@@ -50,20 +49,19 @@ class SegmentFolder {
       std::fill_n(has_value_.begin(), count, false);
     first_ = first;
     cursors_.clear();
-    for (std::uint32_t v = first; OrderDependent<P> && v < std::min(first + count, run_.hubs.end()); ++v)
+    hubs_end_ = run_.hubs.end_before(first + count);
+    for (std::uint32_t v = first; OrderDependent<P> && v < hubs_end_; ++v)
       cursors_.push_back({run_.hubs.first(v), run_.graph.in_arcs.offsets[v]});
     for (std::size_t tile = segments_.first_tile[s]; tile < segments_.first_tile[s + 1]; ++tile) {
       run_.with_weights(segments_.arcs, [&](const auto& weights) { fold_tile(tile, weights); });
       run_.let_messages_travel(worker_);
     }
-    if constexpr (ComputesArrays<P>) {
-      if (run_.skipped.survivors() == 0) { // else few vertices follow each other
-        return run_.skipped.for_others({first, first + count}, [this](std::uint32_t begin, std::uint32_t end) {
-          compute_all_folded(run_, worker_, begin, {running_ + (begin - first_), end - begin});
-        });
-      }
-    }
-    compute(first, count);
+    run_.skipped.for_others({first, first + count}, [this](std::uint32_t begin, std::uint32_t end) {
+      if constexpr (ComputesArrays<P>)
+        compute_all_folded(run_, worker_, begin, {running_ + (begin - first_), end - begin});
+      else
+        compute(begin, end);
+    });
   }
 
  private:
@@ -114,7 +112,7 @@ class SegmentFolder {
     for (const ArcSegments::Run run : segments_.runs.row(tile)) {
       const std::uint64_t end = a + run.length;
       if constexpr (OrderDependent<P>) {
-        if (run_.hubs.contains(first_ + run.target)) {
+        if (first_ + run.target < hubs_end_ && run_.hubs.contains(first_ + run.target)) {
           fold_into_blocks(cursors_[run.target], std::exchange(a, end), end, message_of);
           continue;
         }
@@ -170,8 +168,8 @@ class SegmentFolder {
     return a;
   }
 
-  [[gnu::flatten, gnu::noinline]] void compute(std::uint32_t first, std::uint32_t count) {
-    for (std::uint32_t v = first, end = first + count; (v = run_.skipped.next_other(v, end)) < end; ++v)
+  [[gnu::flatten, gnu::noinline]] void compute(std::uint32_t begin, std::uint32_t end) {
+    for (std::uint32_t v = begin, first = first_; v < end; ++v)
       compute_folded(run_, worker_, v, running_[v - first], has_received(v - first) && run_.needs_messages(v));
   }
   [[nodiscard]] bool has_received(std::uint32_t target) const {
@@ -186,6 +184,7 @@ class SegmentFolder {
   const ArcSegments& segments_;
   Received* running_ = nullptr; // by target
   std::uint32_t first_ = 0;     // vertex of the segment
+  std::uint32_t hubs_end_ = 0;  // the segment has no hubs from this vertex on
   std::vector<Cursor> cursors_; // by target, up to the last hub
   // Only for programs without an identity element:
   std::array<bool, ArcSegments::kTileSide> published_; // by place in the window
@@ -200,11 +199,11 @@ void compute_by_segments(RankRun<P>& run) {
   if constexpr (HasIdentityElement<P>) {
     if (!run.incoming.all) detail::fill_silent_slots(run);
   }
-  const std::vector<std::uint32_t>& bounds = run.graph.segments.bounds;
-  const std::size_t count = run.stage != nullptr ? run.stage->size() : run.graph.segments.count();
+  const ArcSegments& segments = run.graph.segments;
+  const std::size_t first = segments.segment_of(run.skipped.first_lost().value_or(0));
+  const std::size_t count = run.stage != nullptr ? run.stage->size() : segments.count() - first;
   const auto segment = [&](std::size_t i) {
-    if (run.stage == nullptr) return i;
-    return static_cast<std::size_t>(std::ranges::lower_bound(bounds, (*run.stage)[i].begin) - bounds.begin());
+    return run.stage != nullptr ? segments.segment_of((*run.stage)[i].begin) : first + i;
   };
   std::atomic<std::size_t> next{0};
   run.team.run([&](int thread) {

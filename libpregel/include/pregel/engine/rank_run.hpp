@@ -323,7 +323,6 @@ struct RankRun {
   HubBlocks hubs;                   ///< vertices that are folded in blocks
   std::vector<Partial<P>> partials; ///< by block
   SkippedVertices skipped;          ///< that compute() leaves out
-  ArcSegments lost_segments;        ///< in a confined recovery: those of the graph, with the arcs to lost vertices
 
   std::function<OutEdgeRange(LocalId)> out_edges; ///< of a graph that mutates
 

@@ -87,11 +87,15 @@ void load_values(const core::checkpoint::Part& part, const DistributedGraph& gra
 /// The tables "vertices", "messages" and "direct" of sent_parts(), as Checkpointer::log() takes them. Of a `dense`
 /// superstep (src/engine/replay.hpp), "messages" has no column "sender". Local.
 [[nodiscard]] core::checkpoint::Part save_sent(const SavedParts& sent, bool dense);
+/// How many of `ids`, from the first on, are those of local vertices 0, 1, 2 and so on. Local.
+[[nodiscard]] std::size_t ids_in_local_order(const DistributedGraph& graph, std::span<const GlobalId> ids);
 /// The LocalIds of these ids. Throws as load_run(). Local.
 [[nodiscard]] std::vector<std::uint32_t> positions_of(const DistributedGraph& graph, std::span<const GlobalId> ids);
 /// Adds logged messages of this rank's vertices to those that were sent; the direct ones fill the end of `sent.direct`.
 /// Throws as load_run(). Local.
 void add_sent(const core::checkpoint::Table& messages, const core::checkpoint::Table& direct, const SavedParts& sent);
+/// Copies the "messages" of a dense superstep into the slots `at`, one for each row. Throws as load_run(). Local.
+void load_dense(const core::checkpoint::Table& messages, std::span<const std::uint32_t> at, const SavedParts& sent);
 /// Restores logged vertices; `at` has the LocalId of each row. Throws as load_run(). Local.
 void load_logged(const core::checkpoint::Table& vertices, const std::vector<std::uint32_t>& at, const SavedParts& run);
 

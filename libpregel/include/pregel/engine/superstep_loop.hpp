@@ -108,8 +108,7 @@ class SuperstepLoop {
   /// The vertices, and what they have sent in this superstep, with room for more messages to given ids.
   [[nodiscard]] virtual SavedParts sent_parts(std::size_t more_direct);
   /// The vertices with a 1, by LocalId, neither compute nor are restored until the next call; all do if it is empty.
-  /// Returns the segments over which the others PULL until then; null if they do not use segments.
-  virtual const ArcSegments* skip_vertices(std::span<const std::uint8_t> /*surviving*/) { return nullptr; }
+  virtual void skip_vertices(std::span<const std::uint8_t> /*surviving*/) {}
   /// Whether this superstep is run for lost vertices only.
   [[nodiscard]] bool replaying() const noexcept { return replay_ != nullptr; }
 

@@ -1,10 +1,10 @@
 // Which of a rank's vertices compute when, where that is not simply all of them in order. Free of templates.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -23,7 +23,8 @@ struct VertexRange {
 void share_among_threads(core::ThreadTeam& team, std::size_t count, const std::function<void(int, std::size_t)>& body);
 
 /// The vertices whose folds are split into blocks (hubs.hpp): those that are cut, and for a combiner that depends on
-/// the order all with more than kBlockArcs arcs in. They are among the first vertices. All members are local.
+/// the order all with more than kBlockArcs arcs in. They are among the first vertices, or the first that were lost.
+/// All members are local.
 class HubBlocks {
  public:
   /// Arcs begin .. end-1 of DistributedGraph::in_arcs; none for a piece of a hub that is cut.
@@ -36,6 +37,11 @@ class HubBlocks {
 
   /// One behind the last hub.
   [[nodiscard]] std::uint32_t end() const noexcept { return end_; }
+  /// One behind the last hub before `v`; 0 if there is none.
+  [[nodiscard]] std::uint32_t end_before(std::uint32_t v) const noexcept {
+    if (v >= end_) return end_;
+    return first_[v] == 0 ? 0 : blocks_[first_[v] - 1].hub + 1;
+  }
   [[nodiscard]] bool contains(std::uint32_t v) const noexcept { return v < end_ && first_[v] != first_[v + 1]; }
   /// The blocks of `v` are first(v) .. first(v+1)-1.
   [[nodiscard]] std::size_t first(std::uint32_t v) const noexcept { return first_[v]; }
@@ -55,6 +61,9 @@ class HubBlocks {
 std::uint64_t exchange_pieces(const DistributedGraph& graph, const HubBlocks& hubs, const void* held, void* by_block,
                               std::size_t bytes);
 
+/// The number of survivors (1 by vertex) if all lost vertices (0) are behind them; else nothing. Local.
+[[nodiscard]] std::optional<std::uint32_t> start_of_lost_range(std::span<const std::uint8_t> surviving);
+
 /// The vertices that PULL, PUSH and LIST leave out: hubs, which compute afterwards, and in a confined recovery the
 /// vertices that were not lost. All members are local.
 class SkippedVertices {
@@ -62,11 +71,9 @@ class SkippedVertices {
   /// `surviving`: 1 or 0 by vertex, or empty; must outlive this.
   explicit SkippedVertices(const HubBlocks& hubs, std::span<const std::uint8_t> surviving = {});
 
-  [[nodiscard]] bool contains(std::uint32_t v) const noexcept { return v < end_ && next_other_[v] != v; }
-  /// The first vertex from `v` on that is not skipped, or `end` if that is smaller.
-  [[nodiscard]] std::uint32_t next_other(std::uint32_t v, std::uint32_t end) const noexcept {
-    return v < end_ ? std::min(next_other_[v], end) : v;
-  }
+  [[nodiscard]] bool contains(std::uint32_t v) const noexcept { return v < end_ && skipped_[v] != 0; }
+  /// start_of_lost_range(); 0 outside a recovery.
+  [[nodiscard]] std::optional<std::uint32_t> first_lost() const noexcept { return first_lost_; }
   /// Vertices that were not lost.
   [[nodiscard]] std::size_t survivors() const noexcept { return survivors_; }
   [[nodiscard]] bool has_survived(std::uint32_t v) const noexcept { return survivors_ != 0 && surviving_[v] != 0; }
@@ -77,8 +84,9 @@ class SkippedVertices {
   std::span<const std::uint8_t> surviving_;
   std::size_t survivors_;
   std::uint32_t end_;
-  core::UntouchedVector<std::uint32_t> next_other_; // by vertex, up to end_
-  core::UntouchedVector<VertexRange> stretches_;    // of the others, ascending; the last has no end
+  std::optional<std::uint32_t> first_lost_;
+  std::vector<std::uint8_t> skipped_;  // by vertex, up to end_
+  std::vector<VertexRange> stretches_; // of the others, ascending; the last has no end
 };
 
 /// A superstep in two stages: the messages of the first travel while the second computes. The first has the ranges

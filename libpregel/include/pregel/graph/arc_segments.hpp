@@ -22,9 +22,9 @@
 // four or eight runs side by side 220 ms; segments sorted by sender, as the partition-centric method has them, 222 ms.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <span>
 #include <vector>
 
 #include "pregel/graph/rows.hpp"
@@ -61,12 +61,12 @@ struct ArcSegments {
   [[nodiscard]] bool built() const noexcept { return arcs.built(); }
   /// Number of segments, if built().
   [[nodiscard]] std::size_t count() const noexcept { return bounds.size() - 1; }
+  /// The segment that leads to local vertex `v`, if built(); count() for the end of the last.
+  [[nodiscard]] std::size_t segment_of(std::uint32_t v) const noexcept {
+    return static_cast<std::size_t>(std::ranges::upper_bound(bounds, v) - bounds.begin()) - 1;
+  }
   /// Bytes held by the rows.
   [[nodiscard]] std::uint64_t bytes() const noexcept { return senders.bytes() + runs.bytes() + arcs.bytes(); }
 };
-
-/// The same segments and tiles without the arcs to the vertices that are `left_out` (by LocalId: 1, else 0), and without
-/// the senders of those arcs only. Local.
-[[nodiscard]] ArcSegments without_targets(const ArcSegments& all, std::span<const std::uint8_t> left_out);
 
 } // namespace pregel

@@ -66,6 +66,7 @@ struct DistributedGraph {
 
   // This rank's part.
   std::uint32_t local_count = 0;                    ///< vertices that this rank owns
+  std::uint32_t lost_count = 0;                     ///< the last of them: see BuildOptions::is_lost
   std::vector<GlobalId> slot_ids;                   ///< a global id a slot: locals, then mirrors
   std::vector<LocalId> ascending;                   ///< the local vertices in ascending order of global id
   core::UntouchedVector<std::uint32_t> out_degrees; ///< per local vertex: arcs its messages leave along (all ranks)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <concepts>
+#include <functional>
 #include <optional>
 
 #include "core/mpi/communicator.hpp"
@@ -53,6 +54,9 @@ struct BuildOptions {
   std::uint32_t tile_side = ArcSegments::kTileSide; ///< of segments; a test takes a smaller power of two
   GraphNeeds needs = {};                            ///< of the programs that will run
   Distribution distribution = {};                   ///< vertex cut and exchange
+  /// For a confined recovery: the vertices that are expected to compute again. They are numbered behind all others, and
+  /// get segments of their own. No result depends on it, and ranks need not agree.
+  std::function<bool(GlobalId)> is_lost{};
 };
 
 /// Consumes `input`, which is read_graph()'s result, std::move(input), or input.copy() to build from it again: its

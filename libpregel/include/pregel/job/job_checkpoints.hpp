@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -71,9 +72,10 @@ class JobCheckpoints final : public Checkpointer {
   /// damaged. InputError on every rank if it came from another source. Collective.
   [[nodiscard]] std::optional<LoadedGraph> load_graph(GraphNeeds needs, const Placement& placement,
                                                       core::ThreadTeam& team);
-  /// For a new launch whose `placement` is by hash: if logs will confine its recovery, another hash than that of the
-  /// launch before, so that all ranks get some of the lost vertices. Collective.
-  void spread_lost_vertices(Placement& placement) const;
+  /// Adapts `placement` to a recovery that logs will confine, and says in it which vertices are lost. A new launch with
+  /// a rank for each log that is left, and by hash, modulo or range as before, gets the partition of a recovery in
+  /// place. Any other by hash gets a new hash, so that all ranks get some of the lost vertices. Collective.
+  void place_lost_vertices(Placement& placement) const;
   /// Stores the graph: on disk if it is not there yet, in memory for this attempt. Collective.
   void keep_graph(const LoadedGraph& loaded);
 
@@ -97,8 +99,18 @@ class JobCheckpoints final : public Checkpointer {
     std::vector<core::checkpoint::Part> parts;
     bool on_disk = false;
   };
+  /// The logs that follow a checkpoint.
+  struct LogSet {
+    std::uint64_t name = 0, superstep = 0;
+    std::optional<Partitioner> partitioner{}; ///< of their writers, if it is known
+
+    /// Nothing for the ordinary one of this kind.
+    [[nodiscard]] std::optional<Partitioner> partitioner_of_next_launch(PartitionKind kind, int ranks,
+                                                                        std::span<const int> lost) const;
+  };
+  [[nodiscard]] std::optional<LogSet> logs_of_last_launch() const;
   [[nodiscard]] bool on_disk() const noexcept { return !options_.directory.empty(); }
-  [[nodiscard]] std::optional<Found> find_state();
+  [[nodiscard]] std::optional<Found> find_state(const core::checkpoint::TableChoice& choose);
   [[nodiscard]] bool graph_is_stored() const;
   [[nodiscard]] bool is_on_disk(std::uint64_t superstep) const;
   /// What rank 0 sees on the disk, on every rank. Collective.
@@ -121,6 +133,7 @@ class JobCheckpoints final : public Checkpointer {
   core::checkpoint::PartnerMemory graph_copies_{1}, state_copies_{2};
   CheckpointInterval interval_;
   std::unique_ptr<MessageLog> log_;
+  LogSet own_logs_; // of this launch
   const core::Communicator* comm_ = nullptr;
   std::uint64_t attempt_ = 0;
   // Of this attempt, and so the same on all its ranks.

@@ -66,6 +66,10 @@ class Partitioner {
   [[nodiscard]] std::span<const std::uint64_t> first_ids() const noexcept { return first_ids_; }
   /// Whether failures have shaped it: by without(), or by a salt.
   [[nodiscard]] bool has_failures() const noexcept { return !failures_.empty() || salt_ != 0; }
+  /// As given to hash(); else 0.
+  [[nodiscard]] std::uint64_t salt() const noexcept { return salt_; }
+  /// What each call of without() was given, the first call first.
+  [[nodiscard]] std::vector<std::vector<int>> lost_ranks() const;
   /// Number of living ranks: owner() is below it.
   [[nodiscard]] int ranks() const noexcept { return ranks_; }
 
