@@ -13,6 +13,7 @@ from tables import absolute, parser_of, print_chosen, print_head, print_row, vir
 
 PAGERANK = "pagerank --iterations 20"
 DENSE = "kron:scale=18,degree=64"
+AGE = 10  # of the checkpoint when a rank is lost, in supersteps
 
 
 def pregel(options, words, ranks, may_fail=False):
@@ -86,36 +87,50 @@ def network(options):
                           *(f"{m[key] / plain[key]:.2f}" for key in ("run_seconds", "bytes_between_hosts")))
 
 
+def recovery_times(timeline, failed):
+    """From a timeline: the seconds of restoring and of the supersteps before that which `failed`, without checkpoints;
+    and those before them and in all, from the failure or the new launch until that superstep begins again."""
+    events = [event for event in json.loads(timeline.read_text())["traceEvents"] if "ts" in event and event["tid"] == 0]
+    start = min((event["ts"] for event in events if " lost in " in event["name"]), default=0)
+    restoring = min(event["ts"] for event in events if event["name"] == "restore")
+    spans = lambda name, superstep: [event for event in events if event["ts"] > restoring and event["name"] == name
+                                     and event["args"].get("superstep") == superstep]
+    caught_up = max(span["ts"] + span["dur"] for span in spans("exchange", failed - 1))
+    saving = max((span["dur"] for span in spans("checkpoint", failed - AGE)), default=0)
+    going_on = max(caught_up, min(span["ts"] for span in spans("compute", failed)))
+    return {"again_seconds": (caught_up - restoring - saving) / 1e6, "building_seconds": (restoring - start) / 1e6,
+            "whole_seconds": (going_on - start) / 1e6}
+
+
 def lose_a_host(options, words, ranks):
-    """Ten supersteps after the checkpoint; goes on in place if the launcher allows it. The metrics, with more times."""
+    """AGE supersteps after a checkpoint; goes on in place if the launcher allows it. The metrics, with more times."""
     shutil.rmtree("ck", ignore_errors=True)
     undisturbed = pregel(options, words, ranks)
     shutil.rmtree("ck")
-    if not (m := pregel(options, f"{words} --inject rank=1,superstep=10", ranks, may_fail=True)):
+    failed, timeline = options.checkpoint + AGE, pathlib.Path("timeline.json")
+    if not (m := pregel(options, f"{words} --timeline {timeline} --inject rank=1,superstep={failed}", ranks, may_fail=True)):
         for log in pathlib.Path("ck").glob("log-*-1"):
             shutil.rmtree(log)
-        m = pregel(options, f"{words} --resume", ranks - 1)
-    last = m["per_superstep"][-1]["compute_seconds"]  # which is not done again
-    again = m["restore_seconds"] + m["run_seconds"] - m["checkpoint_seconds"] - last
-    return m | {"again_seconds": again, "whole_seconds": m["load_seconds"] + again + m["checkpoint_seconds"],
-                "undisturbed_seconds": undisturbed["run_seconds"] - undisturbed["checkpoint_seconds"]}
+        m = pregel(options, f"{words} --timeline {timeline} --resume", ranks - 1)
+    return m | recovery_times(timeline, failed) | {"undisturbed_seconds": undisturbed["run_seconds"] - undisturbed["checkpoint_seconds"]}
 
 
 def recovery(options):
-    print_head("job", "rollback (s)", "confined (s)", "rollback / confined", "bytes sent, confined / rollback",
-               "building the graph again (s)", "rollback / confined, with building", "at most, if confined recovery took no time",
+    if 0 < options.checkpoint <= AGE:
+        sys.exit(f"--checkpoint must be 0 or above {AGE}")
+    print_head("job", "rollback (s)", "confined (s)", "rollback / confined", "building the graph again (s)",
+               "whole recovery, rollback / confined", "at most, if confined recovery took no time",
                "supersteps without a failure, times those without logs")
-    graphs = ("kron:scale=18", "kron:scale=20", DENSE)
-    jobs = [f"{algorithm} --iterations 10 --generate {graph}" for algorithm in ("pagerank", "cdlp") for graph in graphs]
-    for job in (*jobs, "gcn --layers 10 --width 8 --generate kron:scale=18"):
-        saved = f"{job} --checkpoint-dir ck --checkpoint-every 20"
+    graphs, last = ("kron:scale=18", "kron:scale=20", DENSE), options.checkpoint + AGE
+    jobs = [f"{algorithm} --iterations {last} --generate {graph}" for algorithm in ("pagerank", "cdlp") for graph in graphs]
+    for job in (*jobs, f"gcn --layers {last} --width 8 --generate kron:scale=18"):
+        saved = f"{job} --checkpoint-dir ck --checkpoint-every {options.checkpoint or 2 * AGE}"
         full, confined = in_turns(options, [saved, f"{saved} --log-messages"], 4, lose_a_host)
-        if confined["confined_recovery"]["supersteps"] != 10 or not confined["confined_recovery"]["vertices"]:
+        if confined["confined_recovery"]["supersteps"] != AGE or not confined["confined_recovery"]["vertices"]:
             sys.exit(f"pregel {job} did not recover as planned: {confined['confined_recovery']}")
         faster, faster_in_all = (f"{full[key] / confined[key]:.2f}" for key in ("again_seconds", "whole_seconds"))
         print_row(f"{job.split()[0]}, {job.split()[-1]}", f"{full['again_seconds']:.3f}", f"{confined['again_seconds']:.3f}", faster,
-                  f"{confined['bytes_sent'] / full['bytes_sent']:.2f}", f"{full['load_seconds']:.2f}", faster_in_all,
-                  f"{full['whole_seconds'] / full['load_seconds']:.2f}",
+                  f"{full['building_seconds']:.2f}", faster_in_all, f"{full['whole_seconds'] / full['building_seconds']:.2f}",
                   f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
 
 
@@ -123,6 +138,7 @@ def main():
     parser = parser_of(__doc__, partitions, hubs, network, recovery)
     parser.add_argument("--graph", type=absolute, action="append", default=[], help="one more edge list to partition")
     parser.add_argument("--rate", default="200mbit", help="of the links of the virtual cluster")
+    parser.add_argument("--checkpoint", type=int, default=0, help="the superstep that a recovery goes on from")
     parser.add_argument("--rounds", type=int, default=3, help="of what is timed")
     print_chosen(parser.parse_args())
 
