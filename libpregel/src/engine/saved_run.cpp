@@ -226,7 +226,10 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
   run.published.clear();
   const Table& vertices = core::checkpoint::require_table(part, "vertices");
   add_activity(vertices, read_values(vertices, run.graph, run.values, run.survivors), run);
-  for (const Table& table : part) // a confined recovery has two
+  // A confined recovery has a second table of messages, and either may be without columns.
+  if (std::ranges::count(part, "messages", &Table::name) < 2)
+    (void)cells_of<GlobalId>(core::checkpoint::require_table(part, "messages"), "sender");
+  for (const Table& table : part)
     if (table.name() == "messages") add_messages(table, run);
   load_direct(core::checkpoint::require_table(part, "direct"), run, make_room);
 }
