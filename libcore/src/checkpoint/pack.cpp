@@ -1,4 +1,5 @@
 // A part as one block: lengths as 64-bit numbers, each before what it measures.
+#include <algorithm>
 #include <cstring>
 #include <type_traits>
 
@@ -92,13 +93,12 @@ Part unpack_tables(Unpacker unpacker, const NameFilter& wanted) {
 
 } // namespace
 
-std::vector<std::byte> pack(const Part& part) {
-  constexpr std::size_t kRoomForNames = 256;
-  std::size_t expected = kRoomForNames;
-  for (const Table& table : part) expected += table.bytes() + kRoomForNames * (table.columns().size() + 1);
-  std::vector<std::byte> block;
-  block.reserve(expected);
-  pack(part, [&](std::span<const std::byte> piece) { block.insert(block.end(), piece.begin(), piece.end()); });
+Bytes pack(const Part& part) {
+  std::size_t size = 0;
+  pack(part, [&](std::span<const std::byte> piece) { size += piece.size(); });
+  Bytes block(size);
+  std::byte* next = block.data();
+  pack(part, [&](std::span<const std::byte> piece) { next = std::ranges::copy(piece, next).out; });
   return block;
 }
 

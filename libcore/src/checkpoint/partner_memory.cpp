@@ -39,16 +39,6 @@ std::optional<std::pair<Generation, Givers>> newest_whole(const std::vector<Hold
   return std::nullopt;
 }
 
-/// pack() for a block that may be as large as a graph.
-Bytes packed_on_huge_pages(const Part& part) {
-  std::size_t size = 0;
-  pack(part, [&](std::span<const std::byte> piece) { size += piece.size(); });
-  Bytes block(size);
-  std::byte* next = block.data();
-  pack(part, [&](std::span<const std::byte> piece) { next = std::ranges::copy(piece, next).out; });
-  return block;
-}
-
 /// Sends `block` to the next rank and returns what the previous one sent. Collective.
 Bytes pass_on(const Communicator& comm, const Bytes& block) {
   std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()), 0);
@@ -64,7 +54,7 @@ Bytes pass_on(const Communicator& comm, const Bytes& block) {
 
 void PartnerMemory::save(const Communicator& comm, std::uint64_t world, std::uint64_t number, const Part& mine,
                          const nlohmann::json& meta) {
-  Block own{world, number, comm.rank(), comm.size(), packed_on_huge_pages(mine), meta};
+  Block own{world, number, comm.rank(), comm.size(), pack(mine), meta};
   if (comm.size() > 1) {
     const int previous = (comm.rank() + comm.size() - 1) % comm.size();
     copies_.push_back({world, number, previous, comm.size(), pass_on(comm, own.packed), meta});

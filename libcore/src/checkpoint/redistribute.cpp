@@ -50,7 +50,7 @@ Table without_rows(const Table& table) {
 std::optional<Table> agree_on_columns(const Communicator& comm, const Table& mine) {
   const int speaker = all_reduce_value(comm, says_nothing(mine) ? comm.size() : comm.rank(), Reduce::min);
   if (speaker == comm.size()) return std::nullopt;
-  std::vector<std::byte> block;
+  Bytes block;
   if (comm.rank() == speaker) block = pack({without_rows(mine)});
   block.resize(broadcast_value<std::uint64_t>(comm, block.size(), speaker));
   broadcast(comm, std::span(block), speaker);

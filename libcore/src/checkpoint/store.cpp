@@ -79,8 +79,8 @@ Index read_index_on_all(const Communicator& comm, const StoreLayout& layout, std
   return index_from_text(broadcast_string(comm, text, 0));
 }
 
-/// Opens this rank's parts and makes of each what `read(part, its number)` returns. Throws InputError on all ranks: that of the
-/// first damaged part. Collective.
+/// Opens this rank's parts and makes of each what `read(part, its number)` returns. Throws InputError on all ranks:
+/// that of the first damaged part. Collective.
 template <class Read>
 auto read_parts(const Communicator& comm, const std::string& directory, const Index& index, const Read& read) {
   const auto ranks = static_cast<std::size_t>(comm.size());

@@ -25,7 +25,7 @@ using core::checkpoint::Table;
 
 /// The table of rank 0, on every rank. Collective.
 [[nodiscard]] inline Table broadcast_table(const core::Communicator& comm, Table table) {
-  std::vector<std::byte> block = core::checkpoint::pack(part_of(std::move(table)));
+  core::checkpoint::Bytes block = core::checkpoint::pack(part_of(std::move(table)));
   const auto size = core::broadcast_value<std::uint64_t>(comm, block.size(), 0);
   block.resize(size);
   core::broadcast(comm, std::span<std::byte>(block), 0);

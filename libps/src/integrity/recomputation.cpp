@@ -58,7 +58,7 @@ void Recomputation<T>::serve() {
     if (!incoming_) {
       const std::optional<core::Arrival> arrival = core::probe<std::byte>(comm_, 0);
       if (!arrival) return;
-      incoming_ = Message{std::vector<std::byte>(arrival->count), {}};
+      incoming_ = Message{core::checkpoint::Bytes(arrival->count), {}};
       incoming_->request = core::start_receive<std::byte>(comm_, incoming_->bytes, arrival->source, 0);
     }
     if (!incoming_->request.test()) return;

@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "core/checkpoint/table.hpp"
 #include "core/mpi/request.hpp"
 #include "ps/integrity/gradient_checks.hpp"
 
@@ -32,7 +33,7 @@ class Recomputation {
 
  private:
   struct Message {
-    std::vector<std::byte> bytes;
+    core::checkpoint::Bytes bytes;
     core::Request request;
   };
 

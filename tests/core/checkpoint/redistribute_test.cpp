@@ -125,10 +125,10 @@ TEST(Pack, BlocksComeBack) {
 }
 
 TEST(Pack, WhatIsNotWholeIsRefused) {
-  const std::vector<std::byte> block = pack(sample_part(1, 0));
+  const Bytes block = pack(sample_part(1, 0));
   for (std::size_t bytes = 0; bytes < block.size(); bytes += 1 + bytes / 64)
     EXPECT_THROW((void)unpack(std::span(block).first(bytes)), Error) << bytes;
-  std::vector<std::byte> longer = block;
+  Bytes longer = block;
   longer.push_back({});
   EXPECT_THROW((void)unpack(longer), Error);
 }

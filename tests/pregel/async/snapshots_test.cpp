@@ -20,8 +20,8 @@ class KeptStates final : public Checkpointer {
     // Rank 0 alone saves the rows of the report; a store gives them to all.
     for (core::checkpoint::Table& table : state.tables) {
       if (table.name() != "supersteps") continue;
-      const std::vector<std::byte> mine = core::checkpoint::pack({table});
-      table = core::checkpoint::unpack(gather_lists(world().rank() == 0 ? mine : std::vector<std::byte>())).front();
+      const auto mine = world().rank() == 0 ? core::checkpoint::pack({table}) : core::checkpoint::Bytes();
+      table = core::checkpoint::unpack(core::all_gather_varying(world(), std::span(mine))).front();
     }
     states.push_back(std::move(state));
     return true;

@@ -91,7 +91,7 @@ KeptState forge(const KeptState& state, core::CounterRandom& random) {
       change_one_leaf(forged.shared, random);
       continue;
     }
-    std::vector<std::byte>& packed = forged.parts[random.below(forged.parts.size())];
+    core::checkpoint::Bytes& packed = forged.parts[random.below(forged.parts.size())];
     Part part = core::checkpoint::unpack(packed);
     Table& table = part[random.below(part.size())];
     table = forge(table, random);

@@ -133,7 +133,7 @@ void expect_relay(const Runner& run, const Places& places, core::ThreadTeam& tea
     next.superstep = core::broadcast_value(world(), next.superstep, 0);
     next.shared = nlohmann::json::parse(core::broadcast_string(world(), next.shared.dump(), 0));
     next.parts.resize(core::broadcast_value<std::uint64_t>(world(), next.parts.size(), 0));
-    for (std::vector<std::byte>& part : next.parts) {
+    for (core::checkpoint::Bytes& part : next.parts) {
       part.resize(core::broadcast_value<std::uint64_t>(world(), part.size(), 0));
       core::broadcast(world(), std::span<std::byte>(part), 0);
     }
@@ -169,7 +169,7 @@ std::optional<EngineState> Keeper::restore(const DistributedGraph& graph, std::u
 }
 
 bool Keeper::save(const DistributedGraph& graph, EngineState&& state) {
-  const std::vector<std::byte> mine = core::checkpoint::pack(state.tables);
+  const core::checkpoint::Bytes mine = core::checkpoint::pack(state.tables);
   std::vector<std::size_t> lengths;
   const std::vector<std::byte> all = core::all_gather_varying(*graph.comm, std::span<const std::byte>(mine), &lengths);
   KeptState kept{state.superstep, {}, state.shared};

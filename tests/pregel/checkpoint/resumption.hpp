@@ -22,7 +22,7 @@ namespace pregel::testing_support {
 /// The state of all ranks at the start of a superstep, as every rank keeps it.
 struct KeptState {
   std::uint64_t superstep = 0;
-  std::vector<std::vector<std::byte>> parts; ///< packed, by rank
+  std::vector<core::checkpoint::Bytes> parts; ///< packed, by rank
   nlohmann::json shared;
 };
 

@@ -29,7 +29,7 @@ core::ThreadTeam& one_thread() {
 
 /// The parts of all ranks, on every rank.
 std::vector<std::vector<std::byte>> gather_parts(const Part& mine) {
-  const std::vector<std::byte> packed = core::checkpoint::pack(mine);
+  const core::checkpoint::Bytes packed = core::checkpoint::pack(mine);
   std::vector<std::size_t> lengths;
   const std::vector<std::byte> all = core::all_gather_varying(world(), std::span<const std::byte>(packed), &lengths);
   std::vector<std::vector<std::byte>> parts;

@@ -86,6 +86,7 @@ class Table {
   Table(std::string name, std::size_t rows);
 
   [[nodiscard]] const std::string& name() const noexcept { return name_; } ///< also the name in the HDF5 file
+  void rename(std::string name) { name_ = std::move(name); }               ///< changes name()
   [[nodiscard]] std::size_t rows() const noexcept { return rows_; }        ///< number of rows on this rank
   /// In the order in which they were added.
   [[nodiscard]] const std::vector<Column>& columns() const noexcept { return columns_; }
@@ -179,7 +180,7 @@ class Redistribution {
 [[nodiscard]] Table concatenate(std::vector<Table> tables);
 
 /// A part as one block of bytes, for ranks of the same program: byte order and layout are this machine's. Local.
-[[nodiscard]] std::vector<std::byte> pack(const Part& part);
+[[nodiscard]] Bytes pack(const Part& part);
 /// What pack() was given, or those of its tables whose names are `wanted`; throws core::Error when the block is not
 /// whole. Local.
 [[nodiscard]] Part unpack(std::span<const std::byte> block, const NameFilter& wanted = nullptr);
