@@ -226,11 +226,12 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
   run.published.clear();
   const Table& vertices = core::checkpoint::require_table(part, "vertices");
   add_activity(vertices, read_values(vertices, run.graph, run.values, run.survivors), run);
-  // A confined recovery has a second table of messages, and either may be without columns.
-  if (std::ranges::count(part, "messages", &Table::name) < 2)
-    (void)cells_of<GlobalId>(core::checkpoint::require_table(part, "messages"), "sender");
-  for (const Table& table : part)
-    if (table.name() == "messages") add_messages(table, run);
+  const Table& messages = core::checkpoint::require_table(part, "messages");
+  if (const Table* const logged = core::checkpoint::find_table(part, "logged_messages"))
+    add_messages(*logged, run);
+  else // a table without columns was read from no part, which only logs can make up for
+    (void)cells_of<GlobalId>(messages, "sender");
+  add_messages(messages, run);
   load_direct(core::checkpoint::require_table(part, "direct"), run, make_room);
 }
 

@@ -391,7 +391,7 @@ SavedParts SuperstepLoop::sent_parts(std::size_t /*more_direct*/) {
 void SuperstepLoop::begin_replay(EngineState& state) {
   const std::size_t supersteps = state.logged.barriers.size();
   replay_ = std::make_unique<Replay>(graph_, std::move(state.logged));
-  state.tables.push_back(replay_->take_unread_messages());
+  state.tables.emplace_back(replay_->take_unread_messages()).rename("logged_messages");
   core::agree(*graph_.comm, [&] { skip_vertices(replay_->surviving()); });
   const std::uint64_t lost = replay_->lost();
   report_.confined_recovery = {.supersteps = supersteps, .vertices = lost};

@@ -4,6 +4,7 @@
 #include <stdexcept>
 
 #include "aggregating_programs.hpp"
+#include "core/checkpoint/store.hpp"
 #include "job_testing.hpp"
 #include "pregel/engine/run_observer.hpp"
 
@@ -294,6 +295,57 @@ TEST_F(ConfinedRecoveries, FeedDenseSuperstepsWhereFewVerticesHaveArcs) {
       expect_recovery(run_of(find_algorithm("pagerank"), iterating(9)));
       expect_recovery(run_of(find_algorithm("pagerank"), iterating(9)), removal);
     }
+  }
+}
+
+/// Checkpoints whose checksums are right and whose contents are not.
+class ForgedCheckpoints : public ConfinedRecoveries {
+ protected:
+  using Forgery = std::function<void(core::checkpoint::Part& part, nlohmann::json& meta)>;
+
+  /// Ends a run early, changes its checkpoint, and resumes it in a new launch. Collective.
+  RunOutcome resume_after(bool log_messages, const Forgery& forgery) {
+    const test::TemporaryDirectory directory(world());
+    const auto launch = [&](std::uint64_t max_supersteps) {
+      JobCheckpoints checkpoints(
+          {.directory = directory.path(), .every = 4, .resume = true, .log_messages = log_messages});
+      checkpoints.begin_attempt(world(), 0);
+      Placement placement;
+      checkpoints.place_lost_vertices(placement);
+      BuildOptions options;
+      placement.apply_to(options);
+      return run_(build(graph_, options), team_, {.max_supersteps = max_supersteps, .checkpointer = &checkpoints});
+    };
+    launch(7);
+    const core::checkpoint::Store store(directory.path(), "superstep", 1);
+    core::checkpoint::Restored saved = store.read_latest(world()).value();
+    forgery(saved.parts.front(), saved.meta);
+    store.write(world(), saved.number, saved.parts.front(), saved.meta);
+    return launch(100);
+  }
+
+  const Runner run_ = run_of(find_algorithm("pagerank"), iterating(9));
+};
+
+TEST_F(ForgedCheckpoints, AreRefusedWithoutATable) {
+  const auto without = [](std::string name) -> Forgery {
+    return [=](auto& part, auto&) { std::erase_if(part, [&](const auto& table) { return table.name() == name; }); };
+  };
+  EXPECT_NO_THROW(resume_after(false, without("none")));
+  for (const char* name : {"vertices", "messages", "direct"})
+    EXPECT_THROW(resume_after(false, without(name)), core::Error) << name;
+}
+
+TEST_F(ForgedCheckpoints, KeepTheBitsWhateverTheySayOfLogsAndPartition) {
+  const RunOutcome wanted = run_(build(graph_, build_), team_, {});
+  for (const char* patch : {R"({"log": 7})", R"({"log": {"name": "text"}})", R"({"log": {"name": 1}})",
+                            R"({"log": {"partition": null}})", R"({"log": {"partition": {"kind": "modulo"}}})",
+                            R"({"log": {"partition": {"kind": "range", "first_ids": [9, 5]}}})",
+                            R"({"log": {"partition": {"salt": 5, "lost": [[1]]}}})",
+                            R"({"log": {"partition": {"lost": [[99, -1]]}}})", R"({"ranks": 0})", R"({"ranks": 9})"}) {
+    SCOPED_TRACE(patch);
+    const Forgery forgery = [&](auto&, auto& meta) { meta.merge_patch(nlohmann::json::parse(patch)); };
+    expect_same_outcome(resume_after(true, forgery), wanted);
   }
 }
 

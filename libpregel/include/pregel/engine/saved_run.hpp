@@ -73,6 +73,7 @@ struct SavedParts {
 /// The tables "vertices", "messages" and "direct" of EngineState (checkpointer.hpp). Local.
 [[nodiscard]] core::checkpoint::Part save_run(const SavedParts& run);
 /// Restores this rank's rows, which may have been saved by others. `make_room` gives room for so many direct messages.
+/// In a confined recovery the survivors' rows of "messages" are in a further table, "logged_messages".
 /// Throws GraphError for rows that do not belong to the graph. Local.
 void load_run(const core::checkpoint::Part& part, const SavedParts& run,
               const std::function<DirectElements(std::size_t)>& make_room);
