@@ -7,7 +7,6 @@ CTest sets the environment (tests/cli/CMakeLists.txt). By hand, after scripts/te
 
 import atexit
 import csv
-import functools
 import json
 import os
 import pathlib
@@ -76,10 +75,9 @@ def wait_for_end(process, timeout, text=None):
                 raise
 
 
-@functools.cache
 def session_directory():
-    """Where programs without a launcher keep what Open MPI 4 wants. They would all share one directory, and the one that
-    ends removes it while others begin."""
+    """A new directory for what Open MPI 4 keeps of a program without a launcher. Programs that run side by side cannot
+    share one: the one that ends removes it while others begin."""
     directory = tempfile.mkdtemp(prefix="ss-mpi-")
     os.chmod(directory, 0o1777)  # as /tmp: some tests start programs as another user
     atexit.register(shutil.rmtree, directory, ignore_errors=True)
