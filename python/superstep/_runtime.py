@@ -8,6 +8,7 @@ import itertools
 import os
 import pickle
 import sys
+import tempfile
 import threading
 from typing import Any, Callable, TypeVar
 
@@ -72,8 +73,11 @@ def _environment() -> set[bytes]:
 def _start_alone() -> Any:
     """Without a launcher. What Open MPI leaves in the environment would make a child's mpirun fail."""
     before = _environment()
-    # Open MPI 4 would start a daemon and look for networks.
-    for name, value in (("ess_singleton_isolated", "1"), ("pml", "ob1"), ("btl", "self")):
+    # Open MPI 4 would start a daemon and look for networks. Without the daemon all processes would share a session
+    # directory, and one that ends would remove it while another starts.
+    parent = os.environ.get("OMPI_MCA_orte_tmpdir_base") or tempfile.gettempdir()
+    session = os.path.join(parent, f"superstep-{os.urandom(8).hex()}")
+    for name, value in (("ess_singleton_isolated", "1"), ("pml", "ob1"), ("btl", "self"), ("orte_top_session_dir", session)):
         if f"OMPI_MCA_{name}".encode() not in before:
             os.putenv(f"OMPI_MCA_{name}", value)
     try:

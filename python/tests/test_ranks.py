@@ -32,3 +32,14 @@ def test_a_single_process_can_start_a_job(python):
     """As a notebook does."""
     script = "import subprocess, sys, superstep; superstep.barrier(); subprocess.run(sys.argv[1:], check=True)"
     assert python("-c", script, *LAUNCHER, 2, "echo", "started").out == "started\n" * 2
+
+
+def test_single_processes_do_not_share_a_session_directory(python, tmp_path):
+    """Else one that ends removes it while another starts."""
+    start = "import os, subprocess, sys, superstep; superstep.barrier(); print(len(os.listdir()), flush=True)"
+    ended = python("-c", f"{start}; subprocess.run([sys.executable, '-c', {start!r}], check=True)",
+                   environment={"OMPI_MCA_orte_tmpdir_base": str(tmp_path)})
+    of_one, of_two = map(int, ended.out.split())
+    if of_one == 0:
+        pytest.skip("this is not Open MPI 4")
+    assert (of_one, of_two) == (1, 2) and not any(tmp_path.iterdir())
