@@ -206,7 +206,7 @@ void check_fault_options(const PregelOptions& o) {
   if (o.resume && o.checkpoint_dir.empty()) throw InputError("--resume needs --checkpoint-dir");
   if (o.checkpoint_required && o.checkpoint_dir.empty())
     throw InputError("--checkpoint-required needs --checkpoint-dir");
-  if (o.log_messages && !o.saves()) throw InputError("--log-messages needs --checkpoint-dir");
+  if (o.log_messages && !o.saves()) throw InputError("--log-messages needs --checkpoint-dir or --checkpoint-memory");
   const PregelOptions usual;
   if (!o.saves() && (o.checkpoint_every != usual.checkpoint_every || o.keep != usual.keep || o.mtbf != usual.mtbf))
     throw InputError("--checkpoint-every, --keep and --mtbf need --checkpoint-dir");

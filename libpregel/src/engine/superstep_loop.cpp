@@ -395,8 +395,7 @@ void SuperstepLoop::begin_replay(EngineState& state) {
   core::agree(*graph_.comm, [&] { skip_vertices(replay_->surviving()); });
   const std::uint64_t lost = replay_->lost();
   report_.confined_recovery = {.supersteps = supersteps, .vertices = lost};
-  if (lost == 0)
-    return core::log_info("confined recovery: the logs of all ranks are there, so no vertex computes again");
+  if (lost == 0) return core::log_info("confined recovery: all vertices are in the logs, so no vertex computes again");
   core::log_info(fmt::format("confined recovery: {} of {} vertices compute supersteps {} to {} again", lost,
                              graph_.vertex_count, state.superstep, state.superstep + supersteps - 1));
 }

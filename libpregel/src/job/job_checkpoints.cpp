@@ -279,7 +279,7 @@ std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph
   state.shared = std::move(found->meta.at("engine"));
   if (log_) {
     if (state.logged.barriers.empty())
-      core::log_info("no usable message log follows the checkpoint: all vertices go on from it");
+      core::log_info("nothing was logged after the checkpoint, or the logs are gone: all vertices go on from it");
     new_log_due_ = state.superstep + std::max<std::size_t>(1, state.logged.barriers.size());
   }
   const auto rows_of = [&](const char* table) {

@@ -27,7 +27,7 @@ class RunWatch final : public RunObserver {
   ~RunWatch() override {
     for (const Fault& fault : faults_.pending()) {
       const std::string phase = fault.place == FaultPlace::exchange     ? "an exchange in "
-                                : fault.place == FaultPlace::checkpoint ? "a checkpoint of "
+                                : fault.place == FaultPlace::checkpoint ? "a checkpoint file of "
                                                                         : "";
       const std::string when =
           fault.place == FaultPlace::recovery ? "a recovery" : phase + "superstep " + std::to_string(fault.superstep);
