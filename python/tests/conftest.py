@@ -1,6 +1,5 @@
 """What the tests share: starting scripts under the launcher, with a time limit (tests/cli/superstep_cli.py)."""
 
-import os
 import pathlib
 import signal
 import sys
@@ -9,7 +8,6 @@ import pytest
 import superstep_cli
 
 JOBS = pathlib.Path(__file__).parent / "jobs"
-os.environ.setdefault("OMPI_MCA_orte_tmpdir_base", superstep_cli.session_directory())
 signal.signal(signal.SIGINT, signal.default_int_handler)  # a job in the background ignores Ctrl-C
 
 
