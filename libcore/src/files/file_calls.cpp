@@ -4,6 +4,7 @@
 #include <cerrno>
 #include <charconv>
 #include <filesystem>
+#include <random>
 #include <system_error>
 
 #include <fcntl.h>
@@ -134,7 +135,7 @@ std::string directory_of(const std::string& path) {
 }
 
 std::string temporary_name(const std::string& path) {
-  return fmt::format("{}.tmp-{}", path, getpid());
+  return fmt::format("{}.tmp-{}", path, std::random_device()());
 }
 
 void require_writable_target(const std::string& path) {

@@ -10,6 +10,8 @@
 #include <sys/types.h>
 #include <unistd.h>
 
+#include "core/files/temporary_name.hpp"
+
 namespace core {
 
 inline constexpr mode_t kNewFileMode = 0666; // less the user's umask
@@ -49,6 +51,20 @@ class Descriptor {
   int descriptor_;
 };
 
+/// Removes the file of this name, if there is one, at the end of its scope or on a fatal signal.
+class TemporaryFile {
+ public:
+  explicit TemporaryFile(std::string path) : path_(std::move(path)), marked_(path_) {}
+  ~TemporaryFile() { (void)unlink(path_.c_str()); }
+  TemporaryFile(const TemporaryFile&) = delete;
+  TemporaryFile& operator=(const TemporaryFile&) = delete;
+  [[nodiscard]] const std::string& path() const noexcept { return path_; }
+
+ private:
+  std::string path_;
+  TemporaryName marked_;
+};
+
 // What a name to be written stands for: a file, a device, or a stream that this process has open already.
 
 /// The file that a name stands for: the end of the chain where it is a symbolic link, whether that file exists or not.
@@ -67,7 +83,7 @@ class Descriptor {
 
 /// "." for a name without one.
 [[nodiscard]] std::string directory_of(const std::string& path);
-/// The name under which a file is written until it is complete.
+/// A new name under which a file is written until it is complete. It is random: process ids repeat between nodes.
 [[nodiscard]] std::string temporary_name(const std::string& path);
 
 /// The system's words for an errno.

@@ -1,0 +1,39 @@
+// Questions to a file system that may be a network's. Such a one fails with EIO or ESTALE for a moment, and a client
+// may remember that a name was absent after another node has created it. These functions repeat a call that fails in
+// that way, for about a second, and never take an error for absence.
+#pragma once
+
+#include <string>
+#include <system_error>
+#include <vector>
+
+#include "core/error.hpp"
+
+namespace core {
+
+class Communicator;
+
+/// The file system did not answer, so nothing is known about the file: it is neither absent nor damaged, and must not
+/// be skipped, replaced or removed.
+class UnreadableError : public Error {
+ public:
+  using Error::Error;
+};
+
+/// Whether there is anything under this name. Throws UnreadableError. Local.
+[[nodiscard]] bool path_exists(const std::string& path);
+
+/// The names in a directory, sorted; none if it does not exist. Throws UnreadableError. Local.
+[[nodiscard]] std::vector<std::string> directory_entries(const std::string& directory);
+
+/// Creates a directory and those above it, as far as they are missing. Local.
+[[nodiscard]] std::error_code make_directories(const std::string& directory);
+
+/// Removes a file, or a directory with its content. What is absent or vanishes meanwhile is no error. Local.
+[[nodiscard]] std::error_code remove_tree(const std::string& path);
+
+/// Throws InputError on all ranks if one of them does not see what rank 0 creates in `directory`. Other faults, such as
+/// a full disk, are left to the first write. Collective.
+void require_shared_directory(const Communicator& comm, const std::string& directory);
+
+} // namespace core
