@@ -1,0 +1,32 @@
+// The versions of everything that libpregel stores. A version rises when a reader of the old one would misunderstand
+// the new one. Readers refuse greater versions; migrations.cpp converts smaller ones. The state of a kernel has a
+// version of its own, Algorithm::state_version.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "core/files/stored_version.hpp"
+
+namespace pregel {
+
+/// A kind of stored data.
+struct StoredKind {
+  std::string_view name; ///< for messages
+  std::uint32_t version; ///< that this release writes
+
+  /// Throws core::NewerVersionError if the data in `path` is of a later release. Local.
+  void require_known(std::string_view path, std::uint64_t found) const {
+    core::require_known_version(path, name, found, version);
+  }
+};
+
+inline constexpr StoredKind kStoredJob{"job", 2}; ///< its options, its graph and the engine's part of its states
+inline constexpr StoredKind kStoredSnapshot{"snapshot", 2};
+inline constexpr StoredKind kStoredLog{"message log", 1};
+inline constexpr StoredKind kStoredJournal{"journal", 1};
+inline constexpr StoredKind kStoredResult{"result", 1};
+inline constexpr StoredKind kStoredPreparedGraph{"prepared graph", 2};
+inline constexpr StoredKind kStoredHdf5Graph{"graph", 1};
+
+} // namespace pregel
