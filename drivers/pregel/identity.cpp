@@ -36,7 +36,7 @@ nlohmann::json identity_of(const PregelOptions& o) {
           {"--source", o.source},
           {"--iterations", a.iterations ? nlohmann::json(*a.iterations) : nlohmann::json("not given")},
           {"--damping", a.damping},
-          {"--tolerance", a.tolerance},
+          {"--tolerance", o.tolerance.value_or(1e-9)}, // the default of a large graph only makes its run longer
           {"--precision", o.precision == "double" ? "" : o.precision}, // as checkpoints of older versions have it
           {"--parents", a.parents},
           {"--p", a.walk_p},

@@ -18,6 +18,7 @@
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
 #include "pregel/error.hpp"
+#include "rank_convergence.hpp"
 
 namespace pregel {
 namespace {
@@ -33,7 +34,7 @@ struct TextbookPageRank {
   static Message combine(Message a, Message b) { return a + b; }
 
   double damping;
-  double tolerance;
+  RankConvergence convergence;
   MaxAggregator<double> max_delta{};
 
   void declare(AggregatorRegistry& registry) { max_delta = registry.max<double>("max_delta"); }
@@ -46,7 +47,8 @@ struct TextbookPageRank {
       const double updated = (1.0 - damping) / static_cast<double>(context.vertex_count()) + damping * sum;
       context.aggregate(max_delta, std::abs(updated - vertex.value()));
       vertex.value() = updated;
-      if (context.aggregated(max_delta).value_or(1.0) < tolerance) return vertex.vote_to_halt();
+      if (convergence.is_reached(context.aggregated(max_delta).value_or(1.0), context.superstep()))
+        return vertex.vote_to_halt();
     }
     if (vertex.degree() != 0) vertex.send_to_neighbors(vertex.value() / vertex.degree());
   }
@@ -104,15 +106,17 @@ ResultTable PageRankResult::table() && {
 
 PageRankResult pagerank(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
                         const RunOptions& asked) {
+  const double tolerance = rank_tolerance(options.tolerance, graph.vertex_count);
   const RunOptions run_options =
-      options.iterations ? asked : with_end(asked, updates_until(options.damping, options.tolerance) + 1);
+      options.iterations ? asked : with_end(asked, updates_until(options.damping, tolerance) + 1);
   const auto take = [&](PageRankResult& result, std::span<const double> ranks) { result.rank = rows(graph, ranks); };
   const auto run = [&](auto program) {
     return run_program<PageRankResult>(graph, team, std::move(program), run_options, take);
   };
   switch (options.variant) {
-    case PageRankVariant::textbook: return run(TextbookPageRank{options.damping, options.tolerance});
-    case PageRankVariant::local_halt: return run(LocalHaltPageRank{options.damping, options.tolerance});
+    case PageRankVariant::textbook:
+      return run(TextbookPageRank{options.damping, {options.damping, options.tolerance, graph.vertex_count}});
+    case PageRankVariant::local_halt: return run(LocalHaltPageRank{options.damping, tolerance});
     case PageRankVariant::standard: break;
   }
   if (options.single_precision) return rank_vertices<float>(graph, team, options, run_options, std::nullopt);

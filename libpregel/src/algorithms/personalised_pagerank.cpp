@@ -29,8 +29,9 @@ GraphNeeds PprOptions::needs() const {
 
 PageRankResult ppr(const DistributedGraph& graph, core::ThreadTeam& team, const PprOptions& options,
                    const RunOptions& asked) {
+  const double tolerance = rank_tolerance(options.tolerance, graph.vertex_count);
   const RunOptions run_options =
-      options.iterations ? asked : with_end(asked, updates_until(options.damping, options.tolerance) + 1);
+      options.iterations ? asked : with_end(asked, updates_until(options.damping, tolerance) + 1);
   const PageRankOptions ranks{.damping = options.damping,
                               .iterations = options.iterations,
                               .tolerance = options.tolerance,

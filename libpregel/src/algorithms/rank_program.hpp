@@ -25,6 +25,7 @@
 
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
+#include "rank_convergence.hpp"
 #include "shares.hpp"
 
 namespace pregel {
@@ -67,7 +68,7 @@ struct RankProgram {
   std::optional<GlobalId> home;            // where the surfer jumps to; nothing: anywhere
   double damping;
   std::optional<std::uint64_t> iterations;
-  double tolerance;
+  RankConvergence convergence;
 
   SumAggregator<double> dangling{};
   MaxAggregator<double> max_delta{};
@@ -158,8 +159,9 @@ struct RankProgram {
       return Message(units_of(share));
   }
   void master(MasterContext& context) const {
-    const bool enough =
-        iterations ? context.superstep() >= *iterations : context.aggregated(max_delta).value_or(1.0) < tolerance;
+    const bool enough = iterations
+                            ? context.superstep() >= *iterations
+                            : convergence.is_reached(context.aggregated(max_delta).value_or(1.0), context.superstep());
     if (enough) context.halt();
   }
 };
@@ -168,7 +170,8 @@ template <class Real, bool kWeighted>
 PageRankResult run_ranks(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
                          const RunOptions& run_options, std::optional<GlobalId> home, std::span<const double> leaving) {
   using Program = RankProgram<Real, kWeighted>;
-  const Program program{&graph, leaving, home, options.damping, options.iterations, options.tolerance};
+  const RankConvergence convergence(options.damping, options.tolerance, graph.vertex_count);
+  const Program program{&graph, leaving, home, options.damping, options.iterations, convergence};
   return run_program<PageRankResult>(
       graph, team, program, run_options, [&](PageRankResult& result, std::span<const typename Program::Value> values) {
         result.rank =

@@ -204,7 +204,7 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     for (const std::uint32_t v : graph_.owned()) sum = std::max(sum, sums_[v]);
     sum = core::all_reduce_value(graph_.comm(), sum, core::Reduce::max);
     const double largest = (jump_ + damping_ * share_of(static_cast<std::int64_t>(sum))) / share_of(mass_);
-    return std::clamp(tolerance_ / largest, 1e-14, 1e-3);
+    return std::clamp(rank_tolerance(tolerance_, graph_.size()) / largest, 1e-14, 1e-3);
   }
 
   /// If the sum of the ranks is far from what the jumps ask for, vertices would follow in many rounds, each a factor of

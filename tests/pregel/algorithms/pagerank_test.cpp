@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "algorithm_testing.hpp"
+#include "algorithms/rank_convergence.hpp"
 
 namespace pregel::testing_support {
 namespace {
@@ -72,6 +73,25 @@ TEST_P(PageRankTest, EndsWithTheFirstSmallChange) {
     EXPECT_EQ(outcome.report.supersteps(), round + 1);
     expect_ranks(column_of<double>(outcome), by_id(graph, oracle::pagerank(graph, round)), 1e-14);
   }
+}
+
+TEST(PageRankTolerance, ShrinksAboveAMillionVerticesUnlessGiven) {
+  for (const double usual : {PageRankOptions{}.tolerance, PprOptions{}.tolerance, AlgorithmOptions{}.tolerance}) {
+    EXPECT_EQ(rank_tolerance(usual, 0), 1e-9);
+    EXPECT_EQ(rank_tolerance(usual, 1'000'000), 1e-9);
+    EXPECT_LT(rank_tolerance(usual, 1'000'001), 1e-9);
+    EXPECT_DOUBLE_EQ(rank_tolerance(usual, 4'000'000'000), 2.5e-13);
+  }
+  EXPECT_EQ(rank_tolerance(1e-9, 4'000'000'000), 1e-9);
+}
+
+TEST(PageRankTolerance, OnlyTheDefaultForgivesRounding) {
+  const RankConvergence usual(0.85, kDefaultTolerance, 4'000'000'000); // 2 * 0.85^183 < 2.5e-13
+  EXPECT_TRUE(usual.is_reached(2e-13, 1));
+  EXPECT_FALSE(usual.is_reached(1e-11, 183));
+  EXPECT_TRUE(usual.is_reached(1e-11, 184));
+  EXPECT_FALSE(usual.is_reached(1e-9, 184));
+  EXPECT_FALSE(RankConvergence(0.85, 2.5e-13, 4'000'000'000).is_reached(1e-11, 184));
 }
 
 /// Same bits in all settings: by the registry's interface too.

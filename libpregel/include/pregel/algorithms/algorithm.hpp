@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
+#include "pregel/algorithms/tolerance.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/graph_builder.hpp"
@@ -27,7 +28,7 @@ struct AlgorithmOptions {
   std::vector<GlobalId> sources;           ///< of one run (Algorithm::takes_sources); the same on every rank
   std::optional<std::uint64_t> iterations; ///< nothing: until `tolerance` is reached, or the algorithm's default
   double damping = 0.85;                   ///< PageRank: probability of following an edge
-  double tolerance = 1e-9;                 ///< iterations end when values change by less
+  double tolerance = kDefaultTolerance;    ///< iterations end when values change by less
   double resolution = 1;                   ///< of modularity
   double walk_p = 1,                       ///< random walks: reluctance to go back (node2vec)
       walk_q = 1;                          ///< random walks: reluctance to go away
@@ -82,6 +83,9 @@ struct Algorithm {
   /// Runs on a graph built for needs(). Collective.
   std::function<AlgorithmRun(const DistributedGraph&, core::ThreadTeam&, const AlgorithmOptions&, const RunOptions&)>
       run = {};
+  /// Of what it saves in a checkpoint, in any variant or mode. Raise it when a saved state gets another layout or
+  /// meaning: a job that finds an older state then computes again on its stored graph.
+  std::uint32_t state_version = 1;
 };
 
 /// All algorithms, in the order of --help.

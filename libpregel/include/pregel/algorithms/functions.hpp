@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
+#include "pregel/algorithms/tolerance.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/graph_builder.hpp"
@@ -49,7 +50,7 @@ enum class PageRankVariant {
 struct PageRankOptions {
   double damping = 0.85;                               ///< probability of following an edge
   std::optional<std::uint64_t> iterations{};           ///< so many updates; nothing: until `tolerance` is reached
-  double tolerance = 1e-9;                             ///< largest change of a vertex in the last update
+  double tolerance = kDefaultTolerance;                ///< largest change of a vertex in the last update
   PageRankVariant variant = PageRankVariant::standard; ///< which way to compute it
   const NameDirectory* names = nullptr;                ///< of string ids, for messages
   bool single_precision = false;                       ///< values and messages in half the bytes; standard only
@@ -71,7 +72,7 @@ struct PprOptions {
   GlobalId source;                           ///< where the surfer begins and returns to
   double damping = 0.85;                     ///< probability of following an edge
   std::optional<std::uint64_t> iterations{}; ///< so many updates; nothing: until `tolerance` is reached
-  double tolerance = 1e-9;                   ///< largest change of a vertex in the last update
+  double tolerance = kDefaultTolerance;      ///< largest change of a vertex in the last update
   const NameDirectory* names = nullptr;      ///< of string ids, for messages
   bool single_precision = false;             ///< values and messages in half the bytes
   /// What the graph must be built with. Local.

@@ -139,8 +139,9 @@ constexpr double kFall = 0.2; // against 0.25: 0.88 of the messages on a grid, a
 FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
                          const RunOptions& run_options, std::optional<GlobalId> home) {
   const AlgorithmOptions& asked = options.algorithm;
+  const double tolerance = rank_tolerance(asked.tolerance, graph.vertex_count);
   // Changes shrink by the damping at each step. Beyond these limits they take for ever, or round to themselves.
-  if (asked.damping > 0.9999 || asked.tolerance < RankChanges::kLeastTolerance) {
+  if (asked.damping > 0.9999 || tolerance < RankChanges::kLeastTolerance) {
     refuse_on_all_ranks("without barriers " + core::option_name("damping") + " can be at most 0.9999, and " +
                         core::option_name("tolerance") + " must be at least 1e-18");
   }
@@ -148,8 +149,8 @@ FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, 
   const std::vector<double> leaving =
       graph.weighted ? leaving_weights(graph, asked.names, false) : std::vector<double>();
   AsyncEngine<RankChanges> engine(
-      graph, {&graph, leaving, home, asked.damping, asked.tolerance, options.fixed_threshold ? 0 : kFall}, team,
-      run_options, options.async);
+      graph, {&graph, leaving, home, asked.damping, tolerance, options.fixed_threshold ? 0 : kFall}, team, run_options,
+      options.async);
   FormRun done = run_form(graph, engine, "rank", &RankChanges::Value::rank);
   auto& ranks = std::get<std::vector<double>>(done.run.result.columns.front().values);
   core::ExactSum mine;
