@@ -9,6 +9,7 @@
 #include "command_line.hpp"
 #include "core/error.hpp"
 #include "core/files/compression.hpp"
+#include "core/files/file_system.hpp"
 #include "options.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 
@@ -88,13 +89,13 @@ namespace fs = std::filesystem;
 bool check_watched_directory(const PregelOptions& o) {
   const std::string& watched = o.changes.watch;
   std::error_code error;
-  if (!fs::is_directory(watched, error)) throw core::InputError("--watch " + watched + ": no such directory");
+  if (!core::path_exists(watched + "/")) throw core::InputError("--watch " + watched + ": no such directory");
   for (const std::string& file :
        {o.graph, o.changes.from, o.output, o.metrics, o.trace, o.timeline, o.joined, journal_of(o)}) {
     if (!file.empty() && fs::equivalent(fs::absolute(file).parent_path(), watched, error))
       throw core::InputError(fmt::format("--watch {}: the directory is for batches alone, not for {}", watched, file));
   }
-  const bool has_journal = fs::exists(journal_of(o), error) && !fs::is_empty(journal_of(o), error);
+  const bool has_journal = core::path_exists(journal_of(o)) && !core::directory_entries(journal_of(o)).empty();
   if (has_journal && !o.resume)
     throw core::InputError(journal_of(o) + " holds batches of an earlier job: go on with --resume, or remove it");
   return has_journal;
@@ -105,8 +106,7 @@ bool check_watched_directory(const PregelOptions& o) {
 void check_stream_files(const PregelOptions& o) {
   if (!o.changes.streams()) return;
   const bool goes_on = o.changes.watch.empty() ? o.resume : check_watched_directory(o);
-  std::error_code error;
-  if (const std::string first = numbered_name(o.output, 1); !goes_on && fs::exists(first, error))
+  if (const std::string first = numbered_name(o.output, 1); !goes_on && core::path_exists(first))
     throw core::InputError(first + " is of an earlier job: remove its results, or choose another --output");
 }
 

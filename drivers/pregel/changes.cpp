@@ -1,11 +1,12 @@
 #include "changes.hpp"
 
-#include <filesystem>
 #include <utility>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "core/files/file_system.hpp"
+#include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "job_options.hpp"
 
@@ -51,8 +52,8 @@ void GraphChanges::deliver(const core::Communicator& comm, const pregel::BatchRe
   std::string file;
   if (o_.changes.streams() && !o_.output.empty()) {
     file = numbered_name(o_.output, batch.number);
-    std::error_code error;
-    if (batch.may_be_delivered && core::broadcast_value(comm, std::filesystem::exists(file, error), 0)) return;
+    const auto exists = [&] { return comm.rank() == 0 && core::path_exists(file); };
+    if (batch.may_be_delivered && core::broadcast_value(comm, core::agree(comm, exists), 0)) return;
     pregel::write_results(comm, result, nullptr, file);
   }
   print_(fmt::format("batch {} ({}): +{} -{}, now {} edges, {} in {:.4f} s{}{}", batch.number, batch.name,

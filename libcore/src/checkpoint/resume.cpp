@@ -1,5 +1,4 @@
 #include <cerrno>
-#include <filesystem>
 #include <system_error>
 
 #include <fmt/format.h>
@@ -7,7 +6,9 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/error.hpp"
+#include "core/files/file_system.hpp"
 #include "core/run/option_name.hpp"
+#include "files/retries.hpp"
 
 namespace core::checkpoint {
 namespace {
@@ -19,20 +20,21 @@ struct ProgramPrefix {
 };
 constexpr ProgramPrefix kPrefixes[] = {{"pregel", "superstep"}, {"pregel", "graph"}, {"pstrain", "step"}};
 
+bool is_given(const nlohmann::json& value) {
+  return !value.is_null() && value != "";
+}
+
 std::string text_of(const nlohmann::json& value) {
-  if (value.is_null() || value == "") return "not given";
+  if (!is_given(value)) return "not given";
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
 } // namespace
 
 void require_usable_directory(const std::string& directory) {
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
-  if (error) throw InputError("cannot make the checkpoint directory " + directory + ": " + error.message());
-  if (!std::filesystem::is_directory(directory, error))
-    throw InputError(option_name("checkpoint-dir") + " " + directory + " is no directory");
-  if (access(directory.c_str(), R_OK | W_OK | X_OK) != 0)
+  if (const std::error_code error = make_directories(directory))
+    throw InputError("cannot make the checkpoint directory " + directory + ": " + error.message());
+  if (retry_access(directory, R_OK | W_OK | X_OK) != 0)
     throw InputError("cannot use the checkpoint directory " + directory + ": " +
                      std::generic_category().message(errno));
 }
@@ -55,7 +57,8 @@ std::optional<std::string> first_difference(const nlohmann::json& wanted, const 
   }
   for (const auto& [option, value] : wanted.items()) {
     const nlohmann::json before = saved.contains(option) ? saved.at(option) : nlohmann::json();
-    if (before != value) return fmt::format("{} was {}, now it is {}", option, text_of(before), text_of(value));
+    if (before != value && (is_given(before) || is_given(value)))
+      return fmt::format("{} was {}, now it is {}", option, text_of(before), text_of(value));
   }
   return std::nullopt;
 }

@@ -8,17 +8,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "checkpoint/stored_versions.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
-namespace {
-
-/// Rises when a form gives its saved state another meaning.
-constexpr int kSnapshotLayout = 2;
-
-} // namespace
 
 Phases::Phases(AsyncPart& part) : part_(part), fed_(nothing()), reduced_(nothing()) {}
 
@@ -73,11 +68,12 @@ bool Phases::next(RunReport& report) {
 nlohmann::json Phases::recorded() const {
   const Words fed = of_all_ranks(fed_);
   const std::vector<std::vector<std::int64_t>> words{fed.sums, fed.maxima, reduced_.sums, reduced_.maxima};
-  return {{"layout", kSnapshotLayout}, {"phase", part_.phase_}, {"messages", messages_}, {"aggregators", words}};
+  return {
+      {"layout", kStoredSnapshot.version}, {"phase", part_.phase_}, {"messages", messages_}, {"aggregators", words}};
 }
 
 void Phases::load(const nlohmann::json& saved) {
-  if (saved.value("layout", 1) != kSnapshotLayout)
+  if (saved.value("layout", 1U) != kStoredSnapshot.version)
     throw GraphError("the checkpoint is of another version of the modes without barriers: start the job anew");
   const auto words = saved.at("aggregators").get<std::vector<std::vector<std::int64_t>>>();
   const Words fed{words.at(0), words.at(1)}, reduced{words.at(2), words.at(3)};

@@ -14,12 +14,15 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/clock.hpp"
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
 #include "exchange/network.hpp"
+#include "migrations.hpp"
 #include "partition/description.hpp"
 #include "prepared_arrays.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {
@@ -29,7 +32,6 @@ using core::checkpoint::Store;
 using core::checkpoint::StoredPart;
 
 constexpr const char* kPrefix = "prepared";
-constexpr std::uint32_t kLayout = 2; ///< raised when a reader of the older one would misunderstand the newer one
 
 nlohmann::json json_of(const Partitioner& partitioner) {
   if (partitioner.has_failures()) return nullptr; // another job would not get the same
@@ -64,18 +66,26 @@ std::shared_ptr<const NameDirectory> read_names(const core::Communicator& comm, 
 
 /// The newest prepared graph in a directory as rank 0 sees it; nothing if it has none or is none. Collective.
 std::optional<std::uint64_t> newest_number(const core::Communicator& comm, const std::string& directory) {
-  std::uint64_t after_newest = 0;
-  std::error_code error;
-  if (comm.rank() == 0 && !directory.empty() && std::filesystem::is_directory(directory, error)) {
-    try {
-      const std::vector<std::uint64_t> numbers = Store(directory, kPrefix, 1).committed();
-      if (!numbers.empty()) after_newest = numbers.back() + 1;
-    } catch (const core::Error&) { // who reads or writes there will say what is wrong
-    }
-  }
+  std::uint64_t after_newest = read_agreed(comm, [&]() -> std::uint64_t {
+    if (comm.rank() != 0 || directory.empty() || !core::path_exists(directory + "/")) return 0;
+    const std::vector<std::uint64_t> numbers = Store(directory, kPrefix, 1).committed();
+    return numbers.empty() ? 0 : numbers.back() + 1;
+  });
   after_newest = core::broadcast_value(comm, after_newest, 0);
   if (after_newest == 0) return std::nullopt;
   return after_newest - 1;
+}
+
+void require_known_layout(const std::string& index, const nlohmann::json& description) {
+  if (description.contains("layout") && description["layout"].is_number_unsigned())
+    kStoredPreparedGraph.require_known(index, description["layout"].get<std::uint64_t>());
+}
+
+/// Throws for a graph in `store` that is unreadable or of a later release. Local.
+void require_replaceable(const Store& store) {
+  store.require_harmless();
+  for (const std::uint64_t number : store.committed())
+    if (const auto meta = meta_unless_damaged(store, number)) require_known_layout(store.index_path_of(number), *meta);
 }
 
 /// What the index contains, and as "number" which of its directory's graphs this is. InputError for one that is damaged
@@ -85,7 +95,7 @@ nlohmann::json read_description(const std::string& index) {
   const std::vector<std::uint64_t> numbers = store.committed();
   const auto number = std::ranges::find_if(numbers, [&](std::uint64_t n) {
     std::error_code error;
-    return std::filesystem::equivalent(index, store.index_path_of(n), error);
+    return index == store.index_path_of(n) || std::filesystem::equivalent(index, store.index_path_of(n), error);
   });
   if (number == numbers.end())
     throw core::InputError(index + ": a checkpoint of a job, not a prepared graph, which " +
@@ -93,6 +103,7 @@ nlohmann::json read_description(const std::string& index) {
   store.require_harmless();
   try {
     nlohmann::json description = store.read_meta(*number);
+    require_known_layout(index, description);
     description["number"] = *number;
     return description;
   } catch (const core::Error& damage) {
@@ -123,8 +134,7 @@ struct PreparedGraph::Description {
         fingerprint(said.at("fingerprint").get<std::uint64_t>()),
         fingerprint_without_weights(said.at("fingerprint_without_weights").get<std::uint64_t>()),
         ranks(said.at("ranks").get<int>()) {
-    if (said.at("layout").get<std::uint32_t>() > kLayout)
-      throw core::InputError("the prepared graph was saved by a newer version of Superstep");
+    if (!said.at("layout").is_number_unsigned()) refuse_arrays("the version");
     size.vertices = said.at("vertices").get<std::uint64_t>();
     size.edges = said.at("edges").get<std::uint64_t>();
     size.weighted = said.at("weighted").get<bool>();
@@ -155,7 +165,7 @@ std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& 
                                : narrow        ? SavedWeights::floats
                                                : SavedWeights::doubles;
   nlohmann::json description = describe_graph(loaded);
-  description["layout"] = kLayout;
+  description["layout"] = kStoredPreparedGraph.version;
   description["ranks"] = comm.size();
   description["partition"] = json_of(graph.partitioner);
   description["largest_id"] = graph.largest_id;
@@ -165,6 +175,9 @@ std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& 
                      : graph.fingerprint;
   const Part part = core::agree(comm, [&] { return arrays_of(graph, loaded.names.get(), weights); });
   const Store store(directory, kPrefix, 1);
+  core::agree(comm, [&] {
+    if (comm.rank() == 0) require_replaceable(store);
+  });
   const std::uint64_t next = newest_number(comm, directory).value_or(0) + 1; // the old one stays until this is complete
   return store.write(comm, next, part, description).bytes;
 }

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "checkpoint/stored_versions.hpp"
 #include "core/error.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/mpi/agreement.hpp"
@@ -69,8 +70,9 @@ auto reading_hdf5(const Read& read) {
   if (!hdf5::has_attribute(file, "/", "format") ||
       hdf5::read_string_attribute(file, "/", "format") != "superstep-graph")
     refuse(path, "this HDF5 file holds no graph: its attribute 'format' should be 'superstep-graph'");
-  if (hdf5::read_attribute<std::uint32_t>(file, "/", "layout") != 1)
-    refuse(path, "the graph has a layout of a later version");
+  const auto layout = hdf5::read_attribute<std::uint32_t>(file, "/", "layout");
+  if (layout == 0) refuse(path, "its attribute 'layout' should be at least 1");
+  kStoredHdf5Graph.require_known(path, layout);
   GraphHeader header;
   header.vertices = hdf5::read_attribute<std::uint64_t>(file, "/", "vertices");
   header.edges = hdf5::read_attribute<std::uint64_t>(file, "/", "edges");

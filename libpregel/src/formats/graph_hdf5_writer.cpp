@@ -7,6 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "checkpoint/stored_versions.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/mpi/agreement.hpp"
@@ -88,7 +89,7 @@ enum Place : std::size_t { ids, offsets, targets, weights, name_offsets, name_by
     begins[name_bytes] = hdf5::create_contiguous_dataset<std::uint8_t>(file, "names", layout.name_bytes);
   }
   hdf5::write_string_attribute(file, "/", "format", "superstep-graph");
-  hdf5::write_attribute<std::uint32_t>(file, "/", "layout", 1);
+  hdf5::write_attribute<std::uint32_t>(file, "/", "layout", kStoredHdf5Graph.version);
   hdf5::write_attribute<std::uint8_t>(file, "/", "directed", graph.directed ? 1 : 0);
   hdf5::write_attribute<std::uint8_t>(file, "/", "weighted", graph.weighted ? 1 : 0);
   hdf5::write_attribute<std::uint8_t>(file, "/", "named", named ? 1 : 0);

@@ -5,6 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "checkpoint/stored_versions.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/run/runtime.hpp"
@@ -22,6 +23,8 @@ std::vector<To> same_bits(const std::vector<From>& cells) {
 
 /// Returns the graph's fingerprint.
 std::uint64_t check_origin(const core::hdf5::File& file, const std::string& origin) {
+  if (core::hdf5::has_attribute(file, "/", "format_version")) // else 1
+    kStoredResult.require_known(file.path(), core::hdf5::read_attribute<std::uint32_t>(file, "/", "format_version"));
   if (!core::hdf5::has_attribute(file, "/", "origin")) throw core::InputError("it is not the result of a finished run");
   const auto saved = nlohmann::json::parse(core::hdf5::read_string_attribute(file, "/", "origin"));
   auto wanted = nlohmann::json::parse(origin);
@@ -78,6 +81,8 @@ ResultTable read_result(const std::string& path, const DynamicGraph& graph, cons
         if (!core::survives(open_and_read)) throw core::InputError("damaged: HDF5 does not survive reading it");
         if (!core::hdf5::is_hdf5_file(path)) throw core::InputError("there is no such HDF5 file");
         return open_and_read();
+      } catch (const core::NewerVersionError&) {
+        throw;
       } catch (const std::exception& error) {
         throw core::InputError(refusal + error.what());
       }

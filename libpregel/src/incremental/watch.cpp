@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <csignal>
 #include <filesystem>
 #include <map>
-#include <set>
 #include <thread>
 #include <utility>
+#include <vector>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -18,9 +19,12 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "checkpoint/stored_versions.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/clock.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
+#include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
@@ -30,17 +34,25 @@
 namespace pregel {
 namespace {
 
-/// Of the files that are meant to be read, ascending.
-std::set<std::string> finished_names_in(const std::string& directory) {
-  std::set<std::string> names;
-  std::error_code error, vanished;
-  for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
-       entry.increment(error)) {
-    const std::string name = entry->path().filename();
-    const bool temporary = name.starts_with('.') || name.ends_with(".tmp") || name.ends_with(".part");
-    if (!temporary && entry->is_regular_file(vanished)) names.insert(name);
-  }
-  if (error) throw core::InputError("cannot watch " + directory + ": " + error.message());
+/// Throws unless the answer is certain: a batch that is overlooked would be taken out of order.
+bool is_batch_file(const std::string& path) {
+  std::error_code error;
+  bool is_regular = std::filesystem::is_regular_file(path, error);
+  if (!error || !core::path_exists(path)) return is_regular;
+  is_regular = std::filesystem::is_regular_file(path, error); // path_exists() has outlasted a transient error
+  if (error && error != std::errc::no_such_file_or_directory)
+    throw core::UnreadableError("cannot read " + path + ": " + error.message());
+  return is_regular;
+}
+
+/// Of the entries that are meant to be read, ascending.
+std::vector<std::string> finished_names_in(const std::string& directory) {
+  std::vector<std::string> names = core::directory_entries(directory);
+  if (names.empty() && !core::path_exists(directory))
+    throw core::InputError("cannot watch " + directory + ": " + std::generic_category().message(ENOENT));
+  std::erase_if(names, [](const std::string& name) {
+    return name.starts_with('.') || name.ends_with(".tmp") || name.ends_with(".part");
+  });
   return names;
 }
 
@@ -98,6 +110,7 @@ class WatchedBatches final : public BatchSource {
     core::agree(comm, [&] {
       if (comm.rank() == 0) read_journal();
     });
+    core::require_shared_directory(comm, options_.journal);
     before_ = core::broadcast_value<std::uint64_t>(comm, journaled_.size(), 0);
   }
 
@@ -119,6 +132,7 @@ class WatchedBatches final : public BatchSource {
   void commit(std::uint64_t number, const Batch& batch) override {
     core::agree(comm_, [&] {
       if (comm_.rank() != 0 || number <= before_) return;
+      if (number == before_ + 1) write_version();
       const std::string lines = lines_of(batch);
       core::AtomicFile copy(copy_of(JournalEntry::of(number, lines, batch.name)));
       copy.write(lines);
@@ -134,8 +148,24 @@ class WatchedBatches final : public BatchSource {
     throw core::InputError(fmt::format("the journal {} lacks batch {}", options_.journal, taken_.size() + 1));
   }
 
+  [[nodiscard]] std::string version_file() const { return options_.journal + "/.format_version"; }
+  void write_version() const {
+    core::AtomicFile file(version_file());
+    file.write(fmt::format("{}\n", kStoredJournal.version));
+    file.commit();
+  }
+  void check_version() const {
+    if (!core::path_exists(version_file())) return; // empty, or of version 1
+    const std::string text = core::read_small_file(version_file());
+    std::uint64_t version = 0;
+    if (std::from_chars(text.data(), text.data() + text.size(), version).ec != std::errc{})
+      throw core::InputError(version_file() + " is damaged: it holds no number");
+    kStoredJournal.require_known(options_.journal, version);
+  }
+
   void read_journal() {
     core::checkpoint::require_usable_directory(options_.journal);
+    check_version();
     for (const std::string& entry : finished_names_in(options_.journal)) {
       if (!entry.ends_with(JournalEntry::kEnding) || entry.size() < JournalEntry::kHead)
         continue; // a write that was cut short
@@ -158,6 +188,7 @@ class WatchedBatches final : public BatchSource {
     for (const std::string& name : finished_names_in(options_.directory)) {
       const auto found = taken_.find(name);
       const auto changed = arrival_of(path_of(name));
+      if (changed == decltype(changed)()) continue; // unknown
       if (found != taken_.end() && std::exchange(found->second, changed) < changed)
         core::log_warning("warning: " + path_of(name) +
                           " has changed since that name was taken, and is not taken again");
@@ -167,7 +198,7 @@ class WatchedBatches final : public BatchSource {
 
   [[nodiscard]] std::string first_waiting() const {
     for (const std::string& name : finished_names_in(options_.directory))
-      if (!taken_.contains(name)) return is_being_written(path_of(name)) ? "" : name;
+      if (!taken_.contains(name) && is_batch_file(path_of(name))) return is_being_written(path_of(name)) ? "" : name;
     return "";
   }
 

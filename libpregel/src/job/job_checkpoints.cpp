@@ -1,7 +1,6 @@
 #include "pregel/job/job_checkpoints.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <limits>
 #include <span>
 #include <system_error>
@@ -11,16 +10,20 @@
 #include <fmt/format.h>
 
 #include "checkpoint/cells.hpp"
+#include "checkpoint/migrations.hpp"
 #include "checkpoint/moving_rows.hpp"
+#include "checkpoint/stored_versions.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/clock.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "job_identity.hpp"
 #include "message_log.hpp"
 #include "partition/description.hpp"
 #include "pregel/error.hpp"
@@ -67,6 +70,7 @@ void JobCheckpoints::prepare(const core::Communicator& comm) {
     const std::string& directory = options_.directory;
     core::checkpoint::require_usable_directory(directory);
     core::checkpoint::refuse_checkpoints_of_others(directory, "pregel");
+    refuse_newer_versions();
     if (!options_.resume && !states_.committed().empty()) {
       throw core::InputError(
           fmt::format("{} holds checkpoints of an earlier job (the last at superstep {}): go on from "
@@ -75,25 +79,34 @@ void JobCheckpoints::prepare(const core::Communicator& comm) {
     }
     // A graph without states was left by a job that did not get far: it need not be this one's.
     if (!options_.resume) {
-      std::error_code error;
-      for (const std::uint64_t number : graphs_.committed())
-        std::filesystem::remove_all(graphs_.path_of(number), error);
-      if (error) throw core::InputError("cannot empty the checkpoint directory " + directory + ": " + error.message());
+      for (const std::uint64_t number : graphs_.committed()) {
+        for (const std::string& path : {graphs_.index_path_of(number), graphs_.path_of(number)})
+          if (const std::error_code error = core::remove_tree(path))
+            throw core::InputError("cannot empty the checkpoint directory " + directory + ": " + error.message());
+      }
       return;
     }
-    states_.require_harmless();
-    graphs_.require_harmless();
     // A write that was cut short looks like an index that was lost: who wants to go on should know.
     for (const std::uint64_t number : states_.incomplete())
       core::log_warning(fmt::format("warning: {} is missing: the checkpoint is not complete, and is removed",
                                     states_.index_path_of(number)));
   });
+  core::require_shared_directory(comm, options_.directory);
   states_.remove_incomplete(comm);
   graphs_.remove_incomplete(comm);
   for (const auto& [name, path] : options_.graph_files)
-    graph_source_["the content of " + name] = core::content_in_words(comm, path);
-  for (const auto& [name, path] : options_.job_files)
-    identity_["the content of " + name] = core::content_in_words(comm, path);
+    graph_source_[content_key(name)] = core::content_in_words(comm, path);
+  for (const auto& [name, path] : options_.job_files) identity_[content_key(name)] = core::content_in_words(comm, path);
+}
+
+void JobCheckpoints::refuse_newer_versions() const {
+  for (const core::checkpoint::Store* store : {&states_, &graphs_}) {
+    store->require_harmless();
+    for (const std::uint64_t number : store->committed()) {
+      if (const auto meta = meta_unless_damaged(*store, number))
+        require_known_versions(store->index_path_of(number), *meta, identity_, options_.state_version);
+    }
+  }
 }
 
 void JobCheckpoints::complete(const core::Communicator& comm) const {
@@ -138,13 +151,16 @@ std::optional<LoadedGraph> JobCheckpoints::load_graph(GraphNeeds needs, const Pl
   try {
     std::optional<core::checkpoint::Restored> found = graphs_.read_latest(*comm_);
     if (!found) return std::nullopt;
-    require_same(graph_source_, found->meta.at("source"), "graph");
+    const bool is_confirmed = confirm_source(found->meta);
     // Arcs were stored as one algorithm wanted them; there may be no state yet that another one is refused for.
-    require_same(identity_, found->meta.at("job"), "job");
+    require_same_job(found->meta);
+    if (!is_confirmed) return std::nullopt; // restore() compares the fingerprints
     return rebuild_graph(*comm_, found->parts, found->meta, needs, placement, team);
   } catch (const core::MpiError&) {
     throw;
   } catch (const core::InputError&) {
+    throw;
+  } catch (const core::UnreadableError&) {
     throw;
   } catch (const core::Error& error) { // on all ranks
     warn(fmt::format("the stored graph cannot be used: {}", error.what()));
@@ -205,6 +221,7 @@ void JobCheckpoints::keep_graph(const LoadedGraph& loaded) {
   nlohmann::json description = describe_graph(loaded);
   description["source"] = graph_source_;
   description["job"] = identity_;
+  description["format_version"] = kStoredJob.version;
   if (options_.memory) graph_copies_.save(*comm_, attempt_, 0, part, description);
   if (!to_disk) return;
   unless_required("the graph is not stored, so " + core::option_name("resume") + " will need its file",
@@ -257,23 +274,55 @@ void JobCheckpoints::require_same(const nlohmann::json& wanted, const nlohmann::
   refuse_on_all_ranks(fmt::format("cannot resume from {}: for its {} {}", options_.directory, whose, *difference));
 }
 
+void JobCheckpoints::require_same_job(const nlohmann::json& meta) const {
+  const nlohmann::json& saved = meta.at("job");
+  require_same(compared_options(identity_, saved, options_.job_files, records_file_contents(meta)), saved, "job");
+}
+
+bool JobCheckpoints::confirm_source(const nlohmann::json& meta) const {
+  const nlohmann::json saved = migrated_source(meta);
+  const bool has_checksums = records_file_contents(meta);
+  require_same(compared_options(graph_source_, saved, options_.graph_files, has_checksums), saved, "graph");
+  if (has_checksums || options_.graph_files.empty()) return true;
+  if (has_other_paths(graph_source_, saved, options_.graph_files)) return false;
+  warn("the checkpoint has no checksum of the graph's file: the job goes on with its stored graph");
+  return true;
+}
+
+bool JobCheckpoints::adopt(Found& found, const DistributedGraph& graph) const {
+  require_same_job(found.meta);
+  if (found.meta.at("fingerprint").get<std::uint64_t>() != graph.fingerprint) {
+    refuse_on_all_ranks("cannot resume from " + options_.directory + ": its job ran on another graph");
+  }
+  const std::optional<StateMigration> migrate = find_state_migration(found.meta, options_.state_version);
+  if (!migrate) {
+    warn(states_.path_of(found.superstep) +
+         " is of an earlier version of the algorithm: the job computes again, with the same graph and options");
+    return false;
+  }
+  if (!records_file_contents(found.meta)) {
+    for (const auto& [option, path] : options_.job_files)
+      warn(fmt::format("the checkpoint has no checksum of {}: {} is assumed to be unchanged", option, path));
+  }
+  core::agree(*comm_, [&] { std::ranges::for_each(found.parts, *migrate); });
+  return true;
+}
+
 std::optional<EngineState> JobCheckpoints::restore(const DistributedGraph& graph, std::uint64_t max_supersteps) {
   EngineState state;
   std::optional<Found> found = find_state([&](std::uint64_t superstep, const nlohmann::json& meta) {
-    if (log_) state.logged = log_->recover(*comm_, log_name_in(meta), superstep, max_supersteps);
+    const bool is_current = state_version_of(meta) == options_.state_version; // logs are not converted
+    if (log_) state.logged = log_->recover(*comm_, is_current ? log_name_in(meta) : 0, superstep, max_supersteps);
     return [&writers = state.logged.writers](int rank, std::string_view table) {
       return (table != "vertices" && table != "messages") || std::ranges::count(writers, rank) == 0;
     };
   });
+  if (found && !adopt(*found, graph)) found.reset();
   if (found || attempt_ > 0) {
     for (RunObserver* const observer : observers_) observer->phase_begins(Phase::restore, found ? found->superstep : 0);
   }
   interval_.begin(found ? found->superstep : 0);
   if (!found) return std::nullopt;
-  require_same(identity_, found->meta.at("job"), "job");
-  if (found->meta.at("fingerprint").get<std::uint64_t>() != graph.fingerprint) {
-    refuse_on_all_ranks("cannot resume from " + options_.directory + ": its job ran on another graph");
-  }
 
   state.superstep = found->superstep;
   state.shared = std::move(found->meta.at("engine"));
@@ -308,12 +357,15 @@ void JobCheckpoints::log(std::uint64_t superstep, Part&& tables) {
 bool JobCheckpoints::save(const DistributedGraph& graph, EngineState&& state) {
   const core::Stopwatch watch;
   const std::uint64_t log_name = log_ ? MessageLog::new_name(*comm_) : 0;
-  nlohmann::json meta = {{"superstep", state.superstep},
-                         {"job", identity_},
-                         {"fingerprint", graph.fingerprint},
-                         {"ranks", comm_->size()},
+  nlohmann::json meta = {{"format_version", kStoredJob.version}, {"state_version", options_.state_version},
+                         {"superstep", state.superstep},         {"job", identity_},
+                         {"fingerprint", graph.fingerprint},     {"ranks", comm_->size()},
                          {"engine", std::move(state.shared)}};
-  if (log_) meta["log"] = {{"name", log_name}, {"partition", describe_partitioner(graph.partitioner)}};
+  if (log_) {
+    meta["log"] = {{"format_version", kStoredLog.version},
+                   {"name", log_name},
+                   {"partition", describe_partitioner(graph.partitioner)}};
+  }
   if (options_.memory) state_copies_.save(*comm_, attempt_, state.superstep, state.tables, meta);
   // What a state was restored from is not written again: replacing it would leave a moment without it.
   const bool kept = !on_disk() || on_disk_ == state.superstep || save_on_disk(state.superstep, state, meta);

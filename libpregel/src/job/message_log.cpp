@@ -10,7 +10,9 @@
 #include <unistd.h>
 
 #include "checkpoint/moving_rows.hpp"
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/reading/input_file.hpp"
 #include "core/run/log.hpp"
 
 namespace pregel {
@@ -35,10 +37,9 @@ std::optional<int> writer_of(const std::string& name) {
 
 /// Other ranks may add and remove entries meanwhile.
 std::vector<std::string> logs_in(const fs::path& directory) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (fs::directory_iterator entry(directory, error), end; !error && entry != end; entry.increment(error))
-    if (writer_of(entry->path().filename())) names.push_back(entry->path().filename());
+  if (directory.empty()) return {};
+  std::vector<std::string> names = core::directory_entries(directory);
+  std::erase_if(names, [](const std::string& name) { return !writer_of(name); });
   return names;
 }
 
@@ -58,7 +59,7 @@ core::checkpoint::Checksum checksum_for(const fs::path& path) {
 
 /// Throws std::system_error.
 void write_file(const fs::path& path, const Part& part) {
-  fs::create_directories(path.parent_path());
+  if (const std::error_code error = core::make_directories(path.parent_path())) throw std::system_error(error);
   std::ofstream file(path, std::ios::binary);
   core::checkpoint::Checksum checksum = checksum_for(path);
   core::checkpoint::pack(part, [&](std::span<const std::byte> piece) {
@@ -70,21 +71,26 @@ void write_file(const fs::path& path, const Part& part) {
   if (!file.flush()) throw std::system_error(errno, std::generic_category());
 }
 
-/// Nothing if the file is damaged.
+/// Nothing if the file is damaged. Throws core::UnreadableError.
 std::optional<Part> read_file(const fs::path& path) {
-  std::uint32_t crc = 0;
-  std::error_code error;
-  const std::uintmax_t size = fs::file_size(path, error);
-  if (error || size <= sizeof(crc)) return std::nullopt;
-  std::ifstream file(path, std::ios::binary);
   core::checkpoint::Checksum checksum = checksum_for(path);
   try {
-    Part part = core::checkpoint::unpack(size - sizeof(crc), [&](std::span<std::byte> piece) {
-      if (!file.read(reinterpret_cast<char*>(piece.data()), std::ssize(piece))) throw core::Error("cannot read a log");
+    const core::InputFile file(path);
+    std::uint32_t crc = 0;
+    if (file.size() <= sizeof(crc)) return std::nullopt;
+    std::uint64_t offset = 0;
+    Part part = core::checkpoint::unpack(file.size() - sizeof(crc), [&](std::span<std::byte> piece) {
+      file.read_at(reinterpret_cast<char*>(piece.data()), piece.size(), offset);
+      offset += piece.size();
       checksum.add(piece);
     });
-    if (file.read(reinterpret_cast<char*>(&crc), sizeof(crc)) && crc == checksum.value()) return part;
+    file.read_at(reinterpret_cast<char*>(&crc), sizeof(crc), offset);
+    if (crc == checksum.value()) return part;
     return std::nullopt;
+  } catch (const core::UnreadableError&) {
+    throw;
+  } catch (const core::InputError& error) { // of InputFile
+    throw core::UnreadableError(error.what());
   } catch (const core::Error&) { // damage to the lengths shows before the checksum does
     return std::nullopt;
   }
@@ -94,8 +100,7 @@ std::optional<Part> read_file(const fs::path& path) {
 
 void MessageLog::prepare() const {
   if (directory_.empty()) return;
-  std::error_code error;
-  fs::create_directories(directory_, error);
+  std::error_code error = core::make_directories(directory_);
   if (!error && access(directory_.c_str(), W_OK | X_OK) != 0) error.assign(errno, std::generic_category());
   if (error) throw core::InputError("cannot keep message logs in " + directory_.string() + ": " + error.message());
 }
@@ -127,9 +132,12 @@ void MessageLog::discard() {
 
 void MessageLog::remove_other_logs() {
   in_memory_.clear();
-  std::error_code raced; // all ranks that see an old log remove it
-  for (const std::string& log : logs_in(directory_))
-    if (!log.starts_with(prefix_of(name_))) fs::remove_all(directory_ / log, raced);
+  try {
+    for (const std::string& log : logs_in(directory_)) // all ranks that see an old log remove it
+      if (!log.starts_with(prefix_of(name_))) (void)core::remove_tree(directory_ / log);
+  } catch (const core::UnreadableError& error) { // it costs disk space only
+    core::log_warning(fmt::format("warning: old message logs are not removed: {}", error.what()));
+  }
 }
 
 void MessageLog::put(const char* kind, std::uint64_t superstep, Part part) {
@@ -152,8 +160,7 @@ void MessageLog::put(const char* kind, std::uint64_t superstep, Part part) {
 
 std::optional<Part> MessageLog::take(const fs::path& path) {
   if (auto entry = in_memory_.extract(path)) return std::move(entry.mapped());
-  std::error_code unreadable;
-  if (directory_.empty() || !fs::exists(path, unreadable)) return std::nullopt;
+  if (directory_.empty() || !core::path_exists(path)) return std::nullopt;
   std::optional<Part> part = read_file(path);
   if (!part) core::log_warning(fmt::format("warning: {} is incomplete or damaged, and is not used", path.string()));
   return part;
@@ -178,7 +185,7 @@ std::vector<int> MessageLog::claim_writers(const core::Communicator& comm, std::
     int writer, reader;
   };
   std::vector<Sighting> mine;
-  for (const std::string& log : logs_in(directory_))
+  for (const std::string& log : core::agree(comm, [&] { return logs_in(directory_); }))
     if (log.starts_with(prefix_of(name))) mine.push_back({*writer_of(log), comm.rank()});
   std::map<int, std::vector<int>> readers;
   for (const Sighting& seen : core::all_gather_varying<Sighting>(comm, mine))

@@ -164,7 +164,8 @@ TEST_F(Hdf5Graph, of_the_usual_types_of_other_programs) {
 TEST_F(Hdf5Graph, lies_are_refused) {
   EXPECT_EQ(error([](Content& c) { c.format = "matrix"; }),
             "FILE: this HDF5 file holds no graph: its attribute 'format' should be 'superstep-graph'");
-  EXPECT_EQ(error([](Content& c) { c.layout = 2; }), "FILE: the graph has a layout of a later version");
+  EXPECT_EQ(error([](Content& c) { c.layout = 2; }),
+            "FILE: the graph has format version 2; this program reads versions up to 1");
   EXPECT_EQ(error([](Content& c) { c.vertices = 3; }),
             "FILE: dataset 'ids' has 2 elements, and the attributes promise 3");
   EXPECT_EQ(error([](Content& c) { c.edges = 3; }),

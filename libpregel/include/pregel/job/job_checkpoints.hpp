@@ -41,9 +41,12 @@ struct CheckpointOptions {
   bool log_messages = false;
   std::string log_directory{}; ///< of this job alone; may be local to each host. Empty: logs are in memory
   /// Files, by the names that messages give them, whose content must be the same as when the job began. All ranks
-  /// together read them once to compare, if there is a directory.
+  /// together read them once to compare, if there is a directory. An option of the same name may have another path.
   std::map<std::string, std::string> graph_files{}, ///< what the graph depends on
       job_files{};                                  ///< what the state depends on
+  /// Of what the job's program saves; for an algorithm of the library, its Algorithm::state_version. The job refuses a
+  /// newer state, and computes again on its stored graph if it finds an older one that it cannot convert.
+  std::uint32_t state_version = 1;
 };
 
 /// Stores a job's graph and states, and finds them again after a failure or in a new launch.
@@ -117,8 +120,16 @@ class JobCheckpoints final : public Checkpointer {
   [[nodiscard]] bool rank_0_sees(const std::function<bool()>& look) const;
   /// Collective.
   void remove_incomplete_states(bool telling) const;
+  /// core::NewerVersionError if the directory holds anything of a later release. Local.
+  void refuse_newer_versions() const;
   /// InputError on every rank, which all see the same, for the first option of `wanted` that `saved` has otherwise.
   void require_same(const nlohmann::json& wanted, const nlohmann::json& saved, const char* whose) const;
+  /// The same for the options of the job in the description of a graph or a state.
+  void require_same_job(const nlohmann::json& meta) const;
+  /// The same for the source of a stored graph. False if only building the graph again can tell.
+  [[nodiscard]] bool confirm_source(const nlohmann::json& meta) const;
+  /// Checks a state and converts it to this release. False, with a warning, if the job must compute again. Collective.
+  [[nodiscard]] bool adopt(Found& found, const DistributedGraph& graph) const;
   bool save_on_disk(std::uint64_t superstep, const EngineState& state, const nlohmann::json& meta);
   [[nodiscard]] std::string completion_file() const { return options_.directory + "/completed"; }
   void warn(const std::string& line) const;
