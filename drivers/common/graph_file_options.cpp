@@ -119,7 +119,6 @@ void check_graph_file_options(const GraphFileOptions& o, bool numbers_from_one) 
     throw core::InputError("--symmetrise makes u v and v u one edge; use --undirected to keep both");
   if (o.old_ids.empty()) return;
   if (o.relabel == "none" && !numbers_from_one) refuse_old_ids();
-  pregel::require_result_name(o.old_ids);
   require_shared_target(o.old_ids, "results");
 }
 

@@ -17,11 +17,12 @@
 #include "command_line.hpp"
 #include "core/clock.hpp"
 #include "core/files/atomic_file.hpp"
-#include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/run/log.hpp"
 #include "core/run/runtime.hpp"
 #include "core/run/status.hpp"
 #include "core/threads/thread_team.hpp"
+#include "file_endings.hpp"
 #include "graph_file_options.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/formats/graph_writer.hpp"
@@ -40,8 +41,16 @@ struct Options : drivers::GraphFileOptions {
   int threads = 1;
 
   [[nodiscard]] const std::string& target() const { return convert.empty() ? output : convert[1]; }
-  /// To write. InputError for names that promise a form which is not written.
+  /// Why the target's name is misleading: it promises a format that is not written.
+  [[nodiscard]] std::optional<std::string> misleading_target() const {
+    if (to != "auto") return std::nullopt;
+    drivers::Endings endings;
+    for (const pregel::WrittenEnding& written : pregel::written_endings()) endings.push_back(written.ending);
+    return drivers::misleading_ending(target(), "graphs", endings);
+  }
+  /// To write.
   [[nodiscard]] pregel::GraphFormat target_format() const {
+    if (misleading_target()) return pregel::format_named("edgelist");
     return to == "auto" ? pregel::format_to_write(target()) : pregel::format_named(to);
   }
 };
@@ -99,10 +108,7 @@ void check(const Options& options) {
     throw core::InputError(
         "--format, --ids, --columns, --header, --separator and --weighted describe files; they go with --convert");
   drivers::require_shared_target(options.target(), "graphs");
-  if (options.vertex_output) {
-    core::require_supported_ending(*options.vertex_output, "lists of vertices", {".txt", ".v"});
-    drivers::require_shared_target(*options.vertex_output, "graphs");
-  }
+  if (options.vertex_output) drivers::require_shared_target(*options.vertex_output, "graphs");
   const std::string source = options.convert.empty() ? "" : options.convert[0], target = options.target();
   const std::string beside_source = drivers::vertex_file_beside(source),
                     beside_target = drivers::vertex_file_beside(target),
@@ -123,6 +129,16 @@ void check(const Options& options) {
   drivers::require_separate_files(inputs, targets);
 }
 
+/// Local.
+void warn_of_misleading_names(const core::Communicator& world, const Options& options) {
+  const auto warn = [&](const std::optional<std::string>& reason) {
+    if (reason && world.rank() == 0) core::log_warning("warning: " + *reason + " (the file is written as .txt)");
+  };
+  warn(options.misleading_target());
+  warn(drivers::misleading_ending(options.vertex_output.value_or(""), "lists of vertices", {".txt", ".v"}));
+  warn(drivers::misleading_ending(options.old_ids, "results", drivers::kResultEndings));
+}
+
 /// The edges, ready to be built as files have them. Collective.
 pregel::GraphEdges read_edges(const core::Communicator& world, const Options& options, pregel::GraphFormat format,
                               core::ThreadTeam& team) {
@@ -140,6 +156,7 @@ pregel::GraphEdges read_edges(const core::Communicator& world, const Options& op
 
 core::ExitCode run(const core::Communicator& world, Options& options) {
   check(options);
+  warn_of_misleading_names(world, options);
   if (!options.convert.empty()) drivers::take_standard_input(world, options.convert[0]);
   const pregel::GraphFormat format = options.target_format();
   const core::Stopwatch watch;

@@ -32,7 +32,9 @@ void add_run_options(CLI::App& app, AlgorithmChoice& o) {
   app.add_option("--damping", o.damping, "pagerank, ppr: probability of following an edge (0.85)")
       ->check(real_between(0, 1))
       ->group("Run");
-  app.add_option("--tolerance", o.tolerance, "pagerank, ppr, hits: stop when no vertex changes by as much (1e-9)")
+  app.add_option("--tolerance", o.tolerance,
+                 "pagerank, ppr, hits: stop when no vertex changes by as much (1e-9; pagerank and ppr on n > 1e6 "
+                 "vertices: 0.001 / n)")
       ->check(real_between(0, std::numeric_limits<double>::max()))
       ->group("Run");
   app.add_option("--precision", o.precision,
@@ -57,10 +59,10 @@ void add_run_options(CLI::App& app, AlgorithmChoice& o) {
                  "start values, a line \"id value\" each (aggregate), or \"id value value ...\" (gcn)")
       ->group("Run");
   app.add_option("--p", o.walk_p, "random-walk: reluctance to go back (1)")
-      ->check(real_between(1e-3, 1e3))
+      ->check(real_between(1e-6, 1e6))
       ->group("Run");
   app.add_option("--q", o.walk_q, "random-walk: reluctance to go away from the last vertex's neighbours (1)")
-      ->check(real_between(1e-3, 1e3))
+      ->check(real_between(1e-6, 1e6))
       ->group("Run");
   app.add_option("--resolution", o.resolution, "louvain, leiden: above 1 more and smaller communities (1)")
       ->check(real_between(0, 1e9))
@@ -111,8 +113,6 @@ void check_end(const AlgorithmChoice& o) {
     throw InputError("give either --iterations or --tolerance: one of them ends the run");
   if (o.tolerance == 0.0 && !o.is_limited())
     throw InputError("--tolerance 0 is never reached, as roundings go on for ever; give --max-supersteps too");
-  if (o.damping == 1.0 && !o.iterations && !o.is_limited())
-    throw InputError("with --damping 1 the ranks may swing for ever; give --iterations or --max-supersteps too");
   if (o.iterations && o.variant != "standard") {
     throw InputError(
         fmt::format("--iterations goes with --variant standard only; use --max-supersteps with {}", o.variant));
@@ -129,7 +129,7 @@ void check_words(const AlgorithmChoice& o) {
         fmt::format("--variant {}: {} has {}", o.variant, o.algorithm, fmt::join(algorithm.variants, ", ")));
   }
   for (const std::string_view option : given_algorithm_options(o)) {
-    if (reads(algorithm, option)) continue;
+    if (reads(algorithm, option) || option == "seed") continue; // see option_warnings()
     std::vector<std::string_view> readers;
     for (const pregel::Algorithm& other : pregel::algorithms())
       if (reads(other, option)) readers.push_back(other.name);
@@ -137,10 +137,6 @@ void check_words(const AlgorithmChoice& o) {
     throw InputError(
         fmt::format("--{} does not go with {}; it is for {}", option, o.algorithm, fmt::join(readers, ", ")));
   }
-  if (o.combiner == "off" && std::ranges::find(algorithm.by_part, o.variant) != algorithm.by_part.end())
-    throw InputError(
-        fmt::format("--combiner off: {} combines no messages{}", o.algorithm,
-                    std::ranges::count(algorithm.variants, "textbook") != 0 ? "; --variant textbook does" : ""));
   if (o.sample && o.variant != "sage") throw InputError("--sample goes with --variant sage only");
   check_end(o);
   if (o.precision != "double" && o.algorithm == "pagerank" && o.variant != "standard")

@@ -13,14 +13,9 @@ namespace {
 
 using core::InputError;
 
-/// A restart may have fewer ranks than the launch whose faults it was given.
-std::vector<pregel::Fault> faults_of(const PregelOptions& o, int ranks) {
+std::vector<pregel::Fault> faults_of(const PregelOptions& o) {
   std::vector<pregel::Fault> faults;
-  for (const std::string& spec : o.inject) {
-    faults.push_back(pregel::parse_fault(spec));
-    if (const int rank = faults.back().rank; rank >= ranks && !o.resume)
-      throw InputError(fmt::format("--inject {}: there is no rank {} among {}", spec, rank, ranks));
-  }
+  for (const std::string& spec : o.inject) faults.push_back(pregel::parse_fault(spec));
   return faults;
 }
 
@@ -66,13 +61,14 @@ pregel::JobOptions job_options_of(const PregelOptions& o, const core::Session& s
                           .log_messages = o.log_messages,
                           .log_directory = o.log_dir.empty() && !in_place ? o.checkpoint_dir : o.log_dir,
                           .graph_files = graph_files_of(o),
-                          .job_files = job_files_of(o)},
+                          .job_files = job_files_of(o),
+                          .state_version = pregel::find_algorithm(o.algorithm).state_version},
           .identity = identity_of(o),
           .graph_source = graph_identity_of(o),
           .silence_limit = o.timeout,
           .survive = o.on_failure != "abort",
           .slowness = slowness_of(o, session.first_rank(), session.world().size()),
-          .faults = faults_of(o, session.world().size())};
+          .faults = faults_of(o)};
 }
 
 pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& job) {

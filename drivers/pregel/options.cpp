@@ -17,14 +17,13 @@
 #include "core/checkpoint/store.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
-#include "core/files/compression.hpp"
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/metrics.hpp"
 #include "job_options.hpp"
 #include "model_async.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
-#include "pregel/generators/generators.hpp"
 #include "pregel/results/results.hpp"
 
 namespace drivers {
@@ -219,29 +218,6 @@ void check_fault_options(const PregelOptions& o) {
         "--with-ft ulfm`, or supervise, which starts the job again");
 }
 
-/// Weights that no algorithm of the list would look at.
-void check_weights(const PregelOptions& o) {
-  if (!o.weighted) return;
-  if (!o.generate.empty() && pregel::parse_generator(o.generate).weights == pregel::WeightKind::none)
-    throw InputError(fmt::format("--weighted: {} has no weights; add weights=int or weights=real to it", o.generate));
-  const auto reads_weights = [](const AlgorithmChoice* choice) {
-    const pregel::Algorithm& algorithm = pregel::find_algorithm(choice->algorithm);
-    const auto& without = algorithm.unweighted_variants;
-    return algorithm.reads_weights && std::ranges::find(without, choice->variant) == without.end();
-  };
-  const std::vector<const AlgorithmChoice*> choices = o.choices();
-  if (std::ranges::any_of(choices, reads_weights)) return;
-  std::vector<std::string_view> readers;
-  for (const pregel::Algorithm& algorithm : pregel::algorithms())
-    if (algorithm.reads_weights) readers.push_back(algorithm.name);
-  const std::string variant = o.variant == "standard" ? "" : " --variant " + o.variant;
-  const bool by_columns = std::ranges::count(o.columns, ',') == 2;
-  const std::string asked =
-      by_columns ? fmt::format("--columns {}: the third is the weight, and", o.columns) : "--weighted:";
-  throw InputError(
-      fmt::format("{} {}{} takes no notice of weights; {} do", asked, o.algorithm, variant, fmt::join(readers, ", ")));
-}
-
 /// A table with a row a vertex has no place for edges.
 void check_joined(const PregelOptions& o) {
   if (o.joined.empty()) return;
@@ -283,7 +259,7 @@ void check_files(const PregelOptions& o) {
                                  {"--trace-vertices", &o.trace_vertices}};
   const std::string beside_graph = vertex_file_beside(o.graph), properties = properties_beside(o.graph);
   const std::string partition_file = partition_kind_of(o) == pregel::PartitionKind::file ? o.partition : "";
-  if (std::error_code error; !partition_file.empty() && !std::filesystem::exists(partition_file, error)) {
+  if (!partition_file.empty() && !core::path_exists(partition_file)) {
     throw InputError(
         fmt::format("--partition {}: neither a file nor one of {}", o.partition, fmt::join(partition_names(), ", ")));
   }
@@ -310,16 +286,12 @@ void check_files(const PregelOptions& o) {
         std::filesystem::equivalent(std::filesystem::path(o.graph).parent_path().parent_path(), o.save_graph, error))
       throw InputError("--save-graph " + o.save_graph + ": --graph reads the graph that is there");
   }
-  core::require_supported_ending(o.metrics, "metrics", {".json"});
-  core::require_supported_ending(o.timeline, "timelines", {".json"});
-  for (const AlgorithmChoice* choice : o.choices()) {
-    core::require_supported_ending(choice->trace, "traces", {".csv"});
-    core::require_supported_ending(choice->trace_vertices, "traces", {".csv"});
-    if (choice->output.empty()) continue;
-    pregel::require_result_name(choice->output);
-    require_shared_target(choice->output, "results");
+  for (const AlgorithmChoice* choice : o.choices())
+    if (!choice->output.empty()) require_shared_target(choice->output, "results");
+  if (!o.joined.empty()) {
+    pregel::require_result_name(o.joined);
+    require_shared_target(o.joined, "results");
   }
-  if (!o.joined.empty()) require_shared_target(o.joined, "results");
   check_stream_files(o);
   require_separate_files(inputs, targets);
 }
@@ -389,15 +361,12 @@ void check_pregel_options(const PregelOptions& o) {
   static_cast<void>(known_algorithm(o.algorithm)); // an unknown one is said before all else
   check_fault_options(o);
   const bool no_source_needed = o.resume && o.graph.empty() && o.generate.empty();
-  if (no_source_needed && o.memory != "auto" && o.memory != "off")
-    throw InputError("--memory-limit looks at a graph: give --graph or --generate too");
   if (o.graph.empty() == o.generate.empty() && !no_source_needed)
     throw InputError("give either --graph FILE or --generate SPEC");
   if (o.layout == "segments" && o.combiner == "off")
     throw InputError("--layout segments is for messages that are combined; leave --combiner off out");
   for (const AlgorithmChoice* choice : o.choices()) check_choice(*choice);
   check_mode_options(o);
-  check_weights(o);
   check_joined(o);
   check_change_options(o);
   check_distribution(o);
@@ -433,6 +402,7 @@ void check_pregel_files(const core::Communicator& comm, const PregelOptions& opt
   core::agree(comm, [&] {
     if (comm.rank() == 0) check_files(options);
   });
+  if (!options.save_graph.empty()) core::require_shared_directory(comm, options.save_graph);
 }
 
 } // namespace drivers

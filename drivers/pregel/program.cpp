@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdio>
-#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
@@ -22,6 +21,7 @@
 #include "changes.hpp"
 #include "command_line.hpp"
 #include "core/clock.hpp"
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/log.hpp"
 #include "core/run/runtime.hpp"
@@ -34,6 +34,7 @@
 #include "job_options.hpp"
 #include "live_view.hpp"
 #include "model_async.hpp"
+#include "option_warnings.hpp"
 #include "options.hpp"
 #include "partition_stats.hpp"
 #include "pregel/algorithms/algorithm.hpp"
@@ -276,7 +277,7 @@ class AlgorithmList {
     if (!loaded_.old_ids.columns.empty()) {
       pregel::write_results(world(), loaded_.old_ids, nullptr, o_.old_ids);
       loaded_.old_ids = {};
-    } else if (world().rank() == 0 && !std::filesystem::exists(o_.old_ids)) {
+    } else if (core::agree(world(), [&] { return world().rank() == 0 && !core::path_exists(o_.old_ids); })) {
       core::log_warning("warning: --old-ids is not written, as the graph was renumbered before it was stored");
     }
   }
@@ -427,6 +428,8 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   if (!options) return core::ExitCode::success;
   drivers::check_pregel_options(*options);
   drivers::check_pregel_files(world, *options);
+  for (const auto& [reason, consequence] : drivers::option_warnings(*options, world.size()))
+    if (world.rank() == 0) core::log_warning(fmt::format("warning: {} ({})", reason, consequence));
   drivers::take_standard_input(world, options->graph);
   const std::vector<std::string> words(argv, argv + argc);
   AlgorithmList algorithms(session, *options, fmt::format("{}", fmt::join(words, " ")));

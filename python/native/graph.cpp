@@ -7,6 +7,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "job_options.hpp"
+#include "option_warnings.hpp"
 #include "pregel/error.hpp"
 #include "pregel/prepare/prepare.hpp"
 
@@ -36,6 +37,8 @@ drivers::PregelOptions parse_words(const core::Communicator& comm, std::vector<s
   drivers::PregelOptions options =
       drivers::parse_pregel_options(comm, static_cast<int>(pointers.size()), pointers.data()).value();
   drivers::check_pregel_options(options);
+  if (const auto warnings = drivers::option_warnings(options, comm.size()); !warnings.empty())
+    throw core::InputError(warnings.front().reason);
   drivers::check_pregel_files(comm, options);
   return options;
 }

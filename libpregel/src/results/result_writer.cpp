@@ -17,11 +17,13 @@
 namespace pregel {
 namespace {
 
-/// How the text is laid out; nothing for HDF5. InputError for names that promise another form.
+/// How the text is laid out; nothing for HDF5. InputError for compressed HDF5.
 [[nodiscard]] std::optional<TextLayout> layout_of(const std::string& path) {
-  core::require_supported_ending(path, "results", {".txt", ".csv", ".tsv", ".h5", ".hdf5"});
   const std::string_view name = core::without_compression_ending(path);
-  if (name.ends_with(".h5") || name.ends_with(".hdf5")) return std::nullopt;
+  if (name.ends_with(".h5") || name.ends_with(".hdf5")) {
+    core::require_plain_name(path);
+    return std::nullopt;
+  }
   if (name.ends_with(".csv")) return TextLayout::csv;
   return name.ends_with(".tsv") ? TextLayout::tsv : TextLayout::plain;
 }
@@ -29,7 +31,7 @@ namespace {
 } // namespace
 
 void require_result_name(const std::string& path) {
-  static_cast<void>(layout_of(path));
+  core::require_supported_ending(path, "results", {".txt", ".csv", ".tsv", ".h5", ".hdf5"});
 }
 
 void refuse_name(const std::string& path, std::string_view name, std::string_view advice) {

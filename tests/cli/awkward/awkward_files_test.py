@@ -82,7 +82,8 @@ class AwkwardGraphs(CliTest):
                             FILES / "sum-over-the-largest-double.txt", "--weighted", "--source", 1, code=1)
 
     def test_cycle_with_a_tail(self):
-        self.expect_refusal(re.compile("damping"), "pagerank", "--graph", FILES / "cycle-with-a-tail.txt", "--damping", 1)
+        finished = self.run_well("pregel", "pagerank", "--graph", FILES / "cycle-with-a-tail.txt", "--damping", 1, code=3)
+        self.assertIn("warning: with --damping 1", finished.err)
 
 
 @unittest.skipUnless(FILES and FILES.is_dir(), "no awkward files here")

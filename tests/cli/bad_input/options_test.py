@@ -88,9 +88,6 @@ class Pregel(OptionTest):
             self.expect(["wcc", *CHAIN, option, "2"], f"{option} does not go with wcc; it is for random-walk")
         for option in "--layers", "--width", "--sample":
             self.expect(["wcc", *CHAIN, option, "2"], f"{option} does not go with wcc; it is for gcn")
-        self.expect(["wcc", *CHAIN, "--seed", "2"], re.compile("^--seed does not go with wcc; it is for "))
-        self.expect(["msf", *CHAIN, "--weighted"],
-                    "--weighted: chain:n=10 has no weights; add weights=int or weights=real to it")
         self.expect(["gcn", *CHAIN, "--sample", "2"], "--sample goes with --variant sage only")
         self.expect(["gcn", *CHAIN, "--variant", "textbook"], "--variant textbook: gcn has standard, sage")
         sssp = ["sssp", *CHAIN, "--source", "1"]
@@ -102,11 +99,6 @@ class Pregel(OptionTest):
                     "--parents and --target go with --variant standard only, not with textbook")
         self.expect(["bfs", *CHAIN, "--sources", "s.txt", "--target", "2"],
                     "--target wants the path of one run: give --source instead of --sources")
-        for words, who in (["bfs", "--source", "1"], "bfs"), (["pagerank", "--variant", "textbook"], "pagerank --variant textbook"):
-            self.expect([*words, "--graph", "graph.txt", "--weighted"],
-                        f"--weighted: {who} takes no notice of weights; pagerank, sssp, msf, cdlp, louvain, leiden, ppr do")
-        self.expect(["bfs", "--source", "1", "--graph", "graph.txt", "--columns", "1,2,3"],
-                    re.compile("^--columns 1,2,3: the third is the weight, and bfs takes no notice of weights; "))
         self.expect([*sssp, "--values", "v.txt"], re.compile("^--values does not go with sssp; it is for gcn, aggregate"))
         self.expect(["pagerank", *CHAIN, "--iterations", "3", "--variant", "textbook"],
                     "--iterations goes with --variant standard only; use --max-supersteps with textbook")

@@ -61,14 +61,11 @@ class Targets(RefusalTest):
         self.expect_refusal([*SMALL, "--output", "/proc/x"], "cannot create /proc/x: No such file or directory", ranks=(1,))
 
     def test_names_that_promise_something_else(self):
-        for program, arguments, name, what in (("pregel", [*SMALL, "--output"], "r.parquet", "results"),
-                                               ("pregel", [*SMALL, "--metrics"], "m.csv", "metrics"),
-                                               ("graphgen", ["chain:n=20", "--output"], "g.gexf.gz", "graphs"),
-                                               ("graphgen", ["chain:n=20", "--output"], "g.col", "graphs")):
-            ending = "." + name.split(".")[1]
-            self.expect_refusal([*arguments, name], re.compile(
-                f"^cannot write {name}: {what} are not written as {ending}; the endings for them are "), ranks=(1,),
-                program=program)
+        self.expect_refusal([*SMALL, "--joined", "r.parquet"], re.compile(
+            "^cannot write r.parquet: results are not written as .parquet; the endings for them are "), ranks=(1,))
+        for program, arguments in ("pregel", SMALL), ("graphgen", ["chain:n=20"]):
+            self.expect_refusal([*arguments, "--output", "r.h5.gz"],
+                                "cannot write r.h5.gz: only text is compressed; leave .gz out", ranks=(1,), program=program)
 
     def test_what_a_format_cannot_hold(self):
         self.write("names.csv", "from,to,weight\n\"Meyer, Ann\",bob,0.5\n")

@@ -40,7 +40,6 @@ class Options(CheckpointTest):
             (["--inject", "rank=0,superstep=1", "--inject", "nonsense"],
              "^--inject nonsense: 'nonsense' is not understood"),
             (["--inject", "rank=1,write=0"], "writes are counted from 1"),
-            (["--inject", "rank=3,superstep=1"], "^--inject rank=3,superstep=1: there is no rank 3 among"),
         ]
         for number, (arguments, reason) in enumerate(cases):
             with self.subTest(" ".join(arguments)):

@@ -124,11 +124,11 @@ class WithoutEnd(ExampleTest):
                              [True, True, False])
             self.assertEqual(len(read_results(self.work / "ranks.txt")), 4)
 
-    def test_damping_one_needs_a_limit(self):
+    def test_damping_one_ends_at_the_limit(self):
         (self.work / "graph.txt").write_text(self.CIRCLE, encoding="utf-8")
         for words in ("pagerank",), ("ppr", "--source", 1), ("pagerank", "--variant", "textbook"):
             finished = run("pregel", *words, "--graph", "graph.txt", "--damping", 1, cwd=self.work)
-            self.assertEqual(finished.code, 2, str(finished))
+            self.assertEqual(finished.code, 3, str(finished))
             self.assertIn("with --damping 1 the ranks may swing for ever", finished.err)
         self.run_well("pregel", "pagerank", "--graph", "graph.txt", "--damping", 1, "--iterations", 4, cwd=self.work)
 
