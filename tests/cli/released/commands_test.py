@@ -1,0 +1,78 @@
+"""Command lines that release 0.1.0 accepted, and the keys of its metrics."""
+
+from superstep_cli import CliTest, main, read_json
+
+GRAPH = "--generate smallworld:n=12,k=4"
+
+
+class Commands(CliTest):
+
+    def start(self, words, **options):
+        return self.run_well(*words.split(), cwd=self.work, **options)
+
+    def expect_warning(self, words, warning, **options):
+        finished = self.start(words, **options)
+        self.assertEqual(finished.err.count("warning: " + warning), 1, str(finished))
+
+    def text(self, name):
+        return (self.work / name).read_text()
+
+    def test_options_without_effect(self):
+        (self.work / "g.csv").write_text("1,2,5\n2,3,1\n1,3,9\n")
+        self.start(f"pregel wcc {GRAPH} --checkpoint-dir ck")
+        for job, option, warning in (
+                (f"pagerank {GRAPH}", "--seed 2", "--seed does not go with pagerank; it is for mis, "),
+                ("bfs --source 1 --graph g.csv", "--weighted",
+                 "--weighted: bfs takes no notice of weights; pagerank, sssp, msf, cdlp, louvain, leiden, ppr do"),
+                ("pagerank --variant textbook --graph g.csv", "--weighted", "--weighted: pagerank --variant textbook takes"),
+                ("bfs --source 1 --graph g.csv", "--columns 1,2,3", "--columns 1,2,3: the third is the weight, and bfs"),
+                *((f"{name} {GRAPH}", "--weighted", "--weighted: smallworld:n=12,k=4 has no weights")
+                  for name in ("msf", "sssp --source 1", "pagerank", "cdlp")),
+                *((f"{name} {GRAPH}", "--combiner off", f"--combiner off: {name} combines no messages")
+                  for name in ("wcc", "coloring", "matching", "msf", "random-walk")),
+                (f"wcc {GRAPH}", "--inject rank=3,superstep=1", "--inject rank=3,superstep=1: there is no rank 3 among 1"),
+                ("wcc --checkpoint-dir ck --resume", "--memory-limit 4G", "--memory-limit looks at a graph")):
+            with self.subTest(f"{job} {option}"):
+                self.assertNotIn("warning", self.start(f"pregel {job} --output wanted").err)
+                self.expect_warning(f"pregel {job} {option} --output found", warning)
+                self.assertEqual(self.text("found"), self.text("wanted"))
+
+    def test_runs_that_may_take_long(self):
+        for job in "pagerank", "ppr --source 1", "pagerank --variant textbook":
+            self.expect_warning(f"pregel {job} {GRAPH} --damping 1", "with --damping 1 the ranks may swing for ever")
+        self.expect_warning(f"pregel random-walk {GRAPH} --p 1e6", "--p: 1000000", ranks=2)
+        self.expect_warning(f"pregel random-walk {GRAPH} --iterations 2 --q 1e-4", "--q: 0.0001")
+
+    def test_names_that_promise_another_format(self):
+        for job, names in (
+                (f"pregel bfs --source 1 {GRAPH} --relabel degree --output {{}} --old-ids {{}} --trace-vertices {{}}",
+                 ("r.parquet", "ids.json", "t.tsv")),
+                ("graphgen chain:n=9 --relabel degree --output {} --old-ids {} --vertices {}", ("g.col", "o.xml", "v.csv"))):
+            self.start(job.format(0, 1, 2))
+            said = self.start(job.format(*names)).err
+            for number, name in enumerate(names):
+                self.assertRegex(said, f"warning: {name}: .* are not written as ")
+                self.assertEqual(self.text(name), self.text(str(number)))
+        self.expect_warning(f"pregel wcc {GRAPH} --metrics m.csv", "m.csv: metrics are not written as .csv")
+        self.assertEqual(read_json(self.work / "m.csv")["vertices"], 12)
+
+    def test_keys_of_the_metrics(self):
+        self.start(f"pregel bfs --source 1 {GRAPH} --checkpoint-dir ck --checkpoint-every 1 --metrics m.json")
+        m = read_json(self.work / "m.json")
+        for found, keys in (
+                (m, """aggregates algorithm arcs bytes_sent checkpoint_seconds directed edges graph_bytes imbalance
+                 load_seconds messages_delivered messages_sent output_seconds partition peak_rss_bytes ranks read_seconds
+                 recoveries resumed_from run_seconds supersteps threads values_sent variant vertex_computations vertices
+                 wakeups"""),
+                (m["stamp"], """build_flags build_type command_line commit compiler graph graph_fingerprint hostname mpi
+                 native seed started ulfm version"""),
+                (m["per_superstep"][0], """active compute_seconds delivered exchange_seconds mode sent superstep
+                 wait_seconds wakeups"""),
+                (m["bindings"][0], "cores host numa_nodes rank"),
+                (m["checkpoints"][0], "bytes seconds superstep"),
+                (m["runs"][0], "run_seconds source supersteps")):
+            self.assertEqual(set(keys.split()) - set(found), set())
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,71 @@
+"""Every case of tests/data/released/*/cases.tsv. SUPERSTEP_CASES chooses some by a regular expression."""
+
+import concurrent.futures
+import math
+import os
+import re
+import shlex
+import shutil
+
+from releases import HAS_PACKAGE, PACKAGE, RELEASES, interpreter, unpack
+from superstep_cli import BIN, LAUNCHER, PREFIX, CliTest, main, read_json, run
+
+# Kernels whose method has changed since that release. Their result counts, and not `resumed_from`.
+COMPUTED_AGAIN = {"0.1.0": {"resume-coloring", "resume-matching", "resume-msf", "resume-random-walk", "resume-wcc"}}
+MPIRUN = f'mpirun() {{ command {shlex.join(LAUNCHER)} "$2" {shlex.join(PREFIX)} "${{@:3}}"; }}; '
+
+
+def cases_of(release):
+    """Name, command, expected file and comparison of each case."""
+    rows = [line.split("\t") for line in (RELEASES / release / "cases.tsv").read_text().splitlines()[1:]]
+    return [row for row in rows if re.search(os.environ.get("SUPERSTEP_CASES", ""), row[0])]
+
+
+class StoredData(CliTest):
+
+    def run_case(self, release, name, command):
+        """In a directory of its own; no two cases write into the same checkpoint."""
+        directory = self.work / f"{release}-{name}"
+        directory.mkdir()
+        for entry in (self.work / release).iterdir():
+            (directory / entry.name).symlink_to(entry)
+        if name in COMPUTED_AGAIN.get(release, ()):
+            command = command.partition(" && grep ")[0]
+        environment = {"PATH": f"{BIN}:{os.environ['PATH']}", "PY": interpreter(), "PYTHONPATH": str(PACKAGE)}
+        return directory, run(shutil.which("bash"), "-c", MPIRUN + command, cwd=directory, environment=environment)
+
+    def compare(self, found, wanted, comparison):
+        if comparison == "exact":
+            self.assertEqual(found, wanted)
+            return
+        self.assertEqual(*([len(line.split()) for line in text.splitlines()] for text in (found, wanted)))
+        others = iter(wanted.split())
+        for word in found.split():
+            other = next(others)
+            close = word == other or math.isclose(float(word), float(other), rel_tol=float(comparison))
+            self.assertTrue(close, f"{word} instead of {other}")
+
+    def check_release(self, release):
+        unpack(release, self.work / release)
+        with concurrent.futures.ThreadPoolExecutor(3) as pool:  # starting MPI is mostly waiting
+            runs = [(case, pool.submit(self.run_case, release, *case[:2])) for case in cases_of(release)]
+        for (name, command, expected, comparison), outcome in runs:
+            if command.startswith("$PY") and not HAS_PACKAGE:
+                print(f"{release} {name}: not checked, as this build has no Python package")
+                continue
+            with self.subTest(f"{release} {name}"):
+                directory, finished = outcome.result()
+                self.assertEqual(finished.code, 0, str(finished))
+                self.compare((directory / "out.txt").read_text(), (directory / expected).read_text(), comparison)
+                if name in COMPUTED_AGAIN.get(release, ()):
+                    self.assertEqual(finished.err.count("the job computes again"), 1, str(finished))
+                    self.assertIsNone(read_json(directory / "out.json")["resumed_from"])
+        print(f"{release}: {len(runs)} cases")
+        return len(runs)
+
+    def test_every_release(self):
+        self.assertGreater(sum(self.check_release(release.name) for release in sorted(RELEASES.iterdir())), 0)
+
+
+if __name__ == "__main__":
+    main()
