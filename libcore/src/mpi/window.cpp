@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 #include <sys/statvfs.h>
+#include <unistd.h>
 
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
@@ -34,11 +35,21 @@ bool uses_messages(const Communicator& comm) {
   return survives_failures() || all_reduce_value(comm, choice.empty() ? 0 : 1, Reduce::max) != 0;
 }
 
+/// The room that a window of `bytes` on all ranks of a node needs. Open MPI rounds each part up to pages, adds its own
+/// state, and demands 5 % more than that; if it fails, rank 0 returns and the others wait for ever. The messages that
+/// set up the window take pages there too.
+std::uint64_t room_for_window(std::uint64_t bytes, int ranks) {
+  constexpr std::uint64_t kForMessages = 64 << 10;
+  const auto page = static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
+  const std::uint64_t file = bytes + static_cast<std::uint64_t>(ranks) * (2 * page + kForMessages);
+  return std::max(bytes, file + file / 20); // also after an overflow
+}
+
 /// A page of a file in /dev/shm that does not fit any more kills the process with SIGBUS when it is first touched, long
 /// after the allocation has succeeded. So ask first.
 void require_shared_memory(const Communicator& comm, std::size_t bytes) {
   const Communicator node = comm.split_shared();
-  const auto needed = all_reduce_value<std::uint64_t>(node, bytes, Reduce::sum);
+  const std::uint64_t needed = room_for_window(all_reduce_value<std::uint64_t>(node, bytes, Reduce::sum), node.size());
   agree(comm, [&] {
     struct statvfs status {};
     if (node.rank() != 0 || statvfs(kSharedMemoryDirectory, &status) != 0) return;

@@ -30,6 +30,12 @@ class SmallSharedMemoryTest(CliTest):
             self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
             self.assertEqual(finished.stdout.splitlines()[-1].split()[-1], "0", finished.stdout)
 
+    def test_room_for_the_window_but_not_for_the_margin_of_mpi(self):
+        # 12.3 MiB for the node and 96 for the vectors fit; Open MPI asks for 5 % more.
+        finished = self.run_with(111, "--algorithms", "shared_memory", "--min", "32M", "--max", "32M", "--in-window")
+        self.assertNotEqual(finished.returncode, 0)
+        self.assertRegex(finished.stderr, r"/dev/shm has .* need 101\.\d MiB")
+
     def test_shared_memory_says_what_is_missing(self):
         finished = self.run_with(8, "--algorithms", "shared_memory", "--max", "64")
         self.assertNotEqual(finished.returncode, 0)
