@@ -1,6 +1,7 @@
 #include "options.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
 #include <initializer_list>
@@ -18,6 +19,7 @@
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/compression.hpp"
+#include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 
 namespace ringbench {
@@ -127,10 +129,9 @@ Collective collective_from(const std::string& word) {
   }
 }
 
-void require_writable(const std::optional<std::string>& path, const char* option, std::string_view ending) {
+void require_writable(const std::optional<std::string>& path, const char* option) {
   if (!path) return;
   if (path->empty()) throw core::InputError(fmt::format("{}: the value is empty", option));
-  core::require_supported_ending(*path, fmt::format("files of {}", option), {ending});
   core::require_writable_target(*path);
   core::require_creatable(*path);
 }
@@ -145,10 +146,13 @@ void require_different(std::initializer_list<std::pair<const char*, std::optiona
   }
 }
 
+constexpr std::array kOptionsOfReductions{"--operation", "--exact", "--reproducible"};
+
 /// Options that mean something for some collectives only.
 void require_fitting(const CLI::App& app, const Options& o, int ranks) {
-  for (const char* option : {"--operation", "--exact", "--reproducible"}) {
-    if (!traits_of(o.collective).reduces && app.get_option(option)->count() > 0)
+  for (const char* option : kOptionsOfReductions) {
+    if (!traits_of(o.collective).reduces && o.collective != Collective::all_gather &&
+        app.get_option(option)->count() > 0)
       throw core::InputError(
           fmt::format("{} does not go with --op {}, which reduces nothing", option, name_of(o.collective)));
   }
@@ -166,11 +170,11 @@ void require_sense(const Options& o) {
   if (std::isnan(o.seconds)) throw core::InputError("--seconds nan: not a number");
   if (std::isnan(o.timeout_seconds)) throw core::InputError("--timeout nan: not a number");
   if (!(o.factor > 1 && o.factor <= 1e9)) throw core::InputError(fmt::format("--factor {}: more than 1", o.factor));
-  if (counts_of(o).empty())
+  if (counts_of(o).empty() && o.grain > 1)
     throw core::InputError(
-        fmt::format("--min {} --max {}: no vector of {}, whose elements have {} bytes, is of such a size{}",
-                    o.min_bytes, o.max_bytes, name_of(o.type), collectives::element_bytes(o.type),
-                    o.grain > 1 ? fmt::format(" and has {} chunks of equal length", o.grain) : ""));
+        fmt::format("--min {} --max {}: no vector of {}, whose elements have {} bytes, is of such a size and has {} "
+                    "chunks of equal length",
+                    o.min_bytes, o.max_bytes, name_of(o.type), collectives::element_bytes(o.type), o.grain));
   for (const std::string& name : o.algorithms) {
     if (name.empty()) throw core::InputError("--algorithms: a name is empty");
   }
@@ -185,10 +189,35 @@ void require_sense(const Options& o) {
   if (o.tune && !o.algorithms.empty() && std::ranges::none_of(o.algorithms, is_ours))
     throw core::InputError("--tune: none of --algorithms is ours to choose");
   require_different({{"--json", o.json}, {"--csv", o.csv}, {"--tune", o.tune}});
-  require_writable(o.json, "--json", ".json");
-  require_writable(o.csv, "--csv", ".csv");
-  require_writable(o.tune, "--tune", ".json");
+  require_writable(o.json, "--json");
+  require_writable(o.csv, "--csv");
+  require_writable(o.tune, "--tune");
   if (o.tune) core::require_plain_name(*o.tune); // it is read again as it is
+}
+
+/// What makes little sense, but was accepted by release 0.1. Returns the warnings.
+std::vector<std::string> accept_deprecated(const CLI::App& app, Options& o) {
+  std::vector<std::string> warnings;
+  for (const char* option : kOptionsOfReductions) {
+    if (o.collective == Collective::all_gather && app.get_option(option)->count() > 0)
+      warnings.push_back(fmt::format("{} has no effect with --op allgather, which reduces nothing", option));
+  }
+  if (counts_of(o).empty()) {
+    const std::size_t element = collectives::element_bytes(o.type);
+    const std::size_t bytes = std::max(element, o.min_bytes / element * element);
+    warnings.push_back(fmt::format("--min {} --max {}: no vector of {} is of such a size; measuring {} bytes",
+                                   o.min_bytes, o.max_bytes, name_of(o.type), bytes));
+    o.min_bytes = o.max_bytes = bytes;
+  }
+  const auto check_ending = [&](const std::optional<std::string>& path, const char* option, std::string_view written) {
+    const std::string_view ending = path ? core::promised_ending(*path) : std::string_view();
+    if (!ending.empty() && ending != written)
+      warnings.push_back(fmt::format("{} {}: the file is written as {}, not as {}", option, *path, written, ending));
+  };
+  check_ending(o.json, "--json", ".json");
+  check_ending(o.csv, "--csv", ".csv");
+  check_ending(o.tune, "--tune", ".json");
+  return warnings;
 }
 
 } // namespace
@@ -210,6 +239,9 @@ std::optional<Options> parse_options(const core::Communicator& comm, int argc, c
   options.in_place = options.in_place || options.in_window;
   if (options.dry_run) options.algorithms = {"automatic"};
   require_sense(options);
+  for (const std::string& warning : accept_deprecated(app, options)) {
+    if (comm.rank() == 0) core::log_warning("warning: " + warning);
+  }
   return options;
 }
 

@@ -1,12 +1,12 @@
 // From measurements to the table that `automatic` reads.
 #include <algorithm>
 #include <cmath>
-#include <filesystem>
 #include <optional>
 
 #include <nlohmann/json.hpp>
 
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
 #include "report.hpp"
 
 namespace ringbench {
@@ -32,7 +32,7 @@ bool same_choice(const TuningRow& a, const TuningRow& b) {
 } // namespace
 
 collectives::TuningTable tuning_at(const std::string& path) {
-  if (!std::filesystem::exists(path)) return {};
+  if (!core::path_exists(path)) return {};
   return collectives::TuningTable::from_file(path);
 }
 

@@ -10,9 +10,13 @@
 #include "algorithms/table.hpp"
 #include "core/error.hpp"
 #include "core/files/input_files.hpp"
+#include "core/files/stored_version.hpp"
 
 namespace collectives {
 namespace {
+
+/// Tables of releases 0.1 and 0.2 state no version and are read as version 1; those of 0.1 have no "op".
+constexpr std::uint64_t kTuningVersion = 1;
 
 /// A whole number from a table: any other value would be converted, not refused.
 template <class T>
@@ -122,6 +126,10 @@ TuningTable TuningTable::from_json(const std::string& text, const std::string& n
   TuningTable table;
   try {
     const auto document = nlohmann::json::parse(text);
+    if (document.contains("format_version")) {
+      const auto version = number_from<std::uint64_t>(document, "format_version", 1, UINT64_MAX);
+      core::require_known_version(name, "tuning table", version, kTuningVersion);
+    }
     for (const auto& entry : document.at("tuning")) {
       constexpr std::uint64_t kMostRanks = 1U << 20;
       const NodeLayout node_layout{number_from<int>(entry, "ranks", 1, kMostRanks),
@@ -132,6 +140,8 @@ TuningTable TuningTable::from_json(const std::string& text, const std::string& n
         throw core::InputError("rows are not in ascending order of bytes");
       table.set(node_layout, std::move(rows), collective_named(entry.value("op", "allreduce")));
     }
+  } catch (const core::NewerVersionError&) {
+    throw;
   } catch (const nlohmann::json::exception& error) {
     throw core::InputError(fmt::format("{}: not a tuning table: {}", name, error.what()));
   } catch (const core::InputError& error) {
@@ -142,6 +152,7 @@ TuningTable TuningTable::from_json(const std::string& text, const std::string& n
 
 std::string TuningTable::to_json() const {
   nlohmann::ordered_json document;
+  document["format_version"] = kTuningVersion;
   document["tuning"] = nlohmann::ordered_json::array();
   for (const Entry& entry : entries_) {
     nlohmann::ordered_json rows = nlohmann::ordered_json::array();

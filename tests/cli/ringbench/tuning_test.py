@@ -48,6 +48,20 @@ class TuningTest(CliTest):
                       "--tuning", self.table, ranks=2)
         self.assertEqual({row["runs_as"] for row in read_json(result)["results"]}, {"all_to_all"})
 
+    def test_a_table_without_a_version_keeps_its_rows(self):
+        self.table.write_text('{"tuning": [{"ranks": 9, "nodes": 9, "shared_memory": false,'
+                              ' "rows": [{"bytes": 8, "algorithm": "naive_ring"}]}]}')
+        tables = self.tune("--algorithms", "ring", ranks=1)
+        self.assertEqual([(table["op"], table["ranks"]) for table in tables], [("allreduce", 9), ("allreduce", 1)])
+        self.assertEqual(read_json(self.table)["format_version"], 1)
+
+    def test_a_newer_table_is_refused_and_kept(self):
+        self.table.write_text('{"format_version": 2}')
+        for option in "--tune", "--tuning":
+            finished = self.run_well("ringbench", *SMALL, f"{option}={self.table}", code=2)
+            self.assertIn(f"error: {self.table}: the tuning table has format version 2", finished.err)
+            self.assertEqual(self.table.read_text(), '{"format_version": 2}')
+
     def test_second_name(self):
         self.run_well("ringbench", *SMALL, "--algorithms", "ring", "--write-tuning", self.table, ranks=2)
         self.assertEqual(len(read_json(self.table)["tuning"]), 1)
