@@ -14,7 +14,7 @@ target_link_libraries(superstep_collectives
 superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(algorithm|call_signature)[.]cpp")
 
 # The drop-in for MPI programs is a shared library with what it uses of both libraries in it. It takes their archives without
-# their dependencies: an HDF5 that came with it would replace the program's own.
+# their dependencies: an HDF5, fmt, spdlog or C++ run-time library that came with it would replace the program's own.
 if(CMAKE_BUILD_TYPE MATCHES "Asan|Tsan|Coverage") # their run-time libraries cannot be preloaded with it
   return()
 endif()
@@ -24,13 +24,24 @@ foreach(library superstep_core superstep_collectives)
 endforeach()
 file(GLOB superstep_drop_in_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/drop_in/*.cpp)
 add_library(superstep_allreduce SHARED ${superstep_drop_in_sources})
-superstep_unity(superstep_allreduce)
+superstep_unity(superstep_allreduce EXCEPT private_fmt.cpp)
+set_source_files_properties(drop_in/private_fmt.cpp PROPERTIES
+  COMPILE_DEFINITIONS FMT_HEADER_ONLY COMPILE_OPTIONS "-O0;-U_FORTIFY_SOURCE")
 target_compile_options(superstep_allreduce PRIVATE -fno-semantic-interposition
   -ftls-model=initial-exec) # a preloaded library's thread-local variables are found without a call
 set_target_properties(superstep_allreduce PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
 add_dependencies(superstep_allreduce superstep_collectives)
 target_include_directories(superstep_allreduce PRIVATE $<TARGET_PROPERTY:superstep_collectives,INTERFACE_INCLUDE_DIRECTORIES>)
 target_link_libraries(superstep_allreduce PRIVATE $<TARGET_FILE:superstep_collectives> $<TARGET_FILE:superstep_core>
-  superstep_options superstep_warnings MPI::MPI_CXX Threads::Threads fmt::fmt spdlog::spdlog ${CMAKE_DL_LIBS})
+  superstep_options superstep_warnings MPI::MPI_CXX Threads::Threads fmt::fmt ${CMAKE_DL_LIBS})
 target_link_options(superstep_allreduce PRIVATE
-  LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/drop_in/exports.map LINKER:--gc-sections,--no-undefined)
+  LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/drop_in/exports.map LINKER:--gc-sections,--no-undefined,--as-needed)
+if(NOT SUPERSTEP_SIMULATED)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX "-static-libstdc++;-static-libgcc" SUPERSTEP_HAS_STATIC_RUNTIME)
+  if(SUPERSTEP_HAS_STATIC_RUNTIME)
+    target_link_options(superstep_allreduce PRIVATE -static-libstdc++ -static-libgcc)
+  else()
+    message(WARNING "libstdc++.a not found: the drop-in cannot be preloaded into programs that need a newer libstdc++")
+  endif()
+endif()

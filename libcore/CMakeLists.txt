@@ -49,4 +49,5 @@ if(BZIP2_FOUND)
   target_link_libraries(superstep_core PRIVATE BZip2::BZip2)
 endif()
 superstep_unity(superstep_core EXCEPT metrics.cpp # which is compiled again for each commit
+  log.cpp # which the drop-in replaces
   COLD run/ threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)")

@@ -1,6 +1,7 @@
 #include "dispatcher.hpp"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <bit>
 #include <cstdlib>
@@ -13,6 +14,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "../src/shared_segment.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 
@@ -54,12 +56,13 @@ void print_report(const std::map<CallKind, Tally>& tallies) {
 const Settings& Settings::get() {
   static const Settings settings = [] {
     const std::string_view use = word_in("SUPERSTEP_ALLREDUCE", {"auto", "always", "never"});
-    const bool in_rank_order = word_in("SUPERSTEP_ALLREDUCE_ORDER", {"any", "ranks"}) == "ranks";
+    const std::string_view order = word_in("SUPERSTEP_ALLREDUCE_ORDER", {"fixed", "any", "ranks"});
+    const bool in_rank_order = order == "ranks";
     const bool never = use == "never" || core::survives_failures(); // shared memory would not report a death
     if (never && (in_rank_order || use == "always"))
       throw core::InputError(
           "calls cannot be taken over with SUPERSTEP_ALLREDUCE=never, or where MPI survives failures");
-    return Settings{use == "always" || in_rank_order, never, in_rank_order,
+    return Settings{use == "always" || in_rank_order, never, in_rank_order, order == "any",
                     word_in("SUPERSTEP_ALLREDUCE_REPORT", {"0", "1"}) == "1"};
   }();
   return settings;
@@ -108,7 +111,7 @@ class Registry {
     return key;
   }
 
-  /// Collective on its communicator.
+  /// Waits for other ranks only where MPI_Comm_free does.
   int release(Dispatcher* dispatcher) {
     ++generation;
     if (dispatcher == nullptr || !is_running_) return MPI_SUCCESS;
@@ -156,12 +159,46 @@ Dispatcher* Dispatcher::of(MPI_Comm comm) {
   return remembered.dispatcher;
 }
 
-Trial& Dispatcher::trial_of(CallKind kind, std::size_t bytes) {
+Dispatcher::Platform Dispatcher::find_platform() const {
+  const InsideCall inside;
+  MPI_Comm node = MPI_COMM_NULL;
+  core::check_mpi(PMPI_Comm_split_type(comm_, MPI_COMM_TYPE_SHARED, 0, MPI_INFO_NULL, &node), "MPI_Comm_split_type");
+  const auto ranks_here = static_cast<std::size_t>(core::Communicator::adopt(node).size());
+  DeviceDrivers drivers;
+  std::array<int, 2> on_all{drivers.empty(), ranks_here == ranks_ && detail::SharedSegment::is_available()};
+  core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, on_all.data(), 2, MPI_INT, MPI_MIN, comm_), "MPI_Allreduce");
+  return {.drivers = std::move(drivers), .has_devices = on_all[0] == 0, .is_one_node = on_all[1] != 0};
+}
+
+bool Dispatcher::any_rank_on_device(Buffers buffers) {
+  const DeviceDrivers& drivers = platform().drivers;
+  int any = drivers.may_own(buffers.output) || (buffers.input != MPI_IN_PLACE && drivers.may_own(buffers.input));
+  if (shares_memory_)
+    reducer_->all_reduce(std::span(&any, 1), Operation::max);
+  else
+    core::check_mpi(PMPI_Allreduce(MPI_IN_PLACE, &any, 1, MPI_INT, MPI_MAX, comm_), "MPI_Allreduce");
+  return any != 0;
+}
+
+// Measured on one node (docs/drop_in.md), ours is faster from 1 KiB on two ranks and at every size on four. Each rank
+// folds all short vectors, so on many ranks those are left to MPI's trees. Between nodes no gain was measured.
+Rule Dispatcher::rule_for(const Kernel& kernel, std::size_t bytes) {
+  constexpr std::size_t kLeastOnTwo = 1 << 10, kFewRanks = 8, kLeastPerRank = 2 << 10, kLeastWithDevices = 16 << 10;
+  if (always_ || in_any_order_ || has_unique_result(kernel, ranks_)) return Rule::by_trial;
+  const std::size_t least = ranks_ == 2 ? kLeastOnTwo : ranks_ <= kFewRanks ? 0 : ranks_ * kLeastPerRank;
+  if (bytes < least || !platform().is_one_node) return Rule::mpi;
+  return platform().has_devices && bytes < kLeastWithDevices ? Rule::mpi : Rule::rank_order;
+}
+
+Trial& Dispatcher::trial_of(CallKind kind, Rule rule, std::size_t bytes) {
   constexpr std::uint64_t kBytesACall = 4096, kWorthAReducer = std::uint64_t{64} << 20;
-  if (!reducer_ && (always_ || (work_ += bytes + kBytesACall) > kWorthAReducer)) make_reducer();
+  constexpr std::uint64_t kBytesAnOrderedCall = 256 << 10; // without a reducer it is slower than MPI's
+  const bool ordered = rule == Rule::rank_order;
+  if (!reducer_ && (always_ || (work_ += bytes + (ordered ? kBytesAnOrderedCall : kBytesACall)) > kWorthAReducer))
+    make_reducer();
   kind.size_class = static_cast<int>(std::bit_width(bytes));
   if (std::exchange(latest_kind_, kind) != kind)
-    latest_trial_ = &trials_.try_emplace(kind, bytes, always_).first->second;
+    latest_trial_ = &trials_.try_emplace(kind, bytes, always_ || ordered).first->second;
   latest_trial_->count_call();
   return *latest_trial_;
 }
@@ -183,7 +220,9 @@ void Dispatcher::make_reducer() {
   options.reproducible = Settings::get().in_rank_order;
   options.timeout_seconds = 0;
   options.announce_waits = false; // a message that is never received could reach a later communicator
+  options.embedded = true;
   reducer_ = std::make_unique<AllReducer>(own, options);
+  shares_memory_ = reducer_->node_layout().nodes == 1 && reducer_->node_layout().shared_memory;
 }
 
 } // namespace collectives::drop_in

@@ -3,6 +3,9 @@
 //
 // MPI gets all calls until the communicator has done enough to pay for a reducer. Then the two take turns at each kind
 // of call for a short trial (trial.hpp), and the faster one keeps that kind until the next trial.
+//
+// Times must not decide the bits of a result. Where the two may differ in them, as in a sum of reals, a fixed rule gives
+// a kind of call to one side from the first call on; until there is a reducer, ours is rank_order.hpp.
 #pragma once
 
 #include <atomic>
@@ -11,11 +14,13 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include <mpi.h>
 
 #include "collectives/all_reduce.hpp"
 #include "core/clock.hpp"
+#include "device_drivers.hpp"
 #include "predefined.hpp"
 #include "trial.hpp"
 
@@ -29,9 +34,17 @@ struct CallKind {
   friend auto operator<=>(const CallKind&, const CallKind&) = default;
 };
 
+/// How the side that carries out a call is chosen.
+enum class Rule : std::uint8_t { by_trial, mpi, rank_order };
+
+/// The program's buffers in a call.
+struct Buffers {
+  const void *input, *output;
+};
+
 /// From the environment, which must be the same on all ranks.
 struct Settings {
-  bool always = false, never = false, in_rank_order = false, reports = false;
+  bool always = false, never = false, in_rank_order = false, in_any_order = false, reports = false;
   /// InputError for a value that means nothing. Local.
   [[nodiscard]] static const Settings& get();
 };
@@ -61,18 +74,22 @@ class Dispatcher {
   /// Null where MPI gets all calls: one rank, intercommunicators, ULFM. Local.
   [[nodiscard]] static Dispatcher* of(MPI_Comm comm);
 
-  /// Calls ours(reducer) or theirs(), which returns MPI's code. `bytes`: of the whole vector, not 0. Collective.
+  /// `bytes`: of the whole vector, not 0. Collective.
+  [[nodiscard]] Rule rule_for(const Kernel& kernel, std::size_t bytes);
+
+  /// Calls ours(reducer) or theirs(), which returns MPI's code. `rule` is not Rule::mpi. The reducer is null only for
+  /// Rule::rank_order, where there is none that keeps this order. Collective.
   template <class Ours, class Theirs>
-  int run(CallKind kind, std::size_t bytes, Ours&& ours, Theirs&& theirs) {
+  int run(CallKind kind, Rule rule, std::size_t bytes, Buffers buffers, Ours&& ours, Theirs&& theirs) {
     const InsideCall inside;
-    Trial& trial = trial_of(kind, bytes);
+    Trial& trial = trial_of(kind, rule, bytes);
     const auto carry_out = [&](bool by_us) -> int {
-      if (!by_us) return theirs();
-      ours(*reducer_);
+      if (!by_us || (platform().has_devices && any_rank_on_device(buffers))) return theirs();
+      ours(rule == Rule::by_trial || shares_memory_ ? reducer_.get() : nullptr);
       trial.count_taken(bytes);
       return MPI_SUCCESS;
     };
-    if (!reducer_ || trial.is_decided()) return carry_out(reducer_ && trial.ours_won());
+    if (!reducer_ || trial.is_decided()) return carry_out(trial.ours_won());
     const bool by_us = trial.begin_call(comm_);
     const core::Stopwatch watch;
     const int code = carry_out(by_us);
@@ -86,16 +103,29 @@ class Dispatcher {
  private:
   friend class Registry;
 
+  /// Where the ranks run.
+  struct Platform {
+    DeviceDrivers drivers;    ///< of this rank
+    bool has_devices = false; ///< some rank has a driver
+    bool is_one_node = false; ///< which has shared memory
+  };
+
   Dispatcher(MPI_Comm comm, std::size_t ranks) : comm_(comm), ranks_(ranks) {}
-  Trial& trial_of(CallKind kind, std::size_t bytes);
+  // All collective.
+  const Platform& platform() { return platform_ ? *platform_ : platform_.emplace(find_platform()); }
+  [[nodiscard]] Platform find_platform() const;
+  [[nodiscard]] bool any_rank_on_device(Buffers buffers);
+  Trial& trial_of(CallKind kind, Rule rule, std::size_t bytes);
   void make_reducer();
 
   MPI_Comm comm_;
   std::size_t ranks_;
-  bool always_ = Settings::get().always;
+  bool always_ = Settings::get().always, in_any_order_ = Settings::get().in_any_order;
+  std::optional<Platform> platform_;
   std::uint64_t work_ = 0; // in bytes, until there is a reducer
   std::uint64_t name_ = 0; // of the reducer; equal on its ranks
   std::unique_ptr<AllReducer> reducer_;
+  bool shares_memory_ = false; // all ranks of the reducer do
   std::map<CallKind, Trial> trials_;
   CallKind latest_kind_{.size_class = -1}; // mostly that of the next call, too
   Trial* latest_trial_ = nullptr;

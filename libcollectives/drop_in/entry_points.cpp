@@ -7,10 +7,12 @@
 
 #include <dlfcn.h>
 #include <fmt/format.h>
+#include <unwind.h>
 
 #include "dispatcher.hpp"
 #include "mpi_calls.hpp"
 #include "predefined.hpp"
+#include "rank_order.hpp"
 
 namespace collectives::drop_in {
 namespace {
@@ -27,7 +29,14 @@ int report_error(MPI_Comm comm, const std::exception& error) {
   return MPI_ERR_OTHER;
 }
 
+/// The private copy of libgcc fills its tables when it first unwinds. Until then it aborts if an exception of the
+/// program, as from its handler of MPI's errors, passes through this library.
+void initialize_unwinder() {
+  _Unwind_Backtrace([](_Unwind_Context*, void*) { return _URC_END_OF_STACK; }, nullptr);
+}
+
 int start_after(int code_of_init) {
+  initialize_unwinder();
   try {
     if (code_of_init == MPI_SUCCESS) Dispatcher::start();
     return code_of_init;
@@ -77,17 +86,18 @@ constinit thread_local LatestCall<decltype(PMPI_Bcast)> latest_broadcast;
 /// Has the call carried out by ours(reducer) or theirs(). bytes_for(ranks) are those of the whole vector; 0 leaves it to
 /// MPI.
 template <class Latest, class Bytes, class Ours, class Theirs>
-int dispatch(Latest& latest, const Signature& call, const CallKind& kind, Bytes&& bytes_for, Ours&& ours,
-             Theirs&& theirs) {
+int dispatch(Latest& latest, const Signature& call, const CallKind& kind, Buffers buffers, Bytes&& bytes_for,
+             Ours&& ours, Theirs&& theirs) {
   if (InsideCall::now()) return theirs();
   try {
     Dispatcher* const dispatcher = Dispatcher::of(call.comm);
     const std::size_t bytes = dispatcher != nullptr ? bytes_for(dispatcher->ranks()) : 0;
-    if (bytes == 0) {
+    const Rule rule = bytes == 0 ? Rule::mpi : dispatcher->rule_for(kind.kernel, bytes);
+    if (rule == Rule::mpi) {
       latest.keep(call, nullptr);
       return theirs();
     }
-    const int code = dispatcher->run(kind, bytes, ours, theirs);
+    const int code = dispatcher->run(kind, rule, bytes, buffers, ours, theirs);
     if (Trial* const trial = dispatcher->latest_trial(); trial != nullptr && !trial->ours_won())
       latest.keep(call, trial);
     return code;
@@ -103,9 +113,13 @@ int reduce(Collective collective, LatestCall<decltype(PMPI_Allreduce)>& latest, 
   const bool scatters = collective == Collective::reduce_scatter;
   const std::size_t results = static_cast<std::size_t>(call.count) * kernel->elements * element_bytes(kernel->type);
   return dispatch(
-      latest, {call.comm, call.count, call.type, call.op}, {collective, *kernel},
+      latest, {call.comm, call.count, call.type, call.op}, {collective, *kernel}, {call.input, call.output},
       [&](std::size_t ranks) { return results * (scatters ? ranks : 1); },
-      [&](AllReducer& reducer) { (scatters ? reduce_scatter_by : all_reduce_by)(reducer, call, *kernel); }, theirs);
+      [&](AllReducer* reducer) {
+        if (reducer != nullptr) return (scatters ? reduce_scatter_by : all_reduce_by)(*reducer, call, *kernel);
+        (scatters ? reduce_scatter_in_rank_order : all_reduce_in_rank_order)(call, *kernel);
+      },
+      theirs);
 }
 
 // Out of line, so that the functions that come here need no stack when they repeat a call.
@@ -130,10 +144,10 @@ int reduce(Collective collective, LatestCall<decltype(PMPI_Allreduce)>& latest, 
   latest_all_gather.of_mpi = of_mpi;
   const std::size_t chunk = bytes_of(count, type);
   return dispatch(
-      latest_all_gather, {comm, count, type}, {Collective::all_gather},
+      latest_all_gather, {comm, count, type}, {Collective::all_gather}, {input, output},
       [&](std::size_t ranks) { return chunk <= INT_MAX && chunk * ranks <= INT_MAX ? chunk * ranks : 0; },
-      [&](AllReducer& reducer) {
-        all_gather_by(reducer, {input, input_count, input_type, output, count, type, comm});
+      [&](AllReducer* reducer) {
+        all_gather_by(*reducer, {input, input_count, input_type, output, count, type, comm});
       },
       [&] { return of_mpi(input, input_count, input_type, output, count, type, comm); });
 }
@@ -145,10 +159,10 @@ int reduce(Collective collective, LatestCall<decltype(PMPI_Allreduce)>& latest, 
   latest_broadcast.of_mpi = of_mpi;
   const std::size_t bytes = bytes_of(count, type);
   return dispatch(
-      latest_broadcast, {comm, count, type}, {Collective::broadcast},
+      latest_broadcast, {comm, count, type}, {Collective::broadcast}, {MPI_IN_PLACE, data},
       [&](std::size_t) { return bytes >= kLeastBytes && bytes <= INT_MAX ? bytes : 0; },
-      [&](AllReducer& reducer) {
-        broadcast_by(reducer, {data, count, type, root, comm});
+      [&](AllReducer* reducer) {
+        broadcast_by(*reducer, {data, count, type, root, comm});
       },
       [&] { return of_mpi(data, count, type, root, comm); });
 }

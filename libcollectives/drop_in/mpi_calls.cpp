@@ -1,5 +1,6 @@
 #include "mpi_calls.hpp"
 
+#include <cstdint>
 #include <cstring>
 #include <span>
 #include <vector>
@@ -19,6 +20,14 @@ void unpack(std::span<const std::byte> packed, void* data, int count, MPI_Dataty
                   "MPI_Unpack");
 }
 
+/// Whether the input overlaps the output elsewhere than in its own place. The standard forbids it; Open MPI accepts it.
+bool is_aliased(const Gathering& call, std::size_t chunk, const AllReducer& reducer) {
+  const auto input = reinterpret_cast<std::uintptr_t>(call.input),
+             output = reinterpret_cast<std::uintptr_t>(call.output);
+  return input != output + chunk * static_cast<std::size_t>(reducer.rank()) && output < input + chunk &&
+         input < output + chunk * static_cast<std::size_t>(reducer.size());
+}
+
 } // namespace
 
 void all_reduce_by(AllReducer& reducer, const Reduction& call, const Kernel& kernel) {
@@ -32,7 +41,7 @@ void all_reduce_by(AllReducer& reducer, const Reduction& call, const Kernel& ker
 
 /// In place MPI wants the result at the beginning of the vector, and the reducer in the place of its addends.
 void reduce_scatter_by(AllReducer& reducer, const Reduction& call, const Kernel& kernel) {
-  const bool in_place = call.input == MPI_IN_PLACE;
+  const bool in_place = call.input == MPI_IN_PLACE || call.input == call.output;
   const std::size_t results = static_cast<std::size_t>(call.count) * kernel.elements;
   const std::size_t count = results * static_cast<std::size_t>(reducer.size()), element = element_bytes(kernel.type);
   const void* const input = in_place ? call.output : call.input;
@@ -54,7 +63,8 @@ void all_gather_by(AllReducer& reducer, Gathering call) {
     call.input_count = call.count;
     call.input_type = call.type;
   }
-  std::vector<std::byte> mine(is_plain(call.input_type) ? 0 : chunk), all(is_plain(call.type) ? 0 : bytes);
+  const bool packs = !is_plain(call.input_type) || is_aliased(call, chunk, reducer);
+  std::vector<std::byte> mine(packs ? chunk : 0), all(is_plain(call.type) ? 0 : bytes);
   if (!mine.empty()) pack(call.input, call.input_count, call.input_type, mine, call.comm);
   reducer.all_gather_erased(mine.empty() ? call.input : mine.data(), all.empty() ? call.output : all.data(), bytes, 1);
   if (!all.empty()) unpack(all, call.output, call.count * reducer.size(), call.type, call.comm);

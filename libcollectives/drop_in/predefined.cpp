@@ -99,6 +99,20 @@ std::optional<Kernel> kernel_for(MPI_Datatype type, MPI_Op op) {
   return std::nullopt;
 }
 
+bool has_unique_result(const Kernel& kernel, std::size_t ranks) noexcept {
+  using enum ElementType;
+  const ElementType type = kernel.type;
+  switch (kernel.operation) {
+    case Operation::sum: // Open MPI's vector kernels saturate short integers
+      return is_floating(type) ? ranks == 2 : element_bytes(type) > 2;
+    case Operation::product: return !is_floating(type) || ranks == 2;
+    case Operation::min:
+    case Operation::max: // reals have NaN and two zeros; several MPIs compare unsigned integers as signed
+      return type == i8 || type == i16 || type == i32 || type == i64;
+    default: return true;
+  }
+}
+
 UserFunction function_of(const Kernel& kernel) {
   switch (element_bytes(kernel.type)) {
     case 1: return function_for<std::uint8_t>(kernel.logic);
@@ -120,12 +134,9 @@ std::size_t bytes_of(int count, MPI_Datatype type) {
 
 bool is_plain(MPI_Datatype type) {
   if (find_type(type) != nullptr) return true;
-  int integers = 0, addresses = 0, types = 0, combiner = 0, bytes = 0;
-  MPI_Aint lower_bound = 0, extent = 0;
-  PMPI_Type_get_envelope(type, &integers, &addresses, &types, &combiner);
-  PMPI_Type_size(type, &bytes);
-  PMPI_Type_get_extent(type, &lower_bound, &extent);
-  return combiner == MPI_COMBINER_NAMED && extent == bytes;
+  // By name: in MPI 4 it is an error to call MPI_Type_get_envelope on a type that was made with large counts.
+  return type == MPI_PACKED || type == MPI_CHARACTER || type == MPI_LOGICAL || type == MPI_WCHAR || type == MPI_2INT ||
+         type == MPI_LONG_DOUBLE;
 }
 
 } // namespace collectives::drop_in

@@ -28,12 +28,14 @@ struct Kernel {
 
 /// Nothing for what is left to MPI, also for what MPI does not allow.
 [[nodiscard]] std::optional<Kernel> kernel_for(MPI_Datatype type, MPI_Op op);
+/// Whether MPI and libcollectives give the same bits on so many ranks, in whatever order they combine the elements.
+[[nodiscard]] bool has_unique_result(const Kernel& kernel, std::size_t ranks) noexcept;
 /// Of a kernel that has a `logic`.
 [[nodiscard]] UserFunction function_of(const Kernel& kernel);
 
 /// Of `count` elements of any type; 0 also where the arguments are wrong, or the type has 2 GiB or more.
 [[nodiscard]] std::size_t bytes_of(int count, MPI_Datatype type);
-/// True for predefined types without gaps, whose elements can be copied as bytes.
+/// True for the usual predefined types without gaps, whose elements can be copied as bytes.
 [[nodiscard]] bool is_plain(MPI_Datatype type);
 
 } // namespace collectives::drop_in

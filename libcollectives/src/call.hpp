@@ -55,6 +55,8 @@ class Surroundings {
 
   double timeout_seconds = 0; ///< 0: none
   int threads_on_node = 1;    ///< ranks that wait for each other on this machine
+  /// Whether the program may have long messages under way. MPI advances them by a few fragments each time it is polled.
+  bool polls_in_long_waits = false;
 };
 
 /// For conditions whose end wakes no thread, as messages of MPI: a sleep of at most 50 microseconds. Local.
@@ -83,11 +85,16 @@ class TimedWait {
   template <class Condition>
   void look_again(Call& call, Surroundings& around, Condition& condition) {
     // A rank may wait for a message that this rank has promised: now and then MPI must be let in.
-    wait_.pause([&] { condition.sleep(around.longest_sleep()); },
-                [&] {
-                  around.move_on(call);
-                  check_time(call, around, condition);
-                });
+    const auto progress = [&] {
+      around.move_on(call);
+      check_time(call, around, condition);
+    };
+    if (polls(around)) return progress();
+    const auto sleep = [&] {
+      if (around.polls_in_long_waits && !timing_) check_time(call, around, condition); // the first sleep counts
+      if (!polls(around)) condition.sleep(around.longest_sleep());
+    };
+    wait_.pause(sleep, progress);
   }
   /// After a look in vain of a background call.
   template <class Condition>
@@ -97,6 +104,11 @@ class TimedWait {
 
  private:
   using Clock = std::chrono::steady_clock;
+
+  [[nodiscard]] bool polls(const Surroundings& around) const noexcept {
+    constexpr std::chrono::milliseconds kLongWait{5}; // more than a time slice of a rank that shares the core
+    return around.polls_in_long_waits && waited_ >= kLongWait;
+  }
 
   template <class Condition>
   void check_time(Call& call, Surroundings& around, Condition& condition) {

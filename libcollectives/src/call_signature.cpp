@@ -74,7 +74,7 @@ std::string disagreement(std::span<const Note> notes, const std::vector<int>& nu
 
 /// The options that all ranks must share, as they travel.
 struct SharedOptions {
-  std::uint64_t words[12];
+  std::uint64_t words[13];
 
   explicit SharedOptions(const AllReduceOptions& options)
       : words{options.algorithm.number(),
@@ -88,11 +88,13 @@ struct SharedOptions {
               options.small_bytes,
               static_cast<std::uint64_t>(options.simulated_node_size),
               options.use_shared_memory,
-              options.tuning ? std::hash<std::string>()(options.tuning->to_json()) : 0} {}
+              options.tuning ? std::hash<std::string>()(options.tuning->to_json()) : 0,
+              options.embedded} {}
   SharedOptions() : SharedOptions(AllReduceOptions()) {}
-  static constexpr const char* kNames[12] = {"algorithm",   "operation",           "reproducible",      "exact",
+  static constexpr const char* kNames[13] = {"algorithm",   "operation",           "reproducible",      "exact",
                                              "check",       "segment_bytes",       "channels",          "block_bytes",
-                                             "small_bytes", "simulated_node_size", "use_shared_memory", "tuning"};
+                                             "small_bytes", "simulated_node_size", "use_shared_memory", "tuning",
+                                             "embedded"};
 };
 
 std::string text_of(std::size_t option, std::uint64_t word) {

@@ -99,15 +99,23 @@ void Nodes::open_memory(const core::Communicator& comm, const AllReduceOptions& 
                                                          : std::clamp(kDefaultBlocks / ranks, kLeastBlock, kMostBlock));
   block = std::max(block, rounded_up(ranks)); // a byte for each
   std::string reason;
-  window_ = open_window(here_, NodeMemory::part_bytes(small, block), reason);
-  const std::vector<std::size_t> shares = core::all_gather(comm, window_ ? block / ranks : 0);
+  std::vector<std::byte*> parts;
+  if (options.embedded) {
+    parts = segment_.emplace(here_, NodeMemory::part_bytes(small, block)).parts();
+    if (parts.empty()) reason = "the ranks of this node cannot share System V memory";
+  } else {
+    window_ = open_window(here_, NodeMemory::part_bytes(small, block), reason);
+    if (window_) parts = aligned_parts(*window_, here_.size());
+  }
+  const std::vector<std::size_t> shares = core::all_gather(comm, parts.empty() ? 0 : block / ranks);
   least_block_share_ = *std::min_element(shares.begin(), shares.end());
   if (least_block_share_ == 0) {
     window_.reset();
+    segment_.reset();
     if (!does_without_) throw core::Error(reason.empty() ? "another node has no room for shared memory" : reason);
     return;
   }
-  memory_.emplace(aligned_parts(*window_, here_.size()), here_.rank(), small, block);
+  memory_.emplace(parts, here_.rank(), small, block);
   memory_->numbers = core::all_gather(here_, comm.rank());
   node_layout_.shared_memory = true;
 }

@@ -11,6 +11,7 @@
 #include "core/mpi/window.hpp"
 #include "messages.hpp"
 #include "node_memory.hpp"
+#include "shared_segment.hpp"
 
 namespace collectives::detail {
 
@@ -70,8 +71,9 @@ class Nodes {
   NodeLayout node_layout_;
   bool does_without_; ///< where there is no room for shared memory
   std::unique_ptr<Window> window_;
-  std::optional<NodeMemory> memory_;  ///< in window_
-  std::size_t least_block_share_ = 0; ///< bytes of a block for each rank of the node, on the node with the least
+  std::optional<SharedSegment> segment_; ///< instead, for AllReduceOptions::embedded
+  std::optional<NodeMemory> memory_;     ///< in one of the two
+  std::size_t least_block_share_ = 0;    ///< bytes of a block for each rank of the node, on the node with the least
   AcrossNodes across_;
   std::vector<Allocation> allocations_;
 };

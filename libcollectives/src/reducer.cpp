@@ -118,6 +118,7 @@ Reducer::Reducer(const core::Communicator& comm, AllReduceOptions options)
       record_(comm_) {
   timeout_seconds = options_.timeout_seconds;
   threads_on_node = nodes_.ranks_here();
+  polls_in_long_waits = options_.embedded;
 }
 
 Reducer::~Reducer() {

@@ -56,6 +56,9 @@ struct AllReduceOptions {
   bool use_shared_memory = true;             ///< false: as if each rank had a node of its own
   std::shared_ptr<const TuningTable> tuning; ///< null: the built-in rules
   bool announce_waits = true;                ///< false: no message says what a waiting rank has called
+  /// For use behind a program's own MPI calls, as in the drop-in: the reducer's buffers are outside /dev/shm and are
+  /// released without waiting for other ranks, and a rank that has waited for 5 ms polls MPI instead of sleeping.
+  bool embedded = false;
 };
 
 /// One or more ranks did not take part in a call within the time-out.

@@ -6,3 +6,11 @@ set_target_properties(plain_mpi_program PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CM
 target_link_libraries(plain_mpi_program PRIVATE MPI::MPI_CXX Threads::Threads)
 superstep_cli_test(NAME drop_in SCRIPT drop_in_test.py ARGUMENTS OnTwoRanks OnFourRanks TIMEOUT 300 CORES 4)
 superstep_cli_test(NAME drop_in_on_hosts SCRIPT drop_in_test.py ARGUMENTS OnFourHosts TIMEOUT 300 LABELS thorough CORES 4)
+
+add_executable(host_program host_program.cpp)
+add_library(mock_gpu MODULE mock_gpu.c)
+set_target_properties(host_program PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin ENABLE_EXPORTS ON)
+set_target_properties(mock_gpu PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
+target_link_libraries(host_program PRIVATE MPI::MPI_CXX ${CMAKE_DL_LIBS} superstep_cold_code)
+target_link_libraries(mock_gpu PRIVATE MPI::MPI_CXX ${CMAKE_DL_LIBS})
+superstep_cli_test(NAME drop_in_host_program SCRIPT host_program_test.py TIMEOUT 300 CORES 4)
