@@ -12,6 +12,7 @@
 #include "core/run/log.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "core/threads/memory.hpp"
+#include "core/threads/memory_limits.hpp"
 #include "identity.hpp"
 #include "pregel/algorithms/functions.hpp"
 #include "pregel/generators/generators.hpp"
@@ -117,6 +118,9 @@ void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Fo
   const std::uint64_t least = core::all_reduce_value(comm, share, core::Reduce::min);
   const std::uint64_t ranks_there =
       core::all_reduce_value(comm, share == least ? here : std::uint64_t{0}, core::Reduce::max);
+  const std::uint64_t address_space = core::all_reduce_value(comm, core::address_space_left(), core::Reduce::min);
+  const bool is_off = o.memory_limit == ~std::uint64_t{0};
+  if (address_space != ~std::uint64_t{0} && !is_off) f.address_space = address_space;
   f.is_limited = o.memory_limit.has_value();
   f.ranks_here = static_cast<int>(ranks_there);
   f.available = core::all_reduce_value(comm, share == least && here == ranks_there ? available : ~std::uint64_t{0},
@@ -169,15 +173,33 @@ bool gains_by_disk(const Forecast& f) {
   return f.needs_edges.empty() && f.memory.least() + (kProcessBytes - kLeanProcessBytes) < f.memory.peak();
 }
 
+/// What a rank has yet to allocate.
+std::uint64_t bytes_to_allocate(const Forecast& f) {
+  return f.memory.peak() - f.memory.process;
+}
+
+/// Edges on disk do not help here: they are mapped.
+bool lacks_address_space(const Forecast& f) {
+  const double surely = f.size.exact ? kSurelyExact : kSurelySampled;
+  return f.address_space && static_cast<double>(bytes_to_allocate(f)) * surely > static_cast<double>(*f.address_space);
+}
+
 enum class Fit { in_memory, on_disk, refused };
 
 Fit fit_of(const Forecast& f) {
+  if (lacks_address_space(f)) return Fit::refused;
   if (!f.is_limited) return may_fit(f, f.memory.peak()) ? Fit::in_memory : Fit::refused;
   if (f.of_machine(f.memory.peak()) <= f.available) return Fit::in_memory;
   return gains_by_disk(f) && may_fit(f, f.memory.least()) ? Fit::on_disk : Fit::refused;
 }
 
 std::string refusal_of(const Forecast& f) {
+  if (lacks_address_space(f))
+    return fmt::format(
+        "{} vertices and {} edges take about {} on each rank, where ulimit -v or -d leaves {}; raise that limit, take "
+        "more ranks, or --memory-limit off to try",
+        f.size.vertices, f.size.edges, core::bytes_text(bytes_to_allocate(f)),
+        core::bytes_text(f.address_space.value_or(0)));
   const bool disk_suffices = gains_by_disk(f) && may_fit(f, f.memory.least());
   const bool even_on_disk = gains_by_disk(f) && !disk_suffices;
   const std::string available = core::bytes_text(f.available);
@@ -251,6 +273,8 @@ std::vector<std::string> lines_of(const Forecast& f) {
   if (gains_by_disk(f))
     lines.push_back(
         fmt::format("  with edges on disk: {} (--memory-limit)", core::bytes_text(f.of_machine(f.memory.least()))));
+  if (f.address_space)
+    lines.push_back(fmt::format("  ulimit -v or -d leaves {} to a rank", core::bytes_text(*f.address_space)));
   if (const Fit fit = fit_of(f); fit == Fit::refused)
     lines.push_back("  the job would be refused: " + refusal_of(f));
   else if (fit == Fit::on_disk)

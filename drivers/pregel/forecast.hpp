@@ -34,10 +34,11 @@ struct Forecast {
   bool directed = true;
   std::size_t graphs = 1;
   MemoryForecast memory;
-  std::string needs_edges;     ///< what in the job cannot do with its edges on disk; empty: nothing
-  int ranks_here = 1;          ///< of the machine on which least is left for a rank
-  std::uint64_t available = 0; ///< to them together
-  bool is_limited = false;     ///< `available` is --memory-limit
+  std::string needs_edges;                    ///< what in the job cannot do with its edges on disk; empty: nothing
+  int ranks_here = 1;                         ///< of the machine on which least is left for a rank
+  std::uint64_t available = 0;                ///< to them together
+  bool is_limited = false;                    ///< `available` is --memory-limit
+  std::optional<std::uint64_t> address_space; ///< the least that ulimit -v or -d leaves to a rank
 
   [[nodiscard]] std::uint64_t of_machine(std::uint64_t bytes_of_rank) const noexcept {
     return bytes_of_rank * static_cast<std::uint64_t>(ranks_here);

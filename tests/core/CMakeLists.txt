@@ -11,6 +11,7 @@ superstep_mpi_test(NAME timeline SOURCES timeline_test.cpp LIBRARIES Superstep::
 add_subdirectory(checkpoint)
 # Signals and processes: what a rank does to itself, and what is done to it.
 superstep_mpi_test(NAME binding SOURCES binding_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 3)
+superstep_mpi_test(NAME system_files SOURCES system_files_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
 superstep_mpi_test(NAME stop_request SOURCES stop_request_test.cpp status_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
 superstep_mpi_test(NAME watchdog SOURCES watchdog_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
 add_executable(silent_probe silent_probe.cpp)

@@ -26,6 +26,8 @@ TEST(Binding, all_ranks_in_order) {
   EXPECT_EQ(told.host, mine.host);
   EXPECT_EQ(told.cores, mine.cores);
   EXPECT_EQ(told.numa_nodes, mine.numa_nodes);
+  EXPECT_FALSE(mine.physical_cores.empty());
+  EXPECT_EQ(told.physical_cores, mine.physical_cores);
   EXPECT_EQ(to_json(all).size(), all.size());
 }
 

@@ -55,7 +55,21 @@ std::string plural(std::size_t count, const char* noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
 
+const std::vector<int>& counted_cores(const Binding& binding) {
+  return binding.physical_cores.empty() ? binding.cores : binding.physical_cores;
+}
+
 } // namespace
+
+std::vector<int> physical_cores_of(std::span<const int> hardware_threads, const std::string& root) {
+  std::set<int> cores;
+  for (const int thread : hardware_threads) {
+    std::ifstream siblings(fmt::format("{}/sys/devices/system/cpu/cpu{}/topology/thread_siblings_list", root, thread));
+    int first = 0;
+    cores.insert(siblings >> first ? first : thread);
+  }
+  return {cores.begin(), cores.end()};
+}
 
 std::string host_name() {
   std::array<char, 256> name{};
@@ -67,12 +81,14 @@ Binding this_binding() {
   binding.host = host_name();
   binding.cores = allowed_cores();
   binding.numa_nodes = nodes_of(binding.cores);
+  binding.physical_cores = physical_cores_of(binding.cores);
   return binding;
 }
 
 std::vector<Binding> all_bindings(const Communicator& comm) {
   const Binding mine = this_binding();
-  const std::string text = mine.host + '\n' + ranges(mine.cores) + '\n' + ranges(mine.numa_nodes) + '\n';
+  const std::string text = mine.host + '\n' + ranges(mine.cores) + '\n' + ranges(mine.numa_nodes) + '\n' +
+                           ranges(mine.physical_cores) + '\n';
   const std::vector<char> all = all_gather_varying(comm, std::span<const char>(text.data(), text.size()));
   std::vector<std::string> lines;
   for (auto begin = all.begin(); begin != all.end();) {
@@ -81,8 +97,8 @@ std::vector<Binding> all_bindings(const Communicator& comm) {
     begin = end + 1;
   }
   std::vector<Binding> bindings;
-  for (std::size_t i = 0; i + 2 < lines.size(); i += 3)
-    bindings.push_back({lines[i], parse_ranges(lines[i + 1]), parse_ranges(lines[i + 2])});
+  for (std::size_t i = 0; i + 3 < lines.size(); i += 4)
+    bindings.push_back({lines[i], parse_ranges(lines[i + 1]), parse_ranges(lines[i + 2]), parse_ranges(lines[i + 3])});
   return bindings;
 }
 
@@ -130,11 +146,12 @@ std::string describe(std::span<const Binding> bindings, int threads) {
   for (const Binding& binding : bindings) {
     Host& host = hosts[binding.host];
     ++host.ranks;
-    host.cores_of_ranks += binding.cores.size();
-    host.cores.insert(binding.cores.begin(), binding.cores.end());
+    const std::vector<int>& cores = counted_cores(binding);
+    host.cores_of_ranks += cores.size();
+    host.cores.insert(cores.begin(), cores.end());
     host.nodes.insert(binding.numa_nodes.begin(), binding.numa_nodes.end());
-    fewest = std::min(fewest, binding.cores.size());
-    most = std::max(most, binding.cores.size());
+    fewest = std::min(fewest, cores.size());
+    most = std::max(most, cores.size());
   }
   if (most == 0) return fmt::format("{} on {}", plural(bindings.size(), "rank"), plural(hosts.size(), "host"));
   bool shared = false, crowded = false;
@@ -161,6 +178,7 @@ nlohmann::json to_json(std::span<const Binding> bindings) {
     list.push_back({{"rank", rank},
                     {"host", bindings[rank].host},
                     {"cores", ranges(bindings[rank].cores)},
+                    {"physical_cores", ranges(counted_cores(bindings[rank]))},
                     {"numa_nodes", ranges(bindings[rank].numa_nodes)}});
   return list;
 }

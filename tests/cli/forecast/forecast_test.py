@@ -130,6 +130,17 @@ class Limits(RefusalTest):
         self.expect_refusal(["wcc", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
                             re.compile(r" edges take about [\d.]+ GB on 1 rank of a machine"), ranks=(1,))
 
+    def test_ulimit_counts(self):
+        small = ["wcc", "--generate", "chain:n=100"]
+        self.run_well("pregel", *small, "--metrics", self.work / "small.json")
+        if "-fsanitize" in read_json(self.work / "small.json")["stamp"]["build_flags"]:
+            self.skipTest("a sanitizer reserves terabytes of addresses")
+        for option in "-v", "-d":
+            limited = ["bash", "-c", f'ulimit {option} 1500000; exec "$@"', "bash"]
+            self.run_well("pregel", *small, before=limited)
+            refused = self.run_well("pregel", "wcc", "--generate", "er:n=1000,edges=150000000", before=limited, code=2)
+            self.assertLess(bytes_of(refused.err, "on each rank, where ulimit -v or -d leaves"), 1500000 * 1024)
+
     def test_limits_that_leave_room(self):
         small = ["wcc", "--generate", "chain:n=100", "--quiet"]
         for limit in "off", "1G", "auto", "900M":

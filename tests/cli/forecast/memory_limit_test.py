@@ -75,8 +75,6 @@ class MemoryLimit(RefusalTest):
         between = f"{self.least * 1.05 / 2**20:.0f}M"
         self.expect_refusal(["wcc", *job, f"{self.least * 0.5 / 2**20:.0f}M"],
                             re.compile(r" edges take about \d+ MB with the edges on disk on 2 ranks"), ranks=(RANKS,))
-        self.expect_refusal(["wcc", "--resume", "--checkpoint-dir", "saved", "--memory-limit", between],
-                            "--memory-limit looks at a graph: give --graph or --generate too")
         self.expect_refusal(["triangles", *job, between],
                             re.compile("MB, and triangles needs edges in memory; take more"), ranks=(RANKS,))
         self.expect_refusal(["gcn", "--variant", "sage", *job, between],

@@ -15,10 +15,15 @@ namespace core {
 
 /// One rank's place.
 struct Binding {
-  std::string host;            ///< name of the machine
-  std::vector<int> cores;      ///< that the operating system lets it use, ascending
-  std::vector<int> numa_nodes; ///< of these cores, ascending; empty where the system does not say
+  std::string host;                  ///< name of the machine
+  std::vector<int> cores;            ///< the hardware threads that the operating system lets it use, ascending
+  std::vector<int> numa_nodes;       ///< of these cores, ascending; empty where the system does not say
+  std::vector<int> physical_cores{}; ///< physical_cores_of(cores); empty: the same as `cores`
 };
+
+/// The cores that these hardware threads belong to, each by the number of its first thread, ascending. A thread of which
+/// Linux does not say is a core. `root` is put before /sys. Local.
+[[nodiscard]] std::vector<int> physical_cores_of(std::span<const int> hardware_threads, const std::string& root = "");
 
 /// This machine's name; "unknown" if the system does not say. Local.
 [[nodiscard]] std::string host_name();
@@ -36,7 +41,7 @@ struct Binding {
 /// A line for the screen: hosts, ranks on each, cores of a rank, whether ranks of a host share cores, NUMA nodes, and a
 /// warning when a rank has fewer cores than `threads`, or ranks with `threads` each outnumber the cores. Local.
 [[nodiscard]] std::string describe(std::span<const Binding> bindings, int threads);
-/// For the metrics: [{rank, host, cores, numa_nodes}]. Local.
+/// For the metrics: [{rank, host, cores, physical_cores, numa_nodes}]. Local.
 [[nodiscard]] nlohmann::json to_json(std::span<const Binding> bindings);
 
 } // namespace core

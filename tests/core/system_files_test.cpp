@@ -1,0 +1,82 @@
+// What is read from /proc and /sys, on mock files.
+#include <cstdint>
+#include <filesystem>
+#include <fstream>
+#include <limits>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+#include <unistd.h>
+
+#include "core/threads/binding.hpp"
+#include "core/threads/memory_limits.hpp"
+
+namespace core {
+namespace {
+
+class SystemFiles : public ::testing::Test {
+ protected:
+  void TearDown() override { std::filesystem::remove_all(root()); }
+
+  static std::string root() { return fmt::format("{}system_files_{}", ::testing::TempDir(), getpid()); }
+
+  static void put(const std::string& name, const std::string& text) {
+    const std::filesystem::path path = root() + name;
+    std::filesystem::create_directories(path.parent_path());
+    std::ofstream(path) << text << '\n';
+  }
+
+  static void put_v1(const std::string& group, const char* limit, const char* usage, const char* counters) {
+    put(fmt::format("/sys/fs/cgroup/memory{}/memory.limit_in_bytes", group), limit);
+    put(fmt::format("/sys/fs/cgroup/memory{}/memory.usage_in_bytes", group), usage);
+    put(fmt::format("/sys/fs/cgroup/memory{}/memory.stat", group), counters);
+  }
+
+  static void put_v2(const std::string& group, const char* limit, const char* usage, const char* counters) {
+    put(fmt::format("/sys/fs/cgroup{}/memory.max", group), limit);
+    put(fmt::format("/sys/fs/cgroup{}/memory.current", group), usage);
+    put(fmt::format("/sys/fs/cgroup{}/memory.stat", group), counters);
+  }
+};
+
+TEST_F(SystemFiles, PageCacheIsFreeButSharedMemoryIsNot) {
+  put("/proc/self/cgroup", "0::/job");
+  put_v2("/job", "600", "550", "anon 20\nfile 530\nshmem 50\ninactive_file 80\nactive_file 400");
+  EXPECT_EQ(control_group_bytes_left(root()), 530U);
+}
+
+TEST_F(SystemFiles, Version1CountsTheCacheOfChildGroups) {
+  put("/proc/self/cgroup", "8:cpu,cpuacct:/other\n7:memory:/job/step\n0::/");
+  put_v1("/job", "600", "500", "inactive_file 0\nactive_file 0\ntotal_inactive_file 300\ntotal_active_file 180");
+  put_v1("/job/step", "9223372036854771712", "500", "total_inactive_file 300\ntotal_active_file 180");
+  put_v1("/other", "1", "0", "");
+  EXPECT_EQ(control_group_bytes_left(root()), 580U);
+}
+
+TEST_F(SystemFiles, TheTightestOfNestedGroupsCounts) {
+  put("/proc/self/cgroup", "0::/job:7/step/task");
+  put_v2("/job:7/step/task", "max", "10", "");
+  EXPECT_EQ(control_group_bytes_left(root()), std::numeric_limits<std::uint64_t>::max());
+  put_v2("/job:7/step", "500", "100", "active_file 110"); // the counters are not read at one moment
+  EXPECT_EQ(control_group_bytes_left(root()), 500U);
+  put_v2("/job:7", "1000", "900", "active_file 200");
+  EXPECT_EQ(control_group_bytes_left(root()), 300U);
+  put_v2("", "1000", "1001", ""); // of a container
+  EXPECT_EQ(control_group_bytes_left(root()), 0U);
+}
+
+TEST_F(SystemFiles, HardwareThreadsAreNotCores) {
+  const std::vector<int> threads{0, 1, 2, 3};
+  EXPECT_EQ(physical_cores_of(threads, root()), threads);
+  for (const int thread : threads)
+    put(fmt::format("/sys/devices/system/cpu/cpu{}/topology/thread_siblings_list", thread),
+        thread % 2 == 0 ? "0,2" : "1,3");
+  EXPECT_EQ(physical_cores_of(std::vector<int>{3}, root()), std::vector<int>{1});
+  const std::vector<Binding> alone{{"a", threads, {}, physical_cores_of(threads, root())}};
+  EXPECT_EQ(describe(alone, 4), "1 rank on 1 host, 2 cores; more than one thread a core");
+}
+
+} // namespace
+} // namespace core
