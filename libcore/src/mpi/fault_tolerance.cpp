@@ -1,6 +1,7 @@
 #include "core/mpi/fault_tolerance.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstdlib>
 #include <numeric>
 #include <string_view>
@@ -29,11 +30,37 @@ bool detail::is_revoked_on_failure(const Communicator& comm) noexcept {
 
 #ifdef SUPERSTEP_HAVE_ULFM
 
+namespace {
+
+/// The variable by which `mpirun --with-ft ulfm` informs its ranks, read as Open MPI reads a Boolean.
+bool launcher_enables_ulfm() noexcept {
+  const char* const text = std::getenv("OMPI_MCA_mpi_ft_enable");
+  if (text == nullptr) return false;
+  char* end = nullptr;
+  const bool is_nonzero = std::strtol(text, &end, 10) != 0;
+  if (*end == '\0') return is_nonzero;
+  std::string_view word = text;
+  word.remove_prefix(std::min(word.find_first_not_of(" \t\n\v\f\r"), word.size()));
+  return word == "true" || word == "t" || word == "enabled" || word == "yes" || word == "y";
+}
+
+} // namespace
+
+// Open MPI has the functions always, and the behaviour by a setting that may come from the launcher, the environment or
+// a file. The attribute MPIX_FT is its decision. Before MPI_Init has returned, only the launcher's part is known.
 bool survives_failures() noexcept {
-  // Open MPI has the functions always and the behaviour only when its launcher was told; this is how it informs the
-  // ranks.
-  const char* const enabled = std::getenv("OMPI_MCA_mpi_ft_enable");
-  return enabled != nullptr && std::string_view(enabled) != "0" && std::string_view(enabled) != "false";
+  static std::atomic<int> decided{-1}; // asked in hot loops, by any thread, and after MPI_Finalize
+  if (const int known = decided.load(std::memory_order_relaxed); known >= 0) return known != 0;
+  int started = 0, ended = 0;
+  MPI_Initialized(&started);
+  MPI_Finalized(&ended);
+  if (started == 0 || ended != 0) return launcher_enables_ulfm();
+  int* value = nullptr;
+  int found = 0;
+  MPI_Comm_get_attr(MPI_COMM_WORLD, MPIX_FT, static_cast<void*>(&value), &found);
+  const bool enabled = found != 0 ? *value != 0 : launcher_enables_ulfm();
+  decided.store(enabled ? 1 : 0, std::memory_order_relaxed);
+  return enabled;
 }
 
 void detail::revoke_all() noexcept {
