@@ -37,6 +37,7 @@
 #include "core/run/status.hpp"
 #include "core/run/watchdog.hpp"
 #include "core/threads/waiting.hpp"
+#include "run/early_stop.hpp"
 #include "run/start_deadline.hpp"
 
 namespace core {
@@ -195,6 +196,7 @@ int conclude(const Session& session, const char* program, const Leaving& leaving
 } // namespace
 
 std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int thread_level) {
+  handle_early_stop_requests(argv != nullptr); // SIGTERM is left to an interpreter
   int provided = MPI_THREAD_SINGLE;
   std::unique_ptr<CallDeadline> start_deadline = deadline_of_start(program);
   const bool has_started = MPI_Init_thread(argc, argv, thread_level, &provided) == MPI_SUCCESS;
@@ -239,6 +241,7 @@ int run_session(const char* program, int argc, char** argv, const SessionBody& b
     } else {
       leaving = run_body(session, argc, argv, body);
     }
+    end_early_stop_requests();
     exit_code = conclude(session, program, leaving);
     has_lost_ranks = session.has_lost_ranks();
   } catch (const std::exception& error) { // from the duplicates: MPI itself does not work

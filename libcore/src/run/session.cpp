@@ -6,6 +6,8 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "run/early_stop.hpp"
+#include "run/transport.hpp"
 
 namespace core {
 namespace {
@@ -17,10 +19,12 @@ constexpr int kNotInterrupted = 2;
 } // namespace
 
 Session::Session() {
+  handle_early_stop_requests(false); // where the program has started MPI itself
   closings_.push_back(Communicator::world().duplicate());
   worlds_.push_back(Communicator::world().duplicate());
   launcher_ranks_.resize(static_cast<std::size_t>(world().size()));
   std::iota(launcher_ranks_.begin(), launcher_ranks_.end(), 0);
+  if (first_rank() == 0) show_transport_if_asked();
   if (!survives_failures()) return;
   closings_.back().leave_unfreed();
   detail::revoke_on_failure(worlds_.back());
