@@ -128,17 +128,6 @@ bool is_launchers(std::string_view line) {
   return std::ranges::any_of(kNames, [line](std::string_view name) { return line.starts_with(name); });
 }
 
-/// SIGKILL and SIGTERM, however launchers write them (MPICH as an exit code): a program that ends itself does so by
-/// other signals.
-bool is_from_outside(std::string_view how) {
-  for (const int signal : {SIGKILL, SIGTERM}) {
-    const std::string_view name = strsignal(signal);
-    if (how == name || contains(how, fmt::format("({})", name)) || how == fmt::format("exit code {}", signal))
-      return true;
-  }
-  return false;
-}
-
 std::string exit_text(int code) {
   // Shells and launchers report a death by signal as 128 + signal.
   if (code > 128 && code <= 128 + SIGRTMAX) return fmt::format("exit code {}, {}", code, signal_text(code - 128));
@@ -150,6 +139,12 @@ std::string exit_text(int code) {
 std::string signal_text(int signal) {
   const char* const name = strsignal(signal);
   return name == nullptr ? fmt::format("signal {}", signal) : fmt::format("signal {} ({})", signal, name);
+}
+
+bool Failure::is_death_by(int signal) const {
+  const std::string_view name = strsignal(signal);
+  // MPICH reports a signal as an exit code.
+  return how == name || contains(how, fmt::format("({})", name)) || how == fmt::format("exit code {}", signal);
 }
 
 std::string Failure::who() const {
@@ -322,7 +317,9 @@ Failure Diagnosis::conclude(int wait_status) {
     failure_.lost = std::max(1, static_cast<int>(failure_.ranks.size()));
   if (evidence_ == Evidence::exited || evidence_ == Evidence::aborted || evidence_ == Evidence::none) add_words();
   if (contains(failure_.how, "the training has diverged")) failure_.obstacle = Obstacle::program;
-  failure_.from_outside = evidence_ == Evidence::silent || is_from_outside(failure_.how);
+  // A program that ends itself does so by other signals.
+  failure_.from_outside =
+      evidence_ == Evidence::silent || failure_.is_death_by(SIGKILL) || failure_.is_death_by(SIGTERM);
   return failure_;
 }
 

@@ -27,6 +27,9 @@ struct Failure {
   /// Ended by a signal that a program does not send itself, or frozen: no evidence of what the next launch will meet.
   bool from_outside = false;
 
+  /// Did this signal end the ranks, or the launcher?
+  [[nodiscard]] bool is_death_by(int signal) const;
+
   /// "rank 2 failed" or "the job failed".
   [[nodiscard]] std::string who() const;
 };

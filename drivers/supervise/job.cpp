@@ -1,5 +1,6 @@
 // The launcher gets its own process group, so that a terminal's Ctrl-C reaches only us, and then it through us: once,
-// not twice. If we die, the kernel sends it SIGTERM (PR_SET_PDEATHSIG), on which mpirun and srun end their ranks.
+// not twice. If we die, the kernel sends it SIGTERM (PR_SET_PDEATHSIG), or SIGHUP where that is blocked; on both mpirun
+// and srun end their ranks.
 #include "job.hpp"
 
 #include <algorithm>
@@ -21,6 +22,7 @@
 
 #include "banner_filter.hpp"
 #include "process_tree.hpp"
+#include "sigterm_mask.hpp"
 
 namespace supervise {
 namespace {
@@ -29,6 +31,12 @@ using Clock = std::chrono::steady_clock;
 
 /// Processes that do not go away after SIGKILL hang in the kernel, on a dead file server as a rule. Say so after this.
 constexpr std::chrono::seconds kBeforeWarning{10};
+
+/// A launcher drops a signal that comes before it has started its ranks, so a stop request is repeated, at intervals
+/// that double.
+constexpr std::chrono::seconds kFirstRepeat{2}, kLongestRepeat{32};
+/// Between SIGTERM, on which ranks remove their temporary files, and SIGKILL.
+constexpr std::chrono::milliseconds kBeforeKill{200};
 
 double seconds_since(Clock::time_point start) {
   return std::chrono::duration<double>(Clock::now() - start).count();
@@ -79,14 +87,16 @@ void write_all(int descriptor, std::string_view text) {
 }
 
 /// In the new process. Only async-signal-safe calls; does not return.
-[[noreturn]] void become(char* const* words, pid_t supervisor, const SignalInbox& signals, int errors, int failure) {
+[[noreturn]] void become(char* const* words, pid_t supervisor, const SignalInbox& signals, const StopPolicy& policy,
+                         int errors, int failure) {
   setpgid(0, 0);
-  prctl(PR_SET_PDEATHSIG, SIGTERM);
+  prctl(PR_SET_PDEATHSIG, policy.block_sigterm ? SIGHUP : SIGTERM);
   if (getppid() != supervisor) _exit(127); // it died before the line above
   // Not being the terminal's foreground group, a launcher that reads from it shall see an error, not be stopped.
   if (isatty(STDIN_FILENO) != 0) signal(SIGTTIN, SIG_IGN);
   dup2(errors, STDERR_FILENO);
   signals.restore();
+  if (policy.block_sigterm) block_sigterm();
   execvp(words[0], words);
   const int reason = errno;
   if (write(failure, &reason, sizeof reason) < 0) _exit(126);
@@ -105,7 +115,21 @@ struct JobRunner::Running {
   Clock::time_point start = Clock::now();
   std::optional<Clock::time_point> kill_at;
   std::optional<Clock::time_point> alone_since; // the launcher has had no process below it
+  std::optional<Clock::time_point> repeat_at;   // the stop request
+  std::chrono::seconds repeat_after = kFirstRepeat;
   Ending ending;
+
+  void send(int signal) const {
+    if (!ended) kill(find_launcher_process(process), signal);
+  }
+
+  /// Asks the ranks to write a checkpoint and end.
+  void request_stop() {
+    send(SIGUSR1);
+    ending.stop_requested = true;
+    repeat_at = Clock::now() + repeat_after;
+    repeat_after = std::min(2 * repeat_after, kLongestRepeat);
+  }
 
   /// Passes on what there is to read, and forgets the pipe at its end.
   void pass_errors_on() {
@@ -127,8 +151,9 @@ int Ending::exit_code() const {
   return WIFSIGNALED(wait_status) ? 128 + WTERMSIG(wait_status) : WEXITSTATUS(wait_status);
 }
 
-JobRunner::JobRunner(SignalInbox& signals, double grace_seconds, std::function<void(const std::string&)> report)
-    : signals_(signals), grace_seconds_(grace_seconds), report_(std::move(report)) {
+JobRunner::JobRunner(SignalInbox& signals, StopPolicy policy, std::function<void(const std::string&)> report)
+    : signals_(signals), policy_(policy), report_(std::move(report)) {
+  if (policy_.block_sigterm) set_launch_agent();
   adopt_orphans();
   for (const Process& process : descendants(getpid())) bystanders_.insert(process.id);
 }
@@ -157,7 +182,8 @@ void JobRunner::start(const Words& words, Running& job) {
   job.start = Clock::now();
   job.process = fork();
   if (job.process < 0) throw std::system_error(errno, std::generic_category(), "fork");
-  if (job.process == 0) become(arguments.data(), self, signals_, errors.write_end.get(), failure.write_end.get());
+  if (job.process == 0)
+    become(arguments.data(), self, signals_, policy_, errors.write_end.get(), failure.write_end.get());
   setpgid(job.process, job.process); // here too: parent and child may come in any order
 
   failure.write_end.reset();
@@ -173,24 +199,26 @@ void JobRunner::start(const Words& words, Running& job) {
 /// Until the launcher has ended. At the deadline after a stop signal everything is killed.
 void JobRunner::wait(Running& job) {
   while (!job.ended) {
-    int timeout = job.diagnosis.lost_a_connection() ? 500 : -1; // milliseconds
-    if (job.kill_at) {
-      const auto left = std::chrono::ceil<std::chrono::milliseconds>(*job.kill_at - Clock::now()).count();
-      timeout = static_cast<int>(std::max<std::int64_t>(left, 0));
-    }
+    const int timeout = job.diagnosis.lost_a_connection() || job.kill_at || job.repeat_at ? 100 : -1; // milliseconds
     std::array<pollfd, 2> sources{{{.fd = signals_.descriptor(), .events = POLLIN, .revents = 0},
                                    {.fd = job.errors.get(), .events = POLLIN, .revents = 0}}};
     poll(sources.data(), sources.size(), timeout);
     if (sources[1].revents != 0) job.pass_errors_on();
     handle_signals(job);
-    if (job.kill_at && !job.ended && Clock::now() >= *job.kill_at) {
-      report_(fmt::format("the job did not end within {:g} s after {}; killing it", grace_seconds_,
-                          signal_text(*job.ending.stop_signal)));
-      for (const pid_t process : living()) kill(process, SIGKILL);
-      job.kill_at.reset();
-    }
+    if (job.kill_at && !job.ended && Clock::now() >= *job.kill_at) end_by_force(job);
+    if (job.repeat_at && Clock::now() >= *job.repeat_at) job.request_stop();
     if (!job.ended && job.diagnosis.lost_a_connection()) end_stuck_launcher(job);
   }
+}
+
+void JobRunner::end_by_force(Running& job) {
+  report_(fmt::format("the job did not end within {:g} s after {}; killing it", policy_.grace_seconds,
+                      signal_text(job.ending.stop_signal.value_or(SIGTERM))));
+  for (const pid_t process : living()) kill(process, SIGTERM);
+  std::this_thread::sleep_for(kBeforeKill);
+  for (const pid_t process : living()) kill(process, SIGKILL);
+  job.ending.grace_expired = true;
+  job.kill_at.reset();
 }
 
 /// When a rank dies while it connects, Open MPI 4.1's mpirun ends the other ranks and may then wait for ever.
@@ -198,8 +226,8 @@ void JobRunner::end_stuck_launcher(Running& job) {
   const pid_t launcher = find_launcher_process(job.process);
   if (!std::ranges::all_of(descendants(launcher), &Process::ended)) return job.alone_since.reset();
   if (!job.alone_since) job.alone_since = Clock::now();
-  if (seconds_since(*job.alone_since) < grace_seconds_) return;
-  report_(fmt::format("the launcher has had no ranks for {:g} s and does not end; killing it", grace_seconds_));
+  if (seconds_since(*job.alone_since) < policy_.grace_seconds) return;
+  report_(fmt::format("the launcher has had no ranks for {:g} s and does not end; killing it", policy_.grace_seconds));
   kill(launcher, SIGKILL);
   job.alone_since.reset();
 }
@@ -210,11 +238,16 @@ void JobRunner::handle_signals(Running& job) {
       reap(job);
       continue;
     }
-    if (!job.ended) kill(find_launcher_process(job.process), *signal);
+    // A second Ctrl-C ends the job at once. A second SIGTERM does not: Slurm and a batch script may each send one.
+    const bool insists = *signal == SIGINT && job.ending.stop_signal;
+    if (policy_.checkpoints && *signal != SIGUSR2 && !insists)
+      job.request_stop();
+    else
+      job.send(*signal);
     if (!is_stop_signal(*signal) || job.ending.stop_signal) continue;
     job.ending.stop_signal = *signal;
-    job.kill_at =
-        Clock::now() + std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(grace_seconds_));
+    job.kill_at = Clock::now() +
+                  std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(policy_.grace_seconds));
   }
 }
 

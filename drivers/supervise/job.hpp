@@ -21,17 +21,26 @@ struct Ending {
   double seconds = 0;
   Failure failure;                ///< meaningful when the job failed
   std::optional<int> stop_signal; ///< SIGINT, SIGTERM or SIGHUP, when one came
+  bool stop_requested = false;    ///< the job was sent SIGUSR1
+  bool grace_expired = false;     ///< it was killed for not ending in time
   int leftovers = 0;              ///< processes that outlived the launcher and were killed
 
   /// The launcher's exit code; 128 + signal when a signal ended it.
   [[nodiscard]] int exit_code() const;
 };
 
+/// How a job is ended after SIGINT, SIGTERM or SIGHUP.
+struct StopPolicy {
+  double grace_seconds = 0;   ///< how long it may take
+  bool checkpoints = false;   ///< it gets SIGUSR1 instead, which launchers pass on without killing their ranks
+  bool block_sigterm = false; ///< in the launcher (sigterm_mask.hpp)
+};
+
 /// Runs jobs one after the other.
 class JobRunner {
  public:
-  /// `grace_seconds`: how long a job may take to end after a stop signal. `report` prints a line.
-  JobRunner(SignalInbox& signals, double grace_seconds, std::function<void(const std::string&)> report);
+  /// `report` prints a line.
+  JobRunner(SignalInbox& signals, StopPolicy policy, std::function<void(const std::string&)> report);
 
   /// Starts `words` and returns when the launcher and all it has started are gone. CommandError if it cannot be
   /// started.
@@ -44,13 +53,14 @@ class JobRunner {
   void wait(Running& job);
   void end_stuck_launcher(Running& job);
   void handle_signals(Running& job);
+  void end_by_force(Running& job);
   void reap(Running& job);
   void wait_for_helpers() const;
   void kill_leftovers(Running& job);
   [[nodiscard]] std::set<pid_t> living() const;
 
   SignalInbox& signals_;
-  double grace_seconds_;
+  StopPolicy policy_;
   std::function<void(const std::string&)> report_;
   std::set<pid_t> bystanders_; // children from before (a shell that became us by exec): not ours to kill
 };

@@ -79,7 +79,9 @@ SignalInbox::SignalInbox() {
   sigset_t wanted;
   sigemptyset(&wanted);
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGUSR1, SIGUSR2, SIGCHLD}) sigaddset(&wanted, signal);
-  // A signal that is ignored (nohup: SIGHUP) never becomes pending, so it stays ignored.
+  // Under nohup SIGHUP stays ignored: blocked, it would become pending all the same.
+  struct sigaction hangup {};
+  if (sigaction(SIGHUP, nullptr, &hangup) == 0 && hangup.sa_handler == SIG_IGN) sigdelset(&wanted, SIGHUP);
   sigprocmask(SIG_BLOCK, &wanted, &original_mask_);
   struct sigaction ignore {};
   ignore.sa_handler = SIG_IGN;

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <filesystem>
+#include <optional>
 #include <system_error>
 
 namespace supervise {
@@ -35,23 +36,28 @@ void Story::tell() {
 namespace {
 
 /// The last in order of name of the directories that hold a complete checkpoint (libcore's checkpoint::Store: the index
-/// is written last, and numbers in names have leading zeros). Empty if there is none.
-std::string newest_checkpoint(const std::string& directory) {
+/// is written last, and numbers in names have leading zeros). Empty if there is none; nothing if that is unknown.
+std::optional<std::string> newest_checkpoint(const std::string& directory) {
   std::string newest;
-  std::error_code error; // nothing there: no checkpoint
+  std::error_code error;
   for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
        entry.increment(error)) {
-    std::error_code ignored;
-    if (std::filesystem::exists(entry->path() / "checkpoint.h5", ignored))
+    std::error_code unreadable;
+    if (std::filesystem::exists(entry->path() / "checkpoint.h5", unreadable))
       newest = std::max(newest, entry->path().filename().string());
+    if (unreadable) return std::nullopt;
   }
+  if (error && error != std::errc::no_such_file_or_directory && error != std::errc::not_a_directory)
+    return std::nullopt;
   return newest;
 }
 
 } // namespace
 
 int Repetition::count(const std::string& how) {
-  std::string now = how + '\n' + newest_checkpoint(directory_);
+  const std::optional<std::string> newest = newest_checkpoint(directory_);
+  if (!newest) return 1; // the job may have made progress
+  std::string now = how + '\n' + *newest;
   times_ = now == last_ ? times_ + 1 : 1;
   last_ = std::move(now);
   return times_;

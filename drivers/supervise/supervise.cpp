@@ -7,11 +7,14 @@
 // (the command line), job (processes and signals), banner_filter (what need not be said twice), diagnosis (who failed),
 // repetition (what cannot get better), restart_delay, story (what the next launch hears).
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <exception>
 #include <optional>
 #include <string>
+#include <system_error>
+#include <thread>
 #include <utility>
 
 #include <CLI/CLI.hpp>
@@ -25,6 +28,7 @@
 #include "monitor/token.hpp"
 #include "process_tree.hpp"
 #include "restart_log.hpp"
+#include "sigterm_mask.hpp"
 
 namespace {
 
@@ -57,9 +61,10 @@ constexpr const char* kDescription =
     "with any other options, and may stand behind wrappers such as `timeout 60` or `env A=B`.\n\n"
     "Faults to inject (--inject SPEC) are for the first launch. The first restart keeps only those with\n"
     "where=recovery, later ones none: a drill must not repeat its own fault for ever.\n\n"
-    "SIGINT, SIGTERM, SIGHUP, SIGUSR1 and SIGUSR2 are passed on to the launcher. After the first three nothing\n"
-    "is started again, and a job that does not end within --grace is killed. Nothing of a launch is left when\n"
-    "the next one begins.\n\n"
+    "SIGINT, SIGTERM, SIGHUP and SIGUSR1 ask a program with --checkpoint-dir to write a checkpoint and stop: it\n"
+    "gets SIGUSR1, and is not started again. After the first three, a job that does not end within --grace is\n"
+    "killed. SIGUSR2, a second SIGINT, and all five for other programs go to the launcher as they are. Nothing\n"
+    "of a launch is left when the next one begins.\n\n"
     "What cannot get better is not tried again: a program that cannot be run, options that the launcher does\n"
     "not know, more ranks than it has slots for, and a failure that comes --max-repeats times in a row in the\n"
     "same way without a new checkpoint in between. Deaths by SIGKILL and SIGTERM and silent ranks do not count\n"
@@ -68,8 +73,8 @@ constexpr const char* kDescription =
     "succeeded if it left DIR/completed, as pregel does.\n\n"
     "Exit code: 0 the job has succeeded; 1 it failed and the limit of restarts is reached; 2 (bad input), 3\n"
     "(stopped at a limit) and 75 (stopped on request) are the job's own and end supervise; 128 + signal after\n"
-    "SIGINT, SIGTERM or SIGHUP, unless the job's is 0 or 75; 2 also when the command is not understood or\n"
-    "cannot be started.";
+    "SIGINT, SIGTERM or SIGHUP, unless the job's is 0 or 75; 75 also for a stop request during start-up; 2 also\n"
+    "when the command is not understood or cannot be started.";
 
 void declare(CLI::App& app, Options& options) {
   app.add_option("--max-restarts", options.max_restarts, "give up after this many")
@@ -122,6 +127,26 @@ LaunchCommand understand(supervise::Words words, const Options& options) {
   return command;
 }
 
+supervise::StopPolicy stop_policy(const LaunchCommand& command, const Options& options) {
+  const bool checkpoints = program_has_option(command, "--checkpoint-dir");
+  return {.grace_seconds = options.grace,
+          .checkpoints = checkpoints,
+          .block_sigterm = checkpoints && should_block_sigterm(command)};
+}
+
+/// True if `call` succeeds on the file, false if there is no such file. Other errors may pass on a network file system:
+/// the call is repeated for three seconds before it throws.
+template <class Call>
+bool if_present(const std::string& file, Call call) {
+  constexpr int kAttempts = 6;
+  for (int attempt = 1;; ++attempt) {
+    if (call(file.c_str()) == 0) return true;
+    if (errno == ENOENT || errno == ENOTDIR) return false;
+    if (attempt == kAttempts) throw std::system_error(errno, std::generic_category(), file);
+    std::this_thread::sleep_for(std::chrono::milliseconds(50 << attempt));
+  }
+}
+
 class Supervisor {
  public:
   Supervisor(LaunchCommand command, const Options& options)
@@ -129,7 +154,7 @@ class Supervisor {
         options_(options),
         delay_(options.delay),
         repetition_(supervise::program_option(command_, "--checkpoint-dir")),
-        runner_(signals_, options.grace, [this](const std::string& line) { report(line); }) {}
+        runner_(signals_, stop_policy(command_, options), [this](const std::string& line) { report(line); }) {}
 
   /// Returns the exit code.
   int run() {
@@ -137,7 +162,7 @@ class Supervisor {
     supervise::Words words = command_.words;
     int ranks = command_.ranks;
     for (int restarts = 0;; ++restarts) {
-      (void)unlink(completion_file().c_str()); // an earlier job's
+      (void)if_present(completion_file(), unlink); // an earlier job's
       Ending ending = runner_.run(words);
       if (const std::optional<int> code = final_code(ending, restarts)) return *code;
 
@@ -170,7 +195,8 @@ class Supervisor {
     if (ending.leftovers > 0)
       report(fmt::format("killed {} process{} that the job left behind", ending.leftovers,
                          ending.leftovers == 1 ? "" : "es"));
-    if (code == kSuccess && nobody_completed()) {
+    const bool all_died = code == kSuccess && nobody_completed();
+    if (all_died) {
       ending.failure = {
           .ranks = {}, .how = "all ranks died, though the launcher ended with exit code 0", .from_outside = true};
       code = kFailure;
@@ -182,6 +208,12 @@ class Supervisor {
     if (code == kRequeue) {
       report(fmt::format("the job stopped on request (exit code {})", kRequeue));
       return code;
+    }
+    // Launcher and ranks die of a request that comes before they handle it. No work is lost then.
+    if (ending.stop_requested && !ending.grace_expired &&
+        (all_died || ending.failure.is_death_by(SIGUSR1) || ending.failure.is_death_by(SIGTERM))) {
+      report(fmt::format("the job ended on request and can be resumed (exit code {})", kRequeue));
+      return kRequeue;
     }
     if (ending.stop_signal) {
       report(fmt::format("the job ended after {}", supervise::signal_text(*ending.stop_signal)));
@@ -209,6 +241,10 @@ class Supervisor {
     const std::string failure =
         fmt::format("{} after {:.1f} s: {}", ending.failure.who(), ending.seconds, ending.failure.how);
     report(failure);
+    if (ending.stop_requested) {
+      report(fmt::format("not started again, as it was asked to stop (exit code {})", kRequeue));
+      return kRequeue;
+    }
     const int times = repetition_.count(ending.failure.how);
     if (!ending.failure.from_outside && options_.max_repeats > 0 && times >= options_.max_repeats) {
       say(fmt::format("gave up: the same failure {} times in a row, without a new checkpoint in between: {}", times,
@@ -229,7 +265,7 @@ class Supervisor {
   /// A launcher that tolerates deaths returns 0 whatever happened; the program leaves a file when it has completed.
   [[nodiscard]] bool nobody_completed() const {
     const std::string file = completion_file();
-    return !file.empty() && access(file.c_str(), F_OK) != 0;
+    return !file.empty() && !if_present(file, [](const char* path) { return access(path, F_OK); });
   }
   /// That file; empty where the launcher's word is enough.
   [[nodiscard]] std::string completion_file() const {
@@ -277,6 +313,7 @@ class Supervisor {
 };
 
 int run_program(int argc, char** argv) {
+  if (argc > 2 && argv[1] == supervise::kLaunchAgentOption) supervise::run_as_launch_agent(argv + 2);
   // Everything behind the first "--" is the job's, whatever it looks like.
   char** const end = argv + argc;
   char** const separator = std::find(argv, end, std::string("--"));

@@ -3,12 +3,14 @@
 #include <csignal>
 #include <cstdio>
 #include <fstream>
+#include <optional>
 #include <string>
 
 #include <unistd.h>
 
 #include "core/mpi/collectives.hpp"
 #include "core/run/runtime.hpp"
+#include "core/run/stop_request.hpp"
 
 namespace {
 
@@ -16,6 +18,8 @@ core::ExitCode run(const core::Communicator& world, int argc, char** argv) {
   const int victim = std::stoi(argv[1]);
   const std::string how = argv[2];
   const bool resumed = std::string(argv[argc - 1]) == "--resume";
+  std::optional<core::StopRequest> request; // which a stuck job never acts on
+  if (how == "stuck") request.emplace();
   core::barrier(world);
   if (!resumed && world.rank() == victim) {
     if (how == "kill") std::raise(SIGKILL);

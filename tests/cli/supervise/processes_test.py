@@ -1,5 +1,6 @@
 """Signals and processes: what reaches the job, and that nothing of it stays behind."""
 
+import itertools
 import os
 import pathlib
 import signal
@@ -18,9 +19,9 @@ class Signals(SuperviseTest):
         path = self.work / "signals"
         return path.read_text(encoding="utf-8").split() if path.exists() else []
 
-    def interrupt(self, number, **options):
+    def interrupt(self, number, command=COMMAND, **options):
         """Sends supervise a signal during the first launch; returns how it ended and after how many seconds."""
-        process = self.start(*COMMAND, **options)
+        process = self.start(*command, **options)
         self.wait_for_launch(1)
         before = time.monotonic()
         process.send_signal(number)
@@ -28,13 +29,41 @@ class Signals(SuperviseTest):
         return process.returncode, err, time.monotonic() - before
 
     def test_stop_signals_end_it(self):
-        for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
-            with self.subTest(number.name):
+        """A job with checkpoints is asked for one; another gets the signal itself."""
+        for number, saves in itertools.product((signal.SIGINT, signal.SIGTERM, signal.SIGHUP), (True, False)):
+            with self.subTest(number.name, saves=saves):
                 for path in [*self.work.glob("launch.*"), *self.work.glob("signals")]:
                     path.unlink()
                 self.plan({"on_signal": 1, "wait": 30})
-                code, err, _ = self.interrupt(number)
-                self.assertEqual((code, self.signals(), len(self.launches())), (128 + number, [number.name], 1), err)
+                code, err, _ = self.interrupt(number, COMMAND if saves else COMMAND[:-2], options=["--from-scratch"])
+                self.assertEqual((code, self.signals(), len(self.launches())),
+                                 (128 + number, ["SIGUSR1" if saves else number.name], 1), err)
+
+    def test_a_launcher_that_dies_of_the_request(self):
+        self.plan({"wait": 30})
+        code, err, _ = self.interrupt(signal.SIGTERM)
+        self.assertEqual((code, len(self.launches())), (75, 1), err)
+
+    def test_a_failure_after_the_request_is_not_restarted(self):
+        self.plan({"on_signal": 7, "wait": 30})
+        code, err, _ = self.interrupt(signal.SIGUSR1)
+        self.assertEqual((code, len(self.launches())), (75, 1), err)
+
+    def test_the_request_is_repeated_and_a_second_ctrl_c_is_passed_on(self):
+        self.plan({"on_signal": "ignore", "wait": 100})
+        process = self.start(*COMMAND, options=["--grace", "100"])
+        self.wait_for_launch(1)
+        self.addCleanup(os.kill, self.launches()[0]["pid"], signal.SIGKILL)
+        process.send_signal(signal.SIGINT)
+        self.wait_for(lambda: self.signals()[:2] == ["SIGUSR1", "SIGUSR1"], "the request is not repeated")
+        process.send_signal(signal.SIGINT)
+        self.wait_for(lambda: "SIGINT" in self.signals(), "SIGINT does not arrive")
+
+    def test_timeout_works_under_slurm(self):
+        self.environment["SLURM_JOB_ID"] = "1"
+        self.plan({"wait": 100})
+        finished = self.supervise("timeout", "0.3", *COMMAND, options=["--max-restarts", "0"])
+        self.assertIn("exit code 124", finished.err)
 
     def test_the_jobs_own_75_and_0_are_passed_on(self):
         for own in 75, 0:
@@ -144,6 +173,12 @@ class Processes(SuperviseTest):
         process.kill()
         process.wait()
         self.wait_for(lambda: not is_running(self.launches()[0]["pid"]), "the job outlives supervise")
+
+    def test_also_where_sigterm_is_blocked(self):
+        self.environment["SLURM_JOB_ID"] = "1"
+        previous = signal.signal(signal.SIGHUP, signal.SIG_DFL)  # the tests may run under nohup
+        self.addCleanup(signal.signal, signal.SIGHUP, previous)
+        self.test_the_job_goes_when_supervise_dies()
 
     def test_processes_from_before_are_not_touched(self):
         """A shell may have become supervise by exec and have children of its own."""

@@ -94,6 +94,7 @@ class SuperviseTest(CliTest):
             script.write_text(SCRIPT.format(python=sys.executable, work=str(self.work)), encoding="utf-8")
             script.chmod(script.stat().st_mode | stat.S_IXUSR)
         self.environment = {**os.environ, "PATH": f"{path}:{os.environ['PATH']}"}
+        self.environment.pop("SLURM_JOB_ID", None)
 
     def plan(self, *steps):
         (self.work / "plan.json").write_text(json.dumps(steps), encoding="utf-8")
