@@ -14,7 +14,12 @@
 #   SUPERSTEP_SETUP      a shell file to source first, for anything else (spack, conda, a container's wrapper)
 #   SUPERSTEP_LAUNCH   mpirun (default) or srun; srun needs Slurm and MPI built with a common PMI (srun --mpi=list)
 #   SUPERSTEP_SRUN_MPI   the PMI of srun (pmix)
-#   SUPERSTEP_BIND       core, none, or auto (default: core where the node has as many as the job's share of it uses)
+#   SUPERSTEP_BIND       core, hwthread, none, or auto (default: the first of these of which the job has enough)
+#   SUPERSTEP_ULFM       1: the survivors of a dead rank go on (mpirun of Open MPI 5), at the price of UCX and of
+#                        one-sided calls; default 0
+#   SUPERSTEP_GRACE      seconds that a job has for its checkpoint after SIGTERM (120; Slurm's KillWait may be less)
+#   SUPERSTEP_REQUEUE    no: a job that has stopped on request is not requeued
+#   SUPERSTEP_SHOW_TRANSPORT  0: programs do not print their transport and window kind
 #   SUPERSTEP_LAUNCH_FLAGS  further flags of the launcher
 #   SUPERSTEP_PREFIX     words before each program: "apptainer exec superstep.sif"
 
@@ -23,7 +28,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 results=$(mkdir -p "${SUPERSTEP_RESULTS:-$SLURM_SUBMIT_DIR/results}" && cd "${SUPERSTEP_RESULTS:-$SLURM_SUBMIT_DIR/results}" && pwd)/$SLURM_JOB_NAME-$SLURM_JOB_ID
 mkdir -p "$results"
-exec > >(tee -a "$results/log.txt") 2>&1
+# Slurm may signal every process of the job: without tee, the others would die of SIGPIPE before the checkpoint.
+exec > >(trap '' TERM USR1 && exec tee -a "$results/log.txt") 2>&1
 
 fail() {
   printf '%s: %s\n' "$SLURM_JOB_NAME" "$1"
@@ -48,31 +54,76 @@ read -ra prefix <<<"${SUPERSTEP_PREFIX:-}"
 # shellcheck source=scripts/lib/mpi_env.sh
 source "$repository/scripts/lib/mpi_env.sh"
 
+export SUPERSTEP_SHOW_TRANSPORT=${SUPERSTEP_SHOW_TRANSPORT:-1}
+
+ulfm=${SUPERSTEP_ULFM:-0}
+# This option of the programs needs it, and so asks for it.
+if [[ " $* " =~ \ --on-failure[\ =]shrink\  ]]; then ulfm=${SUPERSTEP_ULFM:-1}; fi
+[[ $ulfm == [01] ]] || fail "SUPERSTEP_ULFM=$ulfm: 0 or 1"
+if [ "$ulfm" = 1 ] && ! { [ "${SUPERSTEP_LAUNCH:-mpirun}" = mpirun ] && [ "$mpi_flavour" = openmpi5 ] &&
+  mpirun --with-ft ulfm --version >/dev/null 2>&1; }; then
+  fail "SUPERSTEP_ULFM=1 and --on-failure shrink need the mpirun of an Open MPI 5 that has ULFM"
+fi
+
+# count_allowed core|hwthread: of how many this script may use a part. nproc counts hardware threads, and obeys
+# OMP_NUM_THREADS.
+count_allowed() {
+  local ranges range cpu
+  IFS=, read -ra ranges < <(awk '/^Cpus_allowed_list/ {print $2}' /proc/self/status)
+  for range in "${ranges[@]}"; do
+    for ((cpu = ${range%-*}; cpu <= ${range#*-}; ++cpu)); do
+      [ "$1" = core ] && cat "/sys/devices/system/cpu/cpu$cpu/topology/thread_siblings_list" 2>/dev/null || echo "$cpu"
+    done
+  done | sort -u | wc -l
+}
+
+# set_open_mpi_launcher core|hwthread|none
+set_open_mpi_launcher() {
+  case $1 in
+    core) launcher=(mpirun --map-by "slot:PE=$threads" --bind-to core) ;;
+    hwthread) launcher=(mpirun --use-hwthread-cpus --map-by "slot:PE=$threads" --bind-to hwthread) ;;
+    *) launcher=(mpirun --bind-to none --oversubscribe --mca mpi_yield_when_idle 1) ;;
+  esac
+}
+
+# can_bind_to core|hwthread: is there one for each thread of the job? Open MPI refuses a job if a single node has too
+# few, so it is asked as well.
+can_bind_to() {
+  local launcher more nodes=$SLURM_JOB_NUM_NODES
+  local ranks_here=$(((tasks + nodes - 1) / nodes))
+  [ "$(count_allowed "$1")" -ge $((ranks_here * threads)) ] || return 1
+  [[ ${SUPERSTEP_LAUNCH:-mpirun}-$mpi_flavour == mpirun-openmpi* ]] || return 0
+  read -ra more <<<"${SUPERSTEP_LAUNCH_FLAGS:-}"
+  set_open_mpi_launcher "$1"
+  "${launcher[@]}" "${more[@]}" -n "$tasks" true </dev/null >/dev/null 2>&1
+}
+
 set_launcher() {
-  local bind=${SUPERSTEP_BIND:-auto} share=$(((tasks + SLURM_JOB_NUM_NODES - 1) / SLURM_JOB_NUM_NODES * threads)) more
-  if [ "$bind" = auto ]; then
-    bind=none
-    # Several virtual nodes on one machine share its cores.
-    if [ "$(nproc)" -ge "$share" ] && [ -z "${SUPERSTEP_VIRTUAL_NODES:-}" ]; then bind=core; fi
-  fi
+  local bind=${SUPERSTEP_BIND:-auto} more
+  case $bind in
+    core | hwthread | none) ;;
+    auto)
+      for bind in core hwthread none; do
+        # Several virtual nodes on one machine share its cores.
+        if [ "$bind" != none ] && [ -z "${SUPERSTEP_VIRTUAL_NODES:-}" ] && can_bind_to "$bind"; then break; fi
+      done
+      ;;
+    *)
+      say "warning: SUPERSTEP_BIND=$bind is not core, hwthread, none or auto; ranks are not bound"
+      bind=none
+      ;;
+  esac
   read -ra more <<<"${SUPERSTEP_LAUNCH_FLAGS:-}"
   case "${SUPERSTEP_LAUNCH:-mpirun}" in
     mpirun)
       case $mpi_flavour in
         openmpi*)
-          launcher=(mpirun)
-          if [ "$bind" = core ]; then
-            launcher+=(--map-by "slot:PE=$threads" --bind-to core)
-          else
-            launcher+=(--bind-to none --oversubscribe --mca mpi_yield_when_idle 1)
-          fi
-          if [ $mpi_flavour = openmpi5 ] && mpirun --with-ft ulfm --version >/dev/null 2>&1; then
-            launcher+=(--with-ft ulfm)
-          fi
+          set_open_mpi_launcher "$bind"
+          if [ "$ulfm" = 1 ]; then launcher+=(--with-ft ulfm); fi
           ;;
         mpich)
           launcher=(mpirun)
-          if [ "$bind" = core ]; then launcher+=(-bind-to "core:$threads"); fi
+          if [ "$bind" != none ]; then launcher+=(-bind-to "$bind:$threads"); fi
           ;;
         none) fail "no mpirun here: load a module (SUPERSTEP_MODULES) or set SUPERSTEP_LAUNCH=srun" ;;
         *) launcher=(mpirun) ;;
@@ -82,7 +133,7 @@ set_launcher() {
       # Of a step that loses a task Slurm kills the others: supervise starts it again. Slurm 22 and later do not hand
       # --cpus-per-task on to steps.
       launcher=(srun "--mpi=${SUPERSTEP_SRUN_MPI:-pmix}" --kill-on-bad-exit=1 --cpus-per-task="$threads")
-      if [ "$bind" = core ]; then launcher+=(--cpu-bind=cores); fi
+      if [ "$bind" != none ]; then launcher+=("--cpu-bind=${bind#hw}s"); fi
       ;;
     *) fail "SUPERSTEP_LAUNCH=$SUPERSTEP_LAUNCH: mpirun or srun" ;;
   esac
@@ -101,29 +152,46 @@ describe_job
 # run COMMAND...: in the foreground, while Slurm's signals to this script (--signal=B:USR1@SECONDS, scancel) go on to the
 # command. Its exit code.
 run() {
-  local status=0
+  local status=0 interrupted=yes traps
+  traps=$(trap -p USR1 TERM)
   "$@" &
   local job=$!
-  trap 'kill -USR1 $job 2>/dev/null || true' USR1
-  trap 'kill -TERM $job 2>/dev/null || true' TERM
-  while true; do
+  trap 'interrupted=yes; kill -USR1 $job 2>/dev/null || true' USR1
+  trap 'interrupted=yes; kill -TERM $job 2>/dev/null || true' TERM
+  if [ -n "${stop_signal:-}" ]; then kill "-$stop_signal" "$job"; fi
+  while [ "$interrupted" = yes ]; do # wait returns early for a signal that is trapped
+    interrupted=no
     status=0
     wait "$job" || status=$?
-    # wait returns early for a signal that is trapped
-    kill -0 "$job" 2>/dev/null || break
   done
-  trap - USR1 TERM
+  eval "${traps:-trap - USR1 TERM}"
   return "$status"
 }
 
-# finish STATUS: ends the script. 75 means: stopped on request, with a checkpoint; the job goes back into the queue and
-# continues from there, with the same number and the same results directory.
+# run_supervised PROGRAM ARGUMENT...: on all tasks, with checkpoints in the results directory. The script's first lines
+# note in stop_signal a request that comes before this; then nothing is started, and the exit code is 75.
+run_supervised() {
+  [ -z "${stop_signal:-}" ] || return 75
+  local status=0
+  # --resume without a checkpoint is a start.
+  run "$programs/supervise" --grace "${SUPERSTEP_GRACE:-120}" -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" \
+    "$programs/$1" "${@:2}" --checkpoint-dir "$results/checkpoints" --resume || status=$?
+  if [ "$status" -eq $((128 + $(kill -l USR1))) ]; then return 75; fi # before supervise handled it
+  return "$status"
+}
+
+# finish STATUS: ends the script. 75 means: stopped on request; the job goes back into the queue and continues from its
+# last checkpoint, with the same number and the same results directory. A job that Slurm is ending is left to Slurm:
+# requeueing would undo scancel.
 finish() {
-  if [ "$1" -eq 75 ] && [ "${SUPERSTEP_REQUEUE:-yes}" = yes ]; then
-    say "stopped with a checkpoint; requeued"
+  if [ "$1" -eq 75 ] && [ "${SUPERSTEP_REQUEUE:-yes}" = yes ] &&
+    [[ $(scontrol show job "$SLURM_JOB_ID") == *JobState=RUNNING* ]]; then
+    say "stopped on request; requeued"
+    trap 'exit 75' TERM
     scontrol requeue "$SLURM_JOB_ID"
     # Slurm ends this script; without a pause it would be a failed job first.
-    sleep 60
+    sleep 60 >/dev/null 2>&1 &
+    wait $! || true
   fi
   exit "$1"
 }

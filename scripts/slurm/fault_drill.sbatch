@@ -10,7 +10,7 @@
 #
 #   sbatch [SBATCH OPTIONS] scripts/slurm/fault_drill.sbatch [ALGORITHM AND GRAPH]
 #
-# Without arguments: pagerank on a generated graph, 30 rounds. Where MPI has ULFM the survivors go on; elsewhere supervise
+# Without arguments: pagerank on a generated graph, 30 rounds. With SUPERSTEP_ULFM=1 the survivors go on; else supervise
 # starts the job again on one rank fewer. When a whole node is lost, Slurm would end the job: --no-kill keeps the rest of
 # the allocation, supervise's restart then uses it. Without --no-kill, but with --requeue, the job would wait for new nodes
 # and go on from its checkpoint (pregel.sbatch). The environment that batch.sh describes applies.

@@ -53,7 +53,7 @@ ClusterName=superstep
 SlurmctldHost=$host(127.0.0.1)
 SlurmctldPort=$port
 AuthType=auth/munge
-AuthInfo=socket=$directory/munge/socket
+AuthInfo=socket=$directory/munge/socket,cred_expire=10
 CredType=cred/munge
 SlurmUser=root
 SlurmdUser=root

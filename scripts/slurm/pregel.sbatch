@@ -16,6 +16,8 @@
 # log.txt, and checkpoints/. Two minutes before the time limit Slurm sends SIGUSR1: the job saves at the next superstep,
 # ends with 75, is requeued, and goes on from there. The environment that batch.sh describes applies.
 set -euo pipefail
+trap 'stop_signal=USR1' USR1
+trap 'stop_signal=TERM' TERM
 # Slurm runs a copy of this file; scontrol knows where the original is.
 here=$(dirname "$(scontrol show job "$SLURM_JOB_ID" | sed -n 's/^ *Command=\([^ ]*\).*/\1/p' | head -n 1)")
 # shellcheck source=scripts/slurm/batch.sh
@@ -23,8 +25,6 @@ source "$here/batch.sh"
 
 [ $# -gt 0 ] || set -- pagerank --generate kron:scale=18
 status=0
-# --resume without a checkpoint is a start.
-run "$programs/supervise" -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" \
-  --output "$results/result.txt" --metrics "$results/metrics.json" --trace "$results/trace.csv" \
-  --checkpoint-dir "$results/checkpoints" --resume || status=$?
+run_supervised pregel "$@" --threads "$threads" --output "$results/result.txt" --metrics "$results/metrics.json" \
+  --trace "$results/trace.csv" || status=$?
 finish "$status"

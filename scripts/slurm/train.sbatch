@@ -16,6 +16,8 @@
 # metrics.json, log.txt, plots of loss against time, and checkpoints/. For the time limit see pregel.sbatch; the environment
 # that batch.sh describes applies.
 set -euo pipefail
+trap 'stop_signal=USR1' USR1
+trap 'stop_signal=TERM' TERM
 # Slurm runs a copy of this file; scontrol knows where the original is.
 here=$(dirname "$(scontrol show job "$SLURM_JOB_ID" | sed -n 's/^ *Command=\([^ ]*\).*/\1/p' | head -n 1)")
 # shellcheck source=scripts/slurm/batch.sh
@@ -23,8 +25,6 @@ source "$here/batch.sh"
 
 [ $# -gt 0 ] || set -- ridge --data synthetic:ridge,rows=20000,features=100 --strategy allreduce --epochs 20
 status=0
-run "$programs/supervise" -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/pstrain" "$@" \
-  --output "$results/model.h5" --metrics "$results/metrics.json" \
-  --checkpoint-dir "$results/checkpoints" --resume || status=$?
+run_supervised pstrain "$@" --output "$results/model.h5" --metrics "$results/metrics.json" || status=$?
 [ "$status" -ne 0 ] || draw training.py "$results/metrics.json" --output "$results"
 finish "$status"

@@ -9,10 +9,11 @@ import sys
 import tempfile
 import unittest
 
-from superstep_cli import BIN, REPOSITORY, SKIPPED
+from superstep_cli import BIN, REPOSITORY, SKIPPED, real_data, run
 
 SCRIPTS = REPOSITORY / "scripts/slurm"
 LOCAL = SCRIPTS / "local_slurm.sh"
+GRAPH = real_data() and real_data() / "graphs/facebook_combined.txt"
 
 
 def call(*words, timeout=120, **more):
@@ -20,7 +21,7 @@ def call(*words, timeout=120, **more):
                           timeout=timeout, **more)
 
 
-class BatchScripts(unittest.TestCase):
+class SlurmTest(unittest.TestCase):
 
     def setUp(self):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="slurm-test-"))
@@ -41,6 +42,33 @@ class BatchScripts(unittest.TestCase):
         said = output.read_text() if output.exists() else "(no output)"
         self.assertEqual(ended.stdout.strip(), "COMPLETED", f"{ended.stderr}\n{said}")
         return self.directory / "results" / f"{name}-{job}"
+
+    def wait_until(self, condition, what, log):
+        for _ in range(400):
+            if condition():
+                return
+            call("sleep", "0.1")
+        self.fail(f"not within 40 s: {what}\n{log.read_text() if log.exists() else ''}")
+
+
+class Requeue(SlurmTest):
+
+    def test_pagerank_requeued_half_way_has_the_same_bytes(self):
+        pagerank = ["pagerank", "--graph", GRAPH, "--undirected", "--iterations", 20]
+        undisturbed = run("pregel", *pagerank, "--output", self.directory / "undisturbed.txt")
+        self.assertEqual(undisturbed.code, 0, str(undisturbed))
+        # No checkpoint is due but that of the request, which a rank of the second node gets in superstep 10.
+        job = self.submit("pregel.sbatch", *pagerank, "--checkpoint-every", 1000,
+                          "--inject", "rank=3,superstep=10,signal=TERM")
+        results = self.directory / "results" / f"pregel-{job}"
+        log = results / "log.txt"
+        self.assertEqual(call(LOCAL, "wait", job, 100).stdout.strip(), "COMPLETED", log.read_text())
+        self.assertIn("started again 1 times", log.read_text())
+        self.assertEqual(json.loads((results / "metrics.json").read_text())["resumed_from"], 11, log.read_text())
+        self.assertEqual((results / "result.txt").read_bytes(), (self.directory / "undisturbed.txt").read_bytes())
+
+
+class BatchScripts(SlurmTest):
 
     def test_pregel(self):
         results = self.completed("pregel.sbatch", "wcc", "--generate", "kron:scale=10")
@@ -67,12 +95,16 @@ class BatchScripts(unittest.TestCase):
         self.assertIn("Restarts=1", state)
         call(LOCAL, "run", "scancel", job)
 
-    def wait_until(self, condition, what, log):
-        for _ in range(400):
-            if condition():
-                return
-            call("sleep", "0.1")
-        self.fail(f"not within 40 s: {what}\n{log.read_text() if log.exists() else ''}")
+    def test_a_cancelled_job_with_long_steps_saves_and_stays_cancelled(self):
+        job = self.submit("train.sbatch", "ridge", "--data", "synthetic:ridge,rows=4096", "--strategy", "allreduce",
+                          "--gradient-seconds", 6)
+        log = self.directory / "results" / f"train-{job}" / "log.txt"
+        self.wait_until(lambda: log.exists() and "parameters" in log.read_text(), "the job runs", log)
+        call("sleep", "1")  # into the first step
+        call(LOCAL, "run", "scancel", job)
+        self.assertEqual(call(LOCAL, "wait", job, 60).stdout.strip(), "CANCELLED")
+        self.assertIn("supervise: the job stopped on request", log.read_text())
+        self.assertTrue(list(log.parent.glob("checkpoints/*/checkpoint.h5")), log.read_text())
 
     def test_train(self):
         results = self.completed("train.sbatch", "ridge", "--data", "synthetic:ridge,rows=400,features=8", "--strategy",
@@ -106,6 +138,9 @@ class BatchScripts(unittest.TestCase):
 def main():
     if os.geteuid() != 0:
         print("skipped: starting Slurm needs root")
+        return SKIPPED
+    if "Requeue" in sys.argv and not (GRAPH and GRAPH.exists() and shutil.which("slurmd")):
+        print("skipped: needs facebook_combined.txt, and the packages that scripts/slurm/local_slurm.sh installs")
         return SKIPPED
     with tempfile.TemporaryDirectory(prefix="slurm-") as own:
         # Its own Slurm, whatever else runs here.
