@@ -16,6 +16,7 @@
 #include "core/run/option_name.hpp"
 #include "core/run/stop_request.hpp"
 #include "ps/error.hpp"
+#include "training/checkpoint_timer.hpp"
 #include "training/starting_point.hpp"
 
 namespace ps {
@@ -139,7 +140,7 @@ TrainingReport Trainer<T>::run(TrainingCheckpoints* checkpoints) {
     recover();
   else
     resume();
-  while (!train(signals ? &core::StopRequest::made : nullptr)) roll_back();
+  while (!train(signals ? &CheckpointTimer::expired_or_signalled : nullptr)) roll_back();
   signals.reset();
   checks_.warn_of_unused_flips();
   return make_report();
@@ -241,7 +242,9 @@ TrainingReport Trainer<T>::make_report() {
   const nlohmann::json seen = curve_of_monitor();
   report.curve = curve_of(seen.at("curve"));
   report.train = evaluate_shares<T>(*comm_, *roles_, *model_, parameters_, data_->shares);
-  report.diverged = seen.at("diverged").get<bool>() || has_diverged_by(report.train, seen);
+  report.diverged = monitor_.judges_divergence()
+                        ? seen.at("diverged").get<bool>() || has_diverged_by(report.train, seen)
+                        : !std::ranges::all_of(parameters_, [](T x) { return std::isfinite(x); });
   if (board_) {
     board_->post_and_tell(); // all have told their last numbers before they came here
     options_.observer->trained(report.curve);
@@ -262,21 +265,30 @@ bool Trainer<T>::train(StopAsked stop_asked) {
         fmt::format("the checkpoint to go on from has {} gradients of each worker, and only {} are asked for: ask for "
                     "more, or start in another directory",
                     rounds_ * steps_per_round_, options_.gradients));
+  const auto is_signalled = [this] {
+    return core::all_reduce_value(*comm_, core::StopRequest::made() ? 1 : 0, core::Reduce::max) != 0;
+  };
   do { // at least once: after a death, some workers may be behind one that has finished
+    if (stop_asked != nullptr)
+      CheckpointTimer::start(seconds_until_checkpoint(checkpoints_->options(), checkpoints_->written()));
+    const std::uint64_t next = std::min(total, rounds_ + 1);
     if (!train_until(rounds_ + std::min(total - rounds_, every - rounds_ % every), stop_asked)) return false;
     if (strategy_->stopped()) {
       // A run that is complete is not stopped, whatever signal comes at the same time.
       if (is_decided()) return true;
-      if (!train_until(rounds_, nullptr)) return false; // who is behind catches up: a checkpoint is a meeting
+      // Who is behind catches up: a checkpoint is a meeting. However short the timer, it lets a round pass.
+      if (!train_until(is_signalled() ? rounds_ : std::max(rounds_, next), nullptr)) return false;
       if (is_decided() || rounds_ == total) return true;
-      save(true);
-      core::Error stop(fmt::format("stopped on request; to go on from step {}, run again with {}",
-                                   rounds_ * steps_per_round_, core::option_name("resume")),
-                       core::ExitCode::requeue);
-      stop.set_rank(0); // all ranks know
-      throw stop;
+      if (is_signalled()) {
+        save(true);
+        core::Error stop(fmt::format("stopped on request; to go on from step {}, run again with {}",
+                                     rounds_ * steps_per_round_, core::option_name("resume")),
+                         core::ExitCode::requeue);
+        stop.set_rank(0); // all ranks know
+        throw stop;
+      }
     }
-    if (rounds_ < total) save(false);
+    if (rounds_ < total && checkpoints_ != nullptr) save(false);
   } while (rounds_ < total);
   return true;
 }
@@ -326,9 +338,10 @@ void Trainer<T>::save(bool last) {
                          {"measured", gather(*comm_, measured_).to_json()},
                          {"seconds", core::all_reduce_value(*comm_, monitor_.seconds(), core::Reduce::max)},
                          {"curve", curve_of_monitor().at("curve")}};
+  const std::size_t written_before = checkpoints_->written().size();
   const bool on_disk = checkpoints_->save(*comm_, rounds_ * steps_per_round_, strategy_->save(), std::move(meta), last);
   if (on_disk || checkpoints_->options().memory) rollbacks_ = 0;
-  if (!on_disk || options_.observer == nullptr) return;
+  if (checkpoints_->written().size() == written_before || options_.observer == nullptr) return;
   const nlohmann::json& written = checkpoints_->written().back();
   options_.observer->checkpoint(written.at("step"), written.at("bytes"), written.at("seconds"));
 }

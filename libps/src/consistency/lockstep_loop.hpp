@@ -19,7 +19,8 @@ namespace ps {
 template <class T>
 class LockstepLoop {
  public:
-  /// `rounds_between_questions`: rounds between two all-reduces in which ranks agree whether to stop. Local.
+  /// `rounds_between_questions`: rounds between two all-reduces in which ranks agree whether to stop. After
+  /// slow rounds they ask `stop_asked` before each one. Local.
   LockstepLoop(const TrainingSite<T>& site, std::uint64_t rounds_between_questions)
       : site_(site), rounds_between_questions_(rounds_between_questions) {}
 

@@ -23,6 +23,9 @@ class RunStatus {
   struct Values {
     std::uint64_t stop_at; ///< no worker begins this round or a later one
     std::int64_t version;  ///< updates of the parameters
+
+    /// Some rank has asked to stop.
+    [[nodiscard]] bool has_stop() const noexcept { return stop_at != static_cast<std::uint64_t>(kNever); }
   };
   /// Waits for the answer of the home rank.
   [[nodiscard]] Values read() {

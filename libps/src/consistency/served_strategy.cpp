@@ -63,18 +63,19 @@ void ServedStrategy<T>::train(std::uint64_t rounds, StopAsked stop_asked) {
     if (moved || wakes_soon() || core::window_requests_served() != served) backoff.reset();
     if (!moved) backoff.pause();
   }
-  conclude(rounds);
+  conclude();
 }
 
 template <class T>
-void ServedStrategy<T>::conclude(std::uint64_t rounds) {
+void ServedStrategy<T>::conclude() {
   // What was announced just before the meeting. Twice where other servers follow the choice of the first.
   for (int times = site_.options.passes_stragglers() ? 2 : 1; times > 0; --times) {
     while (exchange_->serve(status_)) {
     }
     exchange_->meet(site_.comm);
   }
-  stopped_ = status_.read().stop_at <= rounds;
+  stopped_ = status_.read().has_stop();
+  stop_requested_ = false;
   if (!stopped_) return;
   core::quiet_barrier(site_.comm); // all have read it: the next call begins without
   if (site_.is_first_server()) status_.forget_stop();

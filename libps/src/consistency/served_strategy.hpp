@@ -45,7 +45,7 @@ class ServedStrategy final : public Strategy<T> {
   using Phase = typename Runner<T>::Phase;
 
   /// All ranks have parked their workers: applies what is left, and finds out whether they have stopped early.
-  void conclude(std::uint64_t rounds);
+  void conclude();
 
   // Workers. All functions are local.
 

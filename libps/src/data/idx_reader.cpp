@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/error.hpp"
+#include "core/files/file_system.hpp"
 #include "data/line_reader.hpp"
 #include "data/part.hpp"
 #include "data/readers.hpp"
@@ -113,17 +114,17 @@ std::string label_path(const std::string& images) {
   replace_last(name, "images", "labels");
   if (const std::size_t at = find_idx(name); at != std::string::npos) name[at + 3] = '1';
   const std::string found = path.parent_path() / name;
-  if (std::filesystem::exists(found)) return found;
+  if (core::path_exists(found)) return found;
   const std::string unpacked(core::unpacked_name(found));
-  if (std::filesystem::exists(unpacked)) return unpacked;
+  if (core::path_exists(unpacked)) return unpacked;
   for (const std::string_view ending : core::compression_endings())
-    if (std::filesystem::exists(unpacked + std::string(ending))) return unpacked + std::string(ending);
+    if (core::path_exists(unpacked + std::string(ending))) return unpacked + std::string(ending);
   return found;
 }
 
 std::vector<unsigned char> read_labels(const IdxFile& images, const DataOptions& options, LabelRange& range) {
   const std::string path = label_path(images.path());
-  if (!std::filesystem::exists(path)) {
+  if (!core::path_exists(path)) {
     if (!options.unknown_labels)
       throw core::InputError(fmt::format("{}: no such file (the labels of {})", path, name_of(images.path())));
     range.unknown = true;
@@ -139,6 +140,7 @@ std::vector<unsigned char> read_labels(const IdxFile& images, const DataOptions&
   for (std::size_t r = 0; r < file.rows(); ++r) {
     unsigned char label[1];
     file.read_row(r, label);
+    label[0] = static_cast<unsigned char>(clamp_label(label[0], options, range));
     labels.push_back(label[0]);
     const std::string reason = check_label(label[0], options, 0, range);
     if (!reason.empty()) file.fail(header + r, reason);
@@ -173,7 +175,7 @@ void check_sizes(const IdxFile& images, const DataOptions& options) {
 
 std::string labels_beside(const std::string& images) {
   const std::string path = label_path(images);
-  return std::filesystem::exists(path) ? path : "";
+  return core::path_exists(path) ? path : "";
 }
 
 bool looks_like_idx(const std::string& path) {
@@ -190,6 +192,7 @@ Part<T> read_idx(const std::string& path, const DataOptions& options, const Work
   Part<T> part;
   part.name = name_of(images.path());
   part.features = images.row_bytes();
+  part.has_pixels = true;
   if (const auto& sizes = images.sizes(); sizes.size() >= 3) {
     part.image_rows = sizes[1];
     part.image_columns = sizes[2];
@@ -217,7 +220,7 @@ Part<T> read_idx(const std::string& path, const DataOptions& options, const Work
     part.spiller.added(part.shares, share, options.memory_limit);
   }
   images.require_end();
-  const T scale = static_cast<T>(scale_of(greatest));
+  const T scale = static_cast<T>(options.pixel_max != 0 ? options.pixel_max : scale_of(greatest));
   part.spiller.finish(part.shares); // before the division, which files make when they are read
   for (Examples<T>& share : part.shares) {
     if (share.file) share.file->divide_features_by(scale);
@@ -234,8 +237,7 @@ namespace {
 /// Empty if they are not there.
 std::string images_in(const std::filesystem::path& directory) {
   for (const std::string_view name : {"train-images-idx3-ubyte", "train-images-idx3-ubyte.gz"}) {
-    std::error_code ignored; // a directory that cannot be entered has no digits for us
-    if (std::filesystem::is_regular_file(directory / name, ignored)) return directory / name;
+    if (core::path_exists(directory / name)) return directory / name;
   }
   return {};
 }

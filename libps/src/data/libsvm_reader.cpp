@@ -56,6 +56,7 @@ class RowParser {
   }
 
   std::size_t features = 0; ///< greatest index so far
+  bool dropped_features = false;
   LabelRange labels;
 
  private:
@@ -87,7 +88,7 @@ class RowParser {
     const std::string_view text = field(p_);
     if (text.find(':') != std::string_view::npos)
       fail(fmt::format("starts with {} instead of a label", in_quotes(text)));
-    const T value = real("label ");
+    const auto value = static_cast<T>(clamp_label(static_cast<double>(real("label ")), options_, labels));
     const std::string reason = check_label(static_cast<double>(value), options_, line_, labels);
     if (!reason.empty()) fail(reason);
     return value;
@@ -103,11 +104,16 @@ class RowParser {
       fail(index == 0 ? std::string("index 0: indices start at 1")
                       : fmt::format("index {} follows {}: indices must rise", index, before));
     }
-    if (options_.features != 0 && index > options_.features) {
+    const bool is_beyond = options_.features != 0 && index > options_.features;
+    if (is_beyond && !options_.clamp)
       fail(fmt::format("index {}: the model has {} features", index, options_.features));
-    }
     p_ = colon + 1;
-    share.values.push_back(real("value "));
+    const T value = real("value ");
+    if (is_beyond) {
+      dropped_features = true;
+      return index;
+    }
+    share.values.push_back(value);
     share.keys.push_back(index - 1);
     return index;
   }
@@ -149,6 +155,7 @@ Part<T> read_libsvm(const std::string& path, const DataOptions& options, const W
     part.spiller.added(part.shares, share, options.memory_limit);
   }
   part.features = parser.features;
+  part.dropped_features = parser.dropped_features;
   part.labels = parser.labels;
   return part;
 }

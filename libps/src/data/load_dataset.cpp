@@ -9,6 +9,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/option_name.hpp"
 #include "data/label_split.hpp"
 #include "data/part.hpp"
 #include "data/readers.hpp"
@@ -109,6 +110,15 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
   data.shape.tokens = agreed(comm, part.tokens);
   data.shape.classes = settle_labels(comm, options, path, part);
   const bool sparse = agreed(comm, !part.shares.empty() && part.shares.front().is_sparse() ? 1 : 0) != 0;
+  const bool has_pixels = agreed(comm, part.has_pixels ? 1 : 0) != 0;
+  if (options.pixel_max != 0 && !has_pixels)
+    throw core::InputError(fmt::format("{}: {} is for IDX files", path, core::option_name("pixel-max")));
+  if (!path.starts_with(kSynthetic)) { // a generator's arguments, like the header of dense rows, are no rows
+    if (sparse && options.features == 0) data.inferred.emplace_back("features");
+    if (options.labels == LabelKind::classes && options.classes == 0) data.inferred.emplace_back("classes");
+    if (has_pixels && options.pixel_max == 0) data.inferred.emplace_back("pixel-max");
+  }
+  data.clamped = agreed(comm, part.labels.clamped || part.dropped_features ? 1 : 0) != 0;
   // Some rank has read something and knows what it was; the others learn it.
   const int reader = core::all_reduce_value(comm, part.name.empty() ? 0 : comm.rank(), core::Reduce::max);
   data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse);

@@ -42,6 +42,13 @@ std::string why_no_class(double label, const DataOptions& options) {
 
 } // namespace
 
+double clamp_label(double label, const DataOptions& options, LabelRange& range) {
+  const auto classes = static_cast<double>(options.classes);
+  if (!options.clamp || options.labels != LabelKind::classes || classes == 0 || label < classes) return label;
+  range.clamped = true;
+  return classes - 1;
+}
+
 std::string check_label(double label, const DataOptions& options, unsigned long long line, LabelRange& range) {
   if (options.labels == LabelKind::real) return {};
   if (std::string reason = why_no_class(label, options); !reason.empty()) {

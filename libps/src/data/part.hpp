@@ -23,6 +23,7 @@ struct LabelRange {
   unsigned long long minus_one_line = kNever; ///< first line with label -1
   bool zero = false;                          ///< some label is 0
   bool unknown = false;                       ///< some label is missing, or none of the model's
+  bool clamped = false;                       ///< by clamp_label()
 };
 
 template <class T>
@@ -31,6 +32,8 @@ struct Part {
   std::size_t rows = 0;     ///< of all workers; 0 on a rank without workers, which reads nothing
   std::size_t features = 0; ///< the greatest that this rank has met
   std::size_t image_rows = 0, image_columns = 0, channels = 0, tokens = 0;
+  bool has_pixels = false;       ///< of an IDX file
+  bool dropped_features = false; ///< by DataOptions::clamp
   LabelRange labels;
   TableColumns columns;
   std::vector<T> optimum;
@@ -61,6 +64,9 @@ class WorkerRows {
 
 /// More classes than this are taken for a mistake: labels that are no class numbers.
 inline constexpr std::size_t kMostClasses = 65536;
+
+/// `label`, or the last class where DataOptions::clamp asks for that. Local.
+[[nodiscard]] double clamp_label(double label, const DataOptions& options, LabelRange& range);
 
 /// Empty if `label` may stand in a file with these options, else why not ("label 7: must be …"). Notes what it meets;
 /// where labels may be unknown, that too.

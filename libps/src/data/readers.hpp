@@ -50,7 +50,7 @@ template <class T>
 // As with libsvm text every rank takes apart only the rows of its own workers.
 
 /// Is it one, by its name (.csv, .tsv, also with .gz) or because its first row has a separator and no `index:value`?
-/// Local.
+/// libsvm text is none under any name. Local.
 [[nodiscard]] bool looks_like_table(const std::string& path);
 
 /// Throws OrderedInputError "FILE:LINE: reason". Local.

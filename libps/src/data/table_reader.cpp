@@ -47,6 +47,14 @@ bool is_number(const std::string& text) {
   return read_any_real(text.data(), text.data() + text.size(), value) == text.data() + text.size();
 }
 
+/// A number, blanks, and `index:`.
+bool begins_like_libsvm(std::string_view line) {
+  const std::size_t blank = line.find_first_of(" \t"), index = line.find_first_not_of(" \t", blank);
+  const std::size_t colon = line.find_first_not_of("0123456789", index);
+  return colon != std::string_view::npos && colon > index && line[colon] == ':' &&
+         is_number(std::string(line.substr(0, blank)));
+}
+
 template <class T>
 class TableParser {
  public:
@@ -153,7 +161,7 @@ class TableParser {
       labels.unknown = true;
       return T{0};
     }
-    const T label = number_in(field, label_);
+    const auto label = static_cast<T>(clamp_label(static_cast<double>(number_in(field, label_)), options_, labels));
     const std::string reason = check_label(static_cast<double>(label), options_, line_, labels);
     if (!reason.empty()) fail(reason);
     return label;
@@ -175,12 +183,12 @@ bool looks_like_table(const std::string& path) {
   std::string name = name_of(path);
   std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? char(c - 'A' + 'a') : c; });
   const std::string_view plain = core::unpacked_name(name);
-  if (plain.ends_with(".csv") || plain.ends_with(".tsv")) return true;
+  const bool by_name = plain.ends_with(".csv") || plain.ends_with(".tsv");
   std::string head(std::size_t{1} << 16, '\0');
   try {
     head.resize(ByteSource(path).read(head));
   } catch (const core::InputError&) {
-    return false; // the reader meets the damage again, and knows the line
+    return by_name; // the reader meets the damage again, and knows the line
   }
   for (std::string_view rest = head; !rest.empty();) {
     std::string_view line = rest.substr(0, rest.find('\n'));
@@ -188,10 +196,11 @@ bool looks_like_table(const std::string& path) {
     line = line.substr(0, line.find('#')); // where libsvm text has a comment
     while (!line.empty() && std::strchr(" \t\r", line.back()) != nullptr) line.remove_suffix(1);
     line = core::trimmed(line);
-    if (!line.empty() && line != core::kByteOrderMark)
-      return line.find(':') == std::string_view::npos && line.find_first_of(kSeparators) != std::string_view::npos;
+    if (line.empty() || line == core::kByteOrderMark) continue;
+    if (by_name) return !begins_like_libsvm(line);
+    return line.find(':') == std::string_view::npos && line.find_first_of(kSeparators) != std::string_view::npos;
   }
-  return false;
+  return by_name;
 }
 
 template <class T>

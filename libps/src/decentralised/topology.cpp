@@ -14,6 +14,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
+#include "ps/training/training_checkpoints.hpp"
 
 namespace ps {
 namespace {
@@ -166,6 +167,10 @@ Topology Topology::parse(const std::string& text, const std::string& name, std::
   Topology topology(std::move(adjacent), directed);
   topology.has_arcs_of_file_ = directed;
   return topology;
+}
+
+bool is_topology_file(const std::string& topology) {
+  return topology != "ring" && topology != "torus" && topology != "complete" && topology != "exponential";
 }
 
 Topology Topology::named(const core::Communicator& comm, const std::string& word, std::size_t workers) {

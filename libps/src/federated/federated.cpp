@@ -17,12 +17,14 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "consistency/lockstep_loop.hpp"
 #include "consistency/state_tables.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
+#include "core/run/option_name.hpp"
 #include "federated/participation.hpp"
 #include "federated/round_sum.hpp"
 #include "federated/secret_random.hpp"
@@ -88,6 +90,12 @@ class Federated final : public Strategy<T> {
   void train_round();
   /// The server's choice, on all ranks. Collective.
   [[nodiscard]] std::vector<std::size_t> ask_members();
+  /// Those of them that vanish, on all ranks. Collective.
+  [[nodiscard]] std::vector<std::size_t> drop_outs_of(std::span<const std::size_t> members);
+  /// The server's list, on all ranks. Collective.
+  [[nodiscard]] std::vector<std::size_t> from_server(std::vector<std::size_t> workers);
+  /// Why the accountant does not cover the run so far; empty if it does.
+  [[nodiscard]] std::string why_no_epsilon() const;
   /// Into local_; returns when the update is ready, by the worker's pace.
   Pace::Time train_locally(Worker<T>& worker);
   /// Of local_, into words_.
@@ -105,6 +113,7 @@ class Federated final : public Strategy<T> {
   cryptography::Key secret_;                                               // only the server's is used
   std::uint64_t gradients_ = 0, asked_ = 0, vanished_ = 0, abandoned_ = 0; // of all ranks
   bool has_withheld_ = false;                                              // an abandoned round had an update
+  bool had_public_drop_outs_ = false;                                      // see stored_versions.cpp
 };
 
 template <class T>
@@ -120,6 +129,8 @@ Federated<T>::Federated(const TrainingSite<T>& site)
       secret_(make_secret(options_.privacy)) {
   site.model.initialise(parameters_, site.options.seed);
   for (Worker<T>& worker : site.workers) worker.drop_weight();
+  if (const std::string reason = why_no_epsilon(); adds_noise() && is_server() && !reason.empty())
+    core::log_warning("warning: the run will have no epsilon, as " + reason);
   if (!options_.secure || !is_server()) return;
   if (comm_.size() > 1 && !site.workers.empty())
     core::log_warning("warning: the server's rank carries workers, and sees their updates without masks");
@@ -138,9 +149,22 @@ std::vector<std::size_t> Federated<T>::ask_members() {
     members = adds_noise() ? choose_members_secretly(options_, site_.roles.workers(), secret_, loop_.round())
                            : choose_members(options_, site_.roles.workers(), site_.options.seed, loop_.round());
   }
-  members.resize(core::broadcast_value(comm_, members.size(), server()));
-  core::broadcast(comm_, std::span(members), server());
-  return members;
+  return from_server(std::move(members));
+}
+
+template <class T>
+std::vector<std::size_t> Federated<T>::drop_outs_of(std::span<const std::size_t> members) {
+  if (!adds_noise()) return choose_drop_outs(options_, members, site_.options.seed, loop_.round());
+  if (options_.drop_out_rate == 0) return {};
+  return from_server(is_server() ? choose_drop_outs_secretly(options_, members, secret_, loop_.round())
+                                 : std::vector<std::size_t>());
+}
+
+template <class T>
+std::vector<std::size_t> Federated<T>::from_server(std::vector<std::size_t> workers) {
+  workers.resize(core::broadcast_value(comm_, workers.size(), server()));
+  core::broadcast(comm_, std::span(workers), server());
+  return workers;
 }
 
 template <class T>
@@ -221,7 +245,7 @@ void Federated<T>::apply(std::span<const std::uint64_t> sum) {
 template <class T>
 void Federated<T>::train_round() {
   const std::vector<std::size_t> members = ask_members();
-  const std::vector<std::size_t> gone = choose_drop_outs(options_, members, site_.options.seed, loop_.round());
+  const std::vector<std::size_t> gone = drop_outs_of(members);
   RoundSum sum(comm_, site_.roles, site_.measured, members, words_.size(), options_.secure);
   std::vector<std::size_t> senders;
   auto ready_at = std::chrono::steady_clock::now();
@@ -263,7 +287,8 @@ nlohmann::json Federated<T>::describe() {
           {"asked", asked_},
           {"vanished", vanished_},
           {"abandoned", abandoned_},
-          {"has_withheld", has_withheld_}};
+          {"has_withheld", has_withheld_},
+          {"had_public_drop_outs", had_public_drop_outs_}};
 }
 
 template <class T>
@@ -280,19 +305,45 @@ void Federated<T>::restore(std::span<const std::uint64_t> rounds, std::vector<co
   meta.at("vanished").get_to(vanished_);
   meta.at("abandoned").get_to(abandoned_);
   meta.at("has_withheld").get_to(has_withheld_);
+  meta.at("had_public_drop_outs").get_to(had_public_drop_outs_);
   loop_.restore(rounds.front());
+}
+
+template <class T>
+std::string Federated<T>::why_no_epsilon() const {
+  std::vector<std::string> open;
+  for (const std::string& option : site_.data.inferred) open.push_back(core::option_name(option));
+  if (!open.empty()) return fmt::format("single rows decide what is not given: {}", fmt::join(open, ", "));
+  if (site_.options.target_loss) return "a loss without noise ends the run";
+  // Whether a round is abandoned may depend on one worker, which then changes the sum by more than the clip.
+  if (has_withheld_) return "the accountant does not cover rounds that could not be unmasked";
+  if (had_public_drop_outs_ && options_.drop_out_rate > 0 && options_.participation < 1)
+    return "the accountant does not cover the drop-outs of the rounds that release 0.2.0 has trained";
+  return {};
 }
 
 template <class T>
 void Federated<T>::add_findings(nlohmann::json& findings) {
   nlohmann::json& mine = findings["federated"];
-  mine = {{"rounds", loop_.round()},        {"asked", asked_},    {"vanished", vanished_},
-          {"abandoned_rounds", abandoned_}, {"epsilon", nullptr}, {"delta", nullptr}};
-  // Whether a round is abandoned may depend on one worker, which then changes the sum by more than the clip.
-  if (!adds_noise() || has_withheld_) return;
+  mine = {{"rounds", loop_.round()}, {"asked", asked_},  {"vanished", vanished_},    {"abandoned_rounds", abandoned_},
+          {"epsilon", nullptr},      {"delta", nullptr}, {"why_no_epsilon", nullptr}};
+  if (!adds_noise()) return;
   const PrivacyOptions& privacy = options_.privacy;
-  mine["epsilon"] = privacy_epsilon(options_.participation, privacy.noise_multiplier, loop_.round(), privacy.delta);
-  mine["delta"] = privacy.delta;
+  const double epsilon =
+      privacy_epsilon(options_.participation, privacy.noise_multiplier, loop_.round(), privacy.delta);
+  // The run equals the accountant's mechanism unless updates are withheld. If that has the probability p, each side of
+  // P(S) <= e^epsilon P'(S) + delta moves by at most p. Where all are asked, the account does not rely on sampling.
+  const double withheld =
+      options_.secure && options_.participation < 1
+          ? static_cast<double>(loop_.round()) * chance_of_withheld_updates(options_, site_.roles.workers())
+          : 0;
+  const double delta = privacy.delta + (withheld > 0 ? (1 + std::exp(epsilon)) * withheld : 0);
+  std::string reason = why_no_epsilon();
+  if (reason.empty() && delta >= 1) reason = "rounds that cannot be unmasked are too likely";
+  if (reason.empty())
+    mine.update({{"epsilon", epsilon}, {"delta", delta}});
+  else
+    mine["why_no_epsilon"] = reason;
 }
 
 template <class T>

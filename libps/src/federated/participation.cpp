@@ -38,6 +38,14 @@ std::vector<std::size_t> draw(std::vector<std::size_t> items, std::size_t count,
   return items;
 }
 
+/// Of exactly `k` successes in `n` trials.
+double binomial_chance(std::size_t n, std::size_t k, double p) {
+  if (p == 1) return k == n ? 1 : 0;
+  const auto hits = static_cast<double>(k), misses = static_cast<double>(n - k);
+  return std::exp(std::lgamma(hits + misses + 1) - std::lgamma(hits + 1) - std::lgamma(misses + 1) +
+                  hits * std::log(p) + misses * std::log1p(-p));
+}
+
 void require_option(bool holds, const char* option, const std::string& reason) {
   if (!holds) throw core::InputError(fmt::format("{}: {}", core::option_name(option), reason));
 }
@@ -98,10 +106,31 @@ double chance_of_a_lone_member(const FederatedOptions& options, std::size_t work
   return count * options.participation * std::pow(1 - options.participation, count - 1);
 }
 
+double chance_of_withheld_updates(const FederatedOptions& options, std::size_t workers) {
+  double chance = 0;
+  for (std::size_t members = 1; members <= workers; ++members) {
+    const double asked = binomial_chance(workers, members, options.participation);
+    for (std::size_t updates = 1; asked > 0 && updates < secure_threshold(members); ++updates)
+      chance += asked * binomial_chance(members, updates, 1 - options.drop_out_rate);
+  }
+  return chance;
+}
+
 std::vector<std::size_t> choose_drop_outs(const FederatedOptions& options, std::span<const std::size_t> members,
                                           std::uint64_t seed, std::uint64_t round) {
   return draw({members.begin(), members.end()}, options.drop_outs, options.drop_out_rate,
               core::CounterRandom(seed, kStreamOfDropOuts, round));
+}
+
+std::vector<std::size_t> choose_drop_outs_secretly(const FederatedOptions& options,
+                                                   std::span<const std::size_t> members,
+                                                   const cryptography::Key& secret, std::uint64_t round) {
+  SecretRandom random(secret, SecretRandom::Purpose::drop_outs, round);
+  std::bernoulli_distribution vanishes(options.drop_out_rate);
+  std::vector<std::size_t> gone;
+  for (std::size_t worker = 0; !members.empty() && worker <= members.back(); ++worker) // a draw each, asked or not
+    if (vanishes(random) && std::ranges::binary_search(members, worker)) gone.push_back(worker);
+  return gone;
 }
 
 } // namespace ps

@@ -16,7 +16,7 @@ class SecretRandom {
  public:
   using result_type = std::uint64_t;
   /// What the numbers are for.
-  enum class Purpose : std::uint64_t { members, noise };
+  enum class Purpose : std::uint64_t { members, noise, drop_outs };
 
   /// Equal arguments give equal numbers.
   SecretRandom(const cryptography::Key& secret, Purpose purpose, std::uint64_t round)

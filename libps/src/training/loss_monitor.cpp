@@ -55,7 +55,8 @@ LossMonitor<T>::LossMonitor(Model<T>& model, const Examples<T>& sample, const Tr
       sample_(&sample),
       target_(options.target_loss),
       every_(options.loss_every),
-      progress_(options.progress) {}
+      progress_(options.progress),
+      judges_divergence_(options.strategy != "federated" || options.federated.privacy.noise_multiplier == 0) {}
 
 template <class T>
 void LossMonitor<T>::reset(std::vector<Point> curve_before) {
@@ -96,7 +97,7 @@ void LossMonitor<T>::look(std::uint64_t version, std::uint64_t gradients, std::s
   const Evaluation found = evaluate_all(*model_, parameters, *sample_);
   const Point point{now, gradients, found.loss_sum / static_cast<double>(found.rows)};
   curve_.push_back(point);
-  diverged_ = has_diverged(point.loss, curve_.front().loss);
+  diverged_ = judges_divergence_ && has_diverged(point.loss, curve_.front().loss);
   if (target_ && point.loss <= *target_) reached_ = point;
   if (progress_) core::update_status("gradient", gradients, fmt::format("loss {:.6g}", point.loss));
   last_version_ = version;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <filesystem>
 #include <functional>
 #include <sstream>
@@ -13,17 +14,20 @@
 #include "core/checkpoint/table.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
+#include "core/files/stored_version.hpp"
 #include "core/reading/input_file.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
+#include "training/stored_versions.hpp"
 
 namespace ps {
 namespace {
 
 namespace hdf5 = core::hdf5;
 
-constexpr const char* kFormat = "superstep model 1";
+constexpr std::string_view kFormat = "superstep model "; // the version follows
 constexpr std::size_t kHeadBytes = 512;
 constexpr const char* kLabelColumn = "label_column";
 constexpr const char* kFeatureColumns = "feature_columns"; // a line each
@@ -67,7 +71,9 @@ bool has_right_checksum(const std::string& path) {
 
 /// Before HDF5 sees the file. Files of the first release begin as plain HDF5 does, and have no checksum.
 void require_undamaged(const std::string& path) {
-  if (std::error_code error; !std::filesystem::is_regular_file(path, error)) return; // open() names what it is
+  std::error_code error;
+  if (!core::path_exists(path) || (!std::filesystem::is_regular_file(path, error) && !error))
+    return; // open() names what it is
   constexpr std::string_view kHdf5 = "\x89HDF";
   const core::InputFile file(path);
   std::string after_head(kHdf5.size(), ' ');
@@ -111,12 +117,22 @@ void require_room(const std::string& path, const hdf5::File& file, const Model<T
                                        model.parameter_count(), core::bytes_text(bytes), core::bytes_text(available)));
 }
 
+void require_known_format(const std::string& path, const hdf5::File& file) {
+  const std::string format =
+      hdf5::has_attribute(file, "/", "format") ? hdf5::read_string_attribute(file, "/", "format") : "";
+  const char* const end = format.data() + format.size();
+  std::uint64_t version = 0;
+  if (!format.starts_with(kFormat) || std::from_chars(format.data() + kFormat.size(), end, version).ptr != end ||
+      version == 0)
+    throw core::InputError(path + ": not a model that pstrain has written");
+  core::require_known_version(path, "model", version, kModelVersion);
+}
+
 StoredModel options_in(const std::string& path) {
   const hdf5::File file = open(path);
   StoredModel stored;
   try {
-    if (!hdf5::has_attribute(file, "/", "format") || hdf5::read_string_attribute(file, "/", "format") != kFormat)
-      throw core::InputError(path + ": not a model that pstrain has written");
+    require_known_format(path, file);
     stored.options.kind = hdf5::read_string_attribute(file, "/", "model");
     stored.options.hidden = numbers_in(hdf5::read_string_attribute(file, "/", "hidden"));
     stored.options.l2 = hdf5::read_attribute<double>(file, "/", "l2");
@@ -146,6 +162,7 @@ template <class T>
 std::vector<T> parameters_in(const std::string& path, const Model<T>& model) {
   const hdf5::File file = open(path);
   try {
+    if (hdf5::has_attribute(file, "/", "format")) require_known_format(path, file);
     require_room(path, file, model);
   } catch (const hdf5::Hdf5Error& error) {
     throw core::InputError(fmt::format("{}: {}", path, error.reason()));
@@ -176,7 +193,7 @@ void write_model(const std::string& path, const ModelOptions& options, const Mod
   const hdf5::File file = hdf5::File::create_in_memory(path, kHeadBytes);
   for (const Tensor& tensor : model.tensors())
     hdf5::write_array<T>(file, tensor.name, parameters.subspan(tensor.first, tensor.count), tensor.shape);
-  hdf5::write_string_attribute(file, "/", "format", kFormat);
+  hdf5::write_string_attribute(file, "/", "format", fmt::format("{}{}", kFormat, kModelVersion));
   hdf5::write_string_attribute(file, "/", "model", options.kind);
   hdf5::write_string_attribute(file, "/", "precision", sizeof(T) == sizeof(float) ? "float" : "double");
   hdf5::write_string_attribute(file, "/", "hidden", fmt::format("{}", fmt::join(options.hidden, " ")));

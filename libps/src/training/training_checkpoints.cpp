@@ -9,10 +9,13 @@
 #include "core/checkpoint/store.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
+#include "core/files/stored_version.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "training/stored_versions.hpp"
 
 namespace ps {
 namespace {
@@ -24,7 +27,41 @@ nlohmann::json run_of(const nlohmann::json& meta) {
   return meta.is_object() ? meta.value("run", nlohmann::json()) : nlohmann::json();
 }
 
+/// The metadata of the newest checkpoint whose index is undamaged; null if there is none. Checks the versions of all,
+/// because writing removes old checkpoints.
+nlohmann::json newest_known_meta(const core::checkpoint::Store& store) {
+  store.require_harmless();
+  nlohmann::json meta;
+  for (const std::uint64_t step : store.committed()) {
+    try {
+      meta = store.read_meta(step);
+    } catch (const core::UnreadableError&) {
+      throw;
+    } catch (const core::NewerVersionError&) {
+      throw;
+    } catch (const core::Error&) { // damaged: restore() reports it, and takes the one before
+      continue;
+    }
+    require_known_state(store.path_of(step), meta);
+  }
+  return meta;
+}
+
+/// `identity` without the names of the files whose content it describes.
+nlohmann::json without_file_names(const nlohmann::json& identity) {
+  nlohmann::json rest = identity;
+  for (const auto& item : identity.items()) {
+    const auto content = identity.find(content_key(item.key()));
+    if (content != identity.end() && *content != "") rest.erase(item.key());
+  }
+  return rest;
+}
+
 } // namespace
+
+std::string content_key(const std::string& option) {
+  return "the content of " + option;
+}
 
 TrainingCheckpoints::TrainingCheckpoints(CheckpointOptions options, nlohmann::json identity)
     : options_(std::move(options)),
@@ -43,10 +80,12 @@ void TrainingCheckpoints::prepare(const core::Communicator& comm) {
           options_.directory, store_.committed().back(), core::option_name("resume")));
     }
     if (!options_.resume) return;
+    (void)newest_known_meta(store_); // before anything is removed
     for (const std::uint64_t step : store_.incomplete())
       core::log_warning(fmt::format("warning: {} is missing: the checkpoint is not complete, and is removed",
                                     store_.index_path_of(step)));
   });
+  core::require_shared_directory(comm, options_.directory);
   store_.remove_incomplete(comm);
   prepared_ = true;
 }
@@ -63,6 +102,7 @@ std::optional<core::checkpoint::Restored> TrainingCheckpoints::restore_after_fai
 
 std::optional<core::checkpoint::Restored> TrainingCheckpoints::read_newest(const core::Communicator& comm) const {
   if (options_.directory.empty()) return std::nullopt;
+  step_on_disk_.reset();
   core::agree(comm, [&] {
     if (comm.rank() == 0) store_.require_harmless();
   });
@@ -70,7 +110,11 @@ std::optional<core::checkpoint::Restored> TrainingCheckpoints::read_newest(const
   if (!found) return std::nullopt;
   if (comm.rank() == 0)
     for (const std::string& line : found->rejected) core::log_warning("warning: " + line);
-  nlohmann::json compared = identity_;
+  const std::string warning =
+      core::agree(comm, [&] { return migrate_state(store_.path_of(found->number), *found, identity_); });
+  nlohmann::json compared = without_file_names(identity_);
+  // Steps of another number of workers are other states.
+  if (!core::checkpoint::first_difference(compared, run_of(found->meta))) step_on_disk_ = found->number;
   if (options_.elastic)
     for (const char* const option : {"workers", "learning-rate"}) compared.erase(core::option_name(option));
   if (const auto difference = core::checkpoint::first_difference(compared, run_of(found->meta), "model")) {
@@ -80,19 +124,24 @@ std::optional<core::checkpoint::Restored> TrainingCheckpoints::read_newest(const
     error.set_rank(0); // all ranks see the same
     throw error;
   }
+  if (comm.rank() == 0 && !warning.empty()) core::log_warning("warning: " + warning);
   return found;
 }
 
 bool TrainingCheckpoints::save(const core::Communicator& comm, std::uint64_t step, const core::checkpoint::Part& part,
                                nlohmann::json meta, bool last) {
   meta["run"] = identity_;
+  meta[kStateVersionKey] = kStateVersion;
   const auto world = static_cast<std::uint64_t>(INT_MAX - comm.size()); // grows with each death
   if (options_.memory) copies_.save(comm, world, step, part, meta);
   if (options_.directory.empty()) return false;
+  // Writing it again would first remove what may be the only checkpoint.
+  if (core::all_reduce_value(comm, step_on_disk_ == step ? 1 : 0, core::Reduce::min) != 0) return true;
   return core::checkpoint::write_or_warn(
       comm, options_.required || last, fmt::format("no checkpoint of step {}", step), [&] {
         const core::checkpoint::WriteReport report = store_.write(comm, step, part, meta);
         written_.push_back({{"step", step}, {"bytes", report.bytes}, {"seconds", report.seconds}});
+        step_on_disk_ = step;
       });
 }
 
@@ -106,17 +155,7 @@ void TrainingCheckpoints::complete(const core::Communicator& comm) const {
 }
 
 nlohmann::json newest_identity(const std::string& directory) {
-  const core::checkpoint::Store store(directory, kPrefix, 0);
-  store.require_harmless();
-  const std::vector<std::uint64_t> steps = store.committed();
-  for (auto step = steps.rbegin(); step != steps.rend(); ++step) {
-    try {
-      return run_of(store.read_meta(*step));
-    } catch (const core::Error&) { // damaged: restore() reports it, and takes the one before
-      continue;
-    }
-  }
-  return {};
+  return run_of(newest_known_meta(core::checkpoint::Store(directory, kPrefix, 0)));
 }
 
 } // namespace ps

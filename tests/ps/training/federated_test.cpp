@@ -85,6 +85,24 @@ TEST(Federated, NoiseHasItsDeviationAndIsSecret) {
   EXPECT_NEAR(std::sqrt(squares / (30 * (kFeatures + 1))), 1000 * 0.002 / (0.5 * kWorkers), 0.15);
 }
 
+TEST(Federated, SecretDropOutsDoNotDependOnWhoElseWasAsked) {
+  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
+  const FederatedOptions options{.drop_out_rate = 0.3};
+  std::vector<std::size_t> members(1000);
+  std::iota(members.begin(), members.end(), std::size_t{0});
+  std::vector<std::size_t> gone = choose_drop_outs_secretly(options, members, {1}, 0);
+  EXPECT_NEAR(static_cast<double>(gone.size()), 300, 60);
+  EXPECT_NE(choose_drop_outs_secretly(options, members, {2}, 0), gone);
+  EXPECT_NE(choose_drop_outs_secretly(options, members, {1}, 1), gone);
+  for (auto* const workers : {&members, &gone}) std::erase_if(*workers, [](std::size_t w) { return w % 3 == 0; });
+  EXPECT_EQ(choose_drop_outs_secretly(options, members, {1}, 0), gone);
+}
+
+TEST(SecureAggregation, ChanceOfWithheldUpdates) {
+  // Of at most three members two must answer, so updates are withheld if exactly one worker is asked and stays.
+  EXPECT_NEAR(chance_of_withheld_updates({.participation = 0.5, .drop_out_rate = 0.2}, 3), 3 * 0.4 * 0.6 * 0.6, 1e-12);
+}
+
 TEST(SecureAggregation, ChangesNoBitOfARun) {
   if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   for (const std::size_t drop_outs : {0, 3}) {

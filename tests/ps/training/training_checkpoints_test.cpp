@@ -6,7 +6,10 @@
 #include <memory>
 #include <utility>
 
+#include "core/run/option_name.hpp"
 #include "interrupting_model.hpp"
+#include "training/checkpoint_timer.hpp"
+#include "training/stored_versions.hpp"
 #include "training_testing.hpp"
 
 namespace ps {
@@ -41,6 +44,26 @@ TEST_P(ResumedStrategy, GoesOnFromACheckpoint) {
       EXPECT_EQ(resumed.parameters, undisturbed.parameters) << servers;
     }
     EXPECT_LT(resumed.loss, 2 * undisturbed.loss + 0.1);
+  }
+}
+
+TEST_P(ResumedStrategy, SavesByTheClock) {
+  const std::string servers = server_choices(GetParam()).back();
+  TrainingOptions options = small_run(GetParam());
+  options.local_steps = 2;
+  options.gradients = 10 * steps_per_round(options);
+  const Trained undisturbed = train(options, servers);
+  const Directory directory;
+  TrainingCheckpoints first({.directory = directory.path(), .seconds = 1e-9}, kIdentity); // always due
+  first.prepare(world());
+  const Trained paused = train(options, servers, &first);
+  EXPECT_GE(first.written().size(), 2U);
+  TrainingCheckpoints second({.directory = directory.path(), .resume = true}, kIdentity);
+  const Trained resumed = train(options, servers, &second);
+  EXPECT_TRUE(resumed.report.resumed_from.has_value());
+  for (const Trained* const trained : {&paused, &resumed}) {
+    EXPECT_EQ(trained->report.measured.gradients, kWorkers * options.gradients);
+    EXPECT_TRUE(depends_on_time(GetParam()) || trained->parameters == undisturbed.parameters);
   }
 }
 
@@ -101,6 +124,89 @@ TEST_P(ResumedStrategy, GoesOnWithAnotherNumberOfWorkers) {
 
 INSTANTIATE_TEST_SUITE_P(All, ResumedStrategy, ::testing::ValuesIn(strategy_names()),
                          [](const auto& test) { return test.param; });
+
+TEST(TrainingCheckpoints, ComeEveryMinuteUnlessTheyAreExpensive) {
+  nlohmann::json written = nlohmann::json::array();
+  EXPECT_EQ(seconds_until_checkpoint({.directory = "d"}, written), 60);
+  written.push_back({{"seconds", 10}});
+  EXPECT_EQ(seconds_until_checkpoint({.directory = "d"}, written), 500);
+  EXPECT_EQ(seconds_until_checkpoint({.directory = "d", .every = 5}, written), 0);
+}
+
+TEST(TrainingCheckpoints, GossipStopsAfterOneSlowRoundAndKeepsThatCheckpoint) {
+  const Directory directory;
+  TrainingOptions options = small_run("gossip");
+  options.pace.gradient_seconds = 0.26;
+  std::size_t left = 2 * Roles::parse("0", world().size(), kWorkers).workers_of(0).size();
+  const auto signalled = [&left](std::unique_ptr<Model<double>> model) {
+    auto interrupting = std::make_unique<Interrupting>(std::move(model));
+    interrupting->before_gradient = [&left] {
+      if (--left == 0) std::raise(SIGUSR1);
+    };
+    return interrupting;
+  };
+  const core::StopRequest request; // the second run is asked to stop before it begins
+  for (const std::size_t writes : {1U, 0U}) {
+    TrainingCheckpoints checkpoints({.directory = directory.path(), .resume = true}, kIdentity);
+    checkpoints.prepare(world());
+    EXPECT_NE(error_of([&] { (void)train(options, "0", &checkpoints, kWorkers, signalled); }).find("from step 2,"),
+              std::string::npos);
+    EXPECT_EQ(checkpoints.written().size(), writes);
+  }
+}
+
+/// Writes the newest checkpoint again with another version; 1 is that of the releases that stated none.
+void restate_version(const core::checkpoint::Store& store, std::uint64_t version) {
+  core::checkpoint::Restored found = store.read_latest(world()).value();
+  EXPECT_EQ(found.meta.at(kStateVersionKey), kStateVersion);
+  found.meta[kStateVersionKey] = version;
+  if (version == 1) found.meta.erase(kStateVersionKey);
+  (void)store.write(world(), found.number, found.parts.at(0), found.meta);
+}
+
+TEST(TrainingCheckpoints, OfALaterReleaseAreRefusedAndKept) {
+  const Directory directory;
+  TrainingCheckpoints first({.directory = directory.path(), .every = 8}, kIdentity);
+  first.prepare(world());
+  (void)train(small_run("sync"), "all", &first);
+  const core::checkpoint::Store store(directory.path(), "step", 0);
+  restate_version(store, 99);
+  if (world().rank() == 0) std::filesystem::create_directory(store.path_of(24));
+  TrainingCheckpoints second({.directory = directory.path(), .resume = true}, kIdentity);
+  const std::string refusal = store.path_of(16) + ": the training state has format version 99";
+  EXPECT_NE(error_of([&] { second.prepare(world()); }).find(refusal), std::string::npos);
+  EXPECT_NE(error_of([&] { (void)second.restore(world()); }).find(refusal), std::string::npos);
+  EXPECT_EQ(store.committed().size(), 2U);
+  EXPECT_EQ(store.incomplete().size(), 1U);
+}
+
+TEST(TrainingCheckpoints, WithPublicDropOutsGoOnWithoutEpsilon) {
+  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
+  const Directory directory;
+  TrainingOptions options = small_run("federated");
+  options.federated = {.participation = 0.5, .drop_out_rate = 0.3, .privacy = {.clip = 1, .noise_multiplier = 2}};
+  const auto has_epsilon = [&] {
+    TrainingCheckpoints checkpoints({.directory = directory.path(), .every = 16, .resume = true}, kIdentity);
+    checkpoints.prepare(world());
+    options.gradients += 16;
+    return train(options, "all", &checkpoints).report.findings.at("federated").at("epsilon").is_number();
+  };
+  EXPECT_TRUE(has_epsilon());
+  EXPECT_TRUE(has_epsilon());
+  restate_version(core::checkpoint::Store(directory.path(), "step", 0), 1);
+  EXPECT_FALSE(has_epsilon());
+  EXPECT_FALSE(has_epsilon()) << "later checkpoints remember it";
+}
+
+TEST(TrainingCheckpoints, WithoutTheContentOfTheirTopologyGetAWarning) {
+  const std::string option = core::option_name("topology"), content = content_key(option);
+  for (const bool is_file : {false, true}) {
+    core::checkpoint::Restored state;
+    state.meta["run"][option] = is_file ? "edges.txt" : "ring";
+    EXPECT_NE(migrate_state("saved", state, {{option, "moved.txt"}, {content, "8 bytes"}}).empty(), is_file);
+    EXPECT_EQ(state.meta["run"][content], is_file ? "8 bytes" : "");
+  }
+}
 
 TEST(TrainingCheckpoints, RefuseAnotherRun) {
   const Directory directory;

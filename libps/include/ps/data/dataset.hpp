@@ -64,6 +64,9 @@ struct DataOptions {
   /// If not 0: bytes that this rank's rows may take in memory. Rows that need more go to temporary files
   /// (Examples::file) in core::large_files_directory().
   std::uint64_t memory_limit = 0;
+  unsigned pixel_max = 0; ///< IDX: what numbers are divided by; 0: 1, 16 or 255, by the greatest number of the file
+  /// Instead of a refusal, an index above `features` is dropped, and a class beyond `classes` becomes the last one.
+  bool clamp = false;
 };
 
 /// The rows of this rank's workers, with what is known of the whole data set.
@@ -77,6 +80,10 @@ struct Dataset {
   TableColumns columns;            ///< of a table, on all ranks
   /// By worker: shares of other ranks that gradient coding needs here, from load_coded_shares().
   std::map<std::size_t, Examples<T>> coded_shares{};
+  /// Options that were left open and have been inferred from the rows: "features", "classes", "pixel-max"; callers add
+  /// their own. A single row can change these, so differential privacy gives no epsilon while there is one.
+  std::vector<std::string> inferred{};
+  bool clamped = false; ///< DataOptions::clamp has changed a row on some rank
 };
 
 /// Each rank reads the shares of `my_workers`, out of `workers` in all. Throws InputError on all ranks for a wrong file

@@ -73,7 +73,10 @@ class LossMonitor {
 
   /// The target has been reached, or the run has diverged.
   [[nodiscard]] bool wants_stop() const noexcept { return reached_.has_value() || diverged_; }
-  /// True when has_diverged() holds for the last evaluated loss.
+  /// False with differential privacy: losses have no noise, so they must not decide what becomes of the model. Such a
+  /// run has diverged only if its parameters are not finite.
+  [[nodiscard]] bool judges_divergence() const noexcept { return judges_divergence_; }
+  /// True when it judges, and has_diverged() holds for the last evaluated loss.
   [[nodiscard]] bool diverged() const noexcept { return diverged_; }
   /// The point at which the target loss was met; empty before.
   [[nodiscard]] const std::optional<Point>& reached() const noexcept { return reached_; }
@@ -88,6 +91,7 @@ class LossMonitor {
   std::optional<double> target_;
   std::uint64_t every_;
   bool progress_;
+  bool judges_divergence_;
 
   core::Stopwatch watch_, since_asked_, since_look_, since_counted_;
   double before_ = 0, last_cost_ = 0;

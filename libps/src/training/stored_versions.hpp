@@ -1,0 +1,31 @@
+// The versions of what libps stores, and the one place that converts older ones. A change to what a strategy saves,
+// or to the identity of a run, raises kStateVersion and adds a step to migrate_state().
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "core/checkpoint/store.hpp"
+
+namespace ps {
+
+/// Of model files, whose attribute `format` ends with it.
+inline constexpr std::uint64_t kModelVersion = 1;
+
+/// Of the tables and metadata in a checkpoint. Releases 0.1.0 and 0.2.0 stated none, which counts as 1.
+inline constexpr std::uint64_t kStateVersion = 2;
+/// Its key in the metadata.
+inline constexpr const char* kStateVersionKey = "state_version";
+
+/// Throws core::NewerVersionError if `meta`, of the checkpoint at `path`, is of a later release. Local.
+void require_known_state(const std::string& path, const nlohmann::json& meta);
+
+/// Converts the checkpoint that was read from `path` to kStateVersion, in memory. What an older release did not record
+/// is taken from `identity`, that of the resuming run; the result is then a warning, and else empty. Throws as
+/// require_known_state(). Local.
+[[nodiscard]] std::string migrate_state(const std::string& path, core::checkpoint::Restored& state,
+                                        const nlohmann::json& identity);
+
+} // namespace ps
