@@ -165,12 +165,14 @@ void describe_federated(const PstrainOptions& o, const nlohmann::json& found, st
     lines.emplace_back("warning: no update has reached the server");
   if (f.privacy.noise_multiplier == 0) return;
   if (found.at("epsilon").is_null()) {
-    lines.emplace_back("privacy: no epsilon, as the accountant does not cover rounds that could not be unmasked");
+    lines.push_back("privacy: no epsilon, as " + found.at("why_no_epsilon").get<std::string>());
     return;
   }
   lines.push_back(fmt::format("privacy of a worker's rows: epsilon {:.4g} at delta {:g}{}",
-                              found.at("epsilon").get<double>(), f.privacy.delta,
+                              found.at("epsilon").get<double>(), found.at("delta").get<double>(),
                               f.privacy.noise_seed ? ", against those who do not know --noise-seed" : ""));
+  lines.emplace_back("  it covers the model file, for the shares as they were dealt to the workers");
+  lines.emplace_back("  it does not cover this output, metrics, the live view and checkpoints, which have no noise");
 }
 
 } // namespace

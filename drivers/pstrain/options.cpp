@@ -17,8 +17,10 @@
 #include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/option_name.hpp"
+#include "file_endings.hpp"
 #include "ps/compression/compressor.hpp"
 #include "ps/consistency/strategy.hpp"
 
@@ -85,6 +87,15 @@ void add_data_options(CLI::App& app, PstrainOptions& o) {
   app.add_option("--test", o.test, "file to test on (digits and synthetic data have a test part of their own)")
       ->group("Data and model");
   app.add_option("--label", o.label, "CSV: the column with the labels (default: label)")->group("Data and model");
+  app.add_option("--features", o.features, "inputs of the model (default: from the data)")
+      ->check(whole_number(1))
+      ->group("Data and model");
+  app.add_option("--classes", o.classes, "outputs of the model (default: the greatest label + 1)")
+      ->check(CLI::Range(2, 65536))
+      ->group("Data and model");
+  app.add_option("--pixel-max", o.pixel_max, "IDX: what numbers are divided by (default: by the greatest of them)")
+      ->check(CLI::IsMember({1, 16, 255}))
+      ->group("Data and model");
   app.add_option("--precision", o.precision, "float or double (default: double for linear models, float for networks)")
       ->check(CLI::IsMember({"float", "double"}))
       ->group("Data and model");
@@ -252,6 +263,7 @@ void check_pairings(const PstrainOptions& o) {
   for (const char* const option : {"staleness", "racy", "local-steps", "rho", "topology"})
     only_for(core::option_name(option), "--strategy ", o.training.strategy, ps::strategies_that_read(option));
   only_for("--momentum", "--optimizer ", o.training.update.rule, {"momentum"});
+  only_for("--classes", "", o.model, {"softmax", "mlp", "cnn", "transformer"});
   only_for("--hidden", "", o.model, {"mlp"});
   for (const char* const option : {"--layers", "--width", "--heads"}) only_for(option, "", o.model, {"transformer"});
 }
@@ -272,12 +284,12 @@ void check_files(const PstrainOptions& o) {
     if (!input.path->starts_with("synthetic:")) inputs.push_back(input);
   const NamedFile targets[] = {{"--output", &o.output}, {"--metrics", &o.metrics}};
   require_separate_files(inputs, targets);
-  core::require_supported_ending(o.metrics, "metrics", {".json"});
-  if (o.predict.empty()) {
-    core::require_plain_name(o.output);
-    core::require_supported_ending(o.output, "models", {".h5", ".hdf5"});
-  } else {
-    core::require_supported_ending(o.output, "predictions", {".txt"});
+  if (!o.predicts()) core::require_plain_name(o.output);
+  for (const std::optional<std::string>& reason :
+       {misleading_ending(o.metrics, "metrics", {".json"}),
+        o.predicts() ? misleading_ending(o.output, "predictions", {".txt"})
+                     : misleading_ending(o.output, "models", {".h5", ".hdf5"})}) {
+    if (reason) core::log_warning("warning: " + *reason);
   }
 }
 
@@ -337,8 +349,6 @@ void complete_pstrain_options(PstrainOptions& o, int ranks) {
   if (!o.epochs && !o.gradients) o.epochs = defaults.epochs;
   if (o.training.target_loss && o.loss_sample == 0)
     throw InputError("--target-loss needs a loss to look at: leave --loss-sample 0 out");
-  if (o.training.loss_every > 0 && o.loss_sample == 0)
-    throw InputError("--loss-every needs a loss to look at: leave --loss-sample 0 out");
 
   o.training.batch = o.batch.value_or(defaults.batch);
   complete_mode_options(o);

@@ -28,6 +28,8 @@ namespace drivers {
 /// The command line, as typed; what was left out is filled in by complete_pstrain_options().
 struct PstrainOptions {
   std::string model, data, test, label, precision;
+  std::size_t features = 0, classes = 0; ///< 0: from the data
+  unsigned pixel_max = 0;                ///< 0: from the data
   double l2 = 0;
   std::vector<std::size_t> hidden{128};
   ps::EncoderOptions encoder;
@@ -69,6 +71,7 @@ struct PstrainOptions {
   std::set<std::string> given; ///< names of the options that the command line has, be it with their defaults
 
   [[nodiscard]] bool predicts() const noexcept { return !predict.empty(); }
+  [[nodiscard]] bool adds_noise() const noexcept { return training.federated.privacy.noise_multiplier > 0; }
 };
 
 /// Help for an option that some strategies read: which, and `what` it is. Local.

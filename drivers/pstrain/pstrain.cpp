@@ -75,6 +75,10 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   options.source = o.data;
   options.labels = labels_of(o.model);
   options.columns.label = o.label;
+  options.features = o.features;
+  options.classes = o.classes;
+  options.pixel_max = o.pixel_max;
+  options.clamp = o.adds_noise(); // a refusal would let one row decide whether there is a model
   options.alpha = o.alpha;
   options.seed = o.training.seed;
   // Three quarters for training, an eighth each for the sample and the test.
@@ -82,6 +86,10 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   options.memory_limit = (o.training.coding.empty() ? 6 : 3) * eighth;
   Data<T> data;
   data.train = ps::load_dataset<T>(comm, options, mine, roles.workers());
+  if (!o.gradients && !o.data.starts_with("synthetic:")) data.train.inferred.emplace_back("gradients");
+  if (data.train.clamped && comm.rank() == 0)
+    core::log_warning("warning: " + o.data +
+                      ": indices above --features are dropped, and labels beyond --classes count as the last class");
   const bool on_disk = !data.train.shares.empty() && data.train.shares.front().file;
   data.streamed = core::all_reduce_value(comm, on_disk ? 1 : 0, core::Reduce::max) != 0;
   options.features = data.train.shape.features;
@@ -100,6 +108,7 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   if (o.test.empty() && !has_test_part(o.data)) return data;
   options.test_part = o.test.empty();
   options.empty_shares = true;
+  options.clamp = false;
   if (!o.test.empty()) options.source = o.test;
   data.test = ps::load_dataset<T>(comm, options, mine, roles.workers());
   if (o.model == "transformer" && data.test->shape.tokens != data.train.shape.tokens)
@@ -275,8 +284,9 @@ class Training {
     nlohmann::json identity = drivers::identity_of(o_, roles, data.shape, rows);
     if (!data.columns.features.empty())
       identity["the columns of --data"] = fmt::format("{}", fmt::join(data.columns.features, " "));
-    if (ps::find_strategy(o_.training.strategy).reads("topology")) // empty unless it is a file
-      identity["the content of --topology"] = core::content_in_words(comm, o_.training.topology);
+    if (const std::string& topology = o_.training.topology; identity.contains("--topology"))
+      identity[ps::content_key("--topology")] =
+          ps::is_topology_file(topology) ? core::content_in_words(comm, topology) : "";
     core::agree(comm, [&] {
       if (identity_.is_null()) return;
       if (const auto difference = core::checkpoint::first_difference(identity, identity_))
@@ -295,10 +305,10 @@ class Training {
     core::agree(comm, [&] {
       if (comm.rank() != 0) return;
       if (!o_.output.empty() && !report.diverged) {
-        ps::write_model<T>(
-            o_.output, model_options(data.train), model, parameters,
-            {{"strategy", o_.training.strategy}, {"data", data.train.description}, {"command_line", command_line_}},
-            data.train.columns);
+        const std::string& source = o_.adds_noise() ? o_.data : data.train.description; // which counts the rows
+        ps::write_model<T>(o_.output, model_options(data.train), model, parameters,
+                           {{"strategy", o_.training.strategy}, {"data", source}, {"command_line", command_line_}},
+                           data.train.columns);
       }
       if (o_.metrics.empty()) return;
       nlohmann::json document = metrics(comm, o_, roles, report, quality, data.train.description, peak, command_line_);
@@ -338,7 +348,9 @@ std::string public_command_line(std::vector<std::string> words) {
   return fmt::format("{}", fmt::join(words, " "));
 }
 
-void warn_of_useless_copies(const PstrainOptions& o) {
+void warn_of_useless_options(const PstrainOptions& o) {
+  if (o.training.loss_every > 0 && o.loss_sample == 0)
+    core::log_warning("warning: --loss-every has no effect with --loss-sample 0");
   if (core::survives_failures()) return;
   const std::string reason = " is of no use: this MPI ends a job whose rank has died";
   if (o.training.replicas > 0) core::log_warning("warning: --replicas" + reason);
@@ -424,10 +436,9 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);
   const std::string command_line = public_command_line({argv, argv + argc});
   // Checkpoints hold the secret of the noise.
-  if (options->training.federated.privacy.noise_multiplier > 0 && !options->checkpoints.directory.empty())
-    umask(S_IRWXG | S_IRWXO);
+  if (options->adds_noise() && !options->checkpoints.directory.empty()) umask(S_IRWXG | S_IRWXO);
   drivers::take_over_from_checkpoint(world, *options);
-  if (world.rank() == 0) warn_of_useless_copies(*options);
+  if (world.rank() == 0) warn_of_useless_options(*options);
   if (options->predicts()) {
     const ps::StoredModel stored = core::agree(world, [&] { return ps::read_model_options(options->predict); });
     if (stored.single_precision)

@@ -20,8 +20,13 @@ void add_checkpoint_options(CLI::App& app, PstrainOptions& o) {
   app.add_option("--checkpoint-dir", o.checkpoints.directory, "directory for checkpoints; made if it does not exist")
       ->group("Checkpoints");
   app.add_option("--checkpoint-every", o.checkpoints.every,
-                 "gradients of each worker between two checkpoints (default: only when stopped by SIGTERM or SIGUSR1)")
+                 "gradients of each worker between two checkpoints (default: by --checkpoint-seconds)")
       ->check(whole_number(1))
+      ->group("Checkpoints");
+  app.add_option("--checkpoint-seconds", o.checkpoints.seconds,
+                 "of training between two checkpoints; 0: none by the clock (default without --checkpoint-every: 60, "
+                 "or 50 times what the last one took if that is more)")
+      ->check(real_between(0, 1e9))
       ->group("Checkpoints");
   app.add_option("--keep", o.checkpoints.keep, "how many checkpoints to keep")
       ->check(CLI::Range(1, 1000000))
@@ -103,7 +108,7 @@ void check_dependent_options(const PstrainOptions& o) {
     if (o.given.contains(option) && !is_there) throw core::InputError(fmt::format("{} needs {}", option, other));
   };
   const bool on_disk = !o.checkpoints.directory.empty();
-  for (const char* option : {"--resume", "--keep", "--elastic", "--checkpoint-required"})
+  for (const char* option : {"--resume", "--keep", "--elastic", "--checkpoint-required", "--checkpoint-seconds"})
     needs(option, on_disk, "--checkpoint-dir");
   needs("--checkpoint-every", on_disk || o.checkpoints.memory, "--checkpoint-dir or --checkpoint-memory");
   needs("--checkpoint-memory", o.checkpoints.every > 0, "--checkpoint-every");

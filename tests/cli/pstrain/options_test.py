@@ -54,7 +54,10 @@ REFUSED = (
      " parameters needs "),  # terabytes
     (["ridge", *DATA, "--straggler-mode", "compute", "--straggler", "0:2.5"], "a whole number of times"),
     (["ridge", *DATA, "--target-loss", "1", "--loss-sample", "0"], "--target-loss needs a loss"),
-    (["ridge", *DATA, "--loss-every", "1", "--loss-sample", "0"], "--loss-every needs a loss"),
+    (["ridge", *DATA, "--classes", "3"], "--classes does not go with ridge"),
+    (["ridge", *DATA, "--features", "2"], "3 features, the model has 2"),
+    (["ridge", *DATA, "--pixel-max", "255"], "--pixel-max is for IDX files"),
+    (["ridge", *DATA, "--checkpoint-seconds", "5"], "--checkpoint-seconds needs --checkpoint-dir"),
     (["ridge", *DATA, "--replicas", "3"], "--replicas 3: must be fewer than the servers"),
     (["ridge", *DATA, "--strategy", "gossip", "--replicas", "1"], "leave --replicas out"),
     (["ridge", *DATA, "--backup", "2"], "--backup 2: must be fewer than the workers"),

@@ -97,6 +97,25 @@ class ResumeTest(CliTest):
         self.assertEqual(finished.code, 2, str(finished))
         self.assertRegex(finished.err, "the fingerprint of --data was [0-9a-f]{16}, now it is [0-9a-f]{16}")
 
+    def test_moved_files_are_recognised_by_their_content(self):
+        def train(place, *more, code=0):
+            return self.run_well("pstrain", "ridge", "--data", place / "rows.svm", "--strategy", "gossip", "--workers", "3",
+                                 "--topology", place / "edges.txt", "--gradients", "8", "--checkpoint-every", "4",
+                                 "--checkpoint-dir", place / "saved", "--metrics", place / "m.json", *more, code=code)
+
+        here, there = self.work / "here", self.work / "there"
+        here.mkdir()
+        (here / "rows.svm").write_text("1 1:1\n2 2:1\n3 1:1 2:1\n")
+        (here / "edges.txt").write_text("0 1\n1 2\n")
+        train(here)
+        whole = read_json(here / "m.json")
+        here.rename(there)
+        train(there, "--resume")
+        resumed = read_json(there / "m.json")
+        self.assertEqual((resumed["resumed_from"], resumed["parameters_crc32"]), (4, whole["parameters_crc32"]))
+        (there / "edges.txt").write_text("0 1\n0 2\n")
+        self.assertIn("the content of --topology was", train(there, "--resume", code=2).err)
+
     def test_a_directory_belongs_to_one_program(self):
         trained, computed = self.work / "trained", self.work / "computed"
         graph = ["pagerank", "--generate", "grid:rows=4,columns=4", "--iterations", "8"]
