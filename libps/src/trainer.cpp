@@ -50,6 +50,7 @@ std::vector<Worker<T>> make_workers(const core::Communicator& comm, const Roles&
 /// Only the rank that looks at the loss reports how far the training is.
 TrainingOptions options_on(const core::Communicator& comm, const Roles& roles, TrainingOptions options) {
   options.progress = options.progress && comm.rank() == roles.monitor_rank();
+  if (options.observer == nullptr) options.observer = options.spectator;
   return options;
 }
 

@@ -80,7 +80,8 @@ struct TrainingOptions {
   std::optional<double> target_loss; ///< stop when the monitored loss is not greater
   std::uint64_t loss_every = 0;      ///< versions between two looks at the loss; 0: at most a twentieth of the time
   bool progress = false;             ///< the rank that looks at the loss reports how far it is, by core/run/status.hpp
-  TrainingObserver* observer = nullptr; ///< watches live, on all ranks or none; must outlive the run
+  TrainingObserver* observer = nullptr;  ///< watches live, on all ranks or none; must outlive the run
+  TrainingObserver* spectator = nullptr; ///< deprecated: use `observer`
 
   /// True if gradients lose information on their way. Local.
   [[nodiscard]] bool compresses() const noexcept { return compression != "none"; }
