@@ -4,6 +4,7 @@
 //   pstrain --predict digits.h5 --data images-idx3-ubyte --output predictions.txt
 //
 // Training::attempt() is the whole of it: data, model, trainer, evaluation, files.
+#include <algorithm>
 #include <cmath>
 #include <map>
 #include <optional>
@@ -26,6 +27,7 @@
 #include "core/run/status.hpp"
 #include "core/run/stop_request.hpp"
 #include "core/threads/memory.hpp"
+#include "core/threads/memory_limits.hpp"
 #include "live_view.hpp"
 #include "options.hpp"
 #include "ps/data/dataset.hpp"
@@ -64,7 +66,8 @@ struct Data {
 /// Bytes that this rank's rows may take. Collective.
 std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& o) {
   const auto ranks_here = static_cast<std::uint64_t>(comm.split_shared().size());
-  return o.memory_limit.value_or(core::available_bytes() / 2) / ranks_here;
+  if (o.memory_limit) return *o.memory_limit / ranks_here;
+  return std::min(core::available_bytes() / ranks_here, core::address_space_left()) / 2;
 }
 
 /// Collective.

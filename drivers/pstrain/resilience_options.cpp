@@ -40,7 +40,8 @@ void add_checkpoint_options(CLI::App& app, PstrainOptions& o) {
   app.add_flag("--elastic", o.checkpoints.elastic,
                "--resume may change the number of workers, which follows the ranks, and the learning rate")
       ->group("Checkpoints");
-  app.add_flag("--checkpoint-memory", o.checkpoints.memory, "keep checkpoints in the memory of each rank and the next")
+  app.add_flag("--checkpoint-memory", o.checkpoints.memory,
+               "keep checkpoints in the memory of each rank and of one on another node")
       ->group("Checkpoints");
   app.add_flag("--checkpoint-required", o.checkpoints.required,
                "end the run when a checkpoint cannot be written, instead of a warning")
@@ -59,7 +60,8 @@ void add_failure_options(CLI::App& app, PstrainOptions& o) {
       ->check(real_between(0, 1e9))
       ->capture_default_str()
       ->group(group);
-  app.add_option("--replicas", o.training.replicas, "copies of each shard on other servers")
+  app.add_option("--replicas", o.training.replicas,
+                 "copies of each shard on other nodes, or other servers of a single node")
       ->check(whole_number())
       ->capture_default_str()
       ->group(group);

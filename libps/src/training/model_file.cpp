@@ -20,6 +20,7 @@
 #include "core/reading/input_file.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
+#include "core/threads/memory_limits.hpp"
 #include "training/stored_versions.hpp"
 
 namespace ps {
@@ -111,7 +112,8 @@ void require_room(const std::string& path, const hdf5::File& file, const Model<T
                                          shape.empty() ? "none" : fmt::format("{}", fmt::join(shape, " x ")),
                                          fmt::join(tensor.shape, " x ")));
   }
-  const std::uint64_t bytes = std::uint64_t{sizeof(T)} * model.parameter_count(), available = core::available_bytes();
+  const std::uint64_t bytes = std::uint64_t{sizeof(T)} * model.parameter_count();
+  const std::uint64_t available = std::min(core::available_bytes(), core::address_space_left());
   if (bytes > available)
     throw core::InputError(fmt::format("{}: its {} parameters take {} on a machine that has {}", path,
                                        model.parameter_count(), core::bytes_text(bytes), core::bytes_text(available)));
