@@ -143,7 +143,7 @@ void add_fault_options(CLI::App& app, PregelOptions& o) {
                "end the job when a checkpoint cannot be written (else: a warning)")
       ->group("Faults");
   app.add_flag("--checkpoint-memory", o.checkpoint_memory,
-               "also keep each rank's state in the memory of the next rank (needs MPI with ULFM)")
+               "also keep each rank's state in the memory of a rank on another node (needs MPI with ULFM)")
       ->group("Faults");
   auto* log =
       app.add_flag("--log-messages", o.log_messages,
