@@ -49,6 +49,14 @@ struct CheckpointOptions {
   std::uint32_t state_version = 1;
 };
 
+/// Deprecated: use a RunObserver.
+struct CheckpointHooks {
+  std::function<void(std::uint64_t superstep)> part_written{}; ///< at Phase::commit
+  std::function<void()> restoring{};                           ///< at Phase::restore
+  /// As RunObserver::checkpoint_written().
+  std::function<void(std::uint64_t superstep, std::uint64_t bytes, double seconds)> written{};
+};
+
 /// Stores a job's graph and states, and finds them again after a failure or in a new launch.
 class JobCheckpoints final : public Checkpointer {
  public:
@@ -58,6 +66,13 @@ class JobCheckpoints final : public Checkpointer {
   explicit JobCheckpoints(CheckpointOptions options, nlohmann::json identity = nlohmann::json::object(),
                           nlohmann::json graph_source = nlohmann::json::object(),
                           std::vector<RunObserver*> observers = {});
+  /// The form of 0.1. It is a template so that `{}` means no observers.
+  template <class = void>
+  [[deprecated("pass a RunObserver")]] JobCheckpoints(CheckpointOptions options, nlohmann::json identity,
+                                                      nlohmann::json graph_source, const CheckpointHooks& hooks)
+      : JobCheckpoints(std::move(options), std::move(identity), std::move(graph_source)) {
+    add_hooks(hooks);
+  }
   ~JobCheckpoints() override;
 
   /// Before anything else: InputError on every rank if the directory cannot be used, or holds another job's checkpoints
@@ -83,6 +98,7 @@ class JobCheckpoints final : public Checkpointer {
   void keep_graph(const LoadedGraph& loaded);
 
   // Checkpointer.
+  using Checkpointer::restore;
   [[nodiscard]] std::optional<EngineState> restore(const DistributedGraph& graph,
                                                    std::uint64_t max_supersteps) override;
   [[nodiscard]] bool due(std::uint64_t superstep) override;
@@ -133,6 +149,7 @@ class JobCheckpoints final : public Checkpointer {
   bool save_on_disk(std::uint64_t superstep, const EngineState& state, const nlohmann::json& meta);
   [[nodiscard]] std::string completion_file() const { return options_.directory + "/completed"; }
   void warn(const std::string& line) const;
+  void add_hooks(const CheckpointHooks& hooks);
   /// What cannot be written is a warning with this consequence, or ends the job if checkpoints are required. Returns
   /// whether it was written.
   bool unless_required(const std::string& consequence, const std::function<void()>& write) const;
@@ -140,6 +157,7 @@ class JobCheckpoints final : public Checkpointer {
   CheckpointOptions options_;
   nlohmann::json identity_, graph_source_;
   std::vector<RunObserver*> observers_;
+  std::unique_ptr<RunObserver> hooks_; // one of them
   core::checkpoint::Store graphs_, states_;
   core::checkpoint::PartnerMemory graph_copies_{1}, state_copies_{2};
   CheckpointInterval interval_;
