@@ -12,6 +12,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
+#include "core/run/metrics.hpp"
 #include "core/run/stop_request.hpp"
 
 namespace monitor {
@@ -72,6 +73,12 @@ std::vector<Event> story_of_restarts() {
 
 LiveView::LiveView(Endpoint endpoint, nlohmann::json facts)
     : facts_(std::move(facts)), endpoint_(std::move(endpoint)), started_(unix_seconds()) {
+  // What helps an attack on the machine is not sent beyond it.
+  const bool local = is_loopback(endpoint_.address);
+  const nlohmann::json stamp = core::build_stamp();
+  facts_["version"] = stamp.at("version");
+  facts_["host"] = local ? stamp.at("hostname") : nlohmann::json();
+  facts_["mpi"] = local ? stamp.at("mpi") : nlohmann::json();
   events_ = story_of_restarts();
   for (const Event& event : events_) {
     failures_ += event.kind == "failure" ? 1 : 0;

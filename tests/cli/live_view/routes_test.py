@@ -1,6 +1,7 @@
 """--monitor: what is served while a job runs, and what is refused."""
 
 import re
+import socket
 import unittest
 
 from superstep_cli import CliTest, main, run
@@ -24,6 +25,14 @@ class RoutesTest(CliTest):
         for name in wanted:
             self.assertIn("superstep_" + name, types)
 
+    def check_origin(self, status, on_loopback):
+        self.assertRegex(status["version"], r"^\d+\.\d+\.\d+$")
+        if on_loopback:
+            self.assertEqual(status["host"], socket.gethostname())
+            self.assertIn("MPI", status["mpi"])
+        else:
+            self.assertEqual((status["host"], status["mpi"]), (None, None))
+
     def check_progress(self, progress):
         """Of a job that has just begun and would take long."""
         self.assertLess(0, progress["fraction"])
@@ -40,7 +49,7 @@ class RoutesTest(CliTest):
                 self.assertEqual((status["program"], status["algorithm"], status["phase"]),
                                  ("pregel", "pagerank", "running"))
                 self.assertEqual((status["graph"], status["vertices"], status["ranks"]), ("kron:scale=12", 4096, ranks))
-                self.assertFalse({"host", "version", "mpi"} & set(status))
+                self.check_origin(status, on_loopback=True)
                 self.assertEqual([r["rank"] for r in status["per_rank"]], list(range(ranks)))
                 for rank in status["per_rank"]:
                     self.assertGreater(rank["total"]["compute_seconds"], 0)
@@ -95,6 +104,7 @@ class RoutesTest(CliTest):
                 self.assertEqual(status["gradients"], sum(r["gradients"] for r in status["per_rank"]))
                 self.assertEqual(status["gradients_planned"], workers * 10000000)
                 self.check_progress(status["progress"])
+                self.check_origin(status, on_loopback=extra != everywhere)
                 if strategy == "ssp":
                     self.assertLessEqual(status["clock_lead"]["max"], 3)
                 self.check_metrics(fetch(job.url + "metrics", job.token)[2], "training_loss", "gradients_total",
