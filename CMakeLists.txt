@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(Superstep VERSION 0.2.0 LANGUAGES C CXX
+project(Superstep VERSION 0.3.0 LANGUAGES C CXX
   DESCRIPTION "Graphs, parameter servers and all-reduce on MPI")
 
 if(NOT CMAKE_BUILD_TYPE)
@@ -26,6 +26,7 @@ add_subdirectory(libcollectives)
 add_subdirectory(libpregel)
 add_subdirectory(libps)
 add_subdirectory(libmonitor)
+add_subdirectory(compat)
 add_subdirectory(drivers)
 
 if(SUPERSTEP_TESTS)

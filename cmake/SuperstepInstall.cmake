@@ -55,7 +55,7 @@ endforeach()
 
 configure_package_config_file(cmake/SuperstepConfig.cmake.in ${CMAKE_BINARY_DIR}/SuperstepConfig.cmake
   INSTALL_DESTINATION ${superstep_package_dir})
-write_basic_package_version_file(${CMAKE_BINARY_DIR}/SuperstepConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(${CMAKE_BINARY_DIR}/SuperstepConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${CMAKE_BINARY_DIR}/SuperstepConfig.cmake ${CMAKE_BINARY_DIR}/SuperstepConfigVersion.cmake
   cmake/SuperstepHdf5.cmake cmake/SuperstepHttplib.cmake cmake/SuperstepZstd.cmake
   DESTINATION ${superstep_package_dir})

@@ -11,6 +11,7 @@ if(SUPERSTEP_NATIVE)
 endif()
 # Warnings concern our own sources only, so they are not exported to users of the installed package.
 add_library(superstep_warnings INTERFACE)
+target_compile_definitions(superstep_warnings INTERFACE SUPERSTEP_LEAN_HEADERS) # see pregel/engine/engine.hpp
 # Errors except under the sanitizers, whose instrumentation makes GCC warn of what is not there.
 target_compile_options(superstep_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor $<$<NOT:$<CONFIG:Asan,Tsan>>:-Werror>)

@@ -15,6 +15,7 @@
 #include "core/run/option_name.hpp"
 #include "core/run/status.hpp"
 #include "core/threads/disk_memory.hpp"
+#include "deprecated_options.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/rank_times.hpp"
 #include "pregel/engine/saved_run.hpp"
@@ -80,7 +81,10 @@ void Straggler::stretch(const core::Stopwatch& phase) {
 }
 
 SuperstepLoop::SuperstepLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options)
-    : graph_(graph), team_(team), options_(std::move(options)), straggler_(options_.slowness) {}
+    : graph_(graph),
+      team_(team),
+      options_(with_deprecated_members(std::move(options))),
+      straggler_(options_.slowness) {}
 
 SuperstepLoop::~SuperstepLoop() = default;
 
@@ -148,6 +152,7 @@ void SuperstepLoop::add_observers() {
     own_observers_.push_back(std::make_unique<TraceWriter>(comm, options_, board_, *traced_));
   }
   if (options_.progress && comm.rank() == 0) own_observers_.push_back(std::make_unique<ProgressReporter>());
+  if (auto observer = observer_for_deprecated_members(options_)) own_observers_.push_back(std::move(observer));
   observers_ = options_.observers;
   for (const auto& observer : own_observers_) observers_.push_back(observer.get());
   if (options_.rank_times != nullptr) rank_times_ = std::make_unique<RankTimesExchange>(comm, *options_.rank_times);

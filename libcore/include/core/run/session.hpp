@@ -18,6 +18,9 @@ struct RankFailure {
   int launched = 0;                ///< ranks that the job began with
 };
 
+/// The name in 0.1.
+using Loss [[deprecated("use core::RankFailure")]] = RankFailure;
+
 /// The living ranks of a job, and the repeated attempts at its work when some die.
 class Session {
  public:

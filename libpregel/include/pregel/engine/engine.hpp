@@ -31,6 +31,13 @@
 #include "pregel/engine/superstep_loop.hpp"
 #include "pregel/engine/traced_run.hpp"
 
+// With this macro a program compiles faster, and includes these headers itself if it needs them.
+#ifndef SUPERSTEP_LEAN_HEADERS
+#include "core/run/timeline.hpp"
+#include "pregel/engine/checkpointer.hpp"
+#include "pregel/engine/serialization.hpp"
+#endif
+
 namespace pregel {
 
 /// Runs a vertex program P on one rank's part of a graph. run() is collective, the other members are local.

@@ -261,4 +261,7 @@ void compute_by_pull(RankRun<P>& run) {
 }
 
 /// \endcond
+/// Its place in 0.1.
+using Senders [[deprecated("internal to the engine")]] = detail::Senders;
+
 } // namespace pregel

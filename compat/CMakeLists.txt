@@ -1,0 +1,11 @@
+# What programs written for earlier releases need (docs/upgrading.md). include/ has their header paths; it is installed, but is on
+# no include path of this build. src/ defines deprecated members of today's classes.
+include(GNUInstallDirs)
+
+target_sources(superstep_pregel PRIVATE src/checkpoints.cpp src/edge_blocks.cpp src/graph_format.cpp)
+
+install(DIRECTORY include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+# These were public in 0.1, so their interfaces must stay.
+foreach(header consistency/state_tables decentralised/topology models/compact_linear table/key_map)
+  install(FILES ${PROJECT_SOURCE_DIR}/libps/src/${header}.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/ps/detail)
+endforeach()

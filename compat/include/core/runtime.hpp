@@ -1,0 +1,10 @@
+// A header path of 0.1.
+#pragma once
+
+#include "core/detail/deprecated_header.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/mpi/request.hpp"
+#include "core/run/runtime.hpp"
+#include "core/run/session.hpp"
+
+SUPERSTEP_DEPRECATED_HEADER("core/run/runtime.hpp")
