@@ -203,6 +203,8 @@ std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int t
   start_deadline.reset();
   if (!has_started) return std::nullopt;
   if (survives_failures()) crash_at_once();
+  // Open MPI's TCP transport may write to the socket of a dead rank, and the signal would end the survivor too.
+  if (survives_failures()) (void)std::signal(SIGPIPE, SIG_IGN);
   return provided;
 }
 
