@@ -197,6 +197,8 @@ int conclude(const Session& session, const char* program, const Leaving& leaving
 
 std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int thread_level) {
   handle_early_stop_requests(argv != nullptr); // SIGTERM is left to an interpreter
+  // With TCP connections made on demand, Open MPI 5.0.7 hung in MPIX_Comm_agree after 9 of 23 losses of a host's ranks.
+  if (survives_failures()) setenv("OMPI_MCA_mpi_preconnect_all", "1", 0);
   int provided = MPI_THREAD_SINGLE;
   std::unique_ptr<CallDeadline> start_deadline = deadline_of_start(program);
   const bool has_started = MPI_Init_thread(argc, argv, thread_level, &provided) == MPI_SUCCESS;
