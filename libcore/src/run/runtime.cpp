@@ -199,6 +199,8 @@ std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int t
   handle_early_stop_requests(argv != nullptr); // SIGTERM is left to an interpreter
   // With TCP connections made on demand, Open MPI 5.0.7 hung in MPIX_Comm_agree after 9 of 23 losses of a host's ranks.
   if (survives_failures()) setenv("OMPI_MCA_mpi_preconnect_all", "1", 0);
+  // Its hierarchical collectives wait in communicators of their own, which a revocation does not reach.
+  if (survives_failures()) setenv("OMPI_MCA_coll_han_priority", "-1", 0);
   int provided = MPI_THREAD_SINGLE;
   std::unique_ptr<CallDeadline> start_deadline = deadline_of_start(program);
   const bool has_started = MPI_Init_thread(argc, argv, thread_level, &provided) == MPI_SUCCESS;
