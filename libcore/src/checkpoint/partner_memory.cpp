@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <string>
 #include <utility>
 
 #include "core/checkpoint/table.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/copy_placement.hpp"
 
 namespace core::checkpoint {
 namespace {
@@ -39,15 +41,29 @@ std::optional<std::pair<Generation, Givers>> newest_whole(const std::vector<Hold
   return std::nullopt;
 }
 
-/// Sends `block` to the next rank and returns what the previous one sent. Collective.
-Bytes pass_on(const Communicator& comm, const Bytes& block) {
-  std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()), 0);
-  counts[static_cast<std::size_t>((comm.rank() + 1) % comm.size())] = block.size();
+/// Sends `block` to this rank's partner; returns the blocks of those whose partner it is, by rank. Collective.
+std::map<int, Bytes> pass_on(const Communicator& comm, const Bytes& block) {
+  std::vector<int> ranks(static_cast<std::size_t>(comm.size()));
+  std::iota(ranks.begin(), ranks.end(), 0);
+  const std::vector<std::vector<int>> partners = place_copies(nodes_of_ranks(comm), ranks, 1);
+  std::vector<std::size_t> counts(ranks.size(), 0);
+  counts[static_cast<std::size_t>(partners[static_cast<std::size_t>(comm.rank())].front())] = block.size();
   ExchangeCounts exchange;
   exchange.update(comm, counts);
   Bytes received(exchange.receive_total);
   all_to_all_varying(comm, block.data(), received.data(), exchange);
-  return received;
+
+  std::erase_if(ranks, [&](int rank) { return partners[static_cast<std::size_t>(rank)].front() != comm.rank(); });
+  std::map<int, Bytes> blocks;
+  if (ranks.size() == 1) { // the usual case needs no second buffer
+    blocks[ranks.front()] = std::move(received);
+    return blocks;
+  }
+  for (const int rank : ranks) {
+    const std::byte* const first = received.data() + exchange.receive_offsets[static_cast<std::size_t>(rank)];
+    blocks[rank] = Bytes(first, first + exchange.receive_counts[static_cast<std::size_t>(rank)]);
+  }
+  return blocks;
 }
 
 } // namespace
@@ -55,14 +71,16 @@ Bytes pass_on(const Communicator& comm, const Bytes& block) {
 void PartnerMemory::save(const Communicator& comm, std::uint64_t world, std::uint64_t number, const Part& mine,
                          const nlohmann::json& meta) {
   Block own{world, number, comm.rank(), comm.size(), pack(mine), meta};
-  if (comm.size() > 1) {
-    const int previous = (comm.rank() + comm.size() - 1) % comm.size();
-    copies_.push_back({world, number, previous, comm.size(), pass_on(comm, own.packed), meta});
-  }
+  std::map<int, Bytes> received;
+  if (comm.size() > 1) received = pass_on(comm, own.packed);
+  const auto drop = [this](Generation generation) {
+    for (std::deque<Block>* blocks : {&mine_, &copies_})
+      std::erase_if(*blocks, [&](const Block& block) { return Generation{block.world, block.number} == generation; });
+  };
+  drop({world, number}); // saved before, if the job has gone back
+  for (auto& [rank, packed] : received) copies_.push_back({world, number, rank, comm.size(), std::move(packed), meta});
   mine_.push_back(std::move(own));
-  for (std::deque<Block>* blocks : {&mine_, &copies_}) {
-    while (blocks->size() > generations_) blocks->pop_front();
-  }
+  while (mine_.size() > generations_) drop({mine_.front().world, mine_.front().number});
 }
 
 std::optional<PartnerMemory::Restored> PartnerMemory::restore(const Communicator& comm, const TableChoice& choose) {

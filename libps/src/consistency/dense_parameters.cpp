@@ -34,7 +34,7 @@ DenseParameters<T>::DenseParameters(const TrainingSite<T>& site, bool with_rule)
   if (with_rule || servers_apply_pushes(site.options))
     channel_ = std::make_unique<GradientChannel<T>>(site, table_.shard_index());
   if (keeps_copies(site.options))
-    replicas_ = std::make_unique<ShardReplicas<T>>(site, table_.shard_index(), table_.shard(), rule_.get());
+    replicas_ = std::make_unique<ShardReplicas<T>>(site, table_.shard(), rule_.get(), with_rule);
   core::quiet_barrier(site.comm);
 }
 

@@ -8,22 +8,61 @@
 #include <utility>
 
 #include "consistency/state_tables.hpp"
+#include "core/mpi/copy_placement.hpp"
+#include "core/run/log.hpp"
 
 namespace ps {
+namespace {
 
 template <class T>
-ShardReplicas<T>::ShardReplicas(const TrainingSite<T>& site, std::size_t index, std::span<const T> values,
-                                UpdateRule<T>* rule)
+std::vector<std::string> rule_state_names(const UpdateOptions& options) {
+  const auto rule = make_update_rule<T>(options, 0);
+  std::vector<std::string> names;
+  for (const auto& state : rule->state()) names.push_back(state.name);
+  return names;
+}
+
+} // namespace
+
+template <class T>
+typename ShardReplicas<T>::Layout ShardReplicas<T>::layout_of(const TrainingSite<T>& site) {
+  const std::vector<int>& servers = site.roles.servers();
+  const std::vector<std::vector<int>> replicas =
+      core::place_copies(core::nodes_of_ranks(site.comm), servers, std::min(site.options.replicas, servers.size() - 1));
+  Layout layout;
+  std::vector<std::size_t> held(static_cast<std::size_t>(site.comm.size()));
+  bool on_workers = false;
+  for (std::size_t shard = 0; shard < servers.size(); ++shard) {
+    const auto add = [&](int holder) {
+      const std::size_t position = held[static_cast<std::size_t>(holder)]++;
+      if (servers[shard] == site.comm.rank()) layout.places.push_back({holder, position});
+      if (holder == site.comm.rank()) layout.held.push_back(shard);
+      on_workers = on_workers || !site.roles.is_server(holder);
+    };
+    add(servers[shard]);
+    std::ranges::for_each(replicas[shard], add);
+  }
+  if (on_workers && site.comm.rank() == 0)
+    core::log_warning(
+        "warning: servers share a node, so workers of other nodes hold replicas, and updates wait for these workers; "
+        "mpirun --map-by node or srun --distribution cyclic spreads the servers");
+  return layout;
+}
+
+template <class T>
+ShardReplicas<T>::ShardReplicas(const TrainingSite<T>& site, std::span<const T> values, UpdateRule<T>* rule,
+                                bool with_rule)
     : site_(site),
       shards_(site.model.parameter_count(), site.roles.servers().size()),
-      index_(index),
-      holders_(site.is_server() ? std::min(site.options.replicas + 1, shards_.servers()) : 0),
+      layout_(layout_of(site)),
       values_(values),
       rule_(rule),
       states_(rule != nullptr ? rule->state() : decltype(states_)()),
+      state_names_(with_rule ? rule_state_names<T>(site.options.update) : std::vector<std::string>()),
       rounds_(site.roles.workers()),
-      slot_bytes_((3 + rounds_.size()) * sizeof(std::uint64_t) + (1 + states_.size()) * shards_.length(0) * sizeof(T)),
-      window_(site.comm, 2 * holders_ * slot_bytes_) {
+      slot_bytes_((3 + rounds_.size()) * sizeof(std::uint64_t) +
+                  (1 + state_names_.size()) * shards_.length(0) * sizeof(T)),
+      window_(site.comm, 2 * layout_.held.size() * slot_bytes_) {
   commit();
 }
 
@@ -39,13 +78,13 @@ void ShardReplicas<T>::commit() {
   if (site_.checks.has_finding()) return; // the damage must not outlive the only rank that knows of it
   ++version_;
   const std::uint64_t steps = rule_ != nullptr ? rule_->steps() : 0;
-  for (std::size_t distance = 0; distance < holders_; ++distance) {
-    const int holder = site_.roles.servers()[(index_ + distance) % shards_.servers()];
-    std::size_t offset = offset_of(distance, version_);
+  for (const Place& place : layout_.places) {
+    const int holder = place.rank;
+    std::size_t offset = (2 * place.position + version_ % 2) * slot_bytes_;
     const auto put = [&](auto elements) {
       window_.put({reinterpret_cast<const std::uint8_t*>(elements.data()), elements.size_bytes()}, holder, offset);
       offset += elements.size_bytes();
-      if (distance > 0) site_.measured.bytes_replicated += elements.size_bytes();
+      if (holder != site_.comm.rank()) site_.measured.bytes_replicated += elements.size_bytes();
     };
     put(std::span(&version_, 1));
     put(std::span(&steps, 1));
@@ -60,22 +99,22 @@ void ShardReplicas<T>::commit() {
 template <class T>
 std::vector<SurvivingShard> ShardReplicas<T>::copies() const {
   std::vector<SurvivingShard> whole;
-  for (std::size_t slot = 0; slot < 2 * holders_; ++slot) {
+  for (std::size_t slot = 0; slot < 2 * layout_.held.size(); ++slot) {
     const std::uint8_t* next = window_.local().data() + slot * slot_bytes_;
     const auto take = [&](auto elements) {
       if (!elements.empty()) std::memcpy(elements.data(), next, elements.size_bytes());
       next += elements.size_bytes();
     };
-    SurvivingShard copy{.index = (index_ + shards_.servers() - slot / 2) % shards_.servers(), .rounds = rounds_};
+    SurvivingShard copy{.index = layout_.held[slot / 2], .rounds = rounds_};
     std::vector<T> column(shards_.length(copy.index));
     take(std::span(&copy.version, 1));
     take(std::span(&copy.rule_steps, 1));
     take(std::span(copy.rounds));
     take(std::span(column));
     copy.table = parameter_table<T>(shards_.begin(copy.index), column, nullptr);
-    for (const auto& state : states_) {
+    for (const std::string& name : state_names_) {
       take(std::span(column));
-      copy.table.add<T>(state.name, column);
+      copy.table.add<T>(name, column);
     }
     std::uint64_t version_at_end = 0;
     take(std::span(&version_at_end, 1));

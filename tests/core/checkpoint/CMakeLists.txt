@@ -7,3 +7,4 @@ foreach(name redistribute store store_damage store_faults)
 endforeach()
 superstep_mpi_test(NAME partner_memory SOURCES partner_memory_test.cpp LIBRARIES Superstep::core LABELS core
   RANKS 1 2 3 4 7)
+superstep_mpi_test(NAME copy_placement SOURCES copy_placement_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)

@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "checkpoint_testing.hpp"
+#include "core/mpi/collectives.hpp"
+#include "support/virtual_node.hpp"
 
 namespace core::checkpoint {
 namespace {
@@ -152,6 +154,39 @@ TEST(PartnerMemory, TheSameNumberInASmallerWorld) {
   save(memory, survivors, 1, 6);
   expect_all_parts(memory.restore(survivors), survivors, {}, 6);
   if (survivors.size() == 2) expect_all_parts(restore_without(memory, survivors, {0}), survivors, {0}, 6);
+}
+
+/// Nodes die one after the other, from `victim` on, and the survivors save again in between. Collective.
+void lose_nodes_in_turn(int node, int victim) {
+  const VirtualNode here(node);
+  const int nodes = all_reduce_value(world(), node, Reduce::max) + 1;
+  PartnerMemory memory;
+  Communicator comm = world().duplicate();
+  for (int deaths = 0; deaths + 1 < nodes; ++deaths) {
+    for (const std::uint64_t number : {2, 4}) save(memory, comm, static_cast<std::uint64_t>(deaths), number);
+    const std::size_t bytes = memory.bytes();
+    for (const std::uint64_t number : {6, 6}) save(memory, comm, static_cast<std::uint64_t>(deaths), number);
+    EXPECT_EQ(memory.bytes(), bytes);
+    std::vector<int> found(static_cast<std::size_t>(comm.size()));
+    const bool dies = node == (victim + deaths) % nodes;
+    comm = comm.split(dies ? 1 : 0, comm.rank());
+    if (dies) return;
+    const auto restored = memory.restore(comm);
+    ASSERT_TRUE(restored);
+    for (const Part& part : restored->parts) {
+      expect_equal(part, sample_part(6, number_of(part)));
+      ++found.at(static_cast<std::size_t>(number_of(part)));
+    }
+    all_reduce(comm, std::span(found), Reduce::sum);
+    EXPECT_EQ(found, std::vector(found.size(), 1));
+  }
+}
+
+TEST(PartnerMemory, WholeNodesAreLost) {
+  if (world().size() < 2) GTEST_SKIP() << "needs two ranks";
+  const int rank = world().rank();
+  for (const int node : {rank / 2, rank % 2, std::min(rank, 1), std::min(rank, 2)}) // block, cyclic, uneven
+    for (const int victim : {0, 1}) lose_nodes_in_turn(node, victim);
 }
 
 TEST(PartnerMemory, KeepsTheLastGenerations) {

@@ -1,4 +1,5 @@
 // What is left of a training when ranks are taken away. Real deaths need ULFM: scripts/drills/kill_in_training.sh.
+#include "support/virtual_node.hpp"
 #include "training/starting_point.hpp"
 #include "training_testing.hpp"
 
@@ -65,6 +66,34 @@ TEST(Survivors, HaveAllUpdatesWithOneReplica) {
     if (find_strategy(name).reads("topology")) continue; // what it has learnt includes the copies of the dead
     EXPECT_EQ(rest.parameters_after(3), at_the_death);
     EXPECT_TRUE(rest.parameters_after(5) == at_the_end || depends_on_time(name));
+  }
+}
+
+TEST(Survivors, HaveAllUpdatesWhenANodeIsLost) {
+  if (world().size() < 3) GTEST_SKIP() << "needs three ranks";
+  const int ranks = world().size(), node = world().rank() < ranks - 2 ? 0 : 1; // both dedicated servers on one node
+  const VirtualNode here(node);
+  for (const char* const name : {"sync", "async", "local"}) {
+    for (const char* const servers : {"2", "all"}) {
+      SCOPED_TRACE(std::string(name) + ", servers " + servers);
+      TrainingOptions options = small_run(name);
+      options.update.rule = "adam";
+      options.replicas = 1;
+      const BareRun whole(world(), Roles::parse(servers, ranks, kWorkers), options);
+      const std::vector<double> at_the_death = whole.parameters_after(3);
+      const InterruptedRun mine{whole.strategy->surviving_state(), whole.measured, 0, {}};
+      core::barrier(world());
+      const std::vector<double> at_the_end = whole.parameters_after(5);
+      const core::Communicator living = world().split(node, world().rank());
+      if (node == 1) continue;
+      std::optional<StartingPoint> point = from_survivors(living, mine, options, kWorkers);
+      ASSERT_TRUE(point);
+      EXPECT_EQ(updates_lost(living, mine, *point), 0U);
+      const BareRun rest(living, whole.roles.without({ranks - 2, ranks - 1}, 2), options);
+      rest.strategy->restore(point->rounds, std::move(point->parts), point->strategy);
+      EXPECT_EQ(rest.parameters_after(3), at_the_death);
+      EXPECT_TRUE(rest.parameters_after(5) == at_the_end || depends_on_time(name));
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 // Checkpoints without a disk ("diskless checkpointing": Plank, Li, Puening, IEEE TPDS 9(10), 1998; in buddy form as in
 // Zheng, Shi, Kale, "FTC-Charm++", CLUSTER 2004): each rank keeps what it saves in its own memory and a copy in that of
-// its partner, the next rank. When a rank dies, its partner has what it had. Two neighbours dying at once lose a part,
-// and then there is only the disk.
+// its partner, a rank of another node (core/mpi/copy_placement.hpp). When a rank or a whole node dies, the partners
+// have what it had. A rank and its partner dying at once lose a part, and then there is only the disk.
 //
 // The last two generations are kept, because a rank may die while a new one is being copied: some ranks then have it
 // and others do not.
@@ -21,7 +21,7 @@
 
 namespace core::checkpoint {
 
-/// Checkpoints in memory: each rank keeps its own part and a copy of its neighbour's.
+/// Checkpoints in memory: each rank keeps its own part and copies of those whose partner it is.
 class PartnerMemory {
  public:
   /// `generations`: how many are kept.
