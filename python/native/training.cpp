@@ -1,5 +1,6 @@
 #include "training.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <numeric>
 #include <utility>
@@ -19,11 +20,17 @@ std::vector<int> all_ranks(const core::Communicator& comm) {
   return ranks;
 }
 
-/// A model that asks before each gradient whether the user wants to stop.
+/// The model of an estimator. It asks before each gradient whether the user wants to stop. Its features were scaled,
+/// each by its own factor, so each has its own regularisation.
 template <class T>
-class InterruptibleModel final : public ps::Model<T> {
+class EstimatorModel final : public ps::Model<T> {
  public:
-  InterruptibleModel(ps::Model<T>& model, const InterruptCheck& check) : model_(model), check_(check) {}
+  /// `feature_l2`: what is added to the model's l2 for each row of the first tensor, or empty. `check` may be null.
+  EstimatorModel(ps::Model<T>& model, const std::vector<double>& feature_l2, const InterruptCheck* check)
+      : model_(model), check_(check) {
+    for (const double l2 : feature_l2)
+      added_l2_.resize(added_l2_.size() + model.tensors().front().count / feature_l2.size(), static_cast<T>(l2));
+  }
 
   [[nodiscard]] const std::string& kind() const noexcept override { return model_.kind(); }
   [[nodiscard]] std::span<const ps::Tensor> tensors() const noexcept override { return model_.tensors(); }
@@ -34,8 +41,18 @@ class InterruptibleModel final : public ps::Model<T> {
   void initialise(std::span<T> parameters, std::uint64_t seed) const override { model_.initialise(parameters, seed); }
   double loss_and_gradient(std::span<const T> parameters, const ps::Batch<T>& batch, std::span<T> gradient,
                            const ps::GradientReady& ready) override {
-    check_();
-    return model_.loss_and_gradient(parameters, batch, gradient, ready);
+    if (check_ != nullptr) (*check_)();
+    if (added_l2_.empty()) return model_.loss_and_gradient(parameters, batch, gradient, ready);
+    double penalty = 0;
+    const double loss =
+        model_.loss_and_gradient(parameters, batch, gradient, [&](std::size_t first, std::size_t count) {
+          for (std::size_t i = first; i < std::min(first + count, added_l2_.size()); ++i) {
+            gradient[i] += added_l2_[i] * parameters[i];
+            penalty += static_cast<double>(added_l2_[i] * parameters[i] * parameters[i]);
+          }
+          if (ready) ready(first, count);
+        });
+    return loss + penalty / 2;
   }
   [[nodiscard]] ps::Evaluation evaluate(std::span<const T> parameters, const ps::Batch<T>& batch) override {
     return model_.evaluate(parameters, batch);
@@ -46,7 +63,8 @@ class InterruptibleModel final : public ps::Model<T> {
 
  private:
   ps::Model<T>& model_;
-  const InterruptCheck& check_;
+  const InterruptCheck* check_;
+  std::vector<T> added_l2_; // by parameter
 };
 
 ps::TrainingOptions training_options_of(const nlohmann::json& settings) {
@@ -93,10 +111,11 @@ Trained<T> train(const core::Communicator& world, const std::string& settings, s
   const std::unique_ptr<ps::Model<T>> model = core::agree(comm, [&] {
     return ps::make_model<T>({given.at("model"), data.shape, given.at("l2"), given.at("hidden")});
   });
-  InterruptibleModel<T> interruptible(*model, check);
-  const ps::Examples<T> no_sample;
   // A worker that left alone would keep the others waiting.
-  ps::Trainer<T> trainer(comm, roles, options, comm.size() == 1 ? interruptible : *model, data, no_sample);
+  EstimatorModel<T> estimator(*model, given.at("feature_l2").get<std::vector<double>>(),
+                              comm.size() == 1 ? &check : nullptr);
+  const ps::Examples<T> no_sample;
+  ps::Trainer<T> trainer(comm, roles, options, estimator, data, no_sample);
   const ps::TrainingReport report = trainer.run();
 
   nlohmann::json document = report.to_json(options.batch);

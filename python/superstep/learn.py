@@ -3,7 +3,8 @@
     model = superstep.learn.MLPClassifier(strategy="ssp", staleness=3).fit(X, y)
 
 fit() is collective: each rank passes its share of the rows, or all ranks pass all rows. Every rank gets the whole model,
-so that predictions are local.
+so that predictions are local. Features are scaled internally; objectives and coefficients are in the units of X. A fit
+that ends far from the minimum gives a ConvergenceWarning.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ import hashlib
 import json
 import numbers
 import textwrap
+import warnings
 from typing import Any
 
 import numpy as np
@@ -19,17 +21,20 @@ import numpy as np
 try:
     from scipy import sparse, special
     from sklearn.base import BaseEstimator, ClassifierMixin, RegressorMixin
+    from sklearn.exceptions import ConvergenceWarning
     from sklearn.utils import check_random_state, validation
     from sklearn.utils.multiclass import check_classification_targets
 except ImportError as missing:
     raise ImportError(f"superstep.learn needs scikit-learn (python3-sklearn): {missing}") from None
 
+from ._convergence import excess_objective
 from ._options import STRATEGIES
 from ._runtime import Error, InputError, agree, collective, gather_for, rank, size
 
 __all__ = ["LogisticRegression", "MLPClassifier", "Ridge", "SoftmaxRegression"]
 
 CALL = "fit"
+TOLERANCE = 0.01  # of the objective above its minimum, as a fraction of the loss of the best constant prediction
 STRATEGY_OPTIONS = ("staleness", "local_steps", "rho", "topology", "compress")
 COMMON = """
     epochs, batch_size, learning_rate
@@ -61,7 +66,7 @@ def _require_number(name: str, value: Any, kind: type, least: float, *, above: b
 
 
 class _Rows:
-    """The rows that this rank has brought, and sums over those of all ranks. Construction and sum() are collective."""
+    """The rows that this rank has brought, and sums over those of all ranks. All but places() is collective."""
 
     def __init__(self, X: Any, y: np.ndarray) -> None:
         self.X, self.y = X, y
@@ -80,6 +85,28 @@ class _Rows:
     def sum(self, mine: Any) -> Any:
         return mine if self.whole else sum(gather_for(CALL, mine))
 
+    def mean(self, my_sum: Any) -> Any:
+        return self.sum(my_sum) / self.count
+
+    def centred(self) -> tuple[Any, np.ndarray, np.ndarray]:
+        """A copy of X in float64, the centres that were subtracted from its columns, and their mean squares.
+
+        A sparse feature that most rows lack stays as it is: its mean is below its deviation.
+        """
+        X = self.X.astype(np.float64)
+        centre = np.zeros(X.shape[1])
+        for _ in range(2):  # what rounding leaves of a constant feature must not be scaled up
+            shift = self.mean(np.asarray(X.sum(axis=0)).ravel())
+            if sparse.issparse(X):
+                shift[2 * self.sum(np.bincount(X.indices, minlength=X.shape[1])) <= self.count] = 0
+                X = X - sparse.csr_matrix(np.ones((X.shape[0], 1))) @ sparse.csr_matrix(shift)
+            else:
+                X -= shift
+            centre += shift
+        squares = self.mean(np.asarray((X.multiply(X) if sparse.issparse(X) else np.square(X)).sum(axis=0)).ravel())
+        squares[squares <= np.square(1e-15 * centre)] = 0
+        return X, centre, squares
+
     def places(self, workers: int, mine: list[int]) -> list[slice]:
         """The rows of this rank's workers."""
         if self.whole:
@@ -90,6 +117,16 @@ class _Rows:
             raise InputError(f"rank {rank()} has {len(self.y)} rows for {len(mine)} workers: where each rank brings its "
                              "share, each needs a worker, and each worker a row")
         return [slice(i, None, len(mine)) for i in range(len(mine))]
+
+
+def _scale(X: Any, squares: np.ndarray, varies: np.ndarray) -> np.ndarray:
+    """Divides the columns of X by the roots of `squares`, in place; returns the factors, 0 for a constant feature."""
+    factors = np.divide(1, np.sqrt(squares), out=np.zeros(len(squares)), where=varies)
+    if sparse.issparse(X):
+        X.data *= factors[X.indices]
+    else:
+        X *= factors
+    return factors
 
 
 def _share(X: Any, labels: np.ndarray, precision: Any) -> tuple:
@@ -140,15 +177,17 @@ class _Estimator(BaseEstimator):
                 "epochs": self.epochs, "batch": self.batch_size, "learning_rate": self.learning_rate,
                 "workers": self.workers or size()}
 
-    def _train(self, rows: _Rows, X: Any, labels: np.ndarray, *, l2: float, classes: int = 0, hidden: Any = (),
-               precision: Any = np.float64) -> list[np.ndarray]:
-        """The model's tensors. Collective."""
+    def _train(self, rows: _Rows, X: Any, labels: np.ndarray, *, feature_l2: np.ndarray, l2: float = 0.0,
+               classes: int = 0, hidden: Any = (), precision: Any = np.float64) -> list[np.ndarray]:
+        """The model's tensors. `feature_l2` regularises the rows of the first, `l2` the other weights. Collective."""
         settings = agree(CALL, self._settings)
         seed = gather_for(CALL, int(check_random_state(self.random_state).randint(2**31)))[0]
         settings.update(seed=seed, rows=rows.count, features=X.shape[1], classes=classes, l2=l2, hidden=list(hidden))
         text = json.dumps(settings, default=lambda number: number.item())
         with collective(f"fit with {text}") as native:
             mine = native.workers_here(settings["workers"])
+        added = feature_l2 - l2
+        text = json.dumps({**json.loads(text), "feature_l2": added.tolist() if added.any() else []})
         shares = agree(CALL, lambda: [_share(X[place], labels[place], precision)
                                       for place in rows.places(settings["workers"], mine)])
         with collective(CALL) as native:
@@ -160,23 +199,30 @@ class _Estimator(BaseEstimator):
         self.report_ = report
         return [parameters[tensor["first"]:][:np.prod(tensor["shape"])].reshape(tensor["shape"]) for tensor in tensors]
 
+    def _warn_unless_converged(self, rows: _Rows, X: Any, labels: np.ndarray, model: np.ndarray, l2: np.ndarray,
+                               classes: int) -> None:
+        """For a linear `model` on X, as excess_objective() takes it. Collective."""
+        excess = excess_objective("softmax" if self._model == "mlp" else self._model, X, labels, model, l2, rows.mean)
+        # Ridge's targets have the variance 1.
+        constant = special.entr(rows.mean(np.bincount(labels, minlength=classes))).sum() if classes else 0.5
+        if not excess <= TOLERANCE * constant:
+            warnings.warn(f"{type(self).__name__} has not converged in {self.epochs:g} epochs: its objective can still fall "
+                          f"by about {excess / constant:.1%} of the loss of a constant prediction; try more epochs or "
+                          "another learning_rate", ConvergenceWarning, stacklevel=3 if self._model == "mlp" else 4)
+
     def _train_linear(self, rows: _Rows, labels: np.ndarray, penalty: float, classes: int = 0) -> tuple:
         """Coefficients (outputs, features) and intercepts that minimise the sum of the losses + penalty/2 |w|^2.
 
-        Features are centred, and all are divided by one number. Neither moves the minimum, and a step size then suits
-        data of any scale. A sparse feature that most rows lack stays as it is: its mean is below its deviation.
+        Each feature is centred and scaled, and its penalty with it, so the minimum does not move. All coefficients then
+        have about the same curvature and rows a length of at most 1 on average: one step size suits data in any units.
         """
-        X = rows.X.astype(np.float64)
-        centre = rows.sum(np.asarray(X.sum(axis=0)).ravel()) / rows.count
-        if sparse.issparse(X):
-            centre[2 * rows.sum(np.bincount(X.indices, minlength=X.shape[1])) <= rows.count] = 0
-            X = X - sparse.csr_matrix(np.ones((X.shape[0], 1))) @ sparse.csr_matrix(centre)
-        else:
-            X -= centre
-        scale = float(np.sqrt(rows.sum(np.square(X.data if sparse.issparse(X) else X).sum()) / rows.count)) or 1.0
-        X /= scale
-        weights, bias = self._train(rows, X, labels, l2=penalty / rows.count / scale**2, classes=classes)
-        coefficients = np.ascontiguousarray(weights.reshape(X.shape[1], -1).T / scale)
+        X, centre, squares = rows.centred()
+        factors = _scale(X, (squares + penalty / rows.count) * np.count_nonzero(squares), squares > 0)
+        l2 = penalty / rows.count * factors**2
+        weights, bias = self._train(rows, X, labels, feature_l2=l2, classes=classes)
+        weights = weights.reshape(X.shape[1], -1)
+        self._warn_unless_converged(rows, X, labels, np.vstack([weights, bias.ravel()]), l2, classes)
+        coefficients = np.ascontiguousarray(weights.T * factors)
         return coefficients, bias.ravel() - (coefficients * centre).sum(axis=1)
 
     def _features(self, X: Any) -> Any:
@@ -304,7 +350,7 @@ class SoftmaxRegression(_LinearClassifier):
 
 
 class MLPClassifier(_Classifier):
-    """A network of dense layers with ReLU between them, trained in float32. Features should be near 1 in size.
+    """A network of dense layers with ReLU between them, trained in float32.
 
     The model is `coefs_` and `intercepts_`, an array for each layer, and `classes_`.
 
@@ -328,16 +374,29 @@ class MLPClassifier(_Classifier):
             _require_number("hidden_layer_sizes", units, numbers.Integral, 1)
         _require_number("alpha", self.alpha, numbers.Real, 0)
         rows, labels = self._labelled(X, y)
-        tensors = self._train(rows, rows.X, labels, l2=self.alpha, classes=len(self.classes_), hidden=hidden,
-                              precision=np.float32)
+        X, centre, squares = rows.centred()
+        # A feature that few rows have would be huge in these if it were divided by its deviation alone.
+        largest = abs(X).max(axis=0)
+        largest = np.max(gather_for(CALL, largest.toarray().ravel() if sparse.issparse(X) else largest), axis=0)
+        factors = _scale(X, np.maximum(squares, np.square(largest / 3)) + self.alpha, squares > 0)
+        tensors = self._train(rows, X, labels, feature_l2=self.alpha * factors**2, l2=self.alpha,
+                              classes=len(self.classes_), hidden=hidden, precision=np.float32)
         self.coefs_, self.intercepts_ = tensors[0::2], tensors[1::2]
+        self.coefs_[0] = self.coefs_[0] * factors[:, None]  # in float64, as the centres may be large
+        self.intercepts_[0] = self.intercepts_[0] - (self.coefs_[0] * centre[:, None]).sum(axis=0)
+        # At a minimum of the network its last layer, a linear model, is at its own.
+        self._warn_unless_converged(rows, self._last_hidden(rows.X), labels, np.vstack(tensors[-2:]),
+                                    np.full(hidden[-1], self.alpha), len(self.classes_))
         return self
 
-    def _scores(self, X: Any) -> np.ndarray:
-        values = self._features(X).astype(np.float64)
-        for layer, (weights, bias) in enumerate(zip(self.coefs_, self.intercepts_)):
-            values = (np.maximum(values, 0) if layer else values) @ weights + bias
+    def _last_hidden(self, X: Any) -> np.ndarray:
+        values = X.astype(np.float64)
+        for weights, bias in zip(self.coefs_[:-1], self.intercepts_):
+            values = np.maximum(values @ weights + bias, 0)
         return values
+
+    def _scores(self, X: Any) -> np.ndarray:
+        return self._last_hidden(self._features(X)) @ self.coefs_[-1] + self.intercepts_[-1]
 
 
 for _estimator in (Ridge, LogisticRegression, SoftmaxRegression, MLPClassifier):

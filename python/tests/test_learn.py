@@ -10,6 +10,7 @@ import pytest
 pytest.importorskip("sklearn")
 from scipy import sparse
 from sklearn import datasets, linear_model, preprocessing
+from sklearn.exceptions import ConvergenceWarning
 from sklearn.utils.estimator_checks import check_estimator
 
 import superstep
@@ -40,6 +41,59 @@ def test_the_minimum_of_scikit_learn(ours, theirs, data, form):
     theirs.set_params(tol=1e-9, max_iter=5000).fit(X, y)
     assert np.abs(ours.coef_ - theirs.coef_).max() < 0.06 * np.abs(theirs.coef_).max()
     assert ours.score(form(X), y) == pytest.approx(theirs.score(X, y), abs=0.01)
+
+
+converges = pytest.mark.filterwarnings("error::sklearn.exceptions.ConvergenceWarning")
+
+
+@converges
+def test_a_small_feature_beside_a_large_one():
+    X = np.random.default_rng(0).normal(size=(1000, 2)) * [2e4, 10]
+    assert learn.Ridge(random_state=0).fit(X, X[:, 1]).score(X, X[:, 1]) > 0.9999
+
+
+@converges
+@pytest.mark.parametrize("form", [np.asarray, sparse.csr_matrix])
+@pytest.mark.parametrize("ours, theirs, borders", [
+    (learn.Ridge(4), linear_model.Ridge(4), None),
+    (learn.LogisticRegression(), linear_model.LogisticRegression(solver="newton-cg"), [0]),
+    (learn.SoftmaxRegression(), linear_model.LogisticRegression(solver="newton-cg"), [-1, 1]),
+])
+def test_the_penalty_is_in_the_units_of_the_user(ours, theirs, borders, form):
+    """It halves the coefficient of the third feature, and all but removes the fourth."""
+    Z, units = np.random.default_rng(1).normal(size=(400, 5)), np.array([1e3, 1, 0.1, 1e-6])
+    X, y = Z[:, :4] * units, Z.sum(axis=1) if borders is None else np.digitize(Z.sum(axis=1), borders)
+    ours.set_params(random_state=0).fit(form(X), y)
+    assert ours.coef_ * units == pytest.approx(theirs.fit(X, y).coef_ * units, abs=0.05)
+    assert ours.intercept_ == pytest.approx(theirs.intercept_, abs=0.1)
+
+
+@converges
+@pytest.mark.parametrize("form", [np.asarray, sparse.csr_matrix])
+def test_constant_features_without_a_penalty(form):
+    X = np.random.default_rng(0).normal(size=(300, 3)) * [1e-9, 0, 0] + [0, 0.1, 0]
+    assert learn.Ridge(0, random_state=0).fit(form(X), X[:, 0]).coef_ == pytest.approx([1, 0, 0], rel=1e-3, abs=0)
+
+
+@pytest.mark.parametrize("form", [np.asarray, sparse.csr_matrix])
+def test_a_network_on_features_in_any_units(form):
+    Z = np.random.default_rng(0).normal(size=(400, 2))
+    X, y = form(Z * [2e4, 1e-3] + [0, 1e5]), Z[:, 0] * Z[:, 1] > 0
+    assert learn.MLPClassifier(32, random_state=0).fit(X, y).score(X, y) > 0.95
+
+
+@pytest.mark.parametrize("name", learn.__all__)
+def test_a_warning_when_not_converged(name):
+    X, y = datasets.load_breast_cancer(return_X_y=True)
+    with pytest.warns(ConvergenceWarning, match=f"{name} has not converged in 1 epochs") as caught:
+        getattr(learn, name)(epochs=1, learning_rate=1e-4, random_state=0).fit(X, y)
+    assert [warning.filename for warning in caught if warning.category is ConvergenceWarning] == [__file__]
+
+
+def test_a_warning_in_a_flat_valley():
+    Z = np.random.default_rng(0).normal(size=(300, 2))
+    with pytest.warns(ConvergenceWarning):  # the target is the difference of two nearly equal features
+        learn.Ridge(0, random_state=0).fit(Z @ [[1, 1], [0, 1e-3]], Z[:, 1])
 
 
 def test_a_network_reads_digits_it_has_not_seen():
