@@ -41,6 +41,20 @@ def _objects(items: list[Any]) -> np.ndarray:
     return np.fromiter(items, dtype=object, count=len(items))
 
 
+@functools.lru_cache(maxsize=None)
+def _core_of(processor: int) -> str:
+    try:
+        with open(f"/sys/devices/system/cpu/cpu{processor}/topology/thread_siblings_list", encoding="ascii") as siblings:
+            return siblings.read().strip()
+    except OSError:
+        return str(processor)
+
+
+def _cores() -> int:
+    """Those that this process may use; the hardware threads of a core count once."""
+    return len(set(map(_core_of, os.sched_getaffinity(0))))
+
+
 class Graph(Algorithms):
     """A graph whose vertices are dealt to the ranks. Vertices are whole numbers from 0, or strings.
 
@@ -54,7 +68,7 @@ class Graph(Algorithms):
             raise TypeError("a Graph is made by Graph.read(), .generate(), .from_arrays(), .from_pandas(), "
                             ".from_scipy() or .from_networkx()")
         if options.get("threads") is None and size() == 1 and "SLURM_CPUS_PER_TASK" not in os.environ:
-            options["threads"] = min(len(os.sched_getaffinity(0)), 1024)
+            options["threads"] = min(_cores(), 1024)
         self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition")}
         self._read_from = options.get("graph") and os.path.realpath(options["graph"])
         self._labels: np.ndarray | None = None  # by id, for vertices that are neither numbers nor strings
