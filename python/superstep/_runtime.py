@@ -47,7 +47,7 @@ def error_of(line: str, exit_code: int) -> BaseException:
 _lock = threading.RLock()  # MPI is called by one thread at a time
 _running: str | None = None  # the collective call that the thread with the lock is in
 _native_runtime: Any = None
-_process = 0  # that has started MPI
+_process = os.getpid()  # that has started MPI; until then, that has imported the package
 _exit_code = 0  # of an exception that nobody caught
 open_tables: list[Any] = []  # in the order in which all ranks have made them
 
@@ -62,6 +62,19 @@ def runtime() -> Any:
     if _process != os.getpid():
         raise Error("MPI does not work in a forked process: start it with the method 'spawn' of multiprocessing")
     return _native_runtime
+
+
+def _is_launched() -> bool:
+    return any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_", "SLURM_STEP_ID")) for name in os.environ)
+
+
+def mpi_belongs_to_parent() -> bool:
+    """Whether this process was forked after MPI had started, or is a child of a rank, as which it would start MPI."""
+    forked = _process != os.getpid()
+    if _native_runtime is not None:
+        return forked
+    pools = sys.modules.get("multiprocessing")
+    return (forked or (pools is not None and pools.parent_process() is not None)) and _is_launched()
 
 
 def _environment() -> set[bytes]:
@@ -88,8 +101,7 @@ def _start_alone() -> Any:
 
 
 def _start() -> Any:
-    launched = any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_", "SLURM_STEP_ID")) for name in os.environ)
-    started = _native.Runtime() if launched else _start_alone()
+    started = _native.Runtime() if _is_launched() else _start_alone()
     atexit.register(_leave)
     earlier_hook = sys.excepthook
 

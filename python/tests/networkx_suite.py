@@ -64,7 +64,7 @@ def main():
         modules, there = places_of(name)
         wanted += [name] if modules else []
         if NETWORKX_VERSION >= (3, 2):
-            setattr(backend.Backend, name, staticmethod(counted(name, function)))
+            setattr(backend.Backend, name, staticmethod(counted(name, getattr(backend.Backend, name))))
             if name == "leiden_communities" and modules:  # its tests run for the backends that are listed there
                 nx.community.leiden_communities.backends.add("superstep")
             continue

@@ -1,7 +1,10 @@
 """The backend: NetworkX's own tests, and its functions as oracles on graphs that those tests do not have."""
 
+import copy
 import importlib.metadata
+import inspect
 import pathlib
+import pickle
 import random
 
 import pytest
@@ -28,6 +31,98 @@ def test_dispatch(monkeypatch):
     if NETWORKX_VERSION >= (3, 2):
         monkeypatch.setattr(backend.Backend, "pagerank", lambda G, *_, **__: len(G))
         assert nx.pagerank(graph, backend="superstep") == 34
+
+
+with_priority = pytest.mark.skipif(NETWORKX_VERSION < (3, 4), reason="NetworkX caches and falls back since 3.4")
+COPIES = [copy.deepcopy, lambda graph: pickle.loads(pickle.dumps(graph))]
+
+
+@pytest.mark.parametrize("copied", COPIES)
+def test_a_copy_of_a_converted_graph(copied):
+    converted = backend.Graph(nx.karate_club_graph())
+    ranks = backend.pagerank(converted)
+    assert backend.pagerank(copied(converted)) == ranks
+
+
+@with_priority
+@pytest.mark.parametrize("copied", COPIES)
+def test_a_copy_of_a_graph_with_a_cached_conversion(copied):
+    graph = nx.karate_club_graph()
+    ranks = nx.pagerank(graph, backend="superstep")
+    assert b"superstep.networkx" not in pickle.dumps(graph)
+    assert nx.is_connected(copied(graph), backend="superstep")
+    assert nx.pagerank(copied(graph), backend="superstep") == ranks
+
+
+def test_unknown_arguments_are_left_to_networkx():
+    for function in backend.FUNCTIONS.values():
+        with pytest.raises(NotImplementedError, match="does not know: novelty"):
+            function(nx.path_graph(3), novelty=1)
+        with pytest.raises(NotImplementedError, match="does not know: number"):
+            function(nx.path_graph(3), *[None] * len(inspect.signature(function).parameters))
+
+
+@pytest.mark.skipif(NETWORKX_VERSION < (3, 7), reason="keywords of NetworkX 3.7")
+def test_method_and_metric():
+    links, club = nx.gnp_random_graph(30, 0.2, seed=1, directed=True), nx.karate_club_graph()
+    for options in ({}, {"method": "svd"}, {"normalized": False}):
+        for answer in (nx.hits(links, backend="superstep", **options), nx.hits(backend.Graph(links), **options)):
+            for ours, theirs in zip(answer, nx.hits(links, **options)):
+                assert ours == pytest.approx(theirs, abs=1e-7)
+    leiden = nx.community.leiden_communities
+    assert nx.community.modularity(club, leiden(club, metric="modularity", seed=1, backend="superstep")) > 0.43
+    with nx.config(fallback_to_nx=True):
+        for graph in (club, links):
+            assert leiden(backend.Graph(graph), seed=1) == leiden(graph, seed=1)
+
+
+def test_which_calls_are_worth_a_conversion():
+    small, large = nx.karate_club_graph(), nx.complete_graph(150)
+    should_run = backend.Backend.should_run
+    assert all(isinstance(should_run(name, (small,), {}), str) for name in backend.FUNCTIONS)
+    assert should_run("triangles", (), {"G": large}) is True and should_run("betweenness_centrality", (large,), {}) is True
+    for name, *arguments in (["triangles", 0], ["has_path", 0, 1], ["betweenness_centrality", 2], ["pagerank"]):
+        assert isinstance(should_run(name, (large, *arguments), {}), str)
+
+
+@with_priority
+def test_priority(monkeypatch):
+    monkeypatch.setattr(backend.Backend, "transitivity", lambda G: "ours")
+    with nx.config.backend_priority(algos=["superstep"]):
+        assert [nx.transitivity(nx.complete_graph(n)) for n in (5, 150)] == [1, "ours"]
+
+
+@pytest.mark.parametrize("ranks", [1, 2])
+def test_a_forked_pool(python, ranks):
+    python("-c", f"""
+import multiprocessing, networkx as nx, superstep.networkx as backend
+if backend.NETWORKX_VERSION >= (3, 4):
+    nx.config.backend_priority = ["superstep"]
+graph = nx.complete_bipartite_graph(100, 100)
+
+def in_child(graph):
+    assert nx.transitivity(graph) == 0
+    try:
+        return backend.is_connected(graph)
+    except NotImplementedError:
+        return "refused"
+
+for expected in (True if {ranks} == 1 else "refused", "refused"):  # before MPI has started, and after
+    with multiprocessing.get_context("fork").Pool(1) as pool:
+        assert pool.apply(in_child, [graph]) == expected
+    assert nx.transitivity(graph) == backend.transitivity(graph)
+""", ranks=ranks)
+
+
+@pytest.mark.parametrize("cutoff", [-1, 0, 0.5, 1, 1.5, 2.0, 10**30, float("inf"), float("nan")])
+def test_cutoff(cutoff):
+    graph = nx.path_graph(5)
+    names = [name for name, function in backend.FUNCTIONS.items() if "cutoff" in inspect.signature(function).parameters]
+    assert names
+    for weight in (1, 0.5):
+        graph.add_edge(0, 1, weight=weight)
+        for name in names:
+            assert getattr(backend, name)(graph, 0, cutoff) == getattr(nx, name)(graph, 0, cutoff), name
 
 
 def awkward(kind, loops):

@@ -9,10 +9,12 @@ NotImplementedError with the reason, upon which NetworkX falls back to its own c
 Under mpirun every rank passes the whole graph, makes the same calls, and gets the whole answer.
 """
 
+import functools
 from typing import Any
 
 from . import centrality, paths, structure  # they fill FUNCTIONS
-from .graph import FUNCTIONS, NETWORKX_VERSION, Graph
+from .graph import FUNCTIONS, NETWORKX_VERSION, SIGNATURES, Graph, obstacle
+from .worthwhile import reason_to_decline
 
 globals().update(FUNCTIONS)
 __all__ = ["Backend", "Graph", *FUNCTIONS]
@@ -21,6 +23,7 @@ __all__ = ["Backend", "Graph", *FUNCTIONS]
 DIFFERING_TESTS = {
     "test_strongly_connected.py::test_condensation_mapping_and_members": "expects components in the order of Tarjan's search",
     "test_mis.py::test_random_seed": "expects the set that NetworkX draws from a seed",
+    "test_leiden.py::test_undirected_selfloops": "expects the communities that NetworkX draws from a seed",
     **{f"test_louvain.py::test_{name}": "expects the communities that NetworkX draws from a seed"
        for name in ("karate_club_partition", "none_weight_param", "undirected_selfloops", "multigraph")},
 }
@@ -41,6 +44,17 @@ class Backend:
         return result.graph if isinstance(result, Graph) else result
 
     @staticmethod
+    def can_run(name: str, arguments: Any, keywords: Any) -> bool:
+        """From 3.4 on NetworkX falls back after a NotImplementedError too, which shows the user the reason."""
+        return NETWORKX_VERSION >= (3, 4) or obstacle(name, arguments, keywords) is None
+
+    @staticmethod
+    def should_run(name: str, arguments: Any, keywords: Any) -> Any:
+        """True, or why not. Not asked for a converted graph, nor with backend="superstep"."""
+        named = {**dict(zip(SIGNATURES[name].parameters, arguments)), **keywords}
+        return reason_to_decline(name, named) or obstacle(name, arguments, keywords) or True
+
+    @staticmethod
     def on_start_tests(items: list[Any]) -> None:
         import pytest
 
@@ -50,5 +64,11 @@ class Backend:
                 item.add_marker(pytest.mark.skip(reason=reason))
 
 
-for _name, _function in FUNCTIONS.items():
+_DISPATCHED = dict(FUNCTIONS)
+if NETWORKX_VERSION >= (3, 7):  # it has other defaults and types; direct calls keep theirs
+    _DISPATCHED.update(
+        hits=functools.partial(centrality.hits, method="power_iteration"),
+        leiden_communities=functools.partial(structure.leiden_communities, metric="cpm"),
+        maximal_independent_set=lambda *arguments, **keywords: set(structure.maximal_independent_set(*arguments, **keywords)))
+for _name, _function in _DISPATCHED.items():
     setattr(Backend, _name, staticmethod(_function))

@@ -48,12 +48,15 @@ def pagerank(G, alpha=0.85, personalization=None, max_iter=100, tol=1e-06, nstar
 
 
 @offered()
-def hits(G, max_iter=100, tol=1e-08, nstart=None, normalized=True):
-    """As networkx.hits. That counts restarts of Lanczos' method in max_iter; each stands for 100 updates here."""
+def hits(G, max_iter=100, tol=1e-08, nstart=None, normalized=True, *, method="svd"):
+    """As networkx.hits. Each of max_iter stands for 100 updates here; `method` decides the scale unless `normalized`."""
+    refuse_if(method not in ("svd", "power_iteration"), "hits by another method than svd or power_iteration")
     if len(G) == 0:
         return {}, {}
     refuse_if(G.is_weighted("weight"), "hits with weights")
     refuse_if(nstart is not None and len(set(nstart.values())) > 1, "hits from start values that differ")
+    if nstart is not None and method == "power_iteration" and not all(nstart.get(node) for node in G):
+        raise nx.NetworkXError("nstart must have a value for every node, and its values must not sum to zero")
     refuse_if(len(G.arcs[0]) == 0, "hits without edges")
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", UnfinishedWarning)
@@ -65,6 +68,8 @@ def hits(G, max_iter=100, tol=1e-08, nstart=None, normalized=True):
     hub = np.bincount(source, authority[target], len(G))  # NetworkX does not scale these to length 1
     if normalized:
         hub, authority = hub / hub.sum(), authority / authority.sum()
+    elif method == "power_iteration":
+        hub, authority = hub / hub.max(), authority / authority.max()
     return G.by_node(hub), G.by_node(authority)
 
 

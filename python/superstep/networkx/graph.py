@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import inspect
 import itertools
 import re
 from typing import Any, Callable, Hashable, Iterable, Iterator
@@ -11,10 +12,24 @@ import networkx as nx
 import numpy as np
 
 from .. import graph as kernels
-from .._runtime import all_gather
+from .._runtime import all_gather, mpi_belongs_to_parent
 
 NETWORKX_VERSION = tuple(map(int, re.findall(r"\d+", nx.__version__)[:2]))
 FUNCTIONS: dict[str, Callable[..., Any]] = {}
+SIGNATURES: dict[str, inspect.Signature] = {}
+
+
+def obstacle(name: str, arguments: tuple[Any, ...], keywords: dict[str, Any]) -> str | None:
+    """What rules out a call on any graph. An argument of a later NetworkX may change the answer, even by its default."""
+    if mpi_belongs_to_parent():
+        return "a child process whose parent uses MPI"
+    parameters = SIGNATURES[name].parameters
+    unknown = [keyword for keyword in keywords if keyword not in parameters]
+    by_position = sum(parameter.kind is not parameter.KEYWORD_ONLY for parameter in parameters.values())
+    if name == "louvain_communities" and NETWORKX_VERSION >= (3, 3):
+        by_position += 1  # its *more stands for two
+    unknown += [f"number {number + 1}" for number in range(by_position, len(arguments))]
+    return f"arguments that it does not know: {', '.join(unknown)}" if unknown else None
 
 
 def offered(*, not_for: Iterable[str] = ()) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
@@ -22,6 +37,8 @@ def offered(*, not_for: Iterable[str] = ()) -> Callable[[Callable[..., Any]], Ca
     def enter(function: Callable[..., Any]) -> Callable[..., Any]:
         @functools.wraps(function)
         def converting(G: Any, *arguments: Any, **keywords: Any) -> Any:
+            reason = obstacle(function.__name__, (G, *arguments), keywords)
+            refuse_if(reason, str(reason))
             G = G if isinstance(G, Graph) else Graph(G)
             kinds = {"directed": G.is_directed(), "undirected": not G.is_directed(), "multigraph": G.is_multigraph()}
             for kind in not_for:
@@ -30,6 +47,7 @@ def offered(*, not_for: Iterable[str] = ()) -> Callable[[Callable[..., Any]], Ca
             return function(G, *arguments, **keywords)
 
         FUNCTIONS[function.__name__] = converting
+        SIGNATURES[function.__name__] = inspect.signature(function)
         return converting
 
     return enter
@@ -72,6 +90,17 @@ class Graph:
         self.nodes = list(graph)
         self._forms: dict[Any, kernels.Graph] = {}
         self._weights: dict[Hashable, tuple[np.ndarray, bool]] = {}
+
+    def __getstate__(self) -> dict[str, Any]:
+        """A copy converts the graph again: what the kernels hold belongs to this process."""
+        return {"graph": self.graph, "nodes": self.nodes, "_forms": {}, "_weights": {}}
+
+    def __reduce_ex__(self, protocol: Any) -> Any:
+        """NetworkX caches conversions in the user's graph, whose pickle must load without this package too."""
+        cache = getattr(self.graph, "__networkx_cache__", None) or {}
+        if NETWORKX_VERSION >= (3, 4) and self in cache.get("backends", {}).get("superstep", {}).values():
+            return type(None), ()  # to NetworkX a miss
+        return super().__reduce_ex__(protocol)
 
     def is_directed(self) -> bool:
         return self.graph.is_directed()

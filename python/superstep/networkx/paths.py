@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import math
 from typing import Iterator
 
 import networkx as nx
 import numpy as np
 
 from ..result import UNREACHABLE
-from .graph import Graph, as_reals, offered, refuse_if
+from .graph import NETWORKX_VERSION, Graph, as_reals, offered, refuse_if
 
 
 def _require(G: Graph, node, error=nx.NodeNotFound) -> int:
@@ -37,7 +38,7 @@ def _search(G: Graph, source, weight=None, *, reverse=False, cutoff=None, parent
     distance = result.values
     near = distance < (np.inf if distance.dtype.kind == "f" else UNREACHABLE)
     if cutoff is not None:
-        near &= distance <= cutoff
+        near &= ~(distance > cutoff)  # as in NetworkX, NaN cuts nothing off
         near[start] = True
     reached = np.flatnonzero(near)
     reached = reached[np.argsort(distance[reached], kind="stable")]
@@ -70,16 +71,26 @@ def _paths(G: Graph, source, weight, cutoff) -> dict:
     return {G.nodes[vertex]: path for vertex, path in paths.items()}
 
 
+def _levels(G: Graph, cutoff) -> int | None:
+    """NetworkX searches one more level as long as the last is below `cutoff`: 1.5 reaches depth 2."""
+    if cutoff is None:
+        return None
+    return math.ceil(min(cutoff, len(G))) if cutoff > 0 else 0
+
+
 @offered()
 def single_source_shortest_path_length(G, source, cutoff=None):
     """As networkx.single_source_shortest_path_length."""
-    return _lengths(G, source, cutoff=cutoff)
+    if NETWORKX_VERSION >= (3, 1):
+        return _lengths(G, source, cutoff=_levels(G, cutoff))
+    lengths = _lengths(G, source, cutoff=cutoff)
+    return lengths if cutoff is None or cutoff >= 0 else {}
 
 
 @offered()
 def single_source_shortest_path(G, source, cutoff=None):
     """As networkx.single_source_shortest_path; of several shortest paths it may be another one."""
-    return _paths(G, source, None, cutoff)
+    return _paths(G, source, None, _levels(G, cutoff))
 
 
 @offered()

@@ -198,9 +198,10 @@ def louvain_communities(G, weight="weight", resolution=1, threshold=1e-07, *more
     return _communities(G, "louvain", weight, resolution, max_level, seed)
 
 
-@offered(not_for=["directed"])
-def leiden_communities(G, weight="weight", resolution=1, max_level=None, seed=None):
-    """As networkx.community.leiden_communities, which NetworkX leaves to its backends."""
+@offered(not_for=["directed"] if NETWORKX_VERSION < (3, 7) else [])
+def leiden_communities(G, weight="weight", resolution=1, max_level=None, seed=None, *, metric="modularity", theta=0.01):
+    """As networkx.community.leiden_communities with metric="modularity"."""
+    refuse_if(metric != "modularity" or theta != 0.01, "Leiden with theta or another metric than modularity")
     return _communities(G, "leiden", weight, resolution, max_level, seed)
 
 
