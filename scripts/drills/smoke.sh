@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The shortest run that shows all ways of recovery at work, for continuous integration: the worked example, a few kills
 # in place, from memory and by relaunch, a kill during a checkpoint, a frozen rank, a recovery seen in a browser, deaths in
-# training; and all-reduces on a simulated cluster. About two minutes once everything is built.
+# training, a lost node; and all-reduces on a simulated cluster. About two minutes once everything is built.
 #
 #   scripts/drills/smoke.sh [--relaunch-only]
 #
@@ -55,6 +55,7 @@ if [ "$only" = no ]; then
   drill kill_during_checkpoint.sh "${small[@]}" --recovery in-place --times 2
   drill freeze_a_rank.sh "${small[@]}" --recovery in-place --times 1 --timeout 1
   drill kill_in_a_stream.sh --ranks 3 --limit 90 --recovery in-place --batches 15 --times 3
+  drill kill_a_node.sh --jobs pregel,sync --layouts block --hosts 2 --ranks 4 --times 1 --limit 90
   drill watch_a_recovery.sh
   drill kill_in_training.sh --recovery in-place --victim worker --times 1 --limit 60
   drill kill_in_training.sh --recovery in-place --victim server --strategies sync,async --times 1 --limit 60

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A cluster on one machine: hosts with a network of limited speed between them, and MPI jobs that run across it. Needs
-# root, iproute2 (ip, tc) and Open MPI 4.
+# root, iproute2 (ip, tc) and Open MPI. Under with_openmpi5.sh the jobs have ULFM.
 #
 #   scripts/drills/virtual_cluster.sh up N RATE [BURST]    N hosts, links of RATE (200mbit, 1gbit) in both directions;
 #                                                          after a pause BURST KiB pass at once (default 256; from 16 on)
@@ -10,6 +10,7 @@
 #
 #   run -n RANKS        ranks, dealt out host by host (default: as many as hosts)
 #       --hosts H       the first H hosts only
+#       --block         consecutive ranks share a host
 #       --links L       TCP connections between two ranks (default 4; with 8, all-reduces of Open MPI 4.1.4 itself hang)
 #       --buffer BYTES  send and receive buffer of each connection (default 262144; 0: the system's)
 #       --mca KEY VALUE any other parameter of mpirun, may be repeated
@@ -142,11 +143,12 @@ end_of_run() {
 }
 
 run() {
-  local ranks="" hosts="" links=4 buffer=262144 extra=() total
+  local ranks="" hosts="" links=4 buffer=262144 extra=() mapping=node total
   while [ $# -gt 0 ]; do
     case "$1" in
       -n) ranks=${2:-} && shift 2 ;;
       --hosts) hosts=${2:-} && shift 2 ;;
+      --block) mapping=block && shift ;;
       --links) links=${2:-} && shift 2 ;;
       --buffer) buffer=${2:-} && shift 2 ;;
       --mca) extra+=(--mca "${2:-}" "${3:-}") && shift 3 ;;
@@ -168,12 +170,18 @@ run() {
   [ "$hosts" -le "$total" ] || fail "run --hosts $hosts: only $total are up" 2
 
   source "$repository/scripts/lib/mpi_env.sh"
-  [ "$mpi_flavour" = openmpi4 ] || fail "needs Open MPI 4, to start ranks in namespaces; found: $mpi_flavour"
+  local agent=$here/lib/enter_virtual_host.sh launch
+  case "$mpi_flavour" in
+    openmpi4) launch=("${mpi_flags[@]}" --mca plm_rsh_agent "$agent" --mca oob_tcp_if_include "$network.0/24" --mca btl "tcp,self") ;;
+    openmpi5) launch=("${mpi_flags[@]/#^tcp/tcp,self}" --prtemca plm_ssh_agent "$agent") ;;
+    *) fail "needs Open MPI, to start ranks in namespaces; found: $mpi_flavour" ;;
+  esac
   local list="" slots=$(((ranks + hosts - 1) / hosts))
   for ((number = 1; number <= hosts; ++number)); do list+=${list:+,}$network.$number:$slots; done
-  local command=(mpirun "${mpi_flags[@]}" --host "$list" --map-by node -n "$ranks"
-    --mca plm_rsh_agent "$here/lib/enter_virtual_host.sh" --mca oob_tcp_if_include "$network.0/24"
-    --mca pml ob1 --mca btl tcp,self --mca btl_tcp_if_include "$network.0/24" --mca btl_tcp_links "$links"
+  # Not by slot: Open MPI 5 gives the host of the launcher another number of slots than --host says.
+  [ "$mapping" != block ] || mapping=ppr:$slots:node
+  local command=(mpirun "${launch[@]}" --host "$list" --map-by "$mapping" -n "$ranks"
+    --mca pml ob1 --mca btl_tcp_if_include "$network.0/24" --mca btl_tcp_links "$links"
     --mca btl_tcp_sndbuf "$buffer" --mca btl_tcp_rcvbuf "$buffer" "${extra[@]}" "$@")
 
   local attempt result=0
@@ -186,7 +194,7 @@ run() {
   for attempt in 1 2 3; do
     result=0
     : >"$log"
-    "$here/lib/enter_virtual_host.sh" "$network.1" "$(printf '%q ' exec "${command[@]}")" 2> >(tee "$log" >&2) &
+    "$agent" "$network.1" "$(printf '%q ' exec "${command[@]}")" 2> >(tee "$log" >&2) &
     job=$!
     wait "$job" || result=$?
     job=""

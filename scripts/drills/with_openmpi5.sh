@@ -85,6 +85,7 @@ show() {
 
 show_directories() {
   copy_network_settings "$tree"
+  mount --bind "$tree" "$tree" # ip netns needs a root that is a mount point
   mount_system "$tree"
   show /tmp
   case "$PWD/" in
@@ -102,8 +103,8 @@ show_directories() {
 # In the private mount namespace.
 run_in_debian_13() {
   local packages
-  # procps: drills look for processes.
-  mapfile -t packages < <("$repository/scripts/install_dependencies.sh" --list && echo procps)
+  # procps: drills look for processes. iproute2: virtual hosts.
+  mapfile -t packages < <("$repository/scripts/install_dependencies.sh" --list && printf '%s\n' procps iproute2)
   tree=$cache/$suite
   with_lock "$tree.lock" make_tree "$tree" "$suite" "$tree.log" "${packages[@]}"
   show_directories
