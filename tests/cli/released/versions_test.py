@@ -188,7 +188,7 @@ class Unreadable(StoredTest):
 
     def test_prepared_graph(self):
         self.pregel(f"wcc {GRAPH} --save-graph g")
-        self.expect_untouched(f"wcc {GRAPH} --save-graph g", self.spoil("g/*/checkpoint.h5"))
+        self.expect_untouched(f"wcc {GRAPH} --save-graph g", self.spoil("g/*/checkpoint.h5"), code=1)
 
     def test_message_log(self):
         unpack("0.2.0", self.work)
