@@ -221,6 +221,44 @@ TEST(SharedAtomicFile, RanksWriteTheirRanges) {
   EXPECT_EQ(test::files_in(directory.path()), 1U);
 }
 
+/// Ranges from a byte to several blocks, dealt out in turn; each is written in two calls, and then corrected.
+void expect_ranges_to_arrive(const std::string& path) {
+  SharedAtomicFile file(world(), path);
+  std::string expected;
+  int turn = 0;
+  for (const std::size_t length : {1, 3 << 20, 4095, 1 << 20, 700'001, 9'000'001, 1 << 21, 5'000'000, 17}) {
+    std::string range(length, static_cast<char>('a' + turn));
+    const auto bytes = std::as_bytes(std::span(range));
+    const bool is_mine = turn % world().size() == world().rank();
+    if (is_mine) {
+      file.write_at(bytes.first(length / 2), expected.size());
+      file.write_at(bytes.subspan(length / 2), expected.size() + length / 2);
+    }
+    range[length / 2] = '!';
+    if (is_mine) file.write_at(bytes.subspan(length / 2, 1), expected.size() + length / 2);
+    expected += range;
+    if (++turn == 3) file.flush();
+  }
+  file.commit();
+  EXPECT_TRUE(world().rank() != 0 || test::content_of(path) == expected);
+}
+
+TEST(SharedAtomicFile, RangesOfAnyLength) {
+  const test::TemporaryDirectory directory(world());
+  expect_ranges_to_arrive(directory.file("shared"));
+}
+
+TEST(SharedAtomicFile, IsGatheredWhereTheDirectoryIsNotShared) {
+  const test::TemporaryDirectory directory(world());
+  const std::string own = directory.file(std::to_string(world().rank()));
+  const std::filesystem::path before = std::filesystem::current_path();
+  std::filesystem::create_directory(own);
+  std::filesystem::current_path(own);
+  expect_ranges_to_arrive("gathered");
+  std::filesystem::current_path(before);
+  EXPECT_EQ(test::files_in(own), world().rank() == 0 ? 1U : 0U);
+}
+
 TEST(SharedAtomicFile, WithoutCommitNothingIsLeft) {
   const test::TemporaryDirectory directory(world());
   {

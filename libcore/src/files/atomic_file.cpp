@@ -10,11 +10,13 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "block_writer.hpp"
 #include "core/error.hpp"
 #include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "file_calls.hpp"
+#include "retries.hpp"
 
 namespace core {
 namespace {
@@ -46,7 +48,7 @@ AtomicFile::AtomicFile(const std::string& path) : path_(path) {
     return;
   }
   marked_ = TemporaryName(temporary_path_);
-  descriptor_ = open(temporary_path_.c_str(), O_WRONLY | O_CLOEXEC | O_CREAT | O_TRUNC, kNewFileMode);
+  descriptor_ = retry_open(temporary_path_, O_WRONLY | O_CREAT | O_TRUNC);
   if (descriptor_ < 0) throw_system("create", path_, errno);
 }
 
@@ -87,65 +89,46 @@ void AtomicFile::commit() {
   if (const int reason = synchronise(descriptor_)) fail("write", reason);
   if (close(std::exchange(descriptor_, -1)) != 0) fail("write", errno);
   if (temporary_path_.empty()) return; // a device or a pipe
-  if (rename(temporary_path_.c_str(), path_.c_str()) != 0) fail("replace", errno);
+  if (retry_rename(temporary_path_, path_) != 0) fail("replace", errno);
   temporary_path_.clear();
   synchronise_directory(path_);
 }
 
-SharedAtomicFile::SharedAtomicFile(const Communicator& comm, const std::string& path)
-    : comm_(comm), path_(broadcast_string(comm, own_descriptor(path) ? path : resolved(path), 0)) {
-  temporary_path_ = broadcast_string(comm, temporary_name(path_), 0);
-  const auto open_on_this_rank = [this](int how) {
-    descriptor_ = open(temporary_path_.c_str(), O_WRONLY | O_CLOEXEC | how, kNewFileMode);
-    if (descriptor_ < 0) throw_system(how != 0 ? "create" : "open", path_, errno);
-  };
-  try {
-    agree(comm_, [&] {
-      if (comm_.rank() != 0) return;
-      if (is_directory(path_)) throw_system("write", path_, EISDIR);
-      if (!is_regular_or_new(path_)) throw Error(fmt::format("cannot write {}: not a regular file", path_));
-      marked_ = TemporaryName(temporary_path_);
-      open_on_this_rank(O_CREAT | O_TRUNC);
-    });
-    agree(comm_, [&] {
-      if (comm_.rank() != 0) open_on_this_rank(0);
-    });
-  } catch (...) {
-    close_and_remove();
-    throw;
-  }
+SharedAtomicFile::SharedAtomicFile(const Communicator& comm, const std::string& path) : comm_(comm) {
+  const std::string target = agree(comm_, [&] {
+    if (comm_.rank() != 0) return std::string();
+    std::string file = own_descriptor(path) ? path : resolved(path);
+    if (is_directory(file)) throw_system("write", file, EISDIR);
+    if (!is_regular_or_new(file)) throw Error(fmt::format("cannot write {}: not a regular file", file));
+    return file;
+  });
+  path_ = broadcast_string(comm_, target, 0);
+  writer_ = std::make_unique<BlockWriter>(comm_, path_);
 }
 
-SharedAtomicFile::~SharedAtomicFile() {
-  close_and_remove();
-}
+SharedAtomicFile::~SharedAtomicFile() = default;
 
-void SharedAtomicFile::close_and_remove() noexcept {
-  if (descriptor_ >= 0) (void)close(std::exchange(descriptor_, -1));
-  // Every rank tries: rank 0 may be what failed.
-  if (!committed_ && !temporary_path_.empty()) (void)unlink(temporary_path_.c_str());
+const std::string& SharedAtomicFile::temporary_path() const noexcept {
+  return writer_->temporary_path();
 }
 
 void SharedAtomicFile::write_at(std::span<const std::byte> bytes, std::size_t offset) {
-  const int reason =
-      write_all(descriptor_, reinterpret_cast<const char*>(bytes.data()), bytes.size(), static_cast<off_t>(offset));
-  if (reason != 0) throw_system("write", path_, reason);
+  writer_->write_at(bytes, offset);
+}
+
+void SharedAtomicFile::flush() {
+  writer_->flush();
 }
 
 void SharedAtomicFile::commit() {
   const bool is_plain = compression_of(path_) == Compression::none;
-  agree(comm_, [&] {
-    const int reason = is_plain ? synchronise(descriptor_) : 0;
-    if (reason != 0) throw_system("write", path_, reason);
-    if (close(std::exchange(descriptor_, -1)) != 0) throw_system("write", path_, errno);
-  });
-  if (!is_plain) compress_together(comm_, temporary_path_, path_);
+  writer_->close(is_plain);
+  if (!is_plain) compress_together(comm_, temporary_path(), path_);
   agree(comm_, [this] {
     if (comm_.rank() != 0) return;
-    if (rename(temporary_path_.c_str(), path_.c_str()) != 0) throw_system("replace", path_, errno);
+    if (retry_rename(temporary_path(), path_) != 0) throw_system("replace", path_, errno);
     synchronise_directory(path_);
   });
-  committed_ = true;
 }
 
 } // namespace core

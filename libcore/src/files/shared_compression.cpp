@@ -1,34 +1,30 @@
 #include <algorithm>
 #include <cerrno>
-#include <cstdio>
 
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "block_writer.hpp"
 #include "core/files/compression.hpp"
-#include "core/files/temporary_name.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "file_calls.hpp"
+#include "retries.hpp"
 
 namespace core {
 namespace {
 
-/// The text, under a name of its own that is removed at the end.
+/// The text, open for reading.
 class PlainText {
  public:
-  explicit PlainText(const std::string& name) : name_(name + "-plain"), marked_(name_) {}
-  ~PlainText() { (void)unlink(name_.c_str()); }
-  PlainText(const PlainText&) = delete;
-  PlainText& operator=(const PlainText&) = delete;
-
-  [[nodiscard]] const std::string& name() const noexcept { return name_; }
-  void open(const std::string& path) {
-    file_ = Descriptor(::open(name_.c_str(), O_RDONLY | O_CLOEXEC));
+  PlainText() = default;
+  PlainText(const std::string& name, const std::string& path) : file_(retry_open(name, O_RDONLY)) {
     struct stat status {};
-    if (file_.get() < 0 || fstat(file_.get(), &status) != 0) throw_system("write", path, errno);
+    if (file_.get() < 0 || retry_fstat(file_.get(), status) != 0) throw_system("write", path, errno);
     size_ = static_cast<std::size_t>(status.st_size);
   }
+  /// Takes the greatest size that a rank sees, so that a stale view gives an error and not a shorter text. Collective.
+  void agree_on_size(const Communicator& comm) { size_ = all_reduce_value(comm, size_, Reduce::max); }
   /// One at least, so that a file without text is one of its format.
   [[nodiscard]] std::size_t blocks() const noexcept {
     return std::max<std::size_t>(1, (size_ + kCompressedBlock - 1) / kCompressedBlock);
@@ -36,17 +32,15 @@ class PlainText {
   [[nodiscard]] std::string block(std::size_t index, const std::string& path) const {
     std::string text(std::min(kCompressedBlock, size_ - index * kCompressedBlock), '\0');
     for (std::size_t done = 0; done < text.size();) {
-      const auto place = static_cast<off_t>(index * kCompressedBlock + done);
-      const ssize_t got = pread(file_.get(), text.data() + done, text.size() - done, place);
-      if (got == 0 || (got < 0 && errno != EINTR)) throw_system("write", path, got == 0 ? EIO : errno);
-      if (got > 0) done += static_cast<std::size_t>(got);
+      const auto rest = std::as_writable_bytes(std::span(text)).subspan(done);
+      const ssize_t got = retry_pread(file_.get(), rest, index * kCompressedBlock + done);
+      if (got <= 0) throw_system("write", path, got == 0 ? EIO : errno);
+      done += static_cast<std::size_t>(got);
     }
     return text;
   }
 
  private:
-  std::string name_;
-  TemporaryName marked_;
   Descriptor file_;
   std::size_t size_ = 0;
 };
@@ -54,37 +48,27 @@ class PlainText {
 } // namespace
 
 void compress_together(const Communicator& comm, const std::string& name, const std::string& path) {
-  PlainText plain(name);
-  Descriptor packed;
-  agree(comm, [&] {
-    if (comm.rank() != 0) return;
-    if (std::rename(name.c_str(), plain.name().c_str()) != 0) throw_system("write", path, errno);
-    packed = Descriptor(::open(name.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, kNewFileMode));
-    if (packed.get() < 0) throw_system("create", path, errno);
-  });
-  agree(comm, [&] {
-    plain.open(path); // only now, so that a network file system shows what the others have written
-    if (comm.rank() != 0) packed = Descriptor(::open(name.c_str(), O_WRONLY | O_CLOEXEC));
-    if (packed.get() < 0) throw_system("open", path, errno);
-  });
+  const std::size_t readers = ranks_sharing(comm, name, O_RDONLY);
+  const auto rank = static_cast<std::size_t>(comm.rank());
+  PlainText plain = agree(comm, [&] { return rank < readers ? PlainText(name, path) : PlainText(); });
+  plain.agree_on_size(comm);
 
-  const auto ranks = static_cast<std::size_t>(comm.size()), rank = static_cast<std::size_t>(comm.rank());
+  BlockWriter packed(comm, path);
   std::size_t written = 0;
-  for (std::size_t first = 0; first < plain.blocks(); first += ranks) {
+  for (std::size_t first = 0; first < plain.blocks(); first += readers) {
     const std::string bytes = agree(comm, [&] {
-      const std::size_t mine = first + rank;
-      return mine < plain.blocks() ? compressed(compression_of(path), plain.block(mine, path)) : std::string();
+      const bool has_block = rank < readers && first + rank < plain.blocks();
+      return has_block ? compressed(compression_of(path), plain.block(first + rank, path)) : std::string();
     });
     const std::size_t place = written + exclusive_scan_sum(comm, bytes.size());
-    agree(comm, [&] {
-      if (const int reason = write_all(packed.get(), bytes.data(), bytes.size(), static_cast<off_t>(place)))
-        throw_system("write", path, reason);
-    });
+    agree(comm, [&] { packed.write_at(std::as_bytes(std::span(bytes)), place); });
+    packed.flush();
     written += all_reduce_value(comm, bytes.size(), Reduce::sum);
   }
+  plain = PlainText(); // NFS keeps an open file that is replaced, under another name
+  packed.close(true);
   agree(comm, [&] {
-    if (const int reason = synchronise(packed.get())) throw_system("write", path, reason);
-    if (close(packed.release()) != 0) throw_system("write", path, errno);
+    if (comm.rank() == 0 && retry_rename(packed.temporary_path(), name) != 0) throw_system("write", path, errno);
   });
 }
 

@@ -188,6 +188,7 @@ std::uint64_t write_hdf5_results(const core::Communicator& comm, const ResultTab
         std::visit([&](const auto& values) { write(1 + c, values, strings); }, rows.columns[c].values);
       }
     });
+    file.flush();
     rows_before += core::all_reduce_value(comm, count, core::Reduce::sum);
   }
   file.commit();

@@ -106,6 +106,7 @@ std::uint64_t write_text_results(const core::Communicator& comm, const ResultTab
     const std::uint64_t length = text.view().size();
     const std::uint64_t before = core::exclusive_scan_sum(comm, length);
     core::agree(comm, [&] { file.write_at(std::as_bytes(std::span(text.view())), written + before); });
+    file.flush();
     written += core::all_reduce_value(comm, length, core::Reduce::sum);
   }
   file.commit();

@@ -1,4 +1,4 @@
-// Files that are either complete or absent: written under a temporary name in the same directory (PATH.tmp-PID),
+// Files that are either complete or absent: written under a temporary name in the same directory (PATH.tmp-NUMBER),
 // fsynced, renamed, and the directory fsynced so that the new name survives a power failure.
 //
 // SIGINT, SIGTERM and SIGHUP remove the temporary file too (temporary_name.hpp). Text is compressed where the name ends
@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -44,34 +45,38 @@ class AtomicFile {
   int descriptor_ = -1;
 };
 
+class BlockWriter; // src/files/block_writer.hpp
+
 /// All ranks write one file, each its own byte ranges. Rank 0 creates and finally renames it. Constructor and commit
 /// are collective and throw the same error on all ranks; write_at is local and may be called from anywhere between
 /// (inside core::agree, since it can fail on one rank). Unless committed, the file is removed by the destructor. The
 /// communicator must outlive the object. Where commit() compresses, the plain text takes room beside the file.
+///
+/// No page of the file is written by two ranks, which NFS needs: up to a MiB at each end of a range stays in memory
+/// until flush() or commit() sends it to another rank. Where the directory is not shared, all bytes stay until then,
+/// and rank 0 writes the file.
 class SharedAtomicFile {
  public:
-  /// Rank 0 creates an empty temporary file and all ranks open it. Collective.
+  /// Rank 0 creates an empty temporary file. Collective.
   SharedAtomicFile(const Communicator& comm, const std::string& path);
   ~SharedAtomicFile();
   SharedAtomicFile(const SharedAtomicFile&) = delete;
   SharedAtomicFile& operator=(const SharedAtomicFile&) = delete;
 
-  /// The temporary name, for libraries that write by name (HDF5). They may truncate the file, not replace it: the ranks
-  /// have it open.
-  [[nodiscard]] const std::string& temporary_path() const noexcept { return temporary_path_; }
+  /// The temporary name, for libraries that write by name (HDF5). Rank 0 may use it before the first write_at(), and
+  /// must close it. It may truncate the file, not replace it.
+  [[nodiscard]] const std::string& temporary_path() const noexcept;
   /// Writes all of `bytes` at `offset`. Local. Throws core::Error (disk full and the like).
   void write_at(std::span<const std::byte> bytes, std::size_t offset);
+  /// Writes what write_at() has kept in memory. Later ranges must not overlap earlier ones. Collective.
+  void flush();
   /// fsync on every rank, agreement that no rank failed, rename by rank 0. Collective.
   void commit();
 
  private:
-  void close_and_remove() noexcept;
-
   const Communicator& comm_;
-  std::string path_, temporary_path_;
-  TemporaryName marked_; // rank 0's
-  int descriptor_ = -1;
-  bool committed_ = false;
+  std::string path_;
+  std::unique_ptr<BlockWriter> writer_;
 };
 
 /// Throws InputError unless a file could be created at `path` (its directory exists, is a directory, is writable).
