@@ -63,20 +63,53 @@ std::string about(const File& file, const char* verb, const std::string& name) {
   return fmt::format("{} {} in {}", verb, name, file.path());
 }
 
+enum class LockFailure { none, held_by_another, unavailable };
+
 extern "C" herr_t superstep_find_lock(unsigned, const H5E_error2_t* error, void* found) {
-  if (error->desc != nullptr && std::string_view(error->desc).starts_with("unable to lock file"))
-    *static_cast<bool*>(found) = std::string_view(error->desc).find(std::strerror(EAGAIN)) != std::string_view::npos;
+  const std::string_view text = error->desc != nullptr ? error->desc : "";
+  if (!text.starts_with("unable to lock file")) return 0;
+  const bool is_held = text.find(std::strerror(EAGAIN)) != std::string_view::npos;
+  *static_cast<LockFailure*>(found) = is_held ? LockFailure::held_by_another : LockFailure::unavailable;
   return 0;
 }
 
-hid_t open_file(const std::string& path, unsigned how) {
-  const hid_t id = H5Fopen(path.c_str(), how, H5P_DEFAULT);
-  if (id >= 0) return id;
-  bool is_locked = false;
-  H5Ewalk2(H5E_DEFAULT, H5E_WALK_UPWARD, superstep_find_lock, &is_locked);
-  if (!is_locked) throw_hdf5_error("open " + path);
+/// Asks for the oldest format, which every HDF5 reads. The default of HDF5 2 is a newer one whose groups have time
+/// stamps, so that equal results would be different files.
+PropertyList file_access(const std::string& action) {
+  auto list = own<PropertyList>(H5Pcreate(H5P_FILE_ACCESS), action);
+  check(H5Pset_libver_bounds(list.id(), H5F_LIBVER_EARLIEST, H5F_LIBVER_LATEST), action);
+  return list;
+}
+
+/// Opens or creates a file by `call`, which uses `access`: with a lock where the file system has locks, else without.
+/// HDF5 itself goes on only after ENOSYS, but NFS without its lock service gives ENOLCK, and Cray's DVS 524.
+hid_t with_lock_if_any(const PropertyList& access, const std::string& action, const std::function<hid_t()>& call) {
+  if (const hid_t id = call(); id >= 0) return id;
+  LockFailure failure = LockFailure::none;
+  H5Ewalk2(H5E_DEFAULT, H5E_WALK_UPWARD, superstep_find_lock, &failure);
+  if (failure == LockFailure::none) throw_hdf5_error(action);
   H5Eclear2(H5E_DEFAULT);
-  throw LockedError("open " + path, "another process has locked it, as one that writes it does");
+  if (failure == LockFailure::held_by_another)
+    throw LockedError(action, "another process has locked it, as one that writes it does");
+  check(H5Pset_file_locking(access.id(), false, true), action);
+  const hid_t id = call();
+  if (id < 0) throw_hdf5_error(action);
+  return id;
+}
+
+hid_t open_file(const std::string& path, unsigned how) {
+  const std::string action = "open " + path;
+  const PropertyList access = file_access(action);
+  return with_lock_if_any(access, action, [&] { return H5Fopen(path.c_str(), how, access.id()); });
+}
+
+/// HDF5's answer to whether `name` exists. A read that the system refused is an error, not a no.
+bool is_present(htri_t answer, const File& file, const std::string& name) {
+  if (answer >= 0) return answer > 0;
+  std::string reason;
+  H5Ewalk2(H5E_DEFAULT, H5E_WALK_UPWARD, superstep_keep_first_reason, &reason);
+  if (reason.find("errno = ") != std::string::npos) throw_hdf5_error(about(file, "look for", name));
+  return false;
 }
 
 PropertyList intermediate_groups() {
@@ -95,7 +128,7 @@ PropertyList creation_list(const std::string& action) {
 /// Of a file that stays in memory.
 PropertyList memory_access(const std::string& action) {
   constexpr std::size_t kGrowBy = std::size_t{64} << 10;
-  auto list = own<PropertyList>(H5Pcreate(H5P_FILE_ACCESS), action);
+  PropertyList list = file_access(action);
   check(H5Pset_fapl_core(list.id(), kGrowBy, false), action);
   return list;
 }
@@ -207,10 +240,7 @@ void throw_hdf5_error(const std::string& action) {
 }
 
 File File::create(const std::string& path) {
-  prepare_library();
-  const hid_t id = H5Fcreate(path.c_str(), H5F_ACC_TRUNC, H5P_DEFAULT, H5P_DEFAULT);
-  if (id < 0) throw_hdf5_error("create " + path);
-  return {id, path};
+  return create_aligned(path, 1);
 }
 
 File File::open(const std::string& path) {
@@ -229,11 +259,10 @@ File File::open_for_writing(const std::string& path) {
 File File::create_aligned(const std::string& path, std::size_t alignment) {
   prepare_library();
   const std::string action = "create " + path;
-  const auto access = own<PropertyList>(H5Pcreate(H5P_FILE_ACCESS), action);
+  const PropertyList access = file_access(action);
   check(H5Pset_alignment(access.id(), alignment, alignment), action);
-  const hid_t id = H5Fcreate(path.c_str(), H5F_ACC_TRUNC, H5P_DEFAULT, access.id());
-  if (id < 0) throw_hdf5_error(action);
-  return {id, path};
+  const auto create = [&] { return H5Fcreate(path.c_str(), H5F_ACC_TRUNC, H5P_DEFAULT, access.id()); };
+  return {with_lock_if_any(access, action, create), path};
 }
 
 File File::create_in_memory(const std::string& name, std::size_t user_block) {
@@ -289,8 +318,9 @@ bool has_object(const File& file, const std::string& name) {
   for (std::size_t end = name.find('/', 1);; end = name.find('/', end + 1)) {
     const std::string prefix = name.substr(0, end);
     if (prefix == "/" || prefix.empty()) return true;
-    if (H5Lexists(file.id(), prefix.c_str(), H5P_DEFAULT) <= 0) return false;
-    if (end == std::string::npos) return H5Oexists_by_name(file.id(), name.c_str(), H5P_DEFAULT) > 0;
+    if (!is_present(H5Lexists(file.id(), prefix.c_str(), H5P_DEFAULT), file, name)) return false;
+    if (end == std::string::npos)
+      return is_present(H5Oexists_by_name(file.id(), name.c_str(), H5P_DEFAULT), file, name);
   }
 }
 
@@ -307,7 +337,8 @@ void write_string_attribute(const File& file, const std::string& object, const s
 }
 
 bool has_attribute(const File& file, const std::string& object, const std::string& name) {
-  return has_object(file, object) && H5Aexists_by_name(file.id(), object.c_str(), name.c_str(), H5P_DEFAULT) > 0;
+  return has_object(file, object) &&
+         is_present(H5Aexists_by_name(file.id(), object.c_str(), name.c_str(), H5P_DEFAULT), file, name);
 }
 
 std::string read_string_attribute(const File& file, const std::string& object, const std::string& name) {
