@@ -17,7 +17,10 @@
 
 #include "core/checkpoint/table.hpp"
 #include "core/error.hpp"
+#include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
+#include "core/files/stored_version.hpp"
+#include "files/file_calls.hpp"
 #include "new_file.hpp"
 #include "part_file.hpp"
 
@@ -59,12 +62,11 @@ std::vector<std::byte> build(const Index& index, const std::string& path) {
   return image;
 }
 
-/// The format's version, if the block has one.
+/// The format's version, or zero if the block has none. Throws NewerVersionError.
 std::uint32_t version_in(std::string_view head, const std::string& path) {
   std::uint32_t version = 0;
-  const bool titled = head.starts_with(kTitle);
-  if (titled) std::from_chars(head.data() + kTitle.size(), head.data() + head.size(), version);
-  if (version == 0) throw Error(path + " is damaged (it does not begin as an index does)");
+  if (head.starts_with(kTitle)) std::from_chars(head.data() + kTitle.size(), head.data() + head.size(), version);
+  require_known_version(path, "checkpoint index", version, kFormatVersion);
   return version;
 }
 
@@ -72,9 +74,7 @@ std::uint32_t version_in(std::string_view head, const std::string& path) {
 void verify(std::span<const std::byte> image, const std::string& path) {
   if (image.size() < kHeadBytes) throw Error(fmt::format("{} is damaged (it has only {} bytes)", path, image.size()));
   const std::string_view head(reinterpret_cast<const char*>(image.data()), kHeadBytes);
-  if (const std::uint32_t version = version_in(head, path); version > kFormatVersion)
-    throw Error(
-        fmt::format("{} has format version {}; this program reads versions up to {}", path, version, kFormatVersion));
+  if (version_in(head, path) == 0) throw Error(path + " is damaged (it does not begin as an index does)");
   if (head != head_of(image.subspan(kHeadBytes))) throw Error(path + " is damaged (its checksum does not match)");
 }
 
@@ -128,6 +128,15 @@ std::uint64_t write_index(const std::string& directory, const Index& index) {
   file.write_at(image, 0);
   file.commit();
   return image.size();
+}
+
+void require_known_index(const std::string& directory) {
+  const std::string path = directory + '/' + kIndexName;
+  if (!path_exists(path) || is_directory(path)) return;
+  const OldFile file(path);
+  std::string head(std::min<std::uint64_t>(file.size(), kHeadBytes), '\0');
+  file.read_at(std::as_writable_bytes(std::span(head)), 0);
+  (void)version_in(head, path);
 }
 
 Index read_index(const std::string& directory) {

@@ -42,6 +42,9 @@ void require_storable(const nlohmann::json& meta);
 /// sync_directory(). Throws core::Error, also when the parts do not agree on the types of a table.
 [[nodiscard]] std::uint64_t write_index(const std::string& directory, const Index& index);
 
+/// Throws UnreadableError or NewerVersionError unless the index in `directory` is absent, damaged or of a known version.
+void require_known_index(const std::string& directory);
+
 /// Reads and verifies the index in `directory`. Throws core::Error naming the file when it is missing, damaged or of a
 /// newer version.
 [[nodiscard]] Index read_index(const std::string& directory);

@@ -5,7 +5,6 @@
 #include <array>
 #include <atomic>
 #include <cerrno>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -19,28 +18,22 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/error.hpp"
+#include "files/file_calls.hpp"
+#include "files/retries.hpp"
 
 namespace core::checkpoint {
 namespace {
-
-constexpr mode_t kNewFileMode = 0666; // less the user's umask
 
 /// Bytes after which the kernel is told to begin writing them back.
 constexpr std::uint64_t kWriteBackBytes = std::uint64_t{4} << 20;
 
 std::atomic<std::uint64_t> writes_until_failure{0};
 
-[[noreturn]] void throw_system(const char* action, const std::string& path, int reason) {
-  throw Error(fmt::format("cannot {} {}: {}", action, path, std::generic_category().message(reason)));
-}
-
 void read_fully(int descriptor, std::span<std::byte> bytes, std::uint64_t offset, const std::string& path) {
   while (!bytes.empty()) {
-    const ssize_t got = pread(descriptor, bytes.data(), bytes.size(), static_cast<off_t>(offset));
-    if (got < 0) {
-      if (errno == EINTR) continue;
-      throw_system("read", path, errno);
-    }
+    const ssize_t got = retry_pread(descriptor, bytes, offset);
+    if (got < 0 && errno == EISDIR) throw_system("read", path, errno);
+    if (got < 0) throw_unreadable(path, errno);
     if (got == 0) throw Error(fmt::format("cannot read {}: it ends at byte {}", path, offset));
     bytes = bytes.subspan(static_cast<std::size_t>(got));
     offset += static_cast<std::uint64_t>(got);
@@ -49,7 +42,7 @@ void read_fully(int descriptor, std::span<std::byte> bytes, std::uint64_t offset
 
 std::uint64_t size_of(int descriptor, const std::string& path) {
   struct stat status {};
-  if (fstat(descriptor, &status) != 0) throw_system("read", path, errno);
+  if (retry_fstat(descriptor, status) != 0) throw_unreadable(path, errno);
   return static_cast<std::uint64_t>(status.st_size);
 }
 
@@ -67,10 +60,10 @@ void about_to_write(const std::string& path) {
 }
 
 NewFile::NewFile(const std::string& path) : path_(path) {
-  std::string temporary = fmt::format("{}.tmp-{}", path, getpid());
+  std::string temporary = temporary_name(path);
   about_to_write(path_);
   marked_ = TemporaryName(temporary);
-  descriptor_ = open(temporary.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, kNewFileMode);
+  descriptor_ = retry_open(temporary, O_RDWR | O_CREAT | O_TRUNC);
   if (descriptor_ < 0) throw_system("create", path_, errno);
   temporary_path_ = std::move(temporary);
 }
@@ -119,14 +112,14 @@ void NewFile::commit() {
   if (fsync(descriptor_) != 0) throw_system("write", path_, errno);
   if (close(std::exchange(descriptor_, -1)) != 0) throw_system("write", path_, errno);
   about_to_write(path_);
-  if (rename(temporary_path_.c_str(), path_.c_str()) != 0) throw_system("create", path_, errno);
+  if (retry_rename(temporary_path_, path_) != 0) throw_system("create", path_, errno);
   temporary_path_.clear();
 }
 
-OldFile::OldFile(const std::string& path) : path_(path), descriptor_(open(path.c_str(), O_RDONLY | O_CLOEXEC)) {
+OldFile::OldFile(const std::string& path) : path_(path), descriptor_(retry_open(path, O_RDONLY)) {
   if (descriptor_ >= 0) return;
   if (errno == ENOENT) throw Error(path_ + " is missing");
-  throw_system("read", path_, errno);
+  throw_unreadable(path_, errno);
 }
 
 OldFile::~OldFile() {
@@ -164,7 +157,7 @@ std::uint64_t OldFile::size() const {
 
 void sync_directory(const std::string& path) {
   about_to_write(path);
-  const int directory = open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const int directory = retry_open(path, O_RDONLY | O_DIRECTORY);
   if (directory < 0) throw_system("write", path, errno);
   const int reason = fsync(directory) == 0 ? 0 : errno;
   (void)close(directory); // nothing was written through it

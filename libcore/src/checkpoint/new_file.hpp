@@ -47,7 +47,7 @@ class NewFile {
   std::uint64_t dirty_begin_ = 0, dirty_end_ = 0; // written, and not yet on its way to the disk
 };
 
-/// An existing file, to be read at offsets.
+/// An existing file, to be read at offsets. Errors of the file system are core::UnreadableError.
 class OldFile {
  public:
   /// Throws core::Error "PATH is missing" when there is none.

@@ -10,6 +10,8 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/files/file_system.hpp"
+#include "core/files/stored_version.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
@@ -52,19 +54,42 @@ std::uint64_t commit(const StoreLayout& layout, const Index& index) {
   return bytes;
 }
 
-/// Runs `read` on every rank. What it throws makes all ranks throw InputError with the line of the smallest `order`,
-/// the same on any number of ranks. Collective.
+/// agree_on_failure() that throws an E. Collective.
+template <class E>
+void agree_as(const Communicator& comm, const std::optional<LocalFailure>& failure) {
+  try {
+    agree_on_failure(comm, failure);
+  } catch (const MpiError&) {
+    throw;
+  } catch (const Error& agreed) {
+    E error(agreed.what());
+    error.set_rank(agreed.rank().value_or(0));
+    throw error;
+  }
+}
+
+/// Runs `read` on every rank. UnreadableError and NewerVersionError reach all ranks as such. Other errors are damage:
+/// all ranks throw InputError with the line of the smallest `order`, the same on any number of ranks. Collective.
 template <class F>
 auto agree_to_read(const Communicator& comm, F&& read) {
-  return agree(comm, [&] {
-    try {
-      return read();
-    } catch (const InputError&) {
-      throw;
-    } catch (const Error& error) {
-      throw InputError(error.what());
-    }
-  });
+  decltype(read()) result;
+  std::optional<LocalFailure> unreadable, newer, other;
+  try {
+    result = read();
+  } catch (const UnreadableError&) {
+    unreadable = describe_current_exception();
+  } catch (const NewerVersionError&) {
+    newer = describe_current_exception();
+  } catch (const Error&) {
+    other = describe_current_exception();
+    other->code = ExitCode::bad_input;
+  } catch (...) {
+    other = describe_current_exception();
+  }
+  agree_as<UnreadableError>(comm, unreadable);
+  agree_as<NewerVersionError>(comm, newer);
+  agree_on_failure(comm, other);
+  return result;
 }
 
 /// Rank 0 reads the index; all ranks have it. Throws InputError on all ranks. Collective.
@@ -89,6 +114,8 @@ auto read_parts(const Communicator& comm, const std::string& directory, const In
     for (std::size_t part = static_cast<std::size_t>(comm.rank()); part < index.parts.size(); part += ranks) {
       try {
         parts.push_back(read(StoredPart(directory, index.parts[part]), static_cast<int>(part)));
+      } catch (const UnreadableError&) {
+        throw;
       } catch (const Error& error) {
         throw OrderedInputError(error.what(), part);
       }
@@ -99,7 +126,8 @@ auto read_parts(const Communicator& comm, const std::string& directory, const In
 
 /// The numbers that rank 0 sees, on every rank. Collective.
 StoreLayout::Listing list_on_all(const Communicator& comm, const StoreLayout& layout) {
-  StoreLayout::Listing listing = agree(comm, [&] { return comm.rank() == 0 ? layout.list() : StoreLayout::Listing(); });
+  StoreLayout::Listing listing =
+      agree_to_read(comm, [&] { return comm.rank() == 0 ? layout.list() : StoreLayout::Listing(); });
   for (std::vector<std::uint64_t>* const numbers : {&listing.committed, &listing.incomplete}) {
     numbers->resize(broadcast_value<std::uint64_t>(comm, numbers->size(), 0));
     broadcast(comm, std::span(*numbers), 0);
@@ -124,12 +152,21 @@ std::vector<std::uint64_t> superfluous_after(const StoreLayout& layout, std::uin
 void prune(const Communicator& comm, const StoreLayout& layout, std::uint64_t number, int keep) {
   std::vector<std::uint64_t> superfluous;
   if (comm.rank() == 0) {
-    try {
-      superfluous = superfluous_after(layout, number, keep);
-    } catch (const Error& error) {
-      log_warning(fmt::format("warning: old checkpoints are not removed: {}", error.what()));
+    const auto or_warn = [](const auto& step) {
+      try {
+        step();
+      } catch (const Error& error) {
+        log_warning(fmt::format("warning: old checkpoints are not removed: {}", error.what()));
+      }
+    };
+    std::vector<std::uint64_t> candidates;
+    or_warn([&] { candidates = superfluous_after(layout, number, keep); });
+    for (const std::uint64_t old : candidates) {
+      or_warn([&] {
+        layout.remove_index(old);
+        superfluous.push_back(old);
+      });
     }
-    for (const std::uint64_t old : superfluous) layout.remove_index(old);
   }
   superfluous.resize(broadcast_value<std::uint64_t>(comm, superfluous.size(), 0));
   broadcast(comm, std::span(superfluous), 0);
@@ -165,12 +202,11 @@ WriteReport Store::write(const Communicator& comm, std::uint64_t number, const P
   const std::string directory = layout.directory_of(number);
   WriteReport report;
   agree(comm, [&] {
-    if (comm.rank() == 0) require_storable(meta);
+    if (comm.rank() != 0) return;
+    require_storable(meta);
+    layout.prepare(number);
   });
-  try {
-    agree(comm, [&] {
-      if (comm.rank() == 0) layout.prepare(number);
-    });
+  try { // only from here on is the directory this write's own
     const PartRecord record = agree(comm, [&] {
       PartRecord written = write_part(directory, comm.rank(), mine);
       if (hooks.part_written) hooks.part_written();
@@ -223,6 +259,8 @@ std::optional<Restored> Store::read_latest(const Communicator& comm, std::uint64
       };
       std::vector<Part> parts = read_parts(comm, layout.directory_of(number), index, read);
       return Restored{number, std::move(index.meta), std::move(parts), std::move(rejected)};
+    } catch (const NewerVersionError&) {
+      throw;
     } catch (const InputError& error) {
       rejected.push_back(error.what());
       if (!first_damage) first_damage = error.what();
@@ -245,9 +283,11 @@ nlohmann::json Store::read_meta(std::uint64_t number) const {
 }
 
 void Store::require_harmless() const {
-  for (const std::uint64_t number : committed())
+  for (const std::uint64_t number : committed()) {
+    require_known_index(path_of(number));
     if (!survives([&] { (void)read_meta(number); }))
       throw InputError(index_path_of(number) + ": damaged: HDF5 does not survive reading it");
+  }
 }
 
 void Store::remove_incomplete(const Communicator& comm) const {

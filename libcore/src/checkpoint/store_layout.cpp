@@ -3,26 +3,22 @@
 
 #include <algorithm>
 #include <charconv>
-#include <filesystem>
 #include <optional>
 #include <string_view>
 #include <system_error>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "core/error.hpp"
+#include "core/files/file_system.hpp"
+#include "files/file_calls.hpp"
 #include "index_file.hpp"
 #include "new_file.hpp"
 #include "part_file.hpp"
 
 namespace core::checkpoint {
 namespace {
-
-namespace fs = std::filesystem;
-
-[[noreturn]] void throw_system(const char* action, const std::string& path, const std::error_code& reason) {
-  throw Error(fmt::format("cannot {} {}: {}", action, path, reason.message()));
-}
 
 std::string name_of(const std::string& prefix, std::uint64_t number) {
   return fmt::format("{}-{:012}", prefix, number);
@@ -51,16 +47,9 @@ std::string StoreLayout::index_of(std::uint64_t number) const {
 
 StoreLayout::Listing StoreLayout::list() const {
   Listing listing;
-  std::error_code error;
-  fs::directory_iterator entry(directory_, error);
-  if (error == std::errc::no_such_file_or_directory) return listing;
-  for (; !error && entry != fs::directory_iterator(); entry.increment(error)) {
-    const auto number = number_in(entry->path().filename().string(), prefix_);
-    if (!number) continue;
-    std::error_code ignored; // an index that cannot be looked at is none
-    (fs::exists(entry->path() / kIndexName, ignored) ? listing.committed : listing.incomplete).push_back(*number);
-  }
-  if (error) throw_system("read", directory_, error);
+  for (const std::string& name : directory_entries(directory_))
+    if (const auto number = number_in(name, prefix_))
+      (path_exists(index_of(*number)) ? listing.committed : listing.incomplete).push_back(*number);
   std::ranges::sort(listing.committed);
   std::ranges::sort(listing.incomplete);
   return listing;
@@ -68,38 +57,30 @@ StoreLayout::Listing StoreLayout::list() const {
 
 void StoreLayout::prepare(std::uint64_t number) const {
   const std::string path = directory_of(number);
-  std::error_code error;
   about_to_write(directory_);
-  fs::create_directories(directory_, error);
-  if (error) throw_system("create", directory_, error);
+  if (const std::error_code error = make_directories(directory_)) throw_system("create", directory_, error.value());
   for (const std::uint64_t left : list().incomplete) (void)remove(left); // of no use, and no harm if it stays
+  require_known_index(path);
   if (const std::string reason = remove(number); !reason.empty())
     throw Error(fmt::format("cannot replace {}: {}", path, reason));
   about_to_write(path);
-  if (!fs::create_directory(path, error) || error) throw_system("create", path, error);
+  if (const std::error_code error = make_directories(path)) throw_system("create", path, error.value());
 }
 
 std::string StoreLayout::remove(std::uint64_t number) const {
-  std::error_code error;
-  fs::remove(index_of(number), error);
-  // ENOTDIR: something else lies where the directory should be; it is removed below.
-  if (error && error != std::errc::not_a_directory) return error.message();
-  // Other ranks delete parts at the same time, and remove_all() may stumble over one that has just gone.
-  std::error_code ignored; // a directory that cannot be looked at: remove_all() has said why
-  do fs::remove_all(directory_of(number), error);
-  while (error == std::errc::no_such_file_or_directory && fs::exists(directory_of(number), ignored));
-  if (error == std::errc::no_such_file_or_directory) error.clear();
+  std::error_code error = remove_tree(index_of(number));
+  if (!error) error = remove_tree(directory_of(number));
   return error ? error.message() : std::string();
 }
 
 void StoreLayout::remove_index(std::uint64_t number) const {
-  std::error_code ignored; // remove() will tell
-  fs::remove(index_of(number), ignored);
+  require_known_index(directory_of(number));
+  if (const std::error_code error = remove_tree(index_of(number)))
+    throw_system("remove", index_of(number), error.value());
 }
 
 bool StoreLayout::remove_part(std::uint64_t number, int part) const {
-  std::error_code ignored;
-  return fs::remove(directory_of(number) + '/' + part_name(part), ignored);
+  return unlink((directory_of(number) + '/' + part_name(part)).c_str()) == 0;
 }
 
 void StoreLayout::sync(std::uint64_t number) const {

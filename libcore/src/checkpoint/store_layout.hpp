@@ -28,7 +28,8 @@ class StoreLayout {
   /// Removes a checkpoint, its index first, so that no reader takes what is left for a whole one. Returns the system's
   /// reason when something could not be removed, else nothing.
   std::string remove(std::uint64_t number) const;
-  /// Steps of remove() that several ranks may share. The second returns whether there was such a part.
+  /// Steps of remove() that several ranks may share. The first throws core::Error, also for an index that is
+  /// unreadable or of a later release. The second returns whether it has removed such a part.
   void remove_index(std::uint64_t number) const;
   bool remove_part(std::uint64_t number, int part) const;
   /// Makes the checkpoint's name, and those in it, permanent. Throws core::Error.

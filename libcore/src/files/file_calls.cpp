@@ -15,6 +15,7 @@
 
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
+#include "retries.hpp"
 
 namespace core {
 
@@ -67,12 +68,15 @@ constexpr int kLongestChain = 40; // the kernel's own limit; opening a ring of l
 /// Calls visit(path) for a name and each name that it links to, until it returns true. The last name.
 template <class Visit>
 std::string follow_links(const std::string& path, const Visit& visit) {
-  std::error_code ignored; // opening an unreadable link gives the reason
   std::filesystem::path target = path;
   for (int links = 0; links < kLongestChain && !visit(target); ++links) {
-    if (!std::filesystem::is_symlink(target, ignored)) break;
-    const std::filesystem::path next = std::filesystem::read_symlink(target, ignored);
-    if (next.empty()) return path;
+    std::filesystem::path next;
+    const int reason = retry([&] {
+      std::error_code error;
+      next = std::filesystem::read_symlink(target, error);
+      return error.value();
+    });
+    if (reason != 0) break; // no link; or opening it gives the reason
     target = target.parent_path() / next;
   }
   return target.string();
@@ -80,7 +84,7 @@ std::string follow_links(const std::string& path, const Visit& visit) {
 
 bool is_pipe(const std::string& path) {
   struct stat status {};
-  return stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode);
+  return retry_stat(path, status) == 0 && S_ISFIFO(status.st_mode);
 }
 
 } // namespace
@@ -112,7 +116,7 @@ std::optional<int> own_descriptor(const std::string& path) {
 
 bool is_special(const std::string& path) {
   struct stat status {};
-  return stat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode);
+  return retry_stat(path, status) == 0 && !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode);
 }
 
 int open_special(const std::string& path) {
@@ -126,7 +130,7 @@ int open_special(const std::string& path) {
 
 bool is_directory(const std::string& path) {
   struct stat status {};
-  return stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode);
+  return retry_stat(path, status) == 0 && S_ISDIR(status.st_mode);
 }
 
 std::string directory_of(const std::string& path) {
@@ -151,14 +155,14 @@ void require_writable_target(const std::string& path) {
   const std::string target = resolved(path);
   if (is_directory(target)) refuse(reason_text(EISDIR));
   if (is_special(target)) {
-    if (access(target.c_str(), W_OK) != 0) refuse(reason_text(errno));
+    if (retry_access(target, W_OK) != 0) refuse(reason_text(errno));
     return;
   }
   const std::string directory = directory_of(target);
   struct stat status {};
-  if (stat(directory.c_str(), &status) != 0) refuse(reason_text(errno));
+  if (retry_stat(directory, status) != 0) refuse(reason_text(errno));
   if (!S_ISDIR(status.st_mode)) refuse(reason_text(ENOTDIR));
-  if (access(directory.c_str(), W_OK | X_OK) != 0) refuse(reason_text(errno));
+  if (retry_access(directory, W_OK | X_OK) != 0) refuse(reason_text(errno));
 }
 
 void require_creatable(const std::string& path) {
@@ -184,8 +188,8 @@ std::string file_identity(const std::string& path) {
 
 bool is_regular_or_new(const std::string& path) {
   if (own_descriptor(path)) return false;
-  std::error_code ignored;
-  return !std::filesystem::exists(path, ignored) || std::filesystem::is_regular_file(path, ignored);
+  struct stat status {};
+  return retry_stat(path, status) != 0 || S_ISREG(status.st_mode);
 }
 
 } // namespace core

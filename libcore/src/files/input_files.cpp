@@ -22,10 +22,12 @@
 
 #include "core/checkpoint/table.hpp"
 #include "core/error.hpp"
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "file_calls.hpp"
+#include "retries.hpp"
 
 namespace core {
 namespace {
@@ -42,7 +44,7 @@ bool is_named_pipe(const std::string& path) {
   constexpr long kPipeFileSystem = 0x50495045; // PIPEFS_MAGIC of linux/magic.h
   struct stat status {};
   struct statfs system {};
-  return stat(path.c_str(), &status) == 0 && S_ISFIFO(status.st_mode) &&
+  return retry_stat(path, status) == 0 && S_ISFIFO(status.st_mode) &&
          (statfs(path.c_str(), &system) != 0 || system.f_type != kPipeFileSystem);
 }
 
@@ -64,11 +66,12 @@ class ContentSum {
 /// A file opened for reading.
 class OpenFile {
  public:
-  explicit OpenFile(const std::string& path) : path_(path), descriptor_(open(path.c_str(), O_RDONLY | O_CLOEXEC)) {
+  explicit OpenFile(const std::string& path) : path_(path), descriptor_(retry_open(path, O_RDONLY)) {
     if (descriptor_ < 0) refuse("open", path, errno);
-    if (fstat(descriptor_, &status_) == 0 && !S_ISDIR(status_.st_mode)) return;
+    const int reason = retry_fstat(descriptor_, status_) != 0 ? errno : 0;
+    if (reason == 0 && !S_ISDIR(status_.st_mode)) return;
     close(descriptor_);
-    refuse("open", path, EISDIR);
+    refuse("open", path, reason != 0 ? reason : EISDIR);
   }
   ~OpenFile() { close(descriptor_); }
   OpenFile(const OpenFile&) = delete;
@@ -79,9 +82,10 @@ class OpenFile {
   /// The next bytes, up to what fits; none at the end.
   [[nodiscard]] std::size_t read_next(std::span<char> bytes) const {
     ssize_t got = -1;
-    do {
+    retry([&] {
       got = read(descriptor_, bytes.data(), bytes.size());
-    } while (got < 0 && errno == EINTR);
+      return got < 0 ? errno : 0;
+    });
     if (got < 0) refuse("read", path_, errno);
     return static_cast<std::size_t>(got);
   }
@@ -91,8 +95,7 @@ class OpenFile {
     std::vector<std::byte> buffer(static_cast<std::size_t>(std::min<std::uint64_t>(count, std::uint64_t{1} << 20)));
     while (count > 0) {
       const auto wanted = static_cast<std::size_t>(std::min<std::uint64_t>(count, buffer.size()));
-      const ssize_t got = pread(descriptor_, buffer.data(), wanted, static_cast<off_t>(offset));
-      if (got < 0 && errno == EINTR) continue;
+      const ssize_t got = retry_pread(descriptor_, std::span(buffer).first(wanted), offset);
       if (got < 0) refuse("read", path_, errno);
       if (got == 0) return;
       sum.add(std::span(buffer).first(static_cast<std::size_t>(got)));
@@ -125,7 +128,7 @@ std::uint64_t checksum_at_a_glance(const OpenFile& file) {
 
 void require_regular_file(const std::string& path) {
   struct stat status {};
-  if (stat(path.c_str(), &status) != 0) refuse("open", path, errno);
+  if (retry_stat(path, status) != 0) refuse("open", path, errno);
   if (S_ISDIR(status.st_mode)) refuse("open", path, EISDIR);
   if (!S_ISREG(status.st_mode)) refuse("read", path, "not a regular file (ranks cannot share a pipe or a device)");
 }
@@ -163,10 +166,7 @@ void require_same_file(const Communicator& comm, const std::string& path, bool r
 
 std::string content_in_words(const Communicator& comm, const std::string& path) {
   constexpr std::uint64_t kBlock = std::uint64_t{4} << 20;
-  const bool missing = agree(comm, [&] {
-    std::error_code ignored; // what cannot be looked at cannot be opened either
-    return comm.rank() == 0 && !std::filesystem::exists(path, ignored);
-  });
+  const bool missing = agree(comm, [&] { return comm.rank() == 0 && !path_exists(path); });
   if (broadcast_value(comm, missing, 0)) return {};
   std::uint64_t size = 0;
   std::uint64_t sum = agree(comm, [&] {

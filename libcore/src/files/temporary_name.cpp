@@ -28,8 +28,7 @@ static_assert(std::atomic<SlotState>::is_always_lock_free);
 std::array<Slot, 16> slots;
 
 void remove_and_end(int signal) {
-  for (const Slot& slot : slots)
-    if (slot.state.load(std::memory_order_acquire) == SlotState::marked) (void)unlink(slot.path.data());
+  remove_temporary_files();
   (void)raise(signal); // SA_RESETHAND: the default action, as soon as this handler returns
 }
 
@@ -46,6 +45,11 @@ void handle_ending_signals() {
 }
 
 } // namespace
+
+void remove_temporary_files() noexcept {
+  for (const Slot& slot : slots)
+    if (slot.state.load(std::memory_order_acquire) == SlotState::marked) (void)unlink(slot.path.data());
+}
 
 void remove_temporary_files_on_signals() {
   static std::once_flag handling;

@@ -11,6 +11,7 @@
 
 #include "core/error.hpp"
 #include "core/files/input_files.hpp"
+#include "files/retries.hpp"
 
 namespace core {
 namespace {
@@ -23,9 +24,9 @@ namespace {
 
 InputFile::InputFile(std::string path) : path_(std::move(path)) {
   require_regular_file(path_);
-  descriptor_ = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
+  descriptor_ = retry_open(path_, O_RDONLY);
   struct stat status {};
-  if (descriptor_ < 0 || ::fstat(descriptor_, &status) != 0) fail("open", path_, errno);
+  if (descriptor_ < 0 || retry_fstat(descriptor_, status) != 0) fail("open", path_, errno);
   size_ = static_cast<std::uint64_t>(status.st_size);
 }
 
@@ -46,8 +47,8 @@ bool InputFile::starts_with(std::string_view bytes) const {
 void InputFile::read_at(char* data, std::size_t count, std::uint64_t offset) const {
   constexpr std::size_t kOneCall = std::size_t{1} << 30; // Linux transfers at most 2 GiB a call
   while (count > 0) {
-    const ssize_t got = ::pread(descriptor_, data, std::min(count, kOneCall), static_cast<off_t>(offset));
-    if (got < 0 && errno == EINTR) continue;
+    const ssize_t got =
+        retry_pread(descriptor_, std::as_writable_bytes(std::span(data, std::min(count, kOneCall))), offset);
     if (got < 0) fail("read", path_, errno);
     if (got == 0) throw InputError("cannot read " + path_ + ": it became shorter while it was read");
     data += got;

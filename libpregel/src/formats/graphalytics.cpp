@@ -13,6 +13,8 @@
 #include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
 #include "core/files/compression.hpp"
+#include "core/files/file_system.hpp"
+#include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "core/reading/compressed_stream.hpp"
@@ -24,17 +26,12 @@
 namespace pregel {
 namespace {
 
-[[nodiscard]] bool exists(const std::string& path) {
-  std::error_code ignored; // what cannot be looked at cannot be opened either: the reader reports why
-  return std::filesystem::exists(path, ignored);
-}
-
 /// NAME.v or, if only that is there, the same compressed.
 [[nodiscard]] std::optional<std::string> existing_vertex_file(const std::string& stem) {
   const std::string plain = stem + ".v";
-  if (exists(plain)) return plain;
+  if (core::path_exists(plain)) return plain;
   for (const std::string_view ending : core::compression_endings()) {
-    if (exists(plain + std::string(ending))) return plain + std::string(ending);
+    if (core::path_exists(plain + std::string(ending))) return plain + std::string(ending);
   }
   return std::nullopt;
 }
@@ -84,7 +81,8 @@ std::optional<std::string> vertex_file_of(const ReadOptions& options) {
 
 std::optional<std::string> find_vertex_file(const core::Communicator& comm, const ReadOptions& options) {
   if (options.vertex_file) return options.vertex_file;
-  const std::string mine = comm.rank() == 0 ? vertex_file_of(options).value_or("") : "";
+  const std::string mine =
+      core::agree(comm, [&] { return comm.rank() == 0 ? vertex_file_of(options).value_or("") : ""; });
   const std::string path = core::broadcast_string(comm, mine, 0);
   if (path.empty()) return std::nullopt;
   return path;

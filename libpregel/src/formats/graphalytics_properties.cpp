@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/reading/input_file.hpp"
@@ -155,8 +156,7 @@ struct PropertyFile {
 [[nodiscard]] std::optional<PropertyFile> read_properties(const std::string& graph_file) {
   constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 20;
   const auto stem = stem_of(graph_file);
-  std::error_code ignored; // what cannot be looked at is as good as absent
-  if (!stem || !std::filesystem::exists(*stem + ".properties", ignored)) return std::nullopt;
+  if (!stem || !core::path_exists(*stem + ".properties")) return std::nullopt;
   const core::InputFile file(*stem + ".properties");
   std::string text(static_cast<std::size_t>(std::min(file.size(), kMostBytes)), '\0');
   file.read_at(text.data(), text.size(), 0);

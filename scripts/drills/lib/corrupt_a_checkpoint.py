@@ -64,7 +64,7 @@ class Damage:
     def newer_format(self, checkpoint):
         image = checkpoint.index.read_bytes()
         checkpoint.index.write_bytes(image.replace(b"index, format 1\n", b"index, format 9\n", 1))
-        return f"{checkpoint.index} has format version 9"
+        return f"{checkpoint.index}: the checkpoint index has format version 9"
 
 
 CASES = ("truncated_part", "flipped_bit", "flipped_bit_of_hdf5", "missing_part", "missing_index", "flipped_bit_of_index",
@@ -90,6 +90,8 @@ class CorruptACheckpoint:
         run_case = self.while_it_runs if self.in_place else self.when_it_has_ended
         work = self.drill.work("job")
         job, words = run_case(work, lambda: self.damage_newest(work, name, count))
+        if name == "newer_format":
+            return self.refusal(job, work, count, words)
         for word in words[:1] if count == 1 else []:
             if f"warning: {word}" not in job.text():
                 raise Failed(f"no warning says: {word}\n{job.tail()}")
@@ -131,6 +133,14 @@ class CorruptACheckpoint:
         words = do_damage()
         self.code = job.wait()
         return job, words
+
+    def refusal(self, job, work, count, words):
+        """A later release's checkpoint is not skipped: exit code 2, and it stays."""
+        if self.code != 2 or not any(f"pregel: error: {word}" in job.text() for word in words):
+            raise Failed(f"no refusal: exit code {self.code}\n{job.tail()}")
+        if b"format 9" not in checkpoints(work / "ck")[-1].index.read_bytes():
+            raise Failed("the checkpoint of the later release is gone")
+        return [title("newer_format", count), short(words[0]), "exit code 2", None]
 
     def clear_end(self, job, work, name, words):
         """None can be used: exit code 1, and a line that says why."""

@@ -54,8 +54,6 @@ class Damage(CheckpointTest):
             "missing part": (lambda k: self.part(k, 2).unlink(), r"part-00002\.h5 is missing"),
             "damaged index": (lambda k: flip_byte(self.index(k), 0.7),
                               r"checkpoint\.h5 is damaged \(its checksum does not match\)"),
-            "newer format": (lambda k: make_newer(self.index(k)),
-                             r"checkpoint\.h5 has format version 7; this program reads versions up to 1"),
         }
         for name, (damage, line) in kinds.items():
             with self.subTest(name):
@@ -67,7 +65,7 @@ class Damage(CheckpointTest):
                 self.assertEqual(len(said), 1, str(finished))
                 self.assertRegex(said[0], r"warning: ck/superstep-000000000006/" + line)
         # The end is the same for all of them: one kind is enough, and a mixture.
-        for damages in (["missing part"] * 2, ["newer format", "truncated part"]):
+        for damages in (["missing part"] * 2, ["damaged index", "truncated part"]):
             with self.subTest(" and ".join(damages)):
                 self.restore()
                 for superstep, damage in zip((6, 4), damages):
@@ -75,6 +73,18 @@ class Damage(CheckpointTest):
                 finished = self.resume()
                 self.expect_line(finished, r"^pregel: error: no checkpoint in ck can be used: "
                                  "ck/superstep-000000000006/" + kinds[damages[0]][1] + "$")
+
+    def test_newer_format_is_refused_and_left(self):
+        def content():
+            return {path: path.read_bytes() for path in (self.work / "ck").rglob("*.h5")}
+
+        for index in (self.index(6), self.work / "ck/graph-000000000000/checkpoint.h5"):
+            self.restore()
+            make_newer(index)
+            before = content()
+            self.expect_line(self.resume(*self.GRAPH), r"checkpoint\.h5: the checkpoint index has format version 7; "
+                             "this program reads versions up to 1$", code=2)
+            self.assertTrue(content() == before)
 
     def test_missing_index(self):
         self.index(6).unlink()

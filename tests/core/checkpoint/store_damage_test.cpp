@@ -10,7 +10,9 @@
 #include "checkpoint_testing.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
+#include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
+#include "core/files/stored_version.hpp"
 #include "core/random.hpp"
 #include "core/temporary_directory.hpp"
 
@@ -197,8 +199,25 @@ TEST_F(CheckpointDamage, MissingIndex) {
 
 TEST_F(CheckpointDamage, NewerFormat) {
   ASSERT_NE(version_at_, std::string::npos);
-  expect_refused([&](std::uint64_t number) { overwrite(index(number), version_at_, "format 2"); },
-                 index(4) + " has format version 2; this program reads versions up to 1");
+  on_rank_0([&] { overwrite(index(4), version_at_, "format 2"); });
+  EXPECT_THROW((void)store_.read_latest(world()), NewerVersionError);
+  EXPECT_THROW(store_.require_harmless(), NewerVersionError);
+  EXPECT_EQ(message_on_all(world(), [&] { (void)store_.read_latest(world()); }),
+            index(4) + ": the checkpoint index has format version 2; this program reads versions up to 1");
+
+  const std::string before = test::content_of(part(4));
+  EXPECT_THROW((void)store_.write(world(), 4, sample_part(5, world().rank()), {}), InputError);
+  (void)store_.write(world(), 3, sample_part(3, world().rank()), {});
+  EXPECT_EQ(store_.committed(), (std::vector<std::uint64_t>{2, 3, 4}));
+  EXPECT_TRUE(test::content_of(part(4)) == before);
+}
+
+TEST_F(CheckpointDamage, AnUnreadablePartIsNotDamage) {
+  on_rank_0([&] {
+    fs::remove(part(4));
+    fs::create_symlink(part(4), part(4)); // ELOOP
+  });
+  EXPECT_THROW((void)store_.read_latest(world()), UnreadableError);
 }
 
 TEST_F(CheckpointDamage, TextInPlaceOfTheIndex) {

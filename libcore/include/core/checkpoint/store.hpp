@@ -118,7 +118,7 @@ class Store {
   /// Writes checkpoint `number`: of each rank `mine`, and rank 0's `meta`. A table that several ranks have must have
   /// the same types everywhere; a rank may lack tables. Afterwards it is the newest one: older ones beyond `keep` are
   /// removed, and so are greater numbers, which are of a run that was given up. A checkpoint of this number is replaced
-  /// (and is lost if that fails).
+  /// (and is lost if that fails). One whose index is unreadable or of a later release is never removed.
   ///
   /// When a rank cannot write, all ranks throw the same core::Error, nothing is left of this checkpoint, and the older
   /// ones are as they were. When a rank has died, MpiError is passed on; what the survivors wrote is removed by the
@@ -133,7 +133,8 @@ class Store {
 
   /// Reads the newest checkpoint that is whole, of those numbered `at_most` and less, as written by any number of
   /// ranks. Nothing when there is none with an index; core::Error on all ranks when there are some and all are damaged.
-  /// Tables that `choose` leaves out are not checked. Collective.
+  /// One that cannot be read (UnreadableError) or is of a later release (NewerVersionError) is not skipped: all ranks
+  /// throw. Tables that `choose` leaves out are not checked. Collective.
   [[nodiscard]] std::optional<Restored> read_latest(const Communicator& comm,
                                                     std::uint64_t at_most = std::numeric_limits<std::uint64_t>::max(),
                                                     const TableChoice& choose = nullptr) const;
@@ -144,7 +145,7 @@ class Store {
   /// damaged. Local.
   [[nodiscard]] nlohmann::json read_meta(std::uint64_t number) const;
   /// Throws InputError if HDF5 would crash on the index of a checkpoint: a malicious file can carry a valid checksum.
-  /// Rank 0 calls it before the others read. Local.
+  /// Also throws UnreadableError and NewerVersionError. Rank 0 calls it before the others read. Local.
   void require_harmless() const;
 
   /// Removes the directories without an index. Collective.

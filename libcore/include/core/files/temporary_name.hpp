@@ -33,4 +33,7 @@ class TemporaryName {
   std::size_t slot_ = kUnmarked;
 };
 
+/// Removes the marked files, for a process that ends without its destructors. Safe in a signal handler. Local.
+void remove_temporary_files() noexcept;
+
 } // namespace core
