@@ -29,6 +29,7 @@ stage() {
 stage format "$repository/scripts/check_format.sh"
 stage release env SUPERSTEP_STRESS_ROUNDS=1000000 "$repository/scripts/test.sh" --all
 stage drills "$repository/scripts/drills/smoke.sh"
+stage nfs "$repository/scripts/drills/nfs.sh"
 stage chaos "$repository/scripts/drills/chaos.py" schedules --seeds 2300
 stage chaos-kills "$repository/scripts/drills/chaos.py" kills
 stage simulation "$repository/scripts/drills/simulation.sh"
