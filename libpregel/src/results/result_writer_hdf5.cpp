@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "checkpoint/stored_versions.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/mpi/agreement.hpp"
@@ -84,6 +85,7 @@ std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vect
     offsets.push_back(hdf5::create_contiguous_dataset(file, plan.name, element_type(plan).id(), rows));
     if (plan.kind == ElementKind::vertex) hdf5::write_attribute(file, plan.name, "none", number(kNoVertex));
   }
+  hdf5::write_attribute(file, "/", "format_version", kStoredResult.version);
   hdf5::write_attribute(file, "/", "vertices", rows);
   hdf5::write_string_attribute(file, "/", "created_by",
                                "Superstep " + core::build_stamp().at("version").get<std::string>());
