@@ -31,6 +31,7 @@ void note_request_for_next(int) {
 }
 
 void stop_during_start(int) {
+  remove_temporary_files();
   _exit(static_cast<int>(ExitCode::requeue));
 }
 

@@ -64,7 +64,7 @@ struct TrainingOptions {
   std::optional<ParallelOptions> parallel; ///< allreduce: the model is spread over ranks
   FederatedOptions federated;              ///< of the strategy of this name
 
-  std::size_t replicas = 0;  ///< copies of each shard on other servers, as far as there are so many
+  std::size_t replicas = 0;  ///< copies of each shard on other nodes, or on other servers of a single node
   std::size_t backups = 0;   ///< sync, local: workers that a round does not wait for
   std::string coding;        ///< sync: repetition or cyclic; empty: none. Needs Dataset::coded_shares
   std::size_t tolerated = 1; ///< with `coding`: workers that a round does not wait for
