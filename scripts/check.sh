@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What needs no run of a program: format, spelling, links between files, documentation of public symbols, and clang-tidy on what
+# What needs no run of a program: format, lint.sh, spelling, links between files, documentation of public symbols, and clang-tidy on what
 # has changed.
 #
 #   scripts/check.sh [--quick] [--since COMMIT]
@@ -35,6 +35,7 @@ cd "$repository" || exit 1
 failed=()
 
 scripts/check_format.sh || failed+=(format)
+scripts/lint.sh || failed+=(lint)
 
 if command -v codespell >/dev/null 2>&1; then
   # British spelling, and names that look like slips.
