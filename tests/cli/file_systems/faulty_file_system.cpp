@@ -64,6 +64,8 @@ bool fails(const std::string& function, const std::string& path, off_t offset = 
   const int rank = number("OMPI_COMM_WORLD_RANK") + number("PMI_RANK");
   if (root.empty() || (path.starts_with('/') && !path.starts_with(root))) return false;
   if (!setting("FAULTY_RANK").empty() && number("FAULTY_RANK") != rank) return false;
+  static const pid_t process = getpid();
+  if (getpid() != process) return false; // the calls of a forked child would have the same numbers
   append_to_log(std::to_string(rank) + ' ' + function + ' ' + std::to_string(offset) + ' ' + std::to_string(length) +
                 ' ' + path + '\n');
   const std::size_t call = std::hash<std::string>()(function + path);

@@ -5,6 +5,7 @@ set_tests_properties(slurm.batch_scripts PROPERTIES COST 50) # among the first, 
 # One of them in the default suite, where Slurm is installed.
 superstep_cli_test(NAME slurm.requeue SCRIPT batch_scripts_test.py ARGUMENTS Requeue TIMEOUT 200 LABELS slurm)
 set_tests_properties(slurm.batch_scripts slurm.requeue PROPERTIES RESOURCE_LOCK local_slurm)
+set_tests_properties(slurm.requeue PROPERTIES DEPENDS slurm.batch_scripts) # which installs Slurm
 
 # The same scripts in the environment of a job, without Slurm.
 superstep_cli_test(NAME slurm.mock_job SCRIPT mock_job_test.py TIMEOUT 200 LABELS slurm)
