@@ -232,10 +232,13 @@ Attribute open_attribute(const File& file, const std::string& object, const std:
 } // namespace
 
 void throw_hdf5_error(const std::string& action) {
+  const int system_error = errno;
   std::string reason;
   // Upwards from the deepest function, which knows the cause ("No space left on device").
   H5Ewalk2(H5E_DEFAULT, H5E_WALK_UPWARD, superstep_keep_first_reason, &reason);
   H5Eclear2(H5E_DEFAULT);
+  // HDF5 does not pass on why lstat failed.
+  if (system_error != 0 && reason.starts_with("can't retrieve stat info")) reason = std::strerror(system_error);
   throw Hdf5Error(action, readable(std::move(reason)));
 }
 
