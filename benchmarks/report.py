@@ -246,7 +246,7 @@ def commands_in(pages, only):
 
 def main():
     options = parse_options()
-    pages = options.pages or sorted((ROOT / "docs").glob("*.md"))
+    pages = options.pages or sorted((ROOT / "docs").rglob("*.md"))
     records = Records(options.results)
     try:
         commands = commands_in(pages, options.only)

@@ -1,5 +1,5 @@
-// The options of pstrain for models that are spread over ranks (docs/parallel_training.md) and for federated training
-// (docs/federated.md), and what it says of such runs.
+// The options of pstrain for models that are spread over ranks (docs/reference/parallel_training.md) and for federated training
+// (docs/reference/federated.md), and what it says of such runs.
 #include <algorithm>
 #include <array>
 #include <charconv>

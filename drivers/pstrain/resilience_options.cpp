@@ -1,4 +1,4 @@
-// The options of pstrain against what goes wrong in a cluster: docs/resilient_training.md.
+// The options of pstrain against what goes wrong in a cluster: docs/reference/resilient_training.md.
 #include <algorithm>
 
 #include <CLI/CLI.hpp>

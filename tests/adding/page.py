@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The example of a page docs/adding_*.md, as the tests apply it.
+"""The example of a page docs/internals/adding_*.md, as the tests apply it.
 
     page.py extract PAGE SOURCE TREE    writes the files that the page makes or changes below TREE, and prints their paths
     page.py run PAGE PROGRAMS           runs the page's commands with the directory PROGRAMS first in PATH

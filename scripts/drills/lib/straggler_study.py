@@ -94,7 +94,7 @@ def mean_and_most(runs, key):
 
 
 def print_table(found):
-    """The table of docs/training.md. What was chosen to agree with the textbook says so."""
+    """The table of docs/guides/training.md. What was chosen to agree with the textbook says so."""
     unit = seconds(found["async"]) / ROWS["async"][1]
     rows = []
     for name, (options, time, textbook_gradients, textbook_messages) in ROWS.items():

@@ -5,7 +5,7 @@ import re
 
 from superstep_cli import REPOSITORY, CliTest, main
 
-GUIDE = [REPOSITORY / "README.md", REPOSITORY / "SECURITY.md", *sorted((REPOSITORY / "docs").glob("*.md")), REPOSITORY / "examples/README.md",
+GUIDE = [REPOSITORY / "README.md", REPOSITORY / "SECURITY.md", *sorted((REPOSITORY / "docs").rglob("*.md")), REPOSITORY / "examples/README.md",
          *sorted((REPOSITORY / "scripts").glob("*/README.md")), REPOSITORY / "tests/README.md"]
 FENCED = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 
@@ -22,7 +22,7 @@ def anchors(page):
 class Guide(CliTest):
 
     def test_command_reference(self):
-        page = (REPOSITORY / "docs/commands.md").read_text(encoding="utf-8")
+        page = (REPOSITORY / "docs/reference/commands.md").read_text(encoding="utf-8")
         introduction, *sections = re.split(r"^## ", page, flags=re.MULTILINE)
         self.assertEqual([section.split("\n", 1)[0] for section in sections],
                          ["pregel", "graphgen", "pstrain", "ringbench", "supervise"])
@@ -42,14 +42,14 @@ class Guide(CliTest):
         endings = self.run_well("graphgen", "--help").out.partition("Endings of the files written")[2]
         names = re.findall(r"^ +(\w+) +\.\w", endings, re.MULTILINE)
         self.assertIn("edgelist", names)
-        page = (REPOSITORY / "docs/formats.md").read_text(encoding="utf-8")
+        page = (REPOSITORY / "docs/reference/formats.md").read_text(encoding="utf-8")
         for name in names:
             self.assertIn(f"\n| `{name}` | ", page)
 
     def test_complete_programs(self):
         for page, source in (("parameter_server", "with_servers"), ("allreduce", "with_all_reduce")):
             program = (REPOSITORY / f"examples/fit_a_line/{source}.cpp").read_text(encoding="utf-8")
-            shown = (REPOSITORY / f"docs/{page}.md").read_text(encoding="utf-8")
+            shown = (REPOSITORY / f"docs/reference/{page}.md").read_text(encoding="utf-8")
             self.assertIn("```cpp\n" + program[program.index("#include"):] + "```\n", shown)
 
     def test_links(self):

@@ -1,4 +1,4 @@
-"""The commands of docs/parallel_training.md and docs/federated.md, what these pages say of them, and what is refused."""
+"""The commands of docs/reference/parallel_training.md and docs/reference/federated.md, what these pages say of them, and what is refused."""
 
 import os
 import re
@@ -13,7 +13,7 @@ class Modes(CliTest):
 
     def run_page(self, page, leave_out=()):
         """Runs the page's blocks of commands, but for those with one of these words; returns their metrics by file name."""
-        text = (REPOSITORY / "docs" / page).read_text(encoding="utf-8")
+        text = (REPOSITORY / "docs/reference" / page).read_text(encoding="utf-8")
         (self.work / "results").mkdir()
         environment = {**os.environ, **AT_ONCE, "PATH": f"{BIN}:{os.environ['PATH']}",
                        "OMPI_MCA_orte_tmpdir_base": session_directory(), "SUPERSTEP_DIGITS": f"{real_data()}/digits"}

@@ -42,7 +42,7 @@ class ReleasedPrograms(CliTest):
         extensions = []
         for page in (self.work / "docs").iterdir():
             if added := re.search(r"^`(lib\S+)`:\n\n```cpp\n(.*?)^```", text_of(page), re.DOTALL | re.MULTILINE):
-                if added[2] not in text_of(REPOSITORY / "docs" / page.name):
+                if added[2] not in text_of(REPOSITORY / "docs/internals" / page.name):
                     source = self.work / added[1]
                     source.parent.mkdir(parents=True, exist_ok=True)
                     source.write_text(added[2], encoding="utf-8")

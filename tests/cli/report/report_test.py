@@ -110,7 +110,7 @@ class Guide(CliTest):
     def test_marked_tables(self):
         """The page shows the command; its script exists, and the Python beside it has the headings, numbers aside."""
         marked = 0
-        for page in sorted((REPOSITORY / "docs").glob("*.md")):
+        for page in sorted((REPOSITORY / "docs").rglob("*.md")):
             text = page.read_text(encoding="utf-8")
             shown = " ".join(re.sub(r"^<!--.*", "", text, flags=re.MULTILINE).replace("\\\n", " ").split())
             for command, headings in re.findall(r"^<!-- report: (.*) -->\n\| (.*) \|$", text, re.MULTILINE):
