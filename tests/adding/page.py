@@ -56,7 +56,7 @@ def run(page, programs):
     blocks = COMMANDS.findall(page.read_text(encoding="utf-8"))
     if not blocks:
         sys.exit(f"{page}: no commands with their output")
-    repository = page.resolve().parents[1]
+    repository = page.resolve().parents[2]
     environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"}
     with tempfile.TemporaryDirectory() as work:
         for commands, wanted in blocks:

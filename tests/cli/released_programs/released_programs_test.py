@@ -104,7 +104,9 @@ class ReleasedPrograms(CliTest):
     @unittest.skipUnless(any(BUILD.glob("python/superstep/*.so")), "the Python package is not built")
     def test_python_of_0_2_0_runs(self):
         self.unpack("0.2.0")
-        pages = ("README.md", "docs/python.md")
+        (self.work / "docs/guides").mkdir()
+        (self.work / "docs/python.md").rename(self.work / "docs/guides/python.md")  # where test_guide.py reads it
+        pages = ("README.md", "docs/guides/python.md")
         same_pages = all(blocks(self.work / page, "python") == blocks(REPOSITORY / page, "python") for page in pages)
         if same_pages and not has_changed(self.work / "examples/python"):
             self.skipTest("it is today's, which python_guide runs")
