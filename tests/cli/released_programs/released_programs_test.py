@@ -106,6 +106,8 @@ class ReleasedPrograms(CliTest):
         self.unpack("0.2.0")
         (self.work / "docs/guides").mkdir()
         (self.work / "docs/python.md").rename(self.work / "docs/guides/python.md")  # where test_guide.py reads it
+        notebook = self.work / "examples/python/tour.ipynb"
+        notebook.write_text(text_of(notebook).replace("docs/python.md", "docs/guides/python.md"), encoding="utf-8")
         pages = ("README.md", "docs/guides/python.md")
         same_pages = all(blocks(self.work / page, "python") == blocks(REPOSITORY / page, "python") for page in pages)
         if same_pages and not has_changed(self.work / "examples/python"):
