@@ -27,6 +27,7 @@
 #include <ranges>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
