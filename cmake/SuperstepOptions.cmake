@@ -19,6 +19,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
   target_compile_options(superstep_warnings INTERFACE -Wno-restrict $<$<CONFIG:Debug>:-Wno-mismatched-new-delete>)
 endif()
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "Clang ${CMAKE_CXX_COMPILER_VERSION} cannot compile the C++20 ranges of libstdc++. Use Clang 16 or later "
+      "(on Debian 12: install clang-19 and set CXX=clang++-19), or GCC 12 or later.")
+  endif()
   # Clang 19 reports what libstdc++ 12 itself uses in std::stable_sort. Designated initializers may leave members out.
   target_compile_options(superstep_warnings INTERFACE -Wno-deprecated-declarations -Wno-missing-field-initializers)
 endif()
