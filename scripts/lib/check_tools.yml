@@ -5,6 +5,7 @@ dependencies:
   - clang-tools 22.*
   - clang 22.* # the headers that clang-tidy needs
   - mkdocs 1.*
+  - mkdocs-material 9.*
   - mypy 2.3.*
   - ruff 0.16.*
   - shellcheck 0.11.*
