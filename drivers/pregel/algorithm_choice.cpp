@@ -1,6 +1,7 @@
 #include "algorithm_choice.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <limits>
 #include <string_view>
 #include <utility>
@@ -210,28 +211,35 @@ AlgorithmChoice inherited(const AlgorithmChoice& first, const pregel::Algorithm&
   return choice;
 }
 
-/// A quote at the beginning of a word, or of a value behind `=`, must have its end: CLI11 takes all that follows for
-/// one word, and a file would get a name that was not meant.
-void require_closed_quotes(const std::string& text) {
-  const auto begins_quote = [&](std::size_t at) {
-    const bool is_quote = text[at] == '\'' || text[at] == '"' || text[at] == '`';
-    return is_quote && (at == 0 || text[at - 1] == ' ' || text[at - 1] == '\t' || text[at - 1] == '=');
-  };
+/// The words of a --then, without their quotes. A quote opens only at the start of a word or after `=`, and a backslash
+/// escapes the closing one. CLI11's own splitter removes the quotes in some releases and keeps them in others.
+std::vector<std::string> split_then(const std::string& text) {
+  const auto is_blank = [&](std::size_t at) { return std::isspace(static_cast<unsigned char>(text[at])) != 0; };
+  std::vector<std::string> words;
   for (std::size_t at = 0; at < text.size(); ++at) {
-    if (!begins_quote(at)) continue;
-    std::size_t end = text.find(text[at], at + 1);
-    while (end != std::string::npos && text[end - 1] == '\\') end = text.find(text[at], end + 1);
-    if (end == std::string::npos)
-      throw InputError(fmt::format("the quote {} in {} is not closed", text[at], text.substr(at)));
-    at = end;
+    if (is_blank(at)) continue;
+    const bool starts_word = at == 0 || is_blank(at - 1);
+    if (starts_word) words.emplace_back();
+    const char first = text[at];
+    if ((first != '\'' && first != '"' && first != '`') || !(starts_word || text[at - 1] == '=')) {
+      words.back() += first;
+      continue;
+    }
+    for (const std::size_t open = at++; text[at] != first; ++at) {
+      if (at == text.size())
+        throw InputError(fmt::format("the quote {} in {} is not closed", first, text.substr(open)));
+      if (text[at] == '\\' && text[at + 1] == first) ++at;
+      words.back() += text[at];
+    }
   }
+  return words;
 }
 
 /// Parses the words of a --then with `app`, which knows afterwards what was given.
 void parse_words(CLI::App& app, const std::string& text, const CLI::App& job) {
   app.name(program_name());
   app.set_help_flag();
-  std::vector<std::string> words = CLI::detail::split_up(text);
+  std::vector<std::string> words = split_then(text);
   for (const std::string& word : words) {
     const std::string option = word.substr(0, word.find('='));
     const bool of_the_job = option.starts_with("-") && job.get_option_no_throw(option) != nullptr;
@@ -285,7 +293,6 @@ void add_algorithm_options(CLI::App& app, AlgorithmChoice& choice) {
 AlgorithmChoice parse_then(const std::string& text, const AlgorithmChoice& first, const CLI::App& job) {
   AlgorithmChoice choice;
   in_words_of(text, [&] {
-    require_closed_quotes(text);
     CLI::App glance;
     add_algorithm_options(glance, choice);
     parse_words(glance, text, job);
