@@ -18,13 +18,19 @@ target_compile_options(superstep_warnings INTERFACE
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   target_compile_options(superstep_warnings INTERFACE -Wno-restrict $<$<CONFIG:Debug>:-Wno-mismatched-new-delete>)
 endif()
+# GCC 15 follows a branch of fmt 12 in which the output pointer is null.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
+  target_compile_options(superstep_warnings INTERFACE -Wno-array-bounds)
+endif()
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
     message(FATAL_ERROR "Clang ${CMAKE_CXX_COMPILER_VERSION} cannot compile the C++20 ranges of libstdc++. Use Clang 16 or later "
       "(on Debian 12: install clang-19 and set CXX=clang++-19), or GCC 12 or later.")
   endif()
-  # Clang 19 reports what libstdc++ 12 itself uses in std::stable_sort. Designated initializers may leave members out.
-  target_compile_options(superstep_warnings INTERFACE -Wno-deprecated-declarations -Wno-missing-field-initializers)
+  # Clang 19 reports what libstdc++ 12 itself uses in std::stable_sort. Designated initializers may leave members out,
+  # a capture may repeat the name of a structured binding, and `#pragma GCC ivdep` is only a hint.
+  target_compile_options(superstep_warnings INTERFACE -Wno-deprecated-declarations -Wno-missing-field-initializers -Wno-shadow
+    -Wno-unknown-pragmas)
 endif()
 # Files of strangers are read and a port is served: overruns end a released program instead of being used. The compilers of
 # some distributions do this by themselves, with a level that may not be defined twice.
