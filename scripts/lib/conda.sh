@@ -19,14 +19,14 @@ conda_program() {
 
 # create_environment NAME FILE: in $superstep_cache/NAME, unless it was already made from the same file. Needs common.sh.
 create_environment() (
-  prefix=$superstep_cache/$1
-  mkdir -p "$superstep_cache" && exec 9>"$prefix.lock" || exit
+  new_prefix=$superstep_cache/$1
+  mkdir -p "$superstep_cache" && exec 9>"$new_prefix.lock" || exit
   flock 9 || true # some home directories have no locks
-  if cmp -s "$2" "$prefix/made_from.yml"; then exit; fi
+  if cmp -s "$2" "$new_prefix/made_from.yml"; then exit; fi
   program=$(conda_program) || { echo "${2##*/} needs micromamba, mamba or conda" >&2; exit 1; }
-  say "installing the packages of ${2##*/} into $prefix (log: $prefix.log)" >&2
-  rm -rf "$prefix"
-  run_logged "$prefix.log" "$program" env create --yes --prefix "$prefix" --file "$2" && cp "$2" "$prefix/made_from.yml"
+  say "installing the packages of ${2##*/} into $new_prefix (log: $new_prefix.log)" >&2
+  rm -rf "$new_prefix"
+  run_logged "$new_prefix.log" "$program" env create --yes --prefix "$new_prefix" --file "$2" && cp "$2" "$new_prefix/made_from.yml"
 )
 
 # activate_environment PREFIX
