@@ -54,7 +54,7 @@ tests:
       - source scripts/lib/mpi_env.sh
       - SUPERSTEP_MPI_FLAGS="${mpi_flags[*]}" bash packaging/run_programs.sh "$PREFIX"
     files:
-      source: [packaging/run_programs.sh, scripts/lib/mpi_env.sh]
+      source: [packaging/run_programs.sh, scripts/lib/]
   # A user's own vertex program, with the packages that docs/reference/packages.md lists for it.
   - script:
       - cmake -S examples/largest_in_component -B example -G Ninja -DCMAKE_CXX_FLAGS_RELEASE=-O0
@@ -67,7 +67,7 @@ tests:
     requirements:
       run: [gxx 15.*, cmake, ninja, cpp-httplib, libboost-devel, liblzma-devel, nlohmann_json, zlib]
     files:
-      source: [examples/largest_in_component/, scripts/lib/mpi_env.sh, tests/install/largest_in_component.*]
+      source: [examples/largest_in_component/, scripts/lib/, tests/install/largest_in_component.*]
 
 about:
   summary: Graphs, parameter servers and all-reduce on MPI

@@ -63,7 +63,10 @@ def test_every_program_is_an_entry_point(site):
 
 
 def test_an_entry_point_becomes_the_program(site, tmp_path):
-    ended = superstep_cli.run(site / "bin/supervise", "--", "sh", "-c", "cat /proc/$PPID/stat >stat; cat /proc/$$/status >status",
+    launcher = tmp_path / "mpirun"
+    launcher.write_text("#!/bin/sh\ncat /proc/$PPID/stat >stat\ncat /proc/$$/status >status\n")
+    launcher.chmod(0o755)
+    ended = superstep_cli.run(site / "bin/supervise", "--", launcher, "-n", "2", "pregel", "--checkpoint-dir", "checkpoints",
                               environment={"PYTHONPATH": str(site)}, cwd=tmp_path)
     assert ended.code == 0, str(ended)
     assert int((tmp_path / "stat").read_text().split()[3]) == os.getpid()  # no process in between
