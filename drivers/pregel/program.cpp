@@ -16,7 +16,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "calibration.hpp"
 #include "changes.hpp"
@@ -432,7 +431,8 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   for (const auto& [reason, consequence] : drivers::option_warnings(*options, world.size()))
     if (world.rank() == 0) core::log_warning(fmt::format("warning: {} ({})", reason, consequence));
   drivers::take_standard_input(world, options->graph);
-  AlgorithmList algorithms(session, *options, options->command_line);
+  const std::vector<std::string> words(argv, argv + argc);
+  AlgorithmList algorithms(session, *options, fmt::format("{}", fmt::join(words, " ")));
   if (options->dry_run)
     algorithms.print_forecast();
   else

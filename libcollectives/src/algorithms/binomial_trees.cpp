@@ -15,7 +15,6 @@
 // section 3). Cost: ceil(log2 m) (alpha + n/2 beta). Scratch: n bytes.
 #include <bit>
 
-#include "parts.hpp"
 #include "table.hpp"
 
 namespace collectives::detail {

@@ -156,7 +156,7 @@ SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const Sss
 
 Algorithm sssp_algorithm() {
   return entry_of({.name = "sssp",
-                   .summary = "single-source shortest paths, weighted or unweighted",
+                   .summary = "shortest paths from the source, by weights, or by edges where there are none",
                    .variants = {"standard", "textbook"},
                    .options = {"parents", "target"},
                    .needs_source = true,

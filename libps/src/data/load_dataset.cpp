@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "core/mpi/agreement.hpp"
 #include "core/reading/compressed_stream.hpp"
