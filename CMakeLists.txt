@@ -11,9 +11,11 @@ option(SUPERSTEP_SIMULATED "Build the programs for SimGrid; the compiler must be
 option(SUPERSTEP_TESTS "Build the tests" ON)
 option(SUPERSTEP_BENCHMARKS "Build the benchmarks" ON)
 option(SUPERSTEP_UNITY "Compile the sources of a directory together: a third of the time from nothing" ON)
-option(SUPERSTEP_CCACHE "Compile through ccache where it is installed" OFF)
+option(SUPERSTEP_CCACHE "Compile through ccache where it is installed" ON)
+option(SUPERSTEP_WERROR "Treat warnings as errors (presets ci and debug)" OFF)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
+include(SuperstepPlatform)     # the system's libraries, or a conda environment's
 include(SuperstepOptions)      # compiler flags shared by every target
 include(SuperstepDependencies) # find_package for everything we use
 include(SuperstepUnity)        # superstep_unity(): files of a directory compiled together

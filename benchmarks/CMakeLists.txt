@@ -8,6 +8,10 @@ target_link_libraries(rma_bench PRIVATE Superstep::ps superstep_command_line sup
 add_executable(drop_in_turns micro/drop_in_turns.cpp)
 target_link_libraries(drop_in_turns PRIVATE MPI::MPI_CXX ${CMAKE_DL_LIBS} superstep_options superstep_warnings)
 
+# Vector code with each instruction set.
+add_executable(vector_turns micro/vector_turns.cpp)
+target_link_libraries(vector_turns PRIVATE superstep_vector_internals ZLIB::ZLIB superstep_warnings)
+
 add_subdirectory(reference)
 
 # Training speed of the convolutional network beside Eigen's products of the same shapes.

@@ -15,7 +15,7 @@ from engine_runs import markdown_table, median, write_atomically
 
 MIB = 1 << 20
 UNITS = {"k": 1e3, "m": 1e6, "g": 1e9}
-SMALL_SIZES = (8, 128, 1 << 10, 8 << 10, 64 << 10, 256 << 10)  # those below 1 MiB that docs/allreduce.md shows
+SMALL_SIZES = (8, 128, 1 << 10, 8 << 10, 64 << 10, 256 << 10)  # those below 1 MiB that benchmarks/results/allreduce.md shows
 
 # How many times faster than MPI's all-reduce `automatic` has to be on one node.
 NODE_BUDGETS = {
@@ -106,7 +106,7 @@ def node_table(document):
 
 
 def node_times(runs):
-    """The table of docs/allreduce.md: times of `automatic` and MPI, for all numbers of ranks."""
+    """The table of benchmarks/results/allreduce.md: times of `automatic` and MPI, for all numbers of ranks."""
     headings, columns = ["bytes"], []
     for ranks, document in runs.items():
         headings += [f"{ranks} ranks: automatic", "MPI", "x MPI"]
@@ -128,7 +128,7 @@ def node_ratios(document):
 
 
 def ratios_table(runs):
-    """The second table of docs/allreduce.md."""
+    """The second table of benchmarks/results/allreduce.md."""
     ratios = {ranks: node_ratios(document) for ranks, document in runs.items()}
     return markdown_table(["measured over", *(f"{ranks} ranks" for ranks in ratios)],
                           [[what, *(f"{found[what]:.2f}" if what in found else "" for found in ratios.values())]
@@ -161,7 +161,7 @@ def cluster_table(runs, link):
         rows.append(cells)
     headings = ["algorithm"]
     for hosts in runs:
-        headings += [f"{hosts} hosts, s", "of the link"]
+        headings += [f"{hosts} hosts, s", "link utilisation"]
     return markdown_table(headings, rows)
 
 

@@ -119,8 +119,8 @@ def recovery(options):
     if 0 < options.checkpoint <= AGE:
         sys.exit(f"--checkpoint must be 0 or above {AGE}")
     print_head("job", "rollback (s)", "confined (s)", "rollback / confined", "building the graph again (s)",
-               "whole recovery, rollback / confined", "at most, if confined recovery took no time",
-               "supersteps without a failure, times those without logs")
+               "whole recovery, rollback / confined", "upper bound of that ratio",
+               "logging overhead")
     graphs, last = ("kron:scale=18", "kron:scale=20", DENSE), options.checkpoint + AGE
     jobs = [f"{algorithm} --iterations {last} --generate {graph}" for algorithm in ("pagerank", "cdlp") for graph in graphs]
     for job in (*jobs, f"gcn --layers {last} --width 8 --generate kron:scale=18"):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The engine beside its yardsticks: the table of docs/performance.md, and one with budgets and verdicts.
+"""The engine beside its yardsticks: a summary table, and one with budgets and verdicts.
 
 Engine and reference take turns, round by round, on the same graph file. A ratio is formed within a round, because the
 two runs of a round share the state of the machine; the table shows medians over the rounds. Every result is also checked
@@ -211,7 +211,7 @@ def seconds_text(seconds):
 
 
 def render_times(rows):
-    """The table of docs/performance.md."""
+    """The summary table."""
     return markdown_table(["work", "pregel", "reference", "pregel / reference"], [
         [row["title"], seconds_text(row["ours"]), f"{seconds_text(row['reference'])} ({row['reference_name']})",
          f"{row['ratio']:.{2 if row['ratio'] < 2 else 1}f}"] for row in rows if row["unit"] == "s"])

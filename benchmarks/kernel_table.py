@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Every algorithm of pregel beside a shared-memory program for the same work: the table of docs/performance.md.
+"""Every algorithm of pregel beside a shared-memory program for the same work: the table of benchmarks/results/graph_kernels.md.
 
 The two take turns on the same graph; the table shows medians. What a reference does otherwise than pregel stands beside it.
 Only the standard library is used. benchmarks/run_kernels.sh builds everything and calls this.

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The memory hierarchy: layouts of arcs beside a partition-centric program, loading, and edges on disk.
 
-The three tables of docs/performance.md on these. The rows of a table take turns on the same graph; it shows medians.
+The three tables of benchmarks/results/graph_memory.md on these. The rows of a table take turns on the same graph; it shows medians.
 Only the standard library is used. benchmarks/run_memory.sh builds everything and calls this.
 """
 

@@ -1,4 +1,4 @@
-"""The tables of docs/python.md. Competitors take turns, and figures are medians. See run_python.sh."""
+"""The tables of benchmarks/results/python.md. Competitors take turns, and figures are medians. See run_python.sh."""
 
 import argparse
 import json

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Renews the tables of the user guide that a command prints, and says which figures have moved.
+"""Renews the marked tables of docs/ and benchmarks/results/, and says which figures have moved.
 
 A page names the command above the table:
 
@@ -7,8 +7,9 @@ A page names the command above the table:
   | work | pregel | ... |
   <!-- end of report -->
 
-Each command runs once, from the top of the repository. Of the tables that it prints the one with the same heading row is
-meant, and the page gets its rows. A command that fails leaves its tables as they were; to a benchmark a missed budget is a
+Each command runs once, from the top of the repository. The page gets the rows of the printed table with the same headings.
+It may leave out columns, such as a benchmark's budgets; they stay out.
+A command that fails leaves its tables as they were; to a benchmark a missed budget is a
 failure, too. Outputs are kept in results/report/, and --from takes one all the same. Text around the tables is not changed.
 Exit code 1 when a command failed, 2 when a page or an option is wrong.
 """
@@ -27,6 +28,7 @@ from pathlib import Path
 from engine_runs import write_atomically
 
 ROOT = Path(__file__).resolve().parents[1]
+FOLDERS = ("docs", "benchmarks/results")
 MARKER = re.compile(r"^ *<!-- *(?:report:|end of report).*", re.MULTILINE)
 MARKED_TABLE = re.compile(r"^<!-- report: (?P<command>.+) -->\n(?P<table>(?:\|.*\n){2,})<!-- end of report -->$", re.MULTILINE)
 # The commands of the guide run after these lines of README.md.
@@ -67,13 +69,22 @@ def marked_tables(page):
     return text, tables
 
 
+def positions_of(headings, printed):
+    """Where the headings are among the printed ones; None unless all are there, in this order."""
+    remaining = enumerate(printed)
+    positions = [next((i for i, name in remaining if name == heading), None) for heading in headings]
+    return None if None in positions else positions
+
+
 def printed_table(output, headings):
-    """The lines of the one table of a command's output that has these headings."""
-    found = [table for table in tables_in(output) if len(table) > 2 and cells_of(table[0]) == headings]
+    """The lines of the one table of a command's output that has these headings, without its other columns."""
+    found = [table for table in tables_in(output) if len(table) > 2 and positions_of(headings, cells_of(table[0]))]
+    found = [table for table in found if cells_of(table[0]) == headings] or found
     if len(found) != 1:
         count = f"{len(found)} tables" if found else "no table"
         raise Problem(f"it printed {count} with rows and the headings | {' | '.join(headings)} |")
-    return found[0]
+    kept = positions_of(headings, cells_of(found[0][0]))
+    return [f"| {' | '.join(cell for i, cell in enumerate(cells_of(line)) if i in kept)} |" for line in found[0]]
 
 
 # Moves.
@@ -195,7 +206,7 @@ def renew(pages, command, output, write):
             old = table["table"].splitlines()
             new = printed_table(output, cells_of(old[0]))
             moves += moves_between(page, old, new)
-            rows = "".join(f"| {' | '.join(cells_of(line))} |\n" for line in new[2:])
+            rows = "".join(line + "\n" for line in new[2:])
             text = text[:table.start("table")] + "\n".join(old[:2]) + "\n" + rows + text[table.end("table"):]
             changed[page] = text
     if write:
@@ -220,7 +231,8 @@ def tell(moves, everything):
 def parse_options():
     parser = argparse.ArgumentParser(prog="report.sh", description=__doc__, allow_abbrev=False,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE", help="pages to renew (docs/*.md)")
+    parser.add_argument("pages", nargs="*", type=Path, metavar="PAGE",
+                        help="pages to renew (all of docs/ and benchmarks/results/)")
     parser.add_argument("--only", default="", metavar="TEXT", help="only commands that contain TEXT")
     parser.add_argument("--dry-run", action="store_true", help="run the commands and tell the moves, but leave the pages")
     parser.add_argument("--all", action="store_true", help=f"tell moves below {SMALL_MOVE} %% too")
@@ -246,7 +258,7 @@ def commands_in(pages, only):
 
 def main():
     options = parse_options()
-    pages = options.pages or sorted((ROOT / "docs").glob("*.md"))
+    pages = options.pages or [page for folder in FOLDERS for page in sorted((ROOT / folder).rglob("*.md"))]
     records = Records(options.results)
     try:
         commands = commands_in(pages, options.only)

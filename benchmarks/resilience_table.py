@@ -42,10 +42,10 @@ def digits_network(options):
 def stragglers(options):
     """A coded worker computes two batches, so its gradients are made twice as long."""
     job = "ridge --data synthetic:ridge,rows=4096,features=10,noise=0.1 --gradients 48 --gradient-seconds"
-    cases = {"no straggler": "0.05", "waiting for it": "0.05 --straggler 3:4", "`--backup 1`": "0.05 --straggler 3:4 --backup 1"}
+    cases = {"no straggler": "0.05", "no mitigation": "0.05 --straggler 3:4", "`--backup 1`": "0.05 --straggler 3:4 --backup 1"}
     cases |= {f"`--coding {code}`": f"0.1 --straggler 3:4 --coding {code}" for code in ("repetition", "cyclic")}
     found = in_turns(options, [f"{job} {words}".split() for words in cases.values()], ranks=5)
-    print_head("case", "seconds", "times the first row", "gradients dropped", "loss")
+    print_head("case", "seconds", "relative time", "gradients dropped", "loss")
     for name, m in zip(cases, found):
         print_row(name, f"{m['train_seconds']:.2f}", f"{m['train_seconds'] / found[0]['train_seconds']:.2f}",
                   m["dropped_gradients"], f"{m['train_loss']:.12f}")
@@ -54,7 +54,7 @@ def stragglers(options):
 def compression(options):
     a9a = ["logistic", "--data", options.data / "libsvm/a9a", "--test", options.data / "libsvm/a9a.t", "--strategy",
            options.strategy]
-    print_head("`--compress`", "a9a: accuracy", "times fewer bytes", "digits network: accuracy", "times fewer bytes")
+    print_head("`--compress`", "a9a: accuracy", "compression ratio", "cnn: accuracy", "compression ratio")
     whole = None
     for scheme in ["none", *options.schemes]:
         # The uncompressed run with checksums (4 bytes a block), so that it takes the same way instead of shared memory.
@@ -93,7 +93,7 @@ def corruption(options):
     verifying = [["--verify", *check.split()] for check in CHECKS]
     plain, *costs = in_turns(options, [[*timed, *words] for words in [[], *verifying]])
     flips = [f"bitflip,worker={i % 4},step={10 + i % 30},bit={23 + i % 8}" for i in range(8 * options.rounds)]
-    print_head("`--verify`", "flips found: on the wire", "in the computation", "time, times that without")
+    print_head("`--verify`", "flips found: on the wire", "in the computation", "time relative to no checks")
     for check, words, cost in zip(CHECKS, verifying, costs):
         found = [sum(len(train(options, [*small, *words, "--inject", f"{flip},where={where}"])["corruptions"]) for flip in flips)
                  for where in ("wire", "compute")]

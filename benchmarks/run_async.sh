@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the tables of docs/asynchronous.md.
+# Builds the native preset and prints the tables of benchmarks/results/asynchronous.md.
 #
 #   benchmarks/run_async.sh modes                  sync, block, async and adaptive on 2 ranks of this host
 #   benchmarks/run_async.sh hosts [--rate 1gbit]   the same on four virtual hosts (root)

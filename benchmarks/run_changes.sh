@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the tables of docs/changing_graphs.md.
+# Builds the native preset and prints the tables of benchmarks/results/changing_graphs.md.
 #
 #   benchmarks/run_changes.sh batches                    results that follow batches, beside recomputed ones
 #   benchmarks/run_changes.sh tolerances                 time and error of PageRank that follows small batches

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the tables of docs/collectives.md: reduce-scatter, all-gather, broadcast and all-to-all
+# Builds the native preset and prints the tables of benchmarks/results/collectives.md: reduce-scatter, all-gather, broadcast and all-to-all
 # beside MPI's, on this machine and (root, Open MPI 4) on 4 virtual hosts. Exit code 1 for a wrong result.
 #
 #   benchmarks/run_collectives.sh [--skip-build]

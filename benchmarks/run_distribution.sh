@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the tables of docs/partitioning.md, and that of confined recovery.
+# Builds the native preset and prints the tables of benchmarks/results/partitioning.md, and that of confined recovery.
 #
 #   benchmarks/run_distribution.sh partitions [--graph FILE]  edges cut, and the pay-back checked by running
 #   benchmarks/run_distribution.sh hubs                       balance and time with and without the vertex cut

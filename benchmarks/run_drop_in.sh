@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the tables of docs/drop_in.md: how many times faster MPI's collectives are with the drop-in.
+# Prints the tables of benchmarks/results/drop_in.md: how many times faster MPI's collectives are with the drop-in.
 #
 #   benchmarks/run_drop_in.sh TABLE [--runs N] [--build DIRECTORY] [--skip-build]
 #

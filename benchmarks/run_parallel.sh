@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the tables of docs/parallel_training.md and docs/federated.md.
+# Builds the native preset and prints the tables of benchmarks/results/training.md and docs/reference/training_performance.md.
 #
 #   benchmarks/run_parallel.sh bubble                      pipelines against (p-1)/(m+p-1)
 #   benchmarks/run_parallel.sh memory                      bytes a rank under each kind of parallelism

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the tables of docs/python.md.
+# Builds the native preset and prints the tables of benchmarks/results/python.md.
 #
 #   benchmarks/run_python.sh program            the package beside the program pregel; fails where a budget is missed
 #   benchmarks/run_python.sh networkx           each function of the backend beside NetworkX (python3-networkx)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what checkpoints and recovery cost, and prints the table that docs/performance.md shows.
+# Measures what checkpoints and recovery cost, and prints the table that benchmarks/results/graph_checkpoints.md shows.
 #
 #   benchmarks/run_recovery.sh [--rounds N] [--scale S] [--recovery-scale R] [--directory DIR] [--skip-build]
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the native preset and prints the tables of docs/resilient_training.md.
+# Builds the native preset and prints the tables of benchmarks/results/training.md.
 #
 #   benchmarks/run_resilience.sh stragglers                    backup workers and gradient coding
 #   benchmarks/run_resilience.sh compression --data DIRECTORY  accuracy and bytes; the data of run_training.sh

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Trains the real problems under every strategy on four workers, with the defaults of pstrain: logistic regression on a9a
 # and agaricus, softmax and the convolutional network on handwritten digits. Prints a row a run, fails where a test accuracy
-# is below what it has to be, and ends with the table of docs/training.md.
+# is below what it has to be, and ends with the table of benchmarks/results/training.md.
 #
 #   benchmarks/run_training.sh [--data DIR] [--problems "a9a agaricus softmax cnn"] [--strategies "sync ..."] [--results DIR]
 #
-# DIR has libsvm/a9a, a9a.t, agaricus.txt.train, agaricus.txt.test, and digits/ (default: ../shared/data); docs/training.md
+# DIR has libsvm/a9a, a9a.t, agaricus.txt.train, agaricus.txt.test, and digits/ (default: ../shared/data); benchmarks/results/training.md
 # says where they come from. The network takes most of a minute a strategy on two cores.
 set -euo pipefail
 source "$(dirname "$0")/../scripts/lib/common.sh"
@@ -39,7 +39,7 @@ for problem in $problems; do
   files=$(files_of "$problem")
   for file in $files; do
     [ -e "$data/$file" ] || {
-      echo "run_training.sh: no $data/$file for $problem: --data names the directory (docs/training.md, Real data)" >&2
+      echo "run_training.sh: no $data/$file for $problem: --data names the directory (benchmarks/results/training.md, Accuracy)" >&2
       exit 2
     }
   done

@@ -1,4 +1,4 @@
-"""The table of docs/training.md from the metrics that benchmarks/run_training.sh leaves: PROBLEM-STRATEGY.json."""
+"""The table of benchmarks/results/training.md from the metrics that benchmarks/run_training.sh leaves: PROBLEM-STRATEGY.json."""
 
 import argparse
 import json

@@ -11,6 +11,10 @@
 # except for the collectives, to which powers of two matter.
 # superstep_program_test() registers any command under the same limits and environment.
 
+if(POLICY CMP0174)
+  cmake_policy(SET CMP0174 NEW) # TIMEOUT "" means the default
+endif()
+
 # Sanitizers slow a test down; the limit stretches with them.
 set(superstep_timeout_scale "$ENV{SUPERSTEP_TEST_TIMEOUT_SCALE}") # the environment's value, if there is one
 if(NOT superstep_timeout_scale)

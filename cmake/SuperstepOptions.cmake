@@ -12,12 +12,25 @@ endif()
 # Warnings concern our own sources only, so they are not exported to users of the installed package.
 add_library(superstep_warnings INTERFACE)
 target_compile_definitions(superstep_warnings INTERFACE SUPERSTEP_LEAN_HEADERS) # see pregel/engine/engine.hpp
-# Errors except under the sanitizers, whose instrumentation makes GCC warn of what is not there.
 target_compile_options(superstep_warnings INTERFACE
-  -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor $<$<NOT:$<CONFIG:Asan,Tsan>>:-Werror>)
+  -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor $<$<BOOL:${SUPERSTEP_WERROR}>:-Werror>)
 # GCC 12 sees an overlapping copy in every inlined `"text" + std::string` (GCC bug 105651, mended in 13).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  target_compile_options(superstep_warnings INTERFACE -Wno-restrict)
+  target_compile_options(superstep_warnings INTERFACE -Wno-restrict $<$<CONFIG:Debug>:-Wno-mismatched-new-delete>)
+endif()
+# GCC 15 follows a branch of fmt 12 in which the output pointer is null.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
+  target_compile_options(superstep_warnings INTERFACE -Wno-array-bounds)
+endif()
+if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "Clang ${CMAKE_CXX_COMPILER_VERSION} cannot compile the C++20 ranges of libstdc++. Use Clang 16 or later "
+      "(on Debian 12: install clang-19 and set CXX=clang++-19), or GCC 12 or later.")
+  endif()
+  # Clang 19 reports what libstdc++ 12 itself uses in std::stable_sort. Designated initializers may leave members out,
+  # a capture may repeat the name of a structured binding, and `#pragma GCC ivdep` is only a hint.
+  target_compile_options(superstep_warnings INTERFACE -Wno-deprecated-declarations -Wno-missing-field-initializers -Wno-shadow
+    -Wno-unknown-pragmas)
 endif()
 # Files of strangers are read and a port is served: overruns end a released program instead of being used. The compilers of
 # some distributions do this by themselves, with a level that may not be defined twice.
@@ -44,10 +57,10 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_CXX_FLAGS_RELEASE "-O3 -DNDEBUG")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g")
 set(CMAKE_CXX_FLAGS_COVERAGE "-O1 -g --coverage -fprofile-update=atomic")
-set(CMAKE_CXX_FLAGS_ASAN "-O1 -g -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer")
-set(CMAKE_CXX_FLAGS_TSAN "-O1 -g -fsanitize=thread -fno-omit-frame-pointer")
+set(CMAKE_CXX_FLAGS_ASAN "-O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer")
+set(CMAKE_CXX_FLAGS_TSAN "-O1 -g1 -fsanitize=thread -fno-omit-frame-pointer")
 
-if(SUPERSTEP_CCACHE)
+if(SUPERSTEP_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   find_program(SUPERSTEP_CCACHE_PROGRAM ccache)
   if(SUPERSTEP_CCACHE_PROGRAM)
     set(CMAKE_C_COMPILER_LAUNCHER ${SUPERSTEP_CCACHE_PROGRAM})

@@ -1,4 +1,4 @@
-# What programs written for earlier releases need (docs/upgrading.md). include/ has their header paths; it is installed, but is on
+# What programs written for earlier releases need (docs/reference/upgrading.md). include/ has their header paths; it is installed, but is on
 # no include path of this build. src/ defines deprecated members of today's classes.
 include(GNUInstallDirs)
 

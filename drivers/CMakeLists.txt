@@ -7,7 +7,12 @@ function(superstep_driver_part name)
   target_link_libraries(${name} PUBLIC ${arg_LIBRARIES} CLI11::CLI11 PRIVATE superstep_warnings superstep_cold_code)
 endfunction()
 
-superstep_driver_part(superstep_command_line SOURCES common/command_line.cpp LIBRARIES Superstep::core)
+# Without MPI, so that supervise can use it.
+superstep_driver_part(superstep_option_text SOURCES common/config_file.cpp common/help_text.cpp
+  LIBRARIES superstep_options fmt::fmt)
+superstep_driver_part(superstep_command_line SOURCES common/arguments.cpp common/command_line.cpp
+  LIBRARIES superstep_option_text Superstep::core)
+superstep_unity(superstep_command_line)
 superstep_driver_part(superstep_graph_files SOURCES common/graph_file_options.cpp
   LIBRARIES superstep_command_line Superstep::pregel)
 superstep_driver_part(superstep_monitor_options SOURCES common/monitor_options.cpp
@@ -17,7 +22,7 @@ superstep_driver_part(superstep_monitor_options SOURCES common/monitor_options.c
 # installed by itself.
 file(GLOB pregel_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/pregel/*.cpp)
 list(REMOVE_ITEM pregel_parts ${CMAKE_CURRENT_SOURCE_DIR}/pregel/pregel.cpp)
-add_library(superstep_program STATIC ${pregel_parts} $<TARGET_OBJECTS:superstep_command_line>
+add_library(superstep_program STATIC ${pregel_parts} $<TARGET_OBJECTS:superstep_command_line> $<TARGET_OBJECTS:superstep_option_text>
   $<TARGET_OBJECTS:superstep_graph_files> $<TARGET_OBJECTS:superstep_monitor_options> $<TARGET_OBJECTS:superstep_monitor>)
 add_library(Superstep::program ALIAS superstep_program)
 set_target_properties(superstep_program PROPERTIES EXPORT_NAME program)
@@ -51,7 +56,7 @@ list(REMOVE_ITEM supervise_parts ${CMAKE_CURRENT_SOURCE_DIR}/supervise/supervise
 add_library(superstep_supervise STATIC ${supervise_parts})
 target_include_directories(superstep_supervise PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(superstep_supervise PUBLIC superstep_options fmt::fmt nlohmann_json::nlohmann_json
-  PRIVATE superstep_warnings superstep_cold_code)
+  superstep_option_text PRIVATE superstep_warnings superstep_cold_code)
 superstep_unity(superstep_supervise)
 add_executable(supervise supervise/supervise.cpp)
 target_link_libraries(supervise PRIVATE superstep_supervise CLI11::CLI11 superstep_warnings superstep_cold_code)

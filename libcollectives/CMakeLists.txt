@@ -6,10 +6,12 @@ target_include_directories(superstep_collectives
   PUBLIC
     $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>
     $<INSTALL_INTERFACE:include>
-  PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src)
+  PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/libcore/private)
 target_link_libraries(superstep_collectives
   PUBLIC superstep_core
   PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
+# Without this GCC does not vectorise the conversions of 16-bit floats, which compute both sides of a condition. No value changes.
+set_source_files_properties(src/operation.cpp PROPERTIES COMPILE_OPTIONS -fno-trapping-math)
 # The table of algorithms stays an object of its own: a program can be linked with another one.
 superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(algorithm|call_signature)[.]cpp")
 

@@ -4,7 +4,7 @@ add_library(Superstep::pregel ALIAS superstep_pregel)
 set_target_properties(superstep_pregel PROPERTIES EXPORT_NAME pregel)
 target_include_directories(superstep_pregel PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
-  PRIVATE src)
+  PRIVATE src ${PROJECT_SOURCE_DIR}/libcore/private)
 target_link_libraries(superstep_pregel
   PUBLIC superstep_core superstep_collectives Boost::serialization
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> hdf5::hdf5)
@@ -29,11 +29,17 @@ if(SUPERSTEP_HIGHWAY_INCLUDE_DIR AND SUPERSTEP_HIGHWAY_LIBRARY AND SUPERSTEP_HIG
   target_include_directories(superstep_pregel SYSTEM PRIVATE ${SUPERSTEP_HIGHWAY_INCLUDE_DIR})
   target_link_libraries(superstep_pregel PRIVATE ${SUPERSTEP_HIGHWAY_LIBRARY} ${SUPERSTEP_HIGHWAY_BASE_LIBRARY})
 else()
-  message(STATUS "Highway not found (libhwy-dev): graphs load a little slower")
+  message(STATUS "Highway not found (libhwy-dev): loading graphs and --compress-exchange use slower, scalar code")
 endif()
+# For tests and benchmarks that choose the instruction set (tests/vector/instruction_sets.hpp).
+add_library(superstep_vector_internals INTERFACE)
+target_link_libraries(superstep_vector_internals INTERFACE superstep_pregel superstep_ps)
+target_compile_definitions(superstep_vector_internals INTERFACE $<TARGET_PROPERTY:superstep_pregel,COMPILE_DEFINITIONS>)
+target_include_directories(superstep_vector_internals INTERFACE $<TARGET_PROPERTY:superstep_pregel,INCLUDE_DIRECTORIES>
+  ${PROJECT_SOURCE_DIR}/libcollectives/src ${PROJECT_SOURCE_DIR}/libps/src ${PROJECT_SOURCE_DIR}/tests)
 # The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the two
-# kernels that take longest to compile.
-superstep_unity(superstep_pregel EXCEPT table.cpp graph_convolution.cpp shortest_paths.cpp
+# kernels that take longest to compile, and the files that Highway compiles for several targets.
+superstep_unity(superstep_pregel EXCEPT table.cpp graph_convolution.cpp shortest_paths.cpp group_packing.cpp plain_lines.cpp
   COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
     formats/graph_hdf5_writer "async/(async_options|phases|snapshots|model/)")
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function

@@ -5,7 +5,7 @@ add_library(Superstep::ps ALIAS superstep_ps)
 set_target_properties(superstep_ps PROPERTIES EXPORT_NAME ps)
 target_include_directories(superstep_ps PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
-  PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src)
+  PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/libcore/private)
 # Eigen stays out of the public headers: only models compute with it.
 target_link_libraries(superstep_ps
   PUBLIC superstep_core superstep_collectives

@@ -1,4 +1,4 @@
-# What is installed for the programs' users beside the programs (cmake/SuperstepInstall.cmake comes first), and the package.
+# What is installed for the programs' users beside the programs (cmake/SuperstepInstall.cmake comes first), and the packages.
 
 # Manual pages, from --help.
 find_package(Python3 QUIET COMPONENTS Interpreter)
@@ -29,4 +29,7 @@ endif()
 configure_file(${CMAKE_CURRENT_LIST_DIR}/modulefile/superstep.tcl.in ${CMAKE_BINARY_DIR}/modulefile @ONLY)
 install(FILES ${CMAKE_BINARY_DIR}/modulefile DESTINATION ${CMAKE_INSTALL_DATADIR}/modulefiles/superstep RENAME ${PROJECT_VERSION})
 
+if(TARGET superstep_python)
+  include(${CMAKE_CURRENT_LIST_DIR}/wheel/wheel.cmake)
+endif()
 include(${CMAKE_CURRENT_LIST_DIR}/debian/package.cmake)

@@ -14,7 +14,12 @@ endfunction()
 
 find_program(Python_EXECUTABLE NAMES python3 VALIDATOR superstep_has_numpy
   DOC "The interpreter to build the Python package for; by default the first python3 that has NumPy")
-find_path(SUPERSTEP_PYBIND11_INCLUDE_DIR pybind11/pybind11.h DOC "What `python3 -m pybind11 --includes` prints")
+if(SKBUILD) # pip has installed pybind11 as a Python package; the system's may be too old for this Python and NumPy
+  execute_process(COMMAND ${Python_EXECUTABLE} -c "import pybind11; print(pybind11.get_include(), end='')"
+    OUTPUT_VARIABLE pybind11_hint ERROR_QUIET)
+endif()
+find_path(SUPERSTEP_PYBIND11_INCLUDE_DIR pybind11/pybind11.h HINTS ${pybind11_hint}
+  DOC "What `python3 -m pybind11 --includes` prints")
 if(Python_EXECUTABLE)
   find_package(Python 3.9 QUIET COMPONENTS Interpreter Development.Module)
 endif()
@@ -29,6 +34,9 @@ if(NOT SUPERSTEP_PYBIND11_INCLUDE_DIR)
 endif()
 if(missing)
   list(JOIN missing "; " missing)
+  if(SKBUILD)
+    message(FATAL_ERROR "The wheel needs ${missing}")
+  endif()
   message(STATUS "Python package: not built, as this is missing: ${missing}")
   return()
 endif()
@@ -57,14 +65,19 @@ foreach(file IN LISTS python_files)
   file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR}/superstep/${file} ${package}/${file} SYMBOLIC)
 endforeach()
 
-# The types of the methods that are made from the table of algorithms.
+# The types of the methods that are made from the table of algorithms. An isolated build by pip finds NumPy through PYTHONPATH.
 add_custom_command(TARGET superstep_python POST_BUILD BYPRODUCTS ${package}/_algorithms.pyi VERBATIM
-  COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${CMAKE_CURRENT_BINARY_DIR}
+  COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1 --modify PYTHONPATH=path_list_prepend:${CMAKE_CURRENT_BINARY_DIR}
     ${Python_EXECUTABLE} -m superstep._stubs ${package}/_algorithms.pyi)
 
 # NetworkX finds its backends by the entry points of installed distributions.
-set(metadata ${CMAKE_CURRENT_BINARY_DIR}/superstep-${PROJECT_VERSION}.dist-info)
-file(CONFIGURE OUTPUT ${metadata}/METADATA CONTENT "Metadata-Version: 2.1\nName: superstep\nVersion: ${PROJECT_VERSION}\n")
+set(metadata ${CMAKE_CURRENT_BINARY_DIR}/superstep_mpi-${PROJECT_VERSION}.dist-info)
+file(GLOB outdated ${CMAKE_CURRENT_BINARY_DIR}/*.dist-info)
+list(REMOVE_ITEM outdated ${metadata})
+if(outdated) # it would register the backend a second time
+  file(REMOVE_RECURSE ${outdated})
+endif()
+file(CONFIGURE OUTPUT ${metadata}/METADATA CONTENT "Metadata-Version: 2.1\nName: superstep-mpi\nVersion: ${PROJECT_VERSION}\n")
 configure_file(entry_points.txt ${metadata}/entry_points.txt COPYONLY)
 
 set(SUPERSTEP_PYTHON_INSTALL_DIR lib/python3/dist-packages CACHE STRING

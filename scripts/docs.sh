@@ -1,9 +1,13 @@
 #!/usr/bin/env bash
-# Makes the API reference from the public headers: build/docs/html/index.html. Needs doxygen; its theme is doxygen-awesome-css.
+# Builds the documentation. A part whose tool is missing is skipped, with a message.
 #
 #   scripts/docs.sh
 #
-# Exit code 1 if a public symbol is not documented.
+#   build/docs/manual/index.html   the manual; needs MkDocs 1.6 or later and mkdocs-material. Its search needs a web
+#                                  server, such as `mkdocs serve`
+#   build/docs/html/index.html     the API reference; needs doxygen, and doxygen-awesome-css for its theme
+#
+# Exit code 1 for a broken link or anchor, a page that docs/README.md does not list, or an undocumented public symbol.
 set -euo pipefail
 source "$(dirname "$0")/lib/common.sh"
 case "${1:-}" in
@@ -17,11 +21,24 @@ case "${1:-}" in
     exit 2
     ;;
 esac
-if ! command -v doxygen >/dev/null 2>&1; then
-  echo "docs.sh: doxygen is not installed" >&2
-  exit 1
-fi
 cd "$repository"
+status=0
+
+if ! command -v mkdocs >/dev/null 2>&1; then
+  say "manual: skipped, mkdocs is not installed"
+elif [[ $(mkdocs --version) == *"version 1."[0-5].* || $(mkdocs build --help) != *material* ]]; then
+  say "manual: skipped, it needs MkDocs 1.6 or later and mkdocs-material"
+elif report=$(PYTHONDONTWRITEBYTECODE=1 mkdocs build --strict 2>&1); then # --quiet would hide warnings from --strict
+  say "manual: build/docs/manual/index.html"
+else
+  echo "$report" >&2
+  status=1
+fi
+
+if ! command -v doxygen >/dev/null 2>&1; then
+  say "API reference: skipped, doxygen is not installed"
+  exit "$status"
+fi
 mkdir -p build/docs
 theme=/usr/share/doxygen-awesome-css/doxygen-awesome.css
 [ -f "$theme" ] || say "API reference: without its theme, as doxygen-awesome-css is not installed"
@@ -50,3 +67,4 @@ if [ "$found" -gt 0 ]; then
   cat "$log" >&2
   exit 1
 fi
+exit "$status"

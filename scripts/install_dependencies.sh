@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what Superstep is built from, on Debian 12 or 13 (and relatives), as root or through sudo.
+# Installs what Superstep is built from: Debian's packages (as root or through sudo), or else conda-forge's.
 #
 #   scripts/install_dependencies.sh [--python | --tests] [--list]
 #
@@ -8,7 +8,11 @@
 #             these cannot be had
 #
 # Does nothing when everything is there, and does not touch an MPI that is installed already (Open MPI or MPICH, also
-# from a cluster's modules). --list prints the packages. On other systems install the list's equivalents yourself.
+# from a cluster's modules). --list prints the Debian packages.
+#
+# An active conda environment with a compiler and MPI is used as it is. Where apt cannot install the packages, micromamba,
+# mamba or conda creates the environment of environment.yml below ${SUPERSTEP_CACHE:-$HOME/.cache/superstep}. The link
+# build/environment then makes all scripts of this checkout use it; remove the link to go back.
 set -euo pipefail
 source "$(dirname "$0")/lib/common.sh"
 
@@ -21,22 +25,14 @@ mpi_packages=(openmpi-bin libopenmpi-dev)
 test_packages=(chromium chromium-driver python3-selenium)
 python_packages=(pybind11-dev python3-dev python3-numpy)
 python_test_packages=(python3-pytest python3-pandas python3-scipy python3-networkx python3-sklearn python3-mpi4py
-  python3-nbclient python3-ipykernel python3-pip python3-setuptools python3-wheel)
+  python3-nbclient python3-ipykernel python3-pip)
+for_tests=no
 if [ "${1:-}" = --python ]; then
   shift
   packages+=("${python_packages[@]}")
 elif [ "${1:-}" = --tests ]; then
   shift
-  if command -v dpkg-query >/dev/null 2>&1; then
-    mapfile -t missing < <(missing_packages "${python_packages[@]}" "${python_test_packages[@]}")
-    [ ${#missing[@]} -eq 0 ] || install_packages install_python_dependencies "${missing[@]}" ||
-      say "SKIPPED: tests of the Python package, as ${missing[*]} cannot be installed"
-    mapfile -t missing < <(missing_packages "${test_packages[@]}")
-    [ ${#missing[@]} -eq 0 ] || install_packages install_test_dependencies "${missing[@]}" ||
-      say "SKIPPED: the test of the live view in a browser, as ${missing[*]} cannot be installed"
-    command -v modulecmd >/dev/null || install_packages install_modules environment-modules ||
-      say "SKIPPED: the test of the environment module, as environment-modules cannot be installed"
-  fi
+  for_tests=yes
 fi
 
 case "${1:-}" in
@@ -59,21 +55,48 @@ if ! command -v mpicxx >/dev/null 2>&1 || ! command -v mpirun >/dev/null 2>&1; t
   packages+=("${mpi_packages[@]}")
 fi
 
-if ! command -v dpkg-query >/dev/null 2>&1; then
-  echo "not a Debian system: make sure these (or their equivalents) are installed: ${packages[*]}"
-  exit 0
-fi
+may_use_apt() { [ "$(id -u)" -eq 0 ] || sudo -n true 2>/dev/null || { [ -t 0 ] && sudo -v 2>/dev/null; }; }
 
-mapfile -t missing < <(missing_packages "${packages[@]}")
-if [ ${#missing[@]} -eq 0 ]; then
+# install_missing LOG PACKAGE...: sets `missing`.
+install_missing() {
+  mapfile -t missing < <(missing_packages "${@:2}")
+  [ ${#missing[@]} -gt 0 ] || return 0
+  may_use_apt || return
+  say "dependencies: installing ${missing[*]} (log: build/$1.log)"
+  install_packages "$1" "${missing[@]}"
+}
+
+install_for_tests() {
+  install_missing install_python_dependencies "${python_packages[@]}" "${python_test_packages[@]}" ||
+    say "SKIPPED: tests of the Python package, as ${missing[*]} cannot be installed"
+  install_missing install_test_dependencies "${test_packages[@]}" ||
+    say "SKIPPED: the test of the live view in a browser, as ${missing[*]} cannot be installed"
+  command -v modulecmd >/dev/null || install_missing install_modules environment-modules ||
+    say "SKIPPED: the test of the environment module, as environment-modules cannot be installed"
+}
+
+choose_conda_forge() {
+  use_conda_forge
+  mkdir -p "$repository/build"
+  ln -sfn "$CONDA_PREFIX" "$chosen_environment"
+  say "dependencies: from conda-forge, in $CONDA_PREFIX"
+}
+
+if conda_is_active && [ "$CONDA_PREFIX" -ef "$chosen_environment" ]; then
+  choose_conda_forge # environment.yml may have changed
+elif conda_is_active; then
+  say "dependencies: from the active environment $CONDA_PREFIX"
+elif command -v dpkg-query >/dev/null && install_missing install_dependencies "${packages[@]}"; then
+  [ "$for_tests" = no ] || install_for_tests
   say "dependencies: all installed"
-  exit 0
-fi
-
-if [ "$(id -u)" -ne 0 ] && ! command -v sudo >/dev/null 2>&1; then
-  echo "install_dependencies.sh: neither root nor sudo; ask for these packages: ${missing[*]}" >&2
+elif [ -f "$repository/build/release/build.ninja" ] && ! grep -qs / "$repository/build/release/platform"; then
+  say "dependencies: those that build/release was configured with" # by hand, as with a cluster's modules
+elif conda_program >/dev/null; then
+  choose_conda_forge
+elif command -v dpkg-query >/dev/null; then
+  echo "install_dependencies.sh: apt cannot install ${missing[*]}" >&2
+  echo "Ask for these packages, or install micromamba, mamba or conda, which need no root, and run this again." >&2
   exit 1
+else
+  echo "neither apt nor micromamba, mamba or conda: make sure these (or their equivalents) are installed: ${packages[*]}"
 fi
-
-say "dependencies: installing ${missing[*]} (log: build/install_dependencies.log)"
-install_packages install_dependencies "${missing[@]}"

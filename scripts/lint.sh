@@ -1,47 +1,77 @@
 #!/usr/bin/env bash
-# Runs ruff and shellcheck on the scripts that were added after release 0.2.0, and mypy on those in Python that are no tests.
+# Lints the files that were added after release 0.2.0, tests too: clang-tidy, ruff, shellcheck, and mypy on Python that is no
+# test. Older files are exempt, also when they have moved.
 #
-#   scripts/lint.sh
+#   scripts/lint.sh [--quick] [--since COMMIT]
 #
-# The tools are installed from conda-forge below ${SUPERSTEP_CACHE:-$HOME/.cache/superstep}, where there is micromamba.
-# A tool that is missing is skipped with a line that says so. Exit code 0 only if nothing was found.
+#   --quick          without clang-tidy, which takes minutes and needs the build's dependencies
+#   --since COMMIT   only those of the files that have changed since then
+#
+# The tools are those of scripts/lib/check_tools.yml where there is micromamba, mamba or conda, else those in PATH. One that is
+# missing is skipped with a line that says so. Exit code 0 only if nothing was found.
 set -uo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "$0")/lib/common.sh"
-case "${1:-}" in
-  "") ;;
-  -h | --help) print_usage "$0"; exit 0 ;;
-  *) echo "lint.sh: unknown option $1 (see --help)" >&2; exit 2 ;;
-esac
+
+release=${SUPERSTEP_LINT_AFTER:-bbe61c1} # the test of this script has a history of its own
+quick=no since=$release
+while [ $# -gt 0 ]; do
+  case "$1" in
+    --quick) quick=yes ;;
+    --since) since=${2:?--since needs a commit}; shift ;;
+    -h | --help) print_usage "$0"; exit 0 ;;
+    *) echo "lint.sh: unknown option $1 (see --help)" >&2; exit 2 ;;
+  esac
+  shift
+done
 cd "$repository" || exit 1
 
-release=bbe61c1
 if ! git cat-file -e "$release" 2>/dev/null; then
-  say "lint: skipped, this clone does not have commit $release"
+  say "lint: SKIPPED, this clone does not have commit $release"
   exit 0
 fi
-tools=${SUPERSTEP_CACHE:-$HOME/.cache/superstep}/lint
-PATH=$tools/bin:$PATH
-if [ ! -x "$tools/bin/ruff" ] && command -v micromamba >/dev/null; then
-  run_logged build/install_lint.log micromamba create -y -p "$tools" -c conda-forge ruff=0.16 shellcheck mypy
-fi
+git cat-file -e "$since" || exit 2
+install_check_tools || exit 1
+
+mapfile -t added < <(
+  comm -12 <(git diff --name-only --find-renames -l0 --diff-filter=A "$release" | sort) <(git diff --name-only "$since" | sort)
+  git ls-files --others --exclude-standard
+)
+
+# added_files ENDINGS [INTERPRETER]: those with one of the endings, or with that interpreter in their first line.
+added_files() {
+  local file
+  for file in "${added[@]}"; do
+    if [[ $file =~ \.($1)$ ]] || { [ $# -gt 1 ] && head -n 1 "$file" | grep -qE "^#!.*\b($2)\b"; }; then echo "$file"; fi
+  done
+}
 
 status=0
-# lint "COMMAND" PATHSPEC...
+# lint TOOL ARGUMENT...: on the files that standard input names.
 lint() {
-  local command files
-  read -r -a command <<<"$1"
-  mapfile -t files < <(git diff --name-only --find-renames --diff-filter=A "$release" -- "${@:2}")
+  local tool=$1 command files
+  mapfile -t files
+  [ ${#files[@]} -gt 0 ] || return 0
+  command=("$(PATH=$check_tools:$PATH command -v "$tool")")
   if ! "${command[0]}" --version >/dev/null 2>&1; then
-    say "${command[0]}: skipped, it is not installed"
-  elif "${command[@]}" "${files[@]}"; then
-    say "${command[0]}: clean"
+    say "$tool: SKIPPED, it is not installed"
+    return
+  fi
+  if [ "$tool" = clang-tidy ]; then
+    run_logged build/lint/configure.log cmake --fresh -S . -B build/lint -G Ninja -DSUPERSTEP_UNITY=OFF || status=1
+    command=(python3 scripts/lib/tidy.py "${command[0]}" build/lint)
+  fi
+  if "${command[@]}" "${@:2}" "${files[@]}"; then
+    say "$tool: clean"
   else
+    say "$tool: FAILED"
     status=1
   fi
 }
 
-lint "ruff check --quiet --no-cache" '*.py'
-lint "shellcheck --external-sources" '*.sh' '*.sbatch'
-lint "mypy --cache-dir build/mypy --disallow-untyped-defs --ignore-missing-imports --follow-imports silent" '*.py' ':!*tests/*'
+lint ruff check --quiet --no-cache < <(added_files 'pyi?' 'python3?')
+lint shellcheck --external-sources < <(added_files 'sh|bash|sbatch' 'sh|bash')
+lint mypy --cache-dir build/mypy --disallow-untyped-defs --ignore-missing-imports --follow-imports silent \
+  --scripts-are-modules < <(added_files 'pyi?' 'python3?' | grep -vE '(^|/)tests/')
+[ "$quick" = yes ] || lint clang-tidy < <(added_files 'c|h|cpp|hpp')
 exit "$status"

@@ -67,9 +67,9 @@ awk -v v="$vertices" -v e="$edges" -v k="$supersteps" -v s="$seconds" -v m="$mes
   printf("   ranks        %d\n   supersteps   %d\n   seconds      %.3f\n", r, k, s)
   printf("   edges/s      %.4g (messages along edges, %d, per second)\n", (s > 0 ? m / s : 0), m) }'
 say "results in results/quickstart: pagerank.txt, metrics.json"
-say "next: these lines, from the top of the repository, and then 'A short tour' in README.md"
+say "next: these lines, from the top of the repository, and then docs/start/first_graph.md"
 cat <<'NEXT'
-   cmake --build --preset release --target programs     # the other programs, some minutes
    source scripts/lib/mpi_env.sh
+   cmake --build --preset release --target programs     # the other programs, some minutes
    export PATH=$PWD/build/release/bin:$PATH
 NEXT

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a program on a simulated cluster, by SimGrid (docs/simulation.md). Builds the preset `simulated` if the program is not
+# Runs a program on a simulated cluster, by SimGrid (docs/reference/simulation.md). Builds the preset `simulated` if the program is not
 # there yet. Times that the program prints are simulated.
 #
 #   scripts/simulate.sh [OPTIONS] pregel|pstrain|ringbench|graphgen [ARGUMENT...]

@@ -9,6 +9,7 @@
 #   scripts/test.sh -R exact_sum         tests whose name matches
 #   scripts/test.sh -L ps                by label
 #   scripts/test.sh --preset asan        another preset of CMakePresets.json
+#   scripts/test.sh --preset conda       with conda-forge's compiler and libraries, beside the build with the system's
 #
 # Whole jobs that lose ranks under an MPI that survives it are scripts/drills/smoke.sh; .ci/run has both.
 #
@@ -41,6 +42,7 @@ case "${1:-}" in
     ;;
 esac
 
+if [[ $preset == *conda ]] && ! conda_is_active; then use_conda_forge; fi
 "$repository/scripts/install_dependencies.sh" --tests
 source "$repository/scripts/lib/mpi_env.sh"
 build_preset "$preset" "${targets[@]}"

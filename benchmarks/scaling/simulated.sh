@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The studies of docs/simulation.md: our programs on simulated clusters. Needs SimGrid (libsimgrid-dev).
+# The studies of benchmarks/results/simulation.md: our programs on simulated clusters. Needs SimGrid (libsimgrid-dev).
 #
 #   benchmarks/scaling/simulated.sh [--skip-build] STUDY [--hosts 4,16,64] [--results DIR]
 #

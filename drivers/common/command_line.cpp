@@ -12,11 +12,16 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "arguments.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/input_files.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
+#include "help_text.hpp"
 
 namespace drivers {
 
@@ -33,6 +38,47 @@ std::string nearest_option(const CLI::App& app, const std::string& word) {
     names.insert(names.end(), option->get_lnames().begin(), option->get_lnames().end());
   const std::string nearest = core::nearest_word(names, word.substr(2, word.find('=') - 2), 2);
   return nearest.empty() ? nearest : "--" + nearest;
+}
+
+/// The options of `app` that are not among `words` but in the environment.
+core::Settings environment_settings(const CLI::App& app, const std::vector<std::string>& words) {
+  const Arguments given(app, words);
+  core::Settings settings;
+  for (const CLI::Option* const option : app.get_options()) {
+    const std::string variable = option->get_envname(), name = option->get_name();
+    const char* const value = variable.empty() || given.has(name) ? nullptr : std::getenv(variable.c_str());
+    if (value != nullptr) settings[name] = value;
+  }
+  return settings;
+}
+
+/// Only rank 0 reads the file: other hosts may lack it or have another version. Collective.
+void merge_config(const core::Communicator& comm, Arguments& arguments, std::span<const Alternatives> alternatives) {
+  const std::string path = arguments.value_of("--config");
+  if (path.empty()) return;
+  const auto together = [&comm](const auto& step) {
+    core::agree(comm, [&step] {
+      try {
+        step();
+      } catch (const ConfigError& error) {
+        throw core::InputError(error.what());
+      }
+    });
+  };
+  std::string text;
+  together([&] {
+    if (comm.rank() == 0) text = read_config_text(path);
+  });
+  text = core::broadcast_string(comm, text, 0);
+  together([&] { arguments.merge(parse_config(text, path), alternatives); });
+}
+
+void print_help(const core::Communicator& comm, const CLI::App& app, const Arguments& arguments,
+                const CommandSyntax& syntax) {
+  const std::string page = syntax.short_help && !arguments.has("--help-all")
+                               ? syntax.short_help(app, arguments.positional())
+                               : full_help(app, syntax.usage);
+  if (comm.rank() == 0) fmt::print("{}", page);
 }
 
 } // namespace
@@ -66,31 +112,46 @@ core::Settings settings_of(const CLI::App& app, int argc, const char* const* arg
       settings.try_emplace(name, "given");
     }
   }
-  for (const CLI::Option* const option : app.get_options()) {
-    const std::string variable = option->get_envname(), name = option->get_name();
-    const char* const value = variable.empty() || settings.contains(name) ? nullptr : std::getenv(variable.c_str());
-    if (value != nullptr) add(name, value);
-  }
   return settings;
 }
 
-bool answers_itself(const core::Communicator& comm, CLI::App& app, int argc, char** argv) {
+void add_config_option(CLI::App& app) {
+  app.add_option("--config")
+      ->description("read options from `key = value` lines; the command line overrides them")
+      ->check(not_empty())
+      ->option_text("FILE");
+}
+
+std::optional<std::vector<std::string>> parse_command_line(const core::Communicator& comm, CLI::App& app, int argc,
+                                                           char** argv, const CommandSyntax& syntax) {
   core::set_option_prefix("--");
+  add_help_all(app);
+  Arguments arguments(app, {argv, argv + argc});
   core::Settings settings = settings_of(app, argc, argv);
   settings["the program"] = app.get_name() + " " + core::build_identity();
+  const bool wants_help = arguments.has("--help") || arguments.has("--help-all");
+  if (arguments.has("--config") && !wants_help) {
+    core::require_same_settings(comm, settings); // all ranks must take part in the merge
+    merge_config(comm, arguments, syntax.alternatives);
+  }
+  settings.merge(environment_settings(app, arguments.words()));
   core::require_same_settings(comm, settings);
   try {
-    app.parse(argc, argv);
+    if (wants_help) throw CLI::CallForHelp(); // CLI11 2.1 would check the other options first
+    app.parse(std::vector(arguments.words().rbegin(), arguments.words().rend() - 1));
+    return arguments.words();
   } catch (const CLI::CallForVersion& version) {
     if (comm.rank() == 0) fmt::print("{}\n", version.what());
-    return true;
   } catch (const CLI::Success&) {
-    if (comm.rank() == 0) fmt::print("{}", app.help());
-    return true;
+    print_help(comm, app, arguments, syntax);
   } catch (const CLI::ParseError& error) {
-    throw core::InputError(fmt::format("{} (see {} --help)", reason_of(app, error), app.get_name()));
+    throw core::InputError(fmt::format("{} (see {} --help)", arguments.located(reason_of(app, error)), app.get_name()));
   }
-  return false;
+  return std::nullopt;
+}
+
+bool answers_itself(const core::Communicator& comm, CLI::App& app, int argc, char** argv) {
+  return !parse_command_line(comm, app, argc, argv, {});
 }
 
 std::string reason_of(const CLI::App& app, const CLI::ParseError& error) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -24,14 +25,32 @@ namespace drivers {
 /// The file name of this program: a program of one's own may be built on another one's options. Local.
 [[nodiscard]] std::string program_name();
 
-/// Parses the command line. True when it asked for --help or --version, which rank 0 answers on standard output; the
-/// program then has nothing left to do. InputError, one line, for what is unknown or malformed, and unless all ranks
-/// were started alike: with the same options, also those that the environment sets, by the same build of the program.
-/// Collective, and the first thing that a program does: what ranks do next depends on their options.
+/// Two options that set the same thing: one on the command line replaces the other in the file of --config.
+using Alternatives = std::pair<const char*, const char*>;
+
+/// What a program's command line has beyond the options of its parser.
+struct CommandSyntax {
+  std::string usage = "[OPTIONS]"; ///< follows the program's name in the usage line
+  /// The page of --help for the positional argument, which may be empty; null: the same page as --help-all.
+  std::function<std::string(const CLI::App&, const std::string&)> short_help = {};
+  std::vector<Alternatives> alternatives = {};
+};
+
+/// Declares --config FILE, which parse_command_line() reads on rank 0. Local.
+void add_config_option(CLI::App& app);
+
+/// Parses the command line and returns its words, with those that --config adds. Returns nothing for --help, --help-all
+/// and --version, which rank 0 answers on standard output. InputError, one line, for what is unknown or malformed, and
+/// unless all ranks were started alike: with the same options, also those that the environment sets, by the same build
+/// of the program. Collective, and the first thing that a program does: what ranks do next depends on their options.
+[[nodiscard]] std::optional<std::vector<std::string>> parse_command_line(const core::Communicator& comm, CLI::App& app,
+                                                                         int argc, char** argv,
+                                                                         const CommandSyntax& syntax);
+
+/// parse_command_line() for a program that has only options. True if it has nothing left to do. Collective.
 [[nodiscard]] bool answers_itself(const core::Communicator& comm, CLI::App& app, int argc, char** argv);
 
-/// The words of a command line by option, and the options of `app` that are not there but in the environment. What
-/// belongs to no option is called "argument 1" and so on. Local.
+/// The words of a command line by option. What belongs to no option is called "argument 1" and so on. Local.
 [[nodiscard]] core::Settings settings_of(const CLI::App& app, int argc, const char* const* argv);
 
 /// What is wrong with a command line of `app`; arguments that it does not know are told in their order, with the option

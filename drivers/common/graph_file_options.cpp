@@ -9,6 +9,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "command_line.hpp"
 #include "core/error.hpp"
@@ -51,56 +52,61 @@ std::optional<bool> GraphFileOptions::asked_direction() const {
 }
 
 void add_graph_file_options(CLI::App& app, GraphFileOptions& o) {
-  app.add_option("--format", o.format, "auto (by the file's name and first bytes), or one of the formats")
+  app.add_option("--format", o.format, "input format; auto detects it from the file's name and first bytes")
       ->check(CLI::IsMember(pregel::graph_format_names()))
       ->capture_default_str()
       ->group("Input");
   app.add_option("--columns", o.columns,
-                 "tables: names (or numbers from 1) of the columns with source, target and weight, as src,dst,weight; "
-                 "the third asks for weights, as --weighted does")
+                 "table columns with source, target and weight, by name or by number from 1; a weight column implies "
+                 "--weighted")
+      ->option_text("SRC,DST[,W]")
       ->each([&o](const std::string& columns) {
         if (std::count(columns.begin(), columns.end(), ',') == 2) o.weighted = true;
       })
       ->group("Input");
-  app.add_option("--header", o.header,
-                 "tables and edge lists: whether the first line names the columns (auto: by looks)")
+  app.add_option("--header", o.header, "whether the first line of a table or edge list holds column names")
       ->check(CLI::IsMember({"auto", "yes", "no"}))
       ->capture_default_str()
       ->group("Input");
-  app.add_option("--separator", o.separator, "tables: comma, semicolon, tab, blank or a character (auto: by looks)")
+  app.add_option("--separator", o.separator, "field separator of a table: comma, semicolon, tab, blank or a character")
+      ->option_text("NAME")
       ->capture_default_str()
       ->group("Input");
-  app.add_option("--ids", o.ids, "number (unsigned 64-bit) or string (names)")
+  app.add_option("--ids", o.ids, "vertex ids: unsigned 64-bit integers or strings")
       ->check(CLI::IsMember({"number", "string"}))
       ->capture_default_str()
       ->group("Input");
-  auto* directed = app.add_flag("--directed", o.directed, "edges have a direction (default for files that do not say)")
-                       ->group("Input");
-  app.add_flag("--undirected", o.undirected, "each edge counts both ways")->excludes(directed)->group("Input");
+  auto* directed =
+      app.add_flag("--directed", o.directed, "treat edges as directed (the default unless the file says otherwise)")
+          ->group("Input");
+  app.add_flag("--undirected", o.undirected, "treat edges as undirected")->excludes(directed)->group("Input");
   app.add_flag("--symmetrise", o.symmetrise,
-               "undirected, and u v and v u are one edge: --undirected --multi-edges drop")
+               "merge `u v` and `v u` into one undirected edge, like --undirected with --multi-edges drop")
       ->excludes(directed)
       ->group("Input");
-  app.add_flag("--weighted", o.weighted, "read weights (else they are 1); an edge list's third column")->group("Input");
-  app.add_option("--self-loops", o.self_loops,
-                 "keep or drop edges u u (auto: keep for files, the generator's habit else)")
+  app.add_flag("--weighted", o.weighted, "read edge weights (an edge list's third column); otherwise all are 1")
+      ->group("Input");
+  app.add_option(
+         "--self-loops", o.self_loops,
+         "keep or drop self-loops; auto, or no option, keeps those of a file and follows the generator otherwise")
       ->check(CLI::IsMember({"auto", "keep", "drop"}))
       ->capture_default_str()
       ->group("Input");
   app.add_option("--multi-edges", o.multi_edges,
-                 "repeated edges: keep, or make one of them with the smallest weight (drop), the first one's, or the "
-                 "sum (auto as above)")
+                 "keep duplicate edges, or merge them with the smallest weight (drop), the first weight or the sum; "
+                 "auto works as for --self-loops")
       ->check(CLI::IsMember({"auto", "keep", "drop", "first", "sum"}))
       ->capture_default_str()
       ->group("Input");
-  app.add_flag("--largest-component", o.largest_component, "leave out all but the largest (weak) component")
+  app.add_flag("--largest-component", o.largest_component, "keep only the largest weakly connected component")
       ->group("Input");
-  app.add_option("--relabel", o.relabel, "degree: number the vertices 0, 1, ... by descending degree")
+  app.add_option("--relabel", o.relabel, "renumber the vertices from 0 by descending degree")
       ->check(CLI::IsMember({"none", "degree"}))
       ->capture_default_str()
       ->group("Input");
   app.add_option("--old-ids", o.old_ids,
-                 "where vertices were renumbered: write this file, a line a vertex with its new id and the one it had")
+                 "after renumbering, write the ids as `new old` lines, or as HDF5 if the name ends in .h5")
+      ->option_text("FILE")
       ->check(not_empty())
       ->group("Input");
 }

@@ -24,6 +24,7 @@
 #include "core/threads/thread_team.hpp"
 #include "file_endings.hpp"
 #include "graph_file_options.hpp"
+#include "help_text.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/formats/graph_writer.hpp"
 #include "pregel/generators/generators.hpp"
@@ -56,46 +57,57 @@ struct Options : drivers::GraphFileOptions {
 };
 
 constexpr const char* kDescription =
-    "Writes a generated graph, or with --convert the graph of a file. The name of the file written determines the "
-    "format\n"
-    "(see the end); names that tell nothing get `u v` or `u v weight` a line, ascending, undirected edges once (u <= "
-    "v).\n"
-    "SPEC is one of\n"
-    "  kron:scale=S[,degree=16][,a=.57,b=.19,c=.19]   2^S vertices, degree * 2^S edges drawn as in Graph500\n"
-    "  er:vertices=N,edges=M | degree=D               M (or N*D) independent random pairs\n"
-    "  grid:rows=R,cols=C                             chain:n=N    star:n=N    tree:n=N (binary)\n"
-    "  smallworld:n=N,k=K,p=P                         ring of K neighbours, rewired with probability P\n"
-    "each with [,seed=1] and [,weights=int|real]. Repeats and loops are dropped where edges are drawn at random.";
+    "Generates a graph or converts a graph file. The extension of the output file selects the format. An unknown one "
+    "gives a sorted edge list of `u v` or `u v weight` lines, with each undirected edge once (u <= v).";
 
-/// "FORMAT: .ending .ending", a line a format.
+std::string list_generators() {
+  return drivers::help_list(
+             "Generators (SPEC)",
+             {{"kron:scale=S[,degree=16][,a=.57,b=.19,c=.19]",
+               "Graph500 Kronecker graph with 2^S vertices and degree * 2^S edges"},
+              {"er:vertices=N,edges=M", "Erdos-Renyi graph of M random pairs; degree=D instead gives N * D"},
+              {"smallworld:n=N,k=K,p=P", "Watts-Strogatz ring with K neighbours, rewired with probability P"},
+              {"grid:rows=R,cols=C", "two-dimensional grid"},
+              {"chain:n=N", "path"},
+              {"star:n=N", "star"},
+              {"tree:n=N", "binary tree"}}) +
+         drivers::help_paragraphs(
+             "\nEvery generator accepts `seed=N` (default: 1) and `weights=int` or `weights=real`. The random ones "
+             "drop self-loops and duplicate edges.");
+}
+
 std::string list_endings() {
-  std::string text = "Endings of the files written; text may have .gz or .zst behind it:\n";
-  const std::vector<std::string>& formats = pregel::graph_format_names();
-  for (const std::string& format : formats) {
+  std::vector<drivers::HelpEntry> entries;
+  for (const std::string& format : pregel::graph_format_names()) {
     std::string endings;
     for (const pregel::WrittenEnding& written : pregel::written_endings())
       if (written.format == pregel::format_named(format)) endings += fmt::format(" {}", written.ending);
-    if (!endings.empty()) text += fmt::format("  {:<12}{}\n", format, endings);
+    if (!endings.empty()) entries.push_back({format, endings.substr(1)});
   }
-  return text;
+  return drivers::help_list("Endings of the files written (add .gz or .zst to compress text)", entries);
 }
 
 void declare(CLI::App& app, Options& options) {
-  app.footer(list_endings());
-  auto* convert = app.add_option("--convert", options.convert, "IN OUT: read one graph file and write another")
+  app.footer(list_generators() + list_endings());
+  auto* convert = app.add_option("--convert", options.convert, "read one graph file and write another")
+                      ->option_text("IN OUT")
                       ->expected(2)
                       ->check(drivers::not_empty());
   app.add_option("SPEC", options.spec, "what to generate")->excludes(convert);
-  app.add_option("--output", options.output, "file to write a generated graph to")->excludes(convert);
-  app.add_option("--to", options.to, "format to write (auto: by the file's name)")
+  app.add_option("--output", options.output, "file for the generated graph")->option_text("FILE")->excludes(convert);
+  app.add_option("--to", options.to, "output format, other than prepared; auto selects it by the file's name")
       ->check(CLI::IsMember(pregel::graph_format_names()))
       ->capture_default_str();
   drivers::add_graph_file_options(app, options);
   for (const char* option : {"--self-loops", "--multi-edges"})
     app.get_option(option)->expected(0, 1)->default_str("keep"); // as flags they keep
-  app.add_option("--vertices", options.vertex_output, "also write all vertices, isolated ones included, an id a line");
-  app.add_option("--threads", options.threads, "threads a rank")->check(CLI::Range(1, 1024))->capture_default_str();
-  app.add_flag("--quiet", options.quiet, "print nothing but errors");
+  app.get_option("--self-loops")->option_text("[auto|keep|drop]");
+  app.get_option("--multi-edges")->option_text("[auto|keep|drop|first|sum]");
+  app.add_option("--vertices", options.vertex_output,
+                 "also write all vertex ids, including isolated ones, one per line")
+      ->option_text("FILE");
+  app.add_option("--threads", options.threads, "threads per rank")->check(CLI::Range(1, 1024))->capture_default_str();
+  app.add_flag("--quiet", options.quiet, "print errors only");
 }
 
 /// What is refused before a file is opened. Local.
@@ -194,7 +206,8 @@ int main(int argc, char** argv) {
     Options options;
     CLI::App app(kDescription, "graphgen");
     declare(app, options);
-    if (drivers::answers_itself(world, app, count, words)) return core::ExitCode::success;
+    const drivers::CommandSyntax syntax{.usage = "(SPEC --output FILE | --convert IN OUT) [OPTIONS]"};
+    if (!drivers::parse_command_line(world, app, count, words, syntax)) return core::ExitCode::success;
     return run(world, options);
   });
 }

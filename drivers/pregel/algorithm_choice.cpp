@@ -1,6 +1,7 @@
 #include "algorithm_choice.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <limits>
 #include <string_view>
 #include <utility>
@@ -8,6 +9,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "command_line.hpp"
 #include "core/error.hpp"
@@ -19,70 +21,84 @@ namespace {
 using core::InputError;
 
 void add_run_options(CLI::App& app, AlgorithmChoice& o) {
-  app.add_option("--source", o.source, "source vertex (bfs, sssp, ppr, bc)")->group("Run");
-  app.add_option("--sources", o.sources_file,
-                 "file with a source a line: one run for each, on the same loaded graph (bc: one run, the sum of all)")
+  app.add_option("--source", o.source,
+                 "source vertex; bfs, sssp, ppr: required unless --sources is given; bc: all vertices by default")
+      ->option_text("ID")
       ->group("Run");
-  app.add_option("--target", o.target, "bfs, sssp: print the path from --source to this vertex")->group("Run");
-  app.add_option("--iterations", o.iterations,
-                 "exactly N updates: pagerank, ppr, hits (instead of --tolerance), cdlp, random-walk (10); passes of "
-                 "louvain, leiden (2)")
+  app.add_option("--sources", o.sources_file,
+                 "file with one source per line; bfs, sssp, ppr: one run per source; bc: one run that sums over them")
+      ->option_text("FILE")
+      ->group("Run");
+  app.add_option("--target", o.target, "bfs, sssp: print a shortest path from --source to this vertex")
+      ->option_text("ID")
+      ->group("Run");
+  app.add_option(
+         "--iterations", o.iterations,
+         "number of iterations; pagerank, ppr, hits: replaces --tolerance; cdlp: 10 by default; random-walk: the walk "
+         "length (default: 10); louvain, leiden: each is a full pass (default: 2); ising: each is a sweep (default: "
+         "100)")
       ->check(whole_number())
       ->group("Run");
-  app.add_option("--damping", o.damping, "pagerank, ppr: probability of following an edge (0.85)")
+  app.add_option("--damping", o.damping, "pagerank, ppr: probability of following an edge (default: 0.85)")
       ->check(real_between(0, 1))
       ->group("Run");
   app.add_option("--tolerance", o.tolerance,
-                 "pagerank, ppr, hits: stop when no vertex changes by as much (1e-9; pagerank and ppr on n > 1e6 "
-                 "vertices: 0.001 / n)")
+                 "stop when every vertex changes by less than this (default: 1e-9); pagerank, ppr: the default is "
+                 "0.001/n on graphs with n > 1e6 vertices")
       ->check(real_between(0, std::numeric_limits<double>::max()))
       ->group("Run");
-  app.add_option("--precision", o.precision,
-                 "pagerank, ppr, hits, gcn: float takes half the bytes of double for values and messages")
+  app.add_option("--precision", o.precision, "pagerank, ppr, hits, gcn: floating-point type of values and messages")
       ->check(CLI::IsMember({"double", "float"}))
       ->capture_default_str()
       ->group("Run");
   app.add_option("--max-supersteps", o.max_supersteps,
-                 "stop after N supersteps (default: none); a run that had not ended ends with exit code 3")
+                 "stop after N supersteps, with exit code 3 if the run is unfinished (default: no limit)")
       ->check(whole_number(1))
       ->group("Run");
-  app.add_option("--variant", o.variant,
-                 "standard, textbook (pagerank, sssp, wcc, matching), sage (gcn), contraction (msf) or local-halt "
-                 "(pagerank, wrong on purpose)")
+  app.add_option(
+         "--variant", o.variant,
+         "implementation to use; pagerank: textbook ignores dangling vertices, local-halt is a deliberately wrong "
+         "counter-example; sssp: textbook is plain Bellman-Ford; wcc: textbook propagates the minimum label; matching: "
+         "textbook is Pregel's bipartite matching; gcn: sage is GraphSAGE; msf: contraction mutates the graph")
+      ->option_text("NAME")
       ->capture_default_str()
       ->group("Run");
-  app.add_option("--combiner", o.combiner, "off: deliver every message by itself")
+  app.add_option("--combiner", o.combiner, "combine messages to the same vertex; off delivers each one separately")
       ->check(CLI::IsMember({"on", "off"}))
       ->capture_default_str()
       ->group("Run");
   app.add_option("--values", o.values_file,
-                 "start values, a line \"id value\" each (aggregate), or \"id value value ...\" (gcn)")
+                 "initial vertex values; aggregate: `id value` per line; gcn: `id value value ...` per line")
+      ->option_text("FILE")
       ->group("Run");
-  app.add_option("--p", o.walk_p, "random-walk: reluctance to go back (1)")
+  app.add_option("--p", o.walk_p,
+                 "random-walk: node2vec return parameter, above 1 to step back less often (default: 1)")
       ->check(real_between(1e-6, 1e6))
       ->group("Run");
-  app.add_option("--q", o.walk_q, "random-walk: reluctance to go away from the last vertex's neighbours (1)")
+  app.add_option("--q", o.walk_q,
+                 "random-walk: node2vec in-out parameter, above 1 to stay near the previous vertex (default: 1)")
       ->check(real_between(1e-6, 1e6))
       ->group("Run");
-  app.add_option("--resolution", o.resolution, "louvain, leiden: above 1 more and smaller communities (1)")
+  app.add_option("--resolution", o.resolution,
+                 "louvain, leiden: modularity resolution, above 1 for more and smaller communities (default: 1)")
       ->check(real_between(0, 1e9))
       ->group("Run");
   app.add_option("--unknown-target", o.unknown_target,
-                 "programs of your own: what becomes of a message or new edge to a vertex that does not exist")
+                 "how a custom program treats a message or new edge to a missing vertex")
       ->check(CLI::IsMember({"error", "drop", "create"}))
       ->capture_default_str()
       ->group("Run");
-  app.add_option("--layers", o.layers, "gcn: number of layers (2)")->check(CLI::Range(1, 1000))->group("Run");
-  app.add_option("--width", o.width, "gcn: columns of a vertex's row (16)")->check(CLI::Range(1, 4096))->group("Run");
-  app.add_option("--sample", o.sample, "gcn --variant sage: neighbours that a vertex draws in each layer (10)")
+  app.add_option("--layers", o.layers, "gcn: number of layers (default: 2)")->check(CLI::Range(1, 1000))->group("Run");
+  app.add_option("--width", o.width, "gcn: features per vertex in each layer (default: 16)")
+      ->check(CLI::Range(1, 4096))
+      ->group("Run");
+  app.add_option("--sample", o.sample, "gcn: neighbours sampled per vertex and layer by --variant sage (default: 10)")
       ->check(whole_number(1))
       ->group("Run");
   app.add_flag("--parents", o.parents, "bfs, sssp: also write each vertex's parent on a shortest path")->group("Run");
-  app.add_option("--seed", o.seed,
-                 "of the random numbers of gcn, mis, coloring, matching, louvain, leiden and random-walk (1)")
-      ->check(whole_number())
-      ->group("Run");
-  app.add_option("--repeat", o.repeat, "run N times (partition-stats also builds N times); times are medians")
+  app.add_option("--seed", o.seed, "random seed (default: 1)")->check(whole_number())->group("Run");
+  app.add_option("--repeat", o.repeat,
+                 "run N times and report median times; partition-stats also builds the graph N times")
       ->check(CLI::Range(1, 1000000))
       ->capture_default_str()
       ->group("Run");
@@ -90,16 +106,20 @@ void add_run_options(CLI::App& app, AlgorithmChoice& o) {
 
 void add_output_options(CLI::App& app, AlgorithmChoice& o) {
   app.add_option("--output", o.output,
-                 "results of the last run: text \"id value\" a line, or what the name ends in: .csv, .tsv (both with a "
-                 "header), .h5; text also .gz or .zst")
+                 "write the result of the last run: .csv or .tsv with a header, .h5, or else `id value` lines; add .gz "
+                 "or .zst to compress text")
+      ->option_text("FILE")
       ->group("Output");
-  app.add_option("--trace", o.trace, "CSV, a row a superstep; counts deliveries exactly")->group("Output");
-  app.add_option("--trace-vertices", o.trace_vertices, "CSV, a row a vertex a superstep (small graphs)")
+  app.add_option("--trace", o.trace, "write a CSV row per superstep, with exact counts of delivered messages")
+      ->option_text("FILE")
       ->group("Output");
-  app.add_option("--top", o.top, "print the N vertices with the largest values")
+  app.add_option("--trace-vertices", o.trace_vertices, "write a CSV row per vertex and superstep (for small graphs)")
+      ->option_text("FILE")
+      ->group("Output");
+  app.add_option("--top", o.top, "print the N results with the largest values; msf, ktruss: these are edges")
       ->check(whole_number())
       ->group("Output");
-  app.add_flag("--summary", o.summary, "print extremes, quantiles and a distribution of the result, or its groups")
+  app.add_flag("--summary", o.summary, "print statistics: extremes, quantiles and distribution, or group sizes")
       ->group("Output");
 }
 
@@ -191,28 +211,35 @@ AlgorithmChoice inherited(const AlgorithmChoice& first, const pregel::Algorithm&
   return choice;
 }
 
-/// A quote at the beginning of a word, or of a value behind `=`, must have its end: CLI11 takes all that follows for
-/// one word, and a file would get a name that was not meant.
-void require_closed_quotes(const std::string& text) {
-  const auto begins_quote = [&](std::size_t at) {
-    const bool is_quote = text[at] == '\'' || text[at] == '"' || text[at] == '`';
-    return is_quote && (at == 0 || text[at - 1] == ' ' || text[at - 1] == '\t' || text[at - 1] == '=');
-  };
+/// The words of a --then, without their quotes. A quote opens only at the start of a word or after `=`, and a backslash
+/// escapes the closing one. CLI11's own splitter removes the quotes in some releases and keeps them in others.
+std::vector<std::string> split_then(const std::string& text) {
+  const auto is_blank = [&](std::size_t at) { return std::isspace(static_cast<unsigned char>(text[at])) != 0; };
+  std::vector<std::string> words;
   for (std::size_t at = 0; at < text.size(); ++at) {
-    if (!begins_quote(at)) continue;
-    std::size_t end = text.find(text[at], at + 1);
-    while (end != std::string::npos && text[end - 1] == '\\') end = text.find(text[at], end + 1);
-    if (end == std::string::npos)
-      throw InputError(fmt::format("the quote {} in {} is not closed", text[at], text.substr(at)));
-    at = end;
+    if (is_blank(at)) continue;
+    const bool starts_word = at == 0 || is_blank(at - 1);
+    if (starts_word) words.emplace_back();
+    const char first = text[at];
+    if ((first != '\'' && first != '"' && first != '`') || !(starts_word || text[at - 1] == '=')) {
+      words.back() += first;
+      continue;
+    }
+    for (const std::size_t open = at++; text[at] != first; ++at) {
+      if (at == text.size())
+        throw InputError(fmt::format("the quote {} in {} is not closed", first, text.substr(open)));
+      if (text[at] == '\\' && text[at + 1] == first) ++at;
+      words.back() += text[at];
+    }
   }
+  return words;
 }
 
 /// Parses the words of a --then with `app`, which knows afterwards what was given.
 void parse_words(CLI::App& app, const std::string& text, const CLI::App& job) {
   app.name(program_name());
   app.set_help_flag();
-  std::vector<std::string> words = CLI::detail::split_up(text);
+  std::vector<std::string> words = split_then(text);
   for (const std::string& word : words) {
     const std::string option = word.substr(0, word.find('='));
     const bool of_the_job = option.starts_with("-") && job.get_option_no_throw(option) != nullptr;
@@ -266,7 +293,6 @@ void add_algorithm_options(CLI::App& app, AlgorithmChoice& choice) {
 AlgorithmChoice parse_then(const std::string& text, const AlgorithmChoice& first, const CLI::App& job) {
   AlgorithmChoice choice;
   in_words_of(text, [&] {
-    require_closed_quotes(text);
     CLI::App glance;
     add_algorithm_options(glance, choice);
     parse_words(glance, text, job);

@@ -19,18 +19,21 @@ void add_change_options(CLI::App& app, ChangeOptions& o) {
   const auto add = [&](const char* name, auto& value, const char* help) {
     return app.add_option(name, value, help)->group("Change");
   };
-  auto* delta = add("--delta", o.delta, "a batch to apply to the graph: `+ u v [weight]` or `- u v` a line");
+  auto* delta = add("--delta", o.delta, "apply a batch of edge changes: `+ u v [weight]` or `- u v` per line")
+                    ->option_text("FILE");
   auto* watch = add("--watch", o.watch,
-                    "take batches as files appear in this directory (needs --checkpoint-dir); --output r.h5 becomes "
-                    "r-000001.h5, ...");
-  auto* from = add("--from", o.from, "the result before the change (.h5), to go on from it");
-  auto* window =
-      add("--window", o.window, "--graph has `u v time [weight]` a line: a result for each window of this length");
-  auto* slide = add("--slide", o.slide, "time from a window to the next (its length)")->needs(window);
-  add("--batches", o.batches, "--watch, --window: end after batch N")->check(whole_number(1));
-  app.add_flag("--recompute", o.recompute, "run the algorithm from its start for each batch")
-      ->excludes(from)
-      ->group("Change");
+                    "apply batches as files appear in this directory, and number the results (r.h5 becomes "
+                    "r-000001.h5); needs --checkpoint-dir")
+                    ->option_text("DIR");
+  auto* from = add("--from", o.from, "update this earlier result (.h5) incrementally")->option_text("FILE");
+  auto* window = add("--window", o.window,
+                     "compute a result per time window of this length; --graph has `u v time [weight]` lines")
+                     ->option_text("LENGTH");
+  auto* slide = add("--slide", o.slide, "time between the starts of two windows (default: the window length)")
+                    ->option_text("TIME")
+                    ->needs(window);
+  add("--batches", o.batches, "stop after batch N of --watch or --window")->check(whole_number(1));
+  app.add_flag("--recompute", o.recompute, "recompute from scratch for each batch")->excludes(from)->group("Change");
   for (CLI::Option* const name : {delta, watch, from}) name->check(not_empty());
   for (CLI::Option* const time : {window, slide}) time->check(real_between(1e-9, 1e27));
   delta->excludes(watch);

@@ -1,5 +1,5 @@
 // Sizes of arrays are those that build_graph() makes (distributed_graph.hpp); what it all came to in real runs is in
-// docs/running.md.
+// docs/reference/memory.md.
 #include "forecast.hpp"
 
 #include <algorithm>
@@ -24,7 +24,7 @@ namespace {
 constexpr std::uint64_t kProcessBytes = 30 << 20;
 /// The same under a limit, where a process gives back the code that it does not run.
 constexpr std::uint64_t kLeanProcessBytes = 14 << 20;
-/// The estimate of a real peak is too high by at most so much (docs/running.md): less is not refused.
+/// The estimate of a real peak is too high by at most so much (docs/reference/memory.md): less is not refused.
 constexpr double kSurelyExact = 0.75, kSurelySampled = 0.5;
 /// For each slot while a graph is built.
 constexpr double kTableBytes = 34;

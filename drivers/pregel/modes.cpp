@@ -90,7 +90,7 @@ void check_form(const PregelOptions& o, const AlgorithmChoice& choice) {
     throw InputError(fmt::format("--mode {}: {} needs barriers; these do not: {}, and with --serialisable {}", m.mode,
                                  choice.algorithm, names_of_forms(false), names_of_forms(true)));
   }
-  if (reads_neighbors && !asks_for_turns(m) && (has_no_barriers(m) || choice.algorithm == "ising")) {
+  if (reads_neighbors && !asks_for_turns(m) && (has_no_barriers(m) || needs_serialisable(*form))) {
     throw InputError(fmt::format("{} reads its neighbours' values{}: give --serialisable", choice.algorithm,
                                  has_no_barriers(m) ? " in this mode" : ""));
   }
@@ -115,42 +115,51 @@ void require_reader(const PregelOptions& o, std::string_view option) {
 
 void add_mode_options(CLI::App& app, ModeOptions& o) {
   app.add_option("--mode", o.mode,
-                 "sync: supersteps with barriers; async: no rank waits; adaptive: a rank waits while that pays; block: "
-                 "ranks converge inside, then exchange; auto: adaptive where it was measured to be faster, else sync")
+                 "sync runs supersteps with barriers; the others are experimental: async never waits, adaptive waits "
+                 "while that saves work, block converges locally between exchanges, and auto picks adaptive where it "
+                 "was measured to be faster than sync")
       ->check(CLI::IsMember({"sync", "async", "adaptive", "block", "auto"}))
       ->capture_default_str()
       ->group("Mode");
-  app.add_option("--staleness", o.staleness,
-                 "adaptive: a rank is at most so many rounds ahead of the slowest (default: chosen from arrival rates)")
+  app.add_option(
+         "--staleness", o.staleness,
+         "adaptive mode: rounds by which a rank may lead the slowest (default: derived from message arrival rates)")
       ->check(whole_number())
       ->group("Mode");
   app.add_option("--schedule", o.schedule,
-                 "which waiting vertex computes next (priority for sssp, bfs, wcc; else fifo)")
+                 "order in which active vertices run (default: priority for sssp, bfs and wcc, else fifo)")
       ->check(CLI::IsMember({"fifo", "lifo", "priority"}))
       ->group("Mode");
-  app.add_option("--flush", o.flush, "send the messages to a rank when so many wait, or one has so long (1024,50us)")
+  app.add_option("--flush", o.flush,
+                 "send buffered messages at this count or age; either may be omitted (default: 1024,50us)")
+      ->option_text("SIZE,AGE")
       ->check(not_empty())
       ->group("Mode");
-  app.add_option(
-         "--snapshot", o.snapshot,
-         "checkpoints without barriers: ranks compute while markers travel, or stop until all is quiet (markers)")
+  app.add_option("--snapshot", o.snapshot,
+                 "how asynchronous runs take checkpoints: with markers while ranks compute, or by pausing until no "
+                 "message is in flight (default: markers)")
       ->check(CLI::IsMember({"markers", "quiescence"}))
       ->group("Mode");
   auto* serialisable =
-      app.add_flag("--serialisable", o.serialisable, "coloring, ising: neighbours never run at once")->group("Mode");
-  app.add_flag("--not-serialisable", o.not_serialisable,
-               "the same programs without that guarantee, to see the violations counted")
+      app.add_flag("--serialisable", o.serialisable, "coloring, ising: never run neighbouring vertices concurrently")
+          ->group("Mode");
+  app.add_flag("--not-serialisable", o.not_serialisable, "let neighbours run concurrently, and count the violations")
       ->excludes(serialisable)
       ->group("Mode");
   app.add_flag("--fixed-threshold", o.fixed_threshold,
-               "pagerank, ppr: every change above --tolerance wakes a vertex from the start, as in the textbook")
+               "pagerank, ppr: activate a vertex for every change above --tolerance from the start")
       ->group("Mode");
-  app.add_option("--temperature", o.temperature, "ising: in units of the coupling (2)")
+  app.add_option("--temperature", o.temperature, "ising: temperature in units of the coupling constant (default: 2)")
       ->check(real_between(1e-9, 1e9))
       ->group("Mode");
-  app.add_option("--inject-delay", o.delay, "for drills: each packet is late by a random time up to so many seconds")
+  app.add_option("--inject-delay", o.delay, "for testing: delay each packet by a random time up to this limit")
+      ->option_text("SECONDS")
       ->check(real_between(0, 10))
       ->group("Mode");
+}
+
+bool needs_serialisable(const pregel::AsyncForm& form) {
+  return form.name == "ising";
 }
 
 void check_mode_options(const PregelOptions& o) {

@@ -38,4 +38,7 @@ void check_mode_options(const PregelOptions& options);
 [[nodiscard]] pregel::FormOptions form_options_of(const ModeOptions& options, const pregel::AsyncForm& form,
                                                   pregel::AlgorithmOptions algorithm);
 
+/// Whether the algorithm has no synchronous form, so that it runs only with --serialisable or its opposite. Local.
+[[nodiscard]] bool needs_serialisable(const pregel::AsyncForm& form);
+
 } // namespace drivers

@@ -12,6 +12,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "command_line.hpp"
 #include "core/checkpoint/store.hpp"
@@ -21,8 +22,8 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/metrics.hpp"
+#include "help_pages.hpp"
 #include "job_options.hpp"
-#include "model_async.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
 
@@ -31,38 +32,29 @@ namespace {
 
 using core::InputError;
 
-constexpr std::string_view kPartitionStats = "partition-stats";
-
-std::string list_algorithms() {
-  std::string text = "Algorithms:\n";
-  for (const pregel::Algorithm& a : pregel::algorithms()) {
-    text += fmt::format("  {:<10} {}", a.name, a.summary);
-    if (!a.options.empty()) text += fmt::format(" (--{})", fmt::join(a.options, ", --"));
-    text += '\n';
-  }
-  return text;
-}
-
 void add_input_options(CLI::App& app, PregelOptions& o) {
   app.add_option(
          "--graph", o.graph,
-         "graph file: an edge list (u v [weight] a line), Graphalytics .e, Matrix Market, METIS, DIMACS .gr, "
-         "adjacency lists, CSV; text also compressed (.gz, .zst, .xz, .bz2); a directory that --save-graph made; - is "
-         "standard input")
+         "edge list (`u v [weight]` per line), CSV, Matrix Market, METIS, DIMACS, Graphalytics, adjacency list, HDF5 "
+         "or a directory from --save-graph; text may be compressed (.gz, .zst, .xz, .bz2); - reads standard input")
+      ->option_text("FILE")
       ->group("Input");
-  app.add_option("--generate", o.generate,
-                 "generate instead: kron:scale=20,degree=16,seed=1 | er:n=,edges= | grid:rows=,cols= | "
-                 "chain:n= | star:n= | tree:n= | smallworld:n=,k=,p= (and weights=int|real)")
+  app.add_option(
+         "--generate", o.generate,
+         "generate the graph, such as kron:scale=20 or grid:rows=9,cols=9; `graphgen --help` lists the generators")
+      ->option_text("SPEC")
       ->group("Input");
   app.add_option("--save-graph", o.save_graph,
-                 "keep the graph in this directory, as the ranks have it: --graph DIRECTORY then loads it without "
-                 "reading or sorting edges")
+                 "save the partitioned graph, which --graph then loads without parsing or sorting edges")
+      ->option_text("DIR")
       ->group("Input");
-  app.add_option("--vertices", o.vertices, "Graphalytics .v file (default: beside the .e file)")->group("Input");
+  app.add_option("--vertices", o.vertices, "Graphalytics vertex file (default: the .v file next to the .e file)")
+      ->option_text("FILE")
+      ->group("Input");
   add_graph_file_options(app, o);
   app.add_option("--layout", o.layout,
-                 "how a rank keeps its arcs for algorithms that combine messages: rows, or segments, "
-                 "which spare the cache; auto decides by the graph")
+                 "edge storage for algorithms with a combiner: rows, or cache-sized segments; auto uses segments for "
+                 "pagerank, ppr and hits on large graphs")
       ->check(CLI::IsMember({"auto", "rows", "segments"}))
       ->capture_default_str()
       ->group("Input");
@@ -76,117 +68,128 @@ std::vector<std::string_view> partition_names() {
 
 void add_distribution_options(CLI::App& app, PregelOptions& o) {
   const std::vector<std::string_view> kinds = partition_names();
-  app.add_option(
-         "--partition", o.partition,
-         fmt::format("who owns a vertex: {}, or a file with `vertex part` or METIS' `part` a line (default: hash, or "
-                     "what a prepared graph has)",
-                     fmt::join(kinds, ", ")))
+  app.add_option("--partition", o.partition,
+                 "how vertices are assigned to ranks; scotch needs a build with Scotch; a file has `vertex part` lines "
+                 "or the METIS format (default: hash, or the partition of a prepared graph)")
+      ->option_text(fmt::format("{}|FILE", fmt::join(kinds, "|")))
       ->type_name(fmt::format("{{{}}} or FILE", fmt::join(kinds, ",")))
       ->check(not_empty())
       ->group("Distribution");
-  app.add_option(
-         "--hub-threshold", o.hub_threshold,
-         "vertices with more than N arcs in are cut over the ranks (pagerank, ppr, hits); auto: those that would "
-         "overload one")
+  app.add_option("--hub-threshold", o.hub_threshold,
+                 "pagerank, ppr, hits: split vertices with a larger in-degree across the ranks (vertex cut); auto "
+                 "splits those that would overload a rank")
+      ->option_text("N|auto|off")
       ->check(whole_number(1) | CLI::IsMember({"auto", "off"}))
       ->capture_default_str()
       ->group("Distribution");
   const auto add_use = [&](const char* name, std::string& value, const std::string& what) {
-    app.add_option(name, value, what + "; auto: between hosts with slow links")
+    app.add_option(name, value, what + "; auto enables it between hosts with slow links")
         ->check(CLI::IsMember({"auto", "on", "off"}))
         ->capture_default_str()
         ->group("Distribution");
   };
-  add_use("--compress-exchange", o.compress_exchange, "send differences to the last messages, without loss");
-  add_use("--overlap-exchange", o.overlap_exchange, "send some messages while other vertices compute");
-  add_use("--relay-exchange", o.relay_exchange, "send a message once to each host, not to each rank");
+  add_use("--compress-exchange", o.compress_exchange,
+          "compress messages losslessly, as differences from the previous ones");
+  add_use("--overlap-exchange", o.overlap_exchange, "overlap communication with computation");
+  add_use("--relay-exchange", o.relay_exchange, "send each message once per host instead of once per rank");
 }
 
 void add_job_options(CLI::App& app, PregelOptions& o, std::vector<std::string>& then) {
-  app.add_option("--threads", o.threads, "threads of each rank")
+  app.add_option("--threads", o.threads, "threads per rank")
       ->envname("SLURM_CPUS_PER_TASK")
       ->check(CLI::Range(1, 1024))
       ->capture_default_str()
       ->group("Run");
-  app.add_option("--then", then,
-                 "\"ALGORITHM options\": another algorithm on the same loaded graph, after this one; may be repeated")
+  app.add_option("--then", then, "run another algorithm on the loaded graph afterwards; may be repeated")
+      ->option_text("\"ALGORITHM OPTIONS\"")
       ->allow_extra_args(false)
       ->group("Run");
-  app.add_option("--joined", o.joined,
-                 "the results of all algorithms (--then) in one table, a row a vertex; named as for --output")
+  app.add_option(
+         "--joined", o.joined,
+         "write the results of all algorithms (--then) as one table with a row per vertex, in the formats of --output")
+      ->option_text("FILE")
       ->group("Output");
-  app.add_option("--metrics", o.metrics, "what the run did, as JSON")->group("Output");
-  app.add_option("--timeline", o.timeline, "when each rank and thread did what: a trace for ui.perfetto.dev, JSON")
+  app.add_option("--metrics", o.metrics, "write timings and counters as JSON")->option_text("FILE")->group("Output");
+  app.add_option("--timeline", o.timeline, "write a JSON trace of all ranks and threads for ui.perfetto.dev")
+      ->option_text("FILE")
       ->group("Output");
-  auto* progress =
-      app.add_flag("--progress", o.progress, "progress line even if standard error is no terminal")->group("Output");
+  auto* progress = app.add_flag("--progress", o.progress,
+                                "print a progress line every second, even if standard error is not a terminal")
+                       ->group("Output");
   app.add_flag("--quiet", o.quiet, "print errors only")->excludes(progress)->group("Output");
 }
 
 void add_fault_options(CLI::App& app, PregelOptions& o) {
-  app.add_option("--checkpoint-dir", o.checkpoint_dir, "directory for checkpoints; made if it does not exist")
+  app.add_option("--checkpoint-dir", o.checkpoint_dir,
+                 "write checkpoints to this directory, which is created if necessary")
+      ->option_text("DIR")
       ->group("Faults");
   app.add_option("--checkpoint-every", o.checkpoint_every,
-                 "N supersteps, or auto: as often as pays, from measured costs and --mtbf")
+                 "checkpoint interval in supersteps; auto derives it from measured costs and --mtbf")
+      ->option_text("N|auto")
       ->check(whole_number(1) | CLI::IsMember({"auto"}))
       ->capture_default_str()
       ->group("Faults");
-  app.add_option("--mtbf", o.mtbf, "seconds between two failures of the job, for auto")
+  app.add_option("--mtbf", o.mtbf,
+                 "the job's mean time between failures in seconds, for the automatic checkpoint interval")
+      ->option_text("SECONDS")
       ->check(real_between(1e-3, std::numeric_limits<double>::max()))
       ->capture_default_str()
       ->group("Faults");
-  app.add_option("--keep", o.keep, "how many checkpoints to keep")
+  app.add_option("--keep", o.keep, "number of checkpoints to keep")
       ->check(CLI::Range(1, 1000000))
       ->capture_default_str()
       ->group("Faults");
   app.add_flag("--checkpoint-required", o.checkpoint_required,
-               "end the job when a checkpoint cannot be written (else: a warning)")
+               "fail instead of warning when a checkpoint cannot be written")
       ->group("Faults");
   app.add_flag("--checkpoint-memory", o.checkpoint_memory,
                "also keep each rank's state in the memory of a rank on another node (needs MPI with ULFM)")
       ->group("Faults");
-  auto* log =
-      app.add_flag("--log-messages", o.log_messages,
-                   "log what each rank sends between checkpoints: after a failure only lost vertices compute again")
-          ->group("Faults");
-  app.add_option(
-         "--log-dir", o.log_dir,
-         "directory for this job's logs alone, best on each host's own disk (default: memory where the job survives in "
-         "place, else --checkpoint-dir)")
+  auto* log = app.add_flag("--log-messages", o.log_messages,
+                           "log messages between checkpoints, so that only lost vertices are recomputed after a "
+                           "failure (confined recovery)")
+                  ->group("Faults");
+  app.add_option("--log-dir", o.log_dir,
+                 "directory for this job's message logs only, preferably on a local disk (default: memory if the job "
+                 "recovers in place, else --checkpoint-dir)")
+      ->option_text("DIR")
       ->check(not_empty())
       ->needs(log)
       ->group("Faults");
   app.add_flag("--resume", o.resume,
-               "go on from the newest whole checkpoint in --checkpoint-dir, on any number of ranks; from the start if "
-               "there is none. --graph may be left out")
+               "continue from the latest complete checkpoint, on any number of ranks, or start anew if there is none; "
+               "with a checkpoint, --graph is optional")
       ->group("Faults");
-  app.add_option(
-         "--on-failure", o.on_failure,
-         "a rank dies: shrink (the others go on; needs `mpirun --with-ft ulfm`), abort, or auto: shrink if it can")
+  app.add_option("--on-failure", o.on_failure,
+                 "when a rank dies, continue on the others (shrink, which needs `mpirun --with-ft ulfm`) or abort; "
+                 "auto shrinks if MPI supports it")
       ->check(CLI::IsMember({"auto", "shrink", "abort"}))
       ->capture_default_str()
       ->group("Faults");
   app.add_option("--timeout", o.timeout,
-                 "kill a rank that was silent for so many seconds: stopped, or computing one superstep (0: never)")
+                 "kill a rank that is stopped, or computes one superstep, for this many seconds; 0 disables the limit")
+      ->option_text("SECONDS")
       ->check(real_between(0, 1e9))
       ->capture_default_str()
       ->group("Faults");
-  app.add_flag("--dry-run", o.dry_run, "tell the memory and time that the job would take, without running it")
-      ->group("Run");
-  app.add_option(
-         "--memory-limit", o.memory,
-         "what the ranks of a machine may take together: auto (what is available), off, or bytes as 500M or 12G, "
-         "for which edges go to disk if they must; a job that cannot fit is refused")
+  app.add_flag("--dry-run", o.dry_run, "estimate memory and run time without running the job")->group("Run");
+  app.add_option("--memory-limit", o.memory,
+                 "memory for all ranks of a host: what is available (auto), unlimited (off), or a size such as 500M or "
+                 "12G (powers of 1024), for which edges move to disk if necessary; a job that cannot fit is rejected")
+      ->option_text("auto|off|BYTES")
       ->capture_default_str()
       ->group("Run");
   app.add_option("--straggler", o.stragglers,
-                 "RANK:FACTOR: this rank computes so many times as long, by sleeping; may be repeated")
+                 "slow a rank down by sleeping: 3:4 makes rank 3 take 4 times as long; may be repeated")
+      ->option_text("RANK:FACTOR")
       ->allow_extra_args(false)
       ->group("Run");
-  app.add_option(
-         "--inject", o.inject,
-         "for drills: rank=R,superstep=S[,signal=KILL|STOP|TERM...][,where=compute|exchange|checkpoint|recovery], "
-         "or rank=R,write=N: its N-th write of a checkpoint fails; may be repeated")
+  app.add_option("--inject", o.inject,
+                 "inject a fault: `rank=R,superstep=S` with optional `,signal=KILL|STOP|TERM|...` and "
+                 "`,where=compute|exchange|checkpoint|recovery`, or `rank=R,write=N` to fail the N-th checkpoint "
+                 "write; may be repeated")
+      ->option_text("SPEC")
       ->group("Faults");
 }
 
@@ -300,14 +303,10 @@ void check_files(const PregelOptions& o) {
 
 std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm, int argc, char** argv) {
   PregelOptions options;
-  CLI::App app{
-      "Runs a vertex program on a graph, with MPI ranks and threads; the result has the same bits for any number of "
-      "both."};
+  CLI::App app{"Runs a graph algorithm on MPI ranks; synchronous results are identical for any ranks and threads."};
   app.name(program_name());
-  app.footer(
-      fmt::format("{} {} [ALGORITHM] OPTIONS compares all partitions of a graph by running the algorithm (pagerank).\n"
-                  "{} {} [--help] prints the textbook's table of synchronous against asynchronous PageRank.\n\n{}",
-                  program_name(), kPartitionStats, program_name(), kModelAsync, list_algorithms()));
+  app.footer(pregel_help_footer());
+  add_config_option(app);
   app.set_version_flag("--version", program_name() + " " + core::build_stamp().at("version").get<std::string>());
   std::vector<std::string> then;
   add_all_options(app, options, then);
@@ -315,6 +314,10 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
        {"--graph", "--vertices", "--generate", "--save-graph", "--joined", "--checkpoint-dir", "--then"})
     app.get_option(name)->check(not_empty());
   for (const char* name : {"--metrics", "--timeline"}) app.get_option(name)->transform(output_name());
+  CommandSyntax syntax{
+      .usage = pregel_usage("ALGORITHM"),
+      .short_help = pregel_help_page,
+      .alternatives = {{"--graph", "--generate"}, {"--iterations", "--tolerance"}, {"--source", "--sources"}}};
   std::vector<char*> words(argv, argv + argc);
   std::string stats_flag = fmt::format("--{}", kPartitionStats); // as an option, ranks compare it like all others
   if (argc > 1 && words[1] == kPartitionStats) {
@@ -322,8 +325,17 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
     app.add_flag(stats_flag, options.compares_partitions)->group("");
     app.get_option("algorithm")->required(false);
     options.algorithm = "pagerank";
+    syntax.short_help = [](const CLI::App& parser, const std::string&) {
+      return pregel_help_page(parser, std::string(kPartitionStats));
+    };
   }
-  if (answers_itself(comm, app, argc, words.data())) return std::nullopt;
+  std::optional<std::vector<std::string>> parsed = parse_command_line(comm, app, argc, words.data(), syntax);
+  if (!parsed) return std::nullopt;
+  if (options.compares_partitions) { // record the command as it is typed
+    std::erase(*parsed, stats_flag);
+    parsed->emplace(parsed->begin() + 1, kPartitionStats);
+  }
+  options.command_line = fmt::format("{}", fmt::join(*parsed, " "));
   options.graph = pregel::prepared_graph_in(comm, options.graph);
   if (options.memory != "auto") options.memory_limit = parse_memory_limit(options.memory);
   for (const std::string& text : then) options.others.push_back(parse_then(text, options, app));

@@ -19,6 +19,7 @@ namespace drivers {
 
 /// The command line, as typed.
 struct PregelOptions : GraphFileOptions, AlgorithmChoice {
+  std::string command_line; ///< with the options that --config has added
   std::string graph, generate, save_graph, layout = "auto";
   std::string partition; ///< empty: hash, or what a prepared graph has
   std::string hub_threshold = "auto", compress_exchange = "auto", overlap_exchange = "auto", relay_exchange = "auto";

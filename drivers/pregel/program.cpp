@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "calibration.hpp"
 #include "changes.hpp"
@@ -431,8 +432,7 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   for (const auto& [reason, consequence] : drivers::option_warnings(*options, world.size()))
     if (world.rank() == 0) core::log_warning(fmt::format("warning: {} ({})", reason, consequence));
   drivers::take_standard_input(world, options->graph);
-  const std::vector<std::string> words(argv, argv + argc);
-  AlgorithmList algorithms(session, *options, fmt::format("{}", fmt::join(words, " ")));
+  AlgorithmList algorithms(session, *options, options->command_line);
   if (options->dry_run)
     algorithms.print_forecast();
   else

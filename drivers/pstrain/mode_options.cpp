@@ -1,5 +1,5 @@
-// The options of pstrain for models that are spread over ranks (docs/parallel_training.md) and for federated training
-// (docs/federated.md), and what it says of such runs.
+// The options of pstrain for models that are spread over ranks (docs/reference/parallel_training.md) and for federated training
+// (docs/reference/federated.md), and what it says of such runs.
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -8,6 +8,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "command_line.hpp"
 #include "core/error.hpp"
@@ -29,23 +30,29 @@ constexpr std::size_t kMicroBatchesOfAStage = 4;
 void add_parallel_options(CLI::App& app, PstrainOptions& o) {
   const std::string group = "Model parallelism (allreduce)";
   app.add_option("--parallel", o.parallel,
-                 "data=D,pipeline=P,tensor=T: D workers (default: as the ranks allow), each P stages of layers that "
-                 "are cut into T parts (defaults: 1)")
+                 "D workers (default: ranks / (P * T)), each with P pipeline stages whose layers are split T ways "
+                 "(defaults: 1); every option of this group implies --strategy allreduce")
+      ->option_text("data=D,pipeline=P,tensor=T")
       ->check(not_empty())
       ->group(group);
-  app.add_option("--micro-batches", o.spread.micro_batches,
-                 "pieces of a batch (default: 4 for each stage of a pipeline)")
+  app.add_option(
+         "--micro-batches", o.spread.micro_batches,
+         "micro-batches per batch (default: 4 per pipeline stage, limited by the batch size; 1 without a pipeline)")
       ->check(whole_number(1))
       ->group(group);
-  app.add_option("--schedule", o.schedule, "gpipe: all forward passes first; 1f1b: forward and backward in turns")
+  app.add_option("--schedule", o.schedule,
+                 "pipeline schedule: gpipe runs all forward passes first, 1f1b alternates forward and backward passes")
       ->check(CLI::IsMember({"gpipe", "1f1b"}))
       ->capture_default_str()
       ->group(group);
-  app.add_option("--zero", o.spread.zero, "sharded over the workers: 1 the optimizer's state, 2 also the gradients")
+  app.add_option("--zero", o.spread.zero,
+                 "ZeRO stage: 1 shards the optimizer state across the workers, 2 also the gradients")
+      ->option_text("0|1|2")
       ->check(CLI::Range(0, 2))
       ->capture_default_str()
       ->group(group);
-  app.add_flag("--recompute", o.spread.recompute, "keep fewer activations, and compute the others again")->group(group);
+  app.add_flag("--recompute", o.spread.recompute, "save memory by recomputing activations (activation checkpointing)")
+      ->group(group);
 }
 
 void add_federated_options(CLI::App& app, PstrainOptions& o) {
@@ -55,25 +62,29 @@ void add_federated_options(CLI::App& app, PstrainOptions& o) {
     return app.add_option(name, value, what)->check(real_between(least, most))->group(group);
   };
   app.add_flag("--federated", o.federated, "the same as --strategy federated")->group(group);
-  app.add_option("--method", o.method, "fedavg; fedprox: workers stay near the server; fedadam: Adam on the server")
+  app.add_option("--method", o.method, "FedAvg, FedProx (with a proximal term) or FedAdam (Adam on the server)")
       ->check(CLI::IsMember({"fedavg", "fedprox", "fedadam"}))
       ->capture_default_str()
       ->group(group);
-  add_real("--participation", f.participation, "part of the workers in a round", 1e-9, 1)->capture_default_str();
-  app.add_option("--drop-outs", f.drop_outs, "so many of them vanish in each round")
+  add_real("--participation", f.participation, "fraction of the workers selected in each round", 1e-9, 1)
+      ->capture_default_str();
+  app.add_option("--drop-outs", f.drop_outs, "number of selected workers that drop out in each round (default: 0)")
       ->check(whole_number())
       ->group(group);
-  add_real("--drop-out-rate", f.drop_out_rate, "each of them vanishes with this probability", 0, 1);
-  add_real("--proximal", f.proximal, "fedprox: mu", 0, 1e9)->capture_default_str();
+  add_real("--drop-out-rate", f.drop_out_rate, "probability that each other selected worker drops out (default: 0)", 0,
+           1);
+  add_real("--proximal", f.proximal, "weight mu of FedProx's proximal term", 0, 1e9)->capture_default_str();
   add_real("--server-learning-rate", f.server_learning_rate, "step size of the server (default: 1; fedadam: 0.01)",
            1e-300, 1e9);
-  app.add_flag("--secure-aggregation", f.secure, "updates are masked: the server sees only their sum")->group(group);
-  add_real("--clip", f.privacy.clip, "the largest norm of a worker's update", 1e-9, 1e6);
+  app.add_flag("--secure-aggregation", f.secure, "mask the updates, so that the server sees only their sum")
+      ->group(group);
+  add_real("--clip", f.privacy.clip, "clip each worker's update to this norm", 1e-9, 1e6);
   add_real("--noise-multiplier", f.privacy.noise_multiplier,
-           "differential privacy: the sum gets noise of so many times --clip", ps::kLeastNoiseMultiplier, 1e6);
-  add_real("--delta", f.privacy.delta, "for which epsilon is printed", 1e-300, 1)->capture_default_str();
+           "differential privacy: add noise with standard deviation X times --clip to the sum of the updates",
+           ps::kLeastNoiseMultiplier, 1e6);
+  add_real("--delta", f.privacy.delta, "the delta for which epsilon is reported", 1e-300, 1)->capture_default_str();
   app.add_option("--noise-seed", f.privacy.noise_seed,
-                 "for experiments that can be repeated; who knows it can remove the noise (default: a secret one)")
+                 "seed for reproducible experiments; anyone who knows it can remove the noise (default: a secret seed)")
       ->check(whole_number())
       ->group(group);
 }

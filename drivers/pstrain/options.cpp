@@ -11,6 +11,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "command_line.hpp"
 #include "core/error.hpp"
@@ -21,7 +22,8 @@
 #include "core/run/metrics.hpp"
 #include "core/run/option_name.hpp"
 #include "file_endings.hpp"
-#include "ps/compression/compressor.hpp"
+#include "help_pages.hpp"
+#include "models.hpp"
 #include "ps/consistency/strategy.hpp"
 
 namespace drivers {
@@ -31,95 +33,57 @@ using core::InputError;
 
 constexpr double kLargest = std::numeric_limits<double>::max();
 
-/// What trains well where nothing is said.
-struct ModelDefaults {
-  const char* model;
-  const char* summary;
-  const char* precision;
-  const char* rule;
-  double learning_rate;
-  std::size_t batch;
-  double epochs;
-};
-constexpr std::array kModels{
-    ModelDefaults{"ridge", "linear regression, squared loss", "double", "sgd", 0.05, 32, 5},
-    ModelDefaults{"logistic", "logistic regression, two classes", "double", "sgd", 0.5, 64, 20},
-    ModelDefaults{"softmax", "multinomial regression", "double", "sgd", 0.05, 32, 40},
-    ModelDefaults{"mlp", "hidden layers of --hidden units, ReLU, softmax", "float", "sgd", 0.1, 32, 10},
-    ModelDefaults{"cnn", "conv 3x3x32, pool, conv 3x3x64, pool, dense 64, softmax", "float", "rmsprop", 1e-3, 32, 8},
-    ModelDefaults{"transformer", "encoder of --layers, --width and --heads, softmax", "float", "adam", 1e-3, 32, 5},
-};
-
-const ModelDefaults& defaults_of(const std::string& model) {
-  suggest_known("model", model, names_in(kModels, &ModelDefaults::model));
-  std::vector<std::string_view> names;
-  for (const ModelDefaults& defaults : kModels) {
-    if (model == defaults.model) return defaults;
-    names.emplace_back(defaults.model);
-  }
-  throw InputError(fmt::format("unknown model '{}': one of {}", model, fmt::join(names, ", ")));
-}
-
-std::string footer() {
-  std::string text = "Models (defaults: rule, learning rate, batch, epochs):\n";
-  for (const ModelDefaults& m : kModels)
-    text += fmt::format("  {:<11} {} ({}, {:g}, {}, {:g})\n", m.model, m.summary, m.rule, m.learning_rate, m.batch,
-                        m.epochs);
-  text += "\nCompression:\n";
-  for (const ps::CompressorInfo& c : ps::compressors()) {
-    text += fmt::format("  {:<10} {}", c.name, c.summary);
-    text += c.amount.empty() ? "\n" : fmt::format("; in {}:{} the number is {}\n", c.name, c.usual_amount, c.amount);
-  }
-  text += "\nStrategies:\n";
-  for (const ps::StrategyInfo& s : ps::strategies()) text += fmt::format("  {:<10} {}\n", s.name, s.summary);
-  return text;
-}
-
 void add_data_options(CLI::App& app, PstrainOptions& o) {
   app.add_option("model", o.model, "what to train (see below)");
-  app.add_option(
-         "--data", o.data,
-         "libsvm text, CSV with a line of names, or IDX images, compressed or not; - for standard input; digits; or "
-         "synthetic:ridge,rows=N,features=D,noise=S,seed=K "
-         "| synthetic:logistic,... | synthetic:softmax,classes=C,... | synthetic:images,size=12,classes=C,... "
-         "| synthetic:sequences,length=16,classes=C,...")
+  app.add_option("--data", o.data,
+                 "LIBSVM, CSV with a header, or IDX images, optionally compressed; - for standard input; digits; or "
+                 "`synthetic:KIND,rows=N,...` with the kind ridge, logistic, softmax, images or sequences and the keys "
+                 "features, classes, size, length, noise and seed")
+      ->option_text("SOURCE")
       ->group("Data and model");
-  app.add_option("--test", o.test, "file to test on (digits and synthetic data have a test part of their own)")
+  app.add_option("--test", o.test, "test set (digits and synthetic data include one)")
+      ->option_text("FILE")
       ->group("Data and model");
-  app.add_option("--label", o.label, "CSV: the column with the labels (default: label)")->group("Data and model");
-  app.add_option("--features", o.features, "inputs of the model (default: from the data)")
+  app.add_option("--label", o.label, "CSV column with the labels (default: label)")
+      ->option_text("NAME")
+      ->group("Data and model");
+  app.add_option("--features", o.features, "number of input features (default: from the data)")
       ->check(whole_number(1))
       ->group("Data and model");
-  app.add_option("--classes", o.classes, "outputs of the model (default: the greatest label + 1)")
+  app.add_option("--classes", o.classes, "number of classes (default: the largest label + 1)")
       ->check(CLI::Range(2, 65536))
       ->group("Data and model");
-  app.add_option("--pixel-max", o.pixel_max, "IDX: what numbers are divided by (default: by the greatest of them)")
+  app.add_option("--pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the largest value)")
       ->check(CLI::IsMember({1, 16, 255}))
       ->group("Data and model");
-  app.add_option("--precision", o.precision, "float or double (default: double for linear models, float for networks)")
+  app.add_option("--precision", o.precision,
+                 "floating-point type of the parameters (default: double for linear models, float for neural networks)")
       ->check(CLI::IsMember({"float", "double"}))
       ->group("Data and model");
-  app.add_option("--l2", o.l2, "loss gets L2/2 times the squared weights")
+  app.add_option("--l2", o.l2, "L2 penalty: adds X/2 times the squared weights to the loss")
       ->check(real_between(0, kLargest))
       ->capture_default_str()
       ->group("Data and model");
-  app.add_option("--hidden", o.hidden, "mlp: units of each hidden layer, separated by commas")
+  app.add_option("--hidden", o.hidden, "mlp: units in each hidden layer")
+      ->option_text("N,N,...")
       ->delimiter(',')
       ->check(whole_number(1))
       ->capture_default_str()
       ->group("Data and model");
-  for (const auto& [name, size, what] : {std::tuple{"--layers", &o.encoder.layers, "transformer: encoder layers"},
-                                         {"--width", &o.encoder.width, "transformer: numbers a token"},
-                                         {"--heads", &o.encoder.heads, "transformer: heads of the attention"}})
+  for (const auto& [name, size, what] :
+       {std::tuple{"--layers", &o.encoder.layers, "transformer: number of encoder layers"},
+        {"--width", &o.encoder.width, "transformer: embedding dimension"},
+        {"--heads", &o.encoder.heads, "transformer: number of attention heads"}})
     app.add_option(name, *size, what)->check(whole_number(1))->capture_default_str()->group("Data and model");
   app.add_option("--alpha", o.alpha,
-                 "deal each class to the workers in proportions from Dirichlet(ALPHA): the smaller, the more their "
-                 "shares differ (default: row by row)")
+                 "non-IID data: split each class among the workers by Dirichlet(X) proportions; smaller values give "
+                 "more skew (default: round-robin)")
       ->check(real_between(1e-6, 1e9))
       ->group("Data and model");
   app.add_option("--memory-limit", o.memory,
-                 "what the rows of the ranks of a machine may take together: auto (half of what is available), off, or "
-                 "bytes as 500M or 12G; more rows are streamed from files in TMPDIR")
+                 "memory for the data of all ranks of a host: half of what is available (auto), unlimited (off), or a "
+                 "size such as 500M or 12G; larger data is streamed from files in TMPDIR")
+      ->option_text("auto|off|BYTES")
       ->capture_default_str()
       ->group("Data and model");
 }
@@ -133,109 +97,122 @@ CLI::Validator bound_on_staleness() {
 }
 
 void add_strategy_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--strategy", o.training.strategy, "when a worker may use what others are changing (see below)")
+  app.add_option("--strategy", o.training.strategy, "how workers synchronise; `pstrain --help` lists the strategies")
+      ->option_text("NAME")
       ->capture_default_str()
       ->group("Strategy");
   app.add_option("--workers", o.workers,
-                 "logical workers, spread over the ranks that are not only servers (default: one each; with --resume "
-                 "as many as before); the numbers "
-                 "of a run depend on this, not on ranks")
+                 "number of logical workers, on which the result depends instead of the ranks (default: one per rank "
+                 "that is not a dedicated server; with --resume, as before)")
       ->check(whole_number(1))
       ->group("Strategy");
   app.add_option("--servers", o.servers,
-                 "so many ranks, the last ones, keep parameters and nothing else; all: every rank is worker and server "
-                 "(default where the strategy needs servers: one more than --replicas, or all if that leaves no rank)")
+                 "use the last N ranks as dedicated parameter servers; all makes every rank both worker and server "
+                 "(default if the strategy has servers: --replicas + 1, or all if that leaves no worker)")
+      ->option_text("N|all")
       ->group("Strategy");
   app.add_option("--staleness", o.staleness,
-                 for_strategies("staleness", "rounds that a worker may be ahead of the slowest; or inf"))
+                 for_strategies("staleness", "rounds by which a worker may lead the slowest"))
+      ->option_text("N|inf")
       ->check(bound_on_staleness())
       ->capture_default_str()
       ->group("Strategy");
   app.add_flag("--racy", o.training.racy, for_strategies("racy", "read parameters without atomicity (Hogwild)"))
       ->group("Strategy");
   app.add_option("--table", o.table,
-                 "dense: workers pull and push all parameters; sparse: those of the features in their batch, for "
-                 "linear models on sparse rows, async and ssp, sgd and adagrad")
+                 "workers pull and push all parameters (dense) or only those of their batch (sparse); sparse needs a "
+                 "linear model on sparse data, async or ssp, and sgd or adagrad")
       ->check(CLI::IsMember({"dense", "sparse"}))
       ->capture_default_str()
       ->group("Strategy");
   app.add_option("--local-steps", o.training.local_steps,
-                 for_strategies("local-steps", "gradients between two exchanges"))
+                 for_strategies("local-steps", "local steps between two exchanges"))
       ->check(whole_number(1))
       ->capture_default_str()
       ->group("Strategy");
   app.add_option("--rho", o.training.rho,
-                 for_strategies("rho", "elastic force, as (learning rate x rho) (default: 0.9 / workers)"))
+                 for_strategies("rho", "elastic coefficient, as learning rate times rho (default: 0.9 / workers)"))
       ->check(real_between(1e-300, kLargest))
       ->group("Strategy");
   app.add_option("--topology", o.training.topology,
                  for_strategies("topology",
-                                "ring, torus, complete, exponential (one peer, another in each round), or a "
-                                "file with a line A B for each edge, or A -> B for an arc"))
+                                "communication graph; exponential has one peer that changes every round; a file has `A "
+                                "B` per edge or `A -> B` per directed edge"))
+      ->option_text("ring|torus|complete|exponential|FILE")
       ->capture_default_str()
       ->group("Strategy");
 }
 
 void add_training_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--epochs", o.epochs, "times that all rows are gone through")
+  app.add_option("--epochs", o.epochs, "passes over the training data")
       ->check(real_between(1e-9, 1e9))
       ->group("Training");
-  app.add_option("--gradients", o.gradients, "gradients of each worker, instead of --epochs")
+  app.add_option("--gradients", o.gradients, "gradient steps per worker, instead of --epochs")
       ->check(whole_number(1))
       ->group("Training");
-  app.add_option("--target-loss", o.training.target_loss, "stop when the monitored loss is no greater")
+  app.add_option("--target-loss", o.training.target_loss, "stop when the monitored loss reaches this value")
       ->check(real_between(-kLargest, kLargest))
       ->group("Training");
-  app.add_option("--batch", o.batch, "rows of one gradient")->check(whole_number(1))->group("Training");
+  app.add_option("--batch", o.batch, "mini-batch size per worker")->check(whole_number(1))->group("Training");
   app.add_option("--learning-rate", o.learning_rate, "step size")
       ->check(real_between(1e-300, kLargest))
       ->group("Training");
-  app.add_option("--optimizer", o.rule, "sgd, momentum, adagrad, rmsprop or adam")->group("Training");
-  app.add_option("--momentum", o.training.update.momentum, "momentum: part of the velocity that stays")
+  app.add_option("--optimizer", o.rule, "sgd, momentum, adagrad, rmsprop or adam")
+      ->option_text("NAME")
+      ->group("Training");
+  app.add_option("--momentum", o.training.update.momentum, "coefficient of the momentum optimizer")
       ->capture_default_str()
       ->group("Training");
-  app.add_option("--seed", o.training.seed, "of start values and of the order of rows")
+  app.add_option("--seed", o.training.seed, "random seed for initialisation and shuffling")
       ->check(whole_number())
       ->capture_default_str()
       ->group("Training");
-  app.add_option("--loss-sample", o.loss_sample, "the curve's loss is that of the first N training rows; 0: no curve")
+  app.add_option("--loss-sample", o.loss_sample, "monitor the loss on the first N training rows; 0 disables monitoring")
       ->check(whole_number())
       ->capture_default_str()
       ->group("Training");
-  app.add_option("--loss-every", o.training.loss_every,
-                 "updates between two looks at the loss (default: at most a twentieth of the time)")
+  app.add_option(
+         "--loss-every", o.training.loss_every,
+         "updates between two evaluations of the monitored loss (default: as often as fits in 5% of the run time)")
       ->check(whole_number(1))
       ->group("Training");
 }
 
 void add_drill_options(CLI::App& app, PstrainOptions& o) {
   app.add_option("--inject", o.inject,
-                 "a fault: rank=R,step=S[,signal=KILL|STOP|TERM] | rank=R,where=recovery | rank=R,write=N | "
-                 "bitflip,worker=W,step=S[,where=wire|compute][,element=E][,bit=B]; may be repeated")
+                 "inject a fault: `rank=R,step=S[,signal=KILL|STOP|TERM]`, `rank=R,where=recovery`, `rank=R,write=N` "
+                 "or `bitflip,worker=W,step=S[,where=wire|compute][,element=E][,bit=B]`; may be repeated")
+      ->option_text("SPEC")
       ->allow_extra_args(false)
       ->group("Drills");
-  app.add_option("--straggler", o.stragglers,
-                 "WORKER:FACTOR: a gradient of this worker takes that many times as long as it would; may be repeated")
+  app.add_option("--straggler", o.stragglers, "slow a worker's gradients down by this factor; may be repeated")
+      ->option_text("WORKER:FACTOR")
       ->group("Drills");
   app.add_option("--gradient-seconds", o.gradient_seconds,
-                 "every gradient takes at least so long, by sleeping (default: 0); a straggler's that times its factor")
+                 "sleep until each gradient has taken this long, times the factor for a straggler (default: 0)")
+      ->option_text("SECONDS")
       ->check(real_between(0, 1e6))
       ->group("Drills");
-  app.add_option("--straggler-mode", o.straggler_mode, "sleep, or compute: repeat the computation instead")
+  app.add_option("--straggler-mode", o.straggler_mode, "whether a straggler sleeps or repeats its computation")
       ->check(CLI::IsMember({"sleep", "compute"}))
       ->capture_default_str()
       ->group("Drills");
 }
 
 void add_output_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--output", o.output, "the trained model, HDF5; with --predict: text, a line a row")->group("Output");
-  app.add_option("--metrics", o.metrics, "what the run did, as JSON")->group("Output");
-  app.add_option(
-         "--predict", o.predict,
-         "apply the model of this file to --data (of digits and synthetic data: the test part) instead of training")
+  app.add_option("--output", o.output, "write the model as HDF5, or with --predict one line of text per row")
+      ->option_text("FILE")
       ->group("Output");
-  auto* progress =
-      app.add_flag("--progress", o.progress, "progress line even if standard error is no terminal")->group("Output");
+  app.add_option("--metrics", o.metrics, "write the loss curve, timings and counters as JSON")
+      ->option_text("FILE")
+      ->group("Output");
+  app.add_option("--predict", o.predict,
+                 "apply this model to --data instead of training; digits and synthetic data supply their test set; "
+                 "needs --output")
+      ->option_text("FILE")
+      ->group("Output");
+  auto* progress = app.add_flag("--progress", o.progress, "print progress even if standard error is not a terminal")
+                       ->group("Output");
   app.add_flag("--quiet", o.quiet, "print errors only")->excludes(progress)->group("Output");
 }
 
@@ -263,13 +240,13 @@ void check_pairings(const PstrainOptions& o) {
   for (const char* const option : {"staleness", "racy", "local-steps", "rho", "topology"})
     only_for(core::option_name(option), "--strategy ", o.training.strategy, ps::strategies_that_read(option));
   only_for("--momentum", "--optimizer ", o.training.update.rule, {"momentum"});
-  only_for("--classes", "", o.model, {"softmax", "mlp", "cnn", "transformer"});
-  only_for("--hidden", "", o.model, {"mlp"});
-  for (const char* const option : {"--layers", "--width", "--heads"}) only_for(option, "", o.model, {"transformer"});
+  for (const ModelDefaults& model : models())
+    for (const std::string_view option : model.options)
+      only_for(core::option_name(option), "", o.model, models_that_read(option));
 }
 
 void complete_prediction(const PstrainOptions& o) {
-  constexpr std::array<std::string_view, 6> kUsed{"--predict", "--data",     "--output",
+  constexpr std::array<std::string_view, 7> kUsed{"--config",  "--predict",  "--data", "--output",
                                                   "--metrics", "--progress", "--quiet"};
   if (!o.model.empty()) throw InputError("--predict knows its model from its file: leave '" + o.model + "' out");
   for (const std::string& option : o.given)
@@ -301,11 +278,10 @@ std::string for_strategies(std::string_view option, std::string_view what) {
 
 std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& comm, int argc, char** argv) {
   PstrainOptions options;
-  CLI::App app{
-      "Trains a model on MPI ranks: workers compute gradients of their share of the data, servers keep the parameters "
-      "and are read and written by one-sided communication."};
+  CLI::App app{"Trains a model on MPI ranks, with a parameter server, all-reduce or gossip."};
   app.name("pstrain");
-  app.footer(footer());
+  app.footer(pstrain_help_footer());
+  add_config_option(app);
   app.set_version_flag("--version", "pstrain " + core::build_stamp().at("version").get<std::string>());
   add_data_options(app, options);
   add_strategy_options(app, options);
@@ -318,7 +294,12 @@ std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& co
   for (const char* name : {"--data", "--test", "--label", "--servers", "--topology", "--predict", "--checkpoint-dir"})
     app.get_option(name)->check(not_empty());
   for (const char* name : {"--output", "--metrics"}) app.get_option(name)->transform(output_name());
-  if (answers_itself(comm, app, argc, argv)) return std::nullopt;
+  const CommandSyntax syntax{.usage = kPstrainUsage,
+                             .short_help = pstrain_help_page,
+                             .alternatives = {{"--epochs", "--gradients"}, {"--strategy", "--federated"}}};
+  std::optional<std::vector<std::string>> words = parse_command_line(comm, app, argc, argv, syntax);
+  if (!words) return std::nullopt;
+  options.words = std::move(*words);
   for (const CLI::Option* option : app.get_options())
     if (option->count() > 0 && !option->get_positional()) options.given.insert(option->get_name());
   return options;

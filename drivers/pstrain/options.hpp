@@ -27,6 +27,7 @@ namespace drivers {
 
 /// The command line, as typed; what was left out is filled in by complete_pstrain_options().
 struct PstrainOptions {
+  std::vector<std::string> words; ///< of the command line, with those that --config has added
   std::string model, data, test, label, precision;
   std::size_t features = 0, classes = 0; ///< 0: from the data
   unsigned pixel_max = 0;                ///< 0: from the data

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 
 #include "command_line.hpp"
@@ -437,7 +438,7 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   drivers::check_pstrain_files(world, *options);
   drivers::take_standard_input(world, options->data);
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);
-  const std::string command_line = public_command_line({argv, argv + argc});
+  const std::string command_line = public_command_line(options->words);
   // Checkpoints hold the secret of the noise.
   if (options->adds_noise() && !options->checkpoints.directory.empty()) umask(S_IRWXG | S_IRWXO);
   drivers::take_over_from_checkpoint(world, *options);

@@ -1,4 +1,4 @@
-// The options of pstrain against what goes wrong in a cluster: docs/resilient_training.md.
+// The options of pstrain against what goes wrong in a cluster: docs/reference/resilient_training.md.
 #include <algorithm>
 
 #include <CLI/CLI.hpp>
@@ -17,68 +17,74 @@ namespace {
 constexpr double kTimeoutsUntilKilled = 10;
 
 void add_checkpoint_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--checkpoint-dir", o.checkpoints.directory, "directory for checkpoints; made if it does not exist")
+  app.add_option("--checkpoint-dir", o.checkpoints.directory,
+                 "write checkpoints to this directory, which is created if necessary")
+      ->option_text("DIR")
       ->group("Checkpoints");
   app.add_option("--checkpoint-every", o.checkpoints.every,
-                 "gradients of each worker between two checkpoints (default: by --checkpoint-seconds)")
+                 "checkpoint interval in gradient steps per worker (default: use --checkpoint-seconds)")
       ->check(whole_number(1))
       ->group("Checkpoints");
   app.add_option("--checkpoint-seconds", o.checkpoints.seconds,
-                 "of training between two checkpoints; 0: none by the clock (default without --checkpoint-every: 60, "
-                 "or 50 times what the last one took if that is more)")
+                 "checkpoint interval in training time; 0 disables it (default without --checkpoint-every: 60, or 50 "
+                 "times the last checkpoint's duration if that is longer)")
+      ->option_text("SECONDS")
       ->check(real_between(0, 1e9))
       ->group("Checkpoints");
-  app.add_option("--keep", o.checkpoints.keep, "how many checkpoints to keep")
+  app.add_option("--keep", o.checkpoints.keep, "number of checkpoints to keep")
       ->check(CLI::Range(1, 1000000))
       ->capture_default_str()
       ->group("Checkpoints");
-  app.add_flag(
-         "--resume", o.checkpoints.resume,
-         "go on from the newest whole checkpoint in --checkpoint-dir, on any number of ranks and servers; from the "
-         "start if there is none")
+  app.add_flag("--resume", o.checkpoints.resume,
+               "continue from the latest complete checkpoint, on any number of ranks and servers, or start anew if "
+               "there is none; a checkpoint beyond the requested steps is an error")
       ->group("Checkpoints");
   app.add_flag("--elastic", o.checkpoints.elastic,
-               "--resume may change the number of workers, which follows the ranks, and the learning rate")
+               "let --resume change the learning rate and adapt the number of workers to the ranks")
       ->group("Checkpoints");
   app.add_flag("--checkpoint-memory", o.checkpoints.memory,
-               "keep checkpoints in the memory of each rank and of one on another node")
+               "keep checkpoints in the memory of each rank and of a rank on another node")
       ->group("Checkpoints");
   app.add_flag("--checkpoint-required", o.checkpoints.required,
-               "end the run when a checkpoint cannot be written, instead of a warning")
+               "fail instead of warning when a checkpoint cannot be written")
       ->group("Checkpoints");
 }
 
 void add_failure_options(CLI::App& app, PstrainOptions& o) {
   const std::string group = "Failures and stragglers";
   app.add_option("--on-failure", o.on_failure,
-                 "when a rank dies: shrink to the survivors, or abort; auto: shrink if MPI can")
+                 "when a rank dies, continue on the others (shrink, which needs `mpirun --with-ft ulfm`) or abort; "
+                 "auto shrinks if MPI supports it")
       ->check(CLI::IsMember({"auto", "shrink", "abort"}))
       ->capture_default_str()
       ->group(group);
   app.add_option("--timeout", o.timeout,
-                 "kill a rank that was silent for so many seconds: stopped, or computing one gradient (0: never)")
+                 "kill a rank that is stopped, or computes one gradient, for this many seconds; 0 disables the limit")
+      ->option_text("SECONDS")
       ->check(real_between(0, 1e9))
       ->capture_default_str()
       ->group(group);
   app.add_option("--replicas", o.training.replicas,
-                 "copies of each shard on other nodes, or other servers of a single node")
+                 "replicas of each parameter shard on other nodes, or on other servers if there is one node")
       ->check(whole_number())
       ->capture_default_str()
       ->group(group);
   app.add_flag("--evict", o.evict,
-               for_strategies("evict",
-                              "go on without a worker that is --timeout late; ranks are killed after ten times that"))
+               for_strategies(
+                   "evict",
+                   "continue without a worker that is late by --timeout; its rank is killed after ten times as long"))
       ->group(group);
-  app.add_option("--backup", o.training.backups, for_strategies("backup", "drop the last so many gradients of a round"))
+  app.add_option("--backup", o.training.backups,
+                 for_strategies("backup", "backup workers: drop the N slowest gradients of each round"))
       ->check(whole_number())
       ->capture_default_str()
       ->group(group);
   app.add_option("--coding", o.training.coding,
-                 for_strategies("coding", "the exact average from all but --tolerate workers"))
+                 for_strategies("coding", "gradient coding: recover the exact average from all but --tolerate workers"))
       ->check(CLI::IsMember({"repetition", "cyclic"}))
       ->group(group);
   app.add_option("--tolerate", o.training.tolerated,
-                 "workers that --coding does not wait for; each computes so many more batches")
+                 "stragglers that --coding tolerates; each worker computes N extra batches")
       ->check(whole_number(1))
       ->capture_default_str()
       ->group(group);
@@ -86,20 +92,22 @@ void add_failure_options(CLI::App& app, PstrainOptions& o) {
 
 void add_gradient_options(CLI::App& app, PstrainOptions& o) {
   const std::string group = "Compression and checks";
-  app.add_option("--compress", o.training.compression, for_strategies("compress", "how gradients travel (see below)"))
+  app.add_option("--compress", o.training.compression,
+                 for_strategies("compress", "gradient compression (see the schemes below)"))
+      ->option_text("SCHEME")
       ->capture_default_str()
       ->group(group);
-  app.add_option("--error-feedback", o.error_feedback, "add what compression has lost to the next gradient")
+  app.add_option("--error-feedback", o.error_feedback, "add the compression error to the next gradient")
       ->check(CLI::IsMember({"on", "off"}))
       ->capture_default_str()
       ->group(group);
   app.add_option("--verify", o.verify,
-                 "checks of gradients, separated by commas; after a finding the run goes back to its last checkpoint")
+                 "comma-separated checks for corrupted gradients; a failed check rolls back to the last checkpoint")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(CLI::IsMember({"checksum", "norm", "recompute", "all"}))
       ->group(group);
-  app.add_option("--verify-every", o.verify_every, "steps between two that another rank computes again")
+  app.add_option("--verify-every", o.verify_every, "steps between two recomputations by another rank")
       ->check(whole_number(1))
       ->capture_default_str()
       ->group(group);

@@ -21,42 +21,33 @@
 #include "core/files/compression.hpp"
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
+#include "help_text.hpp"
 
 namespace ringbench {
 namespace {
 
 constexpr const char* kDescription =
-    "Measures algorithms for collectives beside MPI's, in the manner of nccl-tests. All of them take turns in the "
-    "same\n"
-    "minutes, a call takes as long as its slowest rank, and results are verified exactly.\n"
-    "  algbw  bytes / seconds\n"
-    "  busbw  what a link has to carry: algbw * 2(m-1)/m for allreduce on m ranks, algbw for broadcast, else (m-1)/m\n"
-    "  x MPI  how many times faster than MPI's own collective (median over rounds; a round's runs are neighbours)\n";
+    "Benchmarks collective algorithms against those of MPI, in the style of nccl-tests. The algorithms run "
+    "interleaved, a call takes as long as its slowest rank, and results are verified exactly. A SIZE is in bytes, with "
+    "K, M or G for powers of 1024; vector sizes refer to the whole vector.";
 
-/// The text with its lines broken at blanks and the further ones indented, so that none is longer than `columns`.
-std::string wrapped(std::string text, std::size_t columns) {
-  for (std::size_t begin = 0; text.size() - begin > columns;) {
-    const std::size_t blank = text.rfind(' ', begin + columns);
-    text.replace(blank, 1, "\n    ");
-    begin = blank + 1;
-  }
-  return text;
-}
-
-/// The end of the description.
-std::string names_and_sizes() {
-  constexpr std::size_t kColumns = 114;
-  std::string text =
-      "Sizes are bytes of the whole vector, with K, M, G for powers of 1024. Every collective has the\n"
-      "algorithms automatic and mpi; auto, naive, ring and tree are short names. The others:\n";
+std::string help_footer() {
+  std::vector<drivers::HelpEntry> algorithms;
   for (const collectives::CollectiveTraits& collective : collectives::kCollectives) {
     std::vector<std::string_view> names;
     for (const collectives::Algorithm algorithm : collectives::all_algorithms()) {
       if (offers(algorithm, collective.collective)) names.push_back(name_of(algorithm));
     }
-    text += wrapped(fmt::format("  {}: {}", collective.name, fmt::join(names, ", ")), kColumns) + '\n';
+    algorithms.push_back({std::string(collective.name), fmt::format("{}", fmt::join(names, ", "))});
   }
-  return text;
+  return drivers::help_list("Collectives and their algorithms", algorithms) +
+         drivers::help_paragraphs(
+             "\nEvery collective also has automatic and mpi. The names auto, naive, ring and tree are abbreviations.") +
+         drivers::help_list(
+             "Result columns",
+             {{"algbw", "algorithm bandwidth: bytes per second"},
+              {"busbw", "bus bandwidth on m ranks: algbw times 2(m-1)/m for allreduce, 1 for broadcast, else (m-1)/m"},
+              {"x MPI", "speedup over MPI's own collective: the median of the ratios within each round"}});
 }
 
 std::vector<std::string> names_of_collectives() {
@@ -70,52 +61,64 @@ struct Words {
 };
 
 void declare(CLI::App& app, Options& o, Words& words) {
-  app.add_option("--op", words.collective, "the collective")
+  app.add_option("--op", words.collective, "collective to measure; reduce_scatter and the like are accepted too")
       ->type_name(fmt::format("TEXT:{{{}}}", fmt::join(names_of_collectives(), ",")))
       ->capture_default_str();
-  app.add_option("--root", o.root, "the rank that a broadcast comes from")->capture_default_str();
-  app.add_option("--algorithms,--algorithm", o.algorithms, "what to measure (default: all that can run here)")
+  app.add_option("--root", o.root, "root of a broadcast")->option_text("RANK")->capture_default_str();
+  app.add_option("--algorithms,--algorithm", o.algorithms, "algorithms to measure (default: all that can run here)")
+      ->option_text("A,B,...")
       ->delimiter(',');
-  app.add_option("--min", words.min, "smallest vector, bytes")->capture_default_str();
-  app.add_option("--max", words.max, "largest vector, bytes")->capture_default_str();
-  app.add_option("--factor", o.factor, "each size is this many times the one before")->capture_default_str();
-  app.add_option("--type", words.type, "f32 f64 i8 i16 i32 i64 u8 u16 u32 u64 f16 bf16")->capture_default_str();
-  app.add_option("--operation", words.operation, "sum product min max average bit_and bit_or")->capture_default_str();
-  auto* iterations = app.add_option("--iterations", o.iterations, "rounds of each size")->check(CLI::Range(1, 1000000));
-  app.add_option("--seconds", o.seconds, "instead: time for each size, all algorithms together, at least 5 rounds")
+  app.add_option("--min", words.min, "smallest vector to measure, in whole elements")
+      ->option_text("SIZE")
+      ->capture_default_str();
+  app.add_option("--max", words.max, "largest vector to measure")->option_text("SIZE")->capture_default_str();
+  app.add_option("--factor", o.factor, "ratio between consecutive sizes")->capture_default_str();
+  app.add_option("--type", words.type, "element type: f32, f64, i8, i16, i32, i64, u8, u16, u32, u64, f16 or bf16")
+      ->option_text("NAME")
+      ->capture_default_str();
+  app.add_option("--operation", words.operation,
+                 "allreduce, reducescatter: sum, product, min, max, average, bit_and or bit_or")
+      ->option_text("NAME")
+      ->capture_default_str();
+  auto* iterations = app.add_option("--iterations", o.iterations, "rounds per size")->check(CLI::Range(1, 1000000));
+  app.add_option("--seconds", o.seconds, "time per size for all algorithms together, with at least 5 rounds")
       ->check(CLI::Range(0.0, 1e6))
       ->capture_default_str()
       ->excludes(iterations);
-  app.add_option("--warmup", o.warmup, "calls of each algorithm before a size is measured")
+  app.add_option("--warmup", o.warmup, "warm-up calls per algorithm and size")
       ->check(CLI::Range(0, 1000000))
       ->capture_default_str();
-  app.add_flag("--check", o.check, "verify the result of every round (default: of one call for each size)");
-  app.add_flag("--in-place", o.in_place, "the result replaces the input");
-  app.add_flag("--in-window", o.in_window, "in place, in memory that the all-reducer has allocated");
-  app.add_flag("--compare-mpi", o.compare_mpi, "also Open MPI's algorithms 3 to 6, forced one by one");
-  app.add_option("--segment", words.segment, "bytes of a message in algorithms that cut vectors; 0: default")
+  app.add_flag("--check", o.check, "verify every round (default: one call per size)");
+  app.add_flag("--in-place", o.in_place, "overwrite the input with the result");
+  app.add_flag("--in-window", o.in_window, "run in place, in memory that the all-reduce library has allocated");
+  app.add_flag("--compare-mpi", o.compare_mpi, "also measure each of Open MPI's algorithms 3 to 6");
+  app.add_option("--segment", words.segment, "message size of segmented algorithms; 0 lets the algorithm choose")
+      ->option_text("SIZE")
       ->capture_default_str();
-  app.add_option("--channels", o.channels, "messages at a time to a neighbour; 0: default")
+  app.add_option("--channels", o.channels, "concurrent messages per neighbour; 0 lets the algorithm choose")
       ->check(CLI::Range(0, 16))
       ->capture_default_str();
-  app.add_option("--node-size", o.node_size, "take so many consecutive ranks as a node; 0: ask MPI")
+  app.add_option("--node-size", o.node_size, "treat N consecutive ranks as one node; 0 asks MPI")
       ->check(CLI::Range(0, 1 << 20))
       ->capture_default_str();
   app.add_flag("--messages", o.messages_only, "use no shared memory, as if each rank had a node of its own");
-  app.add_flag("--reproducible", o.reproducible, "fold in the order of ranks");
-  app.add_flag("--exact", o.exact, "sum floating-point numbers exactly");
-  app.add_option("--timeout", o.timeout_seconds, "seconds until a silent rank is given up; 0: never")
+  app.add_flag("--reproducible", o.reproducible, "allreduce, reducescatter: reduce in rank order");
+  app.add_flag("--exact", o.exact, "allreduce, reducescatter: sum floating-point numbers exactly");
+  app.add_option("--timeout", o.timeout_seconds,
+                 "fail when a rank does not respond for this long; 0 disables the limit")
+      ->option_text("SECONDS")
       ->check(CLI::Range(0.0, 1e9))
       ->capture_default_str();
   // The second name because mpirun of Open MPI 4 searches its program's words, too, for its own --tune.
   app.add_option("--tune,--write-tuning", o.tune,
-                 "write what was fastest into this table, which `automatic` can read; under mpirun of Open MPI 4\n"
-                 "say --tune=FILE or --write-tuning FILE, as it takes the word --tune for its own");
-  app.add_option("--tuning", o.tuning, "table for `automatic`, written by --tune");
-  app.add_option("--json", o.json, "write all results to this file")->transform(drivers::output_name());
-  app.add_option("--csv", o.csv, "write all results to this file")->transform(drivers::output_name());
+                 "record this collective's fastest algorithms in a tuning table; with Open MPI 4 write `--tune=FILE` "
+                 "or --write-tuning, because its mpirun takes --tune for itself")
+      ->option_text("FILE");
+  app.add_option("--tuning", o.tuning, "tuning table for `automatic`, written by --tune")->option_text("FILE");
+  app.add_option("--json", o.json, "write all results as JSON")->option_text("FILE")->transform(drivers::output_name());
+  app.add_option("--csv", o.csv, "write all results as CSV")->option_text("FILE")->transform(drivers::output_name());
   app.add_flag("--quiet", o.quiet, "print no table");
-  app.add_flag("--dry-run", o.dry_run, "measure nothing: print which algorithm `automatic` takes for each size")
+  app.add_flag("--dry-run", o.dry_run, "print which algorithm `automatic` selects for each size, without measuring")
       ->excludes("--algorithms", "--in-window", "--compare-mpi", "--tune", "--json", "--csv", "--quiet");
   app.set_version_flag("--version", "ringbench " + core::build_stamp().at("version").get<std::string>());
 }
@@ -225,7 +228,8 @@ std::vector<std::string> accept_deprecated(const CLI::App& app, Options& o) {
 std::optional<Options> parse_options(const core::Communicator& comm, int argc, char** argv) {
   Options options;
   Words words;
-  CLI::App app(kDescription + names_and_sizes(), "ringbench");
+  CLI::App app(kDescription, "ringbench");
+  app.footer(help_footer());
   declare(app, options, words);
   if (drivers::answers_itself(comm, app, argc, argv)) return std::nullopt;
   options.collective = collective_from(words.collective);

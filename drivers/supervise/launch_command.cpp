@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace supervise {
 namespace {
@@ -131,6 +132,19 @@ Words without_old_faults(const Words& arguments, int restart) {
   return kept;
 }
 
+bool has_argument(const LaunchCommand& command, std::string_view name) {
+  const auto arguments_begin = command.words.begin() + static_cast<std::ptrdiff_t>(command.program) + 1;
+  return std::any_of(arguments_begin, command.words.end(), [name](const std::string& word) {
+    return word.starts_with(name) && (word.size() == name.size() || word[name.size()] == '=');
+  });
+}
+
+std::string configured_value(const LaunchCommand& command, std::string_view name) {
+  for (const drivers::ConfigEntry& entry : command.config)
+    if (entry.key == name.substr(2) && !entry.values.empty()) return entry.values.back();
+  return {};
+}
+
 } // namespace
 
 bool is_launcher(std::string_view word) {
@@ -179,12 +193,12 @@ Words relaunch_words(const LaunchCommand& command, const Relaunch& relaunch) {
 
   const Words arguments = without_old_faults(Words(arguments_begin, command.words.end()), relaunch.restart);
   result.insert(result.end(), arguments.begin(), arguments.end());
-  if (relaunch.resume && !program_has_option(command, "--resume")) result.emplace_back("--resume");
+  if (relaunch.resume && !has_argument(command, "--resume")) result.emplace_back("--resume");
   return result;
 }
 
 std::string program_option(const LaunchCommand& command, std::string_view name) {
-  std::string value;
+  std::string value = configured_value(command, name);
   for (std::size_t i = command.program + 1; i < command.words.size(); ++i) {
     const std::string& word = command.words[i];
     if (word == name && i + 1 < command.words.size()) value = command.words[i + 1];
@@ -201,10 +215,7 @@ bool tolerates_deaths(const LaunchCommand& command) {
 }
 
 bool program_has_option(const LaunchCommand& command, std::string_view name) {
-  const auto arguments_begin = command.words.begin() + static_cast<std::ptrdiff_t>(command.program) + 1;
-  return std::any_of(arguments_begin, command.words.end(), [name](const std::string& word) {
-    return word.starts_with(name) && (word.size() == name.size() || word[name.size()] == '=');
-  });
+  return has_argument(command, name) || !configured_value(command, name).empty();
 }
 
 } // namespace supervise

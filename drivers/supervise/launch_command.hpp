@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "config_file.hpp"
+
 namespace supervise {
 
 using Words = std::vector<std::string>;
@@ -25,6 +27,7 @@ struct LaunchCommand {
   std::size_t rank_begin = 0; ///< where in that word the number begins: 0, or behind "-n" or "--ntasks="
   std::size_t program = 0;    ///< the program's word; its arguments follow
   int ranks = 0;
+  std::vector<drivers::ConfigEntry> config; ///< of the program's --config; the caller reads the file
 };
 
 /// What changes when the job is started again.
@@ -41,14 +44,15 @@ struct Relaunch {
 /// keeps only those with where=recovery, later ones none.
 [[nodiscard]] Words relaunch_words(const LaunchCommand& command, const Relaunch& relaunch);
 
-/// The value of "NAME VALUE" or "NAME=VALUE" among the program's arguments, the last one's; empty if there is none.
+/// The value of "NAME VALUE" or "NAME=VALUE" among the program's arguments, the last one's, or else in its
+/// configuration file; empty if there is none.
 [[nodiscard]] std::string program_option(const LaunchCommand& command, std::string_view name);
 
 /// Does the launcher let a job go on without ranks that have died (`mpirun --with-ft`)? It then returns 0 even if all
 /// have.
 [[nodiscard]] bool tolerates_deaths(const LaunchCommand& command);
 
-/// Is "NAME", or "NAME=…", among the program's arguments?
+/// Is "NAME", or "NAME=…", among the program's arguments, or set in its configuration file?
 [[nodiscard]] bool program_has_option(const LaunchCommand& command, std::string_view name);
 
 /// Does the word name a launcher, with or without its directory?

@@ -19,10 +19,12 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <unistd.h>
 
 #include "diagnosis.hpp"
+#include "help_text.hpp"
 #include "job.hpp"
 #include "launch_command.hpp"
 #include "monitor/token.hpp"
@@ -54,49 +56,59 @@ struct Options {
 };
 
 constexpr const char* kDescription =
-    "Runs an MPI job and starts it again when it fails, from its last checkpoint (--resume is appended) and on\n"
-    "as many ranks as are left.\n\n"
-    "  supervise [OPTIONS] -- mpirun -n P PROGRAM ARGS... --checkpoint-dir DIR\n\n"
-    "The launcher is mpirun or mpiexec (-n, -np, --np or -c N) or srun (-n N, -nN, --ntasks N or --ntasks=N),\n"
-    "with any other options, and may stand behind wrappers such as `timeout 60` or `env A=B`.\n\n"
-    "Faults to inject (--inject SPEC) are for the first launch. The first restart keeps only those with\n"
-    "where=recovery, later ones none: a drill must not repeat its own fault for ever.\n\n"
-    "SIGINT, SIGTERM, SIGHUP and SIGUSR1 ask a program with --checkpoint-dir to write a checkpoint and stop: it\n"
-    "gets SIGUSR1, and is not started again. After the first three, a job that does not end within --grace is\n"
-    "killed. SIGUSR2, a second SIGINT, and all five for other programs go to the launcher as they are. Nothing\n"
-    "of a launch is left when the next one begins.\n\n"
-    "What cannot get better is not tried again: a program that cannot be run, options that the launcher does\n"
-    "not know, more ranks than it has slots for, and a failure that comes --max-repeats times in a row in the\n"
-    "same way without a new checkpoint in between. Deaths by SIGKILL and SIGTERM and silent ranks do not count\n"
-    "as such.\n\n"
-    "A launcher that tolerates deaths (mpirun --with-ft) ends with 0 even if all ranks have died; the job has\n"
-    "succeeded if it left DIR/completed, as pregel does.\n\n"
-    "Exit code: 0 the job has succeeded; 1 it failed and the limit of restarts is reached; 2 (bad input), 3\n"
-    "(stopped at a limit) and 75 (stopped on request) are the job's own and end supervise; 128 + signal after\n"
-    "SIGINT, SIGTERM or SIGHUP, unless the job's is 0 or 75; 75 also for a stop request during start-up; 2 also\n"
-    "when the command is not understood or cannot be started.";
+    "Restarts a failed MPI job from its last checkpoint, on the remaining ranks. It appends --resume to the program's "
+    "arguments.\n\n"
+    "The launcher is mpirun or mpiexec (with -n, -np, --np or -c) or srun (with -n or --ntasks). It may have other "
+    "options and follow a wrapper such as `timeout 60` or `env A=B`. The program cannot read standard input (`--graph "
+    "-`), because a restart would find it empty.\n\n"
+    "SIGINT, SIGTERM, SIGHUP and SIGUSR1 ask a program with --checkpoint-dir to write a checkpoint and stop: it "
+    "receives SIGUSR1 and is not restarted. After the first three, the job is killed if it does not end within "
+    "--grace. SIGUSR2, a second SIGINT, and all five signals for other programs are forwarded to the launcher. All "
+    "processes of a launch end before the next one starts.\n\n"
+    "Permanent errors are not retried: a program that cannot be run, unknown launcher options, too few slots, and a "
+    "failure that reaches --max-repeats.\n\n"
+    "Injected faults (--inject) apply to the first launch. The first restart keeps only those with where=recovery, and "
+    "later restarts keep none.\n\n"
+    "A fault-tolerant launcher (`mpirun --with-ft`) returns 0 even if all ranks have died. Such a job has succeeded "
+    "only if it wrote DIR/completed, as pregel does.";
+
+std::string list_exit_codes() {
+  return drivers::help_list(
+      "Exit codes", {{"0", "the job succeeded"},
+                     {"1", "the job failed and supervise gave up"},
+                     {"2", "the job rejected its input, or the command is invalid or cannot be started"},
+                     {"3", "the job stopped at a limit that it was given"},
+                     {"75", "the job stopped on request, possibly during start-up, and can be resumed"},
+                     {"128+N", "signal N (SIGINT, SIGTERM or SIGHUP) ended the job with a code other than 0 or 75"}});
+}
 
 void declare(CLI::App& app, Options& options) {
-  app.add_option("--max-restarts", options.max_restarts, "give up after this many")
+  app.footer(list_exit_codes());
+  drivers::add_help_all(app);
+  app.add_option("--max-restarts", options.max_restarts, "give up after N restarts")
       ->check(CLI::Range(0, 1000000))
       ->capture_default_str();
   app.add_option("--max-repeats", options.max_repeats,
-                 "give up when the same failure comes so many times in a row; 0: never for that reason")
+                 "give up after N identical failures in a row without a new checkpoint; SIGKILL, SIGTERM and "
+                 "unresponsive ranks do not count; 0 disables the limit")
       ->check(CLI::Range(0, 1000000))
       ->capture_default_str();
-  app.add_option("--min-ranks", options.min_ranks, "never start on fewer ranks")
+  app.add_option("--min-ranks", options.min_ranks, "never restart on fewer ranks")
       ->check(CLI::Range(1, 1 << 30))
       ->capture_default_str();
-  app.add_flag("--replace", options.replace, "start again on the same number of ranks");
+  app.add_flag("--replace", options.replace, "restart on the same number of ranks");
   app.add_option("--delay", options.delay,
-                 "seconds before the first restart; doubles up to 60, and starts anew after a run of 10 minutes")
+                 "delay before the first restart; it doubles up to 60 and is reset after a run of 10 minutes")
+      ->option_text("SECONDS")
       ->check(CLI::Range(0.0, 60.0))
       ->capture_default_str();
-  app.add_option("--grace", options.grace, "seconds a job has to end after SIGINT, SIGTERM or SIGHUP")
+  app.add_option("--grace", options.grace,
+                 "time until a job is killed after SIGINT, SIGTERM or SIGHUP, or after its launcher has lost the ranks")
+      ->option_text("SECONDS")
       ->check(CLI::Range(0.0, 1e6))
       ->capture_default_str();
   app.add_flag("--from-scratch", options.from_scratch,
-               "start again from the beginning, without --resume; for programs without --checkpoint-dir");
+               "restart without --resume, for programs without --checkpoint-dir");
   app.add_flag("--quiet", options.quiet, "print only why supervise gave up");
 }
 
@@ -106,11 +118,30 @@ void say(const std::string& line) {
   if (write(STDERR_FILENO, text.data(), text.size()) < 0) return; // the reader is gone
 }
 
+/// Reads the file of the program's --config. A file that supervise cannot read is left to the program, unless the
+/// checkpoint directory must come from it: it may exist only on the host of rank 0, or have another program's format.
+void read_config(LaunchCommand& command, const Options& options) {
+  const std::string path = program_option(command, "--config");
+  if (path.empty()) return;
+  try {
+    command.config = drivers::parse_config(drivers::read_config_text(path), path);
+  } catch (const drivers::ConfigError& error) {
+    if (!options.from_scratch && !program_has_option(command, "--checkpoint-dir"))
+      throw supervise::CommandError(error.what());
+  }
+  for (const drivers::ConfigEntry& entry : command.config) {
+    if (entry.key == "inject" && !entry.values.empty())
+      throw supervise::CommandError(entry.place +
+                                    ": every restart would repeat this fault; give --inject on the command line");
+  }
+}
+
 /// The command and what is asked of it fit together. CommandError if not.
 LaunchCommand understand(supervise::Words words, const Options& options) {
   if (words.empty())
     throw supervise::CommandError("no command: supervise [OPTIONS] -- mpirun -n P PROGRAM (see --help)");
   LaunchCommand command = supervise::parse_launch_command(std::move(words));
+  read_config(command, options);
   if (options.min_ranks > command.ranks)
     throw supervise::CommandError(
         fmt::format("--min-ranks {} is more than the {} ranks of the command", options.min_ranks, command.ranks));
@@ -326,7 +357,7 @@ int run_program(int argc, char** argv) {
     app.parse(static_cast<int>(separator - argv), argv);
     return Supervisor(understand(std::move(words), options), options).run();
   } catch (const CLI::Success&) {
-    fmt::print("{}", app.help());
+    fmt::print("{}", drivers::full_help(app, "[OPTIONS] -- mpirun -n P PROGRAM ARGS... --checkpoint-dir DIR"));
     return kSuccess;
   } catch (const CLI::ParseError& error) {
     std::string message = error.what();

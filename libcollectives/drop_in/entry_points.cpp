@@ -1,4 +1,4 @@
-// libsuperstep_allreduce.so: the MPI functions that it replaces when it is preloaded (docs/drop_in.md).
+// libsuperstep_allreduce.so: the MPI functions that it replaces when it is preloaded (docs/reference/drop_in.md).
 //
 // Each is defined under its PMPI name too, because that is what the Fortran bindings call. MPI's own is the next
 // definition in the dynamic linker's order.

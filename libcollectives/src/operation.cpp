@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "avx2_dispatch.hpp"
 #include "cache_lines.hpp"
 #include "core/error.hpp"
 
@@ -137,7 +138,7 @@ void divide_elements(void* to, const void* from, std::size_t count, std::size_t 
 
 /// `places` are those of `fold`, in an array of this function's own if there are two: they then stay in registers.
 template <class T, class Function, class Places>
-void fold_lines(const detail::SharedFold fold, const Places places) {
+[[gnu::always_inline]] inline void fold_lines(const detail::SharedFold fold, const Places places) {
   using Line = std::array<T, detail::kCacheLine / sizeof(T)>;
   const auto fetch = [&](std::size_t at) {
     detail::fetch_to_read(fold.input + at);
@@ -158,9 +159,18 @@ void fold_lines(const detail::SharedFold fold, const Places places) {
 }
 
 template <class T, class Function>
-[[gnu::flatten]] void fold_shared(const detail::SharedFold& fold) {
+[[gnu::flatten, gnu::always_inline]] inline void fold_shared(const detail::SharedFold& fold) {
   if (fold.places.size() == 2) return fold_lines<T, Function>(fold, std::array{fold.places[0], fold.places[1]});
   fold_lines<T, Function>(fold, fold.places);
+}
+
+template <class T, class Function>
+void dispatch_combine(void* into, const void* left, const void* right, std::size_t count) {
+  core::dispatch([=] { combine<T, Function>(into, left, right, count); });
+}
+template <class T, class Function>
+void dispatch_fold(const detail::SharedFold& fold) {
+  core::dispatch([&] { fold_shared<T, Function>(fold); });
 }
 
 /// The loops of one type and operation.
@@ -169,7 +179,10 @@ struct Kernels {
   detail::SharedFoldFunction fold_shared = nullptr;
 };
 template <class T, template <class> class Function>
-constexpr Kernels kKernels{combine<T, Function<T>>, fold_shared<T, Function<T>>};
+constexpr Kernels kKernels{dispatch_combine<T, Function<T>>, dispatch_fold<T, Function<T>>};
+/// Narrow integers are seldom reduced in bulk, and their loops take long to compile.
+template <std::integral T, template <class> class Function>
+requires(sizeof(T) < 4) constexpr Kernels kKernels<T, Function>{combine<T, Function<T>>, fold_shared<T, Function<T>>};
 
 template <class T>
 Kernels kernels_for(Operation operation) {
@@ -182,8 +195,8 @@ Kernels kernels_for(Operation operation) {
     default: break;
   }
   if constexpr (std::integral<T>) {
-    if (operation == Operation::bit_and) return kKernels<T, BitAnd>;
-    if (operation == Operation::bit_or) return kKernels<T, BitOr>;
+    if (operation == Operation::bit_and) return kKernels<std::make_unsigned_t<T>, BitAnd>;
+    if (operation == Operation::bit_or) return kKernels<std::make_unsigned_t<T>, BitOr>;
   }
   return {};
 }

@@ -1,10 +1,11 @@
-"""Writes the manual page of a program from what its --help prints, so that the two cannot differ.
+"""Writes the manual page of a program from what its --help-all prints, so that the two cannot differ.
 
     help_to_man.py PROGRAM VERSION PAGE OTHER_PROGRAM...
 
 Where the program cannot be started (on some login nodes MPI cannot), it says so and writes no page; the build goes on.
 """
 
+import dataclasses
 import os
 import pathlib
 import re
@@ -12,7 +13,24 @@ import subprocess
 import sys
 import tempfile
 
-TEXT_COLUMN = 30  # where CLI11 begins the description of an option
+
+@dataclasses.dataclass
+class Block:
+    """A paragraph, or a list of (name, text) entries under the title `text`."""
+
+    text: str
+    entries: list[tuple[str, str]]
+
+
+def parse_help(text: str) -> list[Block]:
+    """Undoes the layout of drivers/common/help_text.cpp: two blanks indent an entry, and more its further lines."""
+    blocks = []
+    for block in text.strip().split("\n\n"):
+        title, *rows = re.split(r"\n  (?=\S)", block)
+        cells = [re.split(r"\s{2,}", row) for row in rows]
+        entries = [(name, " ".join(lines)) for name, *lines in cells]
+        blocks.append(Block(" ".join(title.split()).removesuffix(":"), entries))
+    return blocks
 
 
 def escaped(text):
@@ -21,48 +39,15 @@ def escaped(text):
     return r"\&" + re.sub(r"[^\x00-\x7f]", lambda match: rf"\[u{ord(match[0]):04X}]", text)
 
 
-def prose(lines):
-    """Paragraphs are filled; indented lines are tables and commands, and stay as they are."""
-    for line in lines:
-        if not line:
-            yield ".PP"
-        elif line.startswith(" "):
-            yield from (".nf", escaped(line), ".fi")
-        else:
-            yield escaped(line)
-
-
-def entry_of(line, following, is_option):
-    """The name, what follows it, and the description."""
-    name, _, rest = line.strip().partition(" ")
-    if not is_option:
-        return name, "", rest.strip()
-    gap = re.search(r"  +", line[2:])
-    if gap or not following.startswith(" " * TEXT_COLUMN):
-        end = gap.start() + 2 if gap else TEXT_COLUMN
-        return name, line[2 + len(name):end].strip(), line[end:].strip()
-    return name, rest, ""
-
-
-def sections(lines):
-    """A heading ends with a colon; an entry is indented by two blanks, and the rest of its description by more."""
-    heading = ""
-    for line, following in zip(lines, [*lines[1:], ""]):
-        if not line.strip():
+def roff_of(blocks):
+    for block in blocks:
+        if not block.entries:
+            yield from (".PP", escaped(block.text))
             continue
-        if not line.startswith(" ") and line.endswith(":"):
-            heading = line[:-1]
-            yield (".SH OPTIONS" if heading == "Options" else f'.SS "{escaped(heading)}"')
-        elif not line.startswith(" "):
-            yield from (".PP", escaped(line))
-        elif line.startswith("   "):
-            yield escaped(line.strip())
-        else:
-            name, values, text = entry_of(line, following, line.startswith("  -") or heading == "Positionals")
-            breakable = escaped(values).replace(",", r",\:")
-            yield from (".TP", rf"\fB{escaped(name)}\fR {breakable}".rstrip())
-            if text:
-                yield escaped(text)
+        yield ".SH OPTIONS" if block.text == "Options" else f'.SS "{escaped(block.text)}"'
+        for name, text in block.entries:
+            breakable = escaped(name).replace("|", r"|\:")
+            yield from (".TP", rf"\fB{breakable}\fR", escaped(text)) if text else (".PP", breakable)
 
 
 def page_of(name, version, told, others):
@@ -71,18 +56,18 @@ def page_of(name, version, told, others):
     lines = [f'.TH {name.upper()} 1 "" "Superstep {version}" "Superstep"', ".ad l", ".nh",
              ".SH NAME", rf"{name} \- {summary[0].lower()}{summary[1:]}",
              ".SH SYNOPSIS", escaped(usage),
-             ".SH DESCRIPTION", *prose(before.strip("\n").splitlines()), *sections(after.splitlines()),
+             ".SH DESCRIPTION", *roff_of(parse_help(before) + parse_help(after)),
              ".SH SEE ALSO", *(f".BR {other} (1)," for other in others if other != name), ".BR mpirun (1)",
              ".PP", "The user guide is installed in share/doc/Superstep/docs."]
     return "\n".join(lines) + "\n"
 
 
-def help_of(program):
+def help_of(program: str, *command: str) -> str:
     """Open MPI 4 is told to start no daemon, and gets a directory that no other program removes."""
     with tempfile.TemporaryDirectory() as session:
         environment = {"OMPI_MCA_ess_singleton_isolated": "1", "OMPI_MCA_pml": "ob1", "OMPI_MCA_orte_tmpdir_base": session}
-        return subprocess.run([program, "--help"], env={**environment, **os.environ}, check=True, timeout=120,
-                              stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8").stdout
+        return subprocess.run([program, *command, "--help-all"], env={**environment, **os.environ}, check=True,
+                              timeout=120, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8").stdout
 
 
 def main(program, version, page, *others):

@@ -2,7 +2,7 @@
 
 NetworkX 3.2 and later send the calls to the backend themselves (NETWORKX_TEST_BACKEND). For earlier versions this script
 puts the backend's functions in the place of NetworkX's. A call that the backend refuses is answered by NetworkX, so that
-the rest of its test still runs; the reasons are counted, and each must be in docs/python.md. Every function must have
+the rest of its test still runs; the reasons are counted, and each must be in docs/reference/networkx.md. Every function must have
 answered a call.
 """
 
@@ -24,7 +24,7 @@ FILES = """link_analysis/pagerank link_analysis/hits centrality/betweenness_cent
 components/connected components/weakly_connected components/strongly_connected core cluster matching mis dag
 shortest_paths/unweighted shortest_paths/weighted shortest_paths/generic traversal/bfs tree/mst coloring/coloring
 community/louvain community/leiden approximation/distance_measures""".split()
-GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/python.md"
+GUIDE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/networkx.md"
 answered, refused = collections.Counter(), collections.Counter()
 
 

@@ -1,4 +1,4 @@
-"""The code of the README, of docs/python.md and of examples/python/ does what they say."""
+"""The code of the README, of docs/guides/python.md and of examples/python/ does what they say."""
 
 import ast
 import os
@@ -30,13 +30,13 @@ def test_five_lines_from_a_csv_to_ten_names(python, tmp_path):
 def test_the_python_of_the_guide_on_two_ranks(python):
     for module in ("sklearn", "networkx"):
         pytest.importorskip(module)
-    code = "\n".join(blocks("docs/python.md", "python"))
+    code = "\n".join(blocks("docs/guides/python.md", "python"))
     assert re.search(r"def pagerank.*?\n\n", (EXAMPLES / "pagerank.py").read_text(encoding="utf-8"), re.DOTALL)[0] in code
     python("-c", code, ranks=2)
 
 
 def test_the_drill_of_the_guide(tmp_path):
-    (drill,) = [block for block in blocks("docs/python.md", "bash") if "supervise" in block]
+    (drill,) = [block for block in blocks("docs/guides/python.md", "bash") if "supervise" in block]
     (tmp_path / "results").mkdir()
     (tmp_path / "examples").symlink_to(REPOSITORY / "examples")
     path = os.pathsep.join([str(BIN), str(pathlib.Path(sys.executable).parent), os.environ["PATH"]])

@@ -20,7 +20,7 @@ def test_the_tests_of_networkx(python):
 
 
 def test_entry_points():
-    found = {point.group: point.load() for point in importlib.metadata.distribution("superstep").entry_points}
+    found = {point.group: point.load() for point in importlib.metadata.distribution("superstep-mpi").entry_points}
     assert found == {"networkx.plugins": backend.Backend, "networkx.backends": backend.Backend}
 
 

@@ -1,13 +1,15 @@
 # shellcheck shell=bash
-# Bash completion of Superstep's programs, from what their --help says: it cannot grow old. Installed for each program; from
+# Bash completion of Superstep's programs, from what their --help-all says: it cannot grow old. Installed for each program; from
 # the source tree: `source scripts/completion/superstep.bash`, with the programs on the PATH.
 
-# The values that --help lists for an option, {a,b,c} behind its type, a line each.
+# The choices a|b|c after an option's name, one per line. Placeholders such as FILE are left out.
 _superstep_values() {
   awk -v option="$2" '
-    { line = $0; sub(/^ +/, "", line); split(line, words, " "); names = "," words[1] "," }
-    /^ +-/ && index(names, "," option ",") && match($0, /\{[^}]*\}/) {
-      values = substr($0, RSTART + 1, RLENGTH - 2); gsub(/,/, "\n", values); print values; exit }' <<<"$1"
+    /^  -[^ ]+ [^ ]*\|/ && index("," $1 ",", "," option ",") {
+      count = split($2, values, /[][|]/)
+      for (i = 1; i <= count; ++i) if (values[i] ~ /^[a-z0-9]/) print values[i]
+      exit
+    }' <<<"$1"
 }
 
 # All options, a line each.
@@ -22,7 +24,7 @@ _superstep_list() {
 
 _superstep() {
   local program=$1 current=$2 previous=$3 help candidates=
-  help=$("$program" --help 2>/dev/null) || return 0
+  help=$("$program" --help-all 2>/dev/null) || return 0
   COMPREPLY=()
   case "$current" in
     -*) candidates=$(_superstep_options "$help") ;;

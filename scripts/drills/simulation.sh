@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the simulated build (docs/simulation.md): results on many hosts, times against formulas, refusals.
+# Checks the simulated build (docs/reference/simulation.md): results on many hosts, times against formulas, refusals.
 #
 #   scripts/drills/simulation.sh [--quick]
 #

@@ -7,7 +7,7 @@
 #
 #   --relaunch-only      leave out what needs an MPI that survives deaths
 #
-# Where the machine's own MPI does not survive them, a Debian 13 tree with one that does is made once, as root
+# Where the machine's own MPI does not survive them, a conda-forge environment with one that does is made once
 # (with_openmpi5.sh; a few minutes, and a second build). What cannot be had is left out, with a line that says so.
 set -euo pipefail
 drills=$(cd "$(dirname "$0")" && pwd)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # What a slow worker costs under every consistency model, on real ranks and in real seconds: ridge regression by four
 # workers and one server, worker 3 four times slower (gradients are stretched to 50 ms by sleeping, so that ranks may
-# outnumber cores), to the same loss. Prints the table beside the textbook's, which comes from a discrete-event model,
+# outnumber cores), to the same loss. Prints the table beside the figures of a discrete-event model,
 # and checks what must hold.
 #
 #   scripts/drills/straggler_study.sh [--runs N] [--keep DIR]      medians of N runs (default 5, about four minutes)

@@ -13,10 +13,10 @@ esac
 source "$(dirname "$0")/lib/drill.sh"
 
 "$drills/with_openmpi5.sh" true # what has to be built is built before anybody watches
-# The browser is this machine's, the job may be in a tree of its own: they share the network and the process numbers.
+# The browser is this machine's, the job may be in a conda environment.
 # shellcheck disable=SC2016
-in_the_tree='exec mpirun $SUPERSTEP_MPI_FLAGS -n "$@"'
-export SUPERSTEP_ULFM_LAUNCHER="$drills/with_openmpi5.sh bash -c '$in_the_tree' mpirun"
+launch='exec mpirun $SUPERSTEP_MPI_FLAGS -n "$@"'
+export SUPERSTEP_ULFM_LAUNCHER="$drills/with_openmpi5.sh bash -c '$launch' mpirun"
 say "a recovery in place, seen in a browser"
 PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$repository/tests/cli \
   python3 "$repository/tests/cli/live_view/browser_test.py" BrowserTest.test_the_survivors_go_on_in_place

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Small things the scripts share. Sourced; sets repository (its root) and jobs.
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+source "$repository/scripts/lib/conda.sh"
 
 # Compilers at once: one a core, but not more than memory allows (about 1.5 GB each), or a small machine would swap.
 cores=$(nproc 2>/dev/null || echo 2)
@@ -93,17 +94,38 @@ run_build() {
   return "$status"
 }
 
-# build_preset NAME [TARGET...]: configures and builds into build/NAME.
-build_preset() {
-  local preset=$1
-  shift
-  local targets=()
-  [ $# -eq 0 ] || targets=(--target "$@")
-  local directory=$repository/build/$preset
-  say "configure and build $preset on $jobs cores (log: build/$preset/build.log)"
-  (cd "$repository" && run_logged "$directory/configure.log" cmake --preset "$preset" &&
-    run_build "$directory/build.log" cmake --build --preset "$preset" -j "$jobs" "${targets[@]}")
+# Activates the environment of environment.yml, which is created when first needed.
+use_conda_forge() {
+  create_environment conda "$repository/environment.yml" && activate_environment "$superstep_cache/conda"
 }
+
+# Sets check_tools to the directory of the linters and MkDocs, and installs them where there is a package manager.
+install_check_tools() {
+  check_tools=$superstep_cache/check/bin
+  ! conda_program >/dev/null || create_environment check "$repository/scripts/lib/check_tools.yml"
+}
+
+# build_preset NAME [TARGET...]: configures and builds into build/NAME. A directory that was configured for another platform
+# (the system's packages, or a conda environment) is configured afresh.
+build_preset() (
+  preset=$1
+  shift
+  targets=() fresh=() platform=system
+  [ $# -eq 0 ] || targets=(--target "$@")
+  directory=build/${preset#ci-}
+  [ "$preset" != ci ] || directory=build/release
+  if conda_is_active; then platform=$CONDA_PREFIX; fi
+  cd "$repository" && mkdir -p "$directory" && exec 9>"$directory/lock" || exit
+  flock 9 || true # some file systems have no locks
+  say "configure and build $preset on $jobs cores (log: $directory/build.log)"
+
+  if [ -f "$directory/platform" ] && [ "$(cat "$directory/platform")" != "$platform" ]; then fresh=(--fresh); fi
+  # Configuring takes seconds, which a drill that only looks whether its programs are current need not spend.
+  if [ ${#fresh[@]} -gt 0 ] || [ ! -f "$directory/build.ninja" ] || [ "${reconfigure:-yes}" = yes ]; then
+    run_logged "$directory/configure.log" cmake --preset "$preset" "${fresh[@]}" || exit
+  fi
+  run_build "$directory/build.log" cmake --build --preset "$preset" -j "$jobs" "${targets[@]}"
+)
 
 # python_with MODULE...: prints a Python that has them, or fails. Debian's packages are for Debian's own Python, which need
 # not be the first one.

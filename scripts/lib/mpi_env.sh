@@ -4,6 +4,8 @@
 # (scripts/drills/with_openmpi5.sh) survivors of a dead rank go on. cmake/SuperstepMpiLauncher.cmake makes the same choice
 # for the tests.
 
+source "$(dirname "${BASH_SOURCE[0]:-$0}")/conda.sh"
+
 # Containers often run as root, which Open MPI refuses unless told twice (PRTE: the runtime of Open MPI 5).
 export OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1
 export PRTE_ALLOW_RUN_AS_ROOT=1 PRTE_ALLOW_RUN_AS_ROOT_CONFIRM=1

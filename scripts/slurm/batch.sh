@@ -46,7 +46,7 @@ if [ -n "${SUPERSTEP_SETUP:-}" ]; then source "$SUPERSTEP_SETUP"; fi
 
 programs=${SUPERSTEP_BIN_DIR:-$repository/build/release/bin}
 [ -x "$programs/pregel" ] || [ -n "${SUPERSTEP_PREFIX:-}" ] ||
-  fail "no programs in $programs: build them (README.md, Build) or set SUPERSTEP_BIN_DIR"
+  fail "no programs in $programs: build them (docs/start/installing.md) or set SUPERSTEP_BIN_DIR"
 export SUPERSTEP_BIN_DIR=$programs
 tasks=${SLURM_NTASKS:-1}
 threads=${SLURM_CPUS_PER_TASK:-1}
@@ -56,9 +56,23 @@ source "$repository/scripts/lib/mpi_env.sh"
 
 export SUPERSTEP_SHOW_TRANSPORT=${SUPERSTEP_SHOW_TRANSPORT:-1}
 
+# config_sets KEY VALUE ARGUMENT...: whether the file of --config among the arguments sets KEY to a value that starts
+# with VALUE. The program reports a file that cannot be read.
+config_sets() {
+  local word previous='' file=''
+  for word in "${@:3}"; do
+    if [[ $previous == --config || $word == --config=* ]]; then file=${word#--config=}; fi
+    previous=$word
+  done
+  [ -f "$file" ] && LC_ALL=C grep -Eqs "(^|"$'\r|^\xef\xbb\xbf'")[[:blank:]]*$1[[:blank:]]*=[[:blank:]]*[\"']?$2" -- "$file"
+}
+
 ulfm=${SUPERSTEP_ULFM:-0}
 # This option of the programs needs it, and so asks for it.
-if [[ " $* " =~ \ --on-failure[\ =]shrink\  ]]; then ulfm=${SUPERSTEP_ULFM:-1}; fi
+if [[ " $* " =~ \ --on-failure[\ =]shrink\  ]] ||
+  { [[ ! " $* " =~ \ --on-failure[\ =] ]] && config_sets on-failure shrink "$@"; }; then
+  ulfm=${SUPERSTEP_ULFM:-1}
+fi
 [[ $ulfm == [01] ]] || fail "SUPERSTEP_ULFM=$ulfm: 0 or 1"
 if [ "$ulfm" = 1 ] && ! { [ "${SUPERSTEP_LAUNCH:-mpirun}" = mpirun ] && [ "$mpi_flavour" = openmpi5 ] &&
   mpirun --with-ft ulfm --version >/dev/null 2>&1; }; then
@@ -172,7 +186,10 @@ run() {
 # note in stop_signal a request that comes before this; then nothing is started, and the exit code is 75.
 run_supervised() {
   [ -z "${stop_signal:-}" ] || return 75
-  local status=0
+  local status=0 key
+  for key in checkpoint-dir output metrics trace threads; do
+    if config_sets "$key" '' "$@"; then say "warning: this script sets --$key, which overrides the file of --config"; fi
+  done
   # --resume without a checkpoint is a start.
   run "$programs/supervise" --grace "${SUPERSTEP_GRACE:-120}" -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" \
     "$programs/$1" "${@:2}" --checkpoint-dir "$results/checkpoints" --resume || status=$?

@@ -1,10 +1,10 @@
-# superstep_page_test(PAGE PROGRAM...): the example of docs/PAGE.md. The files that the page makes or changes are written below
+# superstep_page_test(PAGE PROGRAM...): the example of docs/internals/PAGE.md. The files that the page makes or changes are written below
 # the build directory and linked into a second copy of each program, before the libraries, whose own versions of these files
 # are then left out. The test runs the page's commands with these programs.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 function(superstep_page_test page)
-  set(text ${CMAKE_SOURCE_DIR}/docs/${page}.md)
+  set(text ${CMAKE_SOURCE_DIR}/docs/internals/${page}.md)
   set(tree ${CMAKE_CURRENT_BINARY_DIR}/${page})
   execute_process(COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/page.py extract ${text} ${CMAKE_SOURCE_DIR} ${tree}
     OUTPUT_VARIABLE files OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)

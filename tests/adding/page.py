@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The example of a page docs/adding_*.md, as the tests apply it.
+"""The example of a page docs/internals/adding_*.md, as the tests apply it.
 
     page.py extract PAGE SOURCE TREE    writes the files that the page makes or changes below TREE, and prints their paths
     page.py run PAGE PROGRAMS           runs the page's commands with the directory PROGRAMS first in PATH
@@ -56,7 +56,7 @@ def run(page, programs):
     blocks = COMMANDS.findall(page.read_text(encoding="utf-8"))
     if not blocks:
         sys.exit(f"{page}: no commands with their output")
-    repository = page.resolve().parents[1]
+    repository = page.resolve().parents[2]
     environment = {**os.environ, "PATH": f"{programs}:{os.environ['PATH']}"}
     with tempfile.TemporaryDirectory() as work:
         for commands, wanted in blocks:

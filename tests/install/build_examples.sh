@@ -15,6 +15,7 @@ trap 'rm -rf "$work"' EXIT
 
 # Copied away: an example must not find anything through its place in the source tree.
 cp -r "$source_dir/examples" "$work/examples"
+rm -r "$work/examples/largest_in_component" # the test tutorial.vertex_program builds and runs it
 cmake --install "$build_dir" --prefix "$work/prefix" >"$work/install.log" || { cat "$work/install.log"; exit 1; }
 cd "$work"
 
@@ -22,12 +23,6 @@ cd "$work"
 build() {
   cmake -S "examples/$1" -B "$1" -G "$generator" -DCMAKE_CXX_COMPILER="$compiler" -DCMAKE_PREFIX_PATH="$work/prefix" \
     -DCMAKE_CXX_FLAGS_RELEASE=-O0 >"$1.log" 2>&1 && cmake --build "$1" --parallel 1 >>"$1.log" 2>&1 || { cat "$1.log"; return 1; }
-}
-
-largest_in_component() {
-  run_ranks 2 largest_in_component/largest_in_component largest --graph "$here/largest_in_component.edges" --undirected \
-    --quiet --output result.txt
-  diff "$here/largest_in_component.expected" result.txt
 }
 
 # Keeps checkpoints if told where: a second run goes on from the last.

@@ -32,14 +32,14 @@ fi
 PYTHONPATH=$work/root/usr/lib/python3/dist-packages SUPERSTEP_MPI_FLAGS="${mpi_flags[*]}" \
   bash "$source_dir/packaging/run_programs.sh" "$work/root/usr"
 
-# A page is formatted without a warning, and has every word of --help.
+# A page is formatted without a warning, and has every word of --help-all.
 words() { tr -cs 'A-Za-z0-9_-' '\n' | sort -u; }
 for program in pregel pstrain ringbench graphgen supervise; do
   page=$work/root/usr/share/man/man1/$program.1.gz
   [ -f "$page" ] || { echo "the package has no manual page of $program"; exit 1; }
   command -v groff >/dev/null || { echo "SKIPPED: formatting $program.1, as there is no groff"; continue; }
   zcat "$page" | groff -man -ww -Tascii -P-cbou -rLL=5000n >"$work/page.txt" 2>"$work/warnings"
-  missing=$(comm -23 <("$program" --help | sed 's/^Usage://; s/^Options:$/OPTIONS/' | words) <(words <"$work/page.txt"))
+  missing=$(comm -23 <("$program" --help-all | sed 's/^Usage://; s/^Options:$/OPTIONS/' | words) <(words <"$work/page.txt"))
   if [ -n "$missing" ] || [ -s "$work/warnings" ]; then
     echo "$program.1 lacks '$missing', or is not well formed: $(cat "$work/warnings")"
     exit 1

@@ -51,7 +51,7 @@ Algorithm algorithm_of(Pattern pattern) {
 }
 
 /// Microseconds of a step in which each rank sends so many messages and bytes, on the simulated cluster of
-/// docs/simulation.md: LogGP with a latency of 5, an overhead of 1, and 10 Gbit/s.
+/// docs/reference/simulation.md: LogGP with a latency of 5, an overhead of 1, and 10 Gbit/s.
 double time_of_step(int messages, double bytes) {
   constexpr double kLatency = 5, kOverhead = 1, kBytesAMicrosecond = 1250;
   return messages == 0 ? 0 : kLatency + std::max(messages * kOverhead, kOverhead + bytes / kBytesAMicrosecond);
@@ -120,7 +120,7 @@ TuningRow choose(const AllReduceOptions& options, const Nodes& nodes, Kind kind,
 }
 
 // Long vectors: a ring has two steps for each node, binomial trees send as few bytes in a logarithmic number. Simulated
-// (docs/simulation.md), the ring comes within a tenth of them at chunks of 64 KiB. From there on it is preferred: it needs
+// (docs/reference/simulation.md), the ring comes within a tenth of them at chunks of 64 KiB. From there on it is preferred: it needs
 // less memory, and only links between neighbours.
 //
 // Others go by a model of that simulation. On many networks a message costs more than there, over TCP ten times as much:

@@ -15,6 +15,7 @@
 // section 3). Cost: ceil(log2 m) (alpha + n/2 beta). Scratch: n bytes.
 #include <bit>
 
+#include "parts.hpp"
 #include "table.hpp"
 
 namespace collectives::detail {

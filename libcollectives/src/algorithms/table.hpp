@@ -1,5 +1,5 @@
 // What an algorithm works on, and what the library knows of it. Every algorithm is a file of this directory and a line
-// of table.cpp; docs/adding_an_all_reduce.md shows how to add one.
+// of table.cpp; docs/internals/adding_an_all_reduce.md shows how to add one.
 #pragma once
 
 #include <algorithm>

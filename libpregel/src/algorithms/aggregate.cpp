@@ -79,12 +79,11 @@ AggregateResult aggregate(const DistributedGraph& graph, core::ThreadTeam& team,
 }
 
 Algorithm aggregate_algorithm() {
-  return entry_of(
-      {.name = "aggregate",
-       .summary = "sum of the values that vertices are given, and how many are above the mean (aggregators only)",
-       .options = {"values"},
-       .combines = true},
-      aggregate, aggregate_options);
+  return entry_of({.name = "aggregate",
+                   .summary = "sum of the vertex values and number of values above the mean",
+                   .options = {"values"},
+                   .combines = true},
+                  aggregate, aggregate_options);
 }
 
 } // namespace pregel

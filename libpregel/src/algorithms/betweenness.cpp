@@ -192,7 +192,7 @@ BcResult bc(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptio
 
 Algorithm bc_algorithm() {
   return entry_of({.name = "bc",
-                   .summary = "betweenness centrality, unnormalised: of all vertices as sources, or of those given",
+                   .summary = "betweenness centrality (unnormalised), from all or selected sources",
                    .takes_sources = true,
                    .combines = true},
                   bc, bc_options);

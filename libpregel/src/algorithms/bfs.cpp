@@ -91,7 +91,7 @@ BfsResult bfs(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOp
 
 Algorithm bfs_algorithm() {
   return entry_of({.name = "bfs",
-                   .summary = "edges on a shortest path from the source",
+                   .summary = "breadth-first search: number of hops from the source",
                    .options = {"parents", "target"},
                    .needs_source = true,
                    .combines = true},

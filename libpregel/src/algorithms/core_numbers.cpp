@@ -85,10 +85,9 @@ KcoreResult kcore(const DistributedGraph& graph, core::ThreadTeam& team, const K
 }
 
 Algorithm kcore_algorithm() {
-  return entry_of({.name = "kcore",
-                   .summary = "core number: largest k of a subgraph where all have k neighbours",
-                   .combines = true},
-                  kcore, no_options<KcoreOptions>);
+  return entry_of(
+      {.name = "kcore", .summary = "k-core decomposition: the core number of each vertex", .combines = true}, kcore,
+      no_options<KcoreOptions>);
 }
 
 } // namespace pregel

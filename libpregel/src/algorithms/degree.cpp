@@ -88,10 +88,9 @@ DegreeResult degree(const DistributedGraph& graph, core::ThreadTeam& team, const
 }
 
 Algorithm degree_algorithm() {
-  return entry_of({.name = "degree",
-                   .summary = "in, out and total degrees; their extremes, mean and histogram are aggregates",
-                   .combines = true},
-                  degree, no_options<DegreeOptions>);
+  return entry_of(
+      {.name = "degree", .summary = "in-degree, out-degree and total degree, with statistics", .combines = true},
+      degree, no_options<DegreeOptions>);
 }
 
 } // namespace pregel

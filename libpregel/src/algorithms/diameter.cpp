@@ -132,7 +132,7 @@ DiameterResult diameter(const DistributedGraph& graph, core::ThreadTeam& team, c
 
 Algorithm diameter_algorithm() {
   return entry_of({.name = "diameter",
-                   .summary = "a lower bound of the diameter by repeated sweeps; each vertex's largest distance seen",
+                   .summary = "lower bounds on the diameter and on each vertex's eccentricity",
                    .combines = true},
                   diameter, no_options<DiameterOptions>);
 }

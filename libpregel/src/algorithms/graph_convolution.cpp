@@ -27,6 +27,7 @@
 #include <ranges>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
@@ -272,16 +273,15 @@ GcnResult gcn(const DistributedGraph& graph, core::ThreadTeam& team, const GcnOp
 }
 
 Algorithm gcn_algorithm() {
-  return entry_of(
-      {.name = "gcn",
-       .summary = "graph convolution in layers (2) of a width (16); variant sage: the mean of a sample of neighbours",
-       .variants = {"standard", "sage"},
-       .options = {"values", "layers", "width", "sample", "seed", "precision"},
-       .reads_rows = true,
-       .combines = true,
-       .uncombined_variants = {"sage"},
-       .cost_growth = 0.15},
-      gcn, gcn_options);
+  return entry_of({.name = "gcn",
+                   .summary = "forward pass of a graph convolutional network (GCN or GraphSAGE)",
+                   .variants = {"standard", "sage"},
+                   .options = {"values", "layers", "width", "sample", "seed", "precision"},
+                   .reads_rows = true,
+                   .combines = true,
+                   .uncombined_variants = {"sage"},
+                   .cost_growth = 0.15},
+                  gcn, gcn_options);
 }
 
 } // namespace pregel

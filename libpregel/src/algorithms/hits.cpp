@@ -139,7 +139,7 @@ HitsResult hits(const DistributedGraph& graph, core::ThreadTeam& team, const Hit
 
 Algorithm hits_algorithm() {
   return entry_of({.name = "hits",
-                   .summary = "hubs and authorities",
+                   .summary = "HITS hub and authority scores",
                    .options = {"tolerance", "iterations", "precision"},
                    .supersteps_an_iteration = 2,
                    .combines = true},

@@ -125,7 +125,7 @@ PageRankResult pagerank(const DistributedGraph& graph, core::ThreadTeam& team, c
 
 Algorithm pagerank_algorithm() {
   return entry_of({.name = "pagerank",
-                   .summary = "importance by the links of important vertices",
+                   .summary = "PageRank centrality",
                    .variants = {"standard", "textbook", "local-halt"},
                    .options = {"damping", "tolerance", "iterations", "precision"},
                    .reads_weights = true,

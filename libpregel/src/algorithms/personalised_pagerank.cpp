@@ -42,7 +42,7 @@ PageRankResult ppr(const DistributedGraph& graph, core::ThreadTeam& team, const 
 
 Algorithm ppr_algorithm() {
   return entry_of({.name = "ppr",
-                   .summary = "importance for the source",
+                   .summary = "personalised PageRank with respect to the source",
                    .options = {"damping", "tolerance", "iterations", "precision"},
                    .needs_source = true,
                    .reads_weights = true,

@@ -156,7 +156,7 @@ SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const Sss
 
 Algorithm sssp_algorithm() {
   return entry_of({.name = "sssp",
-                   .summary = "shortest paths from the source, by weights, or by edges where there are none",
+                   .summary = "single-source shortest paths, weighted or unweighted",
                    .variants = {"standard", "textbook"},
                    .options = {"parents", "target"},
                    .needs_source = true,

@@ -6,13 +6,13 @@
 #include <type_traits>
 #include <utility>
 
-#ifdef __x86_64__
-#include <immintrin.h>
-#endif
-
 #include "unaligned.hpp"
 
-namespace pregel {
+#define HWY_TARGET_INCLUDE "exchange/group_packing.cpp"
+#include "highway_targets.hpp"
+
+HWY_BEFORE_NAMESPACE();
+namespace pregel::HWY_NAMESPACE {
 namespace {
 
 static_assert(std::endian::native == std::endian::little, "a word's low bytes come first");
@@ -63,36 +63,43 @@ template <class Word>
   return in;
 }
 
-#ifdef __x86_64__
+#if SUPERSTEP_VECTOR_TARGET
 
-// The same code for whole groups of words of 8 bytes.
+// The same code for whole groups of words of 8 bytes. A group is two or four vectors. A shuffle moves bytes within 16
+// only, so each pair of words is stored on its own.
+namespace hn = hwy::HWY_NAMESPACE;
 
-std::size_t ones(unsigned bits) {
-  return static_cast<std::size_t>(std::popcount(bits));
+using WordTag = hn::CappedTag<std::uint64_t, 4>;
+using ByteTag = hn::Repartition<std::uint8_t, WordTag>;
+using PairTag = hn::Full128<std::uint8_t>;
+using Words = hn::Vec<WordTag>;
+using Bytes = hn::Vec<ByteTag>;
+constexpr std::size_t kLanes = hn::MaxLanes(WordTag()), kVectors = kGroup / kLanes;
+constexpr unsigned kAllLanes = (1U << kLanes) - 1;
+
+HWY_INLINE std::size_t ones(unsigned bits) {
+  return hwy::PopCount(bits);
 }
 
-// With AVX2 a group is two registers. A shuffle moves bytes within 16 only, so each pair of words is stored on its own.
-#define SUPERSTEP_AVX2 [[gnu::target("avx2,bmi,bmi2,popcnt")]]
-
-/// For each byte of four words, the byte of its pair that it is taken from; -1 for a zero.
-struct alignas(32) Shuffle {
-  std::array<std::int8_t, 32> source;
+/// For each byte of a vector, the byte of its pair that it is taken from; 0x80 for a zero.
+struct alignas(8 * kLanes) Shuffle {
+  std::array<std::uint8_t, 8 * kLanes> source;
 };
 /// By the bytes that a word keeps, and the bits of the words that are kept.
-using Shuffles = std::array<std::array<Shuffle, 16>, 9>;
+using Shuffles = std::array<std::array<Shuffle, kAllLanes + 1>, 9>;
 
 constexpr Shuffles make_shuffles(bool packs) {
   Shuffles shuffles{};
   for (unsigned bytes = 0; bytes < shuffles.size(); ++bytes) {
     for (unsigned kept = 0; kept < shuffles[bytes].size(); ++kept) {
       auto& source = shuffles[bytes][kept].source;
-      source.fill(-1);
-      for (unsigned word = 0; word < 4; ++word) {
+      source.fill(0x80);
+      for (unsigned word = 0; word < kLanes; ++word) {
         if ((kept >> word & 1) == 0) continue;
         const bool follows_another = word % 2 == 1 && (kept >> (word - 1) & 1) != 0;
         for (unsigned b = 0; b < bytes; ++b) {
           const unsigned plain = word % 2 * 8 + b, packed = (follows_another ? bytes : 0) + b;
-          source[word / 2 * 16 + (packs ? packed : plain)] = static_cast<std::int8_t>(packs ? plain : packed);
+          source[word / 2 * 16 + (packs ? packed : plain)] = static_cast<std::uint8_t>(packs ? plain : packed);
         }
       }
     }
@@ -101,172 +108,172 @@ constexpr Shuffles make_shuffles(bool packs) {
 }
 constexpr Shuffles kPack = make_shuffles(true), kUnpack = make_shuffles(false);
 
-SUPERSTEP_AVX2 __m256i shuffled(__m256i words, const Shuffle& shuffle) {
-  return _mm256_shuffle_epi8(words, _mm256_load_si256(reinterpret_cast<const __m256i*>(&shuffle)));
+/// std::bit_width() of a byte, for which x86 targets have only the instruction bsr. That is slow on AMD processors.
+constexpr auto kBitWidths = [] {
+  std::array<std::uint8_t, 256> widths{};
+  for (unsigned byte = 0; byte < widths.size(); ++byte) widths[byte] = static_cast<std::uint8_t>(std::bit_width(byte));
+  return widths;
+}();
+
+HWY_INLINE Bytes shuffled(Bytes bytes, const Shuffle& shuffle) {
+  return hn::TableLookupBytesOr0(bytes, hn::Load(ByteTag(), shuffle.source.data()));
+}
+
+template <class Tag>
+HWY_INLINE hn::Vec<Tag> load_bytes(Tag tag, const std::byte* from) {
+  return hn::LoadU(tag, reinterpret_cast<const std::uint8_t*>(from));
+}
+template <class Tag>
+HWY_INLINE void store_bytes(hn::Vec<Tag> bytes, Tag tag, std::byte* to) {
+  hn::StoreU(bytes, tag, reinterpret_cast<std::uint8_t*>(to));
+}
+
+/// A bit for each byte or word that is zero.
+template <class Tag>
+HWY_INLINE unsigned zero_lanes(Tag tag, Words words) {
+  std::uint64_t bits = 0;
+  hn::StoreMaskBits(tag, hn::Eq(hn::BitCast(tag, words), hn::Zero(tag)), reinterpret_cast<std::uint8_t*>(&bits));
+  return static_cast<unsigned>(bits);
 }
 
 /// Bit b is set if byte b of any word is not zero.
-SUPERSTEP_AVX2 unsigned bytes_in_use(__m256i words) {
-  auto bits = ~static_cast<unsigned>(_mm256_movemask_epi8(_mm256_cmpeq_epi8(words, __m256i{})));
-  for (const unsigned half : {16U, 8U}) bits |= bits >> half;
+HWY_INLINE unsigned bytes_in_use(Words words) {
+  unsigned bits = ~zero_lanes(ByteTag(), words);
+  for (unsigned half = 4 * kLanes; half >= 8; half /= 2) bits |= bits >> half;
   return bits & 255;
-}
-
-/// A bit for each word that is not zero.
-SUPERSTEP_AVX2 unsigned words_in_use(__m256i words) {
-  return static_cast<unsigned>(_mm256_movemask_pd(__m256d(words != 0)));
 }
 
 /// Of the words without their trailing `zeros` bytes.
-SUPERSTEP_AVX2 __m256i zigzag_form(__m256i words, unsigned zeros) {
-  const auto sign = __m256i(words < 0);
-  return _mm256_slli_epi64(_mm256_srl_epi64(words ^ sign, _mm_cvtsi32_si128(static_cast<int>(8 * zeros))), 1) - sign;
+HWY_INLINE Words zigzag_form(Words words, unsigned zeros) {
+  const Words sign = hn::BitCast(WordTag(), hn::BroadcastSignBit(hn::BitCast(hn::RebindToSigned<WordTag>(), words)));
+  return hn::Sub(hn::ShiftLeft<1>(hn::ShiftRightSame(hn::Xor(words, sign), static_cast<int>(8 * zeros))), sign);
 }
 
-/// Writes the low `bytes` of those of four words that are `kept`, and returns the end.
-SUPERSTEP_AVX2 std::byte* pack_four(__m256i zigzag, unsigned kept, unsigned bytes, std::byte* out) {
-  const __m256i pairs = shuffled(zigzag, kPack[bytes][kept]);
-  store(out, _mm256_castsi256_si128(pairs));
-  store(out + bytes * ones(kept & 3), _mm256_extracti128_si256(pairs, 1));
-  return out + bytes * ones(kept);
+/// Writes the low `bytes` of the words that are `kept`.
+HWY_INLINE void pack_vector(Words zigzag, unsigned kept, unsigned bytes, std::byte* out) {
+  const Bytes pairs = shuffled(hn::BitCast(ByteTag(), zigzag), kPack[bytes][kept]);
+#if HWY_MAX_BYTES == 16
+  store_bytes(pairs, PairTag(), out);
+#else
+  store_bytes(hn::LowerHalf(PairTag(), pairs), PairTag(), out);
+  store_bytes(hn::UpperHalf(PairTag(), pairs), PairTag(), out + bytes * ones(kept & 3));
+#endif
 }
 
 /// The reverse of both.
-SUPERSTEP_AVX2 void unpack_four(const std::byte* in, unsigned kept, unsigned bytes, unsigned zeros, std::byte* words) {
-  const __m256i pairs = _mm256_set_m128i(load<__m128i>(in + bytes * ones(kept & 3)), load<__m128i>(in));
-  const __m256i zigzag = shuffled(pairs, kUnpack[bytes][kept]);
-  _mm256_storeu_si256(
-      reinterpret_cast<__m256i*>(words),
-      _mm256_sll_epi64(_mm256_srli_epi64(zigzag, 1) ^ -(zigzag & 1), _mm_cvtsi32_si128(static_cast<int>(8 * zeros))));
+HWY_INLINE Words unpack_vector(const std::byte* in, unsigned kept, unsigned bytes, unsigned zeros) {
+#if HWY_MAX_BYTES == 16
+  const Bytes pairs = load_bytes(PairTag(), in);
+#else
+  const Bytes pairs =
+      hn::Combine(ByteTag(), load_bytes(PairTag(), in + bytes * ones(kept & 3)), load_bytes(PairTag(), in));
+#endif
+  const Words zigzag = hn::BitCast(WordTag(), shuffled(pairs, kUnpack[bytes][kept]));
+  const Words sign = hn::Sub(hn::Zero(WordTag()), hn::And(zigzag, hn::Set(WordTag(), 1)));
+  return hn::ShiftLeftSame(hn::Xor(hn::ShiftRight<1>(zigzag), sign), static_cast<int>(8 * zeros));
 }
 
-SUPERSTEP_AVX2 std::byte* pack_avx2(const std::byte* words, std::size_t groups, std::byte* out) {
-  for (const auto* four = reinterpret_cast<const __m256i*>(words); groups > 0; --groups, four += 2) {
-    const __m256i front = _mm256_loadu_si256(four), back = _mm256_loadu_si256(four + 1);
-    const auto zeros = static_cast<unsigned>(std::countr_zero(bytes_in_use(front | back) | 128));
-    const __m256i front_zigzag = zigzag_form(front, zeros), back_zigzag = zigzag_form(back, zeros);
-    const unsigned front_kept = words_in_use(front), back_kept = words_in_use(back);
-    const unsigned bytes = std::bit_width(bytes_in_use(front_zigzag | back_zigzag));
-    out[0] = static_cast<std::byte>(back_kept << 4 | front_kept);
-    out[1] = static_cast<std::byte>(zeros << 4 | bytes);
-    out = pack_four(front_zigzag, front_kept, bytes, out + 2);
-    out = pack_four(back_zigzag, back_kept, bytes, out);
+HWY_INLINE std::byte* pack_vectors(const std::byte* words, std::byte* out) {
+  Words group[kVectors], any = hn::Zero(WordTag()), longest = any;
+  unsigned kept[kVectors], all_kept = 0;
+#pragma GCC unroll 4
+  for (std::size_t v = 0; v < kVectors; ++v) {
+    group[v] = hn::BitCast(WordTag(), load_bytes(ByteTag(), words + v * sizeof(Words)));
+    any = hn::Or(any, group[v]);
+    kept[v] = zero_lanes(WordTag(), group[v]) ^ kAllLanes;
+    all_kept |= kept[v] << v * kLanes;
+  }
+  const auto zeros = static_cast<unsigned>(std::countr_zero(bytes_in_use(any) | 128));
+#pragma GCC unroll 4
+  for (Words& vector : group) {
+    vector = zigzag_form(vector, zeros);
+    longest = hn::Or(longest, vector);
+  }
+  const unsigned bytes = kBitWidths[bytes_in_use(longest)];
+  *out++ = static_cast<std::byte>(all_kept);
+  *out++ = static_cast<std::byte>(zeros << 4 | bytes);
+#pragma GCC unroll 4
+  for (std::size_t v = 0; v < kVectors; ++v) {
+    pack_vector(group[v], kept[v], bytes, out);
+    out += bytes * ones(kept[v]);
   }
   return out;
 }
 
-SUPERSTEP_AVX2 const std::byte* unpack_avx2(const std::byte* in, std::size_t groups, std::byte* words) {
-  for (; groups > 0; --groups, words += 2 * sizeof(__m256i)) {
-    const auto kept = static_cast<unsigned>(in[0]), zeros = static_cast<unsigned>(in[1]) >> 4,
-               bytes = static_cast<unsigned>(in[1]) & 15;
-    unpack_four(in + 2, kept & 15, bytes, zeros, words);
-    unpack_four(in + 2 + bytes * ones(kept & 15), kept >> 4, bytes, zeros, words + sizeof(__m256i));
-    in += 2 + bytes * ones(kept);
+HWY_INLINE const std::byte* unpack_vectors(const std::byte* in, std::byte* words) {
+  const auto kept = static_cast<unsigned>(in[0]), zeros = static_cast<unsigned>(in[1]) >> 4,
+             bytes = static_cast<unsigned>(in[1]) & 15;
+#pragma GCC unroll 4
+  for (std::size_t first = 0; first < kGroup; first += kLanes) {
+    const std::byte* const packed = in + 2 + bytes * ones(kept & ((1U << first) - 1));
+    const Words vector = unpack_vector(packed, kept >> first & kAllLanes, bytes, zeros);
+    store_bytes(hn::BitCast(ByteTag(), vector), ByteTag(), words + 8 * first);
   }
-  return in;
+  return in + 2 + bytes * ones(kept);
 }
 
-#undef SUPERSTEP_AVX2
-
-// With AVX-512 a group is one register, and an instruction moves its bytes.
-using Vector = std::int64_t __attribute__((vector_size(64)));
-using UnsignedVector = std::uint64_t __attribute__((vector_size(64)));
-#define SUPERSTEP_AVX512 [[gnu::target("avx512bw,avx512vbmi2,bmi,bmi2,popcnt")]]
-
-/// Bit b is set if byte b of any word is not zero.
-SUPERSTEP_AVX512 unsigned bytes_in_use(__m512i words) {
-  std::uint64_t bits = _mm512_test_epi8_mask(words, words);
-  for (const unsigned half : {32U, 16U, 8U}) bits |= bits >> half;
-  return bits & 255;
-}
-
-/// A bit for each of the low `bytes` of the words that are `kept`.
-SUPERSTEP_AVX512 std::uint64_t byte_mask(unsigned kept, unsigned bytes) {
-  return _pdep_u64(kept, 0x0101'0101'0101'0101) * ((1U << bytes) - 1);
-}
-
-SUPERSTEP_AVX512 std::byte* pack_avx512(const std::byte* words, std::size_t groups, std::byte* out) {
-  for (; groups > 0; --groups, words += sizeof(Vector)) {
-    const __m512i group = _mm512_loadu_si512(words);
-    const auto zeros = static_cast<unsigned>(std::countr_zero(bytes_in_use(group) | 128));
-    const Vector shortened = Vector(group) >> 8 * zeros;
-    const auto zigzag = __m512i(UnsignedVector(shortened) << 1 ^ UnsignedVector(shortened >> 63));
-    const unsigned kept = _mm512_test_epi64_mask(group, group), bytes = std::bit_width(bytes_in_use(zigzag));
-    const unsigned length = bytes * static_cast<unsigned>(std::popcount(kept));
-    out[0] = static_cast<std::byte>(kept);
-    out[1] = static_cast<std::byte>(zeros << 4 | bytes);
-    _mm512_mask_storeu_epi8(out + 2, _bzhi_u64(~0ULL, length),
-                            _mm512_maskz_compress_epi8(byte_mask(kept, bytes), zigzag));
-    out += 2 + length;
-  }
-  return out;
-}
-
-SUPERSTEP_AVX512 const std::byte* unpack_avx512(const std::byte* in, std::size_t groups, std::byte* words) {
-  for (; groups > 0; --groups, words += sizeof(Vector)) {
-    const auto kept = static_cast<unsigned>(in[0]), zeros = static_cast<unsigned>(in[1]) >> 4,
-               bytes = static_cast<unsigned>(in[1]) & 15;
-    const auto zigzag = UnsignedVector(_mm512_maskz_expandloadu_epi8(byte_mask(kept, bytes), in + 2));
-    _mm512_storeu_si512(words, __m512i((zigzag >> 1 ^ -(zigzag & 1)) << 8 * zeros));
-    in += 2 + bytes * static_cast<unsigned>(std::popcount(kept));
-  }
-  return in;
-}
-
-#undef SUPERSTEP_AVX512
 #endif
 
-/// pack_group() for whole groups.
 template <class Word>
-std::byte* pack_groups(const std::byte* words, std::size_t groups, std::byte* out,
-                       [[maybe_unused]] InstructionSet set) {
-#ifdef __x86_64__
-  if (sizeof(Word) == 8 && set == InstructionSet::avx512) return pack_avx512(words, groups, out);
-  if (sizeof(Word) == 8 && set == InstructionSet::avx2) return pack_avx2(words, groups, out);
+std::byte* pack_groups(const std::byte* words, std::size_t count, std::byte* out) {
+  constexpr std::size_t kBytes = kGroup * sizeof(Word);
+#if SUPERSTEP_VECTOR_TARGET
+  if constexpr (sizeof(Word) == 8)
+    for (; count >= kGroup; count -= kGroup, words += kBytes) out = pack_vectors(words, out);
 #endif
-  for (; groups > 0; --groups, words += kGroup * sizeof(Word)) out = pack_group<Word>(words, kGroup, out);
-  return out;
+  for (; count >= kGroup; count -= kGroup, words += kBytes) out = pack_group<Word>(words, kGroup, out);
+  return count == 0 ? out : pack_group<Word>(words, count, out);
 }
 
-/// The reverse.
 template <class Word>
-const std::byte* unpack_groups(const std::byte* in, std::size_t groups, std::byte* words,
-                               [[maybe_unused]] InstructionSet set) {
-#ifdef __x86_64__
-  if (sizeof(Word) == 8 && set == InstructionSet::avx512) return unpack_avx512(in, groups, words);
-  if (sizeof(Word) == 8 && set == InstructionSet::avx2) return unpack_avx2(in, groups, words);
+void unpack_groups(const std::byte* in, std::size_t count, std::byte* words) {
+  constexpr std::size_t kBytes = kGroup * sizeof(Word);
+#if SUPERSTEP_VECTOR_TARGET
+  if constexpr (sizeof(Word) == 8)
+    for (; count >= kGroup; count -= kGroup, words += kBytes) in = unpack_vectors(in, words);
 #endif
-  for (; groups > 0; --groups, words += kGroup * sizeof(Word)) in = unpack_group<Word>(in, kGroup, words);
-  return in;
+  for (; count >= kGroup; count -= kGroup, words += kBytes) in = unpack_group<Word>(in, kGroup, words);
+  if (count != 0) unpack_group<Word>(in, count, words);
+}
+
+// Highway 1.0.3 cannot dispatch to a template.
+std::byte* pack(const std::byte* words, std::size_t count, std::byte* out) {
+  return pack_groups<std::uint64_t>(words, count, out);
+}
+void unpack(const std::byte* in, std::size_t count, std::byte* words) {
+  unpack_groups<std::uint64_t>(in, count, words);
 }
 
 } // namespace
+} // namespace pregel::HWY_NAMESPACE
+HWY_AFTER_NAMESPACE();
 
-InstructionSet widest_instruction_set() noexcept {
-#ifdef __x86_64__
-  if (__builtin_cpu_supports("avx512vbmi2")) return InstructionSet::avx512;
-  if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("bmi2")) return InstructionSet::avx2;
-#endif
-  return InstructionSet::scalar;
+#if HWY_ONCE
+namespace pregel {
+
+HWY_EXPORT(pack);
+HWY_EXPORT(unpack);
+
+template <class Word>
+std::byte* pack_words(const std::byte* words, std::size_t count, std::byte* packed) {
+  if constexpr (sizeof(Word) == 8)
+    return HWY_DYNAMIC_DISPATCH(pack)(words, count, packed);
+  else
+    return HWY_NAMESPACE::pack_groups<Word>(words, count, packed);
 }
 
 template <class Word>
-std::byte* pack_words(const std::byte* words, std::size_t count, std::byte* packed, InstructionSet set) {
-  const std::size_t left = count % kGroup;
-  packed = pack_groups<Word>(words, count / kGroup, packed, set);
-  return left == 0 ? packed : pack_group<Word>(words + (count - left) * sizeof(Word), left, packed);
+void unpack_words(const std::byte* packed, std::size_t count, std::byte* words) {
+  if constexpr (sizeof(Word) == 8)
+    HWY_DYNAMIC_DISPATCH(unpack)(packed, count, words);
+  else
+    HWY_NAMESPACE::unpack_groups<Word>(packed, count, words);
 }
 
-template <class Word>
-void unpack_words(const std::byte* packed, std::size_t count, std::byte* words, InstructionSet set) {
-  const std::size_t left = count % kGroup;
-  packed = unpack_groups<Word>(packed, count / kGroup, words, set);
-  if (left != 0) unpack_group<Word>(packed, left, words + (count - left) * sizeof(Word));
-}
-
-template std::byte* pack_words<std::uint32_t>(const std::byte*, std::size_t, std::byte*, InstructionSet);
-template std::byte* pack_words<std::uint64_t>(const std::byte*, std::size_t, std::byte*, InstructionSet);
-template void unpack_words<std::uint32_t>(const std::byte*, std::size_t, std::byte*, InstructionSet);
-template void unpack_words<std::uint64_t>(const std::byte*, std::size_t, std::byte*, InstructionSet);
+template std::byte* pack_words<std::uint32_t>(const std::byte*, std::size_t, std::byte*);
+template std::byte* pack_words<std::uint64_t>(const std::byte*, std::size_t, std::byte*);
+template void unpack_words<std::uint32_t>(const std::byte*, std::size_t, std::byte*);
+template void unpack_words<std::uint64_t>(const std::byte*, std::size_t, std::byte*);
 
 } // namespace pregel
+#endif

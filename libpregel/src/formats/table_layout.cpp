@@ -18,6 +18,7 @@
 #include "core/reading/compressed_stream.hpp"
 #include "pregel/error.hpp"
 #include "pregel/text/fields.hpp"
+#include "pregel/text/text_lines.hpp"
 #include "reading.hpp"
 #include "text/text_head.hpp"
 
@@ -52,6 +53,12 @@ struct Sample {
     if (!line) break;
     const SampledLine found{line->text, line->number, std::exchange(begin, line->end), line->end};
     if (core::trimmed(found.text).empty()) continue;
+    // A file whose lines end with CR alone would be one header, or one comment, without edges.
+    const std::string_view before_return = std::string_view(found.text).substr(0, found.text.find('\r'));
+    if (sample.records.empty() && std::ranges::count(before_return, '"') % 2 == 0) {
+      if (const std::string reason = why_not_text(found.text); !reason.empty())
+        throw FileError(options.graph_file, found.number, reason);
+    }
     if (!is_comment(found.text)) {
       sample.records.push_back(found);
     } else if (sample.records.empty() && !begins_konect_header(found.text)) {

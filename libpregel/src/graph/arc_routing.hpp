@@ -117,30 +117,6 @@ struct EdgeColumns {
   }
 };
 
-/// Whether select_owned() can be called, and for so many ranks takes less time than pushing arcs one by one. Local.
-[[nodiscard]] bool selects_by_vectors(int ranks) noexcept;
-
-/// Copies the items of `kWords` 32-bit words whose owner is `rank` to `selected`, which has room for 64 bytes more than
-/// all. Returns their number. Local.
-template <std::size_t kWords>
-[[nodiscard]] std::size_t select_owned(const void* items, std::span<const int> owners, int rank,
-                                       void* selected) noexcept;
-
-/// Pushes at most EdgeColumns::kMost arcs, each to its owner. Local.
-template <class Arc, class Push>
-void push_to_owners(const Push& push, std::span<const Arc> arcs, const int* owners, int ranks) {
-  if (!selects_by_vectors(ranks)) {
-    return core::in_batches(
-        0, arcs.size(), [&](std::size_t i) { return owners[i]; },
-        [&](std::size_t i, int owner) { push(owner, arcs[i]); });
-  }
-  std::array<Arc, EdgeColumns::kMost + 8> selected;
-  for (int rank = 0; rank < ranks; ++rank) {
-    const std::size_t count = select_owned<sizeof(Arc) / 4>(arcs.data(), {owners, arcs.size()}, rank, selected.data());
-    push.all(rank, {selected.data(), count});
-  }
-}
-
 /// Sends each arc to its target's owner, which calls take(span of arcs) as they arrive. Dropped loops leave their
 /// vertex in `input.vertices`. Collective.
 template <class Arc, class Take>
@@ -158,7 +134,8 @@ void route_arcs(const core::Communicator& comm, GraphInput& input, const Partiti
       for (std::size_t i = 0; i < count; ++i)
         arcs[i] = rules.packing.template arc<Arc>(number(targets[i]), number(sources[i]),
                                                   edges.label_of(i, rules.label, against));
-      push_to_owners(push, std::span<const Arc>(arcs).first(count), owners.data(), comm.size());
+      core::in_batches(
+          0, count, [&](std::size_t i) { return owners[i]; }, [&](std::size_t i, int owner) { push(owner, arcs[i]); });
     };
     core::interruption_point();
     edges.take(input.edges);

@@ -58,9 +58,6 @@ SenderOrder order_hubs_first(const DistributedGraph& graph) {
 
 /// Makes one segment after the other: scan(), append_tiles(), write(). Together they are a counting sort of the arcs by
 /// tile and length of their run, which keeps the order within a run.
-///
-/// Where hubs come first, half of the arcs are in the first tile. Unless arcs have weights, those may be set apart when
-/// they are numbered, and copied run by run; only the others are counted and moved one by one.
 class SegmentWriter {
  public:
   SegmentWriter(const DistributedGraph& graph, const SenderOrder& order, std::uint32_t tile_side)
@@ -76,21 +73,15 @@ class SegmentWriter {
     groups_.assign(tiles_ * kLengths, {});
     by_tile_.assign(tiles_, 0);
     runs_.clear();
-    apart_counts_.clear();
-    make_room(apart_, bits.size());
     make_room(numbers_, bits.size());
-    std::uint16_t* apart = apart_.data();
     std::uint32_t* numbers = numbers_.data();
     std::vector<std::uint32_t> reached(tiles_ + 1); // the tiles of one row
     for (std::uint32_t v = begin; v < end; ++v) {
       const auto row = bits.subspan(in_.offsets[v] - in_.offsets[begin], in_.length(v));
-      const std::size_t set_apart = numbering_.split(row, in_.weights.empty() ? side() : 0, apart, numbers);
-      apart_counts_.push_back(static_cast<std::uint32_t>(set_apart));
-      if (set_apart != 0) count_run({0, apart_counts_.back()});
-      for (const std::uint32_t tile : count_by_tile({numbers, row.size() - set_apart}, reached))
+      numbering_.look_up(row, numbers);
+      for (const std::uint32_t tile : count_by_tile({numbers, row.size()}, reached))
         count_run({tile, static_cast<std::uint32_t>(std::exchange(by_tile_[tile], 0))});
-      apart += set_apart;
-      numbers += row.size() - set_apart;
+      numbers += row.size();
     }
   }
 
@@ -116,15 +107,11 @@ class SegmentWriter {
       return order_.slot_of_bit.empty() ? bit : Slot{order_.slot_of_bit[index(bit)]};
     });
     const WholeRun* run = runs_.data();
-    const std::uint16_t* apart = apart_.data();
     const std::uint32_t* numbers = numbers_.data();
     for (std::uint32_t v = begin_; v < end_; ++v) {
       for (std::uint64_t left = in_.length(v); left != 0; left -= run++->length) write_run(v, *run, segments);
-      const std::size_t set_apart = apart_counts_[v - begin_], others = in_.length(v) - set_apart;
-      if (set_apart != 0) std::copy_n(apart, set_apart, &segments.arcs.entries[by_tile_[0]]);
-      in_.weights.visit([&](auto weights) { write_arcs(v, {numbers, others}, weights, segments.arcs); });
-      apart += set_apart;
-      numbers += others;
+      in_.weights.visit([&](auto weights) { write_arcs(v, {numbers, in_.length(v)}, weights, segments.arcs); });
+      numbers += in_.length(v);
     }
   }
 
@@ -149,7 +136,7 @@ class SegmentWriter {
   template <class T>
   static void make_room(core::UntouchedVector<T>& numbers, std::size_t count) {
     numbers.clear(); // nothing is copied when it grows
-    numbers.resize(count + SenderNumbers::kSlack);
+    numbers.resize(count);
   }
 
   /// The bit of the sender of each arc of the segment.
@@ -224,9 +211,7 @@ class SegmentWriter {
   SenderNumbers numbering_;
   std::span<const SenderBit> senders_;           // their bits, by number
   core::UntouchedVector<SenderBit> bits_;        // by arc, unless they are the slots
-  core::UntouchedVector<std::uint16_t> apart_;   // for each arc that is set apart: its sender's number
-  core::UntouchedVector<std::uint32_t> numbers_; // the same for the other arcs
-  std::vector<std::uint32_t> apart_counts_;      // by vertex
+  core::UntouchedVector<std::uint32_t> numbers_; // by arc: its sender's number
   core::HugeVector<WholeRun> runs_;              // in the order of the rows
   std::vector<Group> groups_;
   std::vector<std::uint64_t> by_tile_; // for one row: scan() counts its arcs, write() has the place of the next

@@ -17,6 +17,7 @@
 #endif
 #ifdef SUPERSTEP_WITH_HIGHWAY
 #include <hwy/contrib/sort/vqsort.h>
+#include <hwy/targets.h>
 #endif
 
 #include "core/run/interruption.hpp"
@@ -58,6 +59,7 @@ std::span<Item> sort_by_digits(std::span<Item> items, Item* scratch, unsigned lo
 }
 
 /// Writes to memory without reading its cache lines first. Both addresses are multiples of 16.
+/// PieceSorter::add() of 16 million arcs takes 1.5 times as long with memcpy() (Zen 3).
 template <std::size_t kBytes>
 void copy_past_cache(const void* from, void* to) {
 #ifdef __x86_64__
@@ -78,13 +80,17 @@ Kept kept_as(const Item& item) {
 }
 
 /// As radix_sort() of the lowest `bits`, but not stable. Highway's vectorised quicksort takes half the time for keys of
-/// 32 bits; for longer items it is no faster with AVX-512, and slower with AVX2.
+/// 32 bits with AVX-512, the same with AVX2, and more than twice as long with vectors of 128 bits. For longer items it
+/// is never faster.
 template <class Item>
 std::span<Item> sort_piece(std::span<Item> items, Item* scratch, unsigned bits) {
 #ifdef SUPERSTEP_WITH_HIGHWAY
   if constexpr (std::same_as<Item, ShortArc>) {
-    hwy::Sorter()(reinterpret_cast<std::uint32_t*>(items.data()), items.size(), hwy::SortAscending());
-    return items;
+    static const bool has_wide_vectors = (hwy::SupportedTargets() & HWY_AVX2) != 0;
+    if (has_wide_vectors) {
+      hwy::Sorter()(reinterpret_cast<std::uint32_t*>(items.data()), items.size(), hwy::SortAscending());
+      return items;
+    }
   }
 #endif
   return radix_sort(items, scratch, 0, bits);
@@ -235,6 +241,7 @@ void PieceSorter<Item, Kept>::sort(const Take& take) && {
 
 template std::span<PlainArc> radix_sort(std::span<PlainArc>, PlainArc*, unsigned, unsigned);
 template std::span<WeightedArc> radix_sort(std::span<WeightedArc>, WeightedArc*, unsigned, unsigned);
+template std::span<ShortArc> radix_sort(std::span<ShortArc>, ShortArc*, unsigned, unsigned);
 template class PieceSorter<PlainArc>;
 template class PieceSorter<NarrowWeightedArc>;
 template class PieceSorter<WeightedArc>;

@@ -19,26 +19,19 @@ using SenderBit = Slot;
 class SenderNumbers {
  public:
   static constexpr std::uint32_t kWordBits = 32;
-  /// Elements that split() may write behind its results.
-  static constexpr std::size_t kSlack = 16;
 
   /// Numbers the `bits`, which may repeat; `order` has each word once. Returns them by number, each once.
   [[nodiscard]] std::span<const SenderBit> assign(std::span<const SenderBit> bits,
                                                   std::span<const std::uint32_t> order);
 
-  /// Writes the numbers of `bits` in their order: those below `limit`, which is at most 2^16, to `low`, and the others
-  /// to `high`. Where that does not pay (few bits, no AVX-512), all go to `high`. Returns how many went to `low`.
-  std::size_t split(std::span<const SenderBit> bits, std::uint32_t limit, std::uint16_t* low,
-                    std::uint32_t* high) const noexcept;
+  /// Writes the numbers of `bits` in their order.
+  void look_up(std::span<const SenderBit> bits, std::uint32_t* numbers) const noexcept;
 
  private:
   struct Word {
     std::uint32_t bits;
     std::uint32_t before; ///< set bits of the words that come earlier in the order
   };
-
-  std::size_t split_by_vectors(std::span<const SenderBit> bits, std::uint32_t limit, std::uint16_t* low,
-                               std::uint32_t* high) const noexcept;
 
   std::vector<Word> words_;
   core::UntouchedVector<SenderBit> by_number_;

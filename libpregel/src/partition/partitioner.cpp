@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "avx2_dispatch.hpp"
 #include "core/mpi/collectives.hpp"
 #include "pregel/graph/id_index.hpp"
 
@@ -35,7 +36,8 @@ std::vector<std::uint64_t> sample_ids(const core::Communicator& comm, const Edge
 }
 
 /// Partitioner::first_owner() by hash, in loops that are vectorised.
-void find_hashed_owners(std::span<const GlobalId> ids, std::uint64_t salt, unsigned ranks, int* owners) noexcept {
+[[gnu::always_inline]] inline void find_hashed_owners(std::span<const GlobalId> ids, std::uint64_t salt, unsigned ranks,
+                                                      int* owners) noexcept {
   if (ranks > 1 && std::has_single_bit(ranks)) { // the product is a shift
     std::ranges::transform(ids, owners, [salt, shift = 64 - std::countr_zero(ranks)](GlobalId id) {
       return static_cast<int>(core::mix64(number(id) + salt) >> shift);
@@ -100,7 +102,7 @@ Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind ki
 
 void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const noexcept {
   if (kind_ == PartitionKind::hash)
-    find_hashed_owners(ids, salt_, static_cast<unsigned>(first_ranks_), owners);
+    core::dispatch([=, this] { find_hashed_owners(ids, salt_, static_cast<unsigned>(first_ranks_), owners); });
   else
     std::ranges::transform(ids, owners, [this](GlobalId id) { return first_owner(id); });
   if (failures_.empty()) return;

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "consistency/async.hpp"
 #include "consistency/state_tables.hpp"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"

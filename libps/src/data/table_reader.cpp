@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/mpi/agreement.hpp"
 #include "core/reading/compressed_stream.hpp"

@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "avx2_dispatch.hpp"
 #include "core/error.hpp"
 #include "ps/error.hpp"
 
@@ -41,6 +42,12 @@ class RuleBase : public UpdateRule<T> {
  protected:
   virtual void update(T* __restrict w, const T* __restrict g) = 0;
   [[nodiscard]] std::size_t size() const noexcept { return parameters_; }
+  template <class Step>
+  void for_each_parameter(Step step) const {
+    core::dispatch([step, count = parameters_] {
+      for (std::size_t i = 0; i < count; ++i) step(i);
+    });
+  }
 
   T rate_;
 
@@ -56,7 +63,7 @@ class Sgd final : public RuleBase<T> {
  private:
   void update(T* __restrict w, const T* __restrict g) override {
     const T rate = this->rate_;
-    for (std::size_t i = 0; i < this->size(); ++i) w[i] -= rate * g[i];
+    for (std::size_t i = 0; i < this->size(); ++i) w[i] -= rate * g[i]; // no faster with AVX2
   }
 };
 
@@ -71,10 +78,10 @@ class Momentum final : public RuleBase<T> {
   void update(T* __restrict w, const T* __restrict g) override {
     const T rate = this->rate_, momentum = momentum_;
     T* __restrict v = velocity_.data();
-    for (std::size_t i = 0; i < this->size(); ++i) {
+    this->for_each_parameter([=](std::size_t i) {
       v[i] = momentum * v[i] + g[i];
       w[i] -= rate * v[i];
-    }
+    });
   }
 
   T momentum_;
@@ -92,10 +99,10 @@ class AdaGrad final : public RuleBase<T> {
   void update(T* __restrict w, const T* __restrict g) override {
     const T rate = this->rate_, epsilon = epsilon_;
     T* __restrict a = squares_.data();
-    for (std::size_t i = 0; i < this->size(); ++i) {
+    this->for_each_parameter([=](std::size_t i) {
       a[i] += g[i] * g[i];
       w[i] -= rate * g[i] / (std::sqrt(a[i]) + epsilon);
-    }
+    });
   }
 
   T epsilon_;
@@ -116,10 +123,10 @@ class RmsProp final : public RuleBase<T> {
   void update(T* __restrict w, const T* __restrict g) override {
     const T rate = this->rate_, decay = decay_, rest = T{1} - decay_, epsilon = epsilon_;
     T* __restrict a = squares_.data();
-    for (std::size_t i = 0; i < this->size(); ++i) {
+    this->for_each_parameter([=](std::size_t i) {
       a[i] = decay * a[i] + rest * (g[i] * g[i]);
       w[i] -= rate * g[i] / (std::sqrt(a[i]) + epsilon);
-    }
+    });
   }
 
   T decay_, epsilon_;
@@ -145,11 +152,11 @@ class Adam final : public RuleBase<T> {
     const T rest1 = T{1} - beta1, rest2 = T{1} - beta2;
     T* __restrict m = mean_.data();
     T* __restrict v = variance_.data();
-    for (std::size_t i = 0; i < this->size(); ++i) {
+    this->for_each_parameter([=](std::size_t i) {
       m[i] = beta1 * m[i] + rest1 * g[i];
       v[i] = beta2 * v[i] + rest2 * (g[i] * g[i]);
       w[i] -= rate * (m[i] / mean_correction) / (std::sqrt(v[i] / variance_correction) + epsilon);
-    }
+    });
   }
 
   UpdateOptions options_;

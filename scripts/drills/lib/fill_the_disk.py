@@ -204,14 +204,10 @@ class FillTheDisk:
 
 def enter_namespace():
     """Starts this script again in a mount namespace of its own; returns only if there can be none."""
-    ways = [["unshare", "--mount"]]
-    if os.environ.get("SUPERSTEP_ULFM") == "1":
-        # In with_openmpi5.sh's tree, whose root is no mount point: but it is in a private namespace already.
-        ways.append(["unshare", "--mount", "--propagation", "unchanged"])
-    for way in ways:
-        if subprocess.run([*way, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0:
-            os.environ[INSIDE] = "1"
-            os.execvp(way[0], [*way, sys.executable, *sys.argv])
+    way = ["unshare", "--mount"]
+    if subprocess.run([*way, "true"], stderr=subprocess.DEVNULL, check=False).returncode == 0:
+        os.environ[INSIDE] = "1"
+        os.execvp(way[0], [*way, sys.executable, *sys.argv])
 
 
 def main():

@@ -94,7 +94,7 @@ def mean_and_most(runs, key):
 
 
 def print_table(found):
-    """The table of docs/training.md. What was chosen to agree with the textbook says so."""
+    """The table of benchmarks/results/training.md, with the figures of a discrete-event model beside it."""
     unit = seconds(found["async"]) / ROWS["async"][1]
     rows = []
     for name, (options, time, textbook_gradients, textbook_messages) in ROWS.items():
@@ -102,10 +102,11 @@ def print_table(found):
         measured, computed = seconds(runs), gradients(runs)
         rows.append([name, f"{measured:.{2 if measured < 10 else 1}f}",
                      f"{measured / unit:.1f}" + (" (by scaling)" if name == "async" else ""), f"{time:.1f}",
-                     f"{computed:.0f}" + (" (by choice of the target loss)" if "sync" in options else ""),
-                     textbook_gradients, round(computed * median(runs, messages_per_gradient)), textbook_messages,
+                     f"{computed:.0f}",
+                     f"{textbook_gradients} (by choice of the target loss)" if "sync" in options else textbook_gradients,
+                     round(computed * median(runs, messages_per_gradient)), textbook_messages,
                      mean_and_most(runs, "clock_lead"), mean_and_most(runs, "version_staleness")])
-    print(render(["strategy", "seconds", "scaled", "textbook", "gradients", "textbook", "messages", "textbook",
+    print(render(["strategy", "seconds", "scaled", "event model", "gradients", "event model", "messages", "event model",
                   "clock lead, mean (max)", "version staleness, mean (max)"], rows))
 
 

@@ -118,7 +118,7 @@ class Batches(ChangeTest):
         self.assertEqual(self.values("r-000002.txt"), "1 1 3 4")
 
     def test_the_commands_of_the_guide(self):
-        blocks = re.findall(r"^```bash\n(.*?)^```", (REPOSITORY / "docs/changing_graphs.md").read_text(), re.DOTALL | re.MULTILINE)
+        blocks = re.findall(r"^```bash\n(.*?)^```", (REPOSITORY / "docs/reference/changing_graphs.md").read_text(), re.DOTALL | re.MULTILINE)
         script = f'run_ranks() {{ {shlex.join(LAUNCHER)} "$@"; }}; mkdir results\n' + "".join(b for b in blocks if "run_ranks" in b)
         with subprocess.Popen(["bash", "-ec", script], cwd=self.work, env=os.environ | {"PATH": f"{BIN}:{os.environ['PATH']}"},
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as shell:

@@ -103,7 +103,7 @@ class OnTwoRanks(CliTest):
             self.preloaded("SUPERSTEP_ALLREDUCE=on", PROGRAM, 1)
 
     def test_the_command_of_the_guide(self):
-        words = re.search(r"^  ringbench (.*)", (REPOSITORY / "docs/drop_in.md").read_text(), re.MULTILINE).group(1)
+        words = re.search(r"^  ringbench (.*)", (REPOSITORY / "docs/reference/drop_in.md").read_text(), re.MULTILINE).group(1)
         self.assertGreater(self.preloaded(BIN / "ringbench", *shlex.split(words))[0].total(), 0)
 
     @unittest.skipUnless(HAS_MPI4PY, "no python3-mpi4py")

@@ -1,11 +1,10 @@
-"""The user guide: its command reference names the options that the programs have, its links lead somewhere, and its
-complete programs are those of examples/."""
+"""The manual: it is short, its links lead somewhere, and its complete programs are those of examples/."""
 
 import re
 
 from superstep_cli import REPOSITORY, CliTest, main
 
-GUIDE = [REPOSITORY / "README.md", REPOSITORY / "SECURITY.md", *sorted((REPOSITORY / "docs").glob("*.md")), REPOSITORY / "examples/README.md",
+GUIDE = [REPOSITORY / "README.md", REPOSITORY / "SECURITY.md", *sorted((REPOSITORY / "docs").rglob("*.md")), REPOSITORY / "examples/README.md",
          *sorted((REPOSITORY / "scripts").glob("*/README.md")), REPOSITORY / "tests/README.md"]
 FENCED = re.compile(r"^```.*?^```", re.DOTALL | re.MULTILINE)
 
@@ -21,35 +20,25 @@ def anchors(page):
 
 class Guide(CliTest):
 
-    def test_command_reference(self):
-        page = (REPOSITORY / "docs/commands.md").read_text(encoding="utf-8")
-        introduction, *sections = re.split(r"^## ", page, flags=re.MULTILINE)
-        self.assertEqual([section.split("\n", 1)[0] for section in sections],
-                         ["pregel", "graphgen", "pstrain", "ringbench", "supervise"])
-        for section in sections:
-            program = section.split("\n", 1)[0]
-            told = self.run_well(program, "--help").out
-            there = {name for names in re.findall(r"^  (-\S+)", told, re.MULTILINE)
-                     for name in names.split(",") if name.startswith("--")}
-            cells = re.findall(r"^\| (`--.*?) \| ", section, re.MULTILINE)
-            documented = {name for cell in cells for name in re.findall(r"`(--[\w-]+)", cell)}
-            self.assertEqual(documented | {"--help", "--version"} & there, there, program)
-            for common in {"--help", "--version"} & there:
-                self.assertIn(f"`{common}`", introduction)
+    def test_start_and_guides_are_short(self):
+        words = {f"{folder}/{page.name}": len(page.read_text(encoding="utf-8").split())
+                 for folder in ("start", "guides") for page in (REPOSITORY / "docs" / folder).rglob("*.md")}
+        self.assertIn("start/concepts.md", words)
+        self.assertLess(sum(words.values()), 15000, words)
 
     def test_formats(self):
         """Each format of the table has its row."""
         endings = self.run_well("graphgen", "--help").out.partition("Endings of the files written")[2]
         names = re.findall(r"^ +(\w+) +\.\w", endings, re.MULTILINE)
         self.assertIn("edgelist", names)
-        page = (REPOSITORY / "docs/formats.md").read_text(encoding="utf-8")
+        page = (REPOSITORY / "docs/reference/formats.md").read_text(encoding="utf-8")
         for name in names:
             self.assertIn(f"\n| `{name}` | ", page)
 
     def test_complete_programs(self):
         for page, source in (("parameter_server", "with_servers"), ("allreduce", "with_all_reduce")):
             program = (REPOSITORY / f"examples/fit_a_line/{source}.cpp").read_text(encoding="utf-8")
-            shown = (REPOSITORY / f"docs/{page}.md").read_text(encoding="utf-8")
+            shown = (REPOSITORY / f"docs/reference/{page}.md").read_text(encoding="utf-8")
             self.assertIn("```cpp\n" + program[program.index("#include"):] + "```\n", shown)
 
     def test_links(self):

@@ -1,4 +1,4 @@
-"""The commands of docs/parallel_training.md and docs/federated.md, what these pages say of them, and what is refused."""
+"""The commands of the training pages in docs/reference, what these pages say of them, and what is refused."""
 
 import os
 import re
@@ -13,8 +13,8 @@ class Modes(CliTest):
 
     def run_page(self, page, leave_out=()):
         """Runs the page's blocks of commands, but for those with one of these words; returns their metrics by file name."""
-        text = (REPOSITORY / "docs" / page).read_text(encoding="utf-8")
-        (self.work / "results").mkdir()
+        text = (REPOSITORY / "docs/reference" / page).read_text(encoding="utf-8")
+        (self.work / "results").mkdir(exist_ok=True)
         environment = {**os.environ, **AT_ONCE, "PATH": f"{BIN}:{os.environ['PATH']}",
                        "OMPI_MCA_orte_tmpdir_base": session_directory(), "SUPERSTEP_DIGITS": f"{real_data()}/digits"}
         for block in re.findall(r"^```bash\n(.*?)^```", text, re.DOTALL | re.MULTILINE):
@@ -44,6 +44,8 @@ class Modes(CliTest):
         self.assertEqual(m["resumed"]["parameters_crc32"], m["four_ranks"]["parameters_crc32"])
 
     def test_parallel_training(self):
+        self.run_page("training_data.md", ["--data a9a"])  # files of the reader
+        self.run_page("gossip.md")
         m = self.run_page("parallel_training.md")
         self.check_spread_models(m)
         self.assertLessEqual(m["exponential"]["target_reached"]["gradients"], 1.3 * m["complete"]["target_reached"]["gradients"])

@@ -119,7 +119,7 @@ class OptionsTest(CliTest):
             self.assertEqual(out.count("Usage:"), 1)
             for name in "sync", "async", "ssp", "local", "easgd", "gossip", "allreduce", "ridge", "cnn":
                 self.assertRegex(out, rf"(?m)^  {name} +\w.{{20,}}$")
-        guide = (REPOSITORY / "docs/parameter_server.md").read_text(encoding="utf-8")
+        guide = (REPOSITORY / "docs/reference/strategies.md").read_text(encoding="utf-8")
         for name in re.findall(r"(?m)^  (\w+) ", out.split("\nStrategies:\n")[1]):
             self.assertIn(f"\n| `{name}` | ", guide)
         self.assertRegex(self.run_well("pstrain", "--version", ranks=2).out, r"\Apstrain \d+\.\d+\.\d+\n\Z")

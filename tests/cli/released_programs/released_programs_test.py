@@ -42,7 +42,7 @@ class ReleasedPrograms(CliTest):
         extensions = []
         for page in (self.work / "docs").iterdir():
             if added := re.search(r"^`(lib\S+)`:\n\n```cpp\n(.*?)^```", text_of(page), re.DOTALL | re.MULTILINE):
-                if added[2] not in text_of(REPOSITORY / "docs" / page.name):
+                if added[2] not in text_of(REPOSITORY / "docs/internals" / page.name):
                     source = self.work / added[1]
                     source.parent.mkdir(parents=True, exist_ok=True)
                     source.write_text(added[2], encoding="utf-8")
@@ -104,7 +104,11 @@ class ReleasedPrograms(CliTest):
     @unittest.skipUnless(any(BUILD.glob("python/superstep/*.so")), "the Python package is not built")
     def test_python_of_0_2_0_runs(self):
         self.unpack("0.2.0")
-        pages = ("README.md", "docs/python.md")
+        (self.work / "docs/guides").mkdir()
+        (self.work / "docs/python.md").rename(self.work / "docs/guides/python.md")  # where test_guide.py reads it
+        notebook = self.work / "examples/python/tour.ipynb"
+        notebook.write_text(text_of(notebook).replace("docs/python.md", "docs/guides/python.md"), encoding="utf-8")
+        pages = ("README.md", "docs/guides/python.md")
         same_pages = all(blocks(self.work / page, "python") == blocks(REPOSITORY / page, "python") for page in pages)
         if same_pages and not has_changed(self.work / "examples/python"):
             self.skipTest("it is today's, which python_guide runs")

@@ -2,6 +2,7 @@
 tables of the guide can be renewed."""
 
 import re
+import shutil
 import subprocess
 
 from superstep_cli import REPOSITORY, CliTest, main
@@ -69,6 +70,27 @@ class Report(CliTest):
         self.assertIn("0 figures have moved", self.from_output("--all"))
         self.assertEqual(self.page.read_text(encoding="utf-8"), before[:first] + rows + before[last:])
 
+    def test_columns_that_the_page_leaves_out_stay_out(self):
+        page = "<!-- report: measure -->\n| work | ours |\n|---|---|\n| sort | {} |\n<!-- end of report -->\n"
+        wider = "| work | must | ours | at most |\n|---|---|---|---|\n| sort | 8 s | 2 s | 9 s |\n\n"
+        same = "| work | ours |\n|---|---|\n| sort | 3 s |\n"
+        for output, code, seconds in ((wider, 0, "2 s"), (wider + same, 0, "3 s"), (wider + wider, 1, "1 s")):
+            self.write(page.format("1 s"))
+            self.output.write_text(output, encoding="utf-8")
+            self.from_output(code=code)
+            self.assertEqual(self.page.read_text(encoding="utf-8"), page.format(seconds))
+
+    def test_docs_and_results_are_renewed_by_default(self):
+        shutil.copytree(REPOSITORY / "benchmarks", self.work / "benchmarks", ignore=shutil.ignore_patterns("results"))
+        pages = [self.work / "docs/reference/speed.md", self.work / "benchmarks/results/speed.md"]
+        for page in pages:
+            page.parent.mkdir(parents=True)
+            shutil.copy(self.page, page)
+        subprocess.run([self.work / "benchmarks/report.sh", "--only", "measure", "--from", self.output],
+                       check=True, capture_output=True, timeout=30)
+        for page in pages:
+            self.assertIn("| search | 1.50 ms | 96 % |", page.read_text(encoding="utf-8"))
+
     def test_moves_are_told_largest_first(self):
         told = self.from_output("--dry-run")
         self.assertEqual(self.page.read_text(encoding="utf-8"), PAGE.format(other="exit 3"))
@@ -110,7 +132,7 @@ class Guide(CliTest):
     def test_marked_tables(self):
         """The page shows the command; its script exists, and the Python beside it has the headings, numbers aside."""
         marked = 0
-        for page in sorted((REPOSITORY / "docs").glob("*.md")):
+        for page in sorted([*(REPOSITORY / "docs").rglob("*.md"), *(REPOSITORY / "benchmarks/results").glob("*.md")]):
             text = page.read_text(encoding="utf-8")
             shown = " ".join(re.sub(r"^<!--.*", "", text, flags=re.MULTILINE).replace("\\\n", " ").split())
             for command, headings in re.findall(r"^<!-- report: (.*) -->\n\| (.*) \|$", text, re.MULTILINE):

@@ -206,6 +206,19 @@ class MockJob(CliTest):
         self.mock("mpirun", "echo 'mpirun (Open MPI) 4.1.4'")
         self.assertIn("Open MPI 5", self.prologue(SUPERSTEP_ULFM="1", code=2))
 
+    def test_ulfm_from_a_configuration_file(self):
+        self.mock("mpirun", "echo 'mpirun (Open MPI) 5.0.7'")
+        (self.work / "a job").write_bytes(b'\xef\xbb\xbfon-failure = "shrink"\r\n')
+        self.assertIn("--with-ft ulfm", self.prologue("--config", "a job"))
+        self.assertIn("--with-ft ulfm", self.prologue("--config=a job"))
+        self.assertNotIn("--with-ft", self.prologue("--config=a job", "--on-failure=abort"))
+
+    def test_a_job_from_a_configuration_file(self):
+        (self.work / "job").write_text("algorithm = wcc\ngenerate = chain:n=2\noutput = mine.txt\n# threads = 2\n")
+        said = self.ends_with(0, self.start("bash", SCRIPTS / "pregel.sbatch", "--config", "job"))
+        self.assertEqual(re.findall(r"this script sets (\S+),", said), ["--output"])
+        self.assertEqual((self.results / "result.txt").read_text(), "0 0\n1 0\n")
+
     def test_ulfm_is_detected_as_open_mpi_decides(self):
         if (
             "FT MPI support: yes"

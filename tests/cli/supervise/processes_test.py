@@ -83,7 +83,7 @@ class Signals(SuperviseTest):
         self.assertFalse(is_running(self.launches()[0]["pid"]))
         self.assertFalse(is_running(int((self.work / "orphan.1").read_text(encoding="utf-8"))))
         help_text = subprocess.run([BIN / "supervise", "--help"], capture_output=True, text=True, timeout=30, check=True).stdout
-        self.assertRegex(help_text, r"--grace FLOAT.*=10\n")
+        self.assertRegex(help_text, r"--grace SECONDS[^(]*\(default:\s+10\)\n")
 
     def test_a_launcher_that_has_lost_its_ranks_and_waits_is_killed(self):
         lost = "[host:995] PMIX ERROR: UNREACHABLE in file ptl_base_connection_hdlr.c at line 388\n"

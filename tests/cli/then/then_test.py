@@ -86,9 +86,9 @@ class Lists(RefusalTest):
         self.assertEqual(len(top), 2 * 4, finished.out)  # --top 2, inherited by all but wcc
 
     def test_quotes(self):
-        self.run_well("pregel", "wcc", *CHAIN, *then("degree", "--output", "'two words.txt'"),
+        self.run_well("pregel", "wcc", *CHAIN, *then("degree", "--output", "'two words.txt'", r"--trace='c\' d.csv'"),
                       *then("degree", "--output", "it's.txt", "--trace=a'b.csv"), cwd=self.work)
-        self.assertEqual({path.name for path in self.work.iterdir()}, {"two words.txt", "it's.txt", "a'b.csv"})
+        self.assertEqual({path.name for path in self.work.iterdir()}, {"two words.txt", "it's.txt", "a'b.csv", "c' d.csv"})
 
     def test_one_table_of_all_results(self):
         self.write("graph.txt", "1 2 0.5\n2 3 0.25\n5 5 1\n")

@@ -10,7 +10,6 @@
 
 #include "core/random.hpp"
 #include "exchange/difference_code.hpp"
-#include "exchange/group_packing.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel {
@@ -168,36 +167,6 @@ TEST(DifferenceCode, GivesBackEveryWordWithinItsBound) {
       ASSERT_EQ(received, sent) << message_bytes << " bytes, round " << round;
       scratch = sent;
       ASSERT_LE(sender.encode(positions, scratch.data(), code.data()), sent.size() / 16 + 18) << "nothing has changed";
-    }
-  }
-}
-
-/// Two hosts may have different processors. Two whole groups and a part of one.
-TEST(GroupPacking, IsTheSameWithEveryInstructionSet) {
-  using Word = std::uint64_t;
-  core::CounterRandom random(2);
-  for (unsigned high = 0; high < 64; ++high) {
-    for (unsigned low = 0; low < 64; ++low) {
-      std::vector<Word> words(19);
-      for (Word& word : words) {
-        const Word size = random.below(4) == 0 ? 0 : random.next() >> high << low;
-        word = random.below(2) == 0 ? size : -size;
-      }
-      const auto pack = [&](InstructionSet set) {
-        std::vector<std::byte> code(256);
-        const std::byte* end = pack_words<Word>(std::as_bytes(std::span(words)).data(), words.size(), code.data(), set);
-        code.resize(static_cast<std::size_t>(end - code.data()));
-        return code;
-      };
-      for (const InstructionSet set : {InstructionSet::scalar, InstructionSet::avx2, InstructionSet::avx512}) {
-        if (set > widest_instruction_set()) break;
-        std::vector<std::byte> code = pack(set);
-        ASSERT_EQ(code, pack(InstructionSet::scalar)) << high << ", " << low;
-        code.resize(code.size() + kPackingPadding, std::byte{0xff});
-        std::vector<Word> unpacked(words.size());
-        unpack_words<Word>(code.data(), words.size(), std::as_writable_bytes(std::span(unpacked)).data(), set);
-        ASSERT_EQ(unpacked, words) << high << ", " << low;
-      }
     }
   }
 }

@@ -54,7 +54,6 @@ TEST(ParseId, reads_every_number_of_digits) {
   }
 }
 
-#ifdef __x86_64__
 /// `count` plain lines whose numbers, which are appended to `numbers`, have up to `longest` digits.
 std::string plain_lines(std::size_t count, std::size_t columns, std::uint64_t longest,
                         std::vector<std::uint64_t>& numbers) {
@@ -105,7 +104,6 @@ TEST(PlainLines, are_read_as_far_as_there_is_room) {
     EXPECT_EQ(std::ranges::count(lines, '\n'), 50 - room / 3);
   }
 }
-#endif
 
 TEST(ParseId, knows_its_borders) {
   EXPECT_EQ(id_of("0"), 0U);

@@ -1,5 +1,5 @@
 // Versions of stored data. Each kind of file states the version of its format; a reader migrates older versions and
-// refuses newer ones. docs/upgrading.md lists the kinds.
+// refuses newer ones. docs/reference/upgrading.md lists the kinds.
 #pragma once
 
 #include <cstdint>

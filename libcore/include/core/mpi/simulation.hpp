@@ -1,4 +1,4 @@
-// Builds for SimGrid's SMPI, which runs all ranks in one process, in turns, on a simulated network (docs/simulation.md).
+// Builds for SimGrid's SMPI, which runs all ranks in one process, in turns, on a simulated network (docs/reference/simulation.md).
 #pragma once
 
 namespace core {

@@ -1,6 +1,6 @@
 // The algorithms by name, with one type of options and results for all, as the program pregel offers them. A new one is
 // a file with a vertex program and a function that returns its Algorithm, and one line in src/algorithms/table.cpp
-// (docs/adding_a_kernel.md). For programs that know which algorithm they want: functions.hpp.
+// (docs/internals/adding_a_kernel.md). For programs that know which algorithm they want: functions.hpp.
 #pragma once
 
 #include <cstdint>

@@ -11,7 +11,7 @@
 // and summarise_results() take. GraphError and core::InputError for graphs that an algorithm is not defined on, as
 // negative weights in shortest paths.
 //
-// What each computes, by which method and from which paper: docs/algorithms.md, and the head of its file in
+// What each computes, by which method and from which paper: docs/reference/algorithms.md, and the head of its file in
 // src/algorithms. The same algorithms by name, with options and results that all share: algorithm.hpp.
 #pragma once
 

@@ -132,7 +132,8 @@ class SegmentFolder {
       if (const std::uint64_t length = end - a; GainsBySegments<P> && all && length == 1) { // most runs
         fold_next(1);
       } else if (GainsBySegments<P> && all) {
-        for (const std::uint64_t last = end - length % 8; a != last;) fold_next(8);
+        const std::uint64_t last = end - length % 8;
+        while (a != last) fold_next(8);
         if ((length & 4) != 0) fold_next(4);
         if ((length & 2) != 0) fold_next(2);
         if ((length & 1) != 0) fold_next(1);

@@ -1,5 +1,5 @@
 // The formats of graph files by name: format_named("metis"). The table src/formats/table.cpp lists them,
-// docs/formats.md describes them.
+// docs/reference/formats.md describes them.
 #pragma once
 
 #include <string>

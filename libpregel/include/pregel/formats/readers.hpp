@@ -1,5 +1,5 @@
 // Graph files, read in parallel: each rank reads its share. Text is cut at line ends (text_lines.hpp); formats with a
-// header have it read by every rank first. docs/formats.md explains what each format holds and how it is recognised.
+// header have it read by every rank first. docs/reference/formats.md explains what each format holds and how it is recognised.
 #pragma once
 
 #include <cstdint>

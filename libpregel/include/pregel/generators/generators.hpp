@@ -18,7 +18,7 @@ enum class GeneratorKind { kronecker, erdos_renyi, grid, chain, star, binary_tre
 /// What weights generated edges get.
 enum class WeightKind { none, integers, reals };
 
-/// Parsed form of "kron:scale=20,degree=16,seed=1,weights=int" and its relatives (docs/generators.md lists all keys).
+/// Parsed form of "kron:scale=20,degree=16,seed=1,weights=int" and its relatives (docs/reference/generators.md lists all keys).
 struct GeneratorSpec {
   GeneratorKind kind{};                  ///< which of the members below are used
   std::string text;                      ///< as the user wrote it

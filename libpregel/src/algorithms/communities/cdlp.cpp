@@ -194,7 +194,7 @@ CdlpResult cdlp(const DistributedGraph& graph, core::ThreadTeam& team, const Cdl
 
 Algorithm cdlp_algorithm() {
   return entry_of({.name = "cdlp",
-                   .summary = "communities by label propagation, in rounds (10); aggregate `modularity`",
+                   .summary = "community detection by label propagation",
                    .options = {"iterations"},
                    .reads_weights = true,
                    .result = ResultKind::groups,

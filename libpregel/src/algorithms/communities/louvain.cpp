@@ -153,14 +153,13 @@ CommunitiesResult leiden(const DistributedGraph& graph, core::ThreadTeam& team, 
 }
 
 Algorithm louvain_algorithm() {
-  Algorithm entry =
-      modularity_algorithm("louvain", "communities of high modularity, named by their smallest id", louvain);
+  Algorithm entry = modularity_algorithm("louvain", "Louvain community detection (modularity optimisation)", louvain);
   entry.bytes_an_edge = [](const AlgorithmOptions&) { return 20.0; };
   return entry;
 }
 
 Algorithm leiden_algorithm() {
-  Algorithm entry = modularity_algorithm("leiden", "as louvain, and each community is connected", leiden);
+  Algorithm entry = modularity_algorithm("leiden", "Leiden community detection (connected communities)", leiden);
   entry.bytes_an_edge = [](const AlgorithmOptions&) { return 70.0; };
   return entry;
 }

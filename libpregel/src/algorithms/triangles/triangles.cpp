@@ -43,9 +43,7 @@ TrianglesResult triangles(const DistributedGraph& graph, core::ThreadTeam& team,
 }
 
 Algorithm triangles_algorithm() {
-  return entry_of({.name = "triangles",
-                   .summary = "triangles through each vertex; their number is the aggregate `triangles`",
-                   .cost_growth = 0.23},
+  return entry_of({.name = "triangles", .summary = "triangle count, per vertex and in total", .cost_growth = 0.23},
                   triangles, no_options<TrianglesOptions>);
 }
 
@@ -67,10 +65,8 @@ LccResult lcc(const DistributedGraph& graph, core::ThreadTeam& team, const LccOp
 }
 
 Algorithm lcc_algorithm() {
-  return entry_of({.name = "lcc",
-                   .summary = "local clustering coefficient; the mean is the aggregate `mean_clustering`",
-                   .cost_growth = 0.23},
-                  lcc, no_options<LccOptions>);
+  return entry_of({.name = "lcc", .summary = "local clustering coefficients and their mean", .cost_growth = 0.23}, lcc,
+                  no_options<LccOptions>);
 }
 
 } // namespace pregel

@@ -146,7 +146,7 @@ KtrussResult ktruss(const DistributedGraph& graph, core::ThreadTeam& team, const
 
 Algorithm ktruss_algorithm() {
   return entry_of({.name = "ktruss",
-                   .summary = "a line \"u v k\" an edge: largest k of a subgraph where all edges are in k-2 triangles",
+                   .summary = "k-truss decomposition: the truss number of each edge",
                    .result = ResultKind::edges,
                    .by_part = {"standard"},
                    .cost_growth = 0.3,

@@ -51,7 +51,7 @@ RandomWalkResult random_walk(const DistributedGraph& graph, core::ThreadTeam& te
 
 Algorithm random_walk_algorithm() {
   return entry_of({.name = "random-walk",
-                   .summary = "a walk of some steps (10) from every vertex, biased by p and q as in node2vec",
+                   .summary = "a random walk from every vertex, uniform or biased as in node2vec",
                    .options = {"iterations", "p", "q", "seed"},
                    .result = ResultKind::walks,
                    .by_part = {"standard"}},

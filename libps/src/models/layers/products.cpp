@@ -4,6 +4,11 @@
 
 #include <Eigen/Core>
 
+#include "avx2_dispatch.hpp"
+#ifdef SUPERSTEP_DISPATCHES_AVX2
+#include "models/layers/avx2_product.hpp"
+#endif
+
 namespace ps {
 namespace {
 
@@ -49,13 +54,43 @@ Eigen::Map<RowMajor<T>> matrix(T* data, std::size_t rows, std::size_t columns) {
   return {data, static_cast<Eigen::Index>(rows), static_cast<Eigen::Index>(columns)};
 }
 
+#ifdef SUPERSTEP_DISPATCHES_AVX2
+/// c += a · b for the leading columns that avx2_product.hpp can take. Returns their number. Eigen adds in another order
+/// in a last, partial strip, so it keeps that one, with enough columns not to treat the rest as a tiny product.
+template <class T, class A, class B>
+Eigen::Index add_whole_strips(const A& a, const B& b, T* c) {
+  constexpr Eigen::Index kStrip = avx2::kStrip<T>, kFewestForEigen = 16;
+  const Eigen::Index taken = b.cols() % kStrip == 0 ? b.cols() : (b.cols() - kFewestForEigen) / kStrip * kStrip;
+  Eigen::Index block = a.cols(), block_columns = b.cols(), block_rows = a.rows();
+  Eigen::internal::computeProductBlockingSizes<T, T>(block, block_columns, block_rows);
+  if (taken <= 0 || block > Eigen::Index{avx2::kDeepestBlock}) return 0;
+  const auto factor = [](const auto& m) {
+    return avx2::Factor<T>{m.data(), static_cast<std::size_t>(m.rowStride()), static_cast<std::size_t>(m.colStride())};
+  };
+  for (Eigen::Index k = 0; k < a.cols(); k += block)
+    avx2::add_block(a.rows(), std::min(block, a.cols() - k), taken, factor(a).from(0, k), factor(b).from(k, 0), c,
+                    b.cols());
+  return taken;
+}
+#endif
+
+/// c += a · b.
+template <class T, class A, class B>
+void add_large_product(const A& a, const B& b, T* c) {
+  fix_block_sizes();
+  Eigen::Index left = b.cols();
+#ifdef SUPERSTEP_DISPATCHES_AVX2
+  if (core::use_avx2) left -= add_whole_strips(a, b, c);
+#endif
+  if (left != 0) matrix(c, a.rows(), b.cols()).rightCols(left).noalias() += a * b.rightCols(left);
+}
+
 } // namespace
 
 template <class T>
 void add_product(std::size_t rows, std::size_t depth, std::size_t columns, const T* a, const T* b, T* c) {
   if (!suits_loops(rows, depth, columns)) {
-    fix_block_sizes();
-    matrix(c, rows, columns).noalias() += matrix(a, rows, depth) * matrix(b, depth, columns);
+    add_large_product(matrix(a, rows, depth), matrix(b, depth, columns), c);
     return;
   }
   for (std::size_t r = 0; r < rows; ++r) {
@@ -70,8 +105,7 @@ void add_product(std::size_t rows, std::size_t depth, std::size_t columns, const
 template <class T>
 void add_transposed_product(std::size_t rows, std::size_t depth, std::size_t columns, const T* a, const T* b, T* c) {
   if (!suits_loops(rows, depth, columns)) {
-    fix_block_sizes();
-    matrix(c, rows, columns).noalias() += matrix(a, depth, rows).transpose() * matrix(b, depth, columns);
+    add_large_product(matrix(a, depth, rows).transpose(), matrix(b, depth, columns), c);
     return;
   }
   for (std::size_t k = 0; k < depth; ++k) {
@@ -86,8 +120,8 @@ void add_transposed_product(std::size_t rows, std::size_t depth, std::size_t col
 template <class T>
 void set_product_transposed(std::size_t rows, std::size_t depth, std::size_t columns, const T* a, const T* b, T* c) {
   if (!suits_loops(rows, depth, columns)) {
-    fix_block_sizes();
-    matrix(c, rows, columns).noalias() = matrix(a, rows, depth) * matrix(b, columns, depth).transpose();
+    std::fill_n(c, rows * columns, T{0});
+    add_large_product(matrix(a, rows, depth), matrix(b, columns, depth).transpose(), c);
     return;
   }
   for (std::size_t r = 0; r < rows; ++r) {

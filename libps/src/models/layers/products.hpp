@@ -1,6 +1,6 @@
 // The matrix products behind every layer. All matrices are row-major and lie anywhere in memory.
 //
-// Large products are Eigen's. Three rules keep the bits the same for the same arguments:
+// Large products are Eigen's, or have its bits (avx2_product.hpp). Three rules give equal bits for equal arguments:
 //
 // - Eigen sums along the depth in blocks that it derives from the sizes of the processor's caches. They are set to
 //   fixed sizes instead, so that two machines with different caches agree.

@@ -26,28 +26,27 @@ class Superstep(CMakePackage):
     depends_on("python@3.9:", type="build")  # writes the manual pages
     conflicts("%gcc@:11", msg="Superstep needs the C++20 of GCC 12 or later")
 
-    # Upper limits are the versions of Debian 13, the newest that Superstep is built with.
     depends_on("mpi@3.1:")
     depends_on("boost+serialization")
-    depends_on("hdf5@1.10:1.14~mpi")
+    depends_on("hdf5@1.10: ~mpi")
     depends_on("zlib-api")
     depends_on("zstd")
     depends_on("xz")
     depends_on("bzip2")
-    depends_on("fmt@9:10")
-    depends_on("spdlog@1.10:1.15")
+    depends_on("fmt@9:")
+    depends_on("spdlog@1.10:")
     depends_on("nlohmann-json@3.11:")
-    depends_on("cpp-httplib@0.11:0.18")
+    depends_on("cpp-httplib@0.11:")
     depends_on("highway@1:")
     depends_on("scotch@7:~mpi")
     depends_on("libsodium")
-    depends_on("cli11@2.1:2.4", type="build")
-    depends_on("eigen@3.4", type="build")
+    depends_on("cli11@2.1:", type="build")
+    depends_on("eigen@3.4:", type="build")
     depends_on("googletest", type="test")
 
     with when("+python"):
         extends("python")
-        depends_on("py-pybind11@2.10:2", type="build")
+        depends_on("py-pybind11@2.12:", type="build")
         depends_on("py-numpy", type=("build", "run"))
 
     def cmake_args(self):

@@ -1,0 +1,103 @@
+#include "help_pages.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "algorithm_choice.hpp"
+#include "command_line.hpp"
+#include "model_async.hpp"
+#include "modes.hpp"
+#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/async/forms.hpp"
+
+namespace drivers {
+namespace {
+
+constexpr std::string_view kPartitionStatsSummary = "compare all partitioners on an algorithm (default: pagerank)";
+
+HelpEntry example_with(std::string_view arguments) {
+  return {fmt::format("mpirun -n 2 {} {}", program_name(), arguments)};
+}
+
+HelpEntry example_of(const pregel::Algorithm& algorithm) {
+  const pregel::AsyncForm* const form = pregel::find_async_form(algorithm.name);
+  const bool reads_values = std::ranges::count(algorithm.options, "values") != 0;
+  const bool needs_locks = form != nullptr && needs_serialisable(*form);
+  return example_with(fmt::format("{} --graph edges.txt{}{}{} --output result.csv", algorithm.name,
+                                  algorithm.needs_source ? " --source 1" : "",
+                                  reads_values ? " --values values.txt" : "", needs_locks ? " --serialisable" : ""));
+}
+
+/// The options that this algorithm reads and others do not.
+std::vector<std::string_view> own_options(const pregel::Algorithm& algorithm) {
+  std::vector<std::string_view> names;
+  if (algorithm.needs_source || algorithm.takes_sources) names = {"source", "sources"};
+  names.insert(names.end(), algorithm.options.begin(), algorithm.options.end());
+  if (algorithm.reads_weights) names.emplace_back("weighted");
+  if (const pregel::AsyncForm* form = pregel::find_async_form(algorithm.name);
+      form != nullptr && form->reads_neighbors) {
+    names.emplace_back("serialisable");
+    for (const std::string_view name : form->options)
+      if (std::ranges::count(names, name) == 0) names.push_back(name);
+  }
+  if (algorithm.variants.size() > 1) names.emplace_back("variant");
+  return names;
+}
+
+std::string algorithm_page(const CLI::App& app, const pregel::Algorithm& algorithm) {
+  const std::vector<std::string> all = names_in(pregel::algorithms(), &pregel::Algorithm::name);
+  const auto entries = [&](const std::vector<std::string_view>& names) {
+    return option_entries(app, names, algorithm.name, all);
+  };
+  std::vector<HelpEntry> own = entries(own_options(algorithm));
+  if (algorithm.variants.size() > 1) own.back().name = fmt::format("--variant {}", fmt::join(algorithm.variants, "|"));
+  return help_header(fmt::format("{}: {}", algorithm.name, algorithm.summary),
+                     fmt::format("{} {}", program_name(), pregel_usage(algorithm.name))) +
+         help_list("Example", {example_of(algorithm)}) + help_list(fmt::format("Options of {}", algorithm.name), own) +
+         help_list("Input and output",
+                   entries({"graph", "generate", "undirected", "ids", "columns", "output", "top", "summary"})) +
+         help_list("Job", entries({"threads", "checkpoint-dir", "resume", "config", "help-all"}));
+}
+
+std::string partition_stats_page(const CLI::App& app) {
+  return help_header(fmt::format("{}: {}", kPartitionStats, kPartitionStatsSummary),
+                     fmt::format("{} {} {}", program_name(), kPartitionStats, pregel_usage("[ALGORITHM]"))) +
+         help_list("Example", {example_with(fmt::format("{} --graph edges.txt", kPartitionStats))}) +
+         help_list("Options",
+                   option_entries(
+                       app, {"graph", "generate", "undirected", "repeat", "threads", "metrics", "config", "help-all"},
+                       kPartitionStats, {}));
+}
+
+} // namespace
+
+std::string pregel_help_footer() {
+  std::vector<HelpEntry> algorithms;
+  for (const pregel::Algorithm& algorithm : pregel::algorithms())
+    algorithms.push_back({std::string(algorithm.name), std::string(algorithm.summary)});
+  return help_list("Algorithms", algorithms) +
+         help_list("Other commands",
+                   {{std::string(kPartitionStats), std::string(kPartitionStatsSummary)},
+                    {std::string(kModelAsync), "simulate synchronous and asynchronous PageRank with a straggler"}}) +
+         help_list("Examples", {example_with("pagerank --graph edges.txt --top 10"),
+                                example_with("bfs --generate grid:rows=10,cols=10 --source 0 --output result.csv")});
+}
+
+std::string pregel_usage(std::string_view algorithm) {
+  return fmt::format("{} (--graph FILE | --generate SPEC) [OPTIONS]", algorithm);
+}
+
+std::string pregel_help_page(const CLI::App& app, const std::string& subject) {
+  if (subject == kPartitionStats) return partition_stats_page(app);
+  if (!subject.empty()) return algorithm_page(app, known_algorithm(subject));
+  return help_header(app.get_description(), fmt::format("{} {}", program_name(), pregel_usage("ALGORITHM"))) +
+         app.get_footer() +
+         help_paragraphs(fmt::format("\n`{} ALGORITHM --help` shows an algorithm's options, --help-all shows all.",
+                                     program_name()));
+}
+
+} // namespace drivers

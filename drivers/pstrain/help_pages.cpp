@@ -1,0 +1,65 @@
+#include "help_pages.hpp"
+
+#include <string_view>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+#include <fmt/format.h>
+
+#include "command_line.hpp"
+#include "models.hpp"
+#include "ps/compression/compressor.hpp"
+#include "ps/consistency/strategy.hpp"
+
+namespace drivers {
+namespace {
+
+std::string overview_lists() {
+  std::vector<HelpEntry> kinds, strategies;
+  for (const ModelDefaults& m : models())
+    kinds.push_back(
+        {m.model, fmt::format("{} ({}, {:g}, {}, {:g})", m.summary, m.rule, m.learning_rate, m.batch, m.epochs)});
+  for (const ps::StrategyInfo& s : ps::strategies())
+    strategies.push_back({std::string(s.name), std::string(s.summary)});
+  return help_list("Examples",
+                   {HelpEntry{"mpirun -n 2 pstrain logistic --data train.csv --strategy allreduce --output model.h5"},
+                    HelpEntry{"pstrain --predict model.h5 --data test.csv --output predictions.txt"}}) +
+         help_list("Models (default optimizer, learning rate, batch size, epochs)", kinds) +
+         help_list("Strategies", strategies);
+}
+
+std::string model_page(const CLI::App& app, const ModelDefaults& m) {
+  const std::vector<std::string> all = names_in(models(), &ModelDefaults::model);
+  const auto list = [&](std::string_view title, const std::vector<std::string_view>& names) {
+    return help_list(title, option_entries(app, names, m.model, all));
+  };
+  const HelpEntry example{
+      fmt::format("mpirun -n 2 pstrain {} --data synthetic:{},rows=256 --output model.h5", m.model, m.example_data)};
+  return help_header(fmt::format("{}: {}\nDefaults: --optimizer {} --learning-rate {:g} --batch {} --epochs {:g}",
+                                 m.model, m.summary, m.rule, m.learning_rate, m.batch, m.epochs),
+                     fmt::format("pstrain {} --data SOURCE [OPTIONS]", m.model)) +
+         help_list("Example", {example}) + list(fmt::format("Options of {}", m.model), m.options) +
+         list("Input and output", {"data", "test", "label", "output", "metrics"}) +
+         list("Training", {"epochs", "batch", "learning-rate", "optimizer", "l2", "seed", "strategy", "workers"}) +
+         list("Job", {"checkpoint-dir", "resume", "config", "help-all"});
+}
+
+} // namespace
+
+std::string pstrain_help_footer() {
+  std::vector<HelpEntry> schemes;
+  for (const ps::CompressorInfo& c : ps::compressors()) {
+    schemes.push_back({std::string(c.name), std::string(c.summary)});
+    if (!c.amount.empty())
+      schemes.back().text += fmt::format("; in {}:{} the number is {}", c.name, c.usual_amount, c.amount);
+  }
+  return overview_lists() + help_list("Compression schemes", schemes);
+}
+
+std::string pstrain_help_page(const CLI::App& app, const std::string& model) {
+  if (!model.empty()) return model_page(app, defaults_of(model));
+  return help_header(app.get_description(), fmt::format("pstrain {}", kPstrainUsage)) + overview_lists() +
+         "\n`pstrain MODEL --help` shows a model's options, --help-all shows all.\n";
+}
+
+} // namespace drivers

@@ -1,0 +1,47 @@
+# Everything to build and test Superstep without root, with an MPI that survives a killed rank.
+#
+#   micromamba create -f environment.yml && micromamba activate superstep
+name: superstep
+channels:
+  - conda-forge
+dependencies:
+  # Build tools
+  - binutils
+  - cmake >=3.25
+  - gcc 15.*
+  - gxx 15.*
+  - ninja
+  # Libraries
+  - bzip2
+  - cli11
+  - cpp-httplib
+  - eigen
+  - fmt
+  - hdf5 >=2 nompi*
+  - libboost-devel
+  - libhwy
+  - liblzma-devel
+  - libscotch
+  - libsodium
+  - nlohmann_json
+  - openmpi 5.*
+  - spdlog >=1.15
+  - zlib
+  - zstd
+  # The Python package
+  - numpy
+  - pip
+  - pybind11
+  - python >=3.14
+  - scikit-build-core
+  # Tests
+  - gmock
+  - gtest
+  - ipykernel
+  - mpi4py
+  - nbclient
+  - networkx
+  - pandas
+  - pytest
+  - scikit-learn
+  - scipy

@@ -1,0 +1,99 @@
+#!/usr/bin/env bash
+# Installs a package, computes PageRank with it on two ranks outside the checkout, and removes it again.
+#
+#   packaging/try_package.sh PACKAGE GRAPH_FILE [INSTALLER_ARGUMENT...]
+#
+#   CHANNEL/PLATFORM/NAME.conda   goes into a new environment, by micromamba, mamba or conda
+#   NAME.whl or git+URL           goes into a new virtual environment of python3, or of $SUPERSTEP_PYTHON, by pip
+#   NAME.deb                      goes into the system, by apt-get; needs root
+#
+# The program and the Python package must agree, and a job that loses a rank must write the same bytes: after a relaunch by
+# supervise and, with Open MPI 5, after recovery in place.
+set -euo pipefail
+# shellcheck source=scripts/lib/common.sh
+source "$(dirname "$0")/../scripts/lib/common.sh"
+
+fail() {
+  echo "try_package.sh: $*" >&2
+  exit 1
+}
+
+install_conda() {
+  local conda file build
+  conda=$(command -v micromamba || command -v mamba || command -v conda) || fail "needs micromamba, mamba or conda"
+  file=$(basename "$package" .conda)
+  build=${file#superstep-mpi-}
+  run_logged install.log "$conda" create -y -p "$prefix" --override-channels -c "file://${package%/*/*}" -c conda-forge \
+    "superstep-mpi=${build/-/=}" "$@"
+  if compgen -G "$prefix/bin/*[gc]++" >/dev/null; then fail "the package depends on a compiler"; fi
+}
+
+install_with_pip() {
+  run_logged install.log "${SUPERSTEP_PYTHON:-python3}" -m venv --system-site-packages "$prefix"
+  run_logged install.log "$prefix/bin/python3" -m pip install "$@" "$package"
+}
+
+install_deb() {
+  [ "$(id -u)" -eq 0 ] || fail "only root can install a Debian package"
+  [ -n "$(missing_packages superstep)" ] || fail "superstep is installed already, and would be removed"
+  prefix=/usr
+  trap 'run_logged remove.log apt-get purge -y superstep; rm -rf "$work"' EXIT
+  run_logged install.log apt-get install -y --no-install-recommends "$@" "$package"
+}
+
+# pagerank NAME "LAUNCHER" [OPTION...]: writes NAME.txt and NAME.log.
+pagerank() {
+  local launcher
+  read -ra launcher <<<"$2"
+  run_logged "$1.log" timeout 300 "${launcher[@]}" "${mpi_flags[@]}" -n 2 pregel pagerank --graph "$graph" --iterations 30 \
+    --output "$1.txt" "${@:3}" </dev/null
+}
+
+# survive NAME "LAUNCHER" PATTERN: the pattern is how the log reports the recovery.
+survive() {
+  pagerank "$1" "$2" --checkpoint-dir "$1" --checkpoint-every 5 --inject rank=1,superstep=12
+  grep -E "$3" "$1.log" || fail "no recovery in this log: $(cat "$1.log")"
+  cmp plain.txt "$1.txt"
+  say "a killed rank under $2: the same bytes"
+}
+
+case "${1:-}" in -h | --help) print_usage "$0"; exit 0 ;; esac
+[ $# -ge 2 ] || fail "needs a package and a graph file (see --help)"
+package=$1
+[[ $package == git+* ]] || package=$(realpath -e "$package")
+graph=$(realpath -e "$2")
+shift 2
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work"
+prefix=$work/environment
+unset PYTHONPATH
+export PYTHONDONTWRITEBYTECODE=1
+case "$package" in
+  git+* | *.whl) install_with_pip "$@" ;;
+  *.conda) install_conda "$@" ;;
+  *.deb) install_deb "$@" ;;
+  *) fail "$package is no known kind of package (see --help)" ;;
+esac
+PATH=$prefix/bin:$PATH
+# shellcheck source=scripts/lib/mpi_env.sh
+source "$repository/scripts/lib/mpi_env.sh"
+for program in pregel pstrain ringbench graphgen supervise; do
+  run_logged help.log "$prefix/bin/$program" --help
+done
+
+pagerank plain mpirun
+say "pregel: $(wc -l <plain.txt) vertices, SHA-256 $(sha256sum plain.txt | cut -c 1-16)"
+run_logged python.log timeout 300 mpirun "${mpi_flags[@]}" -n 2 python3 -c '
+import sys, superstep
+assert superstep.__file__.startswith(sys.argv[2]) and superstep.size() == 2
+written = {vertex: float(value) for vertex, value in map(str.split, open("plain.txt"))}
+computed = superstep.Graph.read(sys.argv[1]).pagerank(iterations=30).top(len(written))
+assert {str(vertex): value for vertex, value in computed} == written
+assert abs(sum(written.values()) - 1) < 1e-6' "$graph" "$prefix" </dev/null
+say "Python: the same values"
+survive relaunched "supervise -- mpirun" 'checkpoint of superstep'
+if [ "$mpi_flavour" = openmpi5 ]; then
+  survive in_place "mpirun --with-ft ulfm" 'rank 1 of 2 died'
+fi

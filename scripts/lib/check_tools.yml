@@ -1,0 +1,11 @@
+# The tools of scripts/check.sh. Pinned, because a new version of a linter brings new rules.
+channels:
+  - conda-forge
+dependencies:
+  - clang-tools 22.*
+  - clang 22.* # the headers that clang-tidy needs
+  - mkdocs 1.*
+  - mkdocs-material 9.*
+  - mypy 2.3.*
+  - ruff 0.16.*
+  - shellcheck 0.11.*

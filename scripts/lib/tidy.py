@@ -1,0 +1,73 @@
+#!/usr/bin/env python3
+"""Runs clang-tidy on the given sources and headers, and reports findings in these files alone.
+
+    scripts/lib/tidy.py CLANG_TIDY BUILD_DIRECTORY FILE...
+
+Paths are relative to the working directory, the top of the repository. The build must be configured without unity
+builds. A file that it does not compile gets the flags of its nearest neighbour.
+"""
+
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+HEADERS = (".hpp", ".h")
+
+
+def read_flags(build: Path) -> dict[Path, list[str]]:
+    """The preprocessor flags of each source."""
+    flags = {}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words = shlex.split(entry["command"].replace(" -isystem ", " -isystem"))
+        flags[Path(entry["file"]).resolve()] = [word for word in words if word.startswith(("-D", "-I", "-isystem"))]
+    return flags
+
+
+def flags_for(file: Path, flags: dict[Path, list[str]]) -> list[str]:
+    standard = "-std=gnu17" if file.suffix == ".c" else "-std=c++20"
+    if file in flags:
+        return [standard, *flags[file]]
+    nearest = max(flags, key=lambda source: len(os.path.commonpath([source, file])))
+    everywhere = dict.fromkeys(word for words in flags.values() for word in words if not word.startswith("-D"))
+    return [standard, *(word for word in flags[nearest] if word != "-DSUPERSTEP_LEAN_HEADERS"), *everywhere]
+
+
+def main() -> int:
+    program, build = sys.argv[1], Path(sys.argv[2])
+    files = [Path(name).resolve() for name in sys.argv[3:]]
+    flags = read_flags(build)
+    units = [(file, flags_for(file, flags)) for file in files if file.suffix not in HEADERS]
+
+    # Most of the time goes into what a file includes, so the headers of a library are checked together.
+    libraries = defaultdict(list)
+    for file in files:
+        if file.suffix in HEADERS:
+            libraries[file.relative_to(Path.cwd()).parts[0]].append(file)
+    for library, headers in libraries.items():
+        unit = build / f"headers_of_{library}.cpp"
+        unit.write_text("".join(f'#include "{header}"\n' for header in headers))
+        units.append((unit, flags_for(headers[0], flags)))
+
+    only_these = json.dumps([{"name": str(file)} for file in files])
+    options = ["--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", "--header-filter=.*"]
+
+    def check(unit: tuple[Path, list[str]]) -> bool:
+        command = [program, *options, f"--line-filter={only_these}", str(unit[0]), "--", "-w", *unit[1]]
+        run = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        if run.returncode != 0:
+            print(re.sub(r"(?m)^\d+ warnings? generated\.\n", "", run.stdout), end="", flush=True)
+        return run.returncode == 0
+
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        passed = list(pool.map(check, units))
+    return 0 if all(passed) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

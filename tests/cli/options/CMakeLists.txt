@@ -1,0 +1,2 @@
+superstep_cli_test(NAME help_pages SCRIPT help_test.py TIMEOUT 120)
+superstep_cli_test(NAME config_files SCRIPT config_test.py TIMEOUT 120)

@@ -1,0 +1,65 @@
+"""scripts/lint.sh, in a small repository: it finds a mistake in a new file of each language, and none in old files."""
+
+import os
+import shutil
+import subprocess
+
+from superstep_cli import REPOSITORY, CliTest, main
+
+MISTAKES = {
+    "source.cpp": ("int* nothing() { return 0; }\n", "modernize-use-nullptr"),
+    "tests/header.hpp": ("inline int BadName() { return 1; }\n", "readability-identifier-naming"),
+    "tests/unused.py": ("import os\n", "F401"),
+    "untyped.py": ("def twice(x):\n    return 2 * x\n", "no-untyped-def"),
+    "unquoted.sh": ("#!/bin/sh\nls $1\n", "SC2086"),
+    "no_ending": ("#!/usr/bin/env bash\ncd somewhere\n", "SC2164"),
+}
+
+
+class Lint(CliTest):
+
+    def git(self, *words):
+        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@localhost", *words], cwd=self.work,
+                       check=True, capture_output=True)
+
+    def commit(self):
+        self.git("add", ".")
+        self.git("commit", "-m", "files")
+
+    def lint(self):
+        run = subprocess.run([self.work / "scripts/lint.sh"], env=os.environ | {"SUPERSTEP_LINT_AFTER": "HEAD~1"},
+                             text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        if "SKIPPED" in run.stdout:
+            self.skipTest(run.stdout)
+        return run
+
+    def test_new_files_alone(self):
+        shutil.copytree(REPOSITORY / "scripts/lib", self.work / "scripts/lib")
+        for name in ("scripts/lint.sh", ".clang-tidy", ".gitignore"):
+            shutil.copy(REPOSITORY / name, self.work / name)
+        (self.work / "old.cpp").write_text("")
+        (self.work / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 3.25)\nproject(Small CXX)\n"
+                                                  "set(CMAKE_EXPORT_COMPILE_COMMANDS ON)\nadd_library(old old.cpp)\n")
+        self.git("init")
+        self.commit()
+
+        (self.work / "new/tests").mkdir(parents=True)
+        for name, (text, _) in MISTAKES.items():
+            (self.work / "new" / name).write_text(text)
+        self.commit()
+        run = self.lint()
+        self.assertEqual(run.returncode, 1, run.stdout)
+        for _, rule in MISTAKES.values():
+            self.assertIn(rule, run.stdout)
+        for tool in ("clang-tidy", "ruff", "mypy", "shellcheck"):
+            self.assertIn(f"{tool}: FAILED", run.stdout)
+
+        self.git("mv", "new", "moved")
+        (self.work / "user.cpp").write_text('#include "moved/tests/header.hpp"\n')
+        self.commit()
+        run = self.lint()
+        self.assertEqual((run.returncode, run.stdout), (0, "== clang-tidy: clean\n"))
+
+
+if __name__ == "__main__":
+    main()

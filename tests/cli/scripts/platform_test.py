@@ -1,0 +1,70 @@
+"""Whether scripts/install_dependencies.sh takes Debian's packages or conda-forge's. The package managers are mocks."""
+
+import shutil
+import subprocess
+
+from superstep_cli import REPOSITORY, CliTest, main
+
+TOOLS = ("bash", "env", "dirname", "awk", "mkdir", "cmp", "cp", "rm", "ln", "readlink", "grep", "head", "tail", "flock")
+CREATE = 'mkdir -p "$5/bin" && ln -s "$0" "$5/bin/c++" && ln -s "$0" "$5/bin/mpicxx" && echo >>"$HOME/created"'
+
+
+class Platform(CliTest):
+
+    def setUp(self):
+        super().setUp()
+        shutil.copytree(REPOSITORY / "scripts/lib", self.work / "scripts/lib")
+        for name in ("scripts/install_dependencies.sh", "environment.yml"):
+            shutil.copy(REPOSITORY / name, self.work / name)
+        (self.work / "bin").mkdir()
+        for tool in TOOLS:
+            (self.work / "bin" / tool).symlink_to(shutil.which(tool))
+        (self.work / "created").touch()
+        self.mock("id", "echo 1000")
+        self.mock("dpkg-query", "echo not-installed")
+        self.prefix = str(self.work / ".cache/superstep/conda")
+
+    def mock(self, name, commands):
+        (self.work / "bin" / name).write_text(f"#!/bin/sh\n{commands}\n")
+        (self.work / "bin" / name).chmod(0o755)
+
+    def install(self, code=0, **environment):
+        """The last line of output: after success, the conda environment that scripts use from now on."""
+        script = 'scripts/install_dependencies.sh && source scripts/lib/mpi_env.sh && echo "$CONDA_PREFIX"'
+        run = subprocess.run(["bash", "-c", script], cwd=self.work, text=True, check=False, stdin=subprocess.DEVNULL,
+                             stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                             env={"PATH": f"{self.work}/bin", "HOME": self.work, **environment})
+        self.assertEqual(run.returncode, code, run.stdout)
+        return run.stdout.splitlines()[-1]
+
+    def created(self):
+        return len((self.work / "created").read_text())
+
+    def test_debian_is_the_default(self):
+        self.mock("micromamba", CREATE)
+        self.mock("sudo", 'echo "$@" >>"$HOME/as_root"')
+        self.assertEqual((self.install(), self.created()), ("", 0))
+        self.assertRegex((self.work / "as_root").read_text(), "apt-get .* install .*libhdf5-dev")
+
+    def test_an_environment_is_created_once_for_each_version_of_its_file(self):
+        self.mock("sudo", "exit 1")
+        for count, program in enumerate(("conda", "mamba", "micromamba"), 1):
+            self.mock(program, CREATE)
+            (self.work / "environment.yml").write_text(program)
+            self.assertEqual([self.install(), self.install(), self.created()], [self.prefix, self.prefix, count])
+
+    def test_an_active_environment_counts_if_it_can_build(self):
+        self.assertIn("install micromamba, mamba or conda", self.install(1, CONDA_PREFIX=self.work))
+        self.mock("c++", "")
+        self.mock("mpicxx", "")
+        self.assertEqual(self.install(CONDA_PREFIX=self.work), str(self.work))
+
+    def test_half_an_environment_is_made_again(self):
+        self.mock("micromamba", CREATE + "; echo no space left; exit 1")
+        self.assertEqual(self.install(1), "no space left")
+        self.mock("micromamba", CREATE)
+        self.assertEqual((self.install(), self.created()), (self.prefix, 2))
+
+
+if __name__ == "__main__":
+    main()
