@@ -18,6 +18,7 @@ refuse() {
 }
 
 build_deb() {
+  if conda_is_active; then refuse "a Debian package needs the system's libraries: deactivate the conda environment"; fi
   build_preset package
   run_logged "$build/cpack.log" cpack --config "$build/CPackConfig.cmake" -B "$directory" "$@"
 }

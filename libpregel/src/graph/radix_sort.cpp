@@ -86,7 +86,7 @@ template <class Item>
 std::span<Item> sort_piece(std::span<Item> items, Item* scratch, unsigned bits) {
 #ifdef SUPERSTEP_WITH_HIGHWAY
   if constexpr (std::same_as<Item, ShortArc>) {
-    static const bool has_wide_vectors = (hwy::SupportedTargets() & HWY_AVX2) != 0;
+    static const bool has_wide_vectors = (hwy::SupportedTargets() & HWY_AVX3) != 0; // AVX-512
     if (has_wide_vectors) {
       hwy::Sorter()(reinterpret_cast<std::uint32_t*>(items.data()), items.size(), hwy::SortAscending());
       return items;
