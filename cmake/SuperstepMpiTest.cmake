@@ -27,13 +27,16 @@ cmake_path(SET superstep_default_data NORMALIZE ${CMAKE_SOURCE_DIR}/../shared/da
 set(SUPERSTEP_TEST_DATA ${superstep_default_data} CACHE PATH
   "Directory with real graphs; tests that use them are skipped when it does not exist")
 set(SUPERSTEP_TEST_ENVIRONMENT ${SUPERSTEP_MPI_ENVIRONMENT} GTEST_COLOR=no SUPERSTEP_TEST_DATA=${SUPERSTEP_TEST_DATA})
+if(SUPERSTEP_MPI_FLAVOUR STREQUAL mpich)
+  list(APPEND SUPERSTEP_TEST_ENVIRONMENT LD_PRELOAD=$<TARGET_FILE:yield_when_idle>)
+endif()
 
 set(superstep_sanitizers ${CMAKE_SOURCE_DIR}/scripts/sanitizers)
 if(CMAKE_BUILD_TYPE STREQUAL "Asan")
   set(SUPERSTEP_TEST_TIMEOUT_FACTOR 5)
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT
     # The slow unwinder: MPI has no frame pointers, and a suppression matches only what the stack shows.
-    "ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=1:strict_string_checks=1:fast_unwind_on_malloc=0"
+    "ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=1:strict_string_checks=1:fast_unwind_on_malloc=0:verify_asan_link_order=0"
     "LSAN_OPTIONS=suppressions=${superstep_sanitizers}/lsan.supp:print_suppressions=0"
     "UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1")
 elseif(CMAKE_BUILD_TYPE STREQUAL "Tsan")

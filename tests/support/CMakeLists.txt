@@ -9,3 +9,10 @@ superstep_mpi_test(NAME oracles SOURCES neighbour_oracles_test.cpp oracles_test.
 target_compile_definitions(support_tests PRIVATE SUPERSTEP_TEST_FILES="${CMAKE_SOURCE_DIR}/tests/data")
 
 superstep_program_test(NAME run_with_limit LABELS support COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/run_with_limit_test.sh)
+
+if(SUPERSTEP_MPI_FLAVOUR STREQUAL mpich)
+  add_library(yield_when_idle MODULE yield_when_idle.cpp)
+  target_compile_options(yield_when_idle PRIVATE -fno-sanitize=all) # shells and launchers load it too
+  target_link_options(yield_when_idle PRIVATE -fno-sanitize=all -Wl,--as-needed)
+  target_link_libraries(yield_when_idle PRIVATE ${CMAKE_DL_LIBS})
+endif()
