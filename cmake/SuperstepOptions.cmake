@@ -61,7 +61,7 @@ set(CMAKE_CXX_FLAGS_ASAN "-O1 -g1 -fsanitize=address,undefined -fno-sanitize-rec
 set(CMAKE_CXX_FLAGS_TSAN "-O1 -g1 -fsanitize=thread -fno-omit-frame-pointer")
 
 if(SUPERSTEP_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  find_program(SUPERSTEP_CCACHE_PROGRAM ccache)
+  find_program(SUPERSTEP_CCACHE_PROGRAM ccache NO_CACHE) # it may be uninstalled later
   if(SUPERSTEP_CCACHE_PROGRAM)
     set(CMAKE_C_COMPILER_LAUNCHER ${SUPERSTEP_CCACHE_PROGRAM})
     set(CMAKE_CXX_COMPILER_LAUNCHER ${SUPERSTEP_CCACHE_PROGRAM})

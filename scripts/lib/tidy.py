@@ -18,6 +18,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HEADERS = (".hpp", ".h")
+# Some tests generate such files when they run. Their sources are checked as far as they parse without them.
+GENERATED = re.compile(r"error: '\w+\.inc' file not found")
 
 
 def read_flags(build: Path) -> dict[Path, list[str]]:
@@ -29,13 +31,22 @@ def read_flags(build: Path) -> dict[Path, list[str]]:
     return flags
 
 
+def standard_library(build: Path) -> list[str]:
+    """Flags for the standard headers of the build's compiler, which a clang-tidy of another origin does not find."""
+    compiler = shlex.split(json.loads((build / "compile_commands.json").read_text())[0]["command"])[0]
+    report = subprocess.run([compiler, "-xc++", "-E", "-v", os.devnull], capture_output=True, text=True, check=True)
+    directories = re.findall(r"(?m)^ (/\S+)$", report.stderr)
+    return [("-cxx-isystem" if "/c++" in directory else "-idirafter") + directory for directory in directories]
+
+
 def flags_for(file: Path, flags: dict[Path, list[str]]) -> list[str]:
     standard = "-std=gnu17" if file.suffix == ".c" else "-std=c++20"
     if file in flags:
         return [standard, *flags[file]]
     nearest = max(flags, key=lambda source: len(os.path.commonpath([source, file])))
     everywhere = dict.fromkeys(word for words in flags.values() for word in words if not word.startswith("-D"))
-    return [standard, *(word for word in flags[nearest] if word != "-DSUPERSTEP_LEAN_HEADERS"), *everywhere]
+    own = [word for word in flags[nearest] if word != "-DSUPERSTEP_LEAN_HEADERS"]
+    return [standard, *own, *everywhere]
 
 
 def main() -> int:
@@ -54,15 +65,18 @@ def main() -> int:
         unit.write_text("".join(f'#include "{header}"\n' for header in headers))
         units.append((unit, flags_for(headers[0], flags)))
 
+    common = ["-w", "-Icompat/include", f"-I{build}/compat/include", *standard_library(build)]
     only_these = json.dumps([{"name": str(file)} for file in files])
     options = ["--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", "--header-filter=.*"]
 
     def check(unit: tuple[Path, list[str]]) -> bool:
-        command = [program, *options, f"--line-filter={only_these}", str(unit[0]), "--", "-w", *unit[1]]
+        command = [program, *options, f"--line-filter={only_these}", str(unit[0]), "--", *common, *unit[1]]
         run = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-        if run.returncode != 0:
-            print(re.sub(r"(?m)^\d+ warnings? generated\.\n", "", run.stdout), end="", flush=True)
-        return run.returncode == 0
+        errors = re.findall(r"error: .*", run.stdout)
+        if run.returncode == 0 or (len(errors) == 1 and GENERATED.match(errors[0])):
+            return True
+        print(re.sub(r"(?m)^\d+ warnings? generated\.\n", "", run.stdout), end="", flush=True)
+        return False
 
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         passed = list(pool.map(check, units))

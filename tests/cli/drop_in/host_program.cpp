@@ -80,7 +80,7 @@ void own_window() {
   for (int i = 0; i < 2; ++i) after_much_work(new_communicator());
   char* base = nullptr;
   MPI_Win window = MPI_WIN_NULL;
-  MPI_Win_allocate_shared(rank == 0 ? kBytes : 0, 1, MPI_INFO_NULL, MPI_COMM_WORLD, &base, &window);
+  MPI_Win_allocate_shared(rank == 0 ? kBytes : 0, 1, MPI_INFO_NULL, MPI_COMM_WORLD, static_cast<void*>(&base), &window);
   if (rank == 0) std::memset(base, 1, kBytes);
   MPI_Win_free(&window);
 }

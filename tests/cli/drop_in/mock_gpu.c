@@ -29,6 +29,7 @@ void* device_copy(void* to, const void* from, size_t bytes) {
   return to;
 }
 
+// NOLINTNEXTLINE(readability-identifier-naming): the name is CUDA's
 int cuPointerGetAttributes(unsigned count, int* attributes, void** results, unsigned long long address) {
   if (count != 1 || attributes[0] != 2) return 1;
   *(unsigned*)results[0] = is_on_device(address) ? 2 : 0;
@@ -36,6 +37,7 @@ int cuPointerGetAttributes(unsigned count, int* attributes, void** results, unsi
 }
 
 int hsa_amd_pointer_info(const void* address, uint32_t* size_and_type, void* allocate, void* count, void* agents) {
+  (void)allocate, (void)count, (void)agents;
   if (size_and_type[0] < 8) return 0x1001;
   size_and_type[1] = is_on_device((uintptr_t)address);
   return 0;

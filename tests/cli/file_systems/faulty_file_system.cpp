@@ -33,7 +33,7 @@ std::string_view setting(const char* name) {
 }
 
 int number(const char* name) {
-  return static_cast<int>(std::strtol(setting(name).data(), nullptr, 10));
+  return static_cast<int>(std::strtol(std::string(setting(name)).c_str(), nullptr, 10));
 }
 
 std::string path_of(int descriptor) {
@@ -48,8 +48,9 @@ std::string path_of(int directory, const char* name) {
 }
 
 void append_to_log(const std::string& line) {
-  if (setting("FAULTY_LOG").empty()) return;
-  const long log = syscall(SYS_openat, AT_FDCWD, setting("FAULTY_LOG").data(), O_WRONLY | O_APPEND | O_CREAT, 0666);
+  const std::string path(setting("FAULTY_LOG"));
+  if (path.empty()) return;
+  const long log = syscall(SYS_openat, AT_FDCWD, path.c_str(), O_WRONLY | O_APPEND | O_CREAT, 0666);
   syscall(SYS_write, log, line.data(), line.size());
   syscall(SYS_close, log);
 }

@@ -55,7 +55,7 @@ class Lint(CliTest):
             self.assertIn(f"{tool}: FAILED", run.stdout)
 
         self.git("mv", "new", "moved")
-        (self.work / "user.cpp").write_text('#include "moved/tests/header.hpp"\n')
+        (self.work / "user.cpp").write_text('#include <cstddef>\n#include "moved/tests/header.hpp"\n')
         self.commit()
         run = self.lint()
         self.assertEqual((run.returncode, run.stdout), (0, "== clang-tidy: clean\n"))

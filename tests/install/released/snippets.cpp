@@ -108,7 +108,8 @@ void call_a_kernel(pregel::Job& job) {
 #include "writing_a_vertex_program_3.inc"
 }
 
-void use_names(const core::Communicator& world, core::ThreadTeam& team, std::string file, pregel::ResultTable table) {
+void use_names(const core::Communicator& world, core::ThreadTeam& team, const std::string& file,
+               pregel::ResultTable table) {
 #include "writing_a_vertex_program_6.inc"
 }
 

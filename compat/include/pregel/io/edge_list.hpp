@@ -15,9 +15,12 @@ template <class Id, class Sink>
   const auto parse_line = [&](const char* p) -> const char* {
     Id vertex{};
     double value = 0;
-    if ((p = parse_field(p, vertex)) == nullptr) return nullptr;
-    if ((p = parse_value(skip_blanks(p), value)) == nullptr) return nullptr;
-    if ((p = finish_line(p)) == nullptr) return nullptr;
+    p = parse_field(p, vertex);
+    if (p == nullptr) return nullptr;
+    p = parse_value(skip_blanks(p), value);
+    if (p == nullptr) return nullptr;
+    p = finish_line(p);
+    if (p == nullptr) return nullptr;
     return sink(vertex, value) ? p : nullptr;
   };
   return for_each_line(lines, parse_line, [](std::string_view line) {
