@@ -28,7 +28,8 @@ set(SUPERSTEP_TEST_DATA ${superstep_default_data} CACHE PATH
   "Directory with real graphs; tests that use them are skipped when it does not exist")
 set(SUPERSTEP_TEST_ENVIRONMENT ${SUPERSTEP_MPI_ENVIRONMENT} GTEST_COLOR=no SUPERSTEP_TEST_DATA=${SUPERSTEP_TEST_DATA})
 if(SUPERSTEP_MPI_FLAVOUR STREQUAL mpich)
-  list(APPEND SUPERSTEP_TEST_ENVIRONMENT LD_PRELOAD=$<TARGET_FILE:yield_when_idle>)
+  list(APPEND SUPERSTEP_TEST_ENVIRONMENT LD_PRELOAD=$<TARGET_FILE:yield_when_idle>
+    UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none) # UCX would patch functions that the sanitizers intercept
 endif()
 
 set(superstep_sanitizers ${CMAKE_SOURCE_DIR}/scripts/sanitizers)

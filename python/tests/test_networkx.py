@@ -201,7 +201,11 @@ def test_answers_that_are_one_of_many():
     graph = awkward(nx.Graph, loops=False)
     lengths = nx.single_source_dijkstra_path_length(graph, "a")
     paths = backend.single_source_dijkstra_path(graph, "a")
-    assert {node: sum(graph[u][v].get("weight", 1) for u, v in zip(path, path[1:])) for node, path in paths.items()} == lengths
+    found = dict.fromkeys(paths, 0)
+    for node, path in paths.items():
+        for u, v in zip(path, path[1:]):
+            found[node] += graph[u][v].get("weight", 1)  # from Python 3.12 on, sum() rounds differently
+    assert found == lengths
     assert all((path[0], path[-1]) == ("a", node) for node, path in paths.items())
     assert nx.is_maximal_matching(graph, backend.maximal_matching(graph))
     chosen = backend.maximal_independent_set(graph, ["a"], seed=1)
