@@ -3,9 +3,10 @@
 #include <cstdlib>
 #include <new>
 
+#include "../../libcore/private/sanitized.hpp"
 #include "core/threads/memory.hpp"
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#ifndef SUPERSTEP_SANITIZED
 
 void* operator new(std::size_t bytes) {
   void* const block = std::malloc(bytes == 0 ? 1 : bytes);

@@ -109,7 +109,7 @@ T by_definition(Operation operation, T a, T b) {
     __extension__ using Wide = __int128;
     switch (operation) {
       case Operation::sum: return static_cast<T>(Wide{a} + Wide{b});
-      case Operation::product: return static_cast<T>(Wide{a} * Wide{b});
+      case Operation::product: return static_cast<T>(static_cast<std::uint64_t>(a) * static_cast<std::uint64_t>(b));
       case Operation::min: return std::min(a, b);
       case Operation::max: return std::max(a, b);
       case Operation::bit_and: return static_cast<T>(a & b);

@@ -8,6 +8,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 
+#include "../../libcore/private/sanitized.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
 
@@ -40,7 +41,7 @@ class SmallPages {
 /// False where a fresh page costs no fault that is counted (emulated kernels), or others are counted with it (the
 /// shadow memory of a sanitizer).
 [[nodiscard]] inline bool counts_faults_of_threads() {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef SUPERSTEP_SANITIZED
   return false;
 #endif
   const long before = faults_of_this_thread();

@@ -58,7 +58,7 @@ void AggregatorBoard::pack(std::span<std::int64_t> sums, std::span<std::int64_t>
         total.exact_.merge(mine.exact_);
         mine.exact_.clear();
       } else if (is_summed(declarations_[i])) {
-        total.integer_ += mine.integer_;
+        (void)__builtin_add_overflow(total.integer_, mine.integer_, &total.integer_); // unsigned sums pass 2^63
       } else {
         total.integer_ = std::max(total.integer_, mine.integer_);
       }

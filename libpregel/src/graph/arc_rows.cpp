@@ -21,6 +21,7 @@ constexpr std::size_t kArcsAhead = 160;
 
 /// The processor follows a row only after it has missed its first cache lines.
 void prefetch_lines(const void* row) {
+  if (row == nullptr) return; // this rank has no arcs
   for (const int byte : {0, 64}) __builtin_prefetch(static_cast<const char*>(row) + byte);
 }
 

@@ -27,10 +27,7 @@ class TextBuffer {
     *room(1) = c;
     ++size_;
   }
-  void append(std::string_view text) {
-    std::memcpy(room(text.size()), text.data(), text.size());
-    size_ += text.size();
-  }
+  void append(std::string_view text) { size_ += text.copy(room(text.size()), text.size()); }
   /// A field of CSV or TSV: in quotes (RFC 4180) where a reader could take a byte of it for a separator, a quote or the
   /// beginning of a comment, or leave out blanks at its ends.
   void append_quoted(std::string_view field) {

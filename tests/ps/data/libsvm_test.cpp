@@ -77,7 +77,7 @@ TEST_F(Libsvm, CompressedFilesReadAlike) {
 
 TEST_F(Libsvm, DamagedGzipIsRefused) {
   std::string text;
-  for (int i = 0; i < 200000; ++i) text += fmt::format("{} 1:{}\n", i, i * i % 1009);
+  for (int i = 0; i < 200000; ++i) text += fmt::format("{} 1:{}\n", i, std::int64_t{i} * i % 1009);
   const std::string whole = write_gzip(directory_, "whole.gz", text);
   std::string bytes = test::content_of(whole);
   DataOptions options;

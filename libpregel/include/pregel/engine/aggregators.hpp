@@ -141,7 +141,7 @@ class Accumulator {
     if constexpr (Kind == AggregateKind::sum && std::same_as<T, double>)
       exact_.add(x);
     else if constexpr (Kind == AggregateKind::sum || Kind == AggregateKind::count)
-      integer_ += static_cast<std::int64_t>(x);
+      integer_ = static_cast<std::int64_t>(static_cast<std::uint64_t>(integer_) + static_cast<std::uint64_t>(x));
     else if constexpr (Kind == AggregateKind::max || Kind == AggregateKind::logical_or)
       raise(to_ordered(x));
     else
