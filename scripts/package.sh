@@ -32,6 +32,7 @@ build_conda() {
   # Without a build id the paths are the same in every build, which ccache needs.
   run_build "$build/conda.log" rattler-build build --recipe "$repository/packaging/conda" --channel conda-forge \
     --output-dir "$directory" --no-build-id --log-style plain "$@"
+  chmod +r "$directory"/*/superstep*.conda # rattler-build leaves it readable by its owner alone
 }
 
 build_wheel() {
