@@ -174,6 +174,7 @@ void Diagnosis::read_line(std::string_view line) {
     banner_.append(" ").append(line);
     read_banner(banner_);
   }
+  if (contains(line, ": stopped on request")) stopped_on_request_ = true;
   read_mpich(line);
   read_slurm(line);
   read_own_words(line);

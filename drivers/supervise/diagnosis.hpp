@@ -51,6 +51,8 @@ class Diagnosis {
 
   /// Whether the launcher has lost a rank that was just connecting to it.
   [[nodiscard]] bool lost_a_connection() const noexcept { return lost_a_connection_; }
+  /// Whether the program has said that it stopped on request.
+  [[nodiscard]] bool stopped_on_request() const noexcept { return stopped_on_request_; }
 
  private:
   enum class Evidence { not_started, silent, killed, agreed, exited, error, aborted, none };
@@ -71,6 +73,7 @@ class Diagnosis {
   std::optional<int> mpich_rank_;
   bool program_is_missing_ = false; // its name follows
   bool lost_a_connection_ = false;
+  bool stopped_on_request_ = false;
   bool slurm_cleans_up_ = false;     // what dies from here on was killed by Slurm
   std::map<int, std::string> words_; // the first error that a rank printed
   std::string agreed_words_;         // the first error that all ranks had in common

@@ -19,6 +19,7 @@
 #include <poll.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 #include "banner_filter.hpp"
@@ -168,6 +169,9 @@ Ending JobRunner::run(const Words& words) {
   job.pass_errors_on();
   write_all(STDERR_FILENO, job.filter.finish());
   job.ending.failure = job.diagnosis.conclude(job.ending.wait_status);
+  // Once MPICH's launcher has forwarded a signal, it may drop the ranks' exit codes.
+  if (job.ending.exit_code() == 0 && job.ending.stop_requested && job.diagnosis.stopped_on_request())
+    job.ending.wait_status = W_EXITCODE(EX_TEMPFAIL, 0);
   return job.ending;
 }
 

@@ -23,6 +23,7 @@ BIN = pathlib.Path(os.environ.get("SUPERSTEP_BIN_DIR", REPOSITORY / "build/relea
 FILES = pathlib.Path(os.environ.get("SUPERSTEP_TEST_FILES", REPOSITORY / "tests/data"))
 LAUNCHER = shlex.split(os.environ.get(
     "SUPERSTEP_LAUNCHER", "mpirun --oversubscribe --bind-to none --mca mpi_yield_when_idle 1 -n"))
+IS_MPICH = os.environ.get("SUPERSTEP_MPI_FLAVOUR") == "mpich"
 PREFIX = shlex.split(os.environ.get("SUPERSTEP_LAUNCHER_PREFIX", ""))
 # When a rank ends with an error Open MPI's launcher gives the others a second, twice, even if all have gone. No user of a
 # job that is only waited for needs it, nor where signals go to ranks; jobs whose launcher is interrupted do.

@@ -19,10 +19,11 @@ def lines_of(finished):
 def processes_of_session(session):
     """The processes that a job started in its own session has left, whatever they are: {pid: command}."""
     found = {}
-    for entry in pathlib.Path("/proc").glob("[0-9]*"):
+    # Parents first: MPICH gives each rank a session of its own.
+    for entry in sorted(pathlib.Path("/proc").glob("[0-9]*"), key=lambda entry: (int(entry.name) < session, int(entry.name))):
         try:
             fields = (entry / "stat").read_text(errors="replace").rpartition(")")[2].split()
-            if int(fields[3]) == session and fields[0] != "Z":
+            if (int(fields[3]) == session or int(fields[1]) in found or int(fields[3]) in found) and fields[0] != "Z":
                 found[int(entry.name)] = (entry / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace")
         except OSError:
             continue  # ended meanwhile

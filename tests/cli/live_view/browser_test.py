@@ -25,7 +25,7 @@ except ImportError:  # Debian's packages are for Debian's own Python
         os.execv("/usr/bin/python3", ["/usr/bin/python3", *sys.argv])
     webdriver = None
 
-from superstep_cli import BIN, LAUNCHER, CliTest, main
+from superstep_cli import BIN, IS_MPICH, LAUNCHER, CliTest, main
 from viewed import SOON, free_port, printed_address
 
 BROWSER, DRIVER = shutil.which("chromium"), shutil.which("chromedriver")
@@ -152,7 +152,7 @@ class BrowserTest(CliTest):
         happened = self.browser.execute_script("return status.events.find(e => e.kind === 'recovery').time")
         self.assertLess(recovered - happened, LIMIT)
         story = self.text("event-rows")
-        self.assertIn("rank 2 failed", story)
+        self.assertIn("the job failed" if IS_MPICH else "rank 2 failed", story)
         self.assertIn("started again on 2 ranks", story)
         self.assertIn("connection lost", story)
         self.assertIn("Recovered", self.text("banner"))

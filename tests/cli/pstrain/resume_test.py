@@ -7,7 +7,7 @@ import signal
 import subprocess
 import time
 
-from superstep_cli import BIN, LAUNCHER, CliTest, main, read_json, run
+from superstep_cli import BIN, IS_MPICH, LAUNCHER, CliTest, main, read_json, run
 
 DATA = ["--data", "synthetic:ridge,rows=300,features=9,noise=0.1,seed=2", "--workers", "4", "--optimizer", "adam",
         "--learning-rate", "0.01"]
@@ -70,6 +70,8 @@ class ResumeTest(CliTest):
                 checkpoints = self.work / strategy
                 options = ["ridge", *DATA, "--strategy", strategy, "--gradients", "500", "--checkpoint-dir", checkpoints]
                 command = [*LAUNCHER, "2", BIN / "pstrain", *options, "--gradient-seconds", "0.02", "--progress"]
+                if IS_MPICH:  # whose launcher may drop the exit code
+                    command = [BIN / "supervise", "--", *command]
                 with subprocess.Popen(list(map(str, command)), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                                       stderr=subprocess.PIPE, text=True,
                                       env={**os.environ, "SUPERSTEP_PROGRESS_SECONDS": "0.05"}) as process:
@@ -146,7 +148,7 @@ class ResumeTest(CliTest):
             os.kill(ranks_under(process.pid)[-1], signal.SIGKILL)
             out, _ = process.communicate(timeout=90)
         self.assertEqual(process.returncode, 0, out)
-        self.assertIn("supervise: rank ", out)
+        self.assertIn("supervise: the job failed" if IS_MPICH else "supervise: rank ", out)
         self.assertEqual(self.predictions(model), undisturbed, out)
 
     def test_a_smaller_job_keeps_the_workers(self):

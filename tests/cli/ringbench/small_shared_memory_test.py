@@ -21,7 +21,7 @@ class SmallSharedMemoryTest(CliTest):
         command = shlex.join([*LAUNCHER, str(RANKS), *PREFIX, str(BIN / "ringbench"), *arguments, "--iterations", "2"])
         mount = f"mount -t tmpfs -o size={mebibytes}M tmpfs /dev/shm"
         return subprocess.run(["unshare", "--mount", "sh", "-c", f"{mount} && exec {command}"], capture_output=True,
-                              text=True, timeout=60)
+                              text=True, timeout=60, env={**os.environ, "UCX_TLS": "^posix"})  # which needs /dev/shm itself
 
     def test_automatic_does_without(self):
         # The node's memory needs 12 MiB; the vectors in the window 12 more.

@@ -44,6 +44,14 @@ class Signals(SuperviseTest):
         code, err, _ = self.interrupt(signal.SIGTERM)
         self.assertEqual((code, len(self.launches())), (75, 1), err)
 
+    def test_a_launcher_that_drops_the_exit_code_after_the_request(self):
+        self.plan({"err": "pregel: stopped on request after a checkpoint of superstep 3\n", "on_signal": 0, "wait": 30})
+        process = self.start(*COMMAND)
+        self.assertIn("stopped on request", process.stderr.readline())
+        process.send_signal(signal.SIGUSR1)
+        _, err = process.communicate(timeout=30)
+        self.assertEqual((process.returncode, len(self.launches())), (75, 1), err)
+
     def test_a_failure_after_the_request_is_not_restarted(self):
         self.plan({"on_signal": 7, "wait": 30})
         code, err, _ = self.interrupt(signal.SIGUSR1)

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import time
 
-from superstep_cli import BIN, LAUNCHER, PREFIX, REPOSITORY, CliTest, main
+from superstep_cli import BIN, IS_MPICH, LAUNCHER, PREFIX, REPOSITORY, CliTest, main
 
 MORTAL = sys.argv.pop(1)
 
@@ -49,6 +49,8 @@ class RealLauncher(CliTest):
     def expect_restart(self, how, said, *options, ranks):
         process = self.start(how, *options)
         out, err = process.communicate(timeout=60)
+        if IS_MPICH:  # it reports on standard output, and may give the code of a rank that it has killed itself
+            out, said = out.splitlines(keepends=True)[-1], "exit code"
         self.assertEqual((process.returncode, out), (0, f"resumed on {ranks} ranks\n"), err)
         # MPICH does not say which rank it was.
         self.assertRegex(err, rf"(?m)^supervise: (rank 2|the job) failed after \d+\.\d s: .*{said}")
