@@ -25,7 +25,7 @@ install_conda() {
   build=${file#superstep-mpi-}
   run_logged install.log "$conda" create -y -p "$prefix" --override-channels -c "file://${package%/*/*}" -c conda-forge \
     "superstep-mpi=${build/-/=}" "$@"
-  if compgen -G "$prefix/bin/*[gc]++" >/dev/null; then fail "the package depends on a compiler"; fi
+  if [ -n "$(find "$prefix" -name cc1plus -o -name clang++)" ]; then fail "the package depends on a compiler"; fi
 }
 
 install_with_pip() {
