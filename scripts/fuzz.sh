@@ -46,6 +46,11 @@ if [ "$preset" = coverage ]; then
   find "$directory" -name '*.gcda' -delete
 fi
 export ASAN_OPTIONS=detect_leaks=1:fast_unwind_on_malloc=0 # MPI has no frame pointers: suppressions need whole stacks
+if [ "$mpi_flavour" = mpich ]; then # as in cmake/SuperstepMpiTest.cmake
+  build_preset "$preset" yield_when_idle
+  export ASAN_OPTIONS=detect_leaks=1:verify_asan_link_order=0 UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none
+  export LD_PRELOAD=$directory/tests/support/libyield_when_idle.so
+fi
 export LSAN_OPTIONS=suppressions=$repository/scripts/sanitizers/lsan.supp:print_suppressions=0
 # What of the time each gets, its program, its source, and which tests of that.
 for fuzzer in "1 pregel_formats_tests reader_fuzz *" "1 pregel_formats_tests hdf5_graph *random*" \
