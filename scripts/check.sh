@@ -37,7 +37,7 @@ scripts/lint.sh "${lint[@]}" || failed+=(lint)
 
 if command -v codespell >/dev/null 2>&1; then
   # British spelling, and names that look like slips.
-  if git ls-files -z -- '*.md' '*.hpp' '*.cpp' '*.sh' '*.py' | xargs -0 codespell --ignore-words scripts/lib/words.txt; then
+  if git ls-files -z -- '*.md' '*.hpp' '*.cpp' '*.sh' '*.py' ':!*hook_misspellings.hpp' | xargs -0 codespell --ignore-words scripts/lib/words.txt; then
     say "spelling: clean"
   else
     failed+=(spelling)
