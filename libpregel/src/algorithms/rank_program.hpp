@@ -53,11 +53,13 @@ struct RankProgram {
   using Received = std::int64_t; // units (shares.hpp)
   static constexpr bool always_active = true;
   static constexpr bool combine_in_any_order = true;
-  static Received combine(Received a, Received b) { return a + b; }
+  static Received combine(Received a, Received b) {
+    return static_cast<Received>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
+  }
   static Received neutral() { return 0; }
   static Received along(Message m, double weight) requires(!std::same_as<Message, Received>) {
     if constexpr (kWeighted)
-      return units_of(static_cast<double>(m) * weight);
+      return units_of(std::min(2.0, std::abs(static_cast<double>(m) * weight))); // an edited checkpoint may hold NaN
     else
       return m.units();
   }
@@ -94,7 +96,9 @@ struct RankProgram {
   }
   void begin_superstep(const Context& context) {
     const double targets = home ? 1.0 : static_cast<double>(context.vertex_count());
-    base = (1.0 - damping) / targets + damping * (context.aggregated(dangling).value_or(0.0) / targets);
+    const double mass = context.aggregated(dangling).value_or(0.0);
+    if (!(mass >= 0 && mass < 1.5)) throw GraphError("the checkpoint has ranks that are no probabilities");
+    base = (1.0 - damping) / targets + damping * (mass / targets);
   }
   void compute(Vertex<RankProgram>& vertex, std::span<const Received> messages, Context& context) const {
     Real& rank = rank_of(vertex.value());
@@ -104,7 +108,9 @@ struct RankProgram {
       if constexpr (kWeighted) vertex.value().leaving = leaving_weights[index(*graph->find(vertex.id()))];
     } else {
       const bool folded = messages.size() == 1; // spares the start of a vector loop
-      const Received sum = folded ? messages[0] : std::reduce(messages.begin(), messages.end());
+      const Received sum = folded ? messages[0]
+                                  : std::reduce(messages.begin(), messages.end(), neutral(),
+                                                [](Received a, Received b) { return combine(a, b); });
       const Real updated = rank_from(is_target ? base : 0.0, damping, sum);
       if (!iterations) context.aggregate(max_delta, change_of(rank, updated));
       rank = updated;
@@ -146,7 +152,8 @@ struct RankProgram {
   }
   [[nodiscard]] bool sends(const Context& context) const { return !iterations || context.superstep() < *iterations; }
   static Real rank_from(double jumped, double kept, Received sum) {
-    return static_cast<Real>(jumped + kept * share_of(sum));
+    constexpr Received kBelowTwo = (Received{1} << 62) - 1; // only an edited checkpoint has more
+    return static_cast<Real>(jumped + kept * share_of(sum & kBelowTwo));
   }
   static Message message_for(Real rank, double leaving) {
     // A dangling vertex sends 0. With a branch for it, no loop could be vectorised.
