@@ -18,8 +18,8 @@ if(superstep_mpiexec_version MATCHES "\\((Open MPI|OpenRTE)\\) ([0-9]+)")
   # A rank that waits must give its core to a rank that works, or a test on four ranks and two cores crawls.
   set(SUPERSTEP_MPI_LAUNCHER_FLAGS --oversubscribe --bind-to none --mca mpi_yield_when_idle 1)
   if(SUPERSTEP_MPI_FLAVOUR STREQUAL openmpi5)
-    # One host needs no TCP, and version 5 complains at length where it finds no network.
-    list(APPEND SUPERSTEP_MPI_LAUNCHER_FLAGS --mca btl ^tcp)
+    # One host needs no network. Version 5 looks for one for a second, and complains at length where it finds none.
+    list(APPEND SUPERSTEP_MPI_LAUNCHER_FLAGS --mca btl self,sm)
   endif()
 elseif(superstep_mpiexec_version MATCHES "HYDRA|MPICH")
   set(SUPERSTEP_MPI_FLAVOUR mpich) # oversubscribes and leaves ranks unbound by default
@@ -32,3 +32,6 @@ set(SUPERSTEP_MPI_ENVIRONMENT OMPI_MCA_pml=ob1 HWLOC_COMPONENTS=-pci,-linuxio
   OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1
   PRTE_ALLOW_RUN_AS_ROOT=1 PRTE_ALLOW_RUN_AS_ROOT_CONFIRM=1
   PRTE_MCA_rmaps_default_mapping_policy=:oversubscribe)
+if(SUPERSTEP_MPI_FLAVOUR STREQUAL openmpi5)
+  list(APPEND SUPERSTEP_MPI_ENVIRONMENT OMPI_MCA_btl=self,sm) # for programs that start without a launcher
+endif()
