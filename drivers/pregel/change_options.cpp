@@ -66,7 +66,6 @@ void check_change_options(const PregelOptions& o) {
                                     {"--ids string", o.ids != "number"},
                                     {"--relabel", o.relabel != "none"},
                                     {"--memory-limit", o.memory != "auto" && o.memory != "off"},
-                                    {"--straggler", !o.stragglers.empty()},
                                     {"--dry-run", o.dry_run},
                                     {"partition-stats", o.compares_partitions}}) {
     if (given)

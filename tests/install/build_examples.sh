@@ -33,6 +33,15 @@ core_numbers() {
   done
 }
 
+pointer_jumping() {
+  local job=(pointer_jumping/pointer_jumping jump --graph "$here/largest_in_component.edges" --output result.txt
+    --checkpoint-dir jumps --checkpoint-every 1 --resume --quiet)
+  for ranks in 2 3; do
+    run_ranks "$ranks" "${job[@]}"
+    diff "$here/largest_in_component.expected" result.txt
+  done
+}
+
 # Servers and all-reduce find the same line.
 fit_a_line() {
   run_ranks 3 fit_a_line/with_servers >line.txt

@@ -7,11 +7,13 @@
 #include <cassert>
 #include <climits>
 #include <cstring>
+#include <numeric>
 
 #include <fmt/format.h>
 
 #include "core/error.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "core/mpi/traffic.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
 
@@ -27,6 +29,10 @@ constexpr int kPieceTag = 31'000;
 
 std::size_t size_of(const Communicator& comm) noexcept {
   return static_cast<std::size_t>(comm.size());
+}
+
+std::size_t for_others(const Communicator& comm, std::span<const std::size_t> counts) noexcept {
+  return std::reduce(counts.begin(), counts.end()) - counts[static_cast<std::size_t>(comm.rank())];
 }
 
 const std::byte* advance(const void* data, std::size_t elements, std::size_t element_bytes) noexcept {
@@ -200,6 +206,7 @@ void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_
 
 void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<const std::size_t> counts_to_send,
                      std::vector<std::byte>& received, ExchangeCounts& counts) {
+  const ObservedCall call(for_others(comm, counts_to_send));
   const auto make_room = [&] {
     if (received.size() < counts.receive_total) received.resize(counts.receive_total);
   };
@@ -244,6 +251,7 @@ void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<
 }
 
 void barrier(const Communicator& comm) {
+  const ObservedCall call;
   detail::serve_windows_until_all_arrive(comm);
   if (NodeSlots* const slots = slots_for(comm, 0)) return slots->meet();
   if (comm.size() > 1) check_mpi(MPI_Barrier(comm.native()), "MPI_Barrier");
@@ -266,6 +274,7 @@ namespace detail {
 
 void broadcast(const Communicator& comm, void* data, std::size_t count, MPI_Datatype type, std::size_t element_bytes,
                int root) {
+  const ObservedCall call(comm.rank() == root ? count * element_bytes * (size_of(comm) - 1) : 0);
   serve_windows_until_all_arrive(comm);
   if (comm.size() == 1) return;
   if (NodeSlots* const slots = slots_for(comm, count * element_bytes)) {
@@ -281,6 +290,7 @@ void broadcast(const Communicator& comm, void* data, std::size_t count, MPI_Data
 
 void all_reduce_in_place(const Communicator& comm, void* data, std::size_t count, MPI_Datatype type,
                          std::size_t element_bytes, Reduce operation) {
+  const ObservedCall call(comm.size() == 1 ? 0 : count * element_bytes);
   serve_windows_until_all_arrive(comm);
   if (comm.size() == 1) return;
   const MPI_Op op = native(operation);
@@ -293,6 +303,7 @@ void all_reduce_in_place(const Communicator& comm, void* data, std::size_t count
 }
 
 void exclusive_scan_sum(const Communicator& comm, const void* value, void* result, MPI_Datatype type) {
+  const ObservedCall call;
   serve_windows_until_all_arrive(comm);
   if (comm.size() == 1) return;
   int bytes = 0;
@@ -311,6 +322,7 @@ void exclusive_scan_sum(const Communicator& comm, const void* value, void* resul
 
 void all_gather(const Communicator& comm, const void* one, void* all, std::size_t count, MPI_Datatype type,
                 std::size_t element_bytes) {
+  const ObservedCall call(count * element_bytes * (size_of(comm) - 1));
   serve_windows_until_all_arrive(comm);
   const std::size_t size = size_of(comm);
   if (NodeSlots* const slots = slots_for(comm, count * element_bytes)) {
@@ -332,6 +344,7 @@ void all_gather(const Communicator& comm, const void* one, void* all, std::size_
 
 void all_gather_varying(const Communicator& comm, const void* send, std::size_t send_count, void* receive,
                         std::span<const std::size_t> counts, MPI_Datatype type, std::size_t element_bytes) {
+  const ObservedCall call(send_count * element_bytes * (size_of(comm) - 1));
   const std::size_t size = size_of(comm);
   const std::vector<std::size_t> offsets = offsets_of(counts);
   if (NodeSlots* const slots = slots_for(comm, offsets[size] * element_bytes)) {
@@ -362,6 +375,7 @@ void all_gather_varying(const Communicator& comm, const void* send, std::size_t 
 
 void gather_varying(const Communicator& comm, const void* send, std::size_t send_count, void* receive,
                     std::span<const std::size_t> counts, MPI_Datatype type, std::size_t element_bytes, int root) {
+  const ObservedCall call(comm.rank() == root ? 0 : send_count * element_bytes);
   const std::size_t size = size_of(comm);
   const std::vector<std::size_t> offsets = offsets_of(counts);
   if (size > 1 && offsets[size] <= the_count_limit) {
@@ -395,6 +409,7 @@ void gather_varying(const Communicator& comm, const void* send, std::size_t send
 
 void all_to_all(const Communicator& comm, const void* send, void* receive, std::size_t count_per_peer,
                 MPI_Datatype type, std::size_t element_bytes) {
+  const ObservedCall call(count_per_peer * element_bytes * (size_of(comm) - 1));
   serve_windows_until_all_arrive(comm);
   const std::size_t size = size_of(comm);
   if (size == 1) return copy(receive, send, count_per_peer * element_bytes);
@@ -424,6 +439,7 @@ void all_to_all(const Communicator& comm, const void* send, void* receive, std::
 
 void all_to_all_varying(const Communicator& comm, const void* send, void* receive, const ExchangeCounts& counts,
                         MPI_Datatype type, std::size_t element_bytes) {
+  const ObservedCall call(for_others(comm, counts.send_counts) * element_bytes);
   serve_windows_until_all_arrive(comm);
   if (counts.grand_total != ExchangeCounts::kUnknown && counts.fits_int) {
     const std::size_t bytes = block_table_bytes(comm) + counts.grand_total * element_bytes;

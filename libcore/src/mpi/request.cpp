@@ -11,6 +11,7 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
+#include "core/mpi/traffic.hpp"
 #include "mpi/message_window.hpp"
 
 namespace core {
@@ -29,6 +30,9 @@ int checked_count(std::size_t count) {
 Request Request::send(const Communicator& comm, const void* data, std::size_t count, MPI_Datatype type, int destination,
                       int tag) {
   MPI_Request handle = MPI_REQUEST_NULL;
+  int bytes = 0;
+  if (ObservedCall::wanted() && destination != comm.rank()) check_mpi(MPI_Type_size(type, &bytes), "MPI_Type_size");
+  const ObservedCall call(count * static_cast<std::size_t>(bytes));
   check_mpi(MPI_Isend(data, checked_count(count), type, destination, tag, comm.native(), &handle), "MPI_Isend");
   return {handle, false};
 }
@@ -61,6 +65,7 @@ Request::~Request() {
 }
 
 void Request::wait() {
+  const ObservedCall call;
   // MPI_Wait sets the handle to null even where it reports an error of the operation.
   check_mpi(MPI_Wait(&handle_, MPI_STATUS_IGNORE), "MPI_Wait");
 }
@@ -104,6 +109,7 @@ std::optional<Arrival> detail::probe(const Communicator& comm, int tag, MPI_Data
 }
 
 void quiet_barrier(const Communicator& comm) {
+  const ObservedCall call;
   NonblockingBarrier barrier(comm);
   detail::wait_serving_windows([&] { return barrier.test(); });
 }

@@ -12,4 +12,5 @@
 #include "pregel/generators/generators.hpp"
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/job/job.hpp"
+#include "pregel/part/part_program.hpp"
 #include "pregel/results/results.hpp"

@@ -4,12 +4,12 @@
 #include <string>
 #include <utility>
 
-#include "algorithms/deliver.hpp"
 #include "async_loop.hpp"
-#include "checkpoint/cells.hpp"
 #include "core/run/option_name.hpp"
 #include "pregel/engine/checkpointer.hpp"
+#include "pregel/engine/deliver.hpp"
 #include "pregel/error.hpp"
+#include "pregel/graph/cells.hpp"
 
 namespace pregel {
 

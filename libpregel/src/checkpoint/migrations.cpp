@@ -11,9 +11,9 @@
 #include <nlohmann/json.hpp>
 
 #include "algorithms/shares.hpp"
-#include "cells.hpp"
 #include "core/files/file_system.hpp"
 #include "pregel/engine/serialization.hpp"
+#include "pregel/graph/cells.hpp"
 #include "stored_versions.hpp"
 
 namespace pregel {

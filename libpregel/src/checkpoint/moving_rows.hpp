@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "checkpoint/cells.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/mpi/collectives.hpp"
+#include "pregel/graph/cells.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 
 namespace pregel {

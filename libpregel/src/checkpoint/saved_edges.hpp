@@ -5,7 +5,7 @@
 #include <cmath>
 #include <vector>
 
-#include "cells.hpp"
+#include "pregel/graph/cells.hpp"
 #include "pregel/input/graph_input.hpp"
 
 namespace pregel {

@@ -7,12 +7,12 @@
 
 #include <nlohmann/json.hpp>
 
-#include "checkpoint/cells.hpp"
 #include "core/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "graph/row_routing.hpp"
 #include "pregel/error.hpp"
+#include "pregel/graph/cells.hpp"
 #include "pregel/input/graph_input.hpp"
 
 namespace pregel {

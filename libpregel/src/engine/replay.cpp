@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkpoint/cells.hpp"
 #include "checkpoint/moving_rows.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -11,6 +10,7 @@
 #include "exchange/hop.hpp"
 #include "numbers_where.hpp"
 #include "pregel/error.hpp"
+#include "pregel/graph/cells.hpp"
 
 namespace pregel {
 namespace {

@@ -6,8 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "checkpoint/cells.hpp"
 #include "pregel/engine/checkpointer.hpp"
+#include "pregel/graph/cells.hpp"
 
 namespace pregel {
 namespace {

@@ -8,12 +8,12 @@
 #include <optional>
 #include <vector>
 
-#include "algorithms/deliver.hpp"
-#include "checkpoint/cells.hpp"
 #include "core/threads/batches.hpp"
 #include "numbers_where.hpp"
 #include "pregel/engine/checkpointer.hpp"
+#include "pregel/engine/deliver.hpp"
 #include "pregel/error.hpp"
+#include "pregel/graph/cells.hpp"
 
 namespace pregel {
 namespace {

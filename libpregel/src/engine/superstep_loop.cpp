@@ -249,7 +249,7 @@ void SuperstepLoop::exchange_messages(bool last) {
     count_sent(exchange(all_published, totals_.direct != 0));
     row_.all_published = all_published && totals_.direct == 0 && !graph_changes_;
   }
-  row_.exchange_seconds = end_phase(Phase::exchange);
+  row_.exchange_seconds += end_phase(Phase::exchange);
 }
 
 void SuperstepLoop::close_superstep() {
@@ -325,10 +325,9 @@ void SuperstepLoop::restore() {
     throw core::InputError(std::string("this program cannot be checkpointed: ") + reason);
   if (options_.checkpointer->logs_messages() && (!can_replay() || traced_)) {
     refuse_on_all_ranks(core::option_name("log-messages") +
-                        (traced_ ? " does not go with a trace"
-                         : graph_changes_
-                             ? " does not go with batches, or with an algorithm that changes its graph"
-                             : " is for vertex programs; this algorithm works on whole parts of the graph"));
+                        (traced_          ? " does not go with a trace"
+                         : graph_changes_ ? " does not go with an algorithm that changes its graph"
+                                          : " is for vertex programs, and does not go with batches or part programs"));
   }
   phase_time_.lap();
   std::optional<EngineState> state = options_.checkpointer->restore(graph_, options_.max_supersteps);

@@ -7,10 +7,10 @@
 
 #include <fmt/format.h>
 
-#include "algorithms/deliver.hpp"
 #include "change_lines.hpp"
 #include "checkpoint/saved_edges.hpp"
 #include "graph/fingerprint.hpp"
+#include "pregel/engine/deliver.hpp"
 
 namespace pregel {
 namespace {

@@ -10,20 +10,25 @@
 
 #include "change_lines.hpp"
 #include "checkpoint/saved_edges.hpp"
+#include "core/clock.hpp"
+#include "core/mpi/traffic.hpp"
 #include "core/run/log.hpp"
-#include "engine/round_loop.hpp"
+#include "core/run/option_name.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
+#include "pregel/part/part_program.hpp"
 #include "saved_result.hpp"
 
 namespace pregel {
 namespace {
 
 /// Superstep 0 gets the result on the first graph; each later one takes a batch.
-class BatchLoop final : public RoundLoop {
+class BatchProgram final : public PartProgram {
  public:
-  BatchLoop(const DistributedGraph& graph, core::ThreadTeam& team, const Algorithm& algorithm, BatchSource& batches,
-            const FollowOptions& options, const RunOptions& run_options)
-      : RoundLoop(graph, team, run_options),
+  BatchProgram(const DistributedGraph& graph, core::ThreadTeam& team, const Algorithm& algorithm, BatchSource& batches,
+               const FollowOptions& options, const RunOptions& run_options)
+      : graph_(graph),
+        team_(team),
+        options_(run_options),
         algorithm_(algorithm),
         batches_(batches),
         asked_(options),
@@ -37,15 +42,27 @@ class BatchLoop final : public RoundLoop {
 
   /// Collective.
   FollowedRun run_to_end() {
-    FollowedRun followed{{run(), std::move(*result_)}, {}};
+    RunOptions outer = options_;
+    outer.unknown_target = UnknownTarget::error; // it is for the runs within
+    FollowedRun followed{{run_part_program(*this, graph_, team_, outer), std::move(*result_)}, {}};
     followed.run.report.cut_short = followed.run.report.cut_short || followed.run.result.origin.empty();
-    followed.run.report.reduce(*graph_.comm);
     if (asked_.keep_graph) followed.graph = build(dynamic_->input(), needs_of_prepared_graphs());
     return followed;
   }
 
  private:
-  Round round() override {
+  void declare(PartState& state) override {
+    state.keep_number(done_);
+    state.keep_number(common_state_);
+  }
+  void step(GraphPart& part) override {
+    part.together([&] { advance(part); });
+    for (const auto& [name, value] : std::exchange(aggregates_, {})) part.report(name, value);
+    done_ < last_batch_ ? part.stay_active() : part.halt();
+  }
+  [[nodiscard]] double& reported(const std::string& name) { return aggregates_.emplace_back(name, 0).second; }
+
+  void advance(GraphPart& part) {
     if (const std::uint64_t taken = std::max(done_, batches_.committed_before()); taken > last_batch_)
       refuse_on_all_ranks(fmt::format("cannot end after batch {}: {} are done already", last_batch_, taken));
     std::uint64_t changes = 0;
@@ -55,8 +72,8 @@ class BatchLoop final : public RoundLoop {
       process(*batch);
       changes = batch->changes.size();
     }
-    if (done_ >= last_batch_ || superstep_ + 1 >= options_.max_supersteps) (void)result();
-    return {.vertices = dynamic_->size(), .changes = changes, .is_last = done_ >= last_batch_};
+    if (done_ >= last_batch_ || part.superstep() + 1 >= options_.max_supersteps) (void)result();
+    if (graph_.comm->rank() == 0) part.count(dynamic_->size(), changes); // of all ranks
   }
 
   void begin() {
@@ -79,6 +96,7 @@ class BatchLoop final : public RoundLoop {
   }
 
   std::optional<Batch> next_batch() {
+    const core::ObservedCall input; // is no computing, and may take any time
     const auto stop = [this] {
       const bool here = options_.stop_requested && options_.stop_requested();
       return core::all_reduce_value(*graph_.comm, here ? 1 : 0, core::Reduce::max) != 0;
@@ -91,10 +109,17 @@ class BatchLoop final : public RoundLoop {
     reported("vertices_now") = static_cast<double>(report.vertices);
     reported("edges_now") = static_cast<double>(report.edges);
     reported("batches") = static_cast<double>(done_);
-    batches_.commit(done_, batch);
+    {
+      const core::ObservedCall output;
+      batches_.commit(done_, batch);
+    }
     if (done_ < batches_.committed_before()) return;
     report.may_be_delivered = done_ == batches_.committed_before();
-    if (asked_.deliver) asked_.deliver(report, result());
+    if (asked_.deliver) {
+      const ResultTable& table = result();
+      const core::ObservedCall output;
+      asked_.deliver(report, table);
+    }
     if (batch.arrival) note_latency(std::chrono::system_clock::now() - *batch.arrival);
   }
 
@@ -184,24 +209,20 @@ class BatchLoop final : public RoundLoop {
     reported("latency_p99_seconds") = latencies_[(99 * latencies_.size() - 1) / 100];
   }
 
-  [[nodiscard]] std::string save_program() override {
-    return fmt::format("{} {}", done_, incremental_ ? incremental_->common_state() : 0);
+  [[nodiscard]] core::checkpoint::Part save() override {
+    core::checkpoint::Part tables;
+    tables.push_back(dynamic_->save());
+    if (!incremental_) return tables;
+    tables.front().add<std::uint64_t>("value", incremental_->state());
+    common_state_ = incremental_->common_state();
+    return tables;
   }
-  void load_program(const std::string& bytes) override {
-    std::uint64_t common = 0;
-    if (!(std::istringstream(bytes) >> done_ >> common)) throw GraphError("the checkpoint has no number of a batch");
-    if (incremental_) incremental_->restore_common(common);
+  void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
+    part.together([&] { restore_graph(core::checkpoint::require_table(tables, "vertices")); });
+    if (incremental_) incremental_->restore_common(common_state_);
   }
-  [[nodiscard]] core::checkpoint::Part save_tables() override {
-    core::checkpoint::Table vertices = dynamic_ ? dynamic_->save() : core::checkpoint::Table("vertices", 0);
-    if (!dynamic_) vertices.add<GlobalId>("id", {});
-    if (incremental_) vertices.add<std::uint64_t>("value", incremental_->state());
-    return state_of(std::move(vertices));
-  }
-  void restore_graph(const core::checkpoint::Part& part) override {
+  void restore_graph(const core::checkpoint::Table& vertices) {
     const core::Communicator& comm = *graph_.comm;
-    const core::checkpoint::Table& vertices = core::checkpoint::require_table(part, "vertices");
-    if (!vertices.has("neighbours")) return; // of superstep 0
     take_graph(
         build(core::agree(comm, [&] { return SavedEdges::read(vertices, graph_.weighted, SavedEdges::End::source); }),
               kNeedsOfFollowing));
@@ -210,11 +231,16 @@ class BatchLoop final : public RoundLoop {
     incremental_->restore(dynamic_->numbers().gather(comm, cells_of<GlobalId>(vertices, "id"), values));
   }
 
+  const DistributedGraph& graph_;
+  core::ThreadTeam& team_;
+  const RunOptions& options_;
   const Algorithm& algorithm_;
   BatchSource& batches_;
   const FollowOptions& asked_;
   const IncrementalForm* form_; // null: recompute
   std::uint64_t last_batch_, done_ = 0;
+  std::uint64_t common_state_ = 0;                         // of incremental_, in a checkpoint
+  std::vector<std::pair<std::string, double>> aggregates_; // of this superstep
   std::optional<DynamicGraph> dynamic_;
   std::unique_ptr<IncrementalAlgorithm> incremental_;
   std::optional<ResultTable> result_;        // after the last batch, once it was asked for
@@ -226,7 +252,7 @@ class BatchLoop final : public RoundLoop {
 
 FollowedRun follow(const DistributedGraph& graph, core::ThreadTeam& team, const Algorithm& algorithm,
                    BatchSource& batches, const FollowOptions& options, const RunOptions& run_options) {
-  return BatchLoop(graph, team, algorithm, batches, options, run_options).run_to_end();
+  return BatchProgram(graph, team, algorithm, batches, options, run_options).run_to_end();
 }
 
 } // namespace pregel

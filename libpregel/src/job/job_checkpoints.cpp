@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "checkpoint/cells.hpp"
 #include "checkpoint/migrations.hpp"
 #include "checkpoint/moving_rows.hpp"
 #include "checkpoint/stored_versions.hpp"
@@ -27,6 +26,7 @@
 #include "message_log.hpp"
 #include "partition/description.hpp"
 #include "pregel/error.hpp"
+#include "pregel/graph/cells.hpp"
 
 namespace pregel {
 namespace {

@@ -60,6 +60,11 @@ class RunWatch final : public RunObserver {
     }
   }
 
+  void compute_pauses(bool paused) noexcept override {
+    if (paused) waiting_ = core::Stopwatch();
+    if (watchdog_) paused ? watchdog_->waiting() : watchdog_->working(superstep_);
+  }
+
   /// Compute phases are over, or were left by an exception. Local.
   void idle() {
     if (watchdog_) watchdog_->waiting();

@@ -8,11 +8,11 @@
 
 #include <fmt/format.h>
 
-#include "algorithms/deliver.hpp"
 #include "checkpoint/saved_edges.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "exchange/network.hpp"
+#include "pregel/engine/deliver.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {

@@ -55,6 +55,19 @@ class Distribution(CliTest):
         self.assertTrue(found == wanted)
         self.assertLess(coded["bytes_sent"], 0.6 * plain["bytes_sent"])
 
+    def test_compression_of_part_programs(self):
+        for algorithm in ("msf", "random-walk", "triangles"):
+            (wanted, plain), (found, coded) = self.pregel(algorithm, *KRON), self.pregel(algorithm, *KRON, *EXCHANGE[:2])
+            self.assertTrue(found == wanted, algorithm)
+            self.assertLess(coded["bytes_sent"], 0.7 * plain["bytes_sent"], algorithm)
+
+    def test_the_watchdog_finds_the_straggler_of_a_part_program(self):
+        (self.work / "changes").write_text("+ 1 2 0.5\n")
+        for job in (["louvain"], ["ktruss"], ["wcc", "--delta", "changes"]):
+            self.assertGreater(self.pregel(*job, *KRON)[1]["bytes_sent"], 10000, job)
+            slow = ["--generate", "kron:scale=15,weights=real", "--straggler", "1:1000", "--timeout", 0.5]
+            self.assertRegex(run("pregel", *job, *slow, ranks=2, cwd=self.work).err, "rank 1 .*silent")
+
     def test_partitioners_find_a_shuffled_grid(self):
         side = 100
         ids = random.Random(1).sample(range(10**12), side * side)

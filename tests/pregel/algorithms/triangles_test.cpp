@@ -2,7 +2,7 @@
 #include <numeric>
 
 #include "algorithm_testing.hpp"
-#include "algorithms/triangles/triangle_loop.hpp"
+#include "algorithms/triangles/triangle_program.hpp"
 #include "core/error.hpp"
 #include "support/neighbour_oracles.hpp"
 
@@ -56,13 +56,13 @@ TEST_P(TrianglesTest, InManyRounds) {
     const DistributedGraph built = build(graph, build_options);
     core::ThreadTeam team(GetParam().threads);
     for (const std::uint64_t entries : {700U, 150U}) {
-      TriangleLoop loop(built, team, {}, {.weigh_sides = directed, .entries_per_round = entries});
-      const RunReport report = loop.run();
+      TriangleProgram program(built, {.weigh_sides = directed, .entries_per_round = entries});
+      const RunReport report = run_part_program(program, built, team, {});
       const auto edges = static_cast<std::uint64_t>(aggregate_of(report, "simple_edges"));
       EXPECT_EQ(report.supersteps(), (edges + entries - 1) / entries + 3);
       EXPECT_EQ(aggregate_of(report, "triangles"), total_of(oracle::triangles(graph)));
       std::vector<double> clustering;
-      for (std::uint32_t v = 0; v < built.local_count; ++v) clustering.push_back(loop.clustering(LocalId{v}));
+      for (std::uint32_t v = 0; v < built.local_count; ++v) clustering.push_back(program.clustering(LocalId{v}));
       EXPECT_EQ(gather(built, clustering), by_id(graph, oracle::clustering(graph)));
     }
   }

@@ -38,6 +38,8 @@ class RunObserver {
   /// All phases but commit, which is a moment.
   virtual void phase_ends(Phase /*phase*/, std::uint64_t /*superstep*/, double /*seconds*/,
                           std::chrono::steady_clock::time_point /*end*/) {}
+  /// A part program begins or ends to communicate within its compute phase. Must not communicate.
+  virtual void compute_pauses(bool /*paused*/) noexcept {}
   /// `row` has this rank's times; `report` has the aggregates, and the rows up to this one.
   virtual void superstep_done(const SuperstepReport& /*row*/, const RunReport& /*report*/) {}
   /// The run is over, and `report` is complete. Not called if the run throws.

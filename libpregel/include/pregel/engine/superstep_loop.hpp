@@ -123,10 +123,12 @@ class SuperstepLoop {
   bool mirrors_filled_ = false;    ///< a replay has done that part of this superstep's exchange()
 
  private:
+  friend class PartLoop; // whose compute phase communicates
+
   // The steps of run(), in its order.
   void begin_run();
   void save_if_due();
-  SuperstepCounts compute_vertices();
+  virtual SuperstepCounts compute_vertices();
   void synchronise(const SuperstepCounts& mine);
   [[nodiscard]] bool finished();
   void log_or_replay();

@@ -6,8 +6,8 @@
 #include <limits>
 #include <numeric>
 
-#include "algorithms/deliver.hpp"
 #include "core/run/interruption.hpp"
+#include "pregel/engine/deliver.hpp"
 
 namespace pregel {
 namespace {

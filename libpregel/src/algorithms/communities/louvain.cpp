@@ -13,20 +13,19 @@
 
 #include "algorithms/edge_weights.hpp"
 #include "algorithms/kernel_support.hpp"
-#include "checkpoint/cells.hpp"
-#include "engine/round_loop.hpp"
 #include "level.hpp"
 #include "pregel/algorithms/communities.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 namespace {
 
-class LevelLoop final : public RoundLoop {
+class LevelProgram final : public PartProgram {
  public:
   /// Collective.
-  LevelLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions run, const ModularityOptions& options,
-            bool refines)
-      : RoundLoop(graph, team, std::move(run)),
+  LevelProgram(const DistributedGraph& graph, std::uint64_t seed, const ModularityOptions& options, bool refines)
+      : graph_(graph),
+        seed_(seed),
         asked_(options),
         refines_(refines),
         numbers_(graph),
@@ -50,22 +49,27 @@ class LevelLoop final : public RoundLoop {
     std::uint32_t node, community;
   };
 
-  Round round() override {
-    if (passes_ >= asked_.iterations) return {.is_last = true};
+  void declare(PartState& state) override { state.keep_number(passes_); }
+  void step(GraphPart& part) override {
+    if (passes_ < asked_.iterations) part.together([&] { run_level(part); });
+    passes_ < asked_.iterations ? part.stay_active() : part.halt();
+  }
+
+  void run_level(GraphPart& part) {
     if (!first_) first_ = first_level(graph_, numbers_, asked_.small_level);
     const std::uint32_t nodes = level().size();
-    const MoveOptions options{asked_.resolution, core::CounterRandom(options_.seed, superstep_).next()};
-    const std::uint64_t moves = move_nodes(level(), communities_, options, team_);
-    Grouping groups = refines_ ? refine(level(), communities_, options, team_) : communities_;
+    const MoveOptions options{asked_.resolution, core::CounterRandom(seed_, part.superstep()).next()};
+    const std::uint64_t moves = move_nodes(level(), communities_, options, part.team());
+    Grouping groups = refines_ ? refine(level(), communities_, options, part.team()) : communities_;
     const std::uint32_t count = renumber_groups(groups);
     if (count == nodes)
       communities_ = groups;
     else
       go_up(groups, count);
-    reported("communities") = renumber_groups(communities_);
-    if (level().total != 0) reported("modularity") = modularity_of(level(), communities_, asked_.resolution);
+    part.report("communities", renumber_groups(communities_));
+    if (level().total != 0) part.report("modularity", modularity_of(level(), communities_, asked_.resolution));
     if (count == nodes) end_pass();
-    return {.vertices = nodes, .changes = moves, .is_last = passes_ == asked_.iterations};
+    if (graph_.comm->rank() == 0) part.count(nodes, moves); // of all ranks
   }
 
   [[nodiscard]] const Level& level() const { return contracted_ ? *contracted_ : *first_; }
@@ -82,26 +86,29 @@ class LevelLoop final : public RoundLoop {
     communities_ = std::exchange(nodes_, singletons(numbers_.size()));
   }
 
-  [[nodiscard]] std::string save_program() override { return std::to_string(passes_); }
-  void load_program(const std::string& bytes) override { passes_ = std::stoull(bytes); }
-  [[nodiscard]] core::checkpoint::Part save_tables() override {
+  [[nodiscard]] core::checkpoint::Part save() override {
     std::vector<SavedVertex> saved;
     for (const std::uint32_t v : numbers_.by_slot(graph_)) saved.push_back({nodes_[v], communities_[nodes_[v]]});
     return save_values(graph_, elements_at(saved.data()));
   }
-  void restore_graph(const core::checkpoint::Part& part) override {
+  void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
     std::vector<SavedVertex> saved(graph_.local_count);
-    core::agree(*graph_.comm, [&] { load_values(part, graph_, elements_at(saved.data())); });
+    load_values(tables, graph_, elements_at(saved.data()));
+    part.together([&] { rebuild_level(std::move(saved)); });
+  }
+  void rebuild_level(std::vector<SavedVertex> saved) {
     saved = numbers_.gather<SavedVertex>(*graph_.comm, std::span(graph_.slot_ids).first(saved.size()), saved);
     if (std::ranges::any_of(saved, [&](SavedVertex v) { return std::max(v.node, v.community) >= saved.size(); }))
       refuse_on_all_ranks("the checkpoint has more communities than vertices");
     first_ = first_level(graph_, numbers_, asked_.small_level);
     communities_ = members_of(saved, &SavedVertex::community);
     Grouping groups = members_of(saved, &SavedVertex::node);
-    go_up(groups, renumber_groups(groups));
+    if (const std::uint32_t count = renumber_groups(groups); count != groups.size()) go_up(groups, count);
     (void)renumber_groups(communities_);
   }
 
+  const DistributedGraph& graph_;
+  std::uint64_t seed_;
   ModularityOptions asked_;
   bool refines_;
   VertexNumbers numbers_;
@@ -114,12 +121,11 @@ class LevelLoop final : public RoundLoop {
 CommunitiesResult run_levels(const DistributedGraph& graph, core::ThreadTeam& team, const ModularityOptions& options,
                              const RunOptions& run_options, bool refines) {
   require_non_negative_weights(graph, options.names, "communities need");
-  LevelLoop loop(graph, team, run_options, options, refines);
+  LevelProgram program(graph, run_options.seed, options, refines);
   CommunitiesResult result;
-  result.report = loop.run();
-  result.report.reduce(*graph.comm);
+  result.report = run_part_program(program, graph, team, run_options);
   result.ids = ids_ascending(graph);
-  result.community = loop.labels();
+  result.community = program.labels();
   return result;
 }
 

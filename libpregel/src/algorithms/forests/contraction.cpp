@@ -9,10 +9,9 @@
 #include <span>
 #include <vector>
 
-#include "algorithms/deliver.hpp"
 #include "core/exact_sum.hpp"
-#include "exchange/network.hpp"
-#include "forest_loop.hpp"
+#include "forest_program.hpp"
+#include "pregel/engine/deliver.hpp"
 #include "pregel/mutation/mutating_engine.hpp"
 
 namespace pregel {
@@ -85,7 +84,7 @@ MutableGraph graph_to_contract(const DistributedGraph& graph, const std::vector<
   for (const ForestEdge& e : edges) input.edges.append({GlobalId{e.u}, GlobalId{e.v}}, static_cast<double>(first++));
   BuildOptions build{
       .directed = false, .partitioner = graph.partitioner, .needs = {.weights = true, .out_edges = true}};
-  if (graph.network) build.distribution.exchange = graph.network->options;
+  build.distribution.exchange = exchange_options_of(graph);
   const auto lightest = [](std::optional<double> existing, std::span<const double> requested) {
     return std::min(existing.value_or(requested.front()), requested.front());
   };
@@ -101,6 +100,7 @@ Forest forest_by_contraction(const DistributedGraph& graph, core::ThreadTeam& te
   MutableGraph contracted = graph_to_contract(graph, edges, first, team);
   MutatingEngine<Contraction> engine(contracted, {}, team, options);
   Forest forest{engine.run(), {}};
+  forest.report.reduce(comm);
 
   std::vector<std::uint64_t> chosen;
   for (const Contraction::Value& value : engine.values())

@@ -1,6 +1,6 @@
 // The minimum spanning forest: of all sets of edges that connect what is connected, the one of least weight. Each rank
 // first finds the forest of its own part: of the edges of a graph few are left (light_edges.hpp). Then trees grow
-// together over all ranks in Borůvka's rounds (forest_loop.hpp).
+// together over all ranks in Borůvka's rounds (forest_program.hpp).
 //
 // Edges are ordered by (weight, smaller end, larger end): no two are equal, so the forest is unique and no round can
 // close a cycle.
@@ -11,16 +11,16 @@
 #include <utility>
 #include <vector>
 
-#include "algorithms/deliver.hpp"
 #include "algorithms/kernel_support.hpp"
-#include "forest_loop.hpp"
+#include "forest_program.hpp"
+#include "pregel/engine/deliver.hpp"
 
 namespace pregel {
 namespace {
 
 Forest forest_by_rounds(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& options) {
-  ForestLoop loop(graph, team, options);
-  return {loop.run(), loop.edges()};
+  ForestProgram program(graph);
+  return {run_part_program(program, graph, team, options), program.edges()};
 }
 
 } // namespace
@@ -38,7 +38,6 @@ MsfResult msf(const DistributedGraph& graph, core::ThreadTeam& team, const MsfOp
   Forest forest = (options.contraction ? forest_by_contraction : forest_by_rounds)(graph, team, run_options);
   MsfResult result;
   result.report = std::move(forest.report);
-  result.report.reduce(*graph.comm);
   std::vector<ForestEdge> mine =
       delivered(*graph.comm, forest.edges, [&](const ForestEdge& edge) { return graph.owner(GlobalId{edge.u}); });
   std::ranges::sort(mine, {}, [](const ForestEdge& edge) { return std::pair(edge.u, edge.v); });

@@ -27,7 +27,6 @@ void ListExchange::pack(std::uint64_t round, std::uint64_t rounds) {
   find_own(round, rounds);
   const auto ranks = static_cast<std::size_t>(graph_.comm->size());
   send_counts_.assign(ranks, 0);
-  values_ = 0;
   send_.clear();
   if (ranks == 1) return;
   std::vector<int> destinations;
@@ -37,7 +36,6 @@ void ListExchange::pack(std::uint64_t round, std::uint64_t rounds) {
     find_destinations(number, destinations);
     const std::size_t length = lists_.list(number).size();
     for (const int rank : destinations) send_counts_[static_cast<std::size_t>(rank)] += words_for(length);
-    values_ += destinations.size() * length;
   }
   std::vector<std::size_t> next(ranks, 0);
   for (std::size_t p = 1; p < ranks; ++p) next[p] = next[p - 1] + send_counts_[p - 1];
@@ -77,16 +75,12 @@ void ListExchange::write(std::uint32_t number, std::uint64_t* words) const {
   }
 }
 
-ExchangeVolume ListExchange::exchange() {
-  counts_.update(*graph_.comm, send_counts_);
-  received_.resize(counts_.receive_total);
-  core::all_to_all_varying(*graph_.comm, send_.data(), received_.data(), counts_);
-  const ExchangeVolume volume{values_, send_.size() * sizeof(std::uint64_t)};
+void ListExchange::exchange(GraphPart& part) {
+  part.exchange(send_, send_counts_, received_);
   std::vector<std::uint64_t>().swap(send_);
   arrived_.clear();
   for (std::size_t begin = 0; begin < received_.size(); begin += words_for(received_[begin + 1]))
     arrived_.push_back(begin);
-  return volume;
 }
 
 void ListExchange::read(std::size_t i, NumberedList& list) const {

@@ -10,9 +10,8 @@
 #include <span>
 #include <vector>
 
-#include "core/mpi/collectives.hpp"
 #include "oriented_lists.hpp"
-#include "pregel/engine/boundary_exchange.hpp"
+#include "pregel/part/graph_part.hpp"
 
 namespace pregel {
 
@@ -35,7 +34,7 @@ class ListExchange {
   /// Entries of this rank's lists in the round. Local.
   [[nodiscard]] std::uint64_t entries() const noexcept { return entries_; }
   /// Sends what was packed; what arrives replaces what had arrived. Collective.
-  ExchangeVolume exchange();
+  void exchange(GraphPart& part);
 
   /// This rank's own lists of the round, then those that arrived. Local.
   [[nodiscard]] std::size_t size() const noexcept { return own_.size() + arrived_.size(); }
@@ -60,11 +59,9 @@ class ListExchange {
   std::uint64_t entries_ = 0;
   std::vector<std::uint32_t> last_seen_; // per rank: list that was last found to name a vertex of it
   std::uint32_t seen_ = 0;
-  core::ExchangeCounts counts_;
   std::vector<std::size_t> send_counts_;
   std::vector<std::uint64_t> send_, received_;
   std::vector<std::size_t> arrived_; // where each list begins in received_
-  std::uint64_t values_ = 0;
 };
 
 } // namespace pregel

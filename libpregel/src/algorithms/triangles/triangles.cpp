@@ -1,27 +1,26 @@
 // Triangles through every vertex, and their number over the graph: the count of each edge's common neighbours along a
 // degree order (Schank, Wagner, "Finding, counting and listing all triangles in large graphs", WEA 2005), distributed
-// as triangle_loop.hpp explains. Directions, loops and repeated edges are ignored.
+// as triangle_program.hpp explains. Directions, loops and repeated edges are ignored.
 #include <utility>
 
 #include "algorithms/kernel_support.hpp"
 #include "core/run/option_name.hpp"
 #include "pregel/error.hpp"
-#include "triangle_loop.hpp"
+#include "triangle_program.hpp"
 
 namespace pregel {
 namespace {
 
-/// Runs a TriangleLoop; `take(result, loop)` fills the column. Collective.
+/// Runs a TriangleProgram; `take(result, program)` fills the column. Collective.
 template <class Result, class Take>
 [[nodiscard]] Result run_triangles(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& run_options,
-                                   const TriangleLoopOptions& options, Take&& take) {
-  TriangleLoop loop(graph, team, run_options, options);
+                                   const TriangleProgramOptions& options, Take&& take) {
+  TriangleProgram program(graph, options);
   Result result;
-  result.report = loop.run();
-  result.report.reduce(*graph.comm);
-  if (!loop.complete() && graph.vertex_count != 0) refuse_cut_short("all triangles were counted");
+  result.report = run_part_program(program, graph, team, run_options);
+  if (!program.complete() && graph.vertex_count != 0) refuse_cut_short("all triangles were counted");
   result.ids = ids_ascending(graph);
-  take(result, std::as_const(loop));
+  take(result, std::as_const(program));
   return result;
 }
 
@@ -37,9 +36,10 @@ ResultTable TrianglesResult::table() && {
 
 TrianglesResult triangles(const DistributedGraph& graph, core::ThreadTeam& team, const TrianglesOptions& /*options*/,
                           const RunOptions& run_options) {
-  return run_triangles<TrianglesResult>(
-      graph, team, run_options, {},
-      [&](TrianglesResult& result, const TriangleLoop& loop) { result.triangles = rows(graph, loop.counts()); });
+  return run_triangles<TrianglesResult>(graph, team, run_options, {},
+                                        [&](TrianglesResult& result, const TriangleProgram& program) {
+                                          result.triangles = rows(graph, program.counts());
+                                        });
 }
 
 Algorithm triangles_algorithm() {
@@ -58,10 +58,12 @@ ResultTable LccResult::table() && {
 LccResult lcc(const DistributedGraph& graph, core::ThreadTeam& team, const LccOptions& /*options*/,
               const RunOptions& run_options) {
   require_directions_alone(graph, "lcc");
-  const TriangleLoopOptions options{.weigh_sides = graph.directed, .mean_clustering = true};
-  return run_triangles<LccResult>(graph, team, run_options, options, [&](LccResult& result, const TriangleLoop& loop) {
-    for (const LocalId v : graph.ascending) result.clustering.push_back(loop.clustering(v));
-  });
+  const TriangleProgramOptions options{.weigh_sides = graph.directed, .mean_clustering = true};
+  return run_triangles<LccResult>(graph, team, run_options, options,
+                                  [&](LccResult& result, const TriangleProgram& program) {
+                                    for (const LocalId v : graph.ascending)
+                                      result.clustering.push_back(program.clustering(v));
+                                  });
 }
 
 Algorithm lcc_algorithm() {

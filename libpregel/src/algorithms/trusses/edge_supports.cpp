@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "algorithms/deliver.hpp"
 #include "algorithms/kernel_support.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/interruption.hpp"
+#include "pregel/engine/deliver.hpp"
 
 namespace pregel {
 

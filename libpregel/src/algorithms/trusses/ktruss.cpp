@@ -9,12 +9,12 @@
 #include <numeric>
 #include <vector>
 
-#include "algorithms/deliver.hpp"
 #include "algorithms/kernel_support.hpp"
-#include "checkpoint/cells.hpp"
 #include "edge_supports.hpp"
-#include "engine/round_loop.hpp"
 #include "pregel/algorithms/communities.hpp"
+#include "pregel/engine/deliver.hpp"
+#include "pregel/graph/cells.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 namespace {
@@ -24,10 +24,8 @@ struct TrussEdge {
   std::uint64_t truss;
 };
 
-class TrussLoop final : public RoundLoop {
+class TrussProgram final : public PartProgram {
  public:
-  using RoundLoop::RoundLoop;
-
   /// This rank's edges that have been removed, from their vertex here.
   [[nodiscard]] std::vector<TrussEdge> removed() const {
     std::vector<TrussEdge> edges;
@@ -39,33 +37,26 @@ class TrussLoop final : public RoundLoop {
  private:
   static constexpr std::uint32_t kStays = 0, kNoLevel = std::numeric_limits<std::uint32_t>::max();
 
-  Round round() override {
+  void step(GraphPart& part) override {
     if (!supports_) {
-      list_edges();
-      supports_->count(staying_);
+      list_edges(part);
+      part.together([this] { supports_->count(staying_); });
     }
-    std::uint64_t leaving = all_leaving();
-    if (leaving == 0) {
-      if (!find_level()) return {.is_last = true};
-      leaving = all_leaving();
-    }
+    if (part.reduce(leaving_.size(), core::Reduce::sum) == 0 && !find_level(part)) return;
     std::vector<std::uint32_t> wave = std::exchange(leaving_, {});
     std::ranges::sort(wave);
     for (const std::uint32_t e : wave) truss_[e] = level_;
-    supports_->remove(wave, [this](std::uint32_t e) { check(e); });
-    reported("largest_truss") = level_;
-    return {.vertices = graph_.vertex_count, .changes = leaving};
+    part.together([&] { supports_->remove(wave, [this](std::uint32_t e) { check(e); }); });
+    part.report("largest_truss", level_);
+    part.count(part.graph().local_count, wave.size());
   }
 
-  void list_edges() {
-    supports_.emplace(graph_);
+  void list_edges(GraphPart& part) {
+    part.together([&] { supports_.emplace(part.graph()); });
     truss_.assign(supports_->size(), kStays);
     chosen_.assign(supports_->size(), false);
     staying_.resize(supports_->size());
     std::iota(staying_.begin(), staying_.end(), 0U);
-  }
-  [[nodiscard]] std::uint64_t all_leaving() const {
-    return core::all_reduce_value<std::uint64_t>(*graph_.comm, leaving_.size(), core::Reduce::sum);
   }
   void check(std::uint32_t e) {
     if (supports_->support(e) + 2 > level_ || chosen_[e]) return;
@@ -73,42 +64,44 @@ class TrussLoop final : public RoundLoop {
     leaving_.push_back(e);
   }
   /// Raises the level until edges leave; false if there are none.
-  bool find_level() {
+  bool find_level(GraphPart& part) {
     std::erase_if(staying_, [this](std::uint32_t e) -> bool { return chosen_[e]; });
     std::uint32_t lowest = kNoLevel;
     for (const std::uint32_t e : staying_) lowest = std::min(lowest, supports_->support(e) + 2);
-    level_ = std::max(level_, core::all_reduce_value(*graph_.comm, lowest, core::Reduce::min));
+    level_ = std::max(level_, part.reduce(lowest, core::Reduce::min));
     for (const std::uint32_t e : staying_) check(e);
     return level_ != kNoLevel;
   }
 
-  [[nodiscard]] core::checkpoint::Part save_tables() override {
+  [[nodiscard]] core::checkpoint::Part save() override {
     const std::vector<TrussEdge> edges = removed();
-    core::checkpoint::Table table("vertices", edges.size());
+    core::checkpoint::Part tables;
+    core::checkpoint::Table& table = tables.emplace_back("vertices", edges.size());
     table.add<GlobalId>("id", members_of(edges, &TrussEdge::from));
     table.add<GlobalId>("neighbour", members_of(edges, &TrussEdge::to));
     table.add<std::uint64_t>("truss", members_of(edges, &TrussEdge::truss));
-    return state_of(std::move(table));
+    return tables;
   }
   /// Supports are counted again, in what is left of the graph.
-  void restore_graph(const core::checkpoint::Part& part) override {
-    list_edges();
-    core::agree(*graph_.comm, [&] {
-      const core::checkpoint::Table& table = core::checkpoint::require_table(part, "vertices");
-      const auto ids = cells_of<GlobalId>(table, "id"), neighbours = cells_of<GlobalId>(table, "neighbour");
-      const auto trusses = cells_of<std::uint64_t>(table, "truss");
-      for (std::size_t i = 0; i < ids.size(); ++i) {
-        const std::uint32_t e = supports_->find({neighbours[i], ids[i]});
-        truss_[e] = static_cast<std::uint32_t>(trusses[i]);
-        chosen_[e] = true;
-        level_ = std::max(level_, truss_[e]);
-      }
-    });
-    level_ = core::all_reduce_value(*graph_.comm, level_, core::Reduce::max);
+  void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
+    list_edges(part);
+    const core::checkpoint::Table& table = core::checkpoint::require_table(tables, "vertices");
+    const auto ids = cells_of<GlobalId>(table, "id"), neighbours = cells_of<GlobalId>(table, "neighbour");
+    const auto trusses = cells_of<std::uint64_t>(table, "truss");
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      const std::uint32_t e = supports_->find({neighbours[i], ids[i]});
+      truss_[e] = static_cast<std::uint32_t>(trusses[i]);
+      chosen_[e] = true;
+      level_ = std::max(level_, truss_[e]);
+    }
+    level_ = part.reduce(level_, core::Reduce::max);
     std::vector<std::uint32_t> gone;
     for (const std::uint32_t e : std::exchange(staying_, {})) (chosen_[e] ? gone : staying_).push_back(e);
-    supports_->discard(gone);
-    supports_->count(staying_);
+    part.together([&] {
+      supports_->discard(gone);
+      supports_->count(staying_);
+    });
+    for (const std::uint32_t e : staying_) check(e);
   }
 
   std::optional<EdgeSupports> supports_;
@@ -132,10 +125,9 @@ ResultTable KtrussResult::table() && {
 
 KtrussResult ktruss(const DistributedGraph& graph, core::ThreadTeam& team, const KtrussOptions& /*options*/,
                     const RunOptions& run_options) {
-  TrussLoop loop(graph, team, run_options);
-  RunReport report = loop.run();
-  report.reduce(*graph.comm);
-  std::vector<TrussEdge> edges = loop.removed();
+  TrussProgram program;
+  RunReport report = run_part_program(program, graph, team, run_options);
+  std::vector<TrussEdge> edges = program.removed();
   for (TrussEdge& edge : edges)
     if (edge.to < edge.from) std::swap(edge.from, edge.to);
   edges = delivered(*graph.comm, edges, [&](const TrussEdge& edge) { return graph.owner(edge.from); });

@@ -10,12 +10,12 @@
 // Only where near or away matters for the draw at hand, the rank of t is asked whether an edge leads from there to x.
 //
 // Draws are a function of (seed, start, step, trial), so that walks depend on neither ranks nor threads. Every step is
-// reported to the rank of the start, which keeps its walk. How walkers move: walk_loop.hpp.
+// reported to the rank of the start, which keeps its walk. How walkers move: walk_program.hpp.
 #include <cstdint>
 #include <string>
 
 #include "algorithms/kernel_support.hpp"
-#include "walk_loop.hpp"
+#include "walk_program.hpp"
 
 namespace pregel {
 namespace {
@@ -39,13 +39,11 @@ ResultTable RandomWalkResult::table() && {
 
 RandomWalkResult random_walk(const DistributedGraph& graph, core::ThreadTeam& team, const RandomWalkOptions& options,
                              const RunOptions& run_options) {
-  WalkLoop loop(graph, team, run_options, {run_options.seed, options.steps, 1 / options.p, 1 / options.q});
+  WalkProgram program(graph, team.size(), {run_options.seed, options.steps, 1 / options.p, 1 / options.q});
   RandomWalkResult result;
-  result.report = loop.run();
-  (void)loop.deliver_reports(); // a run that was cut short has not
-  result.report.reduce(*graph.comm);
+  result.report = run_part_program(program, graph, team, run_options);
   result.ids = ids_ascending(graph);
-  result.steps = std::move(loop).take_steps();
+  result.steps = std::move(program).take_steps();
   return result;
 }
 

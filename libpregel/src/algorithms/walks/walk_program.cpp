@@ -1,14 +1,13 @@
-#include "walk_loop.hpp"
+#include "walk_program.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
-#include "algorithms/deliver.hpp"
 #include "algorithms/kernel_support.hpp"
-#include "checkpoint/cells.hpp"
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
+#include "pregel/graph/cells.hpp"
 
 namespace pregel {
 namespace {
@@ -23,11 +22,8 @@ constexpr const char* kForeignWalk = "a walk does not fit the graph, or has not 
 
 } // namespace
 
-WalkLoop::WalkLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options, const WalkRules& rules)
-    : SuperstepLoop(graph, team, std::move(options)), rules_(rules), movers_(static_cast<std::size_t>(team.size())) {}
-
 /// A step then reads the index, which stays in the cache, the row and the edge.
-void WalkLoop::index_vertices() {
+void WalkProgram::index_vertices() {
   vertices_ = IdIndex(graph_.largest_id, graph_.local_count);
   rows_.clear();
   rows_.reserve(graph_.local_count + std::size_t{1});
@@ -43,25 +39,30 @@ void WalkLoop::index_vertices() {
   }
 }
 
-SuperstepCounts WalkLoop::compute() {
-  mode_ = superstep_ == 0 ? FoldMode::none : FoldMode::list;
-  if (superstep_ == 0) start_walks();
-  SuperstepCounts counts;
-  counts.computed = superstep_ == 0 && rules_.steps > 0 ? graph_.local_count : walkers_.size();
-  for_blocks(team_, walkers_.size(), kBlock, [&](int thread, std::size_t begin, std::size_t end) {
+void WalkProgram::step(GraphPart& part) {
+  const bool first = part.superstep() == 0;
+  if (first) start_walks();
+  part.for_blocks(walkers_.size(), kBlock, [&](int thread, std::size_t begin, std::size_t end) {
     Mover& mover = movers_[static_cast<std::size_t>(thread)];
-    for (; begin < end; begin += kBlock) { // a single thread gets all at once
-      move_all(mover, std::span(walkers_).subspan(begin, std::min(kBlock, end - begin)));
-      take(mover.own_reports);
-      mover.own_reports.clear();
-    }
+    move_all(mover, std::span(walkers_).subspan(begin, end - begin));
+    take(mover.own_reports);
+    mover.own_reports.clear();
   });
+  core::HugeVector<Walker>& leaving = join(&Mover::leaving);
+  core::HugeVector<Report>& reports = join(&Mover::reports);
+  part.count(first && rules_.steps > 0 ? graph_.local_count : walkers_.size(), leaving.size() + reports.size());
   walkers_.clear();
-  for (const Mover& mover : movers_) counts.direct += mover.leaving.size() + mover.reports.size();
-  return counts;
+  part.deliver(
+      leaving, [](const Walker& walker) { return needed_by(walker); },
+      [&](std::span<const Walker> arrived) { walkers_.insert(walkers_.end(), arrived.begin(), arrived.end()); });
+  part.deliver(
+      reports, [](const Report& report) { return GlobalId{report.start}; },
+      [&](std::span<const Report> arrived) { take(arrived); });
+  leaving.clear();
+  reports.clear();
 }
 
-void WalkLoop::start_walks() {
+void WalkProgram::start_walks() {
   index_vertices();
   if (rules_.steps == 0) return;
   // Pages that stay unused cost nothing, whereas a vector that grows copies itself to new ones.
@@ -76,7 +77,7 @@ void WalkLoop::start_walks() {
 }
 
 /// Moves walkers until all have ended or left.
-void WalkLoop::move_all(Mover& mover, std::span<const Walker> walkers) {
+void WalkProgram::move_all(Mover& mover, std::span<const Walker> walkers) {
   while (!walkers.empty()) {
     for (std::size_t begin = 0; begin < walkers.size(); begin += kGroup)
       move_group(mover, walkers.subspan(begin, std::min(kGroup, walkers.size() - begin)));
@@ -87,7 +88,7 @@ void WalkLoop::move_all(Mover& mover, std::span<const Walker> walkers) {
 }
 
 /// One trial for each walker.
-[[gnu::flatten]] void WalkLoop::move_group(Mover& mover, std::span<const Walker> group) {
+[[gnu::flatten]] void WalkProgram::move_group(Mover& mover, std::span<const Walker> group) {
   const GlobalId* const targets = graph_.out_edges.entries.data();
   std::array<const Row*, kGroup> rows;
   std::array<std::uint64_t, kGroup> edges;
@@ -113,12 +114,12 @@ void WalkLoop::move_all(Mover& mover, std::span<const Walker> walkers) {
 }
 
 /// The vertex whose rank a walker must be on.
-GlobalId WalkLoop::needed_by(const Walker& walker) noexcept {
+GlobalId WalkProgram::needed_by(const Walker& walker) noexcept {
   return GlobalId{walker.candidate == kNowhere ? walker.at : walker.from};
 }
 
 /// The candidate is taken with a probability proportional to its weight, else another is drawn.
-void WalkLoop::turn(Mover& mover, Walker walker, GlobalId candidate) {
+void WalkProgram::turn(Mover& mover, Walker walker, GlobalId candidate) {
   const std::uint64_t to = number(candidate);
   if (walker.from == kNowhere) return step_to(mover, walker, to);
   const double level = level_of(walker);
@@ -134,7 +135,7 @@ void WalkLoop::turn(Mover& mover, Walker walker, GlobalId candidate) {
 }
 
 /// On the rank of walker.from, whose edges are in `row`.
-void WalkLoop::answer(Mover& mover, Walker walker, Row row) {
+void WalkProgram::answer(Mover& mover, Walker walker, Row row) {
   const std::uint64_t candidate = std::exchange(walker.candidate, kNowhere);
   const bool near = std::ranges::binary_search(std::span(graph_.out_edges.entries).subspan(row.begin, row.length),
                                                GlobalId{candidate});
@@ -143,7 +144,7 @@ void WalkLoop::answer(Mover& mover, Walker walker, Row row) {
   go_on(mover, walker);
 }
 
-void WalkLoop::step_to(Mover& mover, Walker walker, std::uint64_t candidate) {
+void WalkProgram::step_to(Mover& mover, Walker walker, std::uint64_t candidate) {
   walker.from = std::exchange(walker.at, candidate);
   walker.trial = 0;
   const bool is_own = graph_.owner(GlobalId{walker.start}) == graph_.comm->rank();
@@ -151,24 +152,14 @@ void WalkLoop::step_to(Mover& mover, Walker walker, std::uint64_t candidate) {
   if (walker.step < rules_.steps) go_on(mover, walker);
 }
 
-void WalkLoop::go_on(Mover& mover, const Walker& walker) {
+void WalkProgram::go_on(Mover& mover, const Walker& walker) {
   const bool stays = graph_.owner(needed_by(walker)) == graph_.comm->rank();
   (stays ? mover.next : mover.leaving).push_back(walker);
 }
 
-ExchangeVolume WalkLoop::exchange(bool /*all_published*/, bool /*any_direct*/) {
-  core::HugeVector<Walker>& leaving = join(&Mover::leaving);
-  ExchangeVolume volume = deliver(
-      *graph_.comm, leaving, [&](const Walker& w) { return graph_.owner(needed_by(w)); },
-      [&](std::span<const Walker> arrived) { walkers_.insert(walkers_.end(), arrived.begin(), arrived.end()); });
-  leaving.clear();
-  volume += deliver_reports();
-  return volume;
-}
-
 /// Brings what all threads have put there to the first one.
 template <class Item>
-core::HugeVector<Item>& WalkLoop::join(core::HugeVector<Item> Mover::*items) {
+core::HugeVector<Item>& WalkProgram::join(core::HugeVector<Item> Mover::*items) {
   core::HugeVector<Item>& all = movers_.front().*items;
   for (Mover& mover : std::span(movers_).subspan(1)) {
     all.insert(all.end(), (mover.*items).begin(), (mover.*items).end());
@@ -177,20 +168,7 @@ core::HugeVector<Item>& WalkLoop::join(core::HugeVector<Item> Mover::*items) {
   return all;
 }
 
-ExchangeVolume WalkLoop::deliver_reports() {
-  reports_taken_ = 0;
-  core::HugeVector<Report>& reports = join(&Mover::reports);
-  const ExchangeVolume volume = deliver(
-      *graph_.comm, reports, [&](const Report& r) { return graph_.owner(GlobalId{r.start}); },
-      [&](std::span<const Report> arrived) {
-        take(arrived);
-        reports_taken_ += arrived.size();
-      });
-  reports.clear();
-  return volume;
-}
-
-void WalkLoop::take(std::span<const Report> reports) {
+void WalkProgram::take(std::span<const Report> reports) {
   std::array<GlobalId*, kGroup> places;
   for (std::size_t begin = 0; begin < reports.size(); begin += kGroup) {
     const std::span<const Report> group = reports.subspan(begin, std::min(kGroup, reports.size() - begin));
@@ -205,20 +183,18 @@ void WalkLoop::take(std::span<const Report> reports) {
 }
 
 /// The random numbers of a trial, a function of seed, start, step and trial: the candidate's first, then the level's.
-core::CounterRandom WalkLoop::draws(const Walker& walker) const noexcept {
+core::CounterRandom WalkProgram::draws(const Walker& walker) const noexcept {
   return core::CounterRandom(core::mix64(rules_.seed) ^ walker.start, walker.step, walker.trial);
 }
 
 /// What the weight of the candidate must exceed.
-double WalkLoop::level_of(const Walker& walker) const noexcept {
+double WalkProgram::level_of(const Walker& walker) const noexcept {
   core::CounterRandom random = draws(walker);
   (void)random.next();
   return random.uniform() * std::max({1.0, rules_.back, rules_.away});
 }
 
-TraceDetails WalkLoop::trace_details(bool describe_vertices) {
-  TraceDetails details;
-  details.delivered = walkers_.size() + reports_taken_;
+void WalkProgram::trace(TraceDetails& details, bool describe_vertices) const {
   for (std::size_t start = 0; describe_vertices && start < graph_.local_count; ++start) {
     std::string text;
     for (const std::vector<GlobalId>& step : steps_) {
@@ -226,21 +202,19 @@ TraceDetails WalkLoop::trace_details(bool describe_vertices) {
     }
     details.vertices.push_back({graph_.id_of(graph_.ascending[start]), true, 0, std::move(text), ""});
   }
-  return details;
 }
 
 // Checkpoints: the paths so far, and the walkers that have arrived, each a row of the vertex whose rank it needs.
 
-core::checkpoint::Part WalkLoop::save_tables() {
+core::checkpoint::Part WalkProgram::save() {
   core::checkpoint::Part part;
   core::checkpoint::Table& vertices = part.emplace_back("vertices", graph_.local_count);
   vertices.add<GlobalId>("id", ids_ascending(graph_));
-  std::vector<GlobalId> paths; // there are none before superstep 0
+  std::vector<GlobalId> paths;
   paths.reserve(graph_.local_count * steps_.size());
   for (std::size_t start = 0; start < graph_.local_count; ++start)
     for (const std::vector<GlobalId>& step : steps_) paths.push_back(step[start]);
   vertices.add_list<GlobalId>("path", std::vector<std::uint64_t>(graph_.local_count, steps_.size()), paths);
-  part.emplace_back("messages", 0).add<GlobalId>("sender", {});
   core::checkpoint::Table& direct = part.emplace_back("direct", walkers_.size());
   const auto add = [&]<class T>(const char* name, T, auto&& get) {
     std::vector<T> cells;
@@ -257,11 +231,10 @@ core::checkpoint::Part WalkLoop::save_tables() {
   return part;
 }
 
-void WalkLoop::load_tables(const core::checkpoint::Part& part) {
-  const core::checkpoint::Table& vertices = core::checkpoint::require_table(part, "vertices");
+void WalkProgram::restore(GraphPart& /*part*/, const core::checkpoint::Part& tables) {
+  const core::checkpoint::Table& vertices = core::checkpoint::require_table(tables, "vertices");
   const std::span<const GlobalId> ids = cells_of<GlobalId>(vertices, "id");
   const std::span<const GlobalId> steps = vertices.column<GlobalId>("path");
-  if (superstep_ == 0) return;
   if (steps.size() != ids.size() * rules_.steps || ids.size() != graph_.local_count) throw GraphError(kForeignWalk);
   index_vertices();
   for (std::size_t i = 0; i < ids.size(); ++i) {
@@ -270,7 +243,7 @@ void WalkLoop::load_tables(const core::checkpoint::Part& part) {
     for (std::size_t step = 0; step < rules_.steps; ++step) steps_[step][*start] = steps[i * rules_.steps + step];
   }
 
-  const core::checkpoint::Table& direct = core::checkpoint::require_table(part, "direct");
+  const core::checkpoint::Table& direct = core::checkpoint::require_table(tables, "direct");
   const auto numbers = [&](const char* name) { return cells_of<std::uint64_t>(direct, name); };
   const auto start = numbers("start"), at = numbers("at"), from = numbers("from"), candidate = numbers("candidate");
   const auto step = cells_of<std::uint32_t>(direct, "step"), trial = cells_of<std::uint32_t>(direct, "trial");

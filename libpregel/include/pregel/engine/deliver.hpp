@@ -23,6 +23,7 @@ namespace pregel {
 class LocalLookup {
  public:
   LocalLookup() = default;
+  /// Starts the lookup.
   LocalLookup(const DistributedGraph& graph, GlobalId vertex) : vertex_(vertex) {
     const std::optional<std::uint32_t> ordinal = graph.index.find(number(vertex));
     if (!ordinal) refuse();
@@ -36,9 +37,7 @@ class LocalLookup {
   }
 
  private:
-  [[noreturn]] void refuse() const { // only a checkpoint that was changed from outside leads here
-    throw GraphError("the graph lacks vertex " + std::to_string(number(vertex_)));
-  }
+  [[noreturn]] void refuse() const { throw GraphError("the graph lacks vertex " + std::to_string(number(vertex_))); }
   GlobalId vertex_ = kNoVertex;
   const std::uint32_t* slot_ = nullptr;
 };

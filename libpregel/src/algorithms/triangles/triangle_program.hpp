@@ -1,6 +1,5 @@
 // Counting the triangles through every vertex. A naive vertex program sends every list of neighbours to every
-// neighbour; this is a distributed algorithm on the same graph instead, whose rounds are supersteps of the engine's
-// loop, so that traces, checkpoints, faults and metrics work as for any program:
+// neighbour; this part program takes these supersteps instead:
 //
 //   0            every rank counts its vertices' neighbours and informs the mirrors
 //   1            orients the edges (oriented_lists.hpp); sends the lists of round 0
@@ -25,11 +24,11 @@
 #include "intersect.hpp"
 #include "list_exchange.hpp"
 #include "oriented_lists.hpp"
-#include "pregel/engine/superstep_loop.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 
-struct TriangleLoopOptions {
+struct TriangleProgramOptions {
   /// Count for each corner how many edges its opposite side has, 1 or 2, instead of 1: directed graphs that were built
   /// with GraphNeeds::directions.
   bool weigh_sides = false;
@@ -37,13 +36,13 @@ struct TriangleLoopOptions {
   std::uint64_t entries_per_round = std::uint64_t{1} << 22;
 };
 
-class TriangleLoop final : public SuperstepLoop {
+class TriangleProgram final : public PartProgram {
  public:
   /// `graph` must have all neighbours of a vertex among its arcs: both ways, or undirected. Local.
-  TriangleLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options,
-               TriangleLoopOptions triangles);
+  TriangleProgram(const DistributedGraph& graph, TriangleProgramOptions triangles)
+      : graph_(graph), triangles_(triangles), counts_(graph.local_count, 0) {}
 
-  /// By LocalId, after run().
+  /// By LocalId, after the run.
   [[nodiscard]] std::span<const std::uint64_t> counts() const noexcept { return counts_; }
   /// The local clustering coefficient of a local vertex: edges between its neighbours over d(d-1), each direction
   /// counted. Local.
@@ -52,26 +51,19 @@ class TriangleLoop final : public SuperstepLoop {
   [[nodiscard]] bool complete() const noexcept { return complete_; }
 
  private:
-  SuperstepCounts compute() override;
-  ExchangeVolume exchange(bool all_published, bool any_direct) override;
-  [[nodiscard]] bool combining() const noexcept override { return false; }
-  TraceDetails trace_details(bool describe_vertices) override;
-  [[nodiscard]] std::string save_program() override;
-  void load_program(const std::string& bytes) override;
-  [[nodiscard]] core::checkpoint::Part save_tables() override;
-  void load_tables(const core::checkpoint::Part& part) override;
-  void refill_mirrors(bool all_published) override;
+  void declare(PartState& state) override;
+  void step(GraphPart& part) override;
+  [[nodiscard]] core::checkpoint::Part save() override;
+  void restore(GraphPart& part, const core::checkpoint::Part& tables) override;
+  void trace(TraceDetails& details, bool describe_vertices) const override;
 
-  // Supersteps; all local but the exchanges.
-  std::uint64_t count_degrees();
-  void choose_rounds();
-  void prepare_lists();
-  std::uint64_t intersect_round();
+  void exchange_degrees(GraphPart& part);
+  void choose_rounds(Context& context);
+  void prepare_lists(core::ThreadTeam& team);
+  std::uint64_t intersect_round(GraphPart& part);
   std::uint64_t vertices_with_neighbours() const;
-  void aggregate_results();
-  void add_triangles(std::uint64_t found);
-  ExchangeVolume exchange_degrees();
-  ExchangeVolume exchange_counts();
+  void aggregate_results(Context& context);
+  void exchange_counts(GraphPart& part);
 
   /// In superstep k the lists of round k-1 leave and those of round k-2 are read.
   [[nodiscard]] bool lists_leave() const noexcept { return superstep_ >= 1 && superstep_ - 1 < rounds_; }
@@ -81,7 +73,9 @@ class TriangleLoop final : public SuperstepLoop {
   [[nodiscard]] std::uint64_t counted(Slot slot) const noexcept;
   [[nodiscard]] std::vector<std::uint64_t> count_deliveries() const;
 
-  TriangleLoopOptions triangles_;
+  const DistributedGraph& graph_;
+  TriangleProgramOptions triangles_;
+  std::uint64_t superstep_ = 0;
   SumAggregator<std::uint64_t> edge_sum_{}, triangle_sum_{};
   SumAggregator<double> mean_clustering_{};
   core::HugeVector<std::uint32_t> degrees_; // by slot

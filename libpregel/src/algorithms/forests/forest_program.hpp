@@ -1,6 +1,5 @@
 // Borůvka's rounds (1926; on a distributed graph: Chung, Condon, "Parallel implementation of Boruvka's minimum spanning
-// tree algorithm", IPPS 1996), each a superstep of the engine's loop, so that checkpoints, faults and metrics work as
-// for any program. Trees are named by a root. In a round
+// tree algorithm", IPPS 1996), one per superstep. Trees are named by a root. In a round
 //   - every rank proposes to each root the lightest of its edges that leave the tree;
 //   - a root hangs itself under the root at the other end of the lightest. If two choose each other, they have chosen
 //     the same edge, and the smaller one stays a root. At least half of the roots vanish;
@@ -13,14 +12,14 @@
 #include <vector>
 
 #include "light_edges.hpp"
-#include "pregel/engine/superstep_loop.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 
-class ForestLoop final : public SuperstepLoop {
+class ForestProgram final : public PartProgram {
  public:
   /// `graph` must have its arcs both ways, no loops and no repeats. Local.
-  ForestLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options);
+  explicit ForestProgram(const DistributedGraph& graph) : graph_(graph), values_(graph.local_count) {}
 
   /// The edges that the forest had at the start of the last superstep, which finds no more unless the run was cut
   /// short; each on one rank. Local.
@@ -36,29 +35,24 @@ class ForestLoop final : public SuperstepLoop {
     GlobalId root, other; ///< who gets it; the root at the other end
   };
 
-  SuperstepCounts compute() override;
-  ExchangeVolume exchange(bool all_published, bool any_direct) override;
-  void discard_messages() override { delivered_ = 0; }
-  [[nodiscard]] bool combining() const noexcept override { return false; }
-  TraceDetails trace_details(bool describe_vertices) override;
-  [[nodiscard]] core::checkpoint::Part save_tables() override;
-  void load_tables(const core::checkpoint::Part& part) override;
-  void refill_mirrors(bool all_published) override;
+  void declare(PartState& state) override;
+  void step(GraphPart& part) override;
+  void restore(GraphPart& part, const core::checkpoint::Part& tables) override;
+  void trace(TraceDetails& details, bool describe_vertices) const override;
 
-  void propose();
-  [[nodiscard]] std::vector<std::uint32_t> hang_roots();
-  void point_to_roots(std::vector<std::uint32_t> hanging);
-  [[nodiscard]] std::vector<GlobalId> grandparents_of(std::span<const std::uint32_t> vertices);
-  [[nodiscard]] std::vector<GlobalId> parents_of(std::span<const GlobalId> vertices);
+  void propose(bool first);
+  [[nodiscard]] std::vector<std::uint32_t> hang_roots(GraphPart& part);
+  void point_to_roots(GraphPart& part, std::vector<std::uint32_t> hanging);
+  [[nodiscard]] std::vector<GlobalId> grandparents_of(GraphPart& part, std::span<const std::uint32_t> vertices);
+  [[nodiscard]] std::vector<GlobalId> parents_of(GraphPart& part, std::span<const GlobalId> vertices);
 
+  const DistributedGraph& graph_;
   LightEdges light_;
   std::vector<Proposal> proposals_; // of this superstep
   std::vector<Value> values_;       // by LocalId
   std::vector<ForestEdge> edges_;   // by which local vertices hang
   CountAggregator edge_count_{};
   SumAggregator<double> weight_{};
-  ExchangeVolume volume_;       // of the exchange under way
-  std::uint64_t delivered_ = 0; // proposals in the last exchange
 };
 
 /// What a run has found; each edge is on one rank.

@@ -1,6 +1,4 @@
-// The walkers of a random walk, moved in bulk. Its rounds are supersteps of the engine's loop, so that checkpoints,
-// faults and metrics work as for any program; it is no vertex program, because a vertex would have to be woken for
-// every step.
+// The walkers of a random walk, moved in bulk. A vertex program would have to wake a vertex for every step.
 //
 // A walker goes on as long as the vertices that it needs are on its rank; then it travels. What a step costs is waiting
 // for memory: the row of a vertex, and the edge that is drawn, are somewhere in large arrays. So a rank moves many
@@ -13,7 +11,7 @@
 #include <vector>
 
 #include "core/random.hpp"
-#include "pregel/engine/superstep_loop.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 
@@ -25,14 +23,11 @@ struct WalkRules {
   [[nodiscard]] bool is_uniform() const noexcept { return back == 1 && away == 1; }
 };
 
-class WalkLoop final : public SuperstepLoop {
+class WalkProgram final : public PartProgram {
  public:
   /// `graph` must have out_edges. Local.
-  WalkLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options, const WalkRules& rules);
-
-  /// Brings the last steps to the ranks where their walks began: after run(), which leaves messages undelivered when it
-  /// is cut short. Collective.
-  ExchangeVolume deliver_reports();
+  WalkProgram(const DistributedGraph& graph, int threads, const WalkRules& rules)
+      : graph_(graph), rules_(rules), movers_(static_cast<std::size_t>(threads)) {}
 
   /// For steps 1, 2, ... where the walks from the local vertices are after it, by ascending id of their start; kNoVertex
   /// once a walk has ended. Local.
@@ -60,14 +55,10 @@ class WalkLoop final : public SuperstepLoop {
     std::uint64_t begin, length;
   };
 
-  SuperstepCounts compute() override;
-  ExchangeVolume exchange(bool all_published, bool any_direct) override;
-  void discard_messages() override { reports_taken_ = 0; }
-  [[nodiscard]] bool combining() const noexcept override { return false; }
-  TraceDetails trace_details(bool describe_vertices) override;
-  [[nodiscard]] core::checkpoint::Part save_tables() override;
-  void load_tables(const core::checkpoint::Part& part) override;
-  void refill_mirrors(bool) override {}
+  void step(GraphPart& part) override;
+  [[nodiscard]] core::checkpoint::Part save() override;
+  void restore(GraphPart& part, const core::checkpoint::Part& tables) override;
+  void trace(TraceDetails& details, bool describe_vertices) const override;
 
   template <class Item>
   [[nodiscard]] core::HugeVector<Item>& join(core::HugeVector<Item> Mover::*items);
@@ -84,13 +75,13 @@ class WalkLoop final : public SuperstepLoop {
   [[nodiscard]] core::CounterRandom draws(const Walker& walker) const noexcept;
   [[nodiscard]] double level_of(const Walker& walker) const noexcept;
 
+  const DistributedGraph& graph_;
   WalkRules rules_;
   IdIndex vertices_;                         // the local ones; their ordinal is their place in ascending order
   core::HugeVector<Row> rows_;               // by ordinal; an empty one at the end
   core::HugeVector<Walker> walkers_;         // that have arrived
   std::vector<Mover> movers_;                // one a thread
   std::vector<std::vector<GlobalId>> steps_; // by step, then by ordinal of the start
-  std::uint64_t reports_taken_ = 0;          // in the last exchange
 };
 
 } // namespace pregel

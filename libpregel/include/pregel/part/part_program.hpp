@@ -1,0 +1,92 @@
+// A part program works on a rank's whole part of the graph, and may communicate several times in a superstep. It gets
+// metrics, threads, the watchdog, compression, checkpoints and recovery from the engine.
+// See docs/reference/writing_a_part_program.md.
+#pragma once
+
+#include <concepts>
+#include <cstdint>
+#include <functional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/checkpoint/table.hpp"
+#include "pregel/algorithms/run_program.hpp"
+#include "pregel/engine/saved_run.hpp"
+#include "pregel/engine/trace.hpp"
+#include "pregel/part/graph_part.hpp"
+
+namespace pregel {
+
+/// What a part program declares before it runs. All members are local.
+class PartState {
+ public:
+  AggregatorRegistry aggregators; ///< as for a vertex program
+
+  /// Checkpoints keep the first element of `values` for local vertex 0, and so on; `values` grows if it is too short.
+  /// At most one call: use a struct for several values.
+  template <class T, class Allocator>
+  void keep_values(std::vector<T, Allocator>& values) {
+    if (values_) throw GraphError("a part program keeps one vector of values: use a struct for several");
+    values_ = [&values](std::size_t count) {
+      if (values.size() < count) values.resize(count);
+      return elements_at(values.data());
+    };
+  }
+  /// Checkpoints keep `number`, which is the same on all ranks.
+  void keep_number(std::uint64_t& number) { numbers_.push_back(&number); }
+
+ private:
+  friend class PartLoop;
+  std::function<ElementArray(std::size_t)> values_;
+  std::vector<std::uint64_t*> numbers_;
+};
+
+/// The base of part programs. Only step() is required.
+class PartProgram {
+ public:
+  virtual ~PartProgram() = default;
+
+  /// Declares aggregators and the state that checkpoints keep. Local.
+  virtual void declare(PartState& /*state*/) {}
+  /// One superstep. Collective.
+  virtual void step(GraphPart& part) = 0;
+
+  /// Further state, before each checkpoint behind superstep 0: a table "direct" whose column "target" names the vertex
+  /// that each row moves with, and, without keep_values(), a table "vertices" with such a column "id". Local.
+  [[nodiscard]] virtual core::checkpoint::Part save() { return {}; }
+  /// Rebuilds what was not declared, when a run resumes behind superstep 0, possibly on other ranks. The declared
+  /// state is in place, and `tables` has the rows of this rank's vertices. Collective.
+  virtual void restore(GraphPart& /*part*/, const core::checkpoint::Part& /*tables*/) {}
+  /// Completes the trace of a superstep, in which all counted messages are delivered. By default, InputError if the
+  /// vertices are asked for. Local.
+  virtual void trace(TraceDetails& details, bool describe_vertices) const;
+};
+
+/// Runs supersteps until the program halts, or no rank stays active or counts a message. The report has the totals of
+/// all ranks. Collective.
+[[nodiscard]] RunReport run_part_program(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,
+                                         const RunOptions& options);
+
+/// A part program without options as an algorithm. Its result is its member `values`, a vector by local number.
+template <std::derived_from<PartProgram> P>
+[[nodiscard]] Algorithm part_program(std::string_view name, std::string_view summary, GraphNeeds needs = {}) {
+  Algorithm entry{
+      .name = name, .summary = summary, .options = {"seed"}, .reads_weights = needs.weights, .by_part = {"standard"}};
+  entry.needs = [needs](const AlgorithmOptions&) { return needs; };
+  entry.run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
+                 const RunOptions& options) {
+    P program;
+    AlgorithmRun run{run_part_program(program, graph, team, options), {}};
+    program.values.resize(graph.local_count);
+    run.result =
+        table_of(ids_ascending(graph), NamedColumn{"value", rows(graph, std::span(std::as_const(program.values)))});
+    return run;
+  };
+  return entry;
+}
+
+/// The options of the exchange that `graph` was built with, for a graph that is derived from it. Local.
+[[nodiscard]] ExchangeOptions exchange_options_of(const DistributedGraph& graph);
+
+} // namespace pregel

@@ -1,0 +1,101 @@
+#include "pregel/part/graph_part.hpp"
+
+#include <atomic>
+
+#include "core/run/interruption.hpp"
+#include "part_loop.hpp"
+
+namespace pregel {
+
+const DistributedGraph& GraphPart::graph() const noexcept {
+  return loop_.graph_;
+}
+core::ThreadTeam& GraphPart::team() const noexcept {
+  return loop_.team_;
+}
+std::uint64_t GraphPart::superstep() const noexcept {
+  return loop_.superstep_;
+}
+
+Context GraphPart::context(int thread) const {
+  Context context(loop_.board_, loop_.board_.of_thread(thread), graph().vertex_count, loop_.options_.seed);
+  context.enter_superstep(superstep());
+  return context;
+}
+
+void GraphPart::for_blocks(std::size_t count, std::size_t block,
+                           const std::function<void(int, std::size_t, std::size_t)>& body) const {
+  if (block == 0) throw GraphError("for_blocks() needs blocks of at least one number");
+  std::atomic<std::size_t> next{0};
+  const auto work = [&](int thread) {
+    for (std::size_t begin = next.fetch_add(block); begin < count; begin = next.fetch_add(block)) {
+      core::interruption_point();
+      body(thread, begin, std::min(count, begin + block));
+    }
+  };
+  count <= block ? work(0) : team().run(work);
+}
+
+void GraphPart::count(std::uint64_t vertices, std::uint64_t messages) noexcept {
+  loop_.counts_ += {.computed = vertices, .direct = messages};
+}
+void GraphPart::stay_active() noexcept {
+  loop_.counts_.still_active = 1;
+}
+void GraphPart::halt() noexcept {
+  loop_.halted_ = true;
+}
+void GraphPart::report(const std::string& name, double value) {
+  loop_.reported(name) = value;
+}
+void GraphPart::together(const std::function<void()>& work) {
+  loop_.run_operation(work);
+}
+
+std::vector<std::size_t> GraphPart::ranks_to_places(std::span<std::uint32_t> ranks) const {
+  std::vector<std::size_t> counts(static_cast<std::size_t>(graph().comm->size())), next(counts.size());
+  for (std::uint32_t rank : ranks) ++counts[rank];
+  std::exclusive_scan(counts.begin(), counts.end(), next.begin(), std::size_t{0});
+  for (std::uint32_t& rank : ranks) rank = static_cast<std::uint32_t>(next[rank]++);
+  return counts;
+}
+
+void GraphPart::in_rounds(std::size_t count, const std::function<void(std::size_t, std::size_t)>& round) {
+  constexpr std::size_t kItemsPerRound = std::size_t{1} << 16;
+  const std::size_t most = reduce(count, core::Reduce::max);
+  for (std::size_t begin = 0; begin < most; begin += kItemsPerRound)
+    round(std::min(count, begin), std::min(count, begin + kItemsPerRound));
+}
+
+void GraphPart::update_mirror_bytes(std::span<std::byte> slots, std::size_t value_bytes, VertexSet* frontier) {
+  const std::size_t count = graph().slot_count();
+  if (slots.size() < count * value_bytes || (frontier && frontier->words().size() * VertexSet::kWordBits < count))
+    throw GraphError("update_mirrors() needs room for every slot");
+  if (frontier != nullptr) {
+    frontier->for_each([local = graph().local_count](std::uint32_t slot) {
+      if (slot >= local) throw GraphError("update_mirrors() needs a frontier without mirrors");
+    });
+  }
+  together([&] {
+    BoundaryExchange& boundary = loop_.boundaries_.try_emplace(value_bytes, graph(), value_bytes).first->second;
+    VertexSet unused;
+    ExchangeVolume volume = boundary.exchange(slots.data(), frontier ? *frontier : unused, frontier == nullptr);
+    volume.bytes = 0; // the meter has them
+    loop_.volume_ += volume;
+  });
+}
+
+std::vector<std::size_t> GraphPart::exchange_bytes(std::span<const std::byte> items, std::size_t item_bytes,
+                                                   std::span<const std::size_t> counts,
+                                                   const std::function<std::byte*(std::size_t)>& make_room) {
+  const core::Communicator& comm = *graph().comm;
+  const std::size_t total = std::reduce(counts.begin(), counts.end());
+  if (std::ssize(counts) != comm.size() || total * item_bytes != items.size())
+    throw GraphError("exchange() needs a count per rank, and as many items as their sum");
+  loop_.volume_.values += total - counts[static_cast<std::size_t>(comm.rank())];
+  std::vector<std::size_t> arrived;
+  together([&] { arrived = loop_.items_.exchange(items, item_bytes, counts, make_room); });
+  return arrived;
+}
+
+} // namespace pregel

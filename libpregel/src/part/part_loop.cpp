@@ -1,0 +1,168 @@
+#include "part_loop.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <sstream>
+#include <utility>
+
+#include "core/mpi/traffic.hpp"
+#include "core/run/option_name.hpp"
+#include "exchange/network.hpp"
+
+namespace pregel {
+
+/// Divides the time of a step, slows a straggler's computing, and tells the watchdog when the rank waits for others.
+class PartLoop::Meter final : public core::TrafficObserver {
+ public:
+  explicit Meter(PartLoop& loop) noexcept : loop_(loop) {}
+
+  void call_begins(std::uint64_t bytes) noexcept override {
+    loop_.straggler_.stretch(watch_);
+    loop_.row_.compute_seconds += watch_.lap();
+    loop_.volume_.bytes += bytes;
+    for (RunObserver* const observer : loop_.observers_) observer->compute_pauses(true);
+  }
+  void call_ends() noexcept override {
+    (loop_.agreeing_ ? loop_.row_.wait_seconds : loop_.row_.exchange_seconds) += watch_.lap();
+    for (RunObserver* const observer : loop_.observers_) observer->compute_pauses(false);
+  }
+
+ private:
+  PartLoop& loop_;
+  core::Stopwatch watch_;
+};
+
+PartLoop::PartLoop(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,
+                   const RunOptions& options)
+    : SuperstepLoop(graph, team, options), program_(program), items_(graph) {
+  program.declare(state_);
+  board_ = AggregatorBoard(state_.aggregators.declarations(), team.size());
+}
+
+SuperstepCounts PartLoop::compute_vertices() {
+  row_ = {};
+  row_.superstep = superstep_;
+  phase_time_.lap();
+  auto end = phase_time_.started();
+  const SuperstepCounts counts = compute();
+  phase_time_.lap();
+  // Observers get the sum of each phase as one interval.
+  for (const auto& [phase, seconds] : {std::pair{Phase::compute, row_.compute_seconds},
+                                       {Phase::exchange, row_.exchange_seconds},
+                                       {Phase::barrier, row_.wait_seconds}}) {
+    end += std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(seconds));
+    for (RunObserver* const observer : observers_) observer->phase_ends(phase, superstep_, seconds, end);
+  }
+  return counts;
+}
+
+SuperstepCounts PartLoop::compute() {
+  mode_ = superstep_ == 0 ? FoldMode::none : FoldMode::list;
+  counts_ = {};
+  volume_ = {};
+  Meter meter(*this);
+  run_guarded([this] {
+    begin_phase(Phase::compute);
+    program_.step(part_);
+  });
+  count_sent(volume_);
+  return counts_;
+}
+
+void PartLoop::run_guarded(const std::function<void()>& work) {
+  std::optional<core::LocalFailure> failure;
+  try {
+    work();
+  } catch (...) {
+    if (in_operation_) throw; // all ranks know of it, or one has died
+    failure = core::describe_current_exception();
+  }
+  agree(failure);
+}
+
+void PartLoop::run_operation(const std::function<void()>& work) {
+  if (std::exchange(in_operation_, true)) return work();
+  agree(std::nullopt);
+  work();
+  in_operation_ = false;
+}
+
+void PartLoop::agree(const std::optional<core::LocalFailure>& failure) {
+  agreeing_ = true;
+  {
+    const core::ObservedCall wait;
+    core::agree_on_failure(*graph_.comm, failure);
+  }
+  agreeing_ = false;
+}
+
+void PartLoop::master(MasterContext& context) {
+  if (halted_) context.halt();
+}
+
+TraceDetails PartLoop::trace_details(bool describe_vertices) {
+  TraceDetails details;
+  details.delivered = counts_.direct;
+  program_.trace(details, describe_vertices);
+  return details;
+}
+
+std::string PartLoop::save_program() {
+  std::string text;
+  for (const std::uint64_t* const number : state_.numbers_) text += (text.empty() ? "" : " ") + std::to_string(*number);
+  return text;
+}
+
+void PartLoop::load_program(const std::string& bytes) {
+  std::istringstream text(bytes);
+  for (std::uint64_t* const number : state_.numbers_)
+    if (!(text >> *number)) throw GraphError("the checkpoint lacks a number that the program keeps");
+}
+
+/// Checkpoints have three tables in a fixed order (checkpointer.hpp).
+core::checkpoint::Part PartLoop::save_tables() {
+  core::checkpoint::Part own, tables;
+  if (superstep_ != 0) {
+    own = program_.save();
+    if (state_.values_) own.push_back(std::move(save_values(graph_, state_.values_(graph_.local_count)).front()));
+  }
+  for (const auto& [name, key] : {std::pair{"vertices", "id"}, {"messages", "sender"}, {"direct", "target"}}) {
+    const auto given = std::ranges::find(own, std::string(name), &core::checkpoint::Table::name);
+    if (given == own.end()) {
+      tables.emplace_back(name, 0).add<GlobalId>(key, {});
+      continue;
+    }
+    if (!given->has(key)) throw GraphError(std::string("a part program's table ") + name + " needs the column " + key);
+    tables.push_back(std::move(*given));
+    own.erase(given);
+  }
+  if (!own.empty()) throw GraphError("a part program's table " + own.front().name() + " is unknown, or saved twice");
+  return tables;
+}
+
+void PartLoop::load_tables(const core::checkpoint::Part& tables) {
+  restored_ = &tables;
+  if (superstep_ != 0 && state_.values_) load_values(tables, graph_, state_.values_(graph_.local_count));
+}
+
+void PartLoop::refill_mirrors(bool /*all_published*/) {
+  if (superstep_ != 0) run_guarded([this] { program_.restore(part_, *restored_); });
+}
+
+void PartProgram::trace(TraceDetails& /*details*/, bool describe_vertices) const {
+  if (describe_vertices)
+    throw core::InputError(core::option_name("trace-vertices") + " is for vertex programs, and this work is none");
+}
+
+RunReport run_part_program(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,
+                           const RunOptions& options) {
+  RunReport report = PartLoop(program, graph, team, options).run();
+  report.reduce(*graph.comm);
+  return report;
+}
+
+ExchangeOptions exchange_options_of(const DistributedGraph& graph) {
+  return graph.network ? graph.network->options : ExchangeOptions{};
+}
+
+} // namespace pregel
