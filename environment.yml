@@ -28,6 +28,7 @@ dependencies:
   - spdlog >=1.15
   - zlib
   - zstd
+  - libdeflate
   # The Python package
   - numpy
   - pip

@@ -60,5 +60,5 @@ install(FILES ${CMAKE_BINARY_DIR}/SuperstepConfig.cmake ${CMAKE_BINARY_DIR}/Supe
   cmake/SuperstepHdf5.cmake cmake/SuperstepHttplib.cmake cmake/SuperstepZstd.cmake
   DESTINATION ${superstep_package_dir})
 # The guide as it is in the repository, with the examples that it links to.
-install(FILES LICENSE README.md CHANGELOG.md SECURITY.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES LICENSE README.md ARCHITECTURE.md CHANGELOG.md SECURITY.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY docs examples DESTINATION ${CMAKE_INSTALL_DOCDIR})

@@ -6,7 +6,7 @@ target_sources(superstep_pregel PRIVATE src/checkpoints.cpp src/edge_blocks.cpp 
 
 install(DIRECTORY include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 # These were public in 0.1, so their interfaces must stay.
-foreach(header consistency/state_tables decentralised/topology models/compact_linear table/key_map)
+foreach(header training/state_tables decentralised/topology models/compact_linear table/key_map)
   install(FILES ${PROJECT_SOURCE_DIR}/libps/src/${header}.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/ps/detail)
   file(COPY ${PROJECT_SOURCE_DIR}/libps/src/${header}.hpp DESTINATION include/ps/detail) # for scripts/lib/tidy.py
 endforeach()

@@ -13,7 +13,7 @@ target_link_libraries(superstep_collectives
 # Without this GCC does not vectorise the conversions of 16-bit floats, which compute both sides of a condition. No value changes.
 set_source_files_properties(src/operation.cpp PROPERTIES COMPILE_OPTIONS -fno-trapping-math)
 # The table of algorithms stays an object of its own: a program can be linked with another one.
-superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(algorithm|call_signature)[.]cpp")
+superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(dispatch/algorithm|call_signature)[.]cpp")
 
 # The drop-in for MPI programs is a shared library with what it uses of both libraries in it. It takes their archives without
 # their dependencies: an HDF5, fmt, spdlog or C++ run-time library that came with it would replace the program's own.

@@ -29,4 +29,4 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
 endif()
 # The table of strategies stays an object of its own: a program can be linked with another one.
 superstep_unity(superstep_ps EXCEPT strategy.cpp
-  COLD src/trainer "training/(measurements|model_file|starting_point|stored_versions|training_)" state_tables surviving_state requirements)
+  COLD src/trainer "training/(measurements|model_file|stored_versions|training_)" state_tables surviving_state requirements)

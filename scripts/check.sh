@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What needs no run of a program: format, lint.sh, spelling, links between files, the manual and the API reference.
+# What needs no run of a program: format, lint.sh, spelling, links between files, layers, the manual and the API reference.
 #
 #   scripts/check.sh [--quick] [--since COMMIT]
 #
@@ -37,7 +37,7 @@ scripts/lint.sh "${lint[@]}" || failed+=(lint)
 
 if command -v codespell >/dev/null 2>&1; then
   # British spelling, and names that look like slips.
-  if git ls-files -z -- '*.md' '*.hpp' '*.cpp' '*.sh' '*.py' ':!*hook_misspellings.hpp' | xargs -0 codespell --ignore-words scripts/lib/words.txt; then
+  if git ls-files -z -- '*.md' '*.hpp' '*.cpp' '*.sh' '*.py' | xargs -0 codespell --ignore-words scripts/lib/words.txt; then
     say "spelling: clean"
   else
     failed+=(spelling)
@@ -47,6 +47,7 @@ else
 fi
 
 if python3 scripts/lib/check_links.py; then say "links: clean"; else failed+=(links); fi
+if python3 scripts/lib/check_layers.py; then say "layers: clean"; else failed+=(layers); fi
 
 install_check_tools && PATH=$check_tools:$PATH scripts/docs.sh || failed+=(documentation)
 

@@ -14,7 +14,7 @@
 
 #include "collectives/all_reduce.hpp"
 #include "core/mpi/shared_board.hpp"
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 #include "reduction.hpp"
 #include "task.hpp"
 
@@ -65,7 +65,7 @@ inline void nap(std::chrono::microseconds longest) noexcept {
   std::this_thread::sleep_for(std::min(longest, kNap));
 }
 
-/// Waits politely (core/threads/waiting.hpp) and watches the clock, which it looks at only when the core was given
+/// Waits politely (core/mpi/waiting.hpp) and watches the clock, which it looks at only when the core was given
 /// away. What counts is time spent looking: of a pause between two looks (the process was stopped, or the owner of a
 /// background call did something else) at most a second.
 class TimedWait {

@@ -45,6 +45,7 @@ requirements:
     - spdlog >=1.15
     - zlib
     - zstd
+    - libdeflate
   run:
     - numpy >=1.23
     - python

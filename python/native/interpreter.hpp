@@ -15,7 +15,7 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
-#include "core/run/interruption.hpp"
+#include "core/threads/interruption.hpp"
 #include "runtime.hpp"
 
 namespace python {

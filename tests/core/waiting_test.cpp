@@ -1,6 +1,6 @@
 // Sleeping on a word until another thread changes it. Every test would hang, and be killed by its time limit, if a
 // wake-up were lost.
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
 #include <thread>
 #include <vector>

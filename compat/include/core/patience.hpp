@@ -2,9 +2,9 @@
 #pragma once
 
 #include "core/detail/deprecated_header.hpp"
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
-SUPERSTEP_DEPRECATED_HEADER("core/threads/waiting.hpp")
+SUPERSTEP_DEPRECATED_HEADER("core/mpi/waiting.hpp")
 
 namespace core {
 

@@ -7,6 +7,7 @@
 #include "core/checkpoint/store.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
+#include "core/files/stored_version.hpp"
 #include "core/run/option_name.hpp"
 #include "files/retries.hpp"
 
@@ -61,6 +62,18 @@ std::optional<std::string> first_difference(const nlohmann::json& wanted, const 
       return fmt::format("{} was {}, now it is {}", option, text_of(before), text_of(value));
   }
   return std::nullopt;
+}
+
+std::optional<nlohmann::json> meta_unless_damaged(const Store& store, std::uint64_t number) {
+  try {
+    return std::make_optional(store.read_meta(number));
+  } catch (const UnreadableError&) {
+    throw;
+  } catch (const NewerVersionError&) {
+    throw;
+  } catch (const Error&) { // whoever reads the checkpoint reports it
+    return std::nullopt;
+  }
 }
 
 } // namespace core::checkpoint

@@ -20,8 +20,8 @@
 #include <unistd.h>
 #include <zlib.h>
 
-#include "core/checkpoint/table.hpp"
 #include "core/error.hpp"
+#include "core/files/checksum.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"

@@ -1,6 +1,7 @@
 #include "core/files/scratch_file.hpp"
 
 #include <cerrno>
+#include <cstdlib>
 #include <string>
 
 #include <fcntl.h>
@@ -8,7 +9,6 @@
 #include <unistd.h>
 
 #include "core/error.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "file_calls.hpp"
 
 namespace core {
@@ -19,6 +19,11 @@ std::string about_scratch(const std::string& reason) {
 }
 
 } // namespace
+
+std::string large_files_directory() {
+  const char* const chosen = std::getenv("TMPDIR");
+  return chosen != nullptr && *chosen != '\0' ? chosen : "/var/tmp";
+}
 
 ScratchFile::~ScratchFile() {
   if (descriptor_ >= 0) (void)close(descriptor_);

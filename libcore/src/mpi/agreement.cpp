@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/mpi/collectives.hpp"
-#include "core/threads/memory.hpp"
+#include "core/out_of_memory.hpp"
 
 namespace core {
 

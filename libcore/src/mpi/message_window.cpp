@@ -10,7 +10,7 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
 namespace core::detail {
 namespace {

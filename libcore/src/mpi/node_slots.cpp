@@ -5,7 +5,7 @@
 #include <new>
 
 #include "core/error.hpp"
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
 namespace core {
 namespace {

@@ -15,7 +15,6 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "core/run/log.hpp"
 #include "mpi/message_window.hpp"
 
 namespace core::detail {
@@ -178,8 +177,7 @@ RawWindow::~RawWindow() {
   }
   try {
     messages_->close();
-  } catch (const Error& error) { // a death, which the next call on the communicator reports too
-    log_debug(fmt::format("a window could not be closed: {}", error.what()));
+  } catch (const Error&) { // a death, which the next call on the communicator reports too
   }
 }
 

@@ -31,12 +31,12 @@
 #include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/request.hpp"
 #include "core/mpi/simulation.hpp"
+#include "core/mpi/waiting.hpp"
 #include "core/run/log.hpp"
 #include "core/run/mpi_lifetime.hpp"
 #include "core/run/started_alike.hpp"
 #include "core/run/status.hpp"
 #include "core/run/watchdog.hpp"
-#include "core/threads/waiting.hpp"
 #include "run/early_stop.hpp"
 #include "run/start_deadline.hpp"
 

@@ -14,6 +14,7 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/out_of_memory.hpp"
 #include "core/run/runtime.hpp"
 
 namespace core {
@@ -114,6 +115,7 @@ void begin_status(std::string phase, const StatusPlan& plan) {
   Status& s = status();
   const std::lock_guard lock(s.mutex);
   s.phase = std::move(phase);
+  detail::set_phase_source(current_phase);
   s.plan = plan;
   s.detail.clear();
   s.done = 0;

@@ -160,11 +160,6 @@ std::atomic<int> scopes{0};
 
 } // namespace
 
-std::string large_files_directory() {
-  const char* const chosen = std::getenv("TMPDIR");
-  return chosen != nullptr && *chosen != '\0' ? chosen : "/var/tmp";
-}
-
 void limit_resident_memory(std::uint64_t bytes, const std::string& directory) {
   if (disk_memory != nullptr) return disk_memory->set_limit(bytes);
   require_on_disk(directory);

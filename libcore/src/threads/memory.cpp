@@ -1,7 +1,6 @@
 #include "core/threads/memory.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <fstream>
 #include <limits>
 
@@ -9,7 +8,6 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/run/status.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/memory_limits.hpp"
 
@@ -42,12 +40,6 @@ std::uint64_t machine_bytes() {
   return kilobytes == 0 ? kUnknown : kilobytes * 1024;
 }
 
-std::string bytes_text(std::uint64_t bytes) {
-  const double x = static_cast<double>(bytes);
-  if (bytes != 0 && x < 1e6) return fmt::format("{:.0f} kB", std::ceil(x / 1e3));
-  return x < 1e9 ? fmt::format("{:.0f} MB", x / 1e6) : fmt::format("{:.1f} GB", x / 1e9);
-}
-
 void require_available(const Communicator& comm, std::uint64_t bytes, const std::string& what) {
   // As real numbers: the sum of absurd sizes must not wrap around.
   const double here = all_reduce_value(comm.split_shared(), static_cast<double>(bytes), Reduce::sum);
@@ -68,17 +60,6 @@ void require_available(const Communicator& comm, std::uint64_t bytes, const std:
 
 void detail::throw_out_of_memory(std::size_t bytes) {
   throw OutOfMemory(bytes);
-}
-
-std::string describe_out_of_memory(const std::bad_alloc& error) {
-  std::string text = "out of memory";
-  if (const std::string phase = current_phase(); !phase.empty()) text += fmt::format(" ({})", phase);
-  const auto* const known = dynamic_cast<const OutOfMemory*>(&error);
-  if (known == nullptr) return text;
-  constexpr std::size_t kSmall = 1'000'000;
-  if (known->bytes() == OutOfMemory::kAbsurd) return text + ": more was asked for than any machine has";
-  return text + fmt::format(": {} were asked for", known->bytes() < kSmall ? fmt::format("{} bytes", known->bytes())
-                                                                           : bytes_text(known->bytes()));
 }
 
 } // namespace core

@@ -13,15 +13,15 @@
 #include <fmt/format.h>
 
 #include "core/error.hpp"
-#include "core/run/interruption.hpp"
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
+#include "core/threads/interruption.hpp"
 
 namespace core {
 namespace {
 
 /// Waits until `word` differs from `old`. Spinning saves the two system calls of a sleep (some 10 microseconds on a
 /// superstep of 50), but only where every thread has a processor of its own. std::atomic::wait would yield before it
-/// sleeps, which beside a busy program costs a time slice (core/threads/waiting.hpp).
+/// sleeps, which beside a busy program costs a time slice (core/mpi/waiting.hpp).
 std::uint32_t wait_for_change(WakingWord& word, std::uint32_t old, int spins) noexcept {
   for (int i = 0;; ++i) {
     const std::uint32_t now = word.load();

@@ -14,13 +14,13 @@
 
 #include "core/error.hpp"
 #include "core/random.hpp"
-#include "core/run/interruption.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/interruption.hpp"
 #include "core/threads/thread_team.hpp"
 #include "pregel/algorithms/run_program.hpp"
-#include "pregel/engine/boundary_exchange.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/error.hpp"
+#include "pregel/exchange/boundary_exchange.hpp"
 #include "pregel/input/types.hpp"
 
 namespace pregel {

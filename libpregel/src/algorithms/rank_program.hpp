@@ -25,8 +25,8 @@
 
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
+#include "pregel/algorithms/detail/shares.hpp"
 #include "rank_convergence.hpp"
-#include "shares.hpp"
 
 namespace pregel {
 /// \cond INTERNAL

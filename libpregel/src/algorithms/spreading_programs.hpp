@@ -1,5 +1,5 @@
 // The vertex programs that spread a minimum, of shortest_paths.cpp and components.cpp. A minimum does not depend on when
-// messages arrive, so the same programs run without barriers (src/async/forms).
+// messages arrive, so the same programs run without barriers (async/minima.cpp).
 #pragma once
 
 #include <algorithm>

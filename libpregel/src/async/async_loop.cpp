@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/waiting.hpp"
 #include "core/run/runtime.hpp"
 #include "core/run/status.hpp"
-#include "core/threads/waiting.hpp"
 #include "engine/stopped_on_request.hpp"
 #include "pregel/engine/checkpointer.hpp"
 

@@ -7,8 +7,8 @@
 #include "async_loop.hpp"
 #include "core/run/option_name.hpp"
 #include "pregel/engine/checkpointer.hpp"
-#include "pregel/engine/deliver.hpp"
 #include "pregel/error.hpp"
+#include "pregel/exchange/deliver.hpp"
 #include "pregel/graph/cells.hpp"
 
 namespace pregel {

@@ -6,7 +6,7 @@
 
 #include "core/mpi/failure_watch.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
 namespace pregel {
 namespace {

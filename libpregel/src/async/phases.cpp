@@ -8,10 +8,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "checkpoint/stored_versions.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "pregel/error.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 

@@ -19,7 +19,6 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
 #include "exchange/network.hpp"
-#include "migrations.hpp"
 #include "partition/description.hpp"
 #include "prepared_arrays.hpp"
 #include "stored_versions.hpp"

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "checkpoint/moving_rows.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/threads/batches.hpp"
 #include "exchange/hop.hpp"
+#include "exchange/moving_rows.hpp"
 #include "numbers_where.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/cells.hpp"

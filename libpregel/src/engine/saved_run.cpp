@@ -11,8 +11,8 @@
 #include "core/threads/batches.hpp"
 #include "numbers_where.hpp"
 #include "pregel/engine/checkpointer.hpp"
-#include "pregel/engine/deliver.hpp"
 #include "pregel/error.hpp"
+#include "pregel/exchange/deliver.hpp"
 #include "pregel/graph/cells.hpp"
 
 namespace pregel {

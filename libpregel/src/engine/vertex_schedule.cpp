@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "core/mpi/collectives.hpp"
-#include "core/run/interruption.hpp"
+#include "core/threads/interruption.hpp"
 
 namespace pregel {
 namespace {

@@ -1,4 +1,4 @@
-#include "pregel/engine/boundary_exchange.hpp"
+#include "pregel/exchange/boundary_exchange.hpp"
 
 #include <optional>
 #include <utility>

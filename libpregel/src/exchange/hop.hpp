@@ -10,7 +10,7 @@
 #include "core/mpi/nonblocking_exchange.hpp"
 #include "difference_code.hpp"
 #include "network.hpp"
-#include "pregel/engine/boundary_exchange.hpp"
+#include "pregel/exchange/boundary_exchange.hpp"
 
 namespace pregel {
 

@@ -12,7 +12,6 @@
 
 #include <fmt/format.h>
 
-#include "checkpoint/stored_versions.hpp"
 #include "core/error.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/mpi/agreement.hpp"
@@ -24,6 +23,7 @@
 #include "format.hpp"
 #include "graph_hdf5.hpp"
 #include "pregel/text/fields.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

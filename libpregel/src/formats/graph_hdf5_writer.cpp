@@ -7,7 +7,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "checkpoint/stored_versions.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/mpi/agreement.hpp"
@@ -15,6 +14,7 @@
 #include "core/run/metrics.hpp"
 #include "graph_hdf5.hpp"
 #include "pregel/error.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

@@ -19,7 +19,7 @@
 #include "core/random.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "format.hpp"
-#include "pregel/graph/id_index.hpp"
+#include "pregel/input/id_index.hpp"
 #include "reading.hpp"
 #include "writing.hpp"
 

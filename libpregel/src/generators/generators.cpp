@@ -15,7 +15,7 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/random.hpp"
-#include "core/run/interruption.hpp"
+#include "core/threads/interruption.hpp"
 #include "core/threads/memory.hpp"
 #include "formats/reading.hpp"
 #include "kronecker.hpp"

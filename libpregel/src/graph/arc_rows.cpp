@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "build_steps.hpp"
-#include "core/run/interruption.hpp"
 #include "core/threads/batches.hpp"
 #include "core/threads/disk_memory.hpp"
+#include "core/threads/interruption.hpp"
 
 namespace pregel {
 namespace {

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "build_steps.hpp"
-#include "core/run/interruption.hpp"
 #include "core/threads/batches.hpp"
+#include "core/threads/interruption.hpp"
 #include "sender_numbers.hpp"
 
 namespace pregel {

@@ -12,9 +12,9 @@
 #include "core/threads/thread_team.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/graph_builder.hpp"
-#include "pregel/graph/id_index.hpp"
 #include "pregel/graph/thread_ranges.hpp"
 #include "pregel/input/graph_input.hpp"
+#include "pregel/input/id_index.hpp"
 #include "pregel/partition/partitioner.hpp"
 
 namespace pregel {

@@ -1,7 +1,7 @@
 // PieceSorter divides the items by their most significant digit into buckets that fit the cache, and sorts each
 // there. The division is in place, by blocks (Axtmann, Witt, Ferizovic, Sanders, "Engineering in-place (shared-memory)
 // sorting algorithms", ACM TOPC 9, 2022, section 4.1).
-#include "radix_sort.hpp"
+#include "pregel/graph/detail/radix_sort.hpp"
 
 #include <algorithm>
 #include <array>
@@ -20,9 +20,9 @@
 #include <hwy/targets.h>
 #endif
 
-#include "core/run/interruption.hpp"
 #include "core/threads/batches.hpp"
 #include "core/threads/disk_memory.hpp"
+#include "core/threads/interruption.hpp"
 
 namespace pregel {
 namespace {

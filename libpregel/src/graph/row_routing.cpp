@@ -8,7 +8,7 @@
 
 #include "collectives/routed_exchange.hpp"
 #include "core/mpi/agreement.hpp"
-#include "core/run/interruption.hpp"
+#include "core/threads/interruption.hpp"
 #include "fingerprint.hpp"
 #include "pregel/error.hpp"
 

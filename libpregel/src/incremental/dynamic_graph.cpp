@@ -10,7 +10,7 @@
 #include "change_lines.hpp"
 #include "checkpoint/saved_edges.hpp"
 #include "graph/fingerprint.hpp"
-#include "pregel/engine/deliver.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {

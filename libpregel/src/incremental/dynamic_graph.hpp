@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "core/checkpoint/table.hpp"
-#include "graph/vertex_numbers.hpp"
+#include "pregel/graph/detail/vertex_numbers.hpp"
 #include "pregel/incremental/batches.hpp"
 #include "pregel/input/graph_input.hpp"
 

@@ -15,10 +15,10 @@
 #include <cmath>
 #include <numeric>
 
-#include "algorithms/shares.hpp"
 #include "core/exact_sum.hpp"
 #include "core/threads/batches.hpp"
 #include "incremental_algorithm.hpp"
+#include "pregel/algorithms/detail/shares.hpp"
 
 namespace pregel {
 namespace {

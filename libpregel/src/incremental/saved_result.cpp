@@ -5,11 +5,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "checkpoint/stored_versions.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/run/runtime.hpp"
 #include "pregel/incremental/follow.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

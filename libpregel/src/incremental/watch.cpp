@@ -19,7 +19,6 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "checkpoint/stored_versions.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/clock.hpp"
 #include "core/files/atomic_file.hpp"
@@ -30,6 +29,7 @@
 #include "core/run/log.hpp"
 #include "pregel/error.hpp"
 #include "pregel/incremental/batches.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

@@ -9,9 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "checkpoint/migrations.hpp"
-#include "checkpoint/moving_rows.hpp"
-#include "checkpoint/stored_versions.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/clock.hpp"
@@ -22,11 +19,14 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "exchange/moving_rows.hpp"
+#include "job/migrations.hpp"
 #include "job_identity.hpp"
 #include "message_log.hpp"
 #include "partition/description.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/cells.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

@@ -9,11 +9,11 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "checkpoint/moving_rows.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/reading/input_file.hpp"
 #include "core/run/log.hpp"
+#include "exchange/moving_rows.hpp"
 
 namespace pregel {
 namespace {

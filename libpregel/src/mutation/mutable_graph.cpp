@@ -12,8 +12,8 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "exchange/network.hpp"
-#include "pregel/engine/deliver.hpp"
 #include "pregel/error.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 

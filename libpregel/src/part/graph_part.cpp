@@ -2,7 +2,7 @@
 
 #include <atomic>
 
-#include "core/run/interruption.hpp"
+#include "core/threads/interruption.hpp"
 #include "part_loop.hpp"
 
 namespace pregel {

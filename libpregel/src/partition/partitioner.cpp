@@ -6,7 +6,7 @@
 
 #include "avx2_dispatch.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/graph/id_index.hpp"
+#include "pregel/input/id_index.hpp"
 
 namespace pregel {
 namespace {

@@ -10,7 +10,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "edge_stream.hpp"
-#include "pregel/graph/id_index.hpp"
+#include "pregel/input/id_index.hpp"
 #include "pregel/partition/partitioner.hpp"
 #include "pregel/prepare/prepare.hpp"
 

@@ -14,7 +14,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "checkpoint/stored_versions.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/mpi/agreement.hpp"
@@ -22,6 +21,7 @@
 #include "core/run/metrics.hpp"
 #include "pregel/error.hpp"
 #include "result_writers.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

@@ -9,7 +9,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/reading/compressed_stream.hpp"
-#include "core/run/interruption.hpp"
+#include "core/threads/interruption.hpp"
 #include "line_source.hpp"
 #include "pregel/error.hpp"
 #include "text_head.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
 namespace ps {
 namespace {

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "consistency/state_tables.hpp"
 #include "core/random.hpp"
+#include "training/state_tables.hpp"
 
 namespace ps {
 

@@ -26,9 +26,9 @@
 #include "core/mpi/failure_watch.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/request.hpp"
+#include "core/mpi/waiting.hpp"
 #include "core/random.hpp"
 #include "core/run/option_name.hpp"
-#include "core/threads/waiting.hpp"
 #include "decentralised/worker_copies.hpp"
 
 namespace ps {

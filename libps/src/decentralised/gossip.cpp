@@ -32,8 +32,8 @@
 #include "consistency/lockstep_loop.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/request.hpp"
+#include "core/mpi/waiting.hpp"
 #include "core/run/log.hpp"
-#include "core/threads/waiting.hpp"
 #include "decentralised/worker_copies.hpp"
 
 namespace ps {

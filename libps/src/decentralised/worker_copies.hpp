@@ -15,9 +15,9 @@
 #include <span>
 #include <vector>
 
-#include "consistency/state_tables.hpp"
 #include "decentralised/mixing.hpp"
 #include "ps/consistency/strategy.hpp"
+#include "training/state_tables.hpp"
 
 namespace ps {
 

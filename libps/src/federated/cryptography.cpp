@@ -7,7 +7,7 @@
 #endif
 
 #include "ps/error.hpp"
-#include "ps/federated/federated_options.hpp"
+#include "ps/training/federated_options.hpp"
 
 namespace ps {
 

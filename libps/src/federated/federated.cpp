@@ -4,7 +4,7 @@
 //   worker k takes H steps from x, and sends (n_k / N) · (its parameters - x) and its number of rows n_k, or vanishes;
 //   the server divides the sum by the part of all N rows that has answered, and takes a step along that mean.
 //
-// The methods are in ps/federated/federated_options.hpp. Workers keep nothing between rounds, not even the state of
+// The methods are in ps/training/federated_options.hpp. Workers keep nothing between rounds, not even the state of
 // their update rule. With noise every worker has the weight 1 / W, and the divisor is the expected participation:
 // what one worker can change is then bounded by the clip (DP-FedAvg: McMahan, Ramage, Talwar, Zhang, ICLR 2018).
 #include <algorithm>
@@ -21,7 +21,6 @@
 #include <nlohmann/json.hpp>
 
 #include "consistency/lockstep_loop.hpp"
-#include "consistency/state_tables.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
@@ -29,6 +28,7 @@
 #include "federated/round_sum.hpp"
 #include "federated/secret_random.hpp"
 #include "ps/federated/accountant.hpp"
+#include "training/state_tables.hpp"
 
 namespace ps {
 namespace {

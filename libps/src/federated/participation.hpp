@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "federated/cryptography.hpp"
-#include "ps/federated/federated_options.hpp"
+#include "ps/training/federated_options.hpp"
 
 namespace ps {
 

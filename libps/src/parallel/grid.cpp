@@ -4,7 +4,7 @@
 #include <chrono>
 #include <limits>
 
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
 namespace ps {
 

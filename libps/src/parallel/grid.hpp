@@ -11,7 +11,7 @@
 
 #include "core/mpi/communicator.hpp"
 #include "core/mpi/request.hpp"
-#include "ps/parallel/parallel_options.hpp"
+#include "ps/training/parallel_options.hpp"
 
 namespace ps {
 

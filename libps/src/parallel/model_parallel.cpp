@@ -12,10 +12,10 @@
 #include <nlohmann/json.hpp>
 
 #include "consistency/lockstep_loop.hpp"
-#include "consistency/state_tables.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "parallel/pipeline_stage.hpp"
+#include "training/state_tables.hpp"
 
 namespace ps {
 namespace {

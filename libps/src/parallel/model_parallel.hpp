@@ -1,4 +1,4 @@
-// Synchronous training of a model that is spread over ranks (ps/parallel/parallel_options.hpp).
+// Synchronous training of a model that is spread over ranks (ps/training/parallel_options.hpp).
 #pragma once
 
 #include <memory>

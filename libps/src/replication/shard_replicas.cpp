@@ -7,9 +7,9 @@
 #include <cstring>
 #include <utility>
 
-#include "consistency/state_tables.hpp"
 #include "core/mpi/copy_placement.hpp"
 #include "core/run/log.hpp"
+#include "training/state_tables.hpp"
 
 namespace ps {
 namespace {

@@ -20,7 +20,7 @@
 
 #include "core/mpi/window.hpp"
 #include "ps/consistency/strategy.hpp"
-#include "ps/replication/surviving_state.hpp"
+#include "ps/training/surviving_state.hpp"
 
 namespace ps {
 

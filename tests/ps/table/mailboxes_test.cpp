@@ -4,7 +4,7 @@
 #include <climits>
 
 #include "core/mpi/collectives.hpp"
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 #include "ps/error.hpp"
 #include "table_testing.hpp"
 

@@ -186,4 +186,8 @@ void refuse_checkpoints_of_others(const std::string& directory, std::string_view
 [[nodiscard]] std::optional<std::string> first_difference(const nlohmann::json& wanted, const nlohmann::json& saved,
                                                           const std::string& before_all = {});
 
+/// The description of a checkpoint, for a look at its versions; nothing if its index is damaged. An index that is
+/// unreadable or of a later release is an error. Local.
+[[nodiscard]] std::optional<nlohmann::json> meta_unless_damaged(const Store& store, std::uint64_t number);
+
 } // namespace core::checkpoint

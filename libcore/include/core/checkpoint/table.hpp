@@ -21,6 +21,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "core/files/checksum.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/huge_vector.hpp"
@@ -188,24 +189,5 @@ class Redistribution {
 void pack(const Part& part, const std::function<void(std::span<const std::byte>)>& write);
 /// unpack() of a block of so many bytes, with whose next piece `read` fills its argument. Local.
 [[nodiscard]] Part unpack(std::size_t bytes, const std::function<void(std::span<std::byte>)>& read);
-
-// CRC-32 as in zlib and gzip, so that other tools can check the checksums of a checkpoint (Python: zlib.crc32).
-
-/// The CRC-32 of bytes that are added piece by piece. Local.
-class Checksum {
- public:
-  void add(std::span<const std::byte> bytes) noexcept;                  ///< the next piece
-  [[nodiscard]] std::uint32_t value() const noexcept { return value_; } ///< the CRC-32 of all pieces so far
-
- private:
-  std::uint32_t value_ = 0;
-};
-
-/// The CRC-32 of one piece. Local.
-[[nodiscard]] inline std::uint32_t checksum_of(std::span<const std::byte> bytes) noexcept {
-  Checksum checksum;
-  checksum.add(bytes);
-  return checksum.value();
-}
 
 } // namespace core::checkpoint

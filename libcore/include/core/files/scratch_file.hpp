@@ -4,10 +4,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string>
 
 namespace core {
 
-/// A file in large_files_directory() (core/threads/disk_memory.hpp) that grows at its end. Functions are local, and
+/// Where large temporary files belong: TMPDIR, or /var/tmp, as /tmp is often in memory. Local.
+[[nodiscard]] std::string large_files_directory();
+
+/// A file in large_files_directory() that grows at its end. Functions are local, and
 /// throw Error for errors of the disk.
 class ScratchFile {
  public:

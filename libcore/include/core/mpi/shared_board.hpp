@@ -25,7 +25,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/threads/waiting.hpp"
+#include "core/mpi/waiting.hpp"
 
 namespace core {
 

@@ -13,10 +13,9 @@
 #include <string>
 #include <vector>
 
-namespace core {
+#include "core/files/scratch_file.hpp"
 
-/// Where large temporary files belong: TMPDIR, or /var/tmp, as /tmp is often in memory. Local.
-[[nodiscard]] std::string large_files_directory();
+namespace core {
 
 /// Keeps this process at `bytes` of memory as far as arrays on disk allow, from now on; files lie in `directory`.
 /// InputError if that directory cannot hold them, or is itself in memory. A later call changes the limit. Local.

@@ -30,9 +30,9 @@
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "pregel/async/worklist_engine.hpp"
-#include "pregel/engine/boundary_exchange.hpp"
 #include "pregel/engine/saved_run.hpp"
 #include "pregel/error.hpp"
+#include "pregel/exchange/boundary_exchange.hpp"
 #include "pregel/graph/graph_builder.hpp"
 
 namespace pregel {

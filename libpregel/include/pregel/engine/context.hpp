@@ -7,9 +7,9 @@
 
 #include "core/random.hpp"
 #include "pregel/engine/aggregators.hpp"
+#include "pregel/engine/mutation.hpp"
 #include "pregel/error.hpp"
 #include "pregel/input/types.hpp"
-#include "pregel/mutation/mutation.hpp"
 
 namespace pregel {
 

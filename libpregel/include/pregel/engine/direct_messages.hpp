@@ -11,11 +11,11 @@
 #include <vector>
 
 #include "collectives/routed_exchange.hpp"
-#include "pregel/engine/boundary_exchange.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/engine/serialized_boundary.hpp"
 #include "pregel/engine/worker_state.hpp"
 #include "pregel/error.hpp"
+#include "pregel/exchange/boundary_exchange.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 
 namespace pregel {

@@ -26,7 +26,7 @@
 #include "pregel/engine/serialized_boundary.hpp"
 #include "pregel/engine/superstep_loop.hpp"
 #include "pregel/engine/traced_run.hpp"
-#include "pregel/engine/vertex_set.hpp"
+#include "pregel/graph/vertex_set.hpp"
 
 namespace pregel {
 

@@ -22,10 +22,10 @@
 #include "pregel/engine/run_report.hpp"
 #include "pregel/engine/vertex.hpp"
 #include "pregel/engine/vertex_schedule.hpp"
-#include "pregel/engine/vertex_set.hpp"
 #include "pregel/engine/worker_state.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/thread_ranges.hpp"
+#include "pregel/graph/vertex_set.hpp"
 
 namespace pregel {
 

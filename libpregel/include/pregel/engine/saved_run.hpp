@@ -16,8 +16,8 @@
 #include "core/mpi/communicator.hpp"
 #include "pregel/engine/rank_run.hpp"
 #include "pregel/engine/serialized_boundary.hpp"
-#include "pregel/engine/vertex_set.hpp"
 #include "pregel/graph/distributed_graph.hpp"
+#include "pregel/graph/vertex_set.hpp"
 
 namespace pregel {
 /// \cond INTERNAL

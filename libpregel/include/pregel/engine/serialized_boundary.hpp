@@ -11,7 +11,7 @@
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/communicator.hpp"
-#include "pregel/engine/boundary_exchange.hpp"
+#include "pregel/exchange/boundary_exchange.hpp"
 
 namespace pregel {
 

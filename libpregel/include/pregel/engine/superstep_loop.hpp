@@ -15,10 +15,10 @@
 #include "core/mpi/agreement.hpp"
 #include "core/threads/thread_team.hpp"
 #include "pregel/engine/aggregators.hpp"
-#include "pregel/engine/boundary_exchange.hpp"
 #include "pregel/engine/context.hpp"
 #include "pregel/engine/run_observer.hpp"
 #include "pregel/engine/run_report.hpp"
+#include "pregel/exchange/boundary_exchange.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 
 namespace pregel {

@@ -23,9 +23,9 @@
 #include "core/mpi/communicator.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "pregel/graph/arc_segments.hpp"
-#include "pregel/graph/id_index.hpp"
 #include "pregel/graph/rows.hpp"
 #include "pregel/graph/vertex_cut.hpp"
+#include "pregel/input/id_index.hpp"
 #include "pregel/input/types.hpp"
 #include "pregel/partition/partitioner.hpp"
 

@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "core/checkpoint/table.hpp"
+#include "pregel/engine/mutation.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/engine/vertex.hpp"
 #include "pregel/graph/graph_builder.hpp"
-#include "pregel/mutation/mutation.hpp"
 
 namespace pregel {
 

@@ -14,9 +14,9 @@
 #include "core/mpi/collectives.hpp"
 #include "core/threads/thread_team.hpp"
 #include "pregel/engine/context.hpp"
-#include "pregel/engine/deliver.hpp"
-#include "pregel/engine/vertex_set.hpp"
+#include "pregel/exchange/deliver.hpp"
 #include "pregel/graph/distributed_graph.hpp"
+#include "pregel/graph/vertex_set.hpp"
 
 namespace pregel {
 

@@ -21,7 +21,7 @@ enum class PartitionKind {
   hash,   ///< mix64(id) scaled to the number of ranks: even whatever the ids look like
   modulo, ///< id mod ranks: the textbook's
   range,  ///< contiguous id ranges with about equal numbers of edge endpoints, from a sample of the edges
-  ldg,    ///< linear deterministic greedy: neighbours together (src/partition/streaming.cpp)
+  ldg,    ///< linear deterministic greedy: neighbours together (src/builder/streaming.cpp)
   fennel, ///< the same with Fennel's objective
   scotch, ///< multilevel, by the Scotch library on rank 0
   file,   ///< as Distribution::partition_file lists them

@@ -6,8 +6,8 @@
 #include <limits>
 #include <numeric>
 
-#include "core/run/interruption.hpp"
-#include "pregel/engine/deliver.hpp"
+#include "core/threads/interruption.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {

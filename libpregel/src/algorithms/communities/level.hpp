@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
-#include "graph/vertex_numbers.hpp"
+#include "pregel/graph/detail/vertex_numbers.hpp"
 
 namespace pregel {
 

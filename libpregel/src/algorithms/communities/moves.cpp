@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "algorithms/kernel_support.hpp"
-#include "core/run/interruption.hpp"
+#include "core/threads/interruption.hpp"
 #include "level.hpp"
 
 namespace pregel {

@@ -11,7 +11,7 @@
 
 #include "core/exact_sum.hpp"
 #include "forest_program.hpp"
-#include "pregel/engine/deliver.hpp"
+#include "pregel/exchange/deliver.hpp"
 #include "pregel/mutation/mutating_engine.hpp"
 
 namespace pregel {

@@ -13,7 +13,7 @@
 
 #include "algorithms/kernel_support.hpp"
 #include "forest_program.hpp"
-#include "pregel/engine/deliver.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {

@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <utility>
 
-#include "../../graph/radix_sort.hpp"
 #include "../kernel_support.hpp"
+#include "pregel/graph/detail/radix_sort.hpp"
 
 namespace pregel {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "algorithms/kernel_support.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/run/interruption.hpp"
-#include "pregel/engine/deliver.hpp"
+#include "core/threads/interruption.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 

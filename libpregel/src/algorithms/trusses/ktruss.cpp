@@ -12,7 +12,7 @@
 #include "algorithms/kernel_support.hpp"
 #include "edge_supports.hpp"
 #include "pregel/algorithms/communities.hpp"
-#include "pregel/engine/deliver.hpp"
+#include "pregel/exchange/deliver.hpp"
 #include "pregel/graph/cells.hpp"
 #include "pregel/part/part_program.hpp"
 

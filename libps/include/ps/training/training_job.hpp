@@ -27,10 +27,10 @@
 #include "core/clock.hpp"
 #include "core/run/session.hpp"
 #include "core/run/watchdog.hpp"
-#include "ps/replication/surviving_state.hpp"
 #include "ps/training/loss_monitor.hpp"
 #include "ps/training/measurements.hpp"
 #include "ps/training/roles.hpp"
+#include "ps/training/surviving_state.hpp"
 
 namespace ps {
 

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "ps/federated/federated_options.hpp"
-#include "ps/parallel/parallel_options.hpp"
+#include "ps/training/federated_options.hpp"
+#include "ps/training/parallel_options.hpp"
 #include "ps/update/update_rule.hpp"
 
 namespace ps {
@@ -28,7 +28,7 @@ struct PaceOptions {
   bool by_computing = false;
 };
 
-/// Checks against silent data corruption (ps/integrity/gradient_checks.hpp).
+/// Checks against silent data corruption (ps/training/gradient_checks.hpp).
 struct VerifyOptions {
   bool checksum = false;             ///< of every gradient, from its sender to the rank that uses it
   bool norm = false;                 ///< a gradient of an unusual norm is computed again

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "ps/data/examples.hpp"
-#include "ps/integrity/gradient_checks.hpp"
 #include "ps/models/model.hpp"
+#include "ps/training/gradient_checks.hpp"
 #include "ps/training/training_options.hpp"
 
 namespace ps {

@@ -31,6 +31,7 @@ class Superstep(CMakePackage):
     depends_on("hdf5@1.10: ~mpi")
     depends_on("zlib-api")
     depends_on("zstd")
+    depends_on("libdeflate")
     depends_on("xz")
     depends_on("bzip2")
     depends_on("fmt@9:")

@@ -1,0 +1,79 @@
+// The exchange at the barrier: the published messages of boundary vertices travel to the ranks that mirror them.
+//
+// Both sides know from loading which vertices are meant and in which order, so messages carry no ids. Per pair of ranks
+// the smallest of four encodings is chosen, with n boundary vertices, k of them published and s bytes a message:
+//   nothing   k = 0                           0 bytes
+//   all       k = n                           n s
+//   bitmap    who published, then values      n/8 + k s
+//   indices   positions, then values          4 k + k s
+// When every vertex of the graph has published (PageRank's steady state) not even the counts are exchanged: values go
+// by one MPI_Alltoallv straight into the mirror slots.
+//
+// Between hosts, three things may be added (ExchangeOptions): values are compressed (src/exchange/difference_code.hpp),
+// they cross once for each host (src/exchange/network.hpp), and some are sent early, while other vertices compute.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <vector>
+
+#include "core/mpi/collectives.hpp"
+#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/graph/vertex_set.hpp"
+
+namespace pregel {
+
+/// How the messages from one rank to another are encoded.
+enum class BoundaryEncoding : std::uint16_t { nothing, all, bitmap, indices };
+
+/// The smallest encoding for k of n messages of s bytes.
+[[nodiscard]] BoundaryEncoding choose_encoding(std::size_t published, std::size_t boundary,
+                                               std::size_t message_bytes) noexcept;
+
+/// What this rank has sent in an exchange.
+struct ExchangeVolume {
+  std::uint64_t values = 0;              ///< messages sent to other ranks
+  std::uint64_t bytes = 0;               ///< bytes sent to other ranks
+  std::uint64_t bytes_between_hosts = 0; ///< of these: by BoundaryExchange to other hosts
+
+  /// Adds another exchange's numbers.
+  ExchangeVolume& operator+=(const ExchangeVolume& other) noexcept {
+    values += other.values;
+    bytes += other.bytes;
+    bytes_between_hosts += other.bytes_between_hosts;
+    return *this;
+  }
+};
+
+/// Moves messages of a fixed number of bytes (zero: only the fact that one was published).
+class BoundaryExchange {
+ public:
+  /// `graph` must outlive this.
+  BoundaryExchange(const DistributedGraph& graph, std::size_t message_bytes);
+  ~BoundaryExchange();
+
+  /// `slots` holds one message a slot; `published` the local slots that published, and on return also the mirrors that
+  /// did. `all_published`: every vertex of the graph did, on every rank; then `published` is left alone. Collective.
+  ExchangeVolume exchange(std::byte* slots, VertexSet& published, bool all_published);
+
+  // Sending early, between two calls of exchange(), which then sends the other messages and delivers all.
+  /// The next superstep is likely to send many messages. Local; to be called on all ranks or none.
+  void expect_early() noexcept;
+  /// Whether that was called, and the graph's ExchangeOptions make use of it. Local.
+  [[nodiscard]] bool sends_early() const noexcept;
+  /// If sends_early(): starts to send the messages of the slots in the bitmap `published`. Returns at once.
+  void send_early(const std::byte* slots, std::span<const std::uint64_t> published);
+  /// After send_early(): lets MPI move them. Local.
+  void progress();
+  /// If sends_early(): waits until they have arrived. A rank need not have sent any. Collective, and the first such
+  /// call after send_early().
+  void await_early();
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+} // namespace pregel

@@ -1,0 +1,210 @@
+// From the arcs that a rank has received to rows: sorted by target and source, and counted. The rows grow while the
+// received arcs are freed, so that sorting takes no more memory than routing.
+//
+// Rows and entries are ordinals. But where a rank has many arcs for each id up to the largest, ids serve as they are,
+// and no arc is looked up in the index.
+#pragma once
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <cstddef>
+#include <cstdint>
+#include <numeric>
+#include <span>
+#include <type_traits>
+#include <utility>
+
+#include "arc_routing.hpp"
+#include "core/threads/huge_vector.hpp"
+#include "core/threads/interruption.hpp"
+#include "graph/build_steps.hpp"
+#include "graph/fingerprint.hpp"
+#include "pregel/graph/detail/radix_sort.hpp"
+
+namespace pregel {
+
+template <class Routed>
+using SortableArc =
+    std::conditional_t<Compact<Routed>, Routed, std::conditional_t<Weighted<Routed>, WeightedArc, PlainArc>>;
+
+template <class Routed>
+using ShortFormOf =
+    std::conditional_t<std::same_as<Routed, PlainArc>, ShortArc,
+                       std::conditional_t<std::same_as<Routed, NarrowWeightedArc>, ShortWeightedArc, Routed>>;
+
+/// What an arc between these ids adds to the graph's fingerprint.
+template <class Arc>
+[[nodiscard]] std::uint64_t fingerprint_of(std::uint64_t target, std::uint64_t source, const Arc& arc) {
+  std::uint64_t weight = 0;
+  if constexpr (Weighted<Arc>) weight = std::bit_cast<std::uint64_t>(double{arc.weight});
+  return fingerprint_of_arc(fingerprint_of_vertex(target), source, weight);
+}
+
+/// Inserts the ends of the arcs into `index`; if `symmetric` the sources only, as each target is a source somewhere
+/// (announce_sources()). Local.
+template <class Routed>
+void index_ends(std::span<const Routed> arcs, const ArcRules& rules, IdIndex& index) {
+  const ArcPacking packing = rules.packing;
+  index.insert_each(arcs.size(), [=](std::size_t a) { return packing.source(arcs[a]); });
+  if (!rules.symmetric) index.insert_each(arcs.size(), [=](std::size_t a) { return packing.target(arcs[a]); });
+}
+
+/// Arcs with ordinals, packed by `to`, in place of the ids packed by `from`; compact arcs are rewritten in place. Adds
+/// to `fingerprint`. Local.
+template <class Routed>
+[[nodiscard]] core::UntouchedVector<SortableArc<Routed>> to_ordinals(core::UntouchedVector<Routed> arcs,
+                                                                     const IdIndex& index, ArcPacking from,
+                                                                     ArcPacking to, std::uint64_t& fingerprint) {
+  std::uint64_t sum = 0;
+  const auto pack = [&](const Routed& arc) {
+    const std::uint64_t target = from.target(arc), source = from.source(arc);
+    sum += fingerprint_of(target, source, arc);
+    double weight = 0;
+    if constexpr (Weighted<Routed>) weight = arc.weight;
+    return to.arc<SortableArc<Routed>>(index.ordinal(target), index.ordinal(source), weight);
+  };
+  core::UntouchedVector<SortableArc<Routed>> packed;
+  if constexpr (Compact<Routed>) {
+    for (Routed& arc : arcs) arc = pack(arc);
+    packed = std::move(arcs);
+  } else {
+    packed.reserve(arcs.size() + PieceSorter<SortableArc<Routed>>::room());
+    for (std::size_t a = 0; a < arcs.size(); ++a) {
+      packed.push_back(pack(arcs[a]));
+      core::release_front(arcs, a, a + 1);
+    }
+  }
+  fingerprint += sum;
+  return packed;
+}
+
+/// Whether the edges of two arcs between the same vertices point the same way, as far as arcs tell.
+inline bool same_way(ArcLabel label, double a, double b) {
+  switch (label) {
+    case ArcLabel::direction: return a == b;
+    case ArcLabel::signed_weight: return SignedWeight::is_against(a) == SignedWeight::is_against(b);
+    case ArcLabel::weight: break;
+  }
+  return true;
+}
+
+/// Brings repeated arcs into ascending order of weight, so that their order is a property of the graph. Local.
+template <Weighted Arc>
+void order_repeats(std::span<Arc> arcs, ArcLabel label) {
+  const auto before = [label](const Arc& a, const Arc& b) {
+    if (!same_way(label, a.weight, b.weight)) return std::signbit(a.weight) || a.weight < b.weight;
+    if (label == ArcLabel::signed_weight) return std::abs(a.weight) < std::abs(b.weight);
+    return a.weight != b.weight ? a.weight < b.weight : std::signbit(a.weight) && !std::signbit(b.weight); // -0, +0
+  };
+  const auto repeats = [](const Arc& a, const Arc& b) { return a.key == b.key; };
+  for (auto begin = arcs.begin(); (begin = std::adjacent_find(begin, arcs.end(), repeats)) != arcs.end();) {
+    const auto end = std::find_if(begin, arcs.end(), [&](const Arc& arc) { return !repeats(arc, *begin); });
+    std::sort(begin, end, before);
+    begin = end;
+  }
+}
+
+/// Of repeated arcs that point the same way keeps the first, and calls dropped(arc) for the others. `arcs` are sorted
+/// and not empty. Returns those that stay. Local.
+template <class Arc, class Dropped>
+[[nodiscard]] std::span<Arc> drop_repeats(std::span<Arc> arcs, ArcLabel label, Dropped&& dropped) {
+  std::size_t last = 0;
+  for (const Arc& arc : arcs.subspan(1)) {
+    bool repeats = arc.key == arcs[last].key;
+    if constexpr (Weighted<Arc>) repeats = repeats && same_way(label, arcs[last].weight, arc.weight);
+    if (repeats)
+      dropped(arc);
+    else
+      arcs[++last] = arc;
+  }
+  return arcs.first(last + 1);
+}
+
+/// Appends sorted arcs, whose keys `high_bits` complete, to the rows, and sets the length of their rows in offsets[1..].
+/// If `kOfIds` it adds to the fingerprint. Local.
+template <bool kOfIds, class Arc>
+void append_arcs(std::span<const Arc> arcs, std::uint64_t high_bits, ArcPacking packing, SortedArcs& sorted) {
+  Rows<std::uint32_t>& rows = sorted.rows;
+  const std::size_t first = rows.entries.size();
+  rows.entries.resize(first + arcs.size());
+  std::uint32_t* const entries = rows.entries.data() + first;
+  const auto whole = [=](std::size_t a) { return PlainArc{high_bits | arcs[a].key}; };
+  std::uint64_t loops = 0, fingerprint = 0;
+  for (std::size_t a = 0; a < arcs.size();) {
+    const std::uint64_t target = packing.target(whole(a)), begin = a, next_row = (target + 1) << packing.bits;
+    constexpr std::size_t kAtATime = 16; // a loop whose end is known works on several arcs at once
+    const auto append = [&](std::size_t i) {
+      const std::uint64_t source = packing.source(whole(i));
+      entries[i] = static_cast<std::uint32_t>(source);
+      loops += source == target;
+      if constexpr (kOfIds) fingerprint += fingerprint_of(target, source, arcs[i]);
+    };
+    std::size_t end = a;
+    while (arcs.size() - end >= kAtATime && whole(end + kAtATime - 1).key < next_row) end += kAtATime;
+    for (; a < end; ++a) append(a);
+    for (; a < arcs.size() && whole(a).key < next_row; ++a) append(a);
+    rows.offsets[target + 1] += a - begin;
+  }
+  if constexpr (Weighted<Arc>) {
+    const auto copy = [&]<class Real>(Real* weights) {
+      std::ranges::transform(arcs, weights + first, [](const Arc& arc) { return static_cast<Real>(arc.weight); });
+    };
+    rows.weights.narrow() ? copy(rows.weights.data<float>()) : copy(rows.weights.data<double>());
+  }
+  sorted.loops += loops;
+  sorted.fingerprint += fingerprint;
+}
+
+/// Sorts arcs whose ends are below `count` into sorted.rows, and calls dropped(arc) for those that `policy` drops.
+/// Local.
+template <bool kOfIds, class Routed, class Arc, class Dropped>
+void sort_into_rows(PieceSorter<Routed, Arc>&& arcs, std::size_t count, MultiEdges policy, ArcLabel label,
+                    const Dropped& dropped, SortedArcs& sorted) {
+  const ArcPacking packing{ordinal_bits(count)};
+  Rows<std::uint32_t>& rows = sorted.rows;
+  rows.offsets.assign(count + 1, 0);
+  rows.entries.reserve(arcs.size());
+  if constexpr (Weighted<Arc>) rows.weights.resize(arcs.size());
+  std::move(arcs).sort([&](std::span<Arc> piece, std::uint64_t high_bits) {
+    core::interruption_point();
+    if constexpr (Weighted<Arc>) order_repeats(piece, label);
+    if (policy == MultiEdges::drop) piece = drop_repeats(piece, label, dropped);
+    append_arcs<kOfIds, Arc>(piece, high_bits, packing, sorted);
+  });
+  if constexpr (Weighted<Arc>) rows.weights.resize(rows.entries.size());
+  std::partial_sum(rows.offsets.begin(), rows.offsets.end(), rows.offsets.begin());
+}
+
+/// Rows of ordinals from the arcs that this rank has received; `ids` are those of the finished `index`. Local.
+template <class Routed>
+[[nodiscard]] SortedArcs sort_by_ordinals(core::UntouchedVector<Routed> routed, const ArcRules& rules,
+                                          MultiEdges policy, const IdIndex& index, std::span<const std::uint64_t> ids) {
+  using Arc = SortableArc<Routed>;
+  const ArcPacking packing{ordinal_bits(ids.size())};
+  SortedArcs sorted;
+  const auto forget = [&](const Arc& arc) {
+    sorted.fingerprint -= fingerprint_of(ids[packing.target(arc)], ids[packing.source(arc)], arc);
+  };
+  core::UntouchedVector<Arc> arcs = to_ordinals(std::move(routed), index, rules.packing, packing, sorted.fingerprint);
+  if constexpr (Weighted<Arc>)
+    sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc> || std::ranges::all_of(arcs, [](const Arc& arc) {
+                                 return ArcWeights::fits_float(arc.weight);
+                               }));
+  sort_into_rows<false>(PieceSorter<Arc>(std::move(arcs), 2 * packing.bits), ids.size(), policy, rules.label, forget,
+                        sorted);
+  return sorted;
+}
+
+/// Rows of ids, one for each id up to `largest_id`. Local.
+template <Compact Arc, class Kept>
+[[nodiscard]] SortedArcs sort_by_ids(PieceSorter<Arc, Kept>&& routed, const ArcRules& rules, MultiEdges policy,
+                                     std::uint64_t largest_id) {
+  SortedArcs sorted{.entries_are_ids = true};
+  sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc>);
+  sort_into_rows<true>(
+      std::move(routed), largest_id + 1, policy, rules.label, [](const Kept&) {}, sorted);
+  return sorted;
+}
+
+} // namespace pregel

@@ -1,0 +1,278 @@
+// The loader's second half, in the order of build():
+//   1. route   arcs to the owners of their targets                                      (arc_routing.hpp)
+//   2. index   which ids occur here; owners learn of vertices that have no arcs in      (vertex_slots.cpp)
+//   3. sort    arcs by (target, source), packed into 64-bit keys; repeats               (arc_sorting.hpp)
+//              Where ids are dense this comes before the index, which then needs no look at the arcs.
+//   4. slots   hubs first, mirrors behind, grouped by owner                             (vertex_slots.cpp)
+//   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.cpp)
+//   6. plan    peers tell each other which vertices they mirror                         (exchange_plan.cpp)
+// Segments (arc_segments.cpp), out-edges (out_edges.cpp) and a vertex cut (vertex_cut.cpp, after step 3) are made for
+// programs that ask for them. A stored graph has sorted rows already; row_routing.hpp has its steps 1 to 3.
+#include "pregel/graph/graph_builder.hpp"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <numeric>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include <malloc.h>
+
+#include "arc_routing.hpp"
+#include "arc_sorting.hpp"
+#include "builder/methods.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/threads/disk_memory.hpp"
+#include "core/threads/thread_team.hpp"
+#include "exchange/network.hpp"
+#include "graph/build_steps.hpp"
+#include "graph/row_routing.hpp"
+
+namespace pregel {
+namespace {
+
+constexpr std::uint64_t kCompactIds = std::uint64_t{1} << 32;
+
+/// What all ranks know of the input before anything is sent.
+struct InputSummary {
+  std::uint64_t largest_id = 0;
+  std::uint64_t edges = 0;
+};
+
+InputSummary summarise(const core::Communicator& comm, const GraphInput& input) {
+  std::uint64_t largest = input.contiguous_vertices > 0 ? input.contiguous_first + input.contiguous_vertices - 1 : 0;
+  largest = std::max(largest, input.edges.largest_id());
+  for (const GlobalId id : input.vertices) largest = std::max(largest, number(id));
+  InputSummary summary;
+  summary.largest_id = core::all_reduce_value(comm, largest, core::Reduce::max);
+  summary.edges = core::all_reduce_value(comm, std::uint64_t{input.edges.size()}, core::Reduce::sum);
+  return summary;
+}
+
+/// Collective.
+bool all_weights_fit_floats(const core::Communicator& comm, const EdgeBlocks& edges) {
+  return core::all_reduce_value(comm, edges.weights_fit_floats() ? 1 : 0, core::Reduce::min) == 1;
+}
+
+std::uint64_t count_edges(const BuildOptions& options, bool symmetric, std::uint64_t kept_input_edges,
+                          std::uint64_t arcs, std::uint64_t loops) {
+  if (options.multi_edges == MultiEdges::keep) return kept_input_edges;
+  return symmetric ? (arcs - loops) / 2 + loops : arcs;
+}
+
+/// Undirected edges count both ways, so their arcs need no marks.
+ArcLabel label_for(const BuildOptions& options) {
+  const bool directions = options.needs.directions && options.directed && options.needs.path == MessagePath::both_ways;
+  if (!directions) return ArcLabel::weight;
+  return options.needs.weights ? ArcLabel::signed_weight : ArcLabel::direction;
+}
+
+/// Gives the free part of the heap back. That of a rank with few arcs is not worth the page faults of its next use.
+void trim_heap(std::uint64_t arcs) {
+  constexpr std::uint64_t kWorthTrimming = std::uint64_t{1} << 17;
+  if (arcs > kWorthTrimming) malloc_trim(0);
+}
+
+/// Whether ids can be sorted as they are: tables by id, of 16 bytes an id together, are small beside the `arcs` of a
+/// rank, and no narrow range of ids has many of them, which the sort would hold three times. Collective.
+bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::uint64_t arcs) {
+  constexpr std::uint64_t kRanges = 256, kFullestRange = 8, kSamples = 4096;
+  if (graph.largest_id >= std::min(arcs / kArcsOfADenseId, kCompactIds / 2)) return false;
+  if (core::all_reduce_value(*graph.comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max) == 1) return false;
+  std::array<std::uint64_t, kRanges> ends{};
+  const auto count = [&](Edge edge, double) {
+    for (const GlobalId id : {edge.source, edge.target}) ++ends[number(id) * kRanges / (graph.largest_id + 1)];
+  };
+  for (EdgeBlocks::Position at; edges.visit_some(at, 1, count);)
+    edges.visit_some(at, edges.size() / kSamples, [](Edge, double) {});
+  core::all_reduce(*graph.comm, std::span<std::uint64_t>(ends), core::Reduce::sum);
+  return std::ranges::max(ends) * kFullestRange <= std::accumulate(ends.begin(), ends.end(), std::uint64_t{0});
+}
+
+/// Steps 1 to 3: consumes the input, and fills graph.index and the ids and uses of `ordinals`. Members are collective.
+template <class Routed>
+struct ArcGathering {
+  GraphInput& input;
+  ArcRules rules;
+  MultiEdges repeats;
+  std::uint64_t expected_arcs;
+  DistributedGraph& graph;
+  Ordinals ordinals{};
+  std::uint64_t dropped_loops = 0; ///< of all ranks
+
+  [[nodiscard]] SortedArcs sorted_arcs() {
+    if constexpr (Compact<Routed>) {
+      using Short = PieceSorter<Routed, ShortFormOf<Routed>>;
+      if (are_ids_dense(graph, input.edges, expected_arcs))
+        return Short::holds(2 * rules.packing.bits) ? sort_then_index<Short>() : sort_then_index<PieceSorter<Routed>>();
+    }
+    return index_then_sort();
+  }
+
+  [[nodiscard]] SortedArcs index_then_sort() {
+    core::UntouchedVector<Routed> routed;
+    const std::size_t room = PieceSorter<SortableArc<Routed>>::room();
+    routed.reserve(expected_arcs + room);
+    route([&](std::span<const Routed> arcs) {
+      if (const std::size_t needed = routed.size() + arcs.size() + room; needed > routed.capacity())
+        routed.reserve(2 * needed);
+      routed.insert(routed.end(), arcs.begin(), arcs.end());
+      index_ends(arcs, rules, graph.index);
+    });
+    announce_sources(*graph.comm, graph.partitioner, graph.index);
+    finish_index();
+    SortedArcs sorted = sort_by_ordinals(std::move(routed), rules, repeats, graph.index, ordinals.ids);
+    ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, ordinals.ids.size(), ordinals.ids); });
+    return sorted;
+  }
+
+  template <class Sorter>
+  [[nodiscard]] SortedArcs sort_then_index() {
+    Sorter routed(expected_arcs, 2 * rules.packing.bits);
+    route([&](std::span<const Routed> arcs) { routed.add(arcs); });
+    SortedArcs sorted = sort_by_ids(std::move(routed), rules, repeats, graph.largest_id);
+    ordinals.uses = rules.symmetric && graph.partitioner.kind() == PartitionKind::hash
+                        ? uses_from_owners(*graph.comm, graph.partitioner, sorted.rows)
+                        : core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
+    index_rows(sorted.rows, ordinals.uses, graph.index);
+    if (!rules.symmetric) announce_sources(*graph.comm, graph.partitioner, graph.index); // else each has a row
+    finish_index();
+    keep_rows_of(ordinals.ids, sorted.rows, ordinals.uses);
+    return sorted;
+  }
+
+  void route(const std::function<void(std::span<const Routed>)>& take) {
+    const std::size_t listed = input.vertices.size();
+    route_arcs<Routed>(*graph.comm, input, graph.partitioner, rules, take);
+    dropped_loops =
+        core::all_reduce_value(*graph.comm, std::uint64_t{input.vertices.size() - listed}, core::Reduce::sum);
+  }
+
+  /// Adds the vertices that the input lists.
+  void finish_index() {
+    route_vertices(*graph.comm, input, graph.partitioner, graph.index);
+    std::vector<GlobalId>().swap(input.vertices);
+    ordinals.ids = core::agree(*graph.comm, [&] { return graph.index.finish(); });
+  }
+};
+
+/// Steps 4 to 6. Collective.
+void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options, core::ThreadTeam& team,
+             DistributedGraph& graph) {
+  const core::Communicator& comm = *graph.comm;
+  for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
+  assign_slots(sorted.rows, options.is_lost, ordinals, graph);
+  std::vector<std::uint32_t> slot_of_id = slots_by_id(sorted, std::exchange(ordinals.ids, {}), graph);
+  trim_heap(sorted.rows.entries.size()); // the next step takes most memory
+  const ThreadRanges ranges = fill_in_arcs(std::move(sorted), std::move(slot_of_id), ordinals, team, graph);
+  agree_on_mirrors(comm, ordinals, ranges, team, graph);
+  for (Slot& sender : graph.cut.arcs.entries) { // pieces count for degrees, and are not among the arcs for PUSH
+    --ordinals.uses[index(sender)];
+    sender = Slot{graph.slot_of_ordinal[index(sender)]};
+  }
+  if (options.needs.push) fill_arcs_from_slots(ordinals, team, graph);
+}
+
+/// All that follows step 3, but for out-edges and the number of edges. Collective.
+void complete(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options, core::ThreadTeam& team,
+              DistributedGraph& graph) {
+  std::uint64_t fingerprint = sorted.fingerprint;
+  cut_hubs(options, team.size(), sorted, ordinals, graph);
+  lay_out(std::move(sorted), std::move(ordinals), options, team, graph);
+  if (wants_segments(options.needs, options.layout, graph.slot_count())) {
+    trim_heap(graph.held_arcs());
+    graph.segments = divide_arcs(graph, options.needs, options.layout, team, options.tile_side);
+  }
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) fingerprint += fingerprint_of_vertex(number(graph.slot_ids[v]));
+  std::array<std::uint64_t, 3> totals{graph.local_count, graph.held_arcs(), fingerprint};
+  core::all_reduce(*graph.comm, std::span<std::uint64_t>(totals), core::Reduce::sum);
+  graph.vertex_count = totals[0];
+  graph.arc_count = totals[1];
+  graph.fingerprint = totals[2];
+  graph.network = explore_network(graph, options.distribution.exchange);
+}
+
+template <class Routed>
+DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const BuildOptions& options,
+                       core::ThreadTeam& team, Partitioner partitioner, const InputSummary& summary) {
+  const bool symmetric = !options.directed || options.needs.path == MessagePath::both_ways;
+  const ArcLabel label = label_for(options);
+  DistributedGraph graph;
+  graph.comm = &comm;
+  graph.partitioner = std::move(partitioner);
+  graph.directed = options.directed;
+  graph.weighted = options.needs.weights || label == ArcLabel::direction;
+  graph.signed_weights = label == ArcLabel::signed_weight;
+  graph.largest_id = summary.largest_id;
+
+  std::vector<OutEdge> out_edges;
+  if (options.needs.out_edges && !symmetric) out_edges = route_out_edges(comm, input, graph.partitioner, options);
+
+  const std::uint64_t all_arcs = summary.edges * (symmetric ? 2 : 1);
+  const std::uint64_t fair_share = all_arcs / static_cast<std::uint64_t>(comm.size());
+  graph.index = IdIndex(graph.largest_id, 2 * fair_share + input.vertices.size() +
+                                              input.contiguous_vertices / static_cast<std::uint64_t>(comm.size()));
+  const ArcPacking packing{Compact<Routed> ? ordinal_bits(graph.largest_id + 1) : 0};
+  ArcGathering<Routed> gathering{input,
+                                 {symmetric, label, options.self_loops, packing},
+                                 options.multi_edges,
+                                 fair_share + fair_share / 16 + 64,
+                                 graph};
+  SortedArcs sorted = gathering.sorted_arcs();
+  const std::uint64_t loops = core::all_reduce_value(comm, sorted.loops, core::Reduce::sum);
+  complete(std::move(sorted), std::move(gathering.ordinals), options, team, graph);
+  if (options.needs.out_edges) fill_out_edges(graph, out_edges, symmetric);
+  graph.edge_count = count_edges(options, symmetric, summary.edges - gathering.dropped_loops, graph.arc_count, loops);
+  trim_heap(fair_share);
+  return graph;
+}
+
+} // namespace
+
+DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input, const BuildOptions& wanted) {
+  core::ThreadTeam team(1);
+  return build_graph(comm, std::move(input), wanted, team);
+}
+
+DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input, const BuildOptions& wanted,
+                             core::ThreadTeam& team) {
+  BuildOptions options = wanted;
+  if (options.needs.simple) {
+    options.self_loops = SelfLoops::drop;
+    options.multi_edges = MultiEdges::drop;
+  }
+  const InputSummary summary = summarise(comm, input);
+  Partitioner partitioner = make_partitioner({comm, input, options, team});
+  const bool compact = summary.largest_id < kCompactIds;
+  if (options.needs.weights || label_for(options) != ArcLabel::weight) {
+    if (compact && (!options.needs.weights || all_weights_fit_floats(comm, input.edges)))
+      return build<NarrowWeightedArc>(comm, std::move(input), options, team, std::move(partitioner), summary);
+    return compact ? build<WeightedArc>(comm, std::move(input), options, team, std::move(partitioner), summary)
+                   : build<WideWeightedArc>(comm, std::move(input), options, team, std::move(partitioner), summary);
+  }
+  return compact ? build<PlainArc>(comm, std::move(input), options, team, std::move(partitioner), summary)
+                 : build<WideArc>(comm, std::move(input), options, team, std::move(partitioner), summary);
+}
+
+bool can_build_from_rows(const BuildOptions& options) {
+  const bool by_id = options.partition == PartitionKind::hash || options.partition == PartitionKind::modulo;
+  return (by_id || options.partitioner) && !options.needs.out_edges && !core::is_memory_limited();
+}
+
+DistributedGraph build_from_rows(const core::Communicator& comm, std::span<const InputRows> input,
+                                 const BuildOptions& options, core::ThreadTeam& team) {
+  DistributedGraph graph;
+  graph.comm = &comm;
+  graph.partitioner = make_partitioner({comm, GraphInput(), options, team});
+  graph.weighted = options.needs.weights;
+  Ordinals ordinals;
+  SortedArcs sorted = route_rows(input, ordinals, graph);
+  complete(std::move(sorted), std::move(ordinals), options, team, graph);
+  graph.edge_count = graph.arc_count;
+  return graph;
+}
+
+} // namespace pregel

@@ -1,0 +1,157 @@
+// Releases 0.1.0 and 0.2.0 stated no versions in a job's checkpoints. The states of 0.2.0 count as version 1, and so do
+// those of 0.1.0 that were the same; the others count as version 0.
+#include "migrations.hpp"
+
+#include <algorithm>
+#include <span>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "core/files/file_system.hpp"
+#include "pregel/algorithms/detail/shares.hpp"
+#include "pregel/engine/serialization.hpp"
+#include "pregel/graph/cells.hpp"
+#include "stored_versions.hpp"
+
+namespace pregel {
+namespace {
+
+using core::checkpoint::Part;
+using core::checkpoint::Table;
+
+Table without_column(const Table& table, std::string_view name) {
+  Table rest(table.name(), table.rows());
+  for (const core::checkpoint::Column& column : table.columns())
+    if (column.name != name) rest.add_column(column);
+  return rest;
+}
+
+/// PageRank sent its shares as doubles.
+void convert_shares_to_units(Table& table) {
+  if (!table.has("message")) return;
+  std::vector<std::int64_t> units(table.rows());
+  std::ranges::transform(cells_of<double>(table, "message"), units.begin(), units_of);
+  table = without_column(table, "message");
+  table.add<std::int64_t>("message", units);
+}
+
+/// The value of a vertex of a graph convolution in version 0.
+struct SeparateRows {
+  std::vector<double> row, next;
+
+  template <class Archive>
+  void serialize(Archive& archive, unsigned /*version*/) {
+    archive& row& next;
+  }
+};
+
+void join_convolution_rows(Table& table) {
+  if (!table.has("value")) return;
+  const auto* cell = reinterpret_cast<const char*>(table.column<std::uint8_t>("value").data());
+  std::vector<std::uint64_t> lengths;
+  std::vector<std::uint8_t> cells;
+  for (const std::uint64_t length : table.counts("value")) {
+    SeparateRows old;
+    Serialized<SeparateRows>::read(std::string(cell, length), old);
+    cell += length;
+    old.next.insert(old.next.end(), old.row.begin(), old.row.end());
+    const std::string joined = Serialized<std::vector<double>>::write(old.next);
+    cells.insert(cells.end(), joined.begin(), joined.end());
+    lengths.push_back(joined.size());
+  }
+  table = without_column(table, "value");
+  table.add_list<std::uint8_t>("value", std::move(lengths), cells);
+}
+
+/// A step from one version of a kernel's state to the next.
+struct StateChange {
+  std::string_view algorithm, variant;
+  std::uint64_t from;
+  void (*convert)(Table&); ///< is given each table; null: the old state has no meaning for the new method
+};
+
+/// A step from version 1 or later needs a row only if it can be converted.
+constexpr StateChange kStateChanges[] = {
+    {"pagerank", "standard", 0, convert_shares_to_units},
+    {"ppr", "standard", 0, convert_shares_to_units},
+    {"gcn", "standard", 0, join_convolution_rows},
+    {"gcn", "sage", 0, join_convolution_rows},
+    {"wcc", "standard", 0, nullptr},
+    {"coloring", "standard", 0, nullptr},
+    {"matching", "standard", 0, nullptr},
+    {"msf", "standard", 0, nullptr},
+    {"random-walk", "standard", 0, nullptr},
+};
+
+/// What `document` has at a JSON pointer; null if nothing.
+nlohmann::json entry_at(const nlohmann::json& document, const char* place) {
+  const nlohmann::json::json_pointer pointer(place);
+  return document.contains(pointer) ? document.at(pointer) : nlohmann::json();
+}
+
+std::uint64_t version_at(const nlohmann::json& meta, const char* place, std::uint64_t unstated) {
+  const nlohmann::json version = entry_at(meta, place);
+  return version.is_null() ? unstated : version.get<std::uint64_t>();
+}
+
+const StateChange* find_state_change(const nlohmann::json& meta, std::uint64_t from) {
+  const nlohmann::json algorithm = entry_at(meta, "/job/algorithm"), variant = entry_at(meta, "/job/--variant");
+  for (const StateChange& change : kStateChanges) {
+    if (change.from == from && algorithm == nlohmann::json(change.algorithm) &&
+        variant == nlohmann::json(change.variant))
+      return &change;
+  }
+  return nullptr;
+}
+
+/// The program pregel has always recorded --combiner, and --precision since 0.2.0.
+std::uint64_t job_version_of(const nlohmann::json& meta) {
+  const bool is_first = !entry_at(meta, "/job/--combiner").is_null() && entry_at(meta, "/job/--precision").is_null();
+  return version_at(meta, "/format_version", is_first ? 1 : 2);
+}
+
+} // namespace
+
+void require_known_versions(const std::string& path, const nlohmann::json& meta, const nlohmann::json& job,
+                            std::uint32_t state_version) {
+  kStoredJob.require_known(path, job_version_of(meta));
+  kStoredLog.require_known(path, version_at(meta, "/log/format_version", 1));
+  kStoredSnapshot.require_known(path, version_at(meta, "/engine/phases/layout", 1));
+  const nlohmann::json algorithm = entry_at(job, "/algorithm");
+  if (algorithm != entry_at(meta, "/job/algorithm")) return; // it is refused as that of another job
+  const std::string kind = algorithm.is_string() ? "state of " + algorithm.get<std::string>() : "program's state";
+  core::require_known_version(path, kind, state_version_of(meta), state_version);
+}
+
+nlohmann::json migrated_source(const nlohmann::json& meta) {
+  nlohmann::json source = meta.at("source");
+  if (job_version_of(meta) > 1) return source;
+  source["--header"] = source["--separator"] = "auto";
+  if (std::ranges::count(source.value("--columns", ""), ',') == 2) source["--weighted"] = true; // implied since 0.2.0
+  return source;
+}
+
+bool records_file_contents(const nlohmann::json& meta) {
+  return job_version_of(meta) > 1;
+}
+
+std::uint64_t state_version_of(const nlohmann::json& meta) {
+  return version_at(meta, "/state_version", job_version_of(meta) == 1 && find_state_change(meta, 0) != nullptr ? 0 : 1);
+}
+
+std::optional<StateMigration> find_state_migration(const nlohmann::json& meta, std::uint32_t state_version) {
+  if (version_at(meta, "/engine/phases/layout", kStoredSnapshot.version) < kStoredSnapshot.version) return std::nullopt;
+  std::vector<const StateChange*> steps;
+  for (std::uint64_t version = state_version_of(meta); version < state_version; ++version) {
+    steps.push_back(find_state_change(meta, version));
+    if (steps.back() == nullptr || steps.back()->convert == nullptr) return std::nullopt;
+  }
+  return [steps](Part& part) {
+    for (const StateChange* step : steps) std::ranges::for_each(part, step->convert);
+  };
+}
+
+} // namespace pregel

@@ -1,0 +1,64 @@
+"""Checks every #include against the layers in ARCHITECTURE.md. Usage: check_layers.py [REPOSITORY]"""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+KERNELS = "libpregel/src/algorithms"
+
+
+def read_layers(root: Path) -> dict[str, tuple[list[str], list[str]]]:
+    """For each library of the table: the libraries that it may use, and its directories from the lowest up."""
+    rows = re.findall(r"(?m)^\| `(lib\w+)` \|(.*)\|(.*)\|$", (root / "ARCHITECTURE.md").read_text(encoding="utf-8"))
+    return {name: (re.findall(r"`(.*?)`", uses), re.findall(r"`(.*?)`", order)) for name, uses, order in rows}
+
+
+def layer_of(path: Path, order: list[str]) -> str:
+    """A directory of src/ and its namesake in include/ are one layer, unless the order names the former by itself."""
+    tree = path.parts[1]
+    first, *deeper = path.parts[{"include": 3, "src": 2, "private": 2}.get(tree, 1) :]
+    if not deeper:
+        return path.stem if path.stem in order else "."
+    return f"{tree}/{first}" if f"{tree}/{first}" in order else first
+
+
+def included_files(root: Path, path: Path) -> Iterator[tuple[int, Path]]:
+    """The line and the file of each #include of a file of the project."""
+    places = [root / path.parent, root / path.parts[0] / "src", *sorted(root.glob("*/include"))]
+    for number, line in enumerate((root / path).read_text(encoding="utf-8").splitlines(), 1):
+        if match := re.match(r'#\s*include ["<](.*\.hpp)[">]', line):
+            found = [place / match[1] for place in places if (place / match[1]).exists()]
+            if found:
+                yield number, found[0].resolve().relative_to(root)
+
+
+def fault_of(path: Path, included: Path, uses: list[str], order: list[str]) -> str | None:
+    if included.parts[0] != path.parts[0]:
+        return None if included.parts[0] in uses else f"{path.parts[0]} may not use {included.parts[0]}"
+    if path.is_relative_to(KERNELS) and included.parts[1] == "src" and not included.is_relative_to(KERNELS):
+        return "kernels use installed headers only"
+    own, other = layer_of(path, order), layer_of(included, order)
+    return f"{other} is above {own}" if other in order[order.index(own) + 1 :] else None
+
+
+def faults(root: Path) -> Iterator[str]:
+    layers = read_layers(root)
+    for file in sorted(root.glob("lib*/**/*.[ch]pp")):
+        path = file.relative_to(root)
+        uses, order = layers.get(path.parts[0], ([], []))
+        if layer_of(path, order) not in order:
+            yield f"{path}: ARCHITECTURE.md does not list its directory"
+            continue
+        if path.is_relative_to(KERNELS) and re.search(r": (public )?\w*(Loop|Engine)\b", file.read_text("utf-8")):
+            yield f"{path}: kernels are programs, and derive from no loop"
+        for number, included in included_files(root, path):
+            if fault := fault_of(path, included, uses, order):
+                yield f"{path}:{number}: includes {included}, but {fault}"
+
+
+if __name__ == "__main__":
+    repository = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(__file__).resolve().parents[2]
+    sys.exit("\n".join(faults(repository.resolve())) or None)
