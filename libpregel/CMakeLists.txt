@@ -40,7 +40,7 @@ target_include_directories(superstep_vector_internals INTERFACE $<TARGET_PROPERT
 # The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the two
 # kernels that take longest to compile, and the files that Highway compiles for several targets.
 superstep_unity(superstep_pregel EXCEPT table.cpp graph_convolution.cpp shortest_paths.cpp group_packing.cpp plain_lines.cpp
-  COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
+  COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
     formats/graph_hdf5_writer "async/(async_options|phases|snapshots|model/)")
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.

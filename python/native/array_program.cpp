@@ -12,9 +12,9 @@
 #include "core/threads/huge_vector.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/engine/saved_run.hpp"
-#include "pregel/engine/superstep_loop.hpp"
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace python {
 namespace {
@@ -36,13 +36,14 @@ void reorder(const pregel::DistributedGraph& graph, const void* from, void* to, 
   }
 }
 
-class ArrayLoop final : public pregel::SuperstepLoop {
+class ArrayPart final : public pregel::PartProgram {
  public:
-  ArrayLoop(ArrayProgram& program, const pregel::DistributedGraph& graph, core::ThreadTeam& team,
-            const pregel::RunOptions& options)
-      : SuperstepLoop(graph, team, options), program_(program), published_(graph.slot_count()) {
-    pregel::AggregatorRegistry registry;
-    for (const auto& [name, fold] : program.aggregators) { // their indices are 0, 1, ...
+  ArrayPart(ArrayProgram& program, const pregel::DistributedGraph& graph) : program_(program), graph_(graph) {}
+
+ private:
+  void declare(pregel::PartState& state) override {
+    pregel::AggregatorRegistry& registry = state.aggregators;
+    for (const auto& [name, fold] : program_.aggregators) { // their indices are 0, 1, ...
       if (fold == Fold::sum) (void)registry.sum<double>(name);
       if (fold == Fold::min) (void)registry.min<double>(name);
       if (fold == Fold::max) (void)registry.max<double>(name);
@@ -50,36 +51,33 @@ class ArrayLoop final : public pregel::SuperstepLoop {
     changed_ = registry.logical_or("");
     least_layout_ = registry.min<std::uint64_t>("");
     greatest_layout_ = registry.max<std::uint64_t>("");
-    board_ = pregel::AggregatorBoard(registry.declarations(), 1);
+    state.keep_text(layout_);
   }
 
- private:
-  pregel::SuperstepCounts compute() override {
-    mode_ = superstep_ == 0 ? pregel::FoldMode::none : pregel::FoldMode::pull;
-    if (superstep_ != 0) receive();
-    const ArrayStep step = program_.step(superstep_, superstep_ == 0 ? std::vector<double>() : aggregates());
-    layout_ = step.layout;
-    feed(step);
-    pregel::SuperstepCounts counts;
-    counts.computed = graph_.local_count;
-    if (step.last) return counts;
-    publish(step.messages);
-    counts.still_active = 1; // master() ends the run
-    counts.published = graph_.local_count;
-    counts.sent = graph_.in_arcs.entries.size(); // over all ranks as many as leave
-    return counts;
+  void step(pregel::GraphPart& part) override {
+    pregel::Context context = part.context();
+    const bool is_first = part.superstep() == 0;
+    if (!is_first) receive(part);
+    const ArrayStep done = program_.step(part.superstep(), is_first ? std::vector<double>() : aggregates(context));
+    layout_ = done.layout;
+    feed(context, done);
+    part.count(graph_.local_count, 0);
+    if (done.last) return;
+    publish(done.messages);
+    part.stay_active(); // master() ends the run
+    part.count_all_arcs();
   }
 
-  void receive() {
+  void receive(pregel::GraphPart& part) {
+    part.update_mirrors(slots_, nullptr, messages_.width);
     const std::span<std::byte> inbox = program_.inbox();
     if (inbox.size() != graph_.local_count * message_bytes()) throw pregel::GraphError("the inbox has a wrong size");
     folded_.resize(graph_.local_count * messages_.width);
-    fold_messages(graph_, team_, messages_, program_.fold, program_.along, folded_.data());
+    fold_messages(graph_, part.team(), messages_, program_.fold, program_.along, folded_.data());
     reorder<false>(graph_, folded_.data(), inbox.data(), message_bytes());
   }
 
-  void feed(const ArrayStep& step) {
-    pregel::Context context(board_, board_.of_thread(0), graph_.vertex_count, options_.seed);
+  void feed(pregel::Context& context, const ArrayStep& step) {
     for (std::uint32_t i = 0; i < program_.aggregators.size(); ++i) {
       const Fold fold = program_.aggregators[i].second;
       for (const double x : step.fed.at(i)) {
@@ -94,25 +92,20 @@ class ArrayLoop final : public pregel::SuperstepLoop {
   }
 
   void publish(const Messages& sent) {
-    if (!boundary_ || sent.width != messages_.width) {
-      slots_.resize(graph_.slot_count() * sent.width);
-      boundary_.reset();
-    }
+    slots_.resize(graph_.slot_count() * sent.width);
     messages_ = {slots_.data(), sent.width, sent.real};
     reorder<true>(graph_, sent.rows, slots_.data(), message_bytes());
   }
 
   /// The identity element for an aggregator that was not fed.
-  [[nodiscard]] std::vector<double> aggregates() const {
+  [[nodiscard]] std::vector<double> aggregates(const auto& context) const {
     constexpr double kInfinity = std::numeric_limits<double>::infinity();
-    using Kind = pregel::AggregateKind;
     std::vector<double> values;
     for (std::uint32_t i = 0; i < program_.aggregators.size(); ++i) {
-      const pregel::Accumulator& reduced = board_.reduced(i);
       const Fold fold = program_.aggregators[i].second;
-      values.push_back(fold == Fold::sum   ? reduced.value<double, Kind::sum>().value_or(0)
-                       : fold == Fold::min ? reduced.value<double, Kind::min>().value_or(kInfinity)
-                                           : reduced.value<double, Kind::max>().value_or(-kInfinity));
+      values.push_back(fold == Fold::sum   ? context.aggregated(pregel::SumAggregator<double>{i}).value_or(0)
+                       : fold == Fold::min ? context.aggregated(pregel::MinAggregator<double>{i}).value_or(kInfinity)
+                                           : context.aggregated(pregel::MaxAggregator<double>{i}).value_or(-kInfinity));
     }
     return values;
   }
@@ -123,53 +116,38 @@ class ArrayLoop final : public pregel::SuperstepLoop {
       pregel::refuse_on_all_ranks("the values or the messages of the ranks differ in type or in width");
     if (context.aggregated(changed_) != true) return context.halt();
     if (!program_.has_end) return;
-    const bool ends = core::agree(*graph_.comm, [&] { return program_.ends(superstep_, aggregates()); });
+    const bool ends =
+        core::agree(*graph_.comm, [&] { return program_.ends(context.superstep(), aggregates(context)); });
     const int votes = core::all_reduce_value(*graph_.comm, ends ? 1 : 0, core::Reduce::sum);
     if (votes != 0 && votes != graph_.comm->size())
       pregel::refuse_on_all_ranks("until() is true on some ranks only: it may read aggregates and the superstep alone");
     if (ends) context.halt();
   }
 
-  pregel::ExchangeVolume exchange(bool /*all_published*/, bool /*any_direct*/) override {
-    if (!boundary_) boundary_.emplace(graph_, message_bytes());
-    return boundary_->exchange(reinterpret_cast<std::byte*>(slots_.data()), published_, true);
-  }
-  [[nodiscard]] bool combining() const noexcept override { return true; }
-  pregel::TraceDetails trace_details(bool /*describe_vertices*/) override {
-    throw core::InputError("a vertex program on arrays has no trace");
-  }
-
   [[nodiscard]] static pregel::ElementArray opaque_rows(std::vector<std::byte>& rows, std::size_t bytes) {
     return {rows.data(), bytes, {core::checkpoint::ElementKind::opaque, static_cast<std::uint32_t>(bytes)}, {}, {}};
   }
-  [[nodiscard]] std::string save_program() override { return layout_; }
-  void load_program(const std::string& bytes) override { layout_ = bytes; }
-  [[nodiscard]] core::checkpoint::Part save_tables() override {
+  [[nodiscard]] core::checkpoint::Part save() override {
     const std::size_t bytes = program_.row_bytes(layout_);
     std::vector<std::byte> rows(graph_.local_count * bytes);
-    if (!layout_.empty()) reorder<true>(graph_, program_.save().data(), rows.data(), bytes);
+    reorder<true>(graph_, program_.save().data(), rows.data(), bytes);
     return pregel::save_values(graph_, opaque_rows(rows, bytes));
   }
-  void load_tables(const core::checkpoint::Part& part) override {
-    if (layout_.empty()) return;
+  void restore(pregel::GraphPart& /*part*/, const core::checkpoint::Part& tables) override {
     const std::size_t bytes = program_.row_bytes(layout_);
     std::vector<std::byte> rows(graph_.local_count * bytes), ascending(rows.size());
-    pregel::load_values(part, graph_, opaque_rows(rows, bytes));
+    pregel::load_values(tables, graph_, opaque_rows(rows, bytes));
     reorder<false>(graph_, rows.data(), ascending.data(), bytes);
     publish(program_.restore(layout_, ascending));
-  }
-  void refill_mirrors(bool /*all_published*/) override {
-    if (!layout_.empty()) (void)exchange(true, false);
   }
 
   [[nodiscard]] std::size_t message_bytes() const noexcept { return messages_.width * sizeof(std::uint64_t); }
 
   ArrayProgram& program_;
+  const pregel::DistributedGraph& graph_;
   std::string layout_;
   Messages messages_;                              // in slots_
   core::HugeVector<std::uint64_t> slots_, folded_; // by slot; by LocalId
-  pregel::VertexSet published_;                    // stays empty: all vertices publish
-  std::optional<pregel::BoundaryExchange> boundary_;
   pregel::OrAggregator changed_;
   pregel::MinAggregator<std::uint64_t> least_layout_;
   pregel::MaxAggregator<std::uint64_t> greatest_layout_;
@@ -191,8 +169,8 @@ pregel::AlgorithmRun run_array_program(ArrayProgram& program, const pregel::Load
   std::vector<std::string> names;
   if (loaded.names) names = loaded.names->names_of(*graph.comm, run.result.ids);
   core::agree(*graph.comm, [&] { program.begin(graph, run.result.ids, loaded.names ? &names : nullptr); });
-  run.report = ArrayLoop(program, graph, team, options).run();
-  run.report.reduce(*graph.comm);
+  ArrayPart part(program, graph);
+  run.report = pregel::run_part_program(part, graph, team, options);
   return run;
 }
 

@@ -1,5 +1,5 @@
-// A vertex program whose functions work on arrays of all vertices of a rank. It runs in the engine's superstep loop,
-// and so has its checkpoints, recoveries and observers. Every vertex computes and sends in every superstep.
+// A vertex program whose functions work on arrays of all vertices of a rank. It runs as a part program, and so has
+// the engine's checkpoints, recoveries and observers. Every vertex computes and sends in every superstep.
 #pragma once
 
 #include <cstddef>

@@ -5,7 +5,7 @@
 #include <limits>
 #include <type_traits>
 
-#include "pregel/engine/vertex_schedule.hpp"
+#include "pregel/engine/detail/fold.hpp"
 
 namespace python {
 namespace {
@@ -26,29 +26,26 @@ T combine(T a, T b) noexcept {
   return (kFold == Fold::min ? b < a : b > a) || b != b ? b : a;
 }
 
-/// `carry(message, arc)` is what arrives. Prefetches as the engine does (pregel/engine/pull.hpp).
+/// `carry(message, arc)` is what arrives.
 template <Fold kFold, class T, class Carry>
 void fold_rows(const pregel::Rows<pregel::Slot>& arcs, const T* messages, std::size_t width, Carry carry,
                std::size_t begin, std::size_t end, T* folded) {
-  const pregel::Slot* const senders = arcs.entries.data();
-  const std::uint64_t last = arcs.entries.size() - 1;
   for (std::size_t v = begin; v < end; ++v) {
     const std::uint64_t first = arcs.offsets[v], stop = arcs.offsets[v + 1];
     if (width == 1) {
       T running = identity<kFold, T>();
-      for (std::uint64_t a = first; a < stop; ++a) {
-        __builtin_prefetch(messages + index(senders[std::min(a + 64, last)]));
-        running = combine<kFold>(running, carry(messages[index(senders[a])], a));
-      }
+      pregel::detail::fold_in_order<true, true>(arcs, first, stop, messages, [&](std::uint64_t a, pregel::Slot from) {
+        running = combine<kFold>(running, carry(messages[index(from)], a));
+      });
       folded[v] = running;
       continue;
     }
     T* const row = folded + v * width;
     std::fill_n(row, width, identity<kFold, T>());
-    for (std::uint64_t a = first; a < stop; ++a) {
-      const T* const message = messages + index(senders[a]) * width;
+    pregel::detail::fold_in_order<false, false>(arcs, first, stop, messages, [&](std::uint64_t a, pregel::Slot from) {
+      const T* const message = messages + index(from) * width;
       for (std::size_t k = 0; k < width; ++k) row[k] = combine<kFold>(row[k], carry(message[k], a));
-    }
+    });
   }
 }
 
@@ -76,10 +73,7 @@ void fold_range(const pregel::Rows<pregel::Slot>& arcs, const Messages& messages
 void fold_messages(const pregel::DistributedGraph& graph, core::ThreadTeam& team, const Messages& messages, Fold fold,
                    Along along, void* folded) {
   constexpr std::size_t kVerticesAtOnce = 256; // hubs come first, so equal shares of vertices would not be equal work
-  const std::size_t runs = (graph.local_count + kVerticesAtOnce - 1) / kVerticesAtOnce;
-  pregel::share_among_threads(team, runs, [&](int, std::size_t run) {
-    const std::size_t begin = run * kVerticesAtOnce;
-    const std::size_t end = std::min<std::size_t>(begin + kVerticesAtOnce, graph.local_count);
+  team.for_blocks(graph.local_count, kVerticesAtOnce, [&](int, std::size_t begin, std::size_t end) {
     switch (fold) {
       case Fold::sum: fold_range<Fold::sum>(graph.in_arcs, messages, along, begin, end, folded); break;
       case Fold::product: fold_range<Fold::product>(graph.in_arcs, messages, along, begin, end, folded); break;

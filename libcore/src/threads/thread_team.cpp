@@ -2,6 +2,8 @@
 // sleep in the kernel until it changes. `running` counts the workers down, and the caller waits for it in the same way.
 #include "core/threads/thread_team.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <exception>
@@ -100,6 +102,19 @@ ThreadTeam::ThreadTeam(int threads, int teams_on_machine) : size_(threads) {
 
 ThreadTeam::~ThreadTeam() {
   if (state_) state_->join();
+}
+
+void ThreadTeam::for_blocks(std::size_t count, std::size_t block,
+                            const std::function<void(int, std::size_t, std::size_t)>& body) {
+  if (block == 0) throw Error("for_blocks() needs blocks of at least one number");
+  std::atomic<std::size_t> next{0};
+  const auto work = [&](int thread) {
+    for (std::size_t begin = next.fetch_add(block); begin < count; begin = next.fetch_add(block)) {
+      interruption_point();
+      body(thread, begin, std::min(count, begin + block));
+    }
+  };
+  count <= block ? work(0) : run(work);
 }
 
 void ThreadTeam::observe(Observer observer) {

@@ -19,7 +19,7 @@
 
 #include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
-#include "pregel/engine/part_engine.hpp"
+#include "pregel/part/part_engine.hpp"
 
 namespace pregel {
 namespace {
@@ -40,7 +40,7 @@ class LocalColoring {
                            [&](GlobalId id) { return static_cast<std::uint32_t>(priority_of(seed_, id) >> 32U); });
     waiting_.resize(graph.local_count);
     earlier_.resize(graph.in_arcs.entries.size());
-    for_blocks(part.team(), graph.local_count, 4096, [&](int, std::size_t first, std::size_t last) {
+    part.team().for_blocks(graph.local_count, 4096, [&](int, std::size_t first, std::size_t last) {
       std::uint64_t place = graph.in_arcs.offsets[first];
       for (auto v = static_cast<std::uint32_t>(first); v < last; ++v) place += list_earlier(graph, v, place);
     });

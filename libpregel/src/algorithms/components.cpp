@@ -21,7 +21,7 @@
 
 #include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
-#include "pregel/engine/part_engine.hpp"
+#include "pregel/part/part_engine.hpp"
 #include "spreading_programs.hpp"
 
 namespace pregel {
@@ -106,14 +106,14 @@ class LocalComponents {
 
   template <class Body>
   static void for_vertices(LocalPart& part, Body&& body) {
-    for_blocks(part.team(), part.graph().local_count, 4096, [&](int, std::size_t begin, std::size_t end) {
+    part.team().for_blocks(part.graph().local_count, 4096, [&](int, std::size_t begin, std::size_t end) {
       for (std::size_t v = begin; v < end; ++v) body(static_cast<std::uint32_t>(v));
     });
   }
 
   /// After sets have been joined.
   void relabel(LocalPart& part) {
-    for_blocks(part.team(), part.graph().slot_count(), 65536, [&](int, std::size_t begin, std::size_t end) {
+    part.team().for_blocks(part.graph().slot_count(), 65536, [&](int, std::size_t begin, std::size_t end) {
       sets_.compress(static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end));
     });
     pass_labels(part);

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <algorithm>
-#include <atomic>
 #include <cmath>
 #include <concepts>
 #include <cstddef>
@@ -92,24 +91,6 @@ template <class T>
   VertexSet published;
   BoundaryExchange(graph, sizeof(T)).exchange(reinterpret_cast<std::byte*>(slots.data()), published, true);
   return slots;
-}
-
-// A loop over 0 .. count-1 on all threads of a team, a block at a time: a thread that is free takes the next.
-
-/// Calls body(thread, begin, end) for blocks of `block` items. Local.
-template <class Body>
-void for_blocks(core::ThreadTeam& team, std::size_t count, std::size_t block, Body&& body) {
-  std::atomic<std::size_t> next{0};
-  const auto work = [&](int thread) {
-    for (std::size_t begin; (begin = next.fetch_add(block, std::memory_order_relaxed)) < count;) {
-      core::interruption_point();
-      body(thread, begin, std::min(count, begin + block));
-    }
-  };
-  if (count <= block)
-    work(0);
-  else
-    team.run(work);
 }
 
 } // namespace pregel

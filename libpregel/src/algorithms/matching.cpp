@@ -24,8 +24,8 @@
 #include "core/run/option_name.hpp"
 #include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
-#include "pregel/engine/part_engine.hpp"
 #include "pregel/error.hpp"
+#include "pregel/part/part_engine.hpp"
 
 namespace pregel {
 namespace {
@@ -118,7 +118,7 @@ class LocalMatching {
     searched_ = static_cast<std::uint32_t>(std::min<std::uint64_t>(count, std::max(kFirstSearched, kGrowth * begin)));
     for (std::uint32_t v = searched_; v-- > begin;)
       if (not_searched(v)) waiting_.push_back(v);
-    for_blocks(part.team(), waiting_.size(), 1024, [&](int, std::size_t first, std::size_t last) {
+    part.team().for_blocks(waiting_.size(), 1024, [&](int, std::size_t first, std::size_t last) {
       for (std::size_t i = last; i-- > first;) { // in the order of the rows
         if (i >= kAhead) prefetch_row(part.graph(), waiting_[i - kAhead]);
         candidates_[waiting_[i]] = find_candidates(part, waiting_[i]);

@@ -11,8 +11,6 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/waiting.hpp"
 #include "core/run/runtime.hpp"
-#include "core/run/status.hpp"
-#include "engine/stopped_on_request.hpp"
 #include "pregel/engine/checkpointer.hpp"
 
 namespace pregel {
@@ -93,14 +91,12 @@ void AsyncLoop::begin_run() {
   counters_.mode = async_.mode;
   counters_.schedule = async_.schedule;
   counters_.wait_seconds.assign(static_cast<std::size_t>(comm_.size()), 0);
-  if (options_.checkpointer != nullptr && snapshots_.restore(report_)) {
+  if (options_.checkpointer != nullptr && snapshots_.restore(services_)) {
     phase_ = Phase::restore; // the checkpointer has told of its beginning
     leave_phase();
   }
   told_ = part_.counts();
-  for (RunObserver* const observer : options_.observers) observer->run_begins(report_);
-  core::barrier(comm_);
-  run_time_ = core::Stopwatch();
+  services_.begin();
   if (options_.checkpointer != nullptr && options_.checkpointer->due(report_.supersteps())) save();
   enter(Phase::compute);
   step_time_.lap();
@@ -289,14 +285,11 @@ void AsyncLoop::close_superstep(const WaveCounts& wave) {
   row.sent = wave.messages;
   row.wakeups = wave.woken;
   row.mode = FoldMode::push;
-  report_.per_superstep.push_back(row);
   if (async_.watch) async_.watch({wave.scheduled, wave.lead});
-  for (RunObserver* const observer : options_.observers) observer->superstep_done(row, report_);
-  if (options_.progress && comm_.rank() == 0 && (row.superstep == 0 || since_progress_.seconds() > 0.1)) {
-    core::update_status("superstep", report_.supersteps(),
-                        fmt::format("{} scheduled, clock lead {}", wave.scheduled, wave.lead));
-    since_progress_.lap();
-  }
+  services_.progress_detail = [count = wave.scheduled, lead = wave.lead] {
+    return fmt::format("{} scheduled, clock lead {}", count, lead);
+  };
+  services_.close_superstep(row);
 }
 
 /// This rank's times since the last superstep ended.
@@ -322,10 +315,8 @@ void AsyncLoop::save() {
   const core::Stopwatch watch;
   core::agree_on_failure(comm_, failure_);
   channels_.count_traffic(report_.values_sent, report_.bytes_sent);
-  const std::uint64_t superstep = report_.supersteps();
-  const bool saved = snapshots_.save(superstep, report_.run_seconds + run_time_.seconds(), report_);
+  snapshots_.save(services_, stopping_);
   report_.checkpoint_seconds += watch.seconds();
-  if (stopping_) throw stopped_on_request(superstep, saved);
   enter(Phase::compute);
   step_time_.lap();
 }
@@ -337,31 +328,26 @@ void AsyncLoop::enter(Phase phase) {
   }
   leave_phase();
   phase_ = phase;
-  guarded([&] {
-    for (RunObserver* const observer : options_.observers) observer->phase_begins(phase, report_.supersteps());
-  });
+  guarded([&] { services_.tell(&RunObserver::phase_begins, phase, report_.supersteps()); });
 }
 
 void AsyncLoop::leave_phase() {
   const double seconds = phase_time_.lap();
   if (!phase_) return;
-  for (RunObserver* const observer : options_.observers)
-    observer->phase_ends(*phase_, report_.supersteps(), seconds, phase_time_.started());
+  services_.tell(&RunObserver::phase_ends, *phase_, report_.supersteps(), seconds, phase_time_.started());
   phase_.reset();
 }
 
 RunReport AsyncLoop::end_run() {
   leave_phase();
   (void)take_times();
-  report_.run_seconds += core::all_reduce_value(comm_, run_time_.seconds(), core::Reduce::max);
   core::agree_on_failure(comm_, failure_);
   channels_.count_traffic(report_.values_sent, report_.bytes_sent);
   counters_.rounds = clocks_.own();
   counters_.deceptive_waves = termination_.deceptive();
   counters_.reduce(comm_);
   part_.finish(report_);
-  for (RunObserver* const observer : options_.observers) observer->run_ends(report_);
-  if (options_.progress && comm_.rank() == 0) core::end_status();
+  services_.end();
   return std::move(report_);
 }
 

@@ -71,11 +71,12 @@ class AsyncLoop {
   double intake_rate_, intake_ = 0; // arcs for arrivals: earned by an arc inside, and left
 
   RunReport report_;
+  RunServices services_{part_.graph_, options_, report_};
   SuperstepReport row_; // this rank's times in the superstep at hand
   RankTimes times_;     // since they were shared last
   std::optional<core::LocalFailure> failure_;
   std::optional<Phase> phase_; // that observers were told of
-  core::Stopwatch run_time_, phase_time_, step_time_, since_poll_, since_progress_;
+  core::Stopwatch phase_time_, step_time_, since_poll_;
 
   std::uint64_t left_in_round_ = 0, arcs_in_round_ = 0, lead_in_superstep_ = 0;
   double seconds_in_round_ = 0;

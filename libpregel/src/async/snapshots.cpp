@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/error.hpp"
 
@@ -39,35 +37,24 @@ void Snapshots::take(const PacketMessages& messages) {
   ++part_.async_report_.recorded_packets;
 }
 
-bool Snapshots::save(std::uint64_t superstep, double seconds, const RunReport& report) {
+void Snapshots::save(RunServices& services, bool stopping) {
   const core::Communicator& comm = *part_.graph_.comm;
   if (!recorded_) record();
   recorded_ = false;
   awaited_.clear();
   core::agree_on_failure(comm, failure_);
   const nlohmann::json phases = phases_.recorded();
-  EngineState state = core::agree(comm, [&] {
-    EngineState made{superstep, part_.recorded(), {{"superstep", superstep}, {"seconds", seconds}, {"phases", phases}}};
-    save_report(report, comm.rank() == 0, made);
-    return made;
+  services.save(services.report.supersteps(), stopping, [&](EngineState& state) {
+    state.tables = part_.recorded();
+    state.shared["phases"] = phases;
   });
-  return part_.options_.checkpointer->save(part_.graph_, std::move(state));
 }
 
-bool Snapshots::restore(RunReport& report) {
-  const std::optional<EngineState> state =
-      part_.options_.checkpointer->restore(part_.graph_, part_.options_.max_supersteps);
+bool Snapshots::restore(RunServices& services) {
+  const std::optional<EngineState> state = services.resume();
   if (!state) return false;
   if (!state->shared.contains("phases")) refuse_on_all_ranks("the checkpoint is of a run with barriers");
-  if (state->superstep >= part_.options_.max_supersteps) {
-    refuse_on_all_ranks(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
-                                    state->superstep, part_.options_.max_supersteps));
-  }
-  core::agree(*part_.graph_.comm, [&] {
-    load_report(*state, report);
-    report.run_seconds = state->shared.at("seconds").get<double>();
-    phases_.load(state->shared.at("phases"));
-  });
+  core::agree(*part_.graph_.comm, [&] { phases_.load(state->shared.at("phases")); });
   if (part_.phase_ != 0) part_.load(state->tables);
   return true;
 }

@@ -14,6 +14,7 @@
 
 #include "channels.hpp"
 #include "core/mpi/agreement.hpp"
+#include "engine/run_services.hpp"
 #include "phases.hpp"
 #include "pregel/async/async_part.hpp"
 
@@ -40,11 +41,10 @@ class Snapshots {
   /// Messages have arrived. May throw.
   void take(const PacketMessages& messages);
 
-  /// Saves a snapshot that is complete(), or without one the state of ranks whose channels are empty. Returns whether
-  /// it is kept. `seconds` is the time of the run so far. Collective.
-  bool save(std::uint64_t superstep, double seconds, const RunReport& report);
+  /// Saves a snapshot that is complete(), or without one the state of ranks whose channels are empty. Collective.
+  void save(RunServices& services, bool stopping);
   /// Goes on from the checkpointer's state, if it has one: fills `report`, and returns true. Collective.
-  bool restore(RunReport& report);
+  bool restore(RunServices& services);
 
  private:
   void record();

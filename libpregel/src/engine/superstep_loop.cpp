@@ -13,7 +13,6 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
-#include "core/run/status.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "deprecated_options.hpp"
 #include "pregel/engine/checkpointer.hpp"
@@ -22,7 +21,7 @@
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
 #include "replay.hpp"
-#include "stopped_on_request.hpp"
+#include "run_services.hpp"
 
 namespace pregel {
 namespace {
@@ -38,32 +37,6 @@ enum ControlWord : std::size_t {
   kDirect,
   kStop,
   kControlWords
-};
-
-/// Informs the status of the process (core/run/status.hpp) how far a run is, at most ten times a second, so that a
-/// superstep costs a look at the clock.
-class ProgressReporter final : public RunObserver {
- public:
-  void superstep_done(const SuperstepReport& row, const RunReport& /*report*/) override {
-    last_ = row;
-    if (first_ || since_passed_on_.seconds() > 0.1) pass_on();
-  }
-  void run_ends(const RunReport& /*report*/) override {
-    pass_on();
-    core::end_status();
-  }
-
- private:
-  void pass_on() {
-    core::update_status("superstep", last_.superstep + 1,
-                        fmt::format("{} active, {} messages", last_.active, last_.sent));
-    since_passed_on_.lap();
-    first_ = false;
-  }
-
-  core::Stopwatch since_passed_on_;
-  SuperstepReport last_;
-  bool first_ = true;
 };
 
 } // namespace
@@ -111,9 +84,7 @@ void SuperstepLoop::begin_run() {
   report_ = {};
   superstep_ = 0;
   if (options_.checkpointer != nullptr) restore();
-  for (RunObserver* const observer : observers_) observer->run_begins(report_);
-  core::barrier(*graph_.comm);
-  run_time_ = core::Stopwatch();
+  services_->begin();
 }
 
 void SuperstepLoop::compute_and_agree(const std::function<void()>& work) {
@@ -151,21 +122,19 @@ void SuperstepLoop::add_observers() {
     traced_ = std::make_unique<TraceDetails>();
     own_observers_.push_back(std::make_unique<TraceWriter>(comm, options_, board_, *traced_));
   }
-  if (options_.progress && comm.rank() == 0) own_observers_.push_back(std::make_unique<ProgressReporter>());
   if (auto observer = observer_for_deprecated_members(options_)) own_observers_.push_back(std::move(observer));
-  observers_ = options_.observers;
-  for (const auto& observer : own_observers_) observers_.push_back(observer.get());
+  services_ = std::make_unique<RunServices>(RunServices{graph_, options_, report_});
+  for (const auto& observer : own_observers_) services_->observers.push_back(observer.get());
   if (options_.rank_times != nullptr) rank_times_ = std::make_unique<RankTimesExchange>(comm, *options_.rank_times);
 }
 
 void SuperstepLoop::begin_phase(Phase phase) {
-  for (RunObserver* const observer : observers_) observer->phase_begins(phase, superstep_);
+  services_->tell(&RunObserver::phase_begins, phase, superstep_);
 }
 
 double SuperstepLoop::end_phase(Phase phase) {
   const double seconds = phase_time_.lap();
-  for (RunObserver* const observer : observers_)
-    observer->phase_ends(phase, superstep_, seconds, phase_time_.started());
+  services_->tell(&RunObserver::phase_ends, phase, superstep_, seconds, phase_time_.started());
   return seconds;
 }
 
@@ -233,9 +202,9 @@ bool SuperstepLoop::finished() {
     refuse_on_all_ranks(
         fmt::format("the program ends in superstep {}, and the message logs are of a run that went on", superstep_));
   if (context.halted() || !has_work) return true;
-  cut_short_ = superstep_ + 1 >= options_.max_supersteps;
-  if (new_phase && !cut_short_) wake_all();
-  return cut_short_;
+  report_.cut_short = superstep_ + 1 >= options_.max_supersteps;
+  if (new_phase && !report_.cut_short) wake_all();
+  return report_.cut_short;
 }
 
 /// Messages of the last superstep are not sent, as no vertex will read them; a trace counts them all the same.
@@ -260,15 +229,12 @@ void SuperstepLoop::close_superstep() {
   remember_aggregates();
   if (traced_) count_exactly();
   report_.compute_seconds += row_.compute_seconds;
-  report_.per_superstep.push_back(row_);
   if (rank_times_) rank_times_->add(row_);
-  for (RunObserver* const observer : observers_) observer->superstep_done(row_, report_);
+  services_->close_superstep(row_);
 }
 
 RunReport SuperstepLoop::end_run() {
-  report_.run_seconds = earlier_seconds_ + core::all_reduce_value(*graph_.comm, run_time_.seconds(), core::Reduce::max);
-  report_.cut_short = cut_short_;
-  for (RunObserver* const observer : observers_) observer->run_ends(report_);
+  services_->end();
   fill_known_deliveries();
   return std::move(report_);
 }
@@ -330,12 +296,8 @@ void SuperstepLoop::restore() {
                                           : " is for vertex programs, and does not go with batches or part programs"));
   }
   phase_time_.lap();
-  std::optional<EngineState> state = options_.checkpointer->restore(graph_, options_.max_supersteps);
+  std::optional<EngineState> state = services_->resume();
   if (!state) return;
-  if (state->superstep >= options_.max_supersteps) {
-    refuse_on_all_ranks(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
-                                    state->superstep, options_.max_supersteps));
-  }
   restore_graph(state->tables);
   if (!state->logged.barriers.empty()) begin_replay(*state);
   core::agree(*graph_.comm, [&] { take_state(*state); });
@@ -350,23 +312,13 @@ void SuperstepLoop::save_if_due() {
   if (!options_.checkpointer->due(superstep_) && !stopping) return;
   phase_time_.lap();
   begin_phase(Phase::checkpoint);
-  const bool saved = options_.checkpointer->save(graph_, core::agree(*graph_.comm, [&] { return state(); }));
+  services_->save(superstep_, stopping, [&](EngineState& state) {
+    state.tables = save_tables();
+    const std::string program = save_program();
+    state.shared["program"] = std::vector<std::uint8_t>(program.begin(), program.end());
+    state.shared.update({{"sums", sums_}, {"maxima", maxima_}});
+  });
   report_.checkpoint_seconds += end_phase(Phase::checkpoint);
-  if (stopping) throw stopped_on_request(superstep_, saved);
-}
-
-EngineState SuperstepLoop::state() {
-  EngineState state;
-  state.superstep = superstep_;
-  state.tables = save_tables();
-  const std::string program = save_program();
-  state.shared = {{"superstep", superstep_},
-                  {"seconds", earlier_seconds_ + run_time_.seconds()}, // rank 0's is kept
-                  {"sums", sums_},
-                  {"maxima", maxima_},
-                  {"program", std::vector<std::uint8_t>(program.begin(), program.end())}};
-  save_report(report_, graph_.comm->rank() == 0, state);
-  return state;
 }
 
 void SuperstepLoop::take_state(const EngineState& state) {
@@ -375,7 +327,6 @@ void SuperstepLoop::take_state(const EngineState& state) {
   const auto maxima = state.shared.at("maxima").get<std::vector<std::int64_t>>();
   if (sums.size() != sums_.size() || maxima.size() != maxima_.size())
     throw GraphError("the checkpoint has other aggregators than the program");
-  earlier_seconds_ = state.shared.at("seconds").get<double>();
   sums_ = sums;
   maxima_ = maxima;
   take_reduced_words();
@@ -383,7 +334,6 @@ void SuperstepLoop::take_state(const EngineState& state) {
   const auto program = state.shared.at("program").get<std::vector<std::uint8_t>>();
   load_program(std::string(program.begin(), program.end()));
   load_tables(state.tables);
-  load_report(state, report_);
 }
 
 // Confined recovery: see replay.hpp.

@@ -1,7 +1,6 @@
 #include "pregel/engine/vertex_schedule.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <cstring>
 #include <limits>
 #include <map>
@@ -9,7 +8,6 @@
 #include <utility>
 
 #include "core/mpi/collectives.hpp"
-#include "core/threads/interruption.hpp"
 
 namespace pregel {
 namespace {
@@ -40,14 +38,7 @@ std::uint32_t find_mark(std::span<const std::uint8_t> marks, std::uint32_t from,
 } // namespace
 
 void share_among_threads(core::ThreadTeam& team, std::size_t count, const std::function<void(int, std::size_t)>& body) {
-  if (count == 0) return;
-  std::atomic<std::size_t> next{0};
-  team.run([&](int thread) {
-    for (std::size_t i = next++; i < count; i = next++) {
-      core::interruption_point();
-      body(thread, i);
-    }
-  });
+  team.for_blocks(count, 1, [&](int thread, std::size_t i, std::size_t) { body(thread, i); });
 }
 
 HubBlocks::HubBlocks(const DistributedGraph& graph, bool order_matters) {

@@ -56,9 +56,9 @@ double seconds_a_byte_of(const core::Communicator& comm, const std::function<voi
   return std::min(seconds(), seconds()) / kProbeBytes;
 }
 
-// How many times as long as its coding a byte must travel for a technique to be used. On 4 virtual hosts that share 2
-// cores this is about 15 at 1 Gbit/s, where compression leaves 0.71 of PageRank's time and the overlap adds a tenth.
-constexpr double kMarginOfCompression = 2, kMarginOfOverlap = 40;
+// How many times as long as its coding a byte must travel for compression to be used. On 4 virtual hosts that share 2
+// cores this is about 15 at 1 Gbit/s, where compression leaves 0.71 of PageRank's time.
+constexpr double kMarginOfCompression = 2;
 
 /// Of coding and decoding, while all ranks do so. Collective.
 double measure_coding(const core::Communicator& comm) {
@@ -168,16 +168,17 @@ std::shared_ptr<const Network> explore_network(const DistributedGraph& graph, co
   };
   if (hosts == 1 && !any_is(Use::on)) return nullptr;
 
+  const bool is_open = options.compress == Use::automatic || options.relay == Use::automatic;
   auto network = std::make_shared<Network>();
   network->options = options;
   for (const Location& other : locations)
     network->is_remote.push_back(other.host != locations[static_cast<std::size_t>(comm.rank())].host);
-  if (hosts > 1 && any_is(Use::automatic) && graph.plan.mirrors_everywhere > kFewMirrors * locations.size())
+  if (hosts > 1 && is_open && graph.plan.mirrors_everywhere > kFewMirrors * locations.size())
     network->seconds_a_byte = measure_links(comm, network->is_remote);
   const bool slow = network->seconds_a_byte > 2 * CompressionChoice::kSecondsAByte;
   const double margin = slow ? network->seconds_a_byte / measure_coding(comm) : 0;
   network->compress = options.compress == Use::automatic && margin < kMarginOfCompression ? Use::off : options.compress;
-  network->overlap = use_without_ulfm(options.overlap, margin >= kMarginOfOverlap, "overlap-exchange");
+  network->overlap = use_without_ulfm(options.overlap, false, "overlap-exchange");
   if (use_without_ulfm(options.relay, slow && hosts < locations.size(), "relay-exchange"))
     network->relay = plan_relay(graph, locations);
   return network;

@@ -1,8 +1,5 @@
 #include "pregel/part/graph_part.hpp"
 
-#include <atomic>
-
-#include "core/threads/interruption.hpp"
 #include "part_loop.hpp"
 
 namespace pregel {
@@ -23,21 +20,11 @@ Context GraphPart::context(int thread) const {
   return context;
 }
 
-void GraphPart::for_blocks(std::size_t count, std::size_t block,
-                           const std::function<void(int, std::size_t, std::size_t)>& body) const {
-  if (block == 0) throw GraphError("for_blocks() needs blocks of at least one number");
-  std::atomic<std::size_t> next{0};
-  const auto work = [&](int thread) {
-    for (std::size_t begin = next.fetch_add(block); begin < count; begin = next.fetch_add(block)) {
-      core::interruption_point();
-      body(thread, begin, std::min(count, begin + block));
-    }
-  };
-  count <= block ? work(0) : team().run(work);
-}
-
 void GraphPart::count(std::uint64_t vertices, std::uint64_t messages) noexcept {
   loop_.counts_ += {.computed = vertices, .direct = messages};
+}
+void GraphPart::count_all_arcs() noexcept {
+  loop_.counts_ += {.published = graph().local_count, .sent = graph().in_arcs.entries.size()};
 }
 void GraphPart::stay_active() noexcept {
   loop_.counts_.still_active = 1;
@@ -72,10 +59,11 @@ void GraphPart::update_mirror_bytes(std::span<std::byte> slots, std::size_t valu
   if (slots.size() < count * value_bytes || (frontier && frontier->words().size() * VertexSet::kWordBits < count))
     throw GraphError("update_mirrors() needs room for every slot");
   if (frontier != nullptr) {
-    frontier->for_each([local = graph().local_count](std::uint32_t slot) {
-      if (slot >= local) throw GraphError("update_mirrors() needs a frontier without mirrors");
-    });
+    std::uint32_t end = 0;
+    frontier->for_each([&](std::uint32_t slot) { end = std::max(end, slot + 1); });
+    if (end > graph().local_count) throw GraphError("update_mirrors() needs a frontier without mirrors");
   }
+  loop_.mode_ = superstep() == 0 ? FoldMode::none : FoldMode::pull;
   together([&] {
     BoundaryExchange& boundary = loop_.boundaries_.try_emplace(value_bytes, graph(), value_bytes).first->second;
     VertexSet unused;

@@ -7,6 +7,7 @@
 
 #include "core/mpi/traffic.hpp"
 #include "core/run/option_name.hpp"
+#include "engine/run_services.hpp"
 #include "exchange/network.hpp"
 
 namespace pregel {
@@ -20,11 +21,11 @@ class PartLoop::Meter final : public core::TrafficObserver {
     loop_.straggler_.stretch(watch_);
     loop_.row_.compute_seconds += watch_.lap();
     loop_.volume_.bytes += bytes;
-    for (RunObserver* const observer : loop_.observers_) observer->compute_pauses(true);
+    loop_.services_->tell(&RunObserver::compute_pauses, true);
   }
   void call_ends() noexcept override {
     (loop_.agreeing_ ? loop_.row_.wait_seconds : loop_.row_.exchange_seconds) += watch_.lap();
-    for (RunObserver* const observer : loop_.observers_) observer->compute_pauses(false);
+    loop_.services_->tell(&RunObserver::compute_pauses, false);
   }
 
  private:
@@ -51,7 +52,7 @@ SuperstepCounts PartLoop::compute_vertices() {
                                        {Phase::exchange, row_.exchange_seconds},
                                        {Phase::barrier, row_.wait_seconds}}) {
     end += std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(seconds));
-    for (RunObserver* const observer : observers_) observer->phase_ends(phase, superstep_, seconds, end);
+    services_->tell(&RunObserver::phase_ends, phase, superstep_, seconds, end);
   }
   return counts;
 }
@@ -97,6 +98,7 @@ void PartLoop::agree(const std::optional<core::LocalFailure>& failure) {
 }
 
 void PartLoop::master(MasterContext& context) {
+  program_.master(context);
   if (halted_) context.halt();
 }
 
@@ -110,13 +112,15 @@ TraceDetails PartLoop::trace_details(bool describe_vertices) {
 std::string PartLoop::save_program() {
   std::string text;
   for (const std::uint64_t* const number : state_.numbers_) text += (text.empty() ? "" : " ") + std::to_string(*number);
-  return text;
+  return state_.text_ == nullptr ? text : text + (text.empty() ? "" : " ") + *state_.text_;
 }
 
 void PartLoop::load_program(const std::string& bytes) {
   std::istringstream text(bytes);
   for (std::uint64_t* const number : state_.numbers_)
     if (!(text >> *number)) throw GraphError("the checkpoint lacks a number that the program keeps");
+  if (!state_.numbers_.empty()) text.ignore();
+  if (state_.text_ != nullptr) state_.text_->assign(std::istreambuf_iterator<char>(text), {});
 }
 
 /// Checkpoints have three tables in a fixed order (checkpointer.hpp).
@@ -154,9 +158,14 @@ void PartProgram::trace(TraceDetails& /*details*/, bool describe_vertices) const
     throw core::InputError(core::option_name("trace-vertices") + " is for vertex programs, and this work is none");
 }
 
+RunReport detail::run_part_loop(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,
+                                const RunOptions& options) {
+  return PartLoop(program, graph, team, options).run();
+}
+
 RunReport run_part_program(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,
                            const RunOptions& options) {
-  RunReport report = PartLoop(program, graph, team, options).run();
+  RunReport report = detail::run_part_loop(program, graph, team, options);
   report.reduce(*graph.comm);
   return report;
 }

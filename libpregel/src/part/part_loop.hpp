@@ -30,7 +30,7 @@ class PartLoop final : public SuperstepLoop {
   SuperstepCounts compute() override;
   ExchangeVolume exchange(bool /*all_published*/, bool /*any_direct*/) override { return {}; } // the step has
   void master(MasterContext& context) override;
-  [[nodiscard]] bool combining() const noexcept override { return false; }
+  [[nodiscard]] bool combining() const noexcept override { return true; }
   TraceDetails trace_details(bool describe_vertices) override;
   [[nodiscard]] std::string save_program() override;
   void load_program(const std::string& bytes) override;

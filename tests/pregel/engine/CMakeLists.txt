@@ -18,6 +18,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   set(mpi_headers ${MPI_CXX_INCLUDE_DIRS})
   list(TRANSFORM mpi_headers PREPEND -I)
   superstep_program_test(NAME program_slips TIMEOUT 120
-    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/program_slips_test.py ${PROJECT_SOURCE_DIR}/libpregel/include
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/program_slips_test.py
       ${CMAKE_CXX_COMPILER} -std=c++20 ${headers} ${mpi_headers})
 endif()

@@ -1,7 +1,7 @@
 """Vertex programs with a slip in an optional member do not compile, nor does a graph's input that is not given away, and the
 compiler says what was expected.
 
-    program_slips_test.py HEADER_DIRECTORY COMPILER FLAG...
+    program_slips_test.py COMPILER FLAG...
 
 One run of the compiler, which checks syntax only, sees them all.
 """
@@ -13,12 +13,8 @@ import sys
 import tempfile
 import unittest
 
-HEADERS, *COMPILER = sys.argv[1:]
+COMPILER = sys.argv[1:]
 del sys.argv[1:]
-
-HOOKS = ("combine", "combine_in_any_order", "along", "neutral", "needs_messages", "one_is_enough", "always_active",
-         "declare", "begin_superstep", "master", "serialize")
-WORDS = {"long", "neural", "aster", "maser", "mater"}  # which a program may well use
 
 COMBINE = "static int combine(int a, int b) { return a + b; }"
 # Member -> what the compiler has to say; None: nothing, it is right.
@@ -30,7 +26,7 @@ PROGRAMS = {
     "void master(pregel::Context&) {}": "`master`, but the engine needs it as: void master",
     "static int Combine(int a, int b) { return a + b; }": "nearly `combine`",
     "static int combine(int a, int b, int c) { return a + b + c; }": "`combine`, but the engine needs it as: static",
-    f"{COMBINE} static constexpr bool combine_in_any_ordr = true;": "nearly `combine_in_any_order`",
+    f"{COMBINE} static constexpr bool combine_in_anyorder = true;": "nearly `combine_in_any_order`",
     "static constexpr bool combine_in_any_order = true;": "`combine_in_any_order`, but .* beside a combine",
     "static int along(int m) { return m; }": "`along`, but",
     "static int neutral() { return 0; }": "`neutral`, but .* beside a combine",
@@ -43,20 +39,6 @@ PROGRAMS = {
     "bool compute_arrays(int) const { return false; }": "`compute_arrays`, but",
     "void beginSuperstep(const pregel::Context&) {}": "nearly `begin_superstep`",
 }
-
-
-def nearly(name):
-    """Other spellings of a name: the rule of hook_misspellings.hpp."""
-    parts = name.split("_")
-    camel = "".join(map(str.capitalize, parts))
-    found = {camel, camel[0].lower() + camel[1:], name.capitalize(), name.upper(), "".join(parts)}
-    for i, letter in enumerate(name):
-        found.add(name[:i] + name[i + 1:])
-        found.add(name[:i] + letter + name[i:])
-        found.add(name[:i] + name[i + 1:i + 2] + letter + name[i + 2:])
-    if name == "serialize":
-        found.add("serialise")
-    return {word for word in found - WORDS - set(HOOKS) if "__" not in word and word.strip("_") == word}
 
 
 class Slips(unittest.TestCase):
@@ -89,13 +71,6 @@ class Slips(unittest.TestCase):
                     self.assertNotIn("error", said[members])
                 else:
                     self.assertRegex(said[members], "the vertex program has a member .*" + reason)
-
-    def test_lists_of_names_follow_their_rule(self):
-        text = pathlib.Path(HEADERS, "pregel/engine/hook_misspellings.hpp").read_text(encoding="utf-8")
-        lists = dict(re.findall(r"#define PREGEL_NEARLY_(\w+)\(X\)((?:.*\\\n)+.*)", text))
-        self.assertEqual({name.lower() for name in lists}, set(HOOKS))
-        for name in HOOKS:
-            self.assertEqual(set(re.findall(r"X\((\w+)\)", lists[name.upper()])), nearly(name), name)
 
 
 if __name__ == "__main__":

@@ -28,6 +28,9 @@ class ThreadTeam {
   /// Calls work(0) .. work(size-1), each on its own thread, work(0) on the caller's; returns when all are done. If some
   /// throw, the exception of the lowest thread is rethrown. Not reentrant.
   void run(const std::function<void(int thread)>& work);
+  /// Calls body(thread, begin, end) for blocks of at most `block` of the numbers below `count`; a thread that is free
+  /// takes the next. Error if `block` is 0.
+  void for_blocks(std::size_t count, std::size_t block, const std::function<void(int, std::size_t, std::size_t)>& body);
 
   /// Receives the times at which a thread began and ended its work.
   using Observer = std::function<void(int thread, std::chrono::steady_clock::time_point begin,

@@ -9,30 +9,32 @@
 
 #include <type_traits>
 
-#include "pregel/engine/hook_misspellings.hpp"
 #include "pregel/engine/program.hpp"
 
 namespace pregel {
 
 namespace detail {
 
-#define PREGEL_MEMBER(name) int name;
+// X(hook, three likely other names): in the style of another framework, or with a common slip.
+#define PREGEL_LIKELY_NAMES(X)                                                       \
+  X(combine, Combine, COMBINE, combin)                                               \
+  X(combine_in_any_order, CombineInAnyOrder, combineInAnyOrder, combine_in_anyorder) \
+  X(along, Along, ALONG, allong)                                                     \
+  X(neutral, Neutral, NEUTRAL, nuetral)                                              \
+  X(needs_messages, NeedsMessages, needsMessages, needs_message)                     \
+  X(one_is_enough, OneIsEnough, oneIsEnough, ONE_IS_ENOUGH)                          \
+  X(always_active, AlwaysActive, alwaysActive, ALWAYS_ACTIVE)                        \
+  X(declare, Declare, DECLARE, declar)                                               \
+  X(begin_superstep, BeginSuperstep, beginSuperstep, beginsuperstep)                 \
+  X(master, Master, MASTER, mastr)                                                   \
+  X(serialize, Serialize, SERIALIZE, serialise)
+#define PREGEL_MEMBER(hook, ...) int __VA_ARGS__;
 struct HookNames {
   int combine, combine_in_any_order, along, neutral, needs_messages, one_is_enough, always_active, declare,
       begin_superstep, master, serialize, compute_arrays;
 };
 struct MisspeltHookNames {
-  PREGEL_NEARLY_COMBINE(PREGEL_MEMBER)
-  PREGEL_NEARLY_COMBINE_IN_ANY_ORDER(PREGEL_MEMBER)
-  PREGEL_NEARLY_ALONG(PREGEL_MEMBER)
-  PREGEL_NEARLY_NEUTRAL(PREGEL_MEMBER)
-  PREGEL_NEARLY_NEEDS_MESSAGES(PREGEL_MEMBER)
-  PREGEL_NEARLY_ONE_IS_ENOUGH(PREGEL_MEMBER)
-  PREGEL_NEARLY_ALWAYS_ACTIVE(PREGEL_MEMBER)
-  PREGEL_NEARLY_DECLARE(PREGEL_MEMBER)
-  PREGEL_NEARLY_BEGIN_SUPERSTEP(PREGEL_MEMBER)
-  PREGEL_NEARLY_MASTER(PREGEL_MEMBER)
-  PREGEL_NEARLY_SERIALIZE(PREGEL_MEMBER)
+  PREGEL_LIKELY_NAMES(PREGEL_MEMBER)
 };
 #undef PREGEL_MEMBER
 
@@ -122,23 +124,12 @@ struct CheckedProgram {
 #undef PREGEL_REQUIRE_MEMBER
 #undef PREGEL_REQUIRE_CONSTANT
 
-#define PREGEL_UNAMBIGUOUS(name) &Misspelt::name;
-#define PREGEL_REQUIRE_SPELLING(name, nearly)          \
-  static_assert(requires {nearly(PREGEL_UNAMBIGUOUS)}, \
-                "the vertex program has a member whose name is nearly `" #name "`, which the engine would not find")
-  PREGEL_REQUIRE_SPELLING(combine, PREGEL_NEARLY_COMBINE);
-  PREGEL_REQUIRE_SPELLING(combine_in_any_order, PREGEL_NEARLY_COMBINE_IN_ANY_ORDER);
-  PREGEL_REQUIRE_SPELLING(along, PREGEL_NEARLY_ALONG);
-  PREGEL_REQUIRE_SPELLING(neutral, PREGEL_NEARLY_NEUTRAL);
-  PREGEL_REQUIRE_SPELLING(needs_messages, PREGEL_NEARLY_NEEDS_MESSAGES);
-  PREGEL_REQUIRE_SPELLING(one_is_enough, PREGEL_NEARLY_ONE_IS_ENOUGH);
-  PREGEL_REQUIRE_SPELLING(always_active, PREGEL_NEARLY_ALWAYS_ACTIVE);
-  PREGEL_REQUIRE_SPELLING(declare, PREGEL_NEARLY_DECLARE);
-  PREGEL_REQUIRE_SPELLING(begin_superstep, PREGEL_NEARLY_BEGIN_SUPERSTEP);
-  PREGEL_REQUIRE_SPELLING(master, PREGEL_NEARLY_MASTER);
-  PREGEL_REQUIRE_SPELLING(serialize, PREGEL_NEARLY_SERIALIZE);
+#define PREGEL_REQUIRE_SPELLING(hook, a, b, c)                                        \
+  static_assert((requires { (void)&Misspelt::a, (void)&Misspelt::b, &Misspelt::c; }), \
+                "the vertex program has a member whose name is nearly `" #hook "`, which the engine would not find");
+  PREGEL_LIKELY_NAMES(PREGEL_REQUIRE_SPELLING)
 #undef PREGEL_REQUIRE_SPELLING
-#undef PREGEL_UNAMBIGUOUS
+#undef PREGEL_LIKELY_NAMES
 
   /// \endcond
   /// True; reading it instantiates the checks.

@@ -21,18 +21,10 @@ namespace pregel {
 template <HasCombiner P>
 [[nodiscard, gnu::noinline]] Partial<P> fold_arcs(const RankRun<P>& run, const Rows<Slot>& arcs, std::uint64_t begin,
                                                   std::uint64_t end, bool all) {
-  const Slot* const senders = arcs.entries.data();
-  const auto has_sent = [&](std::uint64_t a) { return all || run.incoming.set.contains(index(senders[a])); };
-  while (begin < end && !has_sent(begin)) ++begin;
-  if (begin == end) return {};
-  ReceivedOf<P> running = run.message_along(arcs.weights, begin, senders[begin]);
-  std::uint64_t a = begin + 1;
-  if (all && !ExitsEarly<P>) detail::fold_eights(run, arcs, arcs.weights, a, end, running);
-  for (; a < end && !ExitsEarly<P>; ++a) {
-    detail::prefetch_ahead(run, senders, a, end - 1);
-    if (has_sent(a)) running = run.program.combine(running, run.message_along(arcs.weights, a, senders[a]));
-  }
-  return {std::move(running), true};
+  Partial<P> result;
+  result.any = all ? detail::fold<detail::Senders::all, true>(run, arcs, begin, end, arcs.weights, result.value)
+                   : detail::fold<detail::Senders::some, true>(run, arcs, begin, end, arcs.weights, result.value);
+  return result;
 }
 
 /// Folds the blocks of the hubs that are not cut, on all threads. Local.

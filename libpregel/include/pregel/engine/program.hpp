@@ -33,7 +33,7 @@
 //                          all vertices for a new phase, halt the job; must do the same on every rank
 //   serialize(archive, n)  saves and restores what master() has changed, so that the job can be checkpointed
 //
-// A member with one of these names and another signature does not compile, nor does a name that is nearly one of them
+// A member with one of these names and another signature does not compile, nor does a likely misspelling of one
 // (checked_program.hpp): the engine would not find it.
 //
 // For speed alone, an always active program with neutral() may have compute_arrays(vertices, context): what compute()

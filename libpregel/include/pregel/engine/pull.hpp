@@ -26,6 +26,7 @@
 #include <span>
 #include <type_traits>
 
+#include "pregel/engine/detail/fold.hpp"
 #include "pregel/engine/rank_run.hpp"
 
 namespace pregel {
@@ -51,27 +52,11 @@ inline constexpr bool kFoldLanes = std::is_floating_point_v<ReceivedOf<P>> && !S
 inline constexpr std::size_t kCachedBytes = std::size_t{1} << 20;
 /// Vertices of one call of compute_arrays(): their arrays stay in the first-level cache.
 inline constexpr std::uint32_t kArrayVertices = 512;
-inline constexpr std::uint64_t kArcsAhead = 64;
 /// Asks for the message of the arc that is kArcsAhead behind arc `a` in the list `senders`, whose last entry is `last`.
 template <class P>
 void prefetch_ahead(const RankRun<P>& run, const Slot* senders, std::uint64_t a, std::uint64_t last) {
   if constexpr (RankRun<P>::kHasContent)
     __builtin_prefetch(&run.incoming.messages[index(senders[std::min(a + kArcsAhead, last)])]);
-}
-
-/// Folds arcs a .. end-1 into `running`, eight at a time, and leaves `a` at the rest. All slots have messages.
-template <class P, class Weights>
-void fold_eights(const RankRun<P>& run, const Rows<Slot>& arcs, const Weights& weights, std::uint64_t& a,
-                 std::uint64_t end, ReceivedOf<P>& running) {
-  const Slot* const senders = arcs.entries.data();
-  constexpr std::uint64_t kNoLast = std::numeric_limits<std::uint64_t>::max();
-  for (; a + 8 <= end && a + 8 + kArcsAhead <= arcs.entries.size(); a += 8) {
-#pragma GCC unroll 8
-    for (std::uint64_t k = 0; k < 8; ++k) {
-      prefetch_ahead(run, senders, a + k, kNoLast);
-      running = run.program.combine(running, run.message_along(weights, a + k, senders[a + k]));
-    }
-  }
 }
 
 /// Gives every slot that did not publish the message that changes nothing.
@@ -84,36 +69,35 @@ void fill_silent_slots(RankRun<P>& run) {
   }
 }
 
-/// Folds the in-arcs of `v` into `folded`; false if no sender published. `kFar`: messages outgrow the cache.
+/// Folds arcs a .. end-1 into `folded`; false if no sender published. `kFar`: messages outgrow the cache.
 template <Senders kSenders, bool kFar, class P, class Weights>
-[[nodiscard]] bool fold(const RankRun<P>& run, std::uint32_t v, const Weights& weights, ReceivedOf<P>& folded) {
-  const Rows<Slot>& arcs = run.graph.in_arcs;
+[[nodiscard]] bool fold(const RankRun<P>& run, const Rows<Slot>& arcs, std::uint64_t a, std::uint64_t end,
+                        const Weights& weights, ReceivedOf<P>& folded) {
   const Slot* senders = arcs.entries.data();
-  const std::uint64_t end = arcs.offsets[v + std::size_t{1}];
-  std::uint64_t a = arcs.offsets[v];
   if constexpr (kSenders == Senders::some) {
     while (a < end && !run.incoming.set.contains(index(senders[a]))) ++a;
   }
   if (a == end) return false;
   ReceivedOf<P> running = run.message_along(weights, a, senders[a]);
   if constexpr (!ExitsEarly<P>) {
-    const std::uint64_t last = arcs.entries.size() - 1;
-    if constexpr (kFar) prefetch_ahead(run, senders, a, last);
-    ++a;
-    if constexpr (kFar && kSenders != Senders::some) fold_eights(run, arcs, weights, a, end, running);
-    for (; a < end; ++a) {
-      if constexpr (kFar) prefetch_ahead(run, senders, a, last);
-      if constexpr (kSenders == Senders::some) {
-        if (!run.incoming.set.contains(index(senders[a]))) continue;
-      }
-      running = run.program.combine(running, run.message_along(weights, a, senders[a]));
-    }
+    if constexpr (kFar) prefetch_ahead(run, senders, a, arcs.entries.size() - 1);
+    constexpr bool kPrefetch = kFar && RankRun<P>::kHasContent, kAllSent = kSenders != Senders::some;
+    fold_in_order<kPrefetch, kAllSent>(arcs, a + 1, end, run.incoming.messages.data(), [&](std::uint64_t b, Slot from) {
+      if (kAllSent || run.incoming.set.contains(index(from)))
+        running = run.program.combine(running, run.message_along(weights, b, from));
+    });
   }
   folded = running;
   if constexpr (kSenders == Senders::filled)
     return running != P::neutral();
   else
     return true;
+}
+/// The same for the in-arcs of `v`.
+template <Senders kSenders, bool kFar, class P, class Weights>
+[[nodiscard]] bool fold(const RankRun<P>& run, std::uint32_t v, const Weights& weights, ReceivedOf<P>& folded) {
+  const Rows<Slot>& arcs = run.graph.in_arcs;
+  return fold<kSenders, kFar>(run, arcs, arcs.offsets[v], arcs.offsets[v + std::size_t{1}], weights, folded);
 }
 
 /// Folds v .. v+kLanes-1 side by side; reports for each whether a sender published.
@@ -209,7 +193,7 @@ void pull_combined(RankRun<P>& run) {
   run.for_ranges([&run, far](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
     run.with_weights(run.graph.in_arcs, [&](const auto& weights) {
       if (far)
-        pull_range<kSenders, true>(run, worker, weights, begin, end);
+        pull_range<kSenders, !ExitsEarly<P>>(run, worker, weights, begin, end);
       else
         pull_range<kSenders, false>(run, worker, weights, begin, end);
     });

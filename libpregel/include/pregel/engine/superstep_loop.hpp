@@ -26,6 +26,7 @@ namespace pregel {
 struct EngineState;      // checkpointer.hpp
 class RankTimesExchange; // rank_times.hpp
 class Replay;            // src/engine/replay.hpp
+struct RunServices;      // src/engine/run_services.hpp
 struct SavedParts;       // saved_run.hpp
 struct TraceDetails;     // trace.hpp
 
@@ -147,14 +148,13 @@ class SuperstepLoop {
   void remember_aggregates();
   void fill_known_deliveries();
   void restore();
-  [[nodiscard]] EngineState state();
   void take_state(const EngineState& state);
   void begin_replay(EngineState& state);
   void take_logged_words();
   void replay_messages();
 
   std::vector<std::unique_ptr<RunObserver>> own_observers_; // that RunOptions ask for by a name
-  std::vector<RunObserver*> observers_;
+  std::unique_ptr<RunServices> services_;
   std::unique_ptr<TraceDetails> traced_;          // of this superstep, with a trace
   std::unique_ptr<RankTimesExchange> rank_times_; // if they are asked for
   RunReport report_;
@@ -163,10 +163,8 @@ class SuperstepLoop {
   std::vector<std::int64_t> sums_, maxima_;
   std::unique_ptr<Replay> replay_; // during a confined recovery
   Straggler straggler_;
-  core::Stopwatch run_time_, phase_time_;
-  double earlier_seconds_ = 0; // of the supersteps before the checkpoint that the run goes on from
-  bool cut_short_ = false;     // max_supersteps has ended the run before its end
-  bool stop_agreed_ = false;   // some rank wants to stop: at the start of the next superstep
+  core::Stopwatch phase_time_;
+  bool stop_agreed_ = false; // some rank wants to stop: at the start of the next superstep
 };
 
 } // namespace pregel

@@ -1,4 +1,4 @@
-// Bringing items to the ranks whose vertices they are about, for algorithms that are no vertex programs.
+// Bringing items to the ranks whose vertices they are about, outside of supersteps; within them see GraphPart.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,6 @@
 #include "collectives/routed_exchange.hpp"
 #include "core/mpi/communicator.hpp"
 #include "pregel/error.hpp"
-#include "pregel/exchange/boundary_exchange.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 
 namespace pregel {
@@ -54,23 +53,15 @@ void for_each_local(const DistributedGraph& graph, std::span<const Item> items, 
   }
 }
 
-/// Sends each item to the rank that owner_of(item) names, where take(span of items) gets it. Returns what has left this
-/// rank. An exception of take() is thrown on all ranks. Collective.
+/// Sends each item to the rank that owner_of(item) names, where take(span of items) gets it.
+/// An exception of take() is thrown on all ranks. Collective.
 template <class Item, class Allocator, class Owner, class Take>
-ExchangeVolume deliver(const core::Communicator& comm, const std::vector<Item, Allocator>& items, Owner&& owner_of,
-                       Take&& take) {
+void deliver(const core::Communicator& comm, const std::vector<Item, Allocator>& items, Owner&& owner_of, Take&& take) {
   // Few a round, so that its memory is used again and not asked of the system each time.
   constexpr std::size_t kItemsPerRound = std::size_t{1} << 16;
-  ExchangeVolume volume;
-  const auto send = [&](auto& push, const Item& item) {
-    const int owner = owner_of(item);
-    volume.values += owner == comm.rank() ? 0 : 1;
-    push(owner, item);
-  };
+  const auto send = [&](auto& push, const Item& item) { push(owner_of(item), item); };
   const auto receive = [&](int, std::span<const Item> arrived) { take(arrived); };
   collectives::routed_exchange<Item>(comm, collectives::produce_each(items, send), receive, kItemsPerRound);
-  volume.bytes = volume.values * sizeof(Item);
-  return volume;
 }
 
 /// The items that deliver() brings to this rank. Collective.
@@ -79,8 +70,8 @@ template <class Item, class Owner>
                                           Owner&& owner_of) {
   std::vector<Item> mine;
   mine.reserve(items.size() + items.size() / 8);
-  (void)deliver(comm, items, owner_of,
-                [&](std::span<const Item> arrived) { mine.insert(mine.end(), arrived.begin(), arrived.end()); });
+  deliver(comm, items, owner_of,
+          [&](std::span<const Item> arrived) { mine.insert(mine.end(), arrived.begin(), arrived.end()); });
   return mine;
 }
 

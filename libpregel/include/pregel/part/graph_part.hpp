@@ -39,10 +39,14 @@ class GraphPart {
   [[nodiscard]] Context context(int thread = 0) const;
   /// Calls body(thread, begin, end) for blocks of at most `block` of the numbers below `count`, on all threads. Local.
   void for_blocks(std::size_t count, std::size_t block,
-                  const std::function<void(int, std::size_t, std::size_t)>& body) const;
+                  const std::function<void(int, std::size_t, std::size_t)>& body) const {
+    team().for_blocks(count, block, body);
+  }
 
   /// Adds to this superstep's metrics. If any rank counts a message, another superstep follows. Local.
   void count(std::uint64_t vertices, std::uint64_t messages) noexcept;
+  /// Counts a message along every arc into this part. Local.
+  void count_all_arcs() noexcept;
   /// Another superstep follows, even without messages. Local.
   void stay_active() noexcept;
   /// This superstep is the last, whatever was counted. To be called on all ranks or none.
@@ -50,11 +54,11 @@ class GraphPart {
   /// Sets an aggregate of the report, which must be the same on all ranks. Local.
   void report(const std::string& name, double value);
 
-  /// `slots` has a value per slot. Copies those of this rank's vertices to their mirrors. With a `frontier` of local
+  /// `slots` has `width` values per slot. Copies those of this rank's vertices to their mirrors. With a `frontier` of local
   /// vertices, sends only theirs, and adds the mirrors that were updated to it. Collective.
   template <core::Transferable T, class Allocator>
-  void update_mirrors(std::vector<T, Allocator>& slots, VertexSet* frontier = nullptr) {
-    update_mirror_bytes(std::as_writable_bytes(std::span(slots)), sizeof(T), frontier);
+  void update_mirrors(std::vector<T, Allocator>& slots, VertexSet* frontier = nullptr, std::size_t width = 1) {
+    update_mirror_bytes(std::as_writable_bytes(std::span(slots)), width * sizeof(T), frontier);
   }
 
   /// Sends each item to the owner of the vertex vertex_of(item), where take(span of items) receives it. The order of

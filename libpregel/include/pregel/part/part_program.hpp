@@ -35,9 +35,12 @@ class PartState {
   }
   /// Checkpoints keep `number`, which is the same on all ranks.
   void keep_number(std::uint64_t& number) { numbers_.push_back(&number); }
+  /// The same for one string.
+  void keep_text(std::string& text) { text_ = &text; }
 
  private:
   friend class PartLoop;
+  std::string* text_ = nullptr;
   std::function<ElementArray(std::size_t)> values_;
   std::vector<std::uint64_t*> numbers_;
 };
@@ -51,6 +54,8 @@ class PartProgram {
   virtual void declare(PartState& /*state*/) {}
   /// One superstep. Collective.
   virtual void step(GraphPart& part) = 0;
+  /// After the barrier, with this superstep's aggregates; must decide the same on all ranks.
+  virtual void master(MasterContext& /*context*/) {}
 
   /// Further state, before each checkpoint behind superstep 0: a table "direct" whose column "target" names the vertex
   /// that each row moves with, and, without keep_values(), a table "vertices" with such a column "id". Local.
@@ -62,6 +67,12 @@ class PartProgram {
   /// vertices are asked for. Local.
   virtual void trace(TraceDetails& details, bool describe_vertices) const;
 };
+
+namespace detail {
+/// run_part_program() without RunReport::reduce().
+[[nodiscard]] RunReport run_part_loop(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,
+                                      const RunOptions& options);
+} // namespace detail
 
 /// Runs supersteps until the program halts, or no rank stays active or counts a message. The report has the totals of
 /// all ranks. Collective.

@@ -19,7 +19,7 @@ enum class Use {
 /// not used where MPI survives failures; there `on` is an InputError.
 struct ExchangeOptions {
   Use compress = Use::automatic; ///< a message is sent as its difference to the one before, without loss
-  Use overlap = Use::automatic;  ///< some messages travel while the other vertices compute
+  Use overlap = Use::automatic;  ///< some messages travel while the other vertices compute; automatic is off
   Use relay = Use::automatic;    ///< a message crosses the network once a host, and is passed on inside it
   int ranks_per_host = 0;        ///< for tests: so many consecutive ranks count as a host; 0: hosts as they are
 };

@@ -93,7 +93,7 @@ EndsByCommunity<typename Measure::Amount> count_here(const DistributedGraph& gra
                                                      std::span<const GlobalId> community, const Measure& measure) {
   constexpr std::size_t kBlock = 1024;
   std::vector<EndsByCommunity<typename Measure::Amount>> counted(static_cast<std::size_t>(team.size()));
-  for_blocks(team, graph.local_count, kBlock, [&](int thread, std::size_t begin, std::size_t end) {
+  team.for_blocks(graph.local_count, kBlock, [&](int thread, std::size_t begin, std::size_t end) {
     for (std::size_t v = begin; v < end; ++v) {
       if (graph.in_arcs.length(v) == 0) continue;
       counted[static_cast<std::size_t>(thread)][community[v]] +=

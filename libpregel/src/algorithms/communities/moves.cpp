@@ -104,7 +104,7 @@ class NodeMover {
   /// Of all ranks, in the order of the batch. Collective.
   std::vector<Move> proposals(std::span<const std::uint32_t> batch) {
     std::vector<std::optional<Move>> found(batch.size());
-    for_blocks(team_, batch.size(), 64, [&](int thread, std::size_t begin, std::size_t end) {
+    team_.for_blocks(batch.size(), 64, [&](int thread, std::size_t begin, std::size_t end) {
       for (std::size_t i = begin; i < end; ++i) found[i] = best_move(batch[i], sums_[static_cast<std::size_t>(thread)]);
     });
     std::vector<Move> moves;

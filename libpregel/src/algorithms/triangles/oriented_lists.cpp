@@ -69,7 +69,7 @@ void fill_list(const DistributedGraph& graph, std::uint32_t v, bool widths, Orie
 
 core::HugeVector<std::uint32_t> count_neighbours(const DistributedGraph& graph, core::ThreadTeam& team) {
   core::HugeVector<std::uint32_t> degrees(graph.slot_count(), 0);
-  for_blocks(team, graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
+  team.for_blocks(graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
     for (std::size_t v = begin; v < end; ++v)
       visit_neighbours<false>(graph, static_cast<std::uint32_t>(v), [&](Slot, unsigned) { ++degrees[v]; });
   });
@@ -83,7 +83,7 @@ OrientedLists orient(const DistributedGraph& graph, std::span<const std::uint32_
   lists.number_of_slot.resize(graph.slot_count());
   for (std::uint32_t n = 0; n < graph.slot_count(); ++n) lists.number_of_slot[index(lists.slot_of_number[n])] = n;
   lists.offsets.assign(graph.slot_count() + std::size_t{1}, 0);
-  for_blocks(team, graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
+  team.for_blocks(graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
     for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) {
       const std::uint32_t number = lists.number_of_slot[v];
       std::uint64_t length = 0;
@@ -96,7 +96,7 @@ OrientedLists orient(const DistributedGraph& graph, std::span<const std::uint32_
   lists.entries.resize(lists.offsets.back());
   lists.with_widths = widths;
   if (widths) lists.widths.resize(lists.offsets.back());
-  for_blocks(team, graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
+  team.for_blocks(graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
     for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) fill_list(graph, v, widths, lists);
   });
   return lists;

@@ -50,7 +50,7 @@ EdgeSupports::EdgeSupports(const DistributedGraph& graph)
       addresses_[found.front().arc] = address;
     }
   };
-  (void)deliver(
+  deliver(
       *graph.comm, reverses, [&](const Reverse& reverse) { return graph.owner(reverse.ends.source); }, take);
 }
 
@@ -202,7 +202,7 @@ void EdgeSupports::remove(std::span<const std::uint32_t> edges, const std::funct
       weakened(address.edge);
     }
   };
-  (void)deliver(
+  deliver(
       *graph_.comm, losses, [](const Loss& loss) { return loss.address.rank; }, take);
 }
 

@@ -1,4 +1,5 @@
-// Block-centric supersteps: between two barriers a program works on a rank's whole part of the graph, until nothing
+// An adapter for block-centric part programs (part_program.hpp), whose only communication is the update of mirrors.
+// Between two barriers a program works on a rank's whole part of the graph, until nothing
 // changes there any more; then the changes of boundary vertices travel. A run takes as many supersteps as a change
 // crosses ranks, where a vertex program takes as many as it crosses edges (Yan, Cheng, Lu, Ng, "Blogel", PVLDB 7, 2014;
 // partial and incremental evaluation: Fan et al., "Parallelizing sequential graph computations", SIGMOD 2017).
@@ -20,13 +21,7 @@
 #include <string>
 #include <utility>
 
-#include "pregel/engine/context.hpp"
-#include "pregel/engine/program.hpp"
-#include "pregel/engine/saved_run.hpp"
-#include "pregel/engine/serialized_boundary.hpp"
-#include "pregel/engine/superstep_loop.hpp"
-#include "pregel/engine/traced_run.hpp"
-#include "pregel/graph/vertex_set.hpp"
+#include "pregel/part/part_program.hpp"
 
 namespace pregel {
 
@@ -73,86 +68,68 @@ class Part {
 
 /// Runs a part program P. run() is collective, the other members are local.
 template <class P>
-class PartEngine final : public SuperstepLoop {
+class PartEngine final : PartProgram {
  public:
   using Value = typename P::Value; ///< of each vertex
 
   /// `graph` and `team` must outlive the engine; start(id) is the first value of a vertex.
   template <class Start>
   PartEngine(const DistributedGraph& graph, P program, core::ThreadTeam& team, RunOptions options, Start&& start)
-      : SuperstepLoop(graph, team, std::move(options)),
-        program_(std::move(program)),
-        published_(graph.slot_count()),
-        received_(graph.slot_count()),
-        boundary_(graph) {
-    AggregatorRegistry registry;
-    if constexpr (DeclaresAggregators<P>) program_.declare(registry);
-    board_ = AggregatorBoard(registry.declarations(), team.size());
+      : graph_(graph), team_(team), options_(std::move(options)), program_(std::move(program)) {
     values_.reserve(graph.slot_count());
     for (const GlobalId id : graph.slot_ids) values_.push_back(start(id));
   }
 
+  /// Returns this rank's report (see RunReport::reduce).
+  RunReport run() { return detail::run_part_loop(*this, graph_, team_, options_); }
   /// By LocalId.
   [[nodiscard]] std::span<const Value> values() const noexcept {
     return std::span<const Value>(values_).first(graph_.local_count);
   }
 
  private:
-  SuperstepCounts compute() override {
-    mode_ = begins_ ? FoldMode::none : FoldMode::pull;
-    Context context(board_, board_.of_thread(0), graph_.vertex_count, options_.seed);
-    context.enter_superstep(superstep_);
+  void declare(PartState& state) override {
+    if constexpr (DeclaresAggregators<P>) program_.declare(state.aggregators);
+    state.keep_values(values_);
+  }
+  void step(GraphPart& whole) override {
+    Context context = whole.context();
     Part<Value> part(graph_, team_, values_, published_, received_);
-    if (std::exchange(begins_, false))
-      program_.begin(part, context);
-    else
-      program_.go_on(part, context);
+    std::exchange(begins_, false) ? program_.begin(part, context) : program_.go_on(part, context);
+    if (part.active()) whole.stay_active();
+    std::uint64_t messages = 0;
+    published_.for_each([&](std::uint32_t v) { messages += graph_.plan.mirrors_of.length(v); });
+    whole.count(graph_.local_count, messages);
+    update_mirrors(whole);
+  }
+  void restore(GraphPart& whole, const core::checkpoint::Part& /*tables*/) override {
+    published_.insert_range(0, graph_.local_count);
+    update_mirrors(whole);
     received_.clear();
-    SuperstepCounts counts;
-    counts.computed = graph_.local_count;
-    counts.still_active = part.active() ? 1 : 0;
-    published_.for_each([&](std::uint32_t v) { counts.sent += graph_.plan.mirrors_of.length(v); });
-    return counts;
   }
-
-  ExchangeVolume exchange(bool /*all_published*/, bool /*any_direct*/) override {
-    const ExchangeVolume volume = boundary_.exchange(values_, published_, false);
+  void update_mirrors(GraphPart& whole) {
+    if constexpr (core::Transferable<Value>)
+      whole.update_mirrors(values_, &published_);
+    else
+      whole.together([&] { BoundaryFor<Value>(graph_).exchange(values_, published_, false); });
     std::swap(received_, published_);
-    return volume;
+    published_.clear();
   }
-  void discard_messages() override { published_.clear(); }
-  [[nodiscard]] bool combining() const noexcept override { return true; }
-
-  /// A value that a mirror has got counts as a message delivered.
-  TraceDetails trace_details(bool describe_vertices) override {
-    TraceDetails details;
-    received_.for_each([&](std::uint32_t slot) { details.delivered += slot >= graph_.local_count ? 1 : 0; });
-    for (const LocalId v : graph_.ascending) {
-      if (describe_vertices)
-        details.vertices.push_back({graph_.id_of(v), true, 0, detail::describe(program_, values_[index(v)]), ""});
-    }
-    return details;
+  void trace(TraceDetails& details, bool describe_vertices) const override {
+    if (!describe_vertices) return;
+    for (const LocalId v : graph_.ascending)
+      details.vertices.push_back({graph_.id_of(v), true, 0, detail::describe(program_, values_[index(v)]), ""});
   }
 
-  [[nodiscard]] core::checkpoint::Part save_tables() override {
-    return save_values(graph_, elements_at(values_.data()));
-  }
-  void load_tables(const core::checkpoint::Part& part) override {
-    load_values(part, graph_, elements_at(values_.data()));
-    begins_ = true;
-  }
-  void refill_mirrors(bool /*all_published*/) override {
-    VertexSet all(graph_.slot_count());
-    all.insert_range(0, graph_.local_count);
-    (void)boundary_.exchange(values_, all, true);
-  }
-
+  const DistributedGraph& graph_;
+  core::ThreadTeam& team_;
+  RunOptions options_;
   P program_;
-  core::HugeVector<Value> values_; // by slot
-  VertexSet published_;            // vertices whose mirrors need their value
-  VertexSet received_;             // slots whose value has come at the last barrier, and vertices that sent theirs
+  core::HugeVector<Value> values_;           // by slot
+  VertexSet published_{graph_.slot_count()}; // vertices whose mirrors need their value
+  VertexSet received_{
+      graph_.slot_count()}; // slots whose value came in the last superstep, and vertices that sent theirs
   bool begins_ = true;
-  BoundaryFor<Value> boundary_;
 };
 
 } // namespace pregel

@@ -1,0 +1,74 @@
+#include "run_services.hpp"
+
+#include <fmt/format.h>
+
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/run/option_name.hpp"
+#include "core/run/status.hpp"
+#include "pregel/engine/checkpointer.hpp"
+#include "pregel/error.hpp"
+
+namespace pregel {
+
+std::optional<EngineState> RunServices::resume() {
+  std::optional<EngineState> state = options.checkpointer->restore(graph, options.max_supersteps);
+  if (!state) return state;
+  if (state->superstep >= options.max_supersteps) {
+    refuse_on_all_ranks(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
+                                    state->superstep, options.max_supersteps));
+  }
+  core::agree(*graph.comm, [&] {
+    load_report(*state, report);
+    report.run_seconds = state->shared.at("seconds").get<double>();
+  });
+  return state;
+}
+
+void RunServices::begin() {
+  tell(&RunObserver::run_begins, report);
+  core::barrier(*graph.comm);
+  run_time.lap();
+}
+
+void RunServices::save(std::uint64_t superstep, bool stopping, const std::function<void(EngineState&)>& fill) {
+  EngineState state{superstep, {}, {{"superstep", superstep}, {"seconds", report.run_seconds + run_time.seconds()}}};
+  core::agree(*graph.comm, [&] {
+    fill(state);
+    save_report(report, graph.comm->rank() == 0, state);
+  });
+  const bool saved = options.checkpointer->save(graph, std::move(state));
+  if (!stopping) return;
+  const std::string where =
+      saved ? fmt::format("after a checkpoint of superstep {}; go on", superstep)
+            : fmt::format("in superstep {}, without a checkpoint of it; go on from an earlier one, or from the start,",
+                          superstep);
+  core::Error stop("stopped on request " + where + " with " + core::option_name("resume"), core::ExitCode::requeue);
+  stop.set_rank(0); // all ranks know
+  throw stop;
+}
+
+void RunServices::close_superstep(const SuperstepReport& row) {
+  report.per_superstep.push_back(row);
+  tell(&RunObserver::superstep_done, row, report);
+  if (!options.progress || graph.comm->rank() != 0) return;
+  if (!std::exchange(shows_progress, true) || since_progress.seconds() > 0.1) show_progress();
+}
+
+void RunServices::show_progress() {
+  const SuperstepReport& row = report.per_superstep.back();
+  core::update_status(
+      "superstep", row.superstep + 1,
+      progress_detail ? progress_detail() : fmt::format("{} active, {} messages", row.active, row.sent));
+  since_progress.lap();
+}
+
+void RunServices::end() {
+  report.run_seconds += core::all_reduce_value(*graph.comm, run_time.seconds(), core::Reduce::max);
+  tell(&RunObserver::run_ends, report);
+  if (!shows_progress) return;
+  show_progress();
+  core::end_status();
+}
+
+} // namespace pregel
