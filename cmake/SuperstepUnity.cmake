@@ -1,12 +1,15 @@
-# superstep_unity(TARGET [EXCEPT FILE...] [COLD PATTERN...]): compiles the sources of each directory of a target together, several
+# superstep_unity(TARGET [EXCEPT FILE...] [COLD PATTERN...] [GROUPS PATTERN...]):
+# compiles the sources of each directory of a target together, several
 # at a time. Most of the time to compile a file goes into headers and templates, which the files of a directory share. The names
 # of a directory's files, those in unnamed namespaces too, must therefore differ. Off for one target: remove the call; off
 # everywhere: SUPERSTEP_UNITY.
 #
 # COLD: regular expressions for the paths of sources without hot loops, above all those that use JSON. They are compiled all
 # together, whatever their directory, and with -Os, which takes half the time of -O3.
+#
+# GROUPS: the other sources whose paths match the same expression, the first that fits, are compiled together too.
 function(superstep_unity target)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT;COLD")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT;COLD;GROUPS")
   if(NOT SUPERSTEP_UNITY)
     return()
   endif()
@@ -26,11 +29,14 @@ function(superstep_unity target)
       continue()
     endif()
     string(MAKE_C_IDENTIFIER "in_${directory}" group)
-    # A kernel is changed more often than other files, and its vertex program takes long to optimise.
     set(at_once 12)
-    if(directory STREQUAL "src/algorithms")
-      set(at_once 3)
-    endif()
+    foreach(pattern IN LISTS arg_GROUPS)
+      if(path MATCHES "${pattern}")
+        string(REGEX MATCH "[a-z_]+" group "${pattern}")
+        set(at_once 100)
+        break()
+      endif()
+    endforeach()
     if(NOT DEFINED count_${group})
       set(count_${group} 0)
     endif()

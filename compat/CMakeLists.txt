@@ -3,6 +3,8 @@
 include(GNUInstallDirs)
 
 target_sources(superstep_pregel PRIVATE src/checkpoints.cpp src/edge_blocks.cpp src/graph_format.cpp)
+set_source_files_properties(src/checkpoints.cpp src/edge_blocks.cpp src/graph_format.cpp TARGET_DIRECTORY superstep_pregel
+  PROPERTIES UNITY_GROUP compat)
 
 install(DIRECTORY include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 # These were public in 0.1, so their interfaces must stay.

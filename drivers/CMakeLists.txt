@@ -10,30 +10,29 @@ endfunction()
 # Without MPI, so that supervise can use it.
 superstep_driver_part(superstep_option_text SOURCES common/config_file.cpp common/help_text.cpp
   LIBRARIES superstep_options fmt::fmt)
-superstep_driver_part(superstep_command_line SOURCES common/arguments.cpp common/command_line.cpp
+superstep_driver_part(superstep_command_line
+  SOURCES common/arguments.cpp common/command_line.cpp common/option_table.cpp
   LIBRARIES superstep_option_text Superstep::core)
+superstep_unity(superstep_option_text)
 superstep_unity(superstep_command_line)
-superstep_driver_part(superstep_graph_files SOURCES common/graph_file_options.cpp
-  LIBRARIES superstep_command_line Superstep::pregel)
-superstep_driver_part(superstep_monitor_options SOURCES common/monitor_options.cpp
-  LIBRARIES superstep_command_line Superstep::monitor)
+superstep_driver_part(superstep_graph_files SOURCES common/graph_file_options.cpp LIBRARIES superstep_command_line superstep_pregel)
 
 # The program pregel as a library, for a main() of one's own (pregel/program.hpp). One archive with all that is not
 # installed by itself.
 file(GLOB pregel_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/pregel/*.cpp)
 list(REMOVE_ITEM pregel_parts ${CMAKE_CURRENT_SOURCE_DIR}/pregel/pregel.cpp)
 add_library(superstep_program STATIC ${pregel_parts} $<TARGET_OBJECTS:superstep_command_line> $<TARGET_OBJECTS:superstep_option_text>
-  $<TARGET_OBJECTS:superstep_graph_files> $<TARGET_OBJECTS:superstep_monitor_options> $<TARGET_OBJECTS:superstep_monitor>)
+  $<TARGET_OBJECTS:superstep_graph_files> $<TARGET_OBJECTS:superstep_monitor>)
 add_library(Superstep::program ALIAS superstep_program)
 set_target_properties(superstep_program PROPERTIES EXPORT_NAME program)
 target_include_directories(superstep_program
   PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/pregel/include> $<INSTALL_INTERFACE:include>
   PRIVATE common ${CMAKE_SOURCE_DIR}/libmonitor/include)
-target_link_libraries(superstep_program PUBLIC Superstep::pregel
-  PRIVATE Superstep::httplib $<BUILD_INTERFACE:CLI11::CLI11> $<BUILD_INTERFACE:superstep_warnings>
+target_link_libraries(superstep_program PUBLIC superstep_pregel
+  PRIVATE Superstep::httplib $<BUILD_INTERFACE:superstep_warnings>
     $<BUILD_INTERFACE:superstep_cold_code>)
 
-superstep_unity(superstep_program)
+superstep_unity(superstep_program GROUPS pregel/)
 
 function(superstep_driver name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "LIBRARIES")
@@ -48,7 +47,7 @@ target_link_libraries(pregel PRIVATE superstep_program superstep_warnings supers
 superstep_driver(graphgen LIBRARIES superstep_graph_files)
 superstep_driver(ringbench LIBRARIES Superstep::collectives)
 set_source_files_properties(ringbench/measurement.cpp PROPERTIES COMPILE_OPTIONS -O3) # it measures tens of nanoseconds
-superstep_driver(pstrain LIBRARIES Superstep::ps superstep_monitor_options)
+superstep_driver(pstrain LIBRARIES Superstep::ps Superstep::monitor)
 
 # Needs no MPI; a library of its own so that its parts can be tested.
 file(GLOB supervise_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/supervise/*.cpp)

@@ -1,4 +1,8 @@
 file(GLOB_RECURSE superstep_collectives_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
+# The routed exchange alone, which is all that libpregel needs in this build. It is not installed.
+add_library(superstep_routing STATIC src/routed_exchange.cpp)
+target_include_directories(superstep_routing PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>)
+target_link_libraries(superstep_routing PUBLIC superstep_core PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
 add_library(superstep_collectives STATIC ${superstep_collectives_sources})
 add_library(Superstep::collectives ALIAS superstep_collectives)
 set_target_properties(superstep_collectives PROPERTIES EXPORT_NAME collectives)
@@ -13,7 +17,8 @@ target_link_libraries(superstep_collectives
 # Without this GCC does not vectorise the conversions of 16-bit floats, which compute both sides of a condition. No value changes.
 set_source_files_properties(src/operation.cpp PROPERTIES COMPILE_OPTIONS -fno-trapping-math)
 # The table of algorithms stays an object of its own: a program can be linked with another one.
-superstep_unity(superstep_collectives EXCEPT table.cpp COLD "src/(dispatch/algorithm|call_signature)[.]cpp")
+superstep_unity(superstep_collectives EXCEPT table.cpp routed_exchange.cpp COLD "src/(dispatch/algorithm|call_signature)[.]cpp"
+  GROUPS algorithms/ src/)
 
 # The drop-in for MPI programs is a shared library with what it uses of both libraries in it. It takes their archives without
 # their dependencies: an HDF5, fmt, spdlog or C++ run-time library that came with it would replace the program's own.

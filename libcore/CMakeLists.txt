@@ -59,4 +59,5 @@ else()
 endif()
 superstep_unity(superstep_core EXCEPT metrics.cpp # which is compiled again for each commit
   log.cpp # which the drop-in replaces
-  COLD run/ threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)")
+  COLD run/ threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
+  GROUPS "/(files|reading|checkpoint)/" src/)

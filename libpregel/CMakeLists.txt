@@ -1,12 +1,15 @@
 file(GLOB_RECURSE superstep_pregel_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
 add_library(superstep_pregel STATIC ${superstep_pregel_sources})
-add_library(Superstep::pregel ALIAS superstep_pregel)
+# Users get libcollectives with it. The library itself needs only the routed exchange, so the program pregel builds without the rest.
+add_library(superstep_pregel_for_users INTERFACE)
+target_link_libraries(superstep_pregel_for_users INTERFACE superstep_pregel superstep_collectives)
+add_library(Superstep::pregel ALIAS superstep_pregel_for_users)
 set_target_properties(superstep_pregel PROPERTIES EXPORT_NAME pregel)
 target_include_directories(superstep_pregel PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
   PRIVATE src ${PROJECT_SOURCE_DIR}/libcore/private)
 target_link_libraries(superstep_pregel
-  PUBLIC superstep_core superstep_collectives Boost::serialization
+  PUBLIC superstep_core $<BUILD_INTERFACE:superstep_routing> $<INSTALL_INTERFACE:Superstep::collectives> Boost::serialization
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> hdf5::hdf5)
 find_path(SUPERSTEP_SCOTCH_INCLUDE_DIR scotch.h PATH_SUFFIXES scotch)
 find_library(SUPERSTEP_SCOTCH_LIBRARY scotch)
@@ -37,11 +40,14 @@ target_link_libraries(superstep_vector_internals INTERFACE superstep_pregel supe
 target_compile_definitions(superstep_vector_internals INTERFACE $<TARGET_PROPERTY:superstep_pregel,COMPILE_DEFINITIONS>)
 target_include_directories(superstep_vector_internals INTERFACE $<TARGET_PROPERTY:superstep_pregel,INCLUDE_DIRECTORIES>
   ${PROJECT_SOURCE_DIR}/libcollectives/src ${PROJECT_SOURCE_DIR}/libps/src ${PROJECT_SOURCE_DIR}/tests)
-# The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the two
-# kernels that take longest to compile, and the files that Highway compiles for several targets.
-superstep_unity(superstep_pregel EXCEPT table.cpp graph_convolution.cpp shortest_paths.cpp group_packing.cpp plain_lines.cpp
+# The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the
+# files that Highway compiles for several targets.
+superstep_unity(superstep_pregel EXCEPT table.cpp group_packing.cpp plain_lines.cpp
   COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
-    formats/graph_hdf5_writer "async/(async_options|phases|snapshots|model/)")
+    formats/graph_hdf5_writer "async/(async_options|phases|snapshots|model/)" algorithms/features
+  GROUPS "/(formats|text|values|results|generators)/" "/(builder|input|partition|prepare)/" "/(graph|exchange|checkpoint)/"
+    "/(communities|forests|triangles|trusses|walks)/" "/(incremental|engine|part|mutation)/|src/async/"
+    "/(pagerank|hits|graph_convolution)" "/(shortest_paths|bfs|path|components|edge_weights|async/)" algorithms/)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)

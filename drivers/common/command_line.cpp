@@ -81,8 +81,7 @@ void print_help(const core::Communicator& comm, const CLI::App& app, const Argum
   if (comm.rank() == 0) fmt::print("{}", page);
 }
 
-} // namespace
-
+/// The words of a command line by option. What belongs to no option is called "argument 1" and so on.
 core::Settings settings_of(const CLI::App& app, int argc, const char* const* argv) {
   core::Settings settings;
   const auto add = [&settings](const std::string& name, const std::string& word) {
@@ -114,6 +113,16 @@ core::Settings settings_of(const CLI::App& app, int argc, const char* const* arg
   }
   return settings;
 }
+
+std::string reason_of(const CLI::App& app, const CLI::ParseError& error) {
+  if (dynamic_cast<const CLI::ExtrasError*>(&error) == nullptr) return error.what();
+  const std::vector<std::string> extras = app.remaining();
+  const std::string meant = extras.empty() ? "" : nearest_option(app, extras.front());
+  return fmt::format("not expected: {}{}", fmt::join(extras, " "),
+                     meant.empty() ? "" : fmt::format("; did you mean {}?", meant));
+}
+
+} // namespace
 
 void add_config_option(CLI::App& app) {
   app.add_option("--config")
@@ -150,16 +159,38 @@ std::optional<std::vector<std::string>> parse_command_line(const core::Communica
   return std::nullopt;
 }
 
-bool answers_itself(const core::Communicator& comm, CLI::App& app, int argc, char** argv) {
-  return !parse_command_line(comm, app, argc, argv, {});
+std::optional<std::vector<std::string>> parse_command_line(const core::Communicator& comm, const TableCommand& command,
+                                                           const OptionTable& table, std::span<char*> words,
+                                                           OptionValues& values) {
+  CLI::App app(command.description, command.name);
+  app.footer(command.footer);
+  if (command.algorithm != nullptr) {
+    add_config_option(app);
+    app.set_version_flag("--version", command.name + " " + command.version);
+    app.add_option("algorithm", *command.algorithm)->required(command.algorithm->empty());
+  }
+  if (!command.hidden_flag.empty()) app.add_flag(command.hidden_flag)->group("");
+  table.declare(app, &values);
+  return parse_command_line(comm, app, static_cast<int>(words.size()), words.data(), command.syntax);
 }
 
-std::string reason_of(const CLI::App& app, const CLI::ParseError& error) {
-  if (dynamic_cast<const CLI::ExtrasError*>(&error) == nullptr) return error.what();
-  const std::vector<std::string> extras = app.remaining();
-  const std::string meant = extras.empty() ? "" : nearest_option(app, extras.front());
-  return fmt::format("not expected: {}{}", fmt::join(extras, " "),
-                     meant.empty() ? "" : fmt::format("; did you mean {}?", meant));
+OptionValues parse_words(const OptionTable& table, const std::vector<std::string>& words, const char* name,
+                         std::string& argument) {
+  OptionValues values;
+  CLI::App app;
+  app.set_help_flag();
+  app.add_option(name, argument)->required();
+  table.declare(app, &values);
+  try {
+    app.parse(std::vector(words.rbegin(), words.rend()));
+  } catch (const CLI::ParseError& error) {
+    throw core::InputError(reason_of(app, error) + " (see " + program_name() + " --help)");
+  }
+  return values;
+}
+
+bool answers_itself(const core::Communicator& comm, CLI::App& app, int argc, char** argv) {
+  return !parse_command_line(comm, app, argc, argv, {});
 }
 
 void suggest_known(const char* what, std::string_view word, std::span<const std::string> known) {

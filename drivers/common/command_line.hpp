@@ -13,10 +13,10 @@
 
 #include "core/mpi/communicator.hpp"
 #include "core/run/started_alike.hpp"
+#include "option_table.hpp"
 
 namespace CLI {
 class App;
-class ParseError;
 class Validator;
 } // namespace CLI
 
@@ -47,15 +47,24 @@ void add_config_option(CLI::App& app);
                                                                          int argc, char** argv,
                                                                          const CommandSyntax& syntax);
 
+/// A command whose options are a table.
+struct TableCommand {
+  std::string name, description, footer{}, version{};
+  CommandSyntax syntax{};
+  std::string* algorithm = nullptr; ///< its argument, required if empty; with one, it has --config and --version too
+  std::string hidden_flag{};
+};
+/// parse_command_line() that collects `values`. Collective.
+[[nodiscard]] std::optional<std::vector<std::string>> parse_command_line(const core::Communicator& comm,
+                                                                         const TableCommand& command,
+                                                                         const OptionTable& table,
+                                                                         std::span<char*> words, OptionValues& values);
+/// Parses options of `table`, and one argument, from a part of a command line. InputError. Local.
+[[nodiscard]] OptionValues parse_words(const OptionTable& table, const std::vector<std::string>& words,
+                                       const char* name, std::string& argument);
+
 /// parse_command_line() for a program that has only options. True if it has nothing left to do. Collective.
 [[nodiscard]] bool answers_itself(const core::Communicator& comm, CLI::App& app, int argc, char** argv);
-
-/// The words of a command line by option. What belongs to no option is called "argument 1" and so on. Local.
-[[nodiscard]] core::Settings settings_of(const CLI::App& app, int argc, const char* const* argv);
-
-/// What is wrong with a command line of `app`; arguments that it does not know are told in their order, with the option
-/// that the first one may have been meant for. Local.
-[[nodiscard]] std::string reason_of(const CLI::App& app, const CLI::ParseError& error);
 
 /// InputError that suggests one of `known` for a word that is nearly one of them. Other unknown words pass: the code
 /// that knows the words lists them. `what` they name is for the message. Local.

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <utility>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -51,64 +50,35 @@ std::optional<bool> GraphFileOptions::asked_direction() const {
   return std::nullopt;
 }
 
-void add_graph_file_options(CLI::App& app, GraphFileOptions& o) {
-  app.add_option("--format", o.format, "input format; auto detects it from the file's name and first bytes")
-      ->check(CLI::IsMember(pregel::graph_format_names()))
-      ->capture_default_str()
-      ->group("Input");
-  app.add_option("--columns", o.columns,
-                 "table columns with source, target and weight, by name or by number from 1; a weight column implies "
-                 "--weighted")
-      ->option_text("SRC,DST[,W]")
-      ->each([&o](const std::string& columns) {
-        if (std::count(columns.begin(), columns.end(), ',') == 2) o.weighted = true;
-      })
-      ->group("Input");
-  app.add_option("--header", o.header, "whether the first line of a table or edge list holds column names")
-      ->check(CLI::IsMember({"auto", "yes", "no"}))
-      ->capture_default_str()
-      ->group("Input");
-  app.add_option("--separator", o.separator, "field separator of a table: comma, semicolon, tab, blank or a character")
-      ->option_text("NAME")
-      ->capture_default_str()
-      ->group("Input");
-  app.add_option("--ids", o.ids, "vertex ids: unsigned 64-bit integers or strings")
-      ->check(CLI::IsMember({"number", "string"}))
-      ->capture_default_str()
-      ->group("Input");
-  auto* directed =
-      app.add_flag("--directed", o.directed, "treat edges as directed (the default unless the file says otherwise)")
-          ->group("Input");
-  app.add_flag("--undirected", o.undirected, "treat edges as undirected")->excludes(directed)->group("Input");
-  app.add_flag("--symmetrise", o.symmetrise,
-               "merge `u v` and `v u` into one undirected edge, like --undirected with --multi-edges drop")
-      ->excludes(directed)
-      ->group("Input");
-  app.add_flag("--weighted", o.weighted, "read edge weights (an edge list's third column); otherwise all are 1")
-      ->group("Input");
-  app.add_option(
-         "--self-loops", o.self_loops,
-         "keep or drop self-loops; auto, or no option, keeps those of a file and follows the generator otherwise")
-      ->check(CLI::IsMember({"auto", "keep", "drop"}))
-      ->capture_default_str()
-      ->group("Input");
-  app.add_option("--multi-edges", o.multi_edges,
-                 "keep duplicate edges, or merge them with the smallest weight (drop), the first weight or the sum; "
-                 "auto works as for --self-loops")
-      ->check(CLI::IsMember({"auto", "keep", "drop", "first", "sum"}))
-      ->capture_default_str()
-      ->group("Input");
-  app.add_flag("--largest-component", o.largest_component, "keep only the largest weakly connected component")
-      ->group("Input");
-  app.add_option("--relabel", o.relabel, "renumber the vertices from 0 by descending degree")
-      ->check(CLI::IsMember({"none", "degree"}))
-      ->capture_default_str()
-      ->group("Input");
-  app.add_option("--old-ids", o.old_ids,
-                 "after renumbering, write the ids as `new old` lines, or as HDF5 if the name ends in .h5")
-      ->option_text("FILE")
-      ->check(not_empty())
-      ->group("Input");
+void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
+  add.group = "Input";
+  add("format", o.format, "input format; auto detects it from the file's name and first bytes",
+      {.choices = pregel::graph_format_names()});
+  add("columns", o.columns,
+      "table columns with source, target and weight, by name or by number from 1; a weight column implies --weighted",
+      {.placeholder = "SRC,DST[,W]", .quirk = OptionQuirk::may_be_empty});
+  add.rows.back().set = [&o](const std::string& text) { o.weighted |= std::ranges::count(o.columns = text, ',') == 2; };
+  add("header", o.header, "whether the first line of a table or edge list holds column names",
+      {.choices = {"auto", "yes", "no"}});
+  add("separator", o.separator, "field separator of a table: comma, semicolon, tab, blank or a character", {"NAME"});
+  add("ids", o.ids, "vertex ids: unsigned 64-bit integers or strings", {.choices = {"number", "string"}});
+  add("directed", o.directed, "treat edges as directed (the default unless the file says otherwise)");
+  add("undirected", o.undirected, "treat edges as undirected", {.excludes = {"directed"}});
+  add("symmetrise", o.symmetrise,
+      "merge `u v` and `v u` into one undirected edge, like --undirected with --multi-edges drop",
+      {.excludes = {"directed"}});
+  add("weighted", o.weighted, "read edge weights (an edge list's third column); otherwise all are 1");
+  add("self-loops", o.self_loops,
+      "keep or drop self-loops; auto, or no option, keeps those of a file and follows the generator otherwise",
+      {.choices = {"auto", "keep", "drop"}});
+  add("multi-edges", o.multi_edges,
+      "keep duplicate edges, or merge them with the smallest weight (drop), the first weight or the sum; auto works as "
+      "for --self-loops",
+      {.choices = {"auto", "keep", "drop", "first", "sum"}});
+  add("largest-component", o.largest_component, "keep only the largest weakly connected component");
+  add("relabel", o.relabel, "renumber the vertices from 0 by descending degree", {.choices = {"none", "degree"}});
+  add("old-ids", o.old_ids, "after renumbering, write the ids as `new old` lines, or as HDF5 if the name ends in .h5",
+      {"FILE"});
 }
 
 void check_graph_file_options(const GraphFileOptions& o, bool numbers_from_one) {

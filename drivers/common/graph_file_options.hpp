@@ -5,11 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "option_table.hpp"
 #include "pregel/prepare/graph_source.hpp"
-
-namespace CLI {
-class App;
-} // namespace CLI
 
 namespace drivers {
 
@@ -27,7 +24,7 @@ struct GraphFileOptions {
 };
 
 /// Adds the options to the group "Input", all but --vertices, which not every program has.
-void add_graph_file_options(CLI::App& app, GraphFileOptions& options);
+void add_graph_file_options(OptionTable& add, GraphFileOptions& options);
 
 /// InputError for options that do not go together, and for --old-ids where it cannot be written. `numbers_from_one`: as
 /// in graph_source_of(). Local.

@@ -9,10 +9,7 @@
 
 #include "core/run/status.hpp"
 #include "monitor/server.hpp"
-
-namespace CLI {
-class App;
-} // namespace CLI
+#include "option_table.hpp"
 
 namespace drivers {
 
@@ -25,7 +22,19 @@ struct MonitorOptions {
 };
 
 /// Declares --monitor, and --monitor-address and --monitor-host, which need it.
-void add_monitor_options(CLI::App& app, MonitorOptions& options);
+inline void add_monitor_options(OptionTable& add, MonitorOptions& options) {
+  add.group = "Output";
+  add("monitor", options.port,
+      "serve a live view on this port: a web page, /status.json, and /metrics for Prometheus; 0 picks a free port and "
+      "prints it",
+      {.placeholder = "PORT", .most = 65535});
+  add("monitor-address", options.address,
+      "address to listen on; 0.0.0.0 admits other hosts that have the printed token",
+      {.placeholder = "ADDRESS", .needs = {"monitor"}});
+  add("monitor-host", options.host_names,
+      "additional host name that browsers may use, such as that of a proxy; may be repeated",
+      {.placeholder = "NAME", .needs = {"monitor"}});
+}
 
 /// How far a job is, as the live views have it: {"fraction": 0.25, "seconds_left": 30}; without the latter where it is
 /// not known.

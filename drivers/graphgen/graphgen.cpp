@@ -98,7 +98,9 @@ void declare(CLI::App& app, Options& options) {
   app.add_option("--to", options.to, "output format, other than prepared; auto selects it by the file's name")
       ->check(CLI::IsMember(pregel::graph_format_names()))
       ->capture_default_str();
-  drivers::add_graph_file_options(app, options);
+  drivers::OptionTable input;
+  drivers::add_graph_file_options(input, options);
+  input.declare(app);
   for (const char* option : {"--self-loops", "--multi-edges"})
     app.get_option(option)->expected(0, 1)->default_str("keep"); // as flags they keep
   app.get_option("--self-loops")->option_text("[auto|keep|drop]");

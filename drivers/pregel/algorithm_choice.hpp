@@ -8,13 +8,8 @@
 #include <string_view>
 #include <vector>
 
-namespace CLI {
-class App;
-} // namespace CLI
-
-namespace pregel {
-struct Algorithm;
-} // namespace pregel
+#include "option_table.hpp"
+#include "pregel/algorithms/features.hpp"
 
 namespace drivers {
 
@@ -22,18 +17,20 @@ namespace drivers {
 struct AlgorithmChoice {
   std::string then; ///< the text of --then; empty for the algorithm that the command line begins with
   std::string algorithm;
-  std::string source, sources_file, target, values_file, variant = "standard", precision = "double", combiner = "on";
-  std::optional<std::uint64_t> iterations, layers, width, sample;
-  std::optional<double> damping, tolerance, walk_p, walk_q, resolution;
+  std::string source, sources_file, target, values_file, combiner = "on";
+  pregel::AlgorithmOptions parameters;
+  std::map<std::string, std::string> asked; ///< its own options and the job's, where they are not at their defaults
   std::string unknown_target = "error";
   std::optional<std::uint64_t> seed;
   std::uint64_t max_supersteps = ~std::uint64_t{0};
   int repeat = 1;
   std::size_t top = 0;
-  bool parents = false, summary = false;
+  bool summary = false;
   std::string output, trace, trace_vertices;
 
   [[nodiscard]] std::uint64_t seed_or_usual() const noexcept { return seed.value_or(1); }
+  /// For the checks of the library; refers to this object.
+  [[nodiscard]] pregel::AskedRun run() const;
   /// --max-supersteps was given.
   [[nodiscard]] bool is_limited() const noexcept { return max_supersteps != ~std::uint64_t{0}; }
 };
@@ -41,17 +38,17 @@ struct AlgorithmChoice {
 /// The algorithm of that name; InputError, with the name that may have been meant, if there is none. Local.
 [[nodiscard]] const pregel::Algorithm& known_algorithm(const std::string& name);
 
-/// Options that only some algorithms read, as far as they were given. Local.
-[[nodiscard]] std::vector<std::string_view> given_algorithm_options(const AlgorithmChoice& choice);
+/// What the algorithm is run with, but for sources and values. Local.
+[[nodiscard]] pregel::AlgorithmOptions algorithm_options_of(const AlgorithmChoice& choice);
 
-/// Adds the algorithm's name and its options.
-void add_algorithm_options(CLI::App& app, AlgorithmChoice& choice);
+/// Adds the options of all algorithms.
+void add_algorithm_options(OptionTable& add, AlgorithmChoice& choice);
 
-/// A --then: its own words over what the command line specifies for `first`. `job` is the parser of the command line.
-/// InputError, with the words, for what is unknown, malformed or of the whole job. Local.
-[[nodiscard]] AlgorithmChoice parse_then(const std::string& text, const AlgorithmChoice& first, const CLI::App& job);
+/// A --then: its own words over the `values` of the command line, whose options are `job`. InputError, with the words,
+/// for what is unknown, malformed or of the whole job. Local.
+[[nodiscard]] AlgorithmChoice parse_then(const std::string& text, const OptionValues& values, const OptionTable& job);
 
-/// InputError for options that do not go together or not with the algorithm. Local.
+/// InputError for a variant, a source or an end that does not fit. Local.
 void check_choice(const AlgorithmChoice& choice);
 
 } // namespace drivers

@@ -10,7 +10,6 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "identity.hpp"
 #include "pregel/algorithms/functions.hpp"
 #include "pregel/formats/edge_list.hpp"
 
@@ -34,7 +33,7 @@ PregelOptions on_small_graph(const PregelOptions& o, const pregel::GraphSize& si
   small.multi_edges = o.multi_edges;
   small.graph.clear();
   std::uint64_t widest = 1; // rows of numbers take memory as many single ones do
-  for (const AlgorithmChoice* choice : o.choices()) widest = std::max(widest, choice->width.value_or(1) / kUsualWidth);
+  for (const AlgorithmChoice* choice : o.choices()) widest = std::max(widest, choice->parameters.width / kUsualWidth);
   const int fitting = kLargestScale + 1 - static_cast<int>(std::bit_width(widest));
   const int scale = std::clamp(static_cast<int>(std::bit_width(size.edges / kDegree)) - 1, kSmallestScale, fitting);
   small.generate = fmt::format("kron:scale={},degree={}{}", scale, kDegree, size.weighted ? ",weights=real" : "");
@@ -87,7 +86,7 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
                       const AlgorithmChoice& choice, const pregel::DistributedGraph& graph, double ratio,
                       std::uint64_t sources) {
   pregel::AlgorithmOptions options = algorithm_options_of(choice);
-  if (choice.iterations) options.iterations = std::min(*choice.iterations, kMostIterations);
+  if (choice.parameters.iterations) options.iterations = std::min(*choice.parameters.iterations, kMostIterations);
   const pregel::GlobalId hub = largest_hub(comm, graph);
   options.source = hub;
   options.sources = {hub};
@@ -112,7 +111,8 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
     std::uint64_t wanted, measured;
     const char* what;
   };
-  const std::uint64_t iterations = report.cut_short ? 0 : choice.iterations.value_or(0); // a limit ends both runs
+  const std::uint64_t iterations =
+      report.cut_short ? 0 : choice.parameters.iterations.value_or(0); // a limit ends both runs
   for (const Part& part : {Part{iterations, kMostIterations, "iterations"}, Part{sources, 1, "sources"},
                            Part{static_cast<std::uint64_t>(choice.repeat), 1, "repetitions"}}) {
     if (part.wanted <= part.measured) continue;

@@ -1,12 +1,9 @@
 #include "change_options.hpp"
 
 #include <filesystem>
-#include <utility>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "command_line.hpp"
 #include "core/error.hpp"
 #include "core/files/compression.hpp"
 #include "core/files/file_system.hpp"
@@ -15,29 +12,20 @@
 
 namespace drivers {
 
-void add_change_options(CLI::App& app, ChangeOptions& o) {
-  const auto add = [&](const char* name, auto& value, const char* help) {
-    return app.add_option(name, value, help)->group("Change");
-  };
-  auto* delta = add("--delta", o.delta, "apply a batch of edge changes: `+ u v [weight]` or `- u v` per line")
-                    ->option_text("FILE");
-  auto* watch = add("--watch", o.watch,
-                    "apply batches as files appear in this directory, and number the results (r.h5 becomes "
-                    "r-000001.h5); needs --checkpoint-dir")
-                    ->option_text("DIR");
-  auto* from = add("--from", o.from, "update this earlier result (.h5) incrementally")->option_text("FILE");
-  auto* window = add("--window", o.window,
-                     "compute a result per time window of this length; --graph has `u v time [weight]` lines")
-                     ->option_text("LENGTH");
-  auto* slide = add("--slide", o.slide, "time between the starts of two windows (default: the window length)")
-                    ->option_text("TIME")
-                    ->needs(window);
-  add("--batches", o.batches, "stop after batch N of --watch or --window")->check(whole_number(1));
-  app.add_flag("--recompute", o.recompute, "recompute from scratch for each batch")->excludes(from)->group("Change");
-  for (CLI::Option* const name : {delta, watch, from}) name->check(not_empty());
-  for (CLI::Option* const time : {window, slide}) time->check(real_between(1e-9, 1e27));
-  delta->excludes(watch);
-  window->excludes(delta, watch, from);
+void add_change_options(OptionTable& add, ChangeOptions& o) {
+  add.group = "Change";
+  add("delta", o.delta, "apply a batch of edge changes: `+ u v [weight]` or `- u v` per line", {"FILE"});
+  add("watch", o.watch,
+      "apply batches as files appear in this directory, and number the results (r.h5 becomes r-000001.h5); needs "
+      "--checkpoint-dir",
+      {.placeholder = "DIR", .excludes = {"delta"}});
+  add("from", o.from, "update this earlier result (.h5) incrementally", {"FILE"});
+  add("window", o.window, "compute a result per time window of this length; --graph has `u v time [weight]` lines",
+      {.placeholder = "LENGTH", .least = 1e-9, .most = 1e27, .excludes = {"delta", "watch", "from"}});
+  add("slide", o.slide, "time between the starts of two windows (default: the window length)",
+      {.placeholder = "TIME", .least = 1e-9, .most = 1e27, .needs = {"window"}});
+  add("batches", o.batches, "stop after batch N of --watch or --window", {.least = 1});
+  add("recompute", o.recompute, "recompute from scratch for each batch", {.excludes = {"from"}});
 }
 
 void check_change_options(const PregelOptions& o) {
@@ -57,21 +45,6 @@ void check_change_options(const PregelOptions& o) {
   if (c.window && (o.graph.empty() || pregel::is_prepared_graph(o.graph) || o.describe_file() || cleans))
     throw core::InputError(
         "--window takes a --graph of lines `u v time [weight]` as it is, without options for its form or clean-up");
-  for (const auto& [name, given] : {std::pair{"--then", !o.others.empty()},
-                                    {"--repeat", o.repeat > 1},
-                                    {"--sources", !o.sources_file.empty()},
-                                    {"--target", !o.target.empty()},
-                                    {"--values", !o.values_file.empty()},
-                                    {"--max-supersteps", o.is_limited()},
-                                    {"--ids string", o.ids != "number"},
-                                    {"--relabel", o.relabel != "none"},
-                                    {"--memory-limit", o.memory != "auto" && o.memory != "off"},
-                                    {"--dry-run", o.dry_run},
-                                    {"partition-stats", o.compares_partitions}}) {
-    if (given)
-      throw core::InputError(
-          fmt::format("{} does not go with a graph that changes (--delta, --watch, --window)", name));
-  }
 }
 
 std::string numbered_name(std::string path, std::uint64_t number) {

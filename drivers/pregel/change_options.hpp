@@ -5,9 +5,7 @@
 #include <optional>
 #include <string>
 
-namespace CLI {
-class App;
-} // namespace CLI
+#include "option_table.hpp"
 
 namespace drivers {
 
@@ -26,7 +24,7 @@ struct ChangeOptions {
 };
 
 /// Adds them as the group "Change".
-void add_change_options(CLI::App& app, ChangeOptions& options);
+void add_change_options(OptionTable& add, ChangeOptions& options);
 /// InputError for options that do not go with them. Local.
 void check_change_options(const PregelOptions& options);
 /// InputError unless the directory to watch exists and gets none of the job's files, or if the journal or the numbered

@@ -13,8 +13,7 @@
 #include "core/threads/disk_memory.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
-#include "identity.hpp"
-#include "pregel/algorithms/functions.hpp"
+#include "pregel/error.hpp"
 #include "pregel/generators/generators.hpp"
 
 namespace drivers {
@@ -97,6 +96,10 @@ MemoryForecast memory_of(const pregel::GraphSize& size, bool directed, const std
 }
 
 pregel::GraphSize size_of_input(const core::Communicator& comm, const PregelOptions& o, bool& directed) {
+  if (o.size) {
+    directed = o.asked_direction().value_or(true);
+    return *o.size;
+  }
   if (!o.generate.empty()) {
     const pregel::GeneratorSpec spec = pregel::parse_generator(o.generate);
     directed = o.asked_direction().value_or(spec.directed);
@@ -127,26 +130,19 @@ void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Fo
                                        core::Reduce::min);
 }
 
-/// The rows of values of 8 bytes, of each of `vertices` on a rank. gcn has four: before and after a layer, a block of
-/// messages, and the result; random-walk has the paths and the result.
-std::uint64_t row_bytes(const std::vector<const AlgorithmChoice*>& choices, std::uint64_t vertices) {
-  std::uint64_t most = 0;
-  for (const AlgorithmChoice* choice : choices) {
-    if (choice->algorithm == "gcn") most = std::max(most, 4 * algorithm_options_of(*choice).width);
-    if (choice->algorithm == "random-walk")
-      most = std::max(most, 2 * choice->iterations.value_or(pregel::RandomWalkOptions{}.steps));
+/// Adds what the algorithms take beside their graph, by their rows of the table.
+void add_working_memory(const PregelOptions& o, std::uint64_t ranks, Forecast& f) {
+  std::uint64_t by_vertex = 0, words = 1;
+  double by_edge = 0;
+  for (const AlgorithmChoice* choice : o.choices()) {
+    const pregel::Algorithm& row = pregel::find_algorithm(choice->algorithm);
+    if (row.bytes_a_vertex != nullptr) by_vertex = std::max(by_vertex, row.bytes_a_vertex(choice->parameters));
+    if (row.bytes_an_edge != nullptr) by_edge = std::max(by_edge, row.bytes_an_edge(choice->parameters));
+    words = std::max(words, row.message_words);
   }
-  return most * 8 * vertices;
-}
-
-/// What the algorithms take beside their graph for a rank's `edges`.
-std::uint64_t working_bytes(const std::vector<const AlgorithmChoice*>& choices, std::uint64_t edges) {
-  double most = 0;
-  for (const AlgorithmChoice* choice : choices) {
-    if (const auto bytes_an_edge = pregel::find_algorithm(choice->algorithm).bytes_an_edge)
-      most = std::max(most, bytes_an_edge(algorithm_options_of(*choice)));
-  }
-  return static_cast<std::uint64_t>(most * static_cast<double>(edges));
+  f.memory.values += by_vertex * (f.size.vertices / ranks);
+  f.memory.values += static_cast<std::uint64_t>(by_edge * static_cast<double>(f.size.edges / ranks));
+  f.memory.messages *= words;
 }
 
 /// What takes memory by edge while it runs, as an algorithm does whose messages are not combined; or nothing.
@@ -154,8 +150,8 @@ std::string needs_memory_by_edge(const PregelOptions& o) {
   for (const AlgorithmChoice* choice : o.choices()) {
     const pregel::Algorithm& algorithm = pregel::find_algorithm(choice->algorithm);
     if (!algorithm.combines) return choice->algorithm;
-    if (std::ranges::count(algorithm.uncombined_variants, choice->variant) != 0)
-      return choice->algorithm + " --variant " + choice->variant;
+    if (std::ranges::count(algorithm.uncombined_variants, choice->parameters.variant) != 0)
+      return choice->algorithm + " --variant " + choice->parameters.variant;
     if (choice->combiner == "off") return choice->algorithm + " with --combiner off";
   }
   if (o.checkpoint_memory) return "--checkpoint-memory";
@@ -244,11 +240,7 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
   const bool saves = users.back().algorithm == nullptr;
   f.memory = memory_of(f.size, f.directed, plan.needs, comm.size(), prepared,
                        saves ? std::optional(plan.graph_of.back()) : std::nullopt);
-  const std::vector<const AlgorithmChoice*> choices = o.choices();
-  f.memory.values += row_bytes(choices, f.size.vertices / static_cast<std::uint64_t>(comm.size()));
-  f.memory.values += working_bytes(choices, f.size.edges / static_cast<std::uint64_t>(comm.size()));
-  if (std::ranges::count(choices, "gcn", &AlgorithmChoice::algorithm) != 0)
-    f.memory.messages *= 8; // columns of a message
+  add_working_memory(o, static_cast<std::uint64_t>(comm.size()), f);
   f.needs_edges = needs_memory_by_edge(o);
   look_at_machines(comm, o, f);
   return f;
@@ -299,9 +291,7 @@ std::optional<std::uint64_t> plan_memory(const core::Communicator& comm, const P
                                     core::bytes_text(least)));
     return f.available / static_cast<std::uint64_t>(f.ranks_here);
   }
-  core::InputError error(refusal_of(f));
-  error.set_rank(0); // all ranks know
-  throw error;
+  pregel::refuse_on_all_ranks(refusal_of(f));
 }
 
 } // namespace drivers

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <vector>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "algorithm_choice.hpp"
 #include "command_line.hpp"
+#include "core/run/metrics.hpp"
+#include "help_text.hpp"
 #include "model_async.hpp"
-#include "modes.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/async/forms.hpp"
 
@@ -19,14 +19,20 @@ namespace {
 
 constexpr std::string_view kPartitionStatsSummary = "compare all partitioners on an algorithm (default: pagerank)";
 
+constexpr const char* kDescription =
+    "Runs a graph algorithm on MPI ranks; synchronous results are identical for any ranks and threads.";
+
+std::string pregel_usage(std::string_view algorithm) {
+  return fmt::format("{} (--graph FILE | --generate SPEC) [OPTIONS]", algorithm);
+}
+
 HelpEntry example_with(std::string_view arguments) {
   return {fmt::format("mpirun -n 2 {} {}", program_name(), arguments)};
 }
 
 HelpEntry example_of(const pregel::Algorithm& algorithm) {
-  const pregel::AsyncForm* const form = pregel::find_async_form(algorithm.name);
   const bool reads_values = std::ranges::count(algorithm.options, "values") != 0;
-  const bool needs_locks = form != nullptr && needs_serialisable(*form);
+  const bool needs_locks = std::ranges::count(algorithm.lacks, "barriers") != 0;
   return example_with(fmt::format("{} --graph edges.txt{}{}{} --output result.csv", algorithm.name,
                                   algorithm.needs_source ? " --source 1" : "",
                                   reads_values ? " --values values.txt" : "", needs_locks ? " --serialisable" : ""));
@@ -63,18 +69,6 @@ std::string algorithm_page(const CLI::App& app, const pregel::Algorithm& algorit
          help_list("Job", entries({"threads", "checkpoint-dir", "resume", "config", "help-all"}));
 }
 
-std::string partition_stats_page(const CLI::App& app) {
-  return help_header(fmt::format("{}: {}", kPartitionStats, kPartitionStatsSummary),
-                     fmt::format("{} {} {}", program_name(), kPartitionStats, pregel_usage("[ALGORITHM]"))) +
-         help_list("Example", {example_with(fmt::format("{} --graph edges.txt", kPartitionStats))}) +
-         help_list("Options",
-                   option_entries(
-                       app, {"graph", "generate", "undirected", "repeat", "threads", "metrics", "config", "help-all"},
-                       kPartitionStats, {}));
-}
-
-} // namespace
-
 std::string pregel_help_footer() {
   std::vector<HelpEntry> algorithms;
   for (const pregel::Algorithm& algorithm : pregel::algorithms())
@@ -87,17 +81,36 @@ std::string pregel_help_footer() {
                                 example_with("bfs --generate grid:rows=10,cols=10 --source 0 --output result.csv")});
 }
 
-std::string pregel_usage(std::string_view algorithm) {
-  return fmt::format("{} (--graph FILE | --generate SPEC) [OPTIONS]", algorithm);
-}
-
 std::string pregel_help_page(const CLI::App& app, const std::string& subject) {
-  if (subject == kPartitionStats) return partition_stats_page(app);
+  if (subject == kPartitionStats) return partition_stats_page(app, subject);
+  if (subject == "features") return pregel::feature_matrix();
   if (!subject.empty()) return algorithm_page(app, known_algorithm(subject));
-  return help_header(app.get_description(), fmt::format("{} {}", program_name(), pregel_usage("ALGORITHM"))) +
-         app.get_footer() +
+  return help_header(kDescription, fmt::format("{} {}", program_name(), pregel_usage("ALGORITHM"))) +
+         pregel_help_footer() +
          help_paragraphs(fmt::format("\n`{} ALGORITHM --help` shows an algorithm's options, --help-all shows all.",
                                      program_name()));
+}
+
+} // namespace
+
+std::string partition_stats_page(const CLI::App& app, const std::string& /*subject*/) {
+  return help_header(fmt::format("{}: {}", kPartitionStats, kPartitionStatsSummary),
+                     fmt::format("{} {} {}", program_name(), kPartitionStats, pregel_usage("[ALGORITHM]"))) +
+         help_list("Example", {example_with(fmt::format("{} --graph edges.txt", kPartitionStats))}) +
+         help_list("Options",
+                   option_entries(
+                       app, {"graph", "generate", "undirected", "repeat", "threads", "metrics", "config", "help-all"},
+                       kPartitionStats, {}));
+}
+
+TableCommand pregel_command() {
+  const std::vector<Alternatives> alternatives{
+      {"--graph", "--generate"}, {"--iterations", "--tolerance"}, {"--source", "--sources"}};
+  return {program_name(),
+          kDescription,
+          pregel_help_footer(),
+          core::build_stamp().at("version"),
+          {pregel_usage("ALGORITHM"), pregel_help_page, alternatives}};
 }
 
 } // namespace drivers

@@ -88,6 +88,36 @@ void parse_ids(const PregelOptions& o, const AlgorithmChoice& choice, std::vecto
 
 } // namespace
 
+static void add_needs(pregel::GraphNeeds& all, const pregel::GraphNeeds& needs) {
+  all.push = all.push || needs.push;
+  all.out_edges = all.out_edges || needs.out_edges;
+  all.hubs = std::min(all.hubs, needs.hubs);
+  if (needs.dense) all.any_order = needs.any_order && (all.any_order || !all.dense);
+  all.dense = all.dense || needs.dense;
+}
+
+std::optional<LoadedGraphs> stored_graphs(pregel::Job& job, std::span<const GraphUser> users,
+                                          const pregel::GraphSource& source) {
+  LoadedGraphs loaded;
+  loaded.graph_of.assign(users.size(), users.size());
+  for (std::size_t first = 0; first < users.size(); ++first) {
+    if (loaded.graph_of[first] != users.size()) continue;
+    loaded.graph_of[first] = loaded.graphs.size();
+    const auto needs_of = [&](const std::vector<std::size_t>& steps) {
+      pregel::GraphNeeds needs = users[first].needs;
+      for (const std::size_t step : steps) {
+        loaded.graph_of.at(step) = loaded.graphs.size();
+        add_needs(needs, users[step].needs);
+      }
+      return needs;
+    };
+    std::optional<pregel::LoadedGraph> stored = job.stored_graph(first, needs_of, source);
+    if (!stored) return std::nullopt;
+    loaded.graphs.push_back(std::move(*stored));
+  }
+  return loaded;
+}
+
 GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOptions& build, bool weighted) {
   GraphPlan plan;
   for (const GraphUser& user : users) {
@@ -104,15 +134,7 @@ GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOp
              other.simple == needs.simple && (other.hubs == needs.hubs || !build.distribution.asks_for_cut());
     });
     plan.graph_of.push_back(static_cast<std::size_t>(same - plan.needs.begin()));
-    if (same == plan.needs.end()) {
-      plan.needs.push_back(needs);
-    } else {
-      same->push = same->push || needs.push;
-      same->out_edges = same->out_edges || needs.out_edges;
-      same->hubs = std::min(same->hubs, needs.hubs);
-      if (needs.dense) same->any_order = needs.any_order && (same->any_order || !same->dense);
-      same->dense = same->dense || needs.dense;
-    }
+    same == plan.needs.end() ? plan.needs.push_back(needs) : add_needs(*same, needs);
   }
   return plan;
 }

@@ -12,6 +12,7 @@
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/checkpoint/stored_graph.hpp"
+#include "pregel/job/job.hpp"
 
 namespace drivers {
 
@@ -55,6 +56,10 @@ struct LoadedGraphs {
 [[nodiscard]] LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& options,
                                        const std::vector<GraphUser>& users, const pregel::Placement& placement,
                                        core::ThreadTeam& team);
+
+/// The same from the job's checkpoints; nothing unless they have all graphs. Collective.
+[[nodiscard]] std::optional<LoadedGraphs> stored_graphs(pregel::Job& job, std::span<const GraphUser> users,
+                                                        const pregel::GraphSource& source);
 
 /// A source as the user wrote it, or a target; `line` of the --sources file, 0 for --source and --target.
 struct Source {

@@ -1,12 +1,13 @@
 #include "job_options.hpp"
 
-#include <algorithm>
 #include <string>
 
 #include <fmt/format.h>
 
+#include "core/files/atomic_file.hpp"
+#include "core/files/input_files.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "identity.hpp"
+#include "core/reading/compressed_stream.hpp"
 
 namespace drivers {
 namespace {
@@ -35,6 +36,98 @@ pregel::Distribution distribution_of(const PregelOptions& o) {
   return distribution;
 }
 
+/// What must be equal for a run to go on from another one's state.
+nlohmann::json identity_of(const PregelOptions& job, const AlgorithmChoice& o) {
+  const pregel::AlgorithmOptions a = algorithm_options_of(o);
+  // Null is what checkpoints of older versions have for later options.
+  const auto if_given = [](bool given, const nlohmann::json& value) { return given ? value : nlohmann::json(); };
+  const ChangeOptions& c = job.changes;
+  const ModeOptions& m = job.modes;
+  nlohmann::json identity = {
+      {"algorithm", o.algorithm},
+      {"--variant", a.variant},
+      {"--source", o.source},
+      {"--iterations", a.iterations ? nlohmann::json(*a.iterations) : nlohmann::json("not given")},
+      {"--damping", a.damping},
+      {"--tolerance", pregel::rank_tolerance(a.tolerance, 0)}, // the default of a large graph only makes its run longer
+      {"--precision", a.single_precision ? "float" : ""},      // as checkpoints of older versions have it
+      {"--parents", a.parents},
+      {"--p", a.walk_p},
+      {"--q", a.walk_q},
+      {"--layers", a.layers},
+      {"--width", a.width},
+      {"--sample", a.sample},
+      {"--values", o.values_file},
+      {"--resolution", if_given(a.resolution != 1, a.resolution)},
+      {"--unknown-target", if_given(o.unknown_target != "error", o.unknown_target)},
+      {"--delta", if_given(!c.delta.empty(), "given")},
+      {"--watch", if_given(!c.watch.empty(), "given")},
+      {"--from", if_given(!c.from.empty(), "given")},
+      {"--recompute", if_given(c.recompute, "given")},
+      {"--window", if_given(c.window.has_value(), c.window.value_or(0))},
+      {"--slide", if_given(c.slide.has_value(), c.slide.value_or(0))},
+      {"--mode", if_given(possible_form(o.run()) != nullptr, m.mode == "auto" ? "auto" : "async, adaptive or block")},
+      {"--not-serialisable", if_given(m.not_serialisable, "given")},
+      {"--fixed-threshold", if_given(m.fixed_threshold, "given")},
+      {"--temperature", if_given(m.temperature.has_value(), m.temperature.value_or(0))},
+      {"--combiner", o.combiner},
+      {"--seed", o.seed_or_usual()}};
+  for (const pregel::Parameter& parameter : o.run().algorithm.parameters) { // those that are not listed above
+    const auto given = o.asked.find(std::string(parameter.name));
+    identity.emplace(fmt::format("--{}", parameter.name), given == o.asked.end() ? "" : given->second);
+  }
+  std::string later; // as far as they decide which graphs are stored
+  for (const AlgorithmChoice& other : job.others)
+    later += fmt::format("{}{} ({})", later.empty() ? "" : ", ", other.algorithm, other.parameters.variant);
+  identity["--then"] = if_given(!later.empty(), later);
+  return identity;
+}
+
+/// The same for the stored graph; nothing when --resume leaves it to what is stored.
+nlohmann::json graph_identity_of(const PregelOptions& o) {
+  if (o.graph.empty() && o.generate.empty()) return nlohmann::json::object();
+  const std::string graph = o.graph.empty() || o.graph == core::kStandardInput ? o.graph : core::file_identity(o.graph);
+  return {{"--graph", graph},
+          {"--vertices", o.vertices.empty() ? "" : core::file_identity(o.vertices)},
+          {"--generate", o.generate},
+          {"--format", o.format},
+          {"--columns", o.columns},
+          {"--header", o.header},
+          {"--separator", o.separator},
+          {"--ids", o.ids},
+          {"--directed", o.directed},
+          {"--undirected", o.undirected},
+          {"--weighted", o.weighted},
+          {"--self-loops", o.self_loops},
+          {"--multi-edges", o.multi_edges},
+          {"--symmetrise", o.symmetrise},
+          {"--largest-component", o.largest_component},
+          {"--relabel", o.relabel}};
+}
+
+/// The files whose content must be equal too, by what the user calls them.
+std::map<std::string, std::string> graph_files_of(const PregelOptions& o) {
+  std::map<std::string, std::string> files;
+  if (!o.graph.empty()) files["--graph"] = o.graph;
+  if (!o.vertices.empty()) files["--vertices"] = o.vertices;
+  const std::string vertices = vertex_file_beside(o.graph);
+  if (vertices.empty()) return files;
+  // Whether they exist is not asked here: ranks that see different files would go on with different lists.
+  if (o.vertices.empty()) {
+    files["the vertices of --graph"] = vertices;
+    for (const std::string_view packed : core::compression_endings())
+      files[fmt::format("the vertices of --graph, {}", packed)] = fmt::format("{}{}", vertices, packed);
+  }
+  if (!o.asked_direction()) files["the properties of --graph"] = properties_beside(o.graph);
+  return files;
+}
+
+std::map<std::string, std::string> job_files_of(const PregelOptions& job, const AlgorithmChoice& o) {
+  if (!job.changes.delta.empty()) return {{"--delta", job.changes.delta}};
+  if (o.values_file.empty()) return {};
+  return {{"--values", o.values_file}};
+}
+
 } // namespace
 
 pregel::PartitionKind partition_kind_of(const PregelOptions& o) {
@@ -47,6 +140,9 @@ pregel::PartitionKind partition_kind_of(const PregelOptions& o) {
 
 pregel::JobOptions job_options_of(const PregelOptions& o, const core::Session& session) {
   const bool in_place = core::survives_failures() && o.on_failure != "abort";
+  std::vector<pregel::JobStep> later;
+  for (const AlgorithmChoice& other : o.others)
+    later.push_back({identity_of(o, other), job_files_of(o, other), other.run().algorithm.state_version});
   return {.threads = o.threads,
           .partition = partition_kind_of(o),
           .layout = o.layout == "segments" ? pregel::ArcLayout::segments : pregel::ArcLayout::automatic,
@@ -61,14 +157,15 @@ pregel::JobOptions job_options_of(const PregelOptions& o, const core::Session& s
                           .log_messages = o.log_messages,
                           .log_directory = o.log_dir.empty() && !in_place ? o.checkpoint_dir : o.log_dir,
                           .graph_files = graph_files_of(o),
-                          .job_files = job_files_of(o),
+                          .job_files = job_files_of(o, o),
                           .state_version = pregel::find_algorithm(o.algorithm).state_version},
-          .identity = identity_of(o),
+          .identity = identity_of(o, o),
           .graph_source = graph_identity_of(o),
           .silence_limit = o.timeout,
           .survive = o.on_failure != "abort",
           .slowness = slowness_of(o, session.first_rank(), session.world().size()),
-          .faults = faults_of(o)};
+          .faults = faults_of(o),
+          .later_steps = later};
 }
 
 pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& job) {
@@ -85,31 +182,15 @@ pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& jo
 
 std::vector<GraphUser> graph_users(const PregelOptions& o) {
   std::vector<GraphUser> users;
-  bool any_has_layouts = false, any_cuts = false;
   for (const AlgorithmChoice* choice : o.choices()) {
-    const pregel::Algorithm& algorithm = pregel::find_algorithm(choice->algorithm);
-    pregel::GraphNeeds needs = algorithm.needs(algorithm_options_of(*choice));
-    const bool combines_by_vertex = algorithm.combines &&
-                                    std::ranges::count(algorithm.uncombined_variants, choice->variant) == 0 &&
-                                    std::ranges::count(algorithm.by_part, choice->variant) == 0;
-    const bool has_layouts = needs.dense || combines_by_vertex;
-    if (o.layout != "auto") needs.dense = has_layouts && o.layout == "segments";
+    const pregel::AskedRun run = choice->run();
+    pregel::GraphNeeds needs = run.algorithm.needs(algorithm_options_of(*choice));
+    if (o.layout != "auto") needs.dense = has_feature(run, "layout") && o.layout == "segments";
     if (choice->combiner == "off") needs.dense = false;
-    if (choice->combiner == "off" || !choice->trace.empty() || !choice->trace_vertices.empty())
-      needs.hubs = pregel::HubSplit::whole;
-    if (const pregel::AsyncForm* const form = possible_form(o, *choice)) needs = form->needs;
-    any_has_layouts = any_has_layouts || has_layouts;
-    any_cuts = any_cuts || needs.hubs != pregel::HubSplit::whole;
-    users.push_back({&algorithm, needs});
+    if (!has_feature(run, "hub-threshold")) needs.hubs = pregel::HubSplit::whole;
+    if (const pregel::AsyncForm* const form = possible_form(run)) needs = form->needs;
+    users.push_back({&run.algorithm, needs});
   }
-  if (o.layout != "auto" && !any_has_layouts)
-    throw InputError(fmt::format("--layout {}: {}{} has one layout only", o.layout, o.algorithm,
-                                 o.variant == "standard" ? "" : " --variant " + o.variant));
-  if (distribution_of(o).asks_for_cut() && !any_cuts)
-    throw InputError(
-        fmt::format("--hub-threshold {}: hubs are cut for algorithms that fold all arcs in each superstep, such "
-                    "as pagerank, with their combiner and without a trace",
-                    o.hub_threshold));
   return users;
 }
 

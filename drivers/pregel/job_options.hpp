@@ -18,7 +18,7 @@ namespace drivers {
 /// For a run of `choice` in `job`; progress is not asked for. Local.
 [[nodiscard]] pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& job);
 
-/// One for each algorithm of the list. InputError for a layout or a vertex cut that none of them can use. Local.
+/// One for each algorithm of the list. Local.
 [[nodiscard]] std::vector<GraphUser> graph_users(const PregelOptions& options);
 
 } // namespace drivers

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "command_line.hpp"
@@ -43,24 +42,16 @@ pregel::ModelEdges read_model_edges(const core::Communicator& comm, const std::s
   });
 }
 
-void add_model_options(CLI::App& app, pregel::ModelOptions& o) {
-  const auto add_real = [&](const char* name, double& value, const char* text, double least, double most) {
-    app.add_option(name, value, text)->check(real_between(least, most))->capture_default_str();
-  };
-  app.add_option("--workers", o.workers, "number of simulated workers")->check(whole_number(1))->capture_default_str();
-  add_real("--damping", o.damping, "probability of following an edge", 0, 0.999);
-  add_real("--target", o.target, "stop when no PageRank value has a larger error", 1e-12, 1);
-  add_real("--threshold", o.threshold, "a larger change activates a vertex's neighbours", 1e-15, 1);
-  app.add_option("--check-every", o.check_every, "vertex updates between two checks of the error")
-      ->check(whole_number(1))
-      ->capture_default_str();
-  add_real("--straggler-cost", o.straggler_cost, "time units per update of a straggler; other vertices take 1", 1e-3,
-           1e6);
-  app.add_option("--hot", o.hot, "the central straggler (default: the last vertex with the largest in-degree)")
-      ->check(whole_number());
-  app.add_option("--peripheral", o.peripheral,
-                 "the peripheral straggler (default: the first vertex with the smallest in-degree)")
-      ->check(whole_number());
+void add_model_options(OptionTable& add, pregel::ModelOptions& o) {
+  add("workers", o.workers, "number of simulated workers", {.least = 1});
+  add("damping", o.damping, "probability of following an edge", {.most = 0.999});
+  add("target", o.target, "stop when no PageRank value has a larger error", {.least = 1e-12, .most = 1});
+  add("threshold", o.threshold, "a larger change activates a vertex's neighbours", {.least = 1e-15, .most = 1});
+  add("check-every", o.check_every, "vertex updates between two checks of the error", {.least = 1});
+  add("straggler-cost", o.straggler_cost, "time units per update of a straggler; other vertices take 1",
+      {.least = 1e-3, .most = 1e6});
+  add("hot", o.hot, "the central straggler (default: the last vertex with the largest in-degree)");
+  add("peripheral", o.peripheral, "the peripheral straggler (default: the first vertex with the smallest in-degree)");
 }
 
 void print_model_rows(const std::vector<pregel::ModelRow>& rows) {
@@ -76,33 +67,31 @@ void print_model_rows(const std::vector<pregel::ModelRow>& rows) {
 } // namespace
 
 void run_model_async(const core::Communicator& comm, int argc, char** argv) {
-  CLI::App app{
+  const TableCommand command{
+      fmt::format("{} {}", program_name(), kModelAsync),
       "Compares synchronous and asynchronous PageRank in a discrete-event simulation, with and without a slow vertex "
       "(straggler)."};
-  app.name(fmt::format("{} {}", program_name(), kModelAsync));
   pregel::ModelOptions options;
   std::string graph;
   bool real = false;
   double unit = 1e-3;
   std::optional<double> slowness;
-  app.add_option("--graph", graph,
-                 "directed edges as `u v` lines, with ids from 0 (default: a built-in small-world graph)")
-      ->option_text("FILE")
-      ->check(not_empty());
-  add_model_options(app, options);
-  auto* on_ranks = app.add_flag("--real", real, "run the same cases on this job's ranks, with vertices that sleep")
-                       ->excludes("--workers");
-  app.add_option("--unit", unit, "length of a time unit on real ranks")
-      ->option_text("SECONDS")
-      ->check(real_between(1e-6, 10))
-      ->capture_default_str()
-      ->needs(on_ranks);
-  app.add_option("--slow-rank", slowness, "compare all modes instead, with rank 1 slowed down by this factor")
-      ->option_text("FACTOR")
-      ->check(real_between(1, 1e6))
-      ->needs(on_ranks)
-      ->excludes("--straggler-cost", "--hot", "--peripheral");
-  if (answers_itself(comm, app, argc, argv)) return;
+  OptionTable add;
+  add("graph", graph, "directed edges as `u v` lines, with ids from 0 (default: a built-in small-world graph)",
+      {"FILE"});
+  add_model_options(add, options);
+  add("real", real, "run the same cases on this job's ranks, with vertices that sleep", {.excludes = {"workers"}});
+  add("unit", unit, "length of a time unit on real ranks",
+      {.placeholder = "SECONDS", .least = 1e-6, .most = 10, .needs = {"real"}});
+  add("slow-rank", slowness, "compare all modes instead, with rank 1 slowed down by this factor",
+      {.placeholder = "FACTOR",
+       .least = 1,
+       .most = 1e6,
+       .needs = {"real"},
+       .excludes = {"straggler-cost", "hot", "peripheral"}});
+  OptionValues values;
+  if (!parse_command_line(comm, command, add, {argv, argv + argc}, values)) return;
+  (void)add.apply(values);
   if (!graph.empty()) options.edges = read_model_edges(comm, graph);
   const std::vector<pregel::ModelRow> rows = slowness ? pregel::measured_modes(comm, options, unit, *slowness)
                                              : real   ? pregel::measured_table(comm, options, unit)

@@ -6,11 +6,8 @@
 #include <string>
 
 #include "algorithm_choice.hpp"
+#include "option_table.hpp"
 #include "pregel/async/forms.hpp"
-
-namespace CLI {
-class App;
-} // namespace CLI
 
 namespace drivers {
 
@@ -25,20 +22,15 @@ struct ModeOptions {
 };
 
 /// Adds them as the group "Mode".
-void add_mode_options(CLI::App& app, ModeOptions& options);
+void add_mode_options(OptionTable& add, ModeOptions& options);
 /// InputError for what does not go together, or not with an algorithm of the list. Local.
 void check_mode_options(const PregelOptions& options);
 
-/// The form that `choice` runs in, or with --mode auto may run in; null for supersteps with barriers. Local.
-[[nodiscard]] const pregel::AsyncForm* possible_form(const PregelOptions& options, const AlgorithmChoice& choice);
-/// The form that it runs in on this graph. Local; the same on every rank.
+/// The form that `choice` runs in on this graph; null for supersteps with barriers. Local; the same on every rank.
 [[nodiscard]] const pregel::AsyncForm* chosen_form(const PregelOptions& options, const AlgorithmChoice& choice,
                                                    const pregel::DistributedGraph& graph);
 /// What `form` is run with. Local.
 [[nodiscard]] pregel::FormOptions form_options_of(const ModeOptions& options, const pregel::AsyncForm& form,
                                                   pregel::AlgorithmOptions algorithm);
-
-/// Whether the algorithm has no synchronous form, so that it runs only with --serialisable or its opposite. Local.
-[[nodiscard]] bool needs_serialisable(const pregel::AsyncForm& form);
 
 } // namespace drivers

@@ -30,10 +30,12 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   bool dry_run = false;
   std::string memory = "auto";               ///< --memory-limit as typed
   std::optional<std::uint64_t> memory_limit; ///< bytes; nothing: what the machine has
+  std::optional<pregel::GraphSize> size;     ///< of edges that come from neither a file nor a generator
   ChangeOptions changes;
   ModeOptions modes;
   MonitorOptions monitor;
   std::vector<std::string> stragglers; ///< RANK:FACTOR each
+  std::vector<std::string> then_texts;
   std::vector<AlgorithmChoice> others; ///< one a --then, in their order
 
   std::string checkpoint_dir, log_dir, checkpoint_every = "auto", on_failure = "auto";
@@ -44,6 +46,8 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
 
   /// States are saved, on disk or in memory.
   [[nodiscard]] bool saves() const noexcept { return !checkpoint_dir.empty() || checkpoint_memory; }
+  /// --memory-limit is a size.
+  [[nodiscard]] bool is_memory_limited() const noexcept { return memory != "auto" && memory != "off"; }
   /// Supersteps between checkpoints; nothing for auto.
   [[nodiscard]] std::optional<std::uint64_t> every() const;
   /// The algorithms in the order in which they run; the pointers are into this object.
@@ -54,19 +58,15 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
 /// not started alike. Collective.
 [[nodiscard]] std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm, int argc, char** argv);
 
-/// An option as --help shows it.
-struct OptionHelp {
-  std::string name; ///< without dashes in front
-  std::string group, text;
-  std::string type;  ///< "TEXT:{on,off}", "FLOAT:NUMBER"; empty for a flag
-  std::string usual; ///< its default; empty where the text has it
-  bool repeats = false;
-};
-/// All options, for other front ends: the Python package makes its keywords of them. Local.
-[[nodiscard]] std::vector<OptionHelp> pregel_option_table();
+/// All options, bound to `options`. Local.
+[[nodiscard]] OptionTable option_table(PregelOptions& options);
+/// Fills `options`, which are new but for their algorithm. InputError for a malformed value. Collective.
+void set_options(const core::Communicator& comm, const OptionValues& values, PregelOptions& options);
 
-/// InputError for options that do not go together or not with their algorithm. Local.
-void check_pregel_options(const PregelOptions& options);
+/// InputError for options that do not go together or not with their algorithm; returns those without effect. Local.
+[[nodiscard]] std::vector<pregel::OptionWarning> check_pregel_options(const PregelOptions& options);
+/// Further probable mistakes, which release 0.1.0 of the program accepted. The program warns; Python refuses. Local.
+[[nodiscard]] std::vector<pregel::OptionWarning> option_warnings(const PregelOptions& options, int ranks);
 
 /// How many times slower than it is `rank` of `ranks` is to be: 1 unless --straggler names it. InputError for a rank
 /// that does not exist or is named twice, and for a factor that is no number of at least 1. Local.

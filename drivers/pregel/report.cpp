@@ -38,13 +38,6 @@ std::string why_cut_short(const AlgorithmChoice& choice, const Outcome& outcome)
                              : stopped + ", as its values still change by --tolerance or more: its result is not final";
 }
 
-void take_path(const core::Communicator& comm, const AlgorithmChoice& choice, const pregel::LoadedGraph& loaded,
-               pregel::GlobalId target, Outcome& outcome) {
-  pregel::ResultTable& result = outcome.last.result;
-  if (!outcome.cut_short()) outcome.path = find_path(comm, loaded, result, choice.source, choice.target, target);
-  if (!choice.parents) std::erase_if(result.columns, [](const auto& column) { return column.name == "parent"; });
-}
-
 std::vector<std::string> screen_lines(const core::Communicator& comm, const AlgorithmChoice& choice,
                                       const pregel::LoadedGraph& loaded, const Outcome& outcome) {
   const pregel::RunReport& report = outcome.last.report;
@@ -53,11 +46,12 @@ std::vector<std::string> screen_lines(const core::Communicator& comm, const Algo
   lines.push_back(fmt::format("{}: {} superstep{} in {:.4f} s, {} messages", choice.algorithm, report.supersteps(),
                               report.supersteps() == 1 ? "" : "s", seconds, report.messages_sent()));
   const auto& by_part = pregel::find_algorithm(choice.algorithm).by_part; // where most edges need no message
-  if (seconds > 0 && std::ranges::find(by_part, choice.variant) == by_part.end())
+  if (seconds > 0 && std::ranges::find(by_part, choice.parameters.variant) == by_part.end())
     lines.back() += fmt::format(", {:.1f} M edges/s", static_cast<double>(report.messages_sent()) / seconds / 1e6);
-  if (const std::optional<pregel::AsyncReport>& async = outcome.async) {
-    lines.push_back(fmt::format("  {}, {}: {} vertex computations, clock lead at most {}", name_of(async->mode),
-                                name_of(async->schedule), report.vertex_computations(), async->clock_lead.max()));
+  if (const nlohmann::json& async = outcome.async; !async.is_null()) {
+    lines.push_back(fmt::format("  {}, {}: {} vertex computations, clock lead at most {}", async.value("mode", ""),
+                                async.value("schedule", ""), report.vertex_computations(),
+                                async.at("clock_lead").at("max").dump()));
   }
   for (const auto& [name, value] : report.aggregates) lines.push_back(fmt::format("  {} = {}", name, value));
   if (outcome.path) {
@@ -80,8 +74,8 @@ nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& c
   nlohmann::json entry = outcome.last.report.to_json();
   entry["algorithm"] = choice.algorithm;
   entry["mode"] = "sync";
-  if (outcome.async) entry.update(outcome.async->to_json());
-  entry["variant"] = choice.variant;
+  if (!outcome.async.is_null()) entry.update(outcome.async);
+  entry["variant"] = choice.parameters.variant;
   entry["vertices"] = graph.vertex_count;
   entry["edges"] = graph.edge_count;
   entry["arcs"] = graph.arc_count;
@@ -108,11 +102,13 @@ nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& c
   return entry;
 }
 
-nlohmann::json listed(const std::vector<nlohmann::json>& entries) {
+/// The first entry's fields, and the other entries as the list "then".
+static nlohmann::json listed(const std::vector<nlohmann::json>& entries) {
   nlohmann::json document = entries.front();
   for (std::size_t i = 1; i < entries.size(); ++i) {
     nlohmann::json entry = entries[i];
-    entry.erase("recoveries"); // of the whole job
+    for (const nlohmann::json& written : entry["checkpoints"]) document["checkpoints"].push_back(written);
+    for (const char* of_the_job : {"checkpoints", "recoveries"}) entry.erase(of_the_job);
     document["then"].push_back(entry);
   }
   return document;
@@ -161,9 +157,9 @@ nlohmann::json NamedPath::to_json() const {
           {"weights", weights}};
 }
 
-NamedPath find_path(const core::Communicator& comm, const pregel::LoadedGraph& loaded,
-                    const pregel::ResultTable& result, const std::string& source, const std::string& target,
-                    pregel::GlobalId target_id) {
+static NamedPath find_path(const core::Communicator& comm, const pregel::LoadedGraph& loaded,
+                           const pregel::ResultTable& result, const std::string& source, const std::string& target,
+                           pregel::GlobalId target_id) {
   NamedPath path{source, target, {}, {}, {}};
   const std::vector<pregel::PathStep> steps = pregel::path_to(loaded.graph, result, target_id);
   if (steps.empty()) return path;
@@ -176,6 +172,14 @@ NamedPath find_path(const core::Communicator& comm, const pregel::LoadedGraph& l
   else
     for (const pregel::GlobalId id : ids) path.vertices.push_back(std::to_string(number(id)));
   return path;
+}
+
+void take_path(const core::Communicator& comm, const AlgorithmChoice& choice, const pregel::LoadedGraph& loaded,
+               pregel::GlobalId target, Outcome& outcome) {
+  pregel::ResultTable& result = outcome.last.result;
+  if (!outcome.cut_short()) outcome.path = find_path(comm, loaded, result, choice.source, choice.target, target);
+  if (!choice.parameters.parents)
+    std::erase_if(result.columns, [](const auto& column) { return column.name == "parent"; });
 }
 
 void JoinedResults::add(std::string_view algorithm, const pregel::ResultTable& result) {
@@ -193,8 +197,10 @@ void JoinedResults::add(std::string_view algorithm, const pregel::ResultTable& r
   }
 }
 
-nlohmann::json metrics_of(const core::Communicator& comm, const PregelOptions& options, const JobFacts& facts,
+nlohmann::json metrics_of(const pregel::Job& job, const PregelOptions& options, const JobFacts& facts,
                           const std::vector<nlohmann::json>& entries) {
+  const core::Communicator& comm = job.world();
+  const nlohmann::json recoveries = job.recoveries().to_json(comm);
   const std::uint64_t peak =
       core::all_reduce_value(comm, std::uint64_t{core::peak_resident_bytes()}, core::Reduce::max);
   return core::agree(comm, [&] {
@@ -206,11 +212,10 @@ nlohmann::json metrics_of(const core::Communicator& comm, const PregelOptions& o
          {"read_seconds", facts.read_seconds},
          {"bindings", core::to_json(facts.bindings)},
          {"peak_rss_bytes", peak},
-         {"checkpoints", facts.checkpoints},
-         {"resumed_from", facts.resumed_from ? nlohmann::json(*facts.resumed_from) : nlohmann::json(nullptr)},
-         {"recoveries", facts.recoveries}});
+         {"resumed_from", job.resumed_from() ? nlohmann::json(*job.resumed_from()) : nlohmann::json(nullptr)},
+         {"recoveries", recoveries}});
     nlohmann::json stamp = core::build_stamp();
-    stamp.update({{"command_line", facts.command_line},
+    stamp.update({{"command_line", options.command_line},
                   {"seed", options.seed_or_usual()},
                   {"graph", facts.graph},
                   {"graph_fingerprint", document["graph_fingerprint"]}});
@@ -218,15 +223,6 @@ nlohmann::json metrics_of(const core::Communicator& comm, const PregelOptions& o
     document.erase("graph_fingerprint");
     document["stamp"] = stamp;
     return document;
-  });
-}
-
-void write_metrics(const core::Communicator& comm, const PregelOptions& options, const JobFacts& facts,
-                   const std::vector<nlohmann::json>& entries) {
-  if (options.metrics.empty()) return;
-  const nlohmann::json document = metrics_of(comm, options, facts, entries);
-  core::agree(comm, [&] {
-    if (comm.rank() == 0) core::write_json(options.metrics, document);
   });
 }
 

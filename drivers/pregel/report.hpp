@@ -15,6 +15,7 @@
 #include "options.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/checkpoint/stored_graph.hpp"
+#include "pregel/job/job.hpp"
 #include "pregel/results/results.hpp"
 
 namespace drivers {
@@ -42,16 +43,11 @@ struct NamedPath {
   [[nodiscard]] nlohmann::json to_json() const;
 };
 
-/// From the source of `result`, which has parents, to `target`. Collective; the same on every rank.
-[[nodiscard]] NamedPath find_path(const core::Communicator& comm, const pregel::LoadedGraph& loaded,
-                                  const pregel::ResultTable& result, const std::string& source,
-                                  const std::string& target, pregel::GlobalId target_id);
-
 struct Outcome {
   pregel::AlgorithmRun last;
   std::vector<RunSummary> runs;
-  std::optional<NamedPath> path;            ///< to --target
-  std::optional<pregel::AsyncReport> async; ///< of the last run, if it had no barriers
+  std::optional<NamedPath> path; ///< to --target
+  nlohmann::json async;          ///< AsyncReport of the last run, if it had no barriers
 
   [[nodiscard]] double median_seconds() const;
   /// Some run was ended while there was work left.
@@ -75,9 +71,6 @@ void take_path(const core::Communicator& comm, const AlgorithmChoice& choice, co
                                       const pregel::DistributedGraph& graph, const Outcome& outcome,
                                       double output_seconds);
 
-/// The entries as one document: the first one's fields, and those of the others as the list "then". Local.
-[[nodiscard]] nlohmann::json listed(const std::vector<nlohmann::json>& entries);
-
 // The results of all algorithms of a list as one table: a row a vertex.
 
 class JoinedResults {
@@ -96,22 +89,14 @@ class JoinedResults {
 
 /// What a job knows of itself when it ends.
 struct JobFacts {
-  std::string command_line;
   std::string graph;                   ///< its description
   double load_seconds = 0;             ///< the slowest rank's, all of it
   double read_seconds = 0;             ///< reading or generating alone
   std::vector<core::Binding> bindings; ///< a rank
-  nlohmann::json checkpoints;
-  nlohmann::json recoveries;
-  std::optional<std::uint64_t> resumed_from; ///< by --resume
 };
 
 /// `entries`: an algorithm each. Collective.
-[[nodiscard]] nlohmann::json metrics_of(const core::Communicator& comm, const PregelOptions& options,
-                                        const JobFacts& facts, const std::vector<nlohmann::json>& entries);
-
-/// Rank 0 writes the file, if one is wanted. `entries`: an algorithm each. Collective.
-void write_metrics(const core::Communicator& comm, const PregelOptions& options, const JobFacts& facts,
-                   const std::vector<nlohmann::json>& entries);
+[[nodiscard]] nlohmann::json metrics_of(const pregel::Job& job, const PregelOptions& options, const JobFacts& facts,
+                                        const std::vector<nlohmann::json>& entries);
 
 } // namespace drivers

@@ -9,23 +9,6 @@
 #include "pregel/job/recovery_log.hpp"
 
 namespace drivers {
-namespace {
-
-core::Timeline::Kind kind_of(pregel::Phase phase) {
-  using Kind = core::Timeline::Kind;
-  switch (phase) {
-    case pregel::Phase::restore: return Kind::restore;
-    case pregel::Phase::checkpoint:
-    case pregel::Phase::commit: return Kind::checkpoint;
-    case pregel::Phase::compute: return Kind::compute;
-    case pregel::Phase::barrier: return Kind::wait;
-    case pregel::Phase::exchange: break;
-  }
-  return Kind::exchange;
-}
-
-} // namespace
-
 JobTimeline::JobTimeline(const PregelOptions& options, int process, int ranks) : path_(options.timeline) {
   if (path_.empty()) return;
   const std::size_t spans = core::Timeline::usual_spans(ranks, options.threads);
@@ -49,15 +32,6 @@ void JobTimeline::begins(const std::string& algorithm) {
   if (!timeline_) return;
   timeline_->mark("begins: " + algorithm);
   timeline_->working_for(core::Timeline::Kind::load); // its arrays
-}
-
-void JobTimeline::phase_begins(pregel::Phase phase, std::uint64_t superstep) {
-  if (timeline_) timeline_->working_for(kind_of(phase), superstep);
-}
-
-void JobTimeline::phase_ends(pregel::Phase phase, std::uint64_t superstep, double seconds,
-                             core::Timeline::Clock::time_point end) {
-  if (timeline_) timeline_->add(kind_of(phase), seconds, end, superstep);
 }
 
 void JobTimeline::run_ends(const pregel::RunReport& /*report*/) {

@@ -22,6 +22,8 @@ class JobTimeline final : public pregel::RunObserver {
   /// The work of the team's threads is drawn from now on. Local.
   void watch(core::ThreadTeam& team);
 
+  /// For RunOptions::timeline.
+  [[nodiscard]] core::Timeline* get() const noexcept { return timeline_.get(); }
   /// Begins; InputError if the file cannot be created. Collective.
   void start(const core::Communicator& comm);
 
@@ -38,9 +40,6 @@ class JobTimeline final : public pregel::RunObserver {
   void begins(const std::string& algorithm);
 
   // RunObserver.
-  void phase_begins(pregel::Phase phase, std::uint64_t superstep) override;
-  void phase_ends(pregel::Phase phase, std::uint64_t superstep, double seconds,
-                  core::Timeline::Clock::time_point end) override;
   void run_ends(const pregel::RunReport& report) override;
   void ranks_lost(const core::RankFailure& failure, std::uint64_t superstep) override;
   void recovered(const pregel::Recovery& recovery) override;

@@ -6,7 +6,6 @@
 #include <map>
 #include <sstream>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -27,66 +26,44 @@ constexpr std::array kFederatedOptions{
 /// Unless they are given. Four keep the bubble below a fifth (Huang et al. 2019, section 2.3).
 constexpr std::size_t kMicroBatchesOfAStage = 4;
 
-void add_parallel_options(CLI::App& app, PstrainOptions& o) {
-  const std::string group = "Model parallelism (allreduce)";
-  app.add_option("--parallel", o.parallel,
-                 "D workers (default: ranks / (P * T)), each with P pipeline stages whose layers are split T ways "
-                 "(defaults: 1); every option of this group implies --strategy allreduce")
-      ->option_text("data=D,pipeline=P,tensor=T")
-      ->check(not_empty())
-      ->group(group);
-  app.add_option(
-         "--micro-batches", o.spread.micro_batches,
-         "micro-batches per batch (default: 4 per pipeline stage, limited by the batch size; 1 without a pipeline)")
-      ->check(whole_number(1))
-      ->group(group);
-  app.add_option("--schedule", o.schedule,
-                 "pipeline schedule: gpipe runs all forward passes first, 1f1b alternates forward and backward passes")
-      ->check(CLI::IsMember({"gpipe", "1f1b"}))
-      ->capture_default_str()
-      ->group(group);
-  app.add_option("--zero", o.spread.zero,
-                 "ZeRO stage: 1 shards the optimizer state across the workers, 2 also the gradients")
-      ->option_text("0|1|2")
-      ->check(CLI::Range(0, 2))
-      ->capture_default_str()
-      ->group(group);
-  app.add_flag("--recompute", o.spread.recompute, "save memory by recomputing activations (activation checkpointing)")
-      ->group(group);
+void add_parallel_options(OptionTable& add, PstrainOptions& o) {
+  add.group = "Model parallelism (allreduce)";
+  add("parallel", o.parallel,
+      "D workers (default: ranks / (P * T)), each with P pipeline stages whose layers are split T ways (defaults: 1); "
+      "every option of this group implies --strategy allreduce",
+      {"data=D,pipeline=P,tensor=T"});
+  add("micro-batches", o.spread.micro_batches,
+      "micro-batches per batch (default: 4 per pipeline stage, limited by the batch size; 1 without a pipeline)",
+      {.least = 1});
+  add("schedule", o.schedule,
+      "pipeline schedule: gpipe runs all forward passes first, 1f1b alternates forward and backward passes",
+      {.choices = {"gpipe", "1f1b"}});
+  add("zero", o.spread.zero, "ZeRO stage: 1 shards the optimizer state across the workers, 2 also the gradients",
+      {.placeholder = "0|1|2", .most = 2});
+  add("recompute", o.spread.recompute, "save memory by recomputing activations (activation checkpointing)");
 }
 
-void add_federated_options(CLI::App& app, PstrainOptions& o) {
-  const std::string group = "Federated training";
+void add_federated_options(OptionTable& add, PstrainOptions& o) {
+  add.group = "Federated training";
   ps::FederatedOptions& f = o.training.federated;
-  const auto add_real = [&](const char* name, auto& value, const char* what, double least, double most) {
-    return app.add_option(name, value, what)->check(real_between(least, most))->group(group);
-  };
-  app.add_flag("--federated", o.federated, "the same as --strategy federated")->group(group);
-  app.add_option("--method", o.method, "FedAvg, FedProx (with a proximal term) or FedAdam (Adam on the server)")
-      ->check(CLI::IsMember({"fedavg", "fedprox", "fedadam"}))
-      ->capture_default_str()
-      ->group(group);
-  add_real("--participation", f.participation, "fraction of the workers selected in each round", 1e-9, 1)
-      ->capture_default_str();
-  app.add_option("--drop-outs", f.drop_outs, "number of selected workers that drop out in each round (default: 0)")
-      ->check(whole_number())
-      ->group(group);
-  add_real("--drop-out-rate", f.drop_out_rate, "probability that each other selected worker drops out (default: 0)", 0,
-           1);
-  add_real("--proximal", f.proximal, "weight mu of FedProx's proximal term", 0, 1e9)->capture_default_str();
-  add_real("--server-learning-rate", f.server_learning_rate, "step size of the server (default: 1; fedadam: 0.01)",
-           1e-300, 1e9);
-  app.add_flag("--secure-aggregation", f.secure, "mask the updates, so that the server sees only their sum")
-      ->group(group);
-  add_real("--clip", f.privacy.clip, "clip each worker's update to this norm", 1e-9, 1e6);
-  add_real("--noise-multiplier", f.privacy.noise_multiplier,
-           "differential privacy: add noise with standard deviation X times --clip to the sum of the updates",
-           ps::kLeastNoiseMultiplier, 1e6);
-  add_real("--delta", f.privacy.delta, "the delta for which epsilon is reported", 1e-300, 1)->capture_default_str();
-  app.add_option("--noise-seed", f.privacy.noise_seed,
-                 "seed for reproducible experiments; anyone who knows it can remove the noise (default: a secret seed)")
-      ->check(whole_number())
-      ->group(group);
+  add("federated", o.federated, "the same as --strategy federated");
+  add("method", o.method, "FedAvg, FedProx (with a proximal term) or FedAdam (Adam on the server)",
+      {.choices = {"fedavg", "fedprox", "fedadam"}});
+  add("participation", f.participation, "fraction of the workers selected in each round", {.least = 1e-9, .most = 1});
+  add("drop-outs", f.drop_outs, "number of selected workers that drop out in each round (default: 0)");
+  add("drop-out-rate", f.drop_out_rate, "probability that each other selected worker drops out (default: 0)",
+      {.most = 1});
+  add("proximal", f.proximal, "weight mu of FedProx's proximal term", {.most = 1e9});
+  add("server-learning-rate", f.server_learning_rate, "step size of the server (default: 1; fedadam: 0.01)",
+      {.least = 1e-300, .most = 1e9});
+  add("secure-aggregation", f.secure, "mask the updates, so that the server sees only their sum");
+  add("clip", f.privacy.clip, "clip each worker's update to this norm", {.least = 1e-9, .most = 1e6});
+  add("noise-multiplier", f.privacy.noise_multiplier,
+      "differential privacy: add noise with standard deviation X times --clip to the sum of the updates",
+      {.least = ps::kLeastNoiseMultiplier, .most = 1e6});
+  add("delta", f.privacy.delta, "the delta for which epsilon is reported", {.least = 1e-300, .most = 1});
+  add("noise-seed", f.privacy.noise_seed,
+      "seed for reproducible experiments; anyone who knows it can remove the noise (default: a secret seed)");
 }
 
 /// The first of these options that the command line has, or null.
@@ -188,9 +165,9 @@ void describe_federated(const PstrainOptions& o, const nlohmann::json& found, st
 
 } // namespace
 
-void add_mode_options(CLI::App& app, PstrainOptions& options) {
-  add_parallel_options(app, options);
-  add_federated_options(app, options);
+void add_mode_options(OptionTable& add, PstrainOptions& options) {
+  add_parallel_options(add, options);
+  add_federated_options(add, options);
 }
 
 void choose_strategy(PstrainOptions& o) {

@@ -5,7 +5,6 @@
 #include <charconv>
 #include <limits>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -33,59 +32,34 @@ using core::InputError;
 
 constexpr double kLargest = std::numeric_limits<double>::max();
 
-void add_data_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("model", o.model, "what to train (see below)");
-  app.add_option("--data", o.data,
-                 "LIBSVM, CSV with a header, or IDX images, optionally compressed; - for standard input; digits; or "
-                 "`synthetic:KIND,rows=N,...` with the kind ridge, logistic, softmax, images or sequences and the keys "
-                 "features, classes, size, length, noise and seed")
-      ->option_text("SOURCE")
-      ->group("Data and model");
-  app.add_option("--test", o.test, "test set (digits and synthetic data include one)")
-      ->option_text("FILE")
-      ->group("Data and model");
-  app.add_option("--label", o.label, "CSV column with the labels (default: label)")
-      ->option_text("NAME")
-      ->group("Data and model");
-  app.add_option("--features", o.features, "number of input features (default: from the data)")
-      ->check(whole_number(1))
-      ->group("Data and model");
-  app.add_option("--classes", o.classes, "number of classes (default: the largest label + 1)")
-      ->check(CLI::Range(2, 65536))
-      ->group("Data and model");
-  app.add_option("--pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the largest value)")
-      ->check(CLI::IsMember({1, 16, 255}))
-      ->group("Data and model");
-  app.add_option("--precision", o.precision,
-                 "floating-point type of the parameters (default: double for linear models, float for neural networks)")
-      ->check(CLI::IsMember({"float", "double"}))
-      ->group("Data and model");
-  app.add_option("--l2", o.l2, "L2 penalty: adds X/2 times the squared weights to the loss")
-      ->check(real_between(0, kLargest))
-      ->capture_default_str()
-      ->group("Data and model");
-  app.add_option("--hidden", o.hidden, "mlp: units in each hidden layer")
-      ->option_text("N,N,...")
-      ->delimiter(',')
-      ->check(whole_number(1))
-      ->capture_default_str()
-      ->group("Data and model");
-  for (const auto& [name, size, what] :
-       {std::tuple{"--layers", &o.encoder.layers, "transformer: number of encoder layers"},
-        {"--width", &o.encoder.width, "transformer: embedding dimension"},
-        {"--heads", &o.encoder.heads, "transformer: number of attention heads"}})
-    app.add_option(name, *size, what)->check(whole_number(1))->capture_default_str()->group("Data and model");
-  app.add_option("--alpha", o.alpha,
-                 "non-IID data: split each class among the workers by Dirichlet(X) proportions; smaller values give "
-                 "more skew (default: round-robin)")
-      ->check(real_between(1e-6, 1e9))
-      ->group("Data and model");
-  app.add_option("--memory-limit", o.memory,
-                 "memory for the data of all ranks of a host: half of what is available (auto), unlimited (off), or a "
-                 "size such as 500M or 12G; larger data is streamed from files in TMPDIR")
-      ->option_text("auto|off|BYTES")
-      ->capture_default_str()
-      ->group("Data and model");
+void add_data_options(OptionTable& add, PstrainOptions& o) {
+  add.group = "Data and model";
+  add("data", o.data,
+      "LIBSVM, CSV with a header, or IDX images, optionally compressed; - for standard input; digits; or "
+      "`synthetic:KIND,rows=N,...` with the kind ridge, logistic, softmax, images or sequences and the keys features, "
+      "classes, size, length, noise and seed",
+      {"SOURCE"});
+  add("test", o.test, "test set (digits and synthetic data include one)", {"FILE"});
+  add("label", o.label, "CSV column with the labels (default: label)", {"NAME"});
+  add("features", o.features, "number of input features (default: from the data)", {.least = 1});
+  add("classes", o.classes, "number of classes (default: the largest label + 1)", {.least = 2, .most = 65536});
+  add("pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the largest value)",
+      {.choices = {"1", "16", "255"}});
+  add("precision", o.precision,
+      "floating-point type of the parameters (default: double for linear models, float for neural networks)",
+      {.choices = {"float", "double"}});
+  add("l2", o.l2, "L2 penalty: adds X/2 times the squared weights to the loss");
+  add("layers", o.encoder.layers, "transformer: number of encoder layers", {.least = 1});
+  add("width", o.encoder.width, "transformer: embedding dimension", {.least = 1});
+  add("heads", o.encoder.heads, "transformer: number of attention heads", {.least = 1});
+  add("alpha", o.alpha,
+      "non-IID data: split each class among the workers by Dirichlet(X) proportions; smaller values give more skew "
+      "(default: round-robin)",
+      {.least = 1e-6, .most = 1e9});
+  add("memory-limit", o.memory,
+      "memory for the data of all ranks of a host: half of what is available (auto), unlimited (off), or a size such "
+      "as 500M or 12G; larger data is streamed from files in TMPDIR",
+      {"auto|off|BYTES"});
 }
 
 CLI::Validator bound_on_staleness() {
@@ -96,124 +70,79 @@ CLI::Validator bound_on_staleness() {
           "NUMBER|inf"};
 }
 
-void add_strategy_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--strategy", o.training.strategy, "how workers synchronise; `pstrain --help` lists the strategies")
-      ->option_text("NAME")
-      ->capture_default_str()
-      ->group("Strategy");
-  app.add_option("--workers", o.workers,
-                 "number of logical workers, on which the result depends instead of the ranks (default: one per rank "
-                 "that is not a dedicated server; with --resume, as before)")
-      ->check(whole_number(1))
-      ->group("Strategy");
-  app.add_option("--servers", o.servers,
-                 "use the last N ranks as dedicated parameter servers; all makes every rank both worker and server "
-                 "(default if the strategy has servers: --replicas + 1, or all if that leaves no worker)")
-      ->option_text("N|all")
-      ->group("Strategy");
-  app.add_option("--staleness", o.staleness,
-                 for_strategies("staleness", "rounds by which a worker may lead the slowest"))
-      ->option_text("N|inf")
-      ->check(bound_on_staleness())
-      ->capture_default_str()
-      ->group("Strategy");
-  app.add_flag("--racy", o.training.racy, for_strategies("racy", "read parameters without atomicity (Hogwild)"))
-      ->group("Strategy");
-  app.add_option("--table", o.table,
-                 "workers pull and push all parameters (dense) or only those of their batch (sparse); sparse needs a "
-                 "linear model on sparse data, async or ssp, and sgd or adagrad")
-      ->check(CLI::IsMember({"dense", "sparse"}))
-      ->capture_default_str()
-      ->group("Strategy");
-  app.add_option("--local-steps", o.training.local_steps,
-                 for_strategies("local-steps", "local steps between two exchanges"))
-      ->check(whole_number(1))
-      ->capture_default_str()
-      ->group("Strategy");
-  app.add_option("--rho", o.training.rho,
-                 for_strategies("rho", "elastic coefficient, as learning rate times rho (default: 0.9 / workers)"))
-      ->check(real_between(1e-300, kLargest))
-      ->group("Strategy");
-  app.add_option("--topology", o.training.topology,
-                 for_strategies("topology",
-                                "communication graph; exponential has one peer that changes every round; a file has `A "
-                                "B` per edge or `A -> B` per directed edge"))
-      ->option_text("ring|torus|complete|exponential|FILE")
-      ->capture_default_str()
-      ->group("Strategy");
+void add_strategy_options(OptionTable& add, PstrainOptions& o) {
+  add.group = "Strategy";
+  add("strategy", o.training.strategy, "how workers synchronise; `pstrain --help` lists the strategies", {"NAME"});
+  add("workers", o.workers,
+      "number of logical workers, on which the result depends instead of the ranks (default: one per rank that is not "
+      "a dedicated server; with --resume, as before)",
+      {.least = 1});
+  add("servers", o.servers,
+      "use the last N ranks as dedicated parameter servers; all makes every rank both worker and server (default if "
+      "the strategy has servers: --replicas + 1, or all if that leaves no worker)",
+      {"N|all"});
+  add("staleness", o.staleness, for_strategies("staleness", "rounds by which a worker may lead the slowest"),
+      {"N|inf"});
+  add("racy", o.training.racy, for_strategies("racy", "read parameters without atomicity (Hogwild)"));
+  add("table", o.table,
+      "workers pull and push all parameters (dense) or only those of their batch (sparse); sparse needs a linear model "
+      "on sparse data, async or ssp, and sgd or adagrad",
+      {.choices = {"dense", "sparse"}});
+  add("local-steps", o.training.local_steps, for_strategies("local-steps", "local steps between two exchanges"),
+      {.least = 1});
+  add("rho", o.training.rho,
+      for_strategies("rho", "elastic coefficient, as learning rate times rho (default: 0.9 / workers)"),
+      {.least = 1e-300});
+  add("topology", o.training.topology,
+      for_strategies("topology",
+                     "communication graph; exponential has one peer that changes every round; a file has `A B` per "
+                     "edge or `A -> B` per directed edge"),
+      {"ring|torus|complete|exponential|FILE"});
 }
 
-void add_training_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--epochs", o.epochs, "passes over the training data")
-      ->check(real_between(1e-9, 1e9))
-      ->group("Training");
-  app.add_option("--gradients", o.gradients, "gradient steps per worker, instead of --epochs")
-      ->check(whole_number(1))
-      ->group("Training");
-  app.add_option("--target-loss", o.training.target_loss, "stop when the monitored loss reaches this value")
-      ->check(real_between(-kLargest, kLargest))
-      ->group("Training");
-  app.add_option("--batch", o.batch, "mini-batch size per worker")->check(whole_number(1))->group("Training");
-  app.add_option("--learning-rate", o.learning_rate, "step size")
-      ->check(real_between(1e-300, kLargest))
-      ->group("Training");
-  app.add_option("--optimizer", o.rule, "sgd, momentum, adagrad, rmsprop or adam")
-      ->option_text("NAME")
-      ->group("Training");
-  app.add_option("--momentum", o.training.update.momentum, "coefficient of the momentum optimizer")
-      ->capture_default_str()
-      ->group("Training");
-  app.add_option("--seed", o.training.seed, "random seed for initialisation and shuffling")
-      ->check(whole_number())
-      ->capture_default_str()
-      ->group("Training");
-  app.add_option("--loss-sample", o.loss_sample, "monitor the loss on the first N training rows; 0 disables monitoring")
-      ->check(whole_number())
-      ->capture_default_str()
-      ->group("Training");
-  app.add_option(
-         "--loss-every", o.training.loss_every,
-         "updates between two evaluations of the monitored loss (default: as often as fits in 5% of the run time)")
-      ->check(whole_number(1))
-      ->group("Training");
+void add_training_options(OptionTable& add, PstrainOptions& o) {
+  add.group = "Training";
+  add("epochs", o.epochs, "passes over the training data", {.least = 1e-9, .most = 1e9});
+  add("gradients", o.gradients, "gradient steps per worker, instead of --epochs", {.least = 1});
+  add("target-loss", o.training.target_loss, "stop when the monitored loss reaches this value", {.least = -kLargest});
+  add("batch", o.batch, "mini-batch size per worker", {.least = 1});
+  add("learning-rate", o.learning_rate, "step size", {.least = 1e-300});
+  add("optimizer", o.rule, "sgd, momentum, adagrad, rmsprop or adam",
+      {.placeholder = "NAME", .quirk = OptionQuirk::may_be_empty});
+  add("momentum", o.training.update.momentum, "coefficient of the momentum optimizer", {.least = -kLargest});
+  add("seed", o.training.seed, "random seed for initialisation and shuffling");
+  add("loss-sample", o.loss_sample, "monitor the loss on the first N training rows; 0 disables monitoring");
+  add("loss-every", o.training.loss_every,
+      "updates between two evaluations of the monitored loss (default: as often as fits in 5% of the run time)",
+      {.least = 1});
 }
 
-void add_drill_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--inject", o.inject,
-                 "inject a fault: `rank=R,step=S[,signal=KILL|STOP|TERM]`, `rank=R,where=recovery`, `rank=R,write=N` "
-                 "or `bitflip,worker=W,step=S[,where=wire|compute][,element=E][,bit=B]`; may be repeated")
-      ->option_text("SPEC")
-      ->allow_extra_args(false)
-      ->group("Drills");
-  app.add_option("--straggler", o.stragglers, "slow a worker's gradients down by this factor; may be repeated")
-      ->option_text("WORKER:FACTOR")
-      ->group("Drills");
-  app.add_option("--gradient-seconds", o.gradient_seconds,
-                 "sleep until each gradient has taken this long, times the factor for a straggler (default: 0)")
-      ->option_text("SECONDS")
-      ->check(real_between(0, 1e6))
-      ->group("Drills");
-  app.add_option("--straggler-mode", o.straggler_mode, "whether a straggler sleeps or repeats its computation")
-      ->check(CLI::IsMember({"sleep", "compute"}))
-      ->capture_default_str()
-      ->group("Drills");
+void add_drill_options(OptionTable& add, PstrainOptions& o) {
+  add.group = "Drills";
+  add("inject", o.inject,
+      "inject a fault: `rank=R,step=S[,signal=KILL|STOP|TERM]`, `rank=R,where=recovery`, `rank=R,write=N` or "
+      "`bitflip,worker=W,step=S[,where=wire|compute][,element=E][,bit=B]`; may be repeated",
+      {"SPEC"});
+  add("straggler", o.stragglers, "slow a worker's gradients down by this factor; may be repeated",
+      {.placeholder = "WORKER:FACTOR", .quirk = OptionQuirk::takes_many_words});
+  add("gradient-seconds", o.gradient_seconds,
+      "sleep until each gradient has taken this long, times the factor for a straggler (default: 0)",
+      {.placeholder = "SECONDS", .most = 1e6});
+  add("straggler-mode", o.straggler_mode, "whether a straggler sleeps or repeats its computation",
+      {.choices = {"sleep", "compute"}});
 }
 
-void add_output_options(CLI::App& app, PstrainOptions& o) {
-  app.add_option("--output", o.output, "write the model as HDF5, or with --predict one line of text per row")
-      ->option_text("FILE")
-      ->group("Output");
-  app.add_option("--metrics", o.metrics, "write the loss curve, timings and counters as JSON")
-      ->option_text("FILE")
-      ->group("Output");
-  app.add_option("--predict", o.predict,
-                 "apply this model to --data instead of training; digits and synthetic data supply their test set; "
-                 "needs --output")
-      ->option_text("FILE")
-      ->group("Output");
-  auto* progress = app.add_flag("--progress", o.progress, "print progress even if standard error is not a terminal")
-                       ->group("Output");
-  app.add_flag("--quiet", o.quiet, "print errors only")->excludes(progress)->group("Output");
+void add_output_options(OptionTable& add, PstrainOptions& o) {
+  add.group = "Output";
+  add("output", o.output, "write the model as HDF5, or with --predict one line of text per row",
+      {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
+  add("metrics", o.metrics, "write the loss curve, timings and counters as JSON",
+      {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
+  add("predict", o.predict,
+      "apply this model to --data instead of training; digits and synthetic data supply their test set; needs --output",
+      {"FILE"});
+  add("progress", o.progress, "print progress even if standard error is not a terminal");
+  add("quiet", o.quiet, "print errors only", {.excludes = {"progress"}});
 }
 
 void complete_pace(PstrainOptions& o) {
@@ -283,17 +212,26 @@ std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& co
   app.footer(pstrain_help_footer());
   add_config_option(app);
   app.set_version_flag("--version", "pstrain " + core::build_stamp().at("version").get<std::string>());
-  add_data_options(app, options);
-  add_strategy_options(app, options);
-  add_training_options(app, options);
-  add_mode_options(app, options);
-  add_resilience_options(app, options);
-  add_drill_options(app, options);
-  add_output_options(app, options);
-  add_monitor_options(app, options.monitor);
-  for (const char* name : {"--data", "--test", "--label", "--servers", "--topology", "--predict", "--checkpoint-dir"})
-    app.get_option(name)->check(not_empty());
-  for (const char* name : {"--output", "--metrics"}) app.get_option(name)->transform(output_name());
+  app.add_option("model", options.model, "what to train (see below)");
+  OptionTable add;
+  add_data_options(add, options);
+  add_strategy_options(add, options);
+  add_training_options(add, options);
+  add_mode_options(add, options);
+  add_resilience_options(add, options);
+  add_drill_options(add, options);
+  add_output_options(add, options);
+  add_monitor_options(add, options.monitor);
+  add.declare(app);
+  app.get_option("--staleness")->check(bound_on_staleness());
+  app.get_option("--verify")->delimiter(',');
+  for (const char* name : {"--clip", "--noise-multiplier"}) app.get_option(name)->default_str("");
+  CLI::Option* const hidden = app.add_option("--hidden", options.hidden, "mlp: units in each hidden layer");
+  hidden->option_text("N,N,...")
+      ->delimiter(',')
+      ->check(whole_number(1))
+      ->capture_default_str()
+      ->group("Data and model");
   const CommandSyntax syntax{.usage = kPstrainUsage,
                              .short_help = pstrain_help_page,
                              .alternatives = {{"--epochs", "--gradients"}, {"--strategy", "--federated"}}};

@@ -13,15 +13,12 @@
 
 #include "core/mpi/communicator.hpp"
 #include "monitor_options.hpp"
+#include "option_table.hpp"
 #include "ps/models/model.hpp"
 #include "ps/training/roles.hpp"
 #include "ps/training/training_checkpoints.hpp"
 #include "ps/training/training_job.hpp"
 #include "ps/training/training_options.hpp"
-
-namespace CLI {
-class App;
-}
 
 namespace drivers {
 
@@ -79,12 +76,12 @@ struct PstrainOptions {
 [[nodiscard]] std::string for_strategies(std::string_view option, std::string_view what);
 
 /// The options against deaths, stragglers, slow networks and corruption (resilience_options.cpp). Local.
-void add_resilience_options(CLI::App& app, PstrainOptions& options);
+void add_resilience_options(OptionTable& add, PstrainOptions& options);
 /// Translates them for the library, and refuses what does not go together. InputError. Local.
 void complete_resilience_options(PstrainOptions& options);
 
 /// The options of models that are spread over ranks, and of federated training (mode_options.cpp). Local.
-void add_mode_options(CLI::App& app, PstrainOptions& options);
+void add_mode_options(OptionTable& add, PstrainOptions& options);
 /// Chooses the strategy that these options imply, if none was named. InputError. Local.
 void choose_strategy(PstrainOptions& options);
 /// Translates them for the library once the batch is known, and refuses what does not go together. InputError. Local.

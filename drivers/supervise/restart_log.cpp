@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <system_error>
 
 namespace supervise {
@@ -39,16 +40,20 @@ namespace {
 /// is written last, and numbers in names have leading zeros). Empty if there is none; nothing if that is unknown.
 std::optional<std::string> newest_checkpoint(const std::string& directory) {
   std::string newest;
+  std::set<std::string> of_later_steps; // of pregel --then
   std::error_code error;
   for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
        entry.increment(error)) {
     std::error_code unreadable;
     if (std::filesystem::exists(entry->path() / "checkpoint.h5", unreadable))
       newest = std::max(newest, entry->path().filename().string());
+    if (const std::string name = entry->path().filename(); name.starts_with("then-") || name.starts_with("result-"))
+      of_later_steps.insert(name + newest_checkpoint(entry->path()).value_or(""));
     if (unreadable) return std::nullopt;
   }
   if (error && error != std::errc::no_such_file_or_directory && error != std::errc::not_a_directory)
     return std::nullopt;
+  for (const std::string& name : of_later_steps) newest += name;
   return newest;
 }
 

@@ -23,6 +23,7 @@ struct StoredKind {
 
 inline constexpr StoredKind kStoredJob{"job", 2}; ///< its options, its graph and the engine's part of its states
 inline constexpr StoredKind kStoredSnapshot{"snapshot", 2};
+inline constexpr StoredKind kStoredStep{"finished step", 1};
 inline constexpr StoredKind kStoredLog{"message log", 1};
 inline constexpr StoredKind kStoredJournal{"journal", 1};
 inline constexpr StoredKind kStoredResult{"result", 1};

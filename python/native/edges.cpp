@@ -1,5 +1,6 @@
 #include "edges.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <utility>
 
@@ -51,7 +52,14 @@ pregel::GraphInput input_of(const EdgeArrays& arrays, std::span<const pregel::Gl
   return input;
 }
 
-[[gnu::flatten]] pregel::GraphInput copy_of(const pregel::GraphInput& input) {
+[[gnu::flatten]] std::uint64_t id_bound(const EdgeArrays& arrays) {
+  std::uint64_t bound = 0;
+  for (const ArrayView& ends : {arrays.source, arrays.target})
+    for (std::size_t i = 0; i < ends.size; ++i) bound = std::max(bound, number(vertex_at(ends, i, {})) + 1);
+  return bound;
+}
+
+pregel::GraphInput copy_of(const pregel::GraphInput& input) {
   return input.copy();
 }
 

@@ -34,6 +34,9 @@ struct EdgeArrays {
 [[nodiscard]] pregel::GraphInput input_of(const EdgeArrays& arrays, std::span<const pregel::GlobalId> ids,
                                           std::size_t part, std::size_t parts, core::ThreadTeam& team);
 
+/// One more than the largest number among the ends of the edges. Local.
+[[nodiscard]] std::uint64_t id_bound(const EdgeArrays& arrays);
+
 /// GraphInput::copy(), which takes several times as long where it is compiled for size. Local.
 [[nodiscard]] pregel::GraphInput copy_of(const pregel::GraphInput& input);
 

@@ -3,11 +3,14 @@
 #include <memory>
 #include <utility>
 
+#include <fmt/ranges.h>
+
 #include "core/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/started_alike.hpp"
+#include "forecast.hpp"
 #include "job_options.hpp"
-#include "option_warnings.hpp"
 #include "pregel/error.hpp"
 #include "pregel/prepare/prepare.hpp"
 
@@ -30,15 +33,21 @@ pregel::GraphInput share_of(const core::Communicator& comm, const EdgeArrays& ar
 
 } // namespace
 
-drivers::PregelOptions parse_words(const core::Communicator& comm, std::vector<std::string> words) {
-  words.insert(words.begin(), "superstep");
-  std::vector<char*> pointers;
-  for (std::string& word : words) pointers.push_back(word.data());
-  drivers::PregelOptions options =
-      drivers::parse_pregel_options(comm, static_cast<int>(pointers.size()), pointers.data()).value();
-  drivers::check_pregel_options(options);
-  if (const auto warnings = drivers::option_warnings(options, comm.size()); !warnings.empty())
-    throw core::InputError(warnings.front().reason);
+drivers::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
+                                       const drivers::OptionValues& values, std::vector<std::string>& warnings) {
+  drivers::PregelOptions options;
+  options.command_line = options.algorithm = algorithm;
+  core::Settings settings{{"the program", core::build_identity()}};
+  for (const auto& [name, texts] : values) {
+    settings["--" + name] = fmt::format("{}", fmt::join(texts, " "));
+    for (const std::string& text : texts) options.command_line += fmt::format(" --{}={}", name, text);
+  }
+  core::require_same_settings(comm, settings);
+  drivers::set_options(comm, values, options);
+  for (const auto& [reason, consequence] : drivers::check_pregel_options(options))
+    warnings.push_back(fmt::format("{} ({})", reason, consequence));
+  if (const auto mistakes = drivers::option_warnings(options, comm.size()); !mistakes.empty())
+    throw core::InputError(mistakes.front().reason);
   drivers::check_pregel_files(comm, options);
   return options;
 }
@@ -60,10 +69,31 @@ Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std
     build_.directed = prepared->size().directed.value_or(true);
     weighted_ = options_.weighted;
     description_ = options_.graph;
+  } else if (options_.is_memory_limited()) { // the edges are read when a run has decided where to keep them
+    const drivers::Forecast known = drivers::forecast(comm, options_, drivers::graph_users(options_), {});
+    build_.directed = known.directed;
+    weighted_ = known.size.weighted;
+    description_ = options_.graph + options_.generate;
   } else {
     core::ThreadTeam team(options_.threads);
     read(comm, team);
   }
+}
+
+drivers::PregelOptions Graph::as_input_of(const core::Communicator& comm, drivers::PregelOptions run) const {
+  static_cast<drivers::GraphFileOptions&>(run) = options_;
+  run.graph = options_.graph;
+  run.generate = arrays_ ? "" : options_.generate;
+  if (!arrays_) return run;
+  const auto total = [&](std::uint64_t count) {
+    return core::all_reduce_value(comm, count, arrays_->whole ? core::Reduce::max : core::Reduce::sum);
+  };
+  const std::uint64_t edges = total(arrays_->source.size);
+  const std::uint64_t bound = core::all_reduce_value(comm, id_bound(*arrays_), core::Reduce::max);
+  const std::uint64_t vertices =
+      std::max(std::min(bound, 2 * edges), total(arrays_->vertices.size + arrays_->contiguous_vertices));
+  run.size = {vertices, edges, weighted_, false, directed(), "the arrays"};
+  return run;
 }
 
 pregel::GraphSource Graph::source() const {
@@ -83,7 +113,7 @@ pregel::GraphInput Graph::input(const core::Communicator& comm, core::ThreadTeam
   if (!arrays_) {
     if (!edges_) read(comm, team);
     // A generator makes the same edges again, so they need no memory meanwhile. A file may have changed by then.
-    if (!options_.generate.empty()) return *std::exchange(edges_, std::nullopt);
+    if (!options_.generate.empty() || options_.is_memory_limited()) return *std::exchange(edges_, std::nullopt);
     return core::agree(comm, [&] { return copy_of(*edges_); });
   }
   if (!arrays_->whole && comm.size() != first_ranks_) {

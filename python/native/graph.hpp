@@ -18,8 +18,10 @@
 
 namespace python {
 
-/// Words of pregel's command line, without the program's name. InputError as there. Collective.
-[[nodiscard]] drivers::PregelOptions parse_words(const core::Communicator& comm, std::vector<std::string> words);
+/// The checked options of a job; those without effect are added to `warnings`. InputError as in pregel. Collective.
+[[nodiscard]] drivers::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
+                                                     const drivers::OptionValues& values,
+                                                     std::vector<std::string>& warnings);
 
 /// Functions are collective unless marked Local.
 class Graph {
@@ -32,6 +34,10 @@ class Graph {
   [[nodiscard]] const pregel::LoadedGraph& built_for(const core::Communicator& comm, const drivers::GraphUser& user,
                                                      bool with_weights, pregel::Placement placement,
                                                      const std::string& form, core::ThreadTeam& team);
+  /// Frees all forms. Local.
+  void forget_forms() { forms_.clear(); }
+  /// The options of a run, with this graph as their input, for a forecast.
+  [[nodiscard]] drivers::PregelOptions as_input_of(const core::Communicator& comm, drivers::PregelOptions run) const;
   /// Any form; that of pagerank if there is none yet.
   [[nodiscard]] const pregel::LoadedGraph& any_form(core::Session& session);
   /// As a prepared graph. Returns the bytes of its files.

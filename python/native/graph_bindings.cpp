@@ -34,7 +34,7 @@ const char* id_type(std::uint64_t largest_id) {
   return largest_id >> 63 == 0 ? "int64" : "uint64";
 }
 
-/// (ids, their names, [(column, numbers, whether they are vertices, their names)], metrics)
+/// (ids, their names, [(column, numbers, whether they are vertices, their names)], metrics, warnings)
 py::tuple tuple_of(const RunResult& result) {
   const auto names = [&](std::size_t i) -> py::object {
     return result.names.empty() ? py::object(py::none()) : strings_of(result.names[i]);
@@ -47,7 +47,8 @@ py::tuple tuple_of(const RunResult& result) {
     const bool of_vertices = std::holds_alternative<std::vector<pregel::GlobalId>>(column.values);
     columns.append(py::make_tuple(column.name, numbers, of_vertices, names(columns.size() + 1)));
   }
-  return py::make_tuple(array_of(result.table.ids, id_type(result.largest_id)), names(0), columns, result.metrics);
+  return py::make_tuple(array_of(result.table.ids, id_type(result.largest_id)), names(0), columns, result.metrics,
+                        result.warnings);
 }
 
 /// Passes the calls on to a superstep.program._Program.
@@ -118,11 +119,13 @@ class PythonProgram final : public ArrayProgram {
   NativeCall& call_;
 };
 
-std::unique_ptr<Graph> make_graph(Runtime& runtime, const std::vector<std::string>& words, const py::object& arrays) {
+std::unique_ptr<Graph> make_graph(Runtime& runtime, const drivers::OptionValues& options, const py::object& arrays) {
   const std::optional<EdgeArrays> edges = edge_arrays_of(arrays);
   std::unique_ptr<Graph> graph;
   const auto read = [&] {
-    graph = std::make_unique<Graph>(runtime.world(), parse_words(runtime.world(), words), edges);
+    std::vector<std::string> none;
+    graph =
+        std::make_unique<Graph>(runtime.world(), checked_options(runtime.world(), "pagerank", options, none), edges);
   };
   const auto lost = [&](const core::RankFailure&) {
     if (edges && !edges->whole) throw core::Error("a rank has died, and its share of the edges with it");
@@ -131,11 +134,12 @@ std::unique_ptr<Graph> make_graph(Runtime& runtime, const std::vector<std::strin
   return graph;
 }
 
-py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::vector<std::string> words,
+py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, drivers::OptionValues options,
                         std::vector<std::string> sources, const py::object& values, bool with_weights,
                         std::string identity, const py::object& program) {
   NativeCall call;
-  RunRequest request{std::move(words), std::move(sources), {}, with_weights, std::move(identity)};
+  RunRequest request{std::move(algorithm), std::move(options), std::move(sources), {},
+                     with_weights,         std::move(identity)};
   if (!values.is_none()) { // (ids, rows)
     const py::object rows = values[py::int_(1)];
     request.values = {rows.attr("shape")[py::int_(1)].cast<std::size_t>(),

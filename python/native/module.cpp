@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "core/run/option_name.hpp"
+#include "core/run/watchdog.hpp"
 #include "interpreter.hpp"
 #include "training.hpp"
 
@@ -122,6 +123,12 @@ void translate_error(std::exception_ptr thrown) { // NOLINT(performance-unnecess
 PYBIND11_MODULE(_native, module) {
   core::set_option_prefix("--"); // the package turns options into keywords
   pybind11::register_local_exception_translator(&python::translate_error);
+  module.def("set_guard_command", &core::set_guard_command);
+  module.def("run_as_guard", [](std::vector<std::string> words) {
+    std::vector<char*> pointers;
+    for (std::string& word : words) pointers.push_back(word.data());
+    return core::run_as_guard(static_cast<int>(pointers.size()), pointers.data());
+  });
   python::bind_runtime(module);
   python::bind_table(module);
   python::bind_graphs(module);

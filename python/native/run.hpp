@@ -15,11 +15,12 @@ namespace python {
 
 /// What a run is given.
 struct RunRequest {
-  std::vector<std::string> words;          ///< of pregel's command line, but for the graph's
+  std::string algorithm;
+  drivers::OptionValues options;           ///< but for the graph's
   std::vector<std::string> sources;        ///< of one run, as --sources lists them
   std::optional<pregel::ValueRows> values; ///< instead of the file of --values
   bool with_weights = true;                ///< false: each edge counts 1
-  std::string identity;                    ///< of what words do not say, for checkpoints
+  std::string identity;                    ///< of what options do not say, for checkpoints
   ArrayProgram* program = nullptr;         ///< with the algorithm kArrayProgram
 };
 
@@ -30,6 +31,7 @@ struct RunResult {
   std::vector<std::vector<std::string>> names;
   std::uint64_t largest_id = 0;
   std::string metrics; ///< JSON, as --metrics writes it
+  std::vector<std::string> warnings{};
 };
 
 /// Survives the death of ranks as pregel does. Collective.

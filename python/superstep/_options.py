@@ -1,6 +1,6 @@
 """Keywords from the tables of the libraries and of the program pregel: `max_supersteps=5` is `--max-supersteps 5`.
 
-The program's own parser checks the values, so both refuse the same with the same words.
+The table of options checks the values, so both refuse the same with the same words.
 """
 
 from __future__ import annotations
@@ -11,8 +11,9 @@ import functools
 import json
 import os
 import re
+import sys
 import textwrap
-from typing import Any, Iterable, Mapping
+from typing import Any, Iterable, Mapping, Sequence
 
 import numpy as np
 
@@ -22,27 +23,27 @@ _TABLES = json.loads(_native.registries())
 VERSION: str = _TABLES["version"]
 ALGORITHMS = {entry["name"]: entry for entry in _TABLES["algorithms"] if entry["name"] != _native.ARRAY_PROGRAM}
 STRATEGIES = {entry["name"]: entry for entry in _TABLES["strategies"]}
+# The process that enforces `timeout` loads the native module alone.
+_GUARD = "import sys; sys.path.append(sys.argv[1]); import _native; _native.run_as_guard(sys.argv[2:])"
+_native.set_guard_command([os.fsencode(word) for word in
+                           (sys.executable or "", "-I", "-S", "-c", _GUARD, os.path.dirname(_native.__file__))])
 
 
 @dataclasses.dataclass(frozen=True)
 class Option:
-    """A row of `pregel --help`."""
+    """A row of the table of options."""
 
     name: str
     group: str
     text: str
-    type: str  # empty for a flag
+    type: str  # bool, int, float, str, or list (of str)
     usual: str = ""
-    repeats: bool = False
+    choices: Sequence[str] = ()
+    least: float = 0  # above 0: a whole number will do instead of a choice
 
     @property
     def keyword(self) -> str:
-        return self.name.replace("-", "_")
-
-    @property
-    def choices(self) -> list[str]:
-        found = re.fullmatch(r"TEXT:\{(.*)\}", self.type)
-        return found[1].split(",") if found else []
+        return "from_" if self.name == "from" else self.name.replace("-", "_")
 
     @property
     def annotation(self) -> str:
@@ -51,49 +52,48 @@ class Option:
             return "Hashable"
         if self.name in ("sources", "values", "vertices", "columns"):
             return "Any"
+        if self.name == "memory-limit" or (self.choices and self.least):
+            return "int | str"
         if self.choices:
             switch = " | bool" if {"on", "yes"} & set(self.choices) else ""
             return f"Literal[{', '.join(map(repr, self.choices))}]{switch}"
-        if self.repeats:
-            return "str | Iterable[str]"
-        kinds = {"": "bool", "UINT": "int", "INT": "int", "PORT": "int", "FLOAT": "float"}
-        return kinds.get(self.type.split(":")[0], "int | str" if "NUMBER" in self.type else "str | PathLike[str]")
+        return {"list": "str | Iterable[str]", "str": "str | PathLike[str]"}.get(self.type, self.type)
 
-    def words(self, value: Any) -> list[str]:
-        """As on the command line."""
+    def texts(self, value: Any) -> list[str]:
+        """The value as the table takes it; none for a flag that is false."""
         is_truth = isinstance(value, (bool, np.bool_))
-        if not self.type:
+        if self.type == "bool":
             if not is_truth:
                 raise TypeError(f"{self.keyword} is True or False, not {value!r}")
-            return [f"--{self.name}"] if value else []
+            return ["true"] if value else []
         if is_truth:
             for pair in (("off", "on"), ("no", "yes")):
                 if pair[1] in self.choices:
-                    return [f"--{self.name}={pair[bool(value)]}"]
+                    return [pair[bool(value)]]
             raise TypeError(f"{self.keyword} takes a value, not {value}")
         if isinstance(value, (list, tuple)):
-            if self.repeats:
-                return [word for each in value for word in self.words(each)]
+            if self.type == "list":
+                return [word for each in value for word in self.texts(each)]
             value = ",".join(map(str, value))
         text = os.fsdecode(value) if isinstance(value, (os.PathLike, bytes)) else str(value)
         if "\0" in text:
             raise ValueError(f"{self.keyword}: {text!r} holds a null character")
-        return [f"--{self.name}={text}"] if text else [f"--{self.name}", ""]
+        return [text]
 
 
 OPTIONS = {option.keyword: option for option in (Option(**row) for row in _TABLES["options"])}
 # What differs from the command line, which takes files here.
-OPTIONS["sources"] = Option("sources", "Run", "several source vertices of one run; the same on all ranks", "TEXT")
-OPTIONS["target"] = Option("target", "Run", "Result.path becomes a shortest path from the source to this vertex", "TEXT")
+OPTIONS["sources"] = Option("sources", "Run", "several source vertices of one run; the same on all ranks", "str")
+OPTIONS["target"] = Option("target", "Run", "Result.path becomes a shortest path from the source to this vertex", "str")
 OPTIONS["values"] = Option("values", "Run", "start values of all vertices, in any form that superstep.pregel() takes "
-                           "but a function", "TEXT")
-OPTIONS["progress"] = Option("progress", "Output", "show a progress line on standard error", "")
+                           "but a function", "str")
+OPTIONS["progress"] = Option("progress", "Output", "show a progress line on standard error", "bool")
 OPTIONS["threads"] = Option("threads", "Run", "threads of each rank (default: the graph's; for a new graph all cores in "
-                            "one process, else SLURM_CPUS_PER_TASK or 1)", "INT")
+                            "one process, else SLURM_CPUS_PER_TASK or 1)", "int")
 OPTIONS["max_supersteps"] = Option("max-supersteps", "Run", "stop after so many supersteps; a run that had not ended "
-                                   "gives an UnfinishedWarning", "UINT")
+                                   "gives an UnfinishedWarning", "int")
 OPTIONS["resume"] = Option("resume", "Faults", "go on from the newest whole checkpoint in checkpoint_dir, on any number "
-                           "of ranks; from the start if there is none", "")
+                           "of ranks; from the start if there is none", "bool")
 
 
 def _of_groups(*groups: str, without: Iterable[str] = ()) -> list[str]:
@@ -102,12 +102,12 @@ def _of_groups(*groups: str, without: Iterable[str] = ()) -> list[str]:
 
 ARRAY_KEYWORDS = ["directed", "self_loops", "multi_edges", "largest_component", "partition", "threads"]
 FILE_KEYWORDS = [*_of_groups("Input", without=("graph", "generate", "save_graph", "undirected", "relabel", "old_ids",
-                                               "layout")), "partition", "threads"]
-# `timeout` needs a second process of the program itself.
+                                               "layout")), "partition", "threads", "memory_limit"]
 JOB_KEYWORDS = ["max_supersteps", "threads", "progress", "metrics", "timeline", "straggler",
                 *(keyword for keyword in OPTIONS if keyword.startswith("monitor")),
-                *_of_groups("Distribution", "Faults", without=("partition", "timeout"))]
-RUN_KEYWORDS = ["combiner", "layout", "output", "trace", "trace_vertices", *JOB_KEYWORDS]
+                *_of_groups("Distribution", "Faults", without=("partition",))]
+RUN_KEYWORDS = ["combiner", "layout", "output", "trace", "trace_vertices", "memory_limit", *JOB_KEYWORDS,
+                *_of_groups("Mode", "Change", without=("temperature",))]
 
 
 def own_keywords(algorithm: Mapping[str, Any]) -> list[str]:
@@ -135,20 +135,21 @@ def require_known(function: str, given: Iterable[str], known: list[str]) -> None
         raise TypeError(f"{function}() has no option {keyword}{hint}")
 
 
-def words_of(options: Mapping[str, Any]) -> list[bytes]:
-    """The words of a command line; None stands for an option that is not given."""
-    words = []
+def values_of(options: Mapping[str, Any]) -> dict[str, list[bytes]]:
+    """By the names of the table; None stands for an option that is not given."""
+    values = {}
     for keyword, value in options.items():
-        if value is None:
-            continue
-        said = OPTIONS[keyword].words(value)
-        words += ["--undirected"] if keyword == "directed" and not said else said
-    return [os.fsencode(word) for word in words]
+        texts = [] if value is None else OPTIONS[keyword].texts(value)
+        if texts:
+            values[OPTIONS[keyword].name] = [os.fsencode(text) for text in texts]
+        elif keyword == "directed" and value is not None:
+            values["undirected"] = [b"true"]
+    return values
 
 
 def with_keywords(line: str) -> str:
     """A message or a help text of the command line, with options written as keywords."""
-    line = re.sub(r" \(see \S+ --help\)$", "", line)
+    line = re.sub(r"(?<![\w/-])--from\b", "from_", line)
     line = line.replace("--undirected", "directed=False").replace("--ids string", "ids='string'")
     return re.sub(r"(?<![\w/-])--([a-z][a-z-]*)",
                   lambda found: found[1].replace("-", "_") if found[1].replace("-", "_") in OPTIONS else found[0], line)
@@ -157,8 +158,8 @@ def with_keywords(line: str) -> str:
 @functools.lru_cache(maxsize=None)  # most options are in every docstring
 def _entry(keyword: str, text: str | None) -> str:
     option = OPTIONS[keyword]
-    usual = f", default {option.usual}" if option.usual not in ("", "[]", "{}") else ""
-    paragraph = textwrap.fill(text or with_keywords(option.text), 104, initial_indent="    ", subsequent_indent="    ")
+    usual = f", default {option.usual}" if option.usual else ""
+    paragraph = textwrap.fill(with_keywords(text or option.text), 104, initial_indent="    ", subsequent_indent="    ")
     return f"{keyword} : {option.annotation}{usual}\n{paragraph}"
 
 

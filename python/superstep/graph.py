@@ -21,7 +21,7 @@ from ._values import VertexValues
 from .result import Result, UnfinishedWarning
 
 F = TypeVar("F", bound=Callable[..., Any])
-GENERATOR_KEYWORDS = [*_options.ARRAY_KEYWORDS, "symmetrise"]
+GENERATOR_KEYWORDS = [*_options.ARRAY_KEYWORDS, "symmetrise", "memory_limit"]
 _numbers = itertools.count(1)  # of graphs, which all ranks make in the same order
 
 
@@ -67,14 +67,15 @@ class Graph(Algorithms):
         if not isinstance(options, dict) or not {"graph", "generate"} & set(options):
             raise TypeError("a Graph is made by Graph.read(), .generate(), .from_arrays(), .from_pandas(), "
                             ".from_scipy() or .from_networkx()")
-        if options.get("threads") is None and size() == 1 and "SLURM_CPUS_PER_TASK" not in os.environ:
-            options["threads"] = min(_cores(), 1024)
-        self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition")}
+        if options.get("threads") is None:
+            options["threads"] = os.environ.get("SLURM_CPUS_PER_TASK") or (min(_cores(), 1024) if size() == 1 else 1)
+        self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition", "memory_limit")}
+        self._made_with = options
         self._read_from = options.get("graph") and os.path.realpath(options["graph"])
         self._labels: np.ndarray | None = None  # by id, for vertices that are neither numbers nor strings
-        words = [b"pagerank", *_options.words_of(options)]
+        asked = _options.values_of(options)
         with collective(CALL) as runtime:
-            self._native = _native.Graph(runtime, words, edges)
+            self._native = _native.Graph(runtime, asked, edges)
             self._name = f"graph {next(_numbers)}"
         self._directed, self._weighted, self._description = self._native.facts()
 
@@ -233,7 +234,7 @@ class Graph(Algorithms):
 
     def _require_no_labels(self, what: str) -> None:
         if self._labels is not None:
-            raise InputError(f"{what} writes vertices to a file, so they must be strings or whole numbers from 0")
+            raise InputError(f"{what} has vertices in a file, so they must be strings or whole numbers from 0")
 
     @functools.cached_property
     def _ids_of_labels(self) -> dict[Hashable, int]:
@@ -253,7 +254,9 @@ class Graph(Algorithms):
         return ids if self._labels is None else self._labels[ids]
 
     def _result_of(self, returned: tuple, of_edges: bool = False) -> Result:
-        ids, names, columns, metrics = returned
+        ids, names, columns, metrics, ignored = returned
+        for line in ignored:
+            warnings.warn(_options.with_keywords(line), stacklevel=5)
         table = {name: self._vertices_of(numbers, words) if of_vertices else
                  numbers.view(np.int64) if numbers.dtype == np.uint64 else numbers  # counts
                  for name, numbers, of_vertices, words in columns}
@@ -264,15 +267,18 @@ class Graph(Algorithms):
              values: tuple | None = None, program: Any = None, of_edges: bool = False) -> Result:
         """`identity`: what options do not say of the run; equal on all ranks, and for a run that is resumed."""
         options = {**self._inherited, **{keyword: value for keyword, value in options.items() if value is not None}}
+        if program is not None:
+            del options["memory_limit"]  # its arrays are the interpreter's
         weighted = options.pop("weighted", None)
         with_weights = bool(weighted or weighted is None)
         if weighted and not self._weighted:
             raise InputError("weighted=True: the graph has no weights")
         options["quiet"] = not options.get("progress")
-        words = [os.fsencode(algorithm), *_options.words_of({"generate": "graph", **options})]
+        source = {**self._made_with, "weighted": None} if "window" in options else {"generate": "graph"}  # has the times
+        asked = _options.values_of({**source, **options})
         digest = hashlib.sha1(json.dumps([identity, with_weights]).encode()).hexdigest()[:8]
         with collective(f"{method_name(algorithm)} of {self._name} (arguments {digest})") as runtime:
-            returned = self._native.run(runtime, words, [os.fsencode(source) for source in sources], values,
+            returned = self._native.run(runtime, algorithm, asked, [os.fsencode(word) for word in sources], values,
                                         with_weights, digest, program)
         result = self._result_of(returned, of_edges)
         if '"cut_short":true' in result._metrics:
@@ -284,7 +290,7 @@ class Graph(Algorithms):
         for role in ("source", "target"):
             if options.get(role) is not None:
                 options[role] = self._word_of(role, options[role])
-        for keyword in ("output", "trace_vertices"):
+        for keyword in ("output", "trace_vertices", "delta", "watch"):
             if options.get(keyword) is not None:
                 self._require_no_labels(keyword)
         sources, values, fingerprint = options.pop("sources", None), options.pop("values", None), None

@@ -156,7 +156,7 @@ def test_start_values(tmp_path):
     (lambda g: g.pagerank(iterations=3, tolerance=0.1), InputError, "give either iterations or tolerance"),
     (lambda g: g.pagerank(iterations=2.5), InputError, "iterations: 2.5 is not a whole number"),
     (lambda g: g.pagerank(resume=True), InputError, "resume needs checkpoint_dir"),
-    (lambda g: g.pagerank(timeout=5), TypeError, "pagerank() has no option timeout; the program pregel has it"),
+    (lambda g: g.pagerank(repeat=5), TypeError, "pagerank() has no option repeat; the program pregel has it"),
     (lambda g: g.pagerank(weighted=True), InputError, "weighted=True: the graph has no weights"),
     (lambda g: g.pagerank(output=""), InputError, "output: the value is empty"),
     (lambda g: g.bfs(), TypeError, "bfs() needs a source"),

@@ -19,6 +19,7 @@
 #include <spawn.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -31,6 +32,7 @@ namespace {
 
 constexpr const char* kGuardName = "superstep-guard";
 constexpr int kSharedDescriptor = 3; // in the guard
+std::vector<std::string> guard_command;
 
 double now_seconds() {
   timespec now{};
@@ -86,9 +88,11 @@ Watchdog::Watchdog(double limit_seconds, const std::string& who, std::string uni
   posix_spawn_file_actions_adddup2(&actions, descriptor, kSharedDescriptor);
   std::string name = kGuardName, process = std::to_string(getpid()), limit = fmt::format("{}", limit_seconds),
               rank = who;
-  const std::array<char*, 6> words{name.data(), process.data(), limit.data(), rank.data(), unit.data(), nullptr};
-  pid_t guard = -1;
-  const int failed = posix_spawn(&guard, "/proc/self/exe", &actions, nullptr, words.data(), environ);
+  std::vector<char*> words;
+  for (std::string& word : guard_command) words.push_back(word.data());
+  words.insert(words.end(), {name.data(), process.data(), limit.data(), rank.data(), unit.data(), nullptr});
+  const char* const program = guard_command.empty() ? "/proc/self/exe" : words.front();
+  const int failed = posix_spawn(&guard_, program, &actions, nullptr, words.data(), environ);
   posix_spawn_file_actions_destroy(&actions);
   close(descriptor);
   if (failed != 0) {
@@ -100,6 +104,11 @@ Watchdog::Watchdog(double limit_seconds, const std::string& who, std::string uni
 Watchdog::~Watchdog() {
   waiting();
   munmap(shared_, sizeof(Shared));
+  if (!guard_command.empty() && kill(guard_, SIGKILL) == 0) (void)waitpid(guard_, nullptr, 0);
+}
+
+void set_guard_command(std::vector<std::string> words) {
+  guard_command = std::move(words);
 }
 
 void Watchdog::working(std::uint64_t superstep) noexcept {

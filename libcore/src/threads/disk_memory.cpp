@@ -28,6 +28,8 @@
 namespace core {
 namespace {
 
+constexpr std::uint64_t kLimitLifted = ~std::uint64_t{0};
+
 /// What this process has in memory, in bytes, shared and mapped pages included.
 std::uint64_t resident_bytes() {
   std::array<char, 256> text{};
@@ -86,7 +88,10 @@ class DiskMemory {
     std::thread([this] { trim_for_ever(); }).detach();
   }
 
-  void set_limit(std::uint64_t limit) { limit_ = limit; }
+  void set_limit(std::uint64_t limit) {
+    limit_ = limit;
+    limit_.notify_all();
+  }
   [[nodiscard]] std::uint64_t limit() const { return limit_; }
 
   [[nodiscard]] void* map(std::size_t bytes) {
@@ -142,6 +147,7 @@ class DiskMemory {
     constexpr std::uint64_t kBytesMappedInAMicrosecond = 32 << 10; // at most, by a loop that skips most of each page
     ask_for_short_time_slices();
     for (;;) {
+      limit_.wait(kLimitLifted);
       std::this_thread::sleep_for(std::chrono::microseconds(margin() / kBytesMappedInAMicrosecond));
       trim();
     }
@@ -168,8 +174,12 @@ void limit_resident_memory(std::uint64_t bytes, const std::string& directory) {
   give_back_code();
 }
 
+void end_memory_limit() {
+  if (disk_memory != nullptr) disk_memory->set_limit(kLimitLifted);
+}
+
 bool is_memory_limited() {
-  return disk_memory != nullptr;
+  return disk_memory != nullptr && disk_memory->limit() != kLimitLifted;
 }
 
 void keep_memory_limit() {

@@ -22,11 +22,15 @@ class FileError : public core::OrderedInputError {
       : core::OrderedInputError(file + ":" + std::to_string(line) + ": " + reason, line) {}
 };
 
-/// Throws an InputError that every rank throws, because all see the same. Local.
-[[noreturn]] inline void refuse_on_all_ranks(const std::string& message) {
-  core::InputError error(message);
+/// Throws an error that every rank throws, because all see the same. Local.
+template <class Error>
+[[noreturn]] void throw_on_all_ranks(Error error) {
   error.set_rank(0);
   throw error;
+}
+/// The same for an InputError.
+[[noreturn]] inline void refuse_on_all_ranks(const std::string& message) {
+  throw_on_all_ranks(core::InputError(message));
 }
 
 } // namespace pregel

@@ -1,7 +1,6 @@
 // A job of aggregators only, no messages: superstep 0 sums the vertices' values (--values), superstep 1 counts those
 // above the mean. It shows that an aggregate of superstep k is read in k+1.
 #include "collectives/routed_exchange.hpp"
-#include "core/run/option_name.hpp"
 #include "kernel_support.hpp"
 
 namespace pregel {
@@ -45,19 +44,9 @@ std::vector<double> route_start_values(const DistributedGraph& graph,
     push(graph.owner(start.first), Item{number(start.first), start.second});
   });
   collectives::routed_exchange<Item>(*graph.comm, produce, [&](int, std::span<const Item> items) {
-    for (const Item& item : items) {
-      const std::optional<LocalId> v = graph.find(GlobalId{item.id});
-      if (!v)
-        throw core::InputError(core::option_name("values") + " names vertex " + std::to_string(item.id) +
-                               ", which the graph does not have");
-      values[index(*v)] = item.value;
-    }
+    for (const Item& item : items) values[vertex_of_value(graph, item.id)] = item.value;
   });
   return values;
-}
-
-AggregateOptions aggregate_options(const AlgorithmOptions& all) {
-  return {all.start_values};
 }
 
 } // namespace
@@ -73,17 +62,16 @@ ResultTable AggregateResult::table() && {
 AggregateResult aggregate(const DistributedGraph& graph, core::ThreadTeam& team, const AggregateOptions& options,
                           const RunOptions& run_options) {
   const std::vector<double> start = route_start_values(graph, options.values);
-  return run_program<AggregateResult>(
-      graph, team, AboveMean{&start, &graph}, run_options,
-      [&](AggregateResult& result, std::span<const double> values) { result.value = rows(graph, values); });
+  return run_for(&AggregateResult::value, graph, team, AboveMean{&start, &graph}, run_options);
 }
 
 Algorithm aggregate_algorithm() {
   return entry_of({.name = "aggregate",
                    .summary = "sum of the vertex values and number of values above the mean",
                    .options = {"values"},
-                   .combines = true},
-                  aggregate, aggregate_options);
+                   .combines = true,
+                   .lacks = {"combiner off", "compress-exchange", "overlap-exchange", "relay-exchange"}},
+                  aggregate, [](const AlgorithmOptions& all) { return AggregateOptions{all.start_values}; });
 }
 
 } // namespace pregel

@@ -165,10 +165,6 @@ struct Betweenness {
   }
 };
 
-BcOptions bc_options(const AlgorithmOptions& all) {
-  return {all.sources};
-}
-
 } // namespace
 
 GraphNeeds BcOptions::needs() const {
@@ -184,18 +180,17 @@ BcResult bc(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptio
   require_directions_alone(graph, "bc");
   std::vector<GlobalId> sources = options.sources;
   std::ranges::sort(sources);
-  return run_program<BcResult>(graph, team, Betweenness{graph.directed, &sources}, run_options,
-                               [&](BcResult& result, std::span<const Betweenness::Value> values) {
-                                 result.centrality = rows(graph, values, &Betweenness::Value::centrality);
-                               });
+  return run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &sources}, run_options,
+                 &Betweenness::Value::centrality);
 }
 
 Algorithm bc_algorithm() {
   return entry_of({.name = "bc",
                    .summary = "betweenness centrality (unnormalised), from all or selected sources",
                    .takes_sources = true,
-                   .combines = true},
-                  bc, bc_options);
+                   .combines = true,
+                   .lacks = {"overlap-exchange"}},
+                  bc, [](const AlgorithmOptions& all) { return BcOptions{all.sources}; });
 }
 
 } // namespace pregel

@@ -59,10 +59,6 @@ struct BfsWithParents {
   }
 };
 
-BfsOptions bfs_options(const AlgorithmOptions& all) {
-  return {all.source.value_or(kNoVertex), all.parents};
-}
-
 } // namespace
 
 GraphNeeds BfsOptions::needs() const {
@@ -78,9 +74,7 @@ ResultTable BfsResult::table() && {
 BfsResult bfs(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOptions& options,
               const RunOptions& run_options) {
   if (!options.parents) {
-    return run_program<BfsResult>(
-        graph, team, Bfs{options.source}, run_options,
-        [&](BfsResult& result, std::span<const std::int64_t> depths) { result.depth = rows(graph, depths); });
+    return run_for(&BfsResult::depth, graph, team, Bfs{options.source}, run_options);
   }
   return run_program<BfsResult>(graph, team, BfsWithParents{options.source}, run_options,
                                 [&](BfsResult& result, std::span<const BfsWithParents::Value> values) {
@@ -92,10 +86,16 @@ BfsResult bfs(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOp
 Algorithm bfs_algorithm() {
   return entry_of({.name = "bfs",
                    .summary = "breadth-first search: number of hops from the source",
-                   .options = {"parents", "target"},
+                   .options = {"target"},
                    .needs_source = true,
-                   .combines = true},
-                  bfs, bfs_options);
+                   .combines = true,
+                   .parameters = {parents_parameter()},
+                   .lacks = {"compress-exchange", "overlap-exchange"},
+                   .async_form = bfs_form,
+                   .incremental_form = &kIncrementalBfs},
+                  bfs, [](const AlgorithmOptions& all) {
+                    return BfsOptions{all.source.value_or(kNoVertex), all.parents};
+                  });
 }
 
 } // namespace pregel

@@ -174,7 +174,8 @@ Algorithm coloring_algorithm() {
                    .summary = "greedy colouring: neighbours have different colours, from 0",
                    .options = {"seed"},
                    .by_part = {"standard"},
-                   .cost_growth = 0.15},
+                   .cost_growth = 0.15,
+                   .async_form = coloring_form},
                   coloring, no_options<ColoringOptions>);
 }
 

@@ -206,10 +206,6 @@ class LocalComponents {
   Stage stage_ = Stage::sampled;
 };
 
-WccOptions wcc_options(const AlgorithmOptions& all) {
-  return {all.variant == "textbook"};
-}
-
 } // namespace
 
 GraphNeeds WccOptions::needs() const {
@@ -237,8 +233,11 @@ Algorithm wcc_algorithm() {
                    .variants = {"standard", "textbook"},
                    .result = ResultKind::groups,
                    .by_part = {"standard"},
-                   .combines = true},
-                  wcc, wcc_options);
+                   .combines = true,
+                   .variant_help = "textbook propagates the minimum label",
+                   .async_form = wcc_form,
+                   .incremental_form = &kIncrementalWcc},
+                  wcc, [](const AlgorithmOptions& all) { return WccOptions{all.variant == "textbook"}; });
 }
 
 } // namespace pregel

@@ -78,16 +78,17 @@ ResultTable KcoreResult::table() && {
 
 KcoreResult kcore(const DistributedGraph& graph, core::ThreadTeam& team, const KcoreOptions& /*options*/,
                   const RunOptions& run_options) {
-  return run_program<KcoreResult>(
-      graph, team, CoreNumbers{}, run_options, [&](KcoreResult& result, std::span<const CoreNumbers::Value> values) {
-        result.core = rows(graph, values, [](const CoreNumbers::Value& value) { return std::uint64_t{value.core}; });
-      });
+  return run_for(&KcoreResult::core, graph, team, CoreNumbers{}, run_options,
+                 [](const CoreNumbers::Value& value) { return std::uint64_t{value.core}; });
 }
 
 Algorithm kcore_algorithm() {
-  return entry_of(
-      {.name = "kcore", .summary = "k-core decomposition: the core number of each vertex", .combines = true}, kcore,
-      no_options<KcoreOptions>);
+  return entry_of({.name = "kcore",
+                   .summary = "k-core decomposition: the core number of each vertex",
+                   .combines = true,
+                   .lacks = {"overlap-exchange"},
+                   .incremental_form = &kIncrementalKcore},
+                  kcore, no_options<KcoreOptions>);
 }
 
 } // namespace pregel

@@ -122,18 +122,16 @@ ResultTable DiameterResult::table() && {
 
 DiameterResult diameter(const DistributedGraph& graph, core::ThreadTeam& team, const DiameterOptions& /*options*/,
                         const RunOptions& run_options) {
-  return run_program<DiameterResult>(graph, team, Diameter{}, run_options,
-                                     [&](DiameterResult& result, std::span<const Diameter::Value> values) {
-                                       result.eccentricity = rows(graph, values, [](const Diameter::Value& value) {
-                                         return value.reached ? std::int64_t{value.eccentricity} : kUnreachableDepth;
-                                       });
-                                     });
+  return run_for(&DiameterResult::eccentricity, graph, team, Diameter{}, run_options, [](const Diameter::Value& value) {
+    return value.reached ? std::int64_t{value.eccentricity} : kUnreachableDepth;
+  });
 }
 
 Algorithm diameter_algorithm() {
   return entry_of({.name = "diameter",
                    .summary = "lower bounds on the diameter and on each vertex's eccentricity",
-                   .combines = true},
+                   .combines = true,
+                   .lacks = {"compress-exchange", "overlap-exchange"}},
                   diameter, no_options<DiameterOptions>);
 }
 

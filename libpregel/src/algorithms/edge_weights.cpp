@@ -10,7 +10,6 @@
 
 #include <fmt/format.h>
 
-#include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
 #include "core/exact_sum.hpp"
 #include "core/mpi/agreement.hpp"
@@ -18,6 +17,7 @@
 #include "core/threads/disk_memory.hpp"
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {
@@ -122,13 +122,8 @@ std::vector<double> leaving_weights(const DistributedGraph& graph, const NameDir
   // A rank of 1e-12 divided by any of these is a normal float.
   const double smallest = single_precision ? 0x1p-80 : std::numeric_limits<double>::min();
   const double largest = single_precision ? 0x1p80 : std::numeric_limits<double>::max();
-  const std::vector<PartOfSum> mine = parts_here(graph);
-  std::vector<PartOfSum> parts;
-  collectives::routed_exchange<PartOfSum>(
-      *graph.comm,
-      collectives::produce_each(
-          mine, [&](auto& push, const PartOfSum& item) { push(graph.owner(GlobalId{item.vertex}), item); }),
-      [&](int, std::span<const PartOfSum> items) { parts.insert(parts.end(), items.begin(), items.end()); });
+  const auto owner_of = [&](const PartOfSum& item) { return graph.owner(GlobalId{item.vertex}); };
+  std::vector<PartOfSum> parts = delivered(*graph.comm, parts_here(graph), owner_of);
   std::ranges::sort(parts, {}, &PartOfSum::vertex);
 
   std::vector<double> sums(graph.local_count, 0.0);
@@ -142,12 +137,10 @@ std::vector<double> leaving_weights(const DistributedGraph& graph, const NameDir
   }
   refused = core::all_reduce_value(*graph.comm, refused, core::Reduce::min);
   if (refused != number(kNoVertex)) {
-    GraphError error(fmt::format(
+    throw_on_all_ranks(GraphError(fmt::format(
         "the weights of the edges that leave vertex {} add up to more than {} or to less than {}, the limits of {} "
         "precision",
-        word_for(graph, names, GlobalId{refused}), largest, smallest, single_precision ? "single" : "double"));
-    error.set_rank(0); // all ranks know
-    throw error;
+        word_for(graph, names, GlobalId{refused}), largest, smallest, single_precision ? "single" : "double")));
   }
   return sums;
 }

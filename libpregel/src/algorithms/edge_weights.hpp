@@ -26,18 +26,4 @@ void require_non_negative_weights(const DistributedGraph& graph, const NameDirec
 
 // What pagerank() and ppr() share.
 
-/// PageRank, or with `home` personalised PageRank, in reals of type double or float; by weights if the graph has them:
-/// a vertex shares its value among its out-edges in proportion to their weights, and one whose edges weigh nothing in
-/// all is dangling. With weights that are all 1 the bits are those of a graph without weights. Ends after
-/// `options.iterations` updates, or when the largest change of any vertex falls below `options.tolerance`. Collective.
-/// Its program is in rank_program.hpp.
-template <class Real>
-[[nodiscard]] PageRankResult rank_vertices(const DistributedGraph& graph, core::ThreadTeam& team,
-                                           const PageRankOptions& options, const RunOptions& run_options,
-                                           std::optional<GlobalId> home);
-extern template PageRankResult rank_vertices<double>(const DistributedGraph&, core::ThreadTeam&, const PageRankOptions&,
-                                                     const RunOptions&, std::optional<GlobalId>);
-extern template PageRankResult rank_vertices<float>(const DistributedGraph&, core::ThreadTeam&, const PageRankOptions&,
-                                                    const RunOptions&, std::optional<GlobalId>);
-
 } // namespace pregel

@@ -32,7 +32,6 @@
 #include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/run/option_name.hpp"
 #include "kernel_support.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
@@ -82,7 +81,7 @@ struct GraphConvolution {
   using Value = std::vector<Real>; ///< next_of(), then row_of(): one vector is saved and logged fastest
   using Message = FeatureBlock<kBlock, Real>;
   using Received = Block;
-  static constexpr bool always_active = true;
+  static constexpr bool always_active = true, along_ignores_weights = true;
   static Received combine(const Received& a, const Received& b) { return a + b; }
   static Received along(const Message& message, double /*weight*/) requires(!std::same_as<Message, Received>) {
     Received received;
@@ -115,7 +114,8 @@ struct GraphConvolution {
     }
   }
 
-  void compute(Vertex<GraphConvolution>& vertex, std::span<const Received> messages, Context& context) const {
+  [[gnu::noinline]] void compute(Vertex<GraphConvolution>& vertex, std::span<const Received> messages,
+                                 Context& context) const {
     const std::uint64_t superstep = context.superstep();
     Value& value = vertex.value();
     if (superstep == 0) {
@@ -207,11 +207,7 @@ std::vector<Row> route_rows(const DistributedGraph& graph, const ValueRows& give
   });
   collectives::routed_exchange<Item>(*graph.comm, produce, [&](int, std::span<const Item> items) {
     for (const Item& item : items) {
-      const std::optional<LocalId> v = graph.find(GlobalId{item.id});
-      if (!v)
-        throw core::InputError(core::option_name("values") + " names vertex " + std::to_string(item.id) +
-                               ", which the graph does not have");
-      const std::span<double> rest = std::span(rows[index(*v)]).subspan(item.first);
+      const std::span<double> rest = std::span(rows[vertex_of_value(graph, item.id)]).subspan(item.first);
       std::copy_n(item.columns.columns.begin(), std::min(kBlock, rest.size()), rest.begin());
     }
   });
@@ -273,15 +269,25 @@ GcnResult gcn(const DistributedGraph& graph, core::ThreadTeam& team, const GcnOp
 }
 
 Algorithm gcn_algorithm() {
-  return entry_of({.name = "gcn",
-                   .summary = "forward pass of a graph convolutional network (GCN or GraphSAGE)",
-                   .variants = {"standard", "sage"},
-                   .options = {"values", "layers", "width", "sample", "seed", "precision"},
-                   .reads_rows = true,
-                   .combines = true,
-                   .uncombined_variants = {"sage"},
-                   .cost_growth = 0.15},
-                  gcn, gcn_options);
+  return entry_of(
+      {.name = "gcn",
+       .summary = "forward pass of a graph convolutional network (GCN or GraphSAGE)",
+       .variants = {"standard", "sage"},
+       .options = {"values", "seed"},
+       .reads_rows = true,
+       .combines = true,
+       .uncombined_variants = {"sage"},
+       .cost_growth = 0.15,
+       .parameters = {{"layers", &AlgorithmOptions::layers, "number of layers (default: 2)", 1, 1000},
+                      {"width", &AlgorithmOptions::width, "features per vertex in each layer (default: 16)", 1, 4096},
+                      {"sample", &AlgorithmOptions::sample,
+                       "neighbours sampled per vertex and layer by --variant sage (default: 10)", 1, HUGE_VAL, "sage"},
+                      precision_parameter()},
+       .variant_help = "sage is GraphSAGE",
+       // Four rows: before and after a layer, a block of messages, and the result.
+       .bytes_a_vertex = [](const AlgorithmOptions& all) { return 4 * sizeof(double) * all.width; },
+       .message_words = kBlock},
+      gcn, gcn_options);
 }
 
 } // namespace pregel

@@ -140,9 +140,12 @@ HitsResult hits(const DistributedGraph& graph, core::ThreadTeam& team, const Hit
 Algorithm hits_algorithm() {
   return entry_of({.name = "hits",
                    .summary = "HITS hub and authority scores",
-                   .options = {"tolerance", "iterations", "precision"},
                    .supersteps_an_iteration = 2,
-                   .combines = true},
+                   .combines = true,
+                   .parameters = {{"tolerance", &AlgorithmOptions::tolerance,
+                                   "stop when every vertex changes by less than this (default: 1e-9)"},
+                                  iterations_parameter("number of iterations, instead of --tolerance"),
+                                  precision_parameter()}},
                   hits, hits_options);
 }
 

@@ -58,11 +58,8 @@ ResultTable MisResult::table() && {
 MisResult mis(const DistributedGraph& graph, core::ThreadTeam& team, const MisOptions& /*options*/,
               const RunOptions& run_options) {
   using State = IndependentSet::State;
-  return run_program<MisResult>(graph, team, IndependentSet{run_options.seed}, run_options,
-                                [&](MisResult& result, std::span<const State> states) {
-                                  result.in_set = rows(graph, states,
-                                                       [](State state) { return std::uint64_t{state == State::in}; });
-                                });
+  return run_for(&MisResult::in_set, graph, team, IndependentSet{run_options.seed}, run_options,
+                 [](State state) { return std::uint64_t{state == State::in}; });
 }
 
 Algorithm mis_algorithm() {

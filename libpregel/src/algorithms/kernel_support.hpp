@@ -30,12 +30,50 @@ inline void require_directions_alone(const DistributedGraph& graph, const char* 
     throw GraphError(std::string(algorithm) + " reads directions alone: build its graph without weights");
 }
 
+/// The local vertex that a start value is for. InputError if there is none. Local.
+[[nodiscard]] inline std::uint32_t vertex_of_value(const DistributedGraph& graph, std::uint64_t id) {
+  if (const std::optional<LocalId> v = graph.find(GlobalId{id})) return index(*v);
+  throw core::InputError(core::option_name("values") + " names vertex " + std::to_string(id) +
+                         ", which the graph does not have");
+}
+
 /// One member of each item. Local.
 template <class Item, class T>
-[[nodiscard]] std::vector<T> members_of(const std::vector<Item>& items, T Item::*member) {
+[[nodiscard]] std::vector<T> members_of(const auto& items, T Item::*member) {
   std::vector<T> members(items.size());
   std::ranges::transform(items, members.begin(), member);
   return members;
+}
+
+/// Runs a vertex program whose result has one `column`: f(value) of each vertex. Collective.
+template <class P, class Result, class Column, class F = std::identity>
+[[nodiscard]] Result run_for(Column Result::*column, const DistributedGraph& graph, core::ThreadTeam& team, P program,
+                             const RunOptions& options, F f = {}) {
+  const auto take = [&](Result& result, auto values) { result.*column = rows(graph, values, f); };
+  return run_program<Result>(graph, team, std::move(program), options, take);
+}
+
+// What rows of the table share.
+
+AsyncForm pagerank_form(), ppr_form(), sssp_form(), bfs_form(), wcc_form(), coloring_form();
+extern const IncrementalForm kIncrementalPagerank, kIncrementalSssp, kIncrementalBfs, kIncrementalWcc,
+    kIncrementalKcore, kIncrementalTriangles;
+
+[[nodiscard]] inline Parameter iterations_parameter(std::string_view help) {
+  return {.name = "iterations", .member = &AlgorithmOptions::iterations, .help = help, .variant = "standard"};
+}
+[[nodiscard]] inline Parameter precision_parameter(std::string_view variant = {}) {
+  return {"precision",
+          &AlgorithmOptions::single_precision,
+          "floating-point type of values and messages",
+          0,
+          1,
+          variant,
+          {"double", "float"}};
+}
+[[nodiscard]] inline Parameter parents_parameter() {
+  return {"parents", &AlgorithmOptions::parents, "also write each vertex's parent on a shortest path", 0, 1,
+          "standard"};
 }
 
 // Random orders of vertices that each rank can compute: what symmetry breaking needs.

@@ -296,10 +296,6 @@ struct FourPhaseMatching {
   }
 };
 
-MatchingOptions matching_options(const AlgorithmOptions& all) {
-  return {all.variant == "textbook"};
-}
-
 } // namespace
 
 GraphNeeds MatchingOptions::needs() const {
@@ -315,9 +311,7 @@ MatchingResult matching(const DistributedGraph& graph, core::ThreadTeam& team, c
   if (options.textbook) {
     if (!graph.directed)
       throw core::InputError("the variant textbook of matching needs a directed graph, with edges from left to right");
-    return run_program<MatchingResult>(
-        graph, team, FourPhaseMatching{}, run_options,
-        [&](MatchingResult& result, std::span<const GlobalId> partners) { result.partner = rows(graph, partners); });
+    return run_for(&MatchingResult::partner, graph, team, FourPhaseMatching{}, run_options);
   }
   PartEngine<LocalMatching> engine(graph, LocalMatching(run_options.seed), team, run_options,
                                    [](GlobalId) { return LocalMatching::Value{}; });
@@ -333,8 +327,10 @@ Algorithm matching_algorithm() {
                    .variants = {"standard", "textbook"},
                    .options = {"seed"},
                    .result = ResultKind::matching,
-                   .by_part = {"standard"}},
-                  matching, matching_options);
+                   .by_part = {"standard"},
+                   .variant_help = "textbook is Pregel's bipartite matching",
+                   .lacks = {"combiner off", "overlap-exchange"}},
+                  matching, [](const AlgorithmOptions& all) { return MatchingOptions{all.variant == "textbook"}; });
 }
 
 } // namespace pregel

@@ -10,6 +10,9 @@
 // - local-halt: WRONG, kept as a counter-example. A vertex sends only while its OWN change exceeds the tolerance;
 //   a vertex that stops sending takes its rank out of its neighbours' sums, they change, and the sum of all ranks
 //   drifts away from 1.
+//
+// In personalised PageRank the surfer always jumps to the source, where all mass starts (Haveliwala, "Topic-sensitive
+// PageRank", WWW 2002).
 #include <cmath>
 #include <cstdint>
 #include <optional>
@@ -18,16 +21,12 @@
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
 #include "pregel/error.hpp"
-#include "rank_convergence.hpp"
+#include "rank_program.hpp"
 
 namespace pregel {
 namespace {
 
-/// Start value, shared by the variants.
-[[nodiscard]] double uniform_rank(const Context& context) {
-  return 1.0 / static_cast<double>(context.vertex_count());
-}
-
+/// Both variants: they differ only in when a vertex halts.
 struct TextbookPageRank {
   using Value = double;
   using Message = double;
@@ -35,49 +34,29 @@ struct TextbookPageRank {
 
   double damping;
   RankConvergence convergence;
+  std::optional<double> own_tolerance; ///< local-halt
   MaxAggregator<double> max_delta{};
+  SumAggregator<double> rank_sum{};
 
-  void declare(AggregatorRegistry& registry) { max_delta = registry.max<double>("max_delta"); }
+  void declare(AggregatorRegistry& registry) {
+    if (own_tolerance) rank_sum = registry.sum<double>("rank_sum");
+    if (!own_tolerance) max_delta = registry.max<double>("max_delta");
+  }
   void compute(Vertex<TextbookPageRank>& vertex, std::span<const Message> messages, Context& context) const {
-    if (context.superstep() == 0) {
-      vertex.value() = uniform_rank(context);
-    } else {
-      double sum = 0;
-      for (const Message m : messages) sum += m;
-      const double updated = (1.0 - damping) / static_cast<double>(context.vertex_count()) + damping * sum;
-      context.aggregate(max_delta, std::abs(updated - vertex.value()));
-      vertex.value() = updated;
+    const auto n = static_cast<double>(context.vertex_count());
+    const bool begins = context.superstep() == 0;
+    const double sum = std::accumulate(messages.begin(), messages.end(), 0.0);
+    const double updated = begins ? 1.0 / n : (1.0 - damping) / n + damping * sum;
+    const double change = std::abs(updated - std::exchange(vertex.value(), updated));
+    if (own_tolerance) {
+      context.aggregate(rank_sum, updated);
+      if (!begins && change <= *own_tolerance) return vertex.vote_to_halt();
+    } else if (!begins) {
+      context.aggregate(max_delta, change);
       if (convergence.is_reached(context.aggregated(max_delta).value_or(1.0), context.superstep()))
         return vertex.vote_to_halt();
     }
-    if (vertex.degree() != 0) vertex.send_to_neighbors(vertex.value() / vertex.degree());
-  }
-};
-
-struct LocalHaltPageRank {
-  using Value = double;
-  using Message = double;
-  static Message combine(Message a, Message b) { return a + b; }
-
-  double damping;
-  double tolerance;
-  SumAggregator<double> rank_sum{};
-
-  void declare(AggregatorRegistry& registry) { rank_sum = registry.sum<double>("rank_sum"); }
-  void compute(Vertex<LocalHaltPageRank>& vertex, std::span<const Message> messages, Context& context) const {
-    bool changed = true;
-    if (context.superstep() == 0) {
-      vertex.value() = uniform_rank(context);
-    } else {
-      double sum = 0;
-      for (const Message m : messages) sum += m;
-      const double updated = (1.0 - damping) / static_cast<double>(context.vertex_count()) + damping * sum;
-      changed = std::abs(updated - vertex.value()) > tolerance;
-      vertex.value() = updated;
-    }
-    context.aggregate(rank_sum, vertex.value());
-    if (!changed) return vertex.vote_to_halt();
-    if (vertex.degree() != 0) vertex.send_to_neighbors(vertex.value() / vertex.degree());
+    if (vertex.degree() != 0) vertex.send_to_neighbors(updated / vertex.degree());
   }
 };
 
@@ -86,6 +65,18 @@ PageRankOptions pagerank_options(const AlgorithmOptions& all) {
                                   : all.variant == "local-halt" ? PageRankVariant::local_halt
                                                                 : PageRankVariant::standard;
   return {all.damping, all.iterations, all.tolerance, variant, all.names, all.single_precision};
+}
+
+PprOptions ppr_options(const AlgorithmOptions& all) {
+  return {all.source.value_or(kNoVertex), all.damping, all.iterations, all.tolerance, all.names, all.single_precision};
+}
+
+std::vector<Parameter> rank_parameters() {
+  return {{"damping", &AlgorithmOptions::damping, "probability of following an edge (default: 0.85)", 0, 1},
+          {"tolerance", &AlgorithmOptions::tolerance,
+           "stop when every vertex changes by less than this (default: 1e-9, or 0.001/n with n > 1e6 vertices)"},
+          iterations_parameter("number of iterations, instead of --tolerance"),
+          precision_parameter("standard")};
 }
 
 } // namespace
@@ -104,35 +95,62 @@ ResultTable PageRankResult::table() && {
   return table_of(std::move(ids), NamedColumn{"rank", std::move(rank)});
 }
 
-PageRankResult pagerank(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
-                        const RunOptions& asked) {
+static PageRankResult run_variant(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
+                                  const RunOptions& asked, std::optional<GlobalId> home) {
   const double tolerance = rank_tolerance(options.tolerance, graph.vertex_count);
   const RunOptions run_options =
       options.iterations ? asked : with_end(asked, updates_until(options.damping, tolerance) + 1);
-  const auto take = [&](PageRankResult& result, std::span<const double> ranks) { result.rank = rows(graph, ranks); };
-  const auto run = [&](auto program) {
-    return run_program<PageRankResult>(graph, team, std::move(program), run_options, take);
-  };
-  switch (options.variant) {
-    case PageRankVariant::textbook:
-      return run(TextbookPageRank{options.damping, {options.damping, options.tolerance, graph.vertex_count}});
-    case PageRankVariant::local_halt: return run(LocalHaltPageRank{options.damping, tolerance});
-    case PageRankVariant::standard: break;
+  if (options.variant != PageRankVariant::standard) {
+    TextbookPageRank program{options.damping, {options.damping, options.tolerance, graph.vertex_count}, {}};
+    if (options.variant == PageRankVariant::local_halt) program.own_tolerance = tolerance;
+    return run_for(&PageRankResult::rank, graph, team, program, run_options);
   }
-  if (options.single_precision) return rank_vertices<float>(graph, team, options, run_options, std::nullopt);
-  return rank_vertices<double>(graph, team, options, run_options, std::nullopt);
+  if (options.single_precision) return rank_vertices<float>(graph, team, options, run_options, home);
+  return rank_vertices<double>(graph, team, options, run_options, home);
+}
+
+PageRankResult pagerank(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
+                        const RunOptions& run_options) {
+  return run_variant(graph, team, options, run_options, std::nullopt);
+}
+
+GraphNeeds PprOptions::needs() const {
+  return PageRankOptions{}.needs();
+}
+
+PageRankResult ppr(const DistributedGraph& graph, core::ThreadTeam& team, const PprOptions& options,
+                   const RunOptions& run_options) {
+  const PageRankOptions ranks{options.damping,           options.iterations, options.tolerance,
+                              PageRankVariant::standard, options.names,      options.single_precision};
+  return run_variant(graph, team, ranks, run_options, options.source);
 }
 
 Algorithm pagerank_algorithm() {
-  return entry_of({.name = "pagerank",
-                   .summary = "PageRank centrality",
-                   .variants = {"standard", "textbook", "local-halt"},
-                   .options = {"damping", "tolerance", "iterations", "precision"},
+  return entry_of(
+      {.name = "pagerank",
+       .summary = "PageRank centrality",
+       .variants = {"standard", "textbook", "local-halt"},
+       .reads_weights = true,
+       .unweighted_variants = {"textbook", "local-halt"},
+       .supersteps_an_iteration = 1,
+       .combines = true,
+       .parameters = rank_parameters(),
+       .variant_help = "textbook ignores dangling vertices, local-halt is a deliberately wrong counter-example",
+       .async_form = pagerank_form,
+       .incremental_form = &kIncrementalPagerank},
+      pagerank, pagerank_options);
+}
+
+Algorithm ppr_algorithm() {
+  return entry_of({.name = "ppr",
+                   .summary = "personalised PageRank with respect to the source",
+                   .needs_source = true,
                    .reads_weights = true,
-                   .unweighted_variants = {"textbook", "local-halt"},
                    .supersteps_an_iteration = 1,
-                   .combines = true},
-                  pagerank, pagerank_options);
+                   .combines = true,
+                   .parameters = rank_parameters(),
+                   .async_form = ppr_form},
+                  ppr, ppr_options);
 }
 
 } // namespace pregel

@@ -1,4 +1,4 @@
-// The vertex program of PageRank (pagerank.cpp) and personalised PageRank (personalised_pagerank.cpp), for graphs with
+// The vertex program of PageRank and personalised PageRank (pagerank.cpp), for graphs with
 // and without weights and for reals of 8 and of 4 bytes:
 //
 //   value = base + d (sum of value * weight / leaving weights over in-neighbours)
@@ -51,7 +51,7 @@ struct RankProgram {
   using Value = std::conditional_t<kWeighted, WeightedRank<Real>, Real>;
   using Message = Share<Real, kWeighted>;
   using Received = std::int64_t; // units (shares.hpp)
-  static constexpr bool always_active = true;
+  static constexpr bool always_active = true, along_ignores_weights = !kWeighted;
   static constexpr bool combine_in_any_order = true;
   static Received combine(Received a, Received b) {
     return static_cast<Received>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
@@ -179,16 +179,17 @@ PageRankResult run_ranks(const DistributedGraph& graph, core::ThreadTeam& team, 
   using Program = RankProgram<Real, kWeighted>;
   const RankConvergence convergence(options.damping, options.tolerance, graph.vertex_count);
   const Program program{&graph, leaving, home, options.damping, options.iterations, convergence};
-  return run_program<PageRankResult>(
-      graph, team, program, run_options, [&](PageRankResult& result, std::span<const typename Program::Value> values) {
-        result.rank =
-            rows(graph, values, [](const auto& value) { return static_cast<double>(Program::rank_of(value)); });
-      });
+  return run_for(&PageRankResult::rank, graph, team, program, run_options,
+                 [](const auto& value) { return static_cast<double>(Program::rank_of(value)); });
 }
 
 } // namespace detail
 /// \endcond
 
+/// PageRank, or with `home` personalised PageRank, in reals of type double or float; by weights if the graph has them:
+/// a vertex shares its value among its out-edges in proportion to their weights, and one whose edges weigh nothing in
+/// all is dangling. With weights that are all 1 the bits are those of a graph without weights. Ends after
+/// `options.iterations` updates, or when the largest change of any vertex falls below `options.tolerance`. Collective.
 template <class Real>
 PageRankResult rank_vertices(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
                              const RunOptions& run_options, std::optional<GlobalId> home) {

@@ -116,10 +116,8 @@ void require_finite_sums(const DistributedGraph& graph, const NameDirectory* nam
   first = first_beyond([&](Slot slot) { return by_slot[index(slot)]; });
   first = core::all_reduce_value(*graph.comm, first, core::Reduce::min);
   if (first == number(kNoVertex)) return;
-  GraphError error("the distance of vertex " + word_for(graph, names, GlobalId{first}) +
-                   " is larger than the largest double");
-  error.set_rank(0); // all ranks know
-  throw error;
+  throw_on_all_ranks(GraphError("the distance of vertex " + word_for(graph, names, GlobalId{first}) +
+                                " is larger than the largest double"));
 }
 
 GraphNeeds SsspOptions::needs() const {
@@ -139,16 +137,12 @@ SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const Sss
     require_finite_sums(graph, options.names, distances);
     result.distance = rows(graph, distances);
   };
-  if (options.parents) {
-    return run_program<SsspResult>(graph, team, ShortestPathTree{options.source}, run_options,
-                                   [&](SsspResult& result, std::span<const ShortestPathTree::Value> values) {
-                                     std::vector<double> distances;
-                                     distances.reserve(values.size());
-                                     for (const auto& value : values) distances.push_back(value.distance);
-                                     take(result, distances);
-                                     result.parent = rows(graph, values, &ShortestPathTree::Value::parent);
-                                   });
-  }
+  const auto take_tree = [&](SsspResult& result, std::span<const ShortestPathTree::Value> values) {
+    take(result, members_of(values, &ShortestPathTree::Value::distance));
+    result.parent = rows(graph, values, &ShortestPathTree::Value::parent);
+  };
+  if (options.parents)
+    return run_program<SsspResult>(graph, team, ShortestPathTree{options.source}, run_options, take_tree);
   if (options.textbook)
     return run_program<SsspResult>(graph, team, TextbookShortestPaths{{options.source}}, run_options, take);
   return run_program<SsspResult>(graph, team, ShortestPaths{{options.source}}, run_options, take);
@@ -158,10 +152,15 @@ Algorithm sssp_algorithm() {
   return entry_of({.name = "sssp",
                    .summary = "single-source shortest paths, weighted or unweighted",
                    .variants = {"standard", "textbook"},
-                   .options = {"parents", "target"},
+                   .options = {"target"},
                    .needs_source = true,
                    .reads_weights = true,
-                   .combines = true},
+                   .combines = true,
+                   .parameters = {parents_parameter()},
+                   .variant_help = "textbook is plain Bellman-Ford",
+                   .lacks = {"overlap-exchange"},
+                   .async_form = sssp_form,
+                   .incremental_form = &kIncrementalSssp},
                   sssp, sssp_options);
 }
 

@@ -17,9 +17,9 @@
 #include <algorithm>
 
 #include "core/random.hpp"
-#include "group_names.hpp"
 #include "kernel_support.hpp"
 #include "pregel/engine/serialization.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {
@@ -205,6 +205,28 @@ struct StrongComponents {
   }
 };
 
+/// For each key of a local vertex the smallest id, on any rank, of a vertex with that key. Collective.
+auto smallest_ids(const DistributedGraph& graph, std::span<const StrongComponents::Value> values) {
+  struct Question {
+    std::uint64_t key;
+    GlobalId smallest;
+    int asker;
+  };
+  std::unordered_map<std::uint64_t, GlobalId> mine, kept;
+  for (const LocalId v : graph.ascending) mine.try_emplace(values[index(v)].key, graph.id_of(v));
+  const core::Communicator& comm = *graph.comm;
+  std::vector<Question> all;
+  for (const auto& [key, smallest] : mine) all.push_back({key, smallest, comm.rank()});
+  all = delivered(comm, all, [&](const Question& q) { return static_cast<int>(core::mix64(q.key) % comm.size()); });
+  for (const Question& q : all) {
+    GlobalId& smallest = kept.try_emplace(q.key, q.smallest).first->second;
+    smallest = std::min(smallest, q.smallest);
+  }
+  for (Question& q : all) q.smallest = kept[q.key];
+  for (const Question& q : delivered(comm, all, std::mem_fn(&Question::asker))) mine[q.key] = q.smallest;
+  return mine;
+}
+
 } // namespace
 
 GraphNeeds SccOptions::needs() const {
@@ -214,14 +236,11 @@ GraphNeeds SccOptions::needs() const {
 ComponentsResult scc(const DistributedGraph& graph, core::ThreadTeam& team, const SccOptions& /*options*/,
                      const RunOptions& run_options) {
   require_directions_alone(graph, "scc");
-  return run_program<ComponentsResult>(graph, team, StrongComponents{graph.directed}, run_options,
-                                       [&](ComponentsResult& result, std::span<const StrongComponents::Value> values) {
-                                         std::vector<std::uint64_t> keys;
-                                         keys.reserve(values.size());
-                                         for (const auto& value : values) keys.push_back(value.key);
-                                         const std::vector<GlobalId> names = smallest_ids(graph, keys);
-                                         result.component = rows(graph, std::span(names));
-                                       });
+  const auto take = [&](ComponentsResult& result, std::span<const StrongComponents::Value> values) {
+    const auto names = smallest_ids(graph, values);
+    result.component = rows(graph, values, [&](const auto& value) { return names.at(value.key); });
+  };
+  return run_program<ComponentsResult>(graph, team, StrongComponents{graph.directed}, run_options, take);
 }
 
 Algorithm scc_algorithm() {

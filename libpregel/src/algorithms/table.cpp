@@ -1,5 +1,6 @@
 // The table of algorithms: help, completion, forecasts, tests and the checks of the documentation walk it.
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "core/error.hpp"
@@ -7,12 +8,19 @@
 
 namespace pregel {
 
+static std::vector<Algorithm> with_parameter_names(std::vector<Algorithm> rows) {
+  for (Algorithm& row : rows)
+    for (const Parameter& parameter : std::views::reverse(row.parameters))
+      if (std::ranges::count(row.options, parameter.name) == 0) row.options.insert(row.options.begin(), parameter.name);
+  return rows;
+}
+
 // clang-format off
 /// The entry that NAME_algorithm() returns, in the file of the algorithm.
 #define ALGORITHM(name) [] { extern Algorithm name##_algorithm(); return name##_algorithm(); }()
 
 static std::vector<Algorithm>& table() {
-  static std::vector<Algorithm> all{
+  static std::vector<Algorithm> all = with_parameter_names({
       ALGORITHM(pagerank),
       ALGORITHM(sssp),
       ALGORITHM(bfs),
@@ -37,7 +45,7 @@ static std::vector<Algorithm>& table() {
       ALGORITHM(hits),
       ALGORITHM(degree),
       ALGORITHM(aggregate),
-  };
+  });
   return all;
 }
 // clang-format on
@@ -47,7 +55,7 @@ const std::vector<Algorithm>& algorithms() {
 }
 
 void add_algorithms(std::vector<Algorithm> more) {
-  for (Algorithm& algorithm : more) {
+  for (Algorithm& algorithm : with_parameter_names(std::move(more))) {
     if (std::ranges::find(table(), algorithm.name, &Algorithm::name) != table().end())
       throw core::InputError("there is an algorithm '" + std::string(algorithm.name) + "' already");
     table().push_back(std::move(algorithm));

@@ -322,19 +322,19 @@ void AsyncLoop::save() {
 }
 
 void AsyncLoop::enter(Phase phase) {
-  if (options_.observers.empty()) {
+  if (options_.observers.empty() && options_.timeline == nullptr) {
     phase_ = phase;
     return;
   }
   leave_phase();
   phase_ = phase;
-  guarded([&] { services_.tell(&RunObserver::phase_begins, phase, report_.supersteps()); });
+  guarded([&] { services_.phase_begins(phase, report_.supersteps()); });
 }
 
 void AsyncLoop::leave_phase() {
   const double seconds = phase_time_.lap();
   if (!phase_) return;
-  services_.tell(&RunObserver::phase_ends, *phase_, report_.supersteps(), seconds, phase_time_.started());
+  services_.phase_ends(*phase_, report_.supersteps(), seconds, phase_time_.started());
   phase_.reset();
 }
 

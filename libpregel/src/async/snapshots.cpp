@@ -1,7 +1,5 @@
 #include "snapshots.hpp"
 
-#include <utility>
-
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/error.hpp"
 

@@ -5,6 +5,7 @@
 
 #include "core/error.hpp"
 #include "core/run/option_name.hpp"
+#include "pregel/error.hpp"
 
 namespace pregel {
 namespace {
@@ -72,10 +73,8 @@ Partitioner make_partitioner(const PartitionRequest& request) {
   if (request.options.partitioner) return *request.options.partitioner;
   const Method& method = method_of(request.options.partition);
   if (method.make != nullptr) return method.make(request);
-  core::InputError error(core::option_name("partition") +
-                         " scotch: this build lacks the Scotch library; install libscotch-dev and build again");
-  error.set_rank(0); // all ranks know
-  throw error;
+  refuse_on_all_ranks(core::option_name("partition") +
+                      " scotch: this build lacks the Scotch library; install libscotch-dev and build again");
 }
 
 } // namespace pregel

@@ -201,9 +201,7 @@ LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part
   loaded.graph.signed_weights = description.value("signed_weights", false);
   loaded.graph.edge_count = description.at("edges").get<std::uint64_t>();
   if (loaded.graph.fingerprint != description.at("fingerprint").get<std::uint64_t>()) {
-    GraphError error("the stored graph is not the one it was: its fingerprint has changed");
-    error.set_rank(0); // all ranks see the same
-    throw error;
+    throw_on_all_ranks(GraphError("the stored graph is not the one it was: its fingerprint has changed"));
   }
   loaded.seconds = core::all_reduce_value(comm, watch.seconds(), core::Reduce::max);
   return loaded;

@@ -17,9 +17,7 @@ namespace {
 void require_infinite_addends(const std::string& name, std::span<const std::int64_t> words) {
   const auto specials = words.subspan(core::ExactSum::kLimbs, core::ExactSum::kSpecials);
   if (std::ranges::any_of(specials, [](std::int64_t count) { return count != 0; })) return;
-  GraphError error("the sum of the aggregator `" + name + "` is larger than the largest double");
-  error.set_rank(0);
-  throw error;
+  throw_on_all_ranks(GraphError("the sum of the aggregator `" + name + "` is larger than the largest double"));
 }
 
 } // namespace

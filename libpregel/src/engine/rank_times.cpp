@@ -1,25 +1,12 @@
 #include "pregel/engine/rank_times.hpp"
 
 #include <algorithm>
-#include <cmath>
+#include <cstring>
 
 #include "core/mpi/collectives.hpp"
 #include "core/run/runtime.hpp"
 
 namespace pregel {
-namespace {
-
-constexpr std::size_t kWords = 4; // of each rank
-constexpr double kNanosecond = 1e-9;
-
-std::int64_t nanoseconds(double seconds) {
-  return std::llround(seconds / kNanosecond);
-}
-double seconds(std::int64_t nanoseconds) {
-  return static_cast<double>(nanoseconds) * kNanosecond;
-}
-
-} // namespace
 
 RankTimesExchange::RankTimesExchange(const core::Communicator& comm, RankTimesReader& reader)
     : comm_(comm), reader_(reader), ranks_(static_cast<std::size_t>(comm.size())) {}
@@ -33,32 +20,19 @@ void RankTimesExchange::add(const SuperstepReport& row) noexcept {
 void RankTimesExchange::all_reduce_with(std::span<std::int64_t> words) {
   all_words_.assign(words.begin(), words.end());
   all_words_.push_back(comm_.rank() == 0 && reader_.wants_rank_times() ? 1 : 0);
-  if (due_) append_times();
+  std::vector<RankTimes> times(due_ ? ranks_ : 0);
+  const std::size_t first = all_words_.size(), bytes = std::span(times).size_bytes();
+  if (due_) { // bits that are added to zeros stay as they are
+    since_.resident_bytes = core::resident_bytes();
+    times[static_cast<std::size_t>(comm_.rank())] = std::exchange(since_, {});
+    all_words_.resize(first + bytes / sizeof(std::int64_t));
+    std::memcpy(&all_words_[first], times.data(), bytes);
+  }
   core::all_reduce(comm_, std::span(all_words_), core::Reduce::sum);
   std::ranges::copy(std::span(all_words_).first(words.size()), words.begin());
-  if (due_) pass_on(std::span<const std::int64_t>(all_words_).subspan(words.size() + 1));
-  due_ = all_words_[words.size()] != 0;
-}
-
-void RankTimesExchange::append_times() {
-  const std::size_t first = all_words_.size();
-  all_words_.resize(first + kWords * ranks_, 0);
-  const std::span<std::int64_t> mine =
-      std::span(all_words_).subspan(first + kWords * static_cast<std::size_t>(comm_.rank()), kWords);
-  mine[0] = nanoseconds(since_.compute_seconds);
-  mine[1] = nanoseconds(since_.exchange_seconds);
-  mine[2] = nanoseconds(since_.wait_seconds);
-  mine[3] = static_cast<std::int64_t>(core::resident_bytes());
-  since_ = {};
-}
-
-void RankTimesExchange::pass_on(std::span<const std::int64_t> words) const {
-  std::vector<RankTimes> all(ranks_);
-  for (std::size_t rank = 0; rank < ranks_; ++rank) {
-    const std::span<const std::int64_t> its = words.subspan(kWords * rank, kWords);
-    all[rank] = {seconds(its[0]), seconds(its[1]), seconds(its[2]), static_cast<std::uint64_t>(its[3])};
-  }
-  reader_.take_rank_times(all);
+  if (!std::exchange(due_, all_words_[words.size()] != 0)) return;
+  std::memcpy(static_cast<void*>(times.data()), &all_words_[first], bytes);
+  reader_.take_rank_times(times);
 }
 
 } // namespace pregel

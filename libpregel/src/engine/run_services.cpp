@@ -6,10 +6,31 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/status.hpp"
+#include "core/run/timeline.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
+
+static core::Timeline::Kind timeline_kind(Phase phase) {
+  using Kind = core::Timeline::Kind;
+  if (phase == Phase::compute) return Kind::compute;
+  if (phase == Phase::barrier) return Kind::wait;
+  if (phase == Phase::exchange) return Kind::exchange;
+  return phase == Phase::restore ? Kind::restore : Kind::checkpoint;
+}
+
+void RunServices::phase_begins(Phase phase, std::uint64_t superstep) const {
+  tell(&RunObserver::phase_begins, phase, superstep);
+  if (options.monitor != nullptr && phase != Phase::checkpoint) options.monitor->entering(phase, superstep);
+  if (options.timeline != nullptr) options.timeline->working_for(timeline_kind(phase), superstep);
+}
+
+void RunServices::phase_ends(Phase phase, std::uint64_t superstep, double seconds,
+                             std::chrono::steady_clock::time_point end) const {
+  tell(&RunObserver::phase_ends, phase, superstep, seconds, end);
+  if (options.timeline != nullptr) options.timeline->add(timeline_kind(phase), seconds, end, superstep);
+}
 
 std::optional<EngineState> RunServices::resume() {
   std::optional<EngineState> state = options.checkpointer->restore(graph, options.max_supersteps);
@@ -43,9 +64,8 @@ void RunServices::save(std::uint64_t superstep, bool stopping, const std::functi
       saved ? fmt::format("after a checkpoint of superstep {}; go on", superstep)
             : fmt::format("in superstep {}, without a checkpoint of it; go on from an earlier one, or from the start,",
                           superstep);
-  core::Error stop("stopped on request " + where + " with " + core::option_name("resume"), core::ExitCode::requeue);
-  stop.set_rank(0); // all ranks know
-  throw stop;
+  throw_on_all_ranks(
+      core::Error("stopped on request " + where + " with " + core::option_name("resume"), core::ExitCode::requeue));
 }
 
 void RunServices::close_superstep(const SuperstepReport& row) {

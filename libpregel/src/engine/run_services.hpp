@@ -28,6 +28,10 @@ struct RunServices {
   void tell(auto event, const auto&... arguments) const {
     for (RunObserver* const observer : observers) (observer->*event)(arguments...);
   }
+  /// Both are local.
+  void phase_begins(Phase phase, std::uint64_t superstep) const;
+  void phase_ends(Phase phase, std::uint64_t superstep, double seconds,
+                  std::chrono::steady_clock::time_point end) const;
   /// The state to go on from, if there is one; the report is then that of its supersteps.
   [[nodiscard]] std::optional<EngineState> resume();
   void begin();

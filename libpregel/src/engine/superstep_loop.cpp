@@ -11,10 +11,10 @@
 
 #include "core/clock.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/traffic.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/threads/disk_memory.hpp"
-#include "deprecated_options.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/rank_times.hpp"
 #include "pregel/engine/saved_run.hpp"
@@ -38,6 +38,27 @@ enum ControlWord : std::size_t {
   kStop,
   kControlWords
 };
+
+/// Adds what this rank hands to MPI to the report, while it lives.
+struct ByteCount final : core::TrafficObserver {
+  explicit ByteCount(RunReport& report) noexcept : total(report.bytes_sent) {}
+  void call_begins(std::uint64_t bytes) noexcept override { total += bytes; }
+  void call_ends() noexcept override {}
+  std::uint64_t& total;
+};
+
+RunOptions with_deprecated_members(RunOptions options) {
+  if (RunObserver* const spectator = std::exchange(options.spectator, nullptr)) {
+    options.observers.push_back(spectator);
+    if (options.rank_times == nullptr) options.rank_times = dynamic_cast<RankTimesReader*>(spectator);
+  }
+  if (options.monitor != nullptr) {
+    options.stop_requested = [monitor = options.monitor, other = options.stop_requested] {
+      return monitor->stop_requested() || (other && other());
+    };
+  }
+  return options;
+}
 
 } // namespace
 
@@ -65,6 +86,7 @@ RunReport SuperstepLoop::run() {
   begin_run(); // at the start, or at a checkpoint
   for (;; ++superstep_) {
     save_if_due();
+    const ByteCount bytes(report_);
     const SuperstepCounts mine = compute_vertices();
     synchronise(mine);
     change_graph();
@@ -110,31 +132,28 @@ void SuperstepLoop::require_fitting_graph() const {
 
 void SuperstepLoop::count_sent(const ExchangeVolume& volume) {
   report_.values_sent += volume.values;
-  report_.bytes_sent += volume.bytes;
   report_.bytes_between_hosts += volume.bytes_between_hosts;
 }
 
 void SuperstepLoop::add_observers() {
-  own_observers_.clear();
+  services_ = std::make_unique<RunServices>(RunServices{graph_, options_, report_});
   traced_.reset();
   const core::Communicator& comm = *graph_.comm;
   if (!options_.trace_file.empty() || !options_.trace_vertices_file.empty()) {
     traced_ = std::make_unique<TraceDetails>();
-    own_observers_.push_back(std::make_unique<TraceWriter>(comm, options_, board_, *traced_));
+    trace_writer_ = std::make_unique<TraceWriter>(comm, options_, board_, *traced_);
+    services_->observers.push_back(trace_writer_.get());
   }
-  if (auto observer = observer_for_deprecated_members(options_)) own_observers_.push_back(std::move(observer));
-  services_ = std::make_unique<RunServices>(RunServices{graph_, options_, report_});
-  for (const auto& observer : own_observers_) services_->observers.push_back(observer.get());
   if (options_.rank_times != nullptr) rank_times_ = std::make_unique<RankTimesExchange>(comm, *options_.rank_times);
 }
 
 void SuperstepLoop::begin_phase(Phase phase) {
-  services_->tell(&RunObserver::phase_begins, phase, superstep_);
+  services_->phase_begins(phase, superstep_);
 }
 
 double SuperstepLoop::end_phase(Phase phase) {
   const double seconds = phase_time_.lap();
-  services_->tell(&RunObserver::phase_ends, phase, superstep_, seconds, phase_time_.started());
+  services_->phase_ends(phase, superstep_, seconds, phase_time_.started());
   return seconds;
 }
 
@@ -222,6 +241,7 @@ void SuperstepLoop::exchange_messages(bool last) {
 }
 
 void SuperstepLoop::close_superstep() {
+  const core::ObservedCall reporting; // traces are no traffic of the program
   row_.active = totals_.computed;
   row_.sent = totals_.sent + totals_.direct;
   row_.mode = mode_;
@@ -234,6 +254,7 @@ void SuperstepLoop::close_superstep() {
 }
 
 RunReport SuperstepLoop::end_run() {
+  const core::ObservedCall reporting;
   services_->end();
   fill_known_deliveries();
   return std::move(report_);

@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "core/mpi/traffic.hpp"
 #include "hop.hpp"
 #include "network.hpp"
 
@@ -79,6 +80,7 @@ bool BoundaryExchange::sends_early() const noexcept {
 void BoundaryExchange::send_early(const std::byte* slots, std::span<const std::uint64_t> published) {
   state_->sent.assign(published);
   state_->early_volume = state_->from_owners.encode(slots, &state_->sent);
+  const core::ObservedCall call(state_->early_volume.bytes);
   state_->from_owners.start();
   state_->early = State::Early::sent;
 }

@@ -16,6 +16,7 @@
 #include "core/run/option_name.hpp"
 #include "difference_code.hpp"
 #include "graph/build_steps.hpp"
+#include "pregel/error.hpp"
 
 namespace pregel {
 namespace {
@@ -150,9 +151,7 @@ Relay plan_relay(const DistributedGraph& graph, const std::vector<Location>& loc
 bool use_without_ulfm(Use use, bool pays, const char* option) {
   if (!core::survives_failures()) return use == Use::on || (use == Use::automatic && pays);
   if (use != Use::on) return false;
-  core::InputError error(core::option_name(option) + " on: not where MPI survives failures");
-  error.set_rank(0); // all ranks know
-  throw error;
+  refuse_on_all_ranks(core::option_name(option) + " on: not where MPI survives failures");
 }
 
 } // namespace

@@ -5,6 +5,7 @@
 #include "core/run/option_name.hpp"
 #include "format.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
+#include "pregel/error.hpp"
 #include "reading.hpp"
 #include "writing.hpp"
 
@@ -17,9 +18,7 @@ namespace {
   const bool has_weights = graph.size().weighted;
   const auto refuse = [&](const std::string& reason) {
     const std::filesystem::path index = options.graph_file;
-    core::InputError error(index.parent_path().parent_path().string() + ": " + reason);
-    error.set_rank(0); // all ranks know
-    throw error;
+    refuse_on_all_ranks(index.parent_path().parent_path().string() + ": " + reason);
   };
   if (options.weighted && !has_weights)
     refuse("the graph was saved without weights: leave " + core::option_name("weighted") + " out");

@@ -195,9 +195,11 @@ class IncrementalCores final : public IncrementalAlgorithm {
 
 } // namespace
 
-std::unique_ptr<IncrementalAlgorithm> incremental_kcore(const DynamicGraph& graph,
+static std::unique_ptr<IncrementalAlgorithm> make_kcore(const DynamicGraph& graph,
                                                         const AlgorithmOptions& /*options*/) {
   return std::make_unique<IncrementalCores>(graph);
 }
+extern const IncrementalForm kIncrementalKcore{
+    GraphView::neighbours, {"core", std::vector<std::uint64_t>()}, make_kcore};
 
 } // namespace pregel

@@ -14,6 +14,8 @@
 #include "core/mpi/traffic.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/interruption.hpp"
+#include "pregel/algorithms/features.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/part/part_program.hpp"
 #include "saved_result.hpp"
@@ -32,11 +34,12 @@ class BatchProgram final : public PartProgram {
         algorithm_(algorithm),
         batches_(batches),
         asked_(options),
-        form_(options.recompute ? nullptr : find_incremental_form(algorithm.name, options.algorithm)),
+        form_(!options.recompute && has_feature({algorithm, options.algorithm}, "from") ? algorithm.incremental_form
+                                                                                        : nullptr),
         last_batch_(std::min(options.last_batch, batches.count().value_or(options.last_batch))) {
     if (options.algorithm.names != nullptr) refuse_on_all_ranks("a graph that changes has numbers as ids, not strings");
     if (form_ == nullptr && !options.from.empty())
-      refuse_on_all_ranks(core::option_name("from") + " is for " + describe_incremental_forms());
+      refuse_on_all_ranks(core::option_name("from") + " is for " + users_of_feature("from"));
     if (options.from.empty() && batches.count() == 1) form_ = nullptr; // one run on the changed graph is enough
   }
 
@@ -98,6 +101,7 @@ class BatchProgram final : public PartProgram {
   std::optional<Batch> next_batch() {
     const core::ObservedCall input; // is no computing, and may take any time
     const auto stop = [this] {
+      core::agree(*graph_.comm, core::interruption_point);
       const bool here = options_.stop_requested && options_.stop_requested();
       return core::all_reduce_value(*graph_.comm, here ? 1 : 0, core::Reduce::max) != 0;
     };
@@ -129,7 +133,7 @@ class BatchProgram final : public PartProgram {
     BatchReport report{.number = ++done_, .name = batch.name};
     report.incremental =
         incremental_ && batch.changes.size() <= std::max(kFewChanges, dynamic_->edge_count() / kEdgesAChange);
-    const bool refuses_negative = graph_.weighted && find_incremental_form(algorithm_.name, {}) != nullptr;
+    const bool refuses_negative = graph_.weighted && algorithm_.incremental_form != nullptr;
     for (std::size_t i = 0; i < batch.changes.size(); ++i) {
       const EdgeChange& change = batch.changes[i];
       ++(change.inserts ? report.insertions : report.deletions);

@@ -1,4 +1,4 @@
-// An algorithm that brings its result up to date after a batch. A new one is a file here, and a line in table.cpp.
+// An algorithm that brings its result up to date after a batch. A new one is a file here, named in the algorithm's row.
 #pragma once
 
 #include <cstdint>
@@ -77,22 +77,11 @@ class Worklist {
   std::vector<std::uint32_t> list_;
 };
 
-using MakeIncremental = std::unique_ptr<IncrementalAlgorithm>(const DynamicGraph&, const AlgorithmOptions&);
-
-/// A line of the table.
+/// Of Algorithm::incremental_form.
 struct IncrementalForm {
-  std::string_view algorithm;
   GraphView view;
   NamedColumn column; ///< name and type of the result, without rows
-  MakeIncremental* make;
+  std::unique_ptr<IncrementalAlgorithm> (*make)(const DynamicGraph&, const AlgorithmOptions&);
 };
-
-/// Null if the algorithm has none, or not with these options. Local.
-[[nodiscard]] const IncrementalForm* find_incremental_form(std::string_view algorithm, const AlgorithmOptions& options);
-/// Which have one, for messages. Local.
-[[nodiscard]] std::string describe_incremental_forms();
-
-MakeIncremental incremental_pagerank, incremental_sssp, incremental_bfs, incremental_wcc, incremental_kcore,
-    incremental_triangles;
 
 } // namespace pregel

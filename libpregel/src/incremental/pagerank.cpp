@@ -281,8 +281,9 @@ class IncrementalRanks final : public IncrementalAlgorithm {
 
 } // namespace
 
-std::unique_ptr<IncrementalAlgorithm> incremental_pagerank(const DynamicGraph& graph, const AlgorithmOptions& options) {
+static std::unique_ptr<IncrementalAlgorithm> make_pagerank(const DynamicGraph& graph, const AlgorithmOptions& options) {
   return std::make_unique<IncrementalRanks>(graph, options);
 }
+extern const IncrementalForm kIncrementalPagerank{GraphView::arcs, {"rank", std::vector<double>()}, make_pagerank};
 
 } // namespace pregel

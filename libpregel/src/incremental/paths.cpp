@@ -151,16 +151,19 @@ class IncrementalPaths final : public IncrementalAlgorithm {
 
 } // namespace
 
-std::unique_ptr<IncrementalAlgorithm> incremental_sssp(const DynamicGraph& graph, const AlgorithmOptions& options) {
+static std::unique_ptr<IncrementalAlgorithm> make_sssp(const DynamicGraph& graph, const AlgorithmOptions& options) {
   return std::make_unique<IncrementalPaths<Distances>>(graph, Distances{options.source.value()});
 }
 
-std::unique_ptr<IncrementalAlgorithm> incremental_bfs(const DynamicGraph& graph, const AlgorithmOptions& options) {
+static std::unique_ptr<IncrementalAlgorithm> make_bfs(const DynamicGraph& graph, const AlgorithmOptions& options) {
   return std::make_unique<IncrementalPaths<Depths>>(graph, Depths{options.source.value()});
 }
 
-std::unique_ptr<IncrementalAlgorithm> incremental_wcc(const DynamicGraph& graph, const AlgorithmOptions& /*options*/) {
+static std::unique_ptr<IncrementalAlgorithm> make_wcc(const DynamicGraph& graph, const AlgorithmOptions& /*options*/) {
   return std::make_unique<IncrementalPaths<SmallestIds>>(graph, SmallestIds{});
 }
+extern const IncrementalForm kIncrementalSssp{GraphView::arcs, {"distance", std::vector<double>()}, make_sssp};
+extern const IncrementalForm kIncrementalBfs{GraphView::arcs, {"depth", std::vector<std::int64_t>()}, make_bfs};
+extern const IncrementalForm kIncrementalWcc{GraphView::neighbours, {"component", std::vector<GlobalId>()}, make_wcc};
 
 } // namespace pregel

@@ -66,9 +66,11 @@ class IncrementalTriangles final : public IncrementalAlgorithm {
 
 } // namespace
 
-std::unique_ptr<IncrementalAlgorithm> incremental_triangles(const DynamicGraph& graph,
+static std::unique_ptr<IncrementalAlgorithm> make_triangles(const DynamicGraph& graph,
                                                             const AlgorithmOptions& /*options*/) {
   return std::make_unique<IncrementalTriangles>(graph);
 }
+extern const IncrementalForm kIncrementalTriangles{
+    GraphView::neighbours, {"triangles", std::vector<std::uint64_t>()}, make_triangles};
 
 } // namespace pregel

@@ -9,8 +9,10 @@
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "finished_step.hpp"
 #include "pregel/error.hpp"
 #include "run_watch.hpp"
+#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {
@@ -33,8 +35,25 @@ Job::Job(core::Session& session, JobOptions options)
       options_(std::move(options)),
       team_(options_.threads, ranks_here(session)),
       watch_(std::make_unique<RunWatch>(options_.faults, session.first_rank())),
-      observers_(all_observers(*watch_, options_.observers)),
-      checkpoints_(options_.checkpoints, options_.identity, options_.graph_source, observers_) {
+      observers_(all_observers(*watch_, options_.observers)) {
+  const CheckpointOptions& first = options_.checkpoints;
+  checkpoints_.emplace_back(first, options_.identity, options_.graph_source, observers_);
+  const auto add = [&](const std::string& name, const JobStep& step, bool logs) {
+    CheckpointOptions own = first;
+    for (std::string* directory : {&own.directory, &own.log_directory}) *directory += directory->empty() ? "" : name;
+    own.graph_files.clear(); // the first step compares them
+    own.job_files = step.files;
+    own.state_version = step.state_version;
+    own.log_messages = logs;
+    checkpoints_.emplace_back(own, step.identity, nlohmann::json::object(), observers_);
+  };
+  const std::vector<JobStep>& later = options_.later_steps;
+  for (std::size_t i = 0; i < later.size(); ++i) add(fmt::format("/then-{}", i + 1), later[i], first.log_messages);
+  for (std::size_t i = 0; i < later.size(); ++i) {
+    JobStep step = i == 0 ? JobStep{options_.identity, first.job_files} : later[i - 1];
+    step.state_version = kStoredStep.version;
+    add(fmt::format("/result-{}", i), step, false);
+  }
   session.use_node_memory();
 }
 
@@ -54,7 +73,8 @@ void Job::run(const std::function<void()>& attempt, const std::function<void()>&
       [&] {
         begin_attempt(prepare);
         attempt();
-        checkpoints_.complete(world());
+        checkpoints_[step_].discard_logs();
+        checkpoints_.front().complete(world());
       },
       [this](const core::RankFailure& failure) { survive(failure); });
 }
@@ -67,10 +87,11 @@ void Job::accept_stop_requests() {
 void Job::begin_attempt(const std::function<void()>& prepare) {
   accept_stop_requests(); // the attempt before may have come as far as stop_at_once()
   recoveries_.begin_attempt(world());
-  checkpoints_.begin_attempt(world(), attempts_);
+  step_ = 0;
+  for (JobCheckpoints& each : checkpoints_) each.begin_attempt(world(), attempts_);
   if (core::all_reduce_value(world(), prepared_ ? 1 : 0, core::Reduce::min) == 0) {
     if (prepare) prepare();
-    checkpoints_.prepare(world());
+    for (JobCheckpoints& each : checkpoints_) each.prepare(world());
     prepared_ = true;
   }
   watch_->at_next_superstep([this] { supersteps_begin(); });
@@ -95,12 +116,12 @@ void Job::survive(const core::RankFailure& failure) {
 /// For the first time in this attempt. Local.
 void Job::supersteps_begin() {
   const std::size_t recovered = recoveries_.done().size();
-  recoveries_.going_on(checkpoints_.restored_from());
+  recoveries_.going_on(checkpoints().restored_from());
   if (recoveries_.done().size() > recovered) {
     for (RunObserver* const observer : observers_) observer->recovered(recoveries_.done().back());
   }
-  if (attempts_ > 0 || !checkpoints_.restored_from()) return;
-  resumed_from_ = checkpoints_.restored_from();
+  if (attempts_ > 0 || !checkpoints().restored_from()) return;
+  resumed_from_ = checkpoints().restored_from();
   core::log_info(fmt::format("resumed from the checkpoint of superstep {}", *resumed_from_));
 }
 
@@ -112,6 +133,11 @@ Placement Job::placement() {
 }
 
 std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs, const GraphSource& source) {
+  return stored_graph(
+      0, [&](const auto&) { return needs; }, source);
+}
+
+std::optional<LoadedGraph> Job::stored_graph(std::size_t step, const NeedsOfSteps& needs, const GraphSource& source) {
   if (!saves()) return std::nullopt;
   Placement wanted = placement();
   try {
@@ -121,13 +147,31 @@ std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs, const Grap
   } catch (const core::Error& error) { // on all ranks; the stored graph can do without
     if (world().rank() == 0) core::log_warning(fmt::format("warning: the saved partition is lost: {}", error.what()));
   }
-  checkpoints_.place_lost_vertices(wanted);
-  return checkpoints_.load_graph(needs, wanted, team_);
+  for (const JobCheckpoints& each : checkpoints_) each.place_lost_vertices(wanted);
+  std::optional<LoadedGraph> stored = checkpoints_.at(step).load_shared_graph(needs, wanted, team_);
+  if (stored && !options_.later_steps.empty()) partitioner_ = stored->graph.partitioner; // one owner in all graphs
+  return stored;
 }
 
-void Job::keep_graph(const LoadedGraph& loaded) {
+void Job::keep_graph(const LoadedGraph& loaded, const std::vector<std::size_t>& steps) {
   partitioner_ = loaded.graph.partitioner;
-  if (saves()) checkpoints_.keep_graph(loaded);
+  if (saves()) checkpoints_.at(steps.at(0)).keep_graph(loaded, steps);
+}
+
+AlgorithmRun Job::run_step(std::size_t step, const DistributedGraph& graph, nlohmann::json& notes,
+                           const std::function<AlgorithmRun()>& compute) {
+  const std::size_t last = options_.later_steps.size();
+  if (step > last) refuse_on_all_ranks(fmt::format("the job has no step {}", step));
+  step_ = step;
+  if (!saves() || step == last) return compute();
+  JobCheckpoints& results = checkpoints_[last + 1 + step];
+  std::optional<AlgorithmRun> run = restore_finished_step(results, graph, notes);
+  if (run) core::log_info(fmt::format("algorithm {} of {} had finished: its result is restored", step + 1, last + 1));
+  if (!run) run = compute();
+  // A restored result needs new copies in memory; it is not written to disk again.
+  if (!run->report.cut_short) save_finished_step(results, graph, *run, notes);
+  checkpoints_[step].discard_logs();
+  return std::move(*run);
 }
 
 LoadedGraph Job::load_graph(const GraphSource& source, const GraphNeeds& needs) {
@@ -139,7 +183,7 @@ LoadedGraph Job::load_graph(const GraphSource& source, const GraphNeeds& needs) 
 
 RunOptions Job::run_options() {
   RunOptions run;
-  if (saves()) run.checkpointer = &checkpoints_;
+  if (saves()) run.checkpointer = &checkpoints_[step_];
   run.stop_requested = [this] { return stop_request_ && core::StopRequest::made(); };
   run.observers = observers_;
   run.slowness = options_.slowness;

@@ -109,8 +109,12 @@ void JobCheckpoints::refuse_newer_versions() const {
   }
 }
 
-void JobCheckpoints::complete(const core::Communicator& comm) const {
+void JobCheckpoints::discard_logs() const {
   if (log_) log_->discard();
+}
+
+void JobCheckpoints::complete(const core::Communicator& comm) const {
+  discard_logs();
   if (!on_disk()) return;
   unless_required("the job is complete, but supervise may not know", [&] {
     core::agree(comm, [&] {
@@ -143,9 +147,17 @@ bool JobCheckpoints::is_on_disk(std::uint64_t superstep) const {
 
 std::optional<LoadedGraph> JobCheckpoints::load_graph(GraphNeeds needs, const Placement& placement,
                                                       core::ThreadTeam& team) {
+  return load_shared_graph([&](const auto&) { return needs; }, placement, team);
+}
+
+std::optional<LoadedGraph> JobCheckpoints::load_shared_graph(const NeedsOfSteps& needs, const Placement& placement,
+                                                             core::ThreadTeam& team) {
+  const auto rebuilt = [&](auto& found) {
+    const GraphNeeds wanted = needs(found.meta.value("steps", std::vector<std::size_t>{0}));
+    return rebuild_graph(*comm_, found.parts, found.meta, wanted, placement, team);
+  };
   if (options_.memory) {
-    if (auto found = graph_copies_.restore(*comm_))
-      return rebuild_graph(*comm_, found->parts, found->meta, needs, placement, team);
+    if (auto found = graph_copies_.restore(*comm_)) return rebuilt(*found);
   }
   if (!graph_is_stored()) return std::nullopt;
   try {
@@ -155,7 +167,7 @@ std::optional<LoadedGraph> JobCheckpoints::load_graph(GraphNeeds needs, const Pl
     // Arcs were stored as one algorithm wanted them; there may be no state yet that another one is refused for.
     require_same_job(found->meta);
     if (!is_confirmed) return std::nullopt; // restore() compares the fingerprints
-    return rebuild_graph(*comm_, found->parts, found->meta, needs, placement, team);
+    return rebuilt(*found);
   } catch (const core::MpiError&) {
     throw;
   } catch (const core::InputError&) {
@@ -214,12 +226,13 @@ void JobCheckpoints::place_lost_vertices(Placement& placement) const {
     placement.partitioner = logs->partitioner_of_next_launch(placement.kind, comm_->size(), lost);
 }
 
-void JobCheckpoints::keep_graph(const LoadedGraph& loaded) {
+void JobCheckpoints::keep_graph(const LoadedGraph& loaded, const std::vector<std::size_t>& steps) {
   const bool to_disk = on_disk() && (graph_is_damaged_ || !graph_is_stored());
   if (!to_disk && !options_.memory) return;
   const Part part = core::agree(*comm_, [&] { return save_graph(loaded.graph, loaded.names.get()); });
   nlohmann::json description = describe_graph(loaded);
   description["source"] = graph_source_;
+  if (steps.back() != 0) description["steps"] = steps;
   description["job"] = identity_;
   description["format_version"] = kStoredJob.version;
   if (options_.memory) graph_copies_.save(*comm_, attempt_, 0, part, description);

@@ -198,8 +198,6 @@ MutableGraph::MutableGraph(DistributedGraph graph, const GraphNeeds& needs, Muta
       symmetric_(!rows_.directed || needs.path == MessagePath::both_ways) {
   if (!needs.out_edges || !rows_.out_edges.built() || needs.directions)
     refuse_on_all_ranks("a graph that mutates is built with GraphNeeds::out_edges, and without directions");
-  if (rows_.network && rows_.network->options.overlap == Use::on)
-    refuse_on_all_ranks("the exchange cannot overlap the computation where the graph mutates between the two");
   clear_delta();
 }
 

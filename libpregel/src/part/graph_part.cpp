@@ -67,9 +67,7 @@ void GraphPart::update_mirror_bytes(std::span<std::byte> slots, std::size_t valu
   together([&] {
     BoundaryExchange& boundary = loop_.boundaries_.try_emplace(value_bytes, graph(), value_bytes).first->second;
     VertexSet unused;
-    ExchangeVolume volume = boundary.exchange(slots.data(), frontier ? *frontier : unused, frontier == nullptr);
-    volume.bytes = 0; // the meter has them
-    loop_.volume_ += volume;
+    loop_.volume_ += boundary.exchange(slots.data(), frontier ? *frontier : unused, frontier == nullptr);
   });
 }
 

@@ -17,10 +17,9 @@ class PartLoop::Meter final : public core::TrafficObserver {
  public:
   explicit Meter(PartLoop& loop) noexcept : loop_(loop) {}
 
-  void call_begins(std::uint64_t bytes) noexcept override {
+  void call_begins(std::uint64_t /*bytes*/) noexcept override {
     loop_.straggler_.stretch(watch_);
     loop_.row_.compute_seconds += watch_.lap();
-    loop_.volume_.bytes += bytes;
     loop_.services_->tell(&RunObserver::compute_pauses, true);
   }
   void call_ends() noexcept override {
@@ -52,7 +51,7 @@ SuperstepCounts PartLoop::compute_vertices() {
                                        {Phase::exchange, row_.exchange_seconds},
                                        {Phase::barrier, row_.wait_seconds}}) {
     end += std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::duration<double>(seconds));
-    services_->tell(&RunObserver::phase_ends, phase, superstep_, seconds, end);
+    services_->phase_ends(phase, superstep_, seconds, end);
   }
   return counts;
 }

@@ -4,10 +4,10 @@
 #include <span>
 #include <vector>
 
-#include "collectives/routed_exchange.hpp"
 #include "core/mpi/collectives.hpp"
 #include "edge_stream.hpp"
 #include "pregel/algorithms/functions.hpp"
+#include "pregel/exchange/deliver.hpp"
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/prepare/prepare.hpp"
 
@@ -23,35 +23,14 @@ namespace {
   return copy;
 }
 
-/// The label of the largest component: components are counted on the ranks that own the vertices they are called after.
-/// Collective.
-[[nodiscard]] std::uint64_t largest_label(const core::Communicator& comm, const DistributedGraph& graph,
-                                          const std::vector<GlobalId>& labels) {
-  struct Count {
-    std::uint64_t label, vertices;
-  };
-  std::vector<std::uint64_t> sorted;
-  for (const GlobalId label : labels) sorted.push_back(number(label));
-  std::sort(sorted.begin(), sorted.end());
-  std::vector<Count> mine, owned;
-  for (const std::uint64_t label : sorted) {
-    if (mine.empty() || mine.back().label != label) mine.push_back({label, 0});
-    ++mine.back().vertices;
-  }
-  auto produce = collectives::produce_each(
-      mine, [&](auto& push, Count count) { push(graph.owner(GlobalId{count.label}), count); });
-  collectives::routed_exchange<Count>(
-      comm, produce, [&](int, std::span<const Count> some) { owned.insert(owned.end(), some.begin(), some.end()); });
-  std::sort(owned.begin(), owned.end(), [](const Count& a, const Count& b) { return a.label < b.label; });
-  Count largest{~std::uint64_t{0}, 0};
-  for (std::size_t begin = 0, end = 0; begin < owned.size(); begin = end) {
-    Count sum{owned[begin].label, 0};
-    for (end = begin; end < owned.size() && owned[end].label == sum.label; ++end) sum.vertices += owned[end].vertices;
-    if (sum.vertices > largest.vertices) largest = sum;
-  }
-  const std::uint64_t most = core::all_reduce_value(comm, largest.vertices, core::Reduce::max);
-  if (largest.vertices != most) largest.label = ~std::uint64_t{0};
-  return core::all_reduce_value(comm, largest.label, core::Reduce::min);
+/// The label of the largest component; of several, the smallest. Collective.
+[[nodiscard]] std::uint64_t largest_label(const core::Communicator& comm, const std::vector<GlobalId>& labels) {
+  std::unordered_map<GlobalId, std::uint64_t> mine;
+  for (const GlobalId label : labels) ++mine[label];
+  std::pair<std::uint64_t, std::uint64_t> best{}; // size, and the label's complement
+  for (const auto& [label, size] : sums_by_id(comm, mine)) best = std::max(best, {size, ~number(label)});
+  const std::uint64_t most = core::all_reduce_value(comm, best.first, core::Reduce::max);
+  return core::all_reduce_value(comm, best.first == most ? ~best.second : number(kNoVertex), core::Reduce::min);
 }
 
 } // namespace
@@ -61,7 +40,7 @@ GraphInput keep_largest_component(const core::Communicator& comm, GraphInput&& i
   build.needs = WccOptions().needs();
   const DistributedGraph graph = build_graph(comm, copy_without_weights(input), build, team);
   const std::vector<GlobalId> labels = wcc(graph, team).component;
-  const std::uint64_t label = largest_label(comm, graph, labels);
+  const std::uint64_t label = largest_label(comm, labels);
 
   GraphInput kept;
   std::vector<bool> stays(graph.local_count, false);

@@ -10,6 +10,7 @@
 #include "core/random.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "edge_stream.hpp"
+#include "pregel/error.hpp"
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/prepare/prepare.hpp"
 
@@ -32,10 +33,8 @@ void require_finite(const core::Communicator& comm, const NameDirectory* names, 
   const std::uint64_t target = core::all_reduce_value(comm, is_first ? number(mine->target) : kNone, core::Reduce::min);
   std::vector<std::string> words{std::to_string(source), std::to_string(target)};
   if (names != nullptr) words = names->names_of(comm, std::vector<GlobalId>{GlobalId{source}, GlobalId{target}});
-  core::InputError error("the weights of the repeated edge " + words[0] + " " + words[1] +
-                         " add up to more than the largest double");
-  error.set_rank(0);
-  throw error;
+  refuse_on_all_ranks("the weights of the repeated edge " + words[0] + " " + words[1] +
+                      " add up to more than the largest double");
 }
 
 } // namespace

@@ -8,10 +8,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "collectives/routed_exchange.hpp"
 #include "column_summary.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/random.hpp"
+#include "pregel/exchange/deliver.hpp"
 #include "pregel/results/results.hpp"
 
 namespace pregel {
@@ -59,34 +58,14 @@ struct GroupSizes {
 
 /// Collective.
 GroupSizes group_sizes(const core::Communicator& comm, const std::vector<GlobalId>& labels) {
-  struct Counted {
-    std::uint64_t label, count;
-  };
-  std::unordered_map<std::uint64_t, std::uint64_t> mine, owned;
-  std::uint64_t without = 0;
-  for (const GlobalId label : labels) {
-    if (label == kNoVertex)
-      ++without;
-    else
-      ++mine[number(label)];
-  }
-  std::vector<Counted> counted;
-  counted.reserve(mine.size());
-  for (const auto& [label, count] : mine) counted.push_back({label, count});
-  mine.clear();
-  const auto owner_of = [&](std::uint64_t label) {
-    return static_cast<int>(core::mix64(label) % static_cast<std::uint64_t>(comm.size()));
-  };
-  collectives::routed_exchange<Counted>(
-      comm, collectives::produce_each(counted, [&](auto& push, const Counted& one) { push(owner_of(one.label), one); }),
-      [&](int, std::span<const Counted> items) {
-        for (const Counted& one : items) owned[one.label] += one.count;
-      });
+  std::unordered_map<GlobalId, std::uint64_t> mine{{kNoVertex, 0}};
+  for (const GlobalId label : labels) ++mine[label];
+  const std::uint64_t without = mine.extract(kNoVertex).mapped();
   GroupSizes sizes;
   sizes.without = core::all_reduce_value(comm, without, core::Reduce::sum);
   std::vector<std::uint64_t> counts;
-  for (const auto& [label, count] : owned) {
-    sizes.groups.ids.push_back(GlobalId{label});
+  for (const auto& [label, count] : sums_by_id(comm, mine)) {
+    sizes.groups.ids.push_back(label);
     counts.push_back(count);
   }
   sizes.groups.columns = {{"size", std::move(counts)}};

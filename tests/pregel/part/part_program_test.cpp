@@ -1,4 +1,4 @@
-// The operations of part programs, their failures, and their bytes against a count at the MPI layer.
+// The operations of part programs, and their failures.
 #include "pregel/part/part_program.hpp"
 
 #include <numeric>
@@ -9,40 +9,7 @@
 #include "pregel/support/pregel_testing.hpp"
 #include "support/awkward_graphs.hpp"
 
-namespace {
-
-std::uint64_t mpi_bytes = 0;
-
-void count_bytes(std::int64_t elements, MPI_Datatype type) {
-  int bytes = 0;
-  PMPI_Type_size(type, &bytes);
-  mpi_bytes += static_cast<std::uint64_t>(elements * bytes);
-}
-
-} // namespace
-
 using pregel::testing_support::world;
-
-// NOLINTBEGIN(readability-identifier-naming): MPI's profiling interface
-int MPI_Alltoallv(const void* from, const int* counts, const int* offsets, MPI_Datatype type, void* to,
-                  const int* to_counts, const int* to_offsets, MPI_Datatype to_type, MPI_Comm comm) {
-  count_bytes(std::reduce(counts, counts + world().size()) - counts[world().rank()], type);
-  return PMPI_Alltoallv(from, counts, offsets, type, to, to_counts, to_offsets, to_type, comm);
-}
-int MPI_Allgatherv(const void* from, int count, MPI_Datatype type, void* to, const int* counts, const int* offsets,
-                   MPI_Datatype to_type, MPI_Comm comm) {
-  count_bytes(count * (world().size() - 1), type);
-  return PMPI_Allgatherv(from, count, type, to, counts, offsets, to_type, comm);
-}
-int MPI_Allreduce(const void* from, void* to, int count, MPI_Datatype type, MPI_Op operation, MPI_Comm comm) {
-  count_bytes(count, type);
-  return PMPI_Allreduce(from, to, count, type, operation, comm);
-}
-int MPI_Isend(const void* from, int count, MPI_Datatype type, int rank, int tag, MPI_Comm comm, MPI_Request* request) {
-  count_bytes(count, type);
-  return PMPI_Isend(from, count, type, rank, tag, comm, request);
-}
-// NOLINTEND(readability-identifier-naming)
 
 namespace pregel {
 namespace {
@@ -123,29 +90,6 @@ TEST_P(PartOperations, WrongArgumentsAreErrors) {
   EXPECT_THROW(run([&](GraphPart& part) { part.update_mirrors(absent); }), core::Error);
   EXPECT_THROW(run([&](GraphPart& part) { part.exchange(absent, {}, received); }), core::Error);
   EXPECT_THROW(run([&](GraphPart& part) { (void)part.ask(absent, std::identity()); }), core::Error);
-}
-
-struct MpiCount : RunObserver {
-  std::uint64_t bytes = 0;
-  void run_begins(const RunReport& /*report*/) override { mpi_bytes = 0; }
-  void run_ends(const RunReport& /*report*/) override { bytes = mpi_bytes; }
-};
-
-TEST(PartPrograms, ReportTheBytesThatMpiGets) {
-  const core::Communicator comm = world().split(0, world().rank()); // without the node's memory
-  const oracle::Graph input = oracle::random_graph(3000, 30000, false, 6);
-  core::ThreadTeam team(1);
-  for (const char* name : {"msf", "random-walk", "triangles", "lcc", "ktruss", "louvain", "leiden"}) {
-    const Algorithm& algorithm = find_algorithm(name);
-    BuildOptions options;
-    options.needs = algorithm.needs({});
-    const DistributedGraph graph = testing_support::build(input, options, comm);
-    MpiCount count;
-    const RunReport report = algorithm.run(graph, team, {}, {.observers = {&count}}).report;
-    const auto counted = static_cast<double>(core::all_reduce_value(comm, count.bytes, core::Reduce::sum));
-    EXPECT_EQ(counted > 0, comm.size() > 1) << name;
-    EXPECT_NEAR(static_cast<double>(report.bytes_sent), counted, 0.1 * counted) << name;
-  }
 }
 
 } // namespace

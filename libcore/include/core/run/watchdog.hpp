@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace core {
 
@@ -37,7 +38,12 @@ class Watchdog {
   friend std::optional<int> run_as_guard(int argc, char** argv);
 
   Shared* shared_ = nullptr;
+  int guard_ = -1; // its process
 };
+
+/// For an interpreter, which cannot be its own guard: a command that passes its further words to run_as_guard(). Such
+/// guards end with their Watchdog. Local.
+void set_guard_command(std::vector<std::string> words);
 
 /// If this process was started as a guard: guards, and returns the exit code. To be called first in main, before MPI.
 [[nodiscard]] std::optional<int> run_as_guard(int argc, char** argv);

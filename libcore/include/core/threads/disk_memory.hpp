@@ -21,7 +21,10 @@ namespace core {
 /// InputError if that directory cannot hold them, or is itself in memory. A later call changes the limit. Local.
 void limit_resident_memory(std::uint64_t bytes, const std::string& directory);
 
-/// Whether limit_resident_memory() was called. Local.
+/// Lifts the limit. Arrays that are on disk stay there. Local.
+void end_memory_limit();
+
+/// Whether there is a limit. Local.
 [[nodiscard]] bool is_memory_limited();
 
 /// Bytes that are always left to arrays on disk, however little of the limit is free.

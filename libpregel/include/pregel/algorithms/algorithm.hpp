@@ -5,10 +5,13 @@
 
 #include <cstdint>
 #include <functional>
+#include <limits>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
@@ -20,6 +23,9 @@
 #include "pregel/values/value_rows.hpp"
 
 namespace pregel {
+
+struct AsyncForm;       // pregel/async/forms.hpp
+struct IncrementalForm; // src/incremental/incremental_algorithm.hpp
 
 /// The parameters of all algorithms; each reads those that Algorithm::options lists.
 struct AlgorithmOptions {
@@ -38,8 +44,23 @@ struct AlgorithmOptions {
   bool single_precision = false;           ///< reals of 4 bytes instead of 8 (option `precision`)
   bool parents = false;                    ///< bfs, sssp: add the column `parent`
   std::vector<std::pair<GlobalId, double>> start_values; ///< this rank's share, of any vertices (--values)
-  ValueRows start_rows;                 ///< the same where a vertex has several (Algorithm::reads_rows)
-  const NameDirectory* names = nullptr; ///< of string ids, for messages
+  ValueRows start_rows;                    ///< the same where a vertex has several (Algorithm::reads_rows)
+  const NameDirectory* names = nullptr;    ///< of string ids, for messages
+  std::map<std::string, double> numbers{}; ///< the parameters without a member that were given, by name
+};
+
+/// A typed option of an algorithm. Algorithms that share a name share its member and its range.
+struct Parameter {
+  /// Where its value goes; `{}` is a real in AlgorithmOptions::numbers.
+  using Member = std::variant<std::monostate, bool AlgorithmOptions::*, double AlgorithmOptions::*,
+                              std::uint64_t AlgorithmOptions::*, std::optional<std::uint64_t> AlgorithmOptions::*>;
+  std::string_view name;                            ///< without dashes in front
+  Member member;                                    ///< decides its type
+  std::string_view help;                            ///< with its default
+  double least = 0;                                 ///< of a number
+  double most = std::numeric_limits<double>::max(); ///< likewise
+  std::string_view variant = {};                    ///< the only one that reads it; empty: all
+  std::vector<std::string> words = {};              ///< for false and true, where a bool is no flag
 };
 
 /// What an algorithm returns.
@@ -56,8 +77,8 @@ struct Algorithm {
   std::string_view name;                                 ///< as find_algorithm() takes it
   std::string_view summary;                              ///< one line for the help
   std::vector<std::string_view> variants = {"standard"}; ///< the first one is the default
-  /// Those of damping, tolerance, iterations, precision, parents, target, values, p, q, layers, width, sample, seed,
-  /// resolution and unknown-target that it reads; the program refuses the others, which would have no effect.
+  /// Those of target, values, seed and unknown-target that it reads, and any parameters of other algorithms. The table
+  /// adds the names of its own `parameters`.
   std::vector<std::string_view> options = {};
   bool needs_source = false;  ///< AlgorithmOptions::source must be set
   bool takes_sources = false; ///< --source or --sources are of one run; without them it takes all vertices
@@ -86,6 +107,14 @@ struct Algorithm {
   /// Of what it saves in a checkpoint, in any variant or mode. Raise it when a saved state gets another layout or
   /// meaning: a job that finds an older state then computes again on its stored graph.
   std::uint32_t state_version = 1;
+  std::vector<Parameter> parameters = {}; ///< its typed options
+  std::string_view variant_help = {};     ///< what its other variants are
+  /// Features of the engine (features.hpp) that it cannot use: "log-messages", or for one variant "textbook:log-messages".
+  std::vector<std::string_view> lacks = {};
+  std::uint64_t (*bytes_a_vertex)(const AlgorithmOptions&) = nullptr; ///< of rows of values; null: it has none
+  std::uint64_t message_words = 1;                                    ///< of 8 bytes, in a message
+  AsyncForm (*async_form)() = nullptr;                                ///< how it runs without barriers
+  const IncrementalForm* incremental_form = nullptr;                  ///< how it goes on from its last result
 };
 
 /// All algorithms, in the order of --help.

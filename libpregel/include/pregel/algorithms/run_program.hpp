@@ -112,6 +112,7 @@ template <class P>
                   .options = {"seed", "unknown-target"},
                   .reads_weights = needs.weights,
                   .combines = HasCombiner<P>};
+  if (!HasCombiner<P>) entry.lacks = {"combiner off"};
   entry.needs = [needs](const AlgorithmOptions&) { return needs; };
   entry.run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
                  const RunOptions& run_options) {

@@ -1,6 +1,6 @@
 // The algorithms that run without barriers, by the names that they have in the table of algorithms
-// (pregel/algorithms/algorithm.hpp). A new one is a function that returns its AsyncForm, and one line in
-// src/algorithms/async/forms.cpp; for a program of one's own see async_program.hpp.
+// (pregel/algorithms/algorithm.hpp). A new one is a function that returns its AsyncForm, named in
+// Algorithm::async_form; for a program of one's own see async_program.hpp.
 #pragma once
 
 #include <functional>

@@ -140,7 +140,7 @@ class Engine : public SuperstepLoop {
     if (!combining() || !core::Transferable<ReceivedOf<P>>) return HubSplit::whole;
     return OrderIndependent<P> ? HubSplit::by_sender : HubSplit::by_block;
   }
-  ExchangeVolume fold_cut_hubs() override {
+  [[gnu::cold]] ExchangeVolume fold_cut_hubs() override {
     std::vector<Partial<P>> held;
     compute_and_agree([&] {
       begin_superstep();
@@ -218,15 +218,15 @@ class Engine : public SuperstepLoop {
   void load_program([[maybe_unused]] const std::string& bytes) override {
     if constexpr (HasSerializableState<P>) Serialized<P>::read_state(bytes, run_->program);
   }
-  [[nodiscard]] core::checkpoint::Part save_tables() override { return save_run(saved_parts(*run_)); }
-  void load_tables(const core::checkpoint::Part& part) override {
+  [[nodiscard, gnu::cold]] core::checkpoint::Part save_tables() override { return save_run(saved_parts(*run_)); }
+  [[gnu::cold]] void load_tables(const core::checkpoint::Part& part) override {
     load_run(part, saved_parts(*run_), [this](std::size_t messages) {
       run_->direct.resize(messages);
       return elements_of(run_->direct);
     });
     run_->direct.sort();
   }
-  void refill_mirrors(bool all_published) override {
+  [[gnu::cold]] void refill_mirrors(bool all_published) override {
     (void)boundary_->exchange(run_->incoming.messages, run_->incoming.set, all_published);
     if (all_published) run_->incoming.set.clear();
     run_->incoming.all = all_published;
@@ -236,7 +236,7 @@ class Engine : public SuperstepLoop {
   [[nodiscard]] SavedParts sent_parts(std::size_t more_direct) override {
     return pregel::sent_parts(*run_, more_direct);
   }
-  void skip_vertices(std::span<const std::uint8_t> surviving) override {
+  [[gnu::cold]] void skip_vertices(std::span<const std::uint8_t> surviving) override {
     run_->skipped = SkippedVertices(run_->hubs, surviving);
   }
 

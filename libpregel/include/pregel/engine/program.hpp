@@ -19,6 +19,7 @@
 //                          in blocks: hubs.hpp), or in any where the next is true
 //   combine_in_any_order   true when the order cannot change a bit (min, max, and, or, integer sum): allows PUSH
 //   along(m, weight)       the edge function: applied, for each arc, to a message sent to all neighbours
+//   along_ignores_weights  true where along() only converts: the folds are then compiled once
 //   Received               a type: what along() makes of a message, and combine() folds, where that is not a Message
 //                          itself (short messages that are summed exactly); send(id, m) takes this type
 //   neutral()              the identity element of combine(), which along() keeps (infinity for min): spares PULL a

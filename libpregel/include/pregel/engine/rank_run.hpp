@@ -139,7 +139,7 @@ struct RankRun {
   /// them.
   template <class Entry, class Body>
   void with_weights(const Rows<Entry>& rows, Body&& body) const {
-    if constexpr (HasEdgeFunction<P>)
+    if constexpr (HasEdgeFunction<P> && !requires { requires P::along_ignores_weights; })
       rows.weights.visit(body);
     else
       body(UnitWeights{});

@@ -43,9 +43,6 @@ class RankTimesExchange {
   void all_reduce_with(std::span<std::int64_t> words);
 
  private:
-  void append_times();
-  void pass_on(std::span<const std::int64_t> words) const;
-
   const core::Communicator& comm_;
   RankTimesReader& reader_;
   std::size_t ranks_;

@@ -45,9 +45,10 @@ struct RunOptions {
   RankTimesReader* rank_times = nullptr; ///< on all ranks or none
 
   // Of 0.1, for runs with barriers.
-  RunMonitor* monitor = nullptr;      ///< deprecated: use `observers` and `stop_requested`
-  RunObserver* spectator = nullptr;   ///< deprecated: use `observers` and `rank_times`
-  core::Timeline* timeline = nullptr; ///< deprecated: use `observers`
+  RunMonitor* monitor = nullptr;    ///< deprecated: use `observers` and `stop_requested`
+  RunObserver* spectator = nullptr; ///< deprecated: use `observers` and `rank_times`
+
+  core::Timeline* timeline = nullptr; ///< gets the phases of the run
 };
 
 /// How the messages of a superstep were brought to the vertices that read them.

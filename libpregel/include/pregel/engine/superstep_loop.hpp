@@ -153,7 +153,7 @@ class SuperstepLoop {
   void take_logged_words();
   void replay_messages();
 
-  std::vector<std::unique_ptr<RunObserver>> own_observers_; // that RunOptions ask for by a name
+  std::unique_ptr<RunObserver> trace_writer_;
   std::unique_ptr<RunServices> services_;
   std::unique_ptr<TraceDetails> traced_;          // of this superstep, with a trace
   std::unique_ptr<RankTimesExchange> rank_times_; // if they are asked for

@@ -23,7 +23,7 @@ struct Deliveries {
 };
 
 template <class P>
-void collect_deliveries(const RankRun<P>& run, std::uint32_t v, Deliveries<ReceivedOf<P>>& found) {
+[[gnu::cold]] void collect_deliveries(const RankRun<P>& run, std::uint32_t v, Deliveries<ReceivedOf<P>>& found) {
   found.messages.clear();
   found.senders.clear();
   const Rows<Slot>& arcs = run.graph.in_arcs;

@@ -8,10 +8,12 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "collectives/routed_exchange.hpp"
 #include "core/mpi/communicator.hpp"
+#include "core/random.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 
@@ -73,6 +75,21 @@ template <class Item, class Owner>
   deliver(comm, items, owner_of,
           [&](std::span<const Item> arrived) { mine.insert(mine.end(), arrived.begin(), arrived.end()); });
   return mine;
+}
+
+/// The sums of all ranks' values by id, each on one rank. Collective.
+template <class Value>
+[[nodiscard]] auto sums_by_id(const core::Communicator& comm, const std::unordered_map<GlobalId, Value>& mine) {
+  struct Item {
+    GlobalId id;
+    Value value;
+  };
+  std::vector<Item> items;
+  for (const auto& [id, value] : mine) items.push_back({id, value});
+  const auto keeper = [&](const Item& item) { return static_cast<int>(core::mix64(number(item.id)) % comm.size()); };
+  std::unordered_map<GlobalId, Value> sums;
+  for (const Item& item : delivered(comm, items, keeper)) sums[item.id] += item.value;
+  return sums;
 }
 
 } // namespace pregel

@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -26,6 +27,7 @@
 #include "core/run/session.hpp"
 #include "core/run/stop_request.hpp"
 #include "core/threads/thread_team.hpp"
+#include "pregel/algorithms/algorithm.hpp"
 #include "pregel/checkpoint/stored_graph.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/job/fault_injection.hpp"
@@ -36,6 +38,13 @@
 namespace pregel {
 
 class RunWatch;
+
+/// A further run of a job, with checkpoints of its own.
+struct JobStep {
+  nlohmann::json identity;                    ///< as JobOptions::identity
+  std::map<std::string, std::string> files{}; ///< as CheckpointOptions::job_files
+  std::uint32_t state_version = 1;            ///< as in CheckpointOptions
+};
 
 /// How a job runs, is saved and survives failures.
 struct JobOptions {
@@ -52,6 +61,7 @@ struct JobOptions {
   double slowness = 1;         ///< this rank computes so many times as long, by sleeping
   std::vector<Fault> faults{}; ///< to be caused on purpose, for drills
   std::vector<RunObserver*> observers{}; ///< of all runs; must outlive the job
+  std::vector<JobStep> later_steps{};    ///< steps 1, 2, ... of Job::run_step()
 };
 
 /// Runs work on a graph, and runs it again from the last checkpoint when ranks die.
@@ -78,10 +88,17 @@ class Job {
   [[nodiscard]] LoadedGraph load_graph(const GraphSource& source, const GraphNeeds& needs = {});
   /// The stored graph if there is one. If `source` is a prepared graph, it gets the partition of that. Collective.
   [[nodiscard]] std::optional<LoadedGraph> stored_graph(const GraphNeeds& needs, const GraphSource& source = {});
+  /// The same for the graph whose first step is `step`. Collective.
+  [[nodiscard]] std::optional<LoadedGraph> stored_graph(std::size_t step, const NeedsOfSteps& needs,
+                                                        const GraphSource& source);
   /// Where the vertices belong: for a graph that is built by other means. Collective.
   [[nodiscard]] Placement placement();
-  /// Remembers where the vertices are, and stores the graph if the job has checkpoints. Collective.
-  void keep_graph(const LoadedGraph& loaded);
+  /// Remembers where the vertices are, and stores the graph of these steps if the job has checkpoints. Collective.
+  void keep_graph(const LoadedGraph& loaded, const std::vector<std::size_t>& steps = {0});
+  /// Calls `compute`, which uses run_options(), unless the step has finished before. All steps but the last save their
+  /// result, and the `notes` that `compute` has left. Collective.
+  [[nodiscard]] AlgorithmRun run_step(std::size_t step, const DistributedGraph& graph, nlohmann::json& notes,
+                                      const std::function<AlgorithmRun()>& compute);
   /// For a run of the job; nothing but what concerns the job is set. Local.
   [[nodiscard]] RunOptions run_options();
   /// Signals end the process again, and no longer a run: after the last one. Local.
@@ -89,8 +106,8 @@ class Job {
 
   /// How many attempts there were before this one.
   [[nodiscard]] std::uint64_t attempts() const noexcept { return attempts_; }
-  /// What was written and restored, for the metrics.
-  [[nodiscard]] const JobCheckpoints& checkpoints() const noexcept { return checkpoints_; }
+  /// What was written and restored for the step at hand, for the metrics.
+  [[nodiscard]] const JobCheckpoints& checkpoints() const noexcept { return checkpoints_[step_]; }
   /// The failures that the job has survived.
   [[nodiscard]] const RecoveryLog& recoveries() const noexcept { return recoveries_; }
   /// Superstep of the checkpoint with which this launch went on from an earlier one.
@@ -109,7 +126,8 @@ class Job {
   std::unique_ptr<RunWatch> watch_;
   std::vector<RunObserver*> observers_; // the watch, and those of the options
   std::unique_ptr<core::StopRequest> stop_request_;
-  JobCheckpoints checkpoints_;
+  std::deque<JobCheckpoints> checkpoints_; // of each step, then of the results of all but the last
+  std::size_t step_ = 0;
   RecoveryLog recoveries_;
   std::optional<Partitioner> partitioner_; // of the attempt at hand, or adapted for the next
   std::uint64_t attempts_ = 0;

@@ -57,6 +57,9 @@ struct CheckpointHooks {
   std::function<void(std::uint64_t superstep, std::uint64_t bytes, double seconds)> written{};
 };
 
+/// What these steps of a job need of the graph that they share.
+using NeedsOfSteps = std::function<GraphNeeds(const std::vector<std::size_t>& steps)>;
+
 /// Stores a job's graph and states, and finds them again after a failure or in a new launch.
 class JobCheckpoints final : public Checkpointer {
  public:
@@ -90,12 +93,17 @@ class JobCheckpoints final : public Checkpointer {
   /// damaged. InputError on every rank if it came from another source. Collective.
   [[nodiscard]] std::optional<LoadedGraph> load_graph(GraphNeeds needs, const Placement& placement,
                                                       core::ThreadTeam& team);
+  /// The same for a graph that several steps of a job share; `needs` gets those that keep_graph() was given.
+  [[nodiscard]] std::optional<LoadedGraph> load_shared_graph(const NeedsOfSteps& needs, const Placement& placement,
+                                                             core::ThreadTeam& team);
   /// Adapts `placement` to a recovery that logs will confine, and says in it which vertices are lost. A new launch with
   /// a rank for each log that is left, and by hash, modulo or range as before, gets the partition of a recovery in
   /// place. Any other by hash gets a new hash, so that all ranks get some of the lost vertices. Collective.
   void place_lost_vertices(Placement& placement) const;
   /// Stores the graph: on disk if it is not there yet, in memory for this attempt. Collective.
-  void keep_graph(const LoadedGraph& loaded);
+  void keep_graph(const LoadedGraph& loaded, const std::vector<std::size_t>& steps = {0});
+  /// The run is over, and needs its message logs no more. Local.
+  void discard_logs() const;
 
   // Checkpointer.
   using Checkpointer::restore;

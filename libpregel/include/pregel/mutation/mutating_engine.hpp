@@ -156,6 +156,7 @@ template <Mutates P>
   Algorithm entry{
       .name = name, .summary = summary, .options = {"seed", "unknown-target"}, .reads_weights = needs.weights};
   entry.bytes_an_edge = [](const AlgorithmOptions&) { return kMutatingBytesAnEdge; };
+  entry.lacks = {"log-messages", "overlap-exchange"};
   entry.needs = [needs](const AlgorithmOptions&) { return needs; };
   entry.run = [needs, rules](const DistributedGraph& first, core::ThreadTeam& team, const AlgorithmOptions& options,
                              const RunOptions& run_options) {

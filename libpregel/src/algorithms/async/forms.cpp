@@ -1,4 +1,4 @@
-// The table of forms: the program's help and refusals, the tests and the benchmarks walk it.
+// The asynchronous forms by name: those that the rows of algorithms have, and those of add_async_form().
 #include "pregel/async/forms.hpp"
 
 #include <algorithm>
@@ -9,23 +9,13 @@
 
 namespace pregel {
 
-// clang-format off
-/// The entry that NAME_form() returns, in the file of the form.
-#define FORM(name) [] { extern AsyncForm name##_form(); return name##_form(); }()
-
 static std::vector<AsyncForm>& form_table() {
-  static std::vector<AsyncForm> all{
-      FORM(pagerank),
-      FORM(ppr),
-      FORM(sssp),
-      FORM(bfs),
-      FORM(wcc),
-      FORM(coloring),
-      FORM(ising),
-  };
+  static std::vector<AsyncForm> all{ising_algorithm().async_form()};
+  for (const Algorithm& row : algorithms()) // which may have grown
+    if (row.async_form != nullptr && std::ranges::count(all, row.name, &AsyncForm::name) == 0)
+      all.emplace_back(row.async_form()).name = row.name;
   return all;
 }
-// clang-format on
 
 const std::vector<AsyncForm>& async_forms() {
   return form_table();

@@ -105,7 +105,10 @@ Algorithm ising_algorithm() {
               [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
                  const RunOptions& run_options) {
                 return run_ising(graph, team, {options, {.mode = Mode::adaptive, .staleness = 0}}, run_options).run;
-              }};
+              },
+          .parameters = {{"iterations", &AlgorithmOptions::iterations, "number of sweeps (default: 100)"}},
+          .lacks = {"barriers"},
+          .async_form = ising_form};
 }
 
 } // namespace pregel

@@ -195,11 +195,12 @@ CdlpResult cdlp(const DistributedGraph& graph, core::ThreadTeam& team, const Cdl
 Algorithm cdlp_algorithm() {
   return entry_of({.name = "cdlp",
                    .summary = "community detection by label propagation",
-                   .options = {"iterations"},
                    .reads_weights = true,
                    .result = ResultKind::groups,
                    .supersteps_an_iteration = 1,
-                   .usual_iterations = CdlpOptions{}.iterations},
+                   .usual_iterations = CdlpOptions{}.iterations,
+                   .parameters = {iterations_parameter("number of iterations (default: 10)")},
+                   .lacks = {"combiner off"}},
                   cdlp, cdlp_options);
 }
 

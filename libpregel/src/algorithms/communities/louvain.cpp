@@ -133,13 +133,18 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
   const auto chosen = [](const AlgorithmOptions& all) {
     return ModularityOptions{all.resolution, all.iterations.value_or(ModularityOptions{}.iterations), all.names};
   };
-  return entry_of({.name = name,
-                   .summary = summary,
-                   .options = {"resolution", "iterations", "seed"},
-                   .reads_weights = true,
-                   .result = ResultKind::groups,
-                   .by_part = {"standard"}},
-                  function, chosen);
+  return entry_of(
+      {.name = name,
+       .summary = summary,
+       .options = {"seed"},
+       .reads_weights = true,
+       .result = ResultKind::groups,
+       .by_part = {"standard"},
+       .parameters = {{"resolution", &AlgorithmOptions::resolution,
+                       "modularity resolution, above 1 for more and smaller communities (default: 1)", 0, 1e9},
+                      iterations_parameter("number of full passes (default: 2)")},
+       .lacks = {"trace-vertices", "compress-exchange", "relay-exchange"}},
+      function, chosen);
 }
 
 } // namespace

@@ -1,5 +1,5 @@
-// Each rank counts the ends of edges at its vertices, by community; the totals of a community meet at the rank that
-// owns the vertex it is named by. All counts are integers, a community's term is rounded by itself, and terms are
+// Each rank counts the ends of edges at its vertices, by community; the totals of a community meet at one rank.
+// All counts are integers, a community's term is rounded by itself, and terms are
 // summed exactly: nothing depends on who counted. Weights are counted as integers too, of a unit that all ranks agree
 // on: the largest weight has 126 bits less those that all arcs together may need.
 #include <algorithm>
@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "algorithms/kernel_support.hpp"
-#include "collectives/routed_exchange.hpp"
 #include "communities.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
+#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {
@@ -106,32 +106,12 @@ EndsByCommunity<typename Measure::Amount> count_here(const DistributedGraph& gra
   return all;
 }
 
-/// Of the communities that are named by a vertex of this rank. Collective.
-template <class Amount>
-EndsByCommunity<Amount> totals(const DistributedGraph& graph, const EndsByCommunity<Amount>& counted) {
-  struct Item {
-    GlobalId name;
-    EdgeEnds<Amount> ends;
-  };
-  std::vector<Item> items;
-  items.reserve(counted.size());
-  for (const auto& [name, ends] : counted) items.push_back({name, ends});
-  EndsByCommunity<Amount> sums;
-  collectives::routed_exchange<Item>(
-      *graph.comm,
-      collectives::produce_each(items, [&](auto& push, const Item& item) { push(graph.owner(item.name), item); }),
-      [&](int, std::span<const Item> arrived) {
-        for (const Item& item : arrived) sums[item.name] += item.ends;
-      });
-  return sums;
-}
-
 template <class Measure>
 std::optional<double> modularity_by(const Measure& measure, const DistributedGraph& graph, core::ThreadTeam& team,
                                     std::span<const GlobalId> communities) {
   const std::vector<GlobalId> by_slot = values_by_slot(graph, communities);
   core::ExactSum inside, leaving, products;
-  for (const auto& [name, ends] : totals(graph, count_here(graph, team, by_slot, measure))) {
+  for (const auto& [name, ends] : sums_by_id(*graph.comm, count_here(graph, team, by_slot, measure))) {
     inside.add(static_cast<double>(ends.inside));
     leaving.add(static_cast<double>(ends.leaving));
     products.add(static_cast<double>(ends.leaving) * static_cast<double>(ends.entering));

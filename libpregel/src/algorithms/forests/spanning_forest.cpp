@@ -58,7 +58,9 @@ Algorithm msf_algorithm() {
        .result = ResultKind::edges,
        .by_part = {"standard", "contraction"},
        .bytes_an_edge =
-           [](const AlgorithmOptions& all) { return all.variant == "contraction" ? kMutatingBytesAnEdge : 0; }},
+           [](const AlgorithmOptions& all) { return all.variant == "contraction" ? kMutatingBytesAnEdge : 0; },
+       .variant_help = "contraction mutates the graph",
+       .lacks = {"standard:relay-exchange"}},
       msf, [](const AlgorithmOptions& all) { return MsfOptions{all.variant == "contraction"}; });
 }
 

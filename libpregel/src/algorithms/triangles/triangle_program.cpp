@@ -199,14 +199,8 @@ Part TriangleProgram::save() {
 
 void TriangleProgram::restore(GraphPart& part, const Part& tables) {
   const auto add = [&](const Table& table, const char* key) {
-    const std::span<const GlobalId> ids = cells_of<GlobalId>(table, key);
-    const std::span<const std::uint64_t> counts = cells_of<std::uint64_t>(table, "count");
-    for (std::size_t i = 0; i < ids.size(); ++i) {
-      const std::optional<LocalId> v = graph_.find(ids[i]);
-      if (!v)
-        throw GraphError("the checkpoint has vertex " + std::to_string(number(ids[i])) + ", which the graph lacks");
-      counts_[index(*v)] += counts[i];
-    }
+    const std::uint64_t* count = cells_of<std::uint64_t>(table, "count").data();
+    for (const std::uint32_t v : positions_of(graph_, cells_of<GlobalId>(table, key))) counts_[v] += *count++;
   };
   std::ranges::fill(counts_, 0);
   add(core::checkpoint::require_table(tables, "vertices"), "id");

@@ -11,16 +11,17 @@
 namespace pregel {
 namespace {
 
-/// Runs a TriangleProgram; `take(result, program)` fills the column. Collective.
-template <class Result, class Take>
-[[nodiscard]] Result run_triangles(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& run_options,
-                                   const TriangleProgramOptions& options, Take&& take) {
+/// The `column` gets value_of(program, v) for each vertex. Collective.
+template <class Result, class Column>
+[[nodiscard]] Result run_triangles(Column Result::*column, const DistributedGraph& graph, core::ThreadTeam& team,
+                                   const RunOptions& run_options, const TriangleProgramOptions& options,
+                                   auto value_of) {
   TriangleProgram program(graph, options);
   Result result;
   result.report = run_part_program(program, graph, team, run_options);
   if (!program.complete() && graph.vertex_count != 0) refuse_cut_short("all triangles were counted");
   result.ids = ids_ascending(graph);
-  take(result, std::as_const(program));
+  for (const LocalId v : graph.ascending) (result.*column).push_back(std::invoke(value_of, program, v));
   return result;
 }
 
@@ -36,14 +37,16 @@ ResultTable TrianglesResult::table() && {
 
 TrianglesResult triangles(const DistributedGraph& graph, core::ThreadTeam& team, const TrianglesOptions& /*options*/,
                           const RunOptions& run_options) {
-  return run_triangles<TrianglesResult>(graph, team, run_options, {},
-                                        [&](TrianglesResult& result, const TriangleProgram& program) {
-                                          result.triangles = rows(graph, program.counts());
-                                        });
+  const auto count = [](const TriangleProgram& program, LocalId v) { return program.counts()[index(v)]; };
+  return run_triangles(&TrianglesResult::triangles, graph, team, run_options, {}, count);
 }
 
 Algorithm triangles_algorithm() {
-  return entry_of({.name = "triangles", .summary = "triangle count, per vertex and in total", .cost_growth = 0.23},
+  return entry_of({.name = "triangles",
+                   .summary = "triangle count, per vertex and in total",
+                   .cost_growth = 0.23,
+                   .lacks = {"combiner off", "log-messages", "overlap-exchange"},
+                   .incremental_form = &kIncrementalTriangles},
                   triangles, no_options<TrianglesOptions>);
 }
 
@@ -59,16 +62,15 @@ LccResult lcc(const DistributedGraph& graph, core::ThreadTeam& team, const LccOp
               const RunOptions& run_options) {
   require_directions_alone(graph, "lcc");
   const TriangleProgramOptions options{.weigh_sides = graph.directed, .mean_clustering = true};
-  return run_triangles<LccResult>(graph, team, run_options, options,
-                                  [&](LccResult& result, const TriangleProgram& program) {
-                                    for (const LocalId v : graph.ascending)
-                                      result.clustering.push_back(program.clustering(v));
-                                  });
+  return run_triangles(&LccResult::clustering, graph, team, run_options, options, &TriangleProgram::clustering);
 }
 
 Algorithm lcc_algorithm() {
-  return entry_of({.name = "lcc", .summary = "local clustering coefficients and their mean", .cost_growth = 0.23}, lcc,
-                  no_options<LccOptions>);
+  return entry_of({.name = "lcc",
+                   .summary = "local clustering coefficients and their mean",
+                   .cost_growth = 0.23,
+                   .lacks = {"combiner off", "log-messages", "overlap-exchange"}},
+                  lcc, no_options<LccOptions>);
 }
 
 } // namespace pregel

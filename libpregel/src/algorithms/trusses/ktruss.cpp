@@ -142,7 +142,8 @@ Algorithm ktruss_algorithm() {
                    .result = ResultKind::edges,
                    .by_part = {"standard"},
                    .cost_growth = 0.3,
-                   .bytes_an_edge = [](const AlgorithmOptions&) { return 115.0; }},
+                   .bytes_an_edge = [](const AlgorithmOptions&) { return 115.0; },
+                   .lacks = {"trace-vertices"}},
                   ktruss, no_options<KtrussOptions>);
 }
 

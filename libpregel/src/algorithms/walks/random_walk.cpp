@@ -48,12 +48,20 @@ RandomWalkResult random_walk(const DistributedGraph& graph, core::ThreadTeam& te
 }
 
 Algorithm random_walk_algorithm() {
-  return entry_of({.name = "random-walk",
-                   .summary = "a random walk from every vertex, uniform or biased as in node2vec",
-                   .options = {"iterations", "p", "q", "seed"},
-                   .result = ResultKind::walks,
-                   .by_part = {"standard"}},
-                  random_walk, random_walk_options);
+  return entry_of(
+      {.name = "random-walk",
+       .summary = "a random walk from every vertex, uniform or biased as in node2vec",
+       .options = {"seed"},
+       .result = ResultKind::walks,
+       .by_part = {"standard"},
+       .parameters = {iterations_parameter("the walk length (default: 10)"),
+                      {"p", &AlgorithmOptions::walk_p,
+                       "node2vec return parameter, above 1 to step back less often (default: 1)", 1e-6, 1e6},
+                      {"q", &AlgorithmOptions::walk_q,
+                       "node2vec in-out parameter, above 1 to stay near the previous vertex (default: 1)", 1e-6, 1e6}},
+       .lacks = {"relay-exchange"},
+       .bytes_a_vertex = [](const AlgorithmOptions& all) { return 16 * random_walk_options(all).steps; }},
+      random_walk, random_walk_options);
 }
 
 } // namespace pregel

@@ -139,9 +139,6 @@ struct StrategyInfo {
 /// The names of the strategies that read an option of StrategyInfo::options. Local.
 [[nodiscard]] std::vector<std::string_view> strategies_that_read(std::string_view option);
 
-/// Gradients of a worker in a round of the strategy that the options name. InputError if there is none. Local.
-[[nodiscard]] std::uint64_t steps_per_round(const TrainingOptions& options);
-
 /// InputError unless a sparse table can do what these options ask for. Local.
 void require_sparse_table_fits(const TrainingOptions& options, std::string_view model, double l2);
 

@@ -89,4 +89,7 @@ struct TrainingOptions {
   [[nodiscard]] bool passes_stragglers() const noexcept { return backups > 0 || !coding.empty() || evict_after > 0; }
 };
 
+/// Gradients of a worker in a round of the strategy that the options name. InputError if there is none. Local.
+[[nodiscard]] std::uint64_t steps_per_round(const TrainingOptions& options);
+
 } // namespace ps

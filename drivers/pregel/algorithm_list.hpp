@@ -1,0 +1,70 @@
+// The algorithms of a job, from loaded graphs to files and metrics: what the program pregel and Python share.
+#pragma once
+
+#include "changes.hpp"
+#include "core/run/status.hpp"
+#include "core/threads/disk_memory.hpp"
+#include "input.hpp"
+#include "live_view.hpp"
+#include "report.hpp"
+#include "timeline.hpp"
+
+namespace drivers {
+
+/// Members are collective unless marked.
+class AlgorithmList {
+ public:
+  virtual ~AlgorithmList() = default;
+  /// Calls attempt() until all living ranks are done. `quiet`: the address of a live view is not printed.
+  void run(bool quiet);
+  /// What the job has not brought to its end, as a line; empty if all is done. Local.
+  [[nodiscard]] const std::string& unfinished() const { return unfinished_; }
+
+ protected:
+  /// An algorithm of the list.
+  struct Step {
+    const AlgorithmChoice& choice;
+    pregel::Algorithm algorithm;
+    pregel::AlgorithmOptions options;
+    std::vector<Source> sources;
+    std::vector<Source> target; // one, or none
+  };
+
+  /// `options` must outlive the list.
+  AlgorithmList(core::Session& session, const PregelOptions& options, const pregel::JobOptions& job);
+  virtual void attempt() = 0;
+  virtual void say(const std::string& /*line*/) const {}
+  [[nodiscard]] const core::Communicator& world() const noexcept { return job_.world(); }
+
+  // The parts of an attempt, in their order.
+  void while_loading(const std::function<void()>& load);
+  /// Not null if the graphs of `input` must be built on disk, which they are while it lives.
+  [[nodiscard]] std::unique_ptr<core::AllocateOnDisk> limit_memory(const PregelOptions& input,
+                                                                   const std::vector<GraphUser>& users,
+                                                                   std::uint64_t exempt_bytes = 0);
+  void prepare_step(std::size_t i, const pregel::LoadedGraph& loaded);
+  /// Runs an algorithm, prints, and writes its result.
+  [[nodiscard]] pregel::ResultTable run_step(std::size_t i, const pregel::LoadedGraph& loaded);
+  [[nodiscard]] Outcome run_all(Step& step, const pregel::LoadedGraph& loaded, int repetitions);
+  /// Writes metrics and timeline. Returns the metrics if they are `wanted`.
+  nlohmann::json write_reports(bool wanted);
+
+  const PregelOptions& o_;
+  JobTimeline timeline_;
+  std::unique_ptr<PregelView> view_;               // with --monitor
+  std::unique_ptr<core::StatusReporter> reporter_; // on the first rank
+  pregel::Job job_;
+  std::vector<Step> steps_;
+  JobFacts facts_;
+
+ private:
+  [[nodiscard]] pregel::JobOptions observed(pregel::JobOptions options);
+  void prepare();
+  [[nodiscard]] pregel::AlgorithmRun run_once(const Step& step, const pregel::LoadedGraph& loaded, Outcome& outcome);
+
+  GraphChanges changes_{o_, [this](const std::string& line) { say(line); }};
+  std::vector<nlohmann::json> entries_; // of this attempt's steps, for the metrics
+  std::string unfinished_;
+};
+
+} // namespace drivers

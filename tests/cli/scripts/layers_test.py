@@ -1,0 +1,35 @@
+"""scripts/lib/check_layers.py accepts the repository and finds planted includes."""
+
+import shutil
+import subprocess
+import sys
+
+from superstep_cli import REPOSITORY, CliTest, main
+
+PLANTED = {
+    "libcore/src/files/a.cpp": ('#include "core/checkpoint/table.hpp"', "checkpoint is above files"),
+    "libpregel/src/graph/a.cpp": ('#include "../exchange/network.hpp"', "exchange is above graph"),
+    "libpregel/src/algorithms/a.cpp": ('#include "part/part_loop.hpp"', "installed headers only"),
+    "libpregel/src/algorithms/b.cpp": ("class Mine : public SuperstepLoop {};", "derive from no loop"),
+    "libps/src/table/a.cpp": ("#include <pregel/error.hpp>", "libps may not use libpregel"),
+    "libps/src/new/a.cpp": ("", "does not list its directory"),
+}
+
+
+class Layers(CliTest):
+    def test_planted_faults_are_the_only_ones(self):
+        shutil.copy(REPOSITORY / "ARCHITECTURE.md", self.work)
+        for library in REPOSITORY.glob("lib*"):
+            shutil.copytree(library, self.work / library.name)
+        for path, (text, _) in PLANTED.items():
+            (self.work / path).parent.mkdir(exist_ok=True)
+            (self.work / path).write_text(text)
+        command = [sys.executable, REPOSITORY / "scripts/lib/check_layers.py", self.work]
+        ended = subprocess.run(command, capture_output=True, text=True, check=False)
+        self.assertEqual((ended.returncode, len(ended.stderr.splitlines())), (1, len(PLANTED)), ended.stderr)
+        for path, (_, reason) in PLANTED.items():
+            self.assertRegex(ended.stderr, f"{path}.*{reason}")
+
+
+if __name__ == "__main__":
+    main()

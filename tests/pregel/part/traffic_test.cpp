@@ -1,0 +1,108 @@
+// What every kernel and variant hands to MPI, against its report and its row of the feature matrix.
+#include <numeric>
+#include <utility>
+
+#include <gtest/gtest.h>
+
+#include "pregel/algorithms/features.hpp"
+#include "pregel/engine/run_observer.hpp"
+#include "pregel/support/pregel_testing.hpp"
+#include "support/awkward_graphs.hpp"
+
+namespace {
+
+std::uint64_t mpi_bytes = 0, early_exchanges = 0, exchanges_within_hosts = 0;
+
+void count_bytes(std::int64_t elements, MPI_Datatype type) {
+  int bytes = 0;
+  PMPI_Type_size(type, &bytes);
+  mpi_bytes += static_cast<std::uint64_t>(elements * bytes);
+}
+
+} // namespace
+
+using pregel::testing_support::world;
+
+// NOLINTBEGIN(readability-identifier-naming): MPI's profiling interface
+int MPI_Alltoallv(const void* from, const int* counts, const int* offsets, MPI_Datatype type, void* to,
+                  const int* to_counts, const int* to_offsets, MPI_Datatype to_type, MPI_Comm comm) {
+  int rank = 0, ranks = 0;
+  PMPI_Comm_rank(comm, &rank);
+  PMPI_Comm_size(comm, &ranks);
+  exchanges_within_hosts += ranks < world().size() ? 1 : 0;
+  count_bytes(std::reduce(counts, counts + ranks) - counts[rank], type);
+  return PMPI_Alltoallv(from, counts, offsets, type, to, to_counts, to_offsets, to_type, comm);
+}
+int MPI_Ialltoallv(const void* from, const int* counts, const int* offsets, MPI_Datatype type, void* to,
+                   const int* to_counts, const int* to_offsets, MPI_Datatype to_type, MPI_Comm comm,
+                   MPI_Request* request) {
+  ++early_exchanges;
+  return PMPI_Ialltoallv(from, counts, offsets, type, to, to_counts, to_offsets, to_type, comm, request);
+}
+int MPI_Allgatherv(const void* from, int count, MPI_Datatype type, void* to, const int* counts, const int* offsets,
+                   MPI_Datatype to_type, MPI_Comm comm) {
+  count_bytes(count * (world().size() - 1), type);
+  return PMPI_Allgatherv(from, count, type, to, counts, offsets, to_type, comm);
+}
+int MPI_Allreduce(const void* from, void* to, int count, MPI_Datatype type, MPI_Op operation, MPI_Comm comm) {
+  count_bytes(count, type);
+  return PMPI_Allreduce(from, to, count, type, operation, comm);
+}
+int MPI_Isend(const void* from, int count, MPI_Datatype type, int rank, int tag, MPI_Comm comm, MPI_Request* request) {
+  count_bytes(count, type);
+  return PMPI_Isend(from, count, type, rank, tag, comm, request);
+}
+// NOLINTEND(readability-identifier-naming)
+
+namespace pregel {
+namespace {
+
+/// Of all ranks, between the start and the end of a run.
+struct Traffic : RunObserver {
+  std::array<std::uint64_t, 3> counted{};
+  std::uint64_t reported = 0;
+  void run_begins(const RunReport& /*report*/) override { mpi_bytes = early_exchanges = exchanges_within_hosts = 0; }
+  void run_ends(const RunReport& /*report*/) override {
+    counted = {mpi_bytes, early_exchanges, exchanges_within_hosts};
+  }
+};
+
+Traffic traffic_of(const AskedRun& run, const ExchangeOptions& exchange) {
+  static const oracle::Graph kAny = oracle::random_graph(3000, 24000, true, 6);
+  oracle::Graph input = kAny;
+  if (run.algorithm.name == "matching") // its textbook variant needs edges from left to right
+    std::erase_if(input.edges, [](const auto& edge) { return edge.source % 2 == 0 || edge.target % 2 == 1; });
+  const core::Communicator comm = world().split(0, world().rank()); // without the node's memory
+  AlgorithmOptions options = run.options;
+  options.sources = {options.source.emplace(GlobalId{input.edges.front().source})};
+  BuildOptions build{.needs = run.algorithm.needs(options)};
+  build.distribution.exchange = exchange;
+  const DistributedGraph graph = testing_support::build(input, build, comm);
+  core::ThreadTeam team(1);
+  Traffic traffic;
+  traffic.reported = run.algorithm.run(graph, team, options, {.observers = {&traffic}}).report.bytes_sent;
+  core::all_reduce(comm, std::span<std::uint64_t>(traffic.counted), core::Reduce::sum);
+  return traffic;
+}
+
+TEST(EveryKernel, ReportsItsBytesAndExchangesAsItsRowSays) {
+  for (const Algorithm& algorithm : algorithms()) {
+    for (const std::string_view variant : algorithm.variants) {
+      AlgorithmOptions options;
+      options.variant = variant;
+      SCOPED_TRACE(std::string(algorithm.name) + " " + options.variant);
+      const AskedRun run{algorithm, options};
+      const Traffic plain = traffic_of(run, {});
+      const auto bytes = static_cast<double>(plain.counted[0]);
+      EXPECT_GT(bytes, 0);
+      EXPECT_NEAR(static_cast<double>(plain.reported), bytes, 0.1 * bytes);
+      EXPECT_EQ(traffic_of(run, {.compress = Use::on}).counted != plain.counted, has_feature(run, "compress-exchange"));
+      const Traffic both = traffic_of(run, {Use::off, Use::on, Use::on, 2});
+      EXPECT_EQ(both.counted[1] != 0, has_feature(run, "overlap-exchange"));
+      EXPECT_EQ(both.counted[2] != 0, has_feature(run, "relay-exchange"));
+    }
+  }
+}
+
+} // namespace
+} // namespace pregel
