@@ -6,6 +6,9 @@ target_sources(superstep_pregel PRIVATE src/checkpoints.cpp src/edge_blocks.cpp 
 set_source_files_properties(src/checkpoints.cpp src/edge_blocks.cpp src/graph_format.cpp TARGET_DIRECTORY superstep_pregel
   PROPERTIES UNITY_GROUP compat)
 
+# private/ is for strategies that were added to the sources of libps.
+target_include_directories(superstep_ps PRIVATE private)
+
 install(DIRECTORY include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 # These were public in 0.1, so their interfaces must stay.
 foreach(header training/state_tables decentralised/topology models/compact_linear table/key_map)

@@ -59,7 +59,8 @@ def main() -> int:
     libraries = defaultdict(list)
     for file in files:
         if file.suffix in HEADERS:
-            libraries[file.relative_to(Path.cwd()).parts[0]].append(file)
+            parts = file.relative_to(Path.cwd()).parts
+            libraries["libps" if parts[:2] == ("compat", "private") else parts[0]].append(file)
     for library, headers in libraries.items():
         unit = build / f"headers_of_{library}.cpp"
         unit.write_text("".join(f'#include "{header}"\n' for header in headers))

@@ -1,0 +1,4 @@
+// A header path of 0.2.
+#pragma once
+
+#include "strategies/async.hpp"
