@@ -152,7 +152,7 @@ AlgorithmChoice parse_then(const std::string& text, const OptionValues& values, 
   const std::vector<std::string> words = split_then(text);
   for (const std::string& word : words) {
     const std::string name = word.starts_with("--") ? word.substr(2, word.find('=') - 2) : "";
-    if (job.find(name) != nullptr && table.find(name) == nullptr)
+    if (name == "help" || (job.find(name) != nullptr && table.find(name) == nullptr))
       throw InputError("--" + name + " is for the whole job; it does not go into a --then");
   }
   const OptionValues own = parse_words(table, words, "algorithm", choice.algorithm);

@@ -221,7 +221,7 @@ OptionTable option_table(PregelOptions& o) {
 void set_options(const core::Communicator& comm, const OptionValues& values, PregelOptions& o) {
   const OptionTable table = option_table(o);
   o.asked = table.apply(values);
-  if (o.weighted) o.asked["weighted"] = "true"; // --columns may imply it
+  if (o.weighted) o.asked.try_emplace("weighted", "implied"); // by --columns
   if (o.compares_partitions) o.asked["partition-stats"] = "true";
   o.graph = pregel::prepared_graph_in(comm, o.graph);
   if (o.memory != "auto") o.memory_limit = parse_memory_limit(o.memory);

@@ -207,7 +207,7 @@ def test_docstrings_and_stubs_follow_the_table():
         keywords = [argument.arg for argument in stub.args.args + stub.args.kwonlyargs]
         assert keywords == list(inspect.signature(method).parameters)
         assert all(f"\n{keyword} : " in method.__doc__ for keyword in keywords[1:])
-    assert "damping : float\n    pagerank, ppr: probability of following an edge (default: 0.85)" in Graph.pagerank.__doc__
+    assert "damping : float\n    probability of following an edge (default: 0.85)" in Graph.pagerank.__doc__
 
 
 def test_files_and_checkpoints_of_a_run(tmp_path, capfd):

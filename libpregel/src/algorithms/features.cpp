@@ -71,6 +71,7 @@ std::string first_asked(const AskedRun& run, const Features& features) {
     const auto& [name, value] = *found;
     const bool is_switch = name.ends_with("-exchange") || lists({"mode", "hub-threshold", "memory-limit"}, name);
     if (feature == name ? is_switch && (value == "off" || value == "auto") : !feature.ends_with(' ' + value)) continue;
+    if (name == "weighted" && value == "implied") return "the weight in " + core::option_name("columns");
     return name == "partition-stats" ? name : core::option_name(feature) + (name == "mode" ? ' ' + value : "");
   }
   return {};
@@ -92,8 +93,11 @@ void for_each_variant(const std::function<void(const AskedRun&)>& visit) {
 }
 
 std::string unfit(const AskedRun& run, std::string_view feature) {
+  AlgorithmOptions standard = run.options;
+  standard.variant = run.algorithm.variants.front();
+  const bool is_variants_fault = has_feature({run.algorithm, standard, run.asked}, feature);
   return fmt::format("{}{} does not go with {}; it is for {}", run.prefix, first_asked(run, {feature}), title_of(run),
-                     users_of_feature(feature));
+                     is_variants_fault ? "the " + standard.variant + " variant" : users_of_feature(feature));
 }
 
 /// The options that only some algorithms read, as far as they were given and are not among `except`.
@@ -129,7 +133,8 @@ bool has_feature(const AskedRun& run, std::string_view feature) {
   const AlgorithmOptions& o = run.options;
   if (feature == "compress-exchange" && o.parents) return true; // without them, the messages of bfs are empty
   if (lists(row.lacks, feature) || lists(row.lacks, o.variant + ':' + std::string(feature))) return false;
-  const bool by_vertex = !lists(row.by_part, o.variant), is_standard = o.variant == "standard";
+  const bool has_barriers = !lists(row.lacks, "barriers");
+  const bool by_vertex = has_barriers && !lists(row.by_part, o.variant), is_standard = o.variant == "standard";
   const bool combines = by_vertex && !lists(row.uncombined_variants, o.variant);
   if (feature == "weighted") return row.reads_weights && !lists(row.unweighted_variants, o.variant);
   if (feature == "combiner off") return combines;
@@ -137,9 +142,8 @@ bool has_feature(const AskedRun& run, std::string_view feature) {
   if (feature == "hub-threshold")
     return row.needs(o).hubs != HubSplit::whole &&
            first_asked(run, {"combiner off", "trace", "trace-vertices"}).empty();
-  if (feature == "log-messages" || feature == "overlap-exchange") return by_vertex && !lists(row.lacks, "barriers");
-  if (lists({"compress-exchange", "relay-exchange", "trace-vertices", "barriers"}, feature))
-    return !lists(row.lacks, "barriers");
+  if (feature == "log-messages" || feature == "overlap-exchange") return by_vertex;
+  if (lists({"compress-exchange", "relay-exchange", "trace-vertices", "barriers"}, feature)) return has_barriers;
   if (feature == "joined") return row.result != ResultKind::edges;
   if (feature == "from") {
     const bool converges = !o.iterations && o.damping < 1 && o.tolerance > 0;

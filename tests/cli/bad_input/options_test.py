@@ -86,9 +86,9 @@ class Pregel(OptionTest):
                     "give either --source ID or --sources FILE")
         for option in "--p", "--q":
             self.expect(["wcc", *CHAIN, option, "2"], f"{option} does not go with wcc; it is for random-walk")
-        for option in "--layers", "--width", "--sample":
+        for option in "--layers", "--width":
             self.expect(["wcc", *CHAIN, option, "2"], f"{option} does not go with wcc; it is for gcn")
-        self.expect(["gcn", *CHAIN, "--sample", "2"], "--sample goes with --variant sage only")
+        self.expect(["gcn", *CHAIN, "--sample", "2"], "--sample does not go with gcn; it is for gcn --variant sage")
         self.expect(["gcn", *CHAIN, "--variant", "textbook"], "--variant textbook: gcn has standard, sage")
         sssp = ["sssp", *CHAIN, "--source", "1"]
         for option in ["--iterations", "5"], ["--damping", "0.5"], ["--tolerance", "0.1"]:
@@ -96,12 +96,12 @@ class Pregel(OptionTest):
         self.expect(["wcc", *CHAIN, "--parents"], "--parents does not go with wcc; it is for sssp, bfs")
         self.expect(["ppr", *CHAIN, "--source", "1", "--target", "2"], "--target does not go with ppr; it is for sssp, bfs")
         self.expect([*sssp, "--target", "2", "--variant", "textbook"],
-                    "--parents and --target go with --variant standard only, not with textbook")
+                    "--target does not go with sssp --variant textbook; it is for the standard variant")
         self.expect(["bfs", *CHAIN, "--sources", "s.txt", "--target", "2"],
                     "--target wants the path of one run: give --source instead of --sources")
         self.expect([*sssp, "--values", "v.txt"], re.compile("^--values does not go with sssp; it is for gcn, aggregate"))
         self.expect(["pagerank", *CHAIN, "--iterations", "3", "--variant", "textbook"],
-                    "--iterations goes with --variant standard only; use --max-supersteps with textbook")
+                    "--iterations does not go with pagerank --variant textbook; it is for the standard variant")
         self.expect(["pagerank", *CHAIN, "--iterations", "3", "--tolerance", "0.1"],
                     "give either --iterations or --tolerance: one of them ends the run")
         self.expect(["pagerank", *CHAIN, "--tolerance", "0"],
@@ -115,13 +115,14 @@ class Pregel(OptionTest):
 
     def test_one_run_traces(self):
         self.expect(["bfs", *CHAIN, "--source", "1", "--repeat", "2", "--trace", "t.csv"],
-                    "--trace and --trace-vertices describe one run; leave --repeat and --sources out")
+                    "--trace does not go with --repeat")
 
     def test_progress_and_quiet(self):
         self.expect(["wcc", *CHAIN, "--progress", "--quiet"], re.compile("--progress|--quiet"))
 
     def test_variant_without_barriers(self):
-        self.expect(["wcc", *CHAIN, "--mode", "async", "--variant", "textbook"], "--variant does not go with --mode async")
+        self.expect(["wcc", *CHAIN, "--mode", "async", "--variant", "textbook"],
+                    "--mode async does not go with wcc --variant textbook; it is for the standard variant")
 
 
 GENERATORS = {

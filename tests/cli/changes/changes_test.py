@@ -45,7 +45,7 @@ class Batches(ChangeTest):
             self.assertIn("+2 -1, now 6 edges, updated", out)
             self.assertEqual(self.values("r.txt"), wanted)
         for reason, job in (("another graph", "sssp --source 1"), ("source was 1", "sssp --source 2 --weighted"),
-                            ("algorithm was sssp", "wcc"), ("--from is for", "pagerank --iterations 3")):
+                            ("algorithm was sssp", "wcc"), ("or a number of iterations", "pagerank --iterations 3")):
             self.assert_refused(reason, *job.split(), *GRAPH, "--from", "r.h5", "--delta", "d")
         self.assert_refused("no such HDF5 file", "wcc", *GRAPH, "--from", "d", "--delta", "d")
 

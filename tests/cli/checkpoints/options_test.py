@@ -34,7 +34,7 @@ class Options(CheckpointTest):
             (["--timeout", "soon"], "--timeout"),
             (["--on-failure", "panic"], "--on-failure"),
             (["--checkpoint-dir", ""], "--checkpoint-dir"),
-            ([*place, "--repeat", "2"], "^checkpoints are of one run; leave --repeat and --sources out"),
+            ([*place, "--repeat", "2"], "^--checkpoint-dir does not go with --repeat"),
             (["--inject", "rank=1"], "^--inject rank=1: superstep=S is missing"),
             (["--inject", "rank=1,superstep=2,signal=HURT"], "'signal=HURT' is not understood"),
             (["--inject", "rank=0,superstep=1", "--inject", "nonsense"],

@@ -157,12 +157,12 @@ class Distribution(CliTest):
             (self.work / "p").write_text(text)
             self.assert_refused(reason, "wcc", *CHAIN, "--partition", "p")
         self.assert_refused("neither a file nor one of hash", "wcc", *CHAIN, "--partition", "fenel")
-        self.assert_refused("--hub-threshold 5", "cdlp", *CHAIN, "--hub-threshold", 5)
+        self.assert_refused("--hub-threshold does not go with cdlp", "cdlp", *CHAIN, "--hub-threshold", 5)
         self.assert_refused("needs --checkpoint-dir", "pagerank", *CHAIN, "--log-messages")
         logging = [*CHAIN, "--log-messages", "--checkpoint-dir", "ck"]
-        self.assert_refused("for vertex programs", "msf", *logging)
+        self.assert_refused("--log-messages does not go with msf", "msf", *logging)
         self.assert_refused("cannot keep message logs", "pagerank", *logging, "--log-dir", "p")
-        self.assert_refused("--metrics only", "partition-stats", *CHAIN, "--output", "o.txt")
+        self.assert_refused("--output does not go with partition-stats", "partition-stats", *CHAIN, "--output", "o.txt")
 
 
 if __name__ == "__main__":

@@ -111,12 +111,12 @@ class Modes(CheckpointTest):
         self.assertIn("worklist_vertices ", fetch(job.url + "metrics", job.token)[2])
 
     def test_refusals(self):
-        for words, line in (("kcore --mode async", "--mode async: kcore needs barriers; these do not: pagerank, "),
+        for words, line in (("kcore --mode async", "--mode async does not go with kcore; it is for pagerank, "),
                             ("pagerank --mode block --iterations 3", "--iterations does not go with --mode block"),
                             ("wcc --schedule lifo", "--schedule needs --mode async"),
                             ("wcc --mode async --staleness 1", "--staleness needs --mode adaptive"),
                             ("wcc --mode async --flush 3s", "--flush 3s: a size"),
-                            ("wcc --mode async --fixed-threshold", "--fixed-threshold is for pagerank, ppr"),
+                            ("wcc --mode async --fixed-threshold", "--fixed-threshold does not go with wcc; it is for pagerank, ppr"),
                             ("wcc --serialisable", "--serialisable does not go with wcc"),
                             ("coloring --mode async", "give --serialisable")):
             with self.subTest(words):

@@ -23,12 +23,12 @@ class Commands(CliTest):
         for job, option, warning in (
                 (f"pagerank {GRAPH}", "--seed 2", "--seed does not go with pagerank; it is for mis, "),
                 ("bfs --source 1 --graph g.csv", "--weighted",
-                 "--weighted: bfs takes no notice of weights; pagerank, sssp, msf, cdlp, louvain, leiden, ppr do"),
-                ("pagerank --variant textbook --graph g.csv", "--weighted", "--weighted: pagerank --variant textbook takes"),
-                ("bfs --source 1 --graph g.csv", "--columns 1,2,3", "--columns 1,2,3: the third is the weight, and bfs"),
+                 "--weighted does not go with bfs; it is for pagerank, sssp, msf, cdlp, louvain, leiden, ppr"),
+                ("pagerank --variant textbook --graph g.csv", "--weighted", "--weighted does not go with pagerank --variant textbook"),
+                ("bfs --source 1 --graph g.csv", "--columns 1,2,3", "the weight in --columns does not go with bfs"),
                 *((f"{name} {GRAPH}", "--weighted", "--weighted: smallworld:n=12,k=4 has no weights")
                   for name in ("msf", "sssp --source 1", "pagerank", "cdlp")),
-                *((f"{name} {GRAPH}", "--combiner off", f"--combiner off: {name} combines no messages")
+                *((f"{name} {GRAPH}", "--combiner off", f"--combiner off does not go with {name}")
                   for name in ("wcc", "coloring", "matching", "msf", "random-walk")),
                 (f"wcc {GRAPH}", "--inject rank=3,superstep=1", "--inject rank=3,superstep=1: there is no rank 3 among 1"),
                 ("wcc --checkpoint-dir ck --resume", "--memory-limit 4G", "--memory-limit looks at a graph")):

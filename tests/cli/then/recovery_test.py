@@ -44,7 +44,7 @@ class Recovery(CliTest):
 
     def test_names_a_shared_graph_logs_and_a_joined_table(self):
         (self.work / "edges").write_text("".join(f"v{v} v{(v * v + 1) % 90}\n" for v in range(90)))
-        job = ["wcc", "--graph", "edges", "--ids", "string", "--undirected", "--joined", "all.txt"]
+        job = ["diameter", "--graph", "edges", "--ids", "string", "--undirected", "--joined", "all.txt"]
         job += ["--then", "pagerank --iterations 60", "--then", "bfs --source v1 --parents"]
         wanted, _ = self.outcome(*job)
         self.kill(*job, "--log-messages")

@@ -135,10 +135,10 @@ class Lists(RefusalTest):
         self.expect_refusal([*job, *then("wcc", "--output", "s.txt"), *then("degree", "--output", "./s.txt")],
                             "--output of a --then and --output of a --then name the same file, ./s.txt")
         self.expect_refusal([*job, *then("msf"), "--joined", "all.csv"],
-                            "--joined does not go with msf")
+                            re.compile("--joined does not go with msf"))
         self.expect_refusal([*job, "--joined", "r.txt"], "--output and --joined name the same file, r.txt")
         self.expect_refusal([*job, *then("degree --repeat 2"), "--checkpoint-dir", "saved"],
-                            "--checkpoint-dir does not go with --repeat")
+                            '--then "degree --repeat 2": --checkpoint-dir does not go with --repeat')
 
 
 if __name__ == "__main__":
