@@ -25,10 +25,12 @@ CLI::Option* declare_one(CLI::App& app, const Option& option, const std::functio
   if (option.type == OptionType::flag)
     return app.add_flag_function(
         name, [set](std::int64_t count) { set(count > 0 ? "true" : "false"); }, option.help);
-  const auto set_all = [set](const std::vector<std::string>& texts) { std::ranges::for_each(texts, set); };
-  CLI::Option* const made = option.type == OptionType::texts
-                                ? app.add_option_function<std::vector<std::string>>(name, set_all, option.help)
-                                : app.add_option_function<std::string>(name, set, option.help);
+  CLI::callback_t set_all = [set](const CLI::results_t& texts) {
+    std::ranges::for_each(texts, set);
+    return true;
+  };
+  CLI::Option* const made = app.add_option(name, std::move(set_all), option.help);
+  if (option.type == OptionType::texts) made->expected(1, -1);
   const OptionRule& rule = option.rule;
   made->type_name(option.type == OptionType::integer ? "INT" : option.type == OptionType::real ? "FLOAT" : "TEXT");
   made->transform(validator_of(option))->option_text(rule.placeholder)->default_str(option.usual);

@@ -101,7 +101,7 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
   Outcome outcome = run_all(steps_[i], loaded, steps_[i].choice.repeat);
   if (i + 1 == steps_.size()) job_.stop_at_once();
   if (outcome.cut_short()) unfinished_ += (unfinished_.empty() ? "" : "; ") + why_cut_short(choice, outcome);
-  for (const Source& target : steps_[i].target) take_path(world(), choice, loaded, *target.id, outcome);
+  for (const Source& target : steps_[i].target) take_path(world(), choice, loaded, target.vertex(), outcome);
   for (const std::string& line : screen_lines(world(), choice, loaded, outcome)) say(line);
   nlohmann::json summary;
   if (choice.summary) {
@@ -127,7 +127,7 @@ Outcome AlgorithmList::run_all(Step& step, const LoadedGraph& loaded, int repeti
   std::vector<Source> sources = step.sources;
   if (step.algorithm.takes_sources) {
     step.options.sources.clear();
-    for (const Source& source : std::exchange(sources, {})) step.options.sources.push_back(*source.id);
+    for (const Source& source : std::exchange(sources, {})) step.options.sources.push_back(source.vertex());
   }
   if (sources.empty()) sources.emplace_back(); // one run without a source
   Outcome outcome;

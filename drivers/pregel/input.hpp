@@ -69,6 +69,7 @@ struct Source {
   const char* role = "source";
   std::string whole_line{}; ///< of the --sources file: a name may hold blanks
   bool is_comment = false;  ///< unless a vertex is named so, which resolve_sources() finds out
+  [[nodiscard]] pregel::GlobalId vertex() const { return id.value_or(pregel::kNoVertex); }
 };
 
 /// --source, or the lines of --sources; with numbers as ids they are parsed already. Refused before the graph is

@@ -68,8 +68,8 @@ struct Traffic : RunObserver {
 };
 
 Traffic traffic_of(const AskedRun& run, const ExchangeOptions& exchange) {
-  static const oracle::Graph kAny = oracle::random_graph(3000, 24000, true, 6);
-  oracle::Graph input = kAny;
+  static const oracle::Graph any = oracle::random_graph(3000, 24000, true, 6);
+  oracle::Graph input = any;
   if (run.algorithm.name == "matching") // its textbook variant needs edges from left to right
     std::erase_if(input.edges, [](const auto& edge) { return edge.source % 2 == 0 || edge.target % 2 == 1; });
   const core::Communicator comm = world().split(0, world().rank()); // without the node's memory
