@@ -2,13 +2,13 @@
 // edges.
 //
 // - standard: each rank finds the components of its own part by union-find. Only labels of boundary vertices travel,
-//   until none changes (part_engine.hpp). Most vertices of most graphs are in one component, and most edges only say so
+//   in four supersteps (part_engine.hpp). Most vertices of most graphs are in one component, and most edges only say so
 //   once more: they are skipped (Sutton, Ben-Nun, Barak, "Optimizing parallel graph connectivity computation via
 //   subgraph sampling", IPDPS 2018: Afforest).
 //     begin        joins every vertex with its first neighbours
 //     sampled      knows the labels of the other ranks, and proposes that of its largest set
 //     completing   joins all other edges, but for those whose two ends have the label that was agreed on
-//     spreading    passes on what other ranks have found
+//     contracting  joins the labels that still differ across ranks, by pointer jumping (label_forest.hpp)
 // - textbook: every vertex keeps the smallest id it has heard of and passes on improvements (label propagation, the
 //   "HCC" of Kang, Tsourakakis, Faloutsos, "PEGASUS", ICDM 2009). No vertex votes to halt in superstep 0; later those
 //   that improved stay active.
@@ -21,6 +21,7 @@
 
 #include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
+#include "label_forest.hpp"
 #include "pregel/part/part_engine.hpp"
 #include "spreading_programs.hpp"
 
@@ -73,7 +74,7 @@ class LocalComponents {
   void begin(LocalPart& part, Context& context) {
     if (context.superstep() > 0) { // after a recovery: at once all that is left to do
       complete(part, kNoVertex);
-      stage_ = Stage::spreading;
+      stage_ = Stage::contracting;
       return;
     }
     const DistributedGraph& graph = part.graph();
@@ -88,7 +89,7 @@ class LocalComponents {
   }
 
   void go_on(LocalPart& part, Context& context) {
-    if (stage_ == Stage::spreading) return spread(part);
+    if (stage_ == Stage::contracting) return contract(part);
     if (stage_ == Stage::sampled) {
       pass_labels(part);
       context.aggregate(common_, number(label_of_many(part)));
@@ -96,12 +97,12 @@ class LocalComponents {
       part.stay_active();
     } else {
       complete(part, GlobalId{context.aggregated(common_).value_or(number(kNoVertex))});
-      stage_ = Stage::spreading;
+      stage_ = Stage::contracting;
     }
   }
 
  private:
-  enum class Stage { sampled, completing, spreading };
+  enum class Stage { sampled, completing, contracting };
   static constexpr std::size_t kFirstNeighbours = 2;
 
   template <class Body>
@@ -170,38 +171,31 @@ class LocalComponents {
     relabel(part);
   }
 
-  /// The vertices of each set, for supersteps that change few sets.
-  void list_members(const DistributedGraph& graph) {
-    first_member_.assign(graph.slot_count() + std::size_t{1}, 0);
-    const auto set_of = [this](std::size_t v) { return sets_.of(static_cast<std::uint32_t>(v)); };
-    core::in_batches(0, graph.local_count, set_of, [&](std::size_t, std::uint32_t set) { ++first_member_[set]; });
-    std::partial_sum(first_member_.begin(), first_member_.end(), first_member_.begin()); // where each list ends
-    members_.resize(graph.local_count);
-    core::in_batches(
-        0, graph.local_count, set_of, [&](std::uint32_t set) { return --first_member_[set]; },
-        [&](std::size_t v, std::uint32_t place) { members_[place] = static_cast<std::uint32_t>(v); });
-  }
-
-  void spread(LocalPart& part) {
-    std::vector<std::uint32_t> changed;
+  /// Gives every vertex its final label. Where the ends of an edge differ, the smaller label has just arrived.
+  void contract(LocalPart& part) {
+    const DistributedGraph& graph = part.graph();
+    const std::span<const GlobalId> values = part.values();
+    std::vector<LabelLink> links;
     part.for_each_changed([&](std::uint32_t mirror) {
-      const std::uint32_t set = sets_.of(mirror);
-      if (part.values()[mirror] >= labels_[set]) return;
-      labels_[set] = part.values()[mirror];
-      changed.push_back(set);
+      const LabelLink link{labels_[sets_.of(mirror)], values[mirror]};
+      if (link.low < link.high && (links.empty() || links.back() != link)) links.push_back(link);
     });
-    if (changed.empty()) return;
-    if (first_member_.empty()) list_members(part.graph());
-    for (const std::uint32_t set : changed) { // a set that is listed twice has nothing to change the second time
-      for (std::uint32_t i = first_member_[set]; i < first_member_[set + std::size_t{1}]; ++i) {
-        if (labels_[set] < part.values()[members_[i]]) part.change(members_[i], labels_[set]);
-      }
+    part.whole().halt();
+    if (part.whole().reduce(std::uint64_t{links.size()}, core::Reduce::max) == 0) return;
+
+    std::vector<GlobalId> roots;
+    for (std::uint32_t v = 0; v < graph.local_count; ++v) {
+      if (sets_.of(v) == v) roots.push_back(labels_[v]);
+    }
+    roots = smallest_linked(part.whole(), std::move(links), roots);
+    for (std::uint32_t v = 0, next = 0; v < graph.local_count; ++v) {
+      if (sets_.of(v) == v) labels_[v] = roots[next++];
+      if (const GlobalId label = labels_[sets_.of(v)]; label < values[v]) part.change(v, label);
     }
   }
 
   SlotSets sets_;
-  core::HugeVector<GlobalId> labels_;                      // by set
-  core::HugeVector<std::uint32_t> first_member_, members_; // made when first needed
+  core::HugeVector<GlobalId> labels_; // by set
   MinAggregator<std::uint64_t> common_{};
   Stage stage_ = Stage::sampled;
 };

@@ -1,4 +1,4 @@
-// An adapter for block-centric part programs (part_program.hpp), whose only communication is the update of mirrors.
+// An adapter for block-centric part programs (part_program.hpp), whose main communication is the update of mirrors.
 // Between two barriers a program works on a rank's whole part of the graph, until nothing
 // changes there any more; then the changes of boundary vertices travel. A run takes as many supersteps as a change
 // crosses ranks, where a vertex program takes as many as it crosses edges (Yan, Cheng, Lu, Ng, "Blogel", PVLDB 7, 2014;
@@ -31,13 +31,15 @@ class Part {
  public:
   /// Made by the engine. What is referred to must outlive it.
   Part(const DistributedGraph& graph, core::ThreadTeam& team, std::span<Value> values, VertexSet& published,
-       const VertexSet& received)
-      : graph_(graph), team_(team), values_(values), published_(published), received_(received) {}
+       const VertexSet& received, GraphPart* whole = nullptr)
+      : graph_(graph), team_(team), values_(values), published_(published), received_(received), whole_(whole) {}
 
   /// The arcs into this rank's vertices, and who mirrors what.
   [[nodiscard]] const DistributedGraph& graph() const noexcept { return graph_; }
   /// This rank's threads.
   [[nodiscard]] core::ThreadTeam& team() const noexcept { return team_; }
+  /// The operations between parts, which are collective.
+  [[nodiscard]] GraphPart& whole() const noexcept { return *whole_; }
   /// By slot: this rank's vertices, then the mirrors, as their owners have published them.
   [[nodiscard]] std::span<const Value> values() const noexcept { return values_; }
   /// Calls visit(slot) for each mirror that has got a new value at the last barrier.
@@ -63,6 +65,7 @@ class Part {
   std::span<Value> values_;
   VertexSet& published_;
   const VertexSet& received_;
+  GraphPart* whole_;
   bool active_ = false;
 };
 
@@ -94,7 +97,7 @@ class PartEngine final : PartProgram {
   }
   void step(GraphPart& whole) override {
     Context context = whole.context();
-    Part<Value> part(graph_, team_, values_, published_, received_);
+    Part<Value> part(graph_, team_, values_, published_, received_, &whole);
     std::exchange(begins_, false) ? program_.begin(part, context) : program_.go_on(part, context);
     if (part.active()) whole.stay_active();
     std::uint64_t messages = 0;

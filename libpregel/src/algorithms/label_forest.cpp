@@ -1,0 +1,90 @@
+// In a round, every root is hooked to its smallest neighbour, if that is smaller. A root that neither is hooked nor
+// gains a child has a smaller neighbour in the next round, so two rounds at least halve the roots that have links.
+#include "label_forest.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+namespace pregel {
+namespace {
+
+class LabelForest {
+ public:
+  explicit LabelForest(GraphPart& part)
+      : part_(part),
+        parents_(part.graph().slot_ids.begin(), part.graph().slot_ids.begin() + part.graph().local_count) {}
+
+  void join(std::vector<LabelLink> links) {
+    std::vector<std::vector<std::uint32_t>> hooked; // by round
+    for (simplify(links); on_any_rank(!links.empty()); simplify(links)) {
+      hooked.push_back(hook(links));
+      for (std::vector<std::uint32_t> moving = hooked.back(); on_any_rank(!moving.empty());) jump(moving);
+      move_to_roots(links);
+    }
+    for (; !hooked.empty(); hooked.pop_back()) jump(hooked.back());
+  }
+
+  /// After join(), these are roots.
+  [[nodiscard]] std::vector<GlobalId> parents_of(std::span<const GlobalId> vertices) {
+    return part_.ask(vertices, [this](std::uint32_t v) { return parents_[v]; });
+  }
+
+ private:
+  [[nodiscard]] bool on_any_rank(bool here) { return part_.reduce(here ? 1 : 0, core::Reduce::max) != 0; }
+
+  static void simplify(std::vector<LabelLink>& links) {
+    std::erase_if(links, [](const LabelLink& link) { return link.high == link.low; });
+    for (LabelLink& link : links) link = {std::max(link.high, link.low), std::min(link.high, link.low)};
+    std::sort(links.begin(), links.end());
+    links.erase(std::unique(links.begin(), links.end()), links.end());
+  }
+
+  /// Returns the local vertices that have ceased to be roots.
+  std::vector<std::uint32_t> hook(const std::vector<LabelLink>& links) {
+    std::vector<std::uint32_t> hooked;
+    part_.deliver(links, &LabelLink::high, [&](std::span<const LabelLink> arrived) {
+      for_each_local(part_.graph(), arrived, std::mem_fn(&LabelLink::high),
+                     [&](const LabelLink& link, std::uint32_t v) {
+                       if (parents_[v] == link.high) hooked.push_back(v);
+                       parents_[v] = std::min(parents_[v], link.low);
+                     });
+    });
+    return hooked;
+  }
+
+  /// Points the vertices to their grandparents, and removes those that pointed to a root already.
+  void jump(std::vector<std::uint32_t>& vertices) {
+    std::vector<GlobalId> above(vertices.size());
+    for (std::size_t i = 0; i < above.size(); ++i) above[i] = parents_[vertices[i]];
+    above = parents_of(above);
+    std::size_t moved = 0;
+    for (std::size_t i = 0; i < above.size(); ++i) {
+      if (std::exchange(parents_[vertices[i]], above[i]) != above[i]) vertices[moved++] = vertices[i];
+    }
+    vertices.resize(moved);
+  }
+
+  void move_to_roots(std::vector<LabelLink>& links) {
+    std::vector<GlobalId> ends(links.size());
+    for (const auto end : {&LabelLink::high, &LabelLink::low}) {
+      for (std::size_t i = 0; i < links.size(); ++i) ends[i] = links[i].*end;
+      ends = parents_of(ends);
+      for (std::size_t i = 0; i < links.size(); ++i) links[i].*end = ends[i];
+    }
+  }
+
+  GraphPart& part_;
+  std::vector<GlobalId> parents_; // by local vertex
+};
+
+} // namespace
+
+std::vector<GlobalId> smallest_linked(GraphPart& part, std::vector<LabelLink> links,
+                                      std::span<const GlobalId> vertices) {
+  LabelForest forest(part);
+  forest.join(std::move(links));
+  return forest.parents_of(vertices);
+}
+
+} // namespace pregel
