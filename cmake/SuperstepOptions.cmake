@@ -40,6 +40,8 @@ target_link_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-Wl,-z,relr
 # Hot loops begin where a cache line does, whatever code stands before them: counting triangles was 15 % slower in a build
 # whose only change was elsewhere.
 target_compile_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-falign-functions=64>)
+# By default GCC collects its garbage so often that this takes a tenth of its time for these sources. The value is in KiB.
+target_compile_options(superstep_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=786432>)
 # For code outside of hot loops, as programs and the live view: the standard library checks positions in its containers too,
 # and -Os takes half the time to compile. So does -O1, but it keeps an empty loop over the elements of a vector that is freed:
 # 0.2 s a rank for a graph of scale 22.
