@@ -1,6 +1,7 @@
 // From "kron:scale=20,degree=16,seed=1" to a GeneratorSpec. Everything that can be known to be impossible is refused
 // here, before a rank has made an edge: the message names the key, the value and what would be allowed.
 #include <charconv>
+#include <cmath>
 #include <initializer_list>
 #include <limits>
 #include <map>
@@ -193,6 +194,14 @@ void parse_small_world(Settings& settings, GeneratorSpec& spec) {
   spec.edges = product(settings, "k", spec.vertices, spec.neighbours) / 2;
 }
 
+/// road, web and records: each vertex draws `degree` edges.
+template <std::uint64_t kUsualDegree>
+void parse_drawn_by_vertex(Settings& settings, GeneratorSpec& spec) {
+  spec.vertices = settings.whole_number({"n", "vertices"});
+  spec.edges = product(settings, "degree", spec.vertices, settings.whole_number({"degree"}, kUsualDegree));
+  spec.columns = static_cast<std::uint64_t>(std::ceil(std::sqrt(static_cast<double>(spec.vertices))));
+}
+
 struct Family {
   const char* name;
   GeneratorKind kind;
@@ -206,6 +215,9 @@ constexpr Family kFamilies[] = {
     {"star", GeneratorKind::star, parse_tree_like},
     {"tree", GeneratorKind::binary_tree, parse_tree_like},
     {"smallworld", GeneratorKind::small_world, parse_small_world},
+    {"road", GeneratorKind::road, parse_drawn_by_vertex<2>},
+    {"web", GeneratorKind::web, parse_drawn_by_vertex<8>},
+    {"records", GeneratorKind::records, parse_drawn_by_vertex<2>},
 };
 
 WeightKind parse_weights(Settings& settings) {
@@ -219,13 +231,13 @@ WeightKind parse_weights(Settings& settings) {
 } // namespace
 
 SelfLoops GeneratorSpec::default_self_loops() const {
-  const bool random_pairs = kind == GeneratorKind::kronecker || kind == GeneratorKind::erdos_renyi;
+  const bool random_pairs = kind == GeneratorKind::kronecker || kind == GeneratorKind::erdos_renyi ||
+                            kind == GeneratorKind::road || kind == GeneratorKind::web || kind == GeneratorKind::records;
   return random_pairs ? SelfLoops::drop : SelfLoops::keep;
 }
 
 MultiEdges GeneratorSpec::default_multi_edges() const {
-  const bool random_targets =
-      kind == GeneratorKind::kronecker || kind == GeneratorKind::erdos_renyi || kind == GeneratorKind::small_world;
+  const bool random_targets = default_self_loops() == SelfLoops::drop || kind == GeneratorKind::small_world;
   return random_targets ? MultiEdges::drop : MultiEdges::keep;
 }
 

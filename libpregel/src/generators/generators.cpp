@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <numeric>
 #include <string>
 #include <utility>
 
@@ -113,6 +114,56 @@ void make_small_world(const GeneratorSpec& spec, Items items, Sink sink) {
   }
 }
 
+/// A triangular lattice, numbered row by row. Each item joins its vertex to one of its six neighbours, or to itself
+/// where the lattice ends.
+void make_road(const GeneratorSpec& spec, Items items, Sink sink) {
+  for (std::uint64_t item = items.first; item < items.last; ++item) {
+    const std::uint64_t v = item / (spec.edges / spec.vertices), way = core::CounterRandom(spec.seed, item).below(6);
+    const std::uint64_t sign = way < 3 ? 1 : ~std::uint64_t{0}; // steps beyond 0 wrap around, and are too large
+    const std::uint64_t row = v / spec.columns + (way % 3 != 0 ? sign : 0),
+                        column = v % spec.columns + (way % 3 != 1 ? sign : 0);
+    const bool exists = row < spec.columns && column < spec.columns && row * spec.columns + column < spec.vertices;
+    sink(v, exists ? row * spec.columns + column : v);
+  }
+}
+
+/// A vertex of the group of `v`, more likely an early one. Groups are aligned blocks of ids: one of 2^k ids is a group,
+/// unless a larger one is, with probability 2^(least-k) / 4, and each of 2^least ids is.
+std::uint64_t member_of_group(const GeneratorSpec& spec, std::uint64_t v, unsigned least, core::CounterRandom& random) {
+  unsigned bits = least + 9;
+  const std::uint64_t key = core::mix64(spec.seed);
+  while (bits > least && core::mix64(core::mix64(key + bits) + (v >> bits)) >> (62 - (bits - least)) != 0) --bits;
+  const std::uint64_t first = v >> bits << bits, size = std::min(std::uint64_t{1} << bits, spec.vertices - first);
+  const double place = random.uniform();
+  return first + static_cast<std::uint64_t>(place * place * static_cast<double>(size));
+}
+
+/// Nine links in ten stay in their site, and the others lead to popular pages anywhere.
+void make_web(const GeneratorSpec& spec, Items items, Sink sink) {
+  for (std::uint64_t item = items.first; item < items.last; ++item) {
+    const std::uint64_t v = item / (spec.edges / spec.vertices);
+    core::CounterRandom random(spec.seed, item);
+    const double draw = random.uniform(), square = draw * draw;
+    const auto popularity = static_cast<std::uint64_t>(square * square * static_cast<double>(spec.vertices));
+    sink(v, random.below(10) == 0 ? core::mix64(popularity ^ core::mix64(~spec.seed)) % spec.vertices
+                                  : member_of_group(spec, v, 5, random));
+  }
+}
+
+/// Small groups without edges between them. Ids are multiplied modulo n, which scatters the members of a group.
+void make_records(const GeneratorSpec& spec, Items items, Sink sink) {
+  auto factor = static_cast<std::uint64_t>(0.6180339887 * static_cast<double>(spec.vertices));
+  while (std::gcd(factor, spec.vertices) != 1) ++factor;
+  const auto id_of = [&](std::uint64_t v) {
+    return static_cast<std::uint64_t>(core::Uint128{v} * factor % spec.vertices);
+  };
+  for (std::uint64_t item = items.first; item < items.last; ++item) {
+    const std::uint64_t v = item / (spec.edges / spec.vertices);
+    core::CounterRandom random(spec.seed, item);
+    sink(id_of(v), id_of(member_of_group(spec, v, 2, random)));
+  }
+}
+
 void make(const GeneratorSpec& spec, const KroneckerSampler& sampler, Items items, Sink sink) {
   switch (spec.kind) {
     case GeneratorKind::kronecker: return make_kronecker(sampler, items, sink);
@@ -122,6 +173,9 @@ void make(const GeneratorSpec& spec, const KroneckerSampler& sampler, Items item
     case GeneratorKind::star: return make_from_parents(items, sink, [](std::uint64_t) { return std::uint64_t{0}; });
     case GeneratorKind::binary_tree: return make_from_parents(items, sink, [](std::uint64_t v) { return (v - 1) / 2; });
     case GeneratorKind::small_world: return make_small_world(spec, items, sink);
+    case GeneratorKind::road: return make_road(spec, items, sink);
+    case GeneratorKind::web: return make_web(spec, items, sink);
+    case GeneratorKind::records: return make_records(spec, items, sink);
   }
 }
 

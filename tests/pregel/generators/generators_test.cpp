@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <set>
 #include <string>
 #include <vector>
@@ -39,6 +40,44 @@ TEST(Grid, corners_borders_and_inside_have_two_three_and_four_neighbours) {
   EXPECT_EQ(edges[1], (WeightedEdge{0, 6, 1}));
   EXPECT_EQ(edges_of("grid:rows=1,cols=5"), edges_of("chain:n=5"));
   EXPECT_EQ(edges_of("grid:rows=5,cols=1"), edges_of("chain:n=5"));
+}
+
+TEST(Road, joins_neighbours_in_a_triangular_lattice) {
+  const auto edges = edges_of("road:n=95,degree=30");
+  EXPECT_EQ(edges.size(), 95U * 30);
+  std::set<std::pair<std::uint64_t, std::uint64_t>> found, wanted;
+  for (const WeightedEdge& edge : edges)
+    if (edge.source != edge.target) found.insert(std::minmax(edge.source, edge.target));
+  for (std::uint64_t v = 0; v < 95; ++v) {
+    for (const std::uint64_t step : {1U, 10U, 11U})
+      if (v + step < 95 && (step == 10 || v % 10 != 9)) wanted.emplace(v, v + step);
+  }
+  EXPECT_EQ(found, wanted);
+}
+
+TEST(Web, keeps_nine_links_in_ten_in_their_site) {
+  const auto edges = edges_of("web:n=200000,degree=1");
+  const auto far =
+      std::ranges::count_if(edges, [](const WeightedEdge& edge) { return edge.source >> 14 != edge.target >> 14; });
+  EXPECT_NEAR(static_cast<double>(far) / 200000, 0.1, 0.02);
+}
+
+TEST(Records, have_small_components_with_scattered_ids) {
+  std::vector<std::uint64_t> parents(20000), sizes(20000);
+  std::iota(parents.begin(), parents.end(), 0U);
+  const auto root = [&](std::uint64_t v) {
+    while (parents.at(v) != v) v = parents[v];
+    return v;
+  };
+  std::size_t near = 0;
+  for (const WeightedEdge& edge : edges_of("records:n=20000")) {
+    parents[root(edge.source)] = root(edge.target);
+    near += edge.source != edge.target && edge.source / 100 == edge.target / 100 ? 1U : 0U;
+  }
+  for (std::uint64_t v = 0; v < sizes.size(); ++v) ++sizes[root(v)];
+  EXPECT_LE(std::ranges::max(sizes), 2048U);
+  EXPECT_GT(std::ranges::count(sizes, 4), 1000);
+  EXPECT_LT(near, 400U);
 }
 
 TEST(Chain, joins_each_vertex_to_the_next) {

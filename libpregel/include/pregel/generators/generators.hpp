@@ -14,7 +14,7 @@
 namespace pregel {
 
 /// The families of graphs that can be generated.
-enum class GeneratorKind { kronecker, erdos_renyi, grid, chain, star, binary_tree, small_world };
+enum class GeneratorKind { kronecker, erdos_renyi, grid, chain, star, binary_tree, small_world, road, web, records };
 /// What weights generated edges get.
 enum class WeightKind { none, integers, reals };
 
@@ -29,14 +29,14 @@ struct GeneratorSpec {
       b = 0.19,                          ///< kron: of the second
       c = 0.19;                          ///< kron: of the third; the fourth has the rest
   std::uint64_t rows = 0,                ///< grid
-      columns = 0;                       ///< grid
+      columns = 0;                       ///< grid, road
   std::uint64_t neighbours = 0;          ///< small world: k, even
   double rewire = 0;                     ///< small world: probability
   std::uint64_t seed = 1;                ///< of edges and weights
   WeightKind weights = WeightKind::none; ///< none: all edges count 1
   bool directed = false; ///< what the generator is by nature (none is directed); --directed / --undirected override
 
-  /// kron and er repeat edges and make loops, a rewired small world repeats edges; these are the defaults of clean-up
+  /// kron, er, road, web and records repeat edges and make loops, a rewired small world repeats edges; these are the defaults of clean-up
   /// for this spec.
   [[nodiscard]] SelfLoops default_self_loops() const;
   /// As default_self_loops(), for repeated edges.
