@@ -46,7 +46,7 @@ superstep_unity(superstep_pregel EXCEPT table.cpp group_packing.cpp plain_lines.
   COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
     formats/graph_hdf5_writer "async/(async_options|phases|snapshots|model/)" algorithms/features
   GROUPS "/(formats|text|values|results|generators)/" "/(builder|input|partition|prepare)/" "/(graph|exchange|checkpoint)/"
-    "/(communities|forests|triangles|trusses|walks)/" "/(incremental|engine|part|mutation)/|src/async/"
+    "/(communities|forests|strong_components|triangles|trusses|walks)/" "/(incremental|engine|part|mutation)/|src/async/"
     "/(pagerank|hits|graph_convolution)" "/(shortest_paths|bfs|path|components|edge_weights|async/)" algorithms/)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.

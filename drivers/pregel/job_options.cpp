@@ -132,7 +132,7 @@ std::map<std::string, std::string> job_files_of(const PregelOptions& job, const 
 
 pregel::PartitionKind partition_kind_of(const PregelOptions& o) {
   try {
-    return pregel::parse_partition_kind(o.partition.empty() ? "hash" : o.partition);
+    return pregel::parse_partition_kind(o.partition.empty() ? "blocks" : o.partition);
   } catch (const InputError&) {
     return pregel::PartitionKind::file;
   }

@@ -56,8 +56,9 @@ std::vector<std::string_view> partition_names() {
 void add_distribution_options(OptionTable& add, PregelOptions& o) {
   add.group = "Distribution";
   add("partition", o.partition,
-      "how vertices are assigned to ranks; scotch needs a build with Scotch; a file has `vertex part` lines or the "
-      "METIS format (default: hash, or the partition of a prepared graph)",
+      "how vertices are assigned to ranks; blocks hashes blocks of ids if near ids are neighbours, else single ids as "
+      "hash does; scotch needs a build with Scotch; a file has `vertex part` lines or the "
+      "METIS format (default: blocks, or the partition of a prepared graph)",
       {fmt::format("{}|FILE", fmt::join(partition_names(), "|"))});
   add("hub-threshold", o.hub_threshold,
       "pagerank, ppr, hits: split vertices with a larger in-degree across the ranks (vertex cut); auto splits those "

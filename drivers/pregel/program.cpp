@@ -99,6 +99,7 @@ class Program final : public drivers::AlgorithmList {
         load(placements[p]);
         prepare_step(0, graph_of(0));
         rounds[p].push_back(drivers::stats_of(loaded_, run_all(steps_[0], graph_of(0), 1)));
+        rounds[p].back().partition = pregel::partition_name(placements[p].kind); // blocks may have become hash
       }
     }
     std::vector<drivers::PartitionStats> rows(rounds.size());
@@ -165,6 +166,13 @@ class Program final : public drivers::AlgorithmList {
                     world().size(), world().size() == 1 ? "" : "s", o_.threads, o_.threads == 1 ? "" : "s",
                     drivers::tell_guesses(loaded_.guessed)));
     say(core::describe(facts_.bindings, o_.threads));
+    const pregel::Partitioner& owners = g.graph.partitioner;
+    const auto ranks = static_cast<std::uint64_t>(world().size());
+    if (owners.kind() == pregel::PartitionKind::blocks)
+      say(fmt::format("partition: blocks of {} ids, as near ids are neighbours",
+                      std::uint64_t{1} << owners.block_bits()));
+    else if (o_.partition.empty() && ranks > 1 && g.graph.vertex_count >= 1024 * ranks) // else there was no choice
+      say(fmt::format("partition: {}", pregel::partition_name(owners.kind())));
     if (const std::uint64_t hubs = g.graph.cut.hub_count; hubs != 0)
       say(fmt::format("vertex cut: {} hub{} folded in pieces", hubs, hubs == 1 ? " is" : "s are"));
     if (loaded_.graphs.size() == 1) return;

@@ -27,7 +27,7 @@ inline constexpr StoredKind kStoredStep{"finished step", 1};
 inline constexpr StoredKind kStoredLog{"message log", 1};
 inline constexpr StoredKind kStoredJournal{"journal", 1};
 inline constexpr StoredKind kStoredResult{"result", 1};
-inline constexpr StoredKind kStoredPreparedGraph{"prepared graph", 2};
+inline constexpr StoredKind kStoredPreparedGraph{"prepared graph", 3}; ///< 3 adds the partition `blocks`
 inline constexpr StoredKind kStoredHdf5Graph{"graph", 1};
 
 } // namespace pregel

@@ -48,6 +48,13 @@ pointer_jumping() {
   done
 }
 
+delta_stepping() {
+  run_ranks 2 delta_stepping/delta_stepping distances --generate road:n=3000,weights=int --output own.txt --quiet \
+    --then "sssp --source 0 --output built-in.txt"
+  cmp own.txt built-in.txt
+  [ "$(grep -c infinity own.txt)" -lt 1000 ]
+}
+
 own_msf() {
   local graph=(--generate "er:n=200,edges=600,weights=real")
   run_ranks 3 own_msf/own_msf own_msf "${graph[@]}" --price 2.5 --output own.txt --then "msf --output built-in.txt" >said.txt

@@ -21,6 +21,14 @@ __extension__ using Uint128 = unsigned __int128;
   return x ^ (x >> 31);
 }
 
+/// The inverse of mix64().
+[[nodiscard]] constexpr std::uint64_t unmix64(std::uint64_t x) noexcept {
+  x = (x ^ (x >> 31) ^ (x >> 62)) * 0x319642b2d24d8ec3ULL;
+  x = (x ^ (x >> 27) ^ (x >> 54)) * 0x96de1b173f119089ULL;
+  return (x ^ (x >> 30) ^ (x >> 60)) - 0x9e3779b97f4a7c15ULL;
+}
+static_assert(unmix64(mix64(~std::uint64_t{12345})) == ~std::uint64_t{12345});
+
 /// A stream keyed by up to three numbers, for instance (seed, vertex id, superstep).
 class CounterRandom {
  public:

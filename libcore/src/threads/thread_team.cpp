@@ -104,6 +104,10 @@ ThreadTeam::~ThreadTeam() {
   if (state_) state_->join();
 }
 
+bool ThreadTeam::spins() const noexcept {
+  return state_ && state_->spins != 0;
+}
+
 void ThreadTeam::for_blocks(std::size_t count, std::size_t block,
                             const std::function<void(int, std::size_t, std::size_t)>& body) {
   if (block == 0) throw Error("for_blocks() needs blocks of at least one number");

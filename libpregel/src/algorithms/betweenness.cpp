@@ -10,9 +10,7 @@
 // and repeated edges do not count.
 //
 // A wave reads messages only where they matter: outwards who has no depth, backwards who is at the level at hand. On
-// the way back vertices without others behind them get no message at their level; they stay active until their turn.
-// Few levels: all do, which costs a look a level. Many: those with none behind them are found first, by one
-// message along each arc, or on a chain every superstep would cost the whole chain.
+// the way back each vertex waits for the superstep of its level, so a superstep costs only the arcs of that level.
 //
 // Sums are folded in ascending order of ids and so have the same bits everywhere; they are not exact, but have the
 // rounding of a sequential program that adds in this order.
@@ -28,10 +26,10 @@ namespace pregel {
 namespace {
 
 struct Betweenness {
-  /// By what is read in the superstep: nothing in begin, start and announce.
+  /// By what is read in the superstep: nothing in begin and start. Only state version 1 has announce and find_ends.
   enum class Phase : std::uint8_t { begin, start, outwards, announce, find_ends, backwards };
   static constexpr std::uint32_t kFar = std::numeric_limits<std::uint32_t>::max();
-  static constexpr std::uint32_t kFewLevels = 16;
+  static constexpr bool waits_in_buckets = true;
   struct Value {
     double centrality = 0;
     double paths = 0;
@@ -41,20 +39,13 @@ struct Betweenness {
   };
   using Message = double; // never negative; outwards paths, backwards (1 + delta) / paths
   static Message neutral() { return 0; }
-  Message combine(Message a, Message b) const { return phase == Phase::find_ends ? std::max(a, b) : a + b; }
+  static Message combine(Message a, Message b) { return a + b; }
   Message along(Message m, double direction) const {
     if (!directed) return m;
     const bool fits = phase == Phase::outwards ? ArcDirection::in(direction) : ArcDirection::out(direction);
     return fits ? m : 0;
   }
-  bool needs_messages(const Value& value) const {
-    switch (phase) {
-      case Phase::outwards: return value.depth == kFar;
-      case Phase::find_ends: return value.depth != kFar;
-      case Phase::backwards: return value.depth == level;
-      default: return false;
-    }
-  }
+  bool needs_messages(const Value& value) const { return value.depth == listening_depth; }
   static std::string describe(const Value& value) { return trace_text(value.centrality); }
 
   bool directed;
@@ -62,10 +53,11 @@ struct Betweenness {
   Phase phase = Phase::begin;
   std::uint64_t source = number(kNoVertex); ///< of the wave at hand; none yet
   std::uint32_t level = 0;
-  bool few_levels = true;
+  std::uint32_t listening_depth = kFar; ///< of the vertices that read messages in this superstep
   MinAggregator<std::uint64_t> next_source{};
 
   void declare(AggregatorRegistry& registry) { next_source = registry.min<std::uint64_t>("next_source"); }
+  void begin_superstep(const Context& /*context*/) { listening_depth = phase == Phase::backwards ? level : kFar; }
 
   void compute(Vertex<Betweenness>& vertex, std::span<const Message> messages, Context& context) const {
     Value& value = vertex.value();
@@ -79,16 +71,11 @@ struct Betweenness {
       case Phase::outwards:
         if (sum > 0 && value.depth == kFar) settle(vertex, level, sum);
         return vertex.vote_to_halt();
-      case Phase::announce:
-        if (value.depth == kFar) return vertex.vote_to_halt();
-        return vertex.send_to_neighbors(value.depth + 1.0);
-      case Phase::find_ends:
-        if (sum == value.depth + 2.0) vertex.vote_to_halt(); // a vertex behind it will wake it
-        return;
       case Phase::backwards:
+        if (value.depth < level) return vertex.wait_for_superstep(context.superstep() + level - value.depth);
         if (value.depth == level) gather(vertex, sum);
-        if (value.depth >= level) vertex.vote_to_halt();
-        return;
+        return vertex.vote_to_halt();
+      default: return;
     }
   }
 
@@ -110,12 +97,12 @@ struct Betweenness {
         } else if (phase == Phase::start || level == 1) {
           wake(Phase::begin, context); // the source reaches no other vertex
         } else {
-          few_levels = --level <= kFewLevels;
-          wake(few_levels ? Phase::backwards : Phase::announce, context);
+          --level;
+          wake(Phase::backwards, context);
         }
         return;
-      case Phase::announce: phase = Phase::find_ends; return;
-      case Phase::find_ends: phase = Phase::backwards; return; // those at the last level are ends, and active
+      case Phase::announce:
+      case Phase::find_ends: return wake(Phase::backwards, context);
       case Phase::backwards:
         if (level == 1) return wake(Phase::begin, context);
         --level;
@@ -124,7 +111,7 @@ struct Betweenness {
   }
   template <class Archive>
   void serialize(Archive& archive, unsigned /*version*/) {
-    archive& phase& source& level& few_levels;
+    archive& phase& source& level;
   }
 
  private:
@@ -189,6 +176,7 @@ Algorithm bc_algorithm() {
                    .summary = "betweenness centrality (unnormalised), from all or selected sources",
                    .takes_sources = true,
                    .combines = true,
+                   .state_version = 2,
                    .lacks = {"overlap-exchange"}},
                   bc, [](const AlgorithmOptions& all) { return BcOptions{all.sources}; });
 }

@@ -1,203 +1,205 @@
 // Weakly connected components: at the end every vertex has the smallest id of its component, whatever the direction of
 // edges.
 //
-// - standard: each rank finds the components of its own part by union-find. Only labels of boundary vertices travel,
-//   in four supersteps (part_engine.hpp). Most vertices of most graphs are in one component, and most edges only say so
-//   once more: they are skipped (Sutton, Ben-Nun, Barak, "Optimizing parallel graph connectivity computation via
-//   subgraph sampling", IPDPS 2018: Afforest).
-//     begin        joins every vertex with its first neighbours
-//     sampled      knows the labels of the other ranks, and proposes that of its largest set
-//     completing   joins all other edges, but for those whose two ends have the label that was agreed on
-//     contracting  joins the labels that still differ across ranks, by pointer jumping (label_forest.hpp)
+// - standard: each rank finds the components of its own part by union-find, and only the labels of boundary vertices
+//   travel. Most vertices of most graphs are in one component, and most edges only say so once more: they are skipped
+//   (Sutton, Ben-Nun, Barak, "Optimizing parallel graph connectivity computation via subgraph sampling", IPDPS 2018:
+//   Afforest). There are three supersteps:
+//     0  joins every vertex with two of its neighbours
+//     1  joins all other edges, but for those of the rank's largest set, and gives each set its smallest id as a label
+//     2  joins the labels that differ across ranks, by pointer jumping (label_forest.hpp)
 // - textbook: every vertex keeps the smallest id it has heard of and passes on improvements (label propagation, the
 //   "HCC" of Kang, Tsourakakis, Faloutsos, "PEGASUS", ICDM 2009). No vertex votes to halt in superstep 0; later those
 //   that improved stay active.
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <numeric>
 #include <span>
 #include <vector>
 
-#include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
 #include "label_forest.hpp"
-#include "pregel/part/part_engine.hpp"
+#include "pregel/part/part_program.hpp"
+#include "slot_sets.hpp"
 #include "spreading_programs.hpp"
 
 namespace pregel {
 namespace {
 
-/// Sets of slots, each named by its smallest slot once compress() has run. Several threads may join at a time.
-class SlotSets {
+class Components final : public PartProgram {
  public:
-  SlotSets(std::uint32_t slots, int threads) : parents_(slots), concurrent_(threads > 1) {
-    std::iota(parents_.begin(), parents_.end(), 0U);
-  }
+  Components(const DistributedGraph& graph, int threads)
+      : graph_(graph), sets_(graph.slot_count(), threads), labels_(graph.slot_ids.begin(), graph.slot_ids.end()) {}
 
-  void join(std::uint32_t a, std::uint32_t b) {
-    for (std::uint32_t p = parent(a), q = parent(b); p != q;) {
-      const std::uint32_t high = std::max(p, q), low = std::min(p, q);
-      std::uint32_t above = parent(high);
-      if (above == low) return;
-      if (above == high && !concurrent_) return at(high).store(low, std::memory_order_relaxed);
-      if (above == high && at(high).compare_exchange_strong(above, low, std::memory_order_relaxed)) return;
-      p = parent(parent(high));
-      q = parent(low);
-    }
-  }
-  void compress(std::uint32_t begin, std::uint32_t end) {
-    for (std::uint32_t s = begin; s < end; ++s) {
-      while (parent(s) != parent(parent(s))) at(s).store(parent(parent(s)), std::memory_order_relaxed);
-    }
-  }
-  /// The set of a slot, after compress().
-  [[nodiscard]] std::uint32_t of(std::uint32_t slot) const { return parents_[slot]; }
+  /// By local vertex.
+  [[nodiscard]] std::span<const GlobalId> labels() const { return std::span(labels_).first(graph_.local_count); }
 
  private:
-  std::atomic_ref<std::uint32_t> at(std::uint32_t slot) { return std::atomic_ref(parents_[slot]); }
-  [[nodiscard]] std::uint32_t parent(std::uint32_t slot) { return at(slot).load(std::memory_order_relaxed); }
-  core::HugeVector<std::uint32_t> parents_;
-  bool concurrent_; // a single thread needs no compare-and-swap, which waits for all loads before it
-};
+  static constexpr std::size_t kBlock = 4096, kAhead = 16;
 
-/// The components of a rank's part.
-class LocalComponents {
- public:
-  using Value = GlobalId; ///< the smallest id that is known of a vertex's component
-  using LocalPart = Part<Value>;
+  void declare(PartState& state) override {
+    (void)state.aggregators.min<std::uint64_t>(""); // checkpoints have its words
+    state.keep_values(labels_);
+  }
 
-  LocalComponents(std::uint32_t slots, int threads) : sets_(slots, threads), labels_(slots) {}
+  void step(GraphPart& part) override {
+    if (part.superstep() == 0) join_sample(part);
+    if (part.superstep() == 1) complete(part);
+    if (part.superstep() >= 2) join_labels(part);
+    part.count(graph_.local_count, part.superstep() == 1 ? graph_.plan.send_vertices.size() : 0);
+    part.superstep() < 2 ? part.stay_active() : part.halt();
+  }
 
-  void declare(AggregatorRegistry& registry) { common_ = registry.min<std::uint64_t>(""); }
+  void restore(GraphPart& part, const core::checkpoint::Part& /*tables*/) override {
+    join_sample(part);
+    if (part.superstep() >= 2) complete(part);
+  }
 
-  void begin(LocalPart& part, Context& context) {
-    if (context.superstep() > 0) { // after a recovery: at once all that is left to do
-      complete(part, kNoVertex);
-      stage_ = Stage::contracting;
-      return;
-    }
-    const DistributedGraph& graph = part.graph();
-    for_vertices(part, [&](std::uint32_t v) {
-      if (const std::size_t ahead = v + core::kPrefetchDistance; ahead < graph.local_count)
-        __builtin_prefetch(graph.in_arcs.row(ahead).data());
-      const std::span<const Slot> senders = graph.in_arcs.row(v);
-      for (std::size_t i = 0; i < std::min(senders.size(), kFirstNeighbours); ++i) sets_.join(v, index(senders[i]));
+  void trace(TraceDetails& details, bool describe_vertices) const override {
+    if (!describe_vertices) return;
+    for (const LocalId v : graph_.ascending)
+      details.vertices.push_back({graph_.id_of(v), true, 0, trace_text(labels_[index(v)]), ""});
+  }
+
+  /// Hooking each vertex to the smallest slot among its first neighbours needs no search and no branch.
+  void join_sample(GraphPart& part) {
+    constexpr std::size_t kLookedAt = 4;
+    const Rows<Slot>& arcs = graph_.in_arcs;
+    core::UntouchedVector<std::uint32_t> seconds(graph_.local_count);
+    part.for_blocks(graph_.local_count, kBlock, [&](int, std::size_t begin, std::size_t end) {
+      for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) {
+        __builtin_prefetch(arcs.row(std::min<std::size_t>(v + 2 * kAhead, end - 1)).data());
+        const std::span<const Slot> row = arcs.row(v);
+        std::uint32_t parent = v, second = v;
+        for (const Slot slot : row.first(std::min(row.size(), kLookedAt))) {
+          second = std::min(std::max(parent, index(slot)), second == v ? ~0U : second);
+          parent = std::min(parent, index(slot));
+        }
+        sets_.hook(v, parent);
+        seconds[v] = second;
+      }
     });
-    relabel(part);
-    part.stay_active();
-  }
-
-  void go_on(LocalPart& part, Context& context) {
-    if (stage_ == Stage::contracting) return contract(part);
-    if (stage_ == Stage::sampled) {
-      pass_labels(part);
-      context.aggregate(common_, number(label_of_many(part)));
-      stage_ = Stage::completing;
-      part.stay_active();
-    } else {
-      complete(part, GlobalId{context.aggregated(common_).value_or(number(kNoVertex))});
-      stage_ = Stage::contracting;
-    }
-  }
-
- private:
-  enum class Stage { sampled, completing, contracting };
-  static constexpr std::size_t kFirstNeighbours = 2;
-
-  template <class Body>
-  static void for_vertices(LocalPart& part, Body&& body) {
-    part.team().for_blocks(part.graph().local_count, 4096, [&](int, std::size_t begin, std::size_t end) {
-      for (std::size_t v = begin; v < end; ++v) body(static_cast<std::uint32_t>(v));
+    sets_.compress(part.team());
+    part.for_blocks(graph_.local_count, kBlock, [&](int, std::size_t begin, std::size_t end) {
+      SlotSets::Joiner joiner(sets_);
+      for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) joiner.add(v, seconds[v]);
     });
+    sets_.compress(part.team());
   }
 
-  /// After sets have been joined.
-  void relabel(LocalPart& part) {
-    part.team().for_blocks(part.graph().slot_count(), 65536, [&](int, std::size_t begin, std::size_t end) {
-      sets_.compress(static_cast<std::uint32_t>(begin), static_cast<std::uint32_t>(end));
-    });
-    pass_labels(part);
-  }
-
-  /// Gives every set the smallest label of its slots, and its vertices that label.
-  void pass_labels(LocalPart& part) {
-    const std::span<const GlobalId> values = part.values();
-    for (std::uint32_t s = 0; s < values.size(); ++s) {
-      const std::uint32_t set = sets_.of(s);
-      if (set == s || values[s] < labels_[set]) labels_[set] = values[s]; // the smallest slot of its set comes first
-    }
-    for (std::uint32_t v = 0; v < part.graph().local_count; ++v) {
-      if (const GlobalId label = labels_[sets_.of(v)]; label < values[v]) part.change(v, label);
-    }
-  }
-
-  /// The label that most of some vertices have.
-  [[nodiscard]] static GlobalId label_of_many(const LocalPart& part) {
+  /// By slot: 1 for the members of each rank's largest set. No set is marked unless it has a tenth of a sample.
+  core::HugeVector<std::uint8_t> mark_largest_sets(GraphPart& part) {
     constexpr std::uint32_t kLookedAt = 1024;
-    std::vector<GlobalId> labels;
-    const std::uint32_t step = std::max(1U, part.graph().local_count / kLookedAt);
-    for (std::uint32_t v = 0; v < part.graph().local_count; v += step) labels.push_back(part.values()[v]);
-    std::ranges::sort(labels);
-    GlobalId most = kNoVertex;
-    std::size_t times = 0;
-    for (std::size_t i = 0, end = 0; i < labels.size(); i = end) {
-      while (end < labels.size() && labels[end] == labels[i]) ++end;
-      if (end - i > times) {
-        most = labels[i];
-        times = end - i;
-      }
+    std::vector<std::uint32_t> sample;
+    for (std::size_t v = 0; v < graph_.local_count; v += graph_.local_count / kLookedAt + 1)
+      sample.push_back(sets_.of(v));
+    std::ranges::sort(sample);
+    std::size_t times = sample.size() / 10;
+    largest_ = graph_.slot_count();
+    for (std::size_t i = 0, end = 0; i < sample.size(); i = end) {
+      while (end < sample.size() && sample[end] == sample[i]) ++end;
+      if (end - i > times) std::tie(largest_, times) = std::pair(sample[i], end - i);
     }
-    return most;
+    core::HugeVector<std::uint8_t> marks(graph_.slot_count());
+    part.for_blocks(graph_.local_count, 16 * kBlock,
+                    [&, first = marks.data()](int, std::size_t begin, std::size_t end) {
+                      std::ranges::transform(sets_.all().subspan(begin, end - begin), first + begin,
+                                             [largest = largest_](std::uint32_t set) { return set == largest; });
+                    });
+    part.update_mirrors(marks);
+    return marks;
   }
 
-  /// Joins the ends of every edge, unless both have the label `common`: those are connected, and become one set here.
-  /// An edge between ranks is looked at on both, which know the same labels of its ends, and so decide alike.
-  void complete(LocalPart& part, GlobalId common) {
-    const DistributedGraph& graph = part.graph();
-    const std::span<const GlobalId> values = part.values();
-    const auto first = static_cast<std::uint32_t>(std::ranges::find(values, common) - values.begin());
-    for_vertices(part, [&](std::uint32_t v) {
-      if (values[v] == common) return sets_.join(v, first);
-      for (const Slot sender : graph.in_arcs.row(v)) sets_.join(v, index(sender));
+  /// An edge is seen from its unmarked end, on whichever rank that is. Of the edges between two marked sets one is enough.
+  void complete(GraphPart& part) {
+    const core::HugeVector<std::uint8_t> marks = mark_largest_sets(part);
+    const Rows<Slot>& arcs = graph_.in_arcs;
+    part.for_blocks(graph_.local_count, kBlock, [&](int, std::size_t begin, std::size_t end) {
+      std::array<std::uint32_t, kBlock> unmarked;
+      std::size_t count = 0;
+      for (std::size_t v = begin; v < end; ++v) {
+        unmarked[count] = static_cast<std::uint32_t>(v);
+        count += 1U - marks[v];
+      }
+      SlotSets::Joiner joiner(sets_);
+      for (std::size_t i = 0; i < count; ++i) {
+        __builtin_prefetch(arcs.row(unmarked[std::min(i + kAhead, count - 1)]).data());
+        for (const Slot other : arcs.row(unmarked[i])) joiner.add(unmarked[i], index(other));
+      }
     });
-    for (std::uint32_t mirror = graph.local_count; mirror < graph.slot_count(); ++mirror) {
-      if (values[mirror] == common) {
-        sets_.join(mirror, first);
-      } else {
-        for (const LocalId target : graph.arcs_from_slot.row(mirror)) sets_.join(mirror, index(target));
+    if (largest_ < graph_.slot_count()) join_marked_mirrors(marks);
+    sets_.compress(part.team());
+
+    part.for_blocks(graph_.slot_count(), 4 * kBlock, [&](int, std::size_t begin, std::size_t end) {
+      for (std::size_t slot = begin; slot < end; ++slot) {
+        __builtin_prefetch(&labels_[sets_.of(std::min(slot + 2 * kAhead, end - 1))], 1);
+        const GlobalId label = std::atomic_ref(labels_[slot]).load(std::memory_order_relaxed);
+        sets_.lower(labels_[sets_.of(slot)], label);
       }
-    }
-    relabel(part);
+    });
+    take_labels_of_sets(part);
+    part.update_mirrors(labels_);
   }
 
-  /// Gives every vertex its final label. Where the ends of an edge differ, the smaller label has just arrived.
-  void contract(LocalPart& part) {
-    const DistributedGraph& graph = part.graph();
-    const std::span<const GlobalId> values = part.values();
+  void join_marked_mirrors(std::span<const std::uint8_t> marks) {
+    std::vector<bool> is_joined(graph_.plan.receive_offsets.size()); // by rank
+    std::size_t left = 0;                                            // ranks with a marked mirror
+    const std::span<const std::uint8_t> of_mirrors = marks.subspan(graph_.local_count);
+    for (std::size_t rank = 0; rank + 1 < is_joined.size(); ++rank) {
+      const auto some =
+          of_mirrors.first(graph_.plan.receive_offsets[rank + 1]).subspan(graph_.plan.receive_offsets[rank]);
+      left += std::ranges::find(some, 1) != some.end() ? 1U : 0U;
+    }
+    for (std::uint32_t v = 0; v < graph_.local_count && left != 0; ++v) {
+      if (marks[v] == 0 || graph_.plan.mirrors_of.length(v) == 0) continue;
+      for (const Slot other : graph_.in_arcs.row(v)) {
+        if (index(other) < graph_.local_count || marks[index(other)] == 0) continue;
+        const auto rank = static_cast<std::size_t>(graph_.owner_of(other));
+        if (is_joined[rank]) continue;
+        is_joined[rank] = true;
+        --left;
+        sets_.join(v, index(other));
+      }
+    }
+  }
+
+  void take_labels_of_sets(GraphPart& part) {
+    part.for_blocks(graph_.local_count, 4 * kBlock, [&](int, std::size_t begin, std::size_t end) {
+      for (std::size_t v = begin; v < end; ++v) {
+        const GlobalId label = std::atomic_ref(labels_[sets_.of(v)]).load(std::memory_order_relaxed);
+        std::atomic_ref(labels_[v]).store(label, std::memory_order_relaxed);
+      }
+    });
+  }
+
+  /// Gives every vertex its final label.
+  void join_labels(GraphPart& part) {
     std::vector<LabelLink> links;
-    part.for_each_changed([&](std::uint32_t mirror) {
-      const LabelLink link{labels_[sets_.of(mirror)], values[mirror]};
-      if (link.low < link.high && (links.empty() || links.back() != link)) links.push_back(link);
-    });
-    part.whole().halt();
-    if (part.whole().reduce(std::uint64_t{links.size()}, core::Reduce::max) == 0) return;
+    for (std::size_t mirror = graph_.local_count; mirror < graph_.slot_count(); ++mirror) {
+      __builtin_prefetch(&labels_[sets_.of(std::min<std::size_t>(mirror + 2 * kAhead, graph_.slot_count() - 1))]);
+      const LabelLink link{labels_[sets_.of(mirror)], labels_[mirror]};
+      if (link.low != link.high && (links.empty() || links.back() != link)) links.push_back(link);
+    }
+    if (part.reduce(links.size(), core::Reduce::max) == 0) return;
 
-    std::vector<GlobalId> roots;
-    for (std::uint32_t v = 0; v < graph.local_count; ++v) {
-      if (sets_.of(v) == v) roots.push_back(labels_[v]);
+    std::vector<std::uint32_t> roots;
+    std::vector<GlobalId> labels;
+    for (std::uint32_t v = 0; v < graph_.local_count; ++v) {
+      if (sets_.of(v) != v) continue;
+      roots.push_back(v);
+      labels.push_back(labels_[v]);
     }
-    roots = smallest_linked(part.whole(), std::move(links), roots);
-    for (std::uint32_t v = 0, next = 0; v < graph.local_count; ++v) {
-      if (sets_.of(v) == v) labels_[v] = roots[next++];
-      if (const GlobalId label = labels_[sets_.of(v)]; label < values[v]) part.change(v, label);
-    }
+    labels = smallest_linked(part, std::move(links), labels);
+    for (std::size_t i = 0; i < roots.size(); ++i) labels_[roots[i]] = labels[i];
+    take_labels_of_sets(part);
   }
 
+  const DistributedGraph& graph_;
   SlotSets sets_;
-  core::HugeVector<GlobalId> labels_; // by set
-  MinAggregator<std::uint64_t> common_{};
-  Stage stage_ = Stage::sampled;
+  core::HugeVector<GlobalId> labels_; // by slot: the smallest id that is known of its component
+  std::uint32_t largest_ = 0;         // the marked set, or the number of slots
 };
 
 } // namespace
@@ -212,13 +214,13 @@ ResultTable ComponentsResult::table() && {
 
 ComponentsResult wcc(const DistributedGraph& graph, core::ThreadTeam& team, const WccOptions& options,
                      const RunOptions& run_options) {
-  const auto take = [&](ComponentsResult& result, std::span<const GlobalId> labels) {
-    result.component = rows(graph, labels);
-  };
-  if (options.textbook) return run_program<ComponentsResult>(graph, team, PropagatedLabels{}, run_options, take);
-  PartEngine<LocalComponents> engine(graph, LocalComponents(graph.slot_count(), team.size()), team, run_options,
-                                     [](GlobalId id) { return id; });
-  return run_engine<ComponentsResult>(graph, engine, take);
+  if (options.textbook) return run_for(&ComponentsResult::component, graph, team, PropagatedLabels{}, run_options);
+  Components program(graph, team.size());
+  ComponentsResult result;
+  result.report = run_part_program(program, graph, team, run_options);
+  result.ids = ids_ascending(graph);
+  result.component = rows(graph, program.labels());
+  return result;
 }
 
 Algorithm wcc_algorithm() {

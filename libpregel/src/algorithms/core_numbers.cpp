@@ -5,7 +5,9 @@
 // no vertex leaves any more, the level rises, at once to the smallest number of neighbours that is left.
 //
 // Neighbours are a set: direction, loops and repeated edges do not count (GraphNeeds::simple). Those who have left do
-// not look at messages any more, so a superstep costs the vertices that remain and the arcs of those that leave.
+// not look at messages any more, and the others wait in the bucket of their level, so a superstep costs only the arcs
+// of those that leave.
+#include <bit>
 #include <limits>
 #include <numeric>
 
@@ -22,7 +24,7 @@ struct CoreNumbers {
     std::uint32_t core = kStays;
   };
   using Message = std::uint32_t; // how many neighbours have left
-  static constexpr bool combine_in_any_order = true;
+  static constexpr bool combine_in_any_order = true, waits_in_buckets = true;
   static Message combine(Message a, Message b) { return a + b; }
   static Message neutral() { return 0; }
   static bool needs_messages(const Value& value) { return value.core == kStays; }
@@ -49,16 +51,18 @@ struct CoreNumbers {
     if (!messages.empty()) value.neighbours -= messages.size() == 1 ? messages.front() : sum(messages);
     if (value.neighbours > level) {
       context.aggregate(fewest, value.neighbours);
-      return;
+      return vertex.wait_for_bucket(bucket_for(value.neighbours));
     }
     value.core = static_cast<std::uint32_t>(level);
     context.aggregate(leaving, 1);
     if (vertex.degree() != 0) vertex.send_to_neighbors(1);
     vertex.vote_to_halt();
   }
-  void master(MasterContext& context) {
-    if (context.aggregated(leaving)) return; // their neighbours do not know yet
-    if (const auto smallest = context.aggregated(fewest)) level = *smallest;
+  void begin_superstep(const Context& context) { level = std::max(level, context.bucket()); }
+  /// Large numbers are rounded down, or each message would move a hub to a bucket of its own.
+  [[nodiscard]] std::uint64_t bucket_for(std::uint32_t neighbours) const {
+    const std::uint32_t rounded = neighbours & ~(0x07ffffffU >> std::countl_zero(neighbours));
+    return rounded > level ? rounded : neighbours;
   }
   template <class Archive>
   void serialize(Archive& archive, unsigned /*version*/) {
@@ -86,6 +90,7 @@ Algorithm kcore_algorithm() {
   return entry_of({.name = "kcore",
                    .summary = "k-core decomposition: the core number of each vertex",
                    .combines = true,
+                   .state_version = 2,
                    .lacks = {"overlap-exchange"},
                    .incremental_form = &kIncrementalKcore},
                   kcore, no_options<KcoreOptions>);

@@ -63,6 +63,11 @@ bool lists(const Features& list, std::string_view word) {
   return std::ranges::find(list, word) != list.end();
 }
 
+/// Of a feature that the algorithm lacks; null if it is refused.
+const char* consequence_of(const FeatureRule& rule, const Algorithm& algorithm) {
+  return lists(algorithm.ignores, rule.feature) ? kNoEffect : rule.consequence;
+}
+
 /// The first of `features` that is asked for, as it is typed; or nothing. A switch asks for nothing with off or auto.
 std::string first_asked(const AskedRun& run, const Features& features) {
   for (const std::string_view feature : features) {
@@ -179,8 +184,12 @@ std::vector<OptionWarning> check_features(std::span<const AskedRun> runs) {
       const auto has_it = [&](const AskedRun& any) { return has_feature(any, rule.feature); };
       if (first_asked(run, {rule.feature}).empty() || has_it(run)) continue;
       if (rule.is_shared && (&run != runs.data() || std::ranges::any_of(runs, has_it))) continue;
-      if (rule.consequence == nullptr) throw core::InputError(unfit(run, rule.feature));
-      warnings.push_back({unfit(run, rule.feature), rule.consequence});
+      const AskedRun* culprit = &run;
+      for (const AskedRun& other : runs)
+        if (rule.is_shared && lists(other.algorithm.ignores, rule.feature)) culprit = &other;
+      const char* const consequence = consequence_of(rule, culprit->algorithm);
+      if (consequence == nullptr) throw core::InputError(unfit(run, rule.feature));
+      warnings.push_back({unfit(run, rule.feature), consequence});
     }
     check_exclusions(run);
   }
@@ -207,7 +216,9 @@ std::string feature_matrix() {
     if (!has_feature(run, "barriers")) return;
     text += fmt::format("\n| `{}` |", title_of(run));
     for (const FeatureRule& rule : kFeatureRules)
-      text += has_feature(run, rule.feature) ? " yes |" : rule.consequence != nullptr ? " warn |" : " no |";
+      text += has_feature(run, rule.feature)                   ? " yes |"
+              : consequence_of(rule, run.algorithm) != nullptr ? " warn |"
+                                                               : " no |";
   });
   text += "\n\n| any of | excludes |\n|--|--|\n";
   for (const auto& [causes, excluded] : exclusions())

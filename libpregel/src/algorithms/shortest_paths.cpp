@@ -3,7 +3,8 @@
 // al., "Pregel", SIGMOD 2010, section 5.3). The result is the smallest sum over all paths, whatever the order of
 // relaxations, because min ignores order and each path's sum is added from the source outwards.
 //
-// - standard: votes to halt in every superstep; messages wake
+// - standard: a vertex passes a distance on only when no smaller one is left, up to a step delta (Meyer, Sanders,
+//   "Delta-stepping: a parallelizable shortest path algorithm", J. Algorithms, 2003)
 // - textbook: a vertex that improved stays active for one more superstep; aggregates how many vertices are reachable
 //
 // With parents a second phase follows when no distance improves any more. An arc is tight if the distance of its sender
@@ -11,8 +12,10 @@
 // vertex is the smallest id among those from which the wave comes. Choosing among all tight arcs at once would not do:
 // where edges weigh nothing, two vertices could become each other's parent.
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <limits>
+#include <numeric>
 #include <optional>
 #include <tuple>
 
@@ -36,7 +39,7 @@ struct ShortestPathTree {
     double distance = kInfinity;
     GlobalId sender = kNoVertex;
   };
-  static constexpr bool combine_in_any_order = true;
+  static constexpr bool combine_in_any_order = true, waits_in_buckets = true;
   static Message combine(const Message& a, const Message& b) {
     return std::tie(a.distance, a.sender) < std::tie(b.distance, b.sender) ? a : b;
   }
@@ -45,8 +48,12 @@ struct ShortestPathTree {
   static std::string describe(const Value& value) { return trace_text(value.distance); }
 
   GlobalId source;
+  DistanceBuckets buckets;
   bool distances_known = false;
 
+  [[nodiscard]] bool takes_message(const Value& value, const Message& m) const {
+    return distances_known ? value.parent == kNoVertex && m.distance == value.distance : m.distance < value.distance;
+  }
   void compute(Vertex<ShortestPathTree>& vertex, std::span<const Message> messages, Context& context) const {
     vertex.vote_to_halt();
     Value& value = vertex.value();
@@ -59,14 +66,14 @@ struct ShortestPathTree {
       if (!is_source && messages.empty()) return; // unreachable
       value.parent = is_source ? source : best.sender;
     } else {
-      const double distance = is_source && context.superstep() == 0 ? 0.0 : best.distance;
-      if (distance >= value.distance) return;
-      value.distance = distance;
+      value.distance = is_source ? 0.0 : std::min(value.distance, best.distance);
+      if (!(value.distance >= 0 && value.distance < kInfinity) || !buckets.is_open(value.distance, vertex, context))
+        return;
     }
     vertex.send_to_neighbors({value.distance, vertex.id()});
   }
   void master(MasterContext& context) {
-    if (distances_known || context.messages_sent() != 0) return;
+    if (distances_known || context.messages_sent() != 0 || context.lowest_bucket()) return;
     distances_known = true;
     context.wake_all();
   }
@@ -85,6 +92,31 @@ struct TextbookShortestPaths : Distances {
     if (context.superstep() > 0) context.aggregate(reachable, std::isinf(vertex.value()) ? 0 : 1);
   }
 };
+
+/// Delta follows the median weight, which outliers do not move, and falls with the mean degree: a sparse graph needs
+/// wide buckets to fill its supersteps, and a dense one would relax its arcs many times in them. The sample and the
+/// rounding do not depend on the partition. Collective.
+DistanceBuckets choose_buckets(const DistributedGraph& graph) {
+  constexpr std::uint64_t kLeastArcs = 256, kSampledVertices = 2048, kArcsOfSample = 16;
+  constexpr int kFractionBits = 50; // that are dropped: a weight keeps its exponent and two more bits
+  if (!graph.weighted || graph.arc_count < kLeastArcs) return {};
+  const std::uint64_t threshold = ~std::uint64_t{0} / (graph.vertex_count / kSampledVertices + 1);
+  std::vector<std::uint64_t> counts(std::size_t{1} << (63 - kFractionBits));
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) {
+    if (number(graph.slot_ids[v]) * 0xd1342543de82ef95ULL > threshold) continue;
+    const std::uint64_t first = graph.in_arcs.offsets[v],
+                        end = first + std::min(graph.in_arcs.length(v), kArcsOfSample);
+    for (std::uint64_t a = first; a < end; ++a)
+      ++counts[std::bit_cast<std::uint64_t>(std::abs(graph.in_arcs.weights[a])) >> kFractionBits];
+  }
+  core::all_reduce(*graph.comm, std::span(counts), core::Reduce::sum);
+  counts.front() = 0; // arcs that weigh nothing
+  std::partial_sum(counts.begin(), counts.end(), counts.begin());
+  if (counts.back() == 0) return {};
+  const auto middle = static_cast<std::uint64_t>(std::ranges::upper_bound(counts, counts.back() / 2) - counts.begin());
+  const double degree = static_cast<double>(graph.arc_count) / static_cast<double>(graph.vertex_count);
+  return {std::clamp(degree * degree / 48, 0.125, 64.0) / std::bit_cast<double>(middle << kFractionBits)};
+}
 
 SsspOptions sssp_options(const AlgorithmOptions& all) {
   return {all.source.value_or(kNoVertex), all.parents, all.variant == "textbook", all.names};
@@ -141,11 +173,17 @@ SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const Sss
     take(result, members_of(values, &ShortestPathTree::Value::distance));
     result.parent = rows(graph, values, &ShortestPathTree::Value::parent);
   };
-  if (options.parents)
-    return run_program<SsspResult>(graph, team, ShortestPathTree{options.source}, run_options, take_tree);
-  if (options.textbook)
+  if (options.textbook && !options.parents)
     return run_program<SsspResult>(graph, team, TextbookShortestPaths{{options.source}}, run_options, take);
-  return run_program<SsspResult>(graph, team, ShortestPaths{{options.source}}, run_options, take);
+  const core::Stopwatch choosing;
+  const DistanceBuckets buckets = choose_buckets(graph);
+  const double seconds = core::all_reduce_value(*graph.comm, choosing.seconds(), core::Reduce::max);
+  SsspResult result =
+      options.parents
+          ? run_program<SsspResult>(graph, team, ShortestPathTree{options.source, buckets}, run_options, take_tree)
+          : run_program<SsspResult>(graph, team, ShortestPaths{{options.source}, buckets}, run_options, take);
+  result.report.run_seconds += seconds;
+  return result;
 }
 
 Algorithm sssp_algorithm() {
@@ -156,6 +194,7 @@ Algorithm sssp_algorithm() {
                    .needs_source = true,
                    .reads_weights = true,
                    .combines = true,
+                   .state_version = 2,
                    .parameters = {parents_parameter()},
                    .variant_help = "textbook is plain Bellman-Ford",
                    .lacks = {"overlap-exchange"},

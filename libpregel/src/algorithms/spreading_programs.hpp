@@ -40,14 +40,35 @@ struct Distances {
   }
 };
 
+/// The buckets of delta-stepping.
+struct DistanceBuckets {
+  double per_distance = 0; ///< 1 / delta; 0: there is one bucket
+
+  /// Whether the vertex may pass `distance` on now; if not, it waits until it may.
+  template <class P>
+  bool is_open(double distance, Vertex<P>& vertex, const Context& context) const {
+    const auto bucket =
+        static_cast<std::uint64_t>(static_cast<std::int64_t>(std::min(0x1p62, distance * per_distance)));
+    if (bucket > context.bucket()) vertex.wait_for_bucket(bucket);
+    return bucket <= context.bucket();
+  }
+};
+
 struct ShortestPaths : Distances {
-  static constexpr bool async_safe = true;
+  static constexpr bool async_safe = true, waits_in_buckets = true;
+  static bool takes_message(Value distance, Message offered) { return offered < distance; }
   static bool wakes(Value distance, Message offered) { return offered < distance; }
   static double priority(Message distance) { return distance; }
 
+  DistanceBuckets buckets{};
+
   void compute(Vertex<ShortestPaths>& vertex, std::span<const Message> messages, Context& context) const {
-    relax(vertex, messages, context);
     vertex.vote_to_halt();
+    Value& distance = vertex.value();
+    if (context.superstep() == 0) distance = vertex.id() == source ? 0 : kInfinity;
+    for (const Message m : messages) distance = std::min(distance, m);
+    if (distance >= 0 && distance < kInfinity && buckets.is_open(distance, vertex, context))
+      vertex.send_to_neighbors(distance);
   }
 };
 

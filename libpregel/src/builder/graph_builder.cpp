@@ -52,6 +52,27 @@ InputSummary summarise(const core::Communicator& comm, const GraphInput& input) 
   return summary;
 }
 
+bool is_hashed(PartitionKind kind) {
+  return kind == PartitionKind::hash || kind == PartitionKind::blocks;
+}
+
+/// Some of the arcs, for the choice of the partition. Collective.
+GraphInput sample_of_arcs(const core::Communicator& comm, std::span<const InputRows> input) {
+  std::uint64_t arcs = 0;
+  for (const InputRows& rows : input) arcs += rows.sources.size();
+  arcs = core::all_reduce_value(comm, arcs, core::Reduce::sum);
+  const std::uint64_t gap = std::max<std::uint64_t>(1, arcs / (kSampledEdges * static_cast<unsigned>(comm.size())));
+  core::CounterRandom random(0);
+  GraphInput sample;
+  for (const InputRows& rows : input) {
+    for (std::uint64_t row = 0, end = 0, a = 0; row < rows.targets.size(); ++row) {
+      for (end += rows.lengths[row]; a < end; a += 1 + random.below(2 * gap - 1))
+        sample.edges.append({GlobalId{rows.sources[a]}, rows.targets[row]}, 1);
+    }
+  }
+  return sample;
+}
+
 /// Collective.
 bool all_weights_fit_floats(const core::Communicator& comm, const EdgeBlocks& edges) {
   return core::all_reduce_value(comm, edges.weights_fit_floats() ? 1 : 0, core::Reduce::min) == 1;
@@ -134,7 +155,7 @@ struct ArcGathering {
     Sorter routed(expected_arcs, 2 * rules.packing.bits);
     route([&](std::span<const Routed> arcs) { routed.add(arcs); });
     SortedArcs sorted = sort_by_ids(std::move(routed), rules, repeats, graph.largest_id);
-    ordinals.uses = rules.symmetric && graph.partitioner.kind() == PartitionKind::hash
+    ordinals.uses = rules.symmetric && is_hashed(graph.partitioner.kind())
                         ? uses_from_owners(*graph.comm, graph.partitioner, sorted.rows)
                         : core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
     index_rows(sorted.rows, ordinals.uses, graph.index);
@@ -164,7 +185,7 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options
              DistributedGraph& graph) {
   const core::Communicator& comm = *graph.comm;
   for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
-  assign_slots(sorted.rows, options.is_lost, ordinals, graph);
+  assign_slots(sorted, options.is_lost, ordinals, graph);
   std::vector<std::uint32_t> slot_of_id = slots_by_id(sorted, std::exchange(ordinals.ids, {}), graph);
   trim_heap(sorted.rows.entries.size()); // the next step takes most memory
   const ThreadRanges ranges = fill_in_arcs(std::move(sorted), std::move(slot_of_id), ordinals, team, graph);
@@ -258,7 +279,7 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
 }
 
 bool can_build_from_rows(const BuildOptions& options) {
-  const bool by_id = options.partition == PartitionKind::hash || options.partition == PartitionKind::modulo;
+  const bool by_id = is_hashed(options.partition) || options.partition == PartitionKind::modulo;
   return (by_id || options.partitioner) && !options.needs.out_edges && !core::is_memory_limited();
 }
 
@@ -266,7 +287,7 @@ DistributedGraph build_from_rows(const core::Communicator& comm, std::span<const
                                  const BuildOptions& options, core::ThreadTeam& team) {
   DistributedGraph graph;
   graph.comm = &comm;
-  graph.partitioner = make_partitioner({comm, GraphInput(), options, team});
+  graph.partitioner = make_partitioner({comm, sample_of_arcs(comm, input), options, team});
   graph.weighted = options.needs.weights;
   Ordinals ordinals;
   SortedArcs sorted = route_rows(input, ordinals, graph);

@@ -24,6 +24,7 @@ Partitioner partition_by_range(const PartitionRequest& request) {
 
 constexpr Method kMethods[] = {
     {PartitionKind::hash, "hash", [](const PartitionRequest& r) { return Partitioner::hash(r.comm.size()); }},
+    {PartitionKind::blocks, "blocks", partition_by_blocks},
     {PartitionKind::modulo, "modulo", [](const PartitionRequest& r) { return Partitioner::modulo(r.comm.size()); }},
     {PartitionKind::range, "range", partition_by_range},
     {PartitionKind::ldg, "ldg", partition_by_ldg},
@@ -64,6 +65,7 @@ std::string_view partition_name(PartitionKind kind) {
 
 DistributedGraph PartitionRequest::neighbours() const {
   const BuildOptions plain{.directed = false,
+                           .partition = PartitionKind::hash,
                            .needs = {.push = false, .simple = true},
                            .distribution = {.exchange = {Use::off, Use::off, Use::off}}};
   return build_graph(comm, input.copy(), plain, team);

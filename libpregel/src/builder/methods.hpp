@@ -32,7 +32,11 @@ inline constexpr std::uint64_t kVertexLoad = 4;
 /// How much more than the mean load a part may have.
 inline constexpr double kLoadTolerance = 0.03;
 
+/// Edges per rank by which partition_by_blocks() decides.
+inline constexpr std::uint64_t kSampledEdges = 8192;
+
 // All are collective.
+[[nodiscard]] Partitioner partition_by_blocks(const PartitionRequest& request);
 [[nodiscard]] Partitioner partition_by_ldg(const PartitionRequest& request);
 [[nodiscard]] Partitioner partition_by_fennel(const PartitionRequest& request);
 /// Only in builds with the library.

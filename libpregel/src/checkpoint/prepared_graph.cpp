@@ -164,7 +164,8 @@ std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& 
                                : narrow        ? SavedWeights::floats
                                                : SavedWeights::doubles;
   nlohmann::json description = describe_graph(loaded);
-  description["layout"] = kStoredPreparedGraph.version;
+  const bool needs_version_3 = graph.partitioner.kind() == PartitionKind::blocks; // 0.2.0 reads the others
+  description["layout"] = needs_version_3 ? kStoredPreparedGraph.version : 2;
   description["ranks"] = comm.size();
   description["partition"] = json_of(graph.partitioner);
   description["largest_id"] = graph.largest_id;
@@ -235,6 +236,7 @@ bool PreparedGraph::serves(const GraphNeeds& needs, const Placement& placement) 
   const Description& known = *description_;
   if (!known.partition || known.ranks != comm_.size()) return false;
   const bool same_kind = placement.distribution.keep_saved_partition ||
+                         (placement.kind == PartitionKind::blocks && known.partition == PartitionKind::hash) ||
                          (placement.kind == known.partition && placement.kind != PartitionKind::file);
   if (placement.partitioner ? placement.partitioner != known.partitioner : !same_kind) return false;
   if (needs.hubs != HubSplit::whole && placement.distribution.asks_for_cut()) return false;

@@ -124,6 +124,7 @@ Table with_state(Table vertices, const SavedParts& run) {
     vertices.add<std::uint8_t>("active", active);
     vertices.add<std::uint32_t>("last_computed", run.last_computed);
   }
+  if (run.waiting != nullptr) vertices.add<detail::Awaited>("awaited", run.waiting->by_vertex());
   return vertices;
 }
 
@@ -166,6 +167,10 @@ void add_activity(const Table& vertices, const std::vector<std::uint32_t>& at, c
     if (active[i] != 0) run.active->insert(at[i]);
     run.last_computed[at[i]] = last_computed[i];
   }
+  if (run.waiting == nullptr || !vertices.has("awaited")) return;
+  const std::span<const detail::Awaited> awaited = cells_of<detail::Awaited>(vertices, "awaited");
+  for (std::size_t i = 0; i < at.size(); ++i)
+    if (awaited[i] != 0) run.waiting->add(0, at[i], std::min(awaited[i], 2 * detail::kLastAwaited + 2));
 }
 
 /// None of the senders has published yet.

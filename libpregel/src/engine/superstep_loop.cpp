@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <string>
 #include <thread>
 #include <utility>
@@ -38,6 +39,10 @@ enum ControlWord : std::size_t {
   kStop,
   kControlWords
 };
+
+// Words behind the aggregators' maxima, where vertices wait.
+enum WaitWord : std::size_t { kLowestBucket, kAnyForSuperstep, kWaitWords };
+constexpr std::int64_t kNoBucket = std::numeric_limits<std::int64_t>::min(); // buckets are negated
 
 /// Adds what this rank hands to MPI to the report, while it lives.
 struct ByteCount final : core::TrafficObserver {
@@ -102,9 +107,10 @@ void SuperstepLoop::begin_run() {
   require_fitting_graph();
   add_observers();
   sums_.assign(kControlWords + board_.sum_words(), 0);
-  maxima_.assign(board_.max_words(), 0);
+  maxima_.assign(board_.max_words() + (waiting_vertices_ != nullptr ? kWaitWords : std::size_t{0}), 0);
   report_ = {};
-  superstep_ = 0;
+  superstep_ = open_bucket_ = 0;
+  if (waiting_vertices_ != nullptr) waiting_vertices_->clear();
   if (options_.checkpointer != nullptr) restore();
   services_->begin();
 }
@@ -193,7 +199,12 @@ void SuperstepLoop::synchronise(const SuperstepCounts& mine) {
   begin_phase(Phase::barrier);
   await_early_messages();
   const std::span<std::int64_t> sums(sums_), maxima(maxima_);
-  board_.pack(sums.subspan(kControlWords), maxima);
+  board_.pack(sums.subspan(kControlWords), maxima.first(board_.max_words()));
+  if (waiting_vertices_ != nullptr) {
+    const std::optional<std::uint64_t> bucket = waiting_vertices_->lowest_bucket();
+    maxima.last(kWaitWords)[kLowestBucket] = bucket ? -static_cast<std::int64_t>(*bucket) : kNoBucket;
+    maxima.last(kWaitWords)[kAnyForSuperstep] = waiting_vertices_->any_for_superstep() ? 1 : 0;
+  }
   if (rank_times_)
     rank_times_->all_reduce_with(sums);
   else
@@ -206,17 +217,28 @@ void SuperstepLoop::synchronise(const SuperstepCounts& mine) {
 }
 
 void SuperstepLoop::take_reduced_words() {
-  board_.unpack(std::span<const std::int64_t>(sums_).subspan(kControlWords), maxima_);
+  board_.unpack(std::span<const std::int64_t>(sums_).subspan(kControlWords),
+                std::span(maxima_).first(board_.max_words()));
   const auto word = [&](ControlWord w) { return static_cast<std::uint64_t>(sums_[w]); };
   totals_ = {word(kComputed), word(kWoken), word(kStillActive), word(kPublished), word(kSent), word(kDirect)};
   stop_agreed_ = word(kStop) != 0;
 }
 
 bool SuperstepLoop::finished() {
-  MasterContext context(board_, superstep_, graph_.vertex_count, totals_.sent + totals_.direct);
+  const auto wait_word = [this](WaitWord word) { return std::span(maxima_).last(kWaitWords)[word]; };
+  std::optional<std::uint64_t> bucket;
+  if (waiting_vertices_ != nullptr && wait_word(kLowestBucket) != kNoBucket) bucket = -wait_word(kLowestBucket);
+  MasterContext context(board_, superstep_, graph_.vertex_count, totals_.sent + totals_.direct, bucket);
   master(context);
   const bool new_phase = context.wakes_all() && graph_.vertex_count != 0;
-  const bool has_work = new_phase || totals_.still_active != 0 || totals_.sent != 0 || totals_.direct != 0;
+  bool has_work = new_phase || totals_.still_active != 0 || totals_.sent != 0 || totals_.direct != 0;
+  if (waiting_vertices_ != nullptr) {
+    if (has_work) bucket.reset();
+    open_bucket_ = bucket.value_or(open_bucket_);
+    waiting_vertices_->wake(superstep_, bucket);
+    has_work = has_work || bucket || wait_word(kAnyForSuperstep) != 0;
+    if (new_phase) waiting_vertices_->clear();
+  }
   if (replaying() && (context.halted() || !has_work)) // the surviving vertices have no state of this superstep
     refuse_on_all_ranks(
         fmt::format("the program ends in superstep {}, and the message logs are of a run that went on", superstep_));
@@ -310,7 +332,7 @@ void SuperstepLoop::fill_known_deliveries() {
 void SuperstepLoop::restore() {
   if (const char* const reason = why_not_saved())
     throw core::InputError(std::string("this program cannot be checkpointed: ") + reason);
-  if (options_.checkpointer->logs_messages() && (!can_replay() || traced_)) {
+  if (options_.checkpointer->logs_messages() && !ignores_logs_ && (!can_replay() || traced_)) {
     refuse_on_all_ranks(core::option_name("log-messages") +
                         (traced_          ? " does not go with a trace"
                          : graph_changes_ ? " does not go with an algorithm that changes its graph"
@@ -338,6 +360,7 @@ void SuperstepLoop::save_if_due() {
     const std::string program = save_program();
     state.shared["program"] = std::vector<std::uint8_t>(program.begin(), program.end());
     state.shared.update({{"sums", sums_}, {"maxima", maxima_}});
+    if (waiting_vertices_ != nullptr) state.shared["bucket"] = open_bucket_;
   });
   report_.checkpoint_seconds += end_phase(Phase::checkpoint);
 }
@@ -345,7 +368,10 @@ void SuperstepLoop::save_if_due() {
 void SuperstepLoop::take_state(const EngineState& state) {
   superstep_ = state.superstep;
   const auto sums = state.shared.at("sums").get<std::vector<std::int64_t>>();
-  const auto maxima = state.shared.at("maxima").get<std::vector<std::int64_t>>();
+  auto maxima = state.shared.at("maxima").get<std::vector<std::int64_t>>();
+  open_bucket_ = state.shared.value("bucket", std::uint64_t{0});
+  if (waiting_vertices_ != nullptr && !state.shared.contains("bucket")) // saved before the program began to wait
+    maxima.resize(maxima.size() + kWaitWords);
   if (sums.size() != sums_.size() || maxima.size() != maxima_.size())
     throw GraphError("the checkpoint has other aggregators than the program");
   sums_ = sums;
@@ -395,7 +421,7 @@ void SuperstepLoop::replay_messages() {
 }
 
 void SuperstepLoop::log_or_replay() {
-  if (options_.checkpointer == nullptr || !options_.checkpointer->logs_messages()) return;
+  if (options_.checkpointer == nullptr || !options_.checkpointer->logs_messages() || ignores_logs_) return;
   if (replaying()) return replay_messages();
   core::agree(*graph_.comm, [&] {
     const SavedParts sent = sent_parts(0);

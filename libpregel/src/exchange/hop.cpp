@@ -208,7 +208,12 @@ void Hop::find_published(const VertexSet* published) {
   const ExchangePlan& plan = route_.plan;
   if (published != nullptr && published->listed()) { // few: look up where each one is mirrored
     for (auto& list : positions_) list.clear();
+    if (is_mirrored_.empty() && !published->empty()) {
+      is_mirrored_.resize(plan.mirrors_of.offsets.size());
+      for (const LocalId v : plan.send_vertices) is_mirrored_[index(v)] = true;
+    }
     for (const std::uint32_t v : published->members()) {
+      if (!is_mirrored_[v]) continue;
       for (const MirrorReference& mirror : plan.mirrors_of.row(v))
         positions_[static_cast<std::size_t>(number(mirror.peer))].push_back(mirror.position);
     }

@@ -57,6 +57,7 @@ class Hop {
   core::ExchangeCounts all_counts_;                   // of exchange_all, in messages
   core::ExchangeCounts counts_;                       // in bytes
   std::vector<std::vector<std::uint32_t>> positions_; // per peer, ascending: which boundary vertices published
+  std::vector<bool> is_mirrored_; // by vertex; unlike ExchangePlan::mirrors_of it stays in the cache
   std::vector<std::size_t> block_bytes_;
   std::vector<std::byte> send_, receive_, values_;
   std::vector<DifferenceCode> encoders_, decoders_; // per peer, if any rank may compress

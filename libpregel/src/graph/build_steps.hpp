@@ -67,8 +67,9 @@ void index_rows(const Rows<std::uint32_t>& by_id, std::span<const std::uint32_t>
 void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id, std::vector<std::uint32_t>& uses);
 
 /// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger),
-/// those for which `is_lost` holds after the others; then mirrors, grouped by owner, by descending number of uses. Local.
-void assign_slots(const Rows<std::uint32_t>& sorted, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
+/// those for which `is_lost` holds after the others; then mirrors, grouped by owner, by descending number of uses.
+/// Where near ids are neighbours, only hubs leave the vicinity of their ids. Local.
+void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
                   DistributedGraph& graph);
 
 // vertex_cut.cpp: between sorting and assign_slots().

@@ -178,12 +178,47 @@ std::vector<int> groups_of(std::span<const std::uint64_t> ids, const Partitioner
   return groups;
 }
 
+/// Whether most of a sample of the arcs join vertices whose ordinals are near, in a graph that outgrows the cache.
+bool has_locality(const SortedArcs& arcs, std::span<const std::uint64_t> ids) {
+  constexpr std::size_t kLeastVertices = 16384, kSamples = 512;
+  const Rows<std::uint32_t>& rows = arcs.rows;
+  if (ids.size() < kLeastVertices || rows.entries.empty()) return false;
+  const std::size_t reach = ids.size() / 32;
+  core::CounterRandom random(0);
+  std::size_t near = 0;
+  for (std::size_t i = 0; i < kSamples; ++i) {
+    const std::uint64_t a = random.below(rows.entries.size());
+    const auto o = static_cast<std::size_t>(std::ranges::upper_bound(rows.offsets, a) - rows.offsets.begin()) - 1;
+    const std::uint64_t source = arcs.entries_are_ids ? rows.entries[a] : ids[rows.entries[a]];
+    near += ids[o - std::min(o, reach)] <= source && source <= ids[std::min(o + reach, ids.size() - 1)] ? 1U : 0U;
+  }
+  return 2 * near > kSamples;
+}
+
+constexpr std::uint32_t kLeastHubWeight = 255; // in a graph with locality
+
+/// Sorts each window of `ordinals` by descending weight. Neighbours stay within the cache, and rows of one length still
+/// follow each other, so that the ends of their loops are predicted.
+void sort_windows(std::span<std::uint32_t> ordinals, std::span<const std::uint32_t> weights) {
+  constexpr std::size_t kWindow = 512;
+  std::array<std::uint32_t, kWindow> copy;
+  for (std::size_t begin = 0; begin < ordinals.size(); begin += kWindow) {
+    const std::span<std::uint32_t> window = ordinals.subspan(begin, std::min(kWindow, ordinals.size() - begin));
+    std::array<std::uint32_t, kLeastHubWeight + 1> next{};
+    for (const std::uint32_t o : window) ++next[kLeastHubWeight - weights[o]];
+    std::exclusive_scan(next.begin(), next.end(), next.begin(), 0U);
+    for (const std::uint32_t o : window) copy[next[kLeastHubWeight - weights[o]]++] = o;
+    std::copy_n(copy.begin(), window.size(), window.begin());
+  }
+}
+
 } // namespace
 
 // A counting sort by group and weight, in which all weights from `heavy` on count as one. Few vertices have those, and
-// they are sorted afterwards. Ties are in ascending order of id.
-void assign_slots(const Rows<std::uint32_t>& sorted, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
+// they are sorted afterwards. Ties are in ascending order of id. With locality, all lighter weights count as one too.
+void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
                   DistributedGraph& graph) {
+  const Rows<std::uint32_t>& sorted = arcs.rows;
   const std::size_t count = ordinals.size(),
                     group_count = static_cast<std::size_t>(graph.comm->size()) + kFirstMirrorGroup;
   const std::vector<int> groups = groups_of(ordinals.ids, graph.partitioner, graph.comm->rank(), is_lost);
@@ -192,9 +227,12 @@ void assign_slots(const Rows<std::uint32_t>& sorted, const std::function<bool(Gl
     weights[o] = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(sorted.length(o), ordinals.uses[o], ~0U));
   for (const VertexCut::Piece& piece : graph.cut.awaited) weights[graph.index.ordinal(number(piece.hub))] = ~0U;
 
-  const std::size_t heavy = std::min<std::size_t>(1023, count / group_count), classes = heavy + 1;
+  const bool is_local = has_locality(arcs, ordinals.ids);
+  const std::size_t heavy = is_local ? kLeastHubWeight : std::min<std::size_t>(1023, count / group_count);
+  const std::size_t classes = is_local ? 2 : heavy + 1;
   const auto class_of = [&](std::size_t o) {
-    return static_cast<std::size_t>(groups[o]) * classes + heavy - std::min<std::size_t>(weights[o], heavy);
+    return static_cast<std::size_t>(groups[o]) * classes +
+           std::min(classes - 1, heavy - std::min<std::size_t>(weights[o], heavy));
   };
   std::vector<std::uint32_t> first(group_count * classes + 1);
   core::in_batches(0, count, class_of, [&](std::size_t, std::size_t of_vertex) { ++first[of_vertex + 1]; });
@@ -218,6 +256,10 @@ void assign_slots(const Rows<std::uint32_t>& sorted, const std::function<bool(Gl
       order.emplace_back(~weights[o], o);
     std::ranges::sort(order);
     for (std::uint32_t slot = begin; slot < end; ++slot) assign(order[slot - begin].second, slot);
+    if (!is_local) continue;
+    const std::uint32_t last = first[(group + 1) * classes];
+    sort_windows(std::span(ordinals.ordinal_of_slot).subspan(end, last - end), weights);
+    for (std::uint32_t slot = end; slot < last; ++slot) assign(ordinals.ordinal_of_slot[slot], slot);
   }
 
   graph.local_count = first[kFirstMirrorGroup * classes];

@@ -26,7 +26,8 @@ class IncrementalCores final : public IncrementalAlgorithm {
     cores_.assign(result.begin(), result.end());
     for (std::uint32_t v = graph_.size(); v-- > 0;) note_core(v);
     grow();
-    for (const std::uint32_t v : graph_.owned()) recount(v);
+    graph_.in_parallel(graph_.owned().size(), [this](std::size_t i) { recount(graph_.owned()[i]); });
+    for (const std::uint32_t v : graph_.owned()) check(v);
     update({}); // finds an order
   }
 
@@ -96,7 +97,6 @@ class IncrementalCores final : public IncrementalAlgorithm {
       before += positions_[u] < positions_[v];
     }
     neighbours_[v] = {above, above + equal - before, above + equal};
-    check(v);
   }
 
   /// Tells all ranks new numbers, with one position for all; false if there are none.
@@ -113,14 +113,16 @@ class IncrementalCores final : public IncrementalAlgorithm {
         check(v);
       }
     }
-    for (const NewCore& changed : mine) recount(changed.vertex);
+    graph_.in_parallel(mine.size(), [&](std::size_t i) { recount(mine[i].vertex); });
+    for (const NewCore& changed : mine) check(changed.vertex);
     return !all.empty();
   }
 
   bool fall() {
     std::vector<NewCore> lower;
     for (const std::uint32_t v : may_fall_.take())
-      if (has_too_few(v)) lower.push_back({v, h_index(v)});
+      if (has_too_few(v)) lower.push_back({v, 0});
+    graph_.in_parallel(lower.size(), [&](std::size_t i) { lower[i].core = h_index(lower[i].vertex); });
     return publish(lower, ++clock_);
   }
   /// The largest k below the vertex's number such that k neighbours have at least k.

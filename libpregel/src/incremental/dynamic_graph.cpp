@@ -95,8 +95,9 @@ AdjacencyLists AdjacencyLists::transposed() const {
   return result;
 }
 
-DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view)
+DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team)
     : comm_(*graph.comm),
+      team_(team),
       partitioner_(graph.partitioner),
       view_(view),
       directed_(graph.directed),

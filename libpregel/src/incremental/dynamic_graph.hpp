@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/checkpoint/table.hpp"
+#include "core/threads/thread_team.hpp"
 #include "pregel/graph/detail/vertex_numbers.hpp"
 #include "pregel/incremental/batches.hpp"
 #include "pregel/input/graph_input.hpp"
@@ -74,8 +75,8 @@ struct ArcChange {
 /// Members are local unless marked.
 class DynamicGraph {
  public:
-  /// `graph` has kNeedsOfFollowing. Collective.
-  DynamicGraph(const DistributedGraph& graph, GraphView view);
+  /// `graph` has kNeedsOfFollowing. `team` must outlive this. Collective.
+  DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team);
 
   [[nodiscard]] const core::Communicator& comm() const noexcept { return comm_; }
   [[nodiscard]] bool weighted() const noexcept { return weighted_; }
@@ -94,6 +95,13 @@ class DynamicGraph {
   }
   /// For any vertex: the targets of its arcs on this rank.
   [[nodiscard]] const AdjacencyLists& out() const noexcept { return out_; }
+  /// Calls visit(i) for each i below `count`, on all threads if there are many.
+  template <class Visit>
+  void in_parallel(std::size_t count, Visit&& visit) const {
+    team_.for_blocks(count, 512, [&](int, std::size_t begin, std::size_t end) {
+      for (std::size_t i = begin; i < end; ++i) visit(i);
+    });
+  }
   /// The items of all ranks. Collective.
   template <class T>
   [[nodiscard]] std::vector<T> share(const std::vector<T>& mine) const {
@@ -124,6 +132,7 @@ class DynamicGraph {
   [[nodiscard]] std::uint64_t fingerprint_of(std::uint32_t source, std::uint32_t target, double weight) const;
 
   const core::Communicator& comm_;
+  core::ThreadTeam& team_;
   Partitioner partitioner_;
   GraphView view_;
   bool directed_, weighted_;

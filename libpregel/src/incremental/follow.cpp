@@ -94,7 +94,7 @@ class BatchProgram final : public PartProgram {
       (void)recompute();
   }
   void take_graph(const DistributedGraph& graph) {
-    dynamic_.emplace(graph, form_ != nullptr ? form_->view : GraphView::none);
+    dynamic_.emplace(graph, form_ != nullptr ? form_->view : GraphView::none, team_);
     if (form_ != nullptr) incremental_ = form_->make(*dynamic_, asked_.algorithm);
   }
 

@@ -49,7 +49,7 @@ class IncrementalAlgorithm {
   template <class WordOf>
   [[nodiscard]] Words for_owned(WordOf word_of) const {
     Words words(graph_.owned().size());
-    std::ranges::transform(graph_.owned_by_id(), words.begin(), word_of);
+    graph_.in_parallel(words.size(), [&](std::size_t i) { words[i] = word_of(graph_.owned_by_id()[i]); });
     return words;
   }
 

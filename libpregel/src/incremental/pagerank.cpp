@@ -118,7 +118,8 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     }
     mass_ = mass;
     linked_mass_ = linked_mass;
-    for (const std::uint32_t v : graph_.owned()) {
+    graph_.in_parallel(graph_.owned().size(), [this](std::size_t i) {
+      const std::uint32_t v = graph_.owned()[i];
       const std::span<const std::uint32_t> sources = graph_.in()[v];
       std::uint64_t sum = 0;
       if (graph_.weighted())
@@ -127,7 +128,7 @@ class IncrementalRanks final : public IncrementalAlgorithm {
         sum =
             std::transform_reduce(sources.begin(), sources.end(), sum, std::plus(), [&](auto u) { return units_[u]; });
       sums_[v] = sum;
-    }
+    });
   }
 
   /// Summed exactly, over all ranks.

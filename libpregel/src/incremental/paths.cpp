@@ -115,9 +115,11 @@ class IncrementalPaths final : public IncrementalAlgorithm {
 
   /// From the worklist on. Returns the vertices of this rank that were reset.
   std::vector<std::uint32_t> reset_without_reason() {
+    constexpr std::uint32_t kKept = std::numeric_limits<std::uint32_t>::max();
     for (std::vector<std::uint32_t> reset;;) {
       std::vector<std::uint32_t> lost = work_.take();
-      std::erase_if(lost, [this](std::uint32_t v) { return has_reason(v); });
+      graph_.in_parallel(lost.size(), [&](std::size_t i) { lost[i] = has_reason(lost[i]) ? kKept : lost[i]; });
+      std::erase(lost, kKept);
       reset.insert(reset.end(), lost.begin(), lost.end());
       if ((lost = graph_.share(lost)).empty()) return reset;
       for (const std::uint32_t u : lost) {

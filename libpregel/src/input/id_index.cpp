@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "avx2_dispatch.hpp"
 #include "core/random.hpp"
 #include "pregel/error.hpp"
 #include "pregel/input/edge_blocks.hpp"
@@ -49,6 +50,23 @@ void IdIndex::grow() {
   for (const Entry& entry : old) {
     if (entry.used != 0) table_[probe(entry.id)] = entry;
   }
+}
+
+void IdIndex::find_all(std::span<const std::uint64_t> ids, std::uint32_t absent,
+                       std::uint32_t* ordinals) const noexcept {
+  if (!dense_ || words_.empty()) {
+    std::ranges::transform(ids, ordinals, [&](std::uint64_t id) { return find(id).value_or(absent); });
+    return;
+  }
+  core::dispatch([=, this] { // for the instruction that counts bits; without a branch, so that cache misses overlap
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      const Word& word = words_[std::min<std::uint64_t>(ids[i] / 64, words_.size() - 1)];
+      const std::uint64_t bit = std::uint64_t{1} << ids[i] % 64;
+      const std::uint32_t ordinal = word.before + static_cast<std::uint32_t>(std::popcount(word.bits & (bit - 1)));
+      const std::uint32_t known = -(std::uint32_t{(word.bits & bit) != 0} & std::uint32_t{ids[i] / 64 < words_.size()});
+      ordinals[i] = (ordinal & known) | (absent & ~known);
+    }
+  });
 }
 
 std::vector<std::uint64_t> IdIndex::finish() {

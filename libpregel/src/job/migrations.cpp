@@ -66,6 +66,9 @@ void join_convolution_rows(Table& table) {
   table.add_list<std::uint8_t>("value", std::move(lengths), cells);
 }
 
+/// For a kernel that reads its older state itself.
+void keep_as_it_is(Table& /*table*/) {}
+
 /// A step from one version of a kernel's state to the next.
 struct StateChange {
   std::string_view algorithm, variant;
@@ -84,6 +87,11 @@ constexpr StateChange kStateChanges[] = {
     {"matching", "standard", 0, nullptr},
     {"msf", "standard", 0, nullptr},
     {"random-walk", "standard", 0, nullptr},
+    {"sssp", "standard", 1, keep_as_it_is},
+    {"sssp", "textbook", 1, keep_as_it_is},
+    {"kcore", "standard", 1, keep_as_it_is},
+    {"bc", "standard", 1, keep_as_it_is},
+    {"scc", "standard", 1, keep_as_it_is},
 };
 
 /// What `document` has at a JSON pointer; null if nothing.

@@ -36,6 +36,7 @@ PartLoop::PartLoop(PartProgram& program, const DistributedGraph& graph, core::Th
                    const RunOptions& options)
     : SuperstepLoop(graph, team, options), program_(program), items_(graph) {
   program.declare(state_);
+  ignores_logs_ = state_.accepts_message_logs;
   board_ = AggregatorBoard(state_.aggregators.declarations(), team.size());
 }
 

@@ -14,6 +14,7 @@ namespace {
 std::optional<Partitioner> before_failures(const nlohmann::json& description, int ranks) {
   switch (parse_partition_kind(description.at("kind").get<std::string>())) {
     case PartitionKind::hash: return Partitioner::hash(ranks, description.value("salt", std::uint64_t{0}));
+    case PartitionKind::blocks: return Partitioner::blocks(ranks, description.at("block_bits").get<int>());
     case PartitionKind::modulo: return Partitioner::modulo(ranks);
     case PartitionKind::range: break;
     default: return std::nullopt;
@@ -30,6 +31,7 @@ nlohmann::json describe_partitioner(const Partitioner& partitioner) {
   const std::span<const std::uint64_t> first_ids = partitioner.first_ids();
   nlohmann::json description = {{"kind", partition_name(partitioner.kind())},
                                 {"first_ids", std::vector<std::uint64_t>(first_ids.begin(), first_ids.end())}};
+  if (partitioner.kind() == PartitionKind::blocks) description["block_bits"] = partitioner.block_bits();
   if (partitioner.has_failures()) {
     description["salt"] = partitioner.salt();
     description["lost"] = partitioner.lost_ranks();

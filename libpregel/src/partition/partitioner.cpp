@@ -63,6 +63,12 @@ Partitioner Partitioner::hash(int ranks, std::uint64_t salt) {
   return partitioner;
 }
 
+Partitioner Partitioner::blocks(int ranks, int bits) {
+  Partitioner partitioner(PartitionKind::blocks, ranks);
+  partitioner.block_bits_ = std::clamp(bits, 0, 63);
+  return partitioner;
+}
+
 Partitioner Partitioner::modulo(int ranks) {
   return {PartitionKind::modulo, ranks};
 }
@@ -103,6 +109,9 @@ Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind ki
 void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const noexcept {
   if (kind_ == PartitionKind::hash)
     core::dispatch([=, this] { find_hashed_owners(ids, salt_, static_cast<unsigned>(first_ranks_), owners); });
+  else if (kind_ == PartitionKind::blocks) // the copy tells the compiler its kind
+    std::ranges::transform(
+        ids, owners, [blocks = blocks(first_ranks_, block_bits_)](GlobalId id) { return blocks.first_owner(id); });
   else
     std::ranges::transform(ids, owners, [this](GlobalId id) { return first_owner(id); });
   if (failures_.empty()) return;
@@ -137,9 +146,10 @@ std::vector<std::vector<int>> Partitioner::lost_ranks() const {
 
 int Partitioner::owner_after_failures(GlobalId id, int owner) const noexcept {
   // The orphans of a rank are dealt out by a number that has nothing to do with what made them its own: the quotient of
-  // the textbook's division, else a second hash.
+  // the textbook's division, else a second hash. Blocks are dealt out in sixteenths.
+  const std::uint64_t piece = number(id) >> std::max(0, block_bits_ - 4);
   std::uint64_t lot = kind_ == PartitionKind::modulo ? number(id) / static_cast<unsigned>(first_ranks_)
-                                                     : core::mix64(core::mix64(number(id)) ^ 0x6c62272e07bb0142ULL);
+                                                     : core::mix64(core::mix64(piece) ^ 0x6c62272e07bb0142ULL);
   for (const Failure& failure : failures_) {
     const auto ranks = static_cast<unsigned>(failure.ranks);
     const int survivor = failure.survivor[static_cast<std::size_t>(owner)];

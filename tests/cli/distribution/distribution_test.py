@@ -36,6 +36,29 @@ class Distribution(CliTest):
             self.assertTrue(found == wanted, words)
             self.assertGreater(metrics["cut_hubs"], 100)
 
+    def test_blocks_of_ids_outlast_saving_and_restarts(self):
+        job, road = ["sssp", "--source", 40100], ["--generate", "road:n=80000,weights=int"]
+        wanted, hashed = self.pregel(*job, *road, "--partition", "hash")
+        self.assertEqual(hashed["partition"], "hash")
+        for graph, line in (road, "partition: blocks of 2048 ids"), (["--generate", "records:n=20000"], "partition: hash\n"):
+            self.assertIn(line, self.run_well("pregel", "wcc", *graph, ranks=2).out)
+        saving = ["--checkpoint-dir", "ck", "--checkpoint-every", 20, "--log-messages"]
+        self.run_well("pregel", *job, *road, *saving, "--max-supersteps", 30, ranks=3, code=3, cwd=self.work)
+        for ranks, words in ((2, [*saving, "--resume"]), (2, [*road, "--save-graph", "g"]), (2, ["--graph", "g", "--weighted"]),
+                             (3, ["--graph", "g", "--weighted"])):
+            found, metrics = self.pregel(*job, *words, ranks=ranks)
+            self.assertEqual((found == wanted, metrics["partition"]), (True, "blocks"), words)
+        self.assertLess(metrics["values_sent"], 0.6 * hashed["values_sent"])
+
+    def test_scc_resumes_with_options_that_it_has_lost(self):
+        job = ["scc", "--generate", "records:n=3000", "--directed"]
+        wanted, _ = self.pregel(*job)
+        job += ["--checkpoint-dir", "ck", "--checkpoint-every", 2, "--log-messages", "--layout", "segments"]
+        stopped = self.run_well("pregel", *job, "--max-supersteps", 4, ranks=3, code=3, cwd=self.work)
+        self.assertEqual(stopped.err.count("the option has no effect"), 2)
+        found, metrics = self.pregel(*job, "--resume", ranks=2)
+        self.assertEqual((found == wanted, metrics["resumed_from"]), (True, 2))
+
     def test_a_star_is_cut_by_default(self):
         for algorithm in ("pagerank", "hits"):
             job = [algorithm, "--generate", "star:n=100000", "--undirected", "--iterations", 3]
@@ -50,7 +73,7 @@ class Distribution(CliTest):
         self.assertLess(coded["bytes_sent"], plain["bytes_sent"] / 2)
 
     def test_compression_shortens_whole_distances(self):
-        job = ["sssp", "--source", 1, "--generate", "er:n=4000,edges=40000,weights=int"]
+        job = ["sssp", "--variant", "textbook", "--source", 1, "--generate", "er:n=4000,edges=40000,weights=int"]
         (wanted, plain), (found, coded) = self.pregel(*job), self.pregel(*job, *EXCHANGE[:2])
         self.assertTrue(found == wanted)
         self.assertLess(coded["bytes_sent"], 0.6 * plain["bytes_sent"])

@@ -12,3 +12,4 @@ superstep_mpi_test(NAME structure
     spanning_forest_test.cpp matching_test.cpp random_walk_test.cpp
     graph_convolution_test.cpp cohesive_groups_test.cpp
   LIBRARIES superstep_pregel_testing RANKS 1 2 3 4 7 TIMEOUT 120)
+superstep_mpi_test(NAME shapes SOURCES shapes_test.cpp LIBRARIES superstep_pregel_testing RANKS 1 2 4 TIMEOUT 180)

@@ -121,6 +121,23 @@ TEST_F(ConfinedRecoveries, KeepTheBitsThroughASecondFailure) {
   }
 }
 
+TEST_F(ConfinedRecoveries, KeepWhatVerticesWaitFor) {
+  graph_ = oracle::with_weights(oracle::random_graph(300, 450, false, 5), 6);
+  AlgorithmOptions options;
+  options.source = GlobalId{graph_.edges.front().source};
+  options.sources = {*options.source};
+  for (const char* const name : {"sssp", "kcore", "bc"}) {
+    SCOPED_TRACE(name);
+    const Algorithm& algorithm = find_algorithm(name);
+    build_.needs = algorithm.needs(options);
+    build_.needs.weights = algorithm.reads_weights;
+    const Runner run = run_of(algorithm, options);
+    checkpoint_ = run(build(graph_, build_), team_, {}).report.supersteps() * 3 / 5;
+    logged_ = 2;
+    expect_recovery(run);
+  }
+}
+
 /// Spreads from one vertex, few vertices at a time, and needs a value that superstep 0 has set.
 struct Spreading {
   using Value = std::uint64_t; // 0 before superstep 0, 1 until it is reached, then 2 + the superstep

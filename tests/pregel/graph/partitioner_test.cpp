@@ -117,6 +117,32 @@ TEST(HashPartitioner, ASaltSpreadsTheIdsOfOneRank) {
   for (int rank = 0; rank < 4; ++rank) EXPECT_NEAR(static_cast<double>(std::ranges::count(owners, rank)), 1000, 150);
 }
 
+TEST(BlocksPartitioner, DealsAnyRunOfBlocksEvenly) {
+  const Partitioner partitioner = Partitioner::blocks(5, 6);
+  std::vector<GlobalId> ids;
+  for (std::uint64_t i = 0; i < 6400; ++i) ids.push_back(GlobalId{(std::uint64_t{77} << 50) + i});
+  std::vector<int> owners(ids.size());
+  partitioner.find_owners(ids, owners.data());
+  for (std::size_t i = 0; i < ids.size(); ++i) ASSERT_EQ(owners[i], partitioner.owner(ids[i / 64 * 64]));
+  for (int rank = 0; rank < 5; ++rank) EXPECT_NEAR(static_cast<double>(std::ranges::count(owners, rank)) / 64, 20, 2);
+}
+
+TEST(BlocksPartitioner, IsChosenOnlyWithLocalityAndBalance) {
+  const auto kind_for = [](auto id_of, PartitionKind asked = PartitionKind::blocks) {
+    oracle::Graph chain;
+    for (oracle::Id v = 0; v < 20000; ++v) chain.edges.push_back({id_of(v), id_of(v + 1)});
+    oracle::normalise(chain);
+    return testing_support::build(chain, {.partition = asked}).partitioner.kind();
+  };
+  const PartitionKind blocks = world().size() == 1 ? PartitionKind::hash : PartitionKind::blocks;
+  EXPECT_EQ(kind_for(std::identity()), blocks);
+  EXPECT_EQ(kind_for([](oracle::Id v) { return kLargestOwned - 1000 * v; }), blocks);
+  EXPECT_EQ(kind_for([](oracle::Id v) { return v < 19000 ? v : v + (oracle::Id{1} << 40); }), blocks);
+  EXPECT_EQ(kind_for(std::identity(), PartitionKind::hash), PartitionKind::hash);
+  EXPECT_EQ(kind_for([](oracle::Id v) { return v * 12347 % 20011; }), PartitionKind::hash);
+  EXPECT_EQ(kind_for([](oracle::Id v) { return v < 18000 ? v % 2 : v; }), PartitionKind::hash); // all near, but uneven
+}
+
 TEST(ModuloPartitioner, IsTheTextbooks) {
   const Partitioner partitioner = Partitioner::modulo(3);
   for (std::uint64_t id = 0; id < 10; ++id) EXPECT_EQ(partitioner.owner(GlobalId{id}), static_cast<int>(id % 3));

@@ -72,6 +72,8 @@ Traffic traffic_of(const AskedRun& run, const ExchangeOptions& exchange) {
   oracle::Graph input = any;
   if (run.algorithm.name == "matching") // its textbook variant needs edges from left to right
     std::erase_if(input.edges, [](const auto& edge) { return edge.source % 2 == 0 || edge.target % 2 == 1; });
+  if (run.algorithm.name == "scc") // only components that the pivot leaves need values to be sent
+    std::erase_if(input.edges, [](const auto& edge) { return edge.source % 3 != edge.target % 3; });
   const core::Communicator comm = world().split(0, world().rank()); // without the node's memory
   AlgorithmOptions options = run.options;
   options.sources = {options.source.emplace(GlobalId{input.edges.front().source})};

@@ -25,6 +25,9 @@ class ThreadTeam {
   /// Number of threads, the caller's included.
   [[nodiscard]] int size() const noexcept { return size_; }
 
+  /// Whether its threads spin between two runs that follow closely, which then start within a microsecond.
+  [[nodiscard]] bool spins() const noexcept;
+
   /// Calls work(0) .. work(size-1), each on its own thread, work(0) on the caller's; returns when all are done. If some
   /// throw, the exception of the lowest thread is rethrown. Not reentrant.
   void run(const std::function<void(int thread)>& work);

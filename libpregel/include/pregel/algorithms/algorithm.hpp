@@ -115,6 +115,8 @@ struct Algorithm {
   std::uint64_t message_words = 1;                                    ///< of 8 bytes, in a message
   AsyncForm (*async_form)() = nullptr;                                ///< how it runs without barriers
   const IncrementalForm* incremental_form = nullptr;                  ///< how it goes on from its last result
+  /// Features that it had in an earlier release and lacks now: they give a warning where others are refused.
+  std::vector<std::string_view> ignores = {};
 };
 
 /// All algorithms, in the order of --help.

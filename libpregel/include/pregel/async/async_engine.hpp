@@ -102,7 +102,7 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
   using Base = WorklistEngine<AsyncEngine, Message>;
   using Lane = typename Base::Lane;
   friend Base;
-  static constexpr bool kSweeps = true;
+  static constexpr bool kSweeps = true, kReadsWeights = HasEdgeFunction<P>;
 
   [[nodiscard]] static Message nothing() {
     if constexpr (HasIdentityElement<P>)
@@ -173,6 +173,8 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
     }
     lane.counts.sent += std::exchange(worker.counts.sent, 0) + std::exchange(worker.counts.direct, 0);
     if (!vertex.halted()) schedule(lane, v);
+    if (Waits<P> && vertex.awaited() != 0)
+      throw GraphError("without barriers a vertex cannot wait for a bucket or a superstep");
   }
 
   void announce(std::uint32_t /*slot*/, const Message& /*message*/) {}

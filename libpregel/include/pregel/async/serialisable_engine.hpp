@@ -93,6 +93,7 @@ class SerialisableEngine final : public WorklistEngine<SerialisableEngine<P>, Ve
   using Lane = typename Base::Lane;
   friend Base;
   static constexpr bool kSweeps = false; // each message hands over a fork
+  static constexpr bool kReadsWeights = false;
 
   struct Turn {
     std::uint64_t missing_forks = 0;

@@ -29,6 +29,7 @@ namespace pregel {
 ///   combine(earlier, later)             of two messages of one vertex
 ///   announce(slot, message)             once for each such message, on the main thread
 ///   deliver(lane, targets, message, weight_of)   along arcs to vertices of `lane`, on its thread; weight_of(i)
+///   kReadsWeights                       false: weight_of(i) is 1
 ///   kSweeps; if true: add(targets, message, weight_of), as deliver() but wakes nobody, and wake_receivers(lane)
 ///   send_to_ids(), take_to_ids(packet)  for messages to given ids, on the main thread
 template <class Engine, class Message>
@@ -46,7 +47,7 @@ class WorklistEngine : public AsyncPart {
 
   void compute(std::size_t most) final {
     if (lanes_.size() == 1) {
-      graph_.arcs_from_slot.weights.visit([&](auto weights) { compute_alone(most, weights); });
+      with_weights([&](auto weights) { compute_alone(most, weights); });
       return send_emitted();
     }
     if (std::min(most, scheduled()) >= kWorthThreads) {
@@ -104,6 +105,14 @@ class WorklistEngine : public AsyncPart {
   };
 
   [[nodiscard]] Engine& engine() noexcept { return static_cast<Engine&>(*this); }
+
+  template <class Body>
+  void with_weights(Body&& body) const {
+    if constexpr (Engine::kReadsWeights)
+      graph_.arcs_from_slot.weights.visit(body);
+    else
+      body(UnitWeights{});
+  }
 
   /// Puts the messages of local vertices into the outbox.
   [[gnu::noinline]] void send_to_mirrors(const std::vector<std::pair<std::uint32_t, Message>>& list) {
@@ -184,7 +193,7 @@ class WorklistEngine : public AsyncPart {
   }
 
   void deliver_to(Lane& lane) {
-    graph_.arcs_from_slot.weights.visit([&](auto weights) {
+    with_weights([&](auto weights) {
       for (const Emitted& emitted : emitted_) deliver_list(emitted.list, lane, weights);
     });
   }

@@ -45,11 +45,11 @@ struct LoadedGraph {
 
 /// Which ranks get which vertices of a graph, and how they keep their arcs.
 struct Placement {
-  PartitionKind kind = PartitionKind::hash; ///< of a new partitioner
-  std::optional<Partitioner> partitioner{}; ///< instead of a new one of that kind
-  ArcLayout layout = ArcLayout::automatic;  ///< no result depends on it
-  Distribution distribution{};              ///< vertex cut and exchange
-  std::function<bool(GlobalId)> is_lost{};  ///< see BuildOptions
+  PartitionKind kind = PartitionKind::blocks; ///< of a new partitioner
+  std::optional<Partitioner> partitioner{};   ///< instead of a new one of that kind
+  ArcLayout layout = ArcLayout::automatic;    ///< no result depends on it
+  Distribution distribution{};                ///< vertex cut and exchange
+  std::function<bool(GlobalId)> is_lost{};    ///< see BuildOptions
 
   /// Sets the options that say so. Local.
   void apply_to(BuildOptions& build) const {

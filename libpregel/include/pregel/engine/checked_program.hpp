@@ -31,7 +31,7 @@ namespace detail {
 #define PREGEL_MEMBER(hook, ...) int __VA_ARGS__;
 struct HookNames {
   int combine, combine_in_any_order, along, neutral, needs_messages, one_is_enough, always_active, declare,
-      begin_superstep, master, serialize, compute_arrays;
+      begin_superstep, master, serialize, compute_arrays, takes_message, waits_in_buckets;
 };
 struct MisspeltHookNames {
   PREGEL_LIKELY_NAMES(PREGEL_MEMBER)
@@ -103,6 +103,8 @@ struct CheckedProgram {
   PREGEL_REQUIRE_AS(
       combine_in_any_order, HasCombiner<P>&& requires { typename detail::Constant<P::combine_in_any_order>; },
       kLeavesOutCombiner, "static constexpr bool combine_in_any_order, beside a combine()");
+  PREGEL_REQUIRE_AS(takes_message, FiltersMessages<P>, false,
+                    "static bool takes_message(const Value&, Message), beside combine_in_any_order");
   PREGEL_REQUIRE_MEMBER(declare, DeclaresAggregators<P>, "void declare(pregel::AggregatorRegistry&)");
   PREGEL_REQUIRE_MEMBER(begin_superstep, PreparesSupersteps<P>, "void begin_superstep(const pregel::Context&)");
   PREGEL_REQUIRE_MEMBER(master, HasMaster<P>, "void master(pregel::MasterContext&)");
@@ -119,6 +121,9 @@ struct CheckedProgram {
                     "template <class Archive> void serialize(Archive&, unsigned version)");
   PREGEL_REQUIRE_CONSTANT(one_is_enough, "static constexpr bool one_is_enough");
   PREGEL_REQUIRE_CONSTANT(always_active, "static constexpr bool always_active");
+  PREGEL_REQUIRE_CONSTANT(waits_in_buckets, "static constexpr bool waits_in_buckets");
+  static_assert(!Waits<P> || !(AlwaysActive<P> || Mutates<P>),
+                "vertices of a program that is always_active or mutates cannot wait");
 #undef PREGEL_REQUIRE_AS
 #undef PREGEL_REQUIRE_STATIC
 #undef PREGEL_REQUIRE_MEMBER

@@ -22,6 +22,8 @@ class Context {
 
   /// The superstep that is running, from 0.
   [[nodiscard]] std::uint64_t superstep() const noexcept { return superstep_; }
+  /// The bucket that was opened last (Vertex::wait_for_bucket()); at first 0. Without barriers all are open: 2^64-1.
+  [[nodiscard]] std::uint64_t bucket() const noexcept { return bucket_; }
   /// Vertices of the whole graph.
   [[nodiscard]] std::uint64_t vertex_count() const noexcept { return vertex_count_; }
 
@@ -61,6 +63,8 @@ class Context {
   }
   /// Called by the engine before the vertices of `superstep` compute.
   void enter_superstep(std::uint64_t superstep) noexcept { superstep_ = superstep; }
+  /// Likewise, by an engine that has buckets.
+  void enter_bucket(std::uint64_t bucket) noexcept { bucket_ = bucket; }
 
  private:
   void request(const Mutation& mutation) {
@@ -70,7 +74,7 @@ class Context {
 
   const AggregatorBoard* board_;
   Accumulator* accumulators_;
-  std::uint64_t superstep_ = 0;
+  std::uint64_t superstep_ = 0, bucket_ = ~std::uint64_t{0};
   std::uint64_t vertex_count_;
   std::uint64_t seed_;
   bool mutates_ = false;
@@ -81,8 +85,13 @@ class Context {
 class MasterContext {
  public:
   /// Made by the engine for one call of master(). `board` must outlive it.
-  MasterContext(const AggregatorBoard& board, std::uint64_t superstep, std::uint64_t vertices, std::uint64_t messages)
-      : board_(&board), superstep_(superstep), vertex_count_(vertices), messages_sent_(messages) {}
+  MasterContext(const AggregatorBoard& board, std::uint64_t superstep, std::uint64_t vertices, std::uint64_t messages,
+                std::optional<std::uint64_t> lowest_bucket = std::nullopt)
+      : board_(&board),
+        superstep_(superstep),
+        vertex_count_(vertices),
+        messages_sent_(messages),
+        lowest_bucket_(lowest_bucket) {}
 
   /// The superstep that has just ended.
   [[nodiscard]] std::uint64_t superstep() const noexcept { return superstep_; }
@@ -90,6 +99,8 @@ class MasterContext {
   [[nodiscard]] std::uint64_t vertex_count() const noexcept { return vertex_count_; }
   /// Messages sent in it, by all vertices.
   [[nodiscard]] std::uint64_t messages_sent() const noexcept { return messages_sent_; }
+  /// The lowest bucket that a vertex waits for; nothing if none does.
+  [[nodiscard]] std::optional<std::uint64_t> lowest_bucket() const noexcept { return lowest_bucket_; }
   /// The value fed in it; nothing if it was not fed.
   template <Aggregatable T, AggregateKind Kind>
   [[nodiscard]] std::optional<T> aggregated(AggregatorHandle<T, Kind> handle) const noexcept {
@@ -107,6 +118,7 @@ class MasterContext {
  private:
   const AggregatorBoard* board_;
   std::uint64_t superstep_, vertex_count_, messages_sent_;
+  std::optional<std::uint64_t> lowest_bucket_;
   bool halted_ = false;
   bool wakes_all_ = false;
 };

@@ -76,6 +76,7 @@ class Engine : public SuperstepLoop {
   void lay_out(P program) {
     run_.emplace(graph_, std::move(program), team_, options_.use_combiner);
     boundary_.emplace(graph_);
+    if constexpr (Waits<P>) waiting_vertices_ = &*run_->waiting;
     for (int t = 0; t < team_.size(); ++t)
       run_->workers.emplace_back(Context(board_, board_.of_thread(t), graph_.vertex_count, options_.seed));
   }
@@ -87,6 +88,7 @@ class Engine : public SuperstepLoop {
   void begin_superstep() override {
     run_->superstep = superstep_;
     run_->workers[0].context.enter_superstep(superstep_);
+    for (WorkerState<P>& worker : run_->workers) worker.context.enter_bucket(open_bucket_);
     if constexpr (PreparesSupersteps<P>) run_->program.begin_superstep(std::as_const(run_->workers[0].context));
   }
 
@@ -157,10 +159,13 @@ class Engine : public SuperstepLoop {
     if (!run_->direct.empty()) return any_order && can_push ? FoldMode::push : FoldMode::list;
     if (run_->incoming.all) return FoldMode::pull;
     if (run_->incoming.set.empty()) return FoldMode::none;
-    if (!can_push || (!any_order && !run_->incoming.set.listed())) return FoldMode::pull;
+    if (!can_push || (!combining() && !run_->incoming.set.listed())) return FoldMode::pull;
     const double share =
         static_cast<double>(totals_.sent) / static_cast<double>(std::max<std::uint64_t>(1, graph_.arc_count));
     if (share * kPushCost >= 1) return FoldMode::pull;
+    // Behind the peak of a search most vertices have settled, and PULL passes them at little cost.
+    if (ExitsEarly<P> && SettlesVertices<P> && mode_ == FoldMode::pull && totals_.sent * 4 > graph_.vertex_count)
+      return FoldMode::pull;
     return combining() ? FoldMode::push : FoldMode::list;
   }
 

@@ -61,7 +61,7 @@ template <HasCombiner P>
     if (run.skipped.has_survived(v)) continue;
     if constexpr (HasIdentityElement<P>) total.any = total.any && total.value != P::neutral();
     for (const auto& direct : run.direct.in_range(v, v + 1)) total.add(run.program, direct.message);
-    const bool any = total.any && run.needs_messages(v);
+    const bool any = total.any && run.needs_messages(v) && run.takes(v, total.value);
     if (any || run.superstep == 0 || run.is_active(v))
       run.compute_unskipped(run.workers[0], v, std::span<const ReceivedOf<P>>(&total.value, any ? 1 : 0));
   }

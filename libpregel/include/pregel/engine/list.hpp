@@ -74,15 +74,15 @@ void compute_by_list(RankRun<P>& run) {
       const std::uint32_t v = index(rest.front().target);
       worker.gathered.clear();
       for (; !rest.empty() && index(rest.front().target) == v; rest = rest.subspan(1))
-        detail::gather(run, worker, rest.front().message);
+        if (run.takes(v, rest.front().message)) detail::gather(run, worker, rest.front().message);
       run.touched.set_bit(v);
       worker.touched.push_back(v);
-      if (run.needs_messages(v))
+      if (run.needs_messages(v) && !worker.gathered.empty())
         run.compute(worker, v, worker.gathered);
       else if (run.is_active(v))
         run.compute(worker, v, {});
     }
-    detail::compute_untouched(run, worker, begin, end);
+    detail::compute_untouched(run, worker, begin, end, [](std::uint32_t) { return true; });
   });
 }
 

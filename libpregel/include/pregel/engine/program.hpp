@@ -25,6 +25,9 @@
 //   neutral()              the identity element of combine(), which along() keeps (infinity for min): spares PULL a
 //                          test an arc. Messages that fold to it may be taken for no message.
 //   needs_messages(value)  false: messages to this vertex may be left out (it has settled); it is not computed for them
+//   takes_message(v, m)    false: a vertex with value v is not computed for message m. Beside combine_in_any_order; it
+//                          must take a combined message just if it takes one of its parts
+//   waits_in_buckets       vertices may call wait_for_bucket() and wait_for_superstep() (vertex.hpp)
 //   one_is_enough          early exit: combine(first, any) == first, so PULL stops at the first published sender
 //   always_active          no vertex votes; the master ends the job (saves the bookkeeping of who is active)
 //   mutates                the program changes the graph, and runs on a MutatingEngine; its folds have no blocks
@@ -114,6 +117,15 @@ concept SettlesVertices = requires(const P& p, const typename P::Value& v) {
   { p.needs_messages(v) } -> std::convertible_to<bool>;
 };
 template <class P>
+concept FiltersMessages = OrderIndependent<P> &&
+    requires(const P& p, const typename P::Value& v, const ReceivedOf<P>& m) {
+  { p.takes_message(v, m) } -> std::convertible_to<bool>;
+};
+template <class P>
+concept Waits = requires {
+  requires P::waits_in_buckets;
+};
+template <class P>
 concept ExitsEarly = requires {
   requires P::one_is_enough;
 };
@@ -132,8 +144,8 @@ struct VertexArrays {
 };
 template <class P>
 concept ComputesArrays =
-    AlwaysActive<P> && HasIdentityElement<P> && !SettlesVertices<P> && !std::is_empty_v<typename P::Message> &&
-    requires(const P& p, VertexArrays<P> vertices, Context& context) {
+    AlwaysActive<P> && HasIdentityElement<P> && !SettlesVertices<P> && !FiltersMessages<P> &&
+    !std::is_empty_v<typename P::Message> && requires(const P& p, VertexArrays<P> vertices, Context& context) {
   { p.compute_arrays(vertices, context) } -> std::same_as<bool>;
 };
 template <class P>

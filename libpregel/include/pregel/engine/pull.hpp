@@ -140,6 +140,7 @@ template <Senders kSenders, class P, class Weights>
 
 template <class P>
 void compute_folded(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t v, const ReceivedOf<P>& folded, bool any) {
+  any = any && run.takes(v, folded);
   if (any || run.is_active(v)) run.compute_unskipped(worker, v, std::span<const ReceivedOf<P>>(&folded, any ? 1 : 0));
 }
 
@@ -219,6 +220,8 @@ void pull_uncombined(RankRun<P>& run) {
             worker.gathered.push_back(run.message_along(arcs.weights, a, from));
         }
       }
+      if constexpr (FiltersMessages<P>)
+        std::erase_if(worker.gathered, [&](const ReceivedOf<P>& message) { return !run.takes(v, message); });
       if (!worker.gathered.empty() || run.is_active(v)) run.compute(worker, v, worker.gathered);
     }
   });

@@ -2,12 +2,16 @@
 // then the touched vertices compute. If the combiner depends on the order, slots are walked in ascending order of their
 // global ids.
 //
-// Each thread walks all published slots, but only their targets in its own range, found by binary search: rows are
-// sorted.
+// Each thread walks a piece of the arcs (detail/push_plan.hpp), drops the messages that nobody wants, and mails the
+// others to the thread of their target. That thread reads its mail in the order of the pieces, so the order of the
+// senders is kept, and no atomic operation is needed.
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
+#include <functional>
+#include <type_traits>
 #include <vector>
 
 #include "pregel/engine/rank_run.hpp"
@@ -17,72 +21,79 @@ namespace pregel {
 namespace detail {
 
 template <class P>
+inline constexpr bool kEmptyReceived = std::is_empty_v<ReceivedOf<P>>;
+
+template <class P>
 void receive(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t v, const ReceivedOf<P>& message) {
-  if (!run.needs_messages(v)) return;
   if (!run.touched.contains(v)) {
     run.touched.set_bit(v);
     worker.touched.push_back(v);
-    run.inbox[v] = message;
-  } else if constexpr (!ExitsEarly<P> || OrderIndependent<P>) {
+    if constexpr (!kEmptyReceived<P>) run.inbox[v] = message;
+  } else if constexpr (!kEmptyReceived<P> && (!ExitsEarly<P> || OrderIndependent<P>)) {
     run.inbox[v] = run.program.combine(run.inbox[v], message);
   }
 }
 
-/// Brings the message of `slot` to its targets among begin .. end-1.
+/// Fills `boxes`, one for each receiving thread, with the messages along the arcs of `piece`.
 template <class P>
-void push_from(RankRun<P>& run, WorkerState<P>& worker, Slot slot, std::uint32_t begin, std::uint32_t end) {
-  const Rows<LocalId>& arcs = run.graph.arcs_from_slot;
-  std::uint64_t first = arcs.offsets[index(slot)];
-  std::uint64_t last = arcs.offsets[index(slot) + std::size_t{1}];
-  if (begin != 0 || end != run.graph.local_count) {
-    const auto row = arcs.row(index(slot));
-    const auto position = [&](std::uint32_t v) {
-      return static_cast<std::uint64_t>(std::lower_bound(row.begin(), row.end(), LocalId{v}) - row.begin());
-    };
-    last = first + position(end);
-    first += position(begin);
-  }
-  run.with_weights(arcs, [&](const auto& weights) {
-    for (std::uint64_t a = first; a < last; ++a) {
-      const std::uint32_t v = index(arcs.entries[a]);
-      if (!OrderDependent<P> || !run.hubs.contains(v))
-        receive(run, worker, v, run.message_along(weights, a, slot));
-      else if (run.needs_messages(v))
-        run.partials[run.hubs.block_of(v, run.graph.slot_ids[index(slot)])].add(run.program,
-                                                                                run.message_along(weights, a, slot));
+[[gnu::noinline]] void send_mail(const RankRun<P>& run, ArcPiece piece, Mailbox<ReceivedOf<P>>* boxes) {
+  const ReceivingThread thread_of = run.push_plan.receivers();
+  ArcBatch batch;
+  const auto message = [&](std::size_t i) { return run.message_along(batch.weights, i, Slot{batch.senders[i]}); };
+  while (piece.take(run.graph.arcs_from_slot, HasEdgeFunction<P>, batch)) {
+    std::array<std::uint16_t, ArcBatch::kSize> wanted;
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < batch.count; ++i) { // without a branch, so that the cache misses overlap
+      wanted[count] = static_cast<std::uint16_t>(i);
+      if constexpr (FiltersMessages<P>)
+        count += run.needs_messages(batch.targets[i]) && run.takes(batch.targets[i], message(i)) ? 1 : 0;
+      else
+        count += run.needs_messages(batch.targets[i]) ? 1 : 0;
     }
-  });
+    for (const std::size_t i : std::span(wanted).first(count))
+      boxes[thread_of(batch.targets[i])].mail.push_back({batch.targets[i], batch.senders[i], message(i)});
+  }
 }
 
-/// Computes the active vertices of begin .. end-1 that are not in run.touched, and takes those of the worker out of it.
 template <class P>
-void compute_untouched(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
+void read_mail(RankRun<P>& run, WorkerState<P>& worker, Mailbox<ReceivedOf<P>>& box) {
+  constexpr std::size_t kAhead = 16;
+  const auto* const mail = box.mail.data();
+  for (std::size_t i = 0, count = box.mail.size(); i < count; ++i) {
+    if constexpr (!kEmptyReceived<P>) __builtin_prefetch(&run.inbox[mail[std::min(i + kAhead, count - 1)].target], 1);
+    const auto& [v, sender, message] = mail[i];
+    if (!OrderDependent<P> || !run.hubs.contains(v))
+      receive(run, worker, v, message);
+    else
+      run.partials[run.hubs.block_of(v, run.graph.slot_ids[sender])].add(run.program, message);
+  }
+  box.mail.clear();
+}
+
+/// Computes the active vertices of begin .. end-1 for which is_own(v) holds and that are not in run.touched, and takes
+/// those of the worker out of it.
+template <class P, class IsOwn>
+void compute_untouched(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end, IsOwn is_own) {
+  const auto visit = [&](std::uint32_t v) {
+    if (v >= begin && v < end && is_own(v) && !run.touched.contains(v)) run.compute(worker, v, {});
+  };
   if constexpr (AlwaysActive<P>) {
-    for (std::uint32_t v = begin; v < end; ++v) {
-      if (!run.touched.contains(v)) run.compute(worker, v, {});
-    }
+    for (std::uint32_t v = begin; v < end; ++v) visit(v);
   } else if (!run.active.empty()) {
-    run.active.for_each([&](std::uint32_t v) {
-      if (v >= begin && v < end && !run.touched.contains(v)) run.compute(worker, v, {});
-    });
+    run.active.for_each(visit);
   }
   for (const std::uint32_t v : worker.touched) run.touched.clear_word_of(v);
 }
 
-/// Computes the vertices that have received something, and the other active ones, of begin .. end-1.
+/// Computes the vertices that have received something.
 template <class P>
-void compute_touched(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
-  for (const std::uint32_t v : worker.touched) run.compute(worker, v, {&run.inbox[v], 1});
-  compute_untouched(run, worker, begin, end);
-}
-
-/// The published slots in ascending order of their global ids.
-template <class P>
-[[nodiscard]] std::vector<std::uint32_t> published_by_id(const RankRun<P>& run) {
-  const std::span<const std::uint32_t> members = run.incoming.set.members();
-  std::vector<std::uint32_t> slots(members.begin(), members.end());
-  std::ranges::sort(slots, {}, [&](std::uint32_t slot) { return run.graph.slot_ids[slot]; });
-  return slots;
+[[gnu::flatten, gnu::noinline]] void compute_touched(RankRun<P>& run, WorkerState<P>& worker) {
+  constexpr std::size_t kAhead = 12;
+  const std::span<const std::uint32_t> touched = worker.touched;
+  for (std::size_t i = 0; i < touched.size(); ++i) {
+    run.prefetch_vertex(touched[std::min(i + kAhead, touched.size() - 1)]);
+    run.compute(worker, touched[i], {&run.inbox[touched[i]], 1});
+  }
 }
 
 } // namespace detail
@@ -90,28 +101,44 @@ template <class P>
 /// Computes every vertex that is active or has messages. `sent`: messages to neighbours, of all ranks. Local.
 template <HasCombiner P>
 void compute_by_push(RankRun<P>& run, std::uint64_t sent) {
-  if (run.inbox.size() < run.graph.local_count) {
+  const DistributedGraph& graph = run.graph;
+  if (run.inbox.size() < graph.local_count) {
     run.place(run.inbox);
-    run.inbox.resize(run.graph.local_count);
+    run.inbox.resize(graph.local_count);
   }
-  std::vector<std::uint32_t> in_order;
-  if constexpr (!OrderIndependent<P>) in_order = detail::published_by_id(run);
-  const std::size_t work =
-      sent / static_cast<std::size_t>(run.graph.comm->size()) + run.active.count() + run.direct.size();
-  run.for_fixed_ranges(work, [&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
-    const auto push = [&](std::uint32_t slot) { detail::push_from(run, worker, Slot{slot}, begin, end); };
+  const std::size_t awake = AlwaysActive<P> ? graph.local_count : run.active.count();
+  const std::size_t work = sent / static_cast<std::size_t>(graph.comm->size()) + awake + run.direct.size();
+  run.push_plan.make(graph, run.incoming.all ? nullptr : &run.incoming.set, !OrderIndependent<P>, work, run.team);
+  const detail::ReceivingThread thread_of = run.push_plan.receivers();
+  const std::size_t threads = thread_of.threads, rounds = run.push_plan.rounds();
+  if (run.mailboxes.size() < 2 * threads * threads) run.mailboxes.resize(2 * threads * threads);
+  for (WorkerState<P>& worker : run.workers) {
+    worker.begin(run.superstep, true);
     worker.touched.clear();
-    if (run.incoming.all) {
-      for (std::uint32_t slot = 0; slot < run.graph.slot_count(); ++slot) push(slot);
-    } else if constexpr (!OrderIndependent<P>) {
-      for (const std::uint32_t slot : in_order) push(slot);
-    } else {
-      run.incoming.set.for_each(push);
+  }
+
+  std::size_t round = 0; // its mail is written while that of the round before is read
+  const auto boxes_of = [&](std::size_t r, std::size_t from) {
+    return &run.mailboxes[(r % 2 * threads + from) * threads];
+  };
+  const std::function<void(int)> work_of_round = [&](int number) {
+    const auto thread = static_cast<std::size_t>(number);
+    if (thread >= threads) return;
+    WorkerState<P>& worker = run.workers[thread];
+    for (std::size_t from = 0; round != 0 && from < threads; ++from)
+      detail::read_mail(run, worker, boxes_of(round - 1, from)[thread]);
+    if (round < rounds) return detail::send_mail(run, run.push_plan.piece(round, thread), boxes_of(round, thread));
+
+    const auto is_own = [=](std::uint32_t v) { return thread_of(v) == thread; };
+    for (const ReceivedMessage<ReceivedOf<P>>& m : run.direct.in_range(0, graph.local_count)) {
+      const std::uint32_t v = index(m.target);
+      if (is_own(v) && run.needs_messages(v) && run.takes(v, m.message)) detail::receive(run, worker, v, m.message);
     }
-    for (const ReceivedMessage<ReceivedOf<P>>& m : run.direct.in_range(begin, end))
-      detail::receive(run, worker, index(m.target), m.message);
-    detail::compute_touched(run, worker, begin, end);
-  });
+    run.push_plan.order_if_many(run.touched, thread, worker.touched);
+    detail::compute_touched(run, worker);
+    detail::compute_untouched(run, worker, 0, graph.local_count, is_own);
+  };
+  for (; round <= rounds; ++round) threads == 1 ? work_of_round(0) : run.team.run(work_of_round);
 }
 
 /// \endcond

@@ -10,6 +10,7 @@
 #include <functional>
 #include <limits>
 #include <numeric>
+#include <optional>
 #include <span>
 #include <string>
 #include <type_traits>
@@ -17,6 +18,7 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
+#include "pregel/engine/detail/push_plan.hpp"
 #include "pregel/engine/direct_messages.hpp"
 #include "pregel/engine/program.hpp"
 #include "pregel/engine/run_report.hpp"
@@ -88,6 +90,7 @@ struct RankRun {
       place(last_computed);
       last_computed.assign(graph.local_count, std::numeric_limits<std::uint32_t>::max());
     }
+    if constexpr (Waits<P>) waiting.emplace(threads.size(), last_computed, active);
     if constexpr (kHasContent) {
       for (PublishedMessages<Message>* published : {&incoming, &outgoing}) {
         place(published->messages, graph.slot_count() - graph.local_count);
@@ -116,6 +119,24 @@ struct RankRun {
       return !skipped.has_survived(v) && program.needs_messages(values[v]);
     else
       return true;
+  }
+
+  /// False for a message that the vertex is not computed for.
+  [[nodiscard]] bool takes([[maybe_unused]] std::uint32_t v, [[maybe_unused]] const Received& message) const {
+    if constexpr (FiltersMessages<P>)
+      return !skipped.has_survived(v) && program.takes_message(values[v], message);
+    else
+      return true;
+  }
+  /// Asks for the memory that computing a vertex in PUSH touches.
+  [[gnu::always_inline]] void prefetch_vertex(std::uint32_t v) const noexcept {
+    __builtin_prefetch(&values[v], 1);
+    __builtin_prefetch(&graph.out_degrees[v]);
+    if constexpr (!AlwaysActive<P>) __builtin_prefetch(&last_computed[v], 1);
+    if constexpr (kHasContent) {
+      __builtin_prefetch(&inbox[v]);
+      __builtin_prefetch(&outgoing.messages[v], 1);
+    }
   }
 
   /// What `message` becomes along arc `a` with `weights`.
@@ -165,6 +186,8 @@ struct RankRun {
       ++worker.counts.still_active;
       next_active.set_bit(v);
       if (worker.listing) worker.active.push_back(v);
+    } else if constexpr (Waits<P>) {
+      if (vertex.awaited() != 0) waiting->add(static_cast<std::size_t>(&worker - workers.data()), v, vertex.awaited());
     }
   }
 
@@ -317,8 +340,11 @@ struct RankRun {
   core::HugeVector<std::uint32_t> last_computed; ///< the superstep in which each vertex last ran compute()
   std::vector<WorkerState<P>> workers;           ///< one a thread
 
-  core::HugeVector<Received> inbox; ///< PUSH: what a touched vertex has received, folded
-  VertexSet touched;                ///< PUSH and LIST: vertices that have received something
+  core::HugeVector<Received> inbox;                 ///< PUSH: what a touched vertex has received, folded
+  VertexSet touched;                                ///< PUSH and LIST: vertices that have received something
+  detail::PushPlan push_plan;                       ///< of this superstep
+  std::vector<detail::Mailbox<Received>> mailboxes; ///< PUSH: by the parity of the round, sending and receiving thread
+  std::optional<detail::WaitingVertices> waiting;   ///< if the program waits
 
   HubBlocks hubs;                   ///< vertices that are folded in blocks
   std::vector<Partial<P>> partials; ///< by block

@@ -68,6 +68,7 @@ struct SavedParts {
   ElementArray messages;                  ///< of these, by slot
   DirectElements direct;
   std::size_t survivors = 0; ///< vertices that a confined recovery restores from logs, and load_run() does not
+  detail::WaitingVertices* waiting = nullptr; ///< null where no vertex can wait
 };
 
 /// The tables "vertices", "messages" and "direct" of EngineState (checkpointer.hpp). Local.
@@ -122,7 +123,8 @@ template <class P>
           run.incoming.all,
           elements_at(run.incoming.messages.data()),
           elements_of(run.direct),
-          run.skipped.survivors()};
+          run.skipped.survivors(),
+          run.waiting ? &*run.waiting : nullptr};
 }
 
 /// The parts of `run` between the barrier and the exchange: messages are those that it has sent, with room for
@@ -138,7 +140,9 @@ template <class P>
           run.outgoing.set,
           false,
           elements_at(run.outgoing.messages.data()),
-          elements_of(outbox)};
+          elements_of(outbox),
+          0,
+          run.waiting ? &*run.waiting : nullptr};
 }
 /// \endcond
 } // namespace pregel

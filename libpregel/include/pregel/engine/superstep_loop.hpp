@@ -23,6 +23,9 @@
 
 namespace pregel {
 
+namespace detail {
+class WaitingVertices; // detail/waiting_vertices.hpp
+} // namespace detail
 struct EngineState;      // checkpointer.hpp
 class RankTimesExchange; // rank_times.hpp
 class Replay;            // src/engine/replay.hpp
@@ -113,15 +116,17 @@ class SuperstepLoop {
   /// Whether this superstep is run for lost vertices only.
   [[nodiscard]] bool replaying() const noexcept { return replay_ != nullptr; }
 
-  const DistributedGraph& graph_;  ///< that the program runs on
-  core::ThreadTeam& team_;         ///< this rank's threads
-  RunOptions options_;             ///< of this run
-  AggregatorBoard board_;          ///< the program's aggregators
-  std::uint64_t superstep_ = 0;    ///< that is running
-  SuperstepCounts totals_;         ///< of the last compute phase, over all ranks
-  FoldMode mode_ = FoldMode::none; ///< of the last exchange
-  bool graph_changes_ = false;     ///< change_graph() does something
-  bool mirrors_filled_ = false;    ///< a replay has done that part of this superstep's exchange()
+  const DistributedGraph& graph_;                       ///< that the program runs on
+  core::ThreadTeam& team_;                              ///< this rank's threads
+  RunOptions options_;                                  ///< of this run
+  AggregatorBoard board_;                               ///< the program's aggregators
+  std::uint64_t superstep_ = 0;                         ///< that is running
+  SuperstepCounts totals_;                              ///< of the last compute phase, over all ranks
+  FoldMode mode_ = FoldMode::none;                      ///< of the last exchange
+  bool graph_changes_ = false;                          ///< change_graph() does something
+  bool mirrors_filled_ = false;                         ///< a replay has done that part of this superstep's exchange()
+  detail::WaitingVertices* waiting_vertices_ = nullptr; ///< of a program whose vertices wait
+  std::uint64_t open_bucket_ = 0;                       ///< Context::bucket()
 
  private:
   friend class PartLoop; // whose compute phase communicates
@@ -164,7 +169,8 @@ class SuperstepLoop {
   std::unique_ptr<Replay> replay_; // during a confined recovery
   Straggler straggler_;
   core::Stopwatch phase_time_;
-  bool stop_agreed_ = false; // some rank wants to stop: at the start of the next superstep
+  bool ignores_logs_ = false; // logs no messages, although the job does
+  bool stop_agreed_ = false;  // some rank wants to stop: at the start of the next superstep
 };
 
 } // namespace pregel

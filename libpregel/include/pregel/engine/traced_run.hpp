@@ -78,7 +78,8 @@ template <class P>
     const bool computed = AlwaysActive<P> || run.last_computed[v] == run.superstep;
     const std::uint64_t delivered = run.combining() ? count_distinct(found.senders) : found.senders.size();
     details.delivered += delivered;
-    const bool woken = delivered != 0 && !computed && run.needs_messages(v); // the settled do not listen
+    const auto is_taken = [&](const ReceivedOf<P>& message) { return run.takes(v, message); };
+    const bool woken = !computed && run.needs_messages(v) && std::ranges::any_of(found.messages, is_taken);
     details.wakeups += woken ? 1 : 0;
     if (!describe_vertices) continue;
     VertexTrace row{run.graph.slot_ids[v], computed, delivered, detail::describe(run.program, run.values[v]), ""};

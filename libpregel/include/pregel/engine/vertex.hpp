@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 
+#include "pregel/engine/detail/waiting_vertices.hpp"
 #include "pregel/engine/program.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/input/types.hpp"
@@ -95,11 +96,28 @@ class Vertex {
   /// Whether vote_to_halt() was called in this compute().
   [[nodiscard]] bool halted() const noexcept { return halted_; }
 
+  // For programs with `waits_in_buckets`. The vertex halts, and computes when the wait ends or a message arrives, which
+  // cancels the wait. Of several calls the last one counts. Numbers above 2^62 count as that.
+  /// Waits until the bucket opens. The lowest bucket that any vertex waits for opens when no vertex is active and no
+  /// message is in transit.
+  void wait_for_bucket(std::uint64_t bucket) noexcept { wait(bucket, 1); }
+  /// Waits for that superstep, or for the next if it has begun already. The run does not end before.
+  void wait_for_superstep(std::uint64_t superstep) noexcept { wait(superstep, 2); }
+  /// For the engine.
+  [[nodiscard]] detail::Awaited awaited() const noexcept { return awaited_; }
+
  private:
+  void wait(std::uint64_t number, detail::Awaited kind) noexcept {
+    static_assert(Waits<P>, "a program whose vertices wait declares `static constexpr bool waits_in_buckets = true`");
+    halted_ = true;
+    awaited_ = 2 * std::min(number, detail::kLastAwaited) + kind;
+  }
+
   RankRun<P>& run_;
   WorkerState<P>& worker_;
   LocalId local_;
   bool halted_ = false;
+  detail::Awaited awaited_ = 0;
 };
 
 } // namespace pregel

@@ -20,6 +20,20 @@ struct DirectMessage {
   Message message{}; ///< what the program sent
 };
 
+namespace detail {
+/// PUSH: the messages from one thread to the vertices of another.
+template <class Message>
+struct alignas(128) Mailbox {
+  /// One message.
+  struct Letter {
+    std::uint32_t target,                  ///< a local vertex
+        sender;                            ///< a slot
+    [[no_unique_address]] Message message; ///< after the edge function
+  };
+  std::vector<Letter> mail; ///< in order of sending
+};
+} // namespace detail
+
 /// The counts, lists and messages of one thread.
 template <class P>
 struct alignas(128) WorkerState { // two cache lines: neighbours are prefetched in pairs
@@ -41,7 +55,7 @@ struct alignas(128) WorkerState { // two cache lines: neighbours are prefetched 
   bool listing = false;                        ///< few vertices compute: list who publishes and who stays active
   std::vector<std::uint32_t> published,        ///< local vertices that sent to all neighbours, while listing
       active;                                  ///< local vertices that stay active, while listing
-  std::vector<std::uint32_t> touched;          ///< PUSH: vertices of this thread's range that got a message
+  std::vector<std::uint32_t> touched;          ///< PUSH and LIST: vertices of this thread that got a message
   std::vector<DirectMessage<Received>> outbox; ///< messages to given ids
   std::vector<Received> gathered;              ///< messages of one vertex, where there is no combiner
 

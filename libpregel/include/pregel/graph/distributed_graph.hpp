@@ -3,6 +3,7 @@
 // Vertices are renumbered twice. Within the rank a vertex has a LocalId; hubs come first, because they share cache
 // lines and are read most (measured: 1.3 x on Kronecker graphs). The message array has a Slot for each local vertex,
 // then one MIRROR slot for each remote vertex that a local vertex has an arc from, grouped by owner, hubs first again.
+// If near ids are neighbours, all vertices but the hubs stay near the place of their id.
 // Arcs name slots, so the inner loop of a superstep never sees a global id or a rank. Each list of arcs is in ascending
 // order of the senders' GLOBAL ids: the order in which messages are folded is then the same for every partition, and so
 // are the bits of the result.

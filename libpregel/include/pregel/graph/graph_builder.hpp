@@ -45,8 +45,8 @@ enum class ArcLayout {
 
 /// How a graph is built from its edges.
 struct BuildOptions {
-  bool directed = true;                          ///< false: each edge leads both ways
-  PartitionKind partition = PartitionKind::hash; ///< how vertices are assigned to ranks
+  bool directed = true;                            ///< false: each edge leads both ways
+  PartitionKind partition = PartitionKind::blocks; ///< how vertices are assigned to ranks
   std::optional<Partitioner> partitioner{}; ///< instead of a new one of that kind; of as many ranks as the communicator
   SelfLoops self_loops = SelfLoops::keep;   ///< edges from a vertex to itself
   MultiEdges multi_edges = MultiEdges::keep;        ///< edges that are listed several times

@@ -8,6 +8,7 @@
 #include <bit>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "core/threads/batches.hpp"
@@ -60,6 +61,8 @@ class IdIndex {
     if (entry.used == 0) return std::nullopt;
     return entry.ordinal;
   }
+  /// find() for each of `ids`, with `absent` for nothing; faster than one by one.
+  void find_all(std::span<const std::uint64_t> ids, std::uint32_t absent, std::uint32_t* ordinals) const noexcept;
   /// The ids inserted so far, in no particular order.
   template <class Visit>
   void for_each(Visit&& visit) const {

@@ -48,11 +48,11 @@ struct JobStep {
 
 /// How a job runs, is saved and survives failures.
 struct JobOptions {
-  int threads = 1;                               ///< of each rank
-  PartitionKind partition = PartitionKind::hash; ///< of the graphs that the job loads
-  ArcLayout layout = ArcLayout::automatic;       ///< of their arcs; no result depends on it
-  Distribution distribution{};                   ///< their vertex cut and exchange
-  CheckpointOptions checkpoints{};               ///< none unless a directory or memory is given
+  int threads = 1;                                 ///< of each rank
+  PartitionKind partition = PartitionKind::blocks; ///< of the graphs that the job loads
+  ArcLayout layout = ArcLayout::automatic;         ///< of their arcs; no result depends on it
+  Distribution distribution{};                     ///< their vertex cut and exchange
+  CheckpointOptions checkpoints{};                 ///< none unless a directory or memory is given
   /// What must be equal for the job to go on from the checkpoints of another one: a flat object of option and value.
   nlohmann::json identity = nlohmann::json::object();
   nlohmann::json graph_source = nlohmann::json::object(); ///< the same for the stored graph

@@ -98,9 +98,9 @@ class GraphPart {
 
   /// Sends the first counts[0] items to rank 0, the next counts[1] to rank 1, and so on. `received` gets the items for
   /// this rank in the same form; returns their counts. Collective.
-  template <core::Transferable Item>
-  std::vector<std::size_t> exchange(const std::vector<Item>& items, std::span<const std::size_t> counts,
-                                    std::vector<Item>& received) {
+  template <core::Transferable Item, class Allocator>
+  std::vector<std::size_t> exchange(const std::vector<Item, Allocator>& items, std::span<const std::size_t> counts,
+                                    std::vector<Item, Allocator>& received) {
     return exchange_bytes(std::as_bytes(std::span(items)), sizeof(Item), counts, [&](std::size_t total) {
       received.resize(total);
       return reinterpret_cast<std::byte*>(received.data());

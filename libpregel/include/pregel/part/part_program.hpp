@@ -21,7 +21,8 @@ namespace pregel {
 /// What a part program declares before it runs. All members are local.
 class PartState {
  public:
-  AggregatorRegistry aggregators; ///< as for a vertex program
+  AggregatorRegistry aggregators;    ///< as for a vertex program
+  bool accepts_message_logs = false; ///< a job with message logs is not refused; all vertices roll back in it
 
   /// Checkpoints keep the first element of `values` for local vertex 0, and so on; `values` grows if it is too short.
   /// At most one call: use a struct for several values.

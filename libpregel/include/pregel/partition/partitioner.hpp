@@ -25,6 +25,7 @@ enum class PartitionKind {
   fennel, ///< the same with Fennel's objective
   scotch, ///< multilevel, by the Scotch library on rank 0
   file,   ///< as Distribution::partition_file lists them
+  blocks, ///< a hash of blocks of ids if near ids are neighbours and the load stays even; otherwise `hash`
 };
 
 /// The kinds that this build can compute: all but `file`, and `scotch` only with its library. Local.
@@ -39,6 +40,9 @@ class Partitioner {
  public:
   /// Even for any ids (PartitionKind::hash). What a rank owns with one `salt` is spread over all ranks by another. Local.
   [[nodiscard]] static Partitioner hash(int ranks, std::uint64_t salt = 0);
+  /// Ids that differ in their lowest `bits` only stay together (PartitionKind::blocks). The hash is Fibonacci's, which
+  /// deals any run of consecutive blocks evenly. Local.
+  [[nodiscard]] static Partitioner blocks(int ranks, int bits);
   /// Id mod `ranks` (PartitionKind::modulo). Local.
   [[nodiscard]] static Partitioner modulo(int ranks);
   /// `first_ids[r]` is the smallest id of rank r+1 (ranks-1 ascending values).
@@ -54,7 +58,9 @@ class Partitioner {
   [[nodiscard]] static Partitioner listed(const core::Communicator& comm, PartitionKind kind,
                                           std::span<const GlobalId> ids, std::span<const int> owners);
   /// Whether partitioners of this kind are made by listed(). Local.
-  [[nodiscard]] static bool is_listed(PartitionKind kind) noexcept { return kind > PartitionKind::range; }
+  [[nodiscard]] static bool is_listed(PartitionKind kind) noexcept {
+    return kind > PartitionKind::range && kind != PartitionKind::blocks;
+  }
 
   /// After the ranks `lost` (ascending) have died: the survivors, renumbered in order, keep what they have, and what
   /// the dead owned is dealt out evenly to all of them. Local.
@@ -68,6 +74,8 @@ class Partitioner {
   [[nodiscard]] bool has_failures() const noexcept { return !failures_.empty() || salt_ != 0; }
   /// As given to hash(); else 0.
   [[nodiscard]] std::uint64_t salt() const noexcept { return salt_; }
+  /// As given to blocks(); else 0.
+  [[nodiscard]] int block_bits() const noexcept { return block_bits_; }
   /// What each call of without() was given, the first call first.
   [[nodiscard]] std::vector<std::vector<int>> lost_ranks() const;
   /// Number of living ranks: owner() is below it.
@@ -102,6 +110,9 @@ class Partitioner {
       case PartitionKind::hash:
         return static_cast<int>(
             (static_cast<core::Uint128>(core::mix64(n + salt_)) * static_cast<unsigned>(first_ranks_)) >> 64);
+      case PartitionKind::blocks:
+        return static_cast<int>(
+            ((n >> block_bits_) * 0x9e3779b97f4a7c15ULL >> 32) * static_cast<unsigned>(first_ranks_) >> 32);
       case PartitionKind::modulo: return static_cast<int>(n % static_cast<unsigned>(first_ranks_));
       case PartitionKind::range: break;
       default: return listed_owner(id);
@@ -115,6 +126,7 @@ class Partitioner {
   int ranks_;
   int first_ranks_; // before any failure
   std::uint64_t salt_ = 0;
+  int block_bits_ = 0;
   std::vector<std::uint64_t> first_ids_;
   std::shared_ptr<const Owners> owners_;
   std::vector<Failure> failures_;

@@ -28,7 +28,7 @@ void ForestProgram::declare(PartState& state) {
 void ForestProgram::step(GraphPart& part) {
   if (part.superstep() == 0) {
     for (std::uint32_t v = 0; v < graph_.local_count; ++v) values_[v] = {graph_.slot_ids[v], {}};
-    light_ = light_edges(graph_);
+    light_ = light_edges(graph_, part.team());
   } else {
     merge_trees(light_);
   }
@@ -137,7 +137,7 @@ void ForestProgram::restore(GraphPart& part, const core::checkpoint::Part& /*tab
       if (has_edge(values_[v].edge) == (values_[v].parent == graph_.slot_ids[v])) refuse_cycle();
   };
   require_trees();
-  light_ = light_edges(graph_);
+  light_ = light_edges(graph_, part.team());
   for (std::uint32_t v = 0; v < graph_.local_count; ++v)
     if (has_edge(values_[v].edge)) hanging.push_back(v);
   point_to_roots(part, std::move(hanging));

@@ -43,8 +43,8 @@ class Trees {
 
 class LocalForest {
  public:
-  explicit LocalForest(const DistributedGraph& graph)
-      : graph_(graph), trees_(graph.slot_count()), number_of_slot_(graph.slot_count()) {
+  LocalForest(const DistributedGraph& graph, core::ThreadTeam& team)
+      : graph_(graph), team_(team), trees_(graph.slot_count()), number_of_slot_(graph.slot_count()) {
     for (std::uint32_t i = 0; i < graph.slot_count(); ++i) number_of_slot_[graph.slot_of_ordinal[i]] = i;
   }
 
@@ -74,18 +74,24 @@ class LocalForest {
   template <class Keep>
   [[nodiscard]] std::vector<NumberedEdge> select(Keep&& keep) const {
     const Rows<Slot>& arcs = graph_.in_arcs;
-    std::vector<NumberedEdge> edges;
-    edges.reserve(arcs.entries.size());
-    arcs.weights.visit([&](const auto& weights) {
-      for (std::uint32_t v = 0; v < graph_.local_count; ++v) {
-        for (std::uint64_t a = arcs.offsets[v]; a < arcs.offsets[v + std::size_t{1}]; ++a) {
-          const std::uint32_t sender = index(arcs.entries[a]);
-          const auto edge = [&] { return edge_of(v, sender, static_cast<double>(weights[a])); };
-          if (keep(edge, v, sender) && (sender >= graph_.local_count || sender < v)) edges.push_back(edge());
+    std::vector<std::vector<NumberedEdge>> found(static_cast<std::size_t>(team_.size()));
+    found.front().reserve(arcs.entries.size());
+    team_.for_blocks(graph_.local_count, 1024, [&](int thread, std::size_t begin, std::size_t end) {
+      std::vector<NumberedEdge> edges = std::move(found[static_cast<std::size_t>(thread)]);
+      arcs.weights.visit([&](const auto& weights) {
+        for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) {
+          for (std::uint64_t a = arcs.offsets[v]; a < arcs.offsets[v + std::size_t{1}]; ++a) {
+            const std::uint32_t sender = index(arcs.entries[a]);
+            const auto edge = [&] { return edge_of(v, sender, static_cast<double>(weights[a])); };
+            if (keep(edge, v, sender) && (sender >= graph_.local_count || sender < v)) edges.push_back(edge());
+          }
         }
-      }
+      });
+      found[static_cast<std::size_t>(thread)] = std::move(edges);
     });
-    return edges;
+    for (const auto& more : std::span(found).subspan(1))
+      found.front().insert(found.front().end(), more.begin(), more.end());
+    return std::move(found.front());
   }
 
   /// The edge at about position 2 * vertices in their order, or the median if that comes first: estimated from a
@@ -107,8 +113,7 @@ class LocalForest {
 
   /// Adds the lightest of `edges` that connects two trees, then the next, and so on.
   void add(std::span<NumberedEdge> edges) {
-    constexpr std::size_t kFew = 4096;
-    while (edges.size() > kFew) {
+    while (edges.size() > (team_.size() == 1 ? kFew : 16 * kFew * static_cast<std::size_t>(team_.size()))) {
       const NumberedEdge pivot = median_of_some(edges);
       const auto heavier = std::partition(edges.begin(), edges.end(), [&](const auto& e) { return e < pivot; });
       add({edges.begin(), heavier});
@@ -116,10 +121,27 @@ class LocalForest {
           std::partition(heavier, edges.end(), [&](const auto& e) { return trees_.root(e.a) != trees_.root(e.b); });
       edges = {heavier, end};
     }
-    std::ranges::sort(edges, std::less());
+    sort(edges);
     for (const NumberedEdge& edge : edges) {
       if (trees_.join(edge.a, edge.b)) found_.push_back(edge);
     }
+  }
+  /// Halves the edges until each thread has some pieces to sort.
+  void sort(std::span<NumberedEdge> edges) {
+    std::vector<std::span<NumberedEdge>> pieces{edges};
+    while (pieces.size() < 4 * static_cast<std::size_t>(team_.size()) && edges.size() / pieces.size() > kFew) {
+      std::vector<std::span<NumberedEdge>> halves(2 * pieces.size());
+      team_.for_blocks(pieces.size(), 1, [&](int, std::size_t i, std::size_t) {
+        const std::span<NumberedEdge> piece = pieces[i];
+        const NumberedEdge pivot = piece.empty() ? NumberedEdge{} : median_of_some(piece);
+        const auto heavier = std::partition(piece.begin(), piece.end(), [&](const auto& e) { return e < pivot; });
+        halves[2 * i] = {piece.begin(), heavier};
+        halves[2 * i + 1] = {heavier, piece.end()};
+      });
+      pieces.swap(halves);
+    }
+    team_.for_blocks(pieces.size(), 1,
+                     [&](int, std::size_t i, std::size_t) { std::ranges::sort(pieces[i], std::less()); });
   }
   [[nodiscard]] static NumberedEdge median_of_some(std::span<const NumberedEdge> edges) {
     constexpr std::size_t kLookedAt = 31;
@@ -129,7 +151,10 @@ class LocalForest {
     return some[kLookedAt / 2];
   }
 
+  static constexpr std::size_t kFew = 4096; // edges that a thread sorts
+
   const DistributedGraph& graph_;
+  core::ThreadTeam& team_;
   Trees trees_;                               // by number
   std::vector<std::uint32_t> number_of_slot_; // the ordinal of its id
   std::vector<NumberedEdge> found_;
@@ -137,11 +162,11 @@ class LocalForest {
 
 } // namespace
 
-LightEdges light_edges(const DistributedGraph& graph) {
+LightEdges light_edges(const DistributedGraph& graph, core::ThreadTeam& team) {
   LightEdges light;
   light.roots.reserve(graph.slot_count());
   for (const std::uint32_t slot : graph.slot_of_ordinal) light.roots.push_back(graph.slot_ids[slot]);
-  for (const auto& [weight, a, b] : LocalForest(graph).edges())
+  for (const auto& [weight, a, b] : LocalForest(graph, team).edges())
     light.edges.push_back({{weight, number(light.roots[a]), number(light.roots[b])}, a, b});
   return light;
 }

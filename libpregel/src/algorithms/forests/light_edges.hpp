@@ -5,6 +5,7 @@
 #include <tuple>
 #include <vector>
 
+#include "core/threads/thread_team.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 
 namespace pregel {
@@ -31,7 +32,7 @@ struct LightEdges {
 /// The forest of a rank's part, where every vertex is a tree. An edge that is the heaviest of a cycle in the part is
 /// the heaviest of a cycle in the graph, and so in no forest of it. `graph` must have its arcs both ways, no loops and
 /// no repeats. Local.
-[[nodiscard]] LightEdges light_edges(const DistributedGraph& graph);
+[[nodiscard]] LightEdges light_edges(const DistributedGraph& graph, core::ThreadTeam& team);
 
 /// After trees have grown together, which then have equal roots: makes them one, and leaves out the edges inside trees
 /// and those that are the heaviest of a cycle. Local.

@@ -1,7 +1,7 @@
 // How oriented lists travel. In each round the lists of some vertices go, once to each rank, to the owners of the
-// vertices that they name. A list is sent as 64-bit words: the id of its vertex, its length, the ids, and with widths
-// one bit an entry. The receiver turns ids into its own numbers and forgets those that it does not know: they are
-// neighbours of none of its vertices, so no triangle that it can find has them.
+// vertices that they name. A list is sent as 32-bit words: its length, the id of its vertex, the ids of its entries, and
+// with widths one bit an entry. An id takes two words if any needs them. The receiver turns ids into slots; those that
+// it does not know are neighbours of none of its vertices, so no triangle that it can find has them.
 //
 // Which vertices take part in a round hangs on their ids alone, so that rounds are the same on any number of ranks.
 #pragma once
@@ -15,53 +15,55 @@
 
 namespace pregel {
 
-/// The list of a vertex, in the numbers of this rank.
-struct NumberedList {
-  std::uint32_t number = 0; ///< of the vertex
-  std::vector<std::uint32_t> entries;
-  std::vector<std::uint8_t> widths; ///< as many, or none
+/// Some lists, one after the other, so that a loop over them can prefetch beyond the end of each.
+struct alignas(128) ListBatch {
+  static constexpr std::size_t kPadding = 16; ///< entries behind the last list, which may be read
+  struct Head {
+    std::uint32_t slot, length;
+  };
+
+  core::UntouchedVector<Head> heads;
+  core::UntouchedVector<std::uint32_t> entries; ///< slots
+  core::UntouchedVector<std::uint8_t> widths;   ///< if the lists have them
 };
 
+/// The lists of one round: this rank's own, and those that have arrived. Members are local unless marked.
 class ListExchange {
  public:
-  /// `graph` and `lists` must outlive this.
-  ListExchange(const DistributedGraph& graph, const OrientedLists& lists) : graph_(graph), lists_(lists) {}
+  /// Both must outlive this.
+  ListExchange(const DistributedGraph& graph, const OrientedLists& lists)
+      : graph_(graph), lists_(lists), id_words_(graph.largest_id >> 32 == 0 ? 1 : 2) {}
 
-  [[nodiscard]] static std::uint64_t round_of(GlobalId id, std::uint64_t rounds) noexcept;
-
-  /// Makes round `round` of `rounds` ready: finds this rank's vertices in it and packs their lists. Local.
-  void pack(std::uint64_t round, std::uint64_t rounds);
-  /// Entries of this rank's lists in the round. Local.
-  [[nodiscard]] std::uint64_t entries() const noexcept { return entries_; }
-  /// Sends what was packed; what arrives replaces what had arrived. Collective.
-  void exchange(GraphPart& part);
-
-  /// This rank's own lists of the round, then those that arrived. Local.
-  [[nodiscard]] std::size_t size() const noexcept { return own_.size() + arrived_.size(); }
-  /// Writes the i-th into `list`, for the calling thread. Local.
-  void read(std::size_t i, NumberedList& list) const;
-  /// Gives the memory of the last round back. Local.
-  void clear();
+  /// Sends this rank's lists of a round, and returns the number of their entries. Collective.
+  std::uint64_t exchange(GraphPart& part, std::uint64_t round, std::uint64_t rounds);
+  /// Number of batches of that round.
+  [[nodiscard]] std::size_t size() const noexcept { return own_batches() + arrived_.size() - 1; }
+  void read(std::size_t i, ListBatch& batch) const;
 
  private:
-  void find_own(std::uint64_t round, std::uint64_t rounds);
-  /// Words that a list of `length` entries takes.
-  [[nodiscard]] std::size_t words_for(std::size_t length) const noexcept {
-    return 2 + length + (lists_.with_widths ? (length + 63) / 64 : 0);
+  using Words = core::UntouchedVector<std::uint32_t>;
+  static constexpr std::size_t kVerticesPerBatch = 256;
+
+  [[nodiscard]] std::size_t own_batches() const noexcept {
+    return (graph_.local_count + kVerticesPerBatch - 1) / kVerticesPerBatch;
   }
-  /// The other ranks that own a vertex of the list of `number`.
-  void find_destinations(std::uint32_t number, std::vector<int>& destinations);
-  void write(std::uint32_t number, std::uint64_t* words) const;
+  [[nodiscard]] std::size_t words_for(std::size_t length) const noexcept {
+    return 1 + (1 + length) * id_words_ + (lists_.with_widths ? (length + 31) / 32 : 0);
+  }
+  std::size_t find_own(std::size_t i, std::uint64_t round, std::uint64_t rounds);
+  [[nodiscard]] std::span<const std::uint32_t> own(std::size_t i) const noexcept {
+    return {&own_[i * kVerticesPerBatch], own_counts_[i]};
+  }
+  void read_own(std::span<const std::uint32_t> vertices, ListBatch& batch) const;
+  void read_arrived(std::span<const std::uint32_t> words, ListBatch& batch) const;
+  void pack(const ListBatch& batch, std::span<Words> by_rank) const;
 
   const DistributedGraph& graph_;
   const OrientedLists& lists_;
-  std::vector<std::uint32_t> own_; // numbers of this rank's vertices with lists in the round
-  std::uint64_t entries_ = 0;
-  std::vector<std::uint32_t> last_seen_; // per rank: list that was last found to name a vertex of it
-  std::uint32_t seen_ = 0;
-  std::vector<std::size_t> send_counts_;
-  std::vector<std::uint64_t> send_, received_;
-  std::vector<std::size_t> arrived_; // where each list begins in received_
+  std::size_t id_words_;
+  Words own_, own_counts_; // the vertices of each batch that take part in the round, and how many
+  Words received_;
+  std::vector<std::size_t> arrived_{0}; // where each batch begins in received_, and the end
 };
 
 } // namespace pregel

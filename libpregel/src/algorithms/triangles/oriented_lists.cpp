@@ -1,103 +1,107 @@
 #include "oriented_lists.hpp"
 
 #include <algorithm>
+#include <array>
+#include <atomic>
 #include <bit>
 #include <cstddef>
 #include <utility>
+#include <vector>
 
-#include "../kernel_support.hpp"
-#include "pregel/graph/detail/radix_sort.hpp"
+#include "core/threads/batches.hpp"
 
 namespace pregel {
 namespace {
 
 constexpr std::size_t kVerticesPerBlock = 1024;
+constexpr std::uint32_t kNoSlot = ~0U;
 
-/// Calls visit(slot, marks) for each neighbour of v once, ascending by id; `marks` are those of all its arcs, or-ed, if
-/// asked for. Arcs of one neighbour stand together.
-template <bool kMarks, class Visit>
-void visit_neighbours(const DistributedGraph& graph, std::uint32_t v, Visit&& visit) {
-  const Rows<Slot>& arcs = graph.in_arcs;
-  const std::uint64_t end = arcs.offsets[v + std::size_t{1}];
-  for (std::uint64_t a = arcs.offsets[v]; a < end;) {
-    const Slot neighbour = arcs.entries[a];
-    unsigned marks = 0;
-    for (; a < end && arcs.entries[a] == neighbour; ++a) {
-      if constexpr (kMarks) marks |= static_cast<unsigned>(arcs.weights[a]);
+/// By slot. An edge points to the smaller key.
+core::UntouchedVector<std::uint64_t> keys_of(const DistributedGraph& graph, std::span<const std::uint32_t> degrees,
+                                             core::ThreadTeam& team) {
+  core::UntouchedVector<std::uint64_t> keys(graph.slot_count());
+  const bool are_ids_short = graph.largest_id >> 32 == 0; // else ordinals stand for them
+  team.for_blocks(keys.size(), 256 * kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
+    for (std::size_t i = begin; i < end; ++i) {
+      const std::size_t slot = are_ids_short ? i : graph.slot_of_ordinal[i];
+      keys[slot] = std::uint64_t{~degrees[slot]} << 32 | (are_ids_short ? number(graph.slot_ids[i]) : i);
     }
-    if (index(neighbour) != v) visit(neighbour, marks);
-  }
-}
-
-/// All slots by descending degree, equal ones by ascending id.
-std::vector<Slot> slots_in_order(const DistributedGraph& graph, std::span<const std::uint32_t> degrees) {
-  std::vector<PlainArc> keys;
-  keys.reserve(graph.slot_count());
-  for (std::uint32_t ordinal = 0; ordinal < graph.slot_count(); ++ordinal) // ascending by id
-    keys.push_back({std::uint64_t{~degrees[graph.slot_of_ordinal[ordinal]]} << 32 | ordinal});
-  radix_sort(keys, 64);
-  std::vector<Slot> slots;
-  slots.reserve(keys.size());
-  for (const PlainArc& key : keys) slots.push_back(Slot{graph.slot_of_ordinal[static_cast<std::uint32_t>(key.key)]});
-  return slots;
-}
-
-/// Fills the list of local vertex v, whose place is known.
-void fill_list(const DistributedGraph& graph, std::uint32_t v, bool widths, OrientedLists& lists) {
-  const std::uint32_t number = lists.number_of_slot[v];
-  std::uint64_t next = lists.offsets[number];
-  if (!widths) {
-    visit_neighbours<false>(graph, v, [&](Slot x, unsigned) {
-      if (lists.number_of_slot[index(x)] < number) lists.entries[next++] = lists.number_of_slot[index(x)];
-    });
-    std::sort(lists.entries.data() + lists.offsets[number], lists.entries.data() + next);
-    return;
-  }
-  std::vector<std::pair<std::uint32_t, std::uint8_t>> found;
-  visit_neighbours<true>(graph, v, [&](Slot x, unsigned marks) {
-    if (lists.number_of_slot[index(x)] < number)
-      found.emplace_back(lists.number_of_slot[index(x)], static_cast<std::uint8_t>(std::popcount(marks)));
   });
-  std::ranges::sort(found);
-  for (const auto& [x, width] : found) {
-    lists.entries[next] = x;
-    lists.widths[next++] = width;
+  return keys;
+}
+
+/// Writes the list of `v` and returns its length. Arcs of one neighbour stand together.
+std::size_t write_list(const Rows<Slot>& arcs, const std::uint64_t* keys, std::size_t v, std::uint32_t* list) {
+  const Slot* const neighbours = arcs.entries.data();
+  const std::uint64_t own = keys[v], last = arcs.entries.size() - 1;
+  std::size_t length = 0;
+  std::uint32_t before = kNoSlot;
+  for (std::uint64_t a = arcs.offsets[v], end = arcs.offsets[v + 1]; a < end; ++a) {
+    __builtin_prefetch(keys + index(neighbours[std::min(a + core::kPrefetchDistance, last)]));
+    const std::uint32_t x = list[length] = index(neighbours[a]);
+    length += (keys[x] < own ? 1U : 0U) & (std::exchange(before, x) != x ? 1U : 0U);
+  }
+  return length;
+}
+
+void write_widths(const Rows<Slot>& arcs, std::size_t v, std::span<const std::uint32_t> list, std::uint8_t* widths) {
+  std::uint64_t a = arcs.offsets[v];
+  for (const std::uint32_t x : list) {
+    while (index(arcs.entries[a]) != x) ++a;
+    unsigned marks = 0;
+    for (; a < arcs.offsets[v + 1] && index(arcs.entries[a]) == x; ++a) marks |= static_cast<unsigned>(arcs.weights[a]);
+    *widths++ = static_cast<std::uint8_t>(std::popcount(marks));
   }
 }
 
 } // namespace
 
-core::HugeVector<std::uint32_t> count_neighbours(const DistributedGraph& graph, core::ThreadTeam& team) {
-  core::HugeVector<std::uint32_t> degrees(graph.slot_count(), 0);
+core::UntouchedVector<std::uint32_t> count_neighbours(const DistributedGraph& graph, core::ThreadTeam& team) {
+  core::UntouchedVector<std::uint32_t> degrees(graph.slot_count());
+  const Rows<Slot>& arcs = graph.in_arcs;
   team.for_blocks(graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
-    for (std::size_t v = begin; v < end; ++v)
-      visit_neighbours<false>(graph, static_cast<std::uint32_t>(v), [&](Slot, unsigned) { ++degrees[v]; });
+    for (std::size_t v = begin; v < end; ++v) {
+      const std::span<const Slot> row = arcs.row(v);
+      const Slot self{static_cast<std::uint32_t>(v)};
+      std::uint32_t count = !row.empty() && row[0] != self ? 1 : 0;
+      for (std::size_t i = 1; i < row.size(); ++i)
+        count += (row[i] != row[i - 1] ? 1U : 0U) & (row[i] != self ? 1U : 0U);
+      degrees[v] = count;
+    }
   });
   return degrees;
 }
 
 OrientedLists orient(const DistributedGraph& graph, std::span<const std::uint32_t> degrees, bool widths,
                      core::ThreadTeam& team) {
+  const Rows<Slot>& arcs = graph.in_arcs;
+  const core::UntouchedVector<std::uint64_t> keys = keys_of(graph, degrees, team);
   OrientedLists lists;
-  lists.slot_of_number = slots_in_order(graph, degrees);
-  lists.number_of_slot.resize(graph.slot_count());
-  for (std::uint32_t n = 0; n < graph.slot_count(); ++n) lists.number_of_slot[index(lists.slot_of_number[n])] = n;
-  lists.offsets.assign(graph.slot_count() + std::size_t{1}, 0);
-  team.for_blocks(graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
-    for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) {
-      const std::uint32_t number = lists.number_of_slot[v];
-      std::uint64_t length = 0;
-      visit_neighbours<false>(graph, v,
-                              [&](Slot x, unsigned) { length += lists.number_of_slot[index(x)] < number ? 1 : 0; });
-      lists.offsets[number + std::size_t{1}] = length;
-    }
-  });
-  for (std::size_t n = 0; n < graph.slot_count(); ++n) lists.offsets[n + 1] += lists.offsets[n];
-  lists.entries.resize(lists.offsets.back());
+  lists.places.resize(graph.slot_count() + std::size_t{1});
+  std::fill(lists.places.begin() + graph.local_count, lists.places.end(), OrientedLists::Place{0, 0});
+  lists.entries.resize(arcs.entries.size() +
+                       OrientedLists::kPadding); // about half is written, and the rest takes no memory
   lists.with_widths = widths;
-  if (widths) lists.widths.resize(lists.offsets.back());
-  team.for_blocks(graph.local_count, kVerticesPerBlock, [&](int, std::size_t begin, std::size_t end) {
-    for (auto v = static_cast<std::uint32_t>(begin); v < end; ++v) fill_list(graph, v, widths, lists);
+  if (widths) lists.widths.resize(arcs.entries.size());
+
+  std::atomic<std::uint64_t> used{0};
+  std::vector<core::UntouchedVector<std::uint32_t>> buffers(static_cast<std::size_t>(team.size()));
+  team.for_blocks(graph.local_count, kVerticesPerBlock, [&](int thread, std::size_t begin, std::size_t end) {
+    core::UntouchedVector<std::uint32_t>& buffer = buffers[static_cast<std::size_t>(thread)];
+    if (const std::uint64_t room = arcs.offsets[end] - arcs.offsets[begin] + 1; buffer.size() < room) {
+      buffer.clear();
+      buffer.resize(room);
+    }
+    std::array<std::uint64_t, kVerticesPerBlock + 1> starts;
+    starts[0] = 0;
+    for (std::size_t i = 0; i < end - begin; ++i)
+      starts[i + 1] = starts[i] + write_list(arcs, keys.data(), begin + i, buffer.data() + starts[i]);
+    const std::uint64_t first = used.fetch_add(starts[end - begin]);
+    std::copy_n(buffer.data(), starts[end - begin], lists.entries.data() + first);
+    for (std::size_t i = 0; i < end - begin; ++i)
+      lists.places[begin + i] = {first + starts[i], starts[i + 1] - starts[i]};
+    for (auto v = static_cast<std::uint32_t>(begin); widths && v < end; ++v)
+      write_widths(arcs, v, lists.list(v), lists.widths.data() + lists.places[v].first);
   });
   return lists;
 }

@@ -1,7 +1,7 @@
 #include "triangle_program.hpp"
 
 #include <algorithm>
-#include <cstring>
+#include <atomic>
 #include <numeric>
 #include <utility>
 
@@ -49,9 +49,7 @@ void TriangleProgram::step(GraphPart& part) {
   if (graph_.comm->rank() == 0) context.aggregate(triangle_sum_, context.aggregated(triangle_sum_).value_or(0));
   if (lists_arrived()) context.aggregate(triangle_sum_, intersect_round(part));
   if (lists_leave()) {
-    exchange_->pack(superstep_ - 1, rounds_);
-    exchange_->exchange(part);
-    sent = exchange_->entries();
+    sent = exchange_->exchange(part, superstep_ - 1, rounds_);
   } else if (counts_leave()) {
     exchange_counts(part);
     sent = vertices_with_neighbours();
@@ -77,26 +75,25 @@ void TriangleProgram::choose_rounds(Context& context) {
 
 void TriangleProgram::prepare_lists(core::ThreadTeam& team) {
   lists_ = orient(graph_, degrees_, triangles_.weigh_sides, team);
-  exchange_.emplace(graph_, lists_);
+  exchange_ = std::make_unique<ListExchange>(graph_, lists_);
   workers_.clear();
-  for (int t = 0; t < team.size(); ++t) workers_.emplace_back(lists_);
+  workers_.resize(static_cast<std::size_t>(team.size()));
 }
 
 /// Returns the number of triangles found.
 std::uint64_t TriangleProgram::intersect_round(GraphPart& part) {
-  constexpr std::size_t kListsPerBlock = 64;
-  std::vector<std::uint64_t> found(workers_.size(), 0);
-  part.for_blocks(exchange_->size(), kListsPerBlock, [&](int thread, std::size_t begin, std::size_t end) {
-    Intersector& worker = workers_[static_cast<std::size_t>(thread)];
-    std::uint64_t sum = 0;
+  std::atomic<std::uint64_t> found{0};
+  std::vector<ListBatch> batches(workers_.size());
+  part.for_blocks(exchange_->size(), 4, [&](int thread, std::size_t begin, std::size_t end) {
+    std::optional<Intersector>& worker = workers_[static_cast<std::size_t>(thread)];
+    ListBatch& batch = batches[static_cast<std::size_t>(thread)];
+    if (!worker) worker.emplace(lists_);
     for (std::size_t i = begin; i < end; ++i) {
-      exchange_->read(i, worker.scratch);
-      sum += worker.intersect(worker.scratch);
+      exchange_->read(i, batch);
+      found += worker->intersect(batch);
     }
-    found[static_cast<std::size_t>(thread)] += sum;
   });
-  exchange_->clear();
-  return std::accumulate(found.begin(), found.end(), std::uint64_t{0});
+  return found;
 }
 
 std::uint64_t TriangleProgram::vertices_with_neighbours() const {
@@ -116,21 +113,26 @@ void TriangleProgram::aggregate_results(Context& context) {
 void TriangleProgram::exchange_counts(GraphPart& part) {
   const ExchangePlan& plan = graph_.plan;
   const auto ranks = static_cast<std::size_t>(graph_.comm->size());
-  std::vector<std::uint64_t> send(graph_.slot_count() - graph_.local_count);
-  for (std::uint32_t m = 0; m < send.size(); ++m) send[m] = counted(Slot{graph_.local_count + m});
-  for (std::uint32_t v = 0; v < graph_.local_count; ++v) counts_[v] += counted(Slot{v});
-  for (Intersector& worker : workers_) worker.forget_counts();
+  core::HugeVector<std::uint64_t> send(graph_.slot_count() - graph_.local_count), received;
+  part.for_blocks(graph_.slot_count(), 65536, [&](int, std::size_t begin, std::size_t end) {
+    for (const std::optional<Intersector>& worker : workers_) {
+      if (!worker) continue;
+      const std::size_t local_end = std::clamp<std::size_t>(graph_.local_count, begin, end);
+      for (std::size_t v = begin; v < local_end; ++v) counts_[v] += worker->counts()[v];
+      for (std::size_t slot = local_end; slot < end; ++slot) send[slot - graph_.local_count] += worker->counts()[slot];
+    }
+  });
+  workers_.clear();
 
-  std::vector<std::size_t> lengths;
-  for (std::size_t p = 0; p < ranks; ++p) lengths.push_back(plan.receive_offsets[p + 1] - plan.receive_offsets[p]);
-  std::vector<std::uint64_t> received;
+  std::vector<std::size_t> lengths(ranks);
+  for (std::size_t p = 0; p < ranks; ++p) lengths[p] = plan.receive_offsets[p + 1] - plan.receive_offsets[p];
   part.exchange(send, lengths, received);
   for (std::size_t i = 0; i < received.size(); ++i) counts_[index(plan.send_vertices[i])] += received[i];
 }
 
-std::uint64_t TriangleProgram::counted(Slot slot) const noexcept {
+std::uint64_t TriangleProgram::counted(std::size_t slot) const noexcept {
   std::uint64_t sum = 0;
-  for (const Intersector& worker : workers_) sum += worker.counted(lists_.number_of_slot[index(slot)]);
+  for (const std::optional<Intersector>& worker : workers_) sum += worker ? worker->counts()[slot] : 0;
   return sum;
 }
 
@@ -140,12 +142,13 @@ std::uint64_t TriangleProgram::counted(Slot slot) const noexcept {
 std::vector<std::uint64_t> TriangleProgram::count_deliveries() const {
   std::vector<std::uint64_t> delivered(graph_.local_count, 0);
   if (lists_leave()) {
-    NumberedList list;
+    ListBatch batch;
     for (std::size_t i = 0; i < exchange_->size(); ++i) {
-      exchange_->read(i, list);
-      for (const std::uint32_t x : list.entries) {
-        const Slot slot = lists_.slot_of_number[x];
-        if (index(slot) < graph_.local_count) ++delivered[index(slot)];
+      exchange_->read(i, batch);
+      const std::uint32_t* next = batch.entries.data();
+      for (const ListBatch::Head& head : batch.heads) {
+        for (const std::uint32_t x : std::span(std::exchange(next, next + head.length), head.length))
+          if (x < graph_.local_count) ++delivered[x];
       }
     }
   } else if (superstep_ == 0 || counts_leave()) {
@@ -173,11 +176,11 @@ void TriangleProgram::trace(TraceDetails& details, bool describe_vertices) const
 /// lists under way are not saved: they are made again.
 Part TriangleProgram::save() {
   const bool counting = !workers_.empty();
-  std::vector<std::uint64_t> counts = counts_;
+  std::vector<std::uint64_t> counts(counts_.begin(), counts_.end());
   std::vector<GlobalId> targets;
   std::vector<std::uint64_t> owed;
   for (std::uint32_t s = 0; counting && s < graph_.slot_count(); ++s) {
-    const std::uint64_t count = counted(Slot{s});
+    const std::uint64_t count = counted(s);
     if (s < graph_.local_count) {
       counts[s] += count;
     } else if (count != 0) {
@@ -210,9 +213,7 @@ void TriangleProgram::restore(GraphPart& part, const Part& tables) {
   superstep_ = part.superstep();
   exchange_degrees(part);
   if (superstep_ > 1) prepare_lists(part.team());
-  if (!lists_arrived()) return;
-  exchange_->pack(superstep_ - 2, rounds_);
-  exchange_->exchange(part);
+  if (lists_arrived()) (void)exchange_->exchange(part, superstep_ - 2, rounds_);
 }
 
 } // namespace pregel

@@ -7,7 +7,7 @@
 //                the last round sends what it has counted for other ranks' vertices to their owners
 //   R+2          all counts are complete
 //
-// The triangle of u, v, w in the order of the numbers from last to first is found where v lives: u's list names v and
+// The triangle of u, v, w in the order in which the edges point is found where v lives: u's list names v and
 // w, v's list names w. A list that has arrived is marked in an array, and the list of each local v in it is run along
 // the marks: no branch, no merge (intersect.hpp).
 //
@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -70,7 +71,7 @@ class TriangleProgram final : public PartProgram {
   [[nodiscard]] bool lists_arrived() const noexcept { return superstep_ >= 2 && superstep_ - 2 < rounds_; }
   [[nodiscard]] bool counts_leave() const noexcept { return superstep_ == rounds_ + 1; }
   /// What this rank has counted for a slot and not sent yet.
-  [[nodiscard]] std::uint64_t counted(Slot slot) const noexcept;
+  [[nodiscard]] std::uint64_t counted(std::size_t slot) const noexcept;
   [[nodiscard]] std::vector<std::uint64_t> count_deliveries() const;
 
   const DistributedGraph& graph_;
@@ -78,12 +79,12 @@ class TriangleProgram final : public PartProgram {
   std::uint64_t superstep_ = 0;
   SumAggregator<std::uint64_t> edge_sum_{}, triangle_sum_{};
   SumAggregator<double> mean_clustering_{};
-  core::HugeVector<std::uint32_t> degrees_; // by slot
-  std::uint64_t rounds_ = 0;                // zero: not known yet
+  core::UntouchedVector<std::uint32_t> degrees_; // by slot
+  std::uint64_t rounds_ = 0;                     // zero: not known yet
   OrientedLists lists_;
-  std::optional<ListExchange> exchange_;
-  std::vector<Intersector> workers_;  // one a thread
-  std::vector<std::uint64_t> counts_; // by LocalId: what is settled
+  std::unique_ptr<ListExchange> exchange_;
+  std::vector<std::optional<Intersector>> workers_; // one a thread, made by it
+  core::HugeVector<std::uint64_t> counts_;          // by LocalId: what is settled
   bool complete_ = false;
 };
 

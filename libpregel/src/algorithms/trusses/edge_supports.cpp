@@ -1,6 +1,7 @@
 #include "edge_supports.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <utility>
 
 #include "algorithms/kernel_support.hpp"
@@ -10,11 +11,15 @@
 
 namespace pregel {
 
-EdgeSupports::EdgeSupports(const DistributedGraph& graph)
+/// Edges that a thread takes at a time. Each block marks its hubs anew.
+constexpr std::size_t kEdgesPerBlock = 256;
+
+EdgeSupports::EdgeSupports(const DistributedGraph& graph, core::ThreadTeam& team)
     : graph_(graph),
+      team_(team),
       lists_(graph.slot_count() + std::size_t{1}),
-      marks_(graph.local_count, kNone),
-      common_(graph.local_count + std::size_t{1}) {
+      scratch_(static_cast<std::size_t>(team.size()),
+               {std::vector(graph.local_count, kNone), std::vector<Entry>(graph.local_count + std::size_t{1}), {}}) {
   const Rows<LocalId>& arcs = graph.arcs_from_slot;
   core::agree(*graph.comm, [&] {
     if (!arcs.built()) throw GraphError("trusses need a graph that was built with GraphNeeds::push");
@@ -74,17 +79,23 @@ std::span<EdgeSupports::Entry> EdgeSupports::list(std::uint32_t slot) noexcept {
   return std::span(entries_).subspan(lists_[slot].begin, lists_[slot].length);
 }
 
+/// Calls visit(slot, entry) for the entries of an edge in the lists of its two ends, as far as this rank has them.
+template <class Visit>
+void EdgeSupports::for_entries(const Announced& edge, Visit&& visit) {
+  for (const auto& [slot, vertex] : {std::pair(edge.hub, edge.vertex), std::pair(edge.vertex, edge.hub)}) {
+    if (vertex < graph_.local_count) visit(slot, *std::ranges::lower_bound(list(slot), vertex, {}, &Entry::vertex));
+  }
+}
+
 /// Entries are marked, and taken out when they are an eighth of their list.
 void EdgeSupports::erase(const Announced& edge) {
-  for (const auto& [slot, vertex] : {std::pair(edge.hub, edge.vertex), std::pair(edge.vertex, edge.hub)}) {
-    if (vertex >= graph_.local_count) continue;
-    const std::span<Entry> entries = list(slot);
-    std::ranges::lower_bound(entries, vertex, {}, &Entry::vertex)->arc = marks_[vertex] = kNone;
+  for_entries(edge, [this](std::uint32_t slot, Entry& entry) {
+    entry.arc = scratch_.front().marks[entry.vertex] = kNone;
     List& shrinking = lists_[slot];
-    if (++shrinking.removed < shrinking.length / 8) continue;
-    shrinking.length -= static_cast<std::uint32_t>(std::ranges::remove(entries, kNone, &Entry::arc).size());
+    if (++shrinking.removed < shrinking.length / 8) return;
+    shrinking.length -= static_cast<std::uint32_t>(std::ranges::remove(list(slot), kNone, &Entry::arc).size());
     shrinking.removed = 0;
-  }
+  });
 }
 
 /// Gives every rank the edges of all ranks, in the same order, a bounded number at a time. Collective.
@@ -109,9 +120,9 @@ void EdgeSupports::announce(std::span<const std::uint32_t> edges,
 }
 
 /// Calls visit(edge, common) for each edge in order: the entries of its vertex that close a triangle, whose arcs from
-/// the hub are in marks_. visit() may erase the edge. Local.
+/// the hub are in scratch.marks. visit() may erase the edge. Local.
 template <class Visit>
-void EdgeSupports::intersect(std::span<const Announced> edges, Visit&& visit) {
+void EdgeSupports::intersect(std::span<const Announced> edges, Scratch& scratch, Visit&& visit) {
   constexpr std::size_t kMarksASearch = 16; // take the same time
   while (!edges.empty()) {
     core::interruption_point();
@@ -121,42 +132,43 @@ void EdgeSupports::intersect(std::span<const Announced> edges, Visit&& visit) {
     const bool marks_all = lists_[hub].length < kMarksASearch * lookups;
     const auto mark_hub = [&](bool set) {
       for (const Entry& entry : marks_all ? list(hub) : std::span<Entry>())
-        marks_[entry.vertex] = set ? entry.arc : kNone;
+        scratch.marks[entry.vertex] = set ? entry.arc : kNone;
     };
     mark_hub(true);
     for (const Announced& edge : edges.first(same)) {
-      const std::span<const Entry> common = marks_all ? marked_in(edge.vertex) : search_and_mark(edge);
+      const std::span<const Entry> common =
+          marks_all ? marked_in(edge.vertex, scratch) : search_and_mark(edge, scratch);
       visit(edge, common);
       if (marks_all) continue;
-      for (const Entry& entry : common) marks_[entry.vertex] = kNone;
+      for (const Entry& entry : common) scratch.marks[entry.vertex] = kNone;
     }
     mark_hub(false);
     edges = edges.subspan(same);
   }
 }
 
-std::span<const EdgeSupports::Entry> EdgeSupports::marked_in(std::uint32_t slot) {
+std::span<const EdgeSupports::Entry> EdgeSupports::marked_in(std::uint32_t slot, Scratch& scratch) {
   const std::span<const Entry> entries = list(slot);
-  Entry* next = common_.data();
-  const auto closes = [&, marks = marks_.data()](std::size_t i) {
+  Entry* next = scratch.common.data();
+  const auto closes = [&, marks = scratch.marks.data()](std::size_t i) {
     return std::max(marks[entries[i].vertex], entries[i].arc) != kNone;
   };
   core::in_batches(0, entries.size(), closes, [&](std::size_t i, bool keep) {
     *next = entries[i]; // without a branch, which could not be predicted
     next += keep;
   });
-  return {common_.data(), next};
+  return {scratch.common.data(), next};
 }
 
-std::span<const EdgeSupports::Entry> EdgeSupports::search_and_mark(const Announced& edge) {
-  Entry* next = common_.data();
+std::span<const EdgeSupports::Entry> EdgeSupports::search_and_mark(const Announced& edge, Scratch& scratch) {
+  Entry* next = scratch.common.data();
   for (const Entry& entry : list(edge.vertex)) {
     const auto found = std::ranges::equal_range(list(edge.hub), entry.vertex, {}, &Entry::vertex);
     if (found.empty() || found.front().arc == kNone || entry.arc == kNone) continue;
-    marks_[entry.vertex] = found.front().arc;
+    scratch.marks[entry.vertex] = found.front().arc;
     *next++ = entry;
   }
-  return {common_.data(), next};
+  return {scratch.common.data(), next};
 }
 
 void EdgeSupports::discard(std::span<const std::uint32_t> edges) {
@@ -167,9 +179,12 @@ void EdgeSupports::discard(std::span<const std::uint32_t> edges) {
 
 void EdgeSupports::count(std::span<const std::uint32_t> edges) {
   announce(edges, [&](std::span<const Announced> all) {
-    std::vector<std::uint32_t> triangles;
-    intersect(all, [&](const Announced&, std::span<const Entry> common) {
-      triangles.push_back(static_cast<std::uint32_t>(common.size()));
+    std::vector<std::uint32_t> triangles(all.size());
+    team_.for_blocks(all.size(), 8 * kEdgesPerBlock, [&](int thread, std::size_t begin, std::size_t end) {
+      intersect(all.subspan(begin, end - begin), scratch_[static_cast<std::size_t>(thread)],
+                [&](const Announced&, std::span<const Entry> common) {
+                  triangles[begin++] = static_cast<std::uint32_t>(common.size());
+                });
     });
     core::all_reduce(*graph_.comm, std::span(triangles), core::Reduce::sum);
     for (std::size_t i = 0; i < all.size(); ++i)
@@ -177,14 +192,36 @@ void EdgeSupports::count(std::span<const std::uint32_t> edges) {
   });
 }
 
+/// The lists stay as they are until all threads are done. So each skips the triangles that an earlier edge has broken.
+void EdgeSupports::remove_on_all_threads(std::span<const Announced> edges) {
+  turns_.resize(entries_.size(), kNone);
+  team_.for_blocks(edges.size(), kEdgesPerBlock, [&](int, std::size_t begin, std::size_t end) {
+    for (auto turn = static_cast<std::uint32_t>(begin); turn < end; ++turn)
+      for_entries(edges[turn], [&](std::uint32_t, const Entry& entry) { turns_[entry.arc] = turn; });
+  });
+  team_.for_blocks(edges.size(), kEdgesPerBlock, [&](int thread, std::size_t begin, std::size_t end) {
+    Scratch& scratch = scratch_[static_cast<std::size_t>(thread)];
+    intersect(edges.subspan(begin, end - begin), scratch, [&](const Announced& edge, std::span<const Entry> common) {
+      for (const Entry& entry : common) {
+        const std::uint32_t other = scratch.marks[entry.vertex];
+        if (std::min(turns_[entry.arc], turns_[other]) < &edge - edges.data()) continue;
+        for (const std::uint32_t arc : {entry.arc, other})
+          if (std::atomic_ref(lost_[arc]).fetch_add(1, std::memory_order_relaxed) == 0) scratch.losing.push_back(arc);
+      }
+    });
+  });
+  for (const Announced& edge : edges) erase(edge);
+}
+
 /// All ranks remove the edges in one order, so a triangle is lost once, with the first of its edges.
 void EdgeSupports::remove(std::span<const std::uint32_t> edges, const std::function<void(std::uint32_t)>& weakened) {
-  std::vector<std::uint32_t> losing; // arcs
   announce(edges, [&](std::span<const Announced> all) {
-    intersect(all, [&](const Announced& edge, std::span<const Entry> common) {
+    if (team_.size() > 1 && all.size() > 2 * kEdgesPerBlock) return remove_on_all_threads(all);
+    Scratch& scratch = scratch_.front();
+    intersect(all, scratch, [&](const Announced& edge, std::span<const Entry> common) {
       for (const Entry& entry : common) {
-        for (const std::uint32_t arc : {entry.arc, marks_[entry.vertex]})
-          if (lost_[arc]++ == 0) losing.push_back(arc);
+        for (const std::uint32_t arc : {entry.arc, scratch.marks[entry.vertex]})
+          if (lost_[arc]++ == 0) scratch.losing.push_back(arc);
       }
       erase(edge);
     });
@@ -194,8 +231,10 @@ void EdgeSupports::remove(std::span<const std::uint32_t> edges, const std::funct
     std::uint32_t triangles;
   };
   std::vector<Loss> losses;
-  losses.reserve(losing.size());
-  for (const std::uint32_t arc : losing) losses.push_back({addresses_[arc], std::exchange(lost_[arc], 0)});
+  for (Scratch& scratch : scratch_) {
+    for (const std::uint32_t arc : scratch.losing) losses.push_back({addresses_[arc], std::exchange(lost_[arc], 0)});
+    scratch.losing.clear();
+  }
   const auto take = [&](std::span<const Loss> arrived) {
     for (const auto& [address, triangles] : arrived) {
       edges_[address.edge].support -= triangles;

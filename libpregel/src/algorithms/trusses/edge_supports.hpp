@@ -12,6 +12,7 @@
 #include <span>
 #include <vector>
 
+#include "core/threads/thread_team.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 
 namespace pregel {
@@ -20,7 +21,7 @@ namespace pregel {
 class EdgeSupports {
  public:
   /// `graph` must have arcs both ways, for PUSH too, no loops and no repeats. Collective.
-  explicit EdgeSupports(const DistributedGraph& graph);
+  EdgeSupports(const DistributedGraph& graph, core::ThreadTeam& team);
 
   /// Of this rank's edges, those that were removed included. Local.
   [[nodiscard]] std::uint32_t size() const noexcept { return static_cast<std::uint32_t>(edges_.size()); }
@@ -63,24 +64,35 @@ class EdgeSupports {
     Address address;
   };
 
+  /// What a thread needs for intersect().
+  struct alignas(128) Scratch {
+    std::vector<std::uint32_t> marks;  ///< by local vertex: its arc from the hub at hand, or kNone
+    std::vector<Entry> common;         ///< of the edge at hand
+    std::vector<std::uint32_t> losing; ///< arcs whose `lost_` this thread has raised from 0
+  };
+
   [[nodiscard]] std::uint32_t slot_or_spare(GlobalId id) const noexcept;
   [[nodiscard]] std::span<Entry> list(std::uint32_t slot) noexcept;
-  [[nodiscard]] std::span<const Entry> marked_in(std::uint32_t slot);
-  [[nodiscard]] std::span<const Entry> search_and_mark(const Announced& edge);
+  [[nodiscard]] std::span<const Entry> marked_in(std::uint32_t slot, Scratch& scratch);
+  [[nodiscard]] std::span<const Entry> search_and_mark(const Announced& edge, Scratch& scratch);
+  template <class Visit>
+  void for_entries(const Announced& edge, Visit&& visit);
+  void remove_on_all_threads(std::span<const Announced> edges);
   void erase(const Announced& edge);
   void announce(std::span<const std::uint32_t> edges,
                 const std::function<void(std::span<const Announced>)>& take) const;
   template <class Visit>
-  void intersect(std::span<const Announced> edges, Visit&& visit);
+  void intersect(std::span<const Announced> edges, Scratch& scratch, Visit&& visit);
 
   const DistributedGraph& graph_;
+  core::ThreadTeam& team_;
   std::vector<OwnEdge> edges_;       // ascending by hub and vertex
   std::vector<List> lists_;          // by slot
   std::vector<Entry> entries_;       // each list ascending by vertex
   std::vector<Address> addresses_;   // by arc: its edge
   std::vector<std::uint32_t> lost_;  // by arc: triangles that the edge's rank does not know to be lost
-  std::vector<std::uint32_t> marks_; // by local vertex: its arc from the hub at hand, or kNone
-  std::vector<Entry> common_;        // of the edge at hand
+  std::vector<std::uint32_t> turns_; // by arc, with threads: where its edge stands among those that leave, or kNone
+  std::vector<Scratch> scratch_;     // by thread
 };
 
 } // namespace pregel

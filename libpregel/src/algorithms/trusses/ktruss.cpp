@@ -3,7 +3,7 @@
 // decomposition in massive networks", PVLDB 5, 2012), a wave of edges in each superstep: at level k those in at most
 // k-2 triangles are removed, which may weaken others. When none is left to remove, the level rises.
 //
-// Direction, loops and repeated edges do not count. A rank computes on one thread.
+// Direction, loops and repeated edges do not count.
 #include <algorithm>
 #include <limits>
 #include <numeric>
@@ -52,7 +52,7 @@ class TrussProgram final : public PartProgram {
   }
 
   void list_edges(GraphPart& part) {
-    part.together([&] { supports_.emplace(part.graph()); });
+    part.together([&] { supports_.emplace(part.graph(), part.team()); });
     truss_.assign(supports_->size(), kStays);
     chosen_.assign(supports_->size(), false);
     staying_.resize(supports_->size());

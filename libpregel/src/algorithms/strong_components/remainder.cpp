@@ -1,0 +1,47 @@
+#include "remainder.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <numeric>
+
+namespace pregel {
+
+Remainder::Remainder(GraphPart& whole, std::span<GlobalId> known)
+    : part(whole),
+      graph(whole.graph()),
+      components(known),
+      states(graph.slot_count(), kLive),
+      live(graph.local_count),
+      queued(graph.local_count),
+      unsent(graph.slot_count()) {
+  if (!graph.arcs_from_slot.built()) throw GraphError("scc needs a graph that was built with GraphNeeds::push");
+  std::iota(live.begin(), live.end(), 0U);
+  if (part.superstep() == 0) return;
+  for (const std::uint32_t v : live) states[v] = components[v] == kNoVertex ? kLive : 0;
+  drop_decided();
+  part.update_mirrors(states);
+}
+
+void Remainder::drop_decided() {
+  constexpr std::size_t kLongBlock = 16 * kBlock;
+  std::vector<std::size_t> ends((live.size() + kLongBlock - 1) / kLongBlock);
+  part.for_blocks(live.size(), kLongBlock, [&](int, std::size_t begin, std::size_t end) {
+    std::uint32_t* const vertices = live.data();
+    std::size_t kept = begin;
+    for (std::size_t i = begin; i < end; ++i) { // without a branch, which could not be predicted
+      const std::uint32_t v = vertices[kept] = vertices[i];
+      const std::uint64_t is_live = states[v] != 0 ? 1 : 0;
+      kept += is_live;
+      components[v] = std::min(components[v], GlobalId{number(graph.slot_ids[v]) | -is_live});
+    }
+    ends[begin / kLongBlock] = kept;
+  });
+  auto next = live.begin();
+  for (std::size_t block = 0; block < ends.size(); ++block) {
+    const std::span<const std::uint32_t> kept = std::span(live).first(ends[block]).subspan(block * kLongBlock);
+    next = kept.data() == std::to_address(next) ? next + std::ssize(kept) : std::ranges::copy(kept, next).out;
+  }
+  live.erase(next, live.end());
+}
+
+} // namespace pregel
