@@ -64,9 +64,9 @@ WORKS = [
 class Graphs:
     """The files of one scale: text for the engine, the same edges in binary for the yardsticks."""
 
-    def __init__(self, tools, scale, source_count, threads):
-        spec = f"kron:scale={scale},degree=16"
-        stem = tools.work / f"kron{scale}"
+    def __init__(self, tools, scale, source_count, threads, spec=None):
+        spec = spec or f"kron:scale={scale},degree=16"
+        stem = tools.work / f"{spec.partition(':')[0]}{scale}"
         tools.work.mkdir(parents=True, exist_ok=True)
         self.text = tools.graphgen(spec, stem.with_suffix(".el"))
         self.weighted_text = tools.graphgen(spec + ",weights=int", stem.with_suffix(".wel"))

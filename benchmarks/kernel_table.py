@@ -1,16 +1,17 @@
 #!/usr/bin/env python3
-"""Every algorithm of pregel beside a shared-memory program for the same work: the table of benchmarks/results/graph_kernels.md.
+"""Every algorithm of pregel beside a shared-memory program on five shapes of graph: the tables of benchmarks/results/graph_kernels.md.
 
-The two take turns on the same graph; the table shows medians. What a reference does otherwise than pregel stands beside it.
+The two take turns on the same graph; the tables show medians. What a reference does otherwise than pregel stands beside it.
 Only the standard library is used. benchmarks/run_kernels.sh builds everything and calls this.
 """
 
 import dataclasses
 import sys
+import time
 from pathlib import Path
 
 from engine_runs import RunFailed, Tools, markdown_table, median, table_options, write_atomically
-from engine_table import Graphs, circumstances, seconds_text
+from engine_table import Graphs, circumstances
 
 
 @dataclasses.dataclass
@@ -22,8 +23,8 @@ class Kernel:
     reference: tuple = ()
     about: str = ""
     weighted: bool = False
-    sources: bool = False     # a run a source
-    one_source: bool = False  # of pregel's, which else would take all in one run
+    sources: bool = False     # the reference starts from a source too
+    one_source: bool = False  # pregel does
 
 
 KERNELS = [
@@ -31,12 +32,12 @@ KERNELS = [
     Kernel("ppr", "20 rounds", ("--iterations", 20), ("pagerank", "--rounds", 20),
            "PageRank, pull, single precision", one_source=True),
     Kernel("hits", "5 rounds", ("--iterations", 5), ("hits", "--rounds", 5), "pull, single precision"),
-    Kernel("bfs", "median over sources", (), ("bfs",), "direction-optimising", sources=True),
-    Kernel("sssp", "weights 1..255, median over sources", (), ("sssp",), "delta-stepping", weighted=True, sources=True),
+    Kernel("bfs", "", (), ("bfs",), "direction-optimising", sources=True),
+    Kernel("sssp", "weights 1..255", (), ("sssp",), "delta-stepping", weighted=True, sources=True),
     Kernel("wcc", "", (), ("components", "--afforest"), "Afforest"),
     Kernel("scc", "", (), ("scc",), "trimming, forward and backward search"),
     Kernel("kcore", "", (), ("kcore",), "peeling"),
-    Kernel("bc", "one source", (), ("bc",), "Brandes, median over sources", sources=True, one_source=True),
+    Kernel("bc", "one source", (), ("bc",), "Brandes", sources=True, one_source=True),
     Kernel("triangles", "", (), ("triangles",), "merged lists along a degree order"),
     Kernel("lcc", "", (), ("lcc",), "marked neighbours"),
     Kernel("cdlp", "5 rounds", ("--iterations", 5), ("cdlp", "--rounds", 5), "sorted labels"),
@@ -54,39 +55,47 @@ KERNELS = [
 ]
 
 
+def specs_of(scale):
+    """The generator of each shape."""
+    n = 1 << scale
+    return {"kron": f"kron:scale={scale - 1},degree=16", "uniform": f"er:n={n},degree=8", "web": f"web:n={n}",
+            "records": f"records:n={4 * n}", "road": f"road:n={n}"}
+
+
 def measure(tools, graphs, kernel, options):
-    """Medians over the rounds: (seconds of pregel, seconds of the reference or None)."""
+    """Medians over the rounds: seconds of pregel's kernel, of its process from file to result, and of the reference or None."""
     text, pairs = (graphs.weighted_text, graphs.triples) if kernel.weighted else (graphs.text, graphs.pairs)
-    ours, theirs = [], []
+    result = tools.work / "result.txt"
+    ours, whole, theirs = [], [], []
     for _ in range(options.rounds):
-        sources = ["--sources", graphs.sources] if kernel.sources else []
-        chosen = sources
-        if kernel.one_source:
-            chosen = ["--source", Path(graphs.sources).read_text(encoding="ascii").split()[0]]
-        repeat = [] if kernel.sources else ["--repeat", options.repeat]
+        source = ["--source", graphs.source_list[0]] if kernel.sources or kernel.one_source else []
         direction = "--directed" if kernel.algorithm == "scc" else "--undirected"
-        ours.append(tools.pregel(kernel.algorithm, ["--graph", text, direction, *kernel.options, *chosen, *repeat,
+        start = time.perf_counter()
+        ours.append(tools.pregel(kernel.algorithm, ["--graph", text, direction, *kernel.options, *source, "--output", result,
                                                     *(["--weighted"] if kernel.weighted else [])])["run_seconds"])
+        whole.append(time.perf_counter() - start)
+        result.unlink()
         if kernel.reference:
-            repeat = ["--repeat", 1 if kernel.sources else options.repeat]
-            theirs.append(tools.reference(kernel.reference[0], ["--graph", pairs, *kernel.reference[1:], *sources, *repeat],
+            sources = ["--sources", graphs.sources] if kernel.sources else []
+            theirs.append(tools.reference(kernel.reference[0], ["--graph", pairs, *kernel.reference[1:], *sources, "--repeat", 1],
                                           options.ranks)["seconds_median"])
-    return median(ours), median(theirs) if theirs else None
+    return median(ours), median(whole), median(theirs) if theirs else None
 
 
-def row_of(kernel, ours, theirs):
-    work = f"`{kernel.algorithm}`" + (f", {kernel.work}" if kernel.work else "")
-    if theirs is None:
-        return [work, seconds_text(ours), f"none ({kernel.about})", ""]
-    ratio = ours / theirs
-    return [work, seconds_text(ours), f"{seconds_text(theirs)} ({kernel.about})", f"{ratio:.{2 if ratio < 2 else 1}f}"]
+def cells_of(tools, graphs, kernel, options):
+    """Those of the table of ratios and of the table of times."""
+    try:
+        ours, whole, theirs = measure(tools, graphs, kernel, options)
+    except RunFailed as error:
+        print(f"kernel_table: error: {error}", file=sys.stderr)
+        return "failed", "failed"
+    return f"{ours / theirs:.2f}" if theirs else "", f"{ours:.3f} / {whole:.2f}"
 
 
 def parse_options():
     parser = table_options(__doc__.splitlines()[0])
-    parser.add_argument("--scale", type=int, default=20, help="of the Kronecker graph")
-    parser.add_argument("--repeat", type=int, default=1, help="runs within a round, for works without sources")
-    parser.add_argument("--sources", type=int, default=8, help="sources of bfs, sssp and bc")
+    parser.add_argument("--scale", type=int, default=20, help="the graphs have about 2^scale vertices")
+    parser.add_argument("--shapes", nargs="+", choices=specs_of(1), default=list(specs_of(1)))
     parser.add_argument("--only", nargs="+", choices=sorted({kernel.algorithm for kernel in KERNELS}), help="these only")
     return parser.parse_args()
 
@@ -94,30 +103,31 @@ def parse_options():
 def main():
     options = parse_options()
     tools = Tools(options.bin, options.launcher, options.ranks, options.work, options.limit)
-    rows, failed = [], False
-    try:
-        about = circumstances(options)
-        graphs = Graphs(tools, options.scale, options.sources, options.ranks)
-    except RunFailed as error:
-        print(f"kernel_table: error: {error}", file=sys.stderr)
-        return 1
-    for kernel in KERNELS:
-        if options.only and kernel.algorithm not in options.only:
-            continue
-        print(f"measuring {kernel.algorithm} ...", file=sys.stderr, flush=True)
+    about = circumstances(options)
+    kernels = [kernel for kernel in KERNELS if not options.only or kernel.algorithm in options.only]
+    columns = []
+    for shape in options.shapes:
+        print(f"measuring {shape} ...", file=sys.stderr, flush=True)
         try:
-            rows.append(row_of(kernel, *measure(tools, graphs, kernel, options)))
+            graphs = Graphs(tools, options.scale, 1, options.ranks, specs_of(options.scale)[shape])
         except RunFailed as error:
-            failed = True
-            rows.append([f"`{kernel.algorithm}`", "failed", str(error), ""])
-    table = (f"kron:scale={options.scale},degree=16; {options.ranks} ranks against {options.ranks} threads; medians of "
-             f"{options.rounds} rounds; {about['processor']}; load average at the start {about['load_average']:.1f}\n\n"
-             + markdown_table(["algorithm", "pregel", "shared-memory program", "pregel / that"], rows) + "\n")
+            print(f"kernel_table: error: {error}", file=sys.stderr)
+            return 1
+        searches = shape != "records"  # its components are tiny
+        columns.append([cells_of(tools, graphs, kernel, options) if searches or not kernel.sources else ("", "") for kernel in kernels])
+        if not options.keep:
+            graphs.remove()
+    names = [f"`{kernel.algorithm}`" + (f", {kernel.work}" if kernel.work else "") for kernel in kernels]
+    ratios = [[name, kernel.about, *(ratio for ratio, _ in cells)]
+              for name, kernel, *cells in zip(names, kernels, *columns) if kernel.reference]
+    times = [[name, *(seconds for _, seconds in cells)] for name, *cells in zip(names, *columns)]
+    table = (f"scale {options.scale}; {options.ranks} ranks against {options.ranks} threads; medians of {options.rounds} rounds; "
+             f"{about['processor']}; load average at the start {about['load_average']:.1f}\n\n"
+             + markdown_table(["kernel time over that of", "shared-memory program", *options.shapes], ratios) + "\n\n"
+             + markdown_table(["seconds: kernel / file to result", *options.shapes], times) + "\n")
     print(table)
     write_atomically(Path(options.results) / "table.md", table)
-    if not options.keep:
-        graphs.remove()
-    return 1 if failed else 0
+    return 1 if "failed" in table else 0
 
 
 if __name__ == "__main__":

@@ -33,15 +33,16 @@ take_table_arguments() {
   done
 }
 
-# run_table PYTHON SCRIPT TARGET...: after take_table_arguments. Builds the native targets, then runs benchmarks/SCRIPT.
+# run_table PYTHON SCRIPT TARGET...: after take_table_arguments. Builds the targets of $table_preset (native), then runs
+# benchmarks/SCRIPT.
 run_table() {
   local python=$1 script=$2
   shift 2
   source "$repository/scripts/lib/mpi_env.sh"
   if [ "$skip_build" = no ]; then
-    build_preset native "$@"
+    build_preset "${table_preset:-native}" "$@"
   fi
-  exec "$python" "$repository/benchmarks/$script" --bin "$repository/build/native/bin" \
+  exec "$python" "$repository/benchmarks/$script" --bin "$repository/build/${table_preset:-native}/bin" \
     --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}
 }
 
@@ -50,7 +51,7 @@ run_table() {
 run_graph_table() {
   local script=$1 name=$2
   shift 2
-  arguments=(--work "$repository/build/native/benchmark-graphs" --results "$repository/results/$name"
+  arguments=(--work "$repository/build/benchmark-graphs" --results "$repository/results/$name"
     ${arguments[@]+"${arguments[@]}"})
   run_table python3 "$script" pregel graphgen engine_reference "$@"
 }
