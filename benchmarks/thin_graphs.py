@@ -18,10 +18,8 @@ from engine_runs import RunFailed, Tools
 Edges = Iterator[tuple[int, int]]
 LIMIT = 20
 NOISE_SECONDS = 0.01
-# Those that take milliseconds are repeated, and their median counts.
-QUICK = ["pagerank --iterations 10", "ppr --source {} --iterations 10", "hits --iterations 10", "wcc", "triangles", "lcc", "msf", "mis",
-         "coloring", "matching", "degree"]
-ALGORITHMS = [*(f"{algorithm} --repeat 5" for algorithm in QUICK), "bfs --source {}", "sssp --source {}", "bc --source {}", "scc", "kcore",
+ALGORITHMS = ["pagerank --iterations 10", "ppr --source {} --iterations 10", "hits --iterations 10", "wcc", "triangles", "lcc", "msf",
+              "mis", "coloring", "matching", "degree", "bfs --source {}", "sssp --source {}", "bc --source {}", "scc", "kcore",
               "diameter", "ktruss", "cdlp", "louvain", "leiden", "random-walk", "gcn"]
 
 
@@ -72,12 +70,12 @@ def write_graph(file: Path, edges: Edges, n: int, shuffled: bool) -> int:
     return ids[0]
 
 
-def seconds_of(tools: Tools, file: Path, source: int, algorithms: list[str]) -> list[float]:
-    """One job runs them all."""
+def seconds_of(tools: Tools, file: Path, source: int, algorithms: list[str], rounds: int) -> list[float]:
+    """Medians, from one job that runs them all."""
     first, *others = (algorithm.format(source) for algorithm in algorithms)
     name, *words = first.split()
     then = [word for other in others for word in ("--then", other)]
-    metrics = tools.pregel(name, [*words, "--graph", file, "--weighted", "--threads", 1, *then])
+    metrics = tools.pregel(name, [*words, "--graph", file, "--weighted", "--threads", 1, "--repeat", rounds, *then])
     return [run["run_seconds"] for run in (metrics, *metrics.get("then", []))]
 
 
@@ -90,7 +88,8 @@ def worst_factors(options: argparse.Namespace, shape: str, algorithms: list[str]
         sources = [write_graph(file, SHAPES[shape](n), n, shuffled) for file, n in zip(files, sizes, strict=True)]
         for ranks in options.on_ranks:
             tools = Tools(options.bin, options.launcher, ranks, options.work, options.limit)
-            small, large = (seconds_of(tools, file, source, algorithms) for file, source in zip(files, sources, strict=True))
+            small, large = (seconds_of(tools, file, source, algorithms, options.rounds)
+                            for file, source in zip(files, sources, strict=True))
             for i, algorithm in enumerate(algorithms):
                 factor = large[i] / small[i] if large[i] > NOISE_SECONDS else 0
                 worst[i] = max(worst[i], factor)
