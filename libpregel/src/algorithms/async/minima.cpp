@@ -56,7 +56,7 @@ FormRun run_wcc(const DistributedGraph& graph, core::ThreadTeam& team, const For
   return run_form(graph, engine, "component");
 }
 
-/// Large, weighted and as sparse as a road network: supersteps then relax a vertex many times (docs/reference/asynchronous.md).
+/// Large, weighted and as sparse as a road network: delta-stepping then needs many barriers (docs/reference/asynchronous.md).
 bool is_like_roads(const DistributedGraph& graph) {
   return graph.weighted && graph.vertex_count >= 100'000 && graph.arc_count <= 4 * graph.vertex_count;
 }
