@@ -46,6 +46,7 @@ class alignas(128) GroupWeights {
     sums_[group] += weight;
   }
   [[nodiscard]] std::int64_t of(std::uint32_t group) const noexcept { return sums_[group]; }
+  void prefetch(std::uint32_t group) const noexcept { __builtin_prefetch(&sums_[group]); }
   /// Calls visit(group, sum) for the groups in use, and forgets them.
   template <class Visit>
   void drain(Visit&& visit) {

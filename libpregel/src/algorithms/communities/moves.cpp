@@ -36,9 +36,10 @@ class NodeMover {
     const std::vector<std::uint32_t> order = shuffled_waiting();
     std::uint64_t moves = 0;
     if (level_.replicated) {
-      for (const std::uint32_t node : order) {
+      for (std::size_t i = 0; i < order.size(); ++i) {
         core::interruption_point();
-        if (const std::optional<Move> move = best_move(node, sums_.front())) moves += make(node, *move);
+        prefetch_after(order, i, sums_.front());
+        if (const std::optional<Move> move = best_move(order[i], sums_.front())) moves += make(order[i], *move);
       }
       return moves;
     }
@@ -73,6 +74,30 @@ class NodeMover {
     return order;
   }
 
+  /// The order is random, so a visit is a chain of cache misses: node, arcs, neighbours' groups, their strengths. Each
+  /// link is fetched for another of the next nodes.
+  void prefetch_after(std::span<const std::uint32_t> order, std::size_t i, const GroupWeights& sums) const noexcept {
+    constexpr std::size_t kStep = 4;
+    if (i + 4 * kStep >= order.size()) return;
+    const auto for_first_ends = [&](std::uint32_t node, auto&& visit) {
+      const std::uint64_t first = level_.offsets[node];
+      for (std::uint64_t a = first; a < std::min(first + 4, level_.offsets[node + std::size_t{1}]); ++a)
+        visit(level_.ends[a]);
+    };
+    const std::uint32_t farthest = order[i + 4 * kStep], far = order[i + 3 * kStep];
+    __builtin_prefetch(&level_.offsets[farthest]);
+    __builtin_prefetch(&level_.strengths[farthest]);
+    __builtin_prefetch(&groups_[farthest]);
+    __builtin_prefetch(level_.ends.data() + level_.offsets[far]);
+    __builtin_prefetch(level_.weights.data() + level_.offsets[far]);
+    __builtin_prefetch(&strengths_[groups_[far]]);
+    for_first_ends(order[i + 2 * kStep], [&](std::uint32_t end) { __builtin_prefetch(&groups_[end]); });
+    for_first_ends(order[i + kStep], [&](std::uint32_t end) {
+      __builtin_prefetch(&strengths_[groups_[end]]);
+      sums.prefetch(groups_[end]);
+    });
+  }
+
   [[nodiscard]] bool may_move(std::uint32_t node) const noexcept {
     return bounds_ == nullptr || strengths_[groups_[node]] == level_.strengths[node];
   }
@@ -105,7 +130,11 @@ class NodeMover {
   std::vector<Move> proposals(std::span<const std::uint32_t> batch) {
     std::vector<std::optional<Move>> found(batch.size());
     team_.for_blocks(batch.size(), 64, [&](int thread, std::size_t begin, std::size_t end) {
-      for (std::size_t i = begin; i < end; ++i) found[i] = best_move(batch[i], sums_[static_cast<std::size_t>(thread)]);
+      for (std::size_t i = begin; i < end; ++i) {
+        GroupWeights& sums = sums_[static_cast<std::size_t>(thread)];
+        prefetch_after(batch, i, sums);
+        found[i] = best_move(batch[i], sums);
+      }
     });
     std::vector<Move> moves;
     for (std::uint32_t i = 0; i < batch.size(); ++i)
@@ -139,7 +168,7 @@ class NodeMover {
   core::CounterRandom random_;
   double penalty_, gained_ = 0;
   std::vector<std::int64_t> strengths_; // by group
-  std::vector<std::int32_t> waiting_;   // by node: 1 if it is in the next sweep
+  std::vector<std::uint8_t> waiting_;   // by node: 1 if it is in the next sweep
   std::vector<GroupWeights> sums_;      // by thread
 };
 
