@@ -18,7 +18,8 @@ from engine_runs import RunFailed, Tools
 Edges = Iterator[tuple[int, int]]
 LIMIT = 20
 NOISE_SECONDS = 0.01
-ALGORITHMS = ["pagerank --iterations 10", "ppr --source {} --iterations 10", "hits --iterations 10", "wcc", "triangles", "lcc", "msf",
+# The first has no options, as --then would pass them on to the others.
+ALGORITHMS = ["wcc", "pagerank --iterations 10", "ppr --source {} --iterations 10", "hits --iterations 10", "triangles", "lcc", "msf",
               "mis", "coloring", "matching", "degree", "bfs --source {}", "sssp --source {}", "bc --source {}", "scc", "kcore",
               "diameter", "ktruss", "cdlp", "louvain", "leiden", "random-walk", "gcn"]
 
