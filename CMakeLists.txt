@@ -25,6 +25,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 add_subdirectory(libcore)
 add_subdirectory(libcollectives)
+add_subdirectory(libtables)
 add_subdirectory(libpregel)
 add_subdirectory(libps)
 add_subdirectory(libmonitor)

@@ -18,9 +18,11 @@ dependencies:
   - eigen
   - fmt
   - hdf5 >=2 nompi*
+  - libarrow
   - libboost-devel
   - libhwy
   - liblzma-devel
+  - libparquet
   - libscotch
   - libsodium
   - nlohmann_json
@@ -36,6 +38,7 @@ dependencies:
   - python >=3.14
   - scikit-build-core
   # Tests
+  - duckdb-cli
   - gmock
   - gtest
   - ipykernel
@@ -43,6 +46,8 @@ dependencies:
   - nbclient
   - networkx
   - pandas
+  - polars
+  - pyarrow
   - pytest
   - scikit-learn
   - scipy

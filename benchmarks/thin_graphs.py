@@ -60,7 +60,8 @@ def hub(n: int) -> Edges:
     yield from ((v, n - 1) for v in range(n - 1))
 
 
-SHAPES: dict[str, Callable[[int], Edges]] = {shape.__name__: shape for shape in (path, cycle, ladder, tree, grid, dag, hub)}
+SHAPES: dict[str, Callable[[int], Edges]] = {"path": path, "cycle": cycle, "ladder": ladder, "tree": tree, "grid": grid, "dag": dag,
+                                             "hub": hub}
 
 
 def write_graph(file: Path, edges: Edges, n: int, shuffled: bool) -> int:

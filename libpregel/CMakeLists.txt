@@ -9,7 +9,7 @@ target_include_directories(superstep_pregel PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
   PRIVATE src ${PROJECT_SOURCE_DIR}/libcore/private)
 target_link_libraries(superstep_pregel
-  PUBLIC superstep_core $<BUILD_INTERFACE:superstep_routing> $<INSTALL_INTERFACE:Superstep::collectives> Boost::serialization
+  PUBLIC superstep_core superstep_tables $<BUILD_INTERFACE:superstep_routing> $<INSTALL_INTERFACE:Superstep::collectives> Boost::serialization
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> hdf5::hdf5)
 find_path(SUPERSTEP_SCOTCH_INCLUDE_DIR scotch.h PATH_SUFFIXES scotch)
 find_library(SUPERSTEP_SCOTCH_LIBRARY scotch)
@@ -44,7 +44,7 @@ target_include_directories(superstep_vector_internals INTERFACE $<TARGET_PROPERT
 # files that Highway compiles for several targets.
 superstep_unity(superstep_pregel EXCEPT table.cpp group_packing.cpp plain_lines.cpp
   COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
-    formats/graph_hdf5_writer "async/(async_options|phases|snapshots|model/)" algorithms/features
+    "formats/(graph_hdf5_writer|edge_table|table_doubts)" "async/(async_options|phases|snapshots|model/)" algorithms/features
   GROUPS "/(formats|text|values|results|generators)/" "/(builder|input|partition|prepare)/" "/(graph|exchange|checkpoint)/"
     "/(communities|forests|strong_components|triangles|trusses|walks)/" "/(incremental|engine|part|mutation)/|src/async/"
     "/(pagerank|hits|graph_convolution)" "/(shortest_paths|bfs|path|components|edge_weights|async/)" algorithms/)

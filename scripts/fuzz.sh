@@ -5,6 +5,7 @@
 #   scripts/fuzz.sh --coverage [SECONDS]
 #
 # SECONDS (20) are for each fuzzer: edge lists, gzip, vertex files, Matrix Market, METIS, DIMACS, adjacency lists, CSV,
+# tables in parts with conditions and times, batches of changes,
 # HDF5, rows of start values, stored graphs, graphs written and read again, models, tuning tables; a third of it for the
 # checkpoints of each of three strategies of training, a twentieth for the state of each algorithm. A failure names the
 # round; the same round makes the same file each time. --coverage builds with counters instead of sanitizers and prints
@@ -56,7 +57,7 @@ export LSAN_OPTIONS=suppressions=$repository/scripts/sanitizers/lsan.supp:print_
 for fuzzer in "1 pregel_formats_tests reader_fuzz *" "1 pregel_formats_tests hdf5_graph *random*" \
   "1 pregel_formats_tests value_rows *random*" "1 pregel_checkpoint_tests stored_graph *Forged*" \
   "1 pregel_formats_tests hostile_graphs HostileGraphs*" "20 pregel_checkpoint_tests resume_algorithms *Forged*" \
-  "3 ps_training_tests damaged_files *random*"; do
+  "1 pregel_formats_tests table_layer *random*" "3 ps_training_tests damaged_files *random*"; do
   read -r fraction program source filter <<<"$fuzzer"
   export SUPERSTEP_TESTS_OF=${source}_test.cpp
   export SUPERSTEP_FUZZ_SECONDS=$(((seconds + fraction - 1) / fraction))
@@ -64,7 +65,7 @@ for fuzzer in "1 pregel_formats_tests reader_fuzz *" "1 pregel_formats_tests hdf
 done
 if [ "$preset" = coverage ]; then
   gcovr --root "$repository" --filter libpregel/src/text/ --filter libpregel/src/formats/ \
-    --filter libpregel/src/values/ --filter libcore/src/reading/ \
+    --filter libpregel/src/values/ --filter libcore/src/reading/ --filter libtables/ \
     --exclude '.*writer.*' --exclude '.*(generator|kronecker|result|top_vertices|summary).*' \
     --exclude-throw-branches "$directory" | tee "$directory/fuzz.txt"
 fi

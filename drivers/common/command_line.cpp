@@ -4,6 +4,7 @@
 #include <cerrno> // program_invocation_short_name
 #include <charconv>
 #include <cstdlib>
+#include <filesystem>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -17,6 +18,7 @@
 #include "arguments.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -271,12 +273,26 @@ void require_shared_target(const std::string& path, const char* what) {
     throw core::InputError(fmt::format("cannot write {}: {} need a regular file, which all ranks write", path, what));
 }
 
+/// Whether `path` would be read as one of the parts that `name` stands for.
+static bool lies_in(const std::string& path, const std::string& name) {
+  if (!core::names_parts(name) || !core::names_a_file(name) || !core::is_regular_or_new(path)) return false;
+  const std::string file = core::file_identity(path);
+  if (core::is_folder(name)) return file.starts_with((std::filesystem::path(core::file_identity(name)) / "").string());
+  return std::ranges::any_of(core::files_named(name),
+                             [&](const std::string& part) { return core::file_identity(part) == file; });
+}
+
 void require_separate_files(std::span<const NamedFile> inputs, std::span<const NamedFile> targets) {
   std::vector<NamedFile> taken;
   for (const NamedFile& input : inputs)
     if (!input.path->empty()) taken.push_back(input);
   for (const NamedFile& target : targets) {
     if (target.path->empty()) continue;
+    for (const NamedFile& input : inputs) {
+      if (lies_in(*target.path, *input.path))
+        throw core::InputError(
+            fmt::format("{} {} would become a part of {} {}", target.option, *target.path, input.option, *input.path));
+    }
     core::require_writable_target(*target.path);
     core::require_creatable(*target.path);
     if (!core::is_regular_or_new(*target.path)) continue;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cctype>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,13 +19,14 @@ namespace drivers {
 using Endings = std::vector<std::string_view>;
 
 /// Those of pregel::write_results(); the first is the default.
-inline const Endings kResultEndings = {".txt", ".csv", ".tsv", ".h5", ".hdf5"};
+inline const Endings kResultEndings = {".txt", ".csv", ".tsv", ".h5", ".hdf5", ".parquet", ".pq", ".arrow", ".feather"};
 
 /// Why `path` is a misleading name for `what` ("results"); nothing if it is not. Throws InputError for the name of a
 /// compressed HDF5 file. Local.
 [[nodiscard]] inline std::optional<std::string> misleading_ending(const std::string& path, std::string_view what,
                                                                   const Endings& written) {
-  const std::string_view ending = core::promised_ending(path);
+  std::string ending(core::promised_ending(path));
+  std::ranges::transform(ending, ending.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   if (!ending.empty() && std::ranges::count(written, ending) == 0) {
     return fmt::format("{}: {} are not written as {}; the endings for them are {}", path, what, ending,
                        fmt::join(written, " "));

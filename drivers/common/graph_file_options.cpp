@@ -14,6 +14,7 @@
 #include "core/error.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "pregel/results/results.hpp"
+#include "tables/filter.hpp"
 
 namespace drivers {
 namespace {
@@ -33,15 +34,16 @@ namespace {
   }
   std::ranges::sort(names);
   throw core::InputError(fmt::format("{} goes with the format{} {}; leave --format {} out", option,
-                                     names.size() == 1 ? "" : "s", fmt::join(names, " and "), asked_for));
+                                     names.size() == 1 ? "" : "s", fmt::join(names, names.size() == 2 ? " and " : ", "),
+                                     asked_for));
 }
 
 } // namespace
 
 bool GraphFileOptions::describe_file() const {
   const GraphFileOptions usual;
-  return ids != usual.ids || format != usual.format || columns != usual.columns || header != usual.header ||
-         separator != usual.separator;
+  return !where.empty() || skip_nulls || ids == "string" || format != usual.format || columns != usual.columns ||
+         header != usual.header || separator != usual.separator;
 }
 
 std::optional<bool> GraphFileOptions::asked_direction() const {
@@ -52,8 +54,10 @@ std::optional<bool> GraphFileOptions::asked_direction() const {
 
 void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
   add.group = "Input";
-  add("format", o.format, "input format; auto detects it from the file's name and first bytes",
-      {.choices = pregel::graph_format_names()});
+  add("format", o.format,
+      fmt::format("one of {}; auto detects the input's format from the file's name and first bytes",
+                  fmt::join(pregel::graph_format_names(), ", ")),
+      {.placeholder = "NAME", .choices = pregel::graph_format_names()});
   add("columns", o.columns,
       "table columns with source, target and weight, by name or by number from 1; a weight column implies --weighted",
       {.placeholder = "SRC,DST[,W]", .quirk = OptionQuirk::may_be_empty});
@@ -61,7 +65,13 @@ void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
   add("header", o.header, "whether the first line of a table or edge list holds column names",
       {.choices = {"auto", "yes", "no"}});
   add("separator", o.separator, "field separator of a table: comma, semicolon, tab, blank or a character", {"NAME"});
-  add("ids", o.ids, "vertex ids: unsigned 64-bit integers or strings", {.choices = {"number", "string"}});
+  add("ids", o.ids,
+      "vertex ids: 64-bit integers or strings; auto takes strings where a table or a stored graph shows that it has "
+      "them",
+      {.choices = {"auto", "number", "string"}});
+  add("where", o.where, "read only the rows that meet these comparisons, such as \"score>=0.9 and kind!='spam'\"",
+      {"CONDITION"});
+  add("skip-nulls", o.skip_nulls, "skip and count rows whose id or weight is null or empty, instead of rejecting them");
   add("directed", o.directed, "treat edges as directed (the default unless the file says otherwise)");
   add("undirected", o.undirected, "treat edges as undirected", {.excludes = {"directed"}});
   add("symmetrise", o.symmetrise,
@@ -84,7 +94,11 @@ void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
 void check_graph_file_options(const GraphFileOptions& o, bool numbers_from_one) {
   const pregel::FormatChoices choices = pregel::choices_of(pregel::format_named(o.format));
   if (!o.vertices.empty() && !choices.vertex_file)
-    throw core::InputError("--vertices goes with the Graphalytics format; leave --format " + o.format + " out");
+    throw core::InputError("--vertices goes with edge lists and tables; leave --format " + o.format + " out");
+  if (!o.vertex_columns.empty() && o.vertices.empty()) throw core::InputError("--vertex-columns needs --vertices");
+  if (split_at_commas(o.vertex_columns).size() > 1 && o.relabel != "none")
+    throw core::InputError("--vertex-columns carries columns by id; it does not go with --relabel");
+  (void)tables::parse_condition(o.where);
   using Choices = pregel::FormatChoices;
   if (!o.columns.empty() && !choices.columns) refuse_choice("--columns", &Choices::columns, o.format);
   if (o.separator != "auto" && !choices.columns) refuse_choice("--separator", &Choices::columns, o.format);
@@ -95,6 +109,7 @@ void check_graph_file_options(const GraphFileOptions& o, bool numbers_from_one) 
     throw core::InputError("--symmetrise makes u v and v u one edge; use --undirected to keep both");
   if (o.old_ids.empty()) return;
   if (o.relabel == "none" && !numbers_from_one) refuse_old_ids();
+  pregel::require_result_form(o.old_ids);
   require_shared_target(o.old_ids, "results");
 }
 
@@ -126,8 +141,12 @@ namespace {
   if (!o.vertices.empty()) read.vertex_file = o.vertices;
   read.format = pregel::format_named(o.format);
   read.ids = o.ids == "string" ? pregel::IdKind::text : pregel::IdKind::number;
-  std::istringstream names(o.columns);
-  for (std::string name; std::getline(names, name, ',');) read.columns.push_back(name);
+  read.ids_if_declared = o.ids == "auto";
+  read.where = o.where;
+  read.skip_nulls = o.skip_nulls;
+  read.vertex_columns = split_at_commas(o.vertex_columns);
+  read.time_column = o.time_column;
+  read.columns = split_at_commas(o.columns);
   if (!o.columns.empty() && (read.columns.size() < 2 || read.columns.size() > 3))
     throw core::InputError("--columns " + o.columns + ": expected source,target or source,target,weight");
   read.header = parse_header(o.header);
@@ -136,6 +155,13 @@ namespace {
 }
 
 } // namespace
+
+std::vector<std::string> split_at_commas(const std::string& text) {
+  std::vector<std::string> words;
+  std::istringstream stream(text);
+  for (std::string word; std::getline(stream, word, ',');) words.push_back(word);
+  return words;
+}
 
 std::string vertex_file_beside(const std::string& graph) {
   std::filesystem::path file = core::unpacked_name(graph);

@@ -12,10 +12,13 @@ namespace drivers {
 
 /// As typed.
 struct GraphFileOptions {
-  std::string vertices, format = "auto", ids = "number", columns, header = "auto", separator = "auto";
+  std::string vertices, format = "auto", ids = "auto", columns, header = "auto", separator = "auto";
   bool directed = false, undirected = false, weighted = false;
   std::string self_loops = "auto", multi_edges = "auto", relabel = "none", old_ids;
   bool symmetrise = false, largest_component = false;
+  std::string where, vertex_columns;
+  bool skip_nulls = false;
+  std::optional<std::string> time_column; ///< set for a graph with times; empty: not chosen
 
   /// Something is said that only a file can have. --vertices, which not every program has, is left out.
   [[nodiscard]] bool describe_file() const;
@@ -37,6 +40,9 @@ void check_graph_file_options(const GraphFileOptions& options, bool numbers_from
 
 /// What is added to the line about a loaded graph: pregel::describe_guesses(), if it is not empty. Local.
 [[nodiscard]] std::string tell_guesses(const std::string& guessed);
+
+/// The words between the commas of `text`. Local.
+[[nodiscard]] std::vector<std::string> split_at_commas(const std::string& text);
 
 /// What the options make of `graph`, or without one of `generator`. `numbers_from_one`: vertices without names must be
 /// 1, 2, ... InputError for impossible values. Local.

@@ -13,6 +13,7 @@
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "command_line.hpp"
 #include "core/clock.hpp"
@@ -98,7 +99,10 @@ void declare(CLI::App& app, Options& options) {
                       ->check(drivers::not_empty());
   app.add_option("SPEC", options.spec, "what to generate")->excludes(convert);
   app.add_option("--output", options.output, "file for the generated graph")->option_text("FILE")->excludes(convert);
-  app.add_option("--to", options.to, "output format, other than prepared; auto selects it by the file's name")
+  app.add_option("--to", options.to,
+                 fmt::format("one of {}; auto selects the output's format by its name, and prepared is not written",
+                             fmt::join(pregel::graph_format_names(), ", ")))
+      ->option_text("NAME")
       ->check(CLI::IsMember(pregel::graph_format_names()))
       ->capture_default_str();
   drivers::OptionTable input;
@@ -201,6 +205,8 @@ core::ExitCode run(const core::Communicator& world, Options& options) {
   if (world.rank() == 0 && !options.quiet)
     fmt::print("{}: {} vertices, {} edges, {} bytes, {:.2f} s{}\n", options.target(), graph.vertex_count,
                graph.edge_count, bytes, watch.seconds(), drivers::tell_guesses(edges.guessed));
+  if (world.rank() == 0 && !options.quiet && !edges.notes.columns.empty())
+    fmt::print("columns: {}\n", edges.notes.columns);
   return core::ExitCode::success;
 }
 

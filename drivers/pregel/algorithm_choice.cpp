@@ -133,8 +133,9 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
       {.least = 1, .most = 1000000});
   add.group = "Output";
   add("output", o.output,
-      "write the result of the last run: .csv or .tsv with a header, .h5, or else `id value` lines; add .gz or .zst to "
-      "compress text",
+      "write the result of the last run: .csv or .tsv with a header, .parquet, .arrow, .h5, or else `id value` lines; "
+      "add .gz or .zst to "
+      "compress text, and a slash for a folder with a part per rank",
       {"FILE"});
   add("trace", o.trace, "write a CSV row per superstep, with exact counts of delivered messages",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});

@@ -5,6 +5,7 @@
 #include "core/threads/memory.hpp"
 #include "forecast.hpp"
 #include "job_options.hpp"
+#include "pregel/values/vertex_tables.hpp"
 
 namespace drivers {
 
@@ -71,7 +72,7 @@ pregel::JobOptions AlgorithmList::observed(pregel::JobOptions options) {
 void AlgorithmList::prepare() {
   for (Step& step : steps_) {
     step.sources = read_sources(world(), o_, step.choice);
-    step.target = read_target(o_, step.choice);
+    step.target = read_target(world(), o_, step.choice);
   }
   timeline_.start(world());
 }
@@ -79,6 +80,9 @@ void AlgorithmList::prepare() {
 void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
   Step& step = steps_[i];
   step.options.names = loaded.names.get();
+  if (i == 0 && o_.carries())
+    carried_ =
+        pregel::read_vertex_columns(world(), o_.vertices, split_at_commas(o_.vertex_columns), loaded.names.get());
   if (loaded.names && !step.choice.output.empty())
     pregel::require_names_fit(world(), *loaded.names, step.choice.output);
   resolve_sources(world(), step.choice, loaded, step.sources);
@@ -94,6 +98,16 @@ void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
                             step.options.start_values);
 }
 
+const pregel::NameDirectory* AlgorithmList::names_after(const LoadedGraph& loaded) const {
+  return changes_.grown_names() != nullptr ? changes_.grown_names() : loaded.names.get();
+}
+
+pregel::WriteOptions AlgorithmList::write_options(const LoadedGraph& loaded) {
+  // Batches may bring ids that the type of the first ones cannot hold.
+  const bool keeps_ids = o_.changes.delta.empty() && o_.changes.watch.empty();
+  return {keeps_ids ? loaded.id_type : "", carried_ ? &*carried_ : nullptr, o_.raw_names, &job_.team()};
+}
+
 pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& loaded) {
   const AlgorithmChoice& choice = steps_[i].choice;
   if (view_) view_->graph_is_there(loaded);
@@ -102,18 +116,19 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
   if (i + 1 == steps_.size()) job_.stop_at_once();
   if (outcome.cut_short()) unfinished_ += (unfinished_.empty() ? "" : "; ") + why_cut_short(choice, outcome);
   for (const Source& target : steps_[i].target) take_path(world(), choice, loaded, target.vertex(), outcome);
-  for (const std::string& line : screen_lines(world(), choice, loaded, outcome)) say(line);
+  for (const std::string& line : screen_lines(world(), choice, loaded, names_after(loaded), outcome)) say(line);
   nlohmann::json summary;
   if (choice.summary) {
-    summary = pregel::summarise_results(world(), outcome.last.result, loaded.names.get(), steps_[i].algorithm.result);
+    summary = pregel::summarise_results(world(), outcome.last.result, names_after(loaded), steps_[i].algorithm.result);
     for (const std::string& line : pregel::summary_lines(summary)) say(line);
   }
   if (view_) view_->enter_phase("writing results");
   const core::Stopwatch output_time;
   if (!choice.output.empty()) {
     core::begin_status("writing " + choice.output);
-    timeline_.in_phase(core::Timeline::Kind::output,
-                       [&] { pregel::write_results(world(), outcome.last.result, loaded.names.get(), choice.output); });
+    timeline_.in_phase(core::Timeline::Kind::output, [&] {
+      pregel::write_results(world(), outcome.last.result, names_after(loaded), choice.output, write_options(loaded));
+    });
   }
   nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
   if (choice.summary) entry["summary"] = std::move(summary);
@@ -152,7 +167,7 @@ pregel::AlgorithmRun AlgorithmList::run_once(const Step& step, const LoadedGraph
   run_options.timeline = timeline_.get();
   run_options.rank_times = view_.get();
   try {
-    if (o_.changes.any()) return changes_.run(job_, loaded, step.options, run_options);
+    if (o_.changes.any()) return changes_.run(job_, loaded, step.options, run_options, write_options(loaded));
   } catch (const core::Error& error) { // a request to stop is the usual end of --watch, so it has metrics too
     entries_.assign(1, changes_.to_json());
     entries_.front()["checkpoints"] = job_.checkpoints().written();

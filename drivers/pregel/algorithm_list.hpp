@@ -45,6 +45,10 @@ class AlgorithmList {
   void prepare_step(std::size_t i, const pregel::LoadedGraph& loaded);
   /// Runs an algorithm, prints, and writes its result.
   [[nodiscard]] pregel::ResultTable run_step(std::size_t i, const pregel::LoadedGraph& loaded);
+  /// Of the last run's result: batches may have added some. Local.
+  [[nodiscard]] const pregel::NameDirectory* names_after(const pregel::LoadedGraph& loaded) const;
+  /// Local.
+  [[nodiscard]] pregel::WriteOptions write_options(const pregel::LoadedGraph& loaded);
   [[nodiscard]] Outcome run_all(Step& step, const pregel::LoadedGraph& loaded, int repetitions);
   /// Writes metrics and timeline. Returns the metrics if they are `wanted`.
   nlohmann::json write_reports(bool wanted);
@@ -56,6 +60,7 @@ class AlgorithmList {
   pregel::Job job_;
   std::vector<Step> steps_;
   JobFacts facts_;
+  std::optional<pregel::VertexColumns> carried_; // of --vertex-columns, from prepare_step() on
 
  private:
   [[nodiscard]] pregel::JobOptions observed(pregel::JobOptions options);

@@ -14,16 +14,24 @@ namespace drivers {
 
 void add_change_options(OptionTable& add, ChangeOptions& o) {
   add.group = "Change";
-  add("delta", o.delta, "apply a batch of edge changes: `+ u v [weight]` or `- u v` per line", {"FILE"});
+  add("delta", o.delta,
+      "apply a batch of edge changes: `+ u v [weight]` or `- u v` per line, or a table with the columns op, source, "
+      "target",
+      {"FILE"});
   add("watch", o.watch,
       "apply batches as files appear in this directory, and number the results (r.h5 becomes r-000001.h5); needs "
       "--checkpoint-dir",
       {.placeholder = "DIR", .excludes = {"delta"}});
   add("from", o.from, "update this earlier result (.h5) incrementally", {"FILE"});
-  add("window", o.window, "compute a result per time window of this length; --graph has `u v time [weight]` lines",
+  add("window", o.window,
+      "compute a result per time window of this length; --graph has `u v time [weight]` lines, or such columns; dates "
+      "count in seconds",
       {.placeholder = "LENGTH", .least = 1e-9, .most = 1e27, .excludes = {"delta", "watch", "from"}});
   add("slide", o.slide, "time between the starts of two windows (default: the window length)",
       {.placeholder = "TIME", .least = 1e-9, .most = 1e27, .needs = {"window"}});
+  add("time", o.time,
+      "column of --graph with the times, by name or number (default: time, date or the like, else the third)",
+      {.placeholder = "COLUMN", .needs = {"window"}});
   add("batches", o.batches, "stop after batch N of --watch or --window", {.least = 1});
   add("recompute", o.recompute, "recompute from scratch for each batch", {.excludes = {"from"}});
 }
@@ -42,12 +50,12 @@ void check_change_options(const PregelOptions& o) {
     throw core::InputError(
         "--watch has no end for --save-graph, --summary, --top, --joined, --trace or --timeline: give --batches");
   const bool cleans = o.self_loops != "auto" || o.multi_edges != "auto" || o.largest_component || o.symmetrise;
-  if (c.window && (o.graph.empty() || pregel::is_prepared_graph(o.graph) || o.describe_file() || cleans))
-    throw core::InputError(
-        "--window takes a --graph of lines `u v time [weight]` as it is, without options for its form or clean-up");
+  if (c.window && (o.graph.empty() || pregel::is_prepared_graph(o.graph) || cleans))
+    throw core::InputError("--window takes a --graph of edges with times as it is, without options for its clean-up");
 }
 
 std::string numbered_name(std::string path, std::uint64_t number) {
+  if (path.size() > 1 && path.ends_with('/')) return numbered_name(path.substr(0, path.size() - 1), number) + '/';
   const std::filesystem::path plain = core::without_compression_ending(path);
   return path.insert(plain.string().size() - plain.extension().string().size(), fmt::format("-{:06}", number));
 }

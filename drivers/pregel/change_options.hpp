@@ -13,7 +13,7 @@ struct PregelOptions;
 
 /// As typed.
 struct ChangeOptions {
-  std::string delta, from, watch;
+  std::string delta, from, watch, time;
   std::optional<double> window, slide;
   std::optional<std::uint64_t> batches;
   bool recompute = false;

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/clock.hpp"
-#include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
@@ -18,6 +18,7 @@
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/text/fields.hpp"
+#include "pregel/values/vertex_tables.hpp"
 
 namespace drivers {
 namespace {
@@ -26,7 +27,8 @@ using core::InputError;
 
 [[noreturn]] void refuse_source(const AlgorithmChoice& o, const Source& source, const std::string& reason) {
   if (source.line != 0) throw pregel::FileError(o.sources_file, source.line, reason);
-  throw InputError(reason);
+  throw InputError(
+      o.sources_file.empty() || source.role != std::string_view("source") ? reason : o.sources_file + ": " + reason);
 }
 
 /// The lines of --sources that name a vertex. Local.
@@ -36,7 +38,6 @@ std::vector<Source> parse_sources(const AlgorithmChoice& o, const std::string& t
   unsigned long long number = 0;
   for (std::string line; std::getline(in, line);) {
     std::istringstream fields(line);
-    if (line.ends_with('\r')) line.pop_back();
     Source source{{}, ++number, {}};
     source.whole_line = line;
     if (!(fields >> source.word)) continue;
@@ -78,10 +79,20 @@ pregel::GlobalId parse_id(const AlgorithmChoice& o, const Source& source) {
   return pregel::GlobalId{id};
 }
 
-/// Numbers are known before the graph is.
-void parse_ids(const PregelOptions& o, const AlgorithmChoice& choice, std::vector<Source>& sources) {
-  const bool graph_is_given = !o.graph.empty() || !o.generate.empty(); // a stored graph records what its ids are
-  if (o.ids != "number" || !graph_is_given) return;
+/// Collective.
+bool may_have_names(const core::Communicator& comm, const PregelOptions& o) {
+  if (o.graph.empty()) return o.generate.empty() || o.ids == "string"; // a stored graph records what its ids are
+  // With --resume the file need not be there any more.
+  return o.resume || pregel::may_have_names(comm, graph_source_of(o, o.graph, "").file);
+}
+
+/// Numbers are known before the graph is. Collective.
+void parse_ids(const core::Communicator& comm, const PregelOptions& o, const AlgorithmChoice& choice,
+               std::vector<Source>& sources) {
+  const auto is_number = [](const Source& source) {
+    return source.is_comment || source.word.find_first_not_of("0123456789") == std::string::npos;
+  };
+  if (std::ranges::all_of(sources, is_number) || may_have_names(comm, o)) return; // resolve_sources() parses them
   std::erase_if(sources, [](const Source& source) { return source.is_comment; });
   for (Source& source : sources) source.id = parse_id(choice, source);
 }
@@ -185,15 +196,19 @@ LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o,
     return std::move(*prepared);
   pregel::GraphEdges edges = pregel::read_edges(comm, source, team);
   require_old_ids(o, edges);
+  if (edges.notes.unread_weights && std::ranges::any_of(users, reads_weights) && comm.rank() == 0)
+    core::log_warning("warning: " + o.graph + " has weights, which count only with --weighted");
   pregel::placement_for(comm, source, placement).apply_to(edges.build);
   const GraphPlan plan = plan_graphs(users, edges.build, edges.weighted);
-  LoadedGraphs loaded{{}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids)};
+  LoadedGraphs loaded{
+      {}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids), edges.notes.columns};
   for (std::size_t g = 0; g < plan.needs.size(); ++g) {
     const bool is_last = g + 1 == plan.needs.size();
     edges.build.needs = plan.needs[g];
     pregel::LoadedGraph graph;
     graph.names = edges.input.names;
     graph.description = edges.input.description;
+    graph.id_type = edges.notes.id_type;
     graph.graph = pregel::build_graph(comm, is_last ? std::move(edges.input) : edges.input.copy(), edges.build, team);
     edges.build.partitioner = graph.graph.partitioner; // a vertex has one owner in all of them
     loaded.graphs.push_back(std::move(graph));
@@ -207,19 +222,26 @@ std::vector<Source> read_sources(const core::Communicator& comm, const PregelOpt
                                  const AlgorithmChoice& choice) {
   std::vector<Source> sources;
   if (!choice.source.empty()) sources.push_back({choice.source, 0, {}});
-  if (!choice.sources_file.empty()) {
-    const std::string text = core::agree(
-        comm, [&] { return comm.rank() == 0 ? core::read_small_file(choice.sources_file) : std::string(); });
-    sources = parse_sources(choice, core::broadcast_string(comm, text, 0));
+  if (const std::string& file = choice.sources_file; !file.empty()) {
+    const bool names = o.ids == "string" || (o.ids == "auto" && !o.graph.empty() && may_have_names(comm, o));
+    if (const auto words = pregel::read_vertex_ids(comm, file, names)) {
+      for (const std::string& word : *words) sources.push_back({word, 0, {}, "source", word});
+      if (sources.empty()) throw InputError(file + " names no source vertex");
+    } else {
+      const auto read = [&] {
+        return comm.rank() == 0 ? fmt::format("{}", fmt::join(pregel::read_small_text(file), "\n")) : "";
+      };
+      sources = parse_sources(choice, core::broadcast_string(comm, core::agree(comm, read), 0));
+    }
   }
-  parse_ids(o, choice, sources);
+  parse_ids(comm, o, choice, sources);
   return sources;
 }
 
-std::vector<Source> read_target(const PregelOptions& o, const AlgorithmChoice& choice) {
+std::vector<Source> read_target(const core::Communicator& comm, const PregelOptions& o, const AlgorithmChoice& choice) {
   if (choice.target.empty()) return {};
   std::vector<Source> target{{choice.target, 0, {}, "target"}};
-  parse_ids(o, choice, target);
+  parse_ids(comm, o, choice, target);
   return target;
 }
 

@@ -48,6 +48,7 @@ struct LoadedGraphs {
   double read_seconds = 0;           ///< reading or generating alone, the slowest rank
   std::string guessed;               ///< about the file, for the line about the graph; may be empty
   pregel::OldIds old_ids;            ///< for --old-ids; without columns if nothing was renumbered here
+  std::string columns{};             ///< that were taken from a table; may be empty
 };
 
 /// Takes over a prepared graph as it was saved, if that serves all `users`. Else reads or generates the edges once and
@@ -77,8 +78,9 @@ struct Source {
 [[nodiscard]] std::vector<Source> read_sources(const core::Communicator& comm, const PregelOptions& options,
                                                const AlgorithmChoice& choice);
 
-/// --target as a list of one, or none; parsed like the sources. Local; InputError alike on every rank.
-[[nodiscard]] std::vector<Source> read_target(const PregelOptions& options, const AlgorithmChoice& choice);
+/// --target as a list of one, or none; parsed like the sources. Collective.
+[[nodiscard]] std::vector<Source> read_target(const core::Communicator& comm, const PregelOptions& options,
+                                              const AlgorithmChoice& choice);
 
 /// Finds the sources in the graph; InputError on every rank for one that is not there. Collective.
 void resolve_sources(const core::Communicator& comm, const AlgorithmChoice& choice, const pregel::LoadedGraph& loaded,

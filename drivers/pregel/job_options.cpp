@@ -36,11 +36,14 @@ pregel::Distribution distribution_of(const PregelOptions& o) {
   return distribution;
 }
 
+/// Null is what checkpoints of older versions have for later options.
+nlohmann::json if_given(bool given, const nlohmann::json& value) {
+  return given ? value : nlohmann::json();
+}
+
 /// What must be equal for a run to go on from another one's state.
 nlohmann::json identity_of(const PregelOptions& job, const AlgorithmChoice& o) {
   const pregel::AlgorithmOptions a = algorithm_options_of(o);
-  // Null is what checkpoints of older versions have for later options.
-  const auto if_given = [](bool given, const nlohmann::json& value) { return given ? value : nlohmann::json(); };
   const ChangeOptions& c = job.changes;
   const ModeOptions& m = job.modes;
   nlohmann::json identity = {
@@ -87,22 +90,27 @@ nlohmann::json identity_of(const PregelOptions& job, const AlgorithmChoice& o) {
 nlohmann::json graph_identity_of(const PregelOptions& o) {
   if (o.graph.empty() && o.generate.empty()) return nlohmann::json::object();
   const std::string graph = o.graph.empty() || o.graph == core::kStandardInput ? o.graph : core::file_identity(o.graph);
-  return {{"--graph", graph},
-          {"--vertices", o.vertices.empty() ? "" : core::file_identity(o.vertices)},
-          {"--generate", o.generate},
-          {"--format", o.format},
-          {"--columns", o.columns},
-          {"--header", o.header},
-          {"--separator", o.separator},
-          {"--ids", o.ids},
-          {"--directed", o.directed},
-          {"--undirected", o.undirected},
-          {"--weighted", o.weighted},
-          {"--self-loops", o.self_loops},
-          {"--multi-edges", o.multi_edges},
-          {"--symmetrise", o.symmetrise},
-          {"--largest-component", o.largest_component},
-          {"--relabel", o.relabel}};
+  return {
+      {"--graph", graph},
+      {"--vertices", o.vertices.empty() ? "" : core::file_identity(o.vertices)},
+      {"--generate", o.generate},
+      {"--format", o.format},
+      {"--columns", o.columns},
+      {"--header", o.header},
+      {"--separator", o.separator},
+      {"--ids", o.ids == "auto" ? "number" : o.ids}, // the default of older versions
+      {"--where", if_given(!o.where.empty(), o.where)},
+      {"--skip-nulls", if_given(o.skip_nulls, true)},
+      {"--vertex-columns", if_given(!o.vertex_columns.empty(), o.vertex_columns.substr(0, o.vertex_columns.find(',')))},
+      {"--time", if_given(!o.changes.time.empty(), o.changes.time)},
+      {"--directed", o.directed},
+      {"--undirected", o.undirected},
+      {"--weighted", o.weighted},
+      {"--self-loops", o.self_loops},
+      {"--multi-edges", o.multi_edges},
+      {"--symmetrise", o.symmetrise},
+      {"--largest-component", o.largest_component},
+      {"--relabel", o.relabel}};
 }
 
 /// The files whose content must be equal too, by what the user calls them.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <deque>
 #include <filesystem>
 #include <set>
 #include <string_view>
@@ -31,7 +32,8 @@ using core::InputError;
 void add_input_options(OptionTable& add, PregelOptions& o) {
   add.group = "Input";
   add("graph", o.graph,
-      "edge list (`u v [weight]` per line), CSV, Matrix Market, METIS, DIMACS, Graphalytics, adjacency list, HDF5 or a "
+      "edge list (`u v [weight]` per line), CSV, Parquet or Arrow, as a file, folder, pattern or comma-separated list; "
+      "Matrix Market, METIS, DIMACS, Graphalytics, adjacency list, HDF5 or a "
       "directory from --save-graph; text may be compressed (.gz, .zst, .xz, .bz2); - reads standard input",
       {"FILE"});
   add("generate", o.generate,
@@ -39,7 +41,12 @@ void add_input_options(OptionTable& add, PregelOptions& o) {
       {"SPEC"});
   add("save-graph", o.save_graph,
       "save the partitioned graph, which --graph then loads without parsing or sorting edges", {"DIR"});
-  add("vertices", o.vertices, "Graphalytics vertex file (default: the .v file next to the .e file)", {"FILE"});
+  add("vertices", o.vertices,
+      "list or table of all vertices, including those without edges (default: the .v file next to a .e file)",
+      {"FILE"});
+  add("vertex-columns", o.vertex_columns,
+      "columns of --vertices: that of the ids (default: id, else the first), then those to carry into the results",
+      {"ID[,NAME...]"});
   add_graph_file_options(add, o);
   add("layout", o.layout,
       "edge storage for algorithms with a combiner: rows, or cache-sized segments; auto uses segments for pagerank, "
@@ -88,6 +95,8 @@ void add_job_options(OptionTable& add, PregelOptions& o) {
   add("joined", o.joined,
       "write the results of all algorithms (--then) as one table with a row per vertex, in the formats of --output",
       {"FILE"});
+  add("raw-names", o.raw_names,
+      "in CSV and TSV results, put no apostrophe before names that a spreadsheet would run as formulas");
   add("metrics", o.metrics, "write timings and counters as JSON",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
   add("timeline", o.timeline, "write a JSON trace of all ranks and threads for ui.perfetto.dev",
@@ -194,11 +203,23 @@ void check_files(const PregelOptions& o) {
         std::filesystem::equivalent(std::filesystem::path(o.graph).parent_path().parent_path(), o.save_graph, error))
       throw InputError("--save-graph " + o.save_graph + ": --graph reads the graph that is there");
   }
-  for (const AlgorithmChoice* choice : o.choices())
-    if (!choice->output.empty()) require_shared_target(choice->output, "results");
-  if (!o.joined.empty()) {
-    pregel::require_result_name(o.joined);
-    require_shared_target(o.joined, "results");
+  const auto check_result = [&](const std::string& path) {
+    if (path.empty()) return;
+    pregel::require_result_form(path, o.carries());
+    if (!path.ends_with('/')) require_shared_target(path, "results");
+  };
+  for (const AlgorithmChoice* choice : o.choices()) check_result(choice->output);
+  if (!o.joined.empty()) pregel::require_result_name(o.joined);
+  check_result(o.joined);
+  // A folder of results is compared with the other files by its marker.
+  std::deque<std::string> markers;
+  for (NamedFile& target : targets) {
+    const bool is_folder = target.path->ends_with('/') &&
+                           (target.path == &o.joined || std::string_view(target.option).starts_with("--output"));
+    if (is_folder)
+      target.path = &markers.emplace_back(core::path_exists(*target.path)
+                                              ? *target.path + "_SUCCESS"
+                                              : target.path->substr(0, target.path->find_last_not_of('/') + 1));
   }
   check_stream_files(o);
   require_separate_files(inputs, targets);
@@ -225,6 +246,7 @@ void set_options(const core::Communicator& comm, const OptionValues& values, Pre
   if (o.weighted) o.asked.try_emplace("weighted", "implied"); // by --columns
   if (o.compares_partitions) o.asked["partition-stats"] = "true";
   o.graph = pregel::prepared_graph_in(comm, o.graph);
+  if (o.changes.window) o.time_column = o.changes.time;
   if (o.memory != "auto") o.memory_limit = parse_memory_limit(o.memory);
   OptionTable own;
   add_algorithm_options(own, o);
@@ -283,14 +305,20 @@ std::vector<pregel::OptionWarning> check_pregel_options(const PregelOptions& o) 
   for (const AlgorithmChoice* choice : o.choices()) {
     check_choice(*choice);
     runs.push_back(choice->run());
+    if (o.carries() && runs.back().algorithm.result == pregel::ResultKind::edges && !choice->output.empty())
+      throw InputError("--vertex-columns: the rows of " + choice->algorithm +
+                       " are edges, so nothing is carried into them");
   }
   std::vector<pregel::OptionWarning> warnings = pregel::check_features(runs);
+  if (o.carries() && (!o.changes.delta.empty() || !o.changes.watch.empty()))
+    throw InputError("--vertex-columns carries no columns into the results of --delta and --watch");
   check_mode_options(o);
   check_change_options(o);
   check_distribution(o);
   if (!o.generate.empty() && (!o.vertices.empty() || o.describe_file()))
     throw InputError(
-        "--vertices, --format, --ids, --columns, --header and --separator describe files; they do not go with "
+        "--vertices, --format, --ids, --columns, --header, --separator, --where and --skip-nulls describe files; they "
+        "do not go with "
         "--generate");
   check_graph_file_options(o);
   return warnings;

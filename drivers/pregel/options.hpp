@@ -27,7 +27,7 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   int threads = 1;
   bool progress = false, quiet = false;
   std::string metrics, timeline, joined;
-  bool dry_run = false;
+  bool dry_run = false, raw_names = false;
   std::string memory = "auto";               ///< --memory-limit as typed
   std::optional<std::uint64_t> memory_limit; ///< bytes; nothing: what the machine has
   std::optional<pregel::GraphSize> size;     ///< of edges that come from neither a file nor a generator
@@ -44,6 +44,8 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   bool checkpoint_required = false, checkpoint_memory = false, resume = false, log_messages = false;
   std::vector<std::string> inject;
 
+  /// Columns of --vertices go into the results.
+  [[nodiscard]] bool carries() const { return split_at_commas(vertex_columns).size() > 1; }
   /// States are saved, on disk or in memory.
   [[nodiscard]] bool saves() const noexcept { return !checkpoint_dir.empty() || checkpoint_memory; }
   /// --memory-limit is a size.

@@ -66,7 +66,7 @@ class Program final : public drivers::AlgorithmList {
   void say(const std::string& line) const override {
     if (world().rank() != 0 || o_.quiet) return;
     const core::StatusPause pause;
-    fmt::print("{}\n", line);
+    fmt::print("{}\n", core::printable(line));
     std::fflush(stdout);
   }
 
@@ -165,6 +165,7 @@ class Program final : public drivers::AlgorithmList {
                     g.graph.vertex_count, g.graph.edge_count, g.graph.directed ? "directed" : "undirected", g.seconds,
                     world().size(), world().size() == 1 ? "" : "s", o_.threads, o_.threads == 1 ? "" : "s",
                     drivers::tell_guesses(loaded_.guessed)));
+    if (!loaded_.columns.empty()) say("columns: " + loaded_.columns);
     say(core::describe(facts_.bindings, o_.threads));
     const pregel::Partitioner& owners = g.graph.partitioner;
     const auto ranks = static_cast<std::uint64_t>(world().size());
@@ -207,8 +208,9 @@ class Program final : public drivers::AlgorithmList {
     if (o_.joined.empty()) return;
     core::agree(world(), [&] { joined_.add(steps_[i].choice.algorithm, result); });
     if (i + 1 != steps_.size()) return;
-    timeline_.in_phase(core::Timeline::Kind::output,
-                       [&] { pregel::write_results(world(), joined_.table(), graph_of(i).names.get(), o_.joined); });
+    timeline_.in_phase(core::Timeline::Kind::output, [&] {
+      pregel::write_results(world(), joined_.table(), names_after(graph_of(i)), o_.joined, write_options(graph_of(i)));
+    });
     joined_ = {};
   }
 

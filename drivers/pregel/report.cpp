@@ -39,7 +39,8 @@ std::string why_cut_short(const AlgorithmChoice& choice, const Outcome& outcome)
 }
 
 std::vector<std::string> screen_lines(const core::Communicator& comm, const AlgorithmChoice& choice,
-                                      const pregel::LoadedGraph& loaded, const Outcome& outcome) {
+                                      const pregel::LoadedGraph& loaded, const pregel::NameDirectory* names,
+                                      const Outcome& outcome) {
   const pregel::RunReport& report = outcome.last.report;
   const double seconds = outcome.median_seconds();
   std::vector<std::string> lines;
@@ -60,11 +61,11 @@ std::vector<std::string> screen_lines(const core::Communicator& comm, const Algo
   }
   if (choice.top == 0) return lines;
   if (pregel::find_algorithm(choice.algorithm).result == pregel::ResultKind::edges) {
-    for (const pregel::TopEdge& edge : pregel::top_edges(comm, outcome.last.result, loaded.names.get(), choice.top))
+    for (const pregel::TopEdge& edge : pregel::top_edges(comm, outcome.last.result, names, choice.top))
       lines.push_back(fmt::format("  {:<20} {}", edge.from + " " + edge.to, edge.weight));
     return lines;
   }
-  for (const auto& [vertex, value] : pregel::top_vertices(comm, outcome.last.result, loaded.names.get(), choice.top))
+  for (const auto& [vertex, value] : pregel::top_vertices(comm, outcome.last.result, names, choice.top))
     lines.push_back(fmt::format("  {:<20} {}", vertex, value));
   return lines;
 }

@@ -64,7 +64,8 @@ void take_path(const core::Communicator& comm, const AlgorithmChoice& choice, co
 
 /// The lines to print. Collective; the same on every rank.
 [[nodiscard]] std::vector<std::string> screen_lines(const core::Communicator& comm, const AlgorithmChoice& choice,
-                                                    const pregel::LoadedGraph& loaded, const Outcome& outcome);
+                                                    const pregel::LoadedGraph& loaded,
+                                                    const pregel::NameDirectory* names, const Outcome& outcome);
 
 /// What the metrics say of one algorithm of the list. Collective.
 [[nodiscard]] nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& choice,

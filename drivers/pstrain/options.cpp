@@ -35,12 +35,18 @@ constexpr double kLargest = std::numeric_limits<double>::max();
 void add_data_options(OptionTable& add, PstrainOptions& o) {
   add.group = "Data and model";
   add("data", o.data,
-      "LIBSVM, CSV with a header, or IDX images, optionally compressed; - for standard input; digits; or "
+      "LIBSVM, CSV, Parquet or Arrow, as a file, folder, pattern or comma-separated list, or IDX images; text may be "
+      "compressed; - for standard input; digits; or "
       "`synthetic:KIND,rows=N,...` with the kind ridge, logistic, softmax, images or sequences and the keys features, "
       "classes, size, length, noise and seed",
       {"SOURCE"});
   add("test", o.test, "test set (digits and synthetic data include one)", {"FILE"});
-  add("label", o.label, "CSV column with the labels (default: label)", {"NAME"});
+  add("label", o.label,
+      "table column with the labels, which may be words, by name or by number from 1 (default: label)", {"NAME"});
+  add("ignore", o.ignore, "table columns that are not features, by name or by number from 1", {"NAME[,NAME...]"});
+  add("header", o.header, "whether the first line of a CSV file holds column names", {.choices = {"yes", "no"}});
+  add("first-index", o.first_index, "first feature index of LIBSVM data; auto is 0 if that index occurs, else 1",
+      {.choices = {"auto", "0", "1"}});
   add("features", o.features, "number of input features (default: from the data)", {.least = 1});
   add("classes", o.classes, "number of classes (default: the largest label + 1)", {.least = 2, .most = 65536});
   add("pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the largest value)",

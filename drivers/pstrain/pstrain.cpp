@@ -6,8 +6,10 @@
 // Training::attempt() is the whole of it: data, model, trainer, evaluation, files.
 #include <algorithm>
 #include <cmath>
+#include <iomanip>
 #include <map>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,7 +46,7 @@ using drivers::PstrainOptions;
 void say(const core::Communicator& comm, const PstrainOptions& o, const std::string& line) {
   if (comm.rank() != 0 || o.quiet) return;
   const core::StatusPause pause;
-  fmt::print("{}\n", line);
+  fmt::print("{}\n", core::printable(line));
 }
 
 ps::LabelKind labels_of(const std::string& model) {
@@ -79,6 +81,10 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   options.source = o.data;
   options.labels = labels_of(o.model);
   options.columns.label = o.label;
+  std::istringstream ignored(o.ignore);
+  for (std::string name; std::getline(ignored, name, ',');) options.columns.ignored.push_back(name);
+  options.columns.has_header = o.header == "yes";
+  if (o.first_index != "auto") options.columns.first_index = o.first_index == "0" ? 0 : 1;
   options.features = o.features;
   options.classes = o.classes;
   options.pixel_max = o.pixel_max;
@@ -98,7 +104,8 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   data.streamed = core::all_reduce_value(comm, on_disk ? 1 : 0, core::Reduce::max) != 0;
   options.features = data.train.shape.features;
   options.classes = data.train.shape.classes;
-  options.columns.features = data.train.columns.features;
+  if (!data.train.columns.features.empty()) options.columns = data.train.columns;
+  options.columns.first_index = data.train.columns.first_index;
   ps::load_coded_shares(comm, options, o.training, roles, data.train);
   options.alpha = 0;
   options.memory_limit = eighth;
@@ -118,6 +125,19 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   if (o.model == "transformer" && data.test->shape.tokens != data.train.shape.tokens)
     throw core::InputError(fmt::format("--test {}: not sequences of the tokens of --data", o.test));
   return data;
+}
+
+/// Which were taken; empty where there was no choice.
+std::string describe(const ps::TableColumns& columns) {
+  const auto first_of = [](const std::vector<std::string>& names) {
+    constexpr std::size_t kShown = 8;
+    return fmt::format("'{}'{}", fmt::join(std::span(names).first(std::min(names.size(), kShown)), "', '"),
+                       names.size() > kShown ? ", …" : "");
+  };
+  if (columns.features.empty()) return columns.first_index == 0 ? "indices count from 0" : "";
+  return fmt::format("label '{}'{}; features {}", columns.label,
+                     columns.classes.empty() ? "" : " with the classes " + first_of(columns.classes),
+                     first_of(columns.features));
 }
 
 /// What the run has led to. The losses are means over rows, without regularisation.
@@ -279,6 +299,7 @@ class Training {
         fmt::format("{}; {} with {} parameters; {} worker{} and {} server{} on {} rank{}", data.description, o_.model,
                     parameters, roles.workers(), roles.workers() == 1 ? "" : "s", roles.servers().size(),
                     roles.servers().size() == 1 ? "" : "s", comm.size(), comm.size() == 1 ? "" : "s"));
+    if (const std::string columns = describe(data.columns); !columns.empty()) say(comm, o_, "columns: " + columns);
   }
 
   void prepare_for_failures(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data) {
@@ -361,16 +382,26 @@ void warn_of_useless_options(const PstrainOptions& o) {
   if (o.checkpoints.memory && o.verify.empty()) core::log_warning("warning: --checkpoint-memory" + reason);
 }
 
+/// Its number, or its word: in quotes if it has blanks or quotes.
+std::string class_text(std::size_t number, const std::vector<std::string>& classes) {
+  if (number >= classes.size()) return std::to_string(number);
+  if (classes[number].find_first_of(" \t\"") == std::string::npos) return classes[number];
+  std::ostringstream quoted;
+  quoted << std::quoted(classes[number], '"', '"');
+  return quoted.str();
+}
+
 /// One line a row, its numbers in the shortest form that reads back to the same: the target, or the class and the
 /// probabilities (one number for two classes: that of class 1).
 template <class T>
-std::string prediction_lines(const std::vector<T>& predictions, std::size_t outputs, bool regression) {
+std::string prediction_lines(const std::vector<T>& predictions, std::size_t outputs, bool regression,
+                             const std::vector<std::string>& classes) {
   std::string text;
   for (std::size_t begin = 0; begin < predictions.size(); begin += outputs) {
     const std::span<const T> row(predictions.data() + begin, outputs);
     if (!regression) {
       const auto best = std::max_element(row.begin(), row.end()) - row.begin();
-      text += fmt::format("{} ", outputs == 1 ? (row[0] > T(0.5) ? 1 : 0) : static_cast<int>(best));
+      text += class_text(outputs == 1 ? (row[0] > T(0.5) ? 1 : 0) : static_cast<std::size_t>(best), classes) + ' ';
     }
     text += fmt::format("{}\n", fmt::join(row, " "));
   }
@@ -405,7 +436,7 @@ void predict(const core::Communicator& comm, const PstrainOptions& o, const ps::
     const ps::Examples<T>& rows = data.shares.front();
     const std::vector<T> predictions = ps::predict_all<T>(*model, parameters, rows);
     core::AtomicFile file(o.output);
-    file.write(prediction_lines(predictions, model->outputs(), options.kind == "ridge"));
+    file.write(prediction_lines(predictions, model->outputs(), options.kind == "ridge", stored.columns.classes));
     file.commit();
     summary = fmt::format("{}: {} of {}: ", o.predict, options.kind, data.description);
     // As in the metrics of training, null is what is not there.

@@ -2,7 +2,33 @@
 
 namespace core {
 
-Error::Error(const std::string& message, ExitCode code) : std::runtime_error(message), exit_code_(code) {}
+std::string printable(std::string_view text) {
+  constexpr std::string_view kHex = "0123456789abcdef";
+  const auto byte = [&](std::size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0U; };
+  const auto begins_c1 = [&](std::size_t i) { return byte(i) == 0xc2 && (byte(i + 1) & 0xe0U) == 0x80; }; // in UTF-8
+  std::string shown;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const unsigned c = byte(i);
+    if ((c < 0x20 && c != '\n' && c != '\t') || c == 0x7f || begins_c1(i) || begins_c1(i - 1))
+      shown += {'\\', 'x', kHex[c >> 4U], kHex[c & 15U]};
+    else
+      shown += text[i];
+  }
+  return shown;
+}
+
+static std::string bounded(std::string line) {
+  constexpr std::size_t kLongest = 2000, kKept = 900;
+  if (line.size() <= kLongest) return line;
+  const auto character_at = [&](std::size_t i) {
+    for (int k = 0; k < 3 && (static_cast<unsigned char>(line[i]) & 0xc0U) == 0x80; ++k) --i;
+    return i;
+  };
+  return line.substr(0, character_at(kKept)) + " … " + line.substr(character_at(line.size() - kKept));
+}
+
+Error::Error(const std::string& message, ExitCode code)
+    : std::runtime_error(bounded(printable(message))), exit_code_(code) {}
 
 InputError::InputError(const std::string& message) : Error(message, ExitCode::bad_input) {}
 

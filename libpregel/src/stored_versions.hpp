@@ -21,13 +21,14 @@ struct StoredKind {
   }
 };
 
-inline constexpr StoredKind kStoredJob{"job", 2}; ///< its options, its graph and the engine's part of its states
+/// Its options, its graph and the engine's part of its states. 3 adds negative ids.
+inline constexpr StoredKind kStoredJob{"job", 3};
 inline constexpr StoredKind kStoredSnapshot{"snapshot", 2};
 inline constexpr StoredKind kStoredStep{"finished step", 1};
 inline constexpr StoredKind kStoredLog{"message log", 1};
-inline constexpr StoredKind kStoredJournal{"journal", 1};
+inline constexpr StoredKind kStoredJournal{"journal", 2}; ///< 2 adds names
 inline constexpr StoredKind kStoredResult{"result", 1};
-inline constexpr StoredKind kStoredPreparedGraph{"prepared graph", 3}; ///< 3 adds the partition `blocks`
+inline constexpr StoredKind kStoredPreparedGraph{"prepared graph", 4}; ///< 3 adds `blocks`, 4 negative ids
 inline constexpr StoredKind kStoredHdf5Graph{"graph", 1};
 
 } // namespace pregel

@@ -32,9 +32,11 @@ requirements:
     - eigen
     - fmt
     - hdf5 * nompi_*
+    - libarrow >=22
     - libboost-devel
     - libhwy
     - liblzma-devel
+    - libparquet >=22
     - libscotch >=7
     - libsodium
     - nlohmann_json

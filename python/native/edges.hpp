@@ -28,6 +28,8 @@ struct EdgeArrays {
   std::uint64_t contiguous_vertices = 0;         ///< 0 .. this-1 exist
   std::optional<std::vector<std::string>> names; ///< the arrays hold positions in this list instead of ids
   bool whole = false;                            ///< each rank has all edges, not its share
+  bool is_signed = false;                        ///< the names are integers in decimal
+  std::string id_type;                           ///< as pregel::LoadedGraph::id_type
 };
 
 /// Part `part` of `parts` of the edges and vertices, in their order. `ids`: those of the arrays' names. Local.

@@ -21,8 +21,13 @@ namespace {
 pregel::GraphInput share_of(const core::Communicator& comm, const EdgeArrays& arrays, core::ThreadTeam& team) {
   std::vector<pregel::GlobalId> ids;
   std::shared_ptr<const pregel::NameDirectory> names;
-  if (arrays.names)
-    names = std::make_shared<pregel::NameDirectory>(pregel::NameDirectory::build(comm, *arrays.names, ids));
+  if (arrays.names) {
+    std::vector<pregel::detail::StringPack> packs(1);
+    for (const std::string& name : *arrays.names) packs.front().add(name);
+    const auto order = arrays.is_signed ? pregel::NameOrder::signed_numbers : pregel::NameOrder::bytewise;
+    names = std::make_shared<pregel::NameDirectory>(
+        pregel::NameDirectory::from_packs(comm, std::move(packs), order, team, ids));
+  }
   const auto rank = static_cast<std::size_t>(arrays.whole ? comm.rank() : 0);
   const auto ranks = static_cast<std::size_t>(arrays.whole ? comm.size() : 1);
   pregel::GraphInput input = core::agree(comm, [&] { return input_of(arrays, ids, rank, ranks, team); });
@@ -57,7 +62,7 @@ Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std
   if (pregel::is_prepared_graph(options_.graph)) { // it records what a file would need options for
     const pregel::PreparedGraph prepared(comm, options_.graph);
     options_.weighted = options_.weighted || prepared.size().weighted;
-    if (prepared.named()) options_.ids = "string";
+    if (prepared.named()) options_.ids = "auto";
   }
   const pregel::GraphSource from = source();
   if (arrays_) {
@@ -65,6 +70,7 @@ Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std
     pregel::set_policies(from, build_);
     weighted_ = arrays_->weight.has_value();
     description_ = "the graph";
+    notes_.id_type = arrays_->id_type;
   } else if (const std::optional<pregel::PreparedGraph> prepared = pregel::find_prepared_graph(comm, from)) {
     build_.directed = prepared->size().directed.value_or(true);
     weighted_ = options_.weighted;
@@ -106,6 +112,7 @@ void Graph::read(const core::Communicator& comm, core::ThreadTeam& team) {
   weighted_ = edges.weighted;
   description_ = edges.input.description;
   read_seconds_ = edges.read_seconds;
+  notes_ = edges.notes;
   edges_ = std::move(edges.input);
 }
 
@@ -138,6 +145,7 @@ pregel::LoadedGraph Graph::build(const core::Communicator& comm, const pregel::G
   pregel::LoadedGraph loaded;
   loaded.names = edges.names;
   loaded.description = edges.description;
+  loaded.id_type = notes_.id_type;
   loaded.graph = pregel::build_graph(comm, std::move(edges), options, team);
   loaded.seconds = core::all_reduce_value(comm, watch.seconds(), core::Reduce::max);
   return loaded;
@@ -164,7 +172,10 @@ const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, cons
     forms_.erase(known);
     break;
   }
-  return forms_.emplace_back(Form{form, needs, build(comm, needs, placement, team)}).loaded;
+  const pregel::LoadedGraph& loaded =
+      forms_.emplace_back(Form{form, needs, build(comm, needs, placement, team)}).loaded;
+  is_signed_ = loaded.names && loaded.names->order() == pregel::NameOrder::signed_numbers;
+  return loaded;
 }
 
 const pregel::LoadedGraph& Graph::in_own_placement(core::Session& session, const drivers::GraphUser& user) {
@@ -176,6 +187,10 @@ const pregel::LoadedGraph& Graph::in_own_placement(core::Session& session, const
 const pregel::LoadedGraph& Graph::any_form(core::Session& session) {
   if (comm_ == &session.world() && !forms_.empty()) return forms_.front().loaded;
   return in_own_placement(session, drivers::graph_users(options_).front());
+}
+
+const pregel::LoadedGraph& Graph::form_with_edges(core::Session& session) {
+  return in_own_placement(session, {nullptr, {.push = false, .out_edges = true}});
 }
 
 std::uint64_t Graph::save(core::Session& session, const std::string& directory) {

@@ -40,13 +40,18 @@ class Graph {
   [[nodiscard]] drivers::PregelOptions as_input_of(const core::Communicator& comm, drivers::PregelOptions run) const;
   /// Any form; that of pagerank if there is none yet.
   [[nodiscard]] const pregel::LoadedGraph& any_form(core::Session& session);
+  /// A form that has its out-edges.
+  [[nodiscard]] const pregel::LoadedGraph& form_with_edges(core::Session& session);
   /// As a prepared graph. Returns the bytes of its files.
   std::uint64_t save(core::Session& session, const std::string& directory);
 
-  [[nodiscard]] bool directed() const noexcept { return build_.directed; }               ///< Local, as all below.
-  [[nodiscard]] bool weighted() const noexcept { return weighted_; }                     ///< Its edges have weights.
-  [[nodiscard]] const std::string& description() const noexcept { return description_; } ///< For messages.
-  [[nodiscard]] double read_seconds() const noexcept { return read_seconds_; }           ///< Of the slowest rank.
+  [[nodiscard]] bool directed() const noexcept { return build_.directed; }                  ///< Local, as all below.
+  [[nodiscard]] bool weighted() const noexcept { return weighted_; }                        ///< Its edges have weights.
+  [[nodiscard]] const std::string& description() const noexcept { return description_; }    ///< For messages.
+  [[nodiscard]] double read_seconds() const noexcept { return read_seconds_; }              ///< Of the slowest rank.
+  [[nodiscard]] const drivers::PregelOptions& options() const noexcept { return options_; } ///< That it was made with.
+  [[nodiscard]] bool has_unread_weights() const noexcept { return notes_.unread_weights; }  ///< In its file.
+  [[nodiscard]] bool has_signed_ids() const noexcept { return is_signed_; } ///< Known once a form is built.
 
  private:
   struct Form {
@@ -71,6 +76,8 @@ class Graph {
   bool weighted_ = false;
   std::string description_;
   double read_seconds_ = 0;
+  pregel::ReadNotes notes_;
+  bool is_signed_ = false;
 };
 
 } // namespace python

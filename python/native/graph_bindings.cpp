@@ -26,6 +26,8 @@ std::optional<EdgeArrays> edge_arrays_of(const py::object& arrays) {
   if (!arrays.attr("names").is_none()) edges.names = arrays.attr("names").cast<std::vector<std::string>>();
   edges.contiguous_vertices = arrays.attr("contiguous").cast<std::uint64_t>();
   edges.whole = arrays.attr("whole").cast<bool>();
+  edges.is_signed = arrays.attr("signed").cast<bool>();
+  edges.id_type = arrays.attr("id_type").cast<std::string>();
   return edges;
 }
 
@@ -34,7 +36,8 @@ const char* id_type(std::uint64_t largest_id) {
   return largest_id >> 63 == 0 ? "int64" : "uint64";
 }
 
-/// (ids, their names, [(column, numbers, whether they are vertices, their names)], metrics, warnings)
+/// (ids, their names, [(column, numbers, whether they are vertices, their names)], metrics, warnings, the type of
+/// ids, [(carried column, its type, its values as text)])
 py::tuple tuple_of(const RunResult& result) {
   const auto names = [&](std::size_t i) -> py::object {
     return result.names.empty() ? py::object(py::none()) : strings_of(result.names[i]);
@@ -47,8 +50,17 @@ py::tuple tuple_of(const RunResult& result) {
     const bool of_vertices = std::holds_alternative<std::vector<pregel::GlobalId>>(column.values);
     columns.append(py::make_tuple(column.name, numbers, of_vertices, names(columns.size() + 1)));
   }
+  py::list carried;
+  for (const pregel::VertexColumns::Column& column : result.carried) {
+    py::list values;
+    for (std::size_t row = 0; row < result.table.ids.size(); ++row) {
+      const std::optional<std::string_view> value = result.carried_rows.value(row, carried.size());
+      values.append(value ? py::object(string_of(std::string(*value))) : py::object(py::none()));
+    }
+    carried.append(py::make_tuple(string_of(column.name), column.type, values));
+  }
   return py::make_tuple(array_of(result.table.ids, id_type(result.largest_id)), names(0), columns, result.metrics,
-                        result.warnings);
+                        result.warnings, result.id_type, carried);
 }
 
 /// Passes the calls on to a superstep.program._Program.
@@ -134,6 +146,14 @@ std::unique_ptr<Graph> make_graph(Runtime& runtime, const drivers::OptionValues&
   return graph;
 }
 
+template <RunResult (*kList)(Graph&, core::Session&)>
+py::tuple rows_of(Graph& graph, Runtime& runtime) {
+  RunResult result;
+  NativeCall().run_interruptibly(runtime.world(),
+                                 [&] { runtime.guarded([&] { result = kList(graph, runtime.session()); }); });
+  return tuple_of(result);
+}
+
 py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, drivers::OptionValues options,
                         std::vector<std::string> sources, const py::object& values, bool with_weights,
                         std::string identity, const py::object& program) {
@@ -163,13 +183,9 @@ void bind_graphs(py::module_& module) {
            [](const Graph& graph) {
              return py::make_tuple(graph.directed(), graph.weighted(), string_of(graph.description()));
            })
-      .def("vertices",
-           [](Graph& graph, Runtime& runtime) {
-             RunResult result;
-             NativeCall().run_interruptibly(
-                 runtime.world(), [&] { runtime.guarded([&] { result = vertices_of(graph, runtime.session()); }); });
-             return tuple_of(result);
-           })
+      .def("has_signed_ids", &Graph::has_signed_ids)
+      .def("vertices", &rows_of<vertices_of>)
+      .def("edges", &rows_of<edges_of>)
       .def("save",
            [](Graph& graph, Runtime& runtime, const std::string& directory) {
              NativeCall().run_interruptibly(

@@ -1,7 +1,9 @@
 // The module superstep._native: the session, all-reduce, tables and training. It is thin; the package around it checks
 // arguments, and lets one thread in at a time.
 #include <memory>
+#include <mutex>
 
+#include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/watchdog.hpp"
 #include "interpreter.hpp"
@@ -11,6 +13,21 @@ namespace python {
 namespace {
 
 using Unlocked = py::call_guard<py::gil_scoped_release>;
+
+/// What the libraries have warned of, until the package issues it as Python's warnings.
+struct Warnings {
+  static inline std::mutex mutex;
+  static inline std::vector<std::string> lines;
+
+  static void add(std::string_view line) {
+    const std::lock_guard lock(mutex);
+    lines.emplace_back(line);
+  }
+  static py::object take() {
+    const std::lock_guard lock(mutex);
+    return strings_of(std::exchange(lines, {}));
+  }
+};
 
 /// MPI ends after all else, so that other modules can use it while the interpreter ends.
 void end_at_exit(Runtime& runtime, int exit_code) {
@@ -61,7 +78,11 @@ py::tuple train_on(Runtime& runtime, const std::string& settings, const py::list
 
 void bind_runtime(py::module_& module) {
   py::class_<Runtime, std::unique_ptr<Runtime, py::nodelete>>(module, "Runtime")
-      .def(py::init<>())
+      .def(py::init([] {
+        auto* const runtime = new Runtime();
+        core::redirect_warnings(Warnings::add);
+        return runtime;
+      }))
       .def("rank", [](const Runtime& runtime) { return runtime.world().rank(); })
       .def("size", [](const Runtime& runtime) { return runtime.world().size(); })
       .def("fortran_handle", [](const Runtime& runtime) { return MPI_Comm_c2f(runtime.world().native()); })
@@ -123,6 +144,7 @@ void translate_error(std::exception_ptr thrown) { // NOLINT(performance-unnecess
 PYBIND11_MODULE(_native, module) {
   core::set_option_prefix("--"); // the package turns options into keywords
   pybind11::register_local_exception_translator(&python::translate_error);
+  module.def("take_warnings", &python::Warnings::take);
   module.def("set_guard_command", &core::set_guard_command);
   module.def("run_as_guard", [](std::vector<std::string> words) {
     std::vector<char*> pointers;

@@ -27,14 +27,15 @@ std::string text_of(const nlohmann::json& document) {
 }
 
 /// Collective.
-RunResult named(pregel::ResultTable table, const pregel::LoadedGraph& loaded) {
+RunResult named(pregel::ResultTable table, const pregel::LoadedGraph& loaded, const pregel::NameDirectory* names) {
   RunResult result{std::move(table), {}, loaded.graph.largest_id, {}};
-  if (!loaded.names) return result;
+  result.id_type = loaded.id_type;
+  if (names == nullptr) return result;
   const core::Communicator& comm = *loaded.graph.comm;
-  result.names.push_back(loaded.names->names_of(comm, result.table.ids));
+  result.names.push_back(names->names_of(comm, result.table.ids));
   for (const pregel::NamedColumn& column : result.table.columns) {
     const auto* const ids = std::get_if<std::vector<pregel::GlobalId>>(&column.values);
-    result.names.push_back(ids != nullptr ? loaded.names->names_of(comm, *ids) : std::vector<std::string>());
+    result.names.push_back(ids != nullptr ? names->names_of(comm, *ids) : std::vector<std::string>());
   }
   return result;
 }
@@ -80,7 +81,13 @@ class GraphJob final : public drivers::AlgorithmList {
     facts_.read_seconds = graph_.read_seconds();
     facts_.load_seconds = graph_.read_seconds() + loaded->seconds;
     take_request(steps_.front(), *loaded);
-    result = named(run_step(0, *loaded), *loaded);
+    pregel::ResultTable table = run_step(0, *loaded);
+    result = named(std::move(table), *loaded, names_after(*loaded));
+    result.id_type = write_options(*loaded).id_type;
+    if (carried_) {
+      result.carried = carried_->columns();
+      result.carried_rows = carried_->rows_of(world(), result.table.ids, job_.team());
+    }
     result.metrics = text_of(write_reports(true));
   }
 
@@ -149,7 +156,19 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
   if (options.changes.any() && (request.values || !request.sources.empty()))
     throw core::InputError("values and sources do not go with a graph that changes");
   options.generate = graph.description();
-  options.ids = "string"; // the graph decides whether a source is a name or a number
+  if (options.graph.empty()) options.ids = "string"; // the graph decides whether a source is a name or a number
+  const pregel::Algorithm& algorithm = pregel::find_algorithm(request.algorithm);
+  if (graph.options().carries() && algorithm.result != pregel::ResultKind::edges && options.changes.delta.empty() &&
+      options.changes.watch.empty()) {
+    options.vertices = graph.options().vertices;
+    options.vertex_columns = graph.options().vertex_columns;
+    drivers::check_pregel_files(session.world(), options);
+  }
+  if (request.with_weights && algorithm.reads_weights && graph.has_unread_weights())
+    warnings.push_back(graph.description() + " has weights, which count only if it is read with weighted=True");
+  if (request.with_weights && algorithm.disregards_weights && graph.weighted())
+    warnings.push_back(request.algorithm +
+                       " does not read the graph's weights; weighted=False says that this is meant");
   InterruptObserver interrupts(check);
   pregel::JobOptions job_options = drivers::job_options_of(options, session);
   job_options.identity["the sources, values or program"] = request.identity;
@@ -164,8 +183,30 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
 
 RunResult vertices_of(Graph& graph, core::Session& session) {
   const pregel::LoadedGraph& loaded = graph.any_form(session);
-  RunResult result = named(pregel::table_of(pregel::ids_ascending(loaded.graph)), loaded);
+  RunResult result = named(pregel::table_of(pregel::ids_ascending(loaded.graph)), loaded, loaded.names.get());
   result.metrics = text_of({{"vertices", loaded.graph.vertex_count}, {"edges", loaded.graph.edge_count}});
+  return result;
+}
+
+RunResult edges_of(Graph& graph, core::Session& session) {
+  const pregel::LoadedGraph& loaded = graph.form_with_edges(session);
+  const pregel::Rows<pregel::GlobalId>& rows = loaded.graph.out_edges;
+  std::vector<pregel::GlobalId> sources, targets;
+  std::vector<double> weights;
+  for (const pregel::LocalId v : loaded.graph.ascending) {
+    for (std::uint64_t e = rows.offsets[index(v)]; e < rows.offsets[index(v) + std::size_t{1}]; ++e) {
+      if (!loaded.graph.directed && rows.entries[e] < loaded.graph.id_of(v)) continue; // the other end has it
+      sources.push_back(loaded.graph.id_of(v));
+      targets.push_back(rows.entries[e]);
+      if (graph.weighted()) weights.push_back(rows.weights[e]);
+    }
+  }
+  pregel::ResultTable table{std::move(sources), {}};
+  table.columns.push_back({"to", std::move(targets)});
+  if (graph.weighted()) table.columns.push_back({"weight", std::move(weights)});
+  RunResult result = named(std::move(table), loaded, loaded.names.get());
+  result.metrics =
+      text_of({{"algorithm", "edges"}, {"vertices", loaded.graph.vertex_count}, {"edges", loaded.graph.edge_count}});
   return result;
 }
 
@@ -182,6 +223,7 @@ std::string describe_registries() {
                                     {"needs_source", a.needs_source},
                                     {"takes_sources", a.takes_sources},
                                     {"reads_weights", a.reads_weights},
+                                    {"disregards_weights", a.disregards_weights},
                                     {"reads_rows", a.reads_rows},
                                     {"gives_edges", a.result == pregel::ResultKind::edges}});
   }

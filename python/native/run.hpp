@@ -32,6 +32,9 @@ struct RunResult {
   std::uint64_t largest_id = 0;
   std::string metrics; ///< JSON, as --metrics writes it
   std::vector<std::string> warnings{};
+  std::string id_type{};
+  std::vector<pregel::VertexColumns::Column> carried{};
+  pregel::VertexColumns::Rows carried_rows = pregel::VertexColumns::Rows();
 };
 
 /// Survives the death of ranks as pregel does. Collective.
@@ -40,6 +43,9 @@ struct RunResult {
 
 /// A result without columns: the vertices of this rank. Its metrics have the size of the graph. Collective.
 [[nodiscard]] RunResult vertices_of(Graph& graph, core::Session& session);
+
+/// A result whose rows are the edges that begin on this rank. Collective.
+[[nodiscard]] RunResult edges_of(Graph& graph, core::Session& session);
 
 /// The tables of algorithms and of options, as JSON. Local.
 [[nodiscard]] std::string describe_registries();

@@ -25,6 +25,8 @@ class Edges:
     names: list[bytes] | None = None  # the arrays then hold positions in this list
     contiguous: int = 0  # so many ids from 0 on exist
     whole: bool = False
+    signed: bool = False  # the names are integers in decimal
+    id_type: str = ""  # as Arrow calls it, if the ids came from there
 
     def sizes(self) -> tuple[int, int]:
         return len(self.source), len(self.vertices)
@@ -95,7 +97,7 @@ def _weights(values: Any, count: int) -> np.ndarray:
     return weight
 
 
-def _local_edges(source: Any, target: Any, weight: Any, vertices: Any) -> Edges:
+def local_edges(source: Any, target: Any, weight: Any, vertices: Any) -> Edges:
     counted = isinstance(vertices, (int, np.integer))
     columns = {"source": _column("source", source), "target": _column("target", target),
                "vertices": _column("vertices", [] if vertices is None or counted else vertices)}
@@ -118,9 +120,22 @@ def _local_edges(source: Any, target: Any, weight: Any, vertices: Any) -> Edges:
                  contiguous=int(vertices) if counted else 0)
 
 
+def numbered(columns: dict[str, np.ndarray], weight: Any) -> Edges:
+    """Edges between integers that may be negative; `columns` are source, target and vertices."""
+    if any(len(column) and column.max() >= 2**63 for column in columns.values()):
+        raise InputError("some ids are negative and others above 2**63 - 1")
+    ids, positions = np.unique(np.concatenate([column.astype(np.int64) for column in columns.values()]), return_inverse=True)
+    source, target, vertices = np.split(positions, np.cumsum([len(column) for column in columns.values()])[:2])
+    return dataclasses.replace(local_edges(source, target, weight, vertices), names=[b"%d" % id_ for id_ in ids.tolist()], signed=True)
+
+
 def edges_of(source: Any, target: Any, weight: Any, vertices: Any, whole: bool | None) -> Edges:
     """See Graph.from_arrays(). Collective."""
-    edges = agree(CALL, lambda: _local_edges(source, target, weight, vertices))
+    return shared(agree(CALL, lambda: local_edges(source, target, weight, vertices)), whole)
+
+
+def shared(edges: Edges, whole: bool | None) -> Edges:
+    """Settles with the other ranks what their edges are together. Collective."""
     if size() == 1:
         return edges
     ranks = gather_for(CALL, {"names": edges.names is not None, "weights": edges.weight is not None, "whole": whole,

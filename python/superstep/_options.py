@@ -50,7 +50,7 @@ class Option:
         """The type of its values, for the stub file."""
         if self.name in ("source", "target"):
             return "Hashable"
-        if self.name in ("sources", "values", "vertices", "columns"):
+        if self.name in ("sources", "values", "vertices", "columns", "vertex-columns"):
             return "Any"
         if self.name == "memory-limit" or (self.choices and self.least):
             return "int | str"
@@ -106,7 +106,7 @@ FILE_KEYWORDS = [*_of_groups("Input", without=("graph", "generate", "save_graph"
 JOB_KEYWORDS = ["max_supersteps", "threads", "progress", "metrics", "timeline", "straggler",
                 *(keyword for keyword in OPTIONS if keyword.startswith("monitor")),
                 *_of_groups("Distribution", "Faults", without=("partition",))]
-RUN_KEYWORDS = ["combiner", "layout", "output", "trace", "trace_vertices", "memory_limit", *JOB_KEYWORDS,
+RUN_KEYWORDS = ["combiner", "layout", "output", "raw_names", "trace", "trace_vertices", "memory_limit", *JOB_KEYWORDS,
                 *_of_groups("Mode", "Change", without=("temperature",))]
 
 
@@ -114,7 +114,8 @@ def own_keywords(algorithm: Mapping[str, Any]) -> list[str]:
     """Those that not every algorithm has, the source first."""
     keywords = ["source"] if algorithm["needs_source"] else ["source", "sources"] if algorithm["takes_sources"] else []
     keywords += [name.replace("-", "_") for name in algorithm["options"]]
-    return keywords + ["variant"] * (len(algorithm["variants"]) > 1) + ["weighted"] * algorithm["reads_weights"]
+    return keywords + ["variant"] * (len(algorithm["variants"]) > 1) + ["weighted"] * (algorithm["reads_weights"]
+                                                                                     or algorithm["disregards_weights"])
 
 
 def require_known(function: str, given: Iterable[str], known: list[str]) -> None:
@@ -150,6 +151,7 @@ def values_of(options: Mapping[str, Any]) -> dict[str, list[bytes]]:
 def with_keywords(line: str) -> str:
     """A message or a help text of the command line, with options written as keywords."""
     line = re.sub(r"(?<![\w/-])--from\b", "from_", line)
+    line = line.replace("--header yes", "header=True").replace("--header no", "header=False")
     line = line.replace("--undirected", "directed=False").replace("--ids string", "ids='string'")
     return re.sub(r"(?<![\w/-])--([a-z][a-z-]*)",
                   lambda found: found[1].replace("-", "_") if found[1].replace("-", "_") in OPTIONS else found[0], line)

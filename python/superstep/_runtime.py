@@ -10,6 +10,7 @@ import pickle
 import sys
 import tempfile
 import threading
+import warnings
 from typing import Any, Callable, TypeVar
 
 from . import _native
@@ -135,6 +136,14 @@ def _leave() -> None:
         _native_runtime.end_at_exit(_exit_code)
 
 
+def warn(line: str) -> None:
+    """Issues a warning of the libraries, for the line of the user's code that has called the package."""
+    frame, level = sys._getframe(), 1
+    while frame.f_back is not None and frame.f_globals.get("__package__", "") in (__package__, f"{__package__}.networkx"):
+        frame, level = frame.f_back, level + 1
+    warnings.warn(with_keywords(line), stacklevel=level)
+
+
 class collective:
     """`with collective("what") as native:` begins a call of all ranks; InputError unless all name the same."""
 
@@ -158,7 +167,10 @@ class collective:
     def __exit__(self, *exception: Any) -> None:
         global _running
         _running = None
+        lines = _native.take_warnings()
         _lock.release()
+        for line in lines:
+            warn(line.removeprefix("warning: "))
 
 
 def rank() -> int:

@@ -9,14 +9,14 @@ import json
 import os
 import textwrap
 import warnings
-from typing import Any, Callable, Hashable, Iterable, Mapping, TypeVar
+from typing import Any, Callable, Hashable, Iterable, Mapping, Sequence, TypeVar
 
 import numpy as np
 
-from . import _native, _options
+from . import _arrow, _native, _options
 from ._algorithms import Algorithms, method_name
-from ._edges import CALL, Edges, edges_of
-from ._runtime import InputError, agree, collective, gather_for, rank, size
+from ._edges import CALL, Edges, edges_of, local_edges, numbered, shared
+from ._runtime import InputError, agree, collective, gather_for, rank, size, warn
 from ._values import VertexValues
 from .result import Result, UnfinishedWarning
 
@@ -41,6 +41,14 @@ def _objects(items: list[Any]) -> np.ndarray:
     return np.fromiter(items, dtype=object, count=len(items))
 
 
+def _typed(arrow_type: str, texts: list[str | None]) -> np.ndarray:
+    """A carried column: numbers and booleans as such, all else as text; objects where one is None."""
+    parsers: dict[str, Callable[[str], Any]] = {"int": int, "uint": int, "float": float, "double": float, "bool": "true".__eq__}
+    parse = parsers.get(arrow_type.rstrip("0123456789"))
+    values = [text if parse is None or text is None else parse(text) for text in texts]
+    return _objects(values) if parse is None or None in values else np.array(values, "float64" if parse is float else arrow_type)
+
+
 @functools.lru_cache(maxsize=None)
 def _core_of(processor: int) -> str:
     try:
@@ -56,7 +64,7 @@ def _cores() -> int:
 
 
 class Graph(Algorithms):
-    """A graph whose vertices are dealt to the ranks. Vertices are whole numbers from 0, or strings.
+    """A graph whose vertices are dealt to the ranks. Vertices are whole numbers or strings.
 
     It is made by read(), generate() or one of the from_ functions, and never changes. Every algorithm of the program
     pregel is a method. The first algorithm that needs the edges in a new form sorts them, and the graph keeps each form.
@@ -66,7 +74,7 @@ class Graph(Algorithms):
         """For the functions below."""
         if not isinstance(options, dict) or not {"graph", "generate"} & set(options):
             raise TypeError("a Graph is made by Graph.read(), .generate(), .from_arrays(), .from_pandas(), "
-                            ".from_scipy() or .from_networkx()")
+                            ".from_arrow(), .from_scipy() or .from_networkx()")
         if options.get("threads") is None:
             options["threads"] = os.environ.get("SLURM_CPUS_PER_TASK") or (min(_cores(), 1024) if size() == 1 else 1)
         self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition", "memory_limit")}
@@ -81,13 +89,15 @@ class Graph(Algorithms):
 
     @classmethod
     @_with_options(_options.FILE_KEYWORDS)
-    def read(cls, path: str | os.PathLike[str], **options: Any) -> Graph:
+    def read(cls, path: str | os.PathLike[str] | Sequence[str | os.PathLike[str]], **options: Any) -> Graph:
         """Reads a file in any format of the program pregel, each rank a part; or a directory that save() has made.
 
-        Collective. InputError, with file and line, for what cannot be read.
+        An edge list or a table may be a folder of parts, a pattern or a list of files. Collective. InputError, with file
+        and line, for what cannot be read; a warning where a file has another likely reading.
         """
         _options.require_known("read", options, _options.FILE_KEYWORDS)
-        return cls({"graph": os.fspath(path), **options})
+        paths = [path] if isinstance(path, (str, bytes, os.PathLike)) else path
+        return cls({"graph": ",".join(map(os.fsdecode, paths)), **options})
 
     @classmethod
     @_with_options(GENERATOR_KEYWORDS)
@@ -137,6 +147,23 @@ class Graph(Algorithms):
 
         arrays = agree(CALL, lambda: [column(source), column(target), None if weight is None else column(weight)])
         return cls.from_arrays(*arrays, **options)
+
+    @classmethod
+    def from_arrow(cls, data: Any, source: str = "source", target: str = "target", weight: str | None = None, *,
+                   vertices: Any = None, skip_nulls: bool = False, whole: bool | None = None, **options: Any) -> Graph:
+        """The graph with an edge for each row of a table of polars, DuckDB, pyarrow or any other with the Arrow stream protocol.
+
+        `source`, `target` and `weight` name its columns. Ids are integers, which may be negative, strings or UUIDs, and
+        keep their type in Result.to_arrow(). `vertices` is a column, or a table whose column id, else its first, lists
+        vertices that exist even without an edge. Options, and the shares of ranks, are those of from_arrays(). Needs
+        pyarrow. Collective. InputError for a null, unless `skip_nulls` leaves its row out with a warning.
+        """
+        _options.require_known("from_arrow", options, _options.ARRAY_KEYWORDS)
+        columns = agree(CALL, lambda: _arrow.edge_columns(data, source, target, weight, vertices, skip_nulls))
+        if columns.skipped:
+            warn(f"{columns.skipped} rows with a null were skipped")
+        signed = any(gather_for(CALL, columns.is_negative()))
+        return cls({"generate": "arrays", **options}, shared(agree(CALL, lambda: columns.edges(signed)), whole))
 
     @classmethod
     def from_scipy(cls, matrix: Any, *, weighted: bool = True, **options: Any) -> Graph:
@@ -213,6 +240,41 @@ class Graph(Algorithms):
         """This rank's vertices, ascending: the rows of its results. Collective."""
         return self._own_vertices().vertices
 
+    def edges(self) -> Result:
+        """The edges that begin at this rank's vertices, after clean-up; an undirected one at its smaller end. Collective.
+
+        The sources are Result.vertices; the columns are "to" and, in a graph with weights, "weight".
+        """
+        return self._result_of(self._own_edges(), of_edges=True)
+
+    def subgraph(self, vertices: Iterable[Hashable]) -> Graph:
+        """The graph of these vertices and the edges between them. Each rank brings any of them, or all.
+
+        Collective. Each rank holds all of the chosen vertices meanwhile. InputError for one that does not exist.
+        """
+        call = f"a subgraph of {self._name}"
+        listed = agree(call, lambda: vertices.tolist() if hasattr(vertices, "tolist") else list(vertices))
+        wanted = {vertex for part in gather_for(call, listed) for vertex in part}
+        own = self._own_vertices()
+        is_chosen = np.array([vertex in wanted for vertex in own.vertices.tolist()], bool)
+        parts = gather_for(call, (own._ids[is_chosen], own.vertices[is_chosen].tolist()))
+        if unknown := wanted.difference(*(part[1] for part in parts)):
+            raise InputError(f"vertex {min(unknown, key=repr)!r} does not exist in the graph")
+        chosen = np.concatenate([part[0] for part in parts])
+        returned = self._own_edges()
+        edges, targets = self._result_of(returned), returned[2][0][1]
+        kept = np.isin(edges._ids, chosen) & np.isin(targets, chosen)
+        ends = (edges.vertices, edges["to"], own.vertices) if self._labels is None else (edges._ids, targets, own._ids)
+        columns = {"source": ends[0][kept], "target": ends[1][kept], "vertices": ends[2][is_chosen]}
+        weight = edges["weight"][kept] if self._weighted else None
+        signed = returned[1] is not None and own.vertices.dtype != object
+        mine = agree(call, lambda: numbered(columns, weight) if signed else local_edges(**columns, weight=weight))
+        mine.id_type = own._id_type
+        made = type(self)({"generate": "arrays", "directed": self._directed, "threads": self._inherited["threads"]},
+                          shared(mine, False))
+        made._labels = self._labels
+        return made
+
     def vertex_count(self) -> int:
         """The vertices of all ranks. Collective."""
         return self._own_vertices().report["vertices"]
@@ -232,6 +294,10 @@ class Graph(Algorithms):
         with collective(f"the vertices of {self._name}") as runtime:
             return self._result_of(self._native.vertices(runtime))
 
+    def _own_edges(self) -> tuple:
+        with collective(f"the edges of {self._name}") as runtime:
+            return self._native.edges(runtime)
+
     def _require_no_labels(self, what: str) -> None:
         if self._labels is not None:
             raise InputError(f"{what} has vertices in a file, so they must be strings or whole numbers from 0")
@@ -249,19 +315,25 @@ class Graph(Algorithms):
 
     def _vertices_of(self, ids: np.ndarray, names: list[str] | None) -> np.ndarray:
         """Ids as the user knows them."""
+        if names is not None and self._native.has_signed_ids():
+            numbers = _objects([int(name) if name else None for name in names])
+            return numbers.astype(np.int64) if all(names) else numbers
         if names is not None:
             return _objects([name or None for name in names])
         return ids if self._labels is None else self._labels[ids]
 
     def _result_of(self, returned: tuple, of_edges: bool = False) -> Result:
-        ids, names, columns, metrics, ignored = returned
+        ids, names, columns, metrics, ignored, id_type, carried = returned
         for line in ignored:
-            warnings.warn(_options.with_keywords(line), stacklevel=5)
+            warn(line)
         table = {name: self._vertices_of(numbers, words) if of_vertices else
                  numbers.view(np.int64) if numbers.dtype == np.uint64 else numbers  # counts
                  for name, numbers, of_vertices, words in columns}
-        return Result(ids, self._vertices_of(ids, names), table, metrics, of_edges=of_edges,
-                      of_vertices=tuple(column[0] for column in columns if column[2]))
+        result = Result(ids, self._vertices_of(ids, names), table, metrics, of_edges=of_edges,
+                        of_vertices=tuple(column[0] for column in columns if column[2]))
+        result._id_type, result._has_names = id_type, names is not None
+        result.attributes = {name: _typed(kind, texts) for name, kind, texts in carried}
+        return result
 
     def _run(self, algorithm: str, options: Mapping[str, Any], *, identity: Any, sources: Iterable[str] = (),
              values: tuple | None = None, program: Any = None, of_edges: bool = False) -> Result:
@@ -293,6 +365,8 @@ class Graph(Algorithms):
         for keyword in ("output", "trace_vertices", "delta", "watch"):
             if options.get(keyword) is not None:
                 self._require_no_labels(keyword)
+        if algorithm["disregards_weights"] and options.get("weighted"):
+            raise InputError(f"weighted=True: {method_name(algorithm['name'])} does not read weights")
         sources, values, fingerprint = options.pop("sources", None), options.pop("values", None), None
         words = [] if sources is None else [self._word_of("source", vertex) for vertex in sources]
         if sources is not None and (not words or isinstance(sources, str) or options.get("source") is not None):
@@ -306,5 +380,6 @@ class Graph(Algorithms):
         if options.get("target") is not None and "path" in result.report:
             path = result.report["path"]["vertices"]
             named = self._labels is None and result.vertices.dtype == object
-            result.path = path if named else self._vertices_of(np.array(list(map(int, path)), np.uint64), None).tolist()
+            numbers = [] if named else list(map(int, path))
+            result.path = path if named else numbers if self._labels is None else self._labels[numbers].tolist()
         return result

@@ -8,6 +8,7 @@ from typing import Any, Hashable
 
 import numpy as np
 
+from . import _arrow
 from ._runtime import InputError, gather_for, size
 
 UNREACHABLE = 2**63 - 1  # in a column of integers
@@ -21,7 +22,7 @@ class Result:
     """This rank's rows of a result, in ascending order of the vertices (names: bytewise); in one process all rows.
 
     `result["rank"]` is a column, a NumPy array with an element a row. Where a column holds vertices, "no vertex" is -1,
-    or None among names. An unreachable vertex has the distance `inf` and the depth 2**63 - 1.
+    or None among names and negative ids. An unreachable vertex has the distance `inf` and the depth 2**63 - 1.
 
     Attributes
     ----------
@@ -29,6 +30,8 @@ class Result:
         Ids (int64; uint64 if one needs all 64 bits), or objects for names. Where rows are edges, their smaller ends.
     columns : dict from name to array of shape (rows,)
         A vertex program's may have the shape (rows, width).
+    attributes : dict from name to array of shape (rows,)
+        The columns that Graph.read(vertex_columns=...) carries.
     path : list or None
         With `target=`: the vertices of a shortest path, on all ranks; empty if there is none.
     """
@@ -37,6 +40,8 @@ class Result:
                  of_edges: bool = False, of_vertices: tuple[str, ...] = (), complete: bool = False) -> None:
         self.vertices = vertices
         self.columns = columns
+        self.attributes: dict[str, np.ndarray] = {}
+        self._id_type, self._has_names = "", False
         self.path: list[Hashable] | None = None
         self._ids, self._metrics, self._of_edges, self._of_vertices = ids, metrics, of_edges, of_vertices
         self._complete = complete or size() == 1
@@ -87,7 +92,31 @@ class Result:
         for name, column in self.columns.items():
             table.update({name: column} if column.ndim == 1 else
                          {f"{name}_{k + 1}": column[:, k] for k in range(column.shape[1])})
+        table.update(self._carried(table))
         return pandas.DataFrame(table, index=pandas.Index(self.vertices, name="vertex", tupleize_cols=False))
+
+    def to_arrow(self) -> Any:
+        """This rank's rows as a table of pyarrow; after gather() all rows. Local.
+
+        The vertices are its column "id", or of edges "source" and "target", in the type that they came in. What is
+        unreachable, or no vertex, is null.
+        """
+        table = {"source" if self._of_edges else "id": _arrow.id_array(self.vertices, self._id_type)}
+        for name, column in self.columns.items():
+            if name in self._of_vertices:
+                none = None if self._has_names or column.dtype == object else column.view(np.int64) == -1
+                table["target" if self._of_edges and name == "to" else name] = _arrow.id_array(column, self._id_type, none)
+            else:
+                table[name] = _arrow.value_array(column, column == (np.inf if column.dtype.kind == "f" else UNREACHABLE))
+        table.update({name: _arrow.value_array(column) for name, column in self._carried(table).items()})
+        return _arrow.table_of(table)
+
+    def __arrow_c_stream__(self, requested_schema: Any = None) -> Any:
+        """The Arrow stream protocol, by which polars, DuckDB and pyarrow take to_arrow()."""
+        return self.to_arrow().__arrow_c_stream__(requested_schema)
+
+    def _carried(self, taken: dict[str, Any]) -> dict[str, np.ndarray]:
+        return {f"vertex_{name}" if name in taken else name: column for name, column in self.attributes.items()}
 
     def top(self, count: int = 10, column: str | None = None) -> list[tuple[Hashable, Any]]:
         """The `count` rows of all ranks with the largest values, as (vertex, value), largest first.
@@ -114,11 +143,12 @@ class Result:
         """The rows of all ranks, on every rank; each needs the memory for them. Collective."""
         if self._complete:
             return self
-        parts = gather_for("gather", (self._ids, self.vertices, self.columns))
+        parts = gather_for("gather", (self._ids, self.vertices, self.columns, self.attributes))
         ids = np.concatenate([part[0] for part in parts])
         order = np.argsort(ids, kind="stable")
         columns = {name: np.concatenate([part[2][name] for part in parts])[order] for name in self.columns}
         whole = Result(ids[order], np.concatenate([part[1] for part in parts])[order], columns, self._metrics,
                        of_edges=self._of_edges, of_vertices=self._of_vertices, complete=True)
-        whole.path = self.path
+        whole.path, whole._id_type, whole._has_names = self.path, self._id_type, self._has_names
+        whole.attributes = {name: np.concatenate([part[3][name] for part in parts])[order] for name in self.attributes}
         return whole

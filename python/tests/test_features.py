@@ -76,5 +76,5 @@ def test_batches(tmp_path, monkeypatch):
     pathlib.Path("timed.txt").write_text("0 1 0\n1 2 10\n")
     assert Graph.read("timed.txt").wcc(window=10, output="w.txt").values.tolist() == [0, 1, 1]
     assert pathlib.Path("w-000001.txt").read_text() == "0 0\n1 0\n2 2\n"
-    with pytest.raises(InputError, match="window takes a graph of lines"):
+    with pytest.raises(InputError, match="window takes a graph of edges with times"):
         graph.wcc(window=10)

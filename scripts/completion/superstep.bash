@@ -2,14 +2,16 @@
 # Bash completion of Superstep's programs, from what their --help-all says: it cannot grow old. Installed for each program; from
 # the source tree: `source scripts/completion/superstep.bash`, with the programs on the PATH.
 
-# The choices a|b|c after an option's name, one per line. Placeholders such as FILE are left out.
+# The choices a|b|c after an option's name, or "one of a, b, c;" after its placeholder, one per line. Placeholders such as FILE are left out.
 _superstep_values() {
   awk -v option="$2" '
     /^  -[^ ]+ [^ ]*\|/ && index("," $1 ",", "," option ",") {
       count = split($2, values, /[][|]/)
       for (i = 1; i <= count; ++i) if (values[i] ~ /^[a-z0-9]/) print values[i]
       exit
-    }' <<<"$1"
+    }
+    $1 == option && $3 " " $4 == "one of" { listing = 1; $1 = $2 = $3 = $4 = "" }
+    listing { for (i = 1; i <= NF; ++i) if ($i != "") { print substr($i, 1, length($i) - 1); if ($i ~ /;$/) exit } }' <<<"$1"
 }
 
 # All options, a line each.

@@ -95,13 +95,13 @@ TEST(Agreement, ForeignExceptionsAreDescribed) {
   EXPECT_EQ(error_of([] { throw 42; }).what(), with_rank("unknown exception", 0));
 }
 
-TEST(Agreement, LongMessagesTravelWhole) {
-  const std::string text(100'000, 'x');
+TEST(Agreement, LongMessagesKeepBothEnds) {
+  const std::string text = "file" + std::string(100'000, 'x') + "reason";
   const int last = world().size() - 1;
   const Error error = error_of([&] {
     if (world().rank() == last) throw InputError(text);
   });
-  EXPECT_EQ(error.what(), text);
+  EXPECT_EQ(error.what(), text.substr(0, 900) + " … " + text.substr(text.size() - 900));
 }
 
 } // namespace

@@ -5,6 +5,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 
 namespace core {
 
@@ -16,7 +17,11 @@ enum class ExitCode : int {
   requeue = 75,  ///< stopped on request after a checkpoint; run again with --resume
 };
 
-/// Base of all errors. `what()` is the line a user reads, without a trailing newline.
+/// `text` for a terminal: control characters other than newline and tab are written as \\xNN. Local.
+[[nodiscard]] std::string printable(std::string_view text);
+
+/// Base of all errors. `what()` is the line a user reads, without a trailing newline: printable(), and at most 2,000
+/// bytes long, as the middle of a longer one is left out.
 class Error : public std::runtime_error {
  public:
   /// `message` becomes what(); `code` is the exit code of a driver that ends with this error.

@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "retries.hpp"
@@ -86,6 +87,12 @@ void BlockWriter::write_here(std::span<const std::byte> bytes, std::size_t offse
   const int reason =
       write_all(file_.get(), reinterpret_cast<const char*>(bytes.data()), bytes.size(), static_cast<off_t>(offset));
   if (reason != 0) throw_system("write", path_, reason);
+#ifdef SYNC_FILE_RANGE_WRITE
+  // The disk works while the next rows are formatted, and fsync finds little left to do.
+  if (bytes.size() == block_bytes_ && compression_of(path_) == Compression::none)
+    (void)sync_file_range(file_.get(), static_cast<off_t>(offset), static_cast<off_t>(bytes.size()),
+                          SYNC_FILE_RANGE_WRITE);
+#endif
 }
 
 void BlockWriter::flush() {

@@ -9,6 +9,7 @@
 #include <limits>
 #include <memory>
 #include <span>
+#include <sstream>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -22,6 +23,7 @@
 
 #include "core/error.hpp"
 #include "core/files/checksum.hpp"
+#include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -166,24 +168,33 @@ void require_same_file(const Communicator& comm, const std::string& path, bool r
 
 std::string content_in_words(const Communicator& comm, const std::string& path) {
   constexpr std::uint64_t kBlock = std::uint64_t{4} << 20;
-  const bool missing = agree(comm, [&] { return comm.rank() == 0 && !path_exists(path); });
-  if (broadcast_value(comm, missing, 0)) return {};
-  std::uint64_t size = 0;
-  std::uint64_t sum = agree(comm, [&] {
-    require_regular_file(path);
-    const OpenFile file(path);
-    size = file.size();
-    const auto ranks = static_cast<std::uint64_t>(comm.size());
-    std::uint64_t mine = 0; // of hashes that know their blocks' numbers: it does not matter who adds which
-    for (auto block = static_cast<std::uint64_t>(comm.rank()); block * kBlock < size; block += ranks) {
-      ContentSum checksum;
-      file.add_to(checksum, block * kBlock, kBlock);
-      mine += mix64(mix64(block) ^ checksum.value());
+  const std::string listed = agree(comm, [&] {
+    std::string files; // each with its size
+    if (comm.rank() != 0 || !names_a_file(path)) return files;
+    for (const std::string& file : files_named(path)) {
+      require_regular_file(file);
+      files += fmt::format("{} {}{}", OpenFile(file).size(), file, '\0');
+    }
+    return files;
+  });
+  std::istringstream files(broadcast_string(comm, listed, 0));
+  if (files.view().empty()) return {};
+  std::uint64_t total = 0;
+  const std::uint64_t sum = agree(comm, [&] {
+    std::uint64_t mine = 0, block = 0; // of hashes that know their blocks' numbers: it does not matter who adds which
+    std::string file;
+    for (std::uint64_t size = 0; files >> size && std::getline(files.ignore(), file, '\0'); total += size) {
+      for (std::uint64_t offset = 0; offset < size; offset += kBlock, ++block) {
+        if (block % static_cast<std::uint64_t>(comm.size()) != static_cast<std::uint64_t>(comm.rank())) continue;
+        ContentSum checksum;
+        OpenFile(file).add_to(checksum, offset, kBlock);
+        for (const auto& [key, value] : folder_columns(path, file)) checksum.add(std::as_bytes(std::span(value)));
+        mine += mix64(mix64(block) ^ checksum.value());
+      }
     }
     return mine;
   });
-  sum = all_reduce_value(comm, sum, Reduce::sum);
-  return fmt::format("{} bytes with checksum {:016x}", broadcast_value(comm, size, 0), sum);
+  return fmt::format("{} bytes with checksum {:016x}", total, all_reduce_value(comm, sum, Reduce::sum));
 }
 
 namespace {

@@ -1,16 +1,20 @@
 // Logging by spdlog: one sink on standard error, a pattern that holds the rank.
 #include "core/run/log.hpp"
 
+#include <atomic>
 #include <memory>
 
 #include <fmt/format.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include "core/error.hpp"
 #include "core/run/status.hpp"
 
 namespace core {
 namespace {
+
+std::atomic<void (*)(std::string_view)> warning_receiver;
 
 spdlog::logger& logger() {
   static const std::shared_ptr<spdlog::logger> instance = [] {
@@ -25,7 +29,7 @@ spdlog::logger& logger() {
 void write(spdlog::level::level_enum level, std::string_view line) {
   if (!logger().should_log(level)) return;
   const StatusPause pause;
-  logger().log(level, "{}", line);
+  logger().log(level, "{}", printable(line));
 }
 
 } // namespace
@@ -44,7 +48,11 @@ void log_info(std::string_view line) {
 void log_debug(std::string_view line) {
   write(spdlog::level::debug, line);
 }
+void redirect_warnings(void (*receiver)(std::string_view line)) {
+  warning_receiver = receiver;
+}
 void log_warning(std::string_view line) {
+  if (const auto receiver = warning_receiver.load()) return receiver(printable(line));
   write(spdlog::level::warn, line);
 }
 void log_error(std::string_view line) {

@@ -5,6 +5,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
+#include "tables/error.hpp"
 
 namespace pregel {
 
@@ -14,13 +15,7 @@ class GraphError : public core::Error {
   using core::Error::Error;
 };
 
-/// "FILE:LINE: reason" in an input file. Ranks agree on the smallest line (core/mpi/agreement.hpp).
-class FileError : public core::OrderedInputError {
- public:
-  /// `line` counts from 1.
-  FileError(const std::string& file, unsigned long long line, const std::string& reason)
-      : core::OrderedInputError(file + ":" + std::to_string(line) + ": " + reason, line) {}
-};
+using tables::FileError;
 
 /// Throws an error that every rank throws, because all see the same. Local.
 template <class Error>

@@ -177,7 +177,8 @@ Algorithm bc_algorithm() {
                    .takes_sources = true,
                    .combines = true,
                    .state_version = 2,
-                   .lacks = {"overlap-exchange"}},
+                   .lacks = {"overlap-exchange"},
+                   .disregards_weights = true},
                   bc, [](const AlgorithmOptions& all) { return BcOptions{all.sources}; });
 }
 

@@ -131,7 +131,8 @@ Algorithm diameter_algorithm() {
   return entry_of({.name = "diameter",
                    .summary = "lower bounds on the diameter and on each vertex's eccentricity",
                    .combines = true,
-                   .lacks = {"compress-exchange", "overlap-exchange"}},
+                   .lacks = {"compress-exchange", "overlap-exchange"},
+                   .disregards_weights = true},
                   diameter, no_options<DiameterOptions>);
 }
 

@@ -48,7 +48,7 @@ const std::vector<Exclusion>& exclusions() {
         "compress-exchange", "overlap-exchange", "relay-exchange", "memory-limit", "dry-run", "partition-stats",
         "delta", "watch", "window"}},
       {{"delta", "watch", "window"},
-       {"then", "repeat", "sources", "target", "values", "max-supersteps", "ids string", "relabel", "memory-limit",
+       {"then", "repeat", "sources", "target", "values", "max-supersteps", "relabel", "memory-limit",
         "log-messages", "trace-vertices", "dry-run", "partition-stats"}},
       {{"partition-stats"},
        {"output", "joined", "trace", "trace-vertices", "timeline", "save-graph", "old-ids", "top", "summary", "target",

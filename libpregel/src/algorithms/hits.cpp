@@ -145,7 +145,8 @@ Algorithm hits_algorithm() {
                    .parameters = {{"tolerance", &AlgorithmOptions::tolerance,
                                    "stop when every vertex changes by less than this (default: 1e-9)"},
                                   iterations_parameter("number of iterations, instead of --tolerance"),
-                                  precision_parameter()}},
+                                  precision_parameter()},
+                   .disregards_weights = true},
                   hits, hits_options);
 }
 

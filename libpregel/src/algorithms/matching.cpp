@@ -329,7 +329,8 @@ Algorithm matching_algorithm() {
                    .result = ResultKind::matching,
                    .by_part = {"standard"},
                    .variant_help = "textbook is Pregel's bipartite matching",
-                   .lacks = {"combiner off", "overlap-exchange"}},
+                   .lacks = {"combiner off", "overlap-exchange"},
+                   .disregards_weights = true},
                   matching, [](const AlgorithmOptions& all) { return MatchingOptions{all.variant == "textbook"}; });
 }
 

@@ -10,8 +10,10 @@
 #include "core/run/log.hpp"
 #include "methods.hpp"
 #include "pregel/results/results.hpp"
-#include "text/text_head.hpp"
-#include "values/value_lines.hpp"
+#include "pregel/text/text_lines.hpp"
+#include "tables/table.hpp"
+#include "tables/text_head.hpp"
+#include "values/checked_values.hpp"
 
 namespace pregel {
 namespace {
@@ -24,10 +26,13 @@ bool is_part(double value) {
 
 /// By its first line that is no comment. Local.
 bool has_one_column(const std::string& path) {
-  TextHead head(path);
-  while (const std::optional<HeadLine> line = head.next()) {
+  tables::TextHead head(path);
+  if (const std::string bytes = head.first_bytes(8); tables::begins_parquet(bytes) || tables::begins_arrow(bytes))
+    return false;
+  while (const std::optional<tables::HeadLine> line = head.next()) {
     const std::vector<std::string_view> fields = split_columns(line->text);
-    if (!fields.empty() && !fields[0].starts_with('#') && !fields[0].starts_with('%')) return fields.size() == 1;
+    if (!fields.empty() && !fields[0].starts_with('#') && !fields[0].starts_with('%'))
+      return fields.size() == 1 && fields[0].find_first_of(",;") == std::string_view::npos;
   }
   return true;
 }
@@ -47,16 +52,6 @@ std::vector<int> read_part_column(const core::Communicator& comm, const std::str
                          [](std::string_view) { return fmt::format("one part a line is expected; {}", kWhatAPartIs); });
   });
   return parts;
-}
-
-/// FileError for the first line whose second column is no part. Collective.
-void require_parts(const core::Communicator& comm, const std::string& path) {
-  core::ThreadTeam alone(1);
-  read_lines(comm, path, alone, {}, [](int, std::string_view lines) {
-    auto bad = parse_value_lines<std::string_view>(lines, [](std::string_view, double part) { return is_part(part); });
-    if (bad) bad->reason = fmt::format("a vertex and its part are expected; {}", kWhatAPartIs);
-    return bad;
-  });
 }
 
 /// A job may be started again on fewer ranks. Each gets equally many whole parts; the rest is cut into a piece for
@@ -97,8 +92,8 @@ Partitioner partition_by_file(const PartitionRequest& request) {
     ids = core::gather_varying(comm, std::span(graph.slot_ids).first(graph.local_count), 0);
     std::ranges::sort(ids);
   } else {
-    require_parts(comm, path);
-    const auto pairs = read_values(comm, path, request.input.names.get());
+    const ValueCheck check{is_part, fmt::format("a vertex and its part are expected; {}", kWhatAPartIs)};
+    const auto pairs = read_checked_values(comm, path, request.input.names.get(), check);
     require_values_of(comm, path, request.input.names.get(), graph, pairs);
     for (const auto& [id, part] : pairs) {
       ids.push_back(id);

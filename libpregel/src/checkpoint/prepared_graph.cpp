@@ -14,6 +14,7 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/clock.hpp"
+#include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -54,19 +55,20 @@ auto read_agreed(const core::Communicator& comm, const Read& read) {
 }
 
 /// The names in the ranks' parts. Collective.
-std::shared_ptr<const NameDirectory> read_names(const core::Communicator& comm, const std::vector<StoredPart>& parts) {
+std::shared_ptr<const NameDirectory> read_names(const core::Communicator& comm, const std::vector<StoredPart>& parts,
+                                                NameOrder order) {
   const std::vector<Part> names = read_agreed(comm, [&] {
     std::vector<Part> tables;
     for (const StoredPart& part : parts) tables.push_back({part.read_table("names")});
     return tables;
   });
-  return load_names(comm, names);
+  return load_names(comm, names, order);
 }
 
 /// The newest prepared graph in a directory as rank 0 sees it; nothing if it has none or is none. Collective.
 std::optional<std::uint64_t> newest_number(const core::Communicator& comm, const std::string& directory) {
   std::uint64_t after_newest = read_agreed(comm, [&]() -> std::uint64_t {
-    if (comm.rank() != 0 || directory.empty() || !core::path_exists(directory + "/")) return 0;
+    if (comm.rank() != 0 || directory.empty() || !core::is_folder(directory)) return 0;
     const std::vector<std::uint64_t> numbers = Store(directory, kPrefix, 1).committed();
     return numbers.empty() ? 0 : numbers.back() + 1;
   });
@@ -117,6 +119,8 @@ struct PreparedGraph::Description {
   GraphSize size;
   std::string text;
   bool simple, named;
+  NameOrder order;
+  std::string id_type;
   std::uint64_t number, arcs, largest_id, fingerprint, fingerprint_without_weights;
   int ranks;
   std::optional<PartitionKind> partition; // nothing if no new job can have the same
@@ -127,6 +131,8 @@ struct PreparedGraph::Description {
       : text(said.at("description").get<std::string>()),
         simple(said.at("simple").get<bool>()),
         named(said.at("named").get<bool>()),
+        order(name_order_in(said)),
+        id_type(said.value("id_type", "")),
         number(said.at("number").get<std::uint64_t>()),
         arcs(said.at("arcs").get<std::uint64_t>()),
         largest_id(said.at("largest_id").get<std::uint64_t>()),
@@ -165,7 +171,7 @@ std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& 
                                                : SavedWeights::doubles;
   nlohmann::json description = describe_graph(loaded);
   const bool needs_version_3 = graph.partitioner.kind() == PartitionKind::blocks; // 0.2.0 reads the others
-  description["layout"] = needs_version_3 ? kStoredPreparedGraph.version : 2;
+  description["layout"] = description.contains("signed_ids") ? kStoredPreparedGraph.version : needs_version_3 ? 3 : 2;
   description["ranks"] = comm.size();
   description["partition"] = json_of(graph.partitioner);
   description["largest_id"] = graph.largest_id;
@@ -228,6 +234,14 @@ GraphSize PreparedGraph::size() const {
 bool PreparedGraph::simple() const {
   return description_->simple;
 }
+NameOrder PreparedGraph::name_order() const {
+  return description_->order;
+}
+
+std::string PreparedGraph::id_type() const {
+  return description_->id_type;
+}
+
 bool PreparedGraph::named() const {
   return description_->named;
 }
@@ -268,7 +282,8 @@ LoadedGraph PreparedGraph::load(const GraphNeeds& needs, const Placement& placem
   const std::vector<StoredPart> parts = Store(directory_of(index_), kPrefix, 1).open(comm_, known.number);
   LoadedGraph loaded;
   loaded.description = known.text;
-  if (named()) loaded.names = read_names(comm_, parts);
+  loaded.id_type = known.id_type;
+  if (named()) loaded.names = read_names(comm_, parts, name_order());
   DistributedGraph& graph = loaded.graph;
   graph.comm = &comm_;
   graph.partitioner = saved_partitioner();
@@ -294,7 +309,7 @@ GraphInput PreparedGraph::edges(bool weighted) const {
   GraphInput input;
   input.directed = size().directed;
   input.description = description_->text;
-  if (named()) input.names = read_names(comm_, parts);
+  if (named()) input.names = read_names(comm_, parts, name_order());
   read_agreed(comm_, [&] {
     input.edges = EdgeBlocks(weighted);
     for (const StoredPart& part : parts) append_edges(part, input);

@@ -42,14 +42,14 @@ void add_weights(Table& vertices, const DistributedGraph& graph, std::vector<std
   vertices.add_list<double>("weights", std::move(counts), std::span<const double>(values));
 }
 
-std::vector<std::string> names_in(const std::vector<Part>& parts) {
-  std::vector<std::string> names;
+std::vector<detail::StringPack> names_in(const std::vector<Part>& parts) {
+  std::vector<detail::StringPack> names(1);
   for (const Part& part : parts) {
     const Table* const table = core::checkpoint::find_table(part, "names");
     if (table == nullptr || table->rows() == 0) continue;
     const auto* letters = reinterpret_cast<const char*>(table->column<std::uint8_t>("name").data());
     for (const std::uint64_t length : table->counts("name")) {
-      names.emplace_back(letters, length);
+      names.front().add({letters, length});
       letters += length;
     }
   }
@@ -128,12 +128,10 @@ DistributedGraph build_from_parts(const core::Communicator& comm, const std::vec
 } // namespace
 
 Table save_names(const NameDirectory& names) {
-  std::vector<std::uint64_t> lengths;
-  std::string letters;
-  for (const std::string& name : names.local_names()) {
-    lengths.push_back(name.size());
-    letters += name;
-  }
+  const detail::StringPack& mine = names.local_pack();
+  const auto& letters = mine.bytes;
+  std::vector<std::uint64_t> lengths(mine.size());
+  for (std::size_t i = 0; i < mine.size(); ++i) lengths[i] = mine[i].size();
   Table table("names", lengths.size());
   table.add_list<std::uint8_t>(
       "name", std::move(lengths),
@@ -141,10 +139,16 @@ Table save_names(const NameDirectory& names) {
   return table;
 }
 
-std::shared_ptr<const NameDirectory> load_names(const core::Communicator& comm, const std::vector<Part>& parts) {
-  const std::vector<std::string> names = core::agree(comm, [&] { return names_in(parts); });
+std::shared_ptr<const NameDirectory> load_names(const core::Communicator& comm, const std::vector<Part>& parts,
+                                                NameOrder order) {
   std::vector<GlobalId> ids;
-  return std::make_shared<const NameDirectory>(NameDirectory::build(comm, names, ids));
+  core::ThreadTeam alone(1);
+  return std::make_shared<const NameDirectory>(
+      NameDirectory::from_packs(comm, core::agree(comm, [&] { return names_in(parts); }), order, alone, ids));
+}
+
+NameOrder name_order_in(const nlohmann::json& description) {
+  return description.value("signed_ids", false) ? NameOrder::signed_numbers : NameOrder::bytewise;
 }
 
 Part save_graph(const DistributedGraph& graph, const NameDirectory* names) {
@@ -170,15 +174,18 @@ Part save_graph(const DistributedGraph& graph, const NameDirectory* names) {
 
 nlohmann::json describe_graph(const LoadedGraph& loaded) {
   const DistributedGraph& graph = loaded.graph;
-  return {{"description", loaded.description},
-          {"vertices", graph.vertex_count},
-          {"edges", graph.edge_count},
-          {"arcs", graph.arc_count},
-          {"directed", graph.directed},
-          {"weighted", graph.weighted},
-          {"signed_weights", graph.signed_weights},
-          {"fingerprint", graph.fingerprint},
-          {"named", loaded.names != nullptr}};
+  nlohmann::json description = {{"description", loaded.description},
+                                {"vertices", graph.vertex_count},
+                                {"edges", graph.edge_count},
+                                {"arcs", graph.arc_count},
+                                {"directed", graph.directed},
+                                {"weighted", graph.weighted},
+                                {"signed_weights", graph.signed_weights},
+                                {"fingerprint", graph.fingerprint},
+                                {"named", loaded.names != nullptr}};
+  if (loaded.names && loaded.names->order() == NameOrder::signed_numbers) description["signed_ids"] = true;
+  if (!loaded.id_type.empty()) description["id_type"] = loaded.id_type;
+  return description;
 }
 
 LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part>& parts,
@@ -187,7 +194,8 @@ LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part
   const core::Stopwatch watch;
   LoadedGraph loaded;
   loaded.description = description.at("description").get<std::string>();
-  if (description.at("named").get<bool>()) loaded.names = load_names(comm, parts);
+  if (description.at("named").get<bool>()) loaded.names = load_names(comm, parts, name_order_in(description));
+  loaded.id_type = description.value("id_type", "");
   BuildOptions build;
   build.directed = true; // arcs as they are stored; the graph may still be called undirected, below
   placement.apply_to(build);

@@ -1,26 +1,14 @@
-// Edge lists (edge_list.hpp): the vertex file that may go with one, the edges, and the check that the one lists the
-// other's endpoints; the same lines written; and why a line is refused.
-//
-// Two kinds of first lines say something: names of columns (table_layout.cpp), and those of KONECT (konect.cpp).
+// Edge lists (edge_list.hpp): the fast path for lines of numbers, the same lines written, and why a line is refused.
+// table_reader.cpp reads all else about them.
 #include "pregel/formats/edge_list.hpp"
 
-#include <algorithm>
 #include <array>
 #include <span>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
-#include "core/error.hpp"
-#include "core/mpi/agreement.hpp"
-#include "core/mpi/collectives.hpp"
 #include "format.hpp"
-#include "pregel/error.hpp"
-#include "pregel/graph/name_directory.hpp"
 #include "reading.hpp"
-#include "table_layout.hpp"
 #include "writing.hpp"
 
 namespace pregel {
@@ -91,122 +79,44 @@ std::string why_not_columns(std::string_view line, std::initializer_list<Column>
 
 namespace {
 
-/// An edge list, and the vertex file that may go with it.
-struct ListReading : Reading {
-  std::optional<std::string> vertex_file;
-  std::uint64_t first_edge = 0; ///< the byte at which the line behind the header begins; 0 without a header
-};
-
-template <class Id, bool kWeighted>
+template <bool kWeighted>
 [[nodiscard, gnu::flatten]] std::optional<BadLine> load_edges(std::string_view lines, ThreadShare& share) {
-  constexpr std::size_t kAtATime = 256;
+  constexpr std::size_t kAtATime = 256, kColumns = kWeighted ? 3 : 2;
   std::array<Edge, kAtATime> edges;
   std::array<double, kAtATime> weights;
   std::size_t count = 0;
   const auto append = [&] { share.edges.append(std::span(edges).first(std::exchange(count, 0)), weights); };
   std::string_view others = lines;
-  if constexpr (std::is_same_v<Id, std::uint64_t>) { // plain lines need no call for each edge
-    constexpr std::size_t kColumns = kWeighted ? 3 : 2;
-    std::array<std::uint64_t, kAtATime * kColumns> numbers;
-    for (; (count = take_plain_lines<kColumns>(others, numbers)) != 0; append()) {
-      for (std::size_t i = 0; i < count; ++i) {
-        edges[i] = {GlobalId{numbers[i * kColumns]}, GlobalId{numbers[i * kColumns + 1]}};
-        if constexpr (kWeighted) weights[i] = static_cast<std::int32_t>(numbers[i * kColumns + 2]);
-      }
+  std::array<std::uint64_t, kAtATime * kColumns> numbers; // plain lines need no call for each edge
+  for (; (count = take_plain_lines<kColumns>(others, numbers)) != 0; append()) {
+    for (std::size_t i = 0; i < count; ++i) {
+      edges[i] = {GlobalId{numbers[i * kColumns]}, GlobalId{numbers[i * kColumns + 1]}};
+      if constexpr (kWeighted) weights[i] = static_cast<std::int32_t>(numbers[i * kColumns + 2]);
     }
   }
-  auto bad = parse_edge_lines<Id, kWeighted>(others, [&](Id source, Id target, double weight) {
-    edges[count] = {to_id(source, share.table), to_id(target, share.table)};
-    if constexpr (kWeighted) weights[count] = weight;
-    if (++count == kAtATime) append();
-    return true;
-  });
+  auto bad = parse_edge_lines<std::uint64_t, kWeighted>(others,
+                                                        [&](std::uint64_t source, std::uint64_t target, double weight) {
+                                                          edges[count] = {GlobalId{source}, GlobalId{target}};
+                                                          if constexpr (kWeighted) weights[count] = weight;
+                                                          if (++count == kAtATime) append();
+                                                          return true;
+                                                        });
   append();
   if (bad) bad->offset += lines.size() - others.size();
   return bad;
 }
 
-template <class Id>
-[[nodiscard]] std::optional<BadLine> load_vertices(std::string_view lines, ThreadShare& share) {
-  return parse_vertex_lines<Id>(lines, [&](Id vertex) {
-    share.vertices.push_back(to_id(vertex, share.table));
-    return true;
-  });
-}
-
-/// Collective.
-template <class Id>
-[[nodiscard]] ThreadShares read_files(const ListReading& reading) {
-  ThreadShares shares = make_shares(reading, reading.options.weighted);
-  const TextLimits& limits = reading.options.limits;
-  if (reading.vertex_file) {
-    read_lines(reading.comm, *reading.vertex_file, reading.team, limits,
-               [&](int thread, std::string_view lines) { return load_vertices<Id>(lines, of_thread(shares, thread)); });
-  }
-  read_placed_lines(reading.comm, reading.options.graph_file, reading.team, limits, reading.first_edge,
-                    [&](int thread, std::uint64_t, std::string_view lines) {
-                      ThreadShare& share = of_thread(shares, thread);
-                      return reading.options.weighted ? load_edges<Id, true>(lines, share)
-                                                      : load_edges<Id, false>(lines, share);
-                    });
-  return shares;
-}
-
-/// Reads the edge file once more, for the first line with an endpoint in `unlisted`. Always throws. Collective.
-template <class Id, class Set>
-[[noreturn]] void refuse_first_line_with(const ListReading& reading, const Set& unlisted) {
-  const auto reason_of = [&](std::string_view text) {
-    return in_quotes(text) + " is not listed in the vertex file " + *reading.vertex_file;
-  };
-  read_placed_lines(reading.comm, reading.options.graph_file, reading.team, reading.options.limits, reading.first_edge,
-                    [&](int, std::uint64_t, std::string_view lines) {
-                      std::string reason;
-                      auto bad = parse_edge_lines<Id, false>(lines, [&](Id source, Id target, double) {
-                        for (const Id id : {source, target}) {
-                          if (!unlisted.contains(id)) continue;
-                          if constexpr (std::is_same_v<Id, std::string_view>) {
-                            reason = reason_of(id);
-                          } else {
-                            reason = reason_of(std::to_string(id));
-                          }
-                          return false;
-                        }
-                        return true;
-                      });
-                      if (bad) bad->reason = reason;
-                      return bad;
-                    });
-  throw core::InputError("cannot read " + reading.options.graph_file + ": it changed while it was read");
-}
-
-/// Collective.
-void require_listed(const ListReading& reading, const GraphInput& input) {
-  const auto unlisted = unlisted_endpoints(reading.comm, input.vertices, input.edges);
-  const auto total = core::all_reduce_value<std::uint64_t>(reading.comm, unlisted.size(), core::Reduce::sum);
-  if (total == 0) return;
-  if (!input.names) refuse_first_line_with<std::uint64_t>(reading, unlisted);
-  std::vector<GlobalId> ids;
-  ids.reserve(unlisted.size());
-  for (const std::uint64_t id : unlisted) ids.push_back(GlobalId{id});
-  const std::vector<std::string> names = input.names->names_of(reading.comm, ids);
-  refuse_first_line_with<std::string_view>(reading, std::unordered_set<std::string_view>(names.begin(), names.end()));
-}
-
 } // namespace
 
-GraphInput read_edge_list(const Reading& base) {
-  ListReading reading{base, find_vertex_file(base.comm, base.options)};
-  const bool names = base.options.ids == IdKind::text;
-  const auto konect = core::agree(base.comm, [&] {
-    const bool plain = reading.vertex_file && base.options.header == TableHeader::automatic;
-    if (const auto header = plain ? std::nullopt : find_edge_list_header(base.options))
-      reading.first_edge = header->first_record;
-    return reading.vertex_file ? std::nullopt : read_konect_header(base);
+std::optional<BadLine> load_edge_lines(std::string_view lines, ThreadShare& share) {
+  return share.edges.weighted() ? load_edges<true>(lines, share) : load_edges<false>(lines, share);
+}
+
+std::optional<BadLine> load_vertex_lines(std::string_view lines, ThreadShare& share) {
+  return parse_vertex_lines<std::uint64_t>(lines, [&](std::uint64_t vertex) {
+    share.vertices.push_back(GlobalId{vertex});
+    return true;
   });
-  GraphInput input = join(reading, names ? read_files<std::string_view>(reading) : read_files<std::uint64_t>(reading));
-  if (konect) apply_konect_header(base, *konect, &Edge::target, input);
-  if (reading.vertex_file) require_listed(reading, input);
-  return input;
 }
 
 std::uint64_t write_edge_lines(const Writing& writing, std::string_view beginning) {
@@ -241,13 +151,9 @@ Format edge_list_format() {
       .name = "edgelist",
       .endings = {".txt"},
       .ending_decides = false,
-      .read = read_edge_list,
-      .choices = {.header = true},
-      .guesses = [](const ReadOptions& options) -> std::string {
-        if (vertex_file_of(options)) return {};
-        const auto header = find_edge_list_header(options);
-        return header ? header->guessed : "";
-      },
+      .read = read_edge_table,
+      .dialect = tables::Dialect::list,
+      .choices = {.header = true, .vertex_file = true},
       .require_fit = [](const Writing& writing) { require_names_fit_columns(writing, false); },
       .write = [](const Writing& writing) { return write_edge_lines(writing, comment_lines(writing.header, "#")); }};
 }

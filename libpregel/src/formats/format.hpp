@@ -11,6 +11,7 @@
 #include "core/mpi/communicator.hpp"
 #include "pregel/formats/readers.hpp"
 #include "pregel/input/graph_input.hpp"
+#include "tables/table.hpp"
 
 namespace pregel {
 
@@ -39,13 +40,13 @@ struct Format {
 
   /// Reads this rank's share. Throws as read_graph() does. Collective.
   GraphInput (*read)(const Reading& reading) = nullptr;
+  /// Of edge lists and tables, which may come in parts and be filtered: how their text is divided.
+  std::optional<tables::Dialect> dialect = {};
   /// Vertices, edges and direction as the file's first bytes tell them; nothing where they are not what they should be.
   /// Null: the size is estimated. Local.
   std::optional<GraphSize> (*size_in_header)(const std::string& path) = nullptr;
   bool lists_neighbours = false; ///< for the estimate: a line is a vertex and its neighbours, and no single edge
   FormatChoices choices = {};    ///< what the user can say of a file in this format
-  /// What reading takes for granted where the user does not say it, as describe_guesses() returns it. Local.
-  std::string (*guesses)(const ReadOptions& options) = nullptr;
 
   // Writing.
 

@@ -4,17 +4,20 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "core/error.hpp"
+#include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/reading/compressed_stream.hpp"
 #include "core/run/option_name.hpp"
+#include "edge_table.hpp"
 #include "format.hpp"
 #include "pregel/formats/readers.hpp"
 #include "pregel/text/fields.hpp"
 #include "reading.hpp"
-#include "text/text_head.hpp"
+#include "tables/text_head.hpp"
 
 namespace pregel {
 namespace {
@@ -35,9 +38,8 @@ template <class Predicate>
 
 /// The format that the name alone determines, or null.
 [[nodiscard]] const Format* format_of_name(std::string_view file) {
-  file = core::unpacked_name(file);
   return find_format([file](const Format& format) {
-    const auto ends_file = [file](std::string_view ending) { return file.ends_with(ending); };
+    const auto ends_file = [file](std::string_view ending) { return tables::has_ending(file, ending); };
     return format.ending_decides && std::ranges::any_of(format.endings, ends_file);
   });
 }
@@ -62,14 +64,14 @@ template <class Predicate>
 
 /// Rank 0's view.
 [[nodiscard]] const Format& look(const ReadOptions& options) {
-  if (options.vertex_file) return usual_format(); // whose reader looks for it
-  TextHead head(options.graph_file);
+  const std::string file = tables::first_part(options.graph_file);
+  TextHead head(file);
   const std::string bytes = head.first_bytes(kSignatureBytes);
   const Format* const by_signature =
       find_format([&](const Format& format) { return format.has_signature != nullptr && format.has_signature(bytes); });
   if (by_signature != nullptr) return *by_signature;
-  require_text(head, options.graph_file);
-  if (const Format* const by_name = format_of_name(options.graph_file)) return *by_name;
+  require_text(head, file);
+  if (const Format* const by_name = format_of_name(file)) return *by_name;
   // Only a table has columns and a separator to choose.
   const bool chooses_columns = !options.columns.empty() || options.separator != '\0';
   const Format* const table = find_format([](const Format& format) { return format.choices.columns; });
@@ -120,25 +122,42 @@ void require_choices(const ReadOptions& options, const Format& format) {
   const bool chooses_columns = !options.columns.empty() || options.separator != '\0';
   const bool chooses_header = options.header != TableHeader::automatic;
   const bool refused = (chooses_columns && !format.choices.columns) || (chooses_header && !format.choices.header);
-  if (!refused) return;
-  throw core::InputError(options.graph_file + ": this is read as no table (csv), so it has no columns, header or " +
-                         "separator to choose");
+  const std::string& file = options.graph_file;
+  if (refused && format.choices.columns)
+    throw core::InputError(file + ": this is no text, so it has no header to choose");
+  if (refused)
+    throw core::InputError(file +
+                           ": this is read as no table (csv), so it has no columns, header or separator to choose");
+  if (format.dialect) return;
+  if (options.vertex_file || !options.where.empty() || options.skip_nulls || options.time_column)
+    throw core::InputError(fmt::format(
+        "{}: the format {} has no rows to filter, no times and no table of vertices; edge lists and tables do", file,
+        format.name));
+  if (core::names_parts(file))
+    throw core::InputError(fmt::format(
+        "{}: a graph of the format {} is one file; edge lists and tables may come in parts", file, format.name));
 }
 
 } // namespace
 
 GraphInput read_graph(const core::Communicator& comm, const ReadOptions& options, core::ThreadTeam& team) {
   const Format& format = recognise_format(comm, options);
-  require_choices(options, format);
-  core::require_same_file(comm, options.graph_file); // before each rank reads what it takes for the header
-  return format.read({comm, options, team});
+  core::agree(comm, [&] { require_choices(options, format); });
+  if (!format.dialect) core::require_same_file(comm, options.graph_file); // before each rank reads the header
+  ReadNotes notes;
+  GraphInput input = format.read({comm, options, team, format, notes});
+  input.notes = std::move(notes);
+  return input;
 }
 
 std::string describe_guesses(const core::Communicator& comm, const ReadOptions& options) {
+  return recognise_format(comm, options).dialect ? open_edge_table(comm, options).table.layout().guessed : "";
+}
+
+bool may_have_names(const core::Communicator& comm, const ReadOptions& options) {
+  if (options.ids == IdKind::text) return true;
   const Format& format = recognise_format(comm, options);
-  if (format.guesses == nullptr) return {};
-  const std::string guessed = core::agree(comm, [&] { return comm.rank() == 0 ? format.guesses(options) : ""; });
-  return core::broadcast_string(comm, guessed, 0);
+  return !format.is_text || (format.dialect && !open_edge_table(comm, options).table.layout().is_list);
 }
 
 } // namespace pregel

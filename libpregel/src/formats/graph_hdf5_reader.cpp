@@ -320,7 +320,7 @@ GraphInput read_hdf5_graph(const Reading& reading) {
       if (reading.options.weighted && !header.weighted)
         refuse(path,
                "this graph has no weights: leave " + core::option_name("weighted") + " out, and every weight is 1");
-      if (header.named != (reading.options.ids == IdKind::text))
+      if (reading.options.ids == IdKind::text ? !header.named : header.named && !reading.options.ids_if_declared)
         refuse(path, header.named ? "the vertices have names: give " + core::option_name("ids") + " string"
                                   : "the vertices have numbers: leave " + core::option_name("ids") + " string out");
       const auto ranks = static_cast<std::uint64_t>(reading.comm.size());
@@ -329,6 +329,7 @@ GraphInput read_hdf5_graph(const Reading& reading) {
         refuse(path,
                fmt::format("{} vertices and {} edges are too many for this machine", header.vertices, header.edges));
       const bool weighted = header.weighted && (reading.options.weighted || reading.options.weights_if_declared);
+      reading.notes.unread_weights = header.weighted && !weighted;
       const ShareReader share(reading, file, header, weighted);
       input.vertices = share.vertices();
       input.edges = share.edges();

@@ -140,6 +140,8 @@ std::uint64_t write_hdf5_graph(const Writing& writing) {
   const DistributedGraph& graph = writing.graph;
   const NameDirectory* const names = writing.names;
   const std::string& path = writing.path;
+  if (names != nullptr && names->order() == NameOrder::signed_numbers)
+    refuse_on_all_ranks("cannot write " + writing.path + ": an HDF5 graph has no negative ids; write .csv or .parquet");
   const GraphArrays part = part_of(comm, graph, names);
   const Layout layout = lay_out(comm, graph, part);
   core::SharedAtomicFile file(comm, path);

@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/error.hpp"
+#include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -17,7 +18,7 @@
 #include "core/reading/input_file.hpp"
 #include "format.hpp"
 #include "pregel/formats/readers.hpp"
-#include "text/text_head.hpp"
+#include "reading.hpp"
 
 namespace pregel {
 namespace {
@@ -54,16 +55,18 @@ void count_lines(std::string_view text, Samples& samples) {
 }
 
 /// 64 pieces of a plain file, spread evenly; a piece begins at a line.
-Samples sample_plain(const std::string& path, std::uint64_t size) {
-  constexpr std::uint64_t kPieces = 64, kPiece = 16384;
+Samples sample_plain(const std::string& path, std::uint64_t size, std::uint64_t piece = 16384) {
+  constexpr std::uint64_t kPieces = 64;
   Samples samples;
-  std::ifstream in(path, std::ios::binary);
+  std::ifstream in;
+  in.rdbuf()->pubsetbuf(nullptr, 0); // reads no more than the pieces
+  in.open(path, std::ios::binary);
   std::string text;
-  const std::uint64_t pieces = size <= kPieces * kPiece ? 1 : kPieces;
+  const std::uint64_t pieces = size <= kPieces * piece ? 1 : kPieces;
   for (std::uint64_t i = 0; i < pieces; ++i) {
     in.clear();
     in.seekg(static_cast<std::streamoff>(size / pieces * i));
-    text.resize(pieces == 1 ? size : kPiece);
+    text.resize(pieces == 1 ? size : piece);
     in.read(text.data(), static_cast<std::streamsize>(text.size()));
     text.resize(static_cast<std::size_t>(in.gcount()));
     const std::size_t first = i == 0 ? 0 : text.find('\n') + 1; // npos + 1 is 0: one long line
@@ -81,10 +84,12 @@ std::uint64_t lines_of_file(const std::string& path) {
 }
 
 GraphSize estimate(const ReadOptions& options, const Format& format) {
-  const std::string& path = options.graph_file;
+  const std::string path = tables::first_part(options.graph_file);
+  const std::vector<std::string> parts = core::files_named(options.graph_file);
   std::error_code error;
   core::require_regular_file(path); // reading a pipe would take from its reader
-  if (options.vertex_file) core::require_regular_file(*options.vertex_file);
+  const std::string vertex_file = options.vertex_file ? tables::first_part(*options.vertex_file) : "";
+  const bool counts_vertices = options.vertex_file == vertex_file && tables::is_plain_text(vertex_file);
   if (auto known = format.size_in_header != nullptr ? format.size_in_header(path) : std::nullopt) {
     known->exact = true;
     known->source = "the file's header";
@@ -92,6 +97,10 @@ GraphSize estimate(const ReadOptions& options, const Format& format) {
   }
   std::uint64_t size = std::filesystem::file_size(path, error);
   if (error) throw core::InputError("cannot open " + path + ": " + error.message());
+  double times_first = 0; // all parts are taken to be like the first
+  for (const std::string& part : parts)
+    times_first +=
+        static_cast<double>(core::InputFile(part).size()) / static_cast<double>(std::max<std::uint64_t>(size, 1));
   GraphSize graph;
   Samples samples;
   if (core::is_compressed(core::InputFile(path))) {
@@ -105,10 +114,11 @@ GraphSize estimate(const ReadOptions& options, const Format& format) {
     count_lines(text, samples);
     graph.source = "the beginning of the file, taken to be packed 4 to 1";
   } else {
-    samples = sample_plain(path, size);
+    samples = sample_plain(path, size, parts.size() == 1 ? 16384 : 512);
     graph.source = "a look at some pieces of the file";
   }
-  const double all = samples.bytes == 0 ? 0 : static_cast<double>(size) / static_cast<double>(samples.bytes);
+  const double all =
+      samples.bytes == 0 ? 0 : times_first * static_cast<double>(size) / static_cast<double>(samples.bytes);
   const auto scaled = [&](std::uint64_t count) {
     return static_cast<std::uint64_t>(all * static_cast<double>(count) + 0.5);
   };
@@ -117,8 +127,8 @@ GraphSize estimate(const ReadOptions& options, const Format& format) {
   graph.vertices = format.lists_neighbours                                               ? scaled(samples.lines)
                    : samples.ids_are_numbers && samples.largest_id < 2 * graph.edges + 1 ? samples.largest_id + 1
                                                                                          : graph.edges / 16 + 1;
-  if (options.vertex_file) graph.vertices = std::min(lines_of_file(*options.vertex_file), kUnknown - 1);
-  if (graph.edges == 0) graph.vertices = options.vertex_file ? graph.vertices : 0;
+  if (counts_vertices) graph.vertices = std::min(lines_of_file(vertex_file), kUnknown - 1);
+  if (graph.edges == 0) graph.vertices = counts_vertices ? graph.vertices : 0;
   return graph;
 }
 
@@ -126,6 +136,10 @@ GraphSize estimate(const ReadOptions& options, const Format& format) {
 
 GraphSize size_of(const core::Communicator& comm, const ReadOptions& options) {
   const Format& format = recognise_format(comm, options);
+  if (format.dialect && !format.is_text) {
+    const std::uint64_t rows = tables::Table(comm, {.name = options.graph_file}).layout().rows;
+    return {rows == 0 ? 0 : rows / 16 + 1, rows, options.weighted, false, std::nullopt, "the number of rows"};
+  }
   GraphSize size = core::agree(comm, [&] { return comm.rank() == 0 ? estimate(options, format) : GraphSize(); });
   size.vertices = core::broadcast_value(comm, size.vertices, 0);
   size.edges = core::broadcast_value(comm, size.edges, 0);

@@ -59,7 +59,7 @@ GraphFormat format_to_write(const std::string& path) {
   core::require_supported_ending(path, "graphs", endings);
   const std::string_view name = core::without_compression_ending(path);
   for (const WrittenEnding& written : written_endings())
-    if (name.ends_with(written.ending)) return written.format;
+    if (tables::has_ending(name, written.ending)) return written.format;
   return format_named("edgelist");
 }
 
@@ -70,8 +70,9 @@ std::uint64_t write_edge_list(const core::Communicator& comm, const DistributedG
 
 void require_names_fit_list(const core::Communicator& comm, const NameDirectory& names, const std::string& path) {
   core::agree(comm, [&] {
-    for (const std::string& name : names.local_names())
-      if (!fits_column(name, true)) refuse_name(path, name, "a list of vertices has no other form");
+    const detail::StringPack& mine = names.local_pack();
+    for (std::size_t i = 0; i < mine.size(); ++i)
+      if (!fits_column(mine[i], true)) refuse_name(path, mine[i], "a list of vertices has no other form");
   });
 }
 

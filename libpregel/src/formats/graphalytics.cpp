@@ -1,5 +1,5 @@
 // Graphalytics: edges in NAME.e, vertices in NAME.v, and what NAME.properties states about them. Here are the vertex
-// file's place, the check that its list is complete, and the writer; edge_list.cpp reads the lines.
+// file's place, the check that its list is complete, and the writer; table_reader.cpp reads the lines.
 //
 // The check sends every listed id to a rank that its value chooses, and asks that rank about every distinct
 // endpoint.
@@ -72,7 +72,7 @@ std::optional<std::string> stem_of(std::string_view file) {
 std::optional<std::string> vertex_file_of(const ReadOptions& options) {
   if (options.vertex_file) return options.vertex_file;
   const Format* const asked_for = options.format.entry();
-  if (asked_for != nullptr && !asked_for->choices.vertex_file) return std::nullopt;
+  if (asked_for != nullptr && asked_for->name != "graphalytics") return std::nullopt;
   const auto stem = stem_of(options.graph_file);
   if (auto found = stem ? existing_vertex_file(*stem) : std::nullopt) return found;
   if (asked_for == nullptr) return std::nullopt;
@@ -144,7 +144,8 @@ Format graphalytics_format() {
   return {.name = "graphalytics",
           .endings = {".e"},
           .ending_decides = false,
-          .read = read_edge_list,
+          .read = read_edge_table,
+          .dialect = tables::Dialect::list,
           .choices = {.vertex_file = true},
           .require_fit = [](const Writing& writing) { require_names_fit_columns(writing, true); },
           .write = write_graphalytics};

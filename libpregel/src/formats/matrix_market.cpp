@@ -22,7 +22,7 @@
 #include "pregel/error.hpp"
 #include "pregel/text/fields.hpp"
 #include "reading.hpp"
-#include "text/text_head.hpp"
+#include "tables/text_head.hpp"
 #include "writing.hpp"
 
 namespace pregel {

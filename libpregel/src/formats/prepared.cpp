@@ -22,13 +22,19 @@ namespace {
   };
   if (options.weighted && !has_weights)
     refuse("the graph was saved without weights: leave " + core::option_name("weighted") + " out");
-  if (graph.named() != (options.ids == IdKind::text))
+  if (!has_ids_for(graph, options))
     refuse(graph.named() ? "the vertices have names: give " + core::option_name("ids") + " string"
                          : "the vertices have numbers: leave " + core::option_name("ids") + " string out");
+  reading.notes.id_type = graph.id_type();
   return graph.edges(options.weighted || (options.weights_if_declared && has_weights));
 }
 
 } // namespace
+
+bool has_ids_for(const PreparedGraph& graph, const ReadOptions& options) {
+  const bool has_names = graph.named() && graph.name_order() == NameOrder::bytewise;
+  return options.ids == IdKind::text ? has_names : !has_names || options.ids_if_declared;
+}
 
 Format prepared_format() {
   return {.name = "prepared",

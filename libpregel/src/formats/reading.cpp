@@ -1,9 +1,7 @@
 #include "reading.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
-#include <iterator>
 #include <memory>
 #include <utility>
 
@@ -17,22 +15,20 @@
 #include "pregel/error.hpp"
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/text/fields.hpp"
-#include "text/text_head.hpp"
+#include "tables/text_head.hpp"
 
 namespace pregel {
 namespace {
 
 /// Replaces indices of name tables by ids that all ranks agree on. Collective.
-[[nodiscard]] std::shared_ptr<const NameDirectory> number_names(const Reading& reading, ThreadShares& shares) {
-  std::vector<std::string> names;
-  std::vector<std::size_t> first; // of each thread's names
-  for (ThreadShare& share : shares) {
-    first.push_back(names.size());
-    std::vector<std::string> taken = share.table.take_names();
-    names.insert(names.end(), std::make_move_iterator(taken.begin()), std::make_move_iterator(taken.end()));
-  }
+[[nodiscard]] std::shared_ptr<const NameDirectory> number_names(const Reading& reading, ThreadShares& shares,
+                                                                NameOrder order) {
+  std::vector<detail::StringPack> names;
+  std::vector<std::size_t> first{0}; // of each thread's names
+  for (ThreadShare& share : shares) first.push_back(first.back() + names.emplace_back(share.table.take_names()).size());
   std::vector<GlobalId> ids;
-  auto directory = std::make_shared<const NameDirectory>(NameDirectory::build(reading.comm, names, ids));
+  auto directory = std::make_shared<const NameDirectory>(
+      NameDirectory::from_packs(reading.comm, std::move(names), order, reading.team, ids));
   reading.team.run([&](int thread) {
     const std::size_t offset = first[static_cast<std::size_t>(thread)];
     const auto translated = [&](GlobalId id) { return ids[offset + static_cast<std::size_t>(number(id))]; };
@@ -52,9 +48,13 @@ ThreadShares make_shares(const Reading& reading, bool weighted) {
 }
 
 GraphInput join(const Reading& reading, ThreadShares&& shares) {
+  return join(reading, std::move(shares), reading.options.ids == IdKind::text, NameOrder::bytewise);
+}
+
+GraphInput join(const Reading& reading, ThreadShares&& shares, bool names, NameOrder order) {
   GraphInput input;
   input.description = reading.options.graph_file;
-  if (reading.options.ids == IdKind::text) input.names = number_names(reading, shares);
+  if (names) input.names = number_names(reading, shares, order);
   input.edges = EdgeBlocks(shares.front().edges.weighted());
   for (ThreadShare& share : shares) {
     input.edges.splice(std::move(share.edges));
@@ -70,12 +70,6 @@ GraphInput join_numbered(const Reading& reading, ThreadShares&& shares, std::uin
   input.contiguous_vertices = vertices;
   input.directed = directed;
   return input;
-}
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
 }
 
 std::optional<GraphSize> size_in_first_line(const std::string& path, char comment, std::size_t edges) {
@@ -150,7 +144,9 @@ bool reads_weights(const Reading& reading, const HeaderLine& header, bool has_we
     throw FileError(reading.options.graph_file, header.number,
                     fmt::format("{}: leave {} out, and every weight is 1", why, core::option_name("weighted")));
   }
-  return reading.options.weighted || (reading.options.weights_if_declared && has_weights);
+  const bool reads = reading.options.weighted || (reading.options.weights_if_declared && has_weights);
+  reading.notes.unread_weights = has_weights && !reads;
+  return reads;
 }
 
 void require_numbers(const Reading& reading, const char* format) {

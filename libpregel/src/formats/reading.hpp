@@ -13,12 +13,14 @@
 
 #include "core/mpi/communicator.hpp"
 #include "core/threads/thread_team.hpp"
-#include "name_table.hpp"
+#include "graph/name_table.hpp"
 #include "pregel/formats/readers.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/input/edge_blocks.hpp"
 #include "pregel/input/graph_input.hpp"
+#include "tables/table.hpp"
+#include "text/text_head.hpp"
 
 namespace pregel {
 
@@ -27,6 +29,8 @@ struct Reading {
   const core::Communicator& comm;
   const ReadOptions& options;
   core::ThreadTeam& team;
+  const Format& format;
+  ReadNotes& notes; ///< for the reader to fill
 };
 
 /// One thread's edges and listed vertices. With names the ids in them are indices into the name table. Aligned, so that
@@ -66,12 +70,12 @@ template <class Parse>
 
 /// The input that the shares make; numbers the names if ids are names. Collective.
 [[nodiscard]] GraphInput join(const Reading& reading, ThreadShares&& shares);
+/// The same, where the options alone do not say whether the shares have `names`. Collective.
+[[nodiscard]] GraphInput join(const Reading& reading, ThreadShares&& shares, bool names, NameOrder order);
 /// The same for vertices 1 .. `vertices`. `directed`: as the file declares. Collective.
 [[nodiscard]] GraphInput join_numbered(const Reading& reading, ThreadShares&& shares, std::uint64_t vertices,
                                        std::optional<bool> directed);
 
-/// For formats in which capitals do not count.
-[[nodiscard]] std::string lower_case(std::string_view text);
 /// A number in a header. Nothing for anything but digits, and for what does not fit.
 [[nodiscard]] std::optional<std::uint64_t> parse_count(std::string_view field);
 
@@ -104,8 +108,19 @@ void require_numbers(const Reading& reading, const char* format);
 /// the one behind `edges` others that of the edges; words between them are skipped. Nothing if it has fewer. Local.
 [[nodiscard]] std::optional<GraphSize> size_in_first_line(const std::string& path, char comment, std::size_t edges = 1);
 
-/// The edges of an edge list, and the vertices of the file that may go with it. Collective.
-[[nodiscard]] GraphInput read_edge_list(const Reading& reading);
+/// The graph of an edge list or a table, with the vertices of the file that may go with it. Collective.
+[[nodiscard]] GraphInput read_edge_table(const Reading& reading);
+/// Its fast paths: lines of an edge list and of a vertex list, with numbers as ids. Return the first bad line. Local.
+[[nodiscard]] std::optional<BadLine> load_edge_lines(std::string_view lines, ThreadShare& share);
+[[nodiscard]] std::optional<BadLine> load_vertex_lines(std::string_view lines, ThreadShare& share);
+/// `columns`: as ReadOptions::vertex_columns. Collective.
+[[nodiscard]] tables::Table open_vertex_table(const core::Communicator& comm, const std::string& name,
+                                              const std::vector<std::string>& columns, bool names,
+                                              const TextLimits& limits = {});
+
+class PreparedGraph;
+/// Whether its ids are what the options ask for. Local.
+[[nodiscard]] bool has_ids_for(const PreparedGraph& graph, const ReadOptions& options);
 
 // What belongs to Graphalytics' three files NAME.e, NAME.v and NAME.properties, beyond the lines themselves.
 
@@ -121,30 +136,6 @@ void require_numbers(const Reading& reading, const char* format);
 [[nodiscard]] std::unordered_set<std::uint64_t> unlisted_endpoints(const core::Communicator& comm,
                                                                    std::span<const GlobalId> vertices,
                                                                    const EdgeBlocks& edges);
-
-// The first lines of KONECT's files, comments that say something:
-//
-//   % sym|asym|bip unweighted|positive|...          the second word may be missing
-//   % edges vertices vertices                       may be missing
-//
-// They tell the direction. In a bipartite graph (bip) both sides are numbered from 1; the second side's vertices get
-// the numbers behind those of the first.
-
-struct KonectHeader {
-  bool directed = false, bipartite = false;
-  std::uint64_t first_side = 0; ///< vertices of the first side; 0 where the file does not say
-  std::uint64_t sizes_line = 0; ///< the line that has them
-};
-
-/// Whether a line is the first one of such a header.
-[[nodiscard]] bool begins_konect_header(std::string_view line);
-
-/// Nothing for other files. InputError if ids are to be names and the graph is bipartite. Local.
-[[nodiscard]] std::optional<KonectHeader> read_konect_header(const Reading& reading);
-
-/// Gives `input` its direction, and numbers the second side of a bipartite graph behind the first. `second`: the end of
-/// the edges that is on the second side. Collective.
-void apply_konect_header(const Reading& reading, const KonectHeader& header, GlobalId Edge::*second, GraphInput& input);
 
 // How much a rank can hold, for refusing what cannot fit before time is spent on it.
 

@@ -1,212 +1,213 @@
 // Numbering names by a sample sort.
 //
-//   1. Each rank sorts its distinct names and offers samples at regular distances; all ranks sort all samples and agree
-//      on size-1 splitters, between which lie about equally many names.
+//   1. Each rank offers samples of its names at regular distances; all ranks sort all samples and agree on size-1
+//      splitters, between which lie about equally many names.
 //   2. Each name travels to the rank of its interval, which sorts what arrives and drops repeats. Intervals ascend with
 //      the rank, so the number of names on lower ranks plus the position on its own is a name's number.
 //   3. The numbers travel back the same way.
 //
-// Hubs do not unbalance it: a rank sends a name once, however many edges it has.
+// Hubs do not unbalance it: readers send a name once for each thread, however many edges it has. At no time does a rank
+// hold more than two copies of its names.
 #include "pregel/graph/name_directory.hpp"
 
 #include <algorithm>
 #include <iterator>
-#include <numeric>
+#include <mutex>
+#include <ranges>
 
-#include "core/mpi/collectives.hpp"
+#include "name_sort.hpp"
 #include "string_exchange.hpp"
 
 namespace pregel {
 namespace {
 
-constexpr std::uint64_t kSamplesPerRank = 64;
-
-/// The first eight bytes of a name as a number that orders like them.
-[[nodiscard]] std::uint64_t prefix_of(std::string_view name) {
-  std::uint64_t prefix = 0;
-  for (std::size_t i = 0; i < 8; ++i) {
-    prefix = prefix << 8 | (i < name.size() ? static_cast<unsigned char>(name[i]) : 0U);
+/// Several packs as one list.
+class PackList {
+ public:
+  explicit PackList(std::vector<StringPack> packs) : packs_(std::move(packs)) {
+    for (const StringPack& pack : packs_) firsts_.push_back(firsts_.back() + pack.size());
   }
-  return prefix;
-}
-
-/// The distinct names of a list, ascending, and where each name of the list went. Sorting looks at the names themselves
-/// only where their prefixes are equal: a sort of bare pointers would miss the cache at every comparison.
-struct SortedNames {
-  template <class List>
-  explicit SortedNames(const List& names) : place(names.size()) {
-    struct Key {
-      std::uint64_t prefix;
-      std::size_t index;
-    };
-    std::vector<Key> order(names.size());
-    for (std::size_t i = 0; i < order.size(); ++i) order[i] = {prefix_of(names[i]), i};
-    std::sort(order.begin(), order.end(), [&](const Key& a, const Key& b) {
-      return a.prefix != b.prefix ? a.prefix < b.prefix
-                                  : std::string_view(names[a.index]) < std::string_view(names[b.index]);
-    });
-    for (const Key& key : order) {
-      const std::string_view name = names[key.index];
-      if (distinct.empty() || distinct.back() != name) distinct.push_back(name);
-      place[key.index] = distinct.size() - 1;
-    }
+  [[nodiscard]] std::size_t size() const noexcept { return firsts_.back(); }
+  [[nodiscard]] std::string_view operator[](std::size_t i) const noexcept {
+    if (packs_.size() == 1) return packs_.front()[i];
+    const auto pack = static_cast<std::size_t>(std::ranges::upper_bound(firsts_, i) - firsts_.begin()) - 1;
+    return packs_[pack][i - firsts_[pack]];
   }
 
-  std::vector<std::string_view> distinct;
-  std::vector<std::size_t> place; ///< distinct[place[i]] == names[i]
+ private:
+  std::vector<StringPack> packs_;
+  std::vector<std::size_t> firsts_{0};
 };
 
-/// size-1 names, ascending, that cut the names of all ranks into about equal intervals. Fewer when there are few names.
+/// The names with which the intervals of some ranks begin, ascending. Names before all belong to rank 0.
+struct Splitters {
+  StringPack names;
+  std::vector<int> ranks;
+  NameOrder order;
+
+  [[nodiscard]] int rank_of(std::string_view name) const noexcept {
+    const auto is_reached = [&](std::size_t i) { return !precedes(name, names[i], order); };
+    const std::size_t reached =
+        *std::ranges::partition_point(std::views::iota(std::size_t{0}, names.size()), is_reached);
+    return reached == 0 ? 0 : ranks[reached - 1];
+  }
+};
+
 /// Collective.
-[[nodiscard]] std::vector<std::string> agree_on_splitters(const core::Communicator& comm, const SortedNames& mine) {
+Splitters agree_on_splitters(const core::Communicator& comm, const PackList& mine, NameOrder order) {
+  constexpr std::uint64_t kSamplesPerRank = 256;
   const auto ranks = static_cast<std::uint64_t>(comm.size());
-  const std::uint64_t total = core::all_reduce_value<std::uint64_t>(comm, mine.distinct.size(), core::Reduce::sum);
+  const std::uint64_t total = core::all_reduce_value<std::uint64_t>(comm, mine.size(), core::Reduce::sum);
   const std::uint64_t distance = std::max<std::uint64_t>(1, total / (ranks * kSamplesPerRank));
   StringPack samples;
-  for (std::size_t i = distance / 2; i < mine.distinct.size(); i += distance) samples.add(mine.distinct[i]);
-  const StringPack gathered = gather_strings(comm, samples);
-  std::vector<std::string_view> all(gathered.size());
-  for (std::size_t i = 0; i < all.size(); ++i) all[i] = gathered[i];
-  std::sort(all.begin(), all.end());
-
-  std::vector<std::string> splitters;
-  for (std::uint64_t rank = 1; rank < ranks && !all.empty(); ++rank) {
-    splitters.emplace_back(all[all.size() * rank / ranks]);
+  for (std::size_t i = distance / 2; i < mine.size(); i += distance) samples.add(mine[i]);
+  samples = gather_strings(comm, samples);
+  core::ThreadTeam alone(1);
+  const auto sorted = sort_names(samples, order, alone);
+  Splitters splitters{{}, {}, order};
+  for (std::uint64_t rank = 1; rank < ranks && !sorted.empty(); ++rank) {
+    splitters.names.add(samples[sorted[sorted.size() * rank / ranks].index]);
+    splitters.ranks.push_back(static_cast<int>(rank));
   }
   return splitters;
 }
 
-/// For ascending names: how many go to each rank. Splitter r is the first name of rank r+1.
-[[nodiscard]] std::vector<std::size_t> counts_by_interval(const std::vector<std::string_view>& ascending,
-                                                          const std::vector<std::string>& splitters,
-                                                          std::size_t ranks) {
-  std::vector<std::size_t> counts(ranks, 0);
-  auto begin = ascending.begin();
-  for (std::size_t rank = 0; rank < splitters.size(); ++rank) {
-    const auto end = std::lower_bound(begin, ascending.end(), std::string_view(splitters[rank]));
-    counts[rank] = static_cast<std::size_t>(end - begin);
-    begin = end;
+/// Sends each name to the rank of its interval, where answer(the names that arrive) gives their ids. Returns these in
+/// the order of `mine`. Collective.
+template <class Answer>
+std::vector<GlobalId> ask_intervals(const core::Communicator& comm, PackList mine, const Splitters& splitters,
+                                    core::ThreadTeam& team, const Answer& answer) {
+  std::vector<int> ranks(mine.size());
+  team.for_blocks(mine.size(), 8192, [&](int, std::size_t begin, std::size_t end) {
+    for (std::size_t i = begin; i < end; ++i) ranks[i] = splitters.rank_of(mine[i]);
+  });
+  std::vector<std::size_t> counts;
+  StringPack sent;
+  {
+    const Routes routes(ranks, comm.size());
+    sent = StringPack::of(mine.size(), team, [&](std::size_t i) { return mine[routes.items[i]]; });
+    counts = routes.counts;
+    mine = PackList({});
   }
-  counts[splitters.size()] = static_cast<std::size_t>(ascending.end() - begin);
-  return counts;
+  StringDelivery arrived = exchange_strings(comm, std::move(sent), counts);
+  const std::vector<GlobalId> replies = exchange_values(comm, answer(std::move(arrived.strings)), arrived.counts);
+  std::exclusive_scan(counts.begin(), counts.end(), counts.begin(), std::size_t{0});
+  std::vector<GlobalId> ids(ranks.size());
+  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = replies[counts[static_cast<std::size_t>(ranks[i])]++];
+  return ids;
 }
 
-/// Sends answers[i] to the rank that sent item i of a delivery with these counts. Collective.
-template <class T>
-[[nodiscard]] std::vector<T> send_back(const core::Communicator& comm, const std::vector<T>& answers,
-                                       std::span<const std::size_t> counts) {
-  core::ExchangeCounts exchange;
-  exchange.update(comm, counts);
-  std::vector<T> replies(exchange.receive_total);
-  core::all_to_all_varying(comm, answers.data(), replies.data(), exchange);
-  return replies;
+std::vector<StringPack> as_list(StringPack pack) {
+  std::vector<StringPack> packs;
+  packs.push_back(std::move(pack));
+  return packs;
 }
 
-/// Position of `name` in an ascending list, or its size.
-template <class List>
-[[nodiscard]] std::size_t position_of(const List& ascending, std::string_view name) {
-  const auto found = std::lower_bound(ascending.begin(), ascending.end(), name);
-  if (found == ascending.end() || *found != name) return ascending.size();
-  return static_cast<std::size_t>(found - ascending.begin());
+StringPack pack_of(std::span<const std::string> names) {
+  StringPack pack;
+  for (const std::string& name : names) pack.add(name);
+  return pack;
+}
+
+/// The id of a name, if it is among those of a rank, whose first has the id `first`.
+GlobalId id_among(const StringPack& ascending, std::uint64_t first, std::string_view name, NameOrder order) {
+  const auto is_before = [&](std::size_t i) { return precedes(ascending[i], name, order); };
+  const std::size_t position =
+      *std::ranges::partition_point(std::views::iota(std::size_t{0}, ascending.size()), is_before);
+  return position < ascending.size() && ascending[position] == name ? GlobalId{first + position} : kNoVertex;
 }
 
 } // namespace
 
 NameDirectory NameDirectory::build(const core::Communicator& comm, std::span<const std::string> mine,
                                    std::vector<GlobalId>& ids) {
-  const SortedNames sorted(mine);
-  const std::vector<std::string> splitters = agree_on_splitters(comm, sorted);
-  const auto counts = counts_by_interval(sorted.distinct, splitters, static_cast<std::size_t>(comm.size()));
-  StringPack pack;
-  for (const std::string_view name : sorted.distinct) pack.add(name);
-  const StringDelivery arrived = exchange_strings(comm, pack, counts);
+  core::ThreadTeam alone(1);
+  return from_packs(comm, as_list(pack_of(mine)), NameOrder::bytewise, alone, ids);
+}
 
+NameDirectory NameDirectory::from_packs(const core::Communicator& comm, std::vector<StringPack> mine, NameOrder order,
+                                        core::ThreadTeam& team, std::vector<GlobalId>& ids) {
   NameDirectory directory;
-  const SortedNames interval(arrived.strings);
-  directory.names_.assign(interval.distinct.begin(), interval.distinct.end());
-  const auto sizes = core::all_gather<std::uint64_t>(comm, directory.names_.size());
-  std::partial_sum(sizes.begin(), sizes.end(), std::back_inserter(directory.first_id_)); // after the leading 0
-
-  const std::uint64_t first = directory.first_id_[static_cast<std::size_t>(comm.rank())];
-  std::vector<GlobalId> answers(arrived.strings.size());
-  for (std::size_t i = 0; i < answers.size(); ++i) answers[i] = GlobalId{first + interval.place[i]};
-  const std::vector<GlobalId> replies = send_back(comm, answers, arrived.counts);
-  ids.resize(mine.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = replies[sorted.place[i]];
+  directory.order_ = order;
+  const auto number_interval = [&](StringPack arrived) {
+    core::UntouchedVector<SortedName> sorted = sort_names(arrived, order, team);
+    const auto distinct = static_cast<std::uint64_t>(
+        std::ranges::count_if(sorted, [](const SortedName& name) { return name.repeats == 0; }));
+    const std::vector<std::uint64_t> sizes = core::all_gather(comm, distinct);
+    std::partial_sum(sizes.begin(), sizes.end(), std::back_inserter(directory.first_id_)); // after the leading 0
+    const std::uint64_t first = directory.first_id_[static_cast<std::size_t>(comm.rank())];
+    std::vector<GlobalId> answers(arrived.size());
+    core::UntouchedVector<std::uint64_t> kept;
+    kept.reserve(distinct);
+    for (const SortedName& name : sorted) {
+      if (name.repeats == 0) kept.push_back(name.index);
+      answers[name.index] = GlobalId{first + kept.size() - 1};
+    }
+    sorted = decltype(sorted)();
+    directory.names_ = StringPack::of(distinct, team, [&](std::size_t i) { return arrived[kept[i]]; });
+    arrived = {};
+    return answers;
+  };
+  PackList list(std::move(mine));
+  const Splitters splitters = agree_on_splitters(comm, list, order);
+  ids = ask_intervals(comm, std::move(list), splitters, team, number_interval);
   return directory;
 }
 
 std::optional<GlobalId> NameDirectory::find(const core::Communicator& comm, const std::string& name) const {
-  const std::size_t position = position_of(names_, name);
-  const std::uint64_t mine =
-      position == names_.size() ? number(kNoVertex) : first_id_[static_cast<std::size_t>(comm.rank())] + position;
-  const std::uint64_t id = core::all_reduce_value(comm, mine, core::Reduce::min);
-  if (id == number(kNoVertex)) return std::nullopt;
-  return GlobalId{id};
+  const GlobalId mine = id_among(names_, first_id_[static_cast<std::size_t>(comm.rank())], name, order_);
+  const GlobalId id{core::all_reduce_value(comm, number(mine), core::Reduce::min)};
+  return id == kNoVertex ? std::nullopt : std::optional(id);
 }
 
 std::vector<GlobalId> NameDirectory::ids_of(const core::Communicator& comm, std::span<const std::string> names) const {
+  return ids_of_pack(comm, pack_of(names));
+}
+
+std::vector<GlobalId> NameDirectory::ids_of_pack(const core::Communicator& comm, StringPack names) const {
   // The first name of each rank that has one begins its interval.
   StringPack first_name;
-  if (!names_.empty()) first_name.add(names_.front());
-  const StringPack starts = gather_strings(comm, first_name);
-  std::vector<std::size_t> owners;
-  for (std::size_t rank = 0; rank + 1 < first_id_.size(); ++rank) {
-    if (first_id_[rank] < first_id_[rank + 1]) owners.push_back(rank);
-  }
-  const SortedNames sorted(names);
-  std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()), 0);
-  StringPack questions;
-  for (std::size_t interval = 0; const std::string_view name : sorted.distinct) {
-    questions.add(name);
-    while (interval + 1 < owners.size() && starts[interval + 1] <= name) ++interval;
-    ++counts[owners.empty() ? 0 : owners[interval]];
-  }
-  const StringDelivery arrived = exchange_strings(comm, questions, counts);
-  std::vector<GlobalId> answers(arrived.strings.size(), kNoVertex);
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    const std::size_t position = position_of(names_, arrived.strings[i]);
-    if (position == names_.size()) continue;
-    answers[i] = GlobalId{first_id_[static_cast<std::size_t>(comm.rank())] + position};
-  }
-  const std::vector<GlobalId> replies = send_back(comm, answers, arrived.counts);
-  std::vector<GlobalId> ids(names.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = replies[sorted.place[i]];
-  return ids;
+  if (names_.size() != 0) first_name.add(names_[0]);
+  Splitters splitters{gather_strings(comm, first_name), {}, order_};
+  for (std::size_t rank = 0; rank + 1 < first_id_.size(); ++rank)
+    if (first_id_[rank] < first_id_[rank + 1]) splitters.ranks.push_back(static_cast<int>(rank));
+  core::ThreadTeam alone(1);
+  return ask_intervals(comm, PackList(as_list(std::move(names))), splitters, alone, [&](const StringPack& arrived) {
+    std::vector<GlobalId> answers(arrived.size());
+    for (const SortedName& name : sort_names(arrived, order_, alone)) // in order, the searches stay in the cache
+      answers[name.index] =
+          id_among(names_, first_id_[static_cast<std::size_t>(comm.rank())], arrived[name.index], order_);
+    return answers;
+  });
+}
+
+PickedStrings NameDirectory::packed_names_of(const core::Communicator& comm, std::span<const GlobalId> ids,
+                                             core::ThreadTeam& team) const {
+  const std::uint64_t first = first_id_[static_cast<std::size_t>(comm.rank())];
+  const auto keeper_of = [&](GlobalId id) {
+    return number(id) >= size()
+               ? comm.rank()
+               : static_cast<int>(std::ranges::upper_bound(first_id_, number(id)) - first_id_.begin()) - 1;
+  };
+  return fetch_strings(comm, ids, team, keeper_of,
+                       [&](GlobalId id) { return number(id) < size() ? names_[number(id) - first] : ""; });
 }
 
 std::vector<std::string> NameDirectory::names_of(const core::Communicator& comm, std::span<const GlobalId> ids) const {
-  const auto ranks = static_cast<std::size_t>(comm.size());
-  const auto owner_of = [&](GlobalId id) { // of an id that has a name
-    return static_cast<std::size_t>(std::upper_bound(first_id_.begin(), first_id_.end(), number(id)) -
-                                    first_id_.begin()) -
-           1;
-  };
-  std::vector<std::size_t> order; // of the ids that have a name, by owner
-  for (std::size_t i = 0; i < ids.size(); ++i) {
-    if (number(ids[i]) < size()) order.push_back(i);
-  }
-  std::stable_sort(order.begin(), order.end(),
-                   [&](std::size_t a, std::size_t b) { return number(ids[a]) < number(ids[b]); });
-  std::vector<std::size_t> counts(ranks, 0);
-  std::vector<GlobalId> questions;
-  questions.reserve(order.size());
-  for (const std::size_t i : order) {
-    questions.push_back(ids[i]);
-    ++counts[owner_of(ids[i])];
-  }
-  core::ExchangeCounts exchange;
-  exchange.update(comm, counts);
-  std::vector<GlobalId> arrived(exchange.receive_total);
-  core::all_to_all_varying(comm, questions.data(), arrived.data(), exchange);
-
-  StringPack answers;
-  const std::uint64_t first = first_id_[static_cast<std::size_t>(comm.rank())];
-  for (const GlobalId id : arrived) answers.add(names_[static_cast<std::size_t>(number(id) - first)]);
-  const StringDelivery replies = exchange_strings(comm, answers, exchange.receive_counts);
+  core::ThreadTeam alone(1);
+  const PickedStrings packed = packed_names_of(comm, ids, alone);
   std::vector<std::string> names(ids.size());
-  for (std::size_t i = 0; i < order.size(); ++i) names[order[i]] = replies.strings[i];
+  for (std::size_t i = 0; i < ids.size(); ++i) names[i] = packed[i];
   return names;
+}
+
+std::span<const std::string> NameDirectory::local_names() const noexcept {
+  static std::mutex making_copies;
+  const std::lock_guard lock(making_copies);
+  if (copies_) return *copies_;
+  std::vector<std::string> names(names_.size());
+  for (std::size_t i = 0; i < names.size(); ++i) names[i] = names_[i];
+  return *(copies_ = std::make_shared<const std::vector<std::string>>(std::move(names)));
 }
 
 } // namespace pregel

@@ -2,49 +2,53 @@
 
 #include <utility>
 
-#include "core/mpi/collectives.hpp"
-
 namespace pregel {
 
-std::vector<std::uint64_t> StringPack::lengths() const {
-  std::vector<std::uint64_t> lengths(size());
-  for (std::size_t i = 0; i < size(); ++i) lengths[i] = ends_[i] - begin_of(i);
-  return lengths;
-}
-
-void StringPack::assign(std::span<const std::uint64_t> lengths, std::vector<char>&& bytes) {
-  bytes_ = std::move(bytes);
-  ends_.resize(lengths.size());
-  std::size_t end = 0;
-  for (std::size_t i = 0; i < lengths.size(); ++i) ends_[i] = end += lengths[i];
-}
-
-StringDelivery exchange_strings(const core::Communicator& comm, const StringPack& send,
-                                std::span<const std::size_t> counts) {
+StringDelivery exchange_strings(const core::Communicator& comm, StringPack send, std::span<const std::size_t> counts) {
+  if (comm.size() == 1) return {std::move(send), {counts.front()}};
   std::vector<std::size_t> byte_counts(counts.size());
-  for (std::size_t rank = 0, first = 0; rank < counts.size(); first += counts[rank++]) {
-    byte_counts[rank] = send.begin_of(first + counts[rank]) - send.begin_of(first);
-  }
+  for (std::size_t rank = 0, first = 0; rank < counts.size(); first += counts[rank++])
+    byte_counts[rank] = send.offsets[first + counts[rank]] - send.offsets[first];
+  std::adjacent_difference(send.offsets.begin(), send.offsets.end(), send.offsets.begin()); // lengths travel
   core::ExchangeCounts exchange;
   exchange.update(comm, counts);
-  std::vector<std::uint64_t> lengths(exchange.receive_total);
-  core::all_to_all_varying(comm, send.lengths().data(), lengths.data(), exchange);
-  StringDelivery delivery;
-  delivery.counts = exchange.receive_counts;
+  StringDelivery delivery{{}, exchange.receive_counts};
+  StringPack& strings = delivery.strings;
+  strings.offsets.resize(exchange.receive_total + 1);
+  core::all_to_all_varying(comm, send.offsets.data() + 1, strings.offsets.data() + 1, exchange);
+  std::partial_sum(strings.offsets.begin(), strings.offsets.end(), strings.offsets.begin());
+  send.offsets = decltype(send.offsets)();
 
   exchange.update(comm, byte_counts);
-  std::vector<char> bytes(exchange.receive_total);
-  core::all_to_all_varying(comm, send.bytes_.data(), bytes.data(), exchange);
-  delivery.strings.assign(lengths, std::move(bytes));
+  strings.bytes.resize(exchange.receive_total);
+  core::all_to_all_varying(comm, send.bytes.data(), strings.bytes.data(), exchange);
+  send = {}; // an argument may live until the end of its caller's expression
   return delivery;
 }
 
 StringPack gather_strings(const core::Communicator& comm, const StringPack& mine) {
-  const std::vector<std::uint64_t> my_lengths = mine.lengths();
-  const auto lengths = core::all_gather_varying(comm, std::span<const std::uint64_t>(my_lengths));
+  std::vector<std::uint64_t> lengths(mine.size());
+  for (std::size_t i = 0; i < mine.size(); ++i) lengths[i] = mine[i].size();
+  lengths = core::all_gather_varying<std::uint64_t>(comm, lengths);
+  const std::vector<char> bytes = core::all_gather_varying<char>(comm, mine.bytes);
   StringPack all;
-  all.assign(lengths, core::all_gather_varying(comm, std::span<const char>(mine.bytes_)));
+  for (const std::uint64_t length : lengths) all.add({bytes.data() + all.bytes.size(), length});
   return all;
+}
+
+Routes::Routes(std::span<const int> rank_of_item, int ranks)
+    : counts(static_cast<std::size_t>(ranks)), items(rank_of_item.size()) {
+  for (const int rank : rank_of_item) ++counts[static_cast<std::size_t>(rank)];
+  std::vector<std::size_t> next(counts.size());
+  std::exclusive_scan(counts.begin(), counts.end(), next.begin(), std::size_t{0});
+  for (std::size_t item = 0; item < items.size(); ++item)
+    items[next[static_cast<std::size_t>(rank_of_item[item])]++] = item;
+}
+
+std::vector<std::size_t> Routes::places() const {
+  std::vector<std::size_t> found(items.size());
+  for (std::size_t place = 0; place < items.size(); ++place) found[items[place]] = place;
+  return found;
 }
 
 } // namespace pregel

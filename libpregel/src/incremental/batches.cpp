@@ -5,13 +5,22 @@
 
 #include <fmt/format.h>
 
-#include "change_lines.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "formats/edge_table.hpp"
 #include "pregel/error.hpp"
+#include "values/vertex_ids.hpp"
 
 namespace pregel {
 namespace {
+
+using tables::kTicksAUnit, tables::Ticks;
+
+/// 0 for what is no time.
+Ticks ticks_of(double time) {
+  return time_in(tables::Cell::of_real(time)).value_or(0);
+}
 
 /// The changes of all ranks, in the order of their file. Collective.
 std::vector<EdgeChange> gather_changes(const core::Communicator& comm, const std::vector<EdgeChange>& mine) {
@@ -37,13 +46,10 @@ class SlidingWindows final : public BatchSource {
   SlidingWindows(const core::Communicator& comm, WindowOptions options)
       : comm_(comm),
         options_(std::move(options)),
-        length_(ticks_of(fmt::to_string(options_.length), options_.length)),
-        slide_(ticks_of(fmt::to_string(options_.slide), options_.slide)) {
+        length_(ticks_of(options_.length)),
+        slide_(ticks_of(options_.slide)) {
     if (length_ <= 0 || slide_ <= 0) refuse_on_all_ranks("the length of a window and its slide are at least 1e-9");
-    const char* const form = options_.weighted ? "u v time weight" : "u v time";
-    read_change_lines(comm, options_.file, form, [&](ChangeLine line, std::uint64_t position) {
-      events_.push_back({line.edge(), line.time(), options_.weighted ? line.real("weight") : 1, position});
-    });
+    read_events();
     std::ranges::sort(events_, {}, &Event::time);
     std::vector<Event> ends;
     if (!events_.empty()) ends = {events_.front(), events_.back()};
@@ -57,6 +63,12 @@ class SlidingWindows final : public BatchSource {
                                       kMostWindows));
     }
     count_ = static_cast<std::uint64_t>(count);
+    const auto edges = core::all_reduce_value<std::uint64_t>(comm, events_.size(), core::Reduce::sum);
+    if (constexpr std::uint64_t kFew = 1000; count_ > std::max(edges, kFew) && comm.rank() == 0) {
+      core::log_warning(fmt::format(
+          "warning: {}: {} windows for {} edges, from {} to {}; {} and {} are in the unit of the times", options_.file,
+          count_, edges, text_of(first_), text_of(last), core::option_name("window"), core::option_name("slide")));
+    }
   }
 
   [[nodiscard]] std::optional<std::uint64_t> count() const override { return count_; }
@@ -81,6 +93,51 @@ class SlidingWindows final : public BatchSource {
     std::uint64_t position;
   };
 
+  /// Collective.
+  void read_events() {
+    ReadOptions read = options_.read;
+    read.graph_file = options_.file;
+    read.weighted = options_.weighted;
+    read.time_column = read.time_column.value_or("");
+    const EdgeTable edges = open_edge_table(comm_, read);
+    tables::Scan scan = edges.scan();
+    scan.columns.insert(scan.columns.begin() + 2, edges.columns.time.value());
+    scan.roles.insert(scan.roles.begin() + 2, "time");
+    if (edges.table.layout().is_list) scan.columns.push_back(edges.columns.time.value() + 1);
+    VertexIds ends(options_.names);
+    scan.take = [&](int, const tables::Batch& batch) {
+      for (std::size_t row = 0; row < batch.size(); ++row) {
+        const auto lacks = [&](std::size_t column) { return is_missing(batch.at(row, column)); };
+        if (read.skip_nulls && (lacks(0) || lacks(1) || (read.weighted && lacks(3)))) continue;
+        ends.add(batch, row, 0);
+        ends.add(batch, row, 1);
+        if (edges.table.layout().is_list) refuse_clock(batch, row, scan.columns.size() - 1);
+        events_.push_back(
+            {{}, batch.time(row, 2), read.weighted ? batch.real(row, 3, "weight") : 1, batch.places[row]});
+      }
+    };
+    core::ThreadTeam team(1);
+    edges.table.scan(team, scan);
+    const std::vector<GlobalId> ids = ends.resolve(comm_);
+    for (std::size_t i = 0; i < events_.size(); ++i) events_[i].edge = {ids[2 * i], ids[2 * i + 1]};
+    if (edges.konect && edges.konect->bipartite) part_sides(edges);
+  }
+  /// In a list, the clock time of "2024-01-31 12:30" would be a further column.
+  static void refuse_clock(const tables::Batch& batch, std::size_t row, std::size_t next) {
+    const tables::Cell& cell = batch.at(row, next);
+    if (cell.is_text() && cell.text().find(':') == 2 && instant_in(batch.at(row, 2)))
+      batch.refuse(row, 2, "a blank divides date and time: write T between them, or separate the columns by tabs");
+  }
+  /// As the reader of the graph does. Collective.
+  void part_sides(const EdgeTable& edges) {
+    GlobalId Edge::*const first = edges.target_is_second_side() ? &Edge::source : &Edge::target;
+    GlobalId Edge::*const second = edges.target_is_second_side() ? &Edge::target : &Edge::source;
+    std::uint64_t of_first = 0;
+    for (const Event& event : events_) of_first = std::max(of_first, number(event.edge.*first));
+    const std::uint64_t offset = offset_of_second_side(comm_, options_.file, edges.konect.value(), of_first, 0);
+    for (Event& event : events_) event.edge.*second = GlobalId{number(event.edge.*second) + offset};
+  }
+
   /// Window 0 is empty.
   [[nodiscard]] Ticks start(std::uint64_t window) const {
     return first_ + (window == 0 ? -length_ : (window - 1) * slide_);
@@ -100,21 +157,6 @@ class SlidingWindows final : public BatchSource {
 };
 
 } // namespace
-
-Batch read_batch(const core::Communicator& comm, const std::string& path, bool weighted) {
-  std::vector<EdgeChange> mine;
-  const char* const form = weighted ? "+ u v weight or - u v [weight]" : "+ u v or - u v";
-  read_change_lines(comm, path, form, [&](ChangeLine line, std::uint64_t position) {
-    const bool inserts = line.sign();
-    mine.push_back({line.edge(), inserts, std::nullopt, position});
-    if ((weighted && inserts) || line.has_more()) {
-      const double weight = line.real("weight");
-      if (weighted) mine.back().weight = weight;
-    }
-    line.require_end();
-  });
-  return {gather_changes(comm, mine), path, path};
-}
 
 std::unique_ptr<BatchSource> listed_batches(std::vector<Batch> batches) {
   return std::make_unique<ListedBatches>(std::move(batches));

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "change_lines.hpp"
+#include "change_rows.hpp"
 #include "checkpoint/saved_edges.hpp"
 #include "graph/fingerprint.hpp"
 #include "pregel/exchange/deliver.hpp"
@@ -215,7 +215,7 @@ std::vector<ArcChange> DynamicGraph::change_edges(const Batch& batch) {
   if (fitting == batch.changes.size()) return done;
   const EdgeChange& bad = batch.changes[fitting];
   refuse_change(comm_, batch, fitting,
-                fmt::format("the graph has no edge {} {}{} to delete", number(bad.edge.source), number(bad.edge.target),
+                fmt::format("the graph has no edge {}{} to delete", ends_of_change(batch, fitting),
                             weighted_ && bad.weight ? fmt::format(" of weight {}", *bad.weight) : ""));
 }
 

@@ -8,7 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "change_lines.hpp"
+#include "change_rows.hpp"
+#include "changing_names.hpp"
 #include "checkpoint/saved_edges.hpp"
 #include "core/clock.hpp"
 #include "core/mpi/traffic.hpp"
@@ -37,7 +38,6 @@ class BatchProgram final : public PartProgram {
         form_(!options.recompute && has_feature({algorithm, options.algorithm}, "from") ? algorithm.incremental_form
                                                                                         : nullptr),
         last_batch_(std::min(options.last_batch, batches.count().value_or(options.last_batch))) {
-    if (options.algorithm.names != nullptr) refuse_on_all_ranks("a graph that changes has numbers as ids, not strings");
     if (form_ == nullptr && !options.from.empty())
       refuse_on_all_ranks(core::option_name("from") + " is for " + users_of_feature("from"));
     if (options.from.empty() && batches.count() == 1) form_ = nullptr; // one run on the changed graph is enough
@@ -47,7 +47,7 @@ class BatchProgram final : public PartProgram {
   FollowedRun run_to_end() {
     RunOptions outer = options_;
     outer.unknown_target = UnknownTarget::error; // it is for the runs within
-    FollowedRun followed{{run_part_program(*this, graph_, team_, outer), std::move(*result_)}, {}};
+    FollowedRun followed{{run_part_program(*this, graph_, team_, outer), std::move(*result_)}, {}, names_.grown()};
     followed.run.report.cut_short = followed.run.report.cut_short || followed.run.result.origin.empty();
     if (asked_.keep_graph) followed.graph = build(dynamic_->input(), needs_of_prepared_graphs());
     return followed;
@@ -71,7 +71,7 @@ class BatchProgram final : public PartProgram {
     std::uint64_t changes = 0;
     if (!dynamic_) {
       begin();
-    } else if (const std::optional<Batch> batch = next_batch()) {
+    } else if (std::optional<Batch> batch = next_batch()) {
       process(*batch);
       changes = batch->changes.size();
     }
@@ -89,7 +89,8 @@ class BatchProgram final : public PartProgram {
       take_graph(graph_);
     }
     if (!asked_.from.empty())
-      incremental_->begin(words_of_result(*dynamic_, read_result(asked_.from, *dynamic_, *form_, origin())));
+      incremental_->begin(
+          words_of_result(*dynamic_, read_result(asked_.from, *dynamic_, *form_, origin(), names_.current())));
     else if (incremental_)
       (void)recompute();
   }
@@ -108,8 +109,26 @@ class BatchProgram final : public PartProgram {
     return done_ >= last_batch_ || stop() ? std::nullopt : batches_.take(done_ + 1, stop);
   }
 
-  void process(const Batch& batch) {
-    BatchReport report = apply(batch);
+  /// Gives the ends of a batch their ids. The options follow if that moves other ids.
+  Renumbering resolve(Batch& batch) {
+    Renumbering renumbered = names_.resolve(*graph_.comm, team_, batch);
+    asked_.algorithm.names = names_.current();
+    if (asked_.algorithm.source) asked_.algorithm.source = renumbered(*asked_.algorithm.source);
+    for (GlobalId& source : asked_.algorithm.sources) source = renumbered(source);
+    return renumbered;
+  }
+  void renumber_graph(const Renumbering& renumbered) {
+    GraphInput input = dynamic_->input();
+    std::ranges::transform(input.vertices, input.vertices.begin(), std::cref(renumbered));
+    input.edges.transform([&](Edge edge) { return Edge{renumbered(edge.source), renumbered(edge.target)}; });
+    incremental_.reset();
+    take_graph(build(std::move(input), kNeedsOfFollowing));
+  }
+
+  void process(Batch& batch) {
+    const Renumbering renumbered = resolve(batch);
+    if (!renumbered.before.empty()) renumber_graph(renumbered);
+    BatchReport report = apply(batch, renumbered.before.empty());
     reported("vertices_now") = static_cast<double>(report.vertices);
     reported("edges_now") = static_cast<double>(report.edges);
     reported("batches") = static_cast<double>(done_);
@@ -127,12 +146,12 @@ class BatchProgram final : public PartProgram {
     if (batch.arrival) note_latency(std::chrono::system_clock::now() - *batch.arrival);
   }
 
-  BatchReport apply(const Batch& batch) {
+  BatchReport apply(const Batch& batch, bool keeps_ids) {
     // A change costs about as much as so many edges of a recomputation.
     constexpr std::uint64_t kEdgesAChange = 16, kFewChanges = 10'000;
-    BatchReport report{.number = ++done_, .name = batch.name};
-    report.incremental =
-        incremental_ && batch.changes.size() <= std::max(kFewChanges, dynamic_->edge_count() / kEdgesAChange);
+    BatchReport report{.number = ++done_, .name = batch.name, .names = names_.current()};
+    report.incremental = incremental_ && keeps_ids &&
+                         batch.changes.size() <= std::max(kFewChanges, dynamic_->edge_count() / kEdgesAChange);
     const bool refuses_negative = graph_.weighted && algorithm_.incremental_form != nullptr;
     for (std::size_t i = 0; i < batch.changes.size(); ++i) {
       const EdgeChange& change = batch.changes[i];
@@ -227,6 +246,12 @@ class BatchProgram final : public PartProgram {
   }
   void restore_graph(const core::checkpoint::Table& vertices) {
     const core::Communicator& comm = *graph_.comm;
+    // The names are not saved: the batches have them.
+    const bool may_add_names = names_.current() != nullptr && !batches_.begins_without_edges();
+    for (std::uint64_t number = 1; may_add_names && number <= done_; ++number) {
+      Batch batch = batches_.take(number, [] { return false; }).value();
+      (void)resolve(batch);
+    }
     take_graph(
         build(core::agree(comm, [&] { return SavedEdges::read(vertices, graph_.weighted, SavedEdges::End::source); }),
               kNeedsOfFollowing));
@@ -240,7 +265,8 @@ class BatchProgram final : public PartProgram {
   const RunOptions& options_;
   const Algorithm& algorithm_;
   BatchSource& batches_;
-  const FollowOptions& asked_;
+  FollowOptions asked_;
+  ChangingNames names_{asked_.algorithm.names};
   const IncrementalForm* form_; // null: recompute
   std::uint64_t last_batch_, done_ = 0;
   std::uint64_t common_state_ = 0;                         // of incremental_, in a checkpoint

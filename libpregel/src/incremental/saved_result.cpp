@@ -1,6 +1,7 @@
 #include "saved_result.hpp"
 
 #include <bit>
+#include <cstring>
 #include <variant>
 
 #include <nlohmann/json.hpp>
@@ -34,20 +35,56 @@ std::uint64_t check_origin(const core::hdf5::File& file, const std::string& orig
   return saved.at("graph").get<std::uint64_t>();
 }
 
-ResultTable read_share(const core::Communicator& comm, const core::hdf5::File& file, const NamedColumn& like,
-                       std::size_t rows) {
+/// Ids as write_results() stores them for a graph with a NameDirectory.
+std::vector<std::string> read_names(const core::hdf5::File& file, const std::string& name, std::size_t first,
+                                    std::size_t count, NameOrder order) {
+  namespace hdf5 = core::hdf5;
+  std::vector<std::string> names;
+  if (order == NameOrder::signed_numbers) {
+    for (const std::int64_t id : hdf5::read_dataset<std::int64_t>(file, name, first, count))
+      names.push_back(std::to_string(id));
+    return names;
+  }
+  const std::string action = "read " + name;
+  const auto dataset = hdf5::own<hdf5::Dataset>(H5Dopen2(file.id(), name.c_str(), H5P_DEFAULT), action);
+  const auto type = hdf5::own<hdf5::Datatype>(H5Dget_type(dataset.id()), action);
+  if (H5Tget_class(type.id()) != H5T_STRING || H5Tis_variable_str(type.id()) != 0)
+    throw core::InputError("its vertices have no names");
+  const auto space = hdf5::own<hdf5::Dataspace>(H5Dget_space(dataset.id()), action);
+  if (hdf5::dataset_length(file, name) < first + count) throw core::InputError("it has too few vertices");
+  const hsize_t start = first, length = count;
+  const auto memory = hdf5::own<hdf5::Dataspace>(H5Screate_simple(1, &length, nullptr), action);
+  hdf5::check(H5Sselect_hyperslab(space.id(), H5S_SELECT_SET, &start, nullptr, &length, nullptr), action);
+  const std::size_t width = H5Tget_size(type.id());
+  std::string bytes(count * width, '\0');
+  hdf5::check(H5Dread(dataset.id(), type.id(), memory.id(), space.id(), H5P_DEFAULT, bytes.data()), action);
+  for (std::size_t i = 0; i < count; ++i) names.emplace_back(&bytes[i * width], strnlen(&bytes[i * width], width));
+  return names;
+}
+
+/// This rank's rows. Columns of vertices that have names are left empty, and come as `names` instead.
+struct SavedRows {
+  ResultTable table;
+  std::vector<std::vector<std::string>> names{};
+};
+
+SavedRows read_share(const core::Communicator& comm, const core::hdf5::File& file, const NamedColumn& like,
+                     std::size_t rows, const NameDirectory* directory) {
   const auto bound = [&](int rank) {
     return rows * static_cast<std::size_t>(rank) / static_cast<std::size_t>(comm.size());
   };
+  SavedRows saved{{{}, {like}}};
   const auto read = [&]<class T>(const std::string& name, std::vector<T>& cells) {
     using Stored = std::conditional_t<std::is_enum_v<T>, std::uint64_t, T>;
-    const std::size_t first = bound(comm.rank());
-    cells = same_bits<T>(core::hdf5::read_dataset<Stored>(file, name, first, bound(comm.rank() + 1) - first));
+    const std::size_t first = bound(comm.rank()), count = bound(comm.rank() + 1) - first;
+    if (std::is_enum_v<T> && directory != nullptr)
+      saved.names.push_back(read_names(file, name, first, count, directory->order()));
+    else
+      cells = same_bits<T>(core::hdf5::read_dataset<Stored>(file, name, first, count));
   };
-  ResultTable table{{}, {like}};
-  read("id", table.ids);
-  std::visit([&](auto& cells) { read(like.name, cells); }, table.columns.front().values);
-  return table;
+  read("id", saved.table.ids);
+  std::visit([&](auto& cells) { read(like.name, cells); }, saved.table.columns.front().values);
+  return saved;
 }
 
 } // namespace
@@ -71,7 +108,7 @@ ResultTable result_of_words(const DynamicGraph& graph, const IncrementalForm& fo
 }
 
 ResultTable read_result(const std::string& path, const DynamicGraph& graph, const IncrementalForm& form,
-                        const std::string& origin) {
+                        const std::string& origin, const NameDirectory* names) {
   const core::Communicator& comm = graph.comm();
   const std::string refusal = "cannot go on from " + path + ": ";
   const auto with_file = [&](auto read) {
@@ -90,7 +127,14 @@ ResultTable read_result(const std::string& path, const DynamicGraph& graph, cons
   };
   if (!graph.may_have(with_file([&](const core::hdf5::File& file) { return check_origin(file, origin); })))
     refuse_on_all_ranks(refusal + "it is the result on another graph, or on this one with other weights or direction");
-  return with_file([&](const core::hdf5::File& file) { return read_share(comm, file, form.column, graph.size()); });
+  SavedRows saved =
+      with_file([&](const core::hdf5::File& file) { return read_share(comm, file, form.column, graph.size(), names); });
+  if (names == nullptr) return saved.table;
+  saved.table.ids = names->ids_of(comm, saved.names.front());
+  if (saved.names.size() > 1) saved.table.columns.front().values = names->ids_of(comm, saved.names.back());
+  if (core::all_reduce_value(comm, std::ranges::count(saved.table.ids, kNoVertex), core::Reduce::sum) != 0)
+    refuse_on_all_ranks(refusal + "it is the result on a graph with other names");
+  return saved.table;
 }
 
 } // namespace pregel

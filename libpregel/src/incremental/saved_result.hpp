@@ -16,6 +16,6 @@ namespace pregel {
 /// This rank's share of an HDF5 result. InputError on all ranks unless its origin is this graph, with the algorithm and
 /// the source of `origin`. Collective.
 [[nodiscard]] ResultTable read_result(const std::string& path, const DynamicGraph& graph, const IncrementalForm& form,
-                                      const std::string& origin);
+                                      const std::string& origin, const NameDirectory* names);
 
 } // namespace pregel

@@ -19,9 +19,11 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "change_rows.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/clock.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
@@ -36,6 +38,7 @@ namespace {
 
 /// Throws unless the answer is certain: a batch that is overlooked would be taken out of order.
 bool is_batch_file(const std::string& path) {
+  if (core::is_folder(path)) return core::path_exists(path + "/_SUCCESS");
   std::error_code error;
   bool is_regular = std::filesystem::is_regular_file(path, error);
   if (!error || !core::path_exists(path)) return is_regular;
@@ -51,8 +54,9 @@ std::vector<std::string> finished_names_in(const std::string& directory) {
   if (names.empty() && !core::path_exists(directory))
     throw core::InputError("cannot watch " + directory + ": " + std::generic_category().message(ENOENT));
   std::erase_if(names, [](const std::string& name) {
-    return name.starts_with('.') || name.ends_with(".tmp") || name.ends_with(".part");
+    return core::is_marker(name) || name.ends_with(".tmp") || name.ends_with(".part");
   });
+  std::ranges::sort(names, core::precedes_naturally);
   return names;
 }
 
@@ -82,9 +86,10 @@ std::chrono::system_clock::time_point arrival_of(const std::string& path) {
 
 std::string lines_of(const Batch& batch) {
   std::string text;
-  for (const EdgeChange& change : batch.changes) {
-    text += fmt::format("{} {} {}{}\n", change.inserts ? '+' : '-', number(change.edge.source),
-                        number(change.edge.target), change.weight ? fmt::format(" {}", *change.weight) : "");
+  for (std::size_t i = 0; i < batch.changes.size(); ++i) {
+    const EdgeChange& change = batch.changes[i];
+    text += fmt::format("{} {}{}\n", change.inserts ? '+' : '-', ends_of_change(batch, i),
+                        change.weight ? fmt::format(" {}", *change.weight) : "");
   }
   return text;
 }
@@ -126,7 +131,10 @@ class WatchedBatches final : public BatchSource {
       refuse_on_all_ranks(
           fmt::format("{}: a batch's name has at most {} bytes", path_of(name), JournalEntry::kLongestName));
     const auto arrival = arrival_of(path_of(name));
-    return Batch{read_batch(comm_, path_of(name), options_.weighted).changes, name, path_of(name), arrival};
+    Batch batch = read_batch(comm_, path_of(name), options_.weighted, options_.names);
+    batch.name = name;
+    batch.arrival = arrival;
+    return batch;
   }
 
   void commit(std::uint64_t number, const Batch& batch) override {
@@ -151,7 +159,7 @@ class WatchedBatches final : public BatchSource {
   [[nodiscard]] std::string version_file() const { return options_.journal + "/.format_version"; }
   void write_version() const {
     core::AtomicFile file(version_file());
-    file.write(fmt::format("{}\n", kStoredJournal.version));
+    file.write(fmt::format("{}\n", options_.names != nullptr ? kStoredJournal.version : 1));
     file.commit();
   }
   void check_version() const {
@@ -176,7 +184,7 @@ class WatchedBatches final : public BatchSource {
   }
   /// Collective.
   [[nodiscard]] Batch read_copy(std::uint64_t number, const std::string& entry) const {
-    Batch batch = read_batch(comm_, copy_of(entry), options_.weighted);
+    Batch batch = read_batch(comm_, copy_of(entry), options_.weighted, options_.names);
     batch.name = JournalEntry::name_in(entry);
     if (entry != JournalEntry::of(number, lines_of(batch), batch.name))
       refuse_on_all_ranks(batch.file + " is damaged: replace it by the batch that it is a copy of");

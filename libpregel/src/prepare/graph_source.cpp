@@ -6,6 +6,8 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
+#include "formats/reading.hpp"
+#include "pregel/error.hpp"
 #include "pregel/generators/generators.hpp"
 
 namespace pregel {
@@ -34,7 +36,8 @@ void read_file(const core::Communicator& comm, const GraphSource& source, core::
   edges.input = read_graph(comm, options, team);
   for (const std::string& line : wrong_properties(comm, options.graph_file, edges.input))
     core::log_warning("warning: " + line);
-  edges.guessed = describe_guesses(comm, options);
+  edges.notes = edges.input.notes;
+  edges.guessed = edges.notes.guessed;
   edges.build.directed = is_directed(comm, source, edges.input);
   edges.build.self_loops = SelfLoops::keep;
   edges.build.multi_edges = MultiEdges::keep;
@@ -46,6 +49,9 @@ void renumber_vertices(const core::Communicator& comm, const GraphSource& source
   const bool begins_elsewhere =
       source.first_id != 0 && input.names == nullptr && input.contiguous_first != source.first_id;
   if (!source.renumber && !begins_elsewhere) return;
+  if (input.names)
+    refuse_on_all_ranks(input.description + ": vertices that have names or negative ids are not renumbered");
+  edges.notes.id_type.clear();
   edges.input = renumber(comm, std::move(edges.input), source.renumber.value_or(NewOrder::ascending), source.first_id,
                          source.keep_old_ids ? &edges.old_ids : nullptr);
 }
@@ -61,13 +67,13 @@ bool is_directed_by_properties(const core::Communicator& comm, const std::string
 std::optional<PreparedGraph> find_prepared_graph(const core::Communicator& comm, const GraphSource& source) {
   const ReadOptions& file = source.file;
   const bool as_it_is = !source.self_loops && !source.repeated_edges && !source.largest_component && !source.renumber &&
-                        source.first_id == 0;
+                        source.first_id == 0 && !file.vertex_file && file.where.empty() && !file.skip_nulls;
   if (!as_it_is || !is_prepared_graph(file.graph_file)) return std::nullopt;
   PreparedGraph graph(comm, file.graph_file);
   const GraphSize size = graph.size();
   // What does not go together is refused by the reader of such files.
   const bool as_asked = (!file.directed || file.directed == size.directed) && (!file.weighted || size.weighted) &&
-                        graph.named() == (file.ids == IdKind::text);
+                        has_ids_for(graph, file);
   if (!as_asked) return std::nullopt;
   return graph;
 }
@@ -127,6 +133,7 @@ LoadedGraph load_graph(const core::Communicator& comm, const GraphSource& source
   LoadedGraph loaded;
   loaded.names = edges.input.names;
   loaded.description = edges.input.description;
+  loaded.id_type = edges.notes.id_type;
   loaded.graph = build_graph(comm, std::move(edges.input), edges.build, team);
   loaded.seconds = core::all_reduce_value(comm, watch.seconds(), core::Reduce::max);
   return loaded;

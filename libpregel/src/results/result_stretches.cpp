@@ -1,6 +1,7 @@
 #include "result_stretches.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <span>
 #include <utility>
@@ -13,10 +14,6 @@
 
 namespace pregel {
 namespace {
-
-/// Sampled ids per stretch. Rank by rank a cut is off by at most one sample's spacing, so on P ranks a stretch is at
-/// most P / kSamplesPerStretch longer than the mean.
-constexpr std::uint64_t kSamplesPerStretch = 128;
 
 struct IdAndRow {
   GlobalId id;
@@ -77,25 +74,22 @@ void ResultStretches::choose_cuts(std::size_t rows_per_stretch) {
   const auto ranks = static_cast<std::size_t>(comm_.size());
   const std::uint64_t rows_per_round = std::uint64_t{rows_per_stretch} * ranks;
   rounds_ = static_cast<std::size_t>((total_rows_ + rows_per_round - 1) / rows_per_round);
-  const std::size_t stretches = rounds_ * ranks;
-  if (stretches == 0) return;
-
+  // For each cut the largest id with at most so many rows before it, bit by bit.
   const std::vector<GlobalId>& ids = table_.ids;
-  const auto spacing =
-      static_cast<std::size_t>(std::max<std::uint64_t>(1, total_rows_ / (stretches * kSamplesPerStretch)));
-  std::vector<GlobalId> mine;
-  for (std::size_t row = spacing / 2; row < ids.size(); row += spacing) mine.push_back(ids[row]);
-  std::vector<GlobalId> sample = core::all_gather_varying(comm_, std::span<const GlobalId>(mine));
-  std::ranges::sort(sample);
-
-  cuts_.assign(1, 0);
-  for (std::size_t s = 1; s < stretches; ++s) {
-    const std::size_t place = sample.size() * s / stretches;
-    const auto from = ids.begin() + static_cast<std::ptrdiff_t>(cuts_.back());
-    const auto cut = place < sample.size() ? std::lower_bound(from, ids.end(), sample[place]) : ids.end();
-    cuts_.push_back(static_cast<std::size_t>(cut - ids.begin()));
+  const auto rows_before = [&](std::uint64_t id) {
+    return static_cast<std::size_t>(std::ranges::lower_bound(ids, GlobalId{id}) - ids.begin());
+  };
+  const auto stretches = static_cast<std::size_t>((total_rows_ + rows_per_stretch - 1) / rows_per_stretch);
+  std::vector<std::uint64_t> firsts(std::max<std::size_t>(stretches, 1) - 1), counts(firsts.size());
+  const std::uint64_t largest = core::all_reduce_value(comm_, ids.empty() ? 0 : number(ids.back()), core::Reduce::max);
+  for (std::uint64_t bit = firsts.empty() ? 0 : std::bit_floor(largest); bit != 0; bit >>= 1U) {
+    for (std::size_t s = 0; s < firsts.size(); ++s) counts[s] = rows_before(firsts[s] | bit);
+    core::all_reduce(comm_, std::span(counts), core::Reduce::sum);
+    for (std::size_t s = 0; s < firsts.size(); ++s) firsts[s] |= counts[s] <= (s + 1) * rows_per_stretch ? bit : 0;
   }
-  cuts_.push_back(ids.size());
+  cuts_.assign(rounds_ * ranks + 1, ids.size());
+  cuts_.front() = 0;
+  std::ranges::transform(firsts, cuts_.begin() + 1, rows_before);
 }
 
 ResultTable ResultStretches::stretch(std::size_t round) const {

@@ -4,8 +4,8 @@
 // other ranks' rows, however large the graph is.
 //
 // Every rank's rows are in ascending order already: what it sends in a round is one piece of each column, cut into P,
-// and nothing is packed. The cuts come from a sample of the ids; they only balance the work and never show in the
-// output.
+// and nothing is packed. The cuts depend on the ids alone, not on the ranks, because they show as the row groups of a
+// Parquet file.
 #pragma once
 
 #include <cstddef>

@@ -17,11 +17,12 @@
 namespace pregel {
 namespace {
 
-/// How the text is laid out; nothing for HDF5. InputError for compressed HDF5.
+/// How the text is laid out; nothing for other formats. InputError if these are to be compressed.
 [[nodiscard]] std::optional<TextLayout> layout_of(const std::string& path) {
-  const std::string_view name = core::without_compression_ending(path);
-  if (name.ends_with(".h5") || name.ends_with(".hdf5")) {
-    core::require_plain_name(path);
+  const std::string part = tables::part_name(path);
+  const std::string name = tables::lower_case(core::without_compression_ending(part));
+  if (name.ends_with(".h5") || name.ends_with(".hdf5") || tables::columnar_format_of(path)) {
+    core::require_plain_name(part);
     return std::nullopt;
   }
   if (name.ends_with(".csv")) return TextLayout::csv;
@@ -31,7 +32,22 @@ namespace {
 } // namespace
 
 void require_result_name(const std::string& path) {
-  core::require_supported_ending(path, "results", {".txt", ".csv", ".tsv", ".h5", ".hdf5"});
+  core::require_supported_ending(tables::part_name(path), "results",
+                                 {".txt", ".csv", ".tsv", ".h5", ".hdf5", ".parquet", ".pq", ".arrow", ".feather"});
+}
+
+void require_result_form(const std::string& path, bool carried) {
+  const std::optional<TextLayout> layout = layout_of(path);
+  const bool is_columnar = tables::columnar_format_of(path).has_value();
+  if (is_columnar) tables::require_arrow("write " + path);
+  if (carried && !is_columnar && layout.value_or(TextLayout::plain) == TextLayout::plain)
+    throw core::InputError("cannot write " + path +
+                           ": columns of the vertices are carried into .csv, .tsv, .parquet and .arrow");
+  if (!tables::names_folder(path)) return;
+  require_result_name(path);
+  if (!layout && !is_columnar)
+    throw core::InputError("cannot write " + path + ": HDF5 results are one file; leave the slash out");
+  tables::require_replaceable_folder(path);
 }
 
 void refuse_name(const std::string& path, std::string_view name, std::string_view advice) {
@@ -44,17 +60,28 @@ void refuse_name(const std::string& path, std::string_view name, std::string_vie
 void require_names_fit(const core::Communicator& comm, const NameDirectory& names, const std::string& path) {
   if (layout_of(path) != TextLayout::plain) return;
   core::agree(comm, [&] {
-    const auto mine = names.local_names();
-    const auto bad = std::ranges::find_if_not(mine, [](const std::string& name) { return fits_column(name, true); });
-    if (bad != mine.end()) refuse_name(path, *bad);
+    const detail::StringPack& mine = names.local_pack();
+    for (std::size_t i = 0; i < mine.size(); ++i)
+      if (!fits_column(mine[i], true)) refuse_name(path, mine[i]);
   });
 }
 
 std::uint64_t write_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                             const std::string& path) {
+  return write_results(comm, table, names, path, {});
+}
+
+std::uint64_t write_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
+                            const std::string& path, const WriteOptions& options) {
+  core::agree(comm, [&] {
+    if (comm.rank() == 0) require_result_form(path, options.carried != nullptr);
+  });
+  if (const auto format = tables::columnar_format_of(path))
+    return write_columnar_results(comm, table, names, path, *format, options);
   if (names != nullptr) require_names_fit(comm, *names, path);
   const std::optional<TextLayout> layout = layout_of(path);
-  return layout ? write_text_results(comm, table, names, path, *layout) : write_hdf5_results(comm, table, names, path);
+  return layout ? write_text_results(comm, table, names, path, *layout, kRowsPerStretch, options)
+                : write_hdf5_results(comm, table, names, path);
 }
 
 std::vector<std::string> names_or_none(const core::Communicator& comm, const NameDirectory& names,

@@ -33,7 +33,10 @@ constexpr std::uint64_t kLongestName = 65535;
 /// What a rank packs at a time, for each column of names.
 constexpr std::size_t kPackedBytes = std::size_t{1} << 26;
 
-enum class ElementKind { real, unsigned_integer, signed_integer, vertex, name };
+enum class ElementKind { real, unsigned_integer, signed_integer, vertex, name, signed_vertex };
+
+/// "No vertex" among ids that may be negative.
+constexpr std::int64_t kNoSignedVertex = std::numeric_limits<std::int64_t>::min();
 
 struct DatasetPlan {
   std::string name;
@@ -62,6 +65,7 @@ hdf5::Datatype element_type(const DatasetPlan& plan) {
   const auto numeric = [&plan] {
     switch (plan.kind) {
       case ElementKind::real: return hdf5::native_type<double>();
+      case ElementKind::signed_vertex:
       case ElementKind::signed_integer: return hdf5::native_type<std::int64_t>();
       default: return hdf5::native_type<std::uint64_t>();
     }
@@ -84,6 +88,7 @@ std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vect
   for (const DatasetPlan& plan : plans) {
     offsets.push_back(hdf5::create_contiguous_dataset(file, plan.name, element_type(plan).id(), rows));
     if (plan.kind == ElementKind::vertex) hdf5::write_attribute(file, plan.name, "none", number(kNoVertex));
+    if (plan.kind == ElementKind::signed_vertex) hdf5::write_attribute(file, plan.name, "none", kNoSignedVertex);
   }
   hdf5::write_attribute(file, "/", "format_version", kStoredResult.version);
   hdf5::write_attribute(file, "/", "vertices", rows);
@@ -125,6 +130,11 @@ std::vector<DatasetPlan> plan_datasets(const core::Communicator& comm, const Res
   for (const NamedColumn& column : table.columns)
     plans.push_back({column.name, kind_of(column.values), sizeof(std::uint64_t)}); // all numbers have eight bytes
   if (names == nullptr) return plans;
+  if (names->order() == NameOrder::signed_numbers) {
+    for (DatasetPlan& plan : plans)
+      if (&plan == &plans.front() || plan.kind == ElementKind::vertex) plan.kind = ElementKind::signed_vertex;
+    return plans;
+  }
   const std::vector<std::uint64_t> longest = longest_names(comm, table, *names, rows_per_stretch);
   for (std::size_t d = 0; d < plans.size(); ++d) {
     if (d > 0 && plans[d].kind != ElementKind::vertex) continue;
@@ -150,6 +160,13 @@ std::vector<std::byte> pack(const std::vector<std::string>& names, std::size_t w
   for (std::size_t i = 0; i < names.size(); ++i)
     std::memcpy(packed.data() + i * width, names[i].data(), names[i].size());
   return packed;
+}
+
+std::vector<std::int64_t> signed_ids(std::span<const GlobalId> ids, const std::vector<std::string>& names) {
+  std::vector<std::int64_t> numbers(ids.size());
+  for (std::size_t i = 0; i < ids.size(); ++i)
+    numbers[i] = ids[i] == kNoVertex ? kNoSignedVertex : std::stoll(names[i]);
+  return numbers;
 }
 
 } // namespace
@@ -178,6 +195,12 @@ std::uint64_t write_hdf5_results(const core::Communicator& comm, const ResultTab
     const auto write = [&](std::size_t dataset, const auto& values, const std::vector<std::string>* strings) {
       const DatasetPlan& plan = plans[dataset];
       const std::uint64_t place = offsets[dataset] + first * plan.element_bytes;
+      if constexpr (std::is_same_v<decltype(values), const std::vector<GlobalId>&>) {
+        if (plan.kind == ElementKind::signed_vertex) {
+          const std::vector<std::int64_t> numbers = signed_ids(values, *strings);
+          return file.write_at(std::as_bytes(std::span(numbers)), place);
+        }
+      }
       if (plan.kind == ElementKind::name)
         file.write_at(pack(*strings, plan.element_bytes), place);
       else

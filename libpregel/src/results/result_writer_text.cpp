@@ -1,115 +1,138 @@
-// Text results: "id value [value…]" a line, ascending; as CSV or TSV with a header. Each round a rank formats its
-// stretch in memory, the ranks tell each other the lengths, and each writes at its own place in the file
-// (result_stretches.hpp).
-#include <limits>
-#include <optional>
-#include <span>
+// Text results: "id value [value…]" a line, ascending; as CSV or TSV with a header. Each round the threads of a rank
+// format its stretch in memory, and each rank writes at its own place in the file (result_stretches.hpp).
+#include <algorithm>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <variant>
 
-#include "core/files/atomic_file.hpp"
+#include <fmt/format.h>
+
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/reading/table_record.hpp"
+#include "core/run/log.hpp"
+#include "core/run/option_name.hpp"
+#include "result_rows.hpp"
 #include "result_writers.hpp"
+#include "tables/output.hpp"
 #include "text/text_buffer.hpp"
 
 namespace pregel {
 namespace {
 
-/// An unreachable vertex, or none: the field is empty in a table.
-template <class T>
-bool is_missing(T value) {
-  if constexpr (std::is_same_v<T, double>)
-    return value == std::numeric_limits<double>::infinity();
-  else if constexpr (std::is_same_v<T, GlobalId>)
-    return value == kNoVertex;
-  else
-    return std::is_signed_v<T> && value == std::numeric_limits<T>::max();
+/// Whether a spreadsheet would run a cell as a formula. A signed number is none, nor is a plain handle such as @ann.
+bool is_formula(std::string_view cell) noexcept {
+  if (cell.empty() || cell.front() > '@') return false;
+  if (cell.front() == '\t' || cell.front() == '\r') return true;
+  cell = core::trimmed(cell);
+  if (cell.starts_with('=')) return true;
+  const auto is_of_handle = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || (c & 0x80) != 0 || c == '_' || c == '.';
+  };
+  if (cell.starts_with('@')) return !std::ranges::all_of(cell.substr(1), is_of_handle);
+  return cell.size() > 1 && (cell.front() == '+' || cell.front() == '-') && !real_in(tables::Cell::of_text(cell));
 }
 
-class RowFormat {
+/// What one thread has formatted.
+struct alignas(64) Lines {
+  TextBuffer text;
+  std::uint64_t formulas = 0;
+};
+
+class RowFormat final : public tables::Framing {
  public:
-  explicit RowFormat(TextLayout layout)
+  RowFormat(TextLayout layout, const ResultTable& table, const NameDirectory* names, const WriteOptions& options)
       : is_table_(layout != TextLayout::plain),
+        guards_(!options.raw_names),
         separator_(layout == TextLayout::csv   ? ','
                    : layout == TextLayout::tsv ? '\t'
-                                               : ' ') {}
-
-  [[nodiscard]] std::string header_of(const ResultTable& table) const {
-    if (!is_table_) return "";
-    std::string header = "id";
-    for (const NamedColumn& column : table.columns) header += separator_ + column.name;
-    return header + '\n';
+                                               : ' '),
+        none_(names != nullptr && names->order() == NameOrder::signed_numbers ? "none" : "-1") {
+    for (const NamedColumn& column : table.columns) titles_.push_back(column.name);
+    for (const VertexColumns::Column& column : carried_columns(table, options)) titles_.push_back(column.name);
   }
 
-  /// `names` may be null.
-  void append_rows(const ResultTable& rows, const TableNames* names, TextBuffer& text) const {
-    for (std::size_t row = 0; row < rows.ids.size(); ++row) {
-      if (names != nullptr)
-        append_name(text, names->ids[row]);
-      else
-        text.append_number(number(rows.ids[row]));
-      for (std::size_t c = 0; c < rows.columns.size(); ++c) {
-        text.append(separator_);
-        const std::vector<std::string>* const column_names = names == nullptr ? nullptr : &names->columns[c];
-        std::visit([&](const auto& values) { append_value(text, values[row], column_names, row); },
-                   rows.columns[c].values);
-      }
-      text.append('\n');
+  [[nodiscard]] std::string head() const override {
+    if (!is_table_) return "";
+    Lines header;
+    header.text.append("id");
+    for (const std::string& title : titles_) {
+      header.text.append(separator_);
+      append_name(header, title);
     }
+    return std::string(header.text.view()) + '\n';
+  }
+
+  void append_row(const ResultRows& rows, std::size_t row, Lines& lines) const {
+    const std::vector<NamedColumn>& columns = rows.table.columns;
+    append_value(lines, rows.table.ids[row], rows, 0, row);
+    for (std::size_t c = 0; c < titles_.size(); ++c) {
+      lines.text.append(separator_);
+      if (c < columns.size())
+        std::visit([&](const auto& values) { append_value(lines, values[row], rows, c + 1, row); }, columns[c].values);
+      else if (const std::optional<std::string_view> value = rows.carried.value(row, c - columns.size()))
+        append_name(lines, *value);
+    }
+    lines.text.append('\n');
   }
 
  private:
-  void append_name(TextBuffer& text, std::string_view name) const {
-    is_table_ ? text.append_quoted(name) : text.append(name);
+  void append_name(Lines& lines, std::string_view name) const {
+    if (!is_table_) return lines.text.append(name);
+    if (!guards_ || !is_formula(name)) return lines.text.append_quoted(name);
+    lines.text.append_quoted(fmt::format("'{}", name));
+    ++lines.formulas;
   }
 
   template <class T>
-  void append_value(TextBuffer& text, T value, const std::vector<std::string>* names, std::size_t row) const {
-    if (is_table_ && is_missing(value)) return;
+  void append_value(Lines& lines, T value, const ResultRows& rows, std::size_t column, std::size_t row) const {
+    if (is_table_ && is_missing_value(value)) return;
     if constexpr (std::is_same_v<T, GlobalId>) {
-      if (names != nullptr) return append_name(text, (*names)[row]);
+      if (!rows.names.empty()) return append_name(lines, value == kNoVertex ? none_ : rows.names[column][row]);
     }
-    text.append_number(value);
+    lines.text.append_number(value);
   }
 
-  bool is_table_;
+  bool is_table_, guards_;
   char separator_;
+  std::string_view none_;
+  std::vector<std::string> titles_; // of the columns behind the id
 };
 
 } // namespace
 
 std::uint64_t write_text_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
-                                 const std::string& path, TextLayout layout, std::size_t rows_per_stretch) {
+                                 const std::string& path, TextLayout layout, std::size_t rows_per_stretch,
+                                 const WriteOptions& options) {
   const ResultStretches stretches(comm, table, rows_per_stretch);
-  core::SharedAtomicFile file(comm, path);
-  TextBuffer text;
-  const RowFormat format(layout);
-  const std::string header = format.header_of(table);
-  if (!header.empty()) {
-    core::agree(comm, [&] {
-      if (comm.rank() == 0) file.write_at(std::as_bytes(std::span(header)), 0);
-    });
-  }
-  std::uint64_t written = header.size();
+  const RowFormat format(layout, table, names, options);
+  tables::Output output(comm, path, format);
+  core::ThreadTeam alone(1);
+  core::ThreadTeam& team = options.team != nullptr ? *options.team : alone;
+  std::vector<Lines> lines(static_cast<std::size_t>(team.size()));
   for (std::size_t round = 0; round < stretches.rounds(); ++round) {
-    const ResultTable rows = stretches.stretch(round);
-    std::optional<TableNames> row_names;
-    if (names != nullptr) row_names = names_of_table(comm, *names, rows);
+    const ResultRows rows(comm, stretches, round, names, options, team);
+    const std::vector<std::size_t> bounds = core::even_bounds(rows.table.ids.size(), team.size());
+    std::vector<tables::Piece> pieces(lines.size());
     core::agree(comm, [&] {
-      text.clear();
-      format.append_rows(rows, row_names ? &*row_names : nullptr, text);
+      team.run([&](int thread) {
+        const auto t = static_cast<std::size_t>(thread);
+        lines[t].text.clear();
+        for (std::size_t row = bounds[t]; row < bounds[t + 1]; ++row) format.append_row(rows, row, lines[t]);
+        pieces[t].bytes = lines[t].text.view();
+      });
     });
-
-    const std::uint64_t length = text.view().size();
-    const std::uint64_t before = core::exclusive_scan_sum(comm, length);
-    core::agree(comm, [&] { file.write_at(std::as_bytes(std::span(text.view())), written + before); });
-    file.flush();
-    written += core::all_reduce_value(comm, length, core::Reduce::sum);
+    output.append(pieces);
   }
-  file.commit();
+  const std::uint64_t written = output.commit();
+  std::uint64_t formulas = 0;
+  for (const Lines& of_thread : lines) formulas += of_thread.formulas;
+  if ((formulas = core::all_reduce_value(comm, formulas, core::Reduce::sum)) != 0 && comm.rank() == 0) {
+    core::log_warning(
+        fmt::format("warning: {}: a leading apostrophe keeps {} cell{} from being run as a formula by a spreadsheet; "
+                    "{} writes names as they are",
+                    path, formulas, formulas == 1 ? "" : "s", core::option_name("raw-names")));
+  }
   return written;
 }
 

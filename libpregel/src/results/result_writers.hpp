@@ -1,4 +1,4 @@
-// The two formats behind write_results. The last argument is there for tests: short stretches reach the paths of many
+// The formats behind write_results. `rows_per_stretch` is there for tests: short stretches reach the paths of many
 // rounds cheaply.
 #pragma once
 
@@ -13,6 +13,7 @@
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/results/results.hpp"
 #include "result_stretches.hpp"
+#include "tables/output.hpp"
 
 namespace pregel {
 
@@ -22,12 +23,19 @@ enum class TextLayout {
   tsv,   ///< the same with tabs
 };
 
-/// Both: collective; return the bytes written by all ranks; `names` may be null.
+/// All: collective; return the bytes written by all ranks; `names` may be null.
 std::uint64_t write_text_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                                  const std::string& path, TextLayout layout,
-                                 std::size_t rows_per_stretch = kRowsPerStretch);
+                                 std::size_t rows_per_stretch = kRowsPerStretch, const WriteOptions& options = {});
+std::uint64_t write_columnar_results(const core::Communicator& comm, const ResultTable& table,
+                                     const NameDirectory* names, const std::string& path, tables::ColumnarFormat format,
+                                     const WriteOptions& options);
 std::uint64_t write_hdf5_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                                  const std::string& path, std::size_t rows_per_stretch = kRowsPerStretch);
+
+/// The Arrow type for ids that came without one. `names` may be null; `largest_id` is this rank's. Collective.
+[[nodiscard]] std::string usual_id_type(const core::Communicator& comm, const NameDirectory* names,
+                                        std::uint64_t largest_id);
 
 // Names of the vertices of a stretch of results, when ids are strings.
 

@@ -2,6 +2,9 @@
 // double when read: 905.68, not 905.67999999999995.
 #pragma once
 
+#include <algorithm>
+#include <array>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <concepts>
@@ -31,8 +34,8 @@ class TextBuffer {
   /// A field of CSV or TSV: in quotes (RFC 4180) where a reader could take a byte of it for a separator, a quote or the
   /// beginning of a comment, or leave out blanks at its ends.
   void append_quoted(std::string_view field) {
-    const bool is_plain = !field.empty() && field.find_first_of(",;\t\"") == std::string_view::npos &&
-                          field.front() != '#' && field.front() != '%' && field.front() != ' ' && field.back() != ' ';
+    const bool is_plain = !field.empty() && !has_sign(field) && field.front() != '#' && field.front() != '%' &&
+                          field.front() != ' ' && field.back() != ' ';
     if (is_plain) return append(field);
     append('"');
     for (const char c : field) {
@@ -64,6 +67,24 @@ class TextBuffer {
  private:
   static constexpr std::size_t kLongestNumber = 32; ///< -2.2250738585072014e-308 has 24 characters
 
+  /// Whether `field` has a separator, a quote or a line end. Looks at 16 bytes at a time.
+  [[nodiscard]] static bool has_sign(std::string_view field) noexcept {
+    using Bytes [[gnu::vector_size(16)]] = char;
+    Bytes bytes{}, signs{};
+    const auto look = [&] {
+      signs |= (bytes == ',') | (bytes == ';') | (bytes == '"') | (bytes == '\t') | (bytes == '\n') | (bytes == '\r');
+    };
+    if (field.size() < sizeof bytes) {
+      std::memcpy(&bytes, field.data(), field.size());
+      look();
+    }
+    for (std::size_t i = 0; field.size() >= sizeof bytes && i < field.size(); i += sizeof bytes) {
+      std::memcpy(&bytes, field.data() + std::min(i, field.size() - sizeof bytes), sizeof bytes);
+      look();
+    }
+    const auto halves = std::bit_cast<std::array<std::uint64_t, 2>>(signs);
+    return (halves[0] | halves[1]) != 0;
+  }
   [[nodiscard]] char* room(std::size_t more) {
     if (size_ + more > capacity_) grow(size_ + more);
     return bytes_.get() + size_;

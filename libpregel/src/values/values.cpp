@@ -1,21 +1,24 @@
-// Start values from a text file. Owners look at the ids, and the rank that read a bad one reads its lines again to say
-// where it stands.
+// Start values from a list or a table. Owners look at the ids, and the rank that read a bad one says where it stands.
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <unordered_map>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "checked_values.hpp"
 #include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
-#include "core/mpi/collectives.hpp"
-#include "core/threads/thread_team.hpp"
-#include "formats/name_table.hpp"
+#include "core/run/log.hpp"
 #include "pregel/results/results.hpp"
-#include "value_lines.hpp"
+#include "pregel/text/fields.hpp"
+#include "pregel/values/value_rows.hpp"
+#include "tables/column_names.hpp"
+#include "vertex_ids.hpp"
 
 namespace pregel {
 namespace {
@@ -36,12 +39,11 @@ struct Answer {
 
 /// The owners' findings about the ids that this rank has read. Collective.
 [[nodiscard]] Faults ask_owners(const core::Communicator& comm, const DistributedGraph& graph,
-                                const std::vector<std::pair<GlobalId, double>>& values) {
+                                const std::vector<GlobalId>& vertices) {
   constexpr int kNobody = -1;
   std::vector<int> first_asker(graph.local_count, kNobody);
   std::vector<Answer> answers;
-  auto ask = collectives::produce_each(
-      values, [&](auto& push, const auto& value) { push(graph.owner(value.first), number(value.first)); });
+  auto ask = collectives::produce_each(vertices, [&](auto& push, GlobalId id) { push(graph.owner(id), number(id)); });
   collectives::routed_exchange<std::uint64_t>(comm, ask, [&](int asker, std::span<const std::uint64_t> ids) {
     for (const std::uint64_t id : ids) {
       const std::optional<LocalId> v = graph.find(GlobalId{id});
@@ -70,72 +72,121 @@ struct Answer {
   return in_quotes(vertex) + (fault == Fault::unknown ? " is not a vertex of the graph" : " is listed more than once");
 }
 
-/// Reads the file again, for the first line with a vertex among `faults`. Collective.
-template <class Id, class Key>
-void refuse_first_line_with(const core::Communicator& comm, const std::string& path,
-                            const std::unordered_map<Key, Fault>& faults) {
-  core::ThreadTeam team(1); // as in read_values(), so that every rank gets the lines that it had then
-  read_lines(comm, path, team, {}, [&](int, std::string_view lines) {
-    std::string reason;
-    auto bad = parse_value_lines<Id>(lines, [&](Id vertex, double) {
-      const auto found = faults.find(Key(vertex));
-      if (found == faults.end()) return true;
-      if constexpr (std::is_same_v<Id, std::string_view>)
-        reason = reason_for(vertex, found->second);
-      else
-        reason = reason_for(std::to_string(vertex), found->second);
-      return false;
-    });
-    if (bad) bad->reason = reason;
-    return bad;
-  });
-  throw core::InputError("cannot read " + path + ": it changed while it was read");
+/// The values in a list or table, with this rank's share of its rows. Functions are collective.
+class ValueTable {
+ public:
+  /// `whole_rows`: all columns but that of the ids, each finite; else one.
+  ValueTable(const core::Communicator& comm, const std::string& path, const NameDirectory* names, bool whole_rows,
+             const ValueCheck& check = {})
+      : table_(comm, {.name = path,
+                      .keys = 1,
+                      .names = has_text_ids(names),
+                      .quoted_lists = names != nullptr,
+                      .content = "values"}),
+        vertices_(names) {
+    tables::Scan scan{.columns = choose_columns(whole_rows), .roles = {"vertex", "value"}};
+    rows.width = scan.columns.size() - 1;
+    scan.take = [&](int, const tables::Batch& batch) {
+      for (std::size_t row = 0; row < batch.size(); ++row) {
+        if (check.accepts != nullptr && !check.accepts(real_in(batch.at(row, 1)).value_or(std::nan(""))))
+          batch.refuse(row, 1, check.reason);
+        take_row(batch, row, whole_rows);
+      }
+    };
+    core::ThreadTeam team(1); // a row a vertex: small beside the graph
+    table_.scan(team, scan);
+    rows.ids = vertices_.resolve(comm);
+    refuse_first_of({{number(kNoVertex), Fault::unknown}});
+  }
+
+  [[nodiscard]] const tables::Layout& layout() const noexcept { return table_.layout(); }
+  /// Refuses the first row with one of these ids, if there is one.
+  void refuse_first_of(const Faults& faults) const {
+    std::optional<tables::Fault> first;
+    for (std::size_t i = 0; i < rows.ids.size(); ++i) {
+      const auto found = faults.find(number(rows.ids[i]));
+      if (found != faults.end() && (!first || places_[i] < first->place))
+        first = {places_[i], reason_for(vertices_.word(i), found->second)};
+    }
+    table_.refuse_first(first);
+  }
+
+  ValueRows rows;
+
+ private:
+  [[nodiscard]] std::vector<std::size_t> choose_columns(bool whole_rows) const {
+    const std::vector<tables::Column>& all = layout().columns;
+    std::vector<std::size_t> columns{id_column_of(table_)};
+    for (std::size_t i = 0; i < all.size(); ++i) {
+      if (i == columns.front() || all[i].from_folders || tables::is_frame_index(all[i].name)) continue;
+      columns.insert(!whole_rows && tables::lower_case(all[i].name) == "value" ? columns.begin() + 1 : columns.end(),
+                     i);
+    }
+    if (columns.size() == 1 && !layout().is_list) table_.refuse("expected a column of vertices and one of values");
+    if (columns.size() == 1) columns.push_back(all.size() + (all.empty() ? 1 : 0));
+    if (!whole_rows) columns.resize(2);
+    for (const std::size_t column : std::span(columns).subspan(1))
+      table_.require_content(column, {tables::Content::integer, tables::Content::real, tables::Content::text},
+                             "a value");
+    return columns;
+  }
+
+  void take_row(const tables::Batch& batch, std::size_t row, bool whole_rows) {
+    vertices_.add(batch, row, 0);
+    places_.push_back(batch.places[row]);
+    const std::size_t found = whole_rows && !batch.widths.empty() ? batch.widths[row] - std::size_t{1} : rows.width;
+    for (std::size_t c = 1; c <= std::min(found, rows.width); ++c)
+      rows.values.push_back(batch.real(row, c, "value", !whole_rows));
+    if (found != rows.width)
+      batch.refuse(row, 0,
+                   fmt::format("expected {} value{} as in the first line, found {}", rows.width,
+                               rows.width == 1 ? "" : "s", found));
+  }
+
+  tables::Table table_;
+  VertexIds vertices_;
+  std::vector<tables::Place> places_;
+};
+
+void warn_of_doubt(const core::Communicator& comm, const std::string& path, const ValueTable& table) {
+  if (comm.rank() == 0 && !table.layout().doubt.empty())
+    core::log_warning("warning: " + path + ": " + table.layout().doubt);
 }
 
 } // namespace
 
 std::vector<std::pair<GlobalId, double>> read_values(const core::Communicator& comm, const std::string& path,
                                                      const NameDirectory* names) {
-  core::ThreadTeam team(1); // a line a vertex: small beside the graph
+  return read_checked_values(comm, path, names, {});
+}
+
+std::vector<std::pair<GlobalId, double>> read_checked_values(const core::Communicator& comm, const std::string& path,
+                                                             const NameDirectory* names, const ValueCheck& check) {
+  const ValueTable table(comm, path, names, false, check);
+  warn_of_doubt(comm, path, table);
   std::vector<std::pair<GlobalId, double>> values;
-  NameTable table;
-  read_lines(comm, path, team, {}, [&](int, std::string_view lines) {
-    if (names == nullptr) {
-      return parse_value_lines<std::uint64_t>(lines, [&](std::uint64_t id, double value) {
-        values.emplace_back(GlobalId{id}, value);
-        return true;
-      });
-    }
-    return parse_value_lines<std::string_view>(lines, [&](std::string_view name, double value) {
-      values.emplace_back(GlobalId{table.index_of(name)}, value);
-      return true;
-    });
-  });
-  if (names == nullptr) return values;
-  const std::vector<GlobalId> ids = names->ids_of(comm, table.names());
-  std::unordered_map<std::string, Fault> unknown;
-  for (std::size_t i = 0; i < ids.size(); ++i)
-    if (ids[i] == kNoVertex) unknown.emplace(table.names()[i], Fault::unknown);
-  if (core::all_reduce_value<std::uint64_t>(comm, unknown.size(), core::Reduce::sum) != 0)
-    refuse_first_line_with<std::string_view>(comm, path, unknown);
-  for (auto& [id, value] : values) id = ids[static_cast<std::size_t>(number(id))];
+  for (const GlobalId id : table.rows.ids) values.emplace_back(id, table.rows.values[values.size()]);
   return values;
 }
 
 void require_values_of(const core::Communicator& comm, const std::string& path, const NameDirectory* names,
                        const DistributedGraph& graph, const std::vector<std::pair<GlobalId, double>>& values) {
-  const Faults faults = ask_owners(comm, graph, values);
+  std::vector<GlobalId> ids;
+  for (const auto& [id, value] : values) ids.push_back(id);
+  const Faults faults = ask_owners(comm, graph, ids);
   if (core::all_reduce_value<std::uint64_t>(comm, faults.size(), core::Reduce::sum) == 0) return;
-  if (names == nullptr) {
-    refuse_first_line_with<std::uint64_t>(comm, path, faults);
-  } else {
-    std::vector<GlobalId> ids;
-    for (const auto& [id, fault] : faults) ids.push_back(GlobalId{id});
-    const std::vector<std::string> words = names->names_of(comm, ids);
-    std::unordered_map<std::string, Fault> by_name;
-    for (std::size_t i = 0; i < ids.size(); ++i) by_name.emplace(words[i], faults.at(number(ids[i])));
-    refuse_first_line_with<std::string_view>(comm, path, by_name);
-  }
+  ValueTable(comm, path, names, false).refuse_first_of(faults); // each rank gets the rows that it had before
+  throw core::InputError("cannot read " + path + ": it changed while it was read");
+}
+
+ValueRows read_value_rows(const core::Communicator& comm, const std::string& path, const NameDirectory* names,
+                          const DistributedGraph& graph) {
+  ValueTable table(comm, path, names, true);
+  warn_of_doubt(comm, path, table);
+  table.refuse_first_of(ask_owners(comm, graph, table.rows.ids));
+  if (core::all_reduce_value<std::uint64_t>(comm, table.rows.ids.size(), core::Reduce::sum) == 0)
+    throw core::InputError("cannot read " + path + ": it has no line with values");
+  return std::move(table.rows);
 }
 
 } // namespace pregel

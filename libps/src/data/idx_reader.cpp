@@ -12,7 +12,7 @@
 
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
-#include "data/line_reader.hpp"
+#include "data/byte_source.hpp"
 #include "data/part.hpp"
 #include "data/readers.hpp"
 

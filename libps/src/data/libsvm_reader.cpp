@@ -4,11 +4,12 @@
 
 #include <fmt/format.h>
 
-#include "core/mpi/agreement.hpp"
-#include "data/line_reader.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/run/option_name.hpp"
 #include "data/number_field.hpp"
-#include "data/part.hpp"
 #include "data/readers.hpp"
+#include "data/row_dealer.hpp"
+#include "tables/table.hpp"
 
 namespace ps {
 namespace {
@@ -19,25 +20,20 @@ constexpr bool is_blank(char c) noexcept {
 
 /// A row's text: the line without its comment and the blanks around it.
 std::string_view strip(std::string_view line) {
+  if (line.ends_with('\r')) line.remove_suffix(1);
   line = line.substr(0, line.find('#'));
   while (!line.empty() && is_blank(line.front())) line.remove_prefix(1);
   while (!line.empty() && is_blank(line.back())) line.remove_suffix(1);
   return line;
 }
 
-/// Is there a row on this line? Cheaper than strip(), for lines that belong to others.
-bool has_row(std::string_view line) {
-  for (const char c : line) {
-    if (!is_blank(c)) return c != '#';
-  }
-  return false;
-}
-
 /// Takes rows apart, one after the other.
 template <class T>
 class RowParser {
  public:
-  RowParser(const std::string& path, const DataOptions& options) : path_(path), options_(options) {}
+  /// Where `first_index` is open, it is taken to be 1.
+  RowParser(const DataOptions& options, std::optional<unsigned> first_index)
+      : options_(options), may_be_zero_(!first_index), shift_(first_index == 0 ? 1 : 0) {}
 
   /// Appends the row to `share`. `text` is stripped and not empty.
   void parse(std::string_view text, unsigned long long line, Examples<T>& share) {
@@ -57,12 +53,11 @@ class RowParser {
 
   std::size_t features = 0; ///< greatest index so far
   bool dropped_features = false;
+  bool has_met_zero = false; ///< where the first index was open; then parse() has thrown tables::Enough
   LabelRange labels;
 
  private:
-  [[noreturn]] void fail(const std::string& reason) const {
-    throw core::OrderedInputError(fmt::format("{}:{}: {}", path_, line_, reason), line_);
-  }
+  [[noreturn]] void fail(const std::string& reason) const { throw tables::Fault{line_, reason}; }
   /// The text from `from` to the next blank.
   [[nodiscard]] std::string_view field(const char* from) const {
     const char* to = from;
@@ -94,19 +89,25 @@ class RowParser {
     return value;
   }
 
-  /// One `index:value`; returns the index.
+  /// One `index:value`; returns the index, counted from 1.
   std::uint64_t entry(std::uint64_t before, Examples<T>& share) {
     const char* const begin = p_;
     std::uint64_t index = 0;
     const char* const colon = read_index(p_, index);
     if (colon == nullptr || *colon != ':') refuse_index(begin, colon);
-    if (index <= before) {
-      fail(index == 0 ? std::string("index 0: indices start at 1")
-                      : fmt::format("index {} follows {}: indices must rise", index, before));
+    if (index == 0 && before == 0 && may_be_zero_) {
+      has_met_zero = true;
+      throw tables::Enough();
     }
+    if (index + shift_ < index) refuse_index(begin, nullptr);
+    if (index + shift_ <= before) {
+      fail(before == 0 ? "index 0: indices start at 1, unless " + core::option_name("first-index") + " is 0"
+                       : fmt::format("index {} follows {}: indices must rise", index, before - shift_));
+    }
+    index += shift_;
     const bool is_beyond = options_.features != 0 && index > options_.features;
     if (is_beyond && !options_.clamp)
-      fail(fmt::format("index {}: the model has {} features", index, options_.features));
+      fail(fmt::format("index {}: the model has {} features", index - shift_, options_.features));
     p_ = colon + 1;
     const T value = real("value ");
     if (is_beyond) {
@@ -128,8 +129,9 @@ class RowParser {
     fail(fmt::format("index {} is not a whole number", in_quotes(index)));
   }
 
-  const std::string& path_;
   const DataOptions& options_;
+  bool may_be_zero_;
+  std::uint64_t shift_; // from the file's indices to those from 1
   unsigned long long line_ = 0;
   const char* p_ = nullptr;
   const char* end_ = nullptr;
@@ -138,29 +140,40 @@ class RowParser {
 } // namespace
 
 template <class T>
-Part<T> read_libsvm(const std::string& path, const DataOptions& options, const WorkerRows& rows) {
-  ByteSource source(path);
-  LineReader lines(source);
-  RowParser<T> parser(path, options);
-  Part<T> part;
-  part.name = name_of(path);
-  part.shares.resize(rows.shares());
-  for (Examples<T>& share : part.shares) share.row_begin.push_back(0);
-  std::string_view line;
-  while ((options.max_rows == 0 || part.rows < options.max_rows) && lines.next(line)) {
-    if (!has_row(line)) continue;
-    const std::size_t share = rows.share_of(part.rows++);
-    if (share == WorkerRows::kNotMine) continue;
-    parser.parse(strip(line), lines.number(), part.shares[share]);
-    part.spiller.added(part.shares, share, options.memory_limit);
+void read_libsvm(const core::Communicator& comm, const std::string& path, const DataOptions& options,
+                 const WorkerRows& rows, Part<T>& part) {
+  // With noise, no single row may decide what all others mean.
+  RowParser<T> parser(options, options.clamp ? options.columns.first_index.value_or(1) : options.columns.first_index);
+  RowDealer<T> dealer(comm, options, rows, true, part);
+  const auto parse = [&](int, tables::Place place, std::string_view lines) {
+    for (std::size_t begin = 0, end = 0; begin < lines.size(); begin = end + 1) {
+      end = lines.find('\n', begin);
+      const std::string_view text = strip(lines.substr(begin, end - begin));
+      if (!text.empty()) parser.parse(text, place + begin, dealer.next_row());
+    }
+  };
+  bool begins_at_zero = false;
+  core::ThreadTeam team(1);
+  tables::read_text_parts(comm, path, part.reads, team, parse, [&] {
+    begins_at_zero = core::all_reduce_value(comm, parser.has_met_zero ? 1 : 0, core::Reduce::max) != 0;
+    return !begins_at_zero && dealer.end_round();
+  });
+  if (begins_at_zero) { // the first rows show it, as a rule, so little is read twice
+    DataOptions again = options;
+    again.columns.first_index = 0;
+    part.rows = 0;
+    part.spiller = {};
+    return read_libsvm(comm, path, again, rows, part);
   }
   part.features = parser.features;
   part.dropped_features = parser.dropped_features;
   part.labels = parser.labels;
-  return part;
+  part.columns.first_index = options.columns.first_index.value_or(1);
 }
 
-template Part<float> read_libsvm(const std::string&, const DataOptions&, const WorkerRows&);
-template Part<double> read_libsvm(const std::string&, const DataOptions&, const WorkerRows&);
+template void read_libsvm(const core::Communicator&, const std::string&, const DataOptions&, const WorkerRows&,
+                          Part<float>&);
+template void read_libsvm(const core::Communicator&, const std::string&, const DataOptions&, const WorkerRows&,
+                          Part<double>&);
 
 } // namespace ps

@@ -1,21 +1,22 @@
 // Finds out what kind of source it is, has every rank read its part, and agrees on what all must know.
-#include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
+#include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
+#include "data/byte_source.hpp"
 #include "data/label_split.hpp"
 #include "data/part.hpp"
 #include "data/readers.hpp"
 #include "data/synthetic.hpp"
 #include "ps/data/dataset.hpp"
+#include "tables/table.hpp"
 
 namespace ps {
 namespace {
@@ -24,33 +25,59 @@ constexpr std::string_view kSynthetic = "synthetic:";
 
 /// Rows without names fit the columns of a model by their order.
 void refuse_label_column(const DataOptions& options, const std::string& path) {
-  if (!options.columns.label.empty() && options.columns.features.empty())
-    throw core::InputError(fmt::format("{}: not a table, so it has no column '{}'", path, options.columns.label));
+  const TableColumns& columns = options.columns;
+  if (!columns.features.empty()) return;
+  if (!columns.label.empty())
+    throw core::InputError(fmt::format("{}: not a table, so it has no column '{}'", path, columns.label));
+  if (!columns.ignored.empty() || !columns.has_header)
+    throw core::InputError(path + ": not a table, so it has no header and no columns to ignore");
 }
 
+enum class SourceKind { generator, idx, table, libsvm };
+
+/// Local.
+SourceKind kind_of_source(const DataOptions& options, const std::string& path) {
+  const SourceKind kind = path.starts_with(kSynthetic)                       ? SourceKind::generator
+                          : !core::names_parts(path) && looks_like_idx(path) ? SourceKind::idx
+                          : looks_like_table(tables::first_part(path))       ? SourceKind::table
+                                                                             : SourceKind::libsvm;
+  if (kind != SourceKind::table) refuse_label_column(options, path);
+  if (options.test_part && kind >= SourceKind::table)
+    throw core::InputError(
+        fmt::format("{}: a {} has no held-out part", path, kind == SourceKind::table ? "table" : "libsvm file"));
+  return kind;
+}
+
+/// The ranks that read see the same images, and the same labels beside them. Collective.
+void require_same_images(const core::Communicator& comm, const std::string& path, bool reads) {
+  core::require_same_file(comm, path, reads);
+  const std::string labels = reads ? labels_beside(path) : "";
+  core::require_same_file(comm, labels, !labels.empty());
+}
+
+/// A server reads nothing, and the file need not be there for it. Collective.
 template <class T>
-Part<T> read_part(const DataOptions& options, const std::string& path, const WorkerRows& rows) {
-  if (path.starts_with(kSynthetic)) {
-    refuse_label_column(options, path);
-    return make_synthetic<T>(parse_synthetic(path), options, rows);
+Part<T> read_part(const core::Communicator& comm, const DataOptions& options, const std::string& path,
+                  const WorkerRows& rows) {
+  const int first = // rank 0 if none has a share
+      core::all_reduce_value(comm, rows.shares() != 0 ? comm.rank() : comm.size(), core::Reduce::min) % comm.size();
+  const bool reads = rows.shares() != 0 || comm.rank() == first;
+  Part<T> part;
+  const auto look = [&] {
+    return static_cast<int>(comm.rank() == first ? kind_of_source(options, path) : SourceKind());
+  };
+  const auto kind = static_cast<SourceKind>(core::broadcast_value(comm, core::agree(comm, look), first));
+  if (kind == SourceKind::generator)
+    return core::agree(comm, [&] { return make_synthetic<T>(parse_synthetic(path), options, rows); });
+  if (kind == SourceKind::idx) {
+    part = core::agree(comm, [&] { return reads ? read_idx<T>(path, options, rows) : Part<T>(); });
+    require_same_images(comm, path, reads);
+    return part;
   }
-  if (rows.shares() == 0) return {}; // a server: nothing to read, and the file need not be there
-  const bool idx = looks_like_idx(path), table = !idx && looks_like_table(path);
-  if (!table) refuse_label_column(options, path);
-  if (idx) return read_idx<T>(path, options, rows);
-  if (options.test_part)
-    throw core::InputError(fmt::format("{}: a {} has no held-out part", path, table ? "table" : "libsvm file"));
-  return table ? read_table<T>(path, options, rows) : read_libsvm<T>(path, options, rows);
-}
-
-/// The same on all ranks, of which `reader` knows them.
-TableColumns agreed(const core::Communicator& comm, const TableColumns& columns, int reader) {
-  const std::string mine = fmt::format("{}\n{}", columns.label, fmt::join(columns.features, "\n"));
-  std::istringstream lines(core::broadcast_string(comm, mine, reader)); // a name has no line break
-  TableColumns all;
-  std::getline(lines, all.label);
-  for (std::string name; std::getline(lines, name);) all.features.push_back(name);
-  return all;
+  part.reads = options.max_rows != 0 ? comm.rank() == first : reads;
+  part.name = name_of(path);
+  (kind == SourceKind::table ? read_table<T> : read_libsvm<T>)(comm, path, options, rows, part);
+  return part;
 }
 
 /// Rank 0 looks for the digits, so that all ranks read the same ones.
@@ -77,13 +104,6 @@ std::size_t agreed(const core::Communicator& comm, std::size_t value) {
   return core::all_reduce_value(comm, value, core::Reduce::max);
 }
 
-/// The ranks that read see the same file, and the same labels beside images. Collective.
-void require_same_files(const core::Communicator& comm, const std::string& path, bool reads) {
-  core::require_same_file(comm, path, reads);
-  const std::string labels = reads && looks_like_idx(path) ? labels_beside(path) : "";
-  if (agreed(comm, labels.empty() ? 0 : 1) != 0) core::require_same_file(comm, labels, !labels.empty());
-}
-
 } // namespace
 
 template <class T>
@@ -91,12 +111,8 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
                         std::span<const std::size_t> my_workers, std::size_t workers) {
   if (options.alpha != 0) return load_by_label<T>(comm, options, my_workers, workers);
   const std::string path = resolve(comm, options.source);
-  Part<T> part = core::agree(comm, [&] {
-    Part<T> mine = read_part<T>(options, path, WorkerRows(my_workers, workers));
-    mine.spiller.finish(mine.shares);
-    return mine;
-  });
-  if (!path.starts_with(kSynthetic)) require_same_files(comm, path, !my_workers.empty());
+  Part<T> part = read_part<T>(comm, options, path, core::agree(comm, [&] { return WorkerRows(my_workers, workers); }));
+  core::agree(comm, [&] { part.spiller.finish(part.shares); });
   Dataset<T> data;
   data.shape.rows = agreed(comm, part.rows);
   if (data.shape.rows == 0) throw core::InputError(fmt::format("{}: no rows", path));
@@ -116,14 +132,16 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
     throw core::InputError(fmt::format("{}: {} is for IDX files", path, core::option_name("pixel-max")));
   if (!path.starts_with(kSynthetic)) { // a generator's arguments, like the header of dense rows, are no rows
     if (sparse && options.features == 0) data.inferred.emplace_back("features");
-    if (options.labels == LabelKind::classes && options.classes == 0) data.inferred.emplace_back("classes");
+    if ((options.labels == LabelKind::classes && options.classes == 0) ||
+        part.columns.classes != options.columns.classes)
+      data.inferred.emplace_back("classes");
     if (has_pixels && options.pixel_max == 0) data.inferred.emplace_back("pixel-max");
   }
   data.clamped = agreed(comm, part.labels.clamped || part.dropped_features ? 1 : 0) != 0;
   // Some rank has read something and knows what it was; the others learn it.
   const int reader = core::all_reduce_value(comm, part.name.empty() ? 0 : comm.rank(), core::Reduce::max);
   data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse);
-  data.columns = agreed(comm, part.columns, reader);
+  data.columns = part.columns;
   data.labels_known = agreed(comm, part.labels.unknown ? 1 : 0) == 0;
   data.shares = std::move(part.shares);
   for (Examples<T>& share : data.shares) share.features = data.shape.features;

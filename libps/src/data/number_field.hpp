@@ -1,7 +1,7 @@
 // Numbers in text, read by hand where that is quick and exact.
 //
-// The text must be followed by a readable byte that is neither a digit nor part of a number, as the lines of LineReader
-// are. Functions return the end of what they read, or null; a reason is worked out by why_not_a_number().
+// The text must be followed by a readable byte that is neither a digit nor part of a number, as lines
+// are by their end. Functions return the end of what they read, or null; a reason is worked out by why_not_a_number().
 #pragma once
 
 #include <cstdint>

@@ -8,6 +8,7 @@
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "ps/error.hpp"
+#include "tables/table.hpp"
 
 namespace ps {
 
@@ -75,8 +76,9 @@ std::size_t settle_labels(const core::Communicator& comm, const DataOptions& opt
         part.labels.unknown = true;
         return options.classes;
       }
-      throw core::InputError(fmt::format("{}:{}: label -1, but other lines have label {}; with -1 goes only +1", path,
-                                         minus_one, zero != 0 ? 0 : static_cast<long long>(greatest)));
+      const tables::Fault fault{minus_one, fmt::format("label -1, but other lines have label {}; with -1 goes only +1",
+                                                       zero != 0 ? 0 : static_cast<long long>(greatest))};
+      tables::refuse_first(comm, path, part.reads ? std::optional(fault) : std::nullopt, part.reads);
     }
     for (Examples<T>& share : part.shares) {
       if (share.file) share.file->raise_labels_to(T{0});

@@ -20,7 +20,7 @@ namespace ps {
 struct LabelRange {
   static constexpr unsigned long long kNever = std::numeric_limits<unsigned long long>::max();
   double greatest = 0;
-  unsigned long long minus_one_line = kNever; ///< first line with label -1
+  unsigned long long minus_one_line = kNever; ///< place of the first row with label -1
   bool zero = false;                          ///< some label is 0
   bool unknown = false;                       ///< some label is missing, or none of the model's
   bool clamped = false;                       ///< by clamp_label()
@@ -29,11 +29,12 @@ struct LabelRange {
 template <class T>
 struct Part {
   std::vector<Examples<T>> shares;
-  std::size_t rows = 0;     ///< of all workers; 0 on a rank without workers, which reads nothing
+  std::size_t rows = 0;     ///< of all workers; may be 0 on a rank without workers
   std::size_t features = 0; ///< the greatest that this rank has met
   std::size_t image_rows = 0, image_columns = 0, channels = 0, tokens = 0;
   bool has_pixels = false;       ///< of an IDX file
   bool dropped_features = false; ///< by DataOptions::clamp
+  bool reads = false;            ///< this rank opens the source
   LabelRange labels;
   TableColumns columns;
   std::vector<T> optimum;

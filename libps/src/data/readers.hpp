@@ -30,32 +30,27 @@ template <class T>
 
 // Text in the format of LIBSVM: a line for each row, `label index:value index:value …`.
 //
-// Indices count from 1 and rise; what is left out is 0. A `#` starts a comment that ends with the line; lines with
-// nothing else are no rows. A line with a label alone is a row without features.
-//
-// Every rank walks over all lines but takes apart only those of its own workers, so reading speeds up with the ranks. A
-// wrong line is therefore seen by one rank; load_dataset() has all ranks throw the error of the first wrong line.
+// Indices count from 1, or from 0 as scikit-learn writes them, and rise; what is left out is 0. A `#` starts a comment
+// that ends with the line; lines with nothing else are no rows. A line with a label alone is a row without features.
 
-/// Throws OrderedInputError "FILE:LINE: reason". Local.
+/// The ranks with Part::reads parse a share each, and deal the rows (row_dealer.hpp). InputError on all ranks for the
+/// first wrong line. Collective.
 template <class T>
-[[nodiscard]] Part<T> read_libsvm(const std::string& path, const DataOptions& options, const WorkerRows& rows);
+void read_libsvm(const core::Communicator& comm, const std::string& path, const DataOptions& options,
+                 const WorkerRows& rows, Part<T>& part);
 
-// Tables of numbers in text (CSV): the first line names the columns, one of which has the labels; all other columns
-// with a name are features, in their order.
-//
-// Columns are separated by commas, semicolons or tabs, whichever the first line has most of; names and numbers may
-// stand in quotes (RFC 4180). A column without a name, as data-frame libraries write one for their row numbers, is left
-// out. A trained model takes its own columns by their names, whatever else a table has and in which order.
-//
-// As with libsvm text every rank takes apart only the rows of its own workers.
+// Tables in any form (tables/table.hpp): one column has the labels; all other columns with a name are features, in
+// their order. A column without a name, as data-frame libraries write one for their row numbers, is left out. A trained
+// model takes its own columns by their names, whatever else a table has and in which order.
 
-/// Is it one, by its name (.csv, .tsv, also with .gz) or because its first row has a separator and no `index:value`?
-/// libsvm text is none under any name. Local.
+/// Is a file one, by its first bytes, by its name (.csv, .tsv, also with .gz) or because its first row has a separator and
+/// no `index:value`? libsvm text is none under any name. Local.
 [[nodiscard]] bool looks_like_table(const std::string& path);
 
-/// Throws OrderedInputError "FILE:LINE: reason". Local.
+/// As read_libsvm().
 template <class T>
-[[nodiscard]] Part<T> read_table(const std::string& path, const DataOptions& options, const WorkerRows& rows);
+void read_table(const core::Communicator& comm, const std::string& path, const DataOptions& options,
+                const WorkerRows& rows, Part<T>& part);
 
 // Where the handwritten digits lie.
 

@@ -1,22 +1,24 @@
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <cstring>
 #include <limits>
+#include <set>
+#include <sstream>
 #include <string_view>
-#include <utility>
+#include <unordered_map>
 #include <vector>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/mpi/agreement.hpp"
-#include "core/reading/compressed_stream.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/reading/table_record.hpp"
-#include "data/line_reader.hpp"
+#include "core/run/option_name.hpp"
+#include "data/byte_source.hpp"
 #include "data/number_field.hpp"
-#include "data/part.hpp"
 #include "data/readers.hpp"
+#include "data/row_dealer.hpp"
+#include "tables/table.hpp"
 
 namespace ps {
 namespace {
@@ -24,173 +26,214 @@ namespace {
 constexpr std::string_view kSeparators = ",;\t";
 constexpr const char* kUsualLabel = "label";
 
-/// Why a line cannot be taken apart into fields.
-const char* why_torn(std::string_view line) {
-  return line.find('\0') != std::string_view::npos
-             ? "this line holds a zero byte: is this a text file?"
-             : "a quote is not closed on this line, or something follows it: a row is one line";
+using tables::Cell, tables::Content;
+
+/// Booleans count as 0 and 1.
+std::optional<double> number_in(const Cell& cell) {
+  if (const std::optional<double> value = real_in(cell)) return value;
+  const std::optional<bool> truth = truth_in(cell);
+  return truth ? std::optional<double>(*truth) : std::nullopt;
 }
 
-/// The one that the line has most of, outside quotes.
-char separator_of(std::string_view line) {
-  std::array<std::size_t, kSeparators.size()> counts{};
-  bool quoted = false;
-  for (const char c : line) {
-    if (c == '"') quoted = !quoted;
-    const std::size_t which = quoted ? std::string_view::npos : kSeparators.find(c);
-    if (which != std::string_view::npos) ++counts[which];
-  }
-  return kSeparators[static_cast<std::size_t>(std::ranges::max_element(counts) - counts.begin())];
-}
-
-bool is_number(const std::string& text) {
-  double value = 0;
-  return read_any_real(text.data(), text.data() + text.size(), value) == text.data() + text.size();
+bool is_number(std::string_view text) {
+  return number_in(Cell::of_text(text)).has_value();
 }
 
 /// A number, blanks, and `index:`.
 bool begins_like_libsvm(std::string_view line) {
   const std::size_t blank = line.find_first_of(" \t"), index = line.find_first_not_of(" \t", blank);
   const std::size_t colon = line.find_first_not_of("0123456789", index);
-  return colon != std::string_view::npos && colon > index && line[colon] == ':' &&
-         is_number(std::string(line.substr(0, blank)));
+  return colon != std::string_view::npos && colon > index && line[colon] == ':' && is_number(line.substr(0, blank));
 }
 
+/// Functions are collective unless marked Local.
 template <class T>
-class TableParser {
+class TrainingTable {
  public:
-  /// `header` is line `line` of the file.
-  TableParser(const std::string& path, const DataOptions& options, std::string_view header, unsigned long long line)
-      : path_(path), options_(options), line_(line), grammar_(separator_of(header), true) {
-    auto names = grammar_.split(header);
-    if (!names) fail(why_torn(header));
-    names_ = std::move(*names);
-    if (std::ranges::all_of(names_, is_number))
-      fail(fmt::format("{} is no line with the names of columns, which a table begins with", in_quotes(header)));
+  TrainingTable(const core::Communicator& comm, const std::string& path, const DataOptions& options, Part<T>& part)
+      : comm_(comm),
+        options_(options),
+        part_(part),
+        table_(comm,
+               {.name = path,
+                .dialect = tables::Dialect::delimited,
+                .header = options.columns.has_header ? tables::TableHeader::automatic : tables::TableHeader::no,
+                .names = true,
+                .trims = true},
+               part.reads),
+        all_(table_.layout().columns) {
+    part.columns = options.columns;
+    for (const tables::Column& column : all_) positions_.emplace(column.name, positions_.size());
+    if (table_.layout().has_header && std::ranges::all_of(all_, is_number, &tables::Column::name) &&
+        !table_.layout().is_columnar)
+      table_.refuse("the first line has numbers, not the names of columns; if it is a row, give " +
+                    core::option_name("header") + " no");
     find_label();
     find_features();
+    if (label_ && options.labels != LabelKind::real && options.columns.features.empty() &&
+        options.columns.classes.empty())
+      find_classes();
+    for (const std::string& name : part.columns.classes) classes_.emplace(name, classes_.size());
   }
 
-  /// Appends the row to `share`. A line end follows `text`.
-  void parse(std::string_view text, unsigned long long line, Examples<T>& share) {
-    line_ = line;
-    const std::size_t first = share.dense.size();
-    share.dense.resize(first + columns.features.size());
-    T label{0};
-    const char *p = text.data(), *const end = p + text.size();
-    for (std::size_t column = 0; column < names_.size(); ++column) {
-      if (column > 0 && *p++ != grammar_.separator())
-        fail(fmt::format("{} fields, the first line has {}", column, names_.size()));
-      std::string_view field;
-      if ((p = grammar_.take_field(p, field, scratch_)) == nullptr) fail(why_torn(text));
-      if (column == label_)
-        label = label_in(field);
-      else if (place_[column] != kLeftOut)
-        share.dense[first + place_[column]] = number_in(field, column);
-    }
-    if (p != end) fail(fmt::format("more than {} fields, as many as the first line has", names_.size()));
-    share.labels.push_back(label);
-    ++share.rows;
+  void read(const WorkerRows& rows) {
+    RowDealer<T> dealer(comm_, options_, rows, false, part_);
+    tables::Scan scan{.columns = features_};
+    if (label_) scan.columns.push_back(*label_);
+    scan.take = [&](int, const tables::Batch& batch) {
+      for (std::size_t row = 0; row < batch.size(); ++row) {
+        Examples<T>& parsed = dealer.next_row();
+        for (std::size_t c = 0; c < features_.size(); ++c) parsed.dense.push_back(number_at(batch, row, c));
+        parsed.labels.push_back(label_ ? label_at(batch, row) : T{0});
+        ++parsed.rows;
+      }
+      (void)dealer.next_row(); // what follows enough rows may be wrong
+    };
+    scan.after_round = [&] { return dealer.end_round(); };
+    core::ThreadTeam team(1);
+    table_.scan(team, scan);
   }
-
-  TableColumns columns;
-  LabelRange labels;
 
  private:
-  static constexpr std::size_t kLeftOut = std::numeric_limits<std::size_t>::max();
-
-  [[noreturn]] void fail(const std::string& reason) const {
-    throw core::OrderedInputError(fmt::format("{}:{}: {}", path_, line_, reason), line_);
-  }
-
-  /// Index of the column of this name, kLeftOut if there is none.
-  [[nodiscard]] std::size_t find(const std::string& name) const {
-    const auto found = std::ranges::find(names_, name);
-    if (found == names_.end()) return kLeftOut;
-    if (std::find(found + 1, names_.end(), name) != names_.end()) fail(fmt::format("two columns {}", in_quotes(name)));
-    return static_cast<std::size_t>(found - names_.begin());
+  /// Local, as the next two.
+  [[nodiscard]] std::optional<std::size_t> find(const std::string& name) const {
+    if (positions_.count(name) > 1) table_.refuse("two columns " + in_quotes(name));
+    const auto found = positions_.find(name);
+    return found == positions_.end() ? std::nullopt : std::optional(found->second);
   }
 
   void find_label() {
-    columns.label = options_.columns.label.empty() ? kUsualLabel : options_.columns.label;
-    label_ = find(columns.label);
-    if (label_ != kLeftOut) return;
-    if (!options_.unknown_labels)
-      fail(fmt::format("no column {} for the labels; there are {}", in_quotes(columns.label), list_of_names()));
-    labels.unknown = true;
+    std::string& name = part_.columns.label;
+    if (name.empty()) name = kUsualLabel;
+    label_ = find(name);
+    if (!label_ && is_number(name) && options_.columns.features.empty())
+      name = all_[label_.emplace(table_.position_of(name))].name;
+    if (label_)
+      return table_.require_content(*label_, {Content::integer, Content::real, Content::boolean, Content::text},
+                                    "a label");
+    part_.labels.unknown = true;
+    if (options_.unknown_labels) return;
+    constexpr std::size_t kMostShown = 10;
+    std::vector<std::string> shown;
+    for (const tables::Column& column : std::span(all_).first(std::min(all_.size(), kMostShown)))
+      shown.push_back(in_quotes(column.name));
+    table_.refuse(fmt::format("no column {} for the labels; there are {}{}", in_quotes(name), fmt::join(shown, ", "),
+                              all_.size() > kMostShown ? ", …" : ""));
   }
 
   void find_features() {
-    place_.assign(names_.size(), kLeftOut);
-    columns.features = options_.columns.features;
-    if (columns.features.empty()) {
-      for (std::size_t column = 0; column < names_.size(); ++column)
-        if (column != label_ && !names_[column].empty()) columns.features.push_back(names_[column]);
+    std::vector<std::string>& names = part_.columns.features;
+    std::set<std::size_t> ignored;
+    for (const std::string& name :
+         options_.columns.features.empty() ? options_.columns.ignored : std::vector<std::string>())
+      ignored.insert(table_.position_of(name));
+    for (std::size_t i = 0; options_.columns.features.empty() && i < all_.size(); ++i) {
+      const bool is_index = all_[i].name.empty() || all_[i].name.starts_with("__index_level_");
+      if (i != label_ && !is_index && !ignored.contains(i)) names.push_back(all_[i].name);
     }
-    if (options_.features != 0 && columns.features.size() != options_.features)
-      fail(fmt::format("{} columns of features, the model has {}", columns.features.size(), options_.features));
-    for (std::size_t feature = 0; feature < columns.features.size(); ++feature) {
-      const std::size_t column = find(columns.features[feature]);
-      if (column == kLeftOut)
-        fail(fmt::format("no column {}, which the model needs", in_quotes(columns.features[feature])));
-      place_[column] = feature;
+    if (options_.features != 0 && names.size() != options_.features)
+      table_.refuse(fmt::format("{} columns of features, the model has {}", names.size(), options_.features));
+    for (const std::string& name : names) {
+      const std::optional<std::size_t> column = find(name);
+      if (!column) table_.refuse(fmt::format("no column {}, which the model needs", in_quotes(name)));
+      table_.require_content(*column, {Content::integer, Content::real, Content::boolean, Content::text},
+                             "a feature; " + core::option_name("ignore") + " leaves it out");
+      features_.push_back(*column);
     }
+    part_.features = names.size();
   }
 
-  [[nodiscard]] std::string list_of_names() const {
-    constexpr std::size_t kMostShown = 10;
-    std::vector<std::string> shown;
-    for (const std::string& name : names_)
-      if (shown.size() < kMostShown) shown.push_back(in_quotes(name));
-    return fmt::format("{}{}", fmt::join(shown, ", "), names_.size() > kMostShown ? ", …" : "");
+  /// Labels that are words are numbered in their bytewise order.
+  void find_classes() {
+    const std::size_t label = label_.value();
+    const std::vector<std::vector<std::string>>& sample = table_.layout().sample;
+    const auto has_number = [&](const std::vector<std::string>& record) {
+      return label < record.size() && is_number(record[label]);
+    };
+    if ((all_[label].content != Content::text && all_[label].content != Content::unknown) ||
+        std::ranges::any_of(sample, has_number))
+      return;
+    std::set<std::string, std::less<>> words;
+    const auto take = [&](int, const tables::Batch& batch) {
+      for (std::size_t row = 0; row < batch.size() && words.size() <= kMostClasses; ++row) {
+        const Cell& cell = batch.at(row, 0);
+        if (!cell.is_text() || cell.size == 0 || words.contains(cell.text())) continue;
+        if (cell.text().find_first_of(std::string_view("\0\n", 2)) != std::string_view::npos)
+          batch.refuse(row, 0, "a label holds a line break or a zero byte");
+        words.emplace(cell.text());
+      }
+    };
+    core::ThreadTeam team(1);
+    table_.scan(team, {.columns = {label}, .take = take});
+    const std::string mine = words.empty() ? "" : fmt::format("{}\n", fmt::join(words, "\n"));
+    const std::vector<char> bytes = core::all_gather_varying<char>(comm_, mine);
+    std::istringstream lines(std::string(bytes.begin(), bytes.end()));
+    for (std::string word; std::getline(lines, word);) words.insert(word);
+    if (std::ranges::all_of(words, is_number)) return;
+    const std::size_t most = options_.labels == LabelKind::binary ? 2
+                             : options_.classes != 0              ? options_.classes
+                                                                  : kMostClasses;
+    if (words.size() > most)
+      table_.refuse(fmt::format("column {} has more than {} different labels", in_quotes(all_[label].name), most));
+    part_.columns.classes.assign(words.begin(), words.end());
   }
 
-  [[nodiscard]] T number_in(std::string_view field, std::size_t column) const {
-    field = core::trimmed(field); // what stands in quotes may have blanks, too
-    if (field.empty()) fail(fmt::format("column {}: the field is empty", in_quotes(names_[column])));
-    double value = 0;
-    const char* const end = field.data() + field.size();
-    if (read_real(field.data(), end, value) != end)
-      fail(fmt::format("column {}: {}", in_quotes(names_[column]), why_not_a_number(field)));
-    if (std::abs(value) > static_cast<double>(std::numeric_limits<T>::max()))
-      fail(fmt::format("column {}: {} is too large for single precision", in_quotes(names_[column]), in_quotes(field)));
-    return static_cast<T>(value);
+  /// Local, as the next one.
+  [[nodiscard]] T number_at(const tables::Batch& batch, std::size_t row, std::size_t column) const {
+    const Cell& cell = batch.at(row, column);
+    const std::optional<double> value = number_in(cell);
+    if (value && std::abs(*value) <= static_cast<double>(std::numeric_limits<T>::max())) [[likely]]
+      return static_cast<T>(*value);
+    std::string scratch;
+    const std::string_view text = core::trimmed(text_of(cell, scratch));
+    if (text.empty()) batch.refuse(row, column, "the field is empty");
+    if (value && std::isfinite(*value))
+      batch.refuse(row, column, in_quotes(text) + " is too large for single precision");
+    const std::string reason = why_not_a_number(text);
+    const bool is_word = reason.ends_with("not a number") && column < features_.size();
+    batch.refuse(row, column, is_word ? reason + "; " + core::option_name("ignore") + " leaves a column out" : reason);
   }
 
-  T label_in(std::string_view field) {
-    if (options_.unknown_labels && core::trimmed(field).empty()) {
-      labels.unknown = true;
-      return T{0};
-    }
-    const auto label = static_cast<T>(clamp_label(static_cast<double>(number_in(field, label_)), options_, labels));
-    const std::string reason = check_label(static_cast<double>(label), options_, line_, labels);
-    if (!reason.empty()) fail(reason);
+  T label_at(const tables::Batch& batch, std::size_t row) {
+    const std::size_t column = features_.size();
+    std::string scratch;
+    const Cell& cell = batch.at(row, column);
+    const auto named = classes_.empty() ? classes_.end() : classes_.find(text_of(cell, scratch));
+    const bool is_known = classes_.empty() ? number_in(cell).has_value() : named != classes_.end();
+    part_.labels.unknown |= !is_known && options_.unknown_labels;
+    if (!is_known && options_.unknown_labels) return T{0};
+    if (!is_known && !classes_.empty() && !cell.is_null())
+      batch.refuse(row, column, in_quotes(text_of(cell, scratch)) + " is no class of the training data");
+    const double value = named != classes_.end() ? static_cast<double>(named->second)
+                                                 : static_cast<double>(number_at(batch, row, column));
+    const auto label = static_cast<T>(clamp_label(value, options_, part_.labels));
+    const std::string reason = check_label(static_cast<double>(label), options_, batch.places[row], part_.labels);
+    if (!reason.empty()) throw tables::Fault{batch.places[row], reason};
     return label;
   }
 
-  const std::string& path_;
+  const core::Communicator& comm_;
   const DataOptions& options_;
-  unsigned long long line_;
-  core::RecordGrammar grammar_;
-  std::string scratch_; // of a field in quotes
-  std::vector<std::string> names_;
-  std::vector<std::size_t> place_; // of each column among the features
-  std::size_t label_ = kLeftOut;
+  Part<T>& part_;
+  tables::Table table_;
+  const std::vector<tables::Column>& all_;
+  std::unordered_multimap<std::string_view, std::size_t> positions_;
+  std::optional<std::size_t> label_;
+  std::vector<std::size_t> features_;
+  std::unordered_map<std::string_view, std::size_t> classes_;
 };
 
 } // namespace
 
 bool looks_like_table(const std::string& path) {
-  std::string name = name_of(path);
-  std::ranges::transform(name, name.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? char(c - 'A' + 'a') : c; });
-  const std::string_view plain = core::unpacked_name(name);
-  const bool by_name = plain.ends_with(".csv") || plain.ends_with(".tsv");
+  const bool by_name = tables::has_ending(path, ".csv") || tables::has_ending(path, ".tsv");
   std::string head(std::size_t{1} << 16, '\0');
   try {
     head.resize(ByteSource(path).read(head));
   } catch (const core::InputError&) {
     return by_name; // the reader meets the damage again, and knows the line
   }
+  if (tables::begins_parquet(head) || tables::begins_arrow(head)) return true;
   for (std::string_view rest = head; !rest.empty();) {
     std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
@@ -205,33 +248,14 @@ bool looks_like_table(const std::string& path) {
 }
 
 template <class T>
-Part<T> read_table(const std::string& path, const DataOptions& options, const WorkerRows& rows) {
-  ByteSource source(path);
-  LineReader lines(source);
-  const auto next_row = [&lines](std::string_view& line) {
-    while (lines.next(line))
-      if (!core::trimmed(line).empty()) return true;
-    return false;
-  };
-  Part<T> part;
-  part.name = name_of(path);
-  part.shares.resize(rows.shares());
-  std::string_view line;
-  if (!next_row(line)) return part;
-  TableParser<T> parser(path, options, line, lines.number());
-  while ((options.max_rows == 0 || part.rows < options.max_rows) && next_row(line)) {
-    const std::size_t share = rows.share_of(part.rows++);
-    if (share == WorkerRows::kNotMine) continue;
-    parser.parse(line, lines.number(), part.shares[share]);
-    part.spiller.added(part.shares, share, options.memory_limit);
-  }
-  part.features = parser.columns.features.size();
-  part.columns = parser.columns;
-  part.labels = parser.labels;
-  return part;
+void read_table(const core::Communicator& comm, const std::string& path, const DataOptions& options,
+                const WorkerRows& rows, Part<T>& part) {
+  TrainingTable<T>(comm, path, options, part).read(rows);
 }
 
-template Part<float> read_table(const std::string&, const DataOptions&, const WorkerRows&);
-template Part<double> read_table(const std::string&, const DataOptions&, const WorkerRows&);
+template void read_table(const core::Communicator&, const std::string&, const DataOptions&, const WorkerRows&,
+                         Part<float>&);
+template void read_table(const core::Communicator&, const std::string&, const DataOptions&, const WorkerRows&,
+                         Part<double>&);
 
 } // namespace ps

@@ -33,6 +33,7 @@ constexpr std::string_view kFormat = "superstep model "; // the version follows
 constexpr std::size_t kHeadBytes = 512;
 constexpr const char* kLabelColumn = "label_column";
 constexpr const char* kFeatureColumns = "feature_columns"; // a line each
+constexpr const char* kClassNames = "class_names";         // likewise
 
 /// The numbers of a shape and where they are, once for writing and reading.
 constexpr std::array<std::pair<const char*, std::size_t DataShape::*>, 5> kShape{
@@ -155,6 +156,12 @@ StoredModel options_in(const std::string& path) {
         throw core::InputError(fmt::format("{}: a damaged model: {} names for {} features", path,
                                            stored.columns.features.size(), stored.options.shape.features));
     }
+    stored.columns.first_index =
+        hdf5::has_attribute(file, "/", "first_index") ? hdf5::read_attribute<unsigned>(file, "/", "first_index") : 1;
+    stored.columns.has_header = !hdf5::has_attribute(file, "/", "header");
+    std::istringstream classes(
+        hdf5::has_attribute(file, "/", kClassNames) ? hdf5::read_string_attribute(file, "/", kClassNames) : "");
+    for (std::string name; std::getline(classes, name);) stored.columns.classes.push_back(name);
   } catch (const hdf5::Hdf5Error& error) {
     throw core::InputError(fmt::format("{}: a damaged model: {}", path, error.reason()));
   }
@@ -196,7 +203,13 @@ void write_model(const std::string& path, const ModelOptions& options, const Mod
   const hdf5::File file = hdf5::File::create_in_memory(path, kHeadBytes);
   for (const Tensor& tensor : model.tensors())
     hdf5::write_array<T>(file, tensor.name, parameters.subspan(tensor.first, tensor.count), tensor.shape);
-  hdf5::write_string_attribute(file, "/", "format", fmt::format("{}{}", kFormat, kModelVersion));
+  const bool is_of_first_version = columns.classes.empty() && columns.has_header && columns.first_index != 0;
+  hdf5::write_string_attribute(file, "/", "format",
+                               fmt::format("{}{}", kFormat, is_of_first_version ? 1 : kModelVersion));
+  if (!columns.classes.empty())
+    hdf5::write_string_attribute(file, "/", kClassNames, fmt::format("{}", fmt::join(columns.classes, "\n")));
+  if (!columns.has_header) hdf5::write_attribute(file, "/", "header", 0U);
+  if (columns.first_index == 0) hdf5::write_attribute(file, "/", "first_index", 0U);
   hdf5::write_string_attribute(file, "/", "model", options.kind);
   hdf5::write_string_attribute(file, "/", "precision", sizeof(T) == sizeof(float) ? "float" : "double");
   hdf5::write_string_attribute(file, "/", "hidden", fmt::format("{}", fmt::join(options.hidden, " ")));

@@ -11,8 +11,9 @@
 
 namespace ps {
 
-/// Of model files, whose attribute `format` ends with it.
-inline constexpr std::uint64_t kModelVersion = 1;
+/// Of model files, whose attribute `format` ends with it. 2 adds classes that are words, tables without a header and
+/// indices from 0; a model that has none of these is written as 1.
+inline constexpr std::uint64_t kModelVersion = 2;
 
 /// Of the tables and metadata in a checkpoint. Releases 0.1.0 and 0.2.0 stated none, which counts as 1.
 inline constexpr std::uint64_t kStateVersion = 2;

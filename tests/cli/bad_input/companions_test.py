@@ -54,9 +54,9 @@ class Sources(RefusalTest):
 
     def test_missing_file(self):
         self.write("graph.txt", "1 2\n")
-        for name, reason in ("absent.txt", "No such file or directory"), (".", "Is a directory"):
-            self.expect_refusal(["bfs", "--graph", "graph.txt", "--sources", name, *OUTPUTS],
-                                f"cannot open {name}: {reason}")
+        for name, reason in (("absent.txt", "cannot open absent.txt: No such file or directory"),
+                             (".", "--output result.txt would become a part of --sources .")):
+            self.expect_refusal(["bfs", "--graph", "graph.txt", "--sources", name, *OUTPUTS], reason)
 
 
 class Values(RefusalTest):

@@ -101,7 +101,7 @@ class Files(RefusalTest):
 
     def test_directory_instead_of_a_file(self):
         (self.work / "graph.d").mkdir()
-        self.expect_refusal(["wcc", "--graph", "graph.d", *OUTPUTS], "cannot open graph.d: Is a directory")
+        self.expect_refusal(["wcc", "--graph", "graph.d", *OUTPUTS], "cannot read graph.d: the folder has no data files")
 
     def test_device_instead_of_a_file(self):
         self.expect_refusal(["wcc", "--graph", "/dev/null", *OUTPUTS],

@@ -65,12 +65,12 @@ class Pregel(OptionTest):
         self.expect(["pagerank"], either)
         self.expect(["pagerank", "--graph", "graph.txt", "--directed", "--undirected"],
                     re.compile("--directed|--undirected"))
-        describe_files = ("--vertices, --format, --ids, --columns, --header and --separator describe files; they do not go "
-                          "with --generate")
+        describe_files = ("--vertices, --format, --ids, --columns, --header, --separator, --where and --skip-nulls describe files; "
+                          "they do not go with --generate")
         for words in ["--columns", "a,b"], ["--ids", "string"], ["--separator", "tab"], ["--vertices", "v.txt"]:
             self.expect(["pagerank", *CHAIN, *words], describe_files)
-        self.expect(["wcc", "--graph", "graph.txt", "--format", "edgelist", "--vertices", "g.v"],
-                    "--vertices goes with the Graphalytics format; leave --format edgelist out")
+        self.expect(["wcc", "--graph", "graph.txt", "--format", "metis", "--vertices", "g.v"],
+                    "--vertices goes with edge lists and tables; leave --format metis out")
         self.expect(["wcc", "--graph", "graph.txt", "--format", "metis", "--header", "yes"],
                     "--header goes with the formats csv and edgelist; leave --format metis out")
         self.expect(["wcc", "--graph", "graph.txt", "--separator", "7"],

@@ -61,8 +61,8 @@ class Targets(RefusalTest):
         self.expect_refusal([*SMALL, "--output", "/proc/x"], "cannot create /proc/x: No such file or directory", ranks=(1,))
 
     def test_names_that_promise_something_else(self):
-        self.expect_refusal([*SMALL, "--joined", "r.parquet"], re.compile(
-            "^cannot write r.parquet: results are not written as .parquet; the endings for them are "), ranks=(1,))
+        self.expect_refusal([*SMALL, "--joined", "r.xlsx"], re.compile(
+            "^cannot write r.xlsx: results are not written as .xlsx; the endings for them are "), ranks=(1,))
         for program, arguments in ("pregel", SMALL), ("graphgen", ["chain:n=20"]):
             self.expect_refusal([*arguments, "--output", "r.h5.gz"],
                                 "cannot write r.h5.gz: only text is compressed; leave .gz out", ranks=(1,), program=program)

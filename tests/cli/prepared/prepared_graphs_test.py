@@ -65,7 +65,7 @@ class PreparedGraphs(RefusalTest):
             self.run_well("pregel", "pagerank", "--graph", "saved", "--ids", "string", "--output", "found.csv",
                           "--checkpoint-dir", f"ck{ranks}", ranks=ranks, cwd=self.work)
             self.assertEqual((self.work / "found.csv").read_bytes(), (self.work / "wanted.csv").read_bytes())
-        self.expect_refusal(["wcc", "--graph", "saved"], "saved: the vertices have names: give --ids string")
+        self.expect_refusal(["wcc", "--graph", "saved", "--ids", "number"], "saved: the vertices have names: give --ids string")
 
     def test_weights_that_are_not_asked_for(self):
         self.run_well("pregel", "msf", "--generate", "chain:n=4,weights=int", "--save-graph", "saved", cwd=self.work)

@@ -46,7 +46,7 @@ class Commands(CliTest):
     def test_names_that_promise_another_format(self):
         for job, names in (
                 (f"pregel bfs --source 1 {GRAPH} --relabel degree --output {{}} --old-ids {{}} --trace-vertices {{}}",
-                 ("r.parquet", "ids.json", "t.tsv")),
+                 ("r.xlsx", "ids.json", "t.tsv")),
                 ("graphgen chain:n=9 --relabel degree --output {} --old-ids {} --vertices {}", ("g.col", "o.xml", "v.csv"))):
             self.start(job.format(0, 1, 2))
             said = self.start(job.format(*names)).err

@@ -22,5 +22,6 @@ endif()
 foreach(file IN LISTS EXTENSIONS)
   string(REPLACE ${UNPACKED} ${CMAKE_SOURCE_DIR}/../../.. in_tree ${file})
   cmake_path(GET in_tree PARENT_PATH directory)
-  set_source_files_properties(${file} PROPERTIES INCLUDE_DIRECTORIES "${directory};${directory}/..;${CMAKE_SOURCE_DIR}/../../../compat/private")
+  set_source_files_properties(${file} PROPERTIES INCLUDE_DIRECTORIES
+    "${directory};${directory}/..;${CMAKE_SOURCE_DIR}/../../../compat/private;${CMAKE_SOURCE_DIR}/../../../libtables/private")
 endforeach()

@@ -14,7 +14,7 @@ superstep_mpi_test(NAME waiting SOURCES waiting_test.cpp LIBRARIES superstep_pre
 target_include_directories(pregel_engine_tests PRIVATE ${PROJECT_SOURCE_DIR}/libpregel/src)
 # The compiler's words are GCC's.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  set(headers libcore/include libcollectives/include libpregel/include)
+  set(headers libcore/include libcollectives/include libtables/include libpregel/include)
   list(TRANSFORM headers PREPEND -I${PROJECT_SOURCE_DIR}/)
   set(mpi_headers ${MPI_CXX_INCLUDE_DIRS})
   list(TRANSFORM mpi_headers PREPEND -I)

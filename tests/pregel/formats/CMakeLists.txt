@@ -15,6 +15,7 @@ superstep_mpi_test(NAME format_round_trip SOURCES format_round_trip_test.cpp hos
   LIBRARIES superstep_reader_testing superstep_pregel_testing RANKS 1 2 3 7 TIMEOUT 300)
 superstep_mpi_test(NAME hdf5_graph SOURCES hdf5_graph_test.cpp LIBRARIES superstep_reader_testing
   RANKS 1 3 TIMEOUT 120)
+superstep_mpi_test(NAME table_layer SOURCES table_layer_test.cpp LIBRARIES superstep_reader_testing RANKS 2 3 THREADED)
 superstep_mpi_test(NAME value_rows SOURCES value_rows_test.cpp
   LIBRARIES superstep_reader_testing superstep_pregel_testing RANKS 1 4)
 

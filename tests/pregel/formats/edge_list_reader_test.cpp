@@ -193,7 +193,8 @@ TEST_F(EdgeListReader, names_files_that_cannot_be_read) {
   options.graph_file = directory_.path("missing.txt");
   EXPECT_EQ(read_numbers(world_, options).error, "cannot open " + options.graph_file + ": No such file or directory");
   options.graph_file = directory_.path("");
-  EXPECT_EQ(read_numbers(world_, options).error, "cannot open " + options.graph_file + ": Is a directory");
+  EXPECT_EQ(read_numbers(world_, options).error,
+            "cannot read " + options.graph_file + ": the folder has no data files");
   options.graph_file = directory_.path("pipe");
   if (world_.rank() == 0) {
     ASSERT_EQ(::mkfifo(options.graph_file.c_str(), 0600), 0);

@@ -24,7 +24,7 @@ using testing_support::world;
 /// An ending for each format, and both of csv, which have different separators.
 std::vector<WrittenEnding> endings_of_formats() {
   std::vector<WrittenEnding> chosen;
-  for (const WrittenEnding& written : written_endings()) {
+  for (const WrittenEnding& written : testing_support::own_endings()) {
     if (chosen.empty() || chosen.back().format != written.format || written.ending == ".tsv") chosen.push_back(written);
   }
   return chosen;

@@ -85,7 +85,7 @@ TEST_F(FormatsReader, files_of_other_formats_are_refused_by_name) {
   EXPECT_EQ(refused("<!DOCTYPE html>\n<html>\n"),
             "FILE:1: this is a web page (HTML), not a graph: was it downloaded through a link to a page?");
   EXPECT_EQ(refused("%PDF-1.7\n"), "FILE:1: this is a PDF document, not a graph");
-  EXPECT_EQ(refused("PAR1 and more\n"), "FILE:1: this is a Parquet file: write it as CSV first");
+  EXPECT_EQ(refused("PAR1 and more\n"), "FILE:1: this is a Parquet file, not a text file");
   EXPECT_EQ(refused(std::string(257, 'x') + "ustar"),
             "FILE:1: this is a tar archive: unpack it first, and give the file with the edges");
   EXPECT_EQ(names("a.txt", "graph digraph\n{ }\n").error, "") << "names";

@@ -201,8 +201,9 @@ TEST_F(HostileGraphs, come_back_from_every_form_or_are_refused) {
   std::size_t written = 0, refused = 0;
   for (std::uint64_t round = 0; budget.allows(round) && !HasFailure(); ++round) {
     const HostileGraph graph = hostile_graph(round);
-    for (std::size_t i = 0; i < written_endings().size(); ++i) {
-      const WrittenEnding& form = written_endings()[i];
+    const std::vector<WrittenEnding> forms = testing_support::own_endings();
+    for (std::size_t i = 0; i < forms.size(); ++i) {
+      const WrittenEnding& form = forms[i];
       const char* const compression =
           form.format == format_named("hdf5") ? "" : std::array{"", ".gz", ".zst"}[(round + i) % 3];
       const std::string name = "graph" + std::string(form.ending) + compression;

@@ -12,6 +12,7 @@
 #include "core/clock.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/random.hpp"
+#include "pregel/formats/graph_writer.hpp"
 #include "pregel/formats/readers.hpp"
 
 namespace pregel::testing_support {
@@ -63,6 +64,15 @@ using NameOutcome = Outcome<std::string>;
 
 /// The place of a format in graph_format_names(): a number for seeds, and for sharing cases out among the formats.
 [[nodiscard]] std::uint64_t place_of(GraphFormat format);
+
+/// written_endings() without Parquet and Arrow, which need a library and have tests of their own (tests/cli/tables).
+[[nodiscard]] inline std::vector<WrittenEnding> own_endings() {
+  std::vector<WrittenEnding> endings;
+  for (const WrittenEnding& written : written_endings())
+    if (written.format != format_named("parquet") && written.format != format_named("arrow"))
+      endings.push_back(written);
+  return endings;
+}
 
 /// Reads and gathers. Also checks, with EXPECT, that an error has exit code 2. Collective.
 [[nodiscard]] NumberOutcome read_numbers(const core::Communicator& comm, const ReadOptions& options, int threads = 1);

@@ -52,19 +52,20 @@ TEST_F(Tables, that_are_refused) {
   EXPECT_EQ(error("a.csv", "\"a,b\n1,2\n"), "FILE:1: a quote on the first line is not closed");
   EXPECT_EQ(error("a.csv", "a,b\n1,2\n1\n"), "FILE:3: 1 field where the header has 2");
   EXPECT_EQ(error("a.csv", "a,b\n1,2,3\n"), "FILE:2: 3 fields where the header has 2");
-  EXPECT_EQ(error("a.csv", "a,b\n1,\n"), "FILE:2: column 'b': there is no vertex");
+  EXPECT_EQ(error("a.csv", "a,b\n1,\n"), "FILE:2: column 'b': there is no vertex; --skip-nulls leaves such rows out");
   EXPECT_EQ(error("a.csv", "a,b\n1,2.5\n"),
             "FILE:2: column 'b': '2.5' is not a vertex id: ids are decimal integers without sign, point or exponent");
   EXPECT_EQ(error("a.csv", "a,b\n\"1,2\n"),
             "FILE:2: a quote is not closed on this line, or something follows it: a record is one line");
   EXPECT_EQ(error("a.csv", "a,b,c\n1,2,\n", weighted()),
-            "FILE:2: column 'c': '' is not a number: the weight must be one");
+            "FILE:2: column 'c': there is no weight; --skip-nulls leaves such rows out");
   EXPECT_EQ(error("a.csv", "a,b,c\n1,2,3\n", columns({"a", "b"}, true)),
             "--columns must name the source, the target and with --weighted the weight");
   EXPECT_EQ(error("a.csv", "1,2\n3,4\n", columns({"1", "7"})),
             "FILE:1: there is no column '7': 2 columns without names");
   EXPECT_EQ(error("a.csv", "1,2\n3\n"), "FILE:2: 1 field where the first line has 2");
-  EXPECT_EQ(names("a.csv", "who,whom,when\nann,,2024\n").error, "FILE:2: column 'whom': there is no vertex");
+  EXPECT_EQ(names("a.csv", "who,whom,when\nann,,2024\n").error,
+            "FILE:2: column 'whom': there is no vertex; --skip-nulls leaves such rows out");
 }
 
 TEST_F(Tables, without_a_header_keep_their_first_edge) {

@@ -63,7 +63,7 @@ TEST_P(ResultFaults, a_failed_write_leaves_the_old_file_and_no_temporary) {
   const auto previous = std::signal(SIGXFSZ, SIG_IGN);
   const rlimit limited{20000, unlimited.rlim_max};
   if (world_.rank() == world_.size() - 1) setrlimit(RLIMIT_FSIZE, &limited);
-  const auto rows = 60'000 * static_cast<std::size_t>(world_.size()); // so that every rank has a block to write
+  const auto rows = 140'000 * static_cast<std::size_t>(world_.size()); // so that every rank has a block to write
   const std::string message = failure_of(table_of(world_, rows, Spread::modulo), path);
   setrlimit(RLIMIT_FSIZE, &unlimited);
   std::signal(SIGXFSZ, previous);

@@ -141,9 +141,9 @@ TEST_F(Results, have_no_names_that_text_would_tear_apart) {
 }
 
 TEST_F(Results, are_not_written_under_names_that_promise_something_else) {
-  for (const char* name : {"r.json", "r.parquet", "r.csv.xz", "r.h5.gz", "r.mtx", "r.CSV"})
+  for (const char* name : {"r.json", "r.xlsx", "r.csv.xz", "r.h5.gz", "r.parquet.gz", "r.mtx"})
     EXPECT_THROW(require_result_name(name), core::InputError) << name;
-  for (const char* name : {"r", "r.txt", "r.tsv", "r.csv.gz", "r.out.zst", "r.hdf5"})
+  for (const char* name : {"r", "r.txt", "r.tsv", "r.csv.gz", "r.out.zst", "r.hdf5", "r.CSV", "r.parquet"})
     EXPECT_NO_THROW(require_result_name(name)) << name;
 }
 

@@ -82,8 +82,7 @@ TEST_F(Libsvm, DamagedGzipIsRefused) {
   std::string bytes = test::content_of(whole);
   DataOptions options;
   options.source = write_file(directory_, "data", std::string_view(bytes).substr(0, bytes.size() / 2));
-  EXPECT_TRUE(refusal(options).ends_with("data: the gzip data end too early: is the file complete?"))
-      << refusal(options);
+  EXPECT_TRUE(refusal(options).ends_with(": the gzip data end too early: is the file complete?")) << refusal(options);
   char& checksum = bytes[bytes.size() - 6]; // elsewhere the text might be wrong before the damage shows
   checksum = static_cast<char>(checksum ^ 0x55);
   options.source = write_file(directory_, "data", bytes);
@@ -96,7 +95,7 @@ TEST_F(Libsvm, DamagedGzipIsRefused) {
 
 TEST_F(Libsvm, WrongLinesAreNamed) {
   const auto second = [this](const std::string& line) { return complaint("1 1:1\n" + line + "\n0\n0\n"); };
-  EXPECT_EQ(second("1 0:1"), "2: index 0: indices start at 1");
+  EXPECT_EQ(second("1 1:1 0:1"), "2: index 0 follows 1: indices must rise");
   EXPECT_EQ(second("1 2:1 2:1"), "2: index 2 follows 2: indices must rise");
   EXPECT_EQ(second("1 5:1 2:1"), "2: index 2 follows 5: indices must rise");
   EXPECT_EQ(second("1 2:nan"), "2: value 'nan' is not finite");
@@ -208,7 +207,7 @@ TEST_F(Libsvm, FilesThatCannotBeRead) {
   options.source = directory_.file("missing");
   EXPECT_EQ(refusal(options), "cannot open " + options.source + ": No such file or directory");
   options.source = directory_.path();
-  EXPECT_EQ(refusal(options), "cannot open " + options.source + ": Is a directory");
+  EXPECT_EQ(refusal(options), "cannot read " + options.source + ": the folder has no data files");
   options = source("1\n");
   options.test_part = true;
   EXPECT_EQ(refusal(options), options.source + ": a libsvm file has no held-out part");

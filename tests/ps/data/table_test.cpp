@@ -58,16 +58,16 @@ TEST_F(TableFile, AModelTakesItsColumnsByName) {
 
 TEST_F(TableFile, WrongLinesAreNamed) {
   const auto second = [this](const std::string& line) { return complaint(source("a,label,b\n1,2,3\n" + line + "\n")); };
-  EXPECT_EQ(second("1,2"), "3: 2 fields, the first line has 3");
-  EXPECT_EQ(second("1,2,3,4"), "3: more than 3 fields, as many as the first line has");
-  EXPECT_EQ(second("x,2,3"), "3: column 'a': 'x' is not a number");
+  EXPECT_EQ(second("1,2"), "3: 2 fields where the header has 3");
+  EXPECT_EQ(second("1,2,3,4"), "3: 4 fields where the header has 3");
+  EXPECT_EQ(second("x,2,3"), "3: column 'a': 'x' is not a number; --ignore leaves a column out");
   EXPECT_EQ(second("1,2,"), "3: column 'b': the field is empty");
   EXPECT_EQ(second("1,,3"), "3: column 'label': the field is empty");
-  EXPECT_EQ(second("1,\"2,3"), "3: a quote is not closed on this line, or something follows it: a row is one line");
-  EXPECT_EQ(second("1\r2,3"), "3: 1 fields, the first line has 3") << "a carriage return separates nothing";
+  EXPECT_EQ(second("1,\"2,3"), "3: a quote is not closed on this line, or something follows it: a record is one line");
+  EXPECT_TRUE(second("1\r2,3").starts_with("3: a carriage return inside the line"));
   EXPECT_EQ(second("nan,1,3"), "3: column 'a': 'nan' is not finite");
   EXPECT_EQ(complaint(source("1,2,3\n4,5,6\n")),
-            "1: '1,2,3' is no line with the names of columns, which a table begins with");
+            "1: the first line has numbers, not the names of columns; if it is a row, give --header no");
   EXPECT_EQ(complaint(source("a,b\n4,5\n")), "1: no column 'label' for the labels; there are 'a', 'b'");
   EXPECT_EQ(complaint(source("label,b,label\n4,5,6\n")), "1: two columns 'label'");
   EXPECT_EQ(refusal(source("a,label\n")), directory_.file("data.csv") + ": no rows");

@@ -21,7 +21,7 @@ void require_regular_file(const std::string& path);
 /// the file passes false. Collective.
 void require_same_file(const Communicator& comm, const std::string& path, bool reads = true);
 
-/// The size and checksum of a file: "1234 bytes with checksum 89abcdef01234567"; empty if there is no such file. Every
+/// The size and checksum of a file, or of several (file_list.hpp): "1234 bytes with checksum 89abcdef01234567"; empty if there is no such file. Every
 /// byte is read, each by one rank, at the speed of the page cache or the disk. The text does not depend on the number
 /// of ranks. Throws InputError on all ranks when the file cannot be read. Collective.
 [[nodiscard]] std::string content_in_words(const Communicator& comm, const std::string& path);

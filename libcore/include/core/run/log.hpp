@@ -17,6 +17,8 @@ void log_info(std::string_view line);
 void log_debug(std::string_view line);
 /// Shown by all ranks at every level.
 void log_warning(std::string_view line);
+/// From now on `receiver` gets the warnings, on any thread; null: standard error does again. Local.
+void redirect_warnings(void (*receiver)(std::string_view line));
 /// Shown by all ranks at every level.
 void log_error(std::string_view line);
 

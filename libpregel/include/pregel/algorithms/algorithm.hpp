@@ -117,6 +117,8 @@ struct Algorithm {
   const IncrementalForm* incremental_form = nullptr;                  ///< how it goes on from its last result
   /// Features that it had in an earlier release and lacks now: they give a warning where others are refused.
   std::vector<std::string_view> ignores = {};
+  /// It does not read weights, though its usual definition does: Python warns on a graph that has them.
+  bool disregards_weights = false;
 };
 
 /// All algorithms, in the order of --help.

@@ -53,9 +53,11 @@ class PreparedGraph {
   PreparedGraph(PreparedGraph&& other) noexcept;
   PreparedGraph& operator=(PreparedGraph&&) = delete;
 
-  [[nodiscard]] GraphSize size() const; ///< vertices, edges, direction and weights, all exact
-  [[nodiscard]] bool simple() const;    ///< without loops and repeated edges
-  [[nodiscard]] bool named() const;     ///< vertices have names
+  [[nodiscard]] GraphSize size() const;       ///< vertices, edges, direction and weights, all exact
+  [[nodiscard]] bool simple() const;          ///< without loops and repeated edges
+  [[nodiscard]] bool named() const;           ///< vertices have names
+  [[nodiscard]] NameOrder name_order() const; ///< of these
+  [[nodiscard]] std::string id_type() const;  ///< as LoadedGraph::id_type
 
   /// Whether load() gives these ranks the arrays as they were saved. The same on every rank. Local.
   [[nodiscard]] bool serves(const GraphNeeds& needs, const Placement& placement) const;

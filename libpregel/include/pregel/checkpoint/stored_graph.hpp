@@ -28,6 +28,7 @@ struct LoadedGraph {
   std::shared_ptr<const NameDirectory> names; ///< with string ids
   std::string description;                    ///< file or generator spec
   double seconds = 0;                         ///< to load it, slowest rank
+  std::string id_type{};                      ///< as ReadNotes::id_type
 };
 
 /// This rank's part. `names` is null with numbers as ids. Local.
@@ -35,10 +36,13 @@ struct LoadedGraph {
 
 /// This rank's names as the table "names". Local.
 [[nodiscard]] core::checkpoint::Table save_names(const NameDirectory& names);
-/// The directory of the names in all ranks' parts. Their numbers are places in bytewise order, so they come out as they
+/// The directory of the names in all ranks' parts. Their numbers are places in `order`, so they come out as they
 /// were. Collective.
 [[nodiscard]] std::shared_ptr<const NameDirectory> load_names(const core::Communicator& comm,
-                                                              const std::vector<core::checkpoint::Part>& parts);
+                                                              const std::vector<core::checkpoint::Part>& parts,
+                                                              NameOrder order = NameOrder::bytewise);
+/// Of the graph that describe_graph() has described. Local.
+[[nodiscard]] NameOrder name_order_in(const nlohmann::json& description);
 
 /// What is equal on every rank: counts, direction, fingerprint, description. Local.
 [[nodiscard]] nlohmann::json describe_graph(const LoadedGraph& loaded);

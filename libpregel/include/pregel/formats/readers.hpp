@@ -16,15 +16,15 @@
 
 namespace pregel {
 
-/// number: 0 .. 2^64-2. text: any bytes but line ends and zero; blanks and tabs only where the format has quotes (csv).
+/// number: 0 .. 2^64-2, or in a table -2^63 .. 2^63-1. text: any bytes but line ends and zero; blanks and tabs only where the format has quotes (csv).
 enum class IdKind { number, text };
-/// Whether the first line of a table or an edge list names its columns. automatic: told by the first lines.
-enum class TableHeader { automatic, yes, no };
 
 /// Which file a graph is read from, and what is known of its format.
 struct ReadOptions {
-  std::string graph_file; ///< in any of the formats; text may be compressed (core/reading/compressed_stream.hpp)
-  /// Graphalytics `.v`; found beside a `.e` file when not given. Given with any format it makes that graphalytics.
+  /// In any of the formats; text may be compressed (core/reading/compressed_stream.hpp). Edge lists and tables may come
+  /// in parts (core/files/file_list.hpp).
+  std::string graph_file;
+  /// A list or table of all vertices; found beside a `.e` file when not given. For edge lists and tables.
   std::optional<std::string> vertex_file = {};
   GraphFormat format = {};          ///< automatic: found out from name and content
   IdKind ids = IdKind::number;      ///< whether vertices are numbers or names
@@ -37,11 +37,23 @@ struct ReadOptions {
   TableHeader header = TableHeader::automatic; ///< whether the first line names the columns
   char separator = '\0';  ///< a blank stands for any number of blanks and tabs; 0: told by the first lines
   TextLimits limits = {}; ///< buffer sizes
+  /// Ids are names also where the file shows it: by the type of its columns, by its header, or as a table whose first
+  /// rows have no numbers as ids.
+  bool ids_if_declared = false;
+  // Of edge lists and tables.
+  std::string where = {};  ///< only rows that meet this are edges: "score>=0.9 and kind!='spam'"
+  bool skip_nulls = false; ///< rows without an id or a weight are counted in a warning, not refused
+  std::vector<std::string> vertex_columns = {}; ///< of `vertex_file`: that of the ids, then others for results
+  /// Set for a graph with times, whose column then holds no weights. Empty: the one that is called so, else the next.
+  std::optional<std::string> time_column = {};
 };
 
 /// What read_graph() takes for granted about a table that the options leave open, as "comma-separated, no header";
 /// empty if there is nothing. Collective.
 [[nodiscard]] std::string describe_guesses(const core::Communicator& comm, const ReadOptions& options);
+
+/// False where read_graph() is sure to give numbers as ids, and no NameDirectory. Collective.
+[[nodiscard]] bool may_have_names(const core::Communicator& comm, const ReadOptions& options);
 
 /// Direction as told by `NAME.properties` beside `NAME.e` (graph.NAME.directed = true|false), if there is one. A file
 /// that speaks of other graphs alone, as after renaming, counts where these agree. FileError for another value. Local.

@@ -24,21 +24,22 @@ namespace pregel {
 
 /// What a batch has done. Equal on all ranks.
 struct BatchReport {
-  std::uint64_t number = 0;      ///< from 1
-  std::string name;              ///< Batch::name
-  std::uint64_t insertions = 0,  ///< of the batch
-      deletions = 0;             ///< likewise
-  std::uint64_t vertices = 0,    ///< of the graph after it
-      edges = 0;                 ///< likewise
-  bool incremental = false;      ///< false: the graph was built, and the algorithm run again
-  bool may_be_delivered = false; ///< a failure came just before or after the result was delivered
-  double graph_seconds = 0;      ///< to change the graph; and to build it, unless `incremental`
-  double compute_seconds = 0;    ///< to bring the values up to date
+  std::uint64_t number = 0;             ///< from 1
+  std::string name;                     ///< Batch::name
+  std::uint64_t insertions = 0,         ///< of the batch
+      deletions = 0;                    ///< likewise
+  std::uint64_t vertices = 0,           ///< of the graph after it
+      edges = 0;                        ///< likewise
+  bool incremental = false;             ///< false: the graph was built, and the algorithm run again
+  bool may_be_delivered = false;        ///< a failure came just before or after the result was delivered
+  double graph_seconds = 0;             ///< to change the graph; and to build it, unless `incremental`
+  double compute_seconds = 0;           ///< to bring the values up to date
+  const NameDirectory* names = nullptr; ///< of the graph after it, until the next batch; null with numbers as ids
 };
 
 /// Of follow().
 struct FollowOptions {
-  AlgorithmOptions algorithm{}; ///< without string ids and start values
+  AlgorithmOptions algorithm{}; ///< without start values
   std::string from{};           ///< HDF5 file with the result on the first graph; empty: that is computed
   bool recompute = false;       ///< run the algorithm again for each batch, though it has an incremental form
   std::uint64_t last_batch = std::numeric_limits<std::uint64_t>::max(); ///< the run ends after it
@@ -56,6 +57,8 @@ struct FollowedRun {
   /// `latency_mean_seconds` and `latency_p99_seconds`, from their arrival until their results were delivered.
   AlgorithmRun run;
   std::optional<DistributedGraph> graph; ///< the last one, built for save_prepared_graph()
+  /// Of the last graph and result, if batches have added names: then ids have changed too.
+  std::shared_ptr<const NameDirectory> names{};
 };
 
 /// What the first graph must be built with; with weights if the algorithm is to read them.

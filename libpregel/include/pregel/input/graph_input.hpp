@@ -15,6 +15,14 @@ namespace pregel {
 
 class NameDirectory; // pregel/graph/name_directory.hpp
 
+/// What a reader has found out beside the edges; the same on every rank.
+struct ReadNotes {
+  std::string guessed{};       ///< what it took for granted about a table, as "comma-separated, without a header"
+  std::string columns{};       ///< which it took, as "source 'left', target 'right'"; empty where there is no choice
+  std::string id_type{};       ///< of the ids in a Parquet or Arrow file, as Arrow calls it; else empty
+  bool unread_weights = false; ///< the file states that it has weights, and they were not asked for
+};
+
 /// One rank's share of a graph that has been read or generated, but not built.
 struct GraphInput {
   EdgeBlocks edges;                           ///< this rank's share; each input edge is on exactly one rank
@@ -22,12 +30,13 @@ struct GraphInput {
   std::uint64_t contiguous_vertices = 0;      ///< so many ids from contiguous_first on exist; the same on every rank
   std::uint64_t contiguous_first = 0;         ///< 0 for generators, 1 for formats that number from 1
   std::optional<bool> directed;               ///< as the file declares, if it does; the same on every rank
-  std::shared_ptr<const NameDirectory> names; ///< only with string ids: GlobalId -> name
+  std::shared_ptr<const NameDirectory> names; ///< only with string ids or negative ones: GlobalId -> name
   std::string description; ///< file or generator spec, for messages and the stamp; the same on every rank
+  ReadNotes notes{};       ///< of read_graph()
 
   /// The same again, for a second graph of it: the builder consumes its input. Local.
   [[nodiscard]] GraphInput copy() const {
-    return {edges.copy(), vertices, contiguous_vertices, contiguous_first, directed, names, description};
+    return {edges.copy(), vertices, contiguous_vertices, contiguous_first, directed, names, description, notes};
   }
 };
 

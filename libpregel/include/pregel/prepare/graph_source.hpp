@@ -48,6 +48,7 @@ struct GraphEdges {
   std::string guessed{};   ///< what was taken for granted about a table (describe_guesses)
   OldIds old_ids{};        ///< if they were asked for and vertices were renumbered
   double read_seconds = 0; ///< reading or generating alone, the slowest rank
+  ReadNotes notes{};       ///< of the file's reader
 };
 
 /// Whether the properties beside a file say that edges have a direction; yes if they say nothing. Rank 0 reads them.

@@ -1,4 +1,4 @@
-// Results per vertex, written as text or HDF5 in ascending order of id, whatever the partition.
+// Results per vertex, written as text, HDF5, Parquet or Arrow in ascending order of id, whatever the partition.
 #pragma once
 
 #include <cstddef>
@@ -14,6 +14,7 @@
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/input/types.hpp"
+#include "vertex_columns.hpp"
 
 namespace pregel {
 
@@ -37,10 +38,23 @@ struct ResultTable {
 
 /// Writes `path` as HDF5 (.h5, .hdf5: datasets `id` and one a column), as a table (.csv, .tsv: a header, empty fields
 /// for unreachable vertices and kNoVertex), else as text: "id value [value…]" a line, unreachable "infinity". Reals
-/// read back to the same double; .gz or .zst behind it all compresses text. Temporary name, renamed when complete.
+/// read back to the same double; .gz or .zst behind it all compresses text. Parquet (.parquet) and Arrow IPC (.arrow)
+/// have nulls where a table has empty fields. A name that ends in a slash is a folder with a part for each rank.
+/// Temporary name, renamed when complete.
 /// Collective. Returns the bytes of the text, or of the HDF5 file.
 std::uint64_t write_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                             const std::string& path);
+
+/// How results are written, beyond what the name of their file says.
+struct WriteOptions {
+  std::string id_type{};                  ///< in Parquet and Arrow, as LoadedGraph::id_type; empty: int64 or string
+  const VertexColumns* carried = nullptr; ///< follow the result's own columns; for tables only
+  bool raw_names = false;                 ///< CSV, TSV: no apostrophe before what a spreadsheet would run as a formula
+  core::ThreadTeam* team = nullptr;       ///< formats on several threads
+};
+/// As above.
+std::uint64_t write_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
+                            const std::string& path, const WriteOptions& options);
 
 /// One line of a short list: the vertex and its value, as text, so exact that it reads back to the same number; ids of
 /// named vertices are names.
@@ -57,7 +71,7 @@ struct TopVertex {
                                                   const NameDirectory* names, std::size_t count,
                                                   std::size_t column = 0);
 
-/// Start values: a text file "id value" a line (--values), each rank reading its share. Returns (id, value) pairs of
+/// Start values: "id value" a line, or a table in any form (--values), each rank reading its share. Returns (id, value) pairs of
 /// this rank's share, for the caller to route. Collective; FileError like the graph readers.
 [[nodiscard]] std::vector<std::pair<GlobalId, double>> read_values(const core::Communicator& comm,
                                                                    const std::string& path, const NameDirectory* names);
@@ -69,8 +83,11 @@ void require_values_of(const core::Communicator& comm, const std::string& path, 
 
 // What a file of results can be called, and which names of vertices it holds: to be asked before a long run.
 
-/// InputError where `path` promises a form that results are not written in, as .parquet does. Local.
+/// InputError where `path` promises a form that results are not written in, as .xlsx does. Local.
 void require_result_name(const std::string& path);
+/// InputError where `path` needs a library that this build lacks, or is a folder that cannot be written or replaced;
+/// and, if columns are `carried`, unless it is a table. Local.
+void require_result_form(const std::string& path, bool carried = false);
 
 /// InputError where `path` is to be text of columns and a vertex has a name that would be read as something else: with
 /// blanks, or like a comment. write_results() asks too. Collective.

@@ -1,4 +1,4 @@
-// Several start values a vertex, from a text file: the features of graph neural networks.
+// Several start values a vertex, from a list or a table: the features of graph neural networks.
 #pragma once
 
 #include <cstddef>

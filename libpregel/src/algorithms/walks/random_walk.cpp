@@ -60,7 +60,8 @@ Algorithm random_walk_algorithm() {
                       {"q", &AlgorithmOptions::walk_q,
                        "node2vec in-out parameter, above 1 to stay near the previous vertex (default: 1)", 1e-6, 1e6}},
        .lacks = {"relay-exchange"},
-       .bytes_a_vertex = [](const AlgorithmOptions& all) { return 16 * random_walk_options(all).steps; }},
+       .bytes_a_vertex = [](const AlgorithmOptions& all) { return 16 * random_walk_options(all).steps; },
+       .disregards_weights = true},
       random_walk, random_walk_options);
 }
 

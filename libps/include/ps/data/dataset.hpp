@@ -1,7 +1,7 @@
 // Where training data comes from: text, IDX images, or generators with a known optimum.
 //
-//   FILE                 libsvm text (`label index:value …`), a table of numbers whose first line names its columns
-//                        (CSV), .gz of either, or an IDX image file with its label file beside it
+//   FILE                 libsvm text (`label index:value …`) or a table (CSV, Parquet, Arrow): a file, which may be
+//                        compressed, or parts (core/files/file_list.hpp); or an IDX image file with its labels beside it
 //   digits               MNIST-like IDX files in $SUPERSTEP_DIGITS or ./digits
 //   synthetic:ridge,rows=N,features=D,noise=S,seed=K      y = x·w* + noise, w* known
 //   synthetic:logistic,…   synthetic:softmax,classes=C,…  synthetic:images,rows=N,size=12,classes=C,seed=K
@@ -39,10 +39,14 @@ struct DataShape {
 /// What labels must be, so that wrong ones are refused with file and line.
 enum class LabelKind { real, binary, classes };
 
-/// Which columns of a table are what.
+/// Which columns of a source are what.
 struct TableColumns {
-  std::string label;                 ///< empty: `label`
-  std::vector<std::string> features; ///< in the model's order; empty: all others that have a name
+  std::string label;                        ///< by name, or by number from 1; empty: `label`
+  std::vector<std::string> features;        ///< in the model's order; empty: all others that have a name
+  std::vector<std::string> ignored = {};    ///< are no features, where these are not listed
+  std::vector<std::string> classes = {};    ///< labels that are words, by their numbers; empty: found if there are such
+  bool has_header = true;                   ///< else columns of text are called 1, 2, …
+  std::optional<unsigned> first_index = {}; ///< of libsvm text, 0 or 1; nothing: 0 if a row has that index
 };
 
 /// Which data load_dataset() reads, and what it accepts.

@@ -1,0 +1,175 @@
+#include "core/files/file_list.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <iterator>
+#include <set>
+
+#include <fnmatch.h>
+
+#include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
+
+namespace core {
+namespace {
+
+constexpr std::string_view kWildcards = "*?[";
+constexpr int kDeepestFolder = 32;
+
+/// Also where the file system does not say: opening the file will give the reason.
+bool is_taken(const std::string& name) {
+  try {
+    return path_exists(name);
+  } catch (const UnreadableError&) {
+    return true;
+  }
+}
+
+std::string below(const std::string& folder, const std::string& entry) {
+  return folder.empty() || folder.ends_with('/') ? folder + entry : folder + '/' + entry;
+}
+
+std::vector<std::string> data_entries(const std::string& folder) {
+  std::vector<std::string> entries = directory_entries(folder.empty() ? "." : folder);
+  const bool is_iceberg = std::ranges::count(entries, "metadata") != 0 && std::ranges::count(entries, "data") != 0;
+  if (std::ranges::count(entries, "_delta_log") != 0 || std::ranges::count(entries, ".hoodie") != 0 || is_iceberg) {
+    throw InputError("cannot read " + folder +
+                     ": the files of a Delta Lake, Hudi or Iceberg table include deleted rows; export it as Parquet");
+  }
+  std::erase_if(entries, is_marker);
+  std::ranges::sort(entries, precedes_naturally);
+  return entries;
+}
+
+/// Adds the files below `path` that match `steps`, the rest of a pattern.
+void add_matches(const std::string& path, std::string_view steps, int depth, std::vector<std::string>& files) {
+  if (depth > kDeepestFolder) throw InputError("cannot read " + path + ": folders are nested too deeply");
+  if (!path.empty() && !is_folder(path)) {
+    if (steps.empty() || steps == "**") files.push_back(path);
+    return;
+  }
+  const std::string step(steps.substr(0, steps.find('/')));
+  const std::string_view rest = steps.substr(std::min(step.size() + 1, steps.size()));
+  if (!steps.empty() && step.find_first_of(kWildcards) == std::string::npos) {
+    if (const std::string next = step.empty() ? path + '/' : below(path, step); is_taken(next))
+      add_matches(next, rest, depth, files);
+    return;
+  }
+  const bool any_depth = step == "**" && !rest.empty();
+  if (any_depth) add_matches(path, rest, depth, files);
+  for (const std::string& entry : data_entries(path)) {
+    if (step.empty() || fnmatch(step.c_str(), entry.c_str(), 0) == 0)
+      add_matches(below(path, entry), any_depth ? steps : rest, depth + 1, files);
+  }
+}
+
+std::vector<std::string> items_of(const std::string& name) {
+  if (is_taken(name)) return {name};
+  std::vector<std::string> items;
+  for (std::size_t begin = 0, end = 0; begin < name.size(); begin = end + 1) {
+    end = std::min(name.find(',', begin), name.size());
+    if (end > begin) items.push_back(name.substr(begin, end - begin));
+  }
+  return items.empty() ? std::vector{name} : items;
+}
+
+bool is_pattern(const std::string& item) {
+  return item.find_first_of(kWildcards) != std::string::npos && !is_taken(item);
+}
+
+std::vector<std::string> files_of_item(const std::string& item) {
+  std::vector<std::string> files;
+  if (is_pattern(item))
+    add_matches("", item, 0, files);
+  else if (is_taken(item))
+    add_matches(item, "", 0, files);
+  return files;
+}
+
+std::string percent_decoded(std::string_view text) {
+  std::string plain;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    unsigned byte = 0;
+    const char* const digits = text.data() + i + 1;
+    const bool is_code =
+        text[i] == '%' && i + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+    plain += is_code ? static_cast<char>(byte) : text[i];
+    i += is_code ? 2 : 0;
+  }
+  return plain;
+}
+
+} // namespace
+
+bool is_folder(const std::string& path) {
+  std::error_code error;
+  return !path.empty() && is_taken(path + '/') && std::filesystem::is_directory(path, error);
+}
+
+std::vector<std::string> files_named(const std::string& name) {
+  if (!names_parts(name)) return {name};
+  const std::vector<std::string> items = items_of(name);
+  std::vector<std::string> files;
+  for (const std::string& item : items) {
+    const std::vector<std::string> found = files_of_item(item);
+    if (found.empty() && is_pattern(item)) throw InputError("cannot open " + item + ": no file matches this pattern");
+    if (found.empty() && is_folder(item)) throw InputError("cannot read " + item + ": the folder has no data files");
+    if (found.empty()) files.push_back(item);
+    files.insert(files.end(), found.begin(), found.end());
+  }
+  std::set<std::string> seen;
+  for (const std::string& file : files) {
+    if (items.size() > 1 && !seen.insert(file_identity(file)).second)
+      throw InputError("cannot read " + name + ": " + file + " is named twice");
+  }
+  return files;
+}
+
+bool names_parts(const std::string& name) {
+  if (is_taken(name)) return is_folder(name);
+  const std::vector<std::string> items = items_of(name);
+  return std::ranges::any_of(items, is_pattern) || std::ranges::any_of(items, is_taken);
+}
+
+bool names_a_file(const std::string& name) {
+  if (name.find_first_of(kWildcards) == std::string::npos && name.find(',') == std::string::npos && !path_exists(name))
+    return false;
+  return std::ranges::any_of(items_of(name), [](const std::string& item) { return !files_of_item(item).empty(); });
+}
+
+std::vector<std::pair<std::string, std::string>> folder_columns(const std::string& name, const std::string& file) {
+  std::vector<std::pair<std::string, std::string>> columns;
+  // What leads to a single folder is the same for all of its files, and no column.
+  const std::size_t common = file.starts_with(name) ? name.size() : 0;
+  for (const std::filesystem::path& folder : std::filesystem::path(file.substr(common)).parent_path()) {
+    const std::string_view step = folder.native();
+    if (const std::size_t sign = step.find('='); sign != 0 && sign != std::string_view::npos)
+      columns.emplace_back(percent_decoded(step.substr(0, sign)), percent_decoded(step.substr(sign + 1)));
+  }
+  return columns;
+}
+
+bool is_marker(std::string_view entry) noexcept {
+  return entry.starts_with('.') || (entry.starts_with('_') && entry.find('=') == std::string_view::npos) ||
+         entry.ends_with("$folder$");
+}
+
+bool precedes_naturally(std::string_view a, std::string_view b) noexcept {
+  const auto take = [](std::string_view& text) { // a character, or a number without its leading zeros
+    const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
+    std::string_view token = text.substr(0, std::max<std::size_t>(digits, 1));
+    text.remove_prefix(token.size());
+    while (token.size() > 1 && token.front() == '0') token.remove_prefix(1);
+    return std::pair{digits != 0, token};
+  };
+  std::string_view x = a, y = b;
+  while (!x.empty() && !y.empty()) {
+    const auto [x_is_number, s] = take(x);
+    const auto [y_is_number, t] = take(y);
+    if (s != t) return x_is_number && y_is_number && s.size() != t.size() ? s.size() < t.size() : s < t;
+  }
+  return x.empty() && y.empty() ? a < b : x.empty();
+}
+
+} // namespace core

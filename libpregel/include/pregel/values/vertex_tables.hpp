@@ -1,0 +1,27 @@
+// Lists and tables that say something of a graph's vertices.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/mpi/communicator.hpp"
+#include "pregel/graph/name_directory.hpp"
+#include "pregel/results/vertex_columns.hpp"
+
+namespace pregel {
+
+/// Reads a table of vertices in any form. The first of `columns` has the ids, and the others are kept. `names` may be
+/// null. InputError on all ranks for a vertex with several rows. Collective.
+[[nodiscard]] VertexColumns read_vertex_columns(const core::Communicator& comm, const std::string& path,
+                                                const std::vector<std::string>& columns, const NameDirectory* names);
+
+/// The ids of a table of vertices, as text and in their order, on every rank. Nothing if `path` is a single list or a
+/// pipe, not a table. `names`: ids may be names. Collective.
+[[nodiscard]] std::optional<std::vector<std::string>> read_vertex_ids(const core::Communicator& comm,
+                                                                      const std::string& path, bool names);
+
+/// The lines of a small text file, which may be compressed, or of a pipe. Local.
+[[nodiscard]] std::vector<std::string> read_small_text(const std::string& path);
+
+} // namespace pregel

@@ -1,0 +1,71 @@
+// A table of edges in any form, and which of its columns hold what.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "pregel/formats/readers.hpp"
+#include "tables/table.hpp"
+
+namespace pregel {
+
+// The first lines of KONECT's files, comments that say something:
+//
+//   % sym|asym|bip unweighted|positive|...          the second word may be missing
+//   % edges vertices vertices                       may be missing
+//
+// They tell the direction. In a bipartite graph (bip) both sides are numbered from 1; the second side's vertices get
+// the numbers behind those of the first. The third column has weights, and the fourth times.
+struct KonectHeader {
+  bool directed = false, bipartite = false, weighted = false;
+  std::uint64_t first_side = 0; ///< vertices of the first side; 0 where the file does not say
+  std::uint64_t sizes_line = 0; ///< the line that has them
+};
+
+/// Of the lines before a text's first record; nothing for other files. Local.
+[[nodiscard]] std::optional<KonectHeader> konect_header_in(const std::vector<std::string>& comments);
+
+/// What is added to the ids of the second side, given this rank's largest id on each side. Collective.
+[[nodiscard]] std::uint64_t offset_of_second_side(const core::Communicator& comm, const std::string& file,
+                                                  const KonectHeader& header, std::uint64_t first,
+                                                  std::uint64_t second);
+
+/// The positions of the columns. Without a choice they are found by their usual names, else by their order.
+struct EdgeColumns {
+  std::size_t source = 0, target = 1;
+  std::size_t weight = 2;          ///< where weights are, if they are read; in a list it may be beyond the last
+  std::optional<std::size_t> time; ///< with ReadOptions::time_column
+  bool declares_weights = false;   ///< the column of weights is called so
+  std::vector<std::string> doubts; ///< other readings that are likely, each with the option that gives it
+};
+
+/// `taken`: a column that holds something else. InputError on all ranks. Local.
+[[nodiscard]] EdgeColumns choose_edge_columns(const tables::Table& table, const ReadOptions& options,
+                                              const std::optional<KonectHeader>& konect = {},
+                                              std::optional<std::size_t> taken = {});
+
+struct EdgeTable {
+  /// Opens the graph file. Collective.
+  EdgeTable(const core::Communicator& comm, const ReadOptions& options, tables::Dialect dialect);
+
+  /// Of source, target and, if they are read, weights; without what takes the rows. Local.
+  [[nodiscard]] tables::Scan scan() const;
+  /// "source 'left', target 'right'"; empty for a plain edge list. Local.
+  [[nodiscard]] std::string describe_columns() const;
+  /// Of a bipartite graph. Local.
+  [[nodiscard]] bool target_is_second_side() const noexcept { return columns.source <= columns.target; }
+
+  const ReadOptions& options;
+  tables::Table table;
+  std::optional<KonectHeader> konect;
+  EdgeColumns columns;
+  bool names; ///< ids are names, as asked for or as the table shows
+};
+
+/// Opens a table of edges in whichever format the options ask for or the file shows. InputError for formats that are no
+/// tables. Collective.
+[[nodiscard]] EdgeTable open_edge_table(const core::Communicator& comm, const ReadOptions& options);
+
+} // namespace pregel

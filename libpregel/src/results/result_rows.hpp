@@ -1,0 +1,39 @@
+// A stretch of results with all that is written for it.
+#pragma once
+
+#include <cstddef>
+#include <limits>
+#include <string>
+#include <type_traits>
+#include <vector>
+
+#include "pregel/results/results.hpp"
+#include "result_stretches.hpp"
+
+namespace pregel {
+
+struct ResultRows {
+  /// This rank's stretch of a round. `directory` may be null. Collective.
+  ResultRows(const core::Communicator& comm, const ResultStretches& stretches, std::size_t round,
+             const NameDirectory* directory, const WriteOptions& options, core::ThreadTeam& team);
+
+  ResultTable table;
+  std::vector<detail::PickedStrings> names; ///< of the ids, then for each column; none without a directory
+  VertexColumns::Rows carried;
+};
+
+/// The carried columns, each under a name that the result does not have. Local.
+[[nodiscard]] std::vector<VertexColumns::Column> carried_columns(const ResultTable& table, const WriteOptions& options);
+
+/// An unreachable vertex, or none: a table has an empty field or a null for it.
+template <class T>
+[[nodiscard]] bool is_missing_value(T value) noexcept {
+  if constexpr (std::is_same_v<T, double>)
+    return value == std::numeric_limits<double>::infinity();
+  else if constexpr (std::is_same_v<T, GlobalId>)
+    return value == kNoVertex;
+  else
+    return std::is_signed_v<T> && value == std::numeric_limits<T>::max();
+}
+
+} // namespace pregel

@@ -1,0 +1,64 @@
+// A packed row has for each column the length of its value plus one, or 0 for a null, and then the value.
+#include "pregel/results/vertex_columns.hpp"
+
+#include <algorithm>
+#include <cstring>
+
+#include "core/random.hpp"
+#include "graph/string_exchange.hpp"
+
+namespace pregel {
+namespace {
+
+/// Near ids share a rank, so that the rows of a result are found in order.
+int rank_with_row(GlobalId id, const core::Communicator& comm) noexcept {
+  return static_cast<int>(core::mix64(number(id) >> 8U) % static_cast<std::uint64_t>(comm.size()));
+}
+
+} // namespace
+
+void VertexColumns::append_value(std::string& row, std::optional<std::string_view> value) {
+  const auto length = static_cast<std::uint32_t>(value ? value->size() + 1 : 0);
+  row.append(reinterpret_cast<const char*>(&length), sizeof length).append(value.value_or(""));
+}
+
+std::optional<std::string_view> VertexColumns::Rows::value(std::size_t row, std::size_t column) const noexcept {
+  for (std::string_view rest = rows_[row]; !rest.empty(); --column) {
+    std::uint32_t length = 0;
+    std::memcpy(&length, rest.data(), sizeof length);
+    rest.remove_prefix(sizeof length);
+    if (column == 0) return length == 0 ? std::nullopt : std::optional(rest.substr(0, length - 1));
+    rest.remove_prefix(std::max(length, 1U) - 1);
+  }
+  return std::nullopt;
+}
+
+VertexColumns::VertexColumns(const core::Communicator& comm, std::vector<Column> columns, std::span<const GlobalId> ids,
+                             const StringPack& rows)
+    : columns_(std::move(columns)) {
+  std::vector<int> keepers;
+  for (const GlobalId id : ids) keepers.push_back(rank_with_row(id, comm));
+  const Routes routes(keepers, comm.size());
+  core::ThreadTeam alone(1);
+  const auto row_at = [&](std::size_t i) { return rows[routes.items[i]]; };
+  rows_ = exchange_strings(comm, StringPack::of(ids.size(), alone, row_at), routes.counts).strings;
+  std::vector<GlobalId> sent;
+  for (const std::size_t item : routes.items) sent.push_back(ids[item]);
+  for (const GlobalId id : exchange_values(comm, sent, routes.counts)) index_.emplace_back(id, index_.size());
+  std::ranges::sort(index_);
+  const auto twice = std::ranges::adjacent_find(index_, {}, &std::pair<GlobalId, std::size_t>::first);
+  repeated_ = GlobalId{
+      core::all_reduce_value(comm, number(twice == index_.end() ? kNoVertex : twice->first), core::Reduce::min)};
+}
+
+VertexColumns::Rows VertexColumns::rows_of(const core::Communicator& comm, std::span<const GlobalId> ids,
+                                           core::ThreadTeam& team) const {
+  const auto row_of = [&](GlobalId id) {
+    const auto found = std::ranges::lower_bound(index_, id, {}, &std::pair<GlobalId, std::size_t>::first);
+    return found != index_.end() && found->first == id ? rows_[found->second] : "";
+  };
+  return Rows(fetch_strings(
+      comm, ids, team, [&](GlobalId id) { return rank_with_row(id, comm); }, row_of));
+}
+
+} // namespace pregel

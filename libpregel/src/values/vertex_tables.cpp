@@ -1,0 +1,120 @@
+#include "pregel/values/vertex_tables.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <sstream>
+
+#include "core/files/file_list.hpp"
+#include "core/files/input_files.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/reading/table_record.hpp"
+#include "formats/reading.hpp"
+#include "graph/string_exchange.hpp"
+#include "vertex_ids.hpp"
+
+namespace pregel {
+namespace {
+
+bool is_regular(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_regular_file(path, error);
+}
+
+/// Local.
+bool is_table(const std::string& path) {
+  if (core::names_parts(path)) return true;
+  if (!is_regular(path)) return false;
+  const std::string bytes = TextHead(path).first_bytes(kSignatureBytes);
+  return tables::begins_parquet(bytes) || tables::begins_arrow(bytes) || tables::has_ending(path, ".csv") ||
+         tables::has_ending(path, ".tsv");
+}
+
+} // namespace
+
+VertexColumns read_vertex_columns(const core::Communicator& comm, const std::string& path,
+                                  const std::vector<std::string>& columns, const NameDirectory* names) {
+  using tables::Content;
+  const tables::Table table = open_vertex_table(comm, path, columns, has_text_ids(names));
+  tables::Scan scan{.columns = {id_column_of(table)}, .roles = {"vertex"}};
+  std::vector<VertexColumns::Column> kept;
+  for (std::size_t i = 1; i < columns.size(); ++i) {
+    const std::size_t position = scan.columns.emplace_back(table.position_of(columns[i]));
+    table.require_content(position, {Content::text, Content::integer, Content::real, Content::boolean, Content::time},
+                          "carried into a result");
+    kept.push_back({table.layout().columns[position].name, table.layout().columns[position].type});
+  }
+  VertexIds vertices(names);
+  StringPack rows;
+  std::vector<tables::Place> places;
+  std::vector<int> is_binary(kept.size());
+  std::string packed, scratch;
+  scan.take = [&](int, const tables::Batch& batch) {
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      if (is_missing(batch.at(row, 0))) continue; // the graph's reader has refused or counted it
+      vertices.add(batch, row, 0);
+      packed.clear();
+      for (std::size_t c = 0; c < kept.size(); ++c) {
+        const tables::Cell& cell = batch.at(row, c + 1);
+        VertexColumns::append_value(packed, cell.is_null() ? std::nullopt : std::optional(text_of(cell, scratch)));
+        if (kept[c].type.empty() && cell.is_text() && !tables::is_utf8(cell.text())) is_binary[c] = 1;
+      }
+      rows.add(packed);
+      places.push_back(batch.places[row]);
+    }
+  };
+  core::ThreadTeam team(1);
+  table.scan(team, scan);
+  core::all_reduce(comm, std::span(is_binary), core::Reduce::max);
+  for (std::size_t c = 0; c < kept.size(); ++c) kept[c].type = is_binary[c] != 0 ? "binary" : kept[c].type;
+
+  const std::vector<GlobalId> ids = vertices.resolve(comm);
+  VertexColumns found(comm, std::move(kept), ids, rows);
+  const auto first = static_cast<std::size_t>(std::ranges::find(ids, found.repeated()) - ids.begin());
+  const bool is_here = found.repeated() != kNoVertex && first < ids.size();
+  table.refuse_first(is_here ? std::optional(tables::Fault{
+                                   places[first], in_quotes(vertices.word(first)) + " is listed more than once"})
+                             : std::nullopt);
+  return found;
+}
+
+std::optional<std::vector<std::string>> read_vertex_ids(const core::Communicator& comm, const std::string& path,
+                                                        bool names) {
+  if (!core::broadcast_value(comm, core::agree(comm, [&] { return comm.rank() == 0 && is_table(path); }), 0))
+    return std::nullopt;
+  const tables::Table table(comm,
+                            {.name = path, .keys = 1, .names = names, .usually_headed = !names, .content = "vertices"},
+                            comm.rank() == 0);
+  StringPack words;
+  std::string scratch;
+  const auto take = [&](int, const tables::Batch& batch) {
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      const std::string_view word = name_at(batch, row, 0, scratch);
+      words.add(names ? word : core::trimmed(word));
+    }
+  };
+  core::ThreadTeam team(1);
+  table.scan(team, {.columns = {id_column_of(table)}, .roles = {"vertex"}, .take = take});
+  words = gather_strings(comm, words);
+  std::vector<std::string> all(words.size());
+  for (std::size_t i = 0; i < all.size(); ++i) all[i] = words[i];
+  return all;
+}
+
+std::vector<std::string> read_small_text(const std::string& path) {
+  std::vector<std::string> lines;
+  if (is_regular(path)) {
+    TextHead head(path);
+    require_text(head, path);
+    while (std::optional<HeadLine> line = head.next()) lines.push_back(std::move(line->text));
+    return lines;
+  }
+  std::istringstream text(core::read_small_file(path));
+  for (std::string line; std::getline(text, line);) {
+    if (lines.empty() && line.starts_with(core::kByteOrderMark)) line.erase(0, core::kByteOrderMark.size());
+    if (line.ends_with('\r')) line.pop_back();
+    lines.push_back(line);
+  }
+  return lines;
+}
+
+} // namespace pregel

@@ -1,0 +1,40 @@
+// From the rank that has parsed a row to the ranks whose workers it belongs to. A source is read in rounds, each rank a
+// piece behind that of the rank before it, so the rows can be numbered as they come and no rank holds many others'.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "core/mpi/communicator.hpp"
+#include "data/part.hpp"
+
+namespace ps {
+
+template <class T>
+class RowDealer {
+ public:
+  /// Rows go to `part`. The arguments must outlive the dealer. Collective.
+  RowDealer(const core::Communicator& comm, const DataOptions& options, const WorkerRows& rows, bool sparse,
+            Part<T>& part);
+
+  /// Where this rank appends the rows of a round. Throws tables::Enough when DataOptions::max_rows are there. Local.
+  [[nodiscard]] Examples<T>& next_row();
+  /// Deals them. Returns whether more rows are wanted. Collective.
+  [[nodiscard]] bool end_round();
+
+ private:
+  void pack_row(std::size_t row, std::size_t worker, std::vector<std::byte>& bytes) const;
+  [[nodiscard]] const std::byte* unpack_row(const std::byte* bytes);
+
+  const core::Communicator& comm_;
+  const DataOptions& options_;
+  const WorkerRows& rows_;
+  Part<T>& part_;
+  std::vector<std::vector<std::size_t>> ranks_; // of each worker
+  Examples<T> parsed_;
+};
+
+extern template class RowDealer<float>;
+extern template class RowDealer<double>;
+
+} // namespace ps

@@ -1,0 +1,18 @@
+file(GLOB superstep_tables_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
+if(SUPERSTEP_HAS_ARROW)
+  list(APPEND superstep_tables_sources src/columnar/reader.cpp src/columnar/types.cpp src/columnar/writer.cpp)
+else()
+  list(APPEND superstep_tables_sources src/columnar/without_arrow.cpp)
+endif()
+add_library(superstep_tables STATIC ${superstep_tables_sources})
+set_target_properties(superstep_tables PROPERTIES EXPORT_NAME tables)
+# What is in private/ is for the project's other libraries, and is not installed.
+target_include_directories(superstep_tables
+  PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/private>
+    $<INSTALL_INTERFACE:include>
+  PRIVATE src)
+target_link_libraries(superstep_tables PUBLIC superstep_core PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
+if(SUPERSTEP_HAS_ARROW)
+  target_link_libraries(superstep_tables PRIVATE Arrow::arrow_shared Parquet::parquet_shared)
+endif()
+superstep_unity(superstep_tables COLD "src/(layout|header_line|column_names|output|table|text_head)\\.cpp" GROUPS columnar/ src/)

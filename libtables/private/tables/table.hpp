@@ -1,0 +1,180 @@
+// A table in any form, read by all ranks together: delimited text, lists with blanks between their columns, Parquet and
+// Arrow IPC; one file, or the parts of a folder, a pattern or a list (core/files/file_list.hpp).
+//
+//   const tables::Table table(comm, {.name = "pairs/"});
+//   table.scan(team, {.columns = {table.position_of("left")}, .take = [&](int thread, const tables::Batch& batch) { … }});
+//
+// Each byte range, compressed file and row group is read by one rank, and only the columns asked for are converted.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/mpi/communicator.hpp"
+#include "core/threads/thread_team.hpp"
+#include "tables/cell.hpp"
+#include "tables/text_lines.hpp"
+
+namespace tables {
+
+/// Where a row is; places ascend through the parts of a table.
+using Place = std::uint64_t;
+
+/// Thrown by whoever takes rows or lines, for one that is refused. The first of a table becomes an InputError with file
+/// and line on all ranks.
+struct Fault {
+  Place place = 0;
+  std::string reason;
+};
+/// Thrown by whoever takes rows or lines, and needs no more of them.
+struct Enough {};
+
+/// How text is divided into columns.
+enum class Dialect {
+  by_name,  ///< delimited if the name ends in .csv or .tsv, or a separator is given; else as the first lines show
+  list,     ///< by blanks and tabs; lines may have further columns
+  delimited ///< by one separator, with quotes; all lines have as many columns
+};
+
+/// A table, and what helps to make out the layout of text.
+struct Source {
+  std::string name;
+  Dialect dialect = Dialect::by_name;
+  TableHeader header = TableHeader::automatic;
+  char separator = '\0'; ///< a blank stands for any number of blanks and tabs; 0: told by the first lines
+  std::vector<std::string> chosen = {}; ///< columns that the user asks for, by name or by number from 1; keys first
+  std::size_t keys = 0;                 ///< so many columns, the first unless chosen, hold ids
+  bool names = false;                   ///< ids are names
+  bool usually_headed = true;           ///< else only usual names of columns make a header
+  bool quoted_lists = false;         ///< fields of a list may always stand in quotes; else if the first lines show it
+  bool trims = false;                ///< blanks around a field never belong to it
+  std::string_view content = "rows"; ///< for messages
+  TextLimits limits = {};
+};
+
+/// What a column can hold.
+enum class Content { unknown, text, integer, real, boolean, time, unsupported };
+
+struct Column {
+  std::string name;                   ///< "1", "2", … where nothing names it
+  std::string type = {};              ///< as Arrow calls it; empty in text files
+  Content content = Content::unknown; ///< unknown in text files
+  bool from_folders = false;          ///< its values are in the names of folders, as day=7
+};
+
+/// What is known of a table once it is open; the same on all ranks.
+struct Layout {
+  std::vector<Column> columns;
+  bool is_columnar = false;                          ///< Parquet or Arrow
+  bool is_list = false;                              ///< `columns` are those of its first line
+  bool has_header = false;                           ///< or columns have names by themselves
+  std::uint64_t line = 1;                            ///< of the header, or of the first record
+  std::vector<std::vector<std::string>> sample = {}; ///< the first records of text
+  std::vector<std::string> comments = {};            ///< the lines before them, empty ones too
+  std::string guessed = {}; ///< what the user did not say, as "comma-separated, headed by line 1"
+  std::string doubt = {};   ///< another reading that is likely, and the option that gives it
+  std::size_t parts = 1;
+  std::uint64_t rows = 0; ///< of a columnar table, about
+};
+
+/// Some rows with the columns of a Scan. Valid during the call that gets it.
+class Batch {
+ public:
+  /// `labels` begin the messages about each column.
+  explicit Batch(std::span<const std::string> labels) : labels_(labels) {}
+
+  [[nodiscard]] std::size_t size() const noexcept { return places.size(); }
+  /// An empty field of text is null.
+  [[nodiscard]] const Cell& at(std::size_t row, std::size_t column) const noexcept {
+    return cells[row * labels_.size() + column];
+  }
+  /// Throws a Fault.
+  [[noreturn]] void refuse(std::size_t row, std::size_t column, const std::string& reason) const;
+  /// The cell as a number, or a Fault; `what` is "weight" or the like.
+  [[nodiscard]] double real(std::size_t row, std::size_t column, std::string_view what,
+                            bool may_be_infinite = false) const;
+  /// The cell by time_in(), or a Fault.
+  [[nodiscard]] Ticks time(std::size_t row, std::size_t column) const;
+
+  std::vector<Cell> cells;           ///< row by row
+  std::vector<Place> places;         ///< ascending
+  std::vector<std::uint32_t> widths; ///< of a list: how many fields each line has
+  bool is_of_lines = false;          ///< so no cell has a line break or a zero byte
+
+ private:
+  std::span<const std::string> labels_;
+};
+
+/// One pass over a table.
+struct Scan {
+  std::vector<std::size_t> columns;    ///< positions in Layout::columns; in a list they may lie beyond
+  std::vector<std::string> roles = {}; ///< of the first columns, for messages: a line of a list must have these
+  std::string where = {};              ///< only rows that meet it are taken (filter.hpp)
+  /// On any thread of the team, each with its rows in ascending order. It must not communicate.
+  std::function<void(int thread, const Batch&)> take = {};
+  /// If set, gets the lines of a list instead, where it can read them: the fast path for plain numbers.
+  BlockParser take_lines = {};
+  /// If set, the table is read in rounds of about a MiB, a row group or a compressed part for each thread, in the order
+  /// of ranks and threads. Called on all ranks after each, so it may communicate; false ends the scan.
+  std::function<bool()> after_round = {};
+};
+
+class Parts;
+struct TextLayout;
+
+/// Functions are collective unless marked Local; errors are InputError on all ranks. `comm` must outlive the table.
+class Table {
+ public:
+  /// Lists the parts, and looks at their first lines or their metadata. A rank that passes false for `reads` opens no
+  /// file and gets no rows; some rank must read.
+  Table(const core::Communicator& comm, Source source, bool reads = true);
+
+  [[nodiscard]] const Layout& layout() const noexcept { return layout_; } ///< Local.
+  [[nodiscard]] const Source& source() const noexcept { return source_; } ///< Local.
+  /// Of the column of this name, or of this number from 1 if none has the name. Local, and alike on all ranks.
+  [[nodiscard]] std::size_t position_of(const std::string& wanted) const;
+  /// Refuses a column of a columnar table that holds none of `contents`; `what` is "an id" or the like. Local.
+  void require_content(std::size_t column, std::initializer_list<Content> contents, std::string_view what) const;
+  /// Throws for the header. Local, and alike on all ranks.
+  [[noreturn]] void refuse(const std::string& reason) const;
+
+  void scan(core::ThreadTeam& team, const Scan& scan) const;
+  /// Throws for the first of the ranks' faults, if there is one.
+  void refuse_first(const std::optional<Fault>& fault) const;
+
+ private:
+  void add_folder_columns();
+
+  Source source_;
+  std::shared_ptr<const Parts> parts_;
+  std::shared_ptr<const TextLayout> text_; // null for a columnar table
+  Layout layout_;
+};
+
+/// Has the lines of all parts of a text parsed as they are, for formats that are no tables. Rounds and errors are those
+/// of a Scan. `parse` throws a Fault for a bad line. Collective.
+void read_text_parts(const core::Communicator& comm, const std::string& name, bool reads, core::ThreadTeam& team,
+                     const std::function<void(int thread, Place, std::string_view lines)>& parse,
+                     const std::function<bool()>& after_round);
+/// Table::refuse_first() for the table or text `name`, which is opened again. Collective.
+void refuse_first(const core::Communicator& comm, const std::string& name, const std::optional<Fault>& fault,
+                  bool reads = true);
+
+/// The first of the files of `name` that is not empty, else the first. Local.
+[[nodiscard]] std::string first_part(const std::string& name);
+/// Whether the first bytes of a file are those of Parquet, and those of an Arrow IPC file or stream. Local.
+[[nodiscard]] bool begins_parquet(std::string_view bytes);
+[[nodiscard]] bool begins_arrow(std::string_view bytes);
+/// Whether a file is neither of these, nor compressed. Local.
+[[nodiscard]] bool is_plain_text(const std::string& path);
+/// Whether the name ends so, in capitals or not, before the ending of a compression. Local.
+[[nodiscard]] bool has_ending(std::string_view name, std::string_view ending);
+
+} // namespace tables

@@ -1,0 +1,63 @@
+// Collects the rows that one thread reads, and hands them to the Scan in batches.
+#pragma once
+
+#include <cstddef>
+#include <memory_resource>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tables/filter.hpp"
+#include "tables/table.hpp"
+
+namespace tables {
+
+/// A Scan, made ready for its table. The same for all threads.
+struct ScanPlan {
+  const Scan& scan;
+  const Layout& layout;
+  const std::string& name;             ///< of the table
+  std::vector<std::size_t> columns{};  ///< those of the scan, then one for each comparison
+  std::vector<std::string> labels{};   ///< of these
+  std::vector<Comparison> condition{}; ///< of Scan::where
+};
+
+/// All members are local.
+class BatchBuilder {
+ public:
+  BatchBuilder(const ScanPlan& plan, int thread);
+
+  [[nodiscard]] const ScanPlan& plan() const noexcept { return plan_; }
+  /// The next rows are of this file.
+  void begin_part(const std::string& path);
+  /// Rows that fit into a batch.
+  [[nodiscard]] std::size_t capacity() const noexcept { return capacity_; }
+  [[nodiscard]] bool is_full() const noexcept { return batch_.size() >= capacity_; }
+  /// Adds rows at consecutive places, and returns their cells, which are null.
+  [[nodiscard]] Cell* add_rows(Place first, std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i) batch_.places.push_back(first + i);
+    batch_.cells.resize(batch_.size() * plan_.columns.size());
+    return batch_.cells.data() + (batch_.size() - count) * plan_.columns.size();
+  }
+  void set_width(std::size_t fields) { batch_.widths.push_back(static_cast<std::uint32_t>(fields)); }
+  void drop_last_row();
+  /// A copy that lives as long as the batch.
+  [[nodiscard]] std::string_view keep(std::string_view text);
+  /// Has the rows taken that meet the condition.
+  void flush();
+
+ private:
+  void filter();
+  void take();
+
+  const ScanPlan& plan_;
+  int thread_;
+  std::size_t capacity_;
+  Batch batch_;
+  std::pmr::monotonic_buffer_resource texts_;
+  const std::string* path_ = nullptr;
+  std::vector<std::pair<std::size_t, std::string>> constants_; // from the names of folders, by position in a row
+};
+
+} // namespace tables

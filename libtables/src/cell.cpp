@@ -1,0 +1,206 @@
+#include "tables/cell.hpp"
+
+#include <array>
+#include <bit>
+#include <charconv>
+#include <chrono>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/reading/table_record.hpp"
+#include "tables/fields.hpp"
+
+namespace tables {
+namespace {
+
+using Kind = Cell::Kind;
+
+constexpr Ticks kTicksADay = 86'400 * kTicksAUnit;
+
+/// Takes the parts of a time from the front of a text.
+class TimeText {
+ public:
+  explicit TimeText(std::string_view text) : rest_(text) {}
+
+  [[nodiscard]] bool good() const noexcept { return good_ && rest_.empty(); }
+  /// Whether the next character is one of `signs`.
+  bool take(std::string_view signs) noexcept {
+    const bool found = !rest_.empty() && signs.find(rest_.front()) != std::string_view::npos;
+    rest_.remove_prefix(found ? 1 : 0);
+    return found;
+  }
+  void require(std::string_view signs) noexcept { good_ = take(signs) && good_; }
+  [[nodiscard]] bool has_digit() const noexcept { return !rest_.empty() && rest_[0] >= '0' && rest_[0] <= '9'; }
+  int number(int digits, int most) noexcept {
+    int value = 0;
+    for (; digits > 0 && has_digit(); --digits, rest_.remove_prefix(1)) value = 10 * value + (rest_[0] - '0');
+    good_ = good_ && digits == 0 && value <= most;
+    return value;
+  }
+
+  /// hh:mm[:ss[.fraction]]
+  Ticks clock() noexcept {
+    const int hours = number(2, 24);
+    require(":");
+    const int minutes = 60 * hours + number(2, 59);
+    Ticks ticks = (60 * minutes + (take(":") ? number(2, 60) : 0)) * kTicksAUnit;
+    if (!take(".,")) return ticks;
+    for (Ticks unit = kTicksAUnit / 10; has_digit(); unit /= 10) ticks += number(1, 9) * unit;
+    return ticks;
+  }
+  /// What the zone is ahead of UTC: nothing, Z, UTC, or a sign and hh[[:]mm].
+  Ticks zone() noexcept {
+    take(" ");
+    if (rest_ == "UTC") rest_ = {};
+    const bool behind = take("-");
+    if (!behind && !take("+")) return take("Zz"), 0;
+    const int hours = number(2, 23), minutes = 60 * hours + (take(":") || has_digit() ? number(2, 59) : 0);
+    return (behind ? -60 : 60) * kTicksAUnit * minutes;
+  }
+
+ private:
+  std::string_view rest_;
+  bool good_ = true;
+};
+
+std::optional<Ticks> parse_instant(std::string_view text) noexcept {
+  TimeText parts(text);
+  const std::chrono::year year{parts.number(4, 9999)};
+  parts.require("-");
+  const int month = parts.number(2, 12);
+  parts.require("-");
+  const std::chrono::year_month_day date = year / month / parts.number(2, 31);
+  if (!date.ok()) return std::nullopt;
+  Ticks ticks = std::chrono::sys_days(date).time_since_epoch().count() * kTicksADay;
+  if (parts.take("Tt ")) {
+    ticks += parts.clock();
+    ticks -= parts.zone();
+  }
+  return parts.good() ? std::optional(ticks) : std::nullopt;
+}
+
+std::string text_of_instant(Ticks ticks, Kind kind) {
+  const Ticks clock = (ticks % kTicksADay + kTicksADay) % kTicksADay;
+  const std::chrono::days days(static_cast<std::chrono::days::rep>((ticks - clock) / kTicksADay));
+  const std::chrono::year_month_day date{std::chrono::sys_days(days)};
+  std::string text = fmt::format("{:04}-{:02}-{:02}", int{date.year()}, unsigned{date.month()}, unsigned{date.day()});
+  if (kind == Kind::date) return text;
+  const auto seconds = static_cast<int>(clock / kTicksAUnit);
+  const std::string fraction = fmt::format(".{:09}", static_cast<int>(clock % kTicksAUnit));
+  return fmt::format("{}T{:02}:{:02}:{:02}{}{}", text, seconds / 3600, seconds / 60 % 60, seconds % 60,
+                     fraction.substr(0, fraction.find_last_not_of(".0") + 1), kind == Kind::zoned_time ? "Z" : "");
+}
+
+/// Digits, a point and digits, 15 at most: numerator and power of ten are exact doubles, so one division rounds once.
+bool parse_short_real(std::string_view text, double& value) noexcept {
+  constexpr std::array kPowers{1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14};
+  const bool negative = text.starts_with('-');
+  text.remove_prefix(negative ? 1 : 0);
+  if (text.empty() || text.size() > kPowers.size() || text == ".") return false;
+  std::int64_t digits = 0;
+  std::size_t point = text.size();
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] >= '0' && text[i] <= '9')
+      digits = 10 * digits + (text[i] - '0');
+    else if (text[i] == '.' && point == text.size())
+      point = i;
+    else
+      return false;
+  }
+  value = static_cast<double>(digits) / kPowers[point == text.size() ? 0 : text.size() - point - 1];
+  if (negative) value = -value;
+  return true;
+}
+
+} // namespace
+
+std::optional<Integer> integer_in(const Cell& cell) noexcept {
+  if (cell.kind == Kind::integer) return cell.integer;
+  if (cell.kind == Kind::natural) return cell.natural;
+  if (!cell.is_text()) return std::nullopt;
+  std::string_view text = core::trimmed(cell.text());
+  const bool negative = text.starts_with('-');
+  text.remove_prefix(negative ? 1 : 0);
+  std::uint64_t value = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  if (negative && value > std::uint64_t{1} << 63U) return std::nullopt;
+  return negative ? -Integer{value} : Integer{value};
+}
+
+std::optional<double> real_in(const Cell& cell) noexcept {
+  double value = 0;
+  switch (cell.kind) {
+    case Kind::integer: return static_cast<double>(cell.integer);
+    case Kind::natural: return static_cast<double>(cell.natural);
+    case Kind::real:
+    case Kind::single: return std::isnan(cell.real) ? std::nullopt : std::optional(cell.real);
+    case Kind::text:
+      if (parse_short_real(cell.text(), value) || parse_real(core::trimmed(cell.text()), value)) return value;
+      [[fallthrough]];
+    default: return std::nullopt;
+  }
+}
+
+std::optional<bool> truth_in(const Cell& cell) {
+  if (cell.kind == Kind::boolean) return cell.integer != 0;
+  const std::string word = cell.is_text() ? lower_case(core::trimmed(cell.text()).substr(0, 6)) : "";
+  return word == "true" || word == "false" ? std::optional(word == "true") : std::nullopt;
+}
+
+std::optional<Ticks> instant_in(const Cell& cell) noexcept {
+  if (cell.kind == Kind::date) return cell.integer * kTicksADay;
+  if (cell.kind == Kind::time || cell.kind == Kind::zoned_time) return Ticks{cell.integer} * cell.size;
+  return cell.is_text() ? parse_instant(core::trimmed(cell.text())) : std::nullopt;
+}
+
+std::optional<Ticks> time_in(const Cell& cell) {
+  const std::optional<double> number = real_in(cell);
+  if (!number) return instant_in(cell);
+  if (std::abs(*number) > 1e27) return std::nullopt;
+  std::string scratch;
+  std::string_view text = core::trimmed(text_of(cell, scratch));
+  if (text.find_first_not_of("+-.0123456789") != std::string_view::npos)
+    text = scratch = fmt::format("{:.9f}", *number);
+  const std::size_t point = std::min(text.find('.'), text.size());
+  Ticks ticks = 0;
+  for (std::size_t i = text.find_first_not_of("+-"); i <= point + 9; ++i)
+    if (i != point) ticks = 10 * ticks + (i < text.size() ? text[i] - '0' : 0);
+  return *number < 0 ? -ticks : ticks;
+}
+
+std::string_view text_of(const Cell& cell, std::string& scratch) {
+  switch (cell.kind) {
+    case Kind::null: return "";
+    case Kind::text: return cell.text();
+    case Kind::integer: return scratch = fmt::to_string(cell.integer);
+    case Kind::natural: return scratch = fmt::to_string(cell.natural);
+    case Kind::real: return scratch = fmt::to_string(cell.real);
+    case Kind::single: return scratch = fmt::to_string(static_cast<float>(cell.real));
+    case Kind::boolean: return cell.integer != 0 ? "true" : "false";
+    default: return scratch = text_of_instant(instant_in(cell).value_or(0), cell.kind);
+  }
+}
+
+bool is_utf8(std::string_view text) noexcept {
+  unsigned char all = 0;
+  for (const char c : text) all |= static_cast<unsigned char>(c);
+  for (std::size_t i = 0; all >= 0x80 && i < text.size();) {
+    const auto first = static_cast<unsigned char>(text[i++]);
+    if (first < 0x80) continue;
+    const auto more = static_cast<unsigned>(std::countl_one(first)) - 1;
+    if (more == 0 || more > 3 || i + more > text.size()) return false;
+    unsigned code = first & (0x3fU >> more);
+    for (const char c : text.substr(std::exchange(i, i + more), more)) {
+      if ((static_cast<unsigned char>(c) & 0xc0U) != 0x80) return false;
+      code = code << 6U | (static_cast<unsigned char>(c) & 0x3fU);
+    }
+    constexpr std::array<unsigned, 3> kLeast{0x80, 0x800, 0x10000};
+    if (code < kLeast[more - 1] || code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) return false;
+  }
+  return true;
+}
+
+} // namespace tables

@@ -1,0 +1,250 @@
+#include "types.hpp"
+
+#include <array>
+#include <charconv>
+#include <limits>
+
+#include <arrow/array.h>
+#include <arrow/builder.h>
+#include <arrow/extension/uuid.h>
+#include <arrow/type.h>
+#include <arrow/util/decimal.h>
+
+namespace tables {
+namespace {
+
+using arrow::Type;
+using CellKind = Cell::Kind;
+
+constexpr std::array kTimeUnits{arrow::TimeUnit::SECOND, arrow::TimeUnit::MILLI, arrow::TimeUnit::MICRO,
+                                arrow::TimeUnit::NANO};
+
+std::uint32_t nanoseconds_in(const arrow::DataType& timestamp) {
+  constexpr std::array<std::uint32_t, 4> kNanoseconds{1'000'000'000, 1'000'000, 1'000, 1};
+  return kNanoseconds[static_cast<const arrow::TimestampType&>(timestamp).unit()];
+}
+
+bool is_uuid(const arrow::DataType& type) {
+  return type.id() == Type::EXTENSION &&
+         static_cast<const arrow::ExtensionType&>(type).extension_name() == "arrow.uuid";
+}
+
+/// Calls visit(an object of the type's class) for integers and reals; false for other types.
+template <class Visit>
+bool visit_number(Type::type id, const Visit& visit) {
+  const auto tried = [&]<class... Types>() { return ((id == Types::type_id && (visit(Types()), true)) || ...); };
+  return tried.template
+  operator()<arrow::Int8Type, arrow::Int16Type, arrow::Int32Type, arrow::Int64Type, arrow::UInt8Type, arrow::UInt16Type,
+             arrow::UInt32Type, arrow::UInt64Type, arrow::FloatType, arrow::DoubleType>();
+}
+
+template <class T>
+Cell cell_of(T number) noexcept {
+  if constexpr (std::is_floating_point_v<T>)
+    return Cell::of_real(number, sizeof(T) == sizeof(float) ? CellKind::single : CellKind::real);
+  else if constexpr (std::is_signed_v<T>)
+    return Cell::of_integer(number);
+  else
+    return Cell::of_natural(number);
+}
+
+void write_hex(std::string_view bytes, bool as_uuid, std::string& text) {
+  constexpr std::string_view kHex = "0123456789abcdef";
+  text.resize(2 * bytes.size() + (as_uuid ? 4 : 0));
+  char* p = text.data();
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    if (as_uuid && i >= 4 && i <= 10 && i % 2 == 0) *p++ = '-';
+    *p++ = kHex[static_cast<unsigned char>(bytes[i]) >> 4U];
+    *p++ = kHex[static_cast<unsigned char>(bytes[i]) & 15U];
+  }
+}
+
+/// False unless `text` has `bytes.size()` pairs of hexadecimal digits, and hyphens.
+bool read_hex(std::string_view text, std::string& bytes) {
+  const char *p = text.data(), *const end = p + text.size();
+  for (char& byte : bytes) {
+    if (p != end && *p == '-') ++p;
+    std::uint8_t value = 0;
+    if (end - p < 2 || std::from_chars(p, p + 2, value, 16).ptr != p + 2) return false;
+    byte = static_cast<char>(value);
+    p += 2;
+  }
+  return p == end;
+}
+
+/// The digits of `unscaled`, an integer, with a point before the last `scale` ones.
+std::string decimal_text(std::string unscaled, int scale) {
+  if (scale <= 0) return unscaled.append(static_cast<std::size_t>(-scale), '0');
+  const std::size_t sign = unscaled.starts_with('-') ? 1 : 0, fraction = static_cast<std::size_t>(scale);
+  if (unscaled.size() - sign <= fraction) unscaled.insert(sign, fraction + 1 + sign - unscaled.size(), '0');
+  return unscaled.insert(unscaled.size() - fraction, ".");
+}
+
+[[noreturn]] void refuse_cell(const Cell& cell, const arrow::DataType& type) {
+  std::string scratch;
+  throw std::runtime_error(in_quotes(text_of(cell, scratch)) + " does not fit the column's type, " + type.ToString());
+}
+
+} // namespace
+
+Column column_of(const arrow::Field& field) {
+  const arrow::DataType& type = *field.type();
+  const auto column = [&](Content content, const std::string& name = "") {
+    return Column{field.name(), name.empty() ? type.ToString() : name, content};
+  };
+  if (is_uuid(type)) return column(Content::text, "uuid");
+  if (arrow::is_integer(type.id())) return column(Content::integer);
+  switch (type.id()) {
+    case Type::DICTIONARY:
+      return column_of(*field.WithType(static_cast<const arrow::DictionaryType&>(type).value_type()));
+    case Type::EXTENSION:
+      return column_of(*field.WithType(static_cast<const arrow::ExtensionType&>(type).storage_type()));
+    case Type::NA: return column(Content::unknown);
+    case Type::BOOL: return column(Content::boolean);
+    case Type::FLOAT:
+    case Type::DOUBLE: return column(Content::real);
+    case Type::DECIMAL128:
+      return column(static_cast<const arrow::DecimalType&>(type).scale() == 0 ? Content::integer : Content::real);
+    case Type::STRING:
+    case Type::LARGE_STRING:
+    case Type::STRING_VIEW: return column(Content::text, "string");
+    case Type::BINARY:
+    case Type::LARGE_BINARY:
+    case Type::BINARY_VIEW: return column(Content::text, "binary");
+    case Type::FIXED_SIZE_BINARY: return column(Content::text);
+    case Type::DATE32:
+    case Type::DATE64: return column(Content::time, arrow::date32()->ToString());
+    case Type::TIMESTAMP: return column(Content::time);
+    default: return column(Content::unsupported);
+  }
+}
+
+std::shared_ptr<arrow::DataType> type_named(const std::string& name) {
+  if (name == "uuid") return arrow::extension::uuid();
+  arrow::DataTypeVector known = arrow::NumericTypes();
+  known.insert(known.end(), {arrow::boolean(), arrow::binary(), arrow::date32()});
+  const auto number_after = [&](std::size_t position) { return std::stoi(name.substr(position + 1)); };
+  if (name.starts_with("fixed_size_binary[")) known.push_back(arrow::fixed_size_binary(number_after(name.find('['))));
+  if (name.starts_with("decimal128("))
+    known.push_back(arrow::decimal128(number_after(name.find('(')), number_after(name.find(','))));
+  const std::size_t zone = name.find("tz=");
+  for (const arrow::TimeUnit::type unit : kTimeUnits)
+    known.push_back(
+        arrow::timestamp(unit, zone == std::string::npos ? "" : name.substr(zone + 3, name.size() - zone - 4)));
+  const auto found = std::ranges::find(known, name, [](const auto& type) { return type->ToString(); });
+  return found == known.end() ? arrow::utf8() : *found;
+}
+
+void to_cells(const arrow::Array& array, std::int64_t first, std::size_t count, Cell* cells, std::size_t stride,
+              BatchBuilder& texts) {
+  const bool as_uuid = is_uuid(*array.type());
+  const arrow::Array& stored =
+      array.type_id() == Type::EXTENSION ? *static_cast<const arrow::ExtensionArray&>(array).storage() : array;
+  const auto fill = [&]<class Array>(const auto& cell_at) {
+    const auto& typed = static_cast<const Array&>(stored);
+    for (std::size_t i = 0; i < count; ++i)
+      if (const std::int64_t row = first + static_cast<std::int64_t>(i); !typed.IsNull(row))
+        cells[i * stride] = cell_at(typed, row);
+  };
+  const auto text = [](const auto& typed, std::int64_t row) { return Cell::of_text(typed.GetView(row)); };
+  const auto integer = [](CellKind kind, std::uint32_t unit = 0, std::int64_t divisor = 1) {
+    return
+        [=](const auto& typed, std::int64_t row) { return Cell::of_integer(typed.Value(row) / divisor, kind, unit); };
+  };
+  std::string scratch;
+  const auto hex = [&](const arrow::FixedSizeBinaryArray& typed, std::int64_t row) {
+    write_hex(typed.GetView(row), as_uuid, scratch);
+    return Cell::of_text(texts.keep(scratch));
+  };
+  const auto decimal = [&](const arrow::Decimal128Array& typed, std::int64_t row) {
+    const int scale = static_cast<const arrow::DecimalType&>(*typed.type()).scale();
+    return Cell::of_text(texts.keep(decimal_text(arrow::Decimal128(typed.GetValue(row)).ToIntegerString(), scale)));
+  };
+  const auto entry = [&](const arrow::DictionaryArray& typed, std::int64_t row) {
+    Cell cell;
+    to_cells(*typed.dictionary(), typed.GetValueIndex(row), 1, &cell, 1, texts);
+    return cell;
+  };
+  const auto fill_numbers = [&]<class T>(const T&) {
+    fill.template operator()<arrow::NumericArray<T>>(
+        [](const auto& typed, std::int64_t row) { return cell_of(typed.Value(row)); });
+  };
+  if (visit_number(stored.type_id(), fill_numbers)) return;
+  switch (stored.type_id()) {
+    case Type::STRING:
+    case Type::BINARY: return fill.operator()<arrow::BinaryArray>(text);
+    case Type::LARGE_STRING:
+    case Type::LARGE_BINARY: return fill.operator()<arrow::LargeBinaryArray>(text);
+    case Type::STRING_VIEW:
+    case Type::BINARY_VIEW: return fill.operator()<arrow::BinaryViewArray>(text);
+    case Type::FIXED_SIZE_BINARY: return fill.operator()<arrow::FixedSizeBinaryArray>(hex);
+    case Type::DECIMAL128: return fill.operator()<arrow::Decimal128Array>(decimal);
+    case Type::DICTIONARY: return fill.operator()<arrow::DictionaryArray>(entry);
+    case Type::BOOL: return fill.operator()<arrow::BooleanArray>(integer(CellKind::boolean));
+    case Type::DATE32: return fill.operator()<arrow::Date32Array>(integer(CellKind::date));
+    case Type::DATE64: return fill.operator()<arrow::Date64Array>(integer(CellKind::date, 0, 86'400'000));
+    case Type::TIMESTAMP: {
+      const bool has_zone = !static_cast<const arrow::TimestampType&>(*stored.type()).timezone().empty();
+      return fill.operator()<arrow::TimestampArray>(
+          integer(has_zone ? CellKind::zoned_time : CellKind::time, nanoseconds_in(*stored.type())));
+    }
+    default: return; // null; callers have refused all others
+  }
+}
+
+std::shared_ptr<arrow::Array> to_array(const std::shared_ptr<arrow::DataType>& type, std::span<const Cell> cells,
+                                       std::size_t stride) {
+  if (is_uuid(*type))
+    return arrow::ExtensionType::WrapArray(type, to_array(arrow::fixed_size_binary(16), cells, stride));
+  const std::unique_ptr<arrow::ArrayBuilder> builder = checked(arrow::MakeBuilder(type, pool()));
+  check(builder->Reserve(static_cast<std::int64_t>(cells.size() / stride + 1)));
+  // value_in(cell) gives nothing for a cell that does not fit.
+  const auto fill = [&]<class Builder>(const auto& value_in) {
+    auto& typed = static_cast<Builder&>(*builder);
+    for (std::size_t i = 0; i < cells.size(); i += stride) {
+      const auto value = cells[i].is_null() ? std::nullopt : value_in(cells[i]);
+      if (!value && !cells[i].is_null()) refuse_cell(cells[i], *type);
+      check(value ? typed.Append(*value) : typed.AppendNull());
+    }
+  };
+  const auto fill_numbers = [&]<class T>(const T&) {
+    using Number = T::c_type;
+    fill.template operator()<arrow::NumericBuilder<T>>([](const Cell& cell) -> std::optional<Number> {
+      if constexpr (std::is_floating_point_v<Number>) {
+        return static_cast<Number>(real_in(cell).value_or(std::numeric_limits<double>::quiet_NaN()));
+      } else {
+        const std::optional<Integer> value = integer_in(cell);
+        return value && static_cast<Number>(*value) == *value ? std::optional(static_cast<Number>(*value))
+                                                              : std::nullopt;
+      }
+    });
+  };
+  const auto in_units = [](Ticks unit) {
+    return [=](const Cell& cell) {
+      const std::optional<Ticks> ticks = instant_in(cell);
+      return ticks ? std::optional(static_cast<std::int64_t>(*ticks / unit)) : std::nullopt;
+    };
+  };
+  std::string scratch, bytes;
+  const auto text = [&](const Cell& cell) { return std::optional(text_of(cell, scratch)); };
+  const auto hex = [&](const Cell& cell) {
+    bytes.resize(static_cast<std::size_t>(type->byte_width()));
+    return read_hex(text_of(cell, scratch), bytes) ? std::optional<std::string_view>(bytes) : std::nullopt;
+  };
+  const auto decimal = [&](const Cell& cell) { // its text has all digits of the scale
+    return std::optional(checked(arrow::Decimal128::FromString(text_of(cell, scratch))));
+  };
+  if (!visit_number(type->id(), fill_numbers)) {
+    switch (type->id()) {
+      case Type::FIXED_SIZE_BINARY: fill.operator()<arrow::FixedSizeBinaryBuilder>(hex); break;
+      case Type::DECIMAL128: fill.operator()<arrow::Decimal128Builder>(decimal); break;
+      case Type::BOOL: fill.operator()<arrow::BooleanBuilder>(truth_in); break;
+      case Type::DATE32: fill.operator()<arrow::Date32Builder>(in_units(86'400 * kTicksAUnit)); break;
+      case Type::TIMESTAMP: fill.operator()<arrow::TimestampBuilder>(in_units(nanoseconds_in(*type))); break;
+      default: fill.operator()<arrow::BinaryBuilder>(text);
+    }
+  }
+  return checked(builder->Finish());
+}
+
+} // namespace tables

@@ -1,0 +1,164 @@
+#include "line_blocks.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <vector>
+
+#include "core/threads/interruption.hpp"
+
+namespace tables {
+namespace {
+
+/// Zeroed memory for `bytes` bytes of lines, a line end and the padding.
+[[nodiscard]] std::unique_ptr<char[]> make_line_buffer(std::size_t bytes) {
+  return std::make_unique<char[]>(bytes + 1 + kFieldPadding);
+}
+
+/// `begin` is what was read of the line.
+[[noreturn]] void refuse_long_line(Place place, std::string_view begin, const TextLimits& limits) {
+  if (begin.find('\0') != std::string_view::npos) throw Fault{place, kZeroByte};
+  throw Fault{place, "a line of more than " + std::to_string(limits.longest_line) + " bytes: is this a text file?"};
+}
+
+/// The lines of a block that begins at `position` of its file, without a byte order mark.
+[[nodiscard]] LineBlock block_at(Place file, std::uint64_t position, std::string_view lines) {
+  core::interruption_point();
+  const bool marked = position == 0 && lines.starts_with(core::kByteOrderMark);
+  const std::size_t skipped = marked ? core::kByteOrderMark.size() : 0;
+  return {file + position + skipped, lines.substr(skipped)};
+}
+
+/// Reads the lines that begin in one range, in order.
+class RangeReader {
+ public:
+  RangeReader(const core::InputFile& file, ByteRange range, const TextLimits& limits)
+      : file_(file),
+        range_(range),
+        limits_(limits),
+        capacity_(std::clamp<std::size_t>(limits.block_bytes, 1, limits.longest_line + 1)) {}
+
+  void read(Place file, const std::function<void(LineBlock)>& take) {
+    if (range_.begin == range_.end) return;
+    capacity_ = static_cast<std::size_t>(std::min<std::uint64_t>(capacity_, file_.size()));
+    buffer_ = make_line_buffer(capacity_);
+    std::uint64_t position = first_line();
+    while (position < range_.end) {
+      const std::size_t got = read_block(position);
+      const bool at_end = position + got == file_.size();
+      std::size_t length = whole_lines(got, range_.end - position, at_end);
+      if (length == 0) { // the line that begins here is longer than what was read
+        if (got > limits_.longest_line) refuse_long_line(file + position, {buffer_.get(), got}, limits_);
+        grow(got);
+        continue;
+      }
+      const std::uint64_t next = position + length;
+      if (buffer_[length - 1] != '\n') buffer_[length++] = '\n'; // the end of a file that has no newline there
+      take(block_at(file, position, {buffer_.get(), length}));
+      position = next;
+    }
+  }
+
+ private:
+  /// Where the first line that belongs to this range begins: after the first newline at or after begin-1.
+  [[nodiscard]] std::uint64_t first_line() {
+    if (range_.begin == 0) return 0;
+    std::size_t step = std::min<std::size_t>(capacity_, 4096);
+    for (std::uint64_t position = range_.begin - 1; position < range_.end - 1;) {
+      const auto count = static_cast<std::size_t>(std::min<std::uint64_t>(step, range_.end - 1 - position));
+      file_.read_at(buffer_.get(), count, position);
+      const auto* newline = static_cast<const char*>(std::memchr(buffer_.get(), '\n', count));
+      if (newline != nullptr) return position + static_cast<std::uint64_t>(newline - buffer_.get()) + 1;
+      position += count;
+      step = capacity_;
+    }
+    return range_.end;
+  }
+
+  /// Fills the buffer from `position`: not beyond the file, and beyond the range only by what its last line may need.
+  [[nodiscard]] std::size_t read_block(std::uint64_t position) {
+    const std::uint64_t wanted = std::min(range_.end - position + overhang_, file_.size() - position);
+    const auto count = static_cast<std::size_t>(std::min<std::uint64_t>(capacity_, wanted));
+    file_.read_at(buffer_.get(), count, position);
+    return count;
+  }
+
+  /// How many of the `got` bytes are whole lines that begin among the first `remaining` bytes. At the end of the file
+  /// the last line needs no newline.
+  [[nodiscard]] std::size_t whole_lines(std::size_t got, std::uint64_t remaining, bool at_end) const {
+    const char* const data = buffer_.get();
+    if (got >= remaining) {
+      const auto last = static_cast<std::size_t>(remaining) - 1; // the byte that the last line holds
+      const auto* newline = static_cast<const char*>(std::memchr(data + last, '\n', got - last));
+      if (newline != nullptr) return static_cast<std::size_t>(newline - data) + 1;
+      if (at_end) return got;
+    }
+    for (std::size_t length = got; length > 0; --length) {
+      if (data[length - 1] == '\n') return length;
+    }
+    return 0;
+  }
+
+  void grow(std::size_t got) {
+    overhang_ = got * 2;
+    if (capacity_ > got) return; // it was the overhang that was too short
+    capacity_ = std::min(capacity_ * 2, limits_.longest_line + 1);
+    buffer_ = make_line_buffer(capacity_);
+  }
+
+  const core::InputFile& file_;
+  const ByteRange range_;
+  const TextLimits& limits_;
+  std::size_t capacity_;
+  std::uint64_t overhang_ = 4096;
+  std::unique_ptr<char[]> buffer_;
+};
+
+} // namespace
+
+void read_range(const std::string& path, Place file, ByteRange range, const TextLimits& limits,
+                const std::function<void(LineBlock)>& take) {
+  RangeReader(core::InputFile(path), range, limits).read(file, take);
+}
+
+InflatedLines::InflatedLines(const std::string& path, Place file, const TextLimits& limits)
+    : file_(path), stream_(core::open_compressed(file_)), limits_(limits), first_(file) {}
+
+std::optional<LineBlock> InflatedLines::next() {
+  position_ += lines_;
+  used_ -= lines_;
+  std::copy_n(buffer_.begin() + static_cast<std::ptrdiff_t>(lines_), used_, buffer_.begin());
+  const std::size_t most = limits_.longest_line + 1;
+  for (std::size_t wanted = std::clamp<std::size_t>(limits_.block_bytes, 1, most);;
+       wanted = std::min(wanted * 2, most)) {
+    buffer_.resize(std::max(buffer_.size(), wanted + 1 + kFieldPadding));
+    if (used_ < wanted && !stream_->ended()) used_ += stream_->read(buffer_.data() + used_, wanted - used_);
+    lines_ = std::string_view(buffer_.data(), used_).rfind('\n') + 1; // npos + 1 is 0
+    if (lines_ > 0 || stream_->ended()) break;
+    if (used_ > limits_.longest_line) refuse_long_line(first_ + position_, {buffer_.data(), used_}, limits_);
+  }
+  if (lines_ == 0) {
+    if (!stream_->failure().empty()) throw Fault{first_ + position_, stream_->failure()};
+    if (used_ == 0) return std::nullopt;
+    buffer_[used_++] = '\n'; // the end of a text that has no newline there
+    lines_ = used_;
+  }
+  return block_at(first_, position_, {buffer_.data(), lines_});
+}
+
+std::uint64_t line_number(const std::string& path, std::uint64_t position) {
+  const core::InputFile file(path);
+  const auto stream = core::is_compressed(file) ? core::open_compressed(file) : nullptr;
+  std::vector<char> buffer(std::size_t{1} << 18);
+  std::uint64_t line = 1;
+  for (std::uint64_t offset = 0; offset < position; offset += buffer.size()) {
+    auto count = static_cast<std::size_t>(std::min<std::uint64_t>(buffer.size(), position - offset));
+    if (stream)
+      count = stream->read(buffer.data(), count);
+    else
+      file.read_at(buffer.data(), count, offset);
+    line += static_cast<std::uint64_t>(std::count(buffer.data(), buffer.data() + count, '\n'));
+  }
+  return line;
+}
+
+} // namespace tables

@@ -1,0 +1,173 @@
+#include "parts.hpp"
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <map>
+
+#include <fmt/format.h>
+
+#include "columnar_parts.hpp"
+#include "core/files/file_list.hpp"
+#include "core/files/input_files.hpp"
+#include "line_blocks.hpp"
+#include "packing.hpp"
+#include "tables/error.hpp"
+
+namespace tables {
+namespace {
+
+Form form_of(const core::InputFile& file, bool as_text) {
+  std::array<char, 8> bytes{};
+  const std::string_view head(bytes.data(), std::min<std::uint64_t>(bytes.size(), file.size()));
+  file.read_at(bytes.data(), head.size(), 0);
+  if (head.empty()) return Form::empty;
+  if (!as_text && begins_parquet(head)) return Form::parquet;
+  if (!as_text && begins_arrow(head)) return head.starts_with('A') ? Form::arrow_file : Form::arrow_stream;
+  return core::is_compressed(file) ? Form::compressed : Form::text;
+}
+
+std::string packed_columns(const std::vector<Column>& columns) {
+  std::string bytes;
+  for (const Column& column : columns) {
+    pack(bytes, column.name);
+    pack(bytes, column.type);
+    pack(bytes, static_cast<std::uint64_t>(column.content));
+  }
+  return bytes;
+}
+
+std::vector<Column> unpacked_columns(std::string_view bytes) {
+  std::vector<Column> columns;
+  for (Unpacker packed(bytes); !packed.empty();)
+    columns.push_back({std::string(packed.text()), std::string(packed.text()), static_cast<Content>(packed.number())});
+  return columns;
+}
+
+/// Columns may come in another order, and one without any value has no type. Returns how `others` differ.
+std::string merge_columns(std::vector<Column>& columns, const std::vector<Column>& others) {
+  std::multimap<std::string_view, const Column*> by_name;
+  for (const Column& other : others) by_name.emplace(other.name, &other);
+  for (Column& column : columns) {
+    const auto found = by_name.lower_bound(column.name);
+    if (found == by_name.end() || found->first != column.name) return "it has no column " + in_quotes(column.name);
+    const Column& other = *by_name.extract(found).mapped();
+    if (column.type == "null") column = other;
+    if (other.type != "null" && other.type != column.type)
+      return fmt::format("column {} has the type {}, not {}", in_quotes(column.name), other.type, column.type);
+  }
+  return by_name.empty() ? "" : "it has another column, " + in_quotes(by_name.begin()->first);
+}
+
+} // namespace
+
+bool begins_parquet(std::string_view bytes) {
+  return bytes.starts_with("PAR1") && bytes.size() > 4 && static_cast<unsigned char>(bytes[4]) < ' '; // of Thrift
+}
+
+bool begins_arrow(std::string_view bytes) {
+  return bytes.starts_with(std::string_view("ARROW1\0\0", 8)) || bytes.starts_with("\xff\xff\xff\xff");
+}
+
+bool is_plain_text(const std::string& path) {
+  return form_of(core::InputFile(path), false) <= Form::text;
+}
+
+Parts::Parts(const core::Communicator& comm, bool reads) : comm_(comm) {
+  const std::vector<int> reading = core::all_gather(comm, reads ? 1 : 0);
+  for (int rank = 0; rank < comm.size(); ++rank) {
+    if (rank == comm.rank() && reads) reader_ = readers_.size();
+    if (reading[static_cast<std::size_t>(rank)] != 0) readers_.push_back(rank);
+  }
+  if (readers_.empty()) throw core::Error("no rank reads the table");
+}
+
+Parts::Parts(const core::Communicator& comm, const std::string& name, bool reads) : Parts(comm, reads) {
+  const std::string listed = core::agree(comm, [&] {
+    std::string paths;
+    if (comm.rank() != first_reader()) return paths;
+    const std::vector<std::string> files = core::files_named(name);
+    if (constexpr std::size_t kMost = std::size_t{1} << (63 - kOffsetBits); files.size() > kMost)
+      throw core::InputError(
+          fmt::format("cannot read {}: {} parts, and a table has {} at most", name, files.size(), kMost));
+    for (const std::string& path : files) pack(paths, path);
+    return paths;
+  });
+  const std::string paths = core::broadcast_string(comm, listed, first_reader());
+  for (Unpacker packed(paths); !packed.empty();) parts_.push_back({std::string(packed.text())});
+  describe(false);
+}
+
+Parts Parts::text_file(const core::Communicator& comm, const std::string& path) {
+  Parts file(comm, true);
+  file.parts_.push_back({path});
+  file.describe(true);
+  return file;
+}
+
+/// Each reader opens a share of the parts.
+void Parts::describe(bool as_text) {
+  if (parts_.size() == 1) core::require_same_file(comm_, parts_.front().path, reader_.has_value());
+  const std::string mine = core::agree(comm_, [&] {
+    std::string found, columns_before;
+    if (!reader_) return found;
+    const auto first_of = [&](std::size_t reader) {
+      return (parts_.size() * reader + readers_.size() - 1) / readers_.size();
+    };
+    for (std::size_t i = first_of(*reader_); i < first_of(*reader_ + 1); ++i) {
+      Part& part = parts_[i];
+      const core::InputFile file(part.path);
+      part.form = form_of(file, as_text);
+      part.bytes = file.size();
+      const std::string columns = part.is_columnar() ? packed_columns(describe_columnar(part)) : "";
+      pack(found, static_cast<std::uint64_t>(part.form));
+      pack(found, part.bytes);
+      pack(found,
+           std::string_view(reinterpret_cast<const char*>(part.groups.data()), part.groups.size() * sizeof(RowGroup)));
+      pack(found, columns == columns_before ? std::string_view() : columns);
+      if (!part.groups.empty()) columns_before = columns;
+    }
+    return found;
+  });
+  const std::string all = all_gather_bytes(comm_, mine);
+  core::agree(comm_, [&] {
+    Unpacker packed(all);
+    const Part* first = nullptr; // with rows, as an empty part may have any columns
+    for (Part& part : parts_) {
+      part.form = static_cast<Form>(packed.number());
+      part.bytes = packed.number();
+      const std::string_view groups = packed.text();
+      part.groups.resize(groups.size() / sizeof(RowGroup));
+      groups.copy(reinterpret_cast<char*>(part.groups.data()), groups.size());
+      const std::vector<Column> columns = unpacked_columns(packed.text());
+      if (first == nullptr && !columns.empty()) columns_ = columns;
+      if (part.form == Form::empty || (part.is_columnar() && part.groups.empty())) continue;
+      if (first == nullptr) first = &part;
+      std::string difference = columns.empty() ? "" : merge_columns(columns_, columns);
+      if (part.is_columnar() != first->is_columnar()) difference = "only one of the two is a Parquet or Arrow file";
+      if (!difference.empty())
+        throw core::InputError(fmt::format("{}: this part differs from {}: {}", part.path, first->path, difference));
+    }
+    if (first != nullptr && !first->is_columnar()) columns_.clear();
+  });
+}
+
+void Parts::refuse_first(const std::optional<Fault>& fault) const {
+  constexpr Place kNoFault = std::numeric_limits<Place>::max();
+  const Place first = core::all_reduce_value(comm_, fault ? fault->place : kNoFault, core::Reduce::min);
+  if (first == kNoFault) return;
+  core::agree(comm_, [&] { // only the rank with the first bad line counts the lines before it
+    if (!fault || fault->place != first) return;
+    const Part& part = parts_[part_at(first)];
+    const std::uint64_t offset = first - place_of(part_at(first));
+    if (part.form == Form::arrow_file && part.groups.size() > 1) {
+      throw core::InputError(fmt::format("{}: row {} of batch {}: {}", part.path,
+                                         offset % (Place{1} << kRowsOfBatchBits) + 1, (offset >> kRowsOfBatchBits) + 1,
+                                         fault->reason));
+    }
+    if (part.is_columnar()) throw core::InputError(fmt::format("{}: row {}: {}", part.path, offset + 1, fault->reason));
+    throw FileError(part.path, line_number(part.path, offset), fault->reason);
+  });
+}
+
+} // namespace tables

@@ -1,0 +1,83 @@
+// The files of a table, and which thread of which rank reads what.
+//
+// All files together are cut into consecutive shares of equal bytes, one for each thread. Plain text is cut anywhere; a
+// row group or a compressed file goes to the share that has its middle. Where there are fewer compressed files than
+// threads, the rank that inflates one deals its lines to the others.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tables/table.hpp"
+
+namespace tables {
+
+enum class Form : std::uint8_t { empty, text, compressed, parquet, arrow_file, arrow_stream };
+
+/// Rows of a columnar file that are read together: a row group, a record batch, or a whole stream.
+struct RowGroup {
+  std::uint64_t index = 0;                          ///< among all groups of the file
+  std::uint64_t first_row = 0, rows = 0, bytes = 0; ///< estimates, except in Parquet
+};
+
+/// In an Arrow IPC file, the place of a row has the number of its batch above so many bits.
+inline constexpr int kRowsOfBatchBits = 26;
+
+struct Part {
+  std::string path;
+  Form form = Form::empty;
+  std::uint64_t bytes = 0;
+  std::vector<RowGroup> groups = {};
+
+  [[nodiscard]] bool is_columnar() const noexcept { return form >= Form::parquet; }
+};
+
+/// What becomes of the pieces of the parts; see Scan.
+struct PieceReaders {
+  std::function<void(int thread, Place, std::string_view lines)> lines = {};
+  std::function<void(int thread, std::size_t part, std::size_t first_group, std::size_t end_group)> groups = {};
+  std::function<bool()> after_round = {};
+};
+
+/// The same on all ranks. Functions are collective unless marked Local.
+class Parts {
+ public:
+  /// The files of `name`, which the ranks that pass true for `reads` will read.
+  Parts(const core::Communicator& comm, const std::string& name, bool reads);
+  /// One file, as text whatever it holds.
+  [[nodiscard]] static Parts text_file(const core::Communicator& comm, const std::string& path);
+
+  [[nodiscard]] const core::Communicator& comm() const noexcept { return comm_; }        ///< Local, as the next five.
+  [[nodiscard]] const std::vector<Part>& all() const noexcept { return parts_; }         ///< At least one.
+  [[nodiscard]] const std::vector<Column>& columns() const noexcept { return columns_; } ///< Of columnar parts.
+  [[nodiscard]] int first_reader() const noexcept { return readers_.front(); }
+  /// The place of a part's first byte or row.
+  [[nodiscard]] static Place place_of(std::size_t part) noexcept { return Place{part} << kOffsetBits; }
+  [[nodiscard]] std::size_t part_at(Place place) const noexcept {
+    return std::min<std::size_t>(place >> kOffsetBits, parts_.size() - 1);
+  }
+
+  void read(core::ThreadTeam& team, const TextLimits& limits, const PieceReaders& readers) const;
+  /// See Table::refuse_first().
+  void refuse_first(const std::optional<Fault>& fault) const;
+
+ private:
+  static constexpr int kOffsetBits = 44;
+  class Reading;
+
+  Parts(const core::Communicator& comm, bool reads);
+  void describe(bool as_text);
+
+  const core::Communicator& comm_;
+  std::vector<int> readers_;
+  std::optional<std::size_t> reader_; // this rank's position among them
+  std::vector<Part> parts_;
+  std::vector<Column> columns_;
+};
+
+} // namespace tables

@@ -1,0 +1,197 @@
+"""Parquet and Arrow files, written and read back by pyarrow and DuckDB; and what a build without Arrow says."""
+
+import datetime
+import decimal
+import random
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+import uuid
+
+from superstep_cli import BIN, LAUNCHER, main, read_json, real_data, run
+from table_testing import TableTest
+
+try:
+    import numpy as np
+    import pyarrow as pa
+    import pyarrow.dataset
+    import pyarrow.feather
+    import pyarrow.parquet as pq
+    from scipy.sparse import coo_matrix, csgraph
+except ImportError:
+    pa = None
+
+
+def build_has_arrow():
+    with tempfile.TemporaryDirectory() as work:
+        return run("pregel", "wcc", "--generate", "chain:n=2", "--output", "r.parquet", cwd=work).code == 0
+
+
+HAS_ARROW = build_has_arrow()
+FOREIGN = real_data() / "parquet" if real_data() else None
+LINKAGE = "wcc --graph pairs/ --columns left,right --where score>=0.9 --vertices records.parquet --output clusters.parquet"
+
+
+@unittest.skipIf(HAS_ARROW, "this build has Arrow")
+class WithoutArrow(TableTest):
+
+    def test_the_message_says_how_to_get_it(self):
+        self.write("g.parquet", b"PAR1\x15\x04 and more PAR1")
+        for line in "wcc --graph g.parquet", "wcc --generate chain:n=2 --output r.arrow", "wcc --generate chain:n=2 --output r/":
+            self.refused(line, "need Apache Arrow, which this build lacks; build in the conda-forge environment")
+
+
+@unittest.skipUnless(HAS_ARROW and pa, "needs a build with Arrow, and pyarrow and SciPy")
+class Columnar(TableTest):
+
+    def table(self, name, **columns):
+        (self.work / name).parent.mkdir(exist_ok=True)
+        pq.write_table(pa.table(columns), self.work / name)
+
+    def result(self, line, name="r.parquet", **options):
+        self.command(f"{line} --output {name}", **options)
+        return pyarrow.feather.read_table(self.work / name) if name.endswith(".arrow") else pq.read_table(self.work / name)
+
+    def linkage(self, records, pairs):
+        """Writes records.parquet; returns the pairs, and the clusters by SciPy."""
+        draw = np.random.default_rng(1)
+        ids = np.array(sorted(str(uuid.UUID(bytes=draw.bytes(16))) for _ in range(records)))
+        left, right, score = draw.integers(records, size=pairs), draw.integers(records, size=pairs), draw.integers(80, 100, pairs) / 100
+        self.table("records.parquet", id=draw.permutation(ids))
+        kept = score >= 0.9
+        labels = csgraph.connected_components(coo_matrix((score[kept], (left[kept], right[kept])), (records, records)), directed=False)[1]
+        smallest = np.unique(labels, return_index=True)[1]
+        return pa.table({"score": score, "right": ids[right], "left": ids[left], "part": np.arange(pairs) % 16}), \
+            {"id": ids.tolist(), "component": ids[smallest[labels]].tolist()}
+
+    def test_linkage_equals_scipy_also_after_a_kill(self):
+        pairs, clusters = self.linkage(140_000, 160_000)
+        pyarrow.dataset.write_dataset(pairs, self.work / "pairs", format="parquet", partitioning=["part"], partitioning_flavor="hive")
+        self.command(LINKAGE, ranks=4)
+        first = (self.work / "clusters.parquet").read_bytes()
+        self.assertEqual(pq.read_table(self.work / "clusters.parquet").to_pydict(), clusters)
+        (self.work / "clusters.parquet").unlink()
+        job = f"{LINKAGE} --checkpoint-dir ck --checkpoint-every 1"
+        run("pregel", *job.split(), "--on-failure", "abort", "--inject", "rank=1,superstep=2", ranks=4, cwd=self.work)
+        self.assertFalse((self.work / "clusters.parquet").exists())
+        self.assertIn("resumed", self.command(job + " --resume --threads 2", ranks=3).err)
+        self.assertEqual((self.work / "clusters.parquet").read_bytes(), first)
+        self.assertEqual(self.result(LINKAGE.rsplit(" ", 2)[0], "r.arrow", ranks=2).to_pydict(), clusters)
+        self.assertEqual(self.result(LINKAGE.rsplit(" ", 2)[0], "r/", ranks=2).sort_by("id").to_pydict(), clusters)
+
+    @unittest.skipUnless(shutil.which("duckdb"), "no duckdb here")
+    def test_folders_of_duckdb(self):
+        def sql(text):
+            return subprocess.run(["duckdb", "-csv", "-noheader", "-c", text], cwd=self.work, check=True, capture_output=True, text=True).stdout
+
+        pairs, clusters = self.linkage(3000, 4000)
+        pq.write_table(pairs, self.work / "all.parquet")
+        sql("""copy (select "left"::uuid as "left", "right"::uuid as "right", score::float as score, part from 'all.parquet')
+               to 'pairs' (format parquet, partition_by part);
+               create table r as select id::uuid as id from 'records.parquet'; copy r to 'records.parquet'""")
+        self.command(LINKAGE, ranks=4)
+        self.assertEqual(sql("select distinct typeof(id), typeof(component) from 'clusters.parquet'"), "UUID,UUID\n")
+        self.assertEqual(sql("from 'clusters.parquet'").split(), list(map(",".join, zip(*clusters.values()))))
+
+    @unittest.skipUnless(sys.platform == "linux", "counts by /proc")
+    def test_each_rank_reads_its_share(self):
+        pairs, _ = self.linkage(200_000, 400_000)
+        pyarrow.dataset.write_dataset(pairs, self.work / "pairs", format="parquet", partitioning=["part"])
+        size = sum(part.stat().st_size for part in self.work.glob("pairs/*/*"))
+
+        def most_bytes_read(*words):
+            shell = ["sh", "-c", '"$@" >/dev/null; grep rchar /proc/$$/io', "sh", BIN / "pregel", "wcc", *words]
+            out = subprocess.run([*LAUNCHER, "4", *shell], cwd=self.work, check=True, capture_output=True, text=True, timeout=100).stdout
+            return max(map(int, re.findall(r"\d+", out)))
+
+        self.assertLess(most_bytes_read("--graph", "pairs", "--columns", "left,right") - most_bytes_read("--generate", "chain:n=2"), 0.35 * size)
+
+    def test_ids_keep_their_type(self):
+        for kind, (a, b, c) in ((pa.int64(), (-2**63, -1, 2**63 - 1)), (pa.int32(), (1, 2, 3)), (pa.int8(), (-7, 0, 9)),
+                                (pa.uint64(), (0, 2**63, 2**64 - 2)), (pa.binary(), (b"a", b"b", b"\xff")),
+                                (pa.binary(2), (b"\0\0", b"\0\n", b"\xff\0")), (pa.string(), ("10", "9", "=ä")),
+                                (pa.decimal128(20, 0), tuple(map(decimal.Decimal, (-3, 4, 10))))):
+            with self.subTest(kind):
+                self.table("g.parquet", source=pa.array([c, a], kind), target=pa.array([b, a], kind))
+                self.assertEqual(self.result("wcc --graph g.parquet"), pa.table({"id": pa.array([a, b, c], kind), "component": pa.array([a, b, b], kind)}))
+
+    def test_columns_are_carried_with_their_types(self):
+        when = datetime.datetime(1969, 7, 20, 20, 17, 40, 5000, datetime.timezone.utc)
+        vertices = pa.table({"id": [1, 2, 3], "f": pa.array([0.1, None, float("inf")], pa.float32()), "b": [True, False, None],
+                             "t": pa.array([when, None, when], pa.timestamp("ms", "Europe/Rome")), "d": [when.date()] * 3,
+                             "m": pa.array([decimal.Decimal("-0.05"), None, 12], pa.decimal128(9, 2)), "s": ["", "a\nb", None], "l": [[1], [], None]})
+        pq.write_table(vertices, self.work / "v.parquet")
+        self.table("g.parquet", source=[1], target=[2])
+        job = "bfs --source 1 --graph g.parquet --vertices v.parquet --vertex-columns "
+        found = self.result(job + "id,f,b,t,d,m,s", ranks=2)
+        self.assertEqual(found["depth"].to_pylist(), [0, 1, None])
+        self.assertEqual(found.drop_columns("depth"), vertices.drop_columns("l"))
+        self.expect(job + "id,f,b,t,d,m,s", "1:0:0.1:true:1969-07-20T20:17:40.005Z:1969-07-20:-0.05: 2:1::false::1969-07-20::a\nb "
+                    "3::inf::1969-07-20T20:17:40.005Z:1969-07-20:12.00:")
+        self.refused(job + "id,l", "column 'l' has the type list<element: int64>, which cannot be carried")
+
+    def test_nulls_and_parts_that_differ(self):
+        self.table("p/0.parquet", source=[1, 2], target=[2, 3])
+        self.table("p/1.parquet", target=[5, None, None], source=[4, 6, 7])
+        self.table("p/2.parquet", other=pa.array([], pa.string()))
+        for ranks in 1, 3:
+            self.refused("wcc --graph p", "p/1.parquet: row 2: column 'target' (int64): there is no vertex; --skip-nulls", ranks=ranks)
+        self.expect("wcc --graph p --skip-nulls", "1:1 2:1 3:1 4:4 5:4", "2 rows with a null were skipped", ranks=2)
+        self.table("p/3.parquet", source=["8"], target=[9])
+        self.refused("wcc --graph p", "p/3.parquet: this part differs from p/0.parquet: column 'source' has the type string, not int64")
+
+    def test_all_inputs_take_parquet(self):
+        day = [datetime.date(2024, 1, k) for k in (1, 2)]
+        self.table("g.parquet", on=day, a=["x", "y"], b=["y", "z"], w=[2.5, 1])
+        self.table("s.parquet", id=["y"])
+        self.table("d.parquet", op=["+", "-"], source=["z", "x"], target=["n", "y"])
+        self.table("v.parquet", id=["x", "y", "z"], value=[1, 2, 3])
+        self.write("v.txt", "x 1\ny 2\nz 3\n")
+        graph = "--graph g.parquet --columns a,b"
+        self.expect(f"sssp {graph},w --sources s.parquet", "x: y:0 z:1")
+        self.expect(f"wcc {graph} --delta d.parquet", "n:n x:x y:n z:n")
+        self.expect(f"wcc {graph} --window 86400", "x:x y:y z:y")
+        self.expect(f"wcc {graph} --where on<2024-01-02", "x:x y:x")
+        self.command(f"aggregate {graph} --values v.txt --output list.csv")
+        self.expect(f"aggregate {graph} --values v.parquet", self.values("list.csv"))
+        self.command("--convert g.parquet c.arrow --columns a,b,w", "graphgen", ranks=2)
+        self.assertEqual(pyarrow.feather.read_table(self.work / "c.arrow").to_pydict(), {"source": ["x", "y"], "target": ["y", "z"], "weight": [2.5, 1]})
+        self.table("t.parquet", x=[0.5, 1, 2], red=[True, False, True], label=["oak", "elm", "ash"])
+        self.write("t.csv", "x,red,label\n0.5,1,2\n1,0,1\n2,1,0\n")
+        for name in "t.parquet", "t.csv":
+            self.command(f"softmax --data {name} --metrics {name}.json", "pstrain", ranks=2)
+        self.assertEqual(*(read_json(self.work / f"{name}.json")["parameters_crc32"] for name in ("t.parquet", "t.csv")))
+
+    def test_damaged_files_are_refused_or_read(self):
+        table = pa.table({"source": [f"v{i}" for i in range(50)], "target": ["w"] * 50})
+        pq.write_table(table, self.work / "g.parquet")
+        pyarrow.feather.write_feather(table, self.work / "g.arrow", compression="uncompressed")
+        draw = random.Random(3)
+        for name in ["g.parquet", "g.arrow"] * 4:
+            damaged = bytearray((self.work / name).read_bytes())
+            for _ in range(6):
+                damaged[draw.randrange(8, len(damaged))] = draw.randrange(256)
+            self.write("bad", bytes(damaged))
+            finished = run("pregel", "wcc", "--graph", "bad", cwd=self.work)
+            self.assertIn(finished.code, (0, 2), str(finished))
+
+    @unittest.skipUnless(FOREIGN and FOREIGN.is_dir(), "no Parquet files of other writers here")
+    def test_files_of_other_writers(self):
+        """The first column of each as ids; python/tests/test_tables.py tries all columns."""
+        for file in sorted(FOREIGN.glob("*.parquet")):
+            table = pq.read_table(file)
+            name, column = table.column_names[0], table.column(0)
+            job = f"degree --graph {file} --columns 1,1 --skip-nulls --output r.parquet"
+            with self.subTest(file.name):
+                if pa.types.is_integer(column.type) or column.type in (pa.string(), pa.binary()):
+                    self.command(job)
+                    self.assertEqual(pq.read_table(self.work / "r.parquet")["id"].to_pylist(), sorted(set(column.drop_null().to_pylist())))
+                else:
+                    self.refused(job, f"column '{name}' has the type")
+
+
+if __name__ == "__main__":
+    main()
