@@ -21,9 +21,11 @@ void classify(Comparison& comparison) {
     comparison.as = As::number;
     comparison.real = *real;
     comparison.integer = integer_in(value);
-  } else if ((comparison.integer = instant_in(value))) {
+  } else if (const std::optional<Ticks> instant = instant_in(value)) {
+    comparison.integer = instant;
     comparison.as = As::time;
-  } else if ((comparison.integer = truth_in(value))) {
+  } else if (const std::optional<bool> truth = truth_in(value)) {
+    comparison.integer = truth;
     comparison.as = As::truth;
   }
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <tuple>
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -93,7 +94,7 @@ void Output::begin_folder() {
   const std::string temporary = fmt::format("{}.tmp-{}", folder.string(), core::broadcast_value(comm_, getpid(), 0));
   try {
     core::agree(comm_, [&] {
-      if (comm_.rank() == 0) (void)core::remove_tree(temporary); // of an attempt in which a rank died
+      if (comm_.rank() == 0) std::ignore = core::remove_tree(temporary); // of an attempt in which a rank died
     });
     core::agree(comm_, [&] {
       if (const std::error_code error = core::make_directories(temporary))
@@ -101,7 +102,7 @@ void Output::begin_folder() {
       part_.emplace(temporary + '/' + part_name(path_, comm_.rank()));
     });
   } catch (...) {
-    (void)core::remove_tree(temporary);
+    std::ignore = core::remove_tree(temporary);
     throw;
   }
   temporary_folder_ = temporary;
@@ -109,7 +110,7 @@ void Output::begin_folder() {
 
 Output::~Output() {
   part_.reset();
-  if (!temporary_folder_.empty()) (void)core::remove_tree(temporary_folder_); // by all, as rank 0 may have died
+  if (!temporary_folder_.empty()) std::ignore = core::remove_tree(temporary_folder_); // by all, as rank 0 may have died
 }
 
 void Output::append(std::span<const Piece> pieces) {

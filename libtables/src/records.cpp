@@ -152,7 +152,8 @@ const char* RecordParser::parse_record(const char* p, Cell* cells, bool& is_empt
   std::size_t column = 0, bytes = 0;
   for (;; ++p) {
     std::string_view field;
-    if ((p = take_field(text_.grammar, p, field)) == nullptr) return nullptr;
+    p = take_field(text_.grammar, p, field);
+    if (p == nullptr) return nullptr;
     store(column++, field, cells);
     bytes += field.size();
     if (core::ends_line(*p)) break;
@@ -170,7 +171,8 @@ const char* RecordParser::parse_list_line(const char* p, const char* end, Cell* 
     std::string_view field;
     const char* const begin = p;
     if (text_.has_quotes && *p == '"') {
-      if ((p = take_field(by_tabs ? tabs_ : text_.grammar, p, field)) == nullptr) return nullptr;
+      p = take_field(by_tabs ? tabs_ : text_.grammar, p, field);
+      if (p == nullptr) return nullptr;
     } else {
       for (p = find_sign(p, by_tabs ? '\t' : ' '); !ends_field(*p); p = find_sign(p + 1, by_tabs ? '\t' : ' '))
         if (*p == '\0') return nullptr;
@@ -183,13 +185,13 @@ const char* RecordParser::parse_list_line(const char* p, const char* end, Cell* 
     }
     p = by_tabs ? p + 1 : skip_blanks(p);
   }
-  if (column < needed_ || (p = next_line(skip_blanks(p))) == nullptr) return nullptr;
+  if (column < needed_) return nullptr;
   rows_.set_width(column);
-  return p;
+  return next_line(skip_blanks(p));
 }
 
 std::string RecordParser::why_not(std::string_view line) const {
-  const std::string open_quote = "a quote is not closed on this line, or something follows it";
+  std::string open_quote = "a quote is not closed on this line, or something follows it";
   const auto counted = [](std::size_t count, std::string_view what) {
     return fmt::format("{} {}{}", count, what, count == 1 ? "" : "s");
   };

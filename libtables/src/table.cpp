@@ -83,6 +83,9 @@ std::size_t Table::position_of(const std::string& wanted) const {
   }
   const Integer number = integer_in(Cell::of_text(wanted)).value_or(0);
   if (number >= 1 && number <= static_cast<Integer>(columns.size())) return static_cast<std::size_t>(number - 1);
+  const auto differs_in_case = [&](const Column& column) { return lower_case(column.name) == lower_case(wanted); };
+  if (std::ranges::count_if(columns, differs_in_case) == 1)
+    return static_cast<std::size_t>(std::ranges::find_if(columns, differs_in_case) - columns.begin());
   if (!layout_.has_header)
     refuse(fmt::format("there is no column {}: {} columns without names", in_quotes(wanted), columns.size()));
   refuse(fmt::format("no column has the name {}: the {} '{}'", in_quotes(wanted), text_ ? "header is" : "columns are",

@@ -4,9 +4,8 @@ import uuid
 import warnings
 
 import pytest
-from superstep_cli import real_data
-
 from superstep import Graph, InputError
+from superstep_cli import real_data
 
 
 def edges_of(graph):

@@ -4,6 +4,8 @@ channels:
 dependencies:
   - clang-tools 22.*
   - clang 22.* # the headers that clang-tidy needs
+  - libarrow 24.* # headers for the sources that use Arrow
+  - libparquet 24.*
   - mkdocs 1.*
   - mkdocs-material 9.*
   - mypy 2.3.*

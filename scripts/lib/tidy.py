@@ -11,6 +11,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 from collections import defaultdict
@@ -18,8 +19,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 HEADERS = (".hpp", ".h")
-# Some tests generate such files when they run. Their sources are checked as far as they parse without them.
-GENERATED = re.compile(r"error: '\w+\.inc' file not found")
+# Some tests generate such files when they run, and Arrow is optional. Sources are checked as far as they parse without them.
+GENERATED = re.compile(r"error: '(\w+\.inc|arrow/\S+)' file not found")
 
 
 def read_flags(build: Path) -> dict[Path, list[str]]:
@@ -67,11 +68,15 @@ def main() -> int:
         units.append((unit, flags_for(headers[0], flags)))
 
     common = ["-w", "-Icompat/include", f"-I{build}/compat/include", *standard_library(build)]
+    beside_tool = Path(shutil.which(program) or program).resolve().parents[1] / "include"  # has Arrow, which Debian lacks
+    common.append(f"-idirafter{beside_tool}")
     only_these = json.dumps([{"name": str(file)} for file in files])
     options = ["--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", "--header-filter=.*"]
 
     def check(unit: tuple[Path, list[str]]) -> bool:
         command = [program, *options, f"--line-filter={only_these}", str(unit[0]), "--", *common, *unit[1]]
+        if "#include <arrow/" in unit[0].read_text():  # the analyser takes arrow::Status for freeing its state twice
+            command.insert(1, "--checks=-clang-analyzer-cplusplus.NewDelete")
         run = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         errors = re.findall(r"error: .*", run.stdout)
         if run.returncode == 0 or (len(errors) == 1 and GENERATED.match(errors[0])):

@@ -6,6 +6,7 @@
 #include <iterator>
 #include <set>
 
+#include <fmt/format.h>
 #include <fnmatch.h>
 
 #include "core/files/atomic_file.hpp"
@@ -121,7 +122,7 @@ std::vector<std::string> files_named(const std::string& name) {
   std::set<std::string> seen;
   for (const std::string& file : files) {
     if (items.size() > 1 && !seen.insert(file_identity(file)).second)
-      throw InputError("cannot read " + name + ": " + file + " is named twice");
+      throw InputError(fmt::format("cannot read {}: {} is named twice", name, file));
   }
   return files;
 }

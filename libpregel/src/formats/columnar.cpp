@@ -33,10 +33,10 @@ std::uint64_t write_columnar(const Writing& writing, tables::ColumnarFormat form
 }
 
 template <tables::ColumnarFormat kFormat>
-Format columnar_format(std::string_view name, std::vector<std::string_view> endings,
+Format columnar_format(std::string_view name, const std::vector<std::string_view>& endings,
                        bool (*has_signature)(std::string_view)) {
   return {.name = name,
-          .endings = std::move(endings),
+          .endings = endings,
           .has_signature = has_signature,
           .read = read_edge_table,
           .dialect = tables::Dialect::delimited,

@@ -40,7 +40,7 @@ class ColumnChooser {
     const bool chooses_weight = chosen.size() > 2 && options_.weighted;
     if (chooses_weight) found_.weight = take(table_.position_of(chosen[2]));
     if (!chooses_weight && konect) found_.weight = take_next();
-    if (options_.time_column) find_time();
+    if (options_.time_column) find_time(*options_.time_column);
     if (!chooses_weight && !konect) find_weight();
     if (konect) found_.declares_weights = konect->weighted && layout_.columns.size() > 2;
     require_columns();
@@ -94,9 +94,9 @@ class ColumnChooser {
                         in_quotes(name(found_.target))));
   }
 
-  void find_time() {
-    if (!options_.time_column->empty()) {
-      found_.time = take(table_.position_of(*options_.time_column));
+  void find_time(const std::string& chosen) {
+    if (!chosen.empty()) {
+      found_.time = take(table_.position_of(chosen));
       return;
     }
     std::vector<std::size_t> likely = free_with(Meaning::time);

@@ -105,13 +105,13 @@ class TableReader {
   TableReader(const Reading& reading, tables::Dialect dialect)
       : reading_(reading),
         edges_(reading.comm, reading.options, dialect),
-        vertex_file_(find_vertex_file(reading.comm, reading.options)),
+        vertex_file_(find_vertex_file(reading.comm, reading.options).value_or("")),
         shares_(make_shares(reading, reading.options.weighted)) {
     for (ThreadShare& share : shares_) takers_.emplace_back(edges_, share);
   }
 
   GraphInput read() {
-    if (vertex_file_) read_vertices();
+    if (!vertex_file_.empty()) read_vertices();
     read_edges();
     std::array<std::uint64_t, RowTaker::counts> found{};
     for (const RowTaker& taker : takers_) std::ranges::transform(found, taker.found, found.begin(), std::plus());
@@ -123,8 +123,8 @@ class TableReader {
     if (is_signed) name_signed_ids();
     GraphInput input = join(reading_, std::move(shares_), edges_.names || is_signed,
                             is_signed ? NameOrder::signed_numbers : NameOrder::bytewise);
-    if (edges_.konect) apply_konect_header(input);
-    if (vertex_file_) require_listed(input);
+    if (edges_.konect) apply_konect_header(*edges_.konect, input);
+    if (!vertex_file_.empty()) require_listed(input);
 
     const auto rows = core::all_reduce_value<std::uint64_t>(reading_.comm, input.edges.size(), core::Reduce::sum);
     std::vector<std::string> doubts = doubts_about(reading_.comm, edges_, rows, input.names.get());
@@ -139,7 +139,7 @@ class TableReader {
                       rows, core::option_name("directed"), core::option_name("undirected")));
     for (const std::string& doubt : doubts) warn(reading_.options.graph_file, doubt);
     if (found[RowTaker::further_words] != 0 && takes_first_words_)
-      warn(*vertex_file_, "only the first word of a line is taken as a name; put names with blanks in double quotes");
+      warn(vertex_file_, "only the first word of a line is taken as a name; put names with blanks in double quotes");
     reading_.notes = {.guessed = edges_.table.layout().guessed,
                       .columns = edges_.describe_columns(),
                       .id_type = id_type_,
@@ -163,11 +163,11 @@ class TableReader {
   }
 
   void read_vertices() {
-    const tables::Table table = open_vertex_table(reading_.comm, *vertex_file_, reading_.options.vertex_columns,
+    const tables::Table table = open_vertex_table(reading_.comm, vertex_file_, reading_.options.vertex_columns,
                                                   edges_.names, reading_.options.limits);
     tables::Scan scan{.columns = {id_column_of(table)}, .roles = {"vertex"}};
     note_type(table, scan.columns.front());
-    if (!table.layout().doubt.empty()) warn(*vertex_file_, table.layout().doubt);
+    if (!table.layout().doubt.empty()) warn(vertex_file_, table.layout().doubt);
     takes_first_words_ = edges_.names && table.source().dialect != tables::Dialect::list &&
                          !table.layout().has_header && reading_.options.vertex_columns.empty();
     scan.take = [&](int thread, const tables::Batch& batch) { taker(thread).take_vertices(batch); };
@@ -215,9 +215,9 @@ class TableReader {
     });
   }
 
-  void apply_konect_header(GraphInput& input) const {
-    input.directed = edges_.konect->directed;
-    if (!edges_.konect->bipartite) return;
+  void apply_konect_header(const KonectHeader& konect, GraphInput& input) const {
+    input.directed = konect.directed;
+    if (!konect.bipartite) return;
     const auto [first, second] = edges_.target_is_second_side() ? std::pair{&Edge::source, &Edge::target}
                                                                 : std::pair{&Edge::target, &Edge::source};
     std::uint64_t of_first = 0, of_second = 0;
@@ -226,7 +226,7 @@ class TableReader {
       of_second = std::max(of_second, number(edge.*second));
     });
     const std::uint64_t offset =
-        offset_of_second_side(reading_.comm, reading_.options.graph_file, *edges_.konect, of_first, of_second);
+        offset_of_second_side(reading_.comm, reading_.options.graph_file, konect, of_first, of_second);
     input.edges.transform([offset, second = second](Edge edge) {
       edge.*second = GlobalId{number(edge.*second) + offset};
       return edge;
@@ -253,18 +253,18 @@ class TableReader {
           const std::string word = edges_.names ? std::string(name_at(batch, row, end, scratch))
                                                 : fmt::to_string(number_at(batch, row, end, true));
           if (refused.contains(word))
-            batch.refuse(row, end, in_quotes(word) + " is not listed in the vertex file " + *vertex_file_);
+            batch.refuse(row, end, in_quotes(word) + " is not listed in the vertex file " + vertex_file_);
         }
       }
     };
     edges_.table.scan(reading_.team, scan);
     refuse_on_all_ranks(
-        fmt::format("{}: not all ends of its edges are listed in {}", reading_.options.graph_file, *vertex_file_));
+        fmt::format("{}: not all ends of its edges are listed in {}", reading_.options.graph_file, vertex_file_));
   }
 
   const Reading& reading_;
   EdgeTable edges_;
-  std::optional<std::string> vertex_file_;
+  std::string vertex_file_; // empty if there is none
   ThreadShares shares_;
   std::deque<RowTaker> takers_;
   std::string id_type_;
@@ -288,7 +288,7 @@ tables::Table open_vertex_table(const core::Communicator& comm, const std::strin
 }
 
 GraphInput read_edge_table(const Reading& reading) {
-  return TableReader(reading, reading.format.dialect.value()).read();
+  return TableReader(reading, reading.format.dialect.value_or(tables::Dialect::list)).read();
 }
 
 } // namespace pregel

@@ -12,6 +12,7 @@
 #include "formats/edge_table.hpp"
 #include "graph/string_exchange.hpp"
 #include "pregel/error.hpp"
+#include "pregel/graph/name_directory.hpp"
 #include "tables/column_names.hpp"
 #include "text/id_cells.hpp"
 
@@ -51,6 +52,10 @@ class BatchReader {
       if (names_ != nullptr)
         batch.names.insert(batch.names.end(), {std::string(words[2 * i]), std::string(words[2 * i + 1])});
     }
+    const auto has_blanks = [](const std::string& name) { return core::trimmed(name) != name; };
+    if (const auto name = std::ranges::find_if(batch.names, has_blanks); name != batch.names.end() && comm_.rank() == 0)
+      core::log_warning(
+          fmt::format("warning: {}: the blanks around {} are part of the name", batch.name, in_quotes(*name)));
     return batch;
   }
 

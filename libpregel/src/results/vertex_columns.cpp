@@ -43,6 +43,7 @@ VertexColumns::VertexColumns(const core::Communicator& comm, std::vector<Column>
   const auto row_at = [&](std::size_t i) { return rows[routes.items[i]]; };
   rows_ = exchange_strings(comm, StringPack::of(ids.size(), alone, row_at), routes.counts).strings;
   std::vector<GlobalId> sent;
+  sent.reserve(routes.items.size());
   for (const std::size_t item : routes.items) sent.push_back(ids[item]);
   for (const GlobalId id : exchange_values(comm, sent, routes.counts)) index_.emplace_back(id, index_.size());
   std::ranges::sort(index_);

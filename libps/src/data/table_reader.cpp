@@ -13,6 +13,7 @@
 
 #include "core/mpi/collectives.hpp"
 #include "core/reading/table_record.hpp"
+#include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "data/byte_source.hpp"
 #include "data/number_field.hpp"
@@ -106,7 +107,10 @@ class TrainingTable {
     std::string& name = part_.columns.label;
     if (name.empty()) name = kUsualLabel;
     label_ = find(name);
-    if (!label_ && is_number(name) && options_.columns.features.empty())
+    const auto differs_in_case = [&](const tables::Column& column) {
+      return tables::lower_case(column.name) == tables::lower_case(name);
+    };
+    if (!label_ && options_.columns.features.empty() && (is_number(name) || std::ranges::any_of(all_, differs_in_case)))
       name = all_[label_.emplace(table_.position_of(name))].name;
     if (label_)
       return table_.require_content(*label_, {Content::integer, Content::real, Content::boolean, Content::text},
@@ -176,6 +180,11 @@ class TrainingTable {
     if (words.size() > most)
       table_.refuse(fmt::format("column {} has more than {} different labels", in_quotes(all_[label].name), most));
     part_.columns.classes.assign(words.begin(), words.end());
+    std::set<std::string> folded;
+    const auto recurs = [&](const std::string& word) { return !folded.insert(tables::lower_case(word)).second; };
+    if (const auto word = std::ranges::find_if(words, recurs); word != words.end() && comm_.rank() == 0)
+      core::log_warning(fmt::format("warning: {}: the label {} also comes in another case, which is another class",
+                                    table_.source().name, in_quotes(*word)));
   }
 
   /// Local, as the next one.

@@ -82,7 +82,7 @@ class Parts(TableTest):
         self.refused("wcc --graph p --output p/o.csv", "would become a part of --graph")
 
     def test_conditions(self):
-        self.expect("wcc --graph p --where 'score >= 0.9 AND day<2'", "a:a b:a c:c d:c", ranks=2)
+        self.expect("wcc --graph p --where 'Score >= 0.9 AND day<2'", "a:a b:a c:c d:c", ranks=2)
         self.expect("wcc --graph p --where \"src!='a' and score<1\"", "b:b c:b d:d e:d")
         self.refused("wcc --graph p --where 'score>1 or day=2'", "joined by `and`")
         self.refused("wcc --graph p --where 'rank>1'", "no column has the name 'rank'")
@@ -183,6 +183,8 @@ class Changes(TableTest):
         self.assertIn("updated", self.expect("wcc --graph g.csv --from r.h5 --delta d.csv", "ann:ann bob:ann cy:ann di:ann", ranks=2).out)
         self.write("d.txt", '+ "A B" di\n- ann bob\n+ cy cz\n')
         self.expect("bfs --source cy --graph g.csv --delta d.txt", "A B: ann: bob: cy:0 cz:1 di:1", ranks=2)
+        self.write("d.csv", "source,target\nbob ,cy\n")
+        self.assertIn("the blanks around 'bob ' are part of the name", self.command("wcc --graph g.csv --delta d.csv").err)
         self.write("d.txt", "- ann bob\n- ann eve\n")
         self.refused("wcc --graph g.csv --delta d.txt", 'd.txt:2: the graph has no edge "ann" "eve"')
 
@@ -216,6 +218,10 @@ class Training(TableTest):
         self.write("new.csv", "b,a\nFalse,0\nTrue,6\n")
         self.command("--predict m.h5 --data new.csv --output y.txt", "pstrain")
         self.assertEqual([line.rsplit(" ", 1)[0] for line in (self.work / "y.txt").read_text().splitlines()], ['"ash tree"', "oak"])
+
+    def test_labels_that_differ_in_case(self):
+        self.write("t.csv", "X,LABEL\n1,oak\n2,Oak\n3,elm\n")
+        self.assertIn("'oak' also comes in another case", self.command("softmax --data t.csv --batch 1", "pstrain").err)
 
     def test_indices_from_zero(self):
         self.write("zero.svm", "1 1:1\n" * 5 + "0 0:1 2:3\n")

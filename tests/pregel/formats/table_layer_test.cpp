@@ -20,7 +20,9 @@ using tables::Cell;
 
 std::optional<double> seconds_in(std::string_view text) {
   const std::optional<tables::Ticks> ticks = time_in(Cell::of_text(text));
-  return ticks ? std::optional(static_cast<double>(*ticks / 1'000'000) / 1000) : std::nullopt;
+  if (!ticks) return std::nullopt;
+  const tables::Ticks milliseconds = *ticks / 1'000'000;
+  return static_cast<double>(milliseconds) / 1000;
 }
 
 TEST(TableCells, times_of_iso_8601) {
@@ -29,13 +31,15 @@ TEST(TableCells, times_of_iso_8601) {
   EXPECT_EQ(seconds_in("2024-02-29 17:30+05:30"), 1709208000);
   EXPECT_EQ(seconds_in("1969-12-31T23:00:00-0100"), 0);
   EXPECT_EQ(seconds_in(" -1.5e3"), -1500);
-  for (const char* const text : {"2023-02-29", "01/02/2024", "2024-01-01T25:00", "2024-01-01T", "2024-1-1", "1e28", "inf", ""})
+  for (const char* const text :
+       {"2023-02-29", "01/02/2024", "2024-01-01T25:00", "2024-01-01T", "2024-1-1", "1e28", "inf", ""})
     EXPECT_EQ(seconds_in(text), std::nullopt) << text;
 }
 
 TEST(TableCells, utf8) {
   for (const char* const text : {"", "plain", "ä€\xf0\x9f\x98\x80"}) EXPECT_TRUE(tables::is_utf8(text)) << text;
-  for (const char* const text : {"\xe4", "\xc0\x80", "\xed\xa0\x80", "\x80", "\xf4\x90\x80\x80"}) EXPECT_FALSE(tables::is_utf8(text));
+  for (const char* const text : {"\xe4", "\xc0\x80", "\xed\xa0\x80", "\x80", "\xf4\x90\x80\x80"})
+    EXPECT_FALSE(tables::is_utf8(text));
 }
 
 TEST(TableParts, are_in_natural_order) {
@@ -66,7 +70,8 @@ TEST(SortedNames, have_the_order_of_strings) {
 }
 
 /// The rows of a table with their places, or why there are none. Collective.
-std::string rows_told(const core::Communicator& comm, const tables::Source& source, const std::string& where, int threads, bool in_rounds) {
+std::string rows_told(const core::Communicator& comm, const tables::Source& source, const std::string& where,
+                      int threads, bool in_rounds) {
   std::mutex mutex;
   std::vector<std::array<std::uint64_t, 2>> rows;
   tables::Scan scan{.columns = {0, 1}, .roles = {"a", "b"}, .where = where};
@@ -74,7 +79,8 @@ std::string rows_told(const core::Communicator& comm, const tables::Source& sour
     const std::lock_guard lock(mutex);
     for (std::size_t row = 0; row < batch.size(); ++row) {
       std::string scratch;
-      rows.push_back({batch.places[row], std::hash<std::string_view>()(text_of(batch.at(row, 0), scratch)) ^ static_cast<std::uint64_t>(batch.time(row, 1))});
+      rows.push_back({batch.places[row], std::hash<std::string_view>()(text_of(batch.at(row, 0), scratch)) ^
+                                             static_cast<std::uint64_t>(batch.time(row, 1))});
     }
   };
   if (in_rounds) scan.after_round = [] { return true; };
@@ -106,14 +112,17 @@ TEST_F(TableFuzz, random_parts_and_conditions) {
     for (std::uint64_t part = random.below(3); part < 3; ++part) {
       std::string text = "id" + separator + "t\n";
       for (std::uint64_t row = random.below(8); row > 0; --row)
-        text += std::array{"ann", "\"b \"\"c\"", "7"}[random.below(3)] + separator + std::array{"2024-01-31T12:30:00.5+01:00\n", "2024-02-01\r\n"}[random.below(2)];
+        text += std::array{"ann", "\"b \"\"c\"", "7"}[random.below(3)] + separator +
+                std::array{"2024-01-31T12:30:00.5+01:00\n", "2024-02-01\r\n"}[random.below(2)];
       if (random.below(4) == 0) text = testing_support::mutated(text, random);
       trace += text + "--\n";
-      source.name += directory_.write(std::to_string(part) + ending, random.below(3) == 0 ? testing_support::gzip(text) : text) + ',';
+      source.name +=
+          directory_.write(std::to_string(part) + ending, random.below(3) == 0 ? testing_support::gzip(text) : text) +
+          ',';
     }
     std::string where = "t >= 2024-01-31 and id != 'b \"c'";
     if (random.below(4) == 0) where = testing_support::mutated(where, random);
-    SCOPED_TRACE("round " + std::to_string(round) + ":\n" + trace + where);
+    SCOPED_TRACE(testing::Message() << "round " << round << ":\n" << trace << where);
     const std::string told = rows_told(alone_, source, where, 1, false);
     source.limits.block_bytes = 1 + random.below(60);
     ASSERT_EQ(rows_told(world_, source, where, 1 + static_cast<int>(random.below(3)), random.below(2) == 0), told);
@@ -129,7 +138,8 @@ TEST_F(TableFuzz, random_batches) {
     std::string text;
     try {
       for (const EdgeChange& change : read_batch(comm, path, weighted).changes)
-        text += testing::PrintToString(std::tuple(change.inserts, number(change.edge.source), number(change.edge.target), change.weight));
+        text += testing::PrintToString(
+            std::tuple(change.inserts, number(change.edge.source), number(change.edge.target), change.weight));
     } catch (const core::InputError& error) {
       text = error.what();
     }
@@ -137,7 +147,8 @@ TEST_F(TableFuzz, random_batches) {
   };
   for (std::uint64_t round = 0; budget.allows(round); ++round) {
     core::CounterRandom random(78, round);
-    const std::string text = testing_support::mutated(round % 2 == 0 ? "+ 1 2 0.5\n- 3 4 # gone\n+ 5 6 7\n" : "op,from,to,weight\nadd,1,2,3\n-,4,5,\n", random);
+    const std::string text = testing_support::mutated(
+        round % 2 == 0 ? "+ 1 2 0.5\n- 3 4 # gone\n+ 5 6 7\n" : "op,from,to,weight\nadd,1,2,3\n-,4,5,\n", random);
     const std::string path = directory_.write(round % 2 == 0 ? "d.txt" : "d.csv", text);
     const bool weighted = random.below(2) == 0;
     ASSERT_EQ(told(world_, path, weighted), told(alone_, path, weighted)) << text;
