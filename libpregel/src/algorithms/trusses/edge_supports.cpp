@@ -48,7 +48,8 @@ EdgeSupports::EdgeSupports(const DistributedGraph& graph, core::ThreadTeam& team
     }
   }
   const auto take = [&](std::span<const Reverse> arrived) {
-    for (const auto& [edge, address] : arrived) {
+    for (std::size_t taken = 0; const auto& [edge, address] : arrived) {
+      if (++taken % 4096 == 0) core::interruption_point();
       const auto found =
           std::ranges::equal_range(list(slot_or_spare(edge.target)), slot_or_spare(edge.source), {}, &Entry::vertex);
       if (found.size() != 1) throw GraphError("trusses need a graph with arcs both ways and without repeats");
