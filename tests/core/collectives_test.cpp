@@ -188,7 +188,7 @@ TEST_P(Collectives, AllToAllVarying) {
     counts.update(world(), to_send);
     EXPECT_EQ(counts.send_total, send.size());
     ASSERT_EQ(counts.receive_total, expected.size());
-    const auto total = all_reduce_value(world(), counts.send_total, Reduce::sum);
+    const auto total = all_reduce_value(world(), std::max(counts.send_total, counts.receive_total), Reduce::max);
     EXPECT_EQ(counts.fits_int, total <= count_limit()) << "every rank decides by the same number";
     std::vector<Triple> received(counts.receive_total);
     all_to_all_varying(world(), send.data(), received.data(), counts);
@@ -261,6 +261,8 @@ TEST(CollectivesLimits, TotalsBeyondAnInt) {
   counts.update(world(), huge);
   EXPECT_FALSE(counts.fits_int);
   EXPECT_EQ(counts.receive_total, ranks() << 31);
+  counts.update(world(), std::vector<std::size_t>(ranks(), (std::size_t{3} << 29) / ranks()));
+  EXPECT_TRUE(counts.fits_int) << "what all ranks send together does not matter";
 }
 
 } // namespace

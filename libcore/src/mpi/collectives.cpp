@@ -8,6 +8,7 @@
 #include <climits>
 #include <cstring>
 #include <numeric>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -23,7 +24,7 @@ namespace {
 // Only tests write it, to reach the split paths without buffers of gigabytes.
 std::size_t the_count_limit = INT_MAX;
 
-/// Tag of the pieces of an exchange that is too long for MPI_Alltoallv. The wrappers own it: a caller that receives
+/// Tag of the pieces of a gather that is too long for MPI_Gatherv. The wrappers own it: a caller that receives
 /// with wildcards on the same communicator must be done before it enters a collective.
 constexpr int kPieceTag = 31'000;
 
@@ -84,36 +85,43 @@ std::vector<std::size_t> offsets_of(std::span<const std::size_t> counts) {
   return offsets;
 }
 
-/// An irregular exchange by point-to-point messages: in step s rank r sends to r + s and receives from r - s, so that
-/// every rank serves one peer at a time.
-void exchange_in_pieces(const Communicator& comm, const void* send, void* receive, const ExchangeCounts& counts,
+/// An exchange whose offsets do not fit into an int: the same bounded share of every block at a time, through buffers.
+void exchange_in_rounds(const Communicator& comm, const void* send, void* receive, const ExchangeCounts& counts,
                         MPI_Datatype type, std::size_t element_bytes) {
-  const int size = comm.size();
-  std::vector<MPI_Request> requests;
-  for (int step = 0; step < size; ++step) {
-    const int to = (comm.rank() + step) % size;
-    const int from = (comm.rank() - step + size) % size;
-    const auto to_index = static_cast<std::size_t>(to);
-    const auto from_index = static_cast<std::size_t>(from);
-    std::byte* const target = advance(receive, counts.receive_offsets[from_index], element_bytes);
-    const std::byte* const source = advance(send, counts.send_offsets[to_index], element_bytes);
-    if (step == 0) {
-      copy(target, source, counts.send_counts[to_index] * element_bytes);
-      continue;
+  constexpr std::size_t kRoundBytes = std::size_t{64} << 20;
+  const std::size_t size = size_of(comm);
+  const std::size_t share =
+      std::max<std::size_t>(1, std::min(the_count_limit, kRoundBytes / (element_bytes + 1)) / size);
+  const std::size_t longest = all_reduce_value(comm, std::ranges::max(counts.send_counts), Reduce::max);
+  std::vector<std::byte> outgoing(share * size * element_bytes), incoming(outgoing.size());
+  std::vector<int> offsets(size), to_send(size), to_receive(size);
+  for (std::size_t first = 0; first < longest; first += share) {
+    const auto part_of = [&](std::size_t count) { return std::min(share, count - std::min(first, count)); };
+    for (std::size_t peer = 0; peer < size; ++peer) {
+      offsets[peer] = static_cast<int>(peer * share);
+      to_receive[peer] = static_cast<int>(part_of(counts.receive_counts[peer]));
+      to_send[peer] = static_cast<int>(part_of(counts.send_counts[peer]));
+      if (to_send[peer] == 0) continue;
+      copy(advance(outgoing.data(), peer * share, element_bytes),
+           advance(send, counts.send_offsets[peer] + first, element_bytes),
+           part_of(counts.send_counts[peer]) * element_bytes);
     }
-    requests.clear();
-    for_each_piece(counts.receive_counts[from_index], [&](std::size_t first, int length) {
-      check_mpi(MPI_Irecv(advance(target, first, element_bytes), length, type, from, kPieceTag, comm.native(),
-                          &requests.emplace_back(MPI_REQUEST_NULL)),
-                "MPI_Irecv");
-    });
-    for_each_piece(counts.send_counts[to_index], [&](std::size_t first, int length) {
-      check_mpi(MPI_Isend(advance(source, first, element_bytes), length, type, to, kPieceTag, comm.native(),
-                          &requests.emplace_back(MPI_REQUEST_NULL)),
-                "MPI_Isend");
-    });
-    check_mpi(MPI_Waitall(static_cast<int>(requests.size()), requests.data(), MPI_STATUSES_IGNORE), "MPI_Waitall");
+    check_mpi(MPI_Alltoallv(outgoing.data(), to_send.data(), offsets.data(), type, incoming.data(), to_receive.data(),
+                            offsets.data(), type, comm.native()),
+              "MPI_Alltoallv");
+    for (std::size_t peer = 0; peer < size; ++peer) {
+      if (to_receive[peer] == 0) continue;
+      copy(advance(receive, counts.receive_offsets[peer] + first, element_bytes),
+           advance(std::as_const(incoming).data(), peer * share, element_bytes),
+           part_of(counts.receive_counts[peer]) * element_bytes);
+    }
   }
+}
+
+/// Whether no rank sends or receives more than one call can address. Collective where the grand total does not tell.
+bool fits_on_all_ranks(const Communicator& comm, const ExchangeCounts& counts) {
+  return counts.grand_total <= the_count_limit ||
+         all_reduce_value(comm, std::max(counts.send_total, counts.receive_total), Reduce::max) <= the_count_limit;
 }
 
 /// The node's slots, if this communicator has some and `bytes` bytes, the same number on all ranks, fit into one.
@@ -183,8 +191,8 @@ void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_
   const std::size_t size = size_of(comm);
   assert(counts_to_send.size() == size);
   set_blocks(counts_to_send);
-  // Beside its count every peer learns this rank's total. So all ranks know the grand total, and the same answer to
-  // "could anything overflow an int?" follows everywhere without a second collective call.
+  // Beside its count every peer learns this rank's total. So all ranks know the grand total, and an exchange that is
+  // small needs no second collective call to rule out an overflow.
   scratch_.resize(4 * size);
   const std::span<std::uint64_t> outgoing(scratch_.data(), 2 * size);
   const std::span<std::uint64_t> incoming(scratch_.data() + 2 * size, 2 * size);
@@ -201,7 +209,7 @@ void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_
     receive_total += receive_counts[peer];
     grand_total += incoming[2 * peer + 1];
   }
-  fits_int = grand_total <= the_count_limit;
+  fits_int = fits_on_all_ranks(comm, *this);
 }
 
 void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<const std::size_t> counts_to_send,
@@ -242,7 +250,7 @@ void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<
     counts.receive_total += counts.receive_counts[peer];
     counts.grand_total += total;
   }
-  counts.fits_int = counts.grand_total <= the_count_limit;
+  counts.fits_int = all_fit ? counts.grand_total <= the_count_limit : fits_on_all_ranks(comm, counts);
   make_room();
   if (!all_fit) return all_to_all_varying(comm, send, received.data(), counts);
   for (std::size_t peer = 0; peer < size; ++peer)
@@ -434,7 +442,7 @@ void all_to_all(const Communicator& comm, const void* send, void* receive, std::
   for (std::size_t peer = 0; peer < size; ++peer) counts.send_offsets[peer] = peer * count_per_peer;
   counts.receive_counts = counts.send_counts;
   counts.receive_offsets = counts.send_offsets;
-  exchange_in_pieces(comm, send, receive, counts, type, element_bytes);
+  exchange_in_rounds(comm, send, receive, counts, type, element_bytes);
 }
 
 void all_to_all_varying(const Communicator& comm, const void* send, void* receive, const ExchangeCounts& counts,
@@ -446,10 +454,11 @@ void all_to_all_varying(const Communicator& comm, const void* send, void* receiv
     if (NodeSlots* const slots = slots_for(comm, bytes))
       return exchange_in_slots(*slots, comm, send, receive, counts, element_bytes);
   }
-  if (comm.size() == 1 || !counts.fits_int) {
-    exchange_in_pieces(comm, send, receive, counts, type, element_bytes);
-    return;
+  if (comm.size() == 1) {
+    return copy(advance(receive, counts.receive_offsets[0], element_bytes),
+                advance(send, counts.send_offsets[0], element_bytes), counts.send_counts[0] * element_bytes);
   }
+  if (!counts.fits_int) return exchange_in_rounds(comm, send, receive, counts, type, element_bytes);
   IntArrays ints(size_of(comm));
   check_mpi(
       MPI_Alltoallv(send, ints.fill(0, counts.send_counts), ints.fill(1, counts.send_offsets), type, receive,

@@ -45,9 +45,8 @@ void for_each_piece(std::size_t count, F&& piece) {
 enum class Reduce { sum, min, max, logical_and, logical_or };
 
 /// The counts of an irregular exchange. A collective call makes them, so that all ranks agree on `fits_int`: whether
-/// one MPI_Alltoallv carries the exchange. The criterion is the total of all ranks, which every rank learns from the
-/// one MPI_Alltoall of the counts: if it fits into an int, so does every offset. Larger exchanges go as point-to-point
-/// messages, whose overhead does not matter at such sizes.
+/// one MPI_Alltoallv carries the exchange. It does if no rank sends or receives more than an int can count.
+/// Larger exchanges take several calls.
 struct ExchangeCounts {
   /// Elements for each peer.
   std::vector<std::size_t> send_counts, send_offsets; ///< where each peer's elements begin
@@ -55,7 +54,7 @@ struct ExchangeCounts {
   std::vector<std::size_t> receive_counts, receive_offsets; ///< where each peer's elements begin
   /// Elements for all peers.
   std::size_t send_total = 0, receive_total = 0; ///< elements from all peers
-  bool fits_int = true;                          ///< all ranks together send at most count_limit() elements
+  bool fits_int = true;                          ///< no rank sends or receives more than count_limit() elements
   std::size_t grand_total = kUnknown;            ///< what all ranks together send, if they know it
   static constexpr std::size_t kUnknown = std::numeric_limits<std::size_t>::max(); ///< for `grand_total`
 
