@@ -37,7 +37,7 @@ endif()
 if(TARGET superstep_python) # python/CMakeLists.txt installs it
   add_dependencies(programs superstep_python)
 endif()
-foreach(program pregel pstrain ringbench graphgen supervise)
+foreach(program pregel pstrain ringbench graphgen supervise superstep-report)
   if(TARGET ${program})
     add_dependencies(programs ${program})
     list(APPEND SUPERSTEP_PROGRAMS ${program})

@@ -60,3 +60,8 @@ superstep_unity(superstep_supervise)
 add_executable(supervise supervise/supervise.cpp)
 target_link_libraries(supervise PRIVATE superstep_supervise CLI11::CLI11 superstep_warnings superstep_cold_code)
 target_include_directories(supervise PRIVATE ${CMAKE_SOURCE_DIR}/libmonitor/include) # the token's header needs no library
+
+add_executable(superstep-report report/page.cpp report/report.cpp report/run.cpp)
+target_link_libraries(superstep-report PRIVATE superstep_option_text nlohmann_json::nlohmann_json superstep_warnings
+  superstep_cold_code)
+superstep_unity(superstep-report)

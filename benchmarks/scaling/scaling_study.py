@@ -17,7 +17,7 @@ Columns (threads and scale only where they differ):
   I/O          loading or generating the graph, and writing
 
 --cluster RATE runs the ranks on that many virtual hosts with links of that speed (scripts/drills/virtual_cluster.sh; root).
-Writes STUDY.json and STUDY.csv into DIR and prints the table; scripts/plots/scaling.py draws it.
+Writes STUDY.json, STUDY.csv and STUDY.html into DIR and prints the table; scripts/plots/scaling.py draws it.
 """
 
 import argparse
@@ -112,6 +112,7 @@ def workload(name, kind):
 
 class Point:
     def __init__(self, name, ranks, threads, scale):
+        self.metrics = []
         self.name, self.ranks, self.threads, self.scale = name, ranks, threads, scale
         self.runs = []
 
@@ -153,6 +154,21 @@ def run_point(point, work, options):
         if not metrics.exists():
             sys.exit(f"scaling_study.py: no metrics were left by: {' '.join(map(str, words))}")
         point.runs.append(work.read(json.loads(metrics.read_text())))
+        point.metrics.append(metrics.read_text())
+
+
+def write_report(points, options):
+    """Of each point's median round. ringbench writes no metrics of this kind."""
+    files = []
+    for point in points:
+        if point.name != "allreduce":
+            rounds = sorted(zip((found["seconds"] for found in point.runs), point.metrics))
+            files.append(f"{options.kind}_{point.name}_{point.ranks}x{point.threads}.json")
+            (options.results / files[-1]).write_text(rounds[len(rounds) // 2][1])
+    if files:
+        page = f"{options.kind}_scaling.html"
+        subprocess.run([BIN.resolve() / "superstep-report", *files, "--output", page], cwd=options.results, check=True)
+        print(f"report: {options.results / page}", file=sys.stderr)
 
 
 def add_ratios(rows):
@@ -229,6 +245,7 @@ def main():
         writer.writeheader()
         writer.writerows(rows)
     print(render(rows))
+    write_report(points, options)
 
 
 if __name__ == "__main__":

@@ -41,5 +41,7 @@ if back == [None]:
     sys.exit("the drill failed: nothing was recovered")
 print(f"== recovered on {metrics['ranks']} ranks from superstep {back[-1]}")
 PYTHON
+"$programs/superstep-report" "$results/undisturbed.json" "$results/disturbed.json" --output "$results/report.html" ||
+  say "no report was written"
 cmp "$results/undisturbed.txt" "$results/disturbed.txt" || fail "the drill failed: the results differ" 1
 say "same bytes"

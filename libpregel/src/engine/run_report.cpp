@@ -50,6 +50,8 @@ void RunReport::reduce(const core::Communicator& comm) {
   const double largest = core::all_reduce_value(comm, compute_seconds, core::Reduce::max);
   const double mean = core::all_reduce_value(comm, compute_seconds, core::Reduce::sum) / comm.size();
   imbalance = mean > 0 ? largest / mean : 1;
+  slowest_rank =
+      core::all_reduce_value(comm, compute_seconds == largest ? comm.rank() : comm.size(), core::Reduce::min);
   std::array<std::uint64_t, 3> volume{values_sent, bytes_sent, bytes_between_hosts};
   core::all_reduce(comm, std::span<std::uint64_t>(volume), core::Reduce::sum);
   values_sent = volume[0];
@@ -101,6 +103,7 @@ nlohmann::json RunReport::to_json() const {
           {"wakeups", wakeups()},
           {"vertex_computations", vertex_computations()},
           {"imbalance", imbalance},
+          {"slowest_rank", slowest_rank},
           {"aggregates", named},
           {"recoveries", nlohmann::json::array()},
           {"per_superstep", rows}};

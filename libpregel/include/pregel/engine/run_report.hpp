@@ -112,6 +112,7 @@ struct RunReport {
   std::uint64_t bytes_between_hosts = 0;      ///< of these: messages to neighbours on other hosts
   std::optional<ConfinedRecovery> confined_recovery;      ///< with which this attempt began
   std::vector<std::pair<std::string, double>> aggregates; ///< of the last superstep in which each was fed
+  int slowest_rank = 0;                                   ///< the one with the largest compute time
 
   /// Supersteps run, those before a checkpoint included.
   [[nodiscard]] std::uint64_t supersteps() const noexcept { return per_superstep.size(); }
