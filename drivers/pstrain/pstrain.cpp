@@ -23,6 +23,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/copy_placement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
@@ -68,7 +69,9 @@ struct Data {
 
 /// Bytes that this rank's rows may take. Collective.
 std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& o) {
-  const auto ranks_here = static_cast<std::uint64_t>(comm.split_shared().size());
+  const std::vector<int> nodes = core::nodes_of_ranks(comm);
+  const auto ranks_here =
+      static_cast<std::uint64_t>(std::ranges::count(nodes, nodes[static_cast<std::size_t>(comm.rank())]));
   if (o.memory_limit) return *o.memory_limit / ranks_here;
   return std::min(core::available_bytes() / ranks_here, core::address_space_left()) / 2;
 }

@@ -8,6 +8,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/copy_placement.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/memory_limits.hpp"
 
@@ -42,7 +43,11 @@ std::uint64_t machine_bytes() {
 
 void require_available(const Communicator& comm, std::uint64_t bytes, const std::string& what) {
   // As real numbers: the sum of absurd sizes must not wrap around.
-  const double here = all_reduce_value(comm.split_shared(), static_cast<double>(bytes), Reduce::sum);
+  const std::vector<double> needs = all_gather(comm, static_cast<double>(bytes));
+  const std::vector<int> nodes = nodes_of_ranks(comm);
+  double here = 0;
+  for (std::size_t rank = 0; rank < needs.size(); ++rank)
+    if (nodes[rank] == nodes[static_cast<std::size_t>(comm.rank())]) here += needs[rank];
   const std::uint64_t available = available_bytes();
   const std::uint64_t allowed = address_space_left();
   const bool machine_is_short = here > static_cast<double>(available);
