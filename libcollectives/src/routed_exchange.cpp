@@ -1,6 +1,7 @@
 // The messages of routed_exchange(): one word per pair of ranks to announce a round, then the items themselves.
 #include "collectives/routed_exchange.hpp"
 
+#include "core/mpi/grid_exchange.hpp"
 #include "core/mpi/simulation.hpp"
 
 namespace collectives::detail {
@@ -15,10 +16,14 @@ constexpr std::uint64_t kCountMask = (std::uint64_t{1} << kConditionShift) - 1;
 
 } // namespace
 
-RoundChannel::RoundChannel(const core::Communicator& comm, MPI_Datatype item_type, std::size_t item_bytes)
+RoundChannel::RoundChannel(const core::Communicator& comm, MPI_Datatype item_type, std::size_t item_bytes,
+                           std::size_t items_per_round)
     : comm_(comm),
       item_type_(item_type),
       item_bytes_(item_bytes),
+      uses_grid_(core::grid_pays(
+          comm,
+          static_cast<double>(items_per_segment(items_per_round, static_cast<std::size_t>(comm.size())) * item_bytes))),
       words_out_(static_cast<std::size_t>(comm.size())),
       words_in_(words_out_.size()),
       outgoing_counts_(words_out_.size()),
@@ -62,6 +67,16 @@ void RoundChannel::start(std::span<const void* const> outgoing, void* incoming) 
   const std::size_t ranks = words_in_.size(), self = static_cast<std::size_t>(comm_.rank());
   receives_.clear();
   sends_.clear();
+  if (uses_grid_) {
+    std::vector<std::span<const std::byte>> from(ranks);
+    std::vector<std::span<std::byte>> to(ranks);
+    for (std::size_t peer = 0; peer < ranks; ++peer) {
+      from[peer] = {static_cast<const std::byte*>(outgoing[peer]), outgoing_counts_[peer] * item_bytes_};
+      to[peer] = {static_cast<std::byte*>(incoming) + incoming_offsets_[peer] * item_bytes_,
+                  incoming_count(peer) * item_bytes_};
+    }
+    return core::exchange_over_grid(comm_, from, to);
+  }
   if (core::kSimulated) { // pair by pair: what a message costs the simulator grows with the messages under way
     for (std::size_t step = 1; step < ranks; ++step) {
       receive_from((self + ranks - step) % ranks);

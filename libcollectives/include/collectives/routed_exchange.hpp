@@ -3,7 +3,8 @@
 //
 // Items are staged in one segment per destination. When a segment is full its rank takes part in a round: an
 // MPI_Alltoall of one word per pair (how much, and whether the rank has run dry or failed), then one message per pair
-// that has items. Ranks that have run dry keep answering rounds until all have. A segment holds items_per_round / P
+// that has items, or two hops on many ranks (core/mpi/grid_exchange.hpp).
+// Ranks that have run dry keep answering rounds until all have. A segment holds items_per_round / P
 // items, so that a rank receives about items_per_round items at most even when all others send to it alone. Items for
 // the rank itself never see MPI: they are consumed straight from their segment, which is kept small enough for the
 // cache, whenever it is full.

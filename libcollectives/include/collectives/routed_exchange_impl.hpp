@@ -38,6 +38,11 @@ class RawBuffer {
   std::unique_ptr<T, Release> items_{nullptr, Release{}};
 };
 
+/// On thousands of ranks a round is larger than asked for: else chance would fill one segment while most are empty.
+[[nodiscard]] constexpr std::size_t items_per_segment(std::size_t items_per_round, std::size_t ranks) noexcept {
+  return std::max<std::size_t>({1, items_per_round / ranks, std::min<std::size_t>(items_per_round / 256, 256)});
+}
+
 /// The items of a round by destination: segments of equal capacity in one block. A segment is full at its threshold;
 /// behind it is slack for what the current produce call still pushes.
 template <class T>
@@ -45,7 +50,7 @@ class RoutedStage {
  public:
   RoutedStage(int ranks, int self, std::size_t items_per_round)
       : self_(static_cast<std::size_t>(self)), segments_(static_cast<std::size_t>(ranks)) {
-    remote_threshold_ = std::max<std::size_t>(1, items_per_round / segments_.size());
+    remote_threshold_ = items_per_segment(items_per_round, segments_.size());
     local_threshold_ = std::min(remote_threshold_, std::max<std::size_t>(1, kLocalBytes / sizeof(T)));
     capacity_ = remote_threshold_ + kSlack;
     block_ = RawBuffer<T>(capacity_ * segments_.size());
@@ -151,7 +156,8 @@ struct Push {
 /// The messages of the rounds, untyped. One object serves one routed_exchange().
 class RoundChannel {
  public:
-  RoundChannel(const core::Communicator& comm, MPI_Datatype item_type, std::size_t item_bytes);
+  RoundChannel(const core::Communicator& comm, MPI_Datatype item_type, std::size_t item_bytes,
+               std::size_t items_per_round = kItemsPerRound);
 
   /// The state that a rank sends beside its counts.
   enum class Condition : std::uint64_t { has_more = 0, dry = 1, failed = 2, failed_at_place = 3 };
@@ -182,6 +188,7 @@ class RoundChannel {
   const core::Communicator& comm_;
   MPI_Datatype item_type_;
   std::size_t item_bytes_;
+  bool uses_grid_;
   std::vector<std::uint64_t> words_out_, words_in_;
   std::vector<std::size_t> outgoing_counts_, incoming_offsets_;
   std::vector<core::Request> sends_, receives_;
@@ -251,7 +258,8 @@ void routed_exchange(const core::Communicator& comm, Produce&& produce, Consume&
                      std::size_t items_per_round) {
   detail::RoutedStage<T> stage(comm.size(), comm.rank(), items_per_round);
   detail::RawBuffer<T> incoming;
-  detail::RoundChannel channel(comm, core::datatype_of<T>(), sizeof(T)); // after its buffers: requests end first
+  // After its buffers, so that requests end first.
+  detail::RoundChannel channel(comm, core::datatype_of<T>(), sizeof(T), items_per_round);
   detail::FailureKeeper keeper;
   const detail::Push<T> push{stage};
 

@@ -14,6 +14,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "core/mpi/grid_exchange.hpp"
 #include "core/mpi/traffic.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
@@ -116,6 +117,19 @@ void exchange_in_rounds(const Communicator& comm, const void* send, void* receiv
            part_of(counts.receive_counts[peer]) * element_bytes);
     }
   }
+}
+
+void exchange_in_two_hops(const Communicator& comm, const void* send, void* receive, const ExchangeCounts& counts,
+                          std::size_t element_bytes) {
+  std::vector<std::span<const std::byte>> outgoing(size_of(comm));
+  std::vector<std::span<std::byte>> incoming(outgoing.size());
+  for (std::size_t peer = 0; peer < outgoing.size(); ++peer) {
+    outgoing[peer] = {advance(send, counts.send_offsets[peer], element_bytes),
+                      counts.send_counts[peer] * element_bytes};
+    incoming[peer] = {advance(receive, counts.receive_offsets[peer], element_bytes),
+                      counts.receive_counts[peer] * element_bytes};
+  }
+  exchange_over_grid(comm, outgoing, incoming);
 }
 
 /// Whether no rank sends or receives more than one call can address. Collective where the grand total does not tell.
@@ -458,6 +472,9 @@ void all_to_all_varying(const Communicator& comm, const void* send, void* receiv
     return copy(advance(receive, counts.receive_offsets[0], element_bytes),
                 advance(send, counts.send_offsets[0], element_bytes), counts.send_counts[0] * element_bytes);
   }
+  const double pairs = static_cast<double>(comm.size()) * comm.size(); // an unknown total is too large for the grid
+  if (grid_pays(comm, static_cast<double>(counts.grand_total) * static_cast<double>(element_bytes) / pairs))
+    return exchange_in_two_hops(comm, send, receive, counts, element_bytes);
   if (!counts.fits_int) return exchange_in_rounds(comm, send, receive, counts, type, element_bytes);
   IntArrays ints(size_of(comm));
   check_mpi(

@@ -193,8 +193,8 @@ void all_to_all(const Communicator& comm, std::span<const T> send, std::span<T> 
                      datatype_of<T>(), sizeof(T));
 }
 
-/// MPI_Alltoallv with the counts and offsets of `counts`; where they do not fit into ints, point-to-point messages of
-/// at most count_limit() elements.
+/// MPI_Alltoallv with the counts and offsets of `counts`, in several calls where they do not fit into ints. Small blocks
+/// on many ranks go in two hops instead (grid_exchange.hpp).
 template <Transferable T>
 void all_to_all_varying(const Communicator& comm, const T* send, T* receive, const ExchangeCounts& counts) {
   detail::all_to_all_varying(comm, send, receive, counts, datatype_of<T>(), sizeof(T));
