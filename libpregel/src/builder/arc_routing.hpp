@@ -4,8 +4,11 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
+#include <vector>
 
 #include "collectives/routed_exchange.hpp"
+#include "core/mpi/agreement.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/batches.hpp"
 #include "core/threads/interruption.hpp"
@@ -86,10 +89,10 @@ struct EdgeColumns {
   std::array<double, kMost> weights;
   std::size_t count = 0;
 
-  /// Takes them from the front of `edges`.
-  void take(EdgeBlocks& edges) {
+  /// Copies up to `most`, from the edge behind the first `skipped` of `edges` on.
+  void read(const EdgeBlocks& edges, std::size_t skipped, std::size_t most) {
     if (!edges.weighted() && count == 0) weights.fill(1); // they stay
-    count = edges.consume(kMost, sources.data(), targets.data(), weights.data());
+    count = edges.peek(skipped, std::min(most, kMost), sources.data(), targets.data(), weights.data());
   }
 
   /// Calls removed(vertex) for each loop. The order of the others changes.
@@ -117,38 +120,143 @@ struct EdgeColumns {
   }
 };
 
-/// Sends each arc to its target's owner, which calls take(span of arcs) as they arrive. Dropped loops leave their
-/// vertex in `input.vertices`. Collective.
-template <class Arc, class Take>
-void route_arcs(const core::Communicator& comm, GraphInput& input, const Partitioner& partitioner, const ArcRules rules,
-                const Take& take) {
-  constexpr std::size_t kBytesPerRound = std::size_t{4} << 20;
-  EdgeColumns edges;
-  const auto produce = [&](auto&& push) {
-    const auto send = [&](bool against) {
+/// Gets arcs of this rank on the thread whose number it is given.
+template <class Arc>
+using TakeArcs = std::function<void(int thread, std::span<const Arc>)>;
+
+/// Sends each arc of the input to its target's owner, which takes them as they arrive.
+template <class Arc>
+class ArcRouter {
+ public:
+  ArcRouter(const core::Communicator& comm, GraphInput& input, const Partitioner& partitioner, const ArcRules& rules,
+            core::ThreadTeam& team, TakeArcs<Arc> take)
+      : comm_(comm),
+        input_(input),
+        partitioner_(partitioner),
+        rules_(rules),
+        team_(team),
+        take_(std::move(take)),
+        workers_(static_cast<std::size_t>(team.size())) {}
+
+  /// Dropped loops leave their vertex in `input.vertices`. Collective.
+  void run() {
+    constexpr std::size_t kLeastBytesPerRound = std::size_t{4} << 20;
+    const auto threads = static_cast<std::size_t>(core::all_reduce_value(comm_, team_.size(), core::Reduce::max));
+    const std::size_t per_round = std::max(kLeastBytesPerRound / sizeof(Arc), 2 * kEdgesOfAThread * threads);
+    const auto produce = [&](auto&& push) {
+      core::interruption_point();
+      workers_.size() == 1 && comm_.size() > 1 ? push_some(push) : push_on_all_threads(push);
+      return input_.edges.size() != 0;
+    };
+    collectives::routed_exchange<Arc>(
+        comm_, produce, [this](int, std::span<const Arc> arcs) { receive(arcs); }, per_round);
+    core::agree(comm_, [this] { take_arrived(); });
+    for (const Worker& worker : workers_)
+      input_.vertices.insert(input_.vertices.end(), worker.loops.begin(), worker.loops.end());
+  }
+
+ private:
+  static constexpr std::size_t kEdgesOfAThread = 32768; // between two meetings of the threads
+
+  struct alignas(128) Worker {
+    EdgeColumns edges;
+    std::vector<std::vector<Arc>> by_owner;
+    std::vector<GlobalId> loops;
+  };
+
+  /// Calls emit(arcs, their targets) for the edges that the worker has read.
+  template <class Emit>
+  void make_arcs(Worker& worker, const Emit& emit) const {
+    EdgeColumns& edges = worker.edges;
+    const auto make = [&, rules = rules_](bool against) {
       const auto &targets = against ? edges.sources : edges.targets, &sources = against ? edges.targets : edges.sources;
-      std::array<int, EdgeColumns::kMost> owners;
       std::array<Arc, EdgeColumns::kMost> arcs;
       const std::size_t count = edges.count;
-      partitioner.find_owners(std::span(targets).first(count), owners.data());
       for (std::size_t i = 0; i < count; ++i)
         arcs[i] = rules.packing.template arc<Arc>(number(targets[i]), number(sources[i]),
                                                   edges.label_of(i, rules.label, against));
-      core::in_batches(
-          0, count, [&](std::size_t i) { return owners[i]; }, [&](std::size_t i, int owner) { push(owner, arcs[i]); });
+      emit(std::span<const Arc>(arcs).first(count), std::span(targets).first(count));
     };
-    core::interruption_point();
-    edges.take(input.edges);
-    if (rules.loops == SelfLoops::drop) edges.remove_loops([&](GlobalId vertex) { input.vertices.push_back(vertex); });
-    send(false);
-    if (rules.symmetric) {
-      edges.remove_loops([](GlobalId) {});
-      send(true);
+    if (rules_.loops == SelfLoops::drop) edges.remove_loops([&](GlobalId vertex) { worker.loops.push_back(vertex); });
+    make(false);
+    if (!rules_.symmetric) return;
+    edges.remove_loops([](GlobalId) {});
+    make(true);
+  }
+
+  /// Calls push(owner, arc) for each.
+  template <class Push>
+  void deal(std::span<const Arc> arcs, std::span<const GlobalId> targets, const Push& push) const {
+    std::array<int, EdgeColumns::kMost> owners;
+    partitioner_.find_owners(targets, owners.data());
+    core::in_batches(
+        0, arcs.size(), [&](std::size_t i) { return owners[i]; },
+        [&](std::size_t i, int owner) { push(owner, arcs[i]); });
+  }
+
+  template <class Push>
+  void push_some(const Push& push) {
+    Worker& worker = workers_.front();
+    worker.edges.read(input_.edges, 0, EdgeColumns::kMost);
+    input_.edges.drop(worker.edges.count);
+    make_arcs(worker, [&](std::span<const Arc> arcs, std::span<const GlobalId> targets) { deal(arcs, targets, push); });
+  }
+
+  /// This rank's own arcs are taken by the thread that has made them.
+  template <class Push>
+  void push_on_all_threads(const Push& push) {
+    const std::vector<std::size_t> bounds =
+        core::even_bounds(std::min(input_.edges.size(), kEdgesOfAThread * workers_.size()), team_.size());
+    team_.run([&](int thread) {
+      const auto t = static_cast<std::size_t>(thread);
+      Worker& worker = workers_[t];
+      worker.by_owner.resize(static_cast<std::size_t>(comm_.size()));
+      const auto keep = [&](int owner, const Arc& arc) {
+        worker.by_owner[static_cast<std::size_t>(owner)].push_back(arc);
+      };
+      for (std::size_t next = bounds[t]; next < bounds[t + 1];) {
+        worker.edges.read(input_.edges, next, bounds[t + 1] - next);
+        next += worker.edges.count;
+        make_arcs(worker, [&](std::span<const Arc> arcs, std::span<const GlobalId> targets) {
+          comm_.size() == 1 ? take_(thread, arcs) : deal(arcs, targets, keep);
+        });
+      }
+      std::vector<Arc>& own = worker.by_owner[static_cast<std::size_t>(comm_.rank())];
+      take_(thread, own);
+      own.clear();
+    });
+    input_.edges.drop(bounds.back());
+    for (Worker& worker : workers_) {
+      for (int owner = 0; std::vector<Arc> & arcs : worker.by_owner) {
+        push.all(owner++, arcs);
+        arcs.clear();
+      }
     }
-    return input.edges.size() != 0;
-  };
-  const auto consume = [&](int, std::span<const Arc> arcs) { take(arcs); };
-  collectives::routed_exchange<Arc>(comm, produce, consume, kBytesPerRound / sizeof(Arc));
-}
+  }
+
+  void receive(std::span<const Arc> arcs) {
+    if (workers_.size() == 1) return take_(0, arcs);
+    arrived_.insert(arrived_.end(), arcs.begin(), arcs.end());
+    if (arrived_.size() >= kEdgesOfAThread * workers_.size()) take_arrived();
+  }
+  void take_arrived() {
+    if (arrived_.empty()) return;
+    const std::vector<std::size_t> bounds = core::even_bounds(arrived_.size(), team_.size());
+    team_.run([&](int thread) {
+      const auto t = static_cast<std::size_t>(thread);
+      take_(thread, std::span(arrived_).subspan(bounds[t], bounds[t + 1] - bounds[t]));
+    });
+    arrived_.clear();
+  }
+
+  const core::Communicator& comm_;
+  GraphInput& input_;
+  const Partitioner& partitioner_;
+  ArcRules rules_;
+  core::ThreadTeam& team_;
+  TakeArcs<Arc> take_;
+  std::vector<Worker> workers_; // by thread
+  std::vector<Arc> arrived_;    // from other ranks, until there are enough for all threads
+};
 
 } // namespace pregel

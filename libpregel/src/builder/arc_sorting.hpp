@@ -6,11 +6,13 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <bit>
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
 #include <numeric>
+#include <optional>
 #include <span>
 #include <type_traits>
 #include <utility>
@@ -48,6 +50,22 @@ void index_ends(std::span<const Routed> arcs, const ArcRules& rules, IdIndex& in
   const ArcPacking packing = rules.packing;
   index.insert_each(arcs.size(), [=](std::size_t a) { return packing.source(arcs[a]); });
   if (!rules.symmetric) index.insert_each(arcs.size(), [=](std::size_t a) { return packing.target(arcs[a]); });
+}
+
+/// The same for the arcs that each thread has.
+template <class Routed>
+void index_ends(const std::vector<core::UntouchedVector<Routed>>& by_thread, const ArcRules& rules,
+                core::ThreadTeam& team, IdIndex& index) {
+  if (!index.is_shareable()) {
+    for (const std::span<const Routed> arcs : by_thread) index_ends(arcs, rules, index);
+    return;
+  }
+  team.run([&](int thread) {
+    for (const Routed& arc : by_thread[static_cast<std::size_t>(thread)]) {
+      index.insert_shared(rules.packing.source(arc));
+      if (!rules.symmetric) index.insert_shared(rules.packing.target(arc));
+    }
+  });
 }
 
 /// Arcs with ordinals, packed by `to`, in place of the ids packed by `from`; compact arcs are rewritten in place. Adds
@@ -121,13 +139,16 @@ template <class Arc, class Dropped>
   return arcs.first(last + 1);
 }
 
-/// Appends sorted arcs, whose keys `high_bits` complete, to the rows, and sets the length of their rows in offsets[1..].
-/// If `kOfIds` it adds to the fingerprint. Local.
+/// What one thread adds to SortedArcs.
+struct alignas(128) ArcTotals {
+  std::uint64_t loops = 0, fingerprint = 0;
+};
+
+/// Writes sorted arcs, whose keys `high_bits` complete, into the rows from `first` on, and adds to the length of their
+/// rows in offsets[1..]. If `kOfIds` it adds to the fingerprint. Local; for several threads at once.
 template <bool kOfIds, class Arc>
-void append_arcs(std::span<const Arc> arcs, std::uint64_t high_bits, ArcPacking packing, SortedArcs& sorted) {
-  Rows<std::uint32_t>& rows = sorted.rows;
-  const std::size_t first = rows.entries.size();
-  rows.entries.resize(first + arcs.size());
+void write_arcs(std::span<const Arc> arcs, std::uint64_t high_bits, std::size_t first, ArcPacking packing,
+                Rows<std::uint32_t>& rows, ArcTotals& totals) {
   std::uint32_t* const entries = rows.entries.data() + first;
   const auto whole = [=](std::size_t a) { return PlainArc{high_bits | arcs[a].key}; };
   std::uint64_t loops = 0, fingerprint = 0;
@@ -144,7 +165,10 @@ void append_arcs(std::span<const Arc> arcs, std::uint64_t high_bits, ArcPacking 
     while (arcs.size() - end >= kAtATime && whole(end + kAtATime - 1).key < next_row) end += kAtATime;
     for (; a < end; ++a) append(a);
     for (; a < arcs.size() && whole(a).key < next_row; ++a) append(a);
-    rows.offsets[target + 1] += a - begin;
+    if (begin == 0 || a == arcs.size()) // the row may go on in another piece
+      std::atomic_ref(rows.offsets[target + 1]).fetch_add(a - begin, std::memory_order_relaxed);
+    else
+      rows.offsets[target + 1] = a - begin;
   }
   if constexpr (Weighted<Arc>) {
     const auto copy = [&]<class Real>(Real* weights) {
@@ -152,58 +176,87 @@ void append_arcs(std::span<const Arc> arcs, std::uint64_t high_bits, ArcPacking 
     };
     rows.weights.narrow() ? copy(rows.weights.data<float>()) : copy(rows.weights.data<double>());
   }
-  sorted.loops += loops;
-  sorted.fingerprint += fingerprint;
+  totals.loops += loops;
+  totals.fingerprint += fingerprint;
 }
 
-/// Sorts arcs whose ends are below `count` into sorted.rows, and calls dropped(arc) for those that `policy` drops.
-/// Local.
-template <bool kOfIds, class Routed, class Arc, class Dropped>
-void sort_into_rows(PieceSorter<Routed, Arc>&& arcs, std::size_t count, MultiEdges policy, ArcLabel label,
-                    const Dropped& dropped, SortedArcs& sorted) {
+/// Sorts arcs whose ends are below `count` into sorted.rows. Takes dropped(arc) out of the fingerprint for those
+/// that `policy` drops. Local.
+template <bool kOfIds, class Routed, class Arc, class FingerprintOf>
+void sort_into_rows(std::vector<PieceSorter<Routed, Arc>> sorters, std::size_t count, MultiEdges policy, ArcLabel label,
+                    const FingerprintOf& dropped, core::ThreadTeam& team, SortedArcs& sorted) {
   const ArcPacking packing{ordinal_bits(count)};
   Rows<std::uint32_t>& rows = sorted.rows;
-  rows.offsets.assign(count + 1, 0);
-  rows.entries.reserve(arcs.size());
-  if constexpr (Weighted<Arc>) rows.weights.resize(arcs.size());
-  std::move(arcs).sort([&](std::span<Arc> piece, std::uint64_t high_bits) {
-    core::interruption_point();
+  rows.offsets.resize(count + 1);
+  on_shares(team, count + 1,
+            [&](std::size_t begin, std::size_t end) { std::fill_n(&rows.offsets[begin], end - begin, 0); });
+  const auto resize = [&](std::size_t arcs) {
+    rows.entries.resize(arcs);
+    if constexpr (Weighted<Arc>) rows.weights.resize(arcs);
+  };
+  resize(std::transform_reduce(sorters.begin(), sorters.end(), std::size_t{0}, std::plus(),
+                               [](const auto& sorter) { return sorter.size(); }));
+  std::vector<ArcTotals> totals(sorters.size());
+  const auto clean = [&](int thread, std::span<Arc> piece) {
     if constexpr (Weighted<Arc>) order_repeats(piece, label);
-    if (policy == MultiEdges::drop) piece = drop_repeats(piece, label, dropped);
-    append_arcs<kOfIds, Arc>(piece, high_bits, packing, sorted);
-  });
-  if constexpr (Weighted<Arc>) rows.weights.resize(rows.entries.size());
+    if (policy == MultiEdges::keep) return piece;
+    return drop_repeats(piece, label,
+                        [&](const Arc& arc) { totals[static_cast<std::size_t>(thread)].fingerprint -= dropped(arc); });
+  };
+  const auto take = [&](int thread, std::span<const Arc> piece, std::uint64_t high_bits, std::size_t first) {
+    write_arcs<kOfIds>(piece, high_bits, first, packing, rows, totals[static_cast<std::size_t>(thread)]);
+  };
+  resize(PieceSorter<Routed, Arc>::sort(std::move(sorters), team, clean, take));
+  for (const ArcTotals& of_thread : totals) {
+    sorted.loops += of_thread.loops;
+    sorted.fingerprint += of_thread.fingerprint;
+  }
   std::partial_sum(rows.offsets.begin(), rows.offsets.end(), rows.offsets.begin());
 }
 
-/// Rows of ordinals from the arcs that this rank has received; `ids` are those of the finished `index`. Local.
+/// Rows of ordinals from the arcs that the threads have received; `ids` are those of the finished `index`. Local.
 template <class Routed>
-[[nodiscard]] SortedArcs sort_by_ordinals(core::UntouchedVector<Routed> routed, const ArcRules& rules,
-                                          MultiEdges policy, const IdIndex& index, std::span<const std::uint64_t> ids) {
+[[nodiscard]] SortedArcs sort_by_ordinals(std::vector<core::UntouchedVector<Routed>> routed, const ArcRules& rules,
+                                          MultiEdges policy, const IdIndex& index, std::span<const std::uint64_t> ids,
+                                          core::ThreadTeam& team) {
   using Arc = SortableArc<Routed>;
   const ArcPacking packing{ordinal_bits(ids.size())};
-  SortedArcs sorted;
-  const auto forget = [&](const Arc& arc) {
-    sorted.fingerprint -= fingerprint_of(ids[packing.target(arc)], ids[packing.source(arc)], arc);
+  std::size_t all = 0;
+  for (const auto& of_thread : routed) all += of_thread.size();
+  std::vector<std::optional<PieceSorter<Arc>>> filled(routed.size());
+  std::atomic<std::uint64_t> fingerprint{0};
+  std::atomic<bool> is_narrow{true};
+  team.run([&](int thread) {
+    const auto t = static_cast<std::size_t>(thread);
+    std::uint64_t sum = 0;
+    core::UntouchedVector<Arc> arcs = to_ordinals(std::move(routed[t]), index, rules.packing, packing, sum);
+    fingerprint += sum;
+    if constexpr (std::is_same_v<Arc, WeightedArc>) {
+      if (!std::ranges::all_of(arcs, [](const Arc& arc) { return ArcWeights::fits_float(arc.weight); }))
+        is_narrow = false;
+    }
+    filled[t].emplace(std::move(arcs), all, 2 * packing.bits);
+  });
+  std::vector<PieceSorter<Arc>> sorters;
+  for (std::optional<PieceSorter<Arc>>& sorter : filled)
+    if (sorter) sorters.push_back(std::move(*sorter));
+  SortedArcs sorted{.fingerprint = fingerprint};
+  sorted.rows.weights.choose(Weighted<Arc> && is_narrow);
+  const auto fingerprint_of_ids = [&](const Arc& arc) {
+    return fingerprint_of(ids[packing.target(arc)], ids[packing.source(arc)], arc);
   };
-  core::UntouchedVector<Arc> arcs = to_ordinals(std::move(routed), index, rules.packing, packing, sorted.fingerprint);
-  if constexpr (Weighted<Arc>)
-    sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc> || std::ranges::all_of(arcs, [](const Arc& arc) {
-                                 return ArcWeights::fits_float(arc.weight);
-                               }));
-  sort_into_rows<false>(PieceSorter<Arc>(std::move(arcs), 2 * packing.bits), ids.size(), policy, rules.label, forget,
-                        sorted);
+  sort_into_rows<false>(std::move(sorters), ids.size(), policy, rules.label, fingerprint_of_ids, team, sorted);
   return sorted;
 }
 
 /// Rows of ids, one for each id up to `largest_id`. Local.
 template <Compact Arc, class Kept>
-[[nodiscard]] SortedArcs sort_by_ids(PieceSorter<Arc, Kept>&& routed, const ArcRules& rules, MultiEdges policy,
-                                     std::uint64_t largest_id) {
+[[nodiscard]] SortedArcs sort_by_ids(std::vector<PieceSorter<Arc, Kept>> sorters, const ArcRules& rules,
+                                     MultiEdges policy, std::uint64_t largest_id, core::ThreadTeam& team) {
   SortedArcs sorted{.entries_are_ids = true};
   sorted.rows.weights.choose(std::is_same_v<Arc, NarrowWeightedArc>);
-  sort_into_rows<true>(
-      std::move(routed), largest_id + 1, policy, rules.label, [](const Kept&) {}, sorted);
+  const auto not_counted_yet = [](const Kept&) { return std::uint64_t{0}; };
+  sort_into_rows<true>(std::move(sorters), largest_id + 1, policy, rules.label, not_counted_yet, team, sorted);
   return sorted;
 }
 

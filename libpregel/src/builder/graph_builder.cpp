@@ -121,6 +121,7 @@ struct ArcGathering {
   MultiEdges repeats;
   std::uint64_t expected_arcs;
   DistributedGraph& graph;
+  core::ThreadTeam& team;
   Ordinals ordinals{};
   std::uint64_t dropped_loops = 0; ///< of all ranks
 
@@ -134,30 +135,36 @@ struct ArcGathering {
   }
 
   [[nodiscard]] SortedArcs index_then_sort() {
-    core::UntouchedVector<Routed> routed;
+    std::vector<core::UntouchedVector<Routed>> by_thread(static_cast<std::size_t>(team.size()));
     const std::size_t room = PieceSorter<SortableArc<Routed>>::room();
-    routed.reserve(expected_arcs + room);
-    route([&](std::span<const Routed> arcs) {
+    for (auto& routed : by_thread) routed.reserve(expected_arcs / by_thread.size() + room);
+    route([&](int thread, std::span<const Routed> arcs) {
+      core::UntouchedVector<Routed>& routed = by_thread[static_cast<std::size_t>(thread)];
       if (const std::size_t needed = routed.size() + arcs.size() + room; needed > routed.capacity())
         routed.reserve(2 * needed);
       routed.insert(routed.end(), arcs.begin(), arcs.end());
-      index_ends(arcs, rules, graph.index);
+      if (team.size() == 1) index_ends(arcs, rules, graph.index); // while they are in the cache
     });
+    if (team.size() > 1) index_ends(by_thread, rules, team, graph.index);
     announce_sources(*graph.comm, graph.partitioner, graph.index);
     finish_index();
-    SortedArcs sorted = sort_by_ordinals(std::move(routed), rules, repeats, graph.index, ordinals.ids);
-    ordinals.uses = core::agree(*graph.comm, [&] { return count_uses(sorted, ordinals.ids.size(), ordinals.ids); });
+    SortedArcs sorted = sort_by_ordinals(std::move(by_thread), rules, repeats, graph.index, ordinals.ids, team);
+    ordinals.uses =
+        core::agree(*graph.comm, [&] { return count_uses(sorted, ordinals.ids.size(), ordinals.ids, team); });
     return sorted;
   }
 
   template <class Sorter>
   [[nodiscard]] SortedArcs sort_then_index() {
-    Sorter routed(expected_arcs, 2 * rules.packing.bits);
-    route([&](std::span<const Routed> arcs) { routed.add(arcs); });
-    SortedArcs sorted = sort_by_ids(std::move(routed), rules, repeats, graph.largest_id);
-    ordinals.uses = rules.symmetric && is_hashed(graph.partitioner.kind())
+    std::vector<Sorter> sorters;
+    for (int thread = 0; thread < team.size(); ++thread)
+      sorters.emplace_back(expected_arcs, 2 * rules.packing.bits, static_cast<std::size_t>(team.size()));
+    route([&](int thread, std::span<const Routed> arcs) { sorters[static_cast<std::size_t>(thread)].add(arcs); });
+    SortedArcs sorted = sort_by_ids(std::move(sorters), rules, repeats, graph.largest_id, team);
+    const bool is_alone = core::all_reduce_value(*graph.comm, team.size(), core::Reduce::max) == 1;
+    ordinals.uses = rules.symmetric && is_alone && is_hashed(graph.partitioner.kind())
                         ? uses_from_owners(*graph.comm, graph.partitioner, sorted.rows)
-                        : core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}); });
+                        : core::agree(*graph.comm, [&] { return count_uses(sorted, graph.largest_id + 1, {}, team); });
     index_rows(sorted.rows, ordinals.uses, graph.index);
     if (!rules.symmetric) announce_sources(*graph.comm, graph.partitioner, graph.index); // else each has a row
     finish_index();
@@ -165,9 +172,9 @@ struct ArcGathering {
     return sorted;
   }
 
-  void route(const std::function<void(std::span<const Routed>)>& take) {
+  void route(const TakeArcs<Routed>& take) {
     const std::size_t listed = input.vertices.size();
-    route_arcs<Routed>(*graph.comm, input, graph.partitioner, rules, take);
+    ArcRouter<Routed>(*graph.comm, input, graph.partitioner, rules, team, take).run();
     dropped_loops =
         core::all_reduce_value(*graph.comm, std::uint64_t{input.vertices.size() - listed}, core::Reduce::sum);
   }
@@ -185,7 +192,7 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options
              DistributedGraph& graph) {
   const core::Communicator& comm = *graph.comm;
   for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
-  assign_slots(sorted, options.is_lost, ordinals, graph);
+  assign_slots(sorted, options.is_lost, team, ordinals, graph);
   std::vector<std::uint32_t> slot_of_id = slots_by_id(sorted, std::exchange(ordinals.ids, {}), graph);
   trim_heap(sorted.rows.entries.size()); // the next step takes most memory
   const ThreadRanges ranges = fill_in_arcs(std::move(sorted), std::move(slot_of_id), ordinals, team, graph);
@@ -194,14 +201,19 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options
     --ordinals.uses[index(sender)];
     sender = Slot{graph.slot_of_ordinal[index(sender)]};
   }
-  if (options.needs.push) fill_arcs_from_slots(ordinals, team, graph);
+  if (!options.needs.push) return;
+  std::vector<std::uint32_t>& uses = ordinals.ordinal_of_slot;
+  on_shares(team, uses.size(), [&](std::size_t begin, std::size_t end) {
+    for (std::size_t slot = begin; slot < end; ++slot) uses[slot] = ordinals.uses[uses[slot]];
+  });
+  fill_arcs_from_slots(uses, team, graph);
 }
 
 /// All that follows step 3, but for out-edges and the number of edges. Collective.
 void complete(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options, core::ThreadTeam& team,
               DistributedGraph& graph) {
   std::uint64_t fingerprint = sorted.fingerprint;
-  cut_hubs(options, team.size(), sorted, ordinals, graph);
+  cut_hubs(options, team, sorted, ordinals, graph);
   lay_out(std::move(sorted), std::move(ordinals), options, team, graph);
   if (wants_segments(options.needs, options.layout, graph.slot_count())) {
     trim_heap(graph.held_arcs());
@@ -241,7 +253,8 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
                                  {symmetric, label, options.self_loops, packing},
                                  options.multi_edges,
                                  fair_share + fair_share / 16 + 64,
-                                 graph};
+                                 graph,
+                                 team};
   SortedArcs sorted = gathering.sorted_arcs();
   const std::uint64_t loops = core::all_reduce_value(comm, sorted.loops, core::Reduce::sum);
   complete(std::move(sorted), std::move(gathering.ordinals), options, team, graph);
@@ -290,7 +303,7 @@ DistributedGraph build_from_rows(const core::Communicator& comm, std::span<const
   graph.partitioner = make_partitioner({comm, sample_of_arcs(comm, input), options, team});
   graph.weighted = options.needs.weights;
   Ordinals ordinals;
-  SortedArcs sorted = route_rows(input, ordinals, graph);
+  SortedArcs sorted = route_rows(input, team, ordinals, graph);
   complete(std::move(sorted), std::move(ordinals), options, team, graph);
   graph.edge_count = graph.arc_count;
   return graph;

@@ -21,7 +21,8 @@ struct BoundaryExchange::State {
                      {},
                      on.network.get()},
                     message_bytes),
-        overlaps(on.network && on.network->overlap && message_bytes != 0 && from_owners.can_start()) {
+        overlaps(on.network && on.network->overlap && message_bytes != 0 &&
+                 from_owners.can_start(on.network->most_messages)) {
     if (overlaps) sent = VertexSet(on.slot_count());
     if (relay == nullptr) return;
     within_host.emplace(Route{relay->host, relay->within_host, 0, relay->mirror_slots, nullptr}, message_bytes);
@@ -67,6 +68,11 @@ ExchangeVolume BoundaryExchange::exchange(std::byte* slots, VertexSet& published
   VertexSet* const relayed = all_published ? nullptr : &state.relayed;
   ExchangeVolume volume = state.leave_owners(slots, published, state.relayed_messages.data(), relayed);
   return volume += state.within_host->exchange(state.relayed_messages.data(), relayed, slots, arrived);
+}
+
+void BoundaryExchange::use_threads(core::ThreadTeam& team) noexcept {
+  state_->from_owners.use_threads(team);
+  if (state_->within_host) state_->within_host->use_threads(team);
 }
 
 void BoundaryExchange::expect_early() noexcept {

@@ -53,25 +53,33 @@ void with_message_type(std::size_t message_bytes, Body&& body) {
   }
 }
 
+/// Messages that are worth a thread.
+constexpr std::size_t kMessagesOfAThread = 16384;
+
 /// Calls copy(i, slot_at(i)) for i < count, and prefetches the messages of `bytes` bytes in these slots.
 template <class SlotAt, class Copy>
-void for_each_slot(const std::byte* slots, std::size_t bytes, std::size_t count, SlotAt slot_at, Copy copy) {
-  std::size_t i = 0;
-  for (; i + core::kPrefetchDistance < count; ++i) {
-    __builtin_prefetch(slots + slot_at(i + core::kPrefetchDistance) * bytes);
-    copy(i, slot_at(i));
-  }
-  for (; i < count; ++i) copy(i, slot_at(i));
+void for_each_slot(core::ThreadTeam* team, const std::byte* slots, std::size_t bytes, std::size_t count, SlotAt slot_at,
+                   Copy copy) {
+  const auto copy_some = [=](int, std::size_t i, std::size_t end) {
+    for (; i + core::kPrefetchDistance < end; ++i) {
+      __builtin_prefetch(slots + slot_at(i + core::kPrefetchDistance) * bytes);
+      copy(i, slot_at(i));
+    }
+    for (; i < end; ++i) copy(i, slot_at(i));
+  };
+  if (team == nullptr || count < 2 * kMessagesOfAThread) return copy_some(0, 0, count);
+  team->for_blocks(count, kMessagesOfAThread, copy_some);
 }
 
 /// target[i] = slots[slot_at(i)] for i < count.
 template <class SlotAt>
-void gather(std::byte* target, const std::byte* slots, std::size_t message_bytes, std::size_t count, SlotAt&& slot_at) {
+void gather(core::ThreadTeam* team, std::byte* target, const std::byte* slots, std::size_t message_bytes,
+            std::size_t count, SlotAt&& slot_at) {
   if (message_bytes == 0) return;
   with_message_type(message_bytes, [&]<class T>(std::type_identity<T>) {
     const std::size_t bytes =
         std::is_void_v<T> ? message_bytes : sizeof(std::conditional_t<std::is_void_v<T>, char, T>);
-    for_each_slot(slots, bytes, count, slot_at, [=](std::size_t i, std::size_t slot) {
+    for_each_slot(team, slots, bytes, count, slot_at, [=](std::size_t i, std::size_t slot) {
       std::memcpy(target + i * bytes, slots + slot * bytes, bytes);
     });
   });
@@ -79,13 +87,13 @@ void gather(std::byte* target, const std::byte* slots, std::size_t message_bytes
 
 /// slots[slot_at(i)] = source[i] for i < count.
 template <class SlotAt>
-void scatter(std::byte* slots, const std::byte* source, std::size_t message_bytes, std::size_t count,
-             SlotAt&& slot_at) {
+void scatter(core::ThreadTeam* team, std::byte* slots, const std::byte* source, std::size_t message_bytes,
+             std::size_t count, SlotAt&& slot_at) {
   if (message_bytes == 0) return;
   with_message_type(message_bytes, [&]<class T>(std::type_identity<T>) {
     const std::size_t bytes =
         std::is_void_v<T> ? message_bytes : sizeof(std::conditional_t<std::is_void_v<T>, char, T>);
-    for_each_slot(slots, bytes, count, slot_at, [=](std::size_t i, std::size_t slot) {
+    for_each_slot(team, slots, bytes, count, slot_at, [=](std::size_t i, std::size_t slot) {
       std::memcpy(slots + slot * bytes, source + i * bytes, bytes);
     });
   });
@@ -170,8 +178,17 @@ std::size_t Hop::room_for(std::size_t messages) const noexcept {
   return messages * (4 + message_bytes_) + (encoders_.empty() ? 0 : messages * message_bytes_ / 8) + 48;
 }
 
-bool Hop::can_start() const noexcept {
-  return room_for(route_.plan.mirrors_everywhere) + room_for(0) * positions_.size() <= core::count_limit();
+bool Hop::can_start(std::size_t most_messages) const noexcept {
+  return room_for(most_messages) + room_for(0) * positions_.size() <= core::count_limit();
+}
+
+void Hop::for_each_peer(core::ThreadTeam* team, std::size_t messages,
+                        const std::function<void(std::size_t, core::ThreadTeam*)>& body) const {
+  const std::size_t peers = positions_.size();
+  if (team != nullptr && messages >= 2 * kMessagesOfAThread && std::cmp_greater(peers, team->size()) &&
+      encoders_.empty())
+    return team->for_blocks(peers, 1, [&](int, std::size_t peer, std::size_t) { body(peer, nullptr); });
+  for (std::size_t peer = 0; peer < peers; ++peer) body(peer, team);
 }
 
 ExchangeVolume Hop::volume_to(std::size_t peer, std::size_t values, std::size_t bytes) const {
@@ -182,7 +199,7 @@ ExchangeVolume Hop::volume_to(std::size_t peer, std::size_t values, std::size_t 
 ExchangeVolume Hop::exchange_all(const std::byte* from, std::byte* to) {
   if (message_bytes_ != 0) {
     const std::vector<LocalId>& vertices = route_.plan.send_vertices;
-    gather(at_least(send_, vertices.size() * message_bytes_), from, message_bytes_, vertices.size(),
+    gather(team_, at_least(send_, vertices.size() * message_bytes_), from, message_bytes_, vertices.size(),
            [sent = vertices.data()](std::size_t i) { return index(sent[i]); });
     std::byte* const mirrors = route_.slots.empty() ? to + std::size_t{route_.first_slot} * message_bytes_
                                                     : at_least(receive_, route_.slots.size() * message_bytes_);
@@ -195,7 +212,7 @@ ExchangeVolume Hop::exchange_all(const std::byte* from, std::byte* to) {
                                          sizeof(T));
       }
     });
-    scatter(to, mirrors, message_bytes_, route_.slots.size(),
+    scatter(team_, to, mirrors, message_bytes_, route_.slots.size(),
             [slots = route_.slots](std::size_t i) { return slots[i]; });
   }
   ExchangeVolume volume;
@@ -204,7 +221,7 @@ ExchangeVolume Hop::exchange_all(const std::byte* from, std::byte* to) {
   return volume;
 }
 
-void Hop::find_published(const VertexSet* published) {
+void Hop::find_published(const VertexSet* published, core::ThreadTeam* team) {
   const ExchangePlan& plan = route_.plan;
   if (published != nullptr && published->listed()) { // few: look up where each one is mirrored
     for (auto& list : positions_) list.clear();
@@ -220,13 +237,13 @@ void Hop::find_published(const VertexSet* published) {
     for (auto& list : positions_) std::sort(list.begin(), list.end());
     return;
   }
-  for (std::size_t p = 0; p < positions_.size(); ++p) { // many: look at every boundary vertex
+  for_each_peer(team, all_counts_.send_total, [&](std::size_t p, core::ThreadTeam*) { // many: look at every one
     const std::size_t begin = plan.send_offsets[p], boundary = plan.send_offsets[p + 1] - begin;
     std::vector<std::uint32_t>& list = positions_[p];
     list.resize(boundary);
     if (published == nullptr) {
       std::iota(list.begin(), list.end(), 0U);
-      continue;
+      return;
     }
     std::size_t count = 0;
     for (std::size_t i = 0; i < boundary; ++i) { // branch-free: about half of the tests would be mispredicted
@@ -234,11 +251,18 @@ void Hop::find_published(const VertexSet* published) {
       count += published->contains(index(plan.send_vertices[begin + i])) ? 1 : 0;
     }
     list.resize(count);
-  }
+  });
+}
+
+std::size_t Hop::plain_block_bytes(std::size_t peer) const noexcept {
+  const std::size_t count = positions_[peer].size(), boundary = all_counts_.send_counts[peer];
+  if (count == 0) return 0;
+  const BoundaryEncoding encoding = choose_encoding(count, boundary, message_bytes_);
+  return round_up_to_word(sizeof(BlockHeader) + payload_bytes(encoding, count, boundary, message_bytes_));
 }
 
 /// Returns its bytes.
-std::size_t Hop::encode_block(const std::byte* from, std::size_t peer, std::byte* out) {
+std::size_t Hop::encode_block(const std::byte* from, std::size_t peer, std::byte* out, core::ThreadTeam* team) {
   const std::span<const std::uint32_t> positions = positions_[peer];
   if (positions.empty()) return 0;
   const std::size_t boundary = all_counts_.send_counts[peer], plain = positions.size() * message_bytes_;
@@ -250,17 +274,23 @@ std::size_t Hop::encode_block(const std::byte* from, std::size_t peer, std::byte
   const LocalId* const vertices = route_.plan.send_vertices.data() + route_.plan.send_offsets[peer];
   std::byte* const gathered = compressed ? at_least(values_, plain) : values;
   if (header.encoding == BoundaryEncoding::all)
-    gather(gathered, from, message_bytes_, boundary, [=](std::size_t i) { return index(vertices[i]); });
+    gather(team, gathered, from, message_bytes_, boundary, [=](std::size_t i) { return index(vertices[i]); });
   else
-    gather(gathered, from, message_bytes_, positions.size(),
+    gather(team, gathered, from, message_bytes_, positions.size(),
            [=](std::size_t i) { return index(vertices[positions[i]]); });
   const std::size_t bytes = compressed ? encoders_[peer].encode(positions, values_.data(), values) : plain;
   if (compressed) choices_[peer].learn(plain, bytes);
   return round_up_to_word(static_cast<std::size_t>(values - out) + bytes);
 }
 
-void Hop::decode_block(std::byte* to, VertexSet* arrived, std::size_t peer) {
-  if (counts_.receive_counts[peer] == 0) return;
+/// After decode_block(): whether all mirrors of a peer have a message, and follow each other.
+bool Hop::came_whole(std::size_t peer) const noexcept {
+  return route_.slots.empty() && positions_[peer].size() == all_counts_.receive_counts[peer];
+}
+
+/// Leaves the slots that it has filled in positions_, unless came_whole().
+void Hop::decode_block(std::byte* to, std::size_t peer, core::ThreadTeam* team) {
+  if (counts_.receive_counts[peer] == 0) return positions_[peer].clear();
   const std::byte* in = receive_.data() + counts_.receive_offsets[peer];
   BlockHeader header{};
   std::memcpy(&header, in, sizeof(header));
@@ -269,13 +299,12 @@ void Hop::decode_block(std::byte* to, VertexSet* arrived, std::size_t peer) {
   in = read_positions(header.encoding, places, all_counts_.receive_counts[peer], in + sizeof(header));
   const auto first = static_cast<std::uint32_t>(route_.first_slot + route_.plan.receive_offsets[peer]);
   const std::span<const std::uint32_t> slots = route_.slots;
-  if (header.encoding == BoundaryEncoding::all && slots.empty()) { // the mirrors follow each other
+  if (came_whole(peer)) {
     std::byte* const mirrors = to + std::size_t{first} * message_bytes_;
     if (header.compressed != 0)
       decoders_[peer].decode(places, in, mirrors);
     else
       std::copy_n(in, places.size() * message_bytes_, mirrors);
-    if (arrived != nullptr) arrived->insert_range(first, header.count);
     return;
   }
   if (header.compressed != 0) {
@@ -283,31 +312,49 @@ void Hop::decode_block(std::byte* to, VertexSet* arrived, std::size_t peer) {
     in = values_.data();
   }
   for (std::uint32_t& place : places) place = slots.empty() ? first + place : slots[first + place];
-  scatter(to, in, message_bytes_, places.size(), [places](std::size_t i) { return places[i]; });
-  if (arrived == nullptr) return;
-  for (const std::uint32_t slot : places) arrived->insert_new(slot);
+  scatter(team, to, in, message_bytes_, places.size(), [places](std::size_t i) { return places[i]; });
 }
 
-ExchangeVolume Hop::encode(const std::byte* from, const VertexSet* published) {
-  find_published(published);
-  std::size_t room = 0;
-  for (const auto& positions : positions_) room += room_for(positions.size());
-  std::byte* out = at_least(send_, room);
-  ExchangeVolume volume;
-  for (std::size_t p = 0; p < positions_.size(); out += block_bytes_[p++]) {
-    block_bytes_[p] = encode_block(from, p, out);
-    volume += volume_to(p, positions_[p].size(), block_bytes_[p]);
+ExchangeVolume Hop::encode(const std::byte* from, const VertexSet* published, core::ThreadTeam* team) {
+  find_published(published, team);
+  std::size_t room = 0, messages = 0;
+  for (const auto& positions : positions_) {
+    room += room_for(positions.size());
+    messages += positions.size();
   }
+  std::byte* out = at_least(send_, room);
+  if (encoders_.empty()) {
+    for (std::size_t p = 0; p < positions_.size(); ++p) block_bytes_[p] = plain_block_bytes(p);
+    counts_.set_blocks(block_bytes_);
+    for_each_peer(team, messages, [&](std::size_t p, core::ThreadTeam* threads) {
+      (void)encode_block(from, p, out + counts_.send_offsets[p], threads);
+    });
+  } else {
+    for (std::size_t p = 0; p < positions_.size(); out += block_bytes_[p++])
+      block_bytes_[p] = encode_block(from, p, out, team);
+  }
+  ExchangeVolume volume;
+  for (std::size_t p = 0; p < positions_.size(); ++p) volume += volume_to(p, positions_[p].size(), block_bytes_[p]);
   return volume;
 }
 
 void Hop::decode(std::byte* to, VertexSet* arrived) {
-  for (std::size_t p = 0; p < positions_.size(); ++p) decode_block(to, arrived, p);
+  for_each_peer(team_, counts_.receive_total / (message_bytes_ + 1),
+                [&](std::size_t p, core::ThreadTeam* threads) { decode_block(to, p, threads); });
+  for (std::size_t p = 0; arrived != nullptr && p < positions_.size(); ++p) {
+    if (positions_[p].empty()) continue;
+    if (came_whole(p)) {
+      arrived->insert_range(static_cast<std::uint32_t>(route_.first_slot + route_.plan.receive_offsets[p]),
+                            static_cast<std::uint32_t>(positions_[p].size()));
+    } else {
+      for (const std::uint32_t slot : positions_[p]) arrived->insert_new(slot);
+    }
+  }
 }
 
 ExchangeVolume Hop::exchange(const std::byte* from, const VertexSet* published, std::byte* to, VertexSet* arrived) {
   if (published == nullptr && encoders_.empty()) return exchange_all(from, to);
-  const ExchangeVolume volume = encode(from, published);
+  const ExchangeVolume volume = encode(from, published, team_);
   core::exchange_blocks(route_.comm, send_.data(), block_bytes_, receive_, counts_);
   decode(to, arrived);
   return volume;

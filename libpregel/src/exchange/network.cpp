@@ -180,6 +180,11 @@ std::shared_ptr<const Network> explore_network(const DistributedGraph& graph, co
   network->overlap = use_without_ulfm(options.overlap, false, "overlap-exchange");
   if (use_without_ulfm(options.relay, slow && hosts < locations.size(), "relay-exchange"))
     network->relay = plan_relay(graph, locations);
+  if (network->overlap) {
+    const ExchangePlan& plan = network->relay ? network->relay->from_owners : graph.plan;
+    network->most_messages = core::all_reduce_value(
+        comm, std::max(plan.send_offsets.back(), plan.receive_offsets.back()), core::Reduce::max);
+  }
   return network;
 }
 

@@ -29,6 +29,7 @@ struct Network {
   double seconds_a_byte = 0;   ///< that a rank sends to other hosts while all do; 0 if it was not measured
   Use compress = Use::off;     ///< automatic: each rank decides for each peer
   bool overlap = false;
+  std::size_t most_messages = 0; ///< with `overlap`: that any rank sends or receives in the first hop
   std::optional<Relay> relay;
 };
 

@@ -1,8 +1,11 @@
 // From sorted arcs to the rows of the graph. Tables by vertex outgrow the cache with the graph: loops that read one in
 // random order prefetch.
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <numeric>
 #include <span>
 #include <type_traits>
 #include <utility>
@@ -135,57 +138,84 @@ class Transposition {
 
   /// `weights` are those of `in`, as ArcWeights::visit() gives them.
   template <class Weights>
-  void fill(const Rows<Slot>& in, Weights weights) {
+  void fill(const Rows<Slot>& in, Weights weights, core::ThreadTeam& team) {
     constexpr bool kWeighted = std::is_pointer_v<Weights>;
     using Real = std::remove_cvref_t<decltype(weights[0])>;
     LocalId* const entries = rows_.entries.data();
     [[maybe_unused]] Real* const new_weights = rows_.weights.data<Real>();
-    deal(in, [=](std::uint64_t place, std::uint32_t dealt, [[maybe_unused]] std::uint64_t a) {
-      write_in_turn(entries + place, LocalId{dealt});
-      if constexpr (kWeighted) write_in_turn(new_weights + place, weights[a]);
+    const ThreadRanges ranges(in.offsets, team.size());
+    std::vector<Places> places = first_places(in, ranges, team);
+    ends_.resize((in.offsets.size() - 1 + kSide - 1) / kSide);
+    ranges.fixed(team, [&](int thread, std::uint32_t begin, std::uint32_t end) {
+      deal(in, begin, end, places[static_cast<std::size_t>(thread)],
+           [=](std::uint64_t place, std::uint32_t dealt, [[maybe_unused]] std::uint64_t a) {
+             write_in_turn(entries + place, LocalId{dealt});
+             if constexpr (kWeighted) write_in_turn(new_weights + place, weights[a]);
+           });
     });
-    core::UntouchedVector<LocalId> band_entries;
-    core::UntouchedVector<Real> band_weights;
-    for (std::size_t band = 0; band + 1 < bounds_.size(); ++band) {
-      core::interruption_point();
-      const std::uint64_t begin = rows_.offsets[bounds_[band]], end = rows_.offsets[bounds_[band + 1]];
-      band_entries.assign(entries + begin, entries + end);
-      if constexpr (kWeighted) band_weights.assign(new_weights + begin, new_weights + end);
-      order(band, band_entries.data(),
-            [=, old_weights = band_weights.data()](std::size_t a, LocalId target, std::uint64_t place) {
-              entries[place] = target;
-              if constexpr (kWeighted) new_weights[place] = old_weights[a];
-            });
-    }
+    team.run([&](int thread) {
+      core::UntouchedVector<LocalId> band_entries;
+      core::UntouchedVector<Real> band_weights;
+      const auto last = static_cast<std::size_t>(team.size() - 1 - thread); // the first bands are the largest
+      for (std::size_t band = last; band + 1 < bounds_.size(); band += places.size()) {
+        core::interruption_point();
+        const std::uint64_t begin = rows_.offsets[bounds_[band]], end = rows_.offsets[bounds_[band + 1]];
+        band_entries.assign(entries + begin, entries + end);
+        if constexpr (kWeighted) band_weights.assign(new_weights + begin, new_weights + end);
+        order(band, band_entries.data(), places[last],
+              [=, old_weights = band_weights.data()](std::size_t a, LocalId target, std::uint64_t place) {
+                entries[place] = target;
+                if constexpr (kWeighted) new_weights[place] = old_weights[a];
+              });
+      }
+    });
   }
 
  private:
   static constexpr std::size_t kStep = 64;      // bands begin at multiples of it
   static constexpr std::uint32_t kSide = 65536; // and at all multiples of this
 
-  /// Calls put(place, dealt arc, a) with the next place in the band of the sender of each arc `a`.
+  using Places = std::vector<std::uint64_t>; // where each band, or each row of one, goes on
+
+  /// For each thread, behind those of the threads before.
+  std::vector<Places> first_places(const Rows<Slot>& in, const ThreadRanges& ranges, core::ThreadTeam& team) const {
+    std::vector<Places> places(static_cast<std::size_t>(team.size()), Places(bounds_.size()));
+    ranges.fixed(team, [&](int thread, std::uint32_t begin, std::uint32_t end) {
+      if (thread + 1 == team.size()) return;
+      core::in_batches(
+          in.offsets[begin], in.offsets[end], [&](std::size_t a) { return band_of_[index(in.entries[a]) / kStep]; },
+          [counts = places[static_cast<std::size_t>(thread)].data()](std::size_t, std::size_t band) {
+            ++counts[band];
+          });
+    });
+    for (std::size_t band = 0; band < bounds_.size(); ++band) {
+      std::uint64_t next = rows_.offsets[bounds_[band]];
+      for (Places& of_thread : places) of_thread[band] = std::exchange(next, next + of_thread[band]);
+    }
+    return places;
+  }
+
+  /// Calls put(place, dealt arc, a) with the next place in the band of the sender of each arc `a` to begin .. end-1.
   template <class Put>
-  void deal(const Rows<Slot>& in, Put put) {
-    next_.clear();
-    for (const std::size_t slot : bounds_) next_.push_back(rows_.offsets[slot]);
+  void deal(const Rows<Slot>& in, std::uint32_t begin, std::uint32_t end, Places& places, Put put) {
     const Slot* const from = in.entries.data();
     const std::size_t targets = in.offsets.size() - 1;
-    for (std::uint32_t v = 0; v < targets; ++v) {
+    for (std::uint32_t v = begin; v < end; ++v) {
       if (v % kStep == 0) core::interruption_point();
       core::in_batches(
           in.offsets[v], in.offsets[v + std::size_t{1}],
           [from, band_of = band_of_.data()](std::size_t a) { return band_of[index(from[a]) / kStep]; },
-          [next = next_.data()](std::size_t band) { return next[band]++; },
+          [next = places.data()](std::size_t band) { return next[band]++; },
           [=](std::size_t a, std::uint64_t place) { put(place, index(from[a]) * kSide + v % kSide, a); });
-      if ((v + 1) % kSide == 0 || v + 1 == targets) ends_.push_back(next_);
+      if ((v + 1) % kSide == 0 || v + 1 == targets) ends_[v / kSide] = places;
     }
   }
 
   /// Calls move(a, target, place) for each of the arcs that were `dealt` to a band, with the next place in its row.
   template <class Move>
-  void order(std::size_t band, const LocalId* dealt, Move move) {
-    next_.assign(&rows_.offsets[bounds_[band]], &rows_.offsets[bounds_[band + 1]]);
-    const std::uint64_t first_arc = next_.front();
+  void order(std::size_t band, const LocalId* dealt, Places& places, Move move) const {
+    places.assign(&rows_.offsets[bounds_[band]], &rows_.offsets[bounds_[band + 1]]);
+    const std::uint64_t first_arc = places.front();
     std::size_t done = 0;
     std::uint32_t high_bits = 0;
     for (const std::vector<std::uint64_t>& ends : ends_) {
@@ -193,7 +223,7 @@ class Transposition {
       core::in_batches(
           std::exchange(done, end), end,
           [dealt, first = bounds_[band] % kSide](std::size_t a) { return index(dealt[a]) / kSide - first; },
-          [next = next_.data()](std::size_t row) { return next[row]++; },
+          [next = places.data()](std::size_t row) { return next[row]++; },
           [=](std::size_t a, std::uint64_t place) { move(a, LocalId{high_bits | index(dealt[a]) % kSide}, place); });
       high_bits += kSide;
     }
@@ -202,32 +232,62 @@ class Transposition {
   Rows<LocalId>& rows_;
   std::vector<std::size_t> bounds_;              // the first slot of each band; one more at the end
   std::vector<std::uint32_t> band_of_;           // by slot / kStep
-  std::vector<std::uint64_t> next_;              // where each band, or each row of one, goes on
   std::vector<std::vector<std::uint64_t>> ends_; // by target / kSide, by band: where its arcs end
 };
 
+/// How often each number below `count` is among `sources`; id_of() is for the message. The lowest byte of each count has a
+/// table of its own, which stays in the cache for graphs four times as large. Each thread needs one, so only as many
+/// threads count as keep these smaller than half of the arcs.
+template <class Source>
+std::vector<std::uint32_t> count_sources(std::span<const Source> sources, std::size_t count, core::ThreadTeam& team,
+                                         const std::function<std::uint64_t(std::uint32_t)>& id_of) {
+  std::vector<std::uint32_t> uses = core::lookup_table<std::uint32_t>(count);
+  const std::size_t threads =
+      std::clamp<std::size_t>(2 * sources.size() / (count + 1), 1, static_cast<std::size_t>(team.size()));
+  const std::vector<std::size_t> bounds = core::even_bounds(sources.size(), static_cast<int>(threads));
+  std::vector<std::vector<std::uint8_t>> lowest_bytes(threads);
+  team.run([&](int thread) {
+    const auto t = static_cast<std::size_t>(team.size() - 1 - thread);
+    if (t >= threads) return;
+    std::uint8_t* const lowest = (lowest_bytes[t] = core::lookup_table<std::uint8_t>(count)).data();
+    const auto source_of = [first = sources.data()](std::size_t a) { return static_cast<std::uint32_t>(first[a]); };
+    const auto use = [&, lowest](std::size_t, std::uint32_t source) {
+      if (++lowest[source] != 0) [[likely]]
+        return;
+      if (std::atomic_ref(uses[source]).fetch_add(256, std::memory_order_relaxed) + 256 == 0)
+        throw_degree_too_large(id_of(source));
+    };
+    const auto read_ahead = [=](std::size_t a) {
+      __builtin_prefetch(lowest + source_of(a + kArcsAhead), 0, 2);
+      return source_of(a);
+    };
+    const std::size_t end = bounds[t + 1], tail = end - std::min(end - bounds[t], kArcsAhead);
+    core::in_batches(bounds[t], tail, read_ahead, use);
+    for (std::size_t a = tail; a < end; ++a) use(a, source_of(a));
+  });
+  on_shares(team, count, [&](std::size_t begin, std::size_t end) {
+    for (std::size_t i = begin; i < end; ++i) {
+      std::uint64_t sum = uses[i];
+      for (const std::vector<std::uint8_t>& lowest : lowest_bytes) sum += lowest[i];
+      if (sum >> 32U != 0) throw_degree_too_large(id_of(static_cast<std::uint32_t>(i)));
+      uses[i] = static_cast<std::uint32_t>(sum);
+    }
+  });
+  return uses;
+}
+
 } // namespace
 
-// The lowest byte of each count has a table of its own, which stays in the cache for graphs four times as large.
-std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t count, std::span<const std::uint64_t> ids) {
-  std::vector<std::uint32_t> uses = core::lookup_table<std::uint32_t>(count);
-  std::vector<std::uint8_t> lowest_bytes = core::lookup_table<std::uint8_t>(count);
-  std::uint8_t* const lowest = lowest_bytes.data();
-  const std::uint32_t* const sources = sorted.rows.entries.data();
-  const auto use = [&, lowest](std::size_t, std::uint32_t source) {
-    if (++lowest[source] != 0) [[likely]]
-      return;
-    if ((uses[source] += 256) == 0) throw_degree_too_large(sorted.entries_are_ids ? source : ids[source]);
-  };
-  const auto read_ahead = [=](std::size_t a) {
-    __builtin_prefetch(lowest + sources[a + kArcsAhead], 0, 2);
-    return sources[a];
-  };
-  const std::size_t arcs = sorted.rows.entries.size(), tail = arcs - std::min(arcs, kArcsAhead);
-  core::in_batches(0, tail, read_ahead, use);
-  for (std::size_t a = tail; a < arcs; ++a) use(a, sources[a]);
-  for (std::size_t i = 0; i < count; ++i) uses[i] += lowest[i];
-  return uses;
+std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t count, std::span<const std::uint64_t> ids,
+                                      core::ThreadTeam& team) {
+  return count_sources<std::uint32_t>(sorted.rows.entries, count, team, [&](std::uint32_t source) {
+    return sorted.entries_are_ids ? source : ids[source];
+  });
+}
+
+std::vector<std::uint32_t> count_uses(const DistributedGraph& graph, core::ThreadTeam& team) {
+  return count_sources<Slot>(graph.in_arcs.entries, graph.slot_count(), team,
+                             [&](std::uint32_t slot) { return number(graph.slot_ids[slot]); });
 }
 
 std::vector<std::uint32_t> slots_by_id(const SortedArcs& arcs, std::span<const std::uint64_t> ids,
@@ -243,8 +303,10 @@ ThreadRanges fill_in_arcs(SortedArcs&& arcs, std::vector<std::uint32_t> slot_of_
   const Rows<std::uint32_t> sorted = std::move(arcs.rows);
   const std::span<const std::uint32_t> slot_of = arcs.entries_are_ids ? slot_of_id : graph.slot_of_ordinal;
   std::vector<std::uint64_t> offsets = core::lookup_table<std::uint64_t>(graph.local_count + std::size_t{1});
-  for (std::size_t v = 0; v < graph.local_count; ++v)
-    offsets[v + 1] = offsets[v] + sorted.length(ordinals.ordinal_of_slot[v]);
+  on_shares(team, graph.local_count, [&](std::size_t begin, std::size_t end) {
+    for (std::size_t v = begin; v < end; ++v) offsets[v + 1] = sorted.length(ordinals.ordinal_of_slot[v]);
+  });
+  std::partial_sum(offsets.begin(), offsets.end(), offsets.begin());
   ThreadRanges ranges(offsets, team.size());
   Rows<Slot>& rows = graph.in_arcs;
   rows.offsets.resize(offsets.size());
@@ -261,17 +323,19 @@ ThreadRanges fill_in_arcs(SortedArcs&& arcs, std::vector<std::uint32_t> slot_of_
   return ranges;
 }
 
-void fill_arcs_from_slots(const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph) {
+void fill_arcs_from_slots(std::span<const std::uint32_t> uses_of_slots, core::ThreadTeam& team,
+                          DistributedGraph& graph) {
   const Rows<Slot>& in = graph.in_arcs;
   Rows<LocalId>& rows = graph.arcs_from_slot;
-  rows.offsets.assign(ordinals.size() + 1, 0);
-  for (std::size_t s = 0; s < ordinals.size(); ++s)
-    rows.offsets[s + 1] = rows.offsets[s] + ordinals.uses[ordinals.ordinal_of_slot[s]];
+  rows.offsets.resize(uses_of_slots.size() + 1);
+  rows.offsets[0] = 0;
+  std::inclusive_scan(uses_of_slots.begin(), uses_of_slots.end(), rows.offsets.begin() + 1, std::plus(),
+                      std::uint64_t{0});
   rows.make_room(in.weights);
   // Every thread walks every row: no page has an owner, so all domains get some.
   const std::vector<std::size_t> shares = core::even_bounds(in.entries.size(), team.size());
   core::first_touch(team, rows.entries.data(), std::span<const std::size_t>(shares));
-  in.weights.visit([&](auto weights) { Transposition(rows).fill(in, weights); });
+  in.weights.visit([&](auto weights) { Transposition(rows).fill(in, weights, team); });
 }
 
 } // namespace pregel

@@ -19,6 +19,17 @@
 
 namespace pregel {
 
+/// Calls body(begin, end) for an equal share of the numbers below `count` on each thread, or once if they are few. Local.
+template <class Body>
+void on_shares(core::ThreadTeam& team, std::size_t count, const Body& body) {
+  constexpr std::size_t kWorthThreads = 32768;
+  if (count < kWorthThreads) return body(std::size_t{0}, count);
+  const std::vector<std::size_t> bounds = core::even_bounds(count, team.size());
+  team.run([&](int thread) {
+    body(bounds[static_cast<std::size_t>(thread)], bounds[static_cast<std::size_t>(thread) + 1]);
+  });
+}
+
 // vertex_slots.cpp: which vertices occur on a rank, and the slots of the message array that they get.
 
 /// The ids that occur on this rank, of its own vertices and of those that its arcs come from. An id's ordinal is its
@@ -69,21 +80,24 @@ void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id
 /// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger),
 /// those for which `is_lost` holds after the others; then mirrors, grouped by owner, by descending number of uses.
 /// Where near ids are neighbours, only hubs leave the vicinity of their ids. Local.
-void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
-                  DistributedGraph& graph);
+void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& is_lost, core::ThreadTeam& team,
+                  Ordinals& ordinals, DistributedGraph& graph);
 
 // vertex_cut.cpp: between sorting and assign_slots().
 
 /// Moves the arcs into hubs from `sorted` to graph.cut of the ranks that will fold them, where senders are ordinals for
 /// now. If there are any, `ordinals` and graph.index are renewed. Collective.
-void cut_hubs(const BuildOptions& options, int threads, SortedArcs& arcs, Ordinals& ordinals, DistributedGraph& graph);
+void cut_hubs(const BuildOptions& options, core::ThreadTeam& team, SortedArcs& arcs, Ordinals& ordinals,
+              DistributedGraph& graph);
 
 // arc_rows.cpp: the rows of the graph.
 
 /// How often each number below `count` is an entry of `sorted`. GraphError for a degree that is too large; `ids` name
 /// the vertex, unless the entries are ids. Local.
 [[nodiscard]] std::vector<std::uint32_t> count_uses(const SortedArcs& sorted, std::size_t count,
-                                                    std::span<const std::uint64_t> ids);
+                                                    std::span<const std::uint64_t> ids, core::ThreadTeam& team);
+/// The same for the slots in graph.in_arcs. Local.
+[[nodiscard]] std::vector<std::uint32_t> count_uses(const DistributedGraph& graph, core::ThreadTeam& team);
 /// If the entries of `arcs` are ids, the slot of each; else nothing. `ids` go by ordinal. Local.
 [[nodiscard]] std::vector<std::uint32_t> slots_by_id(const SortedArcs& arcs, std::span<const std::uint64_t> ids,
                                                      const DistributedGraph& graph);
@@ -91,7 +105,8 @@ void cut_hubs(const BuildOptions& options, int threads, SortedArcs& arcs, Ordina
 [[nodiscard]] ThreadRanges fill_in_arcs(SortedArcs&& arcs, std::vector<std::uint32_t> slot_of_id,
                                         const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph);
 /// Fills graph.arcs_from_slot, the same arcs by their senders. Local.
-void fill_arcs_from_slots(const Ordinals& ordinals, core::ThreadTeam& team, DistributedGraph& graph);
+void fill_arcs_from_slots(std::span<const std::uint32_t> uses_of_slots, core::ThreadTeam& team,
+                          DistributedGraph& graph);
 
 // exchange_plan.cpp: which messages travel between ranks in each superstep, agreed once.
 

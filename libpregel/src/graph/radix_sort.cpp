@@ -117,18 +117,18 @@ std::span<Item> radix_sort(std::span<Item> items, Item* scratch, unsigned low, u
 }
 
 template <class Item, class Kept>
-PieceSorter<Item, Kept>::PieceSorter(std::size_t expected, unsigned bits) {
+PieceSorter<Item, Kept>::PieceSorter(std::size_t expected, unsigned bits, std::size_t sorters) {
   make_buckets(expected, bits);
-  blocks_.reserve(expected + open_items());
+  blocks_.reserve(expected / sorters + open_items());
   blocks_.resize(open_items());
 }
 
 // The first items move to the end, which makes room for the open blocks: then no item is overwritten before it is read.
 template <class Item, class Kept>
-PieceSorter<Item, Kept>::PieceSorter(core::UntouchedVector<Item> items, unsigned bits) requires std::same_as<Item, Kept>
-    : blocks_(std::move(items)) {
+PieceSorter<Item, Kept>::PieceSorter(core::UntouchedVector<Item> items, std::size_t all,
+                                     unsigned bits) requires std::same_as<Item, Kept> : blocks_(std::move(items)) {
   const std::size_t count = blocks_.size();
-  make_buckets(count, bits);
+  make_buckets(all, bits);
   const std::size_t gap = open_items() + kBlock, moved = std::min(gap, count);
   blocks_.reserve(count + gap);
   blocks_.resize(count + gap);
@@ -219,24 +219,79 @@ void PieceSorter<Item, Kept>::permute_blocks() {
   }
 }
 
-// A bucket is sorted in a copy: so the blocks are read once and never written, which counts where they are on disk.
+/// After permute_blocks(), where its open block is the last.
 template <class Item, class Kept>
-void PieceSorter<Item, Kept>::sort(const Take& take) && {
-  permute_blocks();
-  core::UntouchedVector<Kept> piece, scratch;
-  for (std::size_t bucket = 0; bucket < next_.size(); ++bucket) {
-    const std::size_t begin = first_block_[bucket] * kBlock, end = first_block_[bucket + 1] * kBlock;
-    const std::size_t count = end - kBlock + next_[bucket] % kBlock - begin; // the open block is the last
-    const std::size_t staged = next_staged_[bucket] % kStaged;
-    for (core::UntouchedVector<Kept>* const room : {&piece, &scratch}) {
-      room->clear();
-      room->resize(count + staged);
-    }
-    std::copy_n(&stages_[bucket * kStaged], staged, std::copy_n(blocks_.data() + begin, count, piece.data()));
-    core::release_front(blocks_, begin, end);
-    if (!piece.empty()) take(sort_piece(std::span(piece), scratch.data(), shift_), std::uint64_t{bucket} << shift_);
+std::size_t PieceSorter<Item, Kept>::items_in(std::size_t bucket) const noexcept {
+  return (first_block_[bucket + 1] - first_block_[bucket] - 1) * kBlock + next_[bucket] % kBlock +
+         next_staged_[bucket] % kStaged;
+}
+
+template <class Item, class Kept>
+Kept* PieceSorter<Item, Kept>::copy_bucket(std::size_t bucket, Kept* to) const {
+  const std::size_t staged = next_staged_[bucket] % kStaged;
+  to = std::copy_n(blocks_.data() + first_block_[bucket] * kBlock, items_in(bucket) - staged, to);
+  return std::copy_n(&stages_[bucket * kStaged], staged, to);
+}
+
+// A bucket is sorted in a copy: so the blocks are read once and never written, which counts where they are on disk.
+// In a wave each thread sorts some buckets; then the places of their items are known.
+template <class Item, class Kept>
+std::size_t PieceSorter<Item, Kept>::sort(std::vector<PieceSorter> sorters, core::ThreadTeam& team, const Clean& clean,
+                                          const Take& take) {
+  struct alignas(128) Share {
+    std::size_t begin = 0, end = 0, position = 0; // buckets
+    core::UntouchedVector<Kept> items{}, scratch{};
+    std::vector<std::span<Kept>> pieces{};
+  };
+  team.run([&](int thread) { sorters[static_cast<std::size_t>(thread)].permute_blocks(); });
+  const unsigned shift = sorters.front().shift_;
+  std::vector<std::size_t> before(sorters.front().next_.size() + 1); // by bucket: the items of those before
+  for (std::size_t bucket = 0; bucket + 1 < before.size(); ++bucket) {
+    before[bucket + 1] = before[bucket];
+    for (const PieceSorter& sorter : sorters) before[bucket + 1] += sorter.items_in(bucket);
   }
-  core::UntouchedVector<Kept>().swap(blocks_);
+  std::vector<Share> shares(sorters.size());
+  const auto sort_share = [&](int thread) {
+    Share& share = shares[static_cast<std::size_t>(thread)];
+    for (core::UntouchedVector<Kept>* const room : {&share.items, &share.scratch}) {
+      room->clear();
+      room->resize(before[share.end] - before[share.begin]);
+    }
+    share.pieces.clear();
+    for (std::size_t bucket = share.begin; bucket < share.end; ++bucket) {
+      const std::size_t offset = before[bucket] - before[share.begin];
+      Kept *const begin = share.items.data() + offset, *end = begin;
+      for (const PieceSorter& sorter : sorters) end = sorter.copy_bucket(bucket, end);
+      const std::span<Kept> piece(begin, end);
+      share.pieces.push_back(piece.empty() ? piece : clean(thread, sort_piece(piece, &share.scratch[offset], shift)));
+    }
+  };
+  const auto take_share = [&](int thread) {
+    Share& share = shares[static_cast<std::size_t>(thread)];
+    PieceSorter& own = sorters[static_cast<std::size_t>(thread)];
+    core::release_front(own.blocks_, own.first_block_[shares.front().begin] * kBlock,
+                        own.first_block_[shares.back().end] * kBlock);
+    for (std::uint64_t bucket = share.begin; const std::span<Kept> piece : share.pieces) {
+      if (!piece.empty()) take(thread, piece, bucket << shift, share.position);
+      share.position += piece.size();
+      ++bucket;
+    }
+  };
+  const std::size_t enough = shares.size() == 1 ? 1 : 4 * kItemsOfBucket;
+  std::size_t position = 0;
+  for (std::size_t bucket = 0; bucket + 1 < before.size();) {
+    for (Share& share : shares) {
+      for (share.begin = bucket; bucket + 1 < before.size() && before[bucket] - before[share.begin] < enough;) ++bucket;
+      share.end = bucket;
+    }
+    team.run(sort_share);
+    for (Share& share : shares) {
+      share.position = position;
+      for (const std::span<Kept> piece : share.pieces) position += piece.size();
+    }
+    team.run(take_share);
+  }
+  return position;
 }
 
 template std::span<PlainArc> radix_sort(std::span<PlainArc>, PlainArc*, unsigned, unsigned);

@@ -180,8 +180,8 @@ void add_empty_rows(std::span<const std::uint64_t> targets, std::span<const std:
 }
 
 /// Step 2. Where ids are dense, entries stay ids. Collective.
-void index_vertices(std::span<const std::uint64_t> targets, SortedArcs& sorted, Ordinals& ordinals,
-                    DistributedGraph& graph) {
+void index_vertices(std::span<const std::uint64_t> targets, SortedArcs& sorted, core::ThreadTeam& team,
+                    Ordinals& ordinals, DistributedGraph& graph) {
   const std::span<std::uint32_t> sources = sorted.rows.entries;
   sorted.entries_are_ids = graph.largest_id < sources.size() / kArcsOfADenseId;
   std::vector<std::uint32_t> uses_by_id;
@@ -190,7 +190,7 @@ void index_vertices(std::span<const std::uint64_t> targets, SortedArcs& sorted, 
     graph.index.insert_each(targets.size(), [=](std::size_t r) { return targets[r]; });
     if (!sorted.entries_are_ids)
       return graph.index.insert_each(sources.size(), [=](std::size_t a) { return sources[a]; });
-    uses_by_id = count_uses(sorted, graph.largest_id + 1, {});
+    uses_by_id = count_uses(sorted, graph.largest_id + 1, {}, team);
     graph.index.insert_each(uses_by_id.size(), [&, known = targets.front()](std::size_t id) {
       return known + (id - known) * (uses_by_id[id] != 0); // a branch could not be predicted
     });
@@ -204,7 +204,7 @@ void index_vertices(std::span<const std::uint64_t> targets, SortedArcs& sorted, 
       std::ranges::transform(ordinals.ids, ordinals.uses.begin(), [&](std::uint64_t id) { return uses_by_id[id]; });
     } else {
       for (std::uint32_t& source : sources) source = graph.index.ordinal(source);
-      ordinals.uses = count_uses(sorted, ordinals.ids.size(), ordinals.ids);
+      ordinals.uses = count_uses(sorted, ordinals.ids.size(), ordinals.ids, team);
     }
   });
 }
@@ -234,7 +234,8 @@ std::vector<std::uint64_t> receive_rows(std::span<const InputRows> input, const 
 
 } // namespace
 
-SortedArcs route_rows(std::span<const InputRows> input, Ordinals& ordinals, DistributedGraph& graph) {
+SortedArcs route_rows(std::span<const InputRows> input, core::ThreadTeam& team, Ordinals& ordinals,
+                      DistributedGraph& graph) {
   std::uint64_t largest = 0;
   for (const InputRows& rows : input)
     for (const GlobalId target : rows.targets) largest = std::max(largest, number(target));
@@ -242,7 +243,7 @@ SortedArcs route_rows(std::span<const InputRows> input, Ordinals& ordinals, Dist
   SortedArcs sorted;
   const std::vector<std::uint64_t> targets = receive_rows(input, graph, sorted.rows);
   core::agree(*graph.comm, [&] { check_rows(targets, graph.largest_id, sorted); });
-  index_vertices(targets, sorted, ordinals, graph);
+  index_vertices(targets, sorted, team, ordinals, graph);
   return sorted;
 }
 

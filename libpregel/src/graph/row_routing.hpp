@@ -19,7 +19,8 @@ struct InputRows {
 
 /// Steps 1 to 3 of graph_builder.cpp: fills graph.largest_id, graph.index and the ids and uses of `ordinals`.
 /// GraphError on every rank for a source above all targets. Collective.
-[[nodiscard]] SortedArcs route_rows(std::span<const InputRows> input, Ordinals& ordinals, DistributedGraph& graph);
+[[nodiscard]] SortedArcs route_rows(std::span<const InputRows> input, core::ThreadTeam& team, Ordinals& ordinals,
+                                    DistributedGraph& graph);
 
 /// False for options that need the edges one by one, and under a memory limit. Local.
 [[nodiscard]] bool can_build_from_rows(const BuildOptions& options);

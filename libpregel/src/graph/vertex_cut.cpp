@@ -146,12 +146,13 @@ void fill_pieces(const CutArcs& received, DistributedGraph& graph) {
 
 } // namespace
 
-void cut_hubs(const BuildOptions& options, int threads, SortedArcs& arcs, Ordinals& ordinals, DistributedGraph& graph) {
+void cut_hubs(const BuildOptions& options, core::ThreadTeam& team, SortedArcs& arcs, Ordinals& ordinals,
+              DistributedGraph& graph) {
   if (options.needs.hubs == HubSplit::whole || options.needs.out_edges) return;
   const core::Communicator& comm = *graph.comm;
   Rows<std::uint32_t>& sorted = arcs.rows;
   std::vector<std::uint64_t>& ids = ordinals.ids;
-  const std::uint64_t threshold = threshold_of(options, threads, comm, sorted.entries.size());
+  const std::uint64_t threshold = threshold_of(options, team.size(), comm, sorted.entries.size());
   std::vector<std::uint32_t> hubs;
   for (std::uint32_t o = 0; o < ids.size(); ++o)
     if (sorted.length(o) > threshold) hubs.push_back(o);
@@ -165,7 +166,7 @@ void cut_hubs(const BuildOptions& options, int threads, SortedArcs& arcs, Ordina
     remove_hub_arcs(sorted, threshold);
     renew_ordinals(received, sorted, ids, graph);
     fill_pieces(received, graph);
-    ordinals.uses = count_uses(arcs, ids.size(), ids);
+    ordinals.uses = count_uses(arcs, ids.size(), ids, team);
   });
 }
 

@@ -42,6 +42,7 @@ void route_vertices(const core::Communicator& comm, const GraphInput& input, con
 }
 
 void announce_sources(const core::Communicator& comm, const Partitioner& partitioner, IdIndex& index) {
+  if (comm.size() == 1) return;
   std::vector<std::vector<std::uint64_t>> by_owner(static_cast<std::size_t>(comm.size()));
   index.for_each([&](std::uint64_t id) {
     const int owner = partitioner.owner(GlobalId{id});
@@ -164,15 +165,18 @@ constexpr int kOwnGroup = 0, kLostGroup = 1, kFirstMirrorGroup = 2;
 
 /// By ordinal.
 std::vector<int> groups_of(std::span<const std::uint64_t> ids, const Partitioner& partitioner, int rank,
-                           const std::function<bool(GlobalId)>& is_lost) {
+                           const std::function<bool(GlobalId)>& is_lost, core::ThreadTeam& team) {
   std::vector<int> groups = core::lookup_table<int>(ids.size());
-  std::array<GlobalId, 1024> some;
-  for (std::size_t first = 0; first < ids.size(); first += some.size()) {
-    const std::size_t count = std::min(some.size(), ids.size() - first);
-    std::ranges::transform(ids.subspan(first, count), some.begin(), [](std::uint64_t id) { return GlobalId{id}; });
-    partitioner.find_owners(std::span(some).first(count), &groups[first]);
-  }
-  for (int& group : groups) group = group == rank ? kOwnGroup : kFirstMirrorGroup + group;
+  on_shares(team, ids.size(), [&](std::size_t begin, std::size_t end) {
+    std::array<GlobalId, 1024> some;
+    for (std::size_t first = begin; first < end; first += some.size()) {
+      const std::size_t count = std::min(some.size(), end - first);
+      std::ranges::transform(ids.subspan(first, count), some.begin(), [](std::uint64_t id) { return GlobalId{id}; });
+      partitioner.find_owners(std::span(some).first(count), &groups[first]);
+      for (int& group : std::span(groups).subspan(first, count))
+        group = group == rank ? kOwnGroup : kFirstMirrorGroup + group;
+    }
+  });
   for (std::size_t o = 0; is_lost && o < ids.size(); ++o)
     if (groups[o] == kOwnGroup) groups[o] = is_lost(GlobalId{ids[o]}) ? kLostGroup : kOwnGroup;
   return groups;
@@ -199,16 +203,19 @@ constexpr std::uint32_t kLeastHubWeight = 255; // in a graph with locality
 
 /// Sorts each window of `ordinals` by descending weight. Neighbours stay within the cache, and rows of one length still
 /// follow each other, so that the ends of their loops are predicted.
-void sort_windows(std::span<std::uint32_t> ordinals, std::span<const std::uint32_t> weights) {
+/// Calls assign(ordinal, its new place) for the windows that begin at `first` .. `last`-1.
+template <class Assign>
+void sort_windows(std::span<std::uint32_t> ordinals, std::size_t first, std::size_t last,
+                  std::span<const std::uint32_t> weights, const Assign& assign) {
   constexpr std::size_t kWindow = 512;
   std::array<std::uint32_t, kWindow> copy;
-  for (std::size_t begin = 0; begin < ordinals.size(); begin += kWindow) {
+  for (std::size_t begin = (first + kWindow - 1) / kWindow * kWindow; begin < last; begin += kWindow) {
     const std::span<std::uint32_t> window = ordinals.subspan(begin, std::min(kWindow, ordinals.size() - begin));
     std::array<std::uint32_t, kLeastHubWeight + 1> next{};
     for (const std::uint32_t o : window) ++next[kLeastHubWeight - weights[o]];
     std::exclusive_scan(next.begin(), next.end(), next.begin(), 0U);
     for (const std::uint32_t o : window) copy[next[kLeastHubWeight - weights[o]]++] = o;
-    std::copy_n(copy.begin(), window.size(), window.begin());
+    for (std::size_t i = 0; i < window.size(); ++i) assign(copy[i], begin + i);
   }
 }
 
@@ -216,15 +223,17 @@ void sort_windows(std::span<std::uint32_t> ordinals, std::span<const std::uint32
 
 // A counting sort by group and weight, in which all weights from `heavy` on count as one. Few vertices have those, and
 // they are sorted afterwards. Ties are in ascending order of id. With locality, all lighter weights count as one too.
-void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& is_lost, Ordinals& ordinals,
-                  DistributedGraph& graph) {
+void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& is_lost, core::ThreadTeam& team,
+                  Ordinals& ordinals, DistributedGraph& graph) {
   const Rows<std::uint32_t>& sorted = arcs.rows;
   const std::size_t count = ordinals.size(),
                     group_count = static_cast<std::size_t>(graph.comm->size()) + kFirstMirrorGroup;
-  const std::vector<int> groups = groups_of(ordinals.ids, graph.partitioner, graph.comm->rank(), is_lost);
+  const std::vector<int> groups = groups_of(ordinals.ids, graph.partitioner, graph.comm->rank(), is_lost, team);
   std::vector<std::uint32_t> weights = core::lookup_table<std::uint32_t>(count);
-  for (std::size_t o = 0; o < count; ++o)
-    weights[o] = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(sorted.length(o), ordinals.uses[o], ~0U));
+  on_shares(team, count, [&](std::size_t begin, std::size_t end) {
+    for (std::size_t o = begin; o < end; ++o)
+      weights[o] = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(sorted.length(o), ordinals.uses[o], ~0U));
+  });
   for (const VertexCut::Piece& piece : graph.cut.awaited) weights[graph.index.ordinal(number(piece.hub))] = ~0U;
 
   const bool is_local = has_locality(arcs, ordinals.ids);
@@ -234,9 +243,27 @@ void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& i
     return static_cast<std::size_t>(groups[o]) * classes +
            std::min(classes - 1, heavy - std::min<std::size_t>(weights[o], heavy));
   };
+  // Each thread counts, and later places, a share of the ordinals; its counts are no more than these.
+  const std::size_t threads =
+      std::clamp<std::size_t>(count / (group_count * classes + 8192), 1, static_cast<std::size_t>(team.size()));
+  const std::vector<std::size_t> bounds = core::even_bounds(count, static_cast<int>(threads));
+  std::vector<std::vector<std::uint32_t>> next(threads, std::vector<std::uint32_t>(group_count * classes));
+  const auto on_threads = [&](const auto& work) {
+    team.run([&](int thread) {
+      if (const auto t = static_cast<std::size_t>(thread); t < threads) work(bounds[t], bounds[t + 1], next[t].data());
+    });
+  };
+  on_threads([&](std::size_t begin, std::size_t end, std::uint32_t* counts) {
+    core::in_batches(begin, end, class_of, [=](std::size_t, std::size_t of_vertex) { ++counts[of_vertex]; });
+  });
   std::vector<std::uint32_t> first(group_count * classes + 1);
-  core::in_batches(0, count, class_of, [&](std::size_t, std::size_t of_vertex) { ++first[of_vertex + 1]; });
-  std::partial_sum(first.begin(), first.end(), first.begin());
+  for (std::size_t c = 0; c + 1 < first.size(); ++c) {
+    first[c + 1] = first[c];
+    for (std::vector<std::uint32_t>& of_thread : next) {
+      const std::uint32_t counted = std::exchange(of_thread[c], first[c + 1]);
+      first[c + 1] += counted;
+    }
+  }
 
   ordinals.ordinal_of_slot = core::lookup_table<std::uint32_t>(count);
   graph.slot_of_ordinal = core::lookup_table<std::uint32_t>(count);
@@ -246,9 +273,10 @@ void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& i
     graph.slot_of_ordinal[o] = slot;
     graph.slot_ids[slot] = GlobalId{ordinals.ids[o]};
   };
-  std::vector<std::uint32_t> next = first;
-  core::in_batches(
-      0, count, class_of, [&](std::size_t of_vertex) { return next[of_vertex]++; }, assign);
+  on_threads([&](std::size_t begin, std::size_t end, std::uint32_t* slots) {
+    core::in_batches(
+        begin, end, class_of, [=](std::size_t of_vertex) { return slots[of_vertex]++; }, assign);
+  });
   for (std::size_t group = 0; group < group_count; ++group) {
     const std::uint32_t begin = first[group * classes], end = first[group * classes + 1];
     std::vector<std::pair<std::uint32_t, std::uint32_t>> order;
@@ -257,9 +285,11 @@ void assign_slots(const SortedArcs& arcs, const std::function<bool(GlobalId)>& i
     std::ranges::sort(order);
     for (std::uint32_t slot = begin; slot < end; ++slot) assign(order[slot - begin].second, slot);
     if (!is_local) continue;
-    const std::uint32_t last = first[(group + 1) * classes];
-    sort_windows(std::span(ordinals.ordinal_of_slot).subspan(end, last - end), weights);
-    for (std::uint32_t slot = end; slot < last; ++slot) assign(ordinals.ordinal_of_slot[slot], slot);
+    const auto light = std::span(ordinals.ordinal_of_slot).subspan(end, first[(group + 1) * classes] - end);
+    on_shares(team, light.size(), [&](std::size_t from, std::size_t to) {
+      sort_windows(light, from, to, weights,
+                   [&](std::uint32_t o, std::size_t place) { assign(o, static_cast<std::uint32_t>(end + place)); });
+    });
   }
 
   graph.local_count = first[kFirstMirrorGroup * classes];

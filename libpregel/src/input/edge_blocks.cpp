@@ -37,23 +37,39 @@ void EdgeBlocks::append(std::span<const Edge> edges, std::span<const double> wei
 }
 
 std::size_t EdgeBlocks::consume(std::size_t most, GlobalId* sources, GlobalId* targets, double* weights) {
-  if (blocks_.empty()) return 0;
-  const Block& block = blocks_.front();
-  const std::size_t count = std::min(most, block.count - block.first);
-  const Halves* const lower = block.lower.data() + block.first;
+  const std::size_t count = peek(0, most, sources, targets, weights);
+  drop(count);
+  return count;
+}
+
+std::size_t EdgeBlocks::peek(std::size_t skipped, std::size_t most, GlobalId* sources, GlobalId* targets,
+                             double* weights) const {
+  auto found = blocks_.begin();
+  for (; found != blocks_.end() && skipped >= found->count - found->first; ++found)
+    skipped -= found->count - found->first;
+  if (found == blocks_.end()) return 0;
+  const Block& block = *found;
+  const std::size_t first = block.first + skipped, count = std::min(most, block.count - first);
+  const Halves* const lower = block.lower.data() + first;
   for (std::size_t i = 0; i < count; ++i) {
     sources[i] = GlobalId{lower[i].source};
     targets[i] = GlobalId{lower[i].target};
   }
   for (std::size_t i = 0; block.upper.size() != 0 && i < count; ++i) {
-    const Edge edge = block.edge(block.first + i);
+    const Edge edge = block.edge(first + i);
     sources[i] = edge.source;
     targets[i] = edge.target;
   }
-  if (block.floats.size() != 0) std::copy_n(block.floats.data() + block.first, count, weights);
-  if (block.doubles.size() != 0) std::copy_n(block.doubles.data() + block.first, count, weights);
-  consume(count, [](Edge, double) {});
+  if (block.floats.size() != 0) std::copy_n(block.floats.data() + first, count, weights);
+  if (block.doubles.size() != 0) std::copy_n(block.doubles.data() + first, count, weights);
   return count;
+}
+
+void EdgeBlocks::drop(std::size_t count) {
+  size_ -= count;
+  for (; !blocks_.empty() && count >= blocks_.front().count - blocks_.front().first; blocks_.pop_front())
+    count -= blocks_.front().count - blocks_.front().first;
+  if (count != 0) blocks_.front().first += count;
 }
 
 void EdgeBlocks::store_upper(Block& block, std::size_t i, std::uint64_t source, std::uint64_t target) {

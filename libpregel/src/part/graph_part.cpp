@@ -66,6 +66,7 @@ void GraphPart::update_mirror_bytes(std::span<std::byte> slots, std::size_t valu
   loop_.mode_ = superstep() == 0 ? FoldMode::none : FoldMode::pull;
   together([&] {
     BoundaryExchange& boundary = loop_.boundaries_.try_emplace(value_bytes, graph(), value_bytes).first->second;
+    boundary.use_threads(team());
     VertexSet unused;
     loop_.volume_ += boundary.exchange(slots.data(), frontier ? *frontier : unused, frontier == nullptr);
   });

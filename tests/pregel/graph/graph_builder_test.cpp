@@ -324,5 +324,33 @@ TEST(GraphNeedsTest, EdgesMayAllComeFromOneRank) {
   EXPECT_EQ(gather_in_arcs(build_graph(world(), std::move(input), options)), reference_of(graph, options).arcs);
 }
 
+/// Large enough for each step to be shared: with dense ids, with locality, and with ids that need a hash table.
+TEST(GraphBuilderThreads, BuildTheSameGraph) {
+  for (const auto& [vertices, reach, spread] :
+       {std::tuple{3000U, 3000U, 1UL}, {150'000U, 40U, 1UL}, {70'000U, 70'000U, 1UL << 40U}}) {
+    for (const bool directed : {false, true}) {
+      const auto built = [&, vertices = vertices, reach = reach, spread = spread](int threads) {
+        core::CounterRandom random(static_cast<std::uint64_t>(world().rank()));
+        GraphInput input;
+        input.edges = EdgeBlocks(true);
+        for (int i = 0; i < 300'000 / world().size(); ++i) {
+          const std::uint64_t u = random.below(vertices), v = (u + random.below(reach)) % vertices;
+          input.edges.append({GlobalId{u * spread}, GlobalId{v * spread}}, static_cast<double>(random.below(4)));
+        }
+        core::ThreadTeam team(threads);
+        return build_graph(world(), std::move(input),
+                           {.directed = directed, .needs = {.weights = true, .simple = directed}}, team);
+      };
+      const DistributedGraph wanted = built(1), found = built(5);
+      EXPECT_EQ(std::tuple(found.fingerprint, found.edge_count), std::tuple(wanted.fingerprint, wanted.edge_count));
+      EXPECT_TRUE(found.slot_ids == wanted.slot_ids && found.out_degrees == wanted.out_degrees);
+      EXPECT_TRUE(found.in_arcs.offsets == wanted.in_arcs.offsets && found.in_arcs.entries == wanted.in_arcs.entries);
+      ASSERT_TRUE(found.arcs_from_slot.entries == wanted.arcs_from_slot.entries);
+      for (std::size_t a = 0; a < wanted.arcs_from_slot.entries.size(); ++a)
+        ASSERT_EQ(found.arcs_from_slot.weights[a], wanted.arcs_from_slot.weights[a]);
+    }
+  }
+}
+
 } // namespace
 } // namespace pregel

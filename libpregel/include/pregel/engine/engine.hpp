@@ -75,7 +75,7 @@ class Engine : public SuperstepLoop {
   /// Makes the arrays of a run for the graph as it is now.
   void lay_out(P program) {
     run_.emplace(graph_, std::move(program), team_, options_.use_combiner);
-    boundary_.emplace(graph_);
+    boundary_.emplace(graph_).raw().use_threads(team_);
     if constexpr (Waits<P>) waiting_vertices_ = &*run_->waiting;
     for (int t = 0; t < team_.size(); ++t)
       run_->workers.emplace_back(Context(board_, board_.of_thread(t), graph_.vertex_count, options_.seed));

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "core/mpi/collectives.hpp"
+#include "core/threads/thread_team.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/vertex_set.hpp"
 
@@ -53,6 +54,9 @@ class BoundaryExchange {
   /// `graph` must outlive this.
   BoundaryExchange(const DistributedGraph& graph, std::size_t message_bytes);
   ~BoundaryExchange();
+
+  /// From now on, exchange() packs and unpacks many messages on these threads, which must outlive this. Local.
+  void use_threads(core::ThreadTeam& team) noexcept;
 
   /// `slots` holds one message a slot; `published` the local slots that published, and on return also the mirrors that
   /// did. `all_published`: every vertex of the graph did, on every rank; then `published` is left alone. Collective.

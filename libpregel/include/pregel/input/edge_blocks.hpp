@@ -119,6 +119,10 @@ class EdgeBlocks {
   /// The same into three arrays with room for `most`, several times faster; `weights` is not written for a list without
   /// weights. Returns how many edges it took: 0 only from an empty list.
   std::size_t consume(std::size_t most, GlobalId* sources, GlobalId* targets, double* weights);
+  /// The same from the edge behind the first `skipped` on, and the list stays as it is: for several threads at once.
+  std::size_t peek(std::size_t skipped, std::size_t most, GlobalId* sources, GlobalId* targets, double* weights) const;
+  /// Removes so many edges from the front.
+  void drop(std::size_t count);
 
   // Access by blocks, as in 0.1. The first call for a block unpacks a copy, so two threads must not share a block.
 

@@ -5,6 +5,7 @@
 // Others use an open-addressing hash table.
 #pragma once
 
+#include <atomic>
 #include <bit>
 #include <cstdint>
 #include <optional>
@@ -38,6 +39,14 @@ class IdIndex {
     } else {
       for (std::size_t i = 0; i < count; ++i) insert_sparse(id_at(i));
     }
+  }
+  /// Whether several threads may call insert_shared() at once.
+  [[nodiscard]] bool is_shareable() const noexcept { return dense_; }
+  /// insert(), if is_shareable().
+  void insert_shared(std::uint64_t id) noexcept {
+    const std::uint64_t bit = std::uint64_t{1} << (id % 64);
+    const std::atomic_ref bits(words_[id / 64].bits);
+    if ((bits.load(std::memory_order_relaxed) & bit) == 0) bits.fetch_or(bit, std::memory_order_relaxed);
   }
   /// Ends insertion and assigns ordinals. Returns the ids in ascending order. Throws core::Error beyond 2^32-2 ids.
   std::vector<std::uint64_t> finish();

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/threads/huge_vector.hpp"
+#include "core/threads/thread_team.hpp"
 
 namespace pregel {
 
@@ -50,25 +51,29 @@ void radix_sort(Items& items, unsigned bits) {
 }
 
 /// Sorts more items than the cache holds, whose keys are below 2^`bits`. They are kept as `Kept`, which may be their
-/// short form if holds(bits): less to move, and to sort. Members are local.
+/// short form if holds(bits): less to move, and to sort. Each thread fills a sorter of its own. Members are local.
 template <class Item, class Kept = Item>
-class PieceSorter {
+class alignas(128) PieceSorter {
  public:
-  /// Gets a piece, and the bits that complete its keys by `|`.
-  using Take = std::function<void(std::span<Kept>, std::uint64_t high_bits)>;
+  /// Gets a sorted piece, and returns the front of it that is to stay.
+  using Clean = std::function<std::span<Kept>(int thread, std::span<Kept>)>;
+  /// Gets what has stayed, the bits that complete its keys by `|`, and how many items have stayed before it.
+  using Take = std::function<void(int thread, std::span<const Kept>, std::uint64_t high_bits, std::size_t position)>;
 
-  /// For about `expected` items, which add() will bring.
-  PieceSorter(std::size_t expected, unsigned bits);
-  /// For these items, in their own memory, which is copied unless it has capacity for room() more.
-  PieceSorter(core::UntouchedVector<Item> items, unsigned bits) requires std::same_as<Item, Kept>;
+  /// One of so many `sorters`, to which add() will bring about `expected` items together.
+  PieceSorter(std::size_t expected, unsigned bits, std::size_t sorters = 1);
+  /// For these of `all` items, in their own memory, which is copied unless it has capacity for room() more.
+  PieceSorter(core::UntouchedVector<Item> items, std::size_t all, unsigned bits) requires std::same_as<Item, Kept>;
   [[nodiscard]] static std::size_t room() noexcept;
   [[nodiscard]] static bool holds(unsigned bits) noexcept { return bits <= kKeyBits + kMostBucketBits; }
 
   void add(std::span<const Item> items);
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
-  /// Hands all items to `take` in ascending pieces, one for each value of the highest bits; equal keys are in any
-  /// order. Takes room for two copies of the largest piece, and gives the memory of the items back as the pieces go.
-  void sort(const Take& take) &&;
+  /// Hands the items of a sorter for each thread to `take` in pieces, one for each value of the highest bits; equal keys
+  /// are in any order. Takes room for two copies of a piece on each thread, and gives the memory of the items back as
+  /// the pieces go. Returns how many have stayed.
+  static std::size_t sort(std::vector<PieceSorter> sorters, core::ThreadTeam& team, const Clean& clean,
+                          const Take& take);
 
  private:
   static constexpr std::size_t kBlock = std::bit_floor(1024 / sizeof(Kept)); // items
@@ -82,6 +87,9 @@ class PieceSorter {
   [[gnu::noinline]] void write_stage(std::size_t bucket);
   void collect(std::span<const Item> items);
   void permute_blocks();
+  [[nodiscard]] std::size_t items_in(std::size_t bucket) const noexcept;
+  /// Returns the end of the copy.
+  Kept* copy_bucket(std::size_t bucket, Kept* to) const;
 
   // A bucket has the items of one most significant digit: some full blocks, and an open one that is not full.
   core::UntouchedVector<Kept> blocks_;
