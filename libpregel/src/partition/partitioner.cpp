@@ -6,13 +6,12 @@
 
 #include "avx2_dispatch.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/input/id_index.hpp"
+#include "owner_table.hpp"
 
 namespace pregel {
 namespace {
 
-// A rank's sample: enough that a range is within a few percent of its share on 1,000 ranks, small enough to gather
-// everywhere.
+// A rank's sample: enough that a range is within a few percent of its share on 1,000 ranks.
 constexpr std::size_t kSamplesPerRank = 4096;
 
 /// Evenly spaced endpoints of this rank's edges, listed vertices and contiguous ids.
@@ -52,9 +51,8 @@ std::vector<std::uint64_t> sample_ids(const core::Communicator& comm, const Edge
 
 } // namespace
 
-struct Partitioner::Owners {
-  IdIndex index;
-  std::vector<int> by_ordinal;
+struct Partitioner::Owners : OwnerTable {
+  using OwnerTable::OwnerTable;
 };
 
 Partitioner Partitioner::hash(int ranks, std::uint64_t salt) {
@@ -82,27 +80,26 @@ Partitioner Partitioner::range(std::vector<std::uint64_t> first_ids) {
 Partitioner Partitioner::sampled_range(const core::Communicator& comm, const EdgeBlocks& edges,
                                        const std::vector<GlobalId>& vertices, std::uint64_t contiguous_vertices,
                                        std::uint64_t contiguous_first) {
-  const std::vector<std::uint64_t> mine = sample_ids(comm, edges, vertices, contiguous_vertices, contiguous_first);
-  std::vector<std::uint64_t> all = core::all_gather_varying(comm, std::span<const std::uint64_t>(mine));
-  std::sort(all.begin(), all.end());
-  std::vector<std::uint64_t> first_ids;
+  std::vector<std::uint64_t> mine = sample_ids(comm, edges, vertices, contiguous_vertices, contiguous_first);
+  std::ranges::sort(mine);
   const auto ranks = static_cast<std::size_t>(comm.size());
-  for (std::size_t r = 1; r < ranks; ++r) first_ids.push_back(all.empty() ? 0 : all[r * all.size() / ranks]);
+  const auto all = core::all_reduce_value<std::uint64_t>(comm, mine.size(), core::Reduce::sum);
+  const std::uint64_t largest = core::all_reduce_value(comm, mine.empty() ? 0 : mine.back(), core::Reduce::max);
+  // For each rank the largest id with at most its share of the samples before it, bit by bit.
+  std::vector<std::uint64_t> first_ids(ranks - 1), before(first_ids.size());
+  for (std::uint64_t bit = std::bit_floor(largest); bit != 0; bit >>= 1U) {
+    for (std::size_t r = 0; r < before.size(); ++r)
+      before[r] = static_cast<std::uint64_t>(std::ranges::lower_bound(mine, first_ids[r] | bit) - mine.begin());
+    core::all_reduce(comm, std::span(before), core::Reduce::sum);
+    for (std::size_t r = 0; r < before.size(); ++r) first_ids[r] |= before[r] <= (r + 1) * all / ranks ? bit : 0;
+  }
   return range(std::move(first_ids));
 }
 
 Partitioner Partitioner::listed(const core::Communicator& comm, PartitionKind kind, std::span<const GlobalId> ids,
                                 std::span<const int> owners) {
-  const std::vector<GlobalId> all_ids = core::all_gather_varying(comm, ids);
-  const std::vector<int> all_owners = core::all_gather_varying(comm, owners);
-  auto table = std::make_shared<Owners>();
-  table->index = IdIndex(all_ids.empty() ? 0 : number(std::ranges::max(all_ids)), all_ids.size());
-  for (const GlobalId id : all_ids) table->index.insert(number(id));
-  table->by_ordinal.resize(table->index.finish().size());
-  for (std::size_t i = 0; i < all_ids.size(); ++i)
-    table->by_ordinal[table->index.ordinal(number(all_ids[i]))] = all_owners[i];
   Partitioner partitioner(kind, comm.size());
-  partitioner.owners_ = std::move(table);
+  partitioner.owners_ = std::make_shared<const Owners>(comm, ids, owners);
   return partitioner;
 }
 
@@ -119,8 +116,7 @@ void Partitioner::find_owners(std::span<const GlobalId> ids, int* owners) const 
 }
 
 int Partitioner::listed_owner(GlobalId id) const noexcept {
-  if (const auto ordinal = owners_->index.find(number(id))) return owners_->by_ordinal[*ordinal];
-  return static_cast<int>(core::mix64(number(id)) % static_cast<unsigned>(first_ranks_));
+  return owners_->owner(id);
 }
 
 Partitioner Partitioner::without(std::span<const int> lost) const {

@@ -143,6 +143,27 @@ TEST(BlocksPartitioner, IsChosenOnlyWithLocalityAndBalance) {
   EXPECT_EQ(kind_for([](oracle::Id v) { return v < 18000 ? v % 2 : v; }), PartitionKind::hash); // all near, but uneven
 }
 
+TEST(ListedPartitioner, KnowsTheListedAndSpreadsTheOthers) {
+  const int ranks = world().size();
+  const auto owner_of = [&](std::uint64_t id) { return static_cast<int>(id / 3 % static_cast<unsigned>(ranks)); };
+  for (const auto& [count, bound] : {std::pair{0U, 1UL}, {1U, 9UL}, {5000U, 3000UL}, {20000U, kLargestOwned}}) {
+    const std::vector<std::uint64_t> all = sample(count, bound);
+    std::vector<GlobalId> ids;
+    std::vector<int> owners;
+    for (std::size_t i = static_cast<std::size_t>(world().rank()); i < all.size();
+         i += static_cast<std::size_t>(ranks)) {
+      ids.push_back(GlobalId{all[i]});
+      owners.push_back(owner_of(all[i]));
+    }
+    const Partitioner listed = Partitioner::listed(world(), PartitionKind::file, ids, owners);
+    for (const std::uint64_t id : all) ASSERT_EQ(listed.owner(GlobalId{id}), owner_of(id));
+    std::vector<int> shares(static_cast<std::size_t>(ranks));
+    for (int id = 0; id < 3000 * ranks; ++id)
+      ++shares.at(static_cast<std::size_t>(listed.owner(GlobalId{5000U + static_cast<unsigned>(id)})));
+    for (const int share : shares) EXPECT_NEAR(share, 3000, 300);
+  }
+}
+
 TEST(ModuloPartitioner, IsTheTextbooks) {
   const Partitioner partitioner = Partitioner::modulo(3);
   for (std::uint64_t id = 0; id < 10; ++id) EXPECT_EQ(partitioner.owner(GlobalId{id}), static_cast<int>(id % 3));

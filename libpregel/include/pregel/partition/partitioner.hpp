@@ -54,7 +54,7 @@ class Partitioner {
                                                  std::uint64_t contiguous_vertices, std::uint64_t contiguous_first = 0);
 
   /// Vertex ids[i] belongs to rank owners[i]; each rank lists any share of the vertices, and all get the whole table,
-  /// of 4 bytes a vertex beside an IdIndex. Other ids are hashed. `kind`: how the owners were found. Collective.
+  /// of 1.23 bytes a vertex on up to 256 ranks. Other ids are hashed. `kind`: how the owners were found. Collective.
   [[nodiscard]] static Partitioner listed(const core::Communicator& comm, PartitionKind kind,
                                           std::span<const GlobalId> ids, std::span<const int> owners);
   /// Whether partitioners of this kind are made by listed(). Local.
