@@ -59,7 +59,7 @@ TEST_P(TrianglesTest, InManyRounds) {
       TriangleProgram program(built, {.weigh_sides = directed, .entries_per_round = entries});
       const RunReport report = run_part_program(program, built, team, {});
       const auto edges = static_cast<std::uint64_t>(aggregate_of(report, "simple_edges"));
-      EXPECT_EQ(report.supersteps(), (edges + entries - 1) / entries + 3);
+      EXPECT_EQ(report.supersteps(), (edges / static_cast<unsigned>(world().size()) + entries - 1) / entries + 3);
       EXPECT_EQ(aggregate_of(report, "triangles"), total_of(oracle::triangles(graph)));
       std::vector<double> clustering;
       for (std::uint32_t v = 0; v < built.local_count; ++v) clustering.push_back(program.clustering(LocalId{v}));

@@ -3,7 +3,7 @@
 // with widths one bit an entry. An id takes two words if any needs them. The receiver turns ids into slots; those that
 // it does not know are neighbours of none of its vertices, so no triangle that it can find has them.
 //
-// Which vertices take part in a round hangs on their ids alone, so that rounds are the same on any number of ranks.
+// Which vertices take part in a round hangs on their ids alone, so that a run can go on with its rounds on other ranks.
 #pragma once
 
 #include <cstdint>

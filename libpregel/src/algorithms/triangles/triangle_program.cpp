@@ -68,7 +68,8 @@ void TriangleProgram::exchange_degrees(GraphPart& part) {
 
 void TriangleProgram::choose_rounds(Context& context) {
   const std::uint64_t ends = context.aggregated(edge_sum_).value_or(0);
-  rounds_ = std::max<std::uint64_t>(1, (ends / 2 + triangles_.entries_per_round - 1) / triangles_.entries_per_round);
+  const std::uint64_t edges_of_a_rank = ends / 2 / static_cast<std::uint64_t>(graph_.comm->size());
+  rounds_ = (std::max<std::uint64_t>(1, edges_of_a_rank) - 1) / triangles_.entries_per_round + 1;
   // From here on the aggregate is the number of edges.
   if (graph_.comm->rank() == 0) context.aggregate(edge_sum_, ends / 2);
 }

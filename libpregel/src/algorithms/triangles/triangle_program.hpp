@@ -11,7 +11,7 @@
 // w, v's list names w. A list that has arrived is marked in an array, and the list of each local v in it is run along
 // the marks: no branch, no merge (intersect.hpp).
 //
-// R = ceil(E / entries_per_round) bounds the memory: a rank holds the lists of one round, and a vertex's list goes to a
+// R = ceil(E / P / entries_per_round) bounds the memory: a rank holds the lists of one round, and a vertex's list goes to a
 // rank once. Counts are integers: their sums do not depend on the order.
 #pragma once
 

@@ -99,25 +99,61 @@ void EdgeSupports::erase(const Announced& edge) {
   });
 }
 
-/// Gives every rank the edges of all ranks, in the same order, a bounded number at a time. Collective.
+/// Gives each edge to the ranks that have its vertex or a mirror of it, a bounded number at a time. Any two edges reach
+/// all ranks in the same order. Collective.
 void EdgeSupports::announce(std::span<const std::uint32_t> edges,
                             const std::function<void(std::span<const Announced>)>& take) const {
+  constexpr std::size_t kCopiesOfARound = std::size_t{1} << 16;
   struct Named {
     Edge ends;
-    Address address;
+    std::uint32_t edge;
   };
   const core::Communicator& comm = *graph_.comm;
-  const std::size_t share = (std::size_t{1} << 18) / static_cast<std::size_t>(comm.size()) + 1;
-  const auto most = core::all_reduce_value<std::uint64_t>(comm, edges.size(), core::Reduce::max);
-  for (std::size_t begin = 0; begin < most; begin += share) {
-    std::vector<Named> mine;
-    for (std::size_t i = begin; i < std::min(edges.size(), begin + share); ++i)
-      mine.push_back({ends(edges[i]), {comm.rank(), edges[i]}});
-    std::vector<Announced> all;
-    for (const auto& [edge, address] : core::all_gather_varying<Named>(comm, mine))
-      all.push_back({slot_or_spare(edge.source), slot_or_spare(edge.target), address});
+  const auto self = static_cast<std::size_t>(comm.rank());
+  const auto for_each_rank = [&](std::uint32_t edge, const auto& visit) {
+    visit(self);
+    for (const MirrorReference& mirror : graph_.plan.mirrors_of.row(edges_[edge].vertex))
+      visit(static_cast<std::size_t>(number(mirror.peer)));
+  };
+  core::ExchangeCounts counts;
+  std::vector<Named> sent, arrived;
+  std::vector<Announced> all;
+  while (core::all_reduce_value(comm, edges.empty() ? 0 : 1, core::Reduce::max) != 0) {
+    std::vector<std::size_t> next(static_cast<std::size_t>(comm.size()));
+    std::size_t taken = 0;
+    for (std::size_t copies = 0; taken < edges.size() && copies < kCopiesOfARound; ++taken)
+      for_each_rank(edges[taken], [&](std::size_t rank) { ++next[rank], ++copies; });
+    next[self] = 0; // its own edges need no names
+    counts.update(comm, next);
+    next = counts.send_offsets;
+    sent.resize(counts.send_total);
+    for (const std::uint32_t edge : edges.first(taken)) {
+      for_each_rank(edge, [&](std::size_t rank) {
+        if (rank != self) sent[next[rank]++] = {ends(edge), edge};
+      });
+    }
+    arrived.resize(counts.receive_total);
+    core::all_to_all_varying(comm, sent.data(), arrived.data(), counts);
+    all.clear();
+    for (std::size_t rank = 0; rank < next.size(); ++rank) {
+      for (const std::uint32_t edge : edges.first(rank == self ? taken : 0))
+        all.push_back({edges_[edge].hub, edges_[edge].vertex, {comm.rank(), edge}});
+      for (const auto& [edge, number] :
+           std::span(arrived).subspan(counts.receive_offsets[rank], counts.receive_counts[rank]))
+        all.push_back({slot_or_spare(edge.source), slot_or_spare(edge.target), {static_cast<int>(rank), number}});
+    }
     take(all);
+    edges = edges.subspan(taken);
   }
+}
+
+void EdgeSupports::report(const std::vector<Count>& counts,
+                          const std::function<void(std::uint32_t, std::uint32_t)>& take) const {
+  deliver(
+      *graph_.comm, counts, [](const Count& count) { return count.address.rank; },
+      [&](std::span<const Count> arrived) {
+        for (const auto& [address, triangles] : arrived) take(address.edge, triangles);
+      });
 }
 
 /// Calls visit(edge, common) for each edge in order: the entries of its vertex that close a triangle, whose arcs from
@@ -180,16 +216,15 @@ void EdgeSupports::discard(std::span<const std::uint32_t> edges) {
 
 void EdgeSupports::count(std::span<const std::uint32_t> edges) {
   announce(edges, [&](std::span<const Announced> all) {
-    std::vector<std::uint32_t> triangles(all.size());
+    std::vector<Count> counts(all.size());
     team_.for_blocks(all.size(), 8 * kEdgesPerBlock, [&](int thread, std::size_t begin, std::size_t end) {
       intersect(all.subspan(begin, end - begin), scratch_[static_cast<std::size_t>(thread)],
-                [&](const Announced&, std::span<const Entry> common) {
-                  triangles[begin++] = static_cast<std::uint32_t>(common.size());
+                [&](const Announced& edge, std::span<const Entry> common) {
+                  counts[begin++] = {edge.address, static_cast<std::uint32_t>(common.size())};
                 });
     });
-    core::all_reduce(*graph_.comm, std::span(triangles), core::Reduce::sum);
-    for (std::size_t i = 0; i < all.size(); ++i)
-      if (all[i].address.rank == graph_.comm->rank()) edges_[all[i].address.edge].support = triangles[i];
+    std::erase_if(counts, [](const Count& count) { return count.triangles == 0; });
+    report(counts, [this](std::uint32_t edge, std::uint32_t triangles) { edges_[edge].support += triangles; });
   });
 }
 
@@ -227,23 +262,15 @@ void EdgeSupports::remove(std::span<const std::uint32_t> edges, const std::funct
       erase(edge);
     });
   });
-  struct Loss {
-    Address address;
-    std::uint32_t triangles;
-  };
-  std::vector<Loss> losses;
+  std::vector<Count> losses;
   for (Scratch& scratch : scratch_) {
     for (const std::uint32_t arc : scratch.losing) losses.push_back({addresses_[arc], std::exchange(lost_[arc], 0)});
     scratch.losing.clear();
   }
-  const auto take = [&](std::span<const Loss> arrived) {
-    for (const auto& [address, triangles] : arrived) {
-      edges_[address.edge].support -= triangles;
-      weakened(address.edge);
-    }
-  };
-  deliver(
-      *graph_.comm, losses, [](const Loss& loss) { return loss.address.rank; }, take);
+  report(losses, [&](std::uint32_t edge, std::uint32_t triangles) {
+    edges_[edge].support -= triangles;
+    weakened(edge);
+  });
 }
 
 } // namespace pregel

@@ -1,8 +1,8 @@
 // A graph from which edges are removed, with the support of each edge that is left: the triangles that it is in.
 //
 // Every rank keeps, for each vertex, the list of its own vertices among that vertex's neighbours. So the triangles of
-// an edge u v are found where their third vertices are: all ranks are told the edge, and each intersects its lists of u
-// and v. No list of neighbours travels. An edge belongs to the rank of its end with fewer neighbours; edges with the
+// an edge u v are found where their third vertices are: the ranks that have neighbours of its end with fewer are told
+// the edge, and each intersects its lists of u and v. No list of neighbours travels. An edge belongs to the rank of its end with fewer neighbours; edges with the
 // same other end, their hub, are treated together, so that the hub's long list is marked once.
 #pragma once
 
@@ -64,6 +64,11 @@ class EdgeSupports {
     Address address;
   };
 
+  struct Count {
+    Address address;
+    std::uint32_t triangles;
+  };
+
   /// What a thread needs for intersect().
   struct alignas(128) Scratch {
     std::vector<std::uint32_t> marks;  ///< by local vertex: its arc from the hub at hand, or kNone
@@ -81,6 +86,8 @@ class EdgeSupports {
   void erase(const Announced& edge);
   void announce(std::span<const std::uint32_t> edges,
                 const std::function<void(std::span<const Announced>)>& take) const;
+  /// Brings each count to its edge, where take(edge, triangles) gets it. Collective.
+  void report(const std::vector<Count>& counts, const std::function<void(std::uint32_t, std::uint32_t)>& take) const;
   template <class Visit>
   void intersect(std::span<const Announced> edges, Scratch& scratch, Visit&& visit);
 
