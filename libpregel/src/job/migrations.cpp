@@ -3,6 +3,7 @@
 #include "migrations.hpp"
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -66,6 +67,16 @@ void join_convolution_rows(Table& table) {
   table.add_list<std::uint8_t>("value", std::move(lengths), cells);
 }
 
+/// Louvain and Leiden labelled a vertex's node and community with 32 bits.
+void widen_community_labels(Table& table) {
+  if (!table.has("value")) return;
+  std::vector<std::array<std::uint64_t, 2>> labels;
+  for (const auto& [node, community] : cells_of<std::array<std::uint32_t, 2>>(table, "value"))
+    labels.push_back({node, community});
+  table = without_column(table, "value");
+  table.add<std::array<std::uint64_t, 2>>("value", labels);
+}
+
 /// For a kernel that reads its older state itself.
 void keep_as_it_is(Table& /*table*/) {}
 
@@ -92,6 +103,8 @@ constexpr StateChange kStateChanges[] = {
     {"kcore", "standard", 1, keep_as_it_is},
     {"bc", "standard", 1, keep_as_it_is},
     {"scc", "standard", 1, keep_as_it_is},
+    {"louvain", "standard", 1, widen_community_labels},
+    {"leiden", "standard", 1, widen_community_labels},
 };
 
 /// What `document` has at a JSON pointer; null if nothing.

@@ -29,14 +29,14 @@ struct ModularityOptions {
   double resolution = 1;                ///< above 1: more and smaller communities
   std::uint64_t iterations = 2;         ///< passes through all levels, each from the communities of the one before
   const NameDirectory* names = nullptr; ///< of string ids, for messages
-  /// A level with fewer arcs is copied to all ranks, and its vertices move one by one. The result depends on it.
+  /// A level with fewer arcs is gathered on one rank, where its nodes move one by one. The result depends on it.
   std::uint64_t small_level = std::uint64_t{1} << 18;
   /// What the graph must be built with. Local.
   [[nodiscard]] GraphNeeds needs() const;
 };
 /// Communities are named by their smallest id. The aggregates are `communities` and `modularity`, at the resolution.
 using CommunitiesResult = CdlpResult;
-/// Communities of high modularity; direction is ignored. Every rank needs memory for all vertices.
+/// Communities of high modularity; direction is ignored.
 [[nodiscard]] CommunitiesResult louvain(const DistributedGraph& graph, core::ThreadTeam& team,
                                         const ModularityOptions& options = {}, const RunOptions& run_options = {});
 /// The same, and each community is connected.

@@ -1,71 +1,81 @@
-// One level of Louvain and Leiden: a graph whose nodes are groups of vertices. Arcs are partitioned over the ranks;
-// what is known of a node is known to all. Weights are integers, so that no sum depends on its order.
+// One level of Louvain and Leiden: a graph whose nodes are groups of vertices. A rank has its own nodes with their arcs,
+// and ghosts of the nodes that these lead to. A group is named after a node and has that node's owner (Ghosh et al.,
+// "Distributed Louvain algorithm for graph community detection", IPDPS 2018).
+//
+// No result depends on the ranks: weights are integers, so that no sum depends on its order, and every choice goes by
+// the smallest vertex ids of the nodes.
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/graph/detail/vertex_numbers.hpp"
+#include "nodes.hpp"
+#include "pregel/graph/distributed_graph.hpp"
 
 namespace pregel {
 
-/// For each node the number of its group, below the number of nodes; equal on all ranks.
-using Grouping = std::vector<std::uint32_t>;
+/// Which nodes rank 0 owns.
+enum class Gathered { none, with_arcs, all };
 
-/// Every node in a group of its own. Local.
-[[nodiscard]] Grouping singletons(std::size_t nodes);
-/// Numbers the groups from 0 in the order of their first nodes, and returns how many there are. Local.
-std::uint32_t renumber_groups(Grouping& groups);
+/// The order of the nodes of a gathered level: that of their first vertices by descending degree, then by id.
+struct Precedence {
+  std::uint64_t inverted_degree = ~std::uint64_t{0};
+  GlobalId id = kNoVertex;
+  friend auto operator<=>(const Precedence&, const Precedence&) = default;
+};
 
 struct Level {
-  const core::Communicator* comm = nullptr;
-  bool replicated = false;             ///< every rank has all arcs; else one rank has those of a node
-  std::vector<std::int64_t> strengths; ///< by node: the weights of its arcs, those inside it included
-  std::int64_t total = 0;              ///< of all strengths
-  std::vector<std::uint64_t> offsets;  ///< nodes + 1
-  std::vector<std::uint32_t> ends;     ///< by arc; never the node itself
-  std::vector<std::int64_t> weights;   ///< by arc; positive
+  KnownNodes nodes;             ///< own nodes, then ghosts; their numbers are called slots
+  std::int64_t total = 0;       ///< of all strengths of all ranks
+  std::uint64_t node_count = 0; ///< of all ranks
+  std::uint64_t arc_count = 0;  ///< likewise
+  Gathered gathered = Gathered::none;
+  std::vector<GlobalId> names{};           ///< by own node: the smallest id of its vertices
+  std::vector<Precedence> precedences{};   ///< by own node; empty on the first level, where the graph tells
+  const DistributedGraph* graph = nullptr; ///< of the first level
+  std::vector<std::int64_t> strengths{};   ///< by own node: the weights of its arcs, those inside it included
+  std::vector<std::uint64_t> offsets{0};   ///< own nodes + 1
+  std::vector<std::uint32_t> ends{};       ///< by arc: a slot; never the node itself
+  std::vector<std::int64_t> weights{};     ///< by arc; positive. Empty if all are 1
+  Rows<Node> ghosts_of{};                  ///< by own node: the ranks and slots of its ghosts; not built on one rank
 
-  [[nodiscard]] std::uint32_t size() const noexcept { return static_cast<std::uint32_t>(strengths.size()); }
-  /// Calls visit(neighbour, weight) for the arcs of a node that this rank has. Local.
+  [[nodiscard]] const core::Communicator& comm() const noexcept { return nodes.comm(); }
+  /// Own nodes.
+  [[nodiscard]] std::uint32_t size() const noexcept { return nodes.own_count(); }
+  [[nodiscard]] std::uint64_t degree(std::uint32_t node) const noexcept {
+    return offsets[node + std::size_t{1}] - offsets[node];
+  }
+  [[nodiscard]] Precedence precedence(std::uint32_t node) const noexcept {
+    return graph != nullptr ? Precedence{~graph->in_arcs.length(node), names[node]} : precedences[node];
+  }
+  /// Calls visit(slot, weight) for the arcs of an own node. Local.
   template <class Visit>
   void for_each_arc(std::uint32_t node, Visit&& visit) const {
+    const std::int64_t* const given = weights.empty() ? nullptr : weights.data();
     for (std::uint64_t a = offsets[node], end = offsets[node + std::size_t{1}]; a < end; ++a)
-      visit(ends[a], weights[a]);
+      visit(ends[a], given != nullptr ? given[a] : 1);
   }
 };
 
-/// Sums of positive weights by group, of which few are in use at a time. All members are local.
-class alignas(128) GroupWeights {
- public:
-  explicit GroupWeights(std::size_t groups) : sums_(groups) {}
-  void add(std::uint32_t group, std::int64_t weight) {
-    if (sums_[group] == 0) used_.push_back(group);
-    sums_[group] += weight;
-  }
-  [[nodiscard]] std::int64_t of(std::uint32_t group) const noexcept { return sums_[group]; }
-  void prefetch(std::uint32_t group) const noexcept { __builtin_prefetch(&sums_[group]); }
-  /// Calls visit(group, sum) for the groups in use, and forgets them.
-  template <class Visit>
-  void drain(Visit&& visit) {
-    for (const std::uint32_t group : used_) visit(group, std::exchange(sums_[group], 0));
-    used_.clear();
-  }
-
- private:
-  std::vector<std::int64_t> sums_;
-  std::vector<std::uint32_t> used_;
-};
-
-// All of these are collective. A level with fewer arcs than `small_level` is replicated.
+// All of these are collective. Their groupings have a group for each slot of the level, unless said otherwise.
 
 /// A node a vertex. `graph` has ModularityOptions::needs(), and no negative weight.
-[[nodiscard]] Level first_level(const DistributedGraph& graph, const VertexNumbers& numbers, std::uint64_t small_level);
-/// A node for each of `count` groups.
-[[nodiscard]] Level contract(const Level& level, const Grouping& groups, std::uint32_t count,
-                             std::uint64_t small_level);
+[[nodiscard]] Level first_level(const DistributedGraph& graph);
+/// The groups that labels stand for; any numbers serve as labels, and the grouping has a group for each.
+[[nodiscard]] Grouping groups_of_labels(const core::Communicator& comm, std::span<const GlobalId> labels);
+/// The groups of `own`, which has any groups for the own nodes, each named after its node with the smallest name.
+[[nodiscard]] Grouping named_groups(const Level& level, const Grouping& own);
+
+/// `groups` as the nodes of a next level: those that are not empty, with their owners.
+[[nodiscard]] Grouping nodes_of_groups(const Level& level, const Grouping& groups);
+/// The nodes as those of a next level that is gathered.
+[[nodiscard]] Grouping gathered_nodes(const Level& level, Gathered which);
+/// The level of the nodes that `above` has. `communities` become those of that level; the members of a node share one.
+[[nodiscard]] Level contract(const Level& level, const Grouping& above, Grouping& communities);
+
+/// By own group.
+[[nodiscard]] std::vector<std::int64_t> strengths_of(const Level& level, const Grouping& groups);
 /// Of a level that has weight.
 [[nodiscard]] double modularity_of(const Level& level, const Grouping& communities, double resolution);
 
@@ -74,7 +84,7 @@ struct MoveOptions {
   double resolution;
   std::uint64_t seed;
 };
-/// Moves nodes to the communities of their neighbours while modularity grows. Returns the number of moves.
+/// Moves nodes to the communities of their neighbours while modularity grows. Returns this rank's number of moves.
 std::uint64_t move_nodes(const Level& level, Grouping& communities, const MoveOptions& options, core::ThreadTeam& team);
 /// Connected groups within the communities.
 [[nodiscard]] Grouping refine(const Level& level, const Grouping& communities, const MoveOptions& options,

@@ -8,7 +8,7 @@
 //
 // A pass ends on the level on which nothing is contracted. The next begins with the vertices, in the communities found.
 #include <algorithm>
-#include <optional>
+#include <memory>
 #include <string>
 
 #include "algorithms/edge_weights.hpp"
@@ -22,31 +22,27 @@ namespace {
 
 class LevelProgram final : public PartProgram {
  public:
-  /// Collective.
   LevelProgram(const DistributedGraph& graph, std::uint64_t seed, const ModularityOptions& options, bool refines)
       : graph_(graph),
         seed_(seed),
         asked_(options),
         refines_(refines),
-        numbers_(graph),
-        nodes_(singletons(numbers_.size())),
-        communities_(nodes_) {}
+        nodes_(singletons({*graph.comm, graph.local_count}, graph.local_count)),
+        communities_(nodes_) {
+    for (std::uint32_t v = 0; v < graph.local_count; ++v) places_.push_back({graph.slot_ids[v], graph.slot_ids[v]});
+  }
 
   /// Of this rank's vertices, ascending: the smallest id in the community.
   [[nodiscard]] std::vector<GlobalId> labels() const {
-    std::vector<GlobalId> smallest(communities_.size(), kNoVertex), labels;
-    for (std::uint32_t v = 0; v < numbers_.size(); ++v) {
-      GlobalId& name = smallest[communities_[nodes_[v]]];
-      name = std::min(name, numbers_.id(v));
-    }
-    for (const GlobalId id : ids_ascending(graph_))
-      labels.push_back(smallest[communities_[nodes_[*numbers_.find(id)]]]);
+    std::vector<GlobalId> labels;
+    for (const LocalId v : graph_.ascending) labels.push_back(places_[nodes_.of[index(v)]].community);
     return labels;
   }
 
  private:
-  struct SavedVertex {
-    std::uint32_t node, community;
+  /// Where a vertex is, by names.
+  struct Place {
+    GlobalId node, community;
   };
 
   void declare(PartState& state) override { state.keep_number(passes_); }
@@ -56,65 +52,84 @@ class LevelProgram final : public PartProgram {
   }
 
   void run_level(GraphPart& part) {
-    if (!first_) first_ = first_level(graph_, numbers_, asked_.small_level);
-    const std::uint32_t nodes = level().size();
+    if (!first_) begin_pass(nodes_);
+    gather_if_small();
+    const std::uint64_t nodes = level().node_count;
     const MoveOptions options{asked_.resolution, core::CounterRandom(seed_, part.superstep()).next()};
-    const std::uint64_t moves = move_nodes(level(), communities_, options, part.team());
-    Grouping groups = refines_ ? refine(level(), communities_, options, part.team()) : communities_;
-    const std::uint32_t count = renumber_groups(groups);
-    if (count == nodes)
-      communities_ = groups;
+    part.count(level().size(), move_nodes(level(), communities_, options, part.team()));
+    const Grouping above = refines_ ? nodes_of_groups(level(), refine(level(), communities_, options, part.team()))
+                                    : nodes_of_groups(level(), communities_);
+    const bool ends_pass = sum(above.groups.own_count()) == nodes;
+    if (ends_pass)
+      communities_ = singletons(level().nodes, level().nodes.size());
     else
-      go_up(groups, count);
-    part.report("communities", renumber_groups(communities_));
+      go_up(above);
+    std::uint64_t named = 0;
+    for (std::uint32_t node = 0; node < level().size(); ++node) named += communities_.of[node] == node ? 1U : 0U;
+    part.report("communities", static_cast<double>(sum(named)));
     if (level().total != 0) part.report("modularity", modularity_of(level(), communities_, asked_.resolution));
-    if (count == nodes) end_pass();
-    if (graph_.comm->rank() == 0) part.count(nodes, moves); // of all ranks
+    if (ends_pass && ++passes_ < asked_.iterations) begin_pass(nodes_);
+    find_places();
   }
 
   [[nodiscard]] const Level& level() const { return contracted_ ? *contracted_ : *first_; }
-
-  void go_up(const Grouping& groups, std::uint32_t count) {
-    contracted_ = contract(level(), groups, count, asked_.small_level);
-    const Grouping below = std::exchange(communities_, Grouping(count));
-    for (std::size_t node = 0; node < groups.size(); ++node) communities_[groups[node]] = below[node];
-    for (std::uint32_t& node : nodes_) node = groups[node];
+  [[nodiscard]] std::uint64_t sum(std::uint64_t mine) const {
+    return core::all_reduce_value(*graph_.comm, mine, core::Reduce::sum);
   }
-  void end_pass() {
-    ++passes_;
+
+  /// With the vertices in these communities.
+  void begin_pass(const Grouping& communities) {
+    if (!first_) first_ = std::make_unique<Level>(first_level(graph_));
     contracted_.reset();
-    communities_ = std::exchange(nodes_, singletons(numbers_.size()));
+    communities_ = named_groups(*first_, communities);
+    nodes_ = singletons(first_->nodes, first_->size());
+  }
+  void go_up(const Grouping& above) {
+    std::vector<Node> above_own(level().size());
+    for (std::uint32_t node = 0; node < level().size(); ++node) above_own[node] = above[node];
+    nodes_ = renamed(nodes_, std::move(above_own), above.groups.own_count());
+    contracted_ = std::make_unique<Level>(contract(level(), above, communities_));
+  }
+  /// Nodes without arcs never move again, and stay with their ranks if they are many.
+  void gather_if_small() {
+    const std::uint64_t small = std::min(asked_.small_level, std::uint64_t{1} << 31U);
+    const Gathered wanted = level().node_count < small ? Gathered::all : Gathered::with_arcs;
+    if (level().arc_count >= small || level().gathered == wanted) return;
+    go_up(gathered_nodes(level(), wanted));
+    contracted_->gathered = wanted;
+  }
+  void find_places() {
+    const std::vector<GlobalId> names = communities_.groups.fetch_all(level().names);
+    places_.clear();
+    for (std::uint32_t node = 0; node < level().size(); ++node)
+      places_.push_back({level().names[node], names[communities_.of[node]]});
+    places_ = nodes_.groups.fetch_all(std::move(places_));
   }
 
   [[nodiscard]] core::checkpoint::Part save() override {
-    std::vector<SavedVertex> saved;
-    for (const std::uint32_t v : numbers_.by_slot(graph_)) saved.push_back({nodes_[v], communities_[nodes_[v]]});
+    std::vector<Place> saved;
+    for (const std::uint32_t node : nodes_.of) saved.push_back(places_[node]);
     return save_values(graph_, elements_at(saved.data()));
   }
   void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
-    std::vector<SavedVertex> saved(graph_.local_count);
-    load_values(tables, graph_, elements_at(saved.data()));
-    part.together([&] { rebuild_level(std::move(saved)); });
-  }
-  void rebuild_level(std::vector<SavedVertex> saved) {
-    saved = numbers_.gather<SavedVertex>(*graph_.comm, std::span(graph_.slot_ids).first(saved.size()), saved);
-    if (std::ranges::any_of(saved, [&](SavedVertex v) { return std::max(v.node, v.community) >= saved.size(); }))
-      refuse_on_all_ranks("the checkpoint has more communities than vertices");
-    first_ = first_level(graph_, numbers_, asked_.small_level);
-    communities_ = members_of(saved, &SavedVertex::community);
-    Grouping groups = members_of(saved, &SavedVertex::node);
-    if (const std::uint32_t count = renumber_groups(groups); count != groups.size()) go_up(groups, count);
-    (void)renumber_groups(communities_);
+    load_values(tables, graph_, elements_at(places_.data()));
+    part.together([&] {
+      const Grouping nodes = groups_of_labels(*graph_.comm, members_of(places_, &Place::node));
+      begin_pass(groups_of_labels(*graph_.comm, members_of(places_, &Place::community)));
+      const Grouping above = nodes_of_groups(level(), named_groups(level(), nodes));
+      if (sum(above.groups.own_count()) != level().node_count) go_up(above);
+      find_places();
+    });
   }
 
   const DistributedGraph& graph_;
   std::uint64_t seed_;
   ModularityOptions asked_;
   bool refines_;
-  VertexNumbers numbers_;
-  std::optional<Level> first_, contracted_;
-  Grouping nodes_;       // by vertex: its node on the level at hand
-  Grouping communities_; // by node
+  std::unique_ptr<Level> first_, contracted_;
+  Grouping nodes_;            // by local vertex: its node on the level at hand
+  Grouping communities_;      // by slot of that level
+  std::vector<Place> places_; // for the nodes that nodes_ knows
   std::uint64_t passes_ = 0;
 };
 
@@ -140,6 +155,7 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
        .reads_weights = true,
        .result = ResultKind::groups,
        .by_part = {"standard"},
+       .state_version = 2,
        .parameters = {{"resolution", &AlgorithmOptions::resolution,
                        "modularity resolution, above 1 for more and smaller communities (default: 1)", 0, 1e9},
                       iterations_parameter("number of full passes (default: 2)")},

@@ -1,0 +1,54 @@
+#include "nodes.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "core/random.hpp"
+#include "pregel/error.hpp"
+
+namespace pregel {
+
+std::uint32_t& KnownNodes::entry_of(Node node) noexcept {
+  const std::size_t mask = table_.size() - 1;
+  std::size_t place = core::mix64(static_cast<std::uint64_t>(node)) & mask;
+  while (table_[place] != 0 && others_[table_[place] - 1] != node) place = (place + 1) & mask;
+  return table_[place];
+}
+
+std::uint32_t KnownNodes::add_other(Node node) {
+  if (2 * others_.size() >= table_.size()) {
+    table_.assign(std::max<std::size_t>(64, 2 * table_.size()), 0);
+    for (std::uint32_t i = 0; i < others_.size(); ++i) entry_of(others_[i]) = i + 1;
+  }
+  std::uint32_t& entry = entry_of(node);
+  if (entry == 0) {
+    if (size() >= std::numeric_limits<std::uint32_t>::max() - 1)
+      throw GraphError("more than 2^32-2 communities meet on one rank; use more ranks");
+    others_.push_back(node);
+    entry = static_cast<std::uint32_t>(others_.size());
+  }
+  return own_count_ + entry - 1;
+}
+
+Grouping singletons(const KnownNodes& nodes, std::size_t count) {
+  Grouping grouping{count > nodes.own_count() ? nodes : KnownNodes(nodes.comm(), nodes.own_count()),
+                    std::vector<std::uint32_t>(count)};
+  std::iota(grouping.of.begin(), grouping.of.end(), 0U);
+  return grouping;
+}
+
+Grouping grouping_of(const core::Communicator& comm, std::span<const Node> groups, std::uint32_t own_count) {
+  Grouping grouping{{comm, own_count}, std::vector<std::uint32_t>(groups.size())};
+  for (std::size_t i = 0; i < groups.size(); ++i)
+    if (groups[i] != kNoNode) grouping.of[i] = grouping.groups.add(groups[i]);
+  return grouping;
+}
+
+Grouping renamed(const Grouping& grouping, std::vector<Node> names, std::uint32_t own_count) {
+  Grouping result = grouping_of(grouping.groups.comm(), grouping.groups.fetch_all(std::move(names)), own_count);
+  const std::vector<std::uint32_t> numbers = std::exchange(result.of, grouping.of);
+  for (std::uint32_t& group : result.of) group = numbers[group];
+  return result;
+}
+
+} // namespace pregel

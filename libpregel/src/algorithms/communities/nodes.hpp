@@ -1,0 +1,109 @@
+// Things that one rank owns and others refer to: the nodes of a level, and their groups. No rank knows of more than its
+// own and those that it refers to.
+#pragma once
+
+#include <cstdint>
+#include <numeric>
+#include <span>
+#include <vector>
+
+#include "pregel/exchange/detail/errand.hpp"
+
+namespace pregel {
+
+/// The owner's rank, and a number below its count. It depends on the partition, so no result may.
+enum class Node : std::uint64_t {};
+inline constexpr Node kNoNode{~std::uint64_t{0}};
+
+[[nodiscard]] constexpr Node node_at(int rank, std::uint32_t number) noexcept {
+  return Node{static_cast<std::uint64_t>(rank) << 32U | number};
+}
+[[nodiscard]] constexpr int rank_of(Node node) noexcept {
+  return static_cast<int>(static_cast<std::uint64_t>(node) >> 32U);
+}
+[[nodiscard]] constexpr std::uint32_t number_at_owner(Node node) noexcept {
+  return static_cast<std::uint32_t>(node);
+}
+
+/// Numbers from 0 for the nodes that a rank knows: its own keep theirs, and others follow as they are added. Members are
+/// local unless marked.
+class KnownNodes {
+ public:
+  KnownNodes(const core::Communicator& comm, std::uint32_t own_count) : comm_(&comm), own_count_(own_count) {}
+
+  [[nodiscard]] const core::Communicator& comm() const noexcept { return *comm_; }
+  [[nodiscard]] std::uint32_t own_count() const noexcept { return own_count_; }
+  [[nodiscard]] std::uint32_t size() const noexcept { return own_count_ + static_cast<std::uint32_t>(others_.size()); }
+  [[nodiscard]] Node operator[](std::uint32_t number) const noexcept {
+    return number < own_count_ ? node_at(comm_->rank(), number) : others_[number - own_count_];
+  }
+  /// Returns its number. GraphError beyond 2^32-2 nodes on this rank.
+  std::uint32_t add(Node node) { return rank_of(node) == comm_->rank() ? number_at_owner(node) : add_other(node); }
+
+  /// Sets the `values` of `numbers`, which are of other ranks, to those that their owners have. Collective.
+  template <class T>
+  void fetch(std::span<const std::uint32_t> numbers, std::vector<T>& values) const {
+    values.resize(size());
+    Errand errand(*comm_, numbers.size(), [&](std::size_t i) { return rank_of((*this)[numbers[i]]); });
+    const auto asked = errand.send([&](std::size_t i) { return number_at_owner((*this)[numbers[i]]); });
+    std::vector<T> answers(asked.size());
+    for (std::size_t i = 0; i < asked.size(); ++i) answers[i] = values[asked[i]];
+    errand.answer(answers, [&](std::size_t i, const T& value) { values[numbers[i]] = value; });
+  }
+  /// The values of all known nodes, from those of each rank's own. Collective.
+  template <class T>
+  [[nodiscard]] std::vector<T> fetch_all(std::vector<T> values) const {
+    std::vector<std::uint32_t> numbers(others_.size());
+    std::iota(numbers.begin(), numbers.end(), own_count_);
+    fetch(numbers, values);
+    return values;
+  }
+
+  /// Owners call combine(own value, other value) for the `values` that other ranks have for their nodes, unless these
+  /// are T{}. Only the values of this rank's nodes are left. Collective.
+  template <class T, class Combine>
+  void reduce(std::vector<T>& values, const Combine& combine) const {
+    struct Item {
+      std::uint32_t number;
+      T value;
+    };
+    std::vector<std::uint32_t> numbers;
+    for (std::uint32_t number = own_count_; number < values.size(); ++number)
+      if (values[number] != T{}) numbers.push_back(number);
+    Errand errand(*comm_, numbers.size(), [&](std::size_t i) { return rank_of((*this)[numbers[i]]); });
+    for (const Item& item : errand.send([&](std::size_t i) {
+           return Item{number_at_owner((*this)[numbers[i]]), values[numbers[i]]};
+         }))
+      combine(values[item.number], item.value);
+    values.resize(own_count_);
+  }
+
+ private:
+  std::uint32_t add_other(Node node);
+  [[nodiscard]] std::uint32_t& entry_of(Node node) noexcept;
+
+  const core::Communicator* comm_;
+  std::uint32_t own_count_;
+  std::vector<Node> others_;
+  std::vector<std::uint32_t> table_; // open addressing: positions in others_ from 1, or 0
+};
+
+/// A group for each of some things of this rank.
+struct Grouping {
+  KnownNodes groups;
+  std::vector<std::uint32_t> of; ///< by thing: a number in `groups`
+
+  /// The group of a thing. Local.
+  [[nodiscard]] Node operator[](std::size_t thing) const noexcept { return groups[of[thing]]; }
+};
+
+/// Each of the first `count` of `nodes` in the group of its own name. Local.
+[[nodiscard]] Grouping singletons(const KnownNodes& nodes, std::size_t count);
+/// Thing i in groups[i]; this rank owns `own_count` groups. Local.
+[[nodiscard]] Grouping grouping_of(const core::Communicator& comm, std::span<const Node> groups,
+                                   std::uint32_t own_count);
+/// Replaces each group by the one that its owner has for it in `names`, which may be kNoNode for an empty group. This rank
+/// owns `own_count` of the new ones. Collective.
+[[nodiscard]] Grouping renamed(const Grouping& grouping, std::vector<Node> names, std::uint32_t own_count);
+
+} // namespace pregel
