@@ -7,6 +7,7 @@
 //   candidate: it goes to the end of the order, which may make others candidates. Candidates are peeled; those that
 //   stay rise by one.
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <limits>
 #include <unordered_map>
@@ -21,9 +22,11 @@ class IncrementalCores final : public IncrementalAlgorithm {
   using IncrementalAlgorithm::IncrementalAlgorithm;
 
   void begin(Words result) override {
-    if (std::ranges::any_of(result, [&](std::uint64_t core) { return core >= result.size(); }))
+    if (graph_.on_any_rank(
+            std::ranges::any_of(result, [&](std::uint64_t core) { return core >= graph_.vertex_count(); })))
       refuse_on_all_ranks("the values to go on from are no core numbers");
     cores_.assign(result.begin(), result.end());
+    positions_.clear();
     for (std::uint32_t v = graph_.size(); v-- > 0;) note_core(v);
     grow();
     graph_.in_parallel(graph_.owned().size(), [this](std::size_t i) { recount(graph_.owned()[i]); });
@@ -33,8 +36,17 @@ class IncrementalCores final : public IncrementalAlgorithm {
 
   void update(std::span<const ArcChange> changes) override {
     grow();
+    const auto take_place = [this](std::uint32_t v, const std::array<std::int64_t, 2>& place) {
+      cores_[v] = static_cast<std::uint32_t>(place.front());
+      positions_[v] = place.back();
+      note_core(v);
+    };
+    graph_.known().fill_new_mirrors(
+        [this](std::uint32_t v) {
+          return std::array<std::int64_t, 2>{cores_[v], positions_[v]};
+        },
+        take_place);
     for (const auto& [u, v, weight, count] : changes) {
-      if (!graph_.owns(v)) continue;
       count_neighbour(v, place_of(u), static_cast<std::uint32_t>(count));
       check(v);
     }
@@ -58,7 +70,7 @@ class IncrementalCores final : public IncrementalAlgorithm {
   };
   using Place = std::pair<std::uint32_t, std::int64_t>; // number, and position among those of that number
   using Vertices = std::vector<std::uint32_t>;
-  /// For each candidate of any rank: its neighbours here that have its number.
+  /// For each candidate that this rank knows: its neighbours here that have its number.
   using Peers = std::unordered_map<std::uint32_t, Vertices>;
 
   void grow() {
@@ -99,10 +111,10 @@ class IncrementalCores final : public IncrementalAlgorithm {
     neighbours_[v] = {above, above + equal - before, above + equal};
   }
 
-  /// Tells all ranks new numbers, with one position for all; false if there are none.
+  /// Tells the mirrors new numbers, with one position for all; false if there are none.
   bool publish(const std::vector<NewCore>& mine, std::int64_t position) {
-    const std::vector<NewCore> all = graph_.share(mine);
-    for (const auto& [u, core] : all) {
+    const auto news = graph_.known().tell(mine);
+    for (const auto& [u, core] : news.items) {
       const Place old{std::exchange(cores_[u], core), std::exchange(positions_[u], position)};
       note_core(u);
       const std::uint32_t low = std::min(old.first, core), range = std::max(old.first, core) - low;
@@ -115,7 +127,7 @@ class IncrementalCores final : public IncrementalAlgorithm {
     }
     graph_.in_parallel(mine.size(), [&](std::size_t i) { recount(mine[i].vertex); });
     for (const NewCore& changed : mine) check(changed.vertex);
-    return !all.empty();
+    return news.any;
   }
 
   bool fall() {
@@ -160,8 +172,9 @@ class IncrementalCores final : public IncrementalAlgorithm {
     };
     for (const std::uint32_t v : may_rise_.take()) admit(v);
     Peers peers;
-    while (!(reached = graph_.share(reached)).empty()) {
-      for (const std::uint32_t u : std::exchange(reached, {})) {
+    for (auto news = mention(reached); news.any; news = mention(reached)) {
+      reached.clear();
+      for (const auto [u] : news.items) {
         Vertices& list = peers[u];
         for (const std::uint32_t core = cores_[u]; const std::uint32_t v : head_of(graph_.out()[u], core))
           if (cores_[v] == core) list.push_back(v);
@@ -176,9 +189,19 @@ class IncrementalCores final : public IncrementalAlgorithm {
   /// Gives positions to the candidates that cannot rise, in the order in which that shows.
   void peel(Vertices leaving, const Peers& peers) {
     std::erase_if(leaving, [this](std::uint32_t v) { return has_too_many(v); });
-    while (!(leaving = graph_.share(leaving)).empty()) {
-      for (const std::uint32_t u : std::exchange(leaving, {})) {
-        positions_[u] = ++clock_;
+    struct NewPosition {
+      std::uint32_t vertex;
+      std::int64_t position;
+    };
+    for (;;) {
+      std::int64_t next = clock_ + core::exclusive_scan_sum<std::int64_t>(graph_.comm(), std::ssize(leaving));
+      clock_ += core::all_reduce_value<std::int64_t>(graph_.comm(), std::ssize(leaving), core::Reduce::sum);
+      std::vector<NewPosition> placed;
+      for (const std::uint32_t u : std::exchange(leaving, {})) placed.push_back({u, ++next});
+      const auto news = graph_.known().tell(std::move(placed));
+      if (!news.any) return;
+      for (const auto& [u, position] : news.items) {
+        positions_[u] = position;
         for (const std::uint32_t v : peers.at(u))
           if (positions_[v] == kLast && --neighbours_[v].not_before == cores_[v]) leaving.push_back(v);
       }
@@ -187,8 +210,8 @@ class IncrementalCores final : public IncrementalAlgorithm {
 
   static constexpr std::int64_t kLast = std::numeric_limits<std::int64_t>::max();
 
-  std::vector<std::uint32_t> cores_;     // of all vertices
-  std::vector<std::int64_t> positions_;  // of all vertices; between -clock_ and clock_
+  std::vector<std::uint32_t> cores_;     // of the known vertices
+  std::vector<std::int64_t> positions_;  // of the known vertices; between -clock_ and clock_
   std::vector<std::uint32_t> last_with_; // by k: no later vertex has a number of at least k
   std::int64_t clock_ = 0;
   std::vector<Neighbours> neighbours_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <numeric>
 #include <tuple>
 
 #include <fmt/format.h>
@@ -31,117 +32,73 @@ std::vector<ArcChange> net_changes(std::vector<ArcChange> changes) {
   return net;
 }
 
+/// The edges from this rank's vertices, if the view needs them and the arcs do not tell. Collective.
+std::vector<Edge> leaving_edges(const DistributedGraph& graph, GraphView view) {
+  std::vector<Edge> edges;
+  if (view != GraphView::neighbours || !graph.directed) return edges;
+  edges.reserve(graph.in_arcs.entries.size());
+  for (std::uint32_t v = 0; v < graph.local_count; ++v)
+    for (const Slot source : graph.in_arcs.row(v)) edges.push_back({graph.slot_ids[index(source)], graph.slot_ids[v]});
+  return delivered(*graph.comm, edges, [&](const Edge& edge) { return graph.owner(edge.source); });
+}
+
+std::vector<GlobalId> targets_of(const std::vector<Edge>& edges) {
+  std::vector<GlobalId> targets(edges.size());
+  std::ranges::transform(edges, targets.begin(), &Edge::target);
+  return targets;
+}
+
 } // namespace
 
-void AdjacencyLists::resize(std::size_t vertices) {
-  const auto grow = [&](auto& lists) {
-    if (lists.capacity() < vertices) lists.reserve(vertices + vertices / 8);
-    lists.resize(vertices);
-  };
-  grow(ends_);
-  if (weighted_) grow(weights_);
-}
-
-void AdjacencyLists::reserve(std::uint32_t v, std::size_t entries) {
-  ends_[v].reserve(entries + entries / 8);
-  if (weighted_) weights_[v].reserve(ends_[v].capacity());
-}
-
-bool AdjacencyLists::contains(std::uint32_t v, std::uint32_t other) const {
-  return std::ranges::binary_search(ends_[v], other);
-}
-
-std::size_t AdjacencyLists::position(std::uint32_t v, std::uint32_t other, std::optional<double> weight) const {
-  const std::vector<std::uint32_t>& ends = ends_[v];
-  if (!weighted_ || !weight) return static_cast<std::size_t>(std::ranges::lower_bound(ends, other) - ends.begin());
-  const auto [first, last] = std::ranges::equal_range(ends, other);
-  const auto weights = weights_[v].begin();
-  return static_cast<std::size_t>(
-      std::lower_bound(weights + (first - ends.begin()), weights + (last - ends.begin()), *weight) - weights);
-}
-
-void AdjacencyLists::insert(std::uint32_t v, std::uint32_t other, double weight) {
-  std::vector<std::uint32_t>& ends = ends_[v];
-  const bool is_last =
-      ends.empty() || ends.back() < other || (ends.back() == other && (!weighted_ || weights_[v].back() <= weight));
-  const auto i = static_cast<std::ptrdiff_t>(is_last ? ends.size() : position(v, other, weight));
-  ends.insert(ends.begin() + i, other);
-  if (weighted_) weights_[v].insert(weights_[v].begin() + i, weight);
-}
-
-std::optional<double> AdjacencyLists::erase(std::uint32_t v, std::uint32_t other, std::optional<double> wanted) {
-  const std::size_t i = position(v, other, wanted);
-  if (i == ends_[v].size() || ends_[v][i] != other) return std::nullopt;
-  const double found = weight(v, i);
-  if (weighted_ && found != wanted.value_or(found)) return std::nullopt;
-  ends_[v].erase(ends_[v].begin() + static_cast<std::ptrdiff_t>(i));
-  if (weighted_) weights_[v].erase(weights_[v].begin() + static_cast<std::ptrdiff_t>(i));
-  return found;
-}
-
-AdjacencyLists AdjacencyLists::transposed() const {
-  std::vector<std::uint32_t> lengths(ends_.size());
-  for (const auto& list : ends_)
-    for (const std::uint32_t other : list) ++lengths[other];
-  AdjacencyLists result(weighted_);
-  result.resize(ends_.size());
-  for (std::uint32_t v = 0; v < ends_.size(); ++v) result.reserve(v, lengths[v]);
-  for (std::uint32_t v = 0; v < ends_.size(); ++v) {
-    for_each(v, [&](std::uint32_t other, double weight) {
-      result.ends_[other].push_back(v);
-      if (weighted_) result.weights_[other].push_back(weight);
-    });
-  }
-  return result;
-}
-
 DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team)
+    : DynamicGraph(graph, view, team, leaving_edges(graph, view)) {}
+
+DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team,
+                           const std::vector<Edge>& leaving)
     : comm_(*graph.comm),
       team_(team),
-      partitioner_(graph.partitioner),
       view_(view),
       directed_(graph.directed),
       weighted_(graph.weighted),
+      vertex_count_(graph.vertex_count),
       edge_count_(graph.edge_count),
       fingerprint_(graph.fingerprint),
-      numbers_(graph, VertexNumbers::Groups::by_owner),
-      is_owned_(size()),
+      known_(graph, targets_of(leaving)),
+      owned_(graph.local_count),
       edges_(weighted_) {
-  const std::vector<std::uint32_t> number_of = numbers_.by_slot(graph);
   const Rows<Slot>& arcs = graph.in_arcs;
   edges_.resize(size());
-  for (const LocalId v : graph.ascending) by_id_.push_back(number_of[index(v)]);
-  std::ranges::sort(owned_ = by_id_);
+  edges_.expect(arcs.entries.size());
+  for (const LocalId v : graph.ascending) by_id_.push_back(index(v));
+  std::iota(owned_.begin(), owned_.end(), 0U);
   std::vector<std::uint64_t> keys; // the number of an arc's source, and its place in the row
   for (const std::uint32_t v : owned_) {
-    const std::uint32_t row = index(*graph.find(numbers_.id(v)));
-    is_owned_[v] = true;
     keys.clear();
-    for (const Slot source : arcs.row(row)) keys.push_back(std::uint64_t{number_of[index(source)]} << 32 | keys.size());
+    for (const Slot source : arcs.row(v)) keys.push_back(std::uint64_t{index(source)} << 32 | keys.size());
     std::ranges::sort(keys);
     edges_.reserve(v, keys.size());
     for (const std::uint64_t key : keys)
-      edges_.insert(v, static_cast<std::uint32_t>(key >> 32), arcs.weights[arcs.offsets[row] + (key & 0xffffffff)]);
+      edges_.insert(v, static_cast<std::uint32_t>(key >> 32), arcs.weights[arcs.offsets[v] + (key & 0xffffffff)]);
   }
-  if (view == GraphView::neighbours) find_neighbours();
+  if (view == GraphView::neighbours) {
+    neighbours_.expect(arcs.entries.size() + leaving.size());
+    find_neighbours(leaving);
+  }
   if (view != GraphView::none) out_ = in().transposed();
 }
 
-/// Collective.
-void DynamicGraph::find_neighbours() {
-  using Arc = std::array<std::uint32_t, 2>; // source, target
-  std::vector<Arc> leaving;
-  for (const std::uint32_t v : owned_) {
-    if (directed_) edges_.for_each(v, [&](std::uint32_t source, double) { leaving.push_back({source, v}); });
-  }
-  leaving = delivered(comm_, leaving, [&](const Arc& arc) { return partitioner_.owner(numbers_.id(arc[0])); });
-  std::ranges::sort(leaving);
+void DynamicGraph::find_neighbours(const std::vector<Edge>& leaving) {
+  std::vector<std::uint64_t> keys; // source and target
+  keys.reserve(leaving.size());
+  for (const Edge& edge : leaving)
+    keys.push_back(std::uint64_t{known_.find(edge.source)} << 32 | known_.find(edge.target));
+  std::ranges::sort(keys);
   neighbours_.resize(size());
-  auto next = leaving.begin();
+  auto next = keys.begin();
   std::vector<std::uint32_t> others;
   for (const std::uint32_t v : owned_) {
     others.assign(edges_[v].begin(), edges_[v].end());
-    for (; next != leaving.end() && next->front() == v; ++next) others.push_back(next->back());
+    for (; next != keys.end() && *next >> 32 == v; ++next) others.push_back(static_cast<std::uint32_t>(*next));
     std::ranges::inplace_merge(others, others.begin() + std::ssize(edges_[v]));
     others.erase(std::unique(others.begin(), others.end()), others.end());
     neighbours_.reserve(v, others.size());
@@ -152,23 +109,30 @@ void DynamicGraph::find_neighbours() {
 
 std::vector<GlobalId> DynamicGraph::owned_ids() const {
   std::vector<GlobalId> ids(owned_.size());
-  std::ranges::transform(by_id_, ids.begin(), [this](std::uint32_t v) { return numbers_.id(v); });
+  std::ranges::transform(by_id_, ids.begin(), [this](std::uint32_t v) { return known_.id(v); });
   return ids;
 }
 
 std::vector<ArcChange> DynamicGraph::apply(const Batch& batch,
                                            const std::function<void(const ArcChange&)>& before_edge) {
-  add_vertices(batch);
-  const std::vector<ArcChange> arcs = share(net_changes(change_edges(batch)));
+  const std::size_t owned_before = owned_.size();
+  const std::vector<ArcChange> arcs = net_changes(change_edges(batch, add_vertices(batch)));
+  std::array<std::uint64_t, 2> added{owned_.size() - owned_before, 0};
+  auto& [vertices, fingerprint] = added;
+  for (const std::uint32_t v : std::span(owned_).subspan(owned_before))
+    fingerprint += fingerprint_of_vertex(number(known_.id(v)));
   for (const ArcChange& arc : arcs)
-    fingerprint_ += static_cast<std::uint64_t>(arc.count) * fingerprint_of(arc.source, arc.target, arc.weight);
+    fingerprint += static_cast<std::uint64_t>(arc.count) * fingerprint_of(arc.source, arc.target, arc.weight);
+  core::all_reduce(comm_, std::span<std::uint64_t>(added), core::Reduce::sum);
+  vertex_count_ += vertices;
+  fingerprint_ += fingerprint;
   if (view_ != GraphView::neighbours) return arcs;
   std::vector<ArcChange> both_ways;
-  for (const ArcChange& edge : changed_neighbours(arcs)) {
+  for (const ArcChange& edge : changed_neighbours(batch)) {
     before_edge(edge);
     for (const ArcChange& arc : {edge, ArcChange{edge.target, edge.source, 1, edge.count}}) {
-      both_ways.push_back(arc);
       if (!owns(arc.target)) continue;
+      both_ways.push_back(arc);
       if (arc.count > 0) {
         neighbours_.insert(arc.target, arc.source);
         out_.insert(arc.source, arc.target);
@@ -181,32 +145,42 @@ std::vector<ArcChange> DynamicGraph::apply(const Batch& batch,
   return both_ways;
 }
 
-void DynamicGraph::add_vertices(const Batch& batch) {
+/// The owner of either end of an edge comes to know both. Returns the numbers of the ends of each change. Collective.
+std::vector<DynamicGraph::Ends> DynamicGraph::add_vertices(const Batch& batch) {
   const std::ptrdiff_t owned_before = std::ssize(owned_);
+  const std::uint32_t known_before = size();
   for (const EdgeChange& change : batch.changes) {
-    for (const GlobalId id : {change.edge.source, change.edge.target}) {
-      if (numbers_.find(id)) continue;
-      is_owned_.push_back(partitioner_.owner(id) == comm_.rank());
-      if (is_owned_.back()) owned_.push_back(size());
-      numbers_.add(id);
-      fingerprint_ += fingerprint_of_vertex(number(id));
-    }
+    if (!known_.would_own(change.edge.source) && !known_.would_own(change.edge.target)) continue;
+    for (const GlobalId id : {change.edge.source, change.edge.target}) (void)known_.add(id);
   }
-  const auto id_of = [this](std::uint32_t v) { return numbers_.id(v); };
+  for (std::uint32_t v = known_before; v < size(); ++v)
+    if (owns(v)) owned_.push_back(v);
+  known_.announce_mirrors();
+  std::vector<Ends> ends;
+  touched_.clear();
+  for (const EdgeChange& change : batch.changes) {
+    for (const std::uint32_t v :
+         ends.emplace_back(Ends{known_.find(change.edge.source), known_.find(change.edge.target)}))
+      if (v != KnownVertices::kUnknown) touched_.push_back(v);
+  }
+  std::ranges::sort(touched_);
+  touched_.erase(std::unique(touched_.begin(), touched_.end()), touched_.end());
+  const auto id_of = [this](std::uint32_t v) { return known_.id(v); };
   const auto added = by_id_.insert(by_id_.end(), owned_.begin() + owned_before, owned_.end());
   std::ranges::sort(added, by_id_.end(), {}, id_of);
   std::ranges::inplace_merge(by_id_, added, {}, id_of);
   edges_.resize(size());
   if (view_ == GraphView::neighbours) neighbours_.resize(size());
   if (view_ != GraphView::none) out_.resize(size());
+  return ends;
 }
 
 /// Returns the changes of this rank's arcs. Collective.
-std::vector<ArcChange> DynamicGraph::change_edges(const Batch& batch) {
+std::vector<ArcChange> DynamicGraph::change_edges(const Batch& batch, std::span<const Ends> ends) {
   std::vector<ArcChange> done;
   std::uint64_t fitting = 0;
   for (const EdgeChange& change : batch.changes) {
-    const std::uint32_t u = *numbers_.find(change.edge.source), v = *numbers_.find(change.edge.target);
+    const auto [u, v] = ends[fitting];
     if (!change_arc(change, u, v, done) || (!directed_ && u != v && !change_arc(change, v, u, done))) break;
     change.inserts ? ++edge_count_ : --edge_count_;
     ++fitting;
@@ -237,15 +211,19 @@ bool DynamicGraph::change_arc(const EdgeChange& change, std::uint32_t source, st
 }
 
 /// The pairs that have become neighbours or ceased to be, each once. Collective.
-std::vector<ArcChange> DynamicGraph::changed_neighbours(std::span<const ArcChange> arcs) const {
+std::vector<ArcChange> DynamicGraph::changed_neighbours(const Batch& batch) const {
+  std::vector<std::pair<GlobalId, GlobalId>> ids;
+  for (const EdgeChange& change : batch.changes)
+    if (change.edge.source != change.edge.target) ids.emplace_back(std::minmax(change.edge.source, change.edge.target));
+  std::ranges::sort(ids);
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
   std::vector<ArcChange> pairs;
-  for (const auto& [u, v, weight, count] : arcs)
-    if (u < v || (directed_ && v < u)) pairs.push_back({std::min(u, v), std::max(u, v), 1, 1});
-  pairs = net_changes(std::move(pairs));
   std::vector<int> adjacent; // for each pair: before, and now
-  for (const auto& [u, v, weight, count] : pairs) {
+  for (const auto& [low, high] : ids) {
+    const std::uint32_t u = known_.find(low), v = known_.find(high);
+    pairs.push_back({u, v, 1, 0});
     adjacent.push_back(owns(u) && neighbours_.contains(u, v));
-    adjacent.push_back((owns(u) && edges_.contains(u, v)) || (directed_ && edges_.contains(v, u)));
+    adjacent.push_back((owns(u) && edges_.contains(u, v)) || (directed_ && owns(v) && edges_.contains(v, u)));
   }
   core::all_reduce(comm_, std::span(adjacent), core::Reduce::max);
   for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i].count = adjacent[2 * i + 1] - adjacent[2 * i];
@@ -254,7 +232,7 @@ std::vector<ArcChange> DynamicGraph::changed_neighbours(std::span<const ArcChang
 }
 
 std::uint64_t DynamicGraph::fingerprint_of(std::uint32_t source, std::uint32_t target, double weight) const {
-  return fingerprint_of_arc(fingerprint_of_vertex(number(numbers_.id(target))), number(numbers_.id(source)),
+  return fingerprint_of_arc(fingerprint_of_vertex(number(known_.id(target))), number(known_.id(source)),
                             weighted_ ? std::bit_cast<std::uint64_t>(weight) : 0);
 }
 
@@ -263,7 +241,7 @@ bool DynamicGraph::may_have(std::uint64_t fingerprint) const {
   std::array<std::uint64_t, 3> sums{};
   auto& [simple, loops, reversed] = sums;
   for (const std::uint32_t v : owned_) {
-    simple += fingerprint_of_vertex(number(numbers_.id(v)));
+    simple += fingerprint_of_vertex(number(known_.id(v)));
     for (const std::uint32_t u : neighbours_[v]) simple += fingerprint_of(u, v, 1);
     for (const std::uint32_t u : edges_[v]) (u == v ? loops : reversed) += fingerprint_of(v, u, 1);
   }
@@ -277,7 +255,7 @@ GraphInput DynamicGraph::input() const {
   input.edges = EdgeBlocks(weighted_);
   for (const std::uint32_t v : owned_) {
     edges_.for_each(v, [&](std::uint32_t u, double weight) {
-      if (directed_ || u <= v) input.edges.append({numbers_.id(u), numbers_.id(v)}, weight);
+      if (lists_edge(u, v)) input.edges.append({known_.id(u), known_.id(v)}, weight);
     });
   }
   return input;
@@ -288,7 +266,7 @@ core::checkpoint::Table DynamicGraph::save() const {
   for (const std::uint32_t v : by_id_) {
     saved.begin_row();
     edges_.for_each(v, [&](std::uint32_t u, double weight) {
-      if (directed_ || u <= v) saved.add(numbers_.id(u), weight);
+      if (lists_edge(u, v)) saved.add(known_.id(u), weight);
     });
   }
   core::checkpoint::Table table("vertices", owned_.size());

@@ -76,7 +76,7 @@ class BatchProgram final : public PartProgram {
       changes = batch->changes.size();
     }
     if (done_ >= last_batch_ || part.superstep() + 1 >= options_.max_supersteps) (void)result();
-    if (graph_.comm->rank() == 0) part.count(dynamic_->size(), changes); // of all ranks
+    if (graph_.comm->rank() == 0) part.count(dynamic_->vertex_count(), changes); // of all ranks
   }
 
   void begin() {
@@ -175,7 +175,7 @@ class BatchProgram final : public PartProgram {
     core::all_reduce(*graph_.comm, std::span<double>(seconds), core::Reduce::max);
     report.graph_seconds = seconds[0];
     report.compute_seconds = seconds[1];
-    report.vertices = dynamic_->size();
+    report.vertices = dynamic_->vertex_count();
     report.edges = dynamic_->edge_count();
     return report;
   }
@@ -257,7 +257,7 @@ class BatchProgram final : public PartProgram {
               kNeedsOfFollowing));
     if (!incremental_) return;
     const auto values = core::agree(comm, [&] { return cells_of<std::uint64_t>(vertices, "value"); });
-    incremental_->restore(dynamic_->numbers().gather(comm, cells_of<GlobalId>(vertices, "id"), values));
+    incremental_->restore(dynamic_->known().by_number(cells_of<GlobalId>(vertices, "id"), values));
   }
 
   const DistributedGraph& graph_;

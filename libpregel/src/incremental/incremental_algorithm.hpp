@@ -17,6 +17,11 @@ namespace pregel {
 /// A word for each vertex: the bits of its value.
 using Words = std::vector<std::uint64_t>;
 
+/// For KnownVertices::tell(): nothing but the vertex.
+struct Mention {
+  std::uint32_t vertex;
+};
+
 /// Members are collective unless marked.
 class IncrementalAlgorithm {
  public:
@@ -37,7 +42,7 @@ class IncrementalAlgorithm {
 
   /// What a checkpoint keeps, for DynamicGraph::owned_by_id(). Local.
   [[nodiscard]] virtual Words state() const { return result(); }
-  /// Instead of begin(): goes on from the states of all vertices, by number, with the same bits as without a failure.
+  /// Instead of begin(): goes on from the states of the known vertices, by number, with the same bits as without a failure.
   virtual void restore(Words state) { begin(std::move(state)); }
   /// State that belongs to no vertex, the same on all ranks. Local.
   [[nodiscard]] virtual std::uint64_t common_state() const { return 0; }
@@ -51,6 +56,13 @@ class IncrementalAlgorithm {
     Words words(graph_.owned().size());
     graph_.in_parallel(words.size(), [&](std::size_t i) { words[i] = word_of(graph_.owned_by_id()[i]); });
     return words;
+  }
+
+  /// Tells the ranks that know them of these vertices of this rank.
+  [[nodiscard]] KnownVertices::News<Mention> mention(std::span<const std::uint32_t> vertices) const {
+    std::vector<Mention> mentions(vertices.size());
+    std::ranges::transform(vertices, mentions.begin(), [](std::uint32_t v) { return Mention{v}; });
+    return graph_.known().tell(std::move(mentions));
   }
 
   const DynamicGraph& graph_;

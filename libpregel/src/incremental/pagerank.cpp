@@ -11,9 +11,11 @@
 // (shares.hpp) and a function of the shares alone, so errors do not grow from batch to batch, and no bit depends on
 // ranks or failures.
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <numeric>
+#include <tuple>
 
 #include "core/exact_sum.hpp"
 #include "core/threads/batches.hpp"
@@ -44,22 +46,21 @@ class IncrementalRanks final : public IncrementalAlgorithm {
   [[nodiscard]] std::uint64_t common_state() const override { return std::bit_cast<std::uint64_t>(jump_); }
   void restore_common(std::uint64_t word) override { jump_ = std::bit_cast<double>(word); }
   [[nodiscard]] Words result() const override {
-    const double total = jump_ * graph_.size() + damping_ * share_of(linked_mass_);
+    const double total = jump_ * vertices() + damping_ * share_of(linked_mass_);
     return for_owned([&](std::uint32_t v) { return std::bit_cast<std::uint64_t>(wanted(v) / total); });
   }
 
   void update(std::span<const ArcChange> changes) override {
-    const bool was_empty = senders_.empty();
-    grow();
-    if (senders_.empty()) return;
-    if (was_empty) {
-      begin(Words(graph_.size(), std::bit_cast<std::uint64_t>(1.0 / graph_.size())));
+    if (graph_.vertex_count() == 0) return;
+    if (!has_vertices_) {
+      begin(Words(graph_.size(), std::bit_cast<std::uint64_t>(1.0 / vertices())));
     } else {
-      for (const auto& [u, v, weight, count] : changes) {
-        if (graph_.owns(v)) sums_[v] += static_cast<std::uint64_t>(count) * carried(senders_[u].share, weight);
-        work_.add(u);
-      }
-      reweigh(work_.take());
+      grow();
+      graph_.known().fill_new_mirrors([this](std::uint32_t v) { return senders_[v]; },
+                                      [this](std::uint32_t v, const Sender& sender) { senders_[v] = sender; });
+      for (const auto& [u, v, weight, count] : changes)
+        sums_[v] += static_cast<std::uint64_t>(count) * carried(senders_[u].share, weight);
+      reweigh(graph_.touched());
     }
     converge();
   }
@@ -76,13 +77,24 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     double share;
   };
 
+  struct NewSender {
+    std::uint32_t vertex;
+    Sender sender;
+  };
+  /// The weights of some arcs from a vertex.
+  struct Leaving {
+    std::uint32_t vertex;
+    double weight;
+  };
+
+  [[nodiscard]] double vertices() const { return static_cast<double>(graph_.vertex_count()); }
   /// What an arc adds to a sum. Sums wrap around, and may be too large until reweigh() is done.
   static std::uint64_t carried(double share, double weight) {
     return static_cast<std::uint64_t>(units_of(std::min(share * weight, 3.0)));
   }
   /// What each vertex must get by jumps for the sum of the ranks to stay.
   [[nodiscard]] double balanced_jump() const {
-    return (share_of(mass_) - damping_ * share_of(linked_mass_)) / graph_.size();
+    return (share_of(mass_) - damping_ * share_of(linked_mass_)) / vertices();
   }
   [[nodiscard]] double wanted(std::uint32_t v) const {
     return jump_ + damping_ * share_of(static_cast<std::int64_t>(sums_[v]));
@@ -97,27 +109,36 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     grow();
     std::vector<std::uint32_t> all(graph_.size());
     std::iota(all.begin(), all.end(), 0U);
-    const std::vector<double> leaving = leaving_weights_of(all);
-    for (const std::uint32_t v : all) senders_[v] = {std::bit_cast<double>(words[v]), leaving[v]};
+    for (const std::uint32_t v : all) senders_[v] = {std::bit_cast<double>(words[v]), 0};
+    for (const auto& [u, weight] : graph_.known().tell(leaving_weights_of(all)).items) senders_[u].leaving = weight;
+    has_vertices_ = graph_.vertex_count() != 0;
   }
-  /// pull() for shares that come from elsewhere. Local.
+  /// pull() for shares that come from elsewhere.
   void sum_up() {
     double total = 0;
-    for (const Sender& sender : senders_) total += sender.share >= 0 ? sender.rank() : HUGE_VAL;
-    if (!senders_.empty() && !(total > 0.01 && total < 2)) refuse_on_all_ranks("the values to go on from are no ranks");
+    for (const std::uint32_t v : graph_.owned()) total += senders_[v].share >= 0 ? senders_[v].rank() : HUGE_VAL;
+    total = core::all_reduce_value(graph_.comm(), total, core::Reduce::sum);
+    if (has_vertices_ && !(total > 0.01 && total < 2)) refuse_on_all_ranks("the values to go on from are no ranks");
     pull();
+    sum_masses();
   }
-  /// All sums and masses anew, from the shares. Local.
+  void sum_masses() {
+    std::array masses{own_mass_, own_linked_mass_};
+    core::all_reduce(graph_.comm(), std::span<std::int64_t>(masses), core::Reduce::sum);
+    std::tie(mass_, linked_mass_) = std::tuple_cat(masses);
+  }
+  /// Adds a vertex of this rank to its masses, or takes it out. Local.
+  void count_mass(const Sender& sender, std::int64_t sign) {
+    const std::int64_t units = sign * units_of(sender.rank());
+    own_mass_ += units;
+    own_linked_mass_ += sender.leaving > 0 ? units : 0;
+  }
+  /// This rank's sums and masses anew, from the shares. Local.
   void pull() {
     units_.resize(graph_.size());
-    std::int64_t mass = 0, linked_mass = 0;
-    for (std::uint64_t* units = units_.data(); const Sender& sender : senders_) {
-      *units++ = carried(sender.share, 1);
-      mass += units_of(sender.rank());
-      linked_mass += sender.leaving > 0 ? units_of(sender.rank()) : 0;
-    }
-    mass_ = mass;
-    linked_mass_ = linked_mass;
+    std::ranges::transform(senders_, units_.begin(), [](const Sender& sender) { return carried(sender.share, 1); });
+    own_mass_ = own_linked_mass_ = 0;
+    for (const std::uint32_t v : graph_.owned()) count_mass(senders_[v], 1);
     graph_.in_parallel(graph_.owned().size(), [this](std::size_t i) {
       const std::uint32_t v = graph_.owned()[i];
       const std::span<const std::uint32_t> sources = graph_.in()[v];
@@ -131,55 +152,66 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     });
   }
 
-  /// Summed exactly, over all ranks.
-  [[nodiscard]] std::vector<double> leaving_weights_of(std::span<const std::uint32_t> vertices) const {
-    std::vector<double> leaving;
-    if (!graph_.weighted()) {
-      for (const std::uint32_t u : vertices) leaving.push_back(static_cast<double>(graph_.out()[u].size()));
-      core::all_reduce(graph_.comm(), std::span(leaving), core::Reduce::sum);
-    }
-    constexpr std::size_t kWords = core::ExactSum::kWords, kAtATime = 1024;
-    while (leaving.size() < vertices.size()) {
-      const auto some = vertices.subspan(leaving.size(), std::min(kAtATime, vertices.size() - leaving.size()));
-      std::vector<std::int64_t> words(some.size() * kWords);
-      const auto words_of = [&](std::size_t i) { return std::span(words).subspan(i * kWords).first<kWords>(); };
-      core::ExactSum sum;
-      for (std::size_t i = 0; i < some.size(); ++i, sum.clear()) {
-        graph_.out().for_each(some[i], [&](std::uint32_t, double weight) { sum.add(weight); });
-        sum.store(words_of(i));
+  /// A few numbers for each of `vertices` that add up to the weights of its arcs here exactly. Local.
+  [[nodiscard]] std::vector<Leaving> parts_of_weights(std::span<const std::uint32_t> vertices) const {
+    std::vector<Leaving> parts;
+    core::ExactSum sum;
+    for (const std::uint32_t u : vertices) {
+      if (!graph_.weighted()) {
+        parts.push_back({u, static_cast<double>(graph_.out()[u].size())});
+        continue;
       }
-      core::all_reduce(graph_.comm(), std::span(words), core::Reduce::sum);
-      for (std::size_t i = 0; i < some.size(); ++i) {
-        sum.load(words_of(i));
-        leaving.push_back(sum.value());
-      }
+      sum.clear();
+      graph_.out().for_each(u, [&](std::uint32_t, double weight) { sum.add(weight); });
+      do {
+        sum.add(-parts.emplace_back(Leaving{u, sum.value()}).weight);
+      } while (std::isfinite(parts.back().weight) && sum.value() != 0);
     }
-    for (std::size_t i = 0; i < vertices.size(); ++i) {
-      if (leaving[i] == 0 || (leaving[i] > 1e-290 && leaving[i] < 1e290)) continue;
-      refuse_on_all_ranks("the weights of the edges from vertex " +
-                          std::to_string(number(graph_.numbers().id(vertices[i]))) +
-                          " are too large or too small to divide its rank by their sum");
+    return parts;
+  }
+
+  /// Of this rank's own among `vertices`, which all ranks that know them give; summed exactly.
+  [[nodiscard]] std::vector<Leaving> leaving_weights_of(std::span<const std::uint32_t> vertices) const {
+    std::vector<Leaving> parts = graph_.known().to_owners(parts_of_weights(vertices)), leaving;
+    std::ranges::stable_sort(parts, {}, &Leaving::vertex);
+    core::ExactSum sum;
+    for (std::size_t begin = 0, end = 0; begin < parts.size(); begin = end) {
+      Leaving& all = leaving.emplace_back(Leaving{parts[begin].vertex, 0});
+      for (; end < parts.size() && parts[end].vertex == all.vertex; ++end) all.weight += parts[end].weight;
+      if (!graph_.weighted() || end - begin <= 2) continue; // rounded once at most
+      sum.clear();
+      for (std::size_t i = begin; i < end; ++i) sum.add(parts[i].weight);
+      all.weight = sum.value();
     }
-    return leaving;
+    GlobalId refused = kNoVertex;
+    for (const auto& [u, weight] : leaving)
+      if (weight != 0 && !(weight > 1e-290 && weight < 1e290)) refused = std::min(refused, graph_.known().id(u));
+    const std::uint64_t first = core::all_reduce_value(graph_.comm(), number(refused), core::Reduce::min);
+    if (first == number(kNoVertex)) return leaving;
+    refuse_on_all_ranks("the weights of the edges from vertex " + std::to_string(first) +
+                        " are too large or too small to divide its rank by their sum");
   }
 
   /// A vertex keeps its share, or its rank if that would change much.
-  void reweigh(const std::vector<std::uint32_t>& vertices) {
-    const std::vector<double> leaving = leaving_weights_of(vertices);
-    for (std::size_t i = 0; i < vertices.size(); ++i) {
-      const Sender old = senders_[vertices[i]];
-      Sender sender{old.share, leaving[i]};
+  void reweigh(std::span<const std::uint32_t> vertices) {
+    std::vector<NewSender> changed;
+    for (const auto& [u, weight] : leaving_weights_of(vertices)) {
+      const Sender old = senders_[u];
+      Sender sender{old.share, weight};
       if (std::abs(sender.divisor() / old.divisor() - 1) > 0.5) sender.share = old.rank() / sender.divisor();
-      publish(vertices[i], sender);
+      if (weight != old.leaving) changed.push_back({u, sender});
     }
+    for (const auto& [u, sender] : graph_.known().tell(std::move(changed)).items) publish(u, sender);
+    sum_masses();
   }
 
-  /// All ranks call it alike. Local.
+  /// All ranks that know the vertex call it alike. Local.
   void publish(std::uint32_t u, const Sender& sender) {
     const Sender old = std::exchange(senders_[u], sender);
-    const std::int64_t before = units_of(old.rank()), after = units_of(sender.rank());
-    mass_ += after - before;
-    linked_mass_ += (sender.leaving > 0 ? after : 0) - (old.leaving > 0 ? before : 0);
+    if (graph_.owns(u)) {
+      count_mass(old, -1);
+      count_mass(sender, 1);
+    }
     if (sender.share == old.share) return;
     const auto more = [&](double weight) { return carried(sender.share, weight) - carried(old.share, weight); };
     if (graph_.weighted()) return graph_.out().for_each(u, [&](std::uint32_t v, double w) { sums_[v] += more(w); });
@@ -189,7 +221,7 @@ class IncrementalRanks final : public IncrementalAlgorithm {
         [sums = sums_.data(), difference = more(1)](std::size_t, std::uint32_t v) { sums[v] += difference; });
   }
 
-  /// Keeps the sum of the ranks where the integers have room and precision. Returns whether it changed them. Local.
+  /// Keeps the sum of the ranks where the integers have room and precision. Returns whether it changed them.
   bool rescale() {
     const double total = share_of(mass_);
     if (total > 0.5 && total < 1.5) return false;
@@ -205,7 +237,7 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     for (const std::uint32_t v : graph_.owned()) sum = std::max(sum, sums_[v]);
     sum = core::all_reduce_value(graph_.comm(), sum, core::Reduce::max);
     const double largest = (jump_ + damping_ * share_of(static_cast<std::int64_t>(sum))) / share_of(mass_);
-    return std::clamp(rank_tolerance(tolerance_, graph_.size()) / largest, 1e-14, 1e-3);
+    return std::clamp(rank_tolerance(tolerance_, graph_.vertex_count()) / largest, 1e-14, 1e-3);
   }
 
   /// If the sum of the ranks is far from what the jumps ask for, vertices would follow in many rounds, each a factor of
@@ -225,15 +257,17 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     bool looks_at_all = true;
     for (int round = 0; round < most_rounds; ++round) {
       const std::vector<std::uint32_t> listed = work_.take();
-      const std::vector<NewShare> news = graph_.share(new_shares(looks_at_all ? graph_.owned() : listed, allowed));
-      if (news.empty()) {
+      std::vector<NewShare> mine = new_shares(looks_at_all ? graph_.owned() : listed, allowed);
+      const auto changed = core::all_reduce_value<std::uint64_t>(graph_.comm(), mine.size(), core::Reduce::sum);
+      if (changed == 0) {
         const double earlier = std::exchange(allowed, allowed_residual()); // the largest rank may have grown
         looks_at_all = allowed < 0.99 * earlier;
         if (!looks_at_all) return;
         continue;
       }
-      looks_at_all = publish_all(news);
-      const bool most_change = 3 * news.size() > graph_.size(); // then new jumps cause no further work
+      looks_at_all = publish_all(graph_.known().tell(std::move(mine)).items);
+      sum_masses();
+      const bool most_change = 3 * changed > graph_.vertex_count(); // then new jumps cause no further work
       if (rescale() || adjust_jump(most_change ? 0 : kLargestLag * allowed)) looks_at_all = true;
     }
     (void)work_.take();
@@ -271,12 +305,14 @@ class IncrementalRanks final : public IncrementalAlgorithm {
   static constexpr std::size_t kListsAhead = 8;
 
   double damping_, tolerance_;
-  double jump_ = 0;                  // what each vertex gets by jumps
-  std::vector<Sender> senders_;      // all vertices
-  std::vector<std::uint64_t> sums_;  // of this rank's vertices: what their arcs carry
-  std::int64_t mass_ = 0;            // the sum of the ranks
-  std::int64_t linked_mass_ = 0;     // of vertices that are not dangling
-  std::vector<std::uint64_t> units_; // for pull(): what an arc of weight 1 carries
+  double jump_ = 0;                                 // what each vertex gets by jumps
+  std::vector<Sender> senders_;                     // of the known vertices
+  std::vector<std::uint64_t> sums_;                 // of this rank's vertices: what their arcs carry
+  std::int64_t mass_ = 0;                           // the sum of the ranks
+  std::int64_t linked_mass_ = 0;                    // of vertices that are not dangling
+  std::int64_t own_mass_ = 0, own_linked_mass_ = 0; // this rank's parts of both
+  bool has_vertices_ = false;                       // the graph had some when the shares were taken
+  std::vector<std::uint64_t> units_;                // for pull(): what an arc of weight 1 carries
   Worklist work_;
 };
 

@@ -55,21 +55,23 @@ class IncrementalPaths final : public IncrementalAlgorithm {
     spread([&](const Label& from, std::uint32_t v, double weight) {
       if (labels_[v].length == kUnknown && is_reason(from, v, weight)) set(v, {labels_[v].value, from.length + 1});
     });
-    if (std::ranges::count(labels_, kUnknown, &Label::length) != 0)
+    if (graph_.on_any_rank(std::ranges::count(labels_, kUnknown, &Label::length) != 0))
       refuse_on_all_ranks("the values to go on from are no result on this graph");
   }
 
   void update(std::span<const ArcChange> changes) override {
     while (labels_.size() < graph_.size()) labels_.push_back(own(static_cast<std::uint32_t>(labels_.size())));
+    graph_.known().fill_new_mirrors([this](std::uint32_t v) { return labels_[v]; },
+                                    [this](std::uint32_t v, const Label& label) { labels_[v] = label; });
     work_.resize(graph_.size());
     for (const auto& [u, v, weight, count] : changes)
-      if (count < 0 && graph_.owns(v) && is_reason(labels_[u], v, weight)) work_.add(v);
+      if (count < 0 && is_reason(labels_[u], v, weight)) work_.add(v);
     for (const std::uint32_t v : reset_without_reason()) {
       if (own(v).value != Rule::kNone) set(v, own(v));
       graph_.in().for_each(v, [&](std::uint32_t u, double weight) { relax(labels_[u], v, weight); });
     }
     for (const auto& [u, v, weight, count] : changes)
-      if (count > 0 && graph_.owns(v)) relax(labels_[u], v, weight);
+      if (count > 0) relax(labels_[u], v, weight);
     spread([&](const Label& from, std::uint32_t v, double weight) { relax(from, v, weight); });
     core::agree(graph_.comm(), [&] {
       for (const std::uint32_t v : std::exchange(overflowed_, {}))
@@ -91,7 +93,7 @@ class IncrementalPaths final : public IncrementalAlgorithm {
     Label label;
   };
 
-  [[nodiscard]] Label own(std::uint32_t v) const { return {rule_.own(graph_.numbers().id(v)), 0}; }
+  [[nodiscard]] Label own(std::uint32_t v) const { return {rule_.own(graph_.known().id(v)), 0}; }
   [[nodiscard]] bool is_reason(const Label& from, std::uint32_t v, double weight) const {
     return Rule::along(from.value, weight) == labels_[v].value && from < labels_[v];
   }
@@ -121,8 +123,9 @@ class IncrementalPaths final : public IncrementalAlgorithm {
       graph_.in_parallel(lost.size(), [&](std::size_t i) { lost[i] = has_reason(lost[i]) ? kKept : lost[i]; });
       std::erase(lost, kKept);
       reset.insert(reset.end(), lost.begin(), lost.end());
-      if ((lost = graph_.share(lost)).empty()) return reset;
-      for (const std::uint32_t u : lost) {
+      const auto news = mention(lost);
+      if (!news.any) return reset;
+      for (const auto [u] : news.items) {
         const Label from = std::exchange(labels_[u], {Rule::kNone, 0});
         graph_.out().for_each(u, [&](std::uint32_t v, double weight) {
           if (is_reason(from, v, weight)) work_.add(v);
@@ -131,22 +134,23 @@ class IncrementalPaths final : public IncrementalAlgorithm {
     }
   }
 
-  /// Tells all ranks the labels on the worklist, and calls visit(label, target, weight) for their arcs, until the lists
+  /// Tells the mirrors the labels on the worklist, and calls visit(label, target, weight) for their arcs, until the lists
   /// stay empty.
   template <class Visit>
   void spread(Visit visit) {
     for (;;) {
-      std::vector<Labelled> news;
-      for (const std::uint32_t v : work_.take()) news.push_back({v, labels_[v]});
-      if ((news = graph_.share(news)).empty()) return;
-      for (const Labelled& u : news) labels_[u.vertex] = u.label;
-      for (const Labelled& u : news)
+      std::vector<Labelled> changed;
+      for (const std::uint32_t v : work_.take()) changed.push_back({v, labels_[v]});
+      const auto news = graph_.known().tell(std::move(changed));
+      if (!news.any) return;
+      for (const Labelled& u : news.items) labels_[u.vertex] = u.label;
+      for (const Labelled& u : news.items)
         graph_.out().for_each(u.vertex, [&](std::uint32_t v, double weight) { visit(u.label, v, weight); });
     }
   }
 
   Rule rule_;
-  std::vector<Label> labels_; // of all vertices
+  std::vector<Label> labels_; // of the known vertices
   Worklist work_;
   std::vector<std::uint32_t> overflowed_; // vertices to which an arc has brought a sum that is too large
 };

@@ -98,7 +98,7 @@ std::string origin_of(const Algorithm& algorithm, const AlgorithmOptions& option
 Words words_of_result(const DynamicGraph& graph, const ResultTable& result) {
   const Words mine =
       std::visit([](const auto& cells) { return same_bits<std::uint64_t>(cells); }, result.columns.front().values);
-  return graph.numbers().gather<std::uint64_t>(graph.comm(), result.ids, mine);
+  return graph.known().by_number(result.ids, mine);
 }
 
 ResultTable result_of_words(const DynamicGraph& graph, const IncrementalForm& form, const Words& words) {
@@ -127,8 +127,8 @@ ResultTable read_result(const std::string& path, const DynamicGraph& graph, cons
   };
   if (!graph.may_have(with_file([&](const core::hdf5::File& file) { return check_origin(file, origin); })))
     refuse_on_all_ranks(refusal + "it is the result on another graph, or on this one with other weights or direction");
-  SavedRows saved =
-      with_file([&](const core::hdf5::File& file) { return read_share(comm, file, form.column, graph.size(), names); });
+  SavedRows saved = with_file(
+      [&](const core::hdf5::File& file) { return read_share(comm, file, form.column, graph.vertex_count(), names); });
   if (names == nullptr) return saved.table;
   saved.table.ids = names->ids_of(comm, saved.names.front());
   if (saved.names.size() > 1) saved.table.columns.front().values = names->ids_of(comm, saved.names.back());

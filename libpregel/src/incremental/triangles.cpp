@@ -15,17 +15,19 @@ class IncrementalTriangles final : public IncrementalAlgorithm {
   void begin(Words result) override {
     counts_.assign(result.begin(), result.end());
     total_ = 0;
-    for (const std::int64_t count : counts_) total_ += count;
-    total_ /= 3;
+    for (const std::uint32_t v : graph_.owned()) total_ += counts_[v];
+    total_ = core::all_reduce_value(graph_.comm(), total_, core::Reduce::sum) / 3;
   }
 
   void before_edge(const ArcChange& edge) override {
     counts_.resize(graph_.size());
+    edges_.push_back(edge);
+    std::int64_t& found = found_.emplace_back();
+    if (std::max(edge.source, edge.target) == KnownVertices::kUnknown) return;
     std::span<const std::uint32_t> shorter = graph_.out()[edge.source], longer = graph_.out()[edge.target];
     if (longer.size() < shorter.size()) std::swap(shorter, longer);
     constexpr std::size_t kStepsASearch = 32; // take the same time
     const bool searches = longer.size() > kStepsASearch * shorter.size();
-    std::int64_t found = 0;
     auto next = longer.begin();
     for (const std::uint32_t v : shorter) {
       if (searches) next = std::lower_bound(next, longer.end(), v);
@@ -34,16 +36,14 @@ class IncrementalTriangles final : public IncrementalAlgorithm {
       counts_[v] += edge.count;
       found += edge.count;
     }
-    edges_.push_back(edge);
-    found_.push_back(found);
   }
 
   void update(std::span<const ArcChange> /*changes*/) override {
     counts_.resize(graph_.size());
     core::all_reduce(graph_.comm(), std::span(found_), core::Reduce::sum);
     for (std::size_t i = 0; i < edges_.size(); ++i) {
-      counts_[edges_[i].source] += found_[i];
-      counts_[edges_[i].target] += found_[i];
+      for (const std::uint32_t v : {edges_[i].source, edges_[i].target})
+        if (graph_.owns(v)) counts_[v] += found_[i];
       total_ += found_[i];
     }
     edges_.clear();

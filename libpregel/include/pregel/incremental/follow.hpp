@@ -5,9 +5,9 @@
 //                  {.deliver = [&](const pregel::BatchReport& batch, const pregel::ResultTable& result) { … }},
 //                  job.run_options());
 //
-// Algorithms with an incremental form (Algorithm::incremental_form) go on from their last result, on one thread of each
-// rank; all others are run again on the changed graph. Edges are partitioned; every rank keeps all vertices, at 100 to
-// 200 bytes each. A batch is a superstep of the run, and so checkpoints, faults and requests to stop work as ever.
+// Algorithms with an incremental form (Algorithm::incremental_form) go on from their last result; all others are run
+// again on the changed graph. Edges and vertices are partitioned, and every rank has the whole batch.
+// A batch is a superstep of the run, and so checkpoints, faults and requests to stop work as ever.
 #pragma once
 
 #include <cstdint>
