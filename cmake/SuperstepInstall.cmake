@@ -61,4 +61,5 @@ install(FILES ${CMAKE_BINARY_DIR}/SuperstepConfig.cmake ${CMAKE_BINARY_DIR}/Supe
   DESTINATION ${superstep_package_dir})
 # The guide as it is in the repository, with the examples that it links to.
 install(FILES LICENSE README.md ARCHITECTURE.md CHANGELOG.md SECURITY.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES libmonitor/page/uplot/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME LICENSE.uPlot)
 install(DIRECTORY docs examples DESTINATION ${CMAKE_INSTALL_DOCDIR})

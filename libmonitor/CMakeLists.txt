@@ -3,6 +3,12 @@
 set(superstep_page ${CMAKE_CURRENT_SOURCE_DIR}/page/live_view.html)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${superstep_page})
 file(READ ${superstep_page} SUPERSTEP_PAGE)
+# page/uplot has unchanged files of uPlot 1.6.32, which neither Debian nor conda-forge packages.
+foreach(superstep_file uPlot.min.css uPlot.iife.min.js)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/page/uplot/${superstep_file})
+  file(READ ${CMAKE_CURRENT_SOURCE_DIR}/page/uplot/${superstep_file} superstep_text)
+  string(REPLACE "/* ${superstep_file} */" "${superstep_text}" SUPERSTEP_PAGE "${SUPERSTEP_PAGE}")
+endforeach()
 # Compilers limit the length of one literal, so the page becomes several, which the compiler joins.
 string(LENGTH "${SUPERSTEP_PAGE}" superstep_page_length)
 set(superstep_page_literals)

@@ -98,15 +98,25 @@ class BrowserTest(CliTest):
         self.fail(f"not seen within {seconds} s; banner: {self.text('banner')}; events: {self.text('event-rows')}")
 
     def check_curves(self):
-        """They say what they show, on an axis with round numbers that go beyond the largest value."""
-        self.seen(lambda: self.text("chart-a"))
-        title, *marks = self.browser.execute_script(
-            "return [...document.querySelectorAll('#chart-a h2, #chart-a .scale span')].map(e => e.textContent)")
-        self.assertTrue(title.startswith("Active vertices "), title)
-        marks = [int(mark.replace(",", "")) for mark in marks]
-        self.assertEqual(marks[-1], 0)
-        self.assertGreaterEqual(marks[0], 2 ** 14)
-        self.assertEqual(len({above - below for above, below in zip(marks, marks[1:])}), 1)
+        """They say what they show, and are drawn from the job's history."""
+        titles = "return [...document.querySelectorAll('.chart:not([hidden]) h2')].map(e => e.textContent)"
+        self.seen(lambda: len(self.browser.execute_script(titles)) == 4)
+        for title, begin in zip(self.browser.execute_script(titles),
+                                ("Active vertices ", "Messages sent ", "Seconds per superstep", "Convergence: max_delta")):
+            self.assertTrue(title.startswith(begin), title)
+        low, high = self.browser.execute_script("const y = plots['chart-a'].scales.y; return [y.min, y.max]")
+        self.assertEqual(low, 0)
+        self.assertGreaterEqual(high, 2 ** 14)
+        painted = ("const c = plots['chart-c'].ctx, d = c.getImageData(0, 0, c.canvas.width, c.canvas.height).data;"
+                   "let n = 0; for (let i = 0; i < d.length; i += 4) n += d[i + 2] > d[i] + 100; return n")
+        self.assertGreater(self.browser.execute_script(painted), 100)  # in the colour of the curve
+
+    def check_names_stay_text(self):
+        name = "<img src=x onerror=alert(1)>"
+        shown = self.browser.execute_script(
+            "draw({...status, history: {...status.history, aggregates: {[arguments[0]]: status.history.active}}});"
+            "return [document.querySelector('#chart-d h2').textContent, document.images.length]", name)
+        self.assertEqual(shown, ["Convergence: " + name, 0])
 
     def check_progress(self):
         """Percent and time left where they are known."""
@@ -139,6 +149,7 @@ class BrowserTest(CliTest):
         self.start_job(BIN / "supervise", "--delay", "0.5", "--", *LAUNCHER, "3", BIN / "pregel")
         self.assertEqual(self.text("title"), "pregel pagerank")
         self.check_curves()
+        self.check_names_stay_text()
         self.check_progress()
         self.check_layout()
 
