@@ -25,7 +25,9 @@ static void begin_run_status(const AlgorithmChoice& choice, std::size_t number, 
 AlgorithmList::AlgorithmList(core::Session& session, const PregelOptions& options, const pregel::JobOptions& job)
     : o_(options),
       timeline_(o_, session.first_rank(), session.world().size()),
-      view_(o_.monitor.port ? std::make_unique<PregelView>(o_, session.first_rank(), session.world().size()) : nullptr),
+      view_(o_.monitor.port
+                ? std::make_unique<PregelView>(o_, session.first_rank(), session.world().size() - job.spares)
+                : nullptr),
       job_(session, observed(job)) {
   timeline_.watch(job_.team());
   for (const AlgorithmChoice* choice : o_.choices())

@@ -9,6 +9,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/copy_placement.hpp"
 #include "core/run/log.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "core/threads/memory.hpp"
@@ -115,7 +116,7 @@ pregel::GraphSize size_of_input(const core::Communicator& comm, const PregelOpti
 
 /// The ranks that share this one's machine, and what there is for each: of the machine with the least. Collective.
 void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Forecast& f) {
-  const auto here = static_cast<std::uint64_t>(comm.split_shared().size());
+  const auto here = static_cast<std::uint64_t>(core::ranks_on_this_node(comm));
   const std::uint64_t available = o.memory_limit.value_or(core::available_bytes());
   const std::uint64_t share = available / here;
   const std::uint64_t least = core::all_reduce_value(comm, share, core::Reduce::min);

@@ -108,7 +108,7 @@ static void add_needs(pregel::GraphNeeds& all, const pregel::GraphNeeds& needs) 
 }
 
 std::optional<LoadedGraphs> stored_graphs(pregel::Job& job, std::span<const GraphUser> users,
-                                          const pregel::GraphSource& source) {
+                                          const pregel::GraphSource& source, LoadedGraphs before) {
   LoadedGraphs loaded;
   loaded.graph_of.assign(users.size(), users.size());
   for (std::size_t first = 0; first < users.size(); ++first) {
@@ -122,7 +122,9 @@ std::optional<LoadedGraphs> stored_graphs(pregel::Job& job, std::span<const Grap
       }
       return needs;
     };
-    std::optional<pregel::LoadedGraph> stored = job.stored_graph(first, needs_of, source);
+    pregel::DistributedGraph* const kept =
+        first < before.graph_of.size() ? &before.graphs.at(before.graph_of[first]).graph : nullptr;
+    std::optional<pregel::LoadedGraph> stored = job.stored_graph(first, needs_of, source, kept);
     if (!stored) return std::nullopt;
     loaded.graphs.push_back(std::move(*stored));
   }

@@ -59,8 +59,9 @@ struct LoadedGraphs {
                                        core::ThreadTeam& team);
 
 /// The same from the job's checkpoints; nothing unless they have all graphs. Collective.
+/// `before`: those of the last attempt, which a rank keeps if its part has not changed.
 [[nodiscard]] std::optional<LoadedGraphs> stored_graphs(pregel::Job& job, std::span<const GraphUser> users,
-                                                        const pregel::GraphSource& source);
+                                                        const pregel::GraphSource& source, LoadedGraphs before);
 
 /// A source as the user wrote it, or a target; `line` of the --sources file, 0 for --source and --target.
 struct Source {

@@ -173,7 +173,8 @@ pregel::JobOptions job_options_of(const PregelOptions& o, const core::Session& s
           .survive = o.on_failure != "abort",
           .slowness = slowness_of(o, session.first_rank(), session.world().size()),
           .faults = faults_of(o),
-          .later_steps = later};
+          .later_steps = later,
+          .spares = o.spares};
 }
 
 pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& job) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <map>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,6 +18,9 @@ namespace {
 constexpr double kBetweenTimes = 0.25;
 /// Over which the present speed is taken, or one superstep if that is longer.
 constexpr double kRateSeconds = 1;
+
+/// Aggregates whose history is served.
+constexpr std::size_t kMostCurves = 8;
 
 /// A mean ratio of compute times above which the slowest rank is worth a name.
 constexpr double kNotableImbalance = 1.05;
@@ -48,6 +52,7 @@ void SuperstepSpan::merge(const SuperstepSpan& later) {
   most_active = std::max(most_active, later.most_active);
   most_sent = std::max(most_sent, later.most_sent);
   seconds += later.seconds;
+  aggregates = later.aggregates;
 }
 
 PregelView::PregelView(const PregelOptions& options, int rank, int ranks)
@@ -94,9 +99,9 @@ void PregelView::ranks_lost(const core::RankFailure& failure, std::uint64_t supe
   bool first = false;
   {
     const std::lock_guard lock(mutex_);
-    std::erase_if(ranks_, [&](const RankState& rank) {
-      return std::ranges::find(failure.launcher_ranks, rank.number) != failure.launcher_ranks.end();
-    });
+    std::map<int, RankState> before;
+    for (const RankState& rank : std::exchange(ranks_, {})) before[rank.number] = rank;
+    for (const int number : failure.members) ranks_.emplace_back(before[number]).number = number;
     first = ranks_.front().number == rank_;
     running_ = false;
     requested_ = false;
@@ -167,7 +172,9 @@ void PregelView::take_rank_times(std::span<const pregel::RankTimes> ranks) {
 
 void PregelView::superstep_done(const pregel::SuperstepReport& row, const pregel::RunReport& report) {
   const std::lock_guard lock(mutex_);
-  count(row);
+  std::vector<double> values;
+  for (const auto& [name, value] : report.aggregates) values.push_back(value);
+  count(row, std::move(values));
   messages_here_ += row.sent;
   computed_here_ += row.active;
   ++supersteps_here_;
@@ -176,11 +183,12 @@ void PregelView::superstep_done(const pregel::SuperstepReport& row, const pregel
   take_rate();
 }
 
-void PregelView::count(const pregel::SuperstepReport& row) {
+void PregelView::count(const pregel::SuperstepReport& row, std::vector<double> aggregates) {
   last_ = row;
   ++supersteps_;
   messages_ += row.sent;
-  history_.add({row.active, row.sent, row.compute_seconds + row.exchange_seconds + row.wait_seconds});
+  history_.add(
+      {row.active, row.sent, row.compute_seconds + row.exchange_seconds + row.wait_seconds, std::move(aggregates)});
 }
 
 void PregelView::take_rate() {
@@ -226,6 +234,12 @@ void PregelView::describe(nlohmann::json& status) const {
     seconds.push_back(span.seconds);
   }
   status["history"] = {{"stride", history_.stride()}, {"active", active}, {"messages", sent}, {"seconds", seconds}};
+  nlohmann::json& curves = status["history"]["aggregates"] = nlohmann::json::object();
+  for (std::size_t i = 0; i < std::min(aggregates_.size(), kMostCurves); ++i) {
+    nlohmann::json& curve = curves[aggregates_[i].first] = nlohmann::json::array();
+    for (const SuperstepSpan& span : history_.entries())
+      curve.push_back(i < span.aggregates.size() ? nlohmann::json(span.aggregates[i]) : nlohmann::json());
+  }
   describe_ranks(status);
 }
 

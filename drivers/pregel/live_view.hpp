@@ -23,6 +23,7 @@ namespace drivers {
 struct SuperstepSpan {
   std::uint64_t most_active = 0, most_sent = 0; ///< of one superstep
   double seconds = 0;                           ///< of all, on the rank that serves
+  std::vector<double> aggregates{};             ///< after the last, in the order of the report; none before a resume
 
   void merge(const SuperstepSpan& later);
 };
@@ -62,7 +63,7 @@ class PregelView final : public monitor::LiveView, public pregel::RunObserver, p
   void measure(monitor::PrometheusText& text) const override;
   void describe_ranks(nlohmann::json& status) const;
   [[nodiscard]] double messages_per_second() const;
-  void count(const pregel::SuperstepReport& row);
+  void count(const pregel::SuperstepReport& row, std::vector<double> aggregates = {});
   /// A new value of messages per second, when enough time has passed.
   void take_rate();
 

@@ -23,6 +23,7 @@
 #include "job_options.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
+#include "spares_option.hpp"
 
 namespace drivers {
 namespace {
@@ -132,6 +133,7 @@ void add_fault_options(OptionTable& add, PregelOptions& o) {
       "when a rank dies, continue on the others (shrink, which needs `mpirun --with-ft ulfm`) or abort; auto shrinks "
       "if MPI supports it",
       {.choices = {"auto", "shrink", "abort"}});
+  add("spares", o.spares, kSparesHelp, {.most = 1000000});
   add("timeout", o.timeout,
       "kill a rank that is stopped, or computes one superstep, for this many seconds; 0 disables the limit",
       {.placeholder = "SECONDS", .most = 1e9});

@@ -39,7 +39,7 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   std::vector<AlgorithmChoice> others; ///< one a --then, in their order
 
   std::string checkpoint_dir, log_dir, checkpoint_every = "auto", on_failure = "auto";
-  int keep = 2;
+  int keep = 2, spares = 0;
   double mtbf = 24 * 3600, timeout = 0;
   bool checkpoint_required = false, checkpoint_memory = false, resume = false, log_messages = false;
   std::vector<std::string> inject;

@@ -33,6 +33,7 @@
 #include "partition_stats.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
+#include "spares_option.hpp"
 
 namespace {
 
@@ -109,18 +110,23 @@ class Program final : public drivers::AlgorithmList {
   }
 
   void obtain_graphs() {
-    loaded_ = {};
+    LoadedGraphs before = std::exchange(loaded_, {});
+    if (o_.spares == 0) before = {};
     std::string saved;
     std::vector<GraphUser> users = drivers::graph_users(o_);
     if (o_.changes.any()) users.front().needs = pregel::kNeedsOfFollowing;
     const bool saves_graph = !o_.save_graph.empty() && !o_.changes.any() &&
-                             !core::all_reduce_value(world(), graph_is_saved_, core::Reduce::min);
+                             !core::all_reduce_value(world(), graph_is_saved_, core::Reduce::max);
     if (saves_graph) users.push_back(saved_graph());
     const pregel::Placement placement = job_.placement();
     const bool has_source = !o_.graph.empty() || !o_.generate.empty();
-    const auto on_disk = has_source ? limit_memory(o_, users) : nullptr; // until the graph is there and saved
+    // A graph that is in memory fits, and would count against the room for itself.
+    const bool has_fitted = o_.spares != 0 && !o_.is_memory_limited() &&
+                            core::all_reduce_value(world(), before.graphs.empty() ? 0 : 1, core::Reduce::max) != 0;
+    const auto on_disk = has_source && !has_fitted ? limit_memory(o_, users) : nullptr; // until the graph is saved
     const pregel::GraphSource source = drivers::graph_source_of(o_, o_.graph, o_.generate);
-    if (std::optional<LoadedGraphs> stored = stored_graphs(job_, std::span(users).first(steps_.size()), source)) {
+    if (std::optional<LoadedGraphs> stored =
+            stored_graphs(job_, std::span(users).first(steps_.size()), source, std::move(before))) {
       loaded_ = std::move(*stored);
       if (saves_graph && pregel::prepared_graph_in(world(), o_.save_graph) == o_.save_graph && world().rank() == 0)
         core::log_warning("warning: --save-graph is not written, as the graph comes from " + o_.checkpoint_dir);
@@ -230,6 +236,9 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   std::optional<PregelOptions> options = drivers::parse_pregel_options(world, argc, argv);
   if (!options) return core::ExitCode::success;
   std::vector<pregel::OptionWarning> warnings = drivers::check_pregel_options(*options);
+  drivers::check_spares(options->spares, world.size(), options->on_failure);
+  if (options->spares != 0 && options->dry_run)
+    throw InputError("--dry-run takes no --spares: start it on the ranks that would work");
   drivers::check_pregel_files(world, *options);
   std::ranges::move(drivers::option_warnings(*options, world.size()), std::back_inserter(warnings));
   for (const auto& [reason, consequence] : warnings)
@@ -242,7 +251,7 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
     algorithms.run(options->quiet);
   const std::string& unfinished = algorithms.unfinished();
   if (unfinished.empty()) return core::ExitCode::success;
-  if (world.rank() == 0) core::log_error(drivers::program_name() + ": " + unfinished);
+  if (session.world().rank() == 0) core::log_error(drivers::program_name() + ": " + unfinished);
   return drivers::kUnfinished;
 }
 

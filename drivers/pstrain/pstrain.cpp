@@ -39,6 +39,7 @@
 #include "ps/models/model.hpp"
 #include "ps/trainer.hpp"
 #include "ps/training/model_file.hpp"
+#include "spares_option.hpp"
 
 namespace {
 
@@ -69,9 +70,7 @@ struct Data {
 
 /// Bytes that this rank's rows may take. Collective.
 std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& o) {
-  const std::vector<int> nodes = core::nodes_of_ranks(comm);
-  const auto ranks_here =
-      static_cast<std::uint64_t>(std::ranges::count(nodes, nodes[static_cast<std::size_t>(comm.rank())]));
+  const auto ranks_here = static_cast<std::uint64_t>(core::ranks_on_this_node(comm));
   if (o.memory_limit) return *o.memory_limit / ranks_here;
   return std::min(core::available_bytes() / ranks_here, core::address_space_left()) / 2;
 }
@@ -237,7 +236,11 @@ class Training {
   Training(core::Session& session, PstrainOptions options, std::string command_line)
       : o_(std::move(options)),
         command_line_(std::move(command_line)),
-        job_(session, drivers::roles_of(o_, session.world().size()), o_.job) {}
+        job_(session, drivers::roles_of(o_, session.world().size() - o_.job.spares), o_.job) {
+    if (o_.job.spares == 0 || !o_.monitor.port) return;
+    const int working = session.world().size() - o_.job.spares;
+    serve_view(session.world(), drivers::roles_of(o_, working), working); // a spare may have to take it over
+  }
 
   void run() {
     job_.run([this](const core::Communicator& comm, const ps::Roles& roles) { attempt(comm, roles); });
@@ -275,12 +278,16 @@ class Training {
     return {o_.model, data.shape, o_.l2, o_.hidden, o_.encoder};
   }
 
+  void serve_view(const core::Communicator& comm, const ps::Roles& roles, int ranks) {
+    o_.training.observer = nullptr;
+    view_.emplace(o_, roles, ranks).serve(comm, o_.quiet);
+    o_.training.observer = &*view_;
+  }
+
   void open_view(const core::Communicator& comm, const ps::Roles& roles) {
     if (core::all_reduce_value(comm, o_.training.observer != nullptr ? 1 : 0, core::Reduce::min) == 0) {
-      o_.training.observer = nullptr;
-      view_.emplace(o_, roles, comm.size()).serve(comm, o_.quiet);
-      o_.training.observer = &*view_;
-    } else {
+      serve_view(comm, roles, comm.size());
+    } else if (job_.is_recovering()) {
       view_->shrink(roles, comm.size());
       if (comm.rank() == 0) view_->take_over();
     }
@@ -468,7 +475,8 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   const core::Communicator& world = session.world();
   std::optional<PstrainOptions> options = drivers::parse_pstrain_options(world, argc, argv);
   if (!options) return core::ExitCode::success;
-  drivers::complete_pstrain_options(*options, world.size());
+  drivers::check_spares(options->job.spares, world.size(), options->on_failure);
+  drivers::complete_pstrain_options(*options, world.size() - options->job.spares);
   drivers::check_pstrain_files(world, *options);
   drivers::take_standard_input(world, options->data);
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);

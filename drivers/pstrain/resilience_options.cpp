@@ -8,6 +8,7 @@
 #include "core/mpi/fault_tolerance.hpp"
 #include "options.hpp"
 #include "ps/compression/compressor.hpp"
+#include "spares_option.hpp"
 
 namespace drivers {
 namespace {
@@ -42,6 +43,7 @@ void add_failure_options(OptionTable& add, PstrainOptions& o) {
       "when a rank dies, continue on the others (shrink, which needs `mpirun --with-ft ulfm`) or abort; auto shrinks "
       "if MPI supports it",
       {.choices = {"auto", "shrink", "abort"}});
+  add("spares", o.job.spares, kSparesHelp, {.most = 1000000});
   add("timeout", o.timeout,
       "kill a rank that is stopped, or computes one gradient, for this many seconds; 0 disables the limit",
       {.placeholder = "SECONDS", .most = 1e9});

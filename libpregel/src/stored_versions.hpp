@@ -23,6 +23,7 @@ struct StoredKind {
 
 /// Its options, its graph and the engine's part of its states. 3 adds negative ids.
 inline constexpr StoredKind kStoredJob{"job", 3};
+inline constexpr StoredKind kStoredLayout{"layout", 1}; ///< of a job's graph, which is built anew for any other version
 inline constexpr StoredKind kStoredSnapshot{"snapshot", 2};
 inline constexpr StoredKind kStoredStep{"finished step", 1};
 inline constexpr StoredKind kStoredLog{"message log", 1};

@@ -105,7 +105,7 @@ FILE_KEYWORDS = [*_of_groups("Input", without=("graph", "generate", "save_graph"
                                                "layout")), "partition", "threads", "memory_limit"]
 JOB_KEYWORDS = ["max_supersteps", "threads", "progress", "metrics", "timeline", "straggler",
                 *(keyword for keyword in OPTIONS if keyword.startswith("monitor")),
-                *_of_groups("Distribution", "Faults", without=("partition",))]
+                *_of_groups("Distribution", "Faults", without=("partition", "spares"))]
 RUN_KEYWORDS = ["combiner", "layout", "output", "raw_names", "trace", "trace_vertices", "memory_limit", *JOB_KEYWORDS,
                 *_of_groups("Mode", "Change", without=("temperature",))]
 

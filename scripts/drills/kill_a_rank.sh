@@ -9,6 +9,7 @@
 #                        other's memory; supervise starts the job again on fewer ranks (default all, one after the other)
 #   --times N            kills (5), each of a new job; a fifth of them hit rank 0
 #   --victims N          at once, or each up to half a second after the one before; at least one rank must be left (1)
+#   --spares N           so many of the ranks are spares, which may be victims too (0); not for a relaunch
 #   --ranks P            ranks of the job (4)
 #   --algorithm A        pagerank, wcc or any other; a source is vertex 0 (pagerank)
 #   --graph SPEC         a generator's spec or a file (kron:scale=16)

@@ -11,6 +11,7 @@
 #   --victim any|worker|server  (any); servers have one replica when they are the victims
 #   --freeze                    kill -STOP, and --timeout 1 for the job
 #   --times N                   blows for each strategy (5)
+#   --spares N                  so many of the ranks are spares (0); not for a relaunch
 #   --options="OPTION…"         further options of pstrain
 #   --ranks (4), --checkpoint-every (100), --seed, --limit, --keep: as for kill_a_rank.sh
 set -euo pipefail

@@ -49,6 +49,7 @@ if [ "$only" = no ]; then
   drill table7.sh --recovery in-place
   drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 3
   drill kill_a_rank.sh "${small[@]}" --recovery memory --times 2
+  drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 2 --spares 1
   drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 2 --checkpoint-every 20 --options="--log-messages --hub-threshold 500"
   drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 1 --algorithm msf --checkpoint-every 3 --options="--variant contraction"
   drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 2 --mode async

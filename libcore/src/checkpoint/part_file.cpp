@@ -140,11 +140,14 @@ void require_within_file(const PartRecord& record, const std::string& path) {
     }
 }
 
-void require_distinct_names(const Part& tables) {
+const Part& with_distinct_names(const Part& tables) {
+  for (const Table& table : tables)
+    if (table.name().empty()) throw Error("a table of a checkpoint has no name");
   for (std::size_t i = 0; i < tables.size(); ++i)
     for (std::size_t j = 0; j < i; ++j)
       if (tables[i].name() == tables[j].name())
         throw Error(fmt::format("two tables of a checkpoint are called '{}'", tables[i].name()));
+  return tables;
 }
 
 } // namespace
@@ -182,31 +185,33 @@ hdf5::Datatype hdf5_type(const ElementType& type) {
   return hdf5::own<hdf5::Datatype>(H5Tcreate(H5T_OPAQUE, type.bytes), "create a type");
 }
 
-PartRecord write_part(const std::string& directory, int part, const Part& tables) {
-  for (const Table& table : tables)
-    if (table.name().empty()) throw Error("a table of a checkpoint has no name");
-  require_distinct_names(tables);
-  PartRecord record{part_name(part), 0, 0, {}};
-  const std::string path = directory + '/' + record.file;
-  NewFile file(path);
+PartWriter::PartWriter(std::string directory, int part, const Part& tables)
+    : directory_(std::move(directory)),
+      tables_(with_distinct_names(tables)),
+      record_{part_name(part), 0, 0, {}},
+      file_(directory_ + '/' + record_.file) {
+  const std::string path = directory_ + '/' + record_.file;
   about_to_write(path);
   try {
-    record.tables = lay_out(file.temporary_path(), tables);
+    record_.tables = lay_out(file_.temporary_path(), tables);
   } catch (const hdf5::Hdf5Error& error) {
     throw Error(fmt::format("cannot write {}: {}", path, error.reason())); // not the temporary name
   }
-  for (std::size_t i = 0; i < tables.size(); ++i)
-    for (std::size_t j = 0; j < tables[i].columns().size(); ++j) {
-      const Column& column = tables[i].columns()[j];
-      ColumnRecord& entry = record.tables[i].columns[j];
-      write_dataset(file, column.data, entry.values);
-      if (column.is_list) write_dataset(file, std::as_bytes(std::span(column.counts)), entry.counts);
+}
+
+PartRecord PartWriter::write() {
+  for (std::size_t i = 0; i < tables_.size(); ++i)
+    for (std::size_t j = 0; j < tables_[i].columns().size(); ++j) {
+      const Column& column = tables_[i].columns()[j];
+      ColumnRecord& entry = record_.tables[i].columns[j];
+      write_dataset(file_, column.data, entry.values);
+      if (column.is_list) write_dataset(file_, std::as_bytes(std::span(column.counts)), entry.counts);
     }
-  record.bytes = file.size();
-  record.structure = structure_checksum(file, record);
-  file.commit();
-  sync_directory(directory);
-  return record;
+  record_.bytes = file_.size();
+  record_.structure = structure_checksum(file_, record_);
+  file_.commit();
+  sync_directory(directory_);
+  return record_;
 }
 
 struct StoredPart::File {

@@ -11,6 +11,7 @@
 
 #include "core/checkpoint/table.hpp"
 #include "core/files/hdf5.hpp"
+#include "new_file.hpp"
 #include "record.hpp"
 
 namespace core::checkpoint {
@@ -21,7 +22,19 @@ namespace core::checkpoint {
 /// HDF5's type for elements; opaque ones are HDF5's opaque bytes.
 [[nodiscard]] hdf5::Datatype hdf5_type(const ElementType& type);
 
-/// Writes `tables` into `directory` as part number `part`, synced and under its final name. Throws core::Error.
-[[nodiscard]] PartRecord write_part(const std::string& directory, int part, const Part& tables);
+/// Writes `tables`, which must outlive it, into `directory` as part number `part`. Members throw core::Error.
+class PartWriter {
+ public:
+  /// Does all that needs HDF5.
+  PartWriter(std::string directory, int part, const Part& tables);
+  /// Returns when the file is synced and has its final name. Once, on any thread.
+  [[nodiscard]] PartRecord write();
+
+ private:
+  std::string directory_;
+  const Part& tables_;
+  PartRecord record_;
+  NewFile file_;
+};
 
 } // namespace core::checkpoint

@@ -66,6 +66,21 @@ std::map<int, Bytes> pass_on(const Communicator& comm, const Bytes& block) {
   return blocks;
 }
 
+/// Sends each of `blocks` to the rank that is its key, and returns the one for this rank, if any. Collective.
+Bytes hand_over(const Communicator& comm, const std::map<int, const Bytes*>& blocks) {
+  std::vector<std::size_t> counts(static_cast<std::size_t>(comm.size()));
+  Bytes sent;
+  for (const auto& [rank, block] : blocks) {
+    counts[static_cast<std::size_t>(rank)] = block->size();
+    sent.insert(sent.end(), block->begin(), block->end());
+  }
+  ExchangeCounts exchange;
+  exchange.update(comm, counts);
+  Bytes received(exchange.receive_total);
+  all_to_all_varying(comm, sent.data(), received.data(), exchange);
+  return received;
+}
+
 } // namespace
 
 void PartnerMemory::save(const Communicator& comm, std::uint64_t world, std::uint64_t number, const Part& mine,
@@ -111,10 +126,18 @@ std::optional<PartnerMemory::Restored> PartnerMemory::restore(const Communicator
   const std::string meta = broadcast_string(comm, restored.meta.dump(), givers.begin()->second.holder);
   restored.meta = nlohmann::json::parse(meta);
   const TableFilter wanted = choose ? choose(restored.number, restored.meta) : nullptr;
+  const auto take = [&](int rank, const Bytes& packed) {
+    restored.parts.push_back(unpack(packed, [&](std::string_view table) { return !wanted || wanted(rank, table); }));
+  };
+  const bool keeps_places = std::ssize(givers) == comm.size(); // spares have taken those of the dead
+  std::map<int, const Bytes*> for_others;
   for (const Block* const block : given) {
-    const auto is_wanted = [&](std::string_view table) { return !wanted || wanted(block->rank, table); };
-    restored.parts.push_back(unpack(block->packed, is_wanted));
+    if (keeps_places && block->rank != comm.rank())
+      for_others[block->rank] = &block->packed;
+    else
+      take(block->rank, block->packed);
   }
+  if (const Bytes mine = keeps_places ? hand_over(comm, for_others) : Bytes(); !mine.empty()) take(comm.rank(), mine);
   return restored;
 }
 

@@ -3,6 +3,8 @@
 #include "core/checkpoint/store.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <future>
 #include <iterator>
 #include <utility>
 
@@ -23,7 +25,7 @@
 namespace core::checkpoint {
 namespace {
 
-/// The records of all ranks' parts as text, on every rank. Collective.
+/// The records of all ranks' parts as text, on rank 0. Collective.
 struct GatheredRecords {
   std::vector<char> text;
   std::vector<std::size_t> lengths;
@@ -32,7 +34,7 @@ struct GatheredRecords {
 GatheredRecords gather_records(const Communicator& comm, const PartRecord& mine) {
   const std::string text = nlohmann::json(mine).dump();
   GatheredRecords gathered;
-  gathered.text = all_gather_varying(comm, std::span(text.data(), text.size()), &gathered.lengths);
+  gathered.text = gather_varying(comm, std::span(text.data(), text.size()), 0, &gathered.lengths);
   return gathered;
 }
 
@@ -187,7 +189,93 @@ void discard(const Communicator& comm, const StoreLayout& layout, std::uint64_t 
   barrier(comm);
 }
 
+/// The first step of a write. Collective.
+void prepare_write(const Communicator& comm, const StoreLayout& layout, std::uint64_t number,
+                   const nlohmann::json& meta) {
+  agree(comm, [&] {
+    if (comm.rank() != 0) return;
+    require_storable(meta);
+    layout.prepare(number);
+  });
+}
+
+/// A later step: the directory is this write's own, and goes if `step` fails on all ranks. Collective.
+void discard_on_error(const Communicator& comm, const StoreLayout& layout, std::uint64_t number,
+                      const std::function<void()>& step) {
+  try {
+    step();
+  } catch (const MpiError&) {
+    throw; // a peer is gone: there is no rank to clean up with
+  } catch (const Error&) {
+    discard(comm, layout, number);
+    throw;
+  }
+}
+
+/// The other steps; write_part() is local. Returns the bytes of all files on rank 0. Collective.
+std::uint64_t complete_write(const Communicator& comm, const StoreLayout& layout, std::uint64_t number,
+                             const nlohmann::json& meta, int keep, const WriteHooks& hooks,
+                             const std::function<PartRecord()>& write_part) {
+  std::uint64_t bytes = 0;
+  discard_on_error(comm, layout, number, [&] {
+    const PartRecord record = agree(comm, [&] {
+      PartRecord written = write_part();
+      if (hooks.part_written) hooks.part_written();
+      return written;
+    });
+    const GatheredRecords records = gather_records(comm, record);
+    agree(comm, [&] {
+      if (comm.rank() == 0) bytes = commit(layout, {number, meta, parse(records)});
+    });
+  });
+  prune(comm, layout, number, keep);
+  return bytes;
+}
+
 } // namespace
+
+struct BackgroundWrite::State {
+  const Communicator& comm;
+  StoreLayout layout;
+  int keep;
+  std::uint64_t number;
+  Part mine;
+  nlohmann::json meta;
+  Stopwatch watch{};
+  std::future<PartRecord> written{}; // last, as its destructor waits for the thread
+};
+
+BackgroundWrite::BackgroundWrite(const Store& store, const Communicator& comm, std::uint64_t number, Part mine,
+                                 nlohmann::json meta)
+    : state_(new State{comm, StoreLayout(store.directory_, store.prefix_), store.keep_, number, std::move(mine),
+                       std::move(meta)}) {
+  State& state = *state_;
+  prepare_write(comm, state.layout, number, state.meta);
+  discard_on_error(comm, state.layout, number, [&] {
+    const auto writer = agree(
+        comm, [&] { return std::make_shared<PartWriter>(state.layout.directory_of(number), comm.rank(), state.mine); });
+    // Without a thread to be had, commit() writes.
+    state.written = std::async(std::launch::async | std::launch::deferred, [writer] { return writer->write(); });
+  });
+}
+
+BackgroundWrite::~BackgroundWrite() = default;
+
+std::uint64_t BackgroundWrite::number() const noexcept {
+  return state_->number;
+}
+
+bool BackgroundWrite::is_written() const {
+  const bool is_writing = state_->written.wait_for(std::chrono::seconds(0)) == std::future_status::timeout;
+  return all_reduce_value(state_->comm, is_writing ? 1 : 0, Reduce::max) == 0;
+}
+
+WriteReport BackgroundWrite::commit(const WriteHooks& hooks) {
+  State& s = *state_;
+  const std::uint64_t bytes =
+      complete_write(s.comm, s.layout, s.number, s.meta, s.keep, hooks, [&] { return s.written.get(); });
+  return broadcast_value(s.comm, WriteReport{bytes, s.watch.seconds()}, 0);
+}
 
 Store::Store(std::string directory, std::string prefix, int keep)
     : directory_(directory.empty() ? "." : std::move(directory)), prefix_(std::move(prefix)), keep_(keep) {
@@ -199,32 +287,11 @@ WriteReport Store::write(const Communicator& comm, std::uint64_t number, const P
                          const WriteHooks& hooks) const {
   const Stopwatch watch;
   const StoreLayout layout(directory_, prefix_);
-  const std::string directory = layout.directory_of(number);
-  WriteReport report;
-  agree(comm, [&] {
-    if (comm.rank() != 0) return;
-    require_storable(meta);
-    layout.prepare(number);
+  prepare_write(comm, layout, number, meta);
+  const std::uint64_t bytes = complete_write(comm, layout, number, meta, keep_, hooks, [&] {
+    return PartWriter(layout.directory_of(number), comm.rank(), mine).write();
   });
-  try { // only from here on is the directory this write's own
-    const PartRecord record = agree(comm, [&] {
-      PartRecord written = write_part(directory, comm.rank(), mine);
-      if (hooks.part_written) hooks.part_written();
-      return written;
-    });
-    const GatheredRecords records = gather_records(comm, record);
-    report.bytes = agree(comm, [&] {
-      return comm.rank() == 0 ? commit(layout, {number, meta, parse(records)}) : std::uint64_t{0};
-    });
-  } catch (const MpiError&) {
-    throw; // a peer is gone: there is no rank to clean up with
-  } catch (const Error&) {
-    discard(comm, layout, number);
-    throw;
-  }
-  prune(comm, layout, number, keep_);
-  report.seconds = watch.seconds();
-  return broadcast_value(comm, report, 0);
+  return broadcast_value(comm, WriteReport{bytes, watch.seconds()}, 0);
 }
 
 std::vector<std::uint64_t> Store::committed() const {

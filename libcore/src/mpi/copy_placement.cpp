@@ -98,6 +98,11 @@ std::vector<int> nodes_of_ranks(const Communicator& comm) {
   return nodes;
 }
 
+int ranks_on_this_node(const Communicator& comm) {
+  const std::vector<int> nodes = nodes_of_ranks(comm);
+  return static_cast<int>(std::ranges::count(nodes, nodes[static_cast<std::size_t>(comm.rank())]));
+}
+
 std::vector<std::vector<int>> place_copies(std::span<const int> nodes, std::span<const int> owners,
                                            std::size_t copies) {
   CopyPlacement placement(nodes, owners);

@@ -24,7 +24,8 @@ class CrashInCreation {
  private:
   static void report(int /*signal*/) {
     constexpr std::string_view kLine =
-        "error: MPI crashed while it made a communicator, probably because a rank died just then; start the job again\n";
+        "error: MPI crashed while it made a communicator, probably because a rank died just then; start the job "
+        "again\n";
     [[maybe_unused]] const auto written = write(STDERR_FILENO, kLine.data(), kLine.size());
     _exit(1);
   }

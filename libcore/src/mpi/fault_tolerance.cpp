@@ -69,6 +69,19 @@ void detail::revoke_all() noexcept {
   revoked_on_failure.clear();
 }
 
+void detail::revoke(const Communicator& comm) noexcept {
+  if (std::erase(revoked_on_failure, comm.native()) != 0) (void)MPIX_Comm_revoke(comm.native());
+}
+
+bool detail::has_dead_ranks(const Communicator& comm) noexcept {
+  MPI_Group dead = MPI_GROUP_NULL;
+  if (MPIX_Comm_get_failed(comm.native(), &dead) != MPI_SUCCESS) return true;
+  int count = 0;
+  MPI_Group_size(dead, &count);
+  if (dead != MPI_GROUP_EMPTY) MPI_Group_free(&dead);
+  return count != 0;
+}
+
 int agree_flags(const Communicator& comm, int flags) {
   const int code = MPIX_Comm_agree(comm.native(), &flags);
   // A failure that not all ranks have acknowledged is reported beside the flags, which are right.
@@ -92,6 +105,10 @@ bool survives_failures() noexcept {
   return false;
 }
 void detail::revoke_all() noexcept {}
+void detail::revoke(const Communicator&) noexcept {}
+bool detail::has_dead_ranks(const Communicator&) noexcept {
+  return false;
+}
 int agree_flags(const Communicator&, int) {
   throw Error("this MPI cannot agree after a failure");
 }

@@ -139,10 +139,10 @@ void index_slots(std::vector<GlobalId> slot_ids, DistributedGraph& graph) {
 }
 
 /// The plan as far as it is this rank's affair.
-void fill_plan(const StoredPart& part, DistributedGraph& graph) {
-  const auto offsets_of = [&](const char* column, std::size_t total) {
+void fill_plan(SavedSlots& saved, DistributedGraph& graph) {
+  const auto offsets_of = [&](std::span<const std::uint64_t> counts, std::size_t total) {
     std::vector<std::size_t> offsets{0};
-    for (const std::uint64_t count : part.read<std::uint64_t>("peers", column)) {
+    for (const std::uint64_t count : counts) {
       require(count <= total - offsets.back(), "what ranks send each other");
       offsets.push_back(offsets.back() + count);
     }
@@ -151,11 +151,11 @@ void fill_plan(const StoredPart& part, DistributedGraph& graph) {
     return offsets;
   };
   ExchangePlan& plan = graph.plan;
-  plan.send_vertices = part.read<LocalId>("sent", "vertex");
+  plan.send_vertices = std::move(saved.sent_vertices);
   const std::span<const LocalId> sent = plan.send_vertices;
   require(sent.empty() || index(std::ranges::max(sent)) < graph.local_count, "a sent vertex");
-  plan.send_offsets = offsets_of("sent", sent.size());
-  plan.receive_offsets = offsets_of("received", graph.slot_count() - graph.local_count);
+  plan.send_offsets = offsets_of(saved.sent, sent.size());
+  plan.receive_offsets = offsets_of(saved.received, graph.slot_count() - graph.local_count);
   fill_mirrors_of(plan, graph.local_count);
 }
 
@@ -216,20 +216,8 @@ void refuse_arrays(const std::string& why) {
   throw GraphError("the arrays of the prepared graph contradict each other: " + why);
 }
 
-Part arrays_of(const DistributedGraph& graph, const NameDirectory* names, SavedWeights weights) {
-  Part part;
+void add_slot_tables(const DistributedGraph& graph, Part& part) {
   part.push_back(table_of("slots", "id", std::span<const GlobalId>(graph.slot_ids)));
-  part.push_back(table_of("vertices", "out_degree", std::span<const std::uint32_t>(graph.out_degrees)));
-  part.push_back(table_of("in_arcs", graph.in_arcs, weights));
-  part.push_back(table_of("arcs_from_slot", graph.arcs_from_slot, weights));
-  if (graph.segments.built()) {
-    part.push_back(table_of("segment_bounds", "vertex", std::span<const std::uint32_t>(graph.segments.bounds)));
-    part.push_back(table_of("segment_tiles", "first", std::span<const std::uint64_t>(graph.segments.first_tile)));
-    part.push_back(table_of("segment_runs", graph.segments.runs, SavedWeights::none));
-    part.push_back(table_of("segment_senders", graph.segments.senders, SavedWeights::none));
-    part.push_back(table_of("segment_arcs", graph.segments.arcs, weights));
-    if (graph.segments.any_order) part.emplace_back("segments_in_any_order", 0).add<std::uint8_t>("none", {});
-  }
   const ExchangePlan& plan = graph.plan;
   part.push_back(table_of("sent", "vertex", std::span<const LocalId>(plan.send_vertices)));
   std::vector<std::uint64_t> sent, received;
@@ -241,6 +229,22 @@ Part arrays_of(const DistributedGraph& graph, const NameDirectory* names, SavedW
   peers.add<std::uint64_t>("sent", sent);
   peers.add<std::uint64_t>("received", received);
   part.push_back(std::move(peers));
+}
+
+Part arrays_of(const DistributedGraph& graph, const NameDirectory* names, SavedWeights weights) {
+  Part part;
+  add_slot_tables(graph, part);
+  part.push_back(table_of("vertices", "out_degree", std::span<const std::uint32_t>(graph.out_degrees)));
+  part.push_back(table_of("in_arcs", graph.in_arcs, weights));
+  part.push_back(table_of("arcs_from_slot", graph.arcs_from_slot, weights));
+  if (graph.segments.built()) {
+    part.push_back(table_of("segment_bounds", "vertex", std::span<const std::uint32_t>(graph.segments.bounds)));
+    part.push_back(table_of("segment_tiles", "first", std::span<const std::uint64_t>(graph.segments.first_tile)));
+    part.push_back(table_of("segment_runs", graph.segments.runs, SavedWeights::none));
+    part.push_back(table_of("segment_senders", graph.segments.senders, SavedWeights::none));
+    part.push_back(table_of("segment_arcs", graph.segments.arcs, weights));
+    if (graph.segments.any_order) part.emplace_back("segments_in_any_order", 0).add<std::uint8_t>("none", {});
+  }
   if (names != nullptr) part.push_back(save_names(*names));
   return part;
 }
@@ -265,16 +269,21 @@ std::uint64_t fingerprint_without_weights(const DistributedGraph& graph) {
   return sum;
 }
 
+void take_slots(SavedSlots saved, DistributedGraph& graph) {
+  require(saved.out_degrees.size() <= saved.ids.size(), "more vertices than slots");
+  graph.local_count = static_cast<std::uint32_t>(saved.out_degrees.size());
+  graph.out_degrees.assign(saved.out_degrees.begin(), saved.out_degrees.end());
+  index_slots(std::move(saved.ids), graph);
+  fill_plan(saved, graph);
+  require_owners(graph);
+}
+
 void read_arrays(const StoredPart& part, const GraphNeeds& needs, ArcLayout layout, core::ThreadTeam& team,
                  DistributedGraph& graph) {
-  const auto out_degrees = part.read<std::uint32_t>("vertices", "out_degree");
-  std::vector<GlobalId> ids = part.read<GlobalId>("slots", "id");
-  require(out_degrees.size() <= ids.size(), "more vertices than slots");
-  graph.local_count = static_cast<std::uint32_t>(out_degrees.size());
-  graph.out_degrees.assign(out_degrees.begin(), out_degrees.end());
-  index_slots(std::move(ids), graph);
-  fill_plan(part, graph);
-  require_owners(graph);
+  take_slots({part.read<GlobalId>("slots", "id"), part.read<std::uint32_t>("vertices", "out_degree"),
+              part.read<LocalId>("sent", "vertex"), part.read<std::uint64_t>("peers", "sent"),
+              part.read<std::uint64_t>("peers", "received")},
+             graph);
   graph.in_arcs = rows_from<Slot>(part, "in_arcs", graph.slot_count(), needs.weights, team, true);
   require(graph.in_arcs.offsets.size() == graph.local_count + std::size_t{1}, "a row for each vertex");
   if (needs.push) {

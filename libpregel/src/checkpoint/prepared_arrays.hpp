@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "core/checkpoint/store.hpp"
 #include "core/threads/thread_team.hpp"
@@ -19,6 +20,8 @@ enum class SavedWeights { none, floats, doubles };
 /// The members of `graph` that take long to be made from the others. `names` may be null. Local.
 [[nodiscard]] core::checkpoint::Part arrays_of(const DistributedGraph& graph, const NameDirectory* names,
                                                SavedWeights weights);
+/// Adds the tables "slots", "sent" and "peers": the order of the slots, and the exchange plan. Local.
+void add_slot_tables(const DistributedGraph& graph, core::checkpoint::Part& part);
 /// Whether this rank's vertices have loops or repeated arcs in. Local.
 [[nodiscard]] bool has_loops_or_repeats(const DistributedGraph& graph);
 /// What build_graph() makes of the same graph without weights. Local: this rank's share of the sum.
@@ -28,6 +31,16 @@ enum class SavedWeights { none, floats, doubles };
 
 /// Throws that error. Local.
 [[noreturn]] void refuse_arrays(const std::string& why);
+
+/// The columns of add_slot_tables(), and the degrees of the local vertices.
+struct SavedSlots {
+  std::vector<GlobalId> ids;
+  std::vector<std::uint32_t> out_degrees;
+  std::vector<LocalId> sent_vertices;
+  std::vector<std::uint64_t> sent, received; ///< by rank
+};
+/// Fills all of this rank's part of `graph` but the arcs. Local.
+void take_slots(SavedSlots saved, DistributedGraph& graph);
 
 /// Fills this rank's part of `graph`, whose members that describe the whole graph are set. Local.
 void read_arrays(const core::checkpoint::StoredPart& part, const GraphNeeds& needs, ArcLayout layout,

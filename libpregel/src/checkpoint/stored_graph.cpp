@@ -14,6 +14,7 @@
 #include "pregel/error.hpp"
 #include "pregel/graph/cells.hpp"
 #include "pregel/input/graph_input.hpp"
+#include "stored_layout.hpp"
 
 namespace pregel {
 namespace {
@@ -188,14 +189,20 @@ nlohmann::json describe_graph(const LoadedGraph& loaded) {
   return description;
 }
 
-LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part>& parts,
-                          const nlohmann::json& description, GraphNeeds needs, const Placement& placement,
-                          core::ThreadTeam& team) {
-  const core::Stopwatch watch;
+LoadedGraph described_graph(const core::Communicator& comm, const std::vector<Part>& parts,
+                            const nlohmann::json& description) {
   LoadedGraph loaded;
   loaded.description = description.at("description").get<std::string>();
   if (description.at("named").get<bool>()) loaded.names = load_names(comm, parts, name_order_in(description));
   loaded.id_type = description.value("id_type", "");
+  return loaded;
+}
+
+LoadedGraph rebuild_graph(const core::Communicator& comm, const std::vector<Part>& parts,
+                          const nlohmann::json& description, GraphNeeds needs, const Placement& placement,
+                          core::ThreadTeam& team) {
+  const core::Stopwatch watch;
+  LoadedGraph loaded = described_graph(comm, parts, description);
   BuildOptions build;
   build.directed = true; // arcs as they are stored; the graph may still be called undirected, below
   placement.apply_to(build);

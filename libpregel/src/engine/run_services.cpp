@@ -52,12 +52,14 @@ void RunServices::begin() {
   run_time.lap();
 }
 
-void RunServices::save(std::uint64_t superstep, bool stopping, const std::function<void(EngineState&)>& fill) {
+void RunServices::save(std::uint64_t superstep, bool stopping, const std::function<void(EngineState&)>& fill,
+                       bool in_background) {
   EngineState state{superstep, {}, {{"superstep", superstep}, {"seconds", report.run_seconds + run_time.seconds()}}};
   core::agree(*graph.comm, [&] {
     fill(state);
     save_report(report, graph.comm->rank() == 0, state);
   });
+  if (in_background && !stopping) return options.checkpointer->begin_saving(graph, std::move(state));
   const bool saved = options.checkpointer->save(graph, std::move(state));
   if (!stopping) return;
   const std::string where =

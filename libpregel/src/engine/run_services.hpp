@@ -36,7 +36,9 @@ struct RunServices {
   [[nodiscard]] std::optional<EngineState> resume();
   void begin();
   /// Saves what `fill`, which is local, puts into the state. If `stopping`, throws the error that ends the job.
-  void save(std::uint64_t superstep, bool stopping, const std::function<void(EngineState&)>& fill);
+  /// `in_background`: the caller sees to Checkpointer::finish_saving().
+  void save(std::uint64_t superstep, bool stopping, const std::function<void(EngineState&)>& fill,
+            bool in_background = false);
   void close_superstep(const SuperstepReport& row);
   /// Local.
   void show_progress();

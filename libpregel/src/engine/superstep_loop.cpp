@@ -52,6 +52,11 @@ struct ByteCount final : core::TrafficObserver {
   std::uint64_t& total;
 };
 
+void finish_saving(Checkpointer& checkpointer, bool wait, RunReport& report) {
+  const core::Stopwatch watch;
+  if (checkpointer.finish_saving(wait)) report.checkpoint_seconds += watch.seconds();
+}
+
 RunOptions with_deprecated_members(RunOptions options) {
   if (RunObserver* const spectator = std::exchange(options.spectator, nullptr)) {
     options.observers.push_back(spectator);
@@ -277,6 +282,7 @@ void SuperstepLoop::close_superstep() {
 
 RunReport SuperstepLoop::end_run() {
   const core::ObservedCall reporting;
+  if (options_.checkpointer != nullptr) finish_saving(*options_.checkpointer, true, report_);
   services_->end();
   fill_known_deliveries();
   return std::move(report_);
@@ -352,16 +358,18 @@ void SuperstepLoop::restore() {
 void SuperstepLoop::save_if_due() {
   if (options_.checkpointer == nullptr || replaying()) return;
   const bool stopping = std::exchange(stop_agreed_, false);
+  finish_saving(*options_.checkpointer, false, report_);
   if (!options_.checkpointer->due(superstep_) && !stopping) return;
   phase_time_.lap();
   begin_phase(Phase::checkpoint);
-  services_->save(superstep_, stopping, [&](EngineState& state) {
+  const auto fill = [&](EngineState& state) {
     state.tables = save_tables();
     const std::string program = save_program();
     state.shared["program"] = std::vector<std::uint8_t>(program.begin(), program.end());
     state.shared.update({{"sums", sums_}, {"maxima", maxima_}});
     if (waiting_vertices_ != nullptr) state.shared["bucket"] = open_bucket_;
-  });
+  };
+  services_->save(superstep_, stopping, fill, true);
   report_.checkpoint_seconds += end_phase(Phase::checkpoint);
 }
 

@@ -10,6 +10,7 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "finished_step.hpp"
+#include "partition/description.hpp"
 #include "pregel/error.hpp"
 #include "run_watch.hpp"
 #include "stored_versions.hpp"
@@ -68,6 +69,13 @@ void Job::run(const std::function<void()>& attempt, const std::function<void()>&
     core::log_warning("warning: " + core::option_name("checkpoint-memory") +
                       " is of no use: this MPI ends a job whose rank has died");
   accept_stop_requests();
+  const auto lost = [this](const core::RankFailure& failure) { survive(failure); };
+  if (options_.spares != 0) {
+    const int working = world().size() - options_.spares;
+    session_.until_completed([&] { prepare_once(prepare); }, lost); // spares take part
+    session_.keep_spares(working, lost);
+    for (JobCheckpoints& each : checkpoints_) each.expect_spares();
+  }
   if (options_.silence_limit > 0) watch_->limit_silence(options_.silence_limit, session_.first_rank());
   session_.until_completed(
       [&] {
@@ -76,7 +84,7 @@ void Job::run(const std::function<void()>& attempt, const std::function<void()>&
         checkpoints_[step_].discard_logs();
         checkpoints_.front().complete(world());
       },
-      [this](const core::RankFailure& failure) { survive(failure); });
+      lost);
 }
 
 /// A signal that comes while the graph is loaded counts after the first superstep; one of an earlier attempt still does.
@@ -86,15 +94,37 @@ void Job::accept_stop_requests() {
 
 void Job::begin_attempt(const std::function<void()>& prepare) {
   accept_stop_requests(); // the attempt before may have come as far as stop_at_once()
+  brief_newcomers();
   recoveries_.begin_attempt(world());
   step_ = 0;
   for (JobCheckpoints& each : checkpoints_) each.begin_attempt(world(), attempts_);
-  if (core::all_reduce_value(world(), prepared_ ? 1 : 0, core::Reduce::min) == 0) {
-    if (prepare) prepare();
-    for (JobCheckpoints& each : checkpoints_) each.prepare(world());
-    prepared_ = true;
-  }
+  prepare_once(prepare);
   watch_->at_next_superstep([this] { supersteps_begin(); });
+}
+
+void Job::prepare_once(const std::function<void()>& prepare) {
+  if (core::all_reduce_value(world(), prepared_ ? 1 : 0, core::Reduce::min) != 0) return;
+  if (prepare) prepare();
+  for (JobCheckpoints& each : checkpoints_) each.prepare(world());
+  prepared_ = true;
+}
+
+void Job::brief_newcomers() {
+  const auto tell = [this] {
+    nlohmann::json briefing = {{"recoveries", recoveries_.briefing()}};
+    if (partitioner_) briefing["partition"] = describe_partitioner(*partitioner_);
+    if (resumed_from_) briefing["resumed_from"] = *resumed_from_;
+    for (const JobCheckpoints& each : checkpoints_) briefing["checkpoints"].push_back(each.briefing());
+    return briefing.dump();
+  };
+  session_.brief_newcomers(tell, [this](const std::string& text) {
+    const nlohmann::json briefing = nlohmann::json::parse(text);
+    recoveries_.take_briefing(briefing.at("recoveries"));
+    if (briefing.contains("partition")) partitioner_ = described_partitioner(briefing["partition"], world().size());
+    if (briefing.contains("resumed_from")) resumed_from_ = briefing["resumed_from"].get<std::uint64_t>();
+    for (std::size_t i = 0; i < checkpoints_.size(); ++i)
+      checkpoints_[i].take_briefing(briefing.at("checkpoints").at(i));
+  });
 }
 
 /// Ranks have died. Local.
@@ -109,7 +139,7 @@ void Job::survive(const core::RankFailure& failure) {
   }
   recoveries_.lost(failure, watch_->superstep(), watch_->waiting_seconds());
   for (RunObserver* const observer : observers_) observer->ranks_lost(failure, watch_->superstep());
-  if (partitioner_) partitioner_ = partitioner_->without(failure.ranks);
+  if (partitioner_ && !failure.ranks.empty()) partitioner_ = partitioner_->without(failure.ranks);
   ++attempts_;
 }
 
@@ -137,7 +167,8 @@ std::optional<LoadedGraph> Job::stored_graph(const GraphNeeds& needs, const Grap
       0, [&](const auto&) { return needs; }, source);
 }
 
-std::optional<LoadedGraph> Job::stored_graph(std::size_t step, const NeedsOfSteps& needs, const GraphSource& source) {
+std::optional<LoadedGraph> Job::stored_graph(std::size_t step, const NeedsOfSteps& needs, const GraphSource& source,
+                                             DistributedGraph* kept) {
   if (!saves()) return std::nullopt;
   Placement wanted = placement();
   try {
@@ -148,7 +179,7 @@ std::optional<LoadedGraph> Job::stored_graph(std::size_t step, const NeedsOfStep
     if (world().rank() == 0) core::log_warning(fmt::format("warning: the saved partition is lost: {}", error.what()));
   }
   for (const JobCheckpoints& each : checkpoints_) each.place_lost_vertices(wanted);
-  std::optional<LoadedGraph> stored = checkpoints_.at(step).load_shared_graph(needs, wanted, team_);
+  std::optional<LoadedGraph> stored = checkpoints_.at(step).load_shared_graph(needs, wanted, team_, kept);
   if (stored && !options_.later_steps.empty()) partitioner_ = stored->graph.partitioner; // one owner in all graphs
   return stored;
 }

@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "checkpoint/stored_layout.hpp"
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/clock.hpp"
@@ -17,8 +18,10 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/simulation.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/disk_memory.hpp"
 #include "exchange/moving_rows.hpp"
 #include "job/migrations.hpp"
 #include "job_identity.hpp"
@@ -126,7 +129,8 @@ void JobCheckpoints::complete(const core::Communicator& comm) const {
 void JobCheckpoints::begin_attempt(const core::Communicator& comm, std::uint64_t attempt) {
   comm_ = &comm;
   attempt_ = attempt;
-  graph_is_damaged_ = false;
+  writing_.reset();
+  graph_is_damaged_ = graph_was_rebuilt_ = false;
   on_disk_.reset();
   restored_from_.reset();
   new_log_due_ = 0;
@@ -151,17 +155,31 @@ std::optional<LoadedGraph> JobCheckpoints::load_graph(GraphNeeds needs, const Pl
 }
 
 std::optional<LoadedGraph> JobCheckpoints::load_shared_graph(const NeedsOfSteps& needs, const Placement& placement,
-                                                             core::ThreadTeam& team) {
+                                                             core::ThreadTeam& team, DistributedGraph* kept) {
+  const auto needs_in = [&](const nlohmann::json& meta) {
+    return needs(meta.value("steps", std::vector<std::size_t>{0}));
+  };
+  bool fits = false;
+  const auto choose = [&](std::uint64_t, const nlohmann::json& meta) -> core::checkpoint::TableFilter {
+    const bool is_own = meta.contains("job") && !difference_to_job(meta); // else its steps mean nothing here
+    fits = is_own && layout_fits(*comm_, meta, needs_in(meta), placement);
+    if (kept != nullptr && !(fits && is_stored_part(*kept, comm_->rank(), meta))) *std::exchange(kept, nullptr) = {};
+    return [&](int, std::string_view table) {
+      return table == "names" || (kept == nullptr && (fits || table == "vertices"));
+    };
+  };
   const auto rebuilt = [&](auto& found) {
-    const GraphNeeds wanted = needs(found.meta.value("steps", std::vector<std::size_t>{0}));
-    return rebuild_graph(*comm_, found.parts, found.meta, wanted, placement, team);
+    return fits ? restore_layout(*comm_, found.parts, found.meta, needs_in(found.meta), placement, team, kept)
+                : rebuild_graph(*comm_, found.parts, found.meta, needs_in(found.meta), placement, team);
   };
   if (options_.memory) {
-    if (auto found = graph_copies_.restore(*comm_)) return rebuilt(*found);
+    if (auto found = graph_copies_.restore(*comm_, choose)) return rebuilt(*found);
   }
   if (!graph_is_stored()) return std::nullopt;
   try {
-    std::optional<core::checkpoint::Restored> found = graphs_.read_latest(*comm_);
+    std::optional<core::checkpoint::Restored> found =
+        graphs_.read_latest(*comm_, std::numeric_limits<std::uint64_t>::max(), choose);
+    graph_was_rebuilt_ = !fits;
     if (!found) return std::nullopt;
     const bool is_confirmed = confirm_source(found->meta);
     // Arcs were stored as one algorithm wanted them; there may be no state yet that another one is refused for.
@@ -228,19 +246,39 @@ void JobCheckpoints::place_lost_vertices(Placement& placement) const {
 }
 
 void JobCheckpoints::keep_graph(const LoadedGraph& loaded, const std::vector<std::size_t>& steps) {
-  const bool to_disk = on_disk() && (graph_is_damaged_ || !graph_is_stored());
+  const bool replaces = expects_spares_ && attempt_ == 0 && graph_was_rebuilt_ && !loaded.graph.cut.any();
+  const bool to_disk = on_disk() && (graph_is_damaged_ || replaces || !graph_is_stored());
   if (!to_disk && !options_.memory) return;
-  const Part part = core::agree(*comm_, [&] { return save_graph(loaded.graph, loaded.names.get()); });
+  Part part = core::agree(*comm_, [&] { return save_graph(loaded.graph, loaded.names.get()); });
   nlohmann::json description = describe_graph(loaded);
+  add_layout(loaded.graph, part, description);
   description["source"] = graph_source_;
   if (steps.back() != 0) description["steps"] = steps;
   description["job"] = identity_;
   description["format_version"] = kStoredJob.version;
   if (options_.memory) graph_copies_.save(*comm_, attempt_, 0, part, description);
   if (!to_disk) return;
+  // The graph that is replaced stays until this one is complete.
+  const std::uint64_t after_last =
+      core::agree(*comm_, [&] { return replaces && comm_->rank() == 0 ? graphs_.committed().at(0) + 1 : 0; });
+  const std::uint64_t number = core::broadcast_value(*comm_, after_last, 0);
   unless_required("the graph is not stored, so " + core::option_name("resume") + " will need its file",
-                  [&] { (void)graphs_.write(*comm_, 0, part, description); });
-  graph_is_damaged_ = false;
+                  [&] { (void)graphs_.write(*comm_, number, part, description); });
+  graph_is_damaged_ = graph_was_rebuilt_ = false;
+}
+
+nlohmann::json JobCheckpoints::briefing() const {
+  nlohmann::json briefing = {{"written", written_}, {"log", own_logs_.name}, {"superstep", own_logs_.superstep}};
+  if (const std::optional<Partitioner>& writers = own_logs_.partitioner)
+    briefing.update({{"partition", describe_partitioner(*writers)}, {"ranks", writers->ranks()}});
+  return briefing;
+}
+
+void JobCheckpoints::take_briefing(const nlohmann::json& briefing) {
+  written_ = briefing.at("written");
+  own_logs_ = {briefing.at("log"), briefing.at("superstep")};
+  if (briefing.contains("partition"))
+    own_logs_.partitioner = described_partitioner(briefing["partition"], briefing.at("ranks"));
 }
 
 void JobCheckpoints::warn(const std::string& line) const {
@@ -288,9 +326,15 @@ void JobCheckpoints::require_same(const nlohmann::json& wanted, const nlohmann::
   refuse_on_all_ranks(fmt::format("cannot resume from {}: for its {} {}", options_.directory, whose, *difference));
 }
 
-void JobCheckpoints::require_same_job(const nlohmann::json& meta) const {
+std::optional<std::string> JobCheckpoints::difference_to_job(const nlohmann::json& meta) const {
   const nlohmann::json& saved = meta.at("job");
-  require_same(compared_options(identity_, saved, options_.job_files, records_file_contents(meta)), saved, "job");
+  return core::checkpoint::first_difference(
+      compared_options(identity_, saved, options_.job_files, records_file_contents(meta)), saved);
+}
+
+void JobCheckpoints::require_same_job(const nlohmann::json& meta) const {
+  if (const std::optional<std::string> difference = difference_to_job(meta))
+    refuse_on_all_ranks(fmt::format("cannot resume from {}: for its job {}", options_.directory, *difference));
 }
 
 bool JobCheckpoints::confirm_source(const nlohmann::json& meta) const {
@@ -369,7 +413,32 @@ void JobCheckpoints::log(std::uint64_t superstep, Part&& tables) {
 }
 
 bool JobCheckpoints::save(const DistributedGraph& graph, EngineState&& state) {
+  return keep_state(graph, std::move(state), false);
+}
+
+/// A small state is written at once: a thread would save little, and lose the state in a failure soon after. A log
+/// begins at a checkpoint that exists.
+void JobCheckpoints::begin_saving(const DistributedGraph& graph, EngineState&& state) {
+  constexpr std::uint64_t kLeastBytes = std::uint64_t{1} << 20U;
+  std::uint64_t bytes = 0;
+  for (const Table& table : state.tables) bytes += table.bytes();
+  const bool may_go_on =
+      on_disk() && !log_ && !core::kSimulated &&
+      core::all_reduce_value(*comm_, core::is_memory_limited() ? 0 : bytes, core::Reduce::min) >= kLeastBytes;
+  (void)keep_state(graph, std::move(state), may_go_on);
+}
+
+bool JobCheckpoints::finish_saving(bool wait) {
+  if (!writing_) return false;
+  if (!wait && !writing_->is_written()) return true;
+  const std::unique_ptr<core::checkpoint::BackgroundWrite> write = std::move(writing_);
+  (void)commit_state(write->number(), [&](const core::checkpoint::WriteHooks& hooks) { return write->commit(hooks); });
+  return true;
+}
+
+bool JobCheckpoints::keep_state(const DistributedGraph& graph, EngineState&& state, bool may_go_on) {
   const core::Stopwatch watch;
+  (void)finish_saving(true);
   const std::uint64_t log_name = log_ ? MessageLog::new_name(*comm_) : 0;
   nlohmann::json meta = {{"format_version", kStoredJob.version}, {"state_version", options_.state_version},
                          {"superstep", state.superstep},         {"job", identity_},
@@ -382,7 +451,17 @@ bool JobCheckpoints::save(const DistributedGraph& graph, EngineState&& state) {
   }
   if (options_.memory) state_copies_.save(*comm_, attempt_, state.superstep, state.tables, meta);
   // What a state was restored from is not written again: replacing it would leave a moment without it.
-  const bool kept = !on_disk() || on_disk_ == state.superstep || save_on_disk(state.superstep, state, meta);
+  bool kept = !on_disk() || on_disk_ == state.superstep;
+  if (!kept && may_go_on) {
+    kept = unless_required(fmt::format("no checkpoint of superstep {}", state.superstep), [&] {
+      writing_ = std::make_unique<core::checkpoint::BackgroundWrite>(states_, *comm_, state.superstep,
+                                                                     std::exchange(state.tables, {}), meta);
+    });
+  } else if (!kept) {
+    kept = commit_state(state.superstep, [&](const core::checkpoint::WriteHooks& hooks) {
+      return states_.write(*comm_, state.superstep, state.tables, meta, hooks);
+    });
+  }
   interval_.saved(state.superstep, core::all_reduce_value(*comm_, watch.seconds(), core::Reduce::max));
   if (log_) {
     own_logs_ = {log_name, state.superstep, graph.partitioner};
@@ -393,13 +472,15 @@ bool JobCheckpoints::save(const DistributedGraph& graph, EngineState&& state) {
   return kept;
 }
 
-bool JobCheckpoints::save_on_disk(std::uint64_t superstep, const EngineState& state, const nlohmann::json& meta) {
+bool JobCheckpoints::commit_state(
+    std::uint64_t superstep,
+    const std::function<core::checkpoint::WriteReport(const core::checkpoint::WriteHooks&)>& write) {
   core::checkpoint::WriteHooks hooks;
   hooks.part_written = [&] {
     for (RunObserver* const observer : observers_) observer->phase_begins(Phase::commit, superstep);
   };
   const bool written = unless_required(fmt::format("no checkpoint of superstep {}", superstep), [&] {
-    const core::checkpoint::WriteReport report = states_.write(*comm_, superstep, state.tables, meta, hooks);
+    const core::checkpoint::WriteReport report = write(hooks);
     written_.push_back({{"superstep", superstep}, {"bytes", report.bytes}, {"seconds", report.seconds}});
     for (RunObserver* const observer : observers_)
       observer->checkpoint_written(superstep, report.bytes, report.seconds);

@@ -11,15 +11,44 @@
 #include "core/run/log.hpp"
 
 namespace pregel {
+namespace {
+
+void append_ranks(std::vector<int>& to, const std::vector<int>& more) {
+  to.insert(to.end(), more.begin(), more.end());
+}
+
+nlohmann::json json_of_recovery(const Recovery& r) {
+  return {{"lost", r.lost},
+          {"spares", r.spares},
+          {"superstep", r.superstep},
+          {"restored_from", r.restored_from ? nlohmann::json(*r.restored_from) : nlohmann::json(nullptr)},
+          {"ranks_before", r.ranks_before},
+          {"ranks_after", r.ranks_after},
+          {"detect_seconds", r.detect_seconds},
+          {"restore_seconds", r.restore_seconds},
+          {"recomputed_supersteps", r.recomputed_supersteps()}};
+}
+
+Recovery recovery_of(const nlohmann::json& json, int launched) {
+  Recovery r{json.at("lost"),           json.at("superstep"),       std::nullopt,
+             json.at("ranks_before"),   json.at("ranks_after"),     launched,
+             json.at("detect_seconds"), json.at("restore_seconds"), json.at("spares")};
+  if (!json.at("restored_from").is_null()) r.restored_from = json["restored_from"].get<std::uint64_t>();
+  return r;
+}
+
+} // namespace
 
 void RecoveryLog::lost(const core::RankFailure& failure, std::uint64_t superstep, double waited_seconds) {
   // Another failure before the job went on belongs to the same recovery: more ranks, and the time goes on.
   if (current_) {
-    current_->lost.insert(current_->lost.end(), failure.launcher_ranks.begin(), failure.launcher_ranks.end());
+    append_ranks(current_->lost, failure.launcher_ranks);
+    append_ranks(current_->spares, failure.spares_used);
     return;
   }
   current_ = Recovery{};
   current_->lost = failure.launcher_ranks;
+  current_->spares = failure.spares_used;
   current_->superstep = superstep;
   current_->ranks_before = failure.ranks_before;
   current_->launched = failure.launched;
@@ -31,7 +60,8 @@ void RecoveryLog::lost(const core::RankFailure& failure, std::uint64_t superstep
 void RecoveryLog::reopen_last() {
   Recovery whole = std::move(done_.back());
   done_.pop_back();
-  whole.lost.insert(whole.lost.end(), current_->lost.begin(), current_->lost.end());
+  append_ranks(whole.lost, current_->lost);
+  append_ranks(whole.spares, current_->spares);
   current_ = std::move(whole);
 }
 
@@ -51,10 +81,10 @@ void RecoveryLog::going_on(std::optional<std::uint64_t> restored_from) {
   current_->restore_seconds = since_failure_.seconds();
   const Recovery& r = *current_;
   core::log_info(fmt::format(
-      "recovery: {} {} of {} died in superstep {}; {} {} on from {}, {} superstep{} to do again "
+      "recovery: {} {} of {} died in superstep {}; {}{} {} on from {}, {} superstep{} to do again "
       "(noticed after {:.3f} s, restored in {:.3f} s)",
-      r.lost.size() == 1 ? "rank" : "ranks", fmt::join(r.lost, ", "), r.launched, r.superstep, r.ranks_after,
-      r.ranks_after == 1 ? "goes" : "go",
+      r.lost.size() == 1 ? "rank" : "ranks", fmt::join(r.lost, ", "), r.launched, r.superstep,
+      core::words_of_spares(r.spares), r.ranks_after, r.ranks_after == 1 ? "goes" : "go",
       restored_from ? fmt::format("the checkpoint of superstep {}", *restored_from) : std::string("the start"),
       r.recomputed_supersteps(), r.recomputed_supersteps() == 1 ? "" : "s", r.detect_seconds, r.restore_seconds));
   done_.push_back(*current_);
@@ -64,16 +94,25 @@ void RecoveryLog::going_on(std::optional<std::uint64_t> restored_from) {
 nlohmann::json RecoveryLog::to_json(const core::Communicator& comm) const {
   nlohmann::json list = nlohmann::json::array();
   for (const Recovery& r : done_) {
-    list.push_back({{"lost", r.lost},
-                    {"superstep", r.superstep},
-                    {"restored_from", r.restored_from ? nlohmann::json(*r.restored_from) : nlohmann::json(nullptr)},
-                    {"ranks_before", r.ranks_before},
-                    {"ranks_after", r.ranks_after},
-                    {"detect_seconds", r.detect_seconds},
-                    {"restore_seconds", core::all_reduce_value(comm, r.restore_seconds, core::Reduce::max)},
-                    {"recomputed_supersteps", r.recomputed_supersteps()}});
+    list.push_back(json_of_recovery(r));
+    list.back()["restore_seconds"] = core::all_reduce_value(comm, r.restore_seconds, core::Reduce::max);
   }
   return list;
+}
+
+nlohmann::json RecoveryLog::briefing() const {
+  nlohmann::json briefing = {{"done", nlohmann::json::array()}};
+  for (const Recovery& r : done_) briefing["done"].push_back(json_of_recovery(r));
+  if (current_) briefing["current"] = json_of_recovery(*current_);
+  return briefing;
+}
+
+void RecoveryLog::take_briefing(const nlohmann::json& briefing) {
+  const int launched = current_ ? current_->launched : 0;
+  done_.clear();
+  for (const nlohmann::json& done : briefing.at("done")) done_.push_back(recovery_of(done, launched));
+  if (briefing.contains("current")) current_ = recovery_of(briefing["current"], launched);
+  since_failure_ = core::Stopwatch();
 }
 
 } // namespace pregel

@@ -69,7 +69,9 @@ TrainingCheckpoints::TrainingCheckpoints(CheckpointOptions options, nlohmann::js
       store_(options_.directory, kPrefix, options_.keep) {}
 
 void TrainingCheckpoints::prepare(const core::Communicator& comm) {
-  if (options_.directory.empty() || core::all_reduce_value(comm, prepared_ ? 1 : 0, core::Reduce::min) != 0) return;
+  if (options_.directory.empty()) return;
+  prepared_ = core::all_reduce_value(comm, prepared_ ? 1 : 0, core::Reduce::max) != 0; // a spare joins later
+  if (prepared_) return;
   core::agree(comm, [&] {
     if (comm.rank() != 0) return;
     core::checkpoint::require_usable_directory(options_.directory);

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
 #include "core/checkpoint/store.hpp"
 #include "core/mpi/collectives.hpp"
@@ -29,7 +30,32 @@ BitFlip parse_flip(std::string_view spec) {
   return flip;
 }
 
+/// What is the same on all ranks.
+nlohmann::json common_part_of(const InterruptedRun& run) {
+  nlohmann::json common = {{"usable", run.state.usable},
+                           {"shard_count", run.state.shard_count},
+                           {"in_lockstep", run.state.in_lockstep},
+                           {"has_worker_copies", run.state.has_worker_copies},
+                           {"corruptions", run.corruptions}};
+  if (run.resumed_from) common["resumed_from"] = *run.resumed_from;
+  return common;
+}
+
+InterruptedRun run_of_a_spare(const nlohmann::json& common, std::size_t workers) {
+  InterruptedRun run{
+      {common.at("usable"), common.at("shard_count"), common.at("in_lockstep"), common.at("has_worker_copies")},
+      Measurements(workers),
+      0,
+      {},
+      common.at("corruptions")};
+  if (common.contains("resumed_from")) run.resumed_from = common["resumed_from"].get<std::uint64_t>();
+  return run;
+}
+
 } // namespace
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Recovery, lost, ranks_before, ranks_after, step, source, restored_from, updates_lost,
+                                   detect_seconds, restore_seconds, spares)
 
 std::variant<RankFault, BitFlip> parse_fault(std::string_view spec) {
   if (spec.starts_with("bitflip")) return parse_flip(spec);
@@ -58,22 +84,25 @@ TrainingJob::TrainingJob(core::Session& session, Roles roles, TrainingJobOptions
     else
       options_.faults.push_back(fault);
   }
-  if (options_.silence_limit > 0)
-    watchdog_ =
-        std::make_unique<core::Watchdog>(options_.silence_limit, fmt::format("rank {}", session.first_rank()), "step");
 }
 
 void TrainingJob::run(const std::function<void(const core::Communicator&, const Roles&)>& attempt) {
+  const auto lost = [this](const core::RankFailure& failure) { survive(failure); };
+  session_.keep_spares(launched_ - options_.spares, lost);
+  if (options_.silence_limit > 0)
+    watchdog_ =
+        std::make_unique<core::Watchdog>(options_.silence_limit, fmt::format("rank {}", session_.first_rank()), "step");
   session_.until_completed(
       [&] {
         const core::Communicator& world = session_.world();
+        brief_newcomers();
         if (current_) {
           current_->step = core::all_reduce_value(world, current_->step, core::Reduce::max);
           current_->detect_seconds = core::all_reduce_value(world, current_->detect_seconds, core::Reduce::min);
         }
         attempt(world, roles_);
       },
-      [this](const core::RankFailure& failure) { survive(failure); });
+      lost);
   for (const RankFault& fault : options_.faults) // a drill in which nothing has failed must not seem passed
     core::log_warning(fmt::format("warning: {}: the job ended without {} on rank {}, so nothing was injected there",
                                   core::option_name("inject"),
@@ -87,12 +116,27 @@ void TrainingJob::survive(const core::RankFailure& failure) {
     error.set_rank(failure.launcher_ranks.front()); // all survivors know
     throw error;
   }
-  roles_ = roles_.without(failure.ranks, options_.least_servers);
+  if (!failure.ranks.empty()) roles_ = roles_.without(failure.ranks, options_.least_servers);
+  ++attempt_;
+  if (std::ranges::count(failure.spares_used, session_.first_rank()) != 0) first_attempt_ = attempt_;
   if (!current_) { // else training has not gone on yet, and this is the same recovery
     current_ = Recovery{.ranks_before = failure.ranks_before, .step = step_, .detect_seconds = since_step_.seconds()};
     since_failure_.lap();
   }
   current_->lost.insert(current_->lost.end(), failure.launcher_ranks.begin(), failure.launcher_ranks.end());
+  current_->spares.insert(current_->spares.end(), failure.spares_used.begin(), failure.spares_used.end());
+}
+
+void TrainingJob::brief_newcomers() {
+  const auto tell = [this] {
+    return nlohmann::json{{"done", done_}, {"current", current_.value_or(Recovery{})}}.dump();
+  };
+  session_.brief_newcomers(tell, [this](const std::string& text) {
+    const nlohmann::json briefing = nlohmann::json::parse(text);
+    done_ = briefing.at("done").get<std::vector<Recovery>>();
+    current_ = briefing.at("current").get<Recovery>();
+    since_failure_.lap();
+  });
 }
 
 void TrainingJob::reach(std::uint64_t step) {
@@ -116,11 +160,17 @@ void TrainingJob::strike(bool in_recovery) {
 
 /// A death during a recovery may leave some ranks with the new state. Then none has gone on, and all have the old one.
 const InterruptedRun* TrainingJob::interrupted_run() const {
-  std::vector<int> all_have(static_cast<std::size_t>(launched_) + 1);
-  for (const auto& [ranks, run] : kept_) all_have[static_cast<std::size_t>(ranks)] = 1;
-  core::all_reduce(session_.world(), std::span(all_have), core::Reduce::min);
-  for (const auto& [ranks, run] : kept_)
-    if (all_have[static_cast<std::size_t>(ranks)] != 0) return &run;
+  const core::Communicator& comm = session_.world();
+  for (std::size_t attempt = attempt_; attempt-- > 0;) {
+    const bool was_spare = attempt < first_attempt_, has_it = kept_.contains(attempt);
+    if (core::all_reduce_value(comm, was_spare || has_it ? 1 : 0, core::Reduce::min) == 0) continue;
+    const int teller = core::all_reduce_value(comm, was_spare ? comm.size() : comm.rank(), core::Reduce::min);
+    if (teller == comm.size()) continue;
+    const std::string common =
+        core::broadcast_string(comm, comm.rank() == teller ? common_part_of(kept_.at(attempt)).dump() : "", teller);
+    if (was_spare) kept_[attempt] = run_of_a_spare(nlohmann::json::parse(common), roles_.workers());
+    return &kept_.at(attempt);
+  }
   return nullptr;
 }
 
@@ -136,11 +186,13 @@ std::string TrainingJob::recovered(StateSource source, std::uint64_t restored_fr
   const std::array<std::string, 3> sources{"the start", fmt::format("the checkpoint of step {}", restored_from),
                                            fmt::format("the surviving state of step {}", restored_from)};
   std::string line = fmt::format(
-      "recovery: {} {} of {} died in step {}; {} {} on from {}, {} acknowledged update{} lost (noticed after {:.3f} s, "
+      "recovery: {} {} of {} died in step {}; {}{} {} on from {}, {} acknowledged update{} lost (noticed after {:.3f} "
+      "s, "
       "restored in {:.3f} s)",
-      r.lost.size() == 1 ? "rank" : "ranks", fmt::join(r.lost, ", "), launched_, r.step, r.ranks_after,
-      r.ranks_after == 1 ? "goes" : "go", sources[static_cast<std::size_t>(source)], updates_lost,
-      updates_lost == 1 ? "" : "s", r.detect_seconds, r.restore_seconds);
+      r.lost.size() == 1 ? "rank" : "ranks", fmt::join(r.lost, ", "), launched_, r.step,
+      core::words_of_spares(r.spares), r.ranks_after, r.ranks_after == 1 ? "goes" : "go",
+      sources[static_cast<std::size_t>(source)], updates_lost, updates_lost == 1 ? "" : "s", r.detect_seconds,
+      r.restore_seconds);
   core::log_info(line);
   return line;
 }
@@ -151,6 +203,7 @@ nlohmann::json TrainingJob::recoveries() const {
   for (const Recovery& r : done_) {
     list.push_back(
         {{"lost", r.lost},
+         {"spares", r.spares},
          {"step", r.step},
          {"source", kSources[static_cast<std::size_t>(r.source)]},
          {"restored_from", r.source == StateSource::start ? nlohmann::json() : nlohmann::json(r.restored_from)},

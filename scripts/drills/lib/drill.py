@@ -10,6 +10,7 @@ import random
 import shlex
 import shutil
 import signal
+import subprocess
 import sys
 import tempfile
 import time
@@ -21,6 +22,8 @@ from table import render, text_of
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 WAYS = ("in-place", "memory", "relaunch")
 TOO_LATE = "too late"
+MPI_CRASH = "MPI crashed while it made a communicator"
+MOST_REPORTED = 12  # runs on the page
 
 
 def programs():
@@ -78,6 +81,8 @@ class Drill:
         self.random = random.Random(options.seed)
         self.scratch = pathlib.Path(tempfile.mkdtemp(prefix="drill-"))
         self.rows, self.failures, self.too_late, self.jobs = [], 0, 0, []
+        self.reported, self.mpi_crashes = [], 0
+        self.may_crash_mpi = False  # a blow may come while communicators are made
         self.flags = shlex.split(os.environ.get("SUPERSTEP_MPI_FLAGS", ""))
         self.began = time.monotonic()
         for number in (signal.SIGTERM, signal.SIGHUP):
@@ -174,7 +179,7 @@ class Drill:
             raise Failed("checkpoints change the result of an undisturbed run")
         self.say(f"undisturbed: {seconds:.2f} s from ready to result, {read_json(plain / 'metrics.json')['supersteps']} "
                  "supersteps")
-        metrics = read_json(work / "metrics.json")
+        metrics = self.metrics_of(work, "undisturbed")
         shutil.rmtree(work)
         return Reference(result, metrics, seconds, superstep_seconds)
 
@@ -208,7 +213,15 @@ class Drill:
     def redrawn(self, attempt, *arguments):
         """What attempt() returns, until it is not TOO_LATE: a blow that comes after the job's end does not count."""
         for _ in range(30):
-            row = attempt(*arguments)
+            try:
+                row = attempt(*arguments)
+            except Failed as failure:
+                if not self.may_crash_mpi or MPI_CRASH not in str(failure) or self.mpi_crashes > self.options.times // 10:
+                    raise
+                self.mpi_crashes += 1
+                self.say(f"not counted: {MPI_CRASH}, a known fault of Open MPI; the job said so and ended")
+                self.end_jobs()
+                continue
             if row is not TOO_LATE:
                 return row
             self.too_late += 1
@@ -220,6 +233,23 @@ class Drill:
         if ended != code:
             raise Failed(f"exit code {ended} instead of {code}\n{job.tail()}")
         return job
+
+    def metrics_of(self, work, name):
+        """Those of the job in `work`, which are kept for the report."""
+        if len(self.reported) < MOST_REPORTED:
+            self.reported.append(shutil.copy(work / "metrics.json", self.scratch / f"{name}-{len(self.reported)}.json"))
+        return read_json(work / "metrics.json")
+
+    def write_report(self):
+        """The undisturbed run and the first disturbed ones on one page."""
+        page = REPOSITORY / "results" / "drills" / f"{pathlib.Path(sys.argv[0]).stem}-{self.options.recovery}.html"
+        try:
+            page.parent.mkdir(parents=True, exist_ok=True)
+            subprocess.run([programs() / "superstep-report", *(path.name for path in self.reported), "--output", page],
+                           cwd=self.scratch, check=True, stdout=subprocess.DEVNULL)
+            self.say(f"report: {page}")
+        except (OSError, subprocess.CalledProcessError) as error:
+            self.say(f"no report: {error}")
 
     def is_same(self, result, wanted):
         """The same bytes; for ranks that were computed without barriers, the same within 1e-6."""
@@ -235,7 +265,7 @@ class Drill:
                 raise Failed(f"exit code 0, and there is no {name}\n{job.tail()}")
         if not self.is_same((work / "result.txt").read_bytes(), reference.result):
             raise Failed(f"the result differs from that of the undisturbed run\n{job.tail()}")
-        metrics = read_json(work / "metrics.json")
+        metrics = self.metrics_of(work, "disturbed")
         for name in ("supersteps", "messages_sent", "vertex_computations"):
             if self.options.mode == "sync" and metrics[name] != reference.metrics[name]:
                 raise Failed(f"{name}: {metrics[name]} instead of {reference.metrics[name]}\n{job.tail()}")
@@ -268,6 +298,8 @@ class Drill:
         """The table, and the exit code."""
         if self.rows:
             print(self.table())
+        if self.reported:
+            self.write_report()
         if self.too_late:
             self.say(f"{self.too_late} came after the job's end and were drawn again")
         count = len(self.rows) + self.failures

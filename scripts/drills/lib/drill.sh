@@ -17,7 +17,7 @@ run_python() {
 # run_natively SCRIPT WAY ARGUMENT...: with this machine's MPI and its release build.
 run_natively() {
   if [ -z "${SUPERSTEP_BIN_DIR:-}" ]; then
-    reconfigure=no build_preset release "${drilled_program:-pregel}" supervise >&2
+    reconfigure=no build_preset release "${drilled_program:-pregel}" supervise superstep-report >&2
     export SUPERSTEP_BIN_DIR=$repository/build/release/bin
   fi
   source "$repository/scripts/lib/mpi_env.sh"

@@ -17,7 +17,7 @@ class KillARank:
     def __init__(self, drill):
         self.drill, self.options = drill, drill.options
         more = ["--timeout", "60"] if self.in_place else ["--progress"]
-        more += shlex.split(self.options.options)
+        more += shlex.split(self.options.options) + (["--spares", self.options.spares] if self.options.spares else [])
         self.confined = []  # the share of the vertices that each confined recovery computed again
         self.more = more  # guards show when ranks are up; the progress lines show the superstep
         os.environ["SUPERSTEP_PROGRESS_SECONDS"] = "0.1"
@@ -65,7 +65,7 @@ class KillARank:
             return TOO_LATE
         self.drill.expect_success(job)
         metrics = self.drill.check_same(self.reference, work, job)
-        story = (self.story_in_place(job, metrics, last_kill) if self.in_place else
+        story = (self.story_in_place(job, metrics, victims, last_kill) if self.in_place else
                  self.story_of_relaunch(job, metrics, first_kill))
         shutil.rmtree(work)
         if story is TOO_LATE:
@@ -86,20 +86,25 @@ class KillARank:
                 raise Ended("the kill")
         return job.seconds()
 
-    def story_in_place(self, job, metrics, last_kill):
+    def story_in_place(self, job, metrics, victims, last_kill):
         """[ranks, superstep, restored from, done again, detected in, restored in]: from the metrics, except for the time
         of detection. That is from the kill to the line that tells of the recovery, less the time to restore."""
         recoveries = metrics["recoveries"]
+        working = self.options.ranks - self.options.spares
+        lost = {rank for r in recoveries for rank in r["lost"]}
+        if any(victim < working and victim not in lost for victim in victims):
+            return TOO_LATE  # it died when all was done
         if not recoveries:
-            return TOO_LATE
-        lost = self.options.ranks - metrics["ranks"]
-        if lost < self.options.victims:
-            return TOO_LATE  # the second one died when all was done
-        ranks = " → ".join(str(n) for n in [self.options.ranks, *(r["ranks_after"] for r in recoveries)])
+            return [f"{working}, a spare died", None, None, None, None, None]
+        if not min(working, self.options.ranks - len(victims)) <= metrics["ranks"] <= working:
+            raise Failed(f"{metrics['ranks']} ranks are left\n{job.tail()}")
+        ranks = " → ".join(str(n) for n in [working, *(r["ranks_after"] for r in recoveries)])
         pick = lambda name: [r[name] for r in recoveries]
         back = ["start" if k is None else k for k in pick("restored_from")]
         restored = pick("restore_seconds")
         told = job.find(r"^recovery: ", last_kill)
+        if not told and self.options.spares and job.find(r"^recovery: "):  # the last victim was a spare
+            return [ranks, pick("superstep"), back, sum(pick("recomputed_supersteps")), None, sum(restored)]
         if not told:
             raise Failed(f"no line tells of the recovery\n{job.tail()}")
         detected = max(0.0, told[0] - last_kill - restored[-1])
@@ -143,6 +148,7 @@ def summarise(drill):
 def main():
     p = parser(times=5)
     p.add_argument("--victims", type=int, default=1)
+    p.add_argument("--spares", type=int, default=0)
     p.add_argument("--between", type=fractions, default=(0, 1))
     p.add_argument("--options", default="")
     p.add_argument("--mode", choices=("sync", "async", "adaptive", "block"), default="sync")
@@ -150,6 +156,7 @@ def main():
     if not 1 <= options.victims < options.ranks:
         p.error("--victims must leave a rank alive")
     with Drill("kill a rank" if options.victims == 1 else f"kill {options.victims} ranks", options, COLUMNS) as drill:
+        drill.may_crash_mpi = options.victims > 1
         kills = KillARank(drill)
         for number, victims in enumerate(kills.choose_victims(), 1):
             drill.once(f"{number} of {options.times}", drill.redrawn, kills.attempt, victims, number % 2 == 0)

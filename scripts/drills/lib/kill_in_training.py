@@ -6,7 +6,7 @@ import statistics
 
 import drill
 import processes
-from drill import TOO_LATE, programs, read_json
+from drill import TOO_LATE, programs
 from jobs import Ended, Failed
 from table import render
 
@@ -45,6 +45,7 @@ class TrainingDrill(drill.Drill):
                  "--gradient-seconds", 0.001, "--timeout", 1 if o.freeze else o.limit, "--output", work / "model.h5",
                  "--metrics", work / "metrics.json", "--checkpoint-every", o.checkpoint_every, *shlex.split(o.options)]
         words += ["--checkpoint-memory"] if o.recovery == "memory" else ["--checkpoint-dir", work / "ck"]
+        words += ["--spares", o.spares] if o.spares else []
         if strategy in MODES:
             return words
         if o.victim == "server":
@@ -57,14 +58,15 @@ class TrainingDrill(drill.Drill):
     def undisturbed(self, strategy):
         work = self.work("undisturbed")
         self.expect_success(self.start(self.mpirun(self.training(strategy, work)), work))
-        return read_json(work / "metrics.json")
+        return self.metrics_of(work, strategy)
 
     def blow(self, strategy, reference):
         o, work = self.options, self.work("disturbed")
         launch = self.supervised if o.recovery == "relaunch" else self.mpirun
         job = self.start(launch(self.training(strategy, work)), work)
-        first_server = o.ranks - reference["servers"]
-        candidates = {"any": range(o.ranks), "worker": range(first_server or o.ranks), "server": range(first_server, o.ranks)}
+        ranks = reference["ranks"]
+        first_server = ranks - reference["servers"]
+        candidates = {"any": range(ranks), "worker": range(first_server or ranks), "server": range(first_server, ranks)}
         victim = self.random.choice(candidates[o.victim])
         try:
             pid = self.wait_until_ready(job, guarded=True)[victim]
@@ -78,8 +80,8 @@ class TrainingDrill(drill.Drill):
         self.expect_success(job)
         if not (work / "metrics.json").exists():
             raise Failed(f"exit code 0, and there are no metrics\n{job.tail()}")
-        metrics = read_json(work / "metrics.json")
-        if metrics["ranks"] == o.ranks:
+        metrics = self.metrics_of(work, f"{strategy}-disturbed")
+        if metrics["ranks"] == reference["ranks"] and not (o.spares and metrics["recoveries"]):
             return TOO_LATE
         if wrong := self.fault_of(strategy, reference, metrics, work):
             raise Failed(f"{wrong}\n{job.tail()}")
@@ -124,9 +126,11 @@ def main():
     parser.add_argument("--strategies", default="sync,async,ssp,local,easgd,gossip,allreduce")
     parser.add_argument("--victim", choices=("any", "worker", "server"), default="any")
     parser.add_argument("--freeze", action="store_true")
+    parser.add_argument("--spares", type=int, default=0)
     parser.add_argument("--options", default="")
     options = drill.parse(parser)
     with TrainingDrill("training", options, ["strategy", "rank", "step", "from", "updates lost", "seconds"]) as d:
+        d.may_crash_mpi = True
         for strategy in options.strategies.split(","):
             if options.victim == "server" and strategy in WITHOUT_SERVERS:
                 d.say(f"{strategy} has no servers")

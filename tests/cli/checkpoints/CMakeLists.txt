@@ -2,3 +2,4 @@
 foreach(subject resume signals failing_writes damage options)
   superstep_cli_test(NAME checkpoints_${subject} SCRIPT ${subject}_test.py TIMEOUT 240 LABELS checkpoint)
 endforeach()
+superstep_cli_test(NAME spares SCRIPT spares_test.py TIMEOUT 180 CORES 4 LABELS checkpoint)

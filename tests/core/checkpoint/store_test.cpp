@@ -53,6 +53,34 @@ void expect_whole(const Communicator& comm, const Restored& restored, int parts)
   EXPECT_EQ(next, restored.parts.size());
 }
 
+TEST_F(CheckpointStore, ABackgroundWriteCountsFromItsCommit) {
+  write(1);
+  { const BackgroundWrite abandoned(store_, world(), 2, sample_part(2, world().rank()), {}); }
+  barrier(world());
+  EXPECT_EQ(latest(world()).number, 1U);
+  BackgroundWrite write(store_, world(), 3, sample_part(3, world().rank()), {{"number", 3}});
+  while (!write.is_written()) {
+  }
+  EXPECT_EQ(latest(world()).number, 1U);
+  EXPECT_GT(write.commit().bytes, 0U);
+  const Restored restored = latest(world());
+  EXPECT_EQ(restored.meta["number"], 3);
+  expect_whole(world(), restored, world().size());
+  EXPECT_TRUE(store_.incomplete().empty());
+}
+
+TEST_F(CheckpointStore, AFailedBackgroundWriteLeavesTheOlderOne) {
+  write(1);
+  for (std::uint64_t failing = 1; failing < 12; ++failing) {
+    fail_write_after(world().rank() == world().size() - 1 ? failing : 0);
+    const std::string message = message_on_all(
+        world(), [&] { (void)BackgroundWrite(store_, world(), 2, sample_part(2, world().rank()), {}).commit(); });
+    EXPECT_NE(message.find("No space left"), std::string::npos) << message;
+    EXPECT_EQ(latest(world()).number, 1U);
+  }
+  fail_write_after(0);
+}
+
 TEST_F(CheckpointStore, EveryKindOfColumnComesBack) {
   const nlohmann::json meta{{"superstep", 4}, {"sum", 0.1}, {"big", std::numeric_limits<std::uint64_t>::max()}};
   const WriteReport report = store_.write(world(), 4, sample_part(4, world().rank()),

@@ -42,6 +42,41 @@ TEST_F(Jobs, GoOnOnOtherRanksAndPartitions) {
   }
 }
 
+/// Rank 0 has lost its part, as a spare has none.
+TEST_F(Jobs, TheSameRanksRestoreOrKeepTheirParts) {
+  core::ThreadTeam team(2);
+  const GraphNeeds needs{.weights = true};
+  for (const PartitionKind kind : {PartitionKind::hash, PartitionKind::range, PartitionKind::fennel}) {
+    CheckpointOptions own = options();
+    own.directory += partition_name(kind);
+    JobCheckpoints checkpoints(own, TestJob::identity());
+    checkpoints.prepare(world());
+    checkpoints.begin_attempt(world(), 0);
+    const auto built = [&] {
+      return build(oracle::with_weights(job_.graph(), 3), {.partition = kind, .needs = needs});
+    };
+    LoadedGraph before{built(), nullptr, "graph.txt"};
+    const DistributedGraph wanted = built();
+    checkpoints.keep_graph(before);
+    const Slot* const arcs = before.graph.in_arcs.entries.data();
+    checkpoints.begin_attempt(world(), 1);
+    const DistributedGraph found = checkpoints
+                                       .load_shared_graph([&](const auto&) { return needs; }, {kind}, team,
+                                                          world().rank() == 0 ? nullptr : &before.graph)
+                                       .value()
+                                       .graph;
+    EXPECT_TRUE(world().rank() == 0 || found.in_arcs.entries.data() == arcs);
+    EXPECT_EQ(found.slot_ids, wanted.slot_ids);
+    EXPECT_EQ(found.out_degrees, wanted.out_degrees);
+    EXPECT_EQ(found.in_arcs.entries, wanted.in_arcs.entries);
+    EXPECT_EQ(found.arcs_from_slot.entries, wanted.arcs_from_slot.entries);
+    EXPECT_EQ(found.plan.send_vertices, wanted.plan.send_vertices);
+    for (std::size_t a = 0; a < wanted.in_arcs.entries.size(); ++a)
+      EXPECT_EQ(found.arcs_from_slot.weights[a], wanted.arcs_from_slot.weights[a]);
+    for (const oracle::Id id : job_.graph().vertices) EXPECT_EQ(found.owner(GlobalId{id}), wanted.owner(GlobalId{id}));
+  }
+}
+
 TEST_F(Jobs, KeepTheLastCheckpoints) {
   for (const int keep : {1, 2, 3}) {
     CheckpointOptions some = options();

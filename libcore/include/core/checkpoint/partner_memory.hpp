@@ -37,7 +37,9 @@ class PartnerMemory {
   struct Restored {
     std::uint64_t number = 0; ///< as given to save()
     nlohmann::json meta;      ///< as given to save()
-    std::vector<Part> parts;  ///< this rank's share: its own, and those of dead ranks whose partner it is
+    /// This rank's share: its own, and those of dead ranks whose partner it is. On as many ranks as before, part p is
+    /// on rank p.
+    std::vector<Part> parts;
   };
   /// The newest generation of which every part is still in some rank's memory; nothing if there is none. Drops the
   /// parts of newer generations, which are incomplete: they would displace this one when the next is copied, and a

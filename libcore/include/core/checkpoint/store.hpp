@@ -157,8 +157,32 @@ class Store {
   [[nodiscard]] std::string index_path_of(std::uint64_t number) const;
 
  private:
+  friend class BackgroundWrite;
   std::string directory_, prefix_;
   int keep_;
+};
+
+/// Store::write() while the ranks do something else: a thread of each writes its part, and commit() makes the
+/// checkpoint exist. Without commit() it stays incomplete. Only one write to a store may be under way.
+class BackgroundWrite {
+ public:
+  /// `store` and `comm` must outlive it. Throws as Store::write() does. Collective.
+  BackgroundWrite(const Store& store, const Communicator& comm, std::uint64_t number, Part mine, nlohmann::json meta);
+  /// Waits for the thread.
+  ~BackgroundWrite();
+  BackgroundWrite(const BackgroundWrite&) = delete;
+  BackgroundWrite& operator=(const BackgroundWrite&) = delete;
+
+  /// As given. Local.
+  [[nodiscard]] std::uint64_t number() const noexcept;
+  /// Whether the threads of all ranks are done, so that commit() will not wait for them. Collective.
+  [[nodiscard]] bool is_written() const;
+  /// Once. Throws as Store::write() does. Collective.
+  WriteReport commit(const WriteHooks& hooks = {});
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
 };
 
 /// Calls `write`, whose errors all ranks have agreed on, and returns whether it has succeeded. Unless it is `required`,

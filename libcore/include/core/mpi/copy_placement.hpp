@@ -16,6 +16,8 @@ namespace core {
 /// For each rank, the lowest rank of its node. Nodes are told apart by MPI_Get_processor_name, which unlike
 /// Communicator::split_shared() makes no communicator while ranks may die. Collective.
 [[nodiscard]] std::vector<int> nodes_of_ranks(const Communicator& comm);
+/// How many of these are this rank's node. Collective.
+[[nodiscard]] int ranks_on_this_node(const Communicator& comm);
 
 /// For each of the ranks `owners`, the other ranks that hold its `copies`; fewer if there are not so many ranks.
 /// `nodes` has a number for each rank, equal for those of one node. An owner and its holders are on as many different

@@ -26,6 +26,10 @@ void revoke_on_failure(Communicator& comm);
 [[nodiscard]] bool is_revoked_on_failure(const Communicator& comm) noexcept;
 /// Makes all communication on them, pending and future, fail on every rank, except for agree_flags and shrink.
 void revoke_all() noexcept;
+/// The same for one of them.
+void revoke(const Communicator& comm) noexcept;
+/// Whether a rank of `comm` is known to have died.
+[[nodiscard]] bool has_dead_ranks(const Communicator& comm) noexcept;
 
 } // namespace detail
 

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
@@ -71,6 +72,15 @@ class Checkpointer {
   [[nodiscard]] virtual bool due(std::uint64_t superstep) = 0;
   /// False if the state is kept nowhere, and the run goes on without.
   virtual bool save(const DistributedGraph& graph, EngineState&& state) = 0;
+  /// As save(), but the state may still be on its way to the disk afterwards.
+  virtual void begin_saving(const DistributedGraph& graph, EngineState&& state) {
+    (void)save(graph, std::move(state));
+  }
+  /// Completes that if it takes no waiting, or if `wait`. Called in every superstep, and with `wait` after the last.
+  /// Returns whether there was anything to complete.
+  virtual bool finish_saving(bool /*wait*/) {
+    return false;
+  }
 
   /// Whether log() is to be called in every superstep but the last. Local.
   [[nodiscard]] virtual bool logs_messages() const noexcept {

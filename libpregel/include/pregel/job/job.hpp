@@ -10,8 +10,8 @@
 //   });
 //
 // When a rank dies and MPI lets the others go on (core/mpi/fault_tolerance.hpp), the work is attempted again by those
-// that are left: on the stored graph, with the dead ranks' vertices dealt out, from the last checkpoint. Elsewhere the
-// job ends, and the next launch goes on from there. SIGTERM and SIGUSR1 end a run after a checkpoint, with exit
+// that are left: on the stored graph, with the dead ranks' vertices dealt out, from the last checkpoint. A spare
+// takes a dead rank's place and vertices instead. Elsewhere the job ends, and the next launch goes on from there. SIGTERM and SIGUSR1 end a run after a checkpoint, with exit
 // code 75.
 #pragma once
 
@@ -62,6 +62,7 @@ struct JobOptions {
   std::vector<Fault> faults{}; ///< to be caused on purpose, for drills
   std::vector<RunObserver*> observers{}; ///< of all runs; must outlive the job
   std::vector<JobStep> later_steps{};    ///< steps 1, 2, ... of Job::run_step()
+  int spares = 0; ///< so many of the last ranks run no attempt until they replace a dead one; needs ULFM
 };
 
 /// Runs work on a graph, and runs it again from the last checkpoint when ranks die.
@@ -88,9 +89,9 @@ class Job {
   [[nodiscard]] LoadedGraph load_graph(const GraphSource& source, const GraphNeeds& needs = {});
   /// The stored graph if there is one. If `source` is a prepared graph, it gets the partition of that. Collective.
   [[nodiscard]] std::optional<LoadedGraph> stored_graph(const GraphNeeds& needs, const GraphSource& source = {});
-  /// The same for the graph whose first step is `step`. Collective.
+  /// The same for the graph whose first step is `step`. `kept`: see JobCheckpoints::load_shared_graph(). Collective.
   [[nodiscard]] std::optional<LoadedGraph> stored_graph(std::size_t step, const NeedsOfSteps& needs,
-                                                        const GraphSource& source);
+                                                        const GraphSource& source, DistributedGraph* kept = nullptr);
   /// Where the vertices belong: for a graph that is built by other means. Collective.
   [[nodiscard]] Placement placement();
   /// Remembers where the vertices are, and stores the graph of these steps if the job has checkpoints. Collective.
@@ -117,6 +118,8 @@ class Job {
   [[nodiscard]] bool saves() const noexcept;
   void accept_stop_requests();
   void begin_attempt(const std::function<void()>& prepare);
+  void prepare_once(const std::function<void()>& prepare);
+  void brief_newcomers();
   void survive(const core::RankFailure& failure);
   void supersteps_begin();
 

@@ -93,15 +93,22 @@ class JobCheckpoints final : public Checkpointer {
   /// damaged. InputError on every rank if it came from another source. Collective.
   [[nodiscard]] std::optional<LoadedGraph> load_graph(GraphNeeds needs, const Placement& placement,
                                                       core::ThreadTeam& team);
-  /// The same for a graph that several steps of a job share; `needs` gets those that keep_graph() was given.
+  /// The same for a graph that several steps of a job share; `needs` gets those that keep_graph() was given. `kept` is
+  /// what this rank had of it in an earlier attempt, or null: it is taken if it is still this rank's part, else emptied.
   [[nodiscard]] std::optional<LoadedGraph> load_shared_graph(const NeedsOfSteps& needs, const Placement& placement,
-                                                             core::ThreadTeam& team);
+                                                             core::ThreadTeam& team, DistributedGraph* kept = nullptr);
   /// Adapts `placement` to a recovery that logs will confine, and says in it which vertices are lost. A new launch with
   /// a rank for each log that is left, and by hash, modulo or range as before, gets the partition of a recovery in
   /// place. Any other by hash gets a new hash, so that all ranks get some of the lost vertices. Collective.
   void place_lost_vertices(Placement& placement) const;
   /// Stores the graph: on disk if it is not there yet, in memory for this attempt. Collective.
   void keep_graph(const LoadedGraph& loaded, const std::vector<std::size_t>& steps = {0});
+  /// From now on, keep_graph() also replaces a graph on disk that a spare could not restore alone. Local.
+  void expect_spares() noexcept { expects_spares_ = true; }
+  /// What a spare must know when it joins the job. Local.
+  [[nodiscard]] nlohmann::json briefing() const;
+  /// Takes that over. Local.
+  void take_briefing(const nlohmann::json& briefing);
   /// The run is over, and needs its message logs no more. Local.
   void discard_logs() const;
 
@@ -111,6 +118,8 @@ class JobCheckpoints final : public Checkpointer {
                                                    std::uint64_t max_supersteps) override;
   [[nodiscard]] bool due(std::uint64_t superstep) override;
   bool save(const DistributedGraph& graph, EngineState&& state) override;
+  void begin_saving(const DistributedGraph& graph, EngineState&& state) override;
+  bool finish_saving(bool wait) override;
   [[nodiscard]] bool logs_messages() const noexcept override { return options_.log_messages; }
   void log(std::uint64_t superstep, core::checkpoint::Part&& tables) override;
 
@@ -150,11 +159,15 @@ class JobCheckpoints final : public Checkpointer {
   void require_same(const nlohmann::json& wanted, const nlohmann::json& saved, const char* whose) const;
   /// The same for the options of the job in the description of a graph or a state.
   void require_same_job(const nlohmann::json& meta) const;
+  [[nodiscard]] std::optional<std::string> difference_to_job(const nlohmann::json& meta) const;
   /// The same for the source of a stored graph. False if only building the graph again can tell.
   [[nodiscard]] bool confirm_source(const nlohmann::json& meta) const;
   /// Checks a state and converts it to this release. False, with a warning, if the job must compute again. Collective.
   [[nodiscard]] bool adopt(Found& found, const DistributedGraph& graph) const;
-  bool save_on_disk(std::uint64_t superstep, const EngineState& state, const nlohmann::json& meta);
+  bool keep_state(const DistributedGraph& graph, EngineState&& state, bool may_go_on);
+  /// Calls `write`, which commits the checkpoint of `superstep`, and reports it. False if that has failed. Collective.
+  bool commit_state(std::uint64_t superstep,
+                    const std::function<core::checkpoint::WriteReport(const core::checkpoint::WriteHooks&)>& write);
   [[nodiscard]] std::string completion_file() const { return options_.directory + "/completed"; }
   void warn(const std::string& line) const;
   void add_hooks(const CheckpointHooks& hooks);
@@ -173,8 +186,11 @@ class JobCheckpoints final : public Checkpointer {
   LogSet own_logs_; // of this launch
   const core::Communicator* comm_ = nullptr;
   std::uint64_t attempt_ = 0;
+  bool expects_spares_ = false;
+  std::unique_ptr<core::checkpoint::BackgroundWrite> writing_; // a state that is not committed yet
   // Of this attempt, and so the same on all its ranks.
   bool graph_is_damaged_ = false;        // on disk: it has to be stored again
+  bool graph_was_rebuilt_ = false;       // from the disk, where it has another layout
   std::optional<std::uint64_t> on_disk_; // superstep of the newest state that is on disk
   std::optional<std::uint64_t> restored_from_;
   std::uint64_t new_log_due_ = 0; // superstep; a log begins with a checkpoint

@@ -24,6 +24,7 @@ struct Recovery {
   int launched = 0;           ///< ranks that the job began with, to which the numbers of the lost belong
   double detect_seconds = 0;  ///< from the moment the last survivor had come to wait until it knew
   double restore_seconds = 0; ///< from then until supersteps went on
+  std::vector<int> spares{};  ///< that took the places of the lost, by the launcher's numbers
   /// Supersteps that were lost and had to be run again.
   [[nodiscard]] std::uint64_t recomputed_supersteps() const noexcept { return superstep - restored_from.value_or(0); }
 };
@@ -45,6 +46,10 @@ class RecoveryLog {
   [[nodiscard]] const std::vector<Recovery>& done() const noexcept { return done_; }
   /// The slowest rank's times. Collective.
   [[nodiscard]] nlohmann::json to_json(const core::Communicator& comm) const;
+  /// What a spare must know when it joins the job. Local.
+  [[nodiscard]] nlohmann::json briefing() const;
+  /// Takes that over. Local.
+  void take_briefing(const nlohmann::json& briefing);
 
  private:
   void reopen_last();

@@ -53,6 +53,7 @@ struct TrainingJobOptions {
   double silence_limit = 0; ///< seconds after which a rank that is stopped, or in one gradient, is killed; 0: never
   std::size_t least_servers = 1;   ///< see Roles::without(): one more than the replicas
   std::vector<RankFault> faults{}; ///< each strikes once
+  int spares = 0;                  ///< so many of the last ranks do nothing until they replace a dead one; needs ULFM
 };
 
 /// What a run goes on from.
@@ -69,6 +70,7 @@ struct Recovery {
   std::uint64_t updates_lost = 0;          ///< acknowledged to surviving workers, and not in all shards of that state
   double detect_seconds = 0;               ///< from the beginning of the last gradient until the survivors knew
   double restore_seconds = 0;              ///< from then until training went on
+  std::vector<int> spares{};               ///< that took the places of the lost, by the launcher's numbers
 };
 
 /// What one rank had when an attempt ended.
@@ -84,7 +86,7 @@ struct InterruptedRun {
 /// Runs one training. Functions are local unless said otherwise.
 class TrainingJob {
  public:
-  /// `roles`: on the session's world as it is now. InputError for a fault of a rank that does not exist.
+  /// `roles`: on the session's world as it is now, less the spares. InputError for a fault of a rank that does not exist.
   TrainingJob(core::Session& session, Roles roles, TrainingJobOptions options = {});
 
   /// Calls `attempt` until it has completed on all ranks that live; once where MPI does not survive deaths. Collective.
@@ -112,7 +114,7 @@ class TrainingJob {
   }
 
   /// For the next attempt, should there be one.
-  void keep(InterruptedRun run) { kept_[session_.world().size()] = std::move(run); }
+  void keep(InterruptedRun run) { kept_[attempt_] = std::move(run); }
   /// This rank's part of the last run that all survivors have kept; null if there is none. Collective.
   [[nodiscard]] const InterruptedRun* interrupted_run() const;
   /// All survivors have restored a state. Completes the Recovery, logs it, and returns that line.
@@ -120,6 +122,7 @@ class TrainingJob {
 
  private:
   void survive(const core::RankFailure& failure);
+  void brief_newcomers();
   void strike(bool in_recovery);
 
   core::Session& session_;
@@ -129,7 +132,8 @@ class TrainingJob {
   std::unique_ptr<core::Watchdog> watchdog_;
   std::uint64_t step_ = 0;
   core::Stopwatch since_step_, since_failure_;
-  std::map<int, InterruptedRun> kept_; // by the number of ranks that they had: the newest first
+  std::size_t attempt_ = 0, first_attempt_ = 0;        // this rank was a spare before the latter
+  mutable std::map<std::size_t, InterruptedRun> kept_; // by attempt
   std::optional<Recovery> current_;
   std::vector<Recovery> done_;
 };
