@@ -32,6 +32,7 @@ PregelOptions on_small_graph(const PregelOptions& o, const pregel::GraphSize& si
   small.self_loops = o.self_loops;
   small.multi_edges = o.multi_edges;
   small.graph.clear();
+  small.changes = {};
   std::uint64_t widest = 1; // rows of numbers take memory as many single ones do
   for (const AlgorithmChoice* choice : o.choices()) widest = std::max(widest, choice->parameters.width / kUsualWidth);
   const int fitting = kLargestScale + 1 - static_cast<int>(std::bit_width(widest));

@@ -131,18 +131,28 @@ void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Fo
                                        core::Reduce::min);
 }
 
+/// Bytes beside the graph, its values and its messages.
+struct WorkingMemory {
+  double by_vertex = 0, by_edge = 0, by_mirror = 0;
+};
+
+/// The graph that takes the changes. A stream also holds a batch's result and checkpoint.
+constexpr WorkingMemory kOneBatch{25, 25, 80}, kStream{90, 55, 200};
+
 /// Adds what the algorithms take beside their graph, by their rows of the table.
-void add_working_memory(const PregelOptions& o, std::uint64_t ranks, Forecast& f) {
-  std::uint64_t by_vertex = 0, words = 1;
-  double by_edge = 0;
+void add_working_memory(const PregelOptions& o, const Shares& s, Forecast& f) {
+  WorkingMemory most = o.changes.streams() ? kStream : o.changes.any() ? kOneBatch : WorkingMemory{};
+  std::uint64_t words = 1;
   for (const AlgorithmChoice* choice : o.choices()) {
     const pregel::Algorithm& row = pregel::find_algorithm(choice->algorithm);
-    if (row.bytes_a_vertex != nullptr) by_vertex = std::max(by_vertex, row.bytes_a_vertex(choice->parameters));
-    if (row.bytes_an_edge != nullptr) by_edge = std::max(by_edge, row.bytes_an_edge(choice->parameters));
+    if (row.bytes_a_vertex != nullptr)
+      most.by_vertex = std::max(most.by_vertex, static_cast<double>(row.bytes_a_vertex(choice->parameters)));
+    if (row.bytes_an_edge != nullptr) most.by_edge = std::max(most.by_edge, row.bytes_an_edge(choice->parameters));
+    most.by_mirror = std::max(most.by_mirror, static_cast<double>(row.bytes_a_mirror));
     words = std::max(words, row.message_words);
   }
-  f.memory.values += by_vertex * (f.size.vertices / ranks);
-  f.memory.values += static_cast<std::uint64_t>(by_edge * static_cast<double>(f.size.edges / ranks));
+  f.memory.values += static_cast<std::uint64_t>(most.by_vertex * s.vertices + most.by_edge * s.edges +
+                                                most.by_mirror * (s.slots - s.vertices));
   f.memory.messages *= words;
 }
 
@@ -155,6 +165,7 @@ std::string needs_memory_by_edge(const PregelOptions& o) {
       return choice->algorithm + " --variant " + choice->parameters.variant;
     if (choice->combiner == "off") return choice->algorithm + " with --combiner off";
   }
+  if (o.changes.any()) return "a changing graph";
   if (o.checkpoint_memory) return "--checkpoint-memory";
   return "";
 }
@@ -241,7 +252,7 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
   const bool saves = users.back().algorithm == nullptr;
   f.memory = memory_of(f.size, f.directed, plan.needs, comm.size(), prepared,
                        saves ? std::optional(plan.graph_of.back()) : std::nullopt);
-  add_working_memory(o, static_cast<std::uint64_t>(comm.size()), f);
+  add_working_memory(o, shares_of(f.size, plan.needs.front(), f.directed, comm.size()), f);
   f.needs_edges = needs_memory_by_edge(o);
   look_at_machines(comm, o, f);
   return f;

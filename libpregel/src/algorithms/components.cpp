@@ -114,7 +114,8 @@ class Components final : public PartProgram {
 
   /// An edge is seen from its unmarked end, on whichever rank that is. Of the edges between two marked sets one is enough.
   void complete(GraphPart& part) {
-    const core::HugeVector<std::uint8_t> marks = mark_largest_sets(part);
+    marks_ = mark_largest_sets(part);
+    const std::span<const std::uint8_t> marks = marks_;
     const Rows<Slot>& arcs = graph_.in_arcs;
     part.for_blocks(graph_.local_count, kBlock, [&](int, std::size_t begin, std::size_t end) {
       std::array<std::uint32_t, kBlock> unmarked;
@@ -174,13 +175,14 @@ class Components final : public PartProgram {
     });
   }
 
-  /// Gives every vertex its final label.
+  /// Gives every vertex its final label. The owner of an unmarked mirror has the same link, so one of the two drops it.
   void join_labels(GraphPart& part) {
     std::vector<LabelLink> links;
     for (std::size_t mirror = graph_.local_count; mirror < graph_.slot_count(); ++mirror) {
       __builtin_prefetch(&labels_[sets_.of(std::min<std::size_t>(mirror + 2 * kAhead, graph_.slot_count() - 1))]);
       const LabelLink link{labels_[sets_.of(mirror)], labels_[mirror]};
-      if (link.low != link.high && (links.empty() || links.back() != link)) links.push_back(link);
+      const bool is_ours = link.high > link.low || (link.high != link.low && marks_[mirror] != 0);
+      if (is_ours && (links.empty() || links.back() != link)) links.push_back(link);
     }
     if (part.reduce(links.size(), core::Reduce::max) == 0) return;
 
@@ -198,8 +200,9 @@ class Components final : public PartProgram {
 
   const DistributedGraph& graph_;
   SlotSets sets_;
-  core::HugeVector<GlobalId> labels_; // by slot: the smallest id that is known of its component
-  std::uint32_t largest_ = 0;         // the marked set, or the number of slots
+  core::HugeVector<GlobalId> labels_;    // by slot: the smallest id that is known of its component
+  core::HugeVector<std::uint8_t> marks_; // by slot: mark_largest_sets()
+  std::uint32_t largest_ = 0;            // the marked set, or the number of slots
 };
 
 } // namespace

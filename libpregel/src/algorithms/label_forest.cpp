@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <utility>
 
 namespace pregel {
@@ -33,6 +34,22 @@ class LabelForest {
  private:
   [[nodiscard]] bool on_any_rank(bool here) { return part_.reduce(here ? 1 : 0, core::Reduce::max) != 0; }
 
+  /// Asks once for a vertex that is named many times, as the root of a large tree is: its owner would get all questions.
+  void replace_by_parents(std::vector<GlobalId>& vertices) {
+    std::vector<std::pair<GlobalId, std::size_t>> sorted(vertices.size());
+    for (std::size_t i = 0; i < sorted.size(); ++i) sorted[i] = {vertices[i], i};
+    if (!std::ranges::is_sorted(vertices)) std::ranges::sort(sorted, {}, &std::pair<GlobalId, std::size_t>::first);
+    std::vector<GlobalId> distinct;
+    for (const auto& [vertex, place] : sorted)
+      if (distinct.empty() || distinct.back() != vertex) distinct.push_back(vertex);
+    const std::vector<GlobalId> parents = parents_of(distinct);
+    std::size_t at = 0;
+    for (const auto& [vertex, place] : sorted) {
+      if (distinct[at] != vertex) ++at;
+      vertices[place] = parents[at];
+    }
+  }
+
   static void simplify(std::vector<LabelLink>& links) {
     std::erase_if(links, [](const LabelLink& link) { return link.high == link.low; });
     for (LabelLink& link : links) link = {std::max(link.high, link.low), std::min(link.high, link.low)};
@@ -40,10 +57,12 @@ class LabelForest {
     links.erase(std::unique(links.begin(), links.end()), links.end());
   }
 
-  /// Returns the local vertices that have ceased to be roots.
+  /// `links` are sorted. Returns the local vertices that have ceased to be roots.
   std::vector<std::uint32_t> hook(const std::vector<LabelLink>& links) {
+    std::vector<LabelLink> lowest;
+    std::ranges::unique_copy(links, std::back_inserter(lowest), {}, &LabelLink::high);
     std::vector<std::uint32_t> hooked;
-    part_.deliver(links, &LabelLink::high, [&](std::span<const LabelLink> arrived) {
+    part_.deliver(lowest, &LabelLink::high, [&](std::span<const LabelLink> arrived) {
       for_each_local(part_.graph(), arrived, std::mem_fn(&LabelLink::high),
                      [&](const LabelLink& link, std::uint32_t v) {
                        if (parents_[v] == link.high) hooked.push_back(v);
@@ -57,7 +76,7 @@ class LabelForest {
   void jump(std::vector<std::uint32_t>& vertices) {
     std::vector<GlobalId> above(vertices.size());
     for (std::size_t i = 0; i < above.size(); ++i) above[i] = parents_[vertices[i]];
-    above = parents_of(above);
+    replace_by_parents(above);
     std::size_t moved = 0;
     for (std::size_t i = 0; i < above.size(); ++i) {
       if (std::exchange(parents_[vertices[i]], above[i]) != above[i]) vertices[moved++] = vertices[i];
@@ -69,7 +88,7 @@ class LabelForest {
     std::vector<GlobalId> ends(links.size());
     for (const auto end : {&LabelLink::high, &LabelLink::low}) {
       for (std::size_t i = 0; i < links.size(); ++i) ends[i] = links[i].*end;
-      ends = parents_of(ends);
+      replace_by_parents(ends);
       for (std::size_t i = 0; i < links.size(); ++i) links[i].*end = ends[i];
     }
   }

@@ -330,7 +330,8 @@ Algorithm matching_algorithm() {
                    .by_part = {"standard"},
                    .variant_help = "textbook is Pregel's bipartite matching",
                    .lacks = {"combiner off", "overlap-exchange"},
-                   .disregards_weights = true},
+                   .disregards_weights = true,
+                   .bytes_a_mirror = 24},
                   matching, [](const AlgorithmOptions& all) { return MatchingOptions{all.variant == "textbook"}; });
 }
 

@@ -112,6 +112,16 @@ class DryRun(RefusalTest):
         self.assertLess(abs(bytes_of(text, "at most") / metrics["peak_rss_bytes"] - 1), 0.25, text)
         self.assertLess(abs(bytes_of(text, "graph  ") / (metrics["graph_bytes"] / 2) - 1), 0.25, text)
 
+    def test_a_changing_graph_takes_more_and_nothing_is_done(self):
+        (self.work / "changes.txt").write_text("+ 1 2\n", encoding="utf-8")
+        (self.work / "batches").mkdir()
+        job = ["wcc", "--generate", "er:n=1000000,edges=2000000", "--output", "r.txt"]
+        fixed, once, watched = (bytes_of(self.dry_run(*job, *words), "at most") for words in (
+            [], ["--delta", "changes.txt"], ["--watch", "batches", "--checkpoint-dir", "saved"]))
+        self.assertGreater(once, 1.3 * fixed)
+        self.assertGreater(watched, 1.3 * once)
+        self.assertEqual(sorted(path.name for path in self.work.iterdir()), ["batches", "changes.txt"])
+
     def test_needs_a_graph(self):
         self.expect_refusal(["wcc", "--dry-run", "--graph", "absent.txt"],
                             re.compile("^cannot open absent.txt: No such file or directory"))

@@ -97,7 +97,7 @@ struct Algorithm {
   std::vector<std::string_view> uncombined_variants = {}; ///< of one that combines: those that do not
   /// The time for an arc grows with the number of arcs to this power, on Kronecker graphs.
   double cost_growth = 0;
-  /// Memory that it takes beside its graph for each edge, as measured on Kronecker graphs; null: little. Local.
+  /// Memory that it takes beside its graph for each edge, as measured on random graphs; null: little. Local.
   double (*bytes_an_edge)(const AlgorithmOptions&) = nullptr;
   /// What the graph must be built with for these options. Local.
   std::function<GraphNeeds(const AlgorithmOptions&)> needs = {};
@@ -111,7 +111,7 @@ struct Algorithm {
   std::string_view variant_help = {};     ///< what its other variants are
   /// Features of the engine (features.hpp) that it cannot use: "log-messages", or for one variant "textbook:log-messages".
   std::vector<std::string_view> lacks = {};
-  std::uint64_t (*bytes_a_vertex)(const AlgorithmOptions&) = nullptr; ///< of rows of values; null: it has none
+  std::uint64_t (*bytes_a_vertex)(const AlgorithmOptions&) = nullptr; ///< beside a value and a result; null: none
   std::uint64_t message_words = 1;                                    ///< of 8 bytes, in a message
   AsyncForm (*async_form)() = nullptr;                                ///< how it runs without barriers
   const IncrementalForm* incremental_form = nullptr;                  ///< how it goes on from its last result
@@ -119,6 +119,7 @@ struct Algorithm {
   std::vector<std::string_view> ignores = {};
   /// It does not read weights, though its usual definition does: Python warns on a graph that has them.
   bool disregards_weights = false;
+  std::uint64_t bytes_a_mirror = 0; ///< memory that it takes for each, beside messages
 };
 
 /// All algorithms, in the order of --help.

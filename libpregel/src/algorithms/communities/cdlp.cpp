@@ -200,7 +200,9 @@ Algorithm cdlp_algorithm() {
                    .supersteps_an_iteration = 1,
                    .usual_iterations = CdlpOptions{}.iterations,
                    .parameters = {iterations_parameter("number of iterations (default: 10)")},
-                   .lacks = {"combiner off"}},
+                   .lacks = {"combiner off"},
+                   .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{24}; },
+                   .bytes_a_mirror = 32},
                   cdlp, cdlp_options);
 }
 

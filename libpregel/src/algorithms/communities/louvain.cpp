@@ -181,13 +181,15 @@ CommunitiesResult leiden(const DistributedGraph& graph, core::ThreadTeam& team, 
 
 Algorithm louvain_algorithm() {
   Algorithm entry = modularity_algorithm("louvain", "Louvain community detection (modularity optimisation)", louvain);
-  entry.bytes_an_edge = [](const AlgorithmOptions&) { return 20.0; };
+  entry.bytes_an_edge = [](const AlgorithmOptions&) { return 55.0; };
+  entry.bytes_a_mirror = 170;
   return entry;
 }
 
 Algorithm leiden_algorithm() {
   Algorithm entry = modularity_algorithm("leiden", "Leiden community detection (connected communities)", leiden);
   entry.bytes_an_edge = [](const AlgorithmOptions&) { return 70.0; };
+  entry.bytes_a_mirror = 170;
   return entry;
 }
 

@@ -60,7 +60,9 @@ Algorithm msf_algorithm() {
        .bytes_an_edge =
            [](const AlgorithmOptions& all) { return all.variant == "contraction" ? kMutatingBytesAnEdge : 0; },
        .variant_help = "contraction mutates the graph",
-       .lacks = {"standard:relay-exchange"}},
+       .lacks = {"standard:relay-exchange"},
+       .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{90}; },
+       .bytes_a_mirror = 90},
       msf, [](const AlgorithmOptions& all) { return MsfOptions{all.variant == "contraction"}; });
 }
 

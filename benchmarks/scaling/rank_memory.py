@@ -1,0 +1,79 @@
+#!/usr/bin/env python3
+"""Memory and traffic of the largest rank, for every kernel on 1, 4 and 16 ranks, beside the forecast of --dry-run.
+
+Memory is the peak above that of an empty job on as many ranks. Prints a Markdown table.
+"""
+
+import argparse
+import json
+import os
+import pathlib
+import random
+import re
+import subprocess
+import tempfile
+from typing import Any
+
+from jobs import BIN, default_launch
+
+JOBS = ("pagerank --iterations 3", "ppr --source 1 --iterations 3", "hits --iterations 2", "bfs --source 1", "sssp --source 1",
+        "wcc", "scc --directed", "kcore", "cdlp --iterations 3", "louvain", "leiden", "triangles", "lcc", "ktruss", "msf",
+        "coloring", "matching", "mis", "bc --source 1", "diameter", "degree", "aggregate", "random-walk", "gcn",
+        "wcc --delta DELTA", "pagerank --delta DELTA", "wcc --watch BATCHES", "pagerank --watch BATCHES",
+        "kcore --watch BATCHES", "triangles --watch BATCHES", "wcc --partition ldg", "wcc --partition fennel")
+UNITS = {"bytes": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "KiB": 2**10, "MiB": 2**20, "GiB": 2**30}
+
+
+def pregel(ranks: int, words: list[str], work: str) -> str:
+    if "--watch" in words:
+        words = [*words, "--batches", "2", "--checkpoint-dir", f"{work}/saved", "--output", f"{work}/result.txt"]
+    command = [*default_launch().format(ranks=ranks).split(), str(BIN / "pregel"), *words]
+    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def metrics_of(ranks: int, words: list[str]) -> dict[str, Any]:
+    with tempfile.TemporaryDirectory(dir=".") as work:
+        pregel(ranks, [*words, "--quiet", "--metrics", f"{work}/metrics.json"], work)
+        metrics: dict[str, Any] = json.loads(pathlib.Path(work, "metrics.json").read_text(encoding="utf-8"))
+    return metrics
+
+
+def forecast_of(ranks: int, words: list[str]) -> float:
+    """Bytes above those of the process."""
+    text = pregel(ranks, [*words, "--dry-run"], ".")
+    peak, process = (float(number) * UNITS[unit] for number, unit in re.findall(r"(?:at most|  process) +([\d.]+) (\w+)", text))
+    return peak - process
+
+
+def write_batches(vertices: int) -> None:
+    draw = random.Random(1)
+    os.mkdir("BATCHES")
+    for name in ("DELTA", "BATCHES/1", "BATCHES/2"):
+        lines = (f"+ {draw.randrange(vertices)} {draw.randrange(vertices)}\n" for _ in range(1000))
+        pathlib.Path(name).write_text("".join(lines), encoding="ascii")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--vertices", type=int, default=1_000_000)
+    parser.add_argument("--edges", type=int, default=2_000_000)
+    parser.add_argument("--only", default="", help="a regular expression for the jobs")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as directory:
+        os.chdir(directory)
+        write_batches(options.vertices)
+        empty = {ranks: metrics_of(ranks, ["degree", "--generate", "er:n=64,edges=64"])["peak_rss_bytes"] for ranks in (1, 4, 16)}
+        print("| job | MB on 1 rank | on 4 | on 16 | 16 / 1 | forecast / actual, 1 rank | 16 ranks | MB sent by a rank of 4 | of 16 |")
+        print("|---" * 9 + "|")
+        for job in (job for job in JOBS if re.search(options.only, job)):
+            words = [*job.split(), "--generate", f"er:n={options.vertices},edges={options.edges}"]
+            runs = {ranks: metrics_of(ranks, words) for ranks in empty}
+            memory = {ranks: run["peak_rss_bytes"] - empty[ranks] for ranks, run in runs.items()}
+            forecast = [forecast_of(ranks, words) / memory[ranks] for ranks in (1, 16)]
+            cells = [*(f"{size / 1e6:.0f}" for size in memory.values()), f"{memory[16] / memory[1]:.2f}",
+                     *(f"{ratio:.2f}" for ratio in forecast), *(f"{runs[ranks]['bytes_sent'] / ranks / 1e6:.1f}" for ranks in (4, 16))]
+            print(f"| `{job}` | {' | '.join(cells)} |", flush=True)
+
+
+if __name__ == "__main__":
+    main()
