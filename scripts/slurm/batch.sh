@@ -68,15 +68,16 @@ config_sets() {
 }
 
 ulfm=${SUPERSTEP_ULFM:-0}
-# This option of the programs needs it, and so asks for it.
-if [[ " $* " =~ \ --on-failure[\ =]shrink\  ]] ||
+# These options of the programs need it, and so ask for it.
+if [[ " $* " =~ \ --spares[\ =][1-9] ]] || { [[ ! " $* " =~ \ --spares[\ =] ]] && config_sets spares '[1-9]' "$@"; } ||
+  [[ " $* " =~ \ --on-failure[\ =]shrink\  ]] ||
   { [[ ! " $* " =~ \ --on-failure[\ =] ]] && config_sets on-failure shrink "$@"; }; then
   ulfm=${SUPERSTEP_ULFM:-1}
 fi
 [[ $ulfm == [01] ]] || fail "SUPERSTEP_ULFM=$ulfm: 0 or 1"
 if [ "$ulfm" = 1 ] && ! { [ "${SUPERSTEP_LAUNCH:-mpirun}" = mpirun ] && [ "$mpi_flavour" = openmpi5 ] &&
   mpirun --with-ft ulfm --version >/dev/null 2>&1; }; then
-  fail "SUPERSTEP_ULFM=1 and --on-failure shrink need the mpirun of an Open MPI 5 that has ULFM"
+  fail "SUPERSTEP_ULFM=1, --spares and --on-failure shrink need the mpirun of an Open MPI 5 that has ULFM"
 fi
 
 # count_allowed core|hwthread: of how many this script may use a part. nproc counts hardware threads, and obeys
