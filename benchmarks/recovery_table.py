@@ -14,7 +14,7 @@ from pathlib import Path
 from engine_runs import RunFailed, Tools, markdown_table, median
 
 CHECKPOINT_BUDGET = 0.5  # of what dd writes
-RECOVERY_BUDGETS = {"disk": 2.0, "memory": 0.5}  # seconds from the kill to the next superstep
+RECOVERY_BUDGETS = {"disk": 2.0, "memory": 0.5, "disk, with a spare": 0.5}  # seconds from the kill to the next superstep
 LIMIT_SECONDS = 300
 ITERATIONS = 8  # a checkpoint before each
 
@@ -76,7 +76,9 @@ def print_recovery(tools, arguments):
         runs = []
         for _ in range(arguments.rounds):
             store = fresh(Path(arguments.disk) / "job")
-            keep = ["--checkpoint-dir", store] if where == "disk" else ["--checkpoint-memory"]
+            keep = ["--checkpoint-memory"] if where == "memory" else ["--checkpoint-dir", store]
+            tools.ranks = 5 if "spare" in where else 4
+            keep += ["--spares", 1] if "spare" in where else []
             metrics = tools.pregel("pagerank", ["--generate", f"kron:scale={arguments.scale}", "--iterations", ITERATIONS,
                                                 "--checkpoint-every", 4, "--inject", "rank=1,superstep=6", *keep])
             runs += metrics["recoveries"]
