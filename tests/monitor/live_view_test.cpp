@@ -103,7 +103,8 @@ TEST(Server, AnswersItsRoutesAndNothingElse) {
   EXPECT_NE(page.find("text/html"), std::string::npos);
   EXPECT_NE(page.find("</html>"), std::string::npos); // to its end
   EXPECT_EQ(page.find("http://"), std::string::npos); // nothing from elsewhere
-  EXPECT_EQ(page.find("https://"), std::string::npos);
+  EXPECT_EQ(page.find("https://"), page.rfind("https://"));
+  EXPECT_EQ(page.find("https://"), page.find("/*! https://") + 4); // the credit of uPlot
   EXPECT_NE(get(server.port(), "/etc/passwd").find("HTTP/1.1 404"), std::string::npos);
 }
 

@@ -9,7 +9,6 @@
 
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/request.hpp"
-#include "core/threads/huge_vector.hpp"
 
 namespace core {
 namespace {
@@ -48,7 +47,7 @@ class RankGrid {
   std::size_t ranks_, columns_;
 };
 
-using GridBytes = UntouchedVector<std::byte>;
+using GridBytes = std::vector<std::byte>;
 
 /// Messages under way; declared after their buffers. Empty ones are not sent.
 class GridMessages {

@@ -102,7 +102,7 @@ class BrowserTest(CliTest):
         titles = "return [...document.querySelectorAll('.chart:not([hidden]) h2')].map(e => e.textContent)"
         self.seen(lambda: len(self.browser.execute_script(titles)) == 4)
         for title, begin in zip(self.browser.execute_script(titles),
-                                ("Active vertices ", "Messages sent ", "Seconds per superstep", "Convergence: max_delta")):
+                                ("Active vertices ", "Messages sent ", "Seconds per superstep", "Aggregate: dangling")):
             self.assertTrue(title.startswith(begin), title)
         low, high = self.browser.execute_script("const y = plots['chart-a'].scales.y; return [y.min, y.max]")
         self.assertEqual(low, 0)
@@ -112,11 +112,11 @@ class BrowserTest(CliTest):
         self.assertGreater(self.browser.execute_script(painted), 100)  # in the colour of the curve
 
     def check_names_stay_text(self):
-        name = "<img src=x onerror=alert(1)>"
-        shown = self.browser.execute_script(
-            "draw({...status, history: {...status.history, aggregates: {[arguments[0]]: status.history.active}}});"
-            "return [document.querySelector('#chart-d h2').textContent, document.images.length]", name)
-        self.assertEqual(shown, ["Convergence: " + name, 0])
+        for name, kind in ("max_delta", "Convergence: "), ("<img src=x onerror=alert(1)>", "Aggregate: "):
+            shown = self.browser.execute_script(
+                "draw({...status, history: {...status.history, aggregates: {[arguments[0]]: status.history.active}}});"
+                "return [document.querySelector('#chart-d h2').textContent, document.images.length]", name)
+            self.assertEqual(shown, [kind + name, 0])
 
     def check_progress(self):
         """Percent and time left where they are known."""

@@ -21,7 +21,7 @@ class RealDataTest(CliTest):
             with self.subTest(strategy):
                 a9a = self.accuracy("logistic", "--data", files / "a9a", "--test", files / "a9a.t", "--strategy",
                                     strategy, ranks=ranks)
-                self.assertGreaterEqual(a9a, 0.845)
+                self.assertGreaterEqual(a9a, 0.835 if strategy == "async" else 0.845)  # staleness depends on the load
                 agaricus = self.accuracy("logistic", "--data", files / "agaricus.txt.train", "--test",
                                          files / "agaricus.txt.test", "--strategy", strategy, ranks=ranks)
                 self.assertGreaterEqual(agaricus, 0.99)

@@ -104,7 +104,8 @@ TEST_P(CohesiveGroupsTest, LeidenCommunitiesAreConnected) {
 
 /// Distributed levels, then levels of which only the nodes with arcs are gathered, then whole ones.
 TEST_P(CohesiveGroupsTest, LevelsAreGatheredAlikeOnAnyRanks) {
-  const oracle::Graph graph = oracle::random_graph(3000, 1700, false, 9);
+  oracle::Graph graph = oracle::random_graph(3000, 1700, false, 9);
+  graph.weights.assign(graph.edges.size(), 1);
   for (const auto find : {louvain, leiden})
     for (const std::uint64_t small_level : {600U, 2000U}) (void)communities(find, graph, {.small_level = small_level});
 }

@@ -153,13 +153,17 @@ TEST_F(FirstTouchOfAJob, ArcsAreTouchedByTheThreadsThatOwnThemAndSoIsAnEnginesMe
   const auto building =
       touched_by_helpers([&] { graph = build_graph(testing_support::world(), std::move(input), options, team_); });
   const ThreadRanges ranges(graph.in_arcs.offsets, team_.size());
+  std::vector<double> temporary;
   for (std::size_t t = 1; t < 3; ++t) {
     const std::uint32_t begin = ranges.bounds()[t], end = ranges.bounds()[t + 1];
     const std::uint64_t arcs = graph.in_arcs.offsets[end] - graph.in_arcs.offsets[begin];
     const double own = pages(arcs * sizeof(Slot) + (end - begin) * (sizeof(std::uint64_t) + sizeof(std::uint32_t)));
     const double in_turn = pages(graph.arcs_from_slot.entries.size() * sizeof(LocalId)) / 3;
-    EXPECT_NEAR(building[t - 1], own + in_turn, 64) << "thread " << t;
+    temporary.push_back(building[t - 1] - own - in_turn);
   }
+  // What is left is each thread's equal share of the arrays for sorting.
+  EXPECT_GT(temporary[0], 0);
+  EXPECT_NEAR(temporary[0], temporary[1], 128);
 
   const auto engine = touched_by_helpers([&] { const Engine<Numbers> unused(graph, {}, team_, {}); });
   for (std::size_t t = 1; t < 3; ++t) {

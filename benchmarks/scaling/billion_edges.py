@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""PageRank with a killed rank, BFS and components on a billion edges, checked against the edges with NumPy and SciPy.
+
+Needs ULFM, Arrow and pyarrow, as in the conda-forge environment, and about 20 GB each of memory and disk.
+"""
+
+import argparse
+import json
+import os
+import pathlib
+import sys
+import tempfile
+from collections.abc import Iterator
+from typing import Any
+
+import numpy as np
+import pyarrow as pa
+from jobs import BIN, default_launch, run
+from pyarrow import feather
+from scipy.sparse import coo_matrix, csgraph
+
+PARTS, DAMPING = 100, 0.85
+
+
+def write_edges(vertices: int, edges: int) -> None:
+    """Skewed degrees on scattered ids below `vertices`; the last part has small components of as many further ids."""
+    os.mkdir("edges")
+    draw = np.random.default_rng(1)
+    scattered = np.concatenate([[0], 1 + draw.permutation(vertices - 1)]).astype(np.uint32)
+    for part in range(PARTS):
+        if part < PARTS - 1:
+            shares = draw.random((2, edges // PARTS))
+            ends = scattered[(shares * shares * shares * vertices).astype(np.uint32)]
+        else:
+            groups = draw.integers(vertices // 64, size=edges // PARTS)
+            ends = (vertices + 16 * groups + draw.integers(16, size=(2, len(groups)))).astype(np.uint32)
+        feather.write_feather(pa.table({"source": ends[0], "target": ends[1]}), f"edges/{part:03}.arrow", compression="uncompressed")
+
+
+def parts() -> Iterator[tuple[np.ndarray, np.ndarray]]:
+    for path in sorted(pathlib.Path("edges").iterdir()):
+        table = feather.read_table(path)
+        yield table["source"].to_numpy(), table["target"].to_numpy()
+
+
+def result(name: str, size: int, dtype: type, absent: int) -> np.ndarray:
+    """By id."""
+    ids, values = feather.read_table(f"{name}.arrow").columns
+    by_id: np.ndarray = np.full(size, absent, dtype)
+    by_id[ids.to_numpy()] = values.fill_null(absent).to_numpy()
+    return by_id
+
+
+def check(vertices: int) -> dict[str, bool]:
+    size, far = vertices + vertices // 4, 100
+    before, after = (result(name, size, np.float64, 0) for name in ("killed", "next"))
+    hops, labels = result("bfs", size, np.int8, far), result("wcc", size, np.int32, size)
+    degrees = sum((np.bincount(sources, minlength=size) for sources, _ in parts()), np.zeros(size))
+    shares, sums = before / np.maximum(degrees, 1), np.zeros(size)
+    has_parent, is_near_source = np.zeros(size, bool), hops < far
+    skips = crossings = 0
+    for sources, targets in parts():
+        sums += np.bincount(targets, shares[sources], size)
+        from_hops, to_hops = hops[sources], hops[targets]
+        skips += np.count_nonzero((to_hops > from_hops + 1) & (from_hops < far))
+        has_parent[targets[to_hops == from_hops + 1]] = True
+        is_near_source[sources[(from_hops == far) & (to_hops < far)]] = True
+        crossings += np.count_nonzero(labels[sources] != labels[targets])
+        last = sources, targets
+    exists = labels < size
+    wanted = DAMPING * sums + (1 - DAMPING + DAMPING * before[degrees == 0].sum()) / np.count_nonzero(exists)
+    groups = csgraph.connected_components(coo_matrix((np.ones(len(last[0])), last), (size, size)))[1]
+    smallest = np.unique(groups, return_index=True)[1][groups]
+    wanted_labels = np.where(is_near_source, 0, smallest)
+    return {"PageRank has the same bits after the kill": np.array_equal(before, result("whole", size, np.float64, 0)),
+            "its next iteration is NumPy's": np.allclose(after[exists], wanted[exists], rtol=1e-6, atol=0),
+            "no edge skips a level of BFS": skips == 0,
+            "reached vertices have parents": hops[0] == 0 and bool(has_parent[1:][hops[1:] < far].all()),
+            "no edge leaves a component": crossings == 0,
+            "components are those of BFS and SciPy": np.array_equal(labels[exists], wanted_labels[exists])}
+
+
+def pregel(ranks: int, *words: str) -> dict[str, Any]:
+    run([*default_launch().format(ranks=ranks).split(), "--with-ft", "ulfm", BIN / "pregel", *words, "--graph", "edges",
+         "--metrics", "metrics.json"], limit=3600)
+    metrics: dict[str, Any] = json.loads(pathlib.Path("metrics.json").read_text(encoding="utf-8"))
+    return metrics
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--vertices", type=int, default=2**24)
+    parser.add_argument("--edges", type=int, default=10**9)
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory() as directory:
+        os.chdir(directory)
+        write_edges(options.vertices, options.edges)
+        ranked = pregel(3, "pagerank", "--iterations", "10", "--output", "killed.arrow", "--spares", "1",
+                        "--checkpoint-dir", "saved", "--checkpoint-every", "4", "--inject", "rank=1,superstep=7",
+                        "--then", "pagerank --iterations 10 --output whole.arrow",
+                        "--then", "pagerank --iterations 11 --output next.arrow", "--then", "bfs --source 0 --output bfs.arrow")
+        joined = pregel(2, "wcc", "--output", "wcc.arrow")
+        print(f"{joined['vertices']} vertices, {joined['edges']} edges\n\nrecoveries: {ranked['recoveries']}\n")
+        print("| job | loading (s) | running (s) | supersteps | graph (GB) | largest rank (GB) | sent (MB) |\n" + "|---" * 7 + "|")
+        for job, step in (ranked, ranked["then"][0]), (ranked, ranked["then"][2]), (joined, joined):
+            print(f"| `{step['algorithm']}` | {job['load_seconds']:.0f} | {step['run_seconds']:.2f} | {step['supersteps']} | "
+                  f"{job['graph_bytes'] / 1e9:.1f} | {job['peak_rss_bytes'] / 1e9:.1f} | {step['bytes_sent'] / 1e6:.0f} |", flush=True)
+        checks = check(options.vertices)
+    print("", *(f"{'yes' if holds else 'NO '}  {claim}" for claim, holds in checks.items()), sep="\n")
+    return 0 if all(checks.values()) and len(ranked["recoveries"]) == 1 else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
