@@ -3,12 +3,14 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <cstring>
 #include <numeric>
 #include <utility>
 #include <vector>
 
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/request.hpp"
+#include "core/mpi/traffic.hpp"
 
 namespace core {
 namespace {
@@ -49,65 +51,95 @@ class RankGrid {
 
 using GridBytes = std::vector<std::byte>;
 
-/// Messages under way; declared after their buffers. Empty ones are not sent.
+/// Messages under way; declared after their buffers. Empty ones are not sent. They are small and many, so that one call
+/// waits for all.
 class GridMessages {
  public:
   GridMessages(const Communicator& comm, int tag) : comm_(comm), tag_(tag) {}
+  GridMessages(const GridMessages&) = delete;
+  GridMessages& operator=(const GridMessages&) = delete;
+  ~GridMessages() {
+    for (const std::size_t i : receives_)
+      if (handles_[i] != MPI_REQUEST_NULL) MPI_Cancel(&handles_[i]);
+    for (MPI_Request handle : handles_) (void)Request::adopt(handle); // completes or abandons it
+  }
 
   void send(std::span<const std::byte> bytes, std::size_t peer) {
+    const ObservedCall call(std::cmp_equal(peer, comm_.rank()) ? 0 : bytes.size());
     for_each_piece(bytes.size(), [&](std::size_t first, int length) {
-      requests_.push_back(
-          start_send(comm_, bytes.subspan(first, static_cast<std::size_t>(length)), static_cast<int>(peer), tag_));
+      check_mpi(MPI_Isend(&bytes[first], length, MPI_BYTE, static_cast<int>(peer), tag_, comm_.native(),
+                          &handles_.emplace_back(MPI_REQUEST_NULL)),
+                "MPI_Isend");
     });
   }
   void receive(std::span<std::byte> bytes, std::size_t peer) {
     for_each_piece(bytes.size(), [&](std::size_t first, int length) {
-      requests_.push_back(
-          start_receive(comm_, bytes.subspan(first, static_cast<std::size_t>(length)), static_cast<int>(peer), tag_));
+      receives_.push_back(handles_.size());
+      check_mpi(MPI_Irecv(&bytes[first], length, MPI_BYTE, static_cast<int>(peer), tag_, comm_.native(),
+                          &handles_.emplace_back(MPI_REQUEST_NULL)),
+                "MPI_Irecv");
     });
   }
-  void wait() { wait_all(requests_); }
+  void wait() {
+    if (handles_.empty()) return;
+    const ObservedCall call;
+    std::vector<MPI_Status> statuses(handles_.size());
+    const int code = MPI_Waitall(static_cast<int>(handles_.size()), handles_.data(), statuses.data());
+    if (code == MPI_ERR_IN_STATUS)
+      for (const MPI_Status& status : statuses)
+        if (status.MPI_ERROR != MPI_ERR_PENDING) check_mpi(status.MPI_ERROR, "MPI_Waitall");
+    check_mpi(code, "MPI_Waitall");
+  }
 
  private:
   const Communicator& comm_;
   int tag_;
-  std::vector<Request> requests_;
+  std::vector<MPI_Request> handles_;
+  std::vector<std::size_t> receives_; // of handles_
 };
 
-constexpr int kGridSizesTag = 31'004, kGridRowTag = 31'005, kGridColumnTag = 31'006;
+constexpr int kGridHeadTag = 31'004, kGridRestTag = 31'005, kGridColumnTag = 31'006;
 
-/// The first hop. Returns what this rank passes on to each rank of its column: the blocks of senders_to(), in order.
+/// The sizes of the blocks for the ranks of `column`, and then the blocks.
+GridBytes bundle_for(std::size_t column, const RankGrid& grid, std::span<const std::span<const std::byte>> outgoing) {
+  std::vector<std::uint64_t> sizes(grid.height(column));
+  for (std::size_t row = 0; row < sizes.size(); ++row) sizes[row] = outgoing[row * grid.columns() + column].size();
+  GridBytes bundle(sizes.size() * sizeof(std::uint64_t) + std::reduce(sizes.begin(), sizes.end()));
+  std::byte* next = std::ranges::copy(std::as_bytes(std::span(sizes)), bundle.data()).out;
+  for (std::size_t peer = column; peer < outgoing.size(); peer += grid.columns())
+    next = std::ranges::copy(outgoing[peer], next).out;
+  return bundle;
+}
+
+/// The first hop. Returns what this rank passes on to each rank of its column: the blocks of senders_to(), in order. The
+/// head of a bundle has a length that its receiver can provide for, and mostly is all of it.
 std::vector<GridBytes> exchange_in_row(const Communicator& comm, const RankGrid& grid,
                                        std::span<const std::span<const std::byte>> outgoing) {
   const auto self = static_cast<std::size_t>(comm.rank());
   const std::size_t columns = grid.columns(), height = grid.height(self % columns);
+  const std::size_t head = std::max(std::min<std::size_t>(4096, count_limit()), columns * sizeof(std::uint64_t));
   const std::vector<std::size_t> senders = grid.senders_to(self);
-  std::vector<std::vector<std::uint64_t>> sizes_out(columns), sizes_in(senders.size());
-  std::vector<GridBytes> sent(columns), arrived(senders.size());
-  GridMessages sizes(comm, kGridSizesTag), blocks(comm, kGridRowTag);
-  for (std::size_t s = 0; s < senders.size(); ++s) {
-    sizes_in[s].resize(height);
-    sizes.receive(std::as_writable_bytes(std::span(sizes_in[s])), senders[s]);
-  }
+  std::vector<GridBytes> sent(columns), arrived(senders.size(), GridBytes(head));
+  GridMessages heads(comm, kGridHeadTag), rests(comm, kGridRestTag);
+  for (std::size_t s = 0; s < senders.size(); ++s) heads.receive(arrived[s], senders[s]);
   for (std::size_t step = 0; step < columns; ++step) {
     const std::size_t column = (self + step) % columns;
-    for (std::size_t peer = column; peer < outgoing.size(); peer += columns)
-      sizes_out[column].push_back(outgoing[peer].size());
-    sizes.send(std::as_bytes(std::span(sizes_out[column])), grid.relay(self, column));
-    sent[column].reserve(std::reduce(sizes_out[column].begin(), sizes_out[column].end()));
-    for (std::size_t peer = column; peer < outgoing.size(); peer += columns)
-      sent[column].insert(sent[column].end(), outgoing[peer].begin(), outgoing[peer].end());
-    blocks.send(sent[column], grid.relay(self, column));
+    const std::span<const std::byte> bundle = sent[column] = bundle_for(column, grid, outgoing);
+    heads.send(bundle.first(std::min(head, bundle.size())), grid.relay(self, column));
+    if (bundle.size() > head) rests.send(bundle.subspan(head), grid.relay(self, column));
   }
-  sizes.wait();
+  heads.wait();
+  const std::size_t table = height * sizeof(std::uint64_t);
+  std::vector<std::vector<std::uint64_t>> sizes_in(senders.size(), std::vector<std::uint64_t>(height));
   for (std::size_t s = 0; s < senders.size(); ++s) {
-    arrived[s].resize(std::reduce(sizes_in[s].begin(), sizes_in[s].end()));
-    blocks.receive(arrived[s], senders[s]);
+    std::memcpy(sizes_in[s].data(), arrived[s].data(), table);
+    arrived[s].resize(table + std::reduce(sizes_in[s].begin(), sizes_in[s].end()));
+    if (arrived[s].size() > head) rests.receive(std::span(arrived[s]).subspan(head), senders[s]);
   }
-  blocks.wait();
+  rests.wait();
 
   std::vector<GridBytes> by_row(height);
-  std::vector<std::size_t> taken(senders.size());
+  std::vector<std::size_t> taken(senders.size(), table);
   for (std::size_t row = 0; row < height; ++row) {
     std::size_t total = 0;
     for (const std::vector<std::uint64_t>& of_sender : sizes_in) total += of_sender[row];
