@@ -12,6 +12,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/threads/disk_memory.hpp"
+#include "core/threads/huge_vector.hpp"
 #include "exchange/network.hpp"
 #include "graph/build_steps.hpp"
 #include "partition/description.hpp"
@@ -38,10 +39,30 @@ std::vector<T> column_copy(const Part& part, const char* table, const char* colu
   return {cells.begin(), cells.end()};
 }
 
+/// For ids that are few beside the arcs: one access to a table takes a third of the time of the index.
+template <class Id>
+void find_senders_by_table(std::span<const Id> sources, core::ThreadTeam& team, DistributedGraph& graph) {
+  const std::uint64_t beyond = graph.largest_id + 1;
+  const std::uint32_t none = graph.slot_count();
+  core::HugeVector<std::uint32_t> slots(beyond + 1, none);
+  for (std::uint32_t slot = 0; slot < none; ++slot) slots[std::min(number(graph.slot_ids[slot]), beyond)] = slot;
+  slots[beyond] = none;
+  team.for_blocks(sources.size(), std::size_t{1} << 16U, [&](int, std::size_t begin, std::size_t end) {
+    std::uint32_t largest = 0;
+    for (std::size_t a = begin; a < end; ++a) {
+      const std::uint32_t slot = slots[std::min<std::uint64_t>(sources[a], beyond)];
+      largest = std::max(largest, slot);
+      graph.in_arcs.entries[a] = Slot{slot};
+    }
+    if (largest == none) refuse_arrays("a sender has no slot");
+  });
+}
+
 template <class Id>
 void find_senders(std::span<const Id> sources, core::ThreadTeam& team, DistributedGraph& graph) {
   constexpr std::size_t kAtATime = 2048;
   graph.in_arcs.entries.resize(sources.size());
+  if (graph.largest_id < sources.size() / 4) return find_senders_by_table(sources, team, graph);
   team.for_blocks(sources.size(), kAtATime, [&](int, std::size_t begin, std::size_t end) {
     std::array<std::uint64_t, kAtATime> ids;
     std::array<std::uint32_t, kAtATime> ordinals;
