@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/request.hpp"
 #include "core/mpi/traffic.hpp"

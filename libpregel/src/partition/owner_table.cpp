@@ -64,12 +64,12 @@ std::optional<std::vector<std::uint32_t>> solve_shard(std::span<const ListedVert
     }
   }
   if (order.size() != vertices.size()) return std::nullopt;
-  for (auto cell = order.rbegin(); cell != order.rend(); ++cell) {
-    const ListedVertex& vertex = vertices[sole_user[*cell]];
+  std::ranges::reverse(order);
+  for (const std::uint64_t cell : order) {
+    const ListedVertex& vertex = vertices[sole_user[cell]];
     std::uint64_t sum = offset_of_id(vertex.id);
     for (const std::uint64_t other : cells_of_id(vertex.id, shard)) sum += values[other];
-    values[*cell] =
-        static_cast<std::uint32_t>((static_cast<std::uint64_t>(vertex.owner) + ranks - sum % ranks) % ranks);
+    values[cell] = static_cast<std::uint32_t>((static_cast<std::uint64_t>(vertex.owner) + ranks - sum % ranks) % ranks);
   }
   return values;
 }

@@ -46,7 +46,7 @@ class Spares(Job):
 
     def test_names_logs_and_a_list_of_algorithms(self):
         (self.work / "edges").write_text("".join(f"v{v} v{(v * v + 1) % 90}\n" for v in range(90)))
-        job = ["wcc", "--graph", "edges", "--ids", "string", "--then", "pagerank --iterations 30 --output p.txt"]
+        job = ["degree", "--graph", "edges", "--ids", "string", "--then", "pagerank --iterations 30 --output p.txt"]
         wanted, _ = self.outcome(*job)
         ranks = (self.work / "p.txt").read_bytes()
         self.assertEqual(self.survive(wanted, *job, *ON_DISK, "--log-messages", "--spares", 1, *kills((1, 10))),
