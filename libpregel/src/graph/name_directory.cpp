@@ -60,7 +60,9 @@ Splitters agree_on_splitters(const core::Communicator& comm, const PackList& min
   const std::uint64_t total = core::all_reduce_value<std::uint64_t>(comm, mine.size(), core::Reduce::sum);
   const std::uint64_t distance = std::max<std::uint64_t>(1, total / (ranks * kSamplesPerRank));
   StringPack samples;
-  for (std::size_t i = distance / 2; i < mine.size(); i += distance) samples.add(mine[i]);
+  // Ranks have like names, so with one offset their samples would fall on the same 256 quantiles.
+  const std::uint64_t offset = distance * (2 * static_cast<std::uint64_t>(comm.rank()) + 1) / (2 * ranks);
+  for (std::size_t i = offset; i < mine.size(); i += distance) samples.add(mine[i]);
   samples = gather_strings(comm, samples);
   core::ThreadTeam alone(1);
   const auto sorted = sort_names(samples, order, alone);
