@@ -55,6 +55,9 @@ def parse(p):
     options = p.parse_args()
     if options.times < 1 or options.ranks < 2:
         p.error("--times needs at least 1 and --ranks at least 2")
+    if options.recovery == "relaunch" and getattr(options, "spares", 0):
+        print("== a relaunch has no spares: all ranks work", flush=True)
+        options.spares = 0
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1 << 32)
     if options.checkpoint_every is None:
