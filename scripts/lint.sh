@@ -71,7 +71,11 @@ lint() {
 
 lint ruff check --quiet --no-cache < <(added_files 'pyi?' 'python3?')
 lint shellcheck --external-sources < <(added_files 'sh|bash|sbatch' 'sh|bash')
-lint mypy --cache-dir build/mypy --disallow-untyped-defs --ignore-missing-imports --follow-imports silent \
-  --scripts-are-modules < <(added_files 'pyi?' 'python3?' | grep -vE '(^|/)tests/')
+# A run for each top folder: scripts of different folders import different modules of one name.
+typed=$(added_files 'pyi?' 'python3?' | grep -vE '(^|/)tests/')
+for top in $(cut -d/ -f1 <<<"$typed" | sort -u); do
+  lint mypy --cache-dir "build/mypy/$top" --disallow-untyped-defs --ignore-missing-imports --follow-imports silent \
+    --scripts-are-modules < <(grep -E "^$top(/|$)" <<<"$typed")
+done
 [ "$quick" = yes ] || lint clang-tidy < <(added_files 'c|h|cpp|hpp')
 exit "$status"

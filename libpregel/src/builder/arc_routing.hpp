@@ -83,7 +83,7 @@ struct ArcRules {
 };
 
 /// Some edges of the input, a column for each member, so that the compiler can work on several at once.
-struct EdgeColumns {
+struct EdgeBatch {
   static constexpr std::size_t kMost = 256;
   std::array<GlobalId, kMost> sources, targets;
   std::array<double, kMost> weights;
@@ -159,7 +159,7 @@ class ArcRouter {
   static constexpr std::size_t kEdgesOfAThread = 32768; // between two meetings of the threads
 
   struct alignas(128) Worker {
-    EdgeColumns edges;
+    EdgeBatch edges;
     std::vector<std::vector<Arc>> by_owner;
     std::vector<GlobalId> loops;
   };
@@ -167,10 +167,10 @@ class ArcRouter {
   /// Calls emit(arcs, their targets) for the edges that the worker has read.
   template <class Emit>
   void make_arcs(Worker& worker, const Emit& emit) const {
-    EdgeColumns& edges = worker.edges;
+    EdgeBatch& edges = worker.edges;
     const auto make = [&, rules = rules_](bool against) {
       const auto &targets = against ? edges.sources : edges.targets, &sources = against ? edges.targets : edges.sources;
-      std::array<Arc, EdgeColumns::kMost> arcs;
+      std::array<Arc, EdgeBatch::kMost> arcs;
       const std::size_t count = edges.count;
       for (std::size_t i = 0; i < count; ++i)
         arcs[i] = rules.packing.template arc<Arc>(number(targets[i]), number(sources[i]),
@@ -187,7 +187,7 @@ class ArcRouter {
   /// Calls push(owner, arc) for each.
   template <class Push>
   void deal(std::span<const Arc> arcs, std::span<const GlobalId> targets, const Push& push) const {
-    std::array<int, EdgeColumns::kMost> owners;
+    std::array<int, EdgeBatch::kMost> owners;
     partitioner_.find_owners(targets, owners.data());
     core::in_batches(
         0, arcs.size(), [&](std::size_t i) { return owners[i]; },
@@ -197,7 +197,7 @@ class ArcRouter {
   template <class Push>
   void push_some(const Push& push) {
     Worker& worker = workers_.front();
-    worker.edges.read(input_.edges, 0, EdgeColumns::kMost);
+    worker.edges.read(input_.edges, 0, EdgeBatch::kMost);
     input_.edges.drop(worker.edges.count);
     make_arcs(worker, [&](std::span<const Arc> arcs, std::span<const GlobalId> targets) { deal(arcs, targets, push); });
   }

@@ -161,11 +161,10 @@ class Drill:
         guarded = guarded or self.options.recovery != "relaunch"
 
         def ready():
-            ranks = job.ranks()
-            complete = len(ranks) == self.options.ranks
-            if guarded:
-                complete = complete and len(job.guarded()) == self.options.ranks
-            return ranks if complete else None
+            if guarded and len(job.guarded()) != self.options.ranks:
+                return None
+            ranks = job.ranks()  # afterwards: a guard that has just been forked looks like its rank
+            return ranks if len(ranks) == self.options.ranks else None
         return job.until(ready, "all ranks were there", self.pause)
 
     def wait_seconds(self, job, seconds, what):

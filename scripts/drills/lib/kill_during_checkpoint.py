@@ -74,8 +74,10 @@ class KillDuringCheckpoint:
             self.window /= 2  # the write was over: that is kill_a_rank's subject
             return TOO_LATE
         self.window = self.write_seconds
-        story = (self.survive(job, work, number) if self.in_place else self.relaunch(job, work, number))
+        story = (self.survive(job, work, number, inside) if self.in_place else self.relaunch(job, work, number))
         shutil.rmtree(work)
+        if story is TOO_LATE:
+            return TOO_LATE
         said = "no" if not committed else "yes"
         return ["from inside" if inside else "from outside", number, None if inside else 1000 * moment, victim, parts, said,
                 *story, "yes"]
@@ -98,10 +100,12 @@ class KillDuringCheckpoint:
         if least is not None and (restored is None or restored < least):
             raise Failed(f"a kill during checkpoint {number} went back to {restored}: checkpoint {least} was lost")
 
-    def survive(self, job, work, number):
+    def survive(self, job, work, number, inside):
         """[whole checkpoints at the end, restored from, ranks]."""
         self.drill.expect_success(job)
         metrics = self.drill.check_same(self.reference, work, job)
+        if not metrics["recoveries"] and not inside:
+            return TOO_LATE  # the results were complete before the rank was missed
         if len(metrics["recoveries"]) != 1:
             raise Failed(f"recoveries: {metrics['recoveries']}\n{job.tail()}")
         restored = metrics["recoveries"][0]["restored_from"]
