@@ -49,5 +49,6 @@ dependencies:
   - polars
   - pyarrow
   - pytest
+  - pytorch-cpu
   - scikit-learn
   - scipy

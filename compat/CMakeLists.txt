@@ -6,12 +6,14 @@ target_sources(superstep_pregel PRIVATE src/checkpoints.cpp src/edge_blocks.cpp 
 set_source_files_properties(src/checkpoints.cpp src/edge_blocks.cpp src/graph_format.cpp TARGET_DIRECTORY superstep_pregel
   PROPERTIES UNITY_GROUP compat)
 
+target_sources(superstep_ps PRIVATE src/compact_linear.cpp)
+
 # private/ is for strategies that were added to the sources of libps.
 target_include_directories(superstep_ps PRIVATE private)
 
 install(DIRECTORY include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 # These were public in 0.1, so their interfaces must stay.
-foreach(header training/state_tables decentralised/topology models/compact_linear table/key_map)
+foreach(header training/state_tables decentralised/topology table/key_map)
   install(FILES ${PROJECT_SOURCE_DIR}/libps/src/${header}.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/ps/detail)
   file(COPY ${PROJECT_SOURCE_DIR}/libps/src/${header}.hpp DESTINATION include/ps/detail) # for scripts/lib/tidy.py
 endforeach()

@@ -44,6 +44,8 @@ endfunction()
 
 add_executable(pregel pregel/pregel.cpp common/allocation.cpp)
 target_link_libraries(pregel PRIVATE superstep_program superstep_warnings superstep_cold_code)
+add_executable(graphlearn graphlearn/graphlearn.cpp common/allocation.cpp)
+target_link_libraries(graphlearn PRIVATE superstep_program Superstep::learn superstep_warnings superstep_cold_code)
 superstep_driver(graphgen LIBRARIES superstep_graph_files)
 superstep_driver(ringbench LIBRARIES Superstep::collectives)
 set_source_files_properties(ringbench/measurement.cpp PROPERTIES COMPILE_OPTIONS -O3) # it measures tens of nanoseconds

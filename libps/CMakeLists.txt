@@ -20,7 +20,7 @@ else()
   message(STATUS "libsodium not found: secure aggregation is refused")
 endif()
 # std::sqrt of a negative number need not set errno: else the update rules' loops are not made of vector instructions.
-set_source_files_properties(src/update/update_rule.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
+set_source_files_properties(src/update/update_rule.cpp src/table/sparse_rows.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
 # GCC 12 takes the deliberately undefined registers of its own AVX-512 intrinsics, which Eigen uses in a native build,
 # for a mistake (GCC bug 105593, mended in 13).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)

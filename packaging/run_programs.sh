@@ -25,7 +25,7 @@ expect() {
   fi
 }
 
-for program in pregel pstrain ringbench graphgen supervise; do
+for program in pregel pstrain graphlearn ringbench graphgen supervise; do
   [ "$(realpath "$(command -v "$program")")" = "$prefix/bin/$program" ] || { echo "$program is not that of $prefix"; exit 1; }
 done
 

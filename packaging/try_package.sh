@@ -79,7 +79,7 @@ esac
 PATH=$prefix/bin:$PATH
 # shellcheck source=scripts/lib/mpi_env.sh
 source "$repository/scripts/lib/mpi_env.sh"
-for program in pregel pstrain ringbench graphgen supervise; do
+for program in pregel pstrain graphlearn ringbench graphgen supervise; do
   run_logged help.log "$prefix/bin/$program" --help
 done
 

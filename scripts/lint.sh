@@ -73,7 +73,8 @@ lint ruff check --quiet --no-cache < <(added_files 'pyi?' 'python3?')
 lint shellcheck --external-sources < <(added_files 'sh|bash|sbatch' 'sh|bash')
 # A run for each top folder: scripts of different folders import different modules of one name.
 typed=$(added_files 'pyi?' 'python3?' | grep -vE '(^|/)tests/')
-for top in $(cut -d/ -f1 <<<"$typed" | sort -u); do
+mapfile -t tops < <(cut -d/ -f1 <<<"$typed" | sort -u | grep .)
+for top in "${tops[@]}"; do
   lint mypy --cache-dir "build/mypy/$top" --disallow-untyped-defs --ignore-missing-imports --follow-imports silent \
     --scripts-are-modules < <(grep -E "^$top(/|$)" <<<"$typed")
 done

@@ -43,8 +43,14 @@ void add_parameter(OptionTable& add, const pregel::Parameter& p, pregel::Algorit
   const auto add_member = [&]<class Member>(Member member) -> Option& {
     if constexpr (std::is_member_pointer_v<Member>) return add(p.name, options.*member, help, rule);
     Option& own = add.add(p.name, help, rule);
-    own.type = OptionType::real;
-    own.set = [&options, name = own.name](const std::string& text) { OptionTable::read(text, options.numbers[name]); };
+    using Type = pregel::Parameter::Type;
+    own.type = p.type == Type::text ? OptionType::text : p.type == Type::whole ? OptionType::integer : OptionType::real;
+    own.set = [&options, name = own.name, type = p.type](const std::string& text) {
+      if (type == Type::text)
+        options.texts[name] = text;
+      else
+        OptionTable::read(text, options.numbers[name]);
+    };
     return own;
   };
   Option& option = std::visit(add_member, p.member);
@@ -92,6 +98,11 @@ std::vector<std::string> split_then(const std::string& text) {
 
 } // namespace
 
+std::string& own_description() {
+  static std::string description;
+  return description;
+}
+
 const pregel::Algorithm& known_algorithm(const std::string& name) {
   suggest_known("algorithm", name, names_in(pregel::algorithms(), &pregel::Algorithm::name));
   return pregel::find_algorithm(name);
@@ -125,7 +136,10 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
   add("combiner", o.combiner, "combine messages to the same vertex; off delivers each one separately",
       {.choices = {"on", "off"}});
   add("values", o.values_file,
-      "initial vertex values; aggregate: `id value` per line; gcn: `id value value ...` per line", {"FILE"});
+      own_description().empty()
+          ? "initial vertex values; aggregate: `id value` per line; gcn: `id value value ...` per line"
+          : "start from an earlier result; vertices that are new or gone do no harm",
+      {"FILE"});
   add("unknown-target", o.unknown_target, "how a custom program treats a message or new edge to a missing vertex",
       {.choices = {"error", "drop", "create"}});
   add("seed", o.seed, "random seed (default: 1)");

@@ -35,6 +35,9 @@ struct AlgorithmChoice {
   [[nodiscard]] bool is_limited() const noexcept { return max_supersteps != ~std::uint64_t{0}; }
 };
 
+/// What a program does that offers its own algorithms instead of pregel's; empty in all others. Local.
+[[nodiscard]] std::string& own_description();
+
 /// The algorithm of that name; InputError, with the name that may have been meant, if there is none. Local.
 [[nodiscard]] const pregel::Algorithm& known_algorithm(const std::string& name);
 

@@ -82,6 +82,8 @@ void AlgorithmList::prepare() {
 void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
   Step& step = steps_[i];
   step.options.names = loaded.names.get();
+  step.options.vertex_table = o_.vertices;
+  step.options.id_column = o_.vertex_columns.substr(0, o_.vertex_columns.find(','));
   if (i == 0 && o_.carries())
     carried_ =
         pregel::read_vertex_columns(world(), o_.vertices, split_at_commas(o_.vertex_columns), loaded.names.get());
@@ -91,8 +93,8 @@ void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
   resolve_sources(world(), step.choice, loaded, step.target);
   if (step.choice.values_file.empty()) return;
   if (step.algorithm.reads_rows) {
-    step.options.start_rows =
-        pregel::read_value_rows(world(), step.choice.values_file, loaded.names.get(), loaded.graph);
+    const auto read = step.algorithm.reads_earlier_rows ? pregel::read_earlier_rows : pregel::read_value_rows;
+    step.options.start_rows = read(world(), step.choice.values_file, loaded.names.get(), loaded.graph);
     return;
   }
   step.options.start_values = pregel::read_values(world(), step.choice.values_file, loaded.names.get());

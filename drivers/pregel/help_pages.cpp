@@ -20,8 +20,10 @@ namespace {
 
 constexpr std::string_view kPartitionStatsSummary = "compare all partitioners on an algorithm (default: pagerank)";
 
-constexpr const char* kDescription =
-    "Runs a graph algorithm on MPI ranks; synchronous results are identical for any ranks and threads.";
+std::string description() {
+  if (!own_description().empty()) return own_description();
+  return "Runs a graph algorithm on MPI ranks; synchronous results are identical for any ranks and threads.";
+}
 
 std::string pregel_usage(std::string_view algorithm) {
   return fmt::format("{} (--graph FILE | --generate SPEC) [OPTIONS]", algorithm);
@@ -32,6 +34,8 @@ HelpEntry example_with(std::string_view arguments) {
 }
 
 HelpEntry example_of(const pregel::Algorithm& algorithm) {
+  if (!algorithm.example.empty())
+    return example_with(fmt::format("{} --graph edges.txt {}", algorithm.name, algorithm.example));
   const bool reads_values = std::ranges::count(algorithm.options, "values") != 0;
   const bool needs_locks = std::ranges::count(algorithm.lacks, "barriers") != 0;
   return example_with(fmt::format("{} --graph edges.txt{}{}{} --output result.csv", algorithm.name,
@@ -44,6 +48,7 @@ std::vector<std::string_view> own_options(const pregel::Algorithm& algorithm) {
   std::vector<std::string_view> names;
   if (algorithm.needs_source || algorithm.takes_sources) names = {"source", "sources"};
   names.insert(names.end(), algorithm.options.begin(), algorithm.options.end());
+  if (algorithm.reads_vertex_table) names.emplace_back("vertices");
   if (algorithm.reads_weights) names.emplace_back("weighted");
   if (const pregel::AsyncForm* form = pregel::find_async_form(algorithm.name);
       form != nullptr && form->reads_neighbors) {
@@ -74,6 +79,8 @@ std::string pregel_help_footer() {
   std::vector<HelpEntry> algorithms;
   for (const pregel::Algorithm& algorithm : pregel::algorithms())
     algorithms.push_back({std::string(algorithm.name), std::string(algorithm.summary)});
+  if (!own_description().empty())
+    return help_list("Algorithms", algorithms) + help_list("Example", {example_of(pregel::algorithms().front())});
   return help_list("Algorithms", algorithms) +
          help_list("Other commands",
                    {{std::string(kPartitionStats), std::string(kPartitionStatsSummary)},
@@ -86,7 +93,7 @@ std::string pregel_help_page(const CLI::App& app, const std::string& subject) {
   if (subject == kPartitionStats) return partition_stats_page(app, subject);
   if (subject == "features") return pregel::feature_matrix();
   if (!subject.empty()) return algorithm_page(app, known_algorithm(subject));
-  return help_header(kDescription, fmt::format("{} {}", program_name(), pregel_usage("ALGORITHM"))) +
+  return help_header(description(), fmt::format("{} {}", program_name(), pregel_usage("ALGORITHM"))) +
          pregel_help_footer() +
          help_paragraphs(fmt::format("\n`{} ALGORITHM --help` shows an algorithm's options, --help-all shows all.",
                                      program_name()));
@@ -108,7 +115,7 @@ TableCommand pregel_command() {
   const std::vector<Alternatives> alternatives{
       {"--graph", "--generate"}, {"--iterations", "--tolerance"}, {"--source", "--sources"}};
   return {program_name(),
-          kDescription,
+          description(),
           pregel_help_footer(),
           core::build_stamp().at("version"),
           {pregel_usage("ALGORITHM"), pregel_help_page, alternatives}};

@@ -239,6 +239,13 @@ OptionTable option_table(PregelOptions& o) {
   add_change_options(add, o.changes);
   add_monitor_options(add, o.monitor);
   add_fault_options(add, o);
+  if (own_description().empty()) return add;
+  const std::set<std::string> for_kernels{"source",         "sources",        "target",          "combiner",
+                                          "unknown-target", "layout",         "hub-threshold",   "log-messages",
+                                          "log-dir",        "trace-vertices", "overlap-exchange"};
+  std::erase_if(add.rows, [&](const Option& option) {
+    return option.group == "Mode" || option.group == "Change" || for_kernels.contains(option.name);
+  });
   return add;
 }
 
@@ -264,7 +271,7 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
   TableCommand command = pregel_command();
   command.algorithm = &options.algorithm;
   std::vector<char*> words(argv, argv + argc);
-  options.compares_partitions = argc > 1 && words[1] == kPartitionStats;
+  options.compares_partitions = argc > 1 && own_description().empty() && words[1] == kPartitionStats;
   if (options.compares_partitions) {
     command.hidden_flag = fmt::format("--{}", kPartitionStats); // as an option, ranks compare it like all others
     words[1] = command.hidden_flag.data();
@@ -307,6 +314,11 @@ std::vector<pregel::OptionWarning> check_pregel_options(const PregelOptions& o) 
   for (const AlgorithmChoice* choice : o.choices()) {
     check_choice(*choice);
     runs.push_back(choice->run());
+    if (runs.back().algorithm.reads_vertex_table && o.vertices.empty() && !o.command_line.empty())
+      throw InputError(choice->algorithm + " needs --vertices TABLE");
+    if (runs.back().algorithm.reads_vertex_table && (o.largest_component || o.relabel != "none"))
+      throw InputError(choice->algorithm +
+                       " keeps the vertices of its table: leave --largest-component and --relabel out");
     if (o.carries() && runs.back().algorithm.result == pregel::ResultKind::edges && !choice->output.empty())
       throw InputError("--vertex-columns: the rows of " + choice->algorithm +
                        " are edges, so nothing is carried into them");

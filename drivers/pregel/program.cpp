@@ -229,7 +229,7 @@ class Program final : public drivers::AlgorithmList {
 
 core::ExitCode run(core::Session& session, int argc, char** argv) {
   const core::Communicator& world = session.world();
-  if (argc > 1 && argv[1] == drivers::kModelAsync) {
+  if (argc > 1 && argv[1] == drivers::kModelAsync && drivers::own_description().empty()) {
     drivers::run_model_async(world, argc - 1, argv + 1);
     return core::ExitCode::success;
   }
@@ -262,6 +262,15 @@ int pregel::run_command_line(int argc, char** argv, std::vector<Algorithm> own) 
                            [&own](core::Session& session, int count, char** words) {
                              own.insert(own.begin(), ising_algorithm());
                              add_algorithms(std::move(own));
+                             return run(session, count, words);
+                           });
+}
+
+int pregel::run_own_command_line(int argc, char** argv, const std::string& description, std::vector<Algorithm> own) {
+  return core::run_session(drivers::program_name().c_str(), argc, argv,
+                           [&](core::Session& session, int count, char** words) {
+                             drivers::own_description() = description;
+                             replace_algorithms(std::move(own));
                              return run(session, count, words);
                            });
 }

@@ -74,6 +74,9 @@ nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& c
                         const pregel::DistributedGraph& graph, const Outcome& outcome, double output_seconds) {
   nlohmann::json entry = outcome.last.report.to_json();
   entry["algorithm"] = choice.algorithm;
+  for (const std::string_view score : pregel::find_algorithm(choice.algorithm).scores)
+    entry[std::string(score)] = entry["aggregates"].value(std::string(score), nlohmann::json());
+  if (!outcome.last.result.labels.empty()) entry["labels"] = outcome.last.result.labels;
   entry["mode"] = "sync";
   if (!outcome.async.is_null()) entry.update(outcome.async);
   entry["variant"] = choice.parameters.variant;
@@ -195,6 +198,7 @@ void JoinedResults::add(std::string_view algorithm, const pregel::ResultTable& r
          ++run)
       name = fmt::format("{}_{}", wanted, run);
     table_.columns.push_back({name, column.values});
+    if (result.labels.contains(column.name)) table_.labels[name] = result.labels.at(column.name);
   }
 }
 

@@ -41,11 +41,16 @@ PstrainView::~PstrainView() {
   stop_serving();
 }
 
-void PstrainView::data_are_there(const std::string& description, std::size_t parameters, std::uint64_t gradients) {
+void PstrainView::data_are_there(const PstrainOptions& options, const ps::Roles& roles, const std::string& description,
+                                 std::size_t parameters) {
   const std::lock_guard lock(mutex_);
+  const auto ranks = static_cast<int>(workers_of_.size());
+  facts_.update(facts_of(options, roles, ranks));
   facts_["data"] = monitor::without_directories(description);
-  facts_["parameters"] = parameters;
-  gradients_ = gradients;
+  if (parameters != 0) facts_["parameters"] = parameters;
+  for (int rank = 0; rank < ranks; ++rank) workers_of_[static_cast<std::size_t>(rank)] = roles.workers_of(rank).size();
+  batch_ = options.training.batch;
+  gradients_ = options.training.gradients;
 }
 
 void PstrainView::shrink(const ps::Roles& roles, int ranks) {

@@ -31,8 +31,9 @@ class PstrainView final : public monitor::LiveView, public ps::TrainingObserver 
   PstrainView(const PstrainOptions& options, const ps::Roles& roles, int ranks);
   ~PstrainView() override;
 
-  /// The data are there; `gradients` of each worker.
-  void data_are_there(const std::string& description, std::size_t parameters, std::uint64_t gradients);
+  /// The data are there, and have decided the last defaults. A sparse model has 0 `parameters`.
+  void data_are_there(const PstrainOptions& options, const ps::Roles& roles, const std::string& description,
+                      std::size_t parameters);
 
   /// Ranks have died: these are the roles of the survivors.
   void shrink(const ps::Roles& roles, int ranks);
@@ -59,9 +60,8 @@ class PstrainView final : public monitor::LiveView, public ps::TrainingObserver 
   [[nodiscard]] Sums sums() const;
   [[nodiscard]] std::uint64_t planned_of(std::size_t rank) const { return gradients_ * workers_of_[rank]; }
 
-  std::size_t batch_;
-
   // Under mutex_.
+  std::size_t batch_;
   std::vector<std::size_t> workers_of_; // each rank
   std::uint64_t gradients_ = 0;         // of each worker
   std::vector<ps::RankProgress> ranks_;

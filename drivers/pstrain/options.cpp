@@ -20,6 +20,7 @@
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/option_name.hpp"
+#include "defaults.hpp"
 #include "file_endings.hpp"
 #include "help_pages.hpp"
 #include "models.hpp"
@@ -44,6 +45,9 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
   add("label", o.label,
       "table column with the labels, which may be words, by name or by number from 1 (default: label)", {"NAME"});
   add("ignore", o.ignore, "table columns that are not features, by name or by number from 1", {"NAME[,NAME...]"});
+  add("categories", o.categories,
+      "table columns whose numbers are categories, such as ids; columns of words always are", {"NAME[,NAME...]"});
+  add("weight", o.weight, "table column with a weight for each row's loss", {"NAME"});
   add("header", o.header, "whether the first line of a CSV file holds column names", {.choices = {"yes", "no"}});
   add("first-index", o.first_index, "first feature index of LIBSVM data; auto is 0 if that index occurs, else 1",
       {.choices = {"auto", "0", "1"}});
@@ -51,10 +55,12 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
   add("classes", o.classes, "number of classes (default: the largest label + 1)", {.least = 2, .most = 65536});
   add("pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the largest value)",
       {.choices = {"1", "16", "255"}});
-  add("precision", o.precision,
-      "floating-point type of the parameters (default: double for linear models, float for neural networks)",
+  add("precision", o.precision, "floating-point type of the parameters (default: double for linear models, else float)",
       {.choices = {"float", "double"}});
   add("l2", o.l2, "L2 penalty: adds X/2 times the squared weights to the loss");
+  add("l1", o.training.l1, "L1 penalty: adds X times the absolute weights to the loss; implies --table sparse");
+  add("factors", o.factors, "fm: length of each feature's vector", {.least = 1, .most = 4096});
+  add("loss", o.loss, "fm: classify into two classes, or predict a number", {.choices = {"logistic", "squared"}});
   add("layers", o.encoder.layers, "transformer: number of encoder layers", {.least = 1});
   add("width", o.encoder.width, "transformer: embedding dimension", {.least = 1});
   add("heads", o.encoder.heads, "transformer: number of attention heads", {.least = 1});
@@ -85,15 +91,15 @@ void add_strategy_options(OptionTable& add, PstrainOptions& o) {
       {.least = 1});
   add("servers", o.servers,
       "use the last N ranks as dedicated parameter servers; all makes every rank both worker and server (default if "
-      "the strategy has servers: --replicas + 1, or all if that leaves no worker)",
+      "the strategy has servers: --replicas + 1; all for a large or sparse model, or if no worker would be left)",
       {"N|all"});
   add("staleness", o.staleness, for_strategies("staleness", "rounds by which a worker may lead the slowest"),
       {"N|inf"});
   add("racy", o.training.racy, for_strategies("racy", "read parameters without atomicity (Hogwild)"));
   add("table", o.table,
-      "workers pull and push all parameters (dense) or only those of their batch (sparse); sparse needs a linear model "
-      "on sparse data, async or ssp, and sgd or adagrad",
-      {.choices = {"dense", "sparse"}});
+      "workers pull and push all parameters (dense) or only those of their batch (sparse); auto is sparse for fm, and "
+      "for linear models on wide sparse rows or on tables with categories or missing values",
+      {.choices = {"auto", "dense", "sparse"}});
   add("local-steps", o.training.local_steps, for_strategies("local-steps", "local steps between two exchanges"),
       {.least = 1});
   add("rho", o.training.rho,
@@ -113,7 +119,7 @@ void add_training_options(OptionTable& add, PstrainOptions& o) {
   add("target-loss", o.training.target_loss, "stop when the monitored loss reaches this value", {.least = -kLargest});
   add("batch", o.batch, "mini-batch size per worker", {.least = 1});
   add("learning-rate", o.learning_rate, "step size", {.least = 1e-300});
-  add("optimizer", o.rule, "sgd, momentum, adagrad, rmsprop or adam",
+  add("optimizer", o.rule, "sgd, momentum, adagrad, rmsprop, adam, or ftrl, which implies --table sparse",
       {.placeholder = "NAME", .quirk = OptionQuirk::may_be_empty});
   add("momentum", o.training.update.momentum, "coefficient of the momentum optimizer", {.least = -kLargest});
   add("seed", o.training.seed, "random seed for initialisation and shuffling");
@@ -178,6 +184,20 @@ void check_pairings(const PstrainOptions& o) {
   for (const ModelDefaults& model : models())
     for (const std::string_view option : model.options)
       only_for(core::option_name(option), "", o.model, models_that_read(option));
+}
+
+/// Some options need a sparse table.
+void complete_table(PstrainOptions& o) {
+  const std::string reason = o.model == "fm"                    ? "fm"
+                             : o.training.update.rule == "ftrl" ? "--optimizer ftrl"
+                             : o.training.l1 != 0               ? "--l1"
+                             : !o.categories.empty()            ? "--categories"
+                                                                : "";
+  if (!reason.empty() && o.table == "dense") throw InputError(reason + " does not go with --table dense");
+  if (reason.empty() && o.table != "sparse") return;
+  if (const std::string obstacle = why_not_sparse(o); !obstacle.empty())
+    throw InputError(o.table == "sparse" ? obstacle : reason + " needs a sparse table, and " + obstacle);
+  o.table = "sparse";
 }
 
 void complete_prediction(const PstrainOptions& o) {
@@ -249,10 +269,10 @@ std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& co
   return options;
 }
 
-void complete_pstrain_options(PstrainOptions& o, int ranks) {
+void complete_pstrain_options(PstrainOptions& o) {
   if (o.data.empty()) throw InputError("give --data FILE, digits or synthetic:...");
   if (o.predicts()) return complete_prediction(o);
-  if (o.model.empty()) throw InputError("give a model: ridge, logistic, softmax, mlp, cnn or transformer");
+  if (o.model.empty()) throw InputError("give a model: ridge, logistic, softmax, fm, mlp, cnn or transformer");
   const ModelDefaults& defaults = defaults_of(o.model);
   choose_strategy(o);
   suggest_known("strategy", o.training.strategy, names_in(ps::strategies(), &ps::StrategyInfo::name));
@@ -264,14 +284,11 @@ void complete_pstrain_options(PstrainOptions& o, int ranks) {
 
   if (o.precision.empty()) o.precision = defaults.precision;
   if (o.servers.empty() && !strategy.needs_servers) o.servers = "0";
-  if (o.servers.empty())
-    o.servers = std::cmp_less(o.job.least_servers, ranks) ? std::to_string(o.job.least_servers) : "all";
   if (strategy.needs_servers && o.servers == "0")
     throw InputError(fmt::format("--strategy {} needs a server: give --servers 1 or more, or all", strategy.name));
   if (!strategy.needs_servers && o.servers != "0")
     throw InputError(fmt::format("--strategy {} has no servers: leave --servers out", strategy.name));
   if (o.epochs && o.gradients) throw InputError("give either --epochs or --gradients: one of them ends the run");
-  if (!o.epochs && !o.gradients) o.epochs = defaults.epochs;
   if (o.training.target_loss && o.loss_sample == 0)
     throw InputError("--target-loss needs a loss to look at: leave --loss-sample 0 out");
 
@@ -279,9 +296,9 @@ void complete_pstrain_options(PstrainOptions& o, int ranks) {
   complete_mode_options(o);
   if (o.memory != "auto") o.memory_limit = parse_memory_limit(o.memory);
   o.training.update.learning_rate = o.learning_rate.value_or(defaults.learning_rate);
-  (void)ps::make_update_rule<double>(o.training.update, 0); // refuses unknown ones
-  o.training.sparse_table = o.table == "sparse";
-  if (o.training.sparse_table) ps::require_sparse_table_fits(o.training, o.model, o.l2);
+  if (o.training.update.rule != "ftrl")
+    (void)ps::make_update_rule<double>(o.training.update, 0); // refuses unknown ones
+  complete_table(o);
   o.training.staleness = o.staleness == "inf" ? ps::TrainingOptions::kUnbounded : std::stoull(o.staleness);
   o.training.progress = !o.quiet;
 }
@@ -303,13 +320,20 @@ void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& o
   if (!o.checkpoints.elastic && o.workers == 0) o.workers = earlier("--workers", 0);
   if (o.training.parallel && !o.given.contains("--micro-batches"))
     o.training.parallel->micro_batches = o.spread.micro_batches = earlier("--micro-batches", o.spread.micro_batches);
+  const nlohmann::json run = nlohmann::json::parse(core::broadcast_string(comm, before.dump(), 0));
+  const auto stored = [&](const char* option) { return run.contains(option) ? run.at(option) : nlohmann::json(); };
+  if (o.table == "auto" && stored("--table") == "dense") o.table = "dense";
+  if (stored("--table") != "sparse" || stored("model") != o.model) return;
+  if (o.rule.empty() && stored("--optimizer").is_string()) o.rule = stored("--optimizer");
+  if (!o.batch && stored("--batch").is_number_unsigned()) o.batch = stored("--batch").get<std::size_t>();
+  if (!o.learning_rate && stored("--learning-rate").is_number())
+    o.learning_rate = stored("--learning-rate").get<double>();
 }
 
-ps::Roles roles_of(const PstrainOptions& options, int ranks) {
-  std::size_t workers = options.workers;
+ps::Roles roles_of(const PstrainOptions& options, const std::string& servers, std::size_t workers, int ranks) {
   if (const auto& parallel = options.training.parallel; parallel && workers == 0)
     workers = std::max<std::size_t>(1, static_cast<std::size_t>(ranks) / parallel->pipeline / parallel->tensor);
-  ps::Roles roles = ps::Roles::parse(options.servers, ranks, workers);
+  ps::Roles roles = ps::Roles::parse(servers, ranks, workers);
   ps::require_strategy_fits(options.training, roles);
   ps::check_pace(options.training.pace, roles.workers());
   if (const std::size_t replicas = options.training.replicas; replicas > 0 && replicas >= roles.servers().size())
@@ -340,7 +364,8 @@ nlohmann::json identity_of(const PstrainOptions& o, const ps::Roles& roles, cons
     identity.update({{"--layers", o.encoder.layers}, {"--width", o.encoder.width}, {"--heads", o.encoder.heads}});
   const ps::StrategyInfo& strategy = ps::find_strategy(t.strategy);
   if (strategy.reads("local-steps")) identity["--local-steps"] = t.local_steps;
-  if (strategy.needs_servers) identity["--table"] = o.table;
+  if (strategy.needs_servers) identity["--table"] = o.table_name();
+  if (o.model == "fm") identity.update({{"--factors", o.factors}, {"--loss", o.loss}});
   if (strategy.reads("rho")) identity["--rho"] = t.rho ? nlohmann::json(*t.rho) : nlohmann::json();
   if (strategy.reads("topology")) identity["--topology"] = t.topology;
   const auto if_used = [](bool used, nlohmann::json value) { return used ? std::move(value) : nlohmann::json(); };
@@ -348,6 +373,7 @@ nlohmann::json identity_of(const PstrainOptions& o, const ps::Roles& roles, cons
   identity["--error-feedback"] = if_used(t.compresses(), o.error_feedback);
   identity["--coding"] = if_used(!t.coding.empty(), t.coding);
   identity["--tolerate"] = if_used(!t.coding.empty(), t.tolerated);
+  identity["--l1"] = if_used(t.l1 != 0, t.l1);
   identity["--alpha"] = if_used(o.alpha != 0, o.alpha);
   add_modes_to_identity(o, identity);
   return identity;

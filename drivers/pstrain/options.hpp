@@ -26,12 +26,14 @@ namespace drivers {
 struct PstrainOptions {
   std::vector<std::string> words; ///< of the command line, with those that --config has added
   std::string model, data, test, label, precision;
-  std::string ignore, header = "yes", first_index = "auto";
+  std::string ignore, categories, weight, header = "yes", first_index = "auto";
   std::size_t features = 0, classes = 0; ///< 0: from the data
   unsigned pixel_max = 0;                ///< 0: from the data
   double l2 = 0;
   std::vector<std::size_t> hidden{128};
   ps::EncoderOptions encoder;
+  std::size_t factors = ps::ModelOptions().factors;
+  std::string loss = "logistic";
   double alpha = 0;
   std::string memory = "auto";
   std::optional<std::uint64_t> memory_limit; ///< of the rows of all ranks of a machine; nothing: by what is available
@@ -43,7 +45,8 @@ struct PstrainOptions {
   std::size_t workers = 0; ///< 0: one for each rank that is not only a server
   std::string servers;
   std::string staleness = "3";
-  std::string table = "dense";
+  std::string table = "auto";
+  bool sparse_model = false; ///< a ps::SparseModel is trained, as choose_table() has decided
   std::vector<std::string> stragglers;
   std::string straggler_mode = "sleep";
   std::optional<double> gradient_seconds;
@@ -71,6 +74,10 @@ struct PstrainOptions {
 
   [[nodiscard]] bool predicts() const noexcept { return !predict.empty(); }
   [[nodiscard]] bool adds_noise() const noexcept { return training.federated.privacy.noise_multiplier > 0; }
+  [[nodiscard]] const char* table_name() const noexcept { return training.sparse_table ? "sparse" : "dense"; }
+  [[nodiscard]] ps::ModelOptions model_options(const ps::DataShape& shape = {}) const {
+    return {model, shape, l2, hidden, encoder, factors, loss == "squared"};
+  }
 };
 
 /// Help for an option that some strategies read: which, and `what` it is. Local.
@@ -97,19 +104,21 @@ void add_modes_to_identity(const PstrainOptions& options, nlohmann::json& identi
 [[nodiscard]] std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& comm, int argc,
                                                                   char** argv);
 
-/// Fills in the model's defaults and refuses what does not go together. InputError. Local.
-void complete_pstrain_options(PstrainOptions& options, int ranks);
+/// Fills in the model's defaults, which the data may change (defaults.hpp), and refuses what does not go together.
+/// InputError. Local.
+void complete_pstrain_options(PstrainOptions& options);
 
 /// InputError unless every file that will be written can be written, is another one than the others, and is not an
 /// input. Collective.
 void check_pstrain_files(const core::Communicator& comm, const PstrainOptions& options);
 
-/// With --resume: as many workers (unless --elastic) and micro-batches as the run had that is gone on from, where the
-/// command line does not give them. Collective.
+/// With --resume: the workers (unless --elastic), micro-batches, table and fitted settings of the run that is gone on
+/// from, where the command line does not give them. Collective.
 void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& options);
 
 /// Who does what. InputError when no rank is left for workers. Local.
-[[nodiscard]] ps::Roles roles_of(const PstrainOptions& options, int ranks);
+[[nodiscard]] ps::Roles roles_of(const PstrainOptions& options, const std::string& servers, std::size_t workers,
+                                 int ranks);
 
 /// What must be equal for a run to go on from another one's state: all that changes numbers. `fingerprint`: of the
 /// training rows. Local.

@@ -4,12 +4,8 @@
 //   pstrain --predict digits.h5 --data images-idx3-ubyte --output predictions.txt
 //
 // Training::attempt() is the whole of it: data, model, trainer, evaluation, files.
-#include <algorithm>
-#include <cmath>
-#include <iomanip>
 #include <map>
 #include <optional>
-#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,11 +15,9 @@
 #include <sys/stat.h>
 
 #include "command_line.hpp"
-#include "core/files/atomic_file.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/copy_placement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
@@ -32,202 +26,18 @@
 #include "core/run/stop_request.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
+#include "data.hpp"
 #include "live_view.hpp"
-#include "options.hpp"
-#include "ps/data/dataset.hpp"
+#include "predict.hpp"
 #include "ps/error.hpp"
-#include "ps/models/model.hpp"
 #include "ps/trainer.hpp"
 #include "ps/training/model_file.hpp"
+#include "report.hpp"
 #include "spares_option.hpp"
 
 namespace {
 
-using drivers::PstrainOptions;
-
-void say(const core::Communicator& comm, const PstrainOptions& o, const std::string& line) {
-  if (comm.rank() != 0 || o.quiet) return;
-  const core::StatusPause pause;
-  fmt::print("{}\n", core::printable(line));
-}
-
-ps::LabelKind labels_of(const std::string& model) {
-  return model == "ridge" ? ps::LabelKind::real : model == "logistic" ? ps::LabelKind::binary : ps::LabelKind::classes;
-}
-
-bool has_test_part(const std::string& source) {
-  return source == "digits" || source.starts_with("synthetic:");
-}
-
-/// What was trained on, what is tested on, and what the curve of losses is taken from.
-template <class T>
-struct Data {
-  ps::Dataset<T> train;
-  std::optional<ps::Dataset<T>> test;
-  ps::Examples<T> sample; ///< on the monitor's rank
-  bool streamed = false;  ///< some rank has its training rows on disk
-};
-
-/// Bytes that this rank's rows may take. Collective.
-std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& o) {
-  const auto ranks_here = static_cast<std::uint64_t>(core::ranks_on_this_node(comm));
-  if (o.memory_limit) return *o.memory_limit / ranks_here;
-  return std::min(core::available_bytes() / ranks_here, core::address_space_left()) / 2;
-}
-
-/// Collective.
-template <class T>
-Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::Roles& roles) {
-  const std::vector<std::size_t> mine = roles.workers_of(comm.rank());
-  ps::DataOptions options;
-  options.source = o.data;
-  options.labels = labels_of(o.model);
-  options.columns.label = o.label;
-  std::istringstream ignored(o.ignore);
-  for (std::string name; std::getline(ignored, name, ',');) options.columns.ignored.push_back(name);
-  options.columns.has_header = o.header == "yes";
-  if (o.first_index != "auto") options.columns.first_index = o.first_index == "0" ? 0 : 1;
-  options.features = o.features;
-  options.classes = o.classes;
-  options.pixel_max = o.pixel_max;
-  options.clamp = o.adds_noise(); // a refusal would let one row decide whether there is a model
-  options.alpha = o.alpha;
-  options.seed = o.training.seed;
-  // Three quarters for training, an eighth each for the sample and the test.
-  const std::uint64_t eighth = std::max<std::uint64_t>(1, memory_for_rows(comm, o) / 8);
-  options.memory_limit = (o.training.coding.empty() ? 6 : 3) * eighth;
-  Data<T> data;
-  data.train = ps::load_dataset<T>(comm, options, mine, roles.workers());
-  if (!o.gradients && !o.data.starts_with("synthetic:")) data.train.inferred.emplace_back("gradients");
-  if (data.train.clamped && comm.rank() == 0)
-    core::log_warning("warning: " + o.data +
-                      ": indices above --features are dropped, and labels beyond --classes count as the last class");
-  const bool on_disk = !data.train.shares.empty() && data.train.shares.front().file;
-  data.streamed = core::all_reduce_value(comm, on_disk ? 1 : 0, core::Reduce::max) != 0;
-  options.features = data.train.shape.features;
-  options.classes = data.train.shape.classes;
-  if (!data.train.columns.features.empty()) options.columns = data.train.columns;
-  options.columns.first_index = data.train.columns.first_index;
-  ps::load_coded_shares(comm, options, o.training, roles, data.train);
-  options.alpha = 0;
-  options.memory_limit = eighth;
-  if (o.loss_sample > 0) {
-    ps::DataOptions sample = options;
-    sample.max_rows = o.loss_sample;
-    const std::vector<std::size_t> whole(comm.rank() == roles.monitor_rank() ? 1 : 0); // worker 0 of one
-    ps::Dataset<T> first_rows = ps::load_dataset<T>(comm, sample, whole, 1);
-    if (!first_rows.shares.empty()) data.sample = std::move(first_rows.shares.front());
-  }
-  if (o.test.empty() && !has_test_part(o.data)) return data;
-  options.test_part = o.test.empty();
-  options.empty_shares = true;
-  options.clamp = false;
-  if (!o.test.empty()) options.source = o.test;
-  data.test = ps::load_dataset<T>(comm, options, mine, roles.workers());
-  if (o.model == "transformer" && data.test->shape.tokens != data.train.shape.tokens)
-    throw core::InputError(fmt::format("--test {}: not sequences of the tokens of --data", o.test));
-  return data;
-}
-
-/// Which were taken; empty where there was no choice.
-std::string describe(const ps::TableColumns& columns) {
-  const auto first_of = [](const std::vector<std::string>& names) {
-    constexpr std::size_t kShown = 8;
-    return fmt::format("'{}'{}", fmt::join(std::span(names).first(std::min(names.size(), kShown)), "', '"),
-                       names.size() > kShown ? ", …" : "");
-  };
-  if (columns.features.empty()) return columns.first_index == 0 ? "indices count from 0" : "";
-  return fmt::format("label '{}'{}; features {}", columns.label,
-                     columns.classes.empty() ? "" : " with the classes " + first_of(columns.classes),
-                     first_of(columns.features));
-}
-
-/// What the run has led to. The losses are means over rows, without regularisation.
-struct Quality {
-  double train_loss = 0, train_accuracy = 0, test_loss = 0, test_accuracy = 0;
-};
-
-double mean_loss(const ps::Evaluation& e) {
-  return e.loss_sum / static_cast<double>(e.rows);
-}
-double accuracy(const ps::Evaluation& e) {
-  return static_cast<double>(e.correct) / static_cast<double>(e.rows);
-}
-
-/// Collective.
-template <class T>
-Quality assess(const core::Communicator& comm, const ps::Roles& roles, ps::Model<T>& model,
-               std::span<const T> parameters, const ps::Evaluation& train, const Data<T>& data) {
-  Quality quality{mean_loss(train), accuracy(train), std::nan(""), std::nan("")};
-  if (!data.test) return quality;
-  const ps::Evaluation test = ps::evaluate_shares<T>(comm, roles, model, parameters, data.test->shares);
-  quality.test_loss = mean_loss(test);
-  quality.test_accuracy = accuracy(test);
-  return quality;
-}
-
-template <class T>
-void print_result(const core::Communicator& comm, const PstrainOptions& o, const ps::TrainingReport& report,
-                  const Quality& quality) {
-  const ps::Measurements& m = report.measured;
-  const bool classifies = o.model != "ridge";
-  say(comm, o,
-      fmt::format("{}: {} gradients of {} rows in {:.3f} s, {:.0f} samples/s, {} messages", o.training.strategy,
-                  m.gradients, o.training.batch, report.seconds,
-                  report.to_json(o.training.batch).at("samples_per_second").template get<double>(), m.messages));
-  say(comm, o,
-      fmt::format("  clock lead {:.2f} (at most {}), version staleness {:.2f} (at most {})", m.clock_lead.mean(),
-                  m.clock_lead.max(), m.version_staleness.mean(), m.version_staleness.max()));
-  for (const std::string& line : drivers::describe_findings(o, report.findings)) say(comm, o, "  " + line);
-  if (o.training.passes_stragglers())
-    say(comm, o, fmt::format("  late gradients dropped: {}; evictions: {}", m.dropped_gradients, m.evictions));
-  if (o.training.compresses()) say(comm, o, fmt::format("  {}: {} bytes sent", o.training.compression, m.bytes_pushed));
-  const bool loss_has_grown = !report.curve.empty() && report.curve.back().loss > report.curve.front().loss;
-  if (o.training.compresses() && loss_has_grown && !report.diverged && comm.rank() == 0)
-    core::log_warning("warning: the loss has grown; strong compression needs a smaller --learning-rate");
-  if (report.reached)
-    say(comm, o,
-        fmt::format("  target loss reached after {:.3f} s and {} gradients", report.reached->seconds,
-                    report.reached->gradients));
-  else if (o.training.target_loss)
-    say(comm, o, fmt::format("  target loss {:g} not reached", *o.training.target_loss));
-  std::string line = fmt::format("  train loss {:.6g}", quality.train_loss);
-  if (classifies) line += fmt::format(", accuracy {:.4f}", quality.train_accuracy);
-  if (!std::isnan(quality.test_loss)) {
-    line += fmt::format("; test loss {:.6g}", quality.test_loss);
-    if (classifies) line += fmt::format(", accuracy {:.4f}", quality.test_accuracy);
-  }
-  say(comm, o, line);
-}
-
-nlohmann::json metrics(const core::Communicator& comm, const PstrainOptions& o, const ps::Roles& roles,
-                       const ps::TrainingReport& report, const Quality& quality, const std::string& data,
-                       std::uint64_t peak_bytes, const std::string& command_line) {
-  nlohmann::json document = report.to_json(o.training.batch);
-  document["model"] = o.model;
-  document["strategy"] = o.training.strategy;
-  document["table"] = o.table;
-  document["precision"] = o.precision;
-  document["optimizer"] = o.training.update.rule;
-  document["learning_rate"] = o.training.update.learning_rate;
-  document["batch"] = o.training.batch;
-  document["ranks"] = comm.size();
-  document["workers"] = roles.workers();
-  document["servers"] = roles.servers().size();
-  document["train_loss"] = quality.train_loss;
-  document["test_loss"] = quality.test_loss;
-  // Not a number becomes null: a regression has no accuracy, and not every run a test.
-  const bool classifies = o.model != "ridge";
-  document["train_accuracy"] = classifies ? quality.train_accuracy : std::nan("");
-  document["test_accuracy"] = classifies ? quality.test_accuracy : std::nan("");
-  document["compression"] = o.training.compression;
-  document["peak_rss_bytes"] = peak_bytes;
-  document["stamp"] = core::build_stamp();
-  document["stamp"]["command_line"] = command_line;
-  document["stamp"]["seed"] = o.training.seed;
-  document["stamp"]["data"] = data;
-  return document;
-}
+using drivers::Data, drivers::PstrainOptions, drivers::say;
 
 /// A training, with what lasts from one attempt to the next when ranks die. All functions are collective.
 template <class T>
@@ -236,10 +46,11 @@ class Training {
   Training(core::Session& session, PstrainOptions options, std::string command_line)
       : o_(std::move(options)),
         command_line_(std::move(command_line)),
-        job_(session, drivers::roles_of(o_, session.world().size() - o_.job.spares), o_.job) {
+        working_ranks_(session.world().size() - o_.job.spares),
+        job_(session, drivers::choose_table(o_, {}, working_ranks_), o_.job) {
     if (o_.job.spares == 0 || !o_.monitor.port) return;
-    const int working = session.world().size() - o_.job.spares;
-    serve_view(session.world(), drivers::roles_of(o_, working), working); // a spare may have to take it over
+    // A spare may have to take it over.
+    serve_view(session.world(), drivers::choose_table(o_, {}, working_ranks_), working_ranks_);
   }
 
   void run() {
@@ -253,13 +64,12 @@ class Training {
     // From now on, also while data are loaded: a signal ends the run after its first checkpoint.
     if (!o_.checkpoints.directory.empty() && !stop_request_) stop_request_.emplace();
     std::optional<core::StatusReporter> reporter; // where the loss is known
-    core::agree(comm, [&] {
-      if (comm.rank() == roles.monitor_rank() && !o_.quiet) reporter.emplace(o_.progress);
-    });
-    core::begin_status("loading " + o_.data);
     if (o_.monitor.port) open_view(comm, roles);
-    const Data<T> data = load<T>(comm, o_, roles);
-    const auto model = core::agree(comm, [&] { return ps::make_model<T>(model_options(data.train)); });
+    const Data<T> data = load_and_choose_defaults(comm, roles, reporter);
+    const auto model = core::agree(comm, [&]() -> std::unique_ptr<ps::Model<T>> {
+      if (o_.sparse_model) return ps::make_sparse_model<T>(o_.model_options(data.train.shape));
+      return ps::make_model<T>(o_.model_options(data.train.shape));
+    });
     plan(comm, roles, data.train, model->parameter_count());
     if (data.streamed && !job_.is_recovering())
       say(comm, o_, "the rows do not fit into memory, and are streamed from disk");
@@ -271,11 +81,35 @@ class Training {
     stop_request_.reset(); // what is left is short, and a signal ends it
     core::end_status();
     core::begin_status("evaluating the model");
-    conclude(comm, roles, data, *model, trainer.parameters(), report);
+    conclude(comm, roles, data, trainer.trained(), report);
   }
 
-  [[nodiscard]] ps::ModelOptions model_options(const ps::Dataset<T>& data) const {
-    return {o_.model, data.shape, o_.l2, o_.hidden, o_.encoder};
+  /// The roles depend on the data, and a rank's rows on the roles. So the first rows decide, and the data is read again
+  /// if all rows decide otherwise. `roles` are the job's, and change with them.
+  Data<T> load_and_choose_defaults(const core::Communicator& comm, const ps::Roles& roles,
+                                   std::optional<core::StatusReporter>& reporter) {
+    drivers::DataTraits traits;
+    if (ps::has_sparse_form(o_.model)) traits = drivers::look_at_first_rows(comm, o_);
+    const auto choose = [&] {
+      job_.reassign(drivers::choose_table(o_, traits, working_ranks_));
+      return std::pair(o_.sparse_model, roles.servers());
+    };
+    for (auto choice = choose();;) {
+      reporter.reset();
+      core::agree(comm, [&] {
+        if (comm.rank() == roles.monitor_rank() && !o_.quiet) reporter.emplace(o_.progress);
+      });
+      core::begin_status("loading " + o_.data);
+      Data<T> data = drivers::load<T>(comm, o_, roles);
+      traits.shape = data.train.shape;
+      traits.hashed = data.train.columns.hashed;
+      if (const auto before = std::exchange(choice, choose()); before != choice) continue;
+      drivers::load_test<T>(comm, o_, roles, data);
+      drivers::choose_steps(o_, traits, roles.workers());
+      if (!o_.sparse_model && o_.table != "dense" && is_wide(o_, traits) && comm.rank() == 0 && !job_.is_recovering())
+        core::log_warning("warning: a sparse table would be much faster on these rows, but " + why_not_sparse(o_));
+      return data;
+    }
   }
 
   void serve_view(const core::Communicator& comm, const ps::Roles& roles, int ranks) {
@@ -296,20 +130,27 @@ class Training {
 
   void plan(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data,
             std::size_t parameters) {
-    o_.training.gradients = o_.gradients.value_or(
-        ps::gradients_for(o_.epochs.value_or(1), data.shape.rows, roles.workers(), o_.training.batch));
     // The least that there is of it: what has been learnt, and parameters and gradient of each worker.
     const bool has_copies = !o_.training.sparse_table && !o_.training.parallel && !o_.federated;
     const std::size_t copies = 1 + (has_copies ? 2 * roles.workers_of(comm.rank()).size() : 0);
     core::require_available(comm, copies * parameters * sizeof(T),
                             fmt::format("{} with {} parameters", o_.model, parameters));
-    if (view_) view_->data_are_there(data.description, parameters, o_.training.gradients);
+    if (view_) view_->data_are_there(o_, roles, data.description, parameters);
     if (job_.is_recovering()) return;
     say(comm, o_,
-        fmt::format("{}; {} with {} parameters; {} worker{} and {} server{} on {} rank{}", data.description, o_.model,
-                    parameters, roles.workers(), roles.workers() == 1 ? "" : "s", roles.servers().size(),
+        fmt::format("{}; {} {}; {} worker{} and {} server{} on {} rank{}", data.description, o_.model,
+                    o_.sparse_model ? "on a sparse table" : fmt::format("with {} parameters", parameters),
+                    roles.workers(), roles.workers() == 1 ? "" : "s", roles.servers().size(),
                     roles.servers().size() == 1 ? "" : "s", comm.size(), comm.size() == 1 ? "" : "s"));
-    if (const std::string columns = describe(data.columns); !columns.empty()) say(comm, o_, "columns: " + columns);
+    if (const std::string columns = drivers::describe(data.columns); !columns.empty())
+      say(comm, o_, "columns: " + columns);
+    if (!o_.sparse_model) return;
+    const ps::TrainingOptions& t = o_.training;
+    const double epochs =
+        static_cast<double>(t.gradients * t.batch * roles.workers()) / static_cast<double>(data.shape.rows);
+    say(comm, o_,
+        fmt::format("settings: --optimizer {} --learning-rate {:g} --batch {} --epochs {:.2g}", t.update.rule,
+                    t.update.learning_rate, t.batch, epochs));
   }
 
   void prepare_for_failures(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data) {
@@ -319,6 +160,7 @@ class Training {
     nlohmann::json identity = drivers::identity_of(o_, roles, data.shape, rows);
     if (!data.columns.features.empty())
       identity["the columns of --data"] = fmt::format("{}", fmt::join(data.columns.features, " "));
+    if (data.columns.hashed) identity["--categories"] = fmt::format("{}", fmt::join(data.columns.categories, " "));
     if (const std::string& topology = o_.training.topology; identity.contains("--topology"))
       identity[ps::content_key("--topology")] =
           ps::is_topology_file(topology) ? core::content_in_words(comm, topology) : "";
@@ -332,25 +174,30 @@ class Training {
     if (saves) checkpoints_->prepare(comm);
   }
 
-  void conclude(const core::Communicator& comm, const ps::Roles& roles, const Data<T>& data, ps::Model<T>& model,
-                std::span<const T> parameters, const ps::TrainingReport& report) {
-    const Quality quality = assess<T>(comm, roles, model, parameters, report.train, data);
-    print_result<T>(comm, o_, report, quality);
-    const auto peak = core::all_reduce_value(comm, std::uint64_t{core::peak_resident_bytes()}, core::Reduce::max);
+  void conclude(const core::Communicator& comm, const ps::Roles& roles, const Data<T>& data,
+                const ps::TrainedModel<T>& model, const ps::TrainingReport& report) {
+    const ps::ModelOptions options = o_.model_options(data.train.shape);
+    const drivers::Quality train = drivers::quality_of(report.train, options);
+    const auto test = data.test ? drivers::assess(comm, roles, model, options, *data.test) : drivers::Quality();
+    print_result(comm, o_, report, train, test);
+    const bool writes = !o_.output.empty() && !report.diverged;
+    const std::string& source = o_.adds_noise() ? o_.data : data.train.description; // which counts the rows
+    const std::map<std::string, std::string> notes{
+        {"strategy", o_.training.strategy}, {"data", source}, {"command_line", command_line_}};
+    if (writes && o_.sparse_model)
+      ps::write_sparse_model<T>(comm, o_.output, options, *model.table(), notes, data.train.columns);
+    nlohmann::json document;
+    if (!o_.metrics.empty()) document = drivers::metrics_of(comm, o_, roles, report, model, train, test);
     core::agree(comm, [&] {
       if (comm.rank() != 0) return;
-      if (!o_.output.empty() && !report.diverged) {
-        const std::string& source = o_.adds_noise() ? o_.data : data.train.description; // which counts the rows
-        ps::write_model<T>(o_.output, model_options(data.train), model, parameters,
-                           {{"strategy", o_.training.strategy}, {"data", source}, {"command_line", command_line_}},
-                           data.train.columns);
-      }
+      if (writes && !o_.sparse_model)
+        ps::write_model<T>(o_.output, options, model.model(), model.parameters(), notes, data.train.columns);
       if (o_.metrics.empty()) return;
-      nlohmann::json document = metrics(comm, o_, roles, report, quality, data.train.description, peak, command_line_);
+      document["stamp"]["command_line"] = command_line_;
+      document["stamp"]["data"] = data.train.description;
       document["checkpoints"] = checkpoints_ ? checkpoints_->written() : nlohmann::json::array();
       document["streamed"] = data.streamed;
       document["recoveries"] = job_.recoveries();
-      document["parameters_crc32"] = fmt::format("{:08x}", core::checkpoint::checksum_of(std::as_bytes(parameters)));
       core::write_json(o_.metrics, document);
     });
     if (report.diverged) {
@@ -366,6 +213,7 @@ class Training {
 
   PstrainOptions o_;
   std::string command_line_;
+  int working_ranks_; // at the launch
   ps::TrainingJob job_;
   std::optional<core::StopRequest> stop_request_;
   std::optional<drivers::PstrainView> view_;
@@ -392,91 +240,12 @@ void warn_of_useless_options(const PstrainOptions& o) {
   if (o.checkpoints.memory && o.verify.empty()) core::log_warning("warning: --checkpoint-memory" + reason);
 }
 
-/// Its number, or its word: in quotes if it has blanks or quotes.
-std::string class_text(std::size_t number, const std::vector<std::string>& classes) {
-  if (number >= classes.size()) return std::to_string(number);
-  if (classes[number].find_first_of(" \t\"") == std::string::npos) return classes[number];
-  std::ostringstream quoted;
-  quoted << std::quoted(classes[number], '"', '"');
-  return quoted.str();
-}
-
-/// One line a row, its numbers in the shortest form that reads back to the same: the target, or the class and the
-/// probabilities (one number for two classes: that of class 1).
-template <class T>
-std::string prediction_lines(const std::vector<T>& predictions, std::size_t outputs, bool regression,
-                             const std::vector<std::string>& classes) {
-  std::string text;
-  for (std::size_t begin = 0; begin < predictions.size(); begin += outputs) {
-    const std::span<const T> row(predictions.data() + begin, outputs);
-    if (!regression) {
-      const auto best = std::max_element(row.begin(), row.end()) - row.begin();
-      text += class_text(outputs == 1 ? (row[0] > T(0.5) ? 1 : 0) : static_cast<std::size_t>(best), classes) + ' ';
-    }
-    text += fmt::format("{}\n", fmt::join(row, " "));
-  }
-  return text;
-}
-
-/// Rank 0 does it all: a pass over the rows is short against reading them. Labels are not needed; only where the model
-/// knows them all are there a loss and an accuracy. Collective.
-template <class T>
-void predict(const core::Communicator& comm, const PstrainOptions& o, const ps::StoredModel& stored) {
-  const ps::ModelOptions& options = stored.options;
-  std::optional<core::StatusReporter> reporter;
-  core::agree(comm, [&] {
-    if (comm.rank() == 0 && !o.quiet) reporter.emplace(o.progress);
-  });
-  core::begin_status("predicting for " + o.data);
-  ps::DataOptions source;
-  source.source = o.data;
-  source.test_part = has_test_part(o.data); // a model is judged by rows that it has not seen
-  source.labels = labels_of(options.kind);
-  source.features = options.shape.features;
-  source.classes = options.shape.classes;
-  source.unknown_labels = true;
-  source.columns = stored.columns;
-  const std::vector<std::size_t> all(comm.rank() == 0 ? 1 : 0); // worker 0 of one
-  const ps::Dataset<T> data = ps::load_dataset<T>(comm, source, all, 1);
-  std::string summary;
-  core::agree(comm, [&] {
-    if (comm.rank() != 0) return;
-    const auto model = ps::make_model<T>(options);
-    const std::vector<T> parameters = ps::read_model_parameters<T>(o.predict, *model);
-    const ps::Examples<T>& rows = data.shares.front();
-    const std::vector<T> predictions = ps::predict_all<T>(*model, parameters, rows);
-    core::AtomicFile file(o.output);
-    file.write(prediction_lines(predictions, model->outputs(), options.kind == "ridge", stored.columns.classes));
-    file.commit();
-    summary = fmt::format("{}: {} of {}: ", o.predict, options.kind, data.description);
-    // As in the metrics of training, null is what is not there.
-    nlohmann::json document = {{"model", options.kind},
-                               {"rows", rows.rows},
-                               {"loss", nullptr},
-                               {"accuracy", nullptr},
-                               {"stamp", core::build_stamp()}};
-    if (data.labels_known) {
-      const ps::Evaluation found = ps::evaluate_all<T>(*model, parameters, rows);
-      summary += fmt::format("loss {:.6g}", mean_loss(found));
-      document["loss"] = mean_loss(found);
-      if (options.kind != "ridge") {
-        summary += fmt::format(", accuracy {:.4f}", accuracy(found));
-        document["accuracy"] = accuracy(found);
-      }
-    } else {
-      summary += "predicted; not judged, as the model does not know all labels of these rows";
-    }
-    if (!o.metrics.empty()) core::write_json(o.metrics, document);
-  });
-  say(comm, o, summary);
-}
-
 core::ExitCode run(core::Session& session, int argc, char** argv) {
   const core::Communicator& world = session.world();
   std::optional<PstrainOptions> options = drivers::parse_pstrain_options(world, argc, argv);
   if (!options) return core::ExitCode::success;
   drivers::check_spares(options->job.spares, world.size(), options->on_failure);
-  drivers::complete_pstrain_options(*options, world.size() - options->job.spares);
+  drivers::complete_pstrain_options(*options);
   drivers::check_pstrain_files(world, *options);
   drivers::take_standard_input(world, options->data);
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);
@@ -486,11 +255,7 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   drivers::take_over_from_checkpoint(world, *options);
   if (world.rank() == 0) warn_of_useless_options(*options);
   if (options->predicts()) {
-    const ps::StoredModel stored = core::agree(world, [&] { return ps::read_model_options(options->predict); });
-    if (stored.single_precision)
-      predict<float>(world, *options, stored);
-    else
-      predict<double>(world, *options, stored);
+    drivers::predict(world, *options);
   } else if (options->precision == "float") {
     Training<float>(session, *options, command_line).run();
   } else {

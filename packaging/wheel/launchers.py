@@ -22,6 +22,7 @@ def launch(name: str) -> NoReturn:
         sys.exit(f"{name}: cannot start {program}: {error.strerror}")
 
 
+graphlearn = partial(launch, "graphlearn")
 graphgen = partial(launch, "graphgen")
 pregel = partial(launch, "pregel")
 pstrain = partial(launch, "pstrain")

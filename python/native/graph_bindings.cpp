@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "interpreter.hpp"
+#include "learn/algorithms.hpp"
 #include "run.hpp"
 
 namespace python {
@@ -174,6 +175,7 @@ py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, d
 } // namespace
 
 void bind_graphs(py::module_& module) {
+  pregel::add_algorithms(learn::algorithms());
   add_array_programs_to_table();
   module.attr("ARRAY_PROGRAM") = kArrayProgram;
   module.def("registries", &describe_registries);

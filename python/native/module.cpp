@@ -55,7 +55,8 @@ void reduce_in_place(Runtime& runtime, const py::object& array, const std::strin
 
 /// `shares`: for each worker (labels, dense rows) or (labels, values, row starts, keys). Returns (parameters, report).
 template <class T>
-py::tuple train_on(Runtime& runtime, const std::string& settings, const py::list& shares, std::size_t features) {
+py::tuple train_on(Runtime& runtime, const std::string& settings, const py::list& shares, std::size_t features,
+                   const py::list& states) {
   std::vector<ps::Examples<T>> all;
   for (const py::handle share : shares) {
     const auto arrays = share.cast<py::tuple>();
@@ -63,17 +64,22 @@ py::tuple train_on(Runtime& runtime, const std::string& settings, const py::list
     examples.labels = vector_of<T>(arrays[0]);
     examples.rows = examples.labels.size();
     examples.features = features;
-    (arrays.size() == 2 ? examples.dense : examples.values) = vector_of<T>(arrays[1]);
-    if (arrays.size() == 2) continue;
-    examples.row_begin = vector_of<std::size_t>(arrays[2]);
-    examples.keys = vector_of<std::uint64_t>(arrays[3]);
+    examples.weights = vector_of<T>(arrays[1]);
+    (arrays.size() == 3 ? examples.dense : examples.values) = vector_of<T>(arrays[2]);
+    if (arrays.size() == 3) continue;
+    examples.row_begin = vector_of<std::size_t>(arrays[3]);
+    examples.keys = vector_of<std::uint64_t>(arrays[4]);
   }
+  std::vector<std::string> earlier;
+  for (const py::handle state : states) earlier.push_back(state.cast<std::string>());
   NativeCall call;
   Trained<T> trained;
   call.run([&] {
-    runtime.guarded([&] { trained = train<T>(runtime.world(), settings, std::move(all), call.interrupt_check()); });
+    runtime.guarded(
+        [&] { trained = train<T>(runtime.world(), settings, std::move(all), earlier, call.interrupt_check()); });
   });
-  return py::make_tuple(array_of(trained.parameters, sizeof(T) == 4 ? "float32" : "float64"), trained.report);
+  return py::make_tuple(array_of(trained.parameters, sizeof(T) == 4 ? "float32" : "float64"), trained.report,
+                        py::bytes(trained.state));
 }
 
 void bind_runtime(py::module_& module) {

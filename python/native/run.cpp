@@ -132,7 +132,8 @@ class GraphJob final : public drivers::AlgorithmList {
     options.start_values.clear();
     const pregel::ValueRows& values = *request_.values;
     if (core::all_reduce_value(world(), std::uint64_t{values.ids.size()}, core::Reduce::sum) <
-        loaded.graph.vertex_count)
+            loaded.graph.vertex_count &&
+        (!step.algorithm.reads_earlier_rows || job_.attempts() > 0))
       pregel::refuse_on_all_ranks("a rank has died, and its share of the values with it");
     if (step.algorithm.reads_rows) {
       options.start_rows = values;
@@ -163,6 +164,10 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
     options.vertices = graph.options().vertices;
     options.vertex_columns = graph.options().vertex_columns;
     drivers::check_pregel_files(session.world(), options);
+  }
+  if (algorithm.reads_vertex_table && !request.values) {
+    options.vertices = graph.options().vertices;
+    options.vertex_columns = graph.options().vertex_columns;
   }
   if (request.with_weights && algorithm.reads_weights && graph.has_unread_weights())
     warnings.push_back(graph.description() + " has weights, which count only if it is read with weighted=True");
@@ -225,6 +230,8 @@ std::string describe_registries() {
                                     {"reads_weights", a.reads_weights},
                                     {"disregards_weights", a.disregards_weights},
                                     {"reads_rows", a.reads_rows},
+                                    {"reads_earlier_rows", a.reads_earlier_rows},
+                                    {"reads_vertex_table", a.reads_vertex_table},
                                     {"gives_edges", a.result == pregel::ResultKind::edges}});
   }
   drivers::PregelOptions defaults;

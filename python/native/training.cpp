@@ -97,7 +97,7 @@ std::vector<std::size_t> workers_here(const core::Communicator& world, std::size
 
 template <class T>
 Trained<T> train(const core::Communicator& world, const std::string& settings, std::vector<ps::Examples<T>> shares,
-                 const InterruptCheck& check) {
+                 const std::vector<std::string>& states, const InterruptCheck& check) {
   const nlohmann::json given = nlohmann::json::parse(settings);
   const core::Communicator comm = world.duplicate(); // as for a ParameterTable
   const ps::TrainingOptions options = core::agree(comm, [&] { return training_options_of(given); });
@@ -116,19 +116,33 @@ Trained<T> train(const core::Communicator& world, const std::string& settings, s
                               comm.size() == 1 ? &check : nullptr);
   const ps::Examples<T> no_sample;
   ps::Trainer<T> trainer(comm, roles, options, estimator, data, no_sample);
+  if (!states.empty()) {
+    std::vector<ps::TrainerState> earlier;
+    core::agree(comm, [&] {
+      for (auto i = static_cast<std::size_t>(comm.rank()); i < states.size();
+           i += static_cast<std::size_t>(comm.size()))
+        earlier.push_back({core::checkpoint::unpack(std::as_bytes(std::span(states[i]))), given.at("state")});
+    });
+    trainer.start_from(std::move(earlier));
+  }
   const ps::TrainingReport report = trainer.run();
+  const ps::TrainerState state = trainer.state();
+  const core::checkpoint::Bytes packed = core::checkpoint::pack(state.part);
 
   nlohmann::json document = report.to_json(options.batch);
+  document["state"] = state.strategy;
   document["diverged"] = report.diverged;
   document["train_loss"] = report.train.loss_sum / static_cast<double>(report.train.rows);
   for (const ps::Tensor& tensor : model->tensors())
     document["tensors"].push_back({{"name", tensor.name}, {"shape", tensor.shape}, {"first", tensor.first}});
-  return {{trainer.parameters().begin(), trainer.parameters().end()}, document.dump()};
+  return {{trainer.parameters().begin(), trainer.parameters().end()},
+          document.dump(),
+          {reinterpret_cast<const char*>(packed.data()), packed.size()}};
 }
 
 template Trained<float> train(const core::Communicator&, const std::string&, std::vector<ps::Examples<float>>,
-                              const InterruptCheck&);
+                              const std::vector<std::string>&, const InterruptCheck&);
 template Trained<double> train(const core::Communicator&, const std::string&, std::vector<ps::Examples<double>>,
-                               const InterruptCheck&);
+                               const std::vector<std::string>&, const InterruptCheck&);
 
 } // namespace python

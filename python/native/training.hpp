@@ -30,11 +30,14 @@ template <class T>
 struct Trained {
   std::vector<T> parameters;
   std::string report; ///< JSON: the trainer's, and the model's tensors
+  std::string state;  ///< this rank's part of what a further training starts from
 };
 
-/// `settings`: JSON, made by superstep/learn.py. `shares`: the rows of workers_here(). Collective.
+/// `settings`: JSON, made by superstep/learn.py. `shares`: the rows of workers_here(). `states`: those of all
+/// ranks of an earlier training to go on from, or none. Collective.
 template <class T>
 [[nodiscard]] Trained<T> train(const core::Communicator& world, const std::string& settings,
-                               std::vector<ps::Examples<T>> shares, const InterruptCheck& check);
+                               std::vector<ps::Examples<T>> shares, const std::vector<std::string>& states,
+                               const InterruptCheck& check);
 
 } // namespace python

@@ -20,7 +20,11 @@ def _docstring(algorithm: Mapping[str, Any]) -> str:
     own = _options.own_keywords(algorithm)
     texts = {"variant": "one of " + ", ".join(algorithm["variants"]), "source": "a vertex, by its id or its name",
              "weighted": "False: every edge counts 1 (default: as the graph is)" if algorithm["reads_weights"] else
-                         "weights are not read, and a graph that has them gives a warning unless this is False", **algorithm["help"]}
+                         "weights are not read, and a graph that has them gives a warning unless this is False", **algorithm["help"],
+             "vertices": "a pandas DataFrame of features, labels and splits whose index is the vertex (default: the table "
+                         "that Graph.read() was given)"}
+    if algorithm["reads_earlier_rows"]:
+        texts["values"] = "earlier vectors to start from: a Result, a dict or a DataFrame, of any of the vertices"
     parts = [f"{algorithm['summary'][0].upper()}{algorithm['summary'][1:]}.",
              f"Collective. Returns a Result with a row for each of this rank's "
              f"{'edges' if algorithm['gives_edges'] else 'vertices'}. Raises InputError for impossible options,\n"

@@ -31,12 +31,14 @@ def _derivatives(
 
 
 def excess_objective(
-    loss: str, X: Any, labels: np.ndarray, model: np.ndarray, l2: np.ndarray, mean: Callable[[Any], Any]
+    loss: str, X: Any, labels: np.ndarray, model: np.ndarray, l2: np.ndarray, mean: Callable[[Any], Any],
+    weights: np.ndarray | None = None,
 ) -> float:
     """An estimate of how much the mean loss plus the penalty can still fall. Collective.
 
     `loss`: "ridge", "logistic" or "softmax". `model`: (features + 1, outputs), the intercepts last. `l2`: a factor for
-    each feature. `mean` turns a sum over this rank's rows into the mean over all rows.
+    each feature. `mean` turns a sum over this rank's rows into the mean over all rows. `weights`: of the
+    rows' losses.
     """
     factors = np.append(l2, 0)[:, None]
 
@@ -44,6 +46,7 @@ def excess_objective(
         return X @ parameters[:-1] + parameters[-1]
 
     def backward(by_score: np.ndarray, parameters: np.ndarray) -> np.ndarray:
+        by_score = by_score if weights is None else by_score * weights[:, None]
         return mean(np.vstack([X.T @ by_score, by_score.sum(axis=0)])) + factors * parameters
 
     errors, times_hessian = _derivatives(loss, forward(model), labels)

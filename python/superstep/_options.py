@@ -114,6 +114,7 @@ def own_keywords(algorithm: Mapping[str, Any]) -> list[str]:
     """Those that not every algorithm has, the source first."""
     keywords = ["source"] if algorithm["needs_source"] else ["source", "sources"] if algorithm["takes_sources"] else []
     keywords += [name.replace("-", "_") for name in algorithm["options"]]
+    keywords += ["vertices"] * algorithm["reads_vertex_table"]
     return keywords + ["variant"] * (len(algorithm["variants"]) > 1) + ["weighted"] * (algorithm["reads_weights"]
                                                                                      or algorithm["disregards_weights"])
 

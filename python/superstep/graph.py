@@ -13,7 +13,7 @@ from typing import Any, Callable, Hashable, Iterable, Mapping, Sequence, TypeVar
 
 import numpy as np
 
-from . import _arrow, _native, _options
+from . import _arrow, _learning, _native, _options
 from ._algorithms import Algorithms, method_name
 from ._edges import CALL, Edges, edges_of, local_edges, numbered, shared
 from ._runtime import InputError, agree, collective, gather_for, rank, size, warn
@@ -371,12 +371,17 @@ class Graph(Algorithms):
         words = [] if sources is None else [self._word_of("source", vertex) for vertex in sources]
         if sources is not None and (not words or isinstance(sources, str) or options.get("source") is not None):
             raise InputError("sources is a list of at least one vertex, and does not go with source")
-        if values is not None:
-            start = VertexValues(self, values)
+        start = classes = None
+        if options.get("vertices") is not None:
+            start, classes = _learning.labelled_rows(self, options.pop("vertices"), options)
+        elif values is not None:
+            start = (_learning.earlier_vectors if algorithm["reads_earlier_rows"] else VertexValues)(self, values)
+        if start is not None:
             values = start.as_start_values(rows=algorithm["reads_rows"])
             fingerprint = start.fingerprint()
         result = self._run(algorithm["name"], options, identity=[words, fingerprint], sources=words, values=values,
                            of_edges=algorithm["gives_edges"])
+        _learning.complete(algorithm, result, classes)
         if options.get("target") is not None and "path" in result.report:
             path = result.report["path"]["vertices"]
             named = self._labels is None and result.vertices.dtype == object

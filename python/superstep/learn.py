@@ -4,7 +4,8 @@
 
 fit() is collective: each rank passes its share of the rows, or all ranks pass all rows. Every rank gets the whole model,
 so that predictions are local. Features are scaled internally; objectives and coefficients are in the units of X. A fit
-that ends far from the minimum gives a ConvergenceWarning.
+that ends far from the minimum gives a ConvergenceWarning. partial_fit() makes one pass over further rows, with the
+optimizer's state and the scaling that the first call has chosen.
 """
 
 from __future__ import annotations
@@ -36,6 +37,9 @@ __all__ = ["LogisticRegression", "MLPClassifier", "Ridge", "SoftmaxRegression"]
 CALL = "fit"
 TOLERANCE = 0.01  # of the objective above its minimum, as a fraction of the loss of the best constant prediction
 STRATEGY_OPTIONS = ("staleness", "local_steps", "rho", "topology", "compress")
+CLASS_WEIGHT = """
+    class_weight : dict or "balanced", optional
+        A factor of the loss for each class; "balanced" gives all classes the same total weight."""
 COMMON = """
     epochs, batch_size, learning_rate
         Passes over the rows; rows of one gradient; the step size.
@@ -68,16 +72,26 @@ def _require_number(name: str, value: Any, kind: type, least: float, *, above: b
 class _Rows:
     """The rows that this rank has brought, and sums over those of all ranks. All but places() is collective."""
 
-    def __init__(self, X: Any, y: np.ndarray) -> None:
-        self.X, self.y = X, y
+    def __init__(self, X: Any, y: np.ndarray, sample_weight: np.ndarray | None) -> None:
+        self.X, self.y, self.weights = X, y, sample_weight
         kinds = gather_for(CALL, (X.shape[1], sparse.issparse(X), X.shape[0]))
         if len({kind[:2] for kind in kinds}) > 1:
             raise InputError("the ranks' rows differ in their number of features, or only some are sparse")
         self.whole = size() == 1 or (len(set(kinds)) == 1 and len(set(gather_for(CALL, self._digest()))) == 1)
-        self.count = self.sum(X.shape[0])
+        self.count = self.total_weight = self.sum(X.shape[0])
+
+    def weigh(self, factors: np.ndarray | None = None) -> None:
+        """Multiplies the weights, and scales them to a mean of 1."""
+        if not any(gather_for(CALL, self.weights is not None or factors is not None)):
+            return
+        weights = np.ones(len(self.y)) * (1 if self.weights is None else self.weights) * (1 if factors is None else factors)
+        self.total_weight = self.sum(weights.sum())
+        if not 0 < self.total_weight < np.inf or any(gather_for(CALL, (weights < 0).any())):
+            raise InputError("weights must be finite, not negative, and not all zero")
+        self.weights = weights * (self.count / self.total_weight)
 
     def _digest(self) -> bytes:
-        digest = hashlib.sha1(repr(self.y.tolist()).encode())
+        digest = hashlib.sha1(repr((self.y.tolist(), None if self.weights is None else self.weights.tolist())).encode())
         for array in (self.X.data, self.X.indices, self.X.indptr) if sparse.issparse(self.X) else (self.X,):
             digest.update(np.ascontiguousarray(array).data)
         return digest.digest()
@@ -99,9 +113,7 @@ class _Rows:
             shift = self.mean(np.asarray(X.sum(axis=0)).ravel())
             if sparse.issparse(X):
                 shift[2 * self.sum(np.bincount(X.indices, minlength=X.shape[1])) <= self.count] = 0
-                X = X - sparse.csr_matrix(np.ones((X.shape[0], 1))) @ sparse.csr_matrix(shift)
-            else:
-                X -= shift
+            X = _shifted(X, shift)
             centre += shift
         squares = self.mean(np.asarray((X.multiply(X) if sparse.issparse(X) else np.square(X)).sum(axis=0)).ravel())
         squares[squares <= np.square(1e-15 * centre)] = 0
@@ -119,24 +131,21 @@ class _Rows:
         return [slice(i, None, len(mine)) for i in range(len(mine))]
 
 
-def _scale(X: Any, squares: np.ndarray, varies: np.ndarray) -> np.ndarray:
-    """Divides the columns of X by the roots of `squares`, in place; returns the factors, 0 for a constant feature."""
-    factors = np.divide(1, np.sqrt(squares), out=np.zeros(len(squares)), where=varies)
+def _shifted(X: Any, shift: np.ndarray) -> Any:
     if sparse.issparse(X):
-        X.data *= factors[X.indices]
-    else:
-        X *= factors
-    return factors
+        return X - sparse.csr_matrix(np.ones((X.shape[0], 1))) @ sparse.csr_matrix(shift)
+    X -= shift
+    return X
 
 
-def _share(X: Any, labels: np.ndarray, precision: Any) -> tuple:
+def _share(X: Any, labels: np.ndarray, weights: np.ndarray, precision: Any) -> tuple:
     """As train_on() of native/module.cpp takes it."""
-    labels = np.ascontiguousarray(labels, precision)
+    labels, weights = np.ascontiguousarray(labels, precision), np.ascontiguousarray(weights, precision)
     if not sparse.issparse(X):
-        return labels, np.ascontiguousarray(X, precision)
+        return labels, weights, np.ascontiguousarray(X, precision)
     X = X.astype(precision, copy=True)
     X.sum_duplicates()  # which also sorts the keys
-    return labels, X.data, X.indptr.astype(np.uint64), X.indices.astype(np.uint64)
+    return labels, weights, X.data, X.indptr.astype(np.uint64), X.indices.astype(np.uint64)
 
 
 class _Estimator(BaseEstimator):
@@ -151,6 +160,44 @@ class _Estimator(BaseEstimator):
         if hasattr(validation, "validate_data"):  # scikit-learn 1.6
             return validation.validate_data(self, X, *y, **checks)
         return self._validate_data(X, *y, **checks)
+
+    def _rows(self, X: Any, y: Any, sample_weight: Any, partial: bool, **checks: Any) -> _Rows:
+        """Unless they are for partial_fit(), what has been learnt is forgotten. Collective."""
+        if not partial or not hasattr(self, "report_"):
+            self._scaling, self._state, self._weight_seen = None, None, 0
+
+        def checked() -> tuple:
+            features, targets = self._checked(X, y, reset=self._state is None, **checks)
+            if isinstance(self, ClassifierMixin):
+                check_classification_targets(targets)
+            weights = None if sample_weight is None else np.array(sample_weight, np.float64)
+            if weights is not None and weights.shape not in ((), targets.shape):
+                raise InputError(f"sample_weight has the shape {weights.shape}, and y {targets.shape}")
+            return features, targets, None if weights is None else weights * np.ones(len(targets))
+
+        return _Rows(*agree(CALL, checked))
+
+    def _scaled(self, rows: _Rows, partial: bool, divisors: Any) -> tuple[Any, np.ndarray, np.ndarray]:
+        """The rows less their centres and times their factors; the centres; the factors, 0 for a constant feature.
+
+        divisors(X, squares) gives the squares of what the centred columns are divided by. Collective.
+        """
+        if self._scaling is None:
+            X, centre, squares = rows.centred()
+            if partial:  # it may vary in later rows
+                squares = np.where(squares > 0, squares, np.where(centre != 0, np.square(centre), 1))
+            self._scaling = centre, np.divide(1, np.sqrt(divisors(X, squares)), out=np.zeros(len(squares)), where=squares > 0)
+        else:
+            X = _shifted(rows.X.astype(np.float64), self._scaling[0])
+        centre, factors = self._scaling
+        if sparse.issparse(X):
+            X.data *= factors[X.indices]
+        else:
+            X *= factors
+        return X, centre, factors
+
+    def _more_tags(self) -> dict[str, Any]:  # before scikit-learn 1.6
+        return {"_xfail_checks": {"check_sample_weights_invariance": "the order of the rows matters"}}
 
     def __sklearn_tags__(self) -> Any:
         tags = super().__sklearn_tags__()
@@ -177,51 +224,59 @@ class _Estimator(BaseEstimator):
                 "epochs": self.epochs, "batch": self.batch_size, "learning_rate": self.learning_rate,
                 "workers": self.workers or size()}
 
-    def _train(self, rows: _Rows, X: Any, labels: np.ndarray, *, feature_l2: np.ndarray, l2: float = 0.0,
+    def _train(self, rows: _Rows, X: Any, labels: np.ndarray, partial: bool, *, feature_l2: np.ndarray, l2: float = 0.0,
                classes: int = 0, hidden: Any = (), precision: Any = np.float64) -> list[np.ndarray]:
         """The model's tensors. `feature_l2` regularises the rows of the first, `l2` the other weights. Collective."""
         settings = agree(CALL, self._settings)
         seed = gather_for(CALL, int(check_random_state(self.random_state).randint(2**31)))[0]
         settings.update(seed=seed, rows=rows.count, features=X.shape[1], classes=classes, l2=l2, hidden=list(hidden))
+        if partial:
+            settings.update(epochs=1)
+        states, settings["state"] = self._state or ([], None)
         text = json.dumps(settings, default=lambda number: number.item())
         with collective(f"fit with {text}") as native:
             mine = native.workers_here(settings["workers"])
         added = feature_l2 - l2
         text = json.dumps({**json.loads(text), "feature_l2": added.tolist() if added.any() else []})
-        shares = agree(CALL, lambda: [_share(X[place], labels[place], precision)
+        shares = agree(CALL, lambda: [_share(X[place], labels[place], np.empty(0) if rows.weights is None else
+                                             rows.weights[place], precision)
                                       for place in rows.places(settings["workers"], mine)])
         with collective(CALL) as native:
-            parameters, report = getattr(native, f"train_{np.dtype(precision)}")(text, shares, X.shape[1])
+            parameters, report, state = getattr(native, f"train_{np.dtype(precision)}")(text, shares, X.shape[1], states)
         report = json.loads(report)
         if report.pop("diverged"):
             raise Error(f"the training has diverged; try a smaller learning_rate than {self.learning_rate:g}")
         tensors = report.pop("tensors")
+        self._state = gather_for(CALL, state), report.pop("state")
         self.report_ = report
         return [parameters[tensor["first"]:][:np.prod(tensor["shape"])].reshape(tensor["shape"]) for tensor in tensors]
 
     def _warn_unless_converged(self, rows: _Rows, X: Any, labels: np.ndarray, model: np.ndarray, l2: np.ndarray,
                                classes: int) -> None:
         """For a linear `model` on X, as excess_objective() takes it. Collective."""
-        excess = excess_objective("softmax" if self._model == "mlp" else self._model, X, labels, model, l2, rows.mean)
+        excess = excess_objective("softmax" if self._model == "mlp" else self._model, X, labels, model, l2, rows.mean,
+                                  rows.weights)
         # Ridge's targets have the variance 1.
-        constant = special.entr(rows.mean(np.bincount(labels, minlength=classes))).sum() if classes else 0.5
+        constant = special.entr(rows.mean(np.bincount(labels, rows.weights, minlength=classes))).sum() if classes else 0.5
         if not excess <= TOLERANCE * constant:
             warnings.warn(f"{type(self).__name__} has not converged in {self.epochs:g} epochs: its objective can still fall "
                           f"by about {excess / constant:.1%} of the loss of a constant prediction; try more epochs or "
-                          "another learning_rate", ConvergenceWarning, stacklevel=3 if self._model == "mlp" else 4)
+                          "another learning_rate", ConvergenceWarning, stacklevel=4 if self._model == "mlp" else 5)
 
-    def _train_linear(self, rows: _Rows, labels: np.ndarray, penalty: float, classes: int = 0) -> tuple:
+    def _train_linear(self, rows: _Rows, labels: np.ndarray, penalty: float, partial: bool, classes: int = 0) -> tuple:
         """Coefficients (outputs, features) and intercepts that minimise the sum of the losses + penalty/2 |w|^2.
 
         Each feature is centred and scaled, and its penalty with it, so the minimum does not move. All coefficients then
         have about the same curvature and rows a length of at most 1 on average: one step size suits data in any units.
         """
-        X, centre, squares = rows.centred()
-        factors = _scale(X, (squares + penalty / rows.count) * np.count_nonzero(squares), squares > 0)
-        l2 = penalty / rows.count * factors**2
-        weights, bias = self._train(rows, X, labels, feature_l2=l2, classes=classes)
+        self._weight_seen += rows.total_weight
+        penalty /= self._weight_seen
+        X, centre, factors = self._scaled(rows, partial, lambda _, squares: (squares + penalty) * np.count_nonzero(squares))
+        l2 = penalty * factors**2
+        weights, bias = self._train(rows, X, labels, partial, feature_l2=l2, classes=classes)
         weights = weights.reshape(X.shape[1], -1)
-        self._warn_unless_converged(rows, X, labels, np.vstack([weights, bias.ravel()]), l2, classes)
+        if not partial:
+            self._warn_unless_converged(rows, X, labels, np.vstack([weights, bias.ravel()]), l2, classes)
         coefficients = np.ascontiguousarray(weights.T * factors)
         return coefficients, bias.ravel() - (coefficients * centre).sum(axis=1)
 
@@ -246,14 +301,24 @@ class Ridge(RegressorMixin, _Estimator):
                  workers=None, random_state=None):
         self._remember(locals())
 
-    def fit(self, X: Any, y: Any) -> Ridge:
-        """X: (rows, features), dense or sparse; y: (rows,). Collective."""
+    def fit(self, X: Any, y: Any, sample_weight: Any = None) -> Ridge:
+        """X: (rows, features), dense or sparse; y and sample_weight: (rows,). Collective."""
+        return self._fit(X, y, sample_weight, False)
+
+    def partial_fit(self, X: Any, y: Any, sample_weight: Any = None) -> Ridge:
+        """One pass over further rows. Collective."""
+        return self._fit(X, y, sample_weight, True)
+
+    def _fit(self, X: Any, y: Any, sample_weight: Any, partial: bool) -> Ridge:
         _require_number("alpha", self.alpha, numbers.Real, 0)
-        rows = _Rows(*agree(CALL, lambda: self._checked(X, y, reset=True, y_numeric=True)))
+        rows = self._rows(X, y, sample_weight, partial, y_numeric=True)
+        rows.weigh()
         targets = rows.y.astype(np.float64)
-        mean = rows.sum(targets.sum()) / rows.count
-        spread = np.sqrt(rows.sum(np.square(targets - mean).sum()) / rows.count) or 1.0
-        coefficients, intercept = self._train_linear(rows, (targets - mean) / spread, self.alpha)
+        if self._state is None:
+            mean = rows.sum(targets.sum()) / rows.count
+            self._targets = mean, np.sqrt(rows.sum(np.square(targets - mean).sum()) / rows.count) or 1.0
+        mean, spread = self._targets
+        coefficients, intercept = self._train_linear(rows, (targets - mean) / spread, self.alpha, partial)
         self.coef_, self.intercept_ = coefficients[0] * spread, intercept[0] * spread + mean
         return self
 
@@ -264,18 +329,40 @@ class Ridge(RegressorMixin, _Estimator):
 
 class _Classifier(ClassifierMixin, _Estimator):
 
-    def _labelled(self, X: Any, y: Any) -> tuple[_Rows, np.ndarray]:
-        """Sets `classes_`; returns the rows and their positions in it. Collective."""
-        def checked() -> tuple:
-            features, labels = self._checked(X, y, reset=True)
-            check_classification_targets(labels)
-            return features, labels
+    def fit(self, X: Any, y: Any, sample_weight: Any = None) -> Any:
+        """X: (rows, features), dense or sparse; y: (rows,), labels of any kind; sample_weight: (rows,). Collective."""
+        return self._fit(self._rows(X, y, sample_weight, False), None, False)
 
-        rows = _Rows(*agree(CALL, checked))
-        self.classes_ = np.unique(np.concatenate(gather_for(CALL, np.unique(rows.y))))
+    def partial_fit(self, X: Any, y: Any, classes: Any = None, sample_weight: Any = None) -> Any:
+        """One pass over further rows. The first call needs all `classes`, unless its rows have them. Collective."""
+        return self._fit(self._rows(X, y, sample_weight, True), classes, True)
+
+    def _labels(self, rows: _Rows, classes: Any, partial: bool) -> np.ndarray:
+        """Sets `classes_` and weighs the rows; returns their positions in it. Collective."""
+        present = np.unique(np.concatenate(gather_for(CALL, np.unique(rows.y))))
+        if self._state is None:
+            self.classes_ = present if classes is None else np.unique(classes)
         if len(self.classes_) < 2:
             raise InputError(f"a classifier needs rows of two classes or more, and these have one class, {self.classes_[0]}")
-        return rows, np.searchsorted(self.classes_, rows.y)
+        unknown = np.setdiff1d(present if classes is None else np.union1d(present, classes), self.classes_)
+        if len(unknown):
+            raise InputError(f"the class {unknown[0]} is none of those that the first call has had or named in classes")
+        labels = np.searchsorted(self.classes_, rows.y)
+        rows.weigh(None if self.class_weight is None else self._class_weights(rows, labels, partial)[labels])
+        return labels
+
+    def _class_weights(self, rows: _Rows, labels: np.ndarray, partial: bool) -> np.ndarray:
+        if isinstance(self.class_weight, dict):
+            if unknown := set(self.class_weight) - set(self.classes_.tolist()):
+                raise InputError(f"class_weight names {unknown.pop()!r}, which is no class")
+            return np.array([self.class_weight.get(each, 1) for each in self.classes_.tolist()], np.float64)
+        if self.class_weight != "balanced" or partial:
+            raise InputError(f"class_weight {self.class_weight!r}: a dict, or for fit() 'balanced'")
+        totals = rows.sum(np.bincount(labels, rows.weights, len(self.classes_)))
+        return totals.sum() / len(totals) / np.where(totals > 0, totals, 1)
+
+    def _fit(self, rows: _Rows, classes: Any, partial: bool) -> Any:
+        raise NotImplementedError
 
     def _scores(self, X: Any) -> np.ndarray:
         raise NotImplementedError
@@ -292,19 +379,18 @@ class _Classifier(ClassifierMixin, _Estimator):
 
 class _LinearClassifier(_Classifier):
 
-    def __init__(self, C=1.0, *, epochs=100, batch_size=32, learning_rate=1.0, optimizer="adagrad",
+    def __init__(self, C=1.0, *, class_weight=None, epochs=100, batch_size=32, learning_rate=1.0, optimizer="adagrad",
                  strategy="allreduce", staleness=None, local_steps=None, rho=None, topology=None, compress=None,
                  workers=None, random_state=None):
         self._remember(locals())
 
-    def fit(self, X: Any, y: Any) -> Any:
-        """X: (rows, features), dense or sparse; y: (rows,), labels of any kind. Collective."""
+    def _fit(self, rows: _Rows, classes: Any, partial: bool) -> Any:
         if self.C != np.inf:
             _require_number("C", self.C, numbers.Real, 0, above=True)
-        rows, labels = self._labelled(X, y)
+        labels = self._labels(rows, classes, partial)
         if self._model == "logistic" and len(self.classes_) > 2:
             raise InputError(f"Only binary classification is supported. SoftmaxRegression is for {len(self.classes_)} classes")
-        self.coef_, self.intercept_ = self._train_linear(rows, labels, 1 / self.C, len(self.classes_))
+        self.coef_, self.intercept_ = self._train_linear(rows, labels, 1 / self.C, partial, len(self.classes_))
         return self
 
     def _scores(self, X: Any) -> np.ndarray:
@@ -362,31 +448,33 @@ class MLPClassifier(_Classifier):
 
     _model = "mlp"
 
-    def __init__(self, hidden_layer_sizes=(128,), *, alpha=0.0, epochs=30, batch_size=32, learning_rate=0.003,
-                 optimizer="adam", strategy="allreduce", staleness=None, local_steps=None, rho=None, topology=None,
-                 compress=None, workers=None, random_state=None):
+    def __init__(self, hidden_layer_sizes=(128,), *, alpha=0.0, class_weight=None, epochs=30, batch_size=32,
+                 learning_rate=0.003, optimizer="adam", strategy="allreduce", staleness=None, local_steps=None, rho=None,
+                 topology=None, compress=None, workers=None, random_state=None):
         self._remember(locals())
 
-    def fit(self, X: Any, y: Any) -> MLPClassifier:
-        """X: (rows, features), dense or sparse; y: (rows,), labels of any kind. Collective."""
+    def _fit(self, rows: _Rows, classes: Any, partial: bool) -> MLPClassifier:
         hidden = np.atleast_1d(self.hidden_layer_sizes).tolist()
         for units in hidden or [None]:
             _require_number("hidden_layer_sizes", units, numbers.Integral, 1)
         _require_number("alpha", self.alpha, numbers.Real, 0)
-        rows, labels = self._labelled(X, y)
-        X, centre, squares = rows.centred()
-        # A feature that few rows have would be huge in these if it were divided by its deviation alone.
-        largest = abs(X).max(axis=0)
-        largest = np.max(gather_for(CALL, largest.toarray().ravel() if sparse.issparse(X) else largest), axis=0)
-        factors = _scale(X, np.maximum(squares, np.square(largest / 3)) + self.alpha, squares > 0)
-        tensors = self._train(rows, X, labels, feature_l2=self.alpha * factors**2, l2=self.alpha,
+        labels = self._labels(rows, classes, partial)
+
+        def divisors(X: Any, squares: np.ndarray) -> np.ndarray:
+            # A feature that few rows have would be huge in these if it were divided by its deviation alone.
+            largest = abs(X).max(axis=0)
+            largest = np.max(gather_for(CALL, largest.toarray().ravel() if sparse.issparse(X) else largest), axis=0)
+            return np.maximum(squares, np.square(largest / 3)) + self.alpha
+
+        X, centre, factors = self._scaled(rows, partial, divisors)
+        tensors = self._train(rows, X, labels, partial, feature_l2=self.alpha * factors**2, l2=self.alpha,
                               classes=len(self.classes_), hidden=hidden, precision=np.float32)
         self.coefs_, self.intercepts_ = tensors[0::2], tensors[1::2]
         self.coefs_[0] = self.coefs_[0] * factors[:, None]  # in float64, as the centres may be large
         self.intercepts_[0] = self.intercepts_[0] - (self.coefs_[0] * centre[:, None]).sum(axis=0)
-        # At a minimum of the network its last layer, a linear model, is at its own.
-        self._warn_unless_converged(rows, self._last_hidden(rows.X), labels, np.vstack(tensors[-2:]),
-                                    np.full(hidden[-1], self.alpha), len(self.classes_))
+        if not partial:  # at a minimum of the network its last layer, a linear model, is at its own
+            self._warn_unless_converged(rows, self._last_hidden(rows.X), labels, np.vstack(tensors[-2:]),
+                                        np.full(hidden[-1], self.alpha), len(self.classes_))
         return self
 
     def _last_hidden(self, X: Any) -> np.ndarray:
@@ -400,4 +488,4 @@ class MLPClassifier(_Classifier):
 
 
 for _estimator in (Ridge, LogisticRegression, SoftmaxRegression, MLPClassifier):
-    _estimator.__doc__ = (_estimator.__doc__ or "") + COMMON
+    _estimator.__doc__ = (_estimator.__doc__ or "") + (CLASS_WEIGHT if _estimator is not Ridge else "") + COMMON

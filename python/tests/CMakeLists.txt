@@ -15,7 +15,7 @@ function(superstep_python_test name)
   set_tests_properties(python_${name} PROPERTIES SKIP_REGULAR_EXPRESSION "(^|\n)[0-9]+ skipped in ")
 endfunction()
 
-foreach(name graph program ranks tables)
+foreach(name graph graph_learning program ranks tables)
   superstep_python_test(${name})
 endforeach()
 foreach(name failures features learn networkx guide install)

@@ -1,6 +1,7 @@
 """The estimators: scikit-learn's own checks, and its solvers as oracles."""
 
 import os
+import pickle
 import signal
 import threading
 
@@ -9,8 +10,9 @@ import pytest
 
 pytest.importorskip("sklearn")
 from scipy import sparse
-from sklearn import datasets, linear_model, preprocessing
+from sklearn import base, datasets, linear_model, preprocessing
 from sklearn.exceptions import ConvergenceWarning
+from sklearn.utils import validation
 from sklearn.utils.estimator_checks import check_estimator
 
 import superstep
@@ -19,7 +21,42 @@ from superstep import learn
 
 @pytest.mark.parametrize("name", learn.__all__)
 def test_check_estimator(name):
-    check_estimator(getattr(learn, name)())
+    inexact = {f"check_sample_weight_equivalence_on_{form}_data": "stochastic" for form in ("dense", "sparse")}
+    expected = {"expected_failed_checks": inexact} if hasattr(validation, "validate_data") else {}  # from 1.6 on
+    check_estimator(getattr(learn, name)(), **expected)
+
+
+@pytest.mark.parametrize("class_weight", [None, "balanced", {0: 5}])
+def test_weights_as_in_scikit_learn(class_weight):
+    X, y = datasets.load_breast_cancer(return_X_y=True)
+    X, weights = preprocessing.scale(X[:, :4]), np.where(X[:, 0] > 14, 3.0, 0.5)
+    ours = learn.LogisticRegression(0.05, class_weight=class_weight, epochs=400, random_state=0).fit(X, y, weights)
+    totals = np.bincount(y, weights)
+    factors = dict(enumerate(totals.sum() / 2 / totals)) if class_weight == "balanced" else class_weight
+    theirs = linear_model.LogisticRegression(C=0.05, class_weight=factors).fit(X, y, weights)
+    assert np.append(ours.coef_, ours.intercept_) == pytest.approx(np.append(theirs.coef_, theirs.intercept_), abs=0.05)
+
+
+@pytest.mark.parametrize("form", [np.asarray, sparse.csr_matrix])
+@pytest.mark.parametrize("model", [learn.SoftmaxRegression(), learn.SoftmaxRegression(strategy="sync"),
+                                   learn.MLPClassifier(strategy="gossip")])
+def test_partial_fit_goes_on_after_pickling(model, form):
+    X, y = datasets.load_digits(return_X_y=True)
+    model = base.clone(model).set_params(random_state=0)
+    for rows in np.array_split(np.tile(np.arange(1, len(y), 2), 6), 60):
+        model = pickle.loads(pickle.dumps(model.partial_fit(form(X[rows]), y[rows], classes=range(10))))
+    assert model.score(X[::2], y[::2]) > 0.9
+    with pytest.raises(superstep.InputError, match="the class 10 is none of those"):
+        model.partial_fit(X[:2], [1, 10])
+
+
+def test_partial_fit_learns_a_feature_that_was_constant():
+    X = np.random.default_rng(0).normal(size=(4000, 2))
+    X[:100, 1] = 0
+    model = learn.Ridge(random_state=0)
+    for rows in np.array_split(X, 40):
+        model.partial_fit(rows, rows @ [2, -1] + 3)
+    assert model.coef_ == pytest.approx([2, -1], abs=0.02)
 
 
 def test_sparse_features_far_from_zero():

@@ -7,6 +7,7 @@ CTest sets the environment (tests/cli/CMakeLists.txt). By hand, after scripts/te
 
 import atexit
 import csv
+import functools
 import json
 import os
 import pathlib
@@ -28,6 +29,7 @@ PREFIX = shlex.split(os.environ.get("SUPERSTEP_LAUNCHER_PREFIX", ""))
 # When a rank ends with an error Open MPI's launcher gives the others a second, twice, even if all have gone. No user of a
 # job that is only waited for needs it, nor where signals go to ranks; jobs whose launcher is interrupted do.
 AT_ONCE = {"OMPI_MCA_odls_base_sigkill_timeout": "0", "PRTE_MCA_odls_base_sigkill_timeout": "0"}
+ULFM = ["sh", "-c", 'launcher=$1; shift; exec "$launcher" --with-ft ulfm "$@"', "sh"]  # as `before` of run()
 SKIPPED = 77
 UNFINISHED = 3  # of pregel: an algorithm was stopped before its end
 
@@ -107,6 +109,11 @@ def run(program, *arguments, ranks=1, timeout=60, environment=None, cwd=None, be
                 out, err = process.communicate()
             err += f"\nnot ended after {timeout} s"
         return Finished(command, process.returncode, out, err)
+
+
+@functools.cache
+def has_ulfm():
+    return run("pregel", "degree", "--generate", "chain:n=9", "--on-failure", "shrink", ranks=2, before=ULFM).code == 0
 
 
 class CliTest(unittest.TestCase):

@@ -34,7 +34,7 @@ PYTHONPATH=$work/root/usr/lib/python3/dist-packages SUPERSTEP_MPI_FLAGS="${mpi_f
 
 # A page is formatted without a warning, and has every word of --help-all.
 words() { tr -cs 'A-Za-z0-9_-' '\n' | sort -u; }
-for program in pregel pstrain ringbench graphgen supervise; do
+for program in pregel pstrain graphlearn ringbench graphgen supervise; do
   page=$work/root/usr/share/man/man1/$program.1.gz
   [ -f "$page" ] || { echo "the package has no manual page of $program"; exit 1; }
   command -v groff >/dev/null || { echo "SKIPPED: formatting $program.1, as there is no groff"; continue; }

@@ -1,9 +1,8 @@
 #include "core/files/checksum.hpp"
 
+#include <zlib.h>
 #ifdef SUPERSTEP_HAS_LIBDEFLATE
 #include <libdeflate.h>
-#else
-#include <zlib.h>
 #endif
 
 namespace core::checkpoint {
@@ -15,6 +14,10 @@ void Checksum::add(std::span<const std::byte> bytes) noexcept {
 #else
   value_ = static_cast<std::uint32_t>(crc32_z(value_, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size()));
 #endif
+}
+
+void Checksum::add(std::uint32_t checksum, std::uint64_t bytes) noexcept {
+  value_ = static_cast<std::uint32_t>(crc32_combine(value_, checksum, static_cast<z_off_t>(bytes)));
 }
 
 } // namespace core::checkpoint

@@ -62,6 +62,11 @@ void add_algorithms(std::vector<Algorithm> more) {
   }
 }
 
+void replace_algorithms(std::vector<Algorithm> own) {
+  table().clear();
+  add_algorithms(std::move(own));
+}
+
 const Algorithm& find_algorithm(std::string_view name) {
   std::string known;
   for (const Algorithm& algorithm : algorithms()) {

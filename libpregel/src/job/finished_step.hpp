@@ -16,6 +16,8 @@ inline void save_finished_step(Checkpointer& store, const DistributedGraph& grap
   EngineState state{run.report.supersteps(), {}, {{"seconds", run.report.run_seconds}, {"origin", run.result.origin}}};
   core::agree(*graph.comm, [&] {
     state.shared["notes"] = notes;
+    if (run.result.has_vectors) state.shared["has_vectors"] = true;
+    if (!run.result.labels.empty()) state.shared["labels"] = run.result.labels;
     core::checkpoint::Table& rows = state.tables.emplace_back("vertices", run.result.ids.size());
     rows.add<GlobalId>("id", run.result.ids);
     for (const auto& [name, values] : run.result.columns) {
@@ -40,6 +42,8 @@ inline void save_finished_step(Checkpointer& store, const DistributedGraph& grap
     state->shared.at("seconds").get_to(run.report.run_seconds);
     state->shared.at("origin").get_to(run.result.origin);
     notes = state->shared.at("notes");
+    run.result.has_vectors = state->shared.contains("has_vectors");
+    if (state->shared.contains("labels")) state->shared.at("labels").get_to(run.result.labels);
     const core::checkpoint::Table& rows = core::checkpoint::require_table(state->tables, "vertices");
     std::vector<std::size_t> order(rows.rows());
     std::iota(order.begin(), order.end(), 0);

@@ -25,6 +25,13 @@ struct ResultRows {
 /// The carried columns, each under a name that the result does not have. Local.
 [[nodiscard]] std::vector<VertexColumns::Column> carried_columns(const ResultTable& table, const WriteOptions& options);
 
+/// The text of a row of `column`, which is a stretch of `table`; null if that column has no labels. Local.
+[[nodiscard]] inline const std::string* label_at(const ResultTable& table, const NamedColumn& column, std::size_t row) {
+  const auto labels = table.labels.find(column.name);
+  if (labels == table.labels.end()) return nullptr;
+  return &labels->second.at(static_cast<std::size_t>(std::get<std::vector<std::int64_t>>(column.values)[row]));
+}
+
 /// An unreachable vertex, or none: a table has an empty field or a null for it.
 template <class T>
 [[nodiscard]] bool is_missing_value(T value) noexcept {

@@ -25,7 +25,7 @@ std::string type_of(const core::Communicator& comm, const ResultColumn& values, 
   return std::holds_alternative<std::vector<double>>(values) ? "double" : "int64";
 }
 
-void set_cells(const ResultRows& rows, std::size_t width, std::size_t row, Cell* cells) {
+void set_cells(const ResultTable& table, const ResultRows& rows, std::size_t width, std::size_t row, Cell* cells) {
   const auto set = [&]<class T>(std::size_t column, T value) {
     if (is_missing_value(value)) return;
     if constexpr (std::is_same_v<T, GlobalId>)
@@ -39,8 +39,12 @@ void set_cells(const ResultRows& rows, std::size_t width, std::size_t row, Cell*
   };
   set(0, rows.table.ids[row]);
   const std::vector<NamedColumn>& columns = rows.table.columns;
-  for (std::size_t c = 0; c < columns.size(); ++c)
-    std::visit([&](const auto& values) { set(c + 1, values[row]); }, columns[c].values);
+  for (std::size_t c = 0; c < columns.size(); ++c) {
+    if (const std::string* const label = label_at(table, columns[c], row))
+      cells[c + 1] = Cell::of_text(*label);
+    else
+      std::visit([&](const auto& values) { set(c + 1, values[row]); }, columns[c].values);
+  }
   for (std::size_t c = columns.size() + 1; c < width; ++c)
     if (const auto value = rows.carried.value(row, c - columns.size() - 1)) cells[c] = Cell::of_text(*value);
 }
@@ -68,7 +72,8 @@ std::uint64_t write_columnar_results(const core::Communicator& comm, const Resul
   const std::string id_type = options.id_type.empty() ? usual_id_type(comm, names, largest) : options.id_type;
   std::vector<tables::Column> columns{{"id", id_type}};
   for (const NamedColumn& column : table.columns)
-    columns.push_back({column.name, type_of(comm, column.values, id_type)});
+    columns.push_back(
+        {column.name, table.labels.contains(column.name) ? "string" : type_of(comm, column.values, id_type)});
   for (const VertexColumns::Column& column : carried_columns(table, options))
     columns.push_back({column.name, column.type});
 
@@ -88,7 +93,7 @@ std::uint64_t write_columnar_results(const core::Communicator& comm, const Resul
       team.for_blocks(rows.size(), 1, [&](int, std::size_t i, std::size_t) {
         std::vector<Cell> cells(rows[i].table.ids.size() * columns.size());
         for (std::size_t row = 0; row < rows[i].table.ids.size(); ++row)
-          set_cells(rows[i], columns.size(), row, &cells[row * columns.size()]);
+          set_cells(table, rows[i], columns.size(), row, &cells[row * columns.size()]);
         if (!cells.empty()) pieces[i].push_back(encoder->encode(cells));
       });
     });

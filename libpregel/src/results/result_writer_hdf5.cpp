@@ -12,6 +12,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "core/files/atomic_file.hpp"
@@ -82,7 +83,7 @@ hdf5::Datatype element_type(const DatasetPlan& plan) {
 
 /// Lays out the whole file under its temporary name; rank 0 does. Returns the datasets' places.
 std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vector<DatasetPlan>& plans,
-                                        std::uint64_t rows, const std::string& origin) {
+                                        std::uint64_t rows, const ResultTable& table) {
   auto file = hdf5::File::create(path);
   std::vector<std::uint64_t> offsets;
   for (const DatasetPlan& plan : plans) {
@@ -94,7 +95,9 @@ std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vect
   hdf5::write_attribute(file, "/", "vertices", rows);
   hdf5::write_string_attribute(file, "/", "created_by",
                                "Superstep " + core::build_stamp().at("version").get<std::string>());
-  if (!origin.empty()) hdf5::write_string_attribute(file, "/", "origin", origin);
+  if (!table.origin.empty()) hdf5::write_string_attribute(file, "/", "origin", table.origin);
+  for (const auto& [column, labels] : table.labels)
+    hdf5::write_string_attribute(file, column, "labels", fmt::format("{}", fmt::join(labels, "\n")));
   file.close();
   return offsets;
 }
@@ -179,7 +182,7 @@ std::uint64_t write_hdf5_results(const core::Communicator& comm, const ResultTab
   std::vector<std::uint64_t> offsets(plans.size());
   core::agree(comm, [&] {
     try {
-      if (comm.rank() == 0) offsets = lay_out_file(file.temporary_path(), plans, stretches.total_rows(), table.origin);
+      if (comm.rank() == 0) offsets = lay_out_file(file.temporary_path(), plans, stretches.total_rows(), table);
     } catch (const hdf5::Hdf5Error& error) { // it names the temporary file, which the user does not know
       throw GraphError(fmt::format("cannot write {}: {}", path, error.reason()));
     }

@@ -41,8 +41,11 @@ struct alignas(64) Lines {
 
 class RowFormat final : public tables::Framing {
  public:
-  RowFormat(TextLayout layout, const ResultTable& table, const NameDirectory* names, const WriteOptions& options)
-      : is_table_(layout != TextLayout::plain),
+  RowFormat(TextLayout layout, const ResultTable& table, const NameDirectory* names, const WriteOptions& options,
+            std::uint64_t rows)
+      : table_(table),
+        rows_(rows),
+        is_table_(layout != TextLayout::plain),
         guards_(!options.raw_names),
         separator_(layout == TextLayout::csv   ? ','
                    : layout == TextLayout::tsv ? '\t'
@@ -53,7 +56,7 @@ class RowFormat final : public tables::Framing {
   }
 
   [[nodiscard]] std::string head() const override {
-    if (!is_table_) return "";
+    if (!is_table_) return table_.has_vectors && rows_ != 0 ? fmt::format("{} {}\n", rows_, titles_.size()) : "";
     Lines header;
     header.text.append("id");
     for (const std::string& title : titles_) {
@@ -68,7 +71,9 @@ class RowFormat final : public tables::Framing {
     append_value(lines, rows.table.ids[row], rows, 0, row);
     for (std::size_t c = 0; c < titles_.size(); ++c) {
       lines.text.append(separator_);
-      if (c < columns.size())
+      if (const std::string* const label = c < columns.size() ? label_at(table_, columns[c], row) : nullptr)
+        append_name(lines, *label);
+      else if (c < columns.size())
         std::visit([&](const auto& values) { append_value(lines, values[row], rows, c + 1, row); }, columns[c].values);
       else if (const std::optional<std::string_view> value = rows.carried.value(row, c - columns.size()))
         append_name(lines, *value);
@@ -93,6 +98,8 @@ class RowFormat final : public tables::Framing {
     lines.text.append_number(value);
   }
 
+  const ResultTable& table_;
+  std::uint64_t rows_; // of the file; 0 in a folder
   bool is_table_, guards_;
   char separator_;
   std::string_view none_;
@@ -104,8 +111,10 @@ class RowFormat final : public tables::Framing {
 std::uint64_t write_text_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                                  const std::string& path, TextLayout layout, std::size_t rows_per_stretch,
                                  const WriteOptions& options) {
-  const ResultStretches stretches(comm, table, rows_per_stretch);
-  const RowFormat format(layout, table, names, options);
+  constexpr std::size_t kUsualColumns = 16;
+  const ResultStretches stretches(
+      comm, table, std::max<std::size_t>(1, rows_per_stretch / (1 + table.columns.size() / kUsualColumns)));
+  const RowFormat format(layout, table, names, options, tables::names_folder(path) ? 0 : stretches.total_rows());
   tables::Output output(comm, path, format);
   core::ThreadTeam alone(1);
   core::ThreadTeam& team = options.team != nullptr ? *options.team : alone;

@@ -77,7 +77,7 @@ class ValueTable {
  public:
   /// `whole_rows`: all columns but that of the ids, each finite; else one.
   ValueTable(const core::Communicator& comm, const std::string& path, const NameDirectory* names, bool whole_rows,
-             const ValueCheck& check = {})
+             const ValueCheck& check = {}, bool is_earlier = false)
       : table_(comm, {.name = path,
                       .keys = 1,
                       .names = has_text_ids(names),
@@ -85,9 +85,12 @@ class ValueTable {
                       .content = "values"}),
         vertices_(names) {
     tables::Scan scan{.columns = choose_columns(whole_rows), .roles = {"vertex", "value"}};
+    const std::size_t announced = is_earlier ? width_in_word2vec_header() : 0;
+    while (scan.columns.size() <= announced) scan.columns.push_back(scan.columns.size());
     rows.width = scan.columns.size() - 1;
     scan.take = [&](int, const tables::Batch& batch) {
       for (std::size_t row = 0; row < batch.size(); ++row) {
+        if (announced != 0 && batch.widths[row] == 2) continue;
         if (check.accepts != nullptr && !check.accepts(real_in(batch.at(row, 1)).value_or(std::nan(""))))
           batch.refuse(row, 1, check.reason);
         take_row(batch, row, whole_rows);
@@ -96,7 +99,7 @@ class ValueTable {
     core::ThreadTeam team(1); // a row a vertex: small beside the graph
     table_.scan(team, scan);
     rows.ids = vertices_.resolve(comm);
-    refuse_first_of({{number(kNoVertex), Fault::unknown}});
+    if (!is_earlier) refuse_first_of({{number(kNoVertex), Fault::unknown}});
   }
 
   [[nodiscard]] const tables::Layout& layout() const noexcept { return table_.layout(); }
@@ -114,6 +117,14 @@ class ValueTable {
   ValueRows rows;
 
  private:
+  /// 0 unless the first line has the numbers of rows and of values.
+  [[nodiscard]] std::size_t width_in_word2vec_header() const {
+    const std::vector<std::vector<std::string>>& lines = layout().sample;
+    const bool has_one = layout().is_list && lines.size() > 1 && lines[0].size() == 2 && lines[1].size() > 2 &&
+                         lines[0][1] == std::to_string(lines[1].size() - 1);
+    return has_one ? lines[1].size() - 1 : 0;
+  }
+
   [[nodiscard]] std::vector<std::size_t> choose_columns(bool whole_rows) const {
     const std::vector<tables::Column>& all = layout().columns;
     std::vector<std::size_t> columns{id_column_of(table_)};
@@ -177,6 +188,26 @@ void require_values_of(const core::Communicator& comm, const std::string& path, 
   if (core::all_reduce_value<std::uint64_t>(comm, faults.size(), core::Reduce::sum) == 0) return;
   ValueTable(comm, path, names, false).refuse_first_of(faults); // each rank gets the rows that it had before
   throw core::InputError("cannot read " + path + ": it changed while it was read");
+}
+
+ValueRows read_earlier_rows(const core::Communicator& comm, const std::string& path, const NameDirectory* names,
+                            const DistributedGraph& graph) {
+  ValueTable table(comm, path, names, true, {}, true);
+  std::vector<GlobalId> named = table.rows.ids;
+  std::erase(named, kNoVertex);
+  const Faults faults = ask_owners(comm, graph, named);
+  Faults repeated = faults;
+  std::erase_if(repeated, [](const auto& fault) { return fault.second == Fault::unknown; });
+  table.refuse_first_of(repeated);
+  ValueRows kept{table.rows.width, {}, {}};
+  for (std::size_t i = 0; i < table.rows.ids.size(); ++i) {
+    if (table.rows.ids[i] == kNoVertex || faults.contains(number(table.rows.ids[i]))) continue;
+    kept.ids.push_back(table.rows.ids[i]);
+    kept.values.insert(kept.values.end(), table.rows.row(i).begin(), table.rows.row(i).end());
+  }
+  if (core::all_reduce_value<std::uint64_t>(comm, kept.ids.size(), core::Reduce::sum) == 0)
+    throw core::InputError("cannot read " + path + ": it has no vertex of this graph");
+  return kept;
 }
 
 ValueRows read_value_rows(const core::Communicator& comm, const std::string& path, const NameDirectory* names,

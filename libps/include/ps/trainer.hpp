@@ -17,6 +17,7 @@
 #include "core/mpi/communicator.hpp"
 #include "ps/consistency/strategy.hpp"
 #include "ps/data/dataset.hpp"
+#include "ps/training/trained_model.hpp"
 #include "ps/training/training_checkpoints.hpp"
 
 namespace ps {
@@ -50,6 +51,12 @@ template <class T>
 [[nodiscard]] Evaluation evaluate_shares(const core::Communicator& comm, const Roles& roles, Model<T>& model,
                                          std::span<const T> parameters, std::span<const Examples<T>> shares);
 
+/// What a further training needs of one that has ended.
+struct TrainerState {
+  core::checkpoint::Part part; ///< of one rank
+  nlohmann::json strategy;     ///< as from Strategy::describe()
+};
+
 /// Trains a model on a data set with the strategy that the options name.
 template <class T>
 class Trainer {
@@ -67,15 +74,24 @@ class Trainer {
   /// before end it by an Error with ExitCode::requeue after a last one. Once. Collective.
   [[nodiscard]] TrainingReport run(TrainingCheckpoints* checkpoints = nullptr);
 
-  /// What has been learnt, on every rank, after run(). Local.
+  /// What has been learnt, on every rank, after run(); empty for a SparseModel. Local.
   [[nodiscard]] std::span<const T> parameters() const noexcept { return parameters_; }
+  /// The same for any model, while the trainer lives. Local.
+  [[nodiscard]] TrainedModel<T> trained() const;
+
+  /// After run(): this rank's part of the parameters and of the optimizer's state. Collective.
+  [[nodiscard]] TrainerState state();
+  /// Before run(), with the states of all ranks on any of them: training begins there instead of at the model's start
+  /// values, at step 0 of its own data. Options and workers must be as before. Local.
+  void start_from(std::vector<TrainerState> states) { start_ = std::move(states); }
 
  private:
   // Three ways to begin: at the launch, after a death, and after a corruption.
   void resume();
   void recover();
   void roll_back();
-  /// The start of the run if there is none.
+  [[nodiscard]] StartingPoint first_point();
+  /// The first point if there is none.
   [[nodiscard]] StartingPoint last_checkpoint(bool after_failure);
   void make_strategy_anew();
   void begin_at(StartingPoint point);
@@ -106,6 +122,7 @@ class Trainer {
   std::unique_ptr<ProgressBoard> board_; // with a observer
   std::unique_ptr<Strategy<T>> strategy_;
   std::vector<T> parameters_;
+  std::optional<std::vector<TrainerState>> start_;
   std::uint64_t rounds_ = 0;           // that the furthest worker has done
   std::uint64_t gradients_before_ = 0; // of the runs that this one resumes
   double seconds_before_ = 0;

@@ -31,6 +31,8 @@ class Consistency {
     if (lead > most_lead_) return std::nullopt;
     return lead;
   }
+  /// Whether a worker may start a round so far ahead of the slowest.
+  [[nodiscard]] constexpr bool allows_lead(std::uint64_t lead) const noexcept { return lead <= most_lead_; }
   /// True for all_together(). Otherwise each round of each worker is an update by itself.
   [[nodiscard]] constexpr bool has_common_updates() const noexcept { return has_common_updates_; }
 

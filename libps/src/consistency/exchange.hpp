@@ -30,6 +30,7 @@ struct Runner {
   Phase phase = Phase::waiting;   ///< for the loop
   std::uint64_t round = 0;        ///< the current one, or the next while waiting
   std::uint64_t acknowledged = 0; ///< rounds that it knows servers to have applied
+  std::uint64_t lead = 0;         ///< over the slowest worker, when the round began
   std::size_t step = 0;           ///< gradients computed in this round
   std::vector<T> parameters,      ///< its copy; empty if the exchange keeps it elsewhere
       gradient;                   ///< as long as `parameters`
@@ -81,6 +82,10 @@ class Exchange {
 
   // For the monitor, the trainer and checkpoints.
 
+  /// As Strategy::sparse_table().
+  [[nodiscard]] virtual SparseTable<T>* sparse_table() noexcept { return nullptr; }
+  /// The loss on these rows now; nothing where the monitor is to evaluate read_for_monitor() instead.
+  [[nodiscard]] virtual std::optional<Evaluation> evaluate(const Examples<T>& /*rows*/) { return std::nullopt; }
   /// The parameters as they are now; those that the monitor's sample does not touch may be left out.
   virtual void read_for_monitor(std::span<T> parameters) = 0;
   /// As Strategy::read_parameters(). Collective.

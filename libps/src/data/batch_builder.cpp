@@ -10,6 +10,7 @@ void BatchBuilder<T>::begin(const Examples<T>& examples, std::size_t rows) {
   rows_.rows = rows;
   rows_.features = examples.features;
   rows_.labels.clear();
+  rows_.weights.clear();
   rows_.dense.clear();
   rows_.row_begin.clear();
   rows_.keys.clear();
@@ -36,6 +37,7 @@ Batch<T> BatchBuilder<T>::gather(const Examples<T>& examples, std::span<const st
       continue;
     }
     rows_.labels.push_back(examples.labels[row]);
+    if (!examples.weights.empty()) rows_.weights.push_back(examples.weights[row]);
     if (examples.is_sparse()) {
       const auto first = static_cast<std::ptrdiff_t>(examples.row_begin[row]);
       const auto last = static_cast<std::ptrdiff_t>(examples.row_begin[row + 1]);

@@ -18,6 +18,7 @@ std::uint64_t bits_of(T value) noexcept {
 template <class T>
 std::uint64_t hash_of_row(const Batch<T>& share, std::size_t r, std::uint64_t number) {
   std::uint64_t hash = core::mix64(core::mix64(number) ^ bits_of(share.labels[r]));
+  if (!share.weights.empty()) hash = core::mix64(hash ^ bits_of(share.weights[r]));
   if (!share.is_sparse()) {
     for (std::size_t i = r * share.features; i < (r + 1) * share.features; ++i)
       hash = core::mix64(hash ^ bits_of(share.dense[i]));

@@ -53,6 +53,7 @@ std::vector<Examples<T>> copy_shares(const Examples<T>& all, std::span<const std
       const Batch<T> one = builder.gather(all, {&row, 1});
       Examples<T>& share = shares[i];
       append(share.labels, one.labels);
+      append(share.weights, one.weights);
       append(share.dense, one.dense);
       append(share.keys, one.keys);
       append(share.values, one.values);

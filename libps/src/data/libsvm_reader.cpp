@@ -36,7 +36,7 @@ class RowParser {
       : options_(options), may_be_zero_(!first_index), shift_(first_index == 0 ? 1 : 0) {}
 
   /// Appends the row to `share`. `text` is stripped and not empty.
-  void parse(std::string_view text, unsigned long long line, Examples<T>& share) {
+  [[gnu::flatten]] void parse(std::string_view text, unsigned long long line, Examples<T>& share) {
     line_ = line;
     p_ = text.data();
     end_ = p_ + text.size();
@@ -57,7 +57,7 @@ class RowParser {
   LabelRange labels;
 
  private:
-  [[noreturn]] void fail(const std::string& reason) const { throw tables::Fault{line_, reason}; }
+  [[noreturn, gnu::noinline]] void fail(const std::string& reason) const { throw tables::Fault{line_, reason}; }
   /// The text from `from` to the next blank.
   [[nodiscard]] std::string_view field(const char* from) const {
     const char* to = from;
@@ -67,6 +67,11 @@ class RowParser {
 
   /// A number that ends at a blank or at the end of the line, and fits T.
   T real(const char* what) {
+    if (*p_ >= '0' && *p_ <= '9' && (p_ + 1 == end_ || p_[1] == ' ')) return static_cast<T>(*p_++ - '0');
+    return any_real(what);
+  }
+
+  T any_real(const char* what) {
     double value = 0;
     const char* const begin = p_;
     p_ = read_real(begin, end_, value);
@@ -93,7 +98,7 @@ class RowParser {
   std::uint64_t entry(std::uint64_t before, Examples<T>& share) {
     const char* const begin = p_;
     std::uint64_t index = 0;
-    const char* const colon = read_index(p_, index);
+    const char* const colon = read_index(p_, index, end_);
     if (colon == nullptr || *colon != ':') refuse_index(begin, colon);
     if (index == 0 && before == 0 && may_be_zero_) {
       has_met_zero = true;
@@ -119,7 +124,7 @@ class RowParser {
     return index;
   }
 
-  [[noreturn]] void refuse_index(const char* begin, const char* digits_end) const {
+  [[noreturn, gnu::noinline]] void refuse_index(const char* begin, const char* digits_end) const {
     const std::string_view text = field(begin);
     const std::size_t colon = text.find(':');
     if (colon == std::string_view::npos) fail(fmt::format("{} has no colon: index:value is meant", in_quotes(text)));

@@ -26,7 +26,11 @@ constexpr std::string_view kSynthetic = "synthetic:";
 /// Rows without names fit the columns of a model by their order.
 void refuse_label_column(const DataOptions& options, const std::string& path) {
   const TableColumns& columns = options.columns;
+  if (columns.hashed || !columns.categories.empty())
+    throw core::InputError(path + ": not a table, so it has no columns to hash");
   if (!columns.features.empty()) return;
+  if (!columns.weight.empty())
+    throw core::InputError(fmt::format("{}: not a table, so it has no column '{}'", path, columns.weight));
   if (!columns.label.empty())
     throw core::InputError(fmt::format("{}: not a table, so it has no column '{}'", path, columns.label));
   if (!columns.ignored.empty() || !columns.has_header)
@@ -87,12 +91,14 @@ std::string resolve(const core::Communicator& comm, const std::string& source) {
   return core::broadcast_string(comm, mine, 0);
 }
 
-std::string describe(const std::string& name, const DataShape& shape, bool sparse) {
+std::string describe(const std::string& name, const DataShape& shape, bool sparse, bool hashed) {
   std::string text = fmt::format("{}: {} rows, ", name, shape.rows);
   if (shape.image_rows != 0)
     text += fmt::format("{} x {} pixels", shape.image_rows, shape.image_columns);
   else if (shape.tokens != 0)
     text += fmt::format("sequences of {} tokens", shape.features);
+  else if (hashed)
+    text += fmt::format("{} columns, hashed", shape.features);
   else
     text += fmt::format("{} features, {}", shape.features, sparse ? "sparse" : "dense");
   if (shape.classes != 0) text += fmt::format(", {} classes", shape.classes);
@@ -113,6 +119,10 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
   const std::string path = resolve(comm, options.source);
   Part<T> part = read_part<T>(comm, options, path, core::agree(comm, [&] { return WorkerRows(my_workers, workers); }));
   core::agree(comm, [&] { part.spiller.finish(part.shares); });
+  for (Examples<T>& share : part.shares) {
+    if (share.file) share.file->rescale_by(part.rescaling);
+    part.rescaling.apply(share, 0);
+  }
   Dataset<T> data;
   data.shape.rows = agreed(comm, part.rows);
   if (data.shape.rows == 0) throw core::InputError(fmt::format("{}: no rows", path));
@@ -135,12 +145,13 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
     if ((options.labels == LabelKind::classes && options.classes == 0) ||
         part.columns.classes != options.columns.classes)
       data.inferred.emplace_back("classes");
+    if (!part.columns.weight.empty()) data.inferred.emplace_back("weight"); // by their mean
     if (has_pixels && options.pixel_max == 0) data.inferred.emplace_back("pixel-max");
   }
   data.clamped = agreed(comm, part.labels.clamped || part.dropped_features ? 1 : 0) != 0;
   // Some rank has read something and knows what it was; the others learn it.
   const int reader = core::all_reduce_value(comm, part.name.empty() ? 0 : comm.rank(), core::Reduce::max);
-  data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse);
+  data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse, part.columns.hashed);
   data.columns = part.columns;
   data.labels_known = agreed(comm, part.labels.unknown ? 1 : 0) == 0;
   data.shares = std::move(part.shares);

@@ -4,16 +4,31 @@
 // are by their end. Functions return the end of what they read, or null; a reason is worked out by why_not_a_number().
 #pragma once
 
+#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <string>
 #include <string_view>
 
 namespace ps {
 
-/// Decimal digits, at most 2^64 - 1. Null also when the number is larger. Local.
-[[nodiscard]] inline const char* read_index(const char* p, std::uint64_t& value) noexcept {
+/// Decimal digits, at most 2^64 - 1. Null also when the number is larger. Bytes before `end` may be read ahead. Local.
+[[nodiscard]] inline const char* read_index(const char* p, std::uint64_t& value, const char* end = nullptr) noexcept {
+  if (end == nullptr) end = p;
   const char* const begin = p;
   value = 0;
+  if (std::endian::native == std::endian::little && end - p >= 8) { // up to eight digits at once, without a branch
+    std::uint64_t word = 0;
+    std::memcpy(&word, p, sizeof word);
+    word ^= 0x3030303030303030;
+    const int digits = std::countr_zero((word | (word + 0x7676767676767676)) & 0x8080808080808080) / 8;
+    if (digits == 0) return nullptr;
+    word <<= 64 - 8 * digits;
+    word = (word * 10 + (word >> 8U)) & 0x00ff00ff00ff00ff;
+    word = (word * 100 + (word >> 16U)) & 0x0000ffff0000ffff;
+    value = (word * 10000 + (word >> 32U)) & 0xffffffff;
+    p += digits;
+  }
   for (; *p >= '0' && *p <= '9'; ++p) {
     const auto digit = static_cast<std::uint64_t>(*p - '0');
     if (__builtin_mul_overflow(value, std::uint64_t{10}, &value) || __builtin_add_overflow(value, digit, &value)) {

@@ -40,6 +40,7 @@ struct Part {
   std::vector<T> optimum;
   std::string name;
   RowSpiller<T> spiller; ///< readers tell it of each row that they add
+  Rescaling rescaling;   ///< that the rows still need
 };
 
 // Which rows a rank keeps: worker w has the rows r with r mod W = w.

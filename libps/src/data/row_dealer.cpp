@@ -1,29 +1,30 @@
-// A packed row is its worker, the number of its values, its label, its keys if it is sparse, and its values.
+// A packed row is its worker, the number of its values, its keys if it is sparse, its label, its weight if it has one,
+// and its values, padded to whole words.
 #include "data/row_dealer.hpp"
 
+#include <algorithm>
 #include <array>
-#include <cstring>
 #include <numeric>
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/huge_vector.hpp"
 #include "tables/table.hpp"
 
 namespace ps {
 namespace {
 
+/// Appends `count` numbers, and returns what follows them. Page faults would take longer than parsing, so a large share
+/// grows on huge pages.
 template <class Number>
-void put_numbers(std::vector<std::byte>& bytes, const Number* numbers, std::size_t count) {
-  const auto added = std::as_bytes(std::span(numbers, count));
-  bytes.insert(bytes.end(), added.begin(), added.end());
-}
-
-/// Appends `count` numbers, and returns what follows them.
-template <class Number>
-const std::byte* get_numbers(const std::byte* bytes, std::size_t count, std::vector<Number>& numbers) {
-  numbers.resize(numbers.size() + count);
-  if (count != 0) std::memcpy(&numbers[numbers.size() - count], bytes, count * sizeof(Number));
-  return bytes + count * sizeof(Number);
+const Number* get_numbers(const Number* from, std::size_t count, std::vector<Number>& numbers) {
+  if (numbers.size() + count > numbers.capacity()) {
+    std::vector<Number> grown = core::reserved_on_huge_pages<Number>(2 * numbers.size() + count);
+    grown.assign(numbers.begin(), numbers.end());
+    numbers.swap(grown);
+  }
+  numbers.insert(numbers.end(), from, from + count);
+  return from + count;
 }
 
 } // namespace
@@ -31,7 +32,12 @@ const std::byte* get_numbers(const std::byte* bytes, std::size_t count, std::vec
 template <class T>
 RowDealer<T>::RowDealer(const core::Communicator& comm, const DataOptions& options, const WorkerRows& rows, bool sparse,
                         Part<T>& part)
-    : comm_(comm), options_(options), rows_(rows), part_(part), ranks_(rows.workers()) {
+    : comm_(comm),
+      options_(options),
+      rows_(rows),
+      part_(part),
+      weights_(part.columns.weight.empty() ? 0 : 1),
+      ranks_(rows.workers()) {
   std::vector<std::array<std::size_t, 2>> mine;
   for (std::size_t worker = 0; worker < rows.workers(); ++worker)
     if (rows.share_of(worker) != WorkerRows::kNotMine) mine.push_back({worker, static_cast<std::size_t>(comm.rank())});
@@ -48,29 +54,39 @@ Examples<T>& RowDealer<T>::next_row() {
 }
 
 template <class T>
-void RowDealer<T>::pack_row(std::size_t row, std::size_t worker, std::vector<std::byte>& bytes) const {
-  const bool sparse = parsed_.is_sparse();
-  const std::size_t first = sparse ? parsed_.row_begin[row] : row * part_.features;
-  const std::array head{worker, sparse ? parsed_.row_begin[row + 1] - first : part_.features};
-  put_numbers(bytes, head.data(), head.size());
-  put_numbers(bytes, &parsed_.labels[row], 1);
-  if (sparse) put_numbers(bytes, parsed_.keys.data() + first, head[1]);
-  put_numbers(bytes, (sparse ? parsed_.values : parsed_.dense).data() + first, head[1]);
+std::size_t RowDealer<T>::words_of(std::size_t values) const noexcept {
+  return 2 + (parsed_.is_sparse() ? values : 0) + ((1 + weights_ + values) * sizeof(T) + 7) / 8;
 }
 
 template <class T>
-const std::byte* RowDealer<T>::unpack_row(const std::byte* bytes) {
-  std::array<std::size_t, 2> head{};
-  std::memcpy(head.data(), bytes, sizeof head);
-  const std::size_t index = rows_.share_of(head[0]);
+std::size_t RowDealer<T>::values_of(std::size_t row) const noexcept {
+  return parsed_.is_sparse() ? parsed_.row_begin[row + 1] - parsed_.row_begin[row] : part_.features;
+}
+
+template <class T>
+void RowDealer<T>::pack_row(std::size_t row, std::size_t worker, std::uint64_t* words) const {
+  const bool sparse = parsed_.is_sparse();
+  const std::size_t first = sparse ? parsed_.row_begin[row] : row * part_.features, values = values_of(row);
+  *words++ = worker;
+  *words++ = values;
+  if (sparse) words = std::copy_n(parsed_.keys.data() + first, values, words);
+  T* numbers = reinterpret_cast<T*>(words);
+  *numbers++ = parsed_.labels[row];
+  if (weights_ != 0) *numbers++ = parsed_.weights[row];
+  std::copy_n((sparse ? parsed_.values : parsed_.dense).data() + first, values, numbers);
+}
+
+template <class T>
+void RowDealer<T>::unpack_row(const std::uint64_t* words) {
+  const std::size_t index = rows_.share_of(words[0]), values = words[1];
   Examples<T>& share = part_.shares[index];
-  bytes = get_numbers(bytes + sizeof head, 1, share.labels);
-  if (share.is_sparse()) bytes = get_numbers(bytes, head[1], share.keys);
-  bytes = get_numbers(bytes, head[1], share.is_sparse() ? share.values : share.dense);
+  words = get_numbers(words + 2, share.is_sparse() ? values : 0, share.keys);
+  const T* numbers = get_numbers(reinterpret_cast<const T*>(words), 1, share.labels);
+  numbers = get_numbers(numbers, weights_, share.weights);
+  (void)get_numbers(numbers, values, share.is_sparse() ? share.values : share.dense);
   if (share.is_sparse()) share.row_begin.push_back(share.keys.size());
   ++share.rows;
   part_.spiller.added(part_.shares, index, options_.memory_limit);
-  return bytes;
 }
 
 template <class T>
@@ -78,29 +94,33 @@ bool RowDealer<T>::end_round() {
   const std::vector<std::size_t> parsed = core::all_gather(comm_, parsed_.rows);
   const std::size_t first = std::accumulate(parsed.begin(), parsed.begin() + comm_.rank(), part_.rows);
   part_.rows += std::reduce(parsed.begin(), parsed.end());
-  std::vector<std::byte> sent, received;
-  std::vector<std::size_t> counts;
+  std::vector<std::size_t> counts(parsed.size()), next(parsed.size());
+  const auto for_each_copy = [&](const auto& visit) {
+    for (std::size_t row = 0, worker = first % ranks_.size(); row < parsed_.rows; ++row) {
+      for (const std::size_t rank : ranks_[worker]) visit(row, worker, rank);
+      worker = worker + 1 == ranks_.size() ? 0 : worker + 1;
+    }
+  };
   core::agree(comm_, [&] {
-    std::vector<std::vector<std::byte>> for_rank(parsed.size());
-    for (std::size_t row = 0; row < parsed_.rows; ++row) {
-      const std::size_t worker = (first + row) % ranks_.size();
-      for (const std::size_t rank : ranks_[worker]) pack_row(row, worker, for_rank[rank]);
-    }
-    for (const std::vector<std::byte>& bytes : for_rank) {
-      sent.insert(sent.end(), bytes.begin(), bytes.end());
-      counts.push_back(bytes.size());
-    }
+    for_each_copy([&](std::size_t row, std::size_t, std::size_t rank) { counts[rank] += words_of(values_of(row)); });
+    std::exclusive_scan(counts.begin(), counts.end(), next.begin(), std::size_t{0});
+    sent_.resize(next.back() + counts.back());
+    for_each_copy([&](std::size_t row, std::size_t worker, std::size_t rank) {
+      pack_row(row, worker, &sent_[next[rank]]);
+      next[rank] += words_of(values_of(row));
+    });
   });
   parsed_.rows = 0;
   parsed_.row_begin.resize(parsed_.is_sparse() ? 1 : 0);
   parsed_.keys.clear();
-  for (std::vector<T>* const numbers : {&parsed_.dense, &parsed_.values, &parsed_.labels}) numbers->clear();
+  for (std::vector<T>* const numbers : {&parsed_.dense, &parsed_.values, &parsed_.labels, &parsed_.weights})
+    numbers->clear();
   core::ExchangeCounts exchange;
   exchange.update(comm_, counts);
-  received.resize(exchange.receive_total);
-  core::all_to_all_varying(comm_, sent.data(), received.data(), exchange);
+  received_.resize(exchange.receive_total);
+  core::all_to_all_varying(comm_, sent_.data(), received_.data(), exchange);
   core::agree(comm_, [&] {
-    for (const std::byte* next = received.data(); next != received.data() + received.size();) next = unpack_row(next);
+    for (std::size_t at = 0; at < received_.size(); at += words_of(received_[at + 1])) unpack_row(&received_[at]);
   });
   return options_.max_rows == 0 || part_.rows < options_.max_rows;
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
@@ -23,15 +24,19 @@ class RowDealer {
   [[nodiscard]] bool end_round();
 
  private:
-  void pack_row(std::size_t row, std::size_t worker, std::vector<std::byte>& bytes) const;
-  [[nodiscard]] const std::byte* unpack_row(const std::byte* bytes);
+  [[nodiscard]] std::size_t words_of(std::size_t values) const noexcept;
+  [[nodiscard]] std::size_t values_of(std::size_t row) const noexcept;
+  void pack_row(std::size_t row, std::size_t worker, std::uint64_t* words) const;
+  void unpack_row(const std::uint64_t* words);
 
   const core::Communicator& comm_;
   const DataOptions& options_;
   const WorkerRows& rows_;
   Part<T>& part_;
+  std::size_t weights_;                         // of a row: 0 or 1
   std::vector<std::vector<std::size_t>> ranks_; // of each worker
   Examples<T> parsed_;
+  std::vector<std::uint64_t> sent_, received_;
 };
 
 extern template class RowDealer<float>;

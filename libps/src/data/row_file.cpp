@@ -32,11 +32,13 @@ void RowFile<T>::take(Examples<T>& examples) {
   const std::size_t rows = examples.labels.size();
   if (rows == 0) return;
   sparse_ = examples.is_sparse();
+  head_ = examples.weights.empty() ? 1 : 2;
   features_ = examples.dense.size() / rows;
   std::vector<std::byte> bytes;
   std::vector<std::uint64_t> ends;
   for (std::size_t r = 0; r < rows; ++r) {
     append_bytes(bytes, &examples.labels[r], 1);
+    if (head_ > 1) append_bytes(bytes, &examples.weights[r], 1);
     if (sparse_) {
       const std::size_t first = examples.row_begin[r], count = examples.row_begin[r + 1] - first;
       append_bytes(bytes, examples.keys.data() + first, count);
@@ -60,10 +62,10 @@ void RowFile<T>::take(Examples<T>& examples) {
 
 template <class T>
 std::uint64_t RowFile<T>::offset_of(std::size_t row) const {
-  if (!sparse_) return std::uint64_t{row} * (1 + features_) * sizeof(T);
+  if (!sparse_) return std::uint64_t{row} * (head_ + features_) * sizeof(T);
   std::array<std::uint64_t, 1> entries{};
   if (row > 0) ends_.read((row - 1) * sizeof(std::uint64_t), std::as_writable_bytes(std::span(entries)));
-  return std::uint64_t{row} * sizeof(T) + entries[0] * kEntryBytes;
+  return std::uint64_t{row} * head_ * sizeof(T) + entries[0] * kEntryBytes;
 }
 
 template <class T>
@@ -74,10 +76,10 @@ void RowFile<T>::read(std::size_t first, std::size_t count, Examples<T>& into) {
     const std::uint64_t end = offset_of(row + 1);
     bytes.resize(end - begin);
     rows_.read(std::exchange(begin, end), bytes);
-    const std::byte* const rest = take_numbers(bytes.data(), 1, into.labels);
+    const std::byte* const rest = take_numbers(take_numbers(bytes.data(), 1, into.labels), head_ - 1, into.weights);
     into.labels.back() = std::max(into.labels.back(), least_label_);
     if (sparse_) {
-      const std::size_t entries = (bytes.size() - sizeof(T)) / kEntryBytes;
+      const std::size_t entries = (bytes.size() - head_ * sizeof(T)) / kEntryBytes;
       (void)take_numbers(take_numbers(rest, entries, into.keys), entries, into.values);
       into.row_begin.push_back(into.keys.size());
     } else {
@@ -85,6 +87,7 @@ void RowFile<T>::read(std::size_t first, std::size_t count, Examples<T>& into) {
       for (T& number : std::span(into.dense).last(features_)) number /= divisor_;
     }
   }
+  rescaling_.apply(into, into.labels.size() - count);
 }
 
 template <class T>
@@ -101,7 +104,7 @@ void RowSpiller<T>::added(std::span<Examples<T>> shares, std::size_t share, std:
   if (limit == 0) return;
   const Examples<T>& rows = shares[share];
   const std::size_t kept = rows.labels.size();
-  bytes_ += sizeof(T);
+  bytes_ += (rows.weights.empty() ? 1 : 2) * sizeof(T);
   if (rows.is_sparse())
     bytes_ += sizeof(std::size_t) + (rows.keys.size() - rows.row_begin[kept - 1]) * (sizeof(std::uint64_t) + sizeof(T));
   else

@@ -3,7 +3,7 @@
 // whose blocks the operating system is asked to fetch ahead.
 //
 // A dense row is its label and its features. A sparse row is its label and its pairs of key and value; a second file
-// has the number of entries up to the end of each row.
+// has the number of entries up to the end of each row. A row with a weight has it behind its label.
 #pragma once
 
 #include <cstddef>
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/files/scratch_file.hpp"
+#include "data/rescaling.hpp"
 #include "ps/data/examples.hpp"
 
 namespace ps {
@@ -31,6 +32,7 @@ class RowFile {
   // What is known only when the whole source has been read is applied when rows are read.
   void divide_features_by(T divisor) noexcept { divisor_ = divisor; }
   void raise_labels_to(T least) noexcept { least_label_ = least; }
+  void rescale_by(const Rescaling& rescaling) { rescaling_ = rescaling; }
 
  private:
   static constexpr std::size_t kEntryBytes = sizeof(std::uint64_t) + sizeof(T);
@@ -40,9 +42,11 @@ class RowFile {
 
   core::ScratchFile rows_, ends_;
   bool sparse_ = false;
+  std::size_t head_ = 1;      // numbers of a row before its features
   std::size_t features_ = 0;  // of a dense row
   std::uint64_t entries_ = 0; // of all sparse rows
   T divisor_ = 1, least_label_ = std::numeric_limits<T>::lowest();
+  Rescaling rescaling_;
 };
 
 extern template class RowFile<float>;

@@ -6,6 +6,7 @@
 #include <sstream>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -16,6 +17,7 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "data/byte_source.hpp"
+#include "data/hashed_columns.hpp"
 #include "data/number_field.hpp"
 #include "data/readers.hpp"
 #include "data/row_dealer.hpp"
@@ -28,13 +30,6 @@ constexpr std::string_view kSeparators = ",;\t";
 constexpr const char* kUsualLabel = "label";
 
 using tables::Cell, tables::Content;
-
-/// Booleans count as 0 and 1.
-std::optional<double> number_in(const Cell& cell) {
-  if (const std::optional<double> value = real_in(cell)) return value;
-  const std::optional<bool> truth = truth_in(cell);
-  return truth ? std::optional<double>(*truth) : std::nullopt;
-}
 
 bool is_number(std::string_view text) {
   return number_in(Cell::of_text(text)).has_value();
@@ -70,7 +65,9 @@ class TrainingTable {
       table_.refuse("the first line has numbers, not the names of columns; if it is a row, give " +
                     core::option_name("header") + " no");
     find_label();
+    find_weight();
     find_features();
+    choose_hashing();
     if (label_ && options.labels != LabelKind::real && options.columns.features.empty() &&
         options.columns.classes.empty())
       find_classes();
@@ -78,25 +75,50 @@ class TrainingTable {
   }
 
   void read(const WorkerRows& rows) {
-    RowDealer<T> dealer(comm_, options_, rows, false, part_);
+    const bool hashed = part_.columns.hashed;
+    RowDealer<T> dealer(comm_, options_, rows, hashed, part_);
+    ColumnMoments moments(hashed && !knows_columns() ? features_.size() : 0);
+    core::ExactSum weights;
     tables::Scan scan{.columns = features_};
     if (label_) scan.columns.push_back(*label_);
+    if (weight_) scan.columns.push_back(*weight_);
     scan.take = [&](int, const tables::Batch& batch) {
       for (std::size_t row = 0; row < batch.size(); ++row) {
         Examples<T>& parsed = dealer.next_row();
-        for (std::size_t c = 0; c < features_.size(); ++c) parsed.dense.push_back(number_at(batch, row, c));
+        if (hashed) hash_row(batch, row, parsed, knows_columns() ? nullptr : &moments);
+        for (std::size_t c = 0; !hashed && c < features_.size(); ++c) parsed.dense.push_back(number_at(batch, row, c));
         parsed.labels.push_back(label_ ? label_at(batch, row) : T{0});
+        if (weight_) weights.add(parsed.weights.emplace_back(weight_at(batch, row, scan.columns.size() - 1)));
         ++parsed.rows;
       }
       (void)dealer.next_row(); // what follows enough rows may be wrong
     };
-    scan.after_round = [&] { return dealer.end_round(); };
+    scan.after_round = [&] {
+      needs_hashing_ = core::all_reduce_value(comm_, needs_hashing_ ? 1 : 0, core::Reduce::max) != 0;
+      return !needs_hashing_ && dealer.end_round();
+    };
     core::ThreadTeam team(1);
     table_.scan(team, scan);
+    if (std::exchange(needs_hashing_, false)) {
+      part_.columns.hashed = true;
+      part_.rows = 0;
+      part_.spiller = {};
+      return read(rows);
+    }
+    if (hashed && !knows_columns()) moments.finish(comm_, part_.columns.centres, part_.columns.factors);
+    const double total = weight_ ? core::sum_over_ranks(comm_, weights) : static_cast<double>(part_.rows);
+    if (total == 0 && part_.rows != 0 && options_.max_rows == 0)
+      table_.refuse(fmt::format("all weights in column {} are 0", in_quotes(part_.columns.weight)));
+    if (total != 0) part_.rescaling.weight_factor = static_cast<double>(part_.rows) / total;
+    if (std::ranges::count(is_category_, 0) == 0) return;
+    part_.rescaling.centres = part_.columns.centres;
+    part_.rescaling.factors = part_.columns.factors;
   }
 
  private:
-  /// Local, as the next two.
+  /// They are those of a model, or of the training data. Local, as the next four.
+  [[nodiscard]] bool knows_columns() const noexcept { return !options_.columns.features.empty(); }
+
   [[nodiscard]] std::optional<std::size_t> find(const std::string& name) const {
     if (positions_.count(name) > 1) table_.refuse("two columns " + in_quotes(name));
     const auto found = positions_.find(name);
@@ -125,6 +147,17 @@ class TrainingTable {
                               all_.size() > kMostShown ? ", …" : ""));
   }
 
+  /// Rows to test on need no weights.
+  void find_weight() {
+    std::string& name = part_.columns.weight;
+    if (name.empty()) return;
+    weight_ = knows_columns() ? find(name) : table_.position_of(name);
+    name = weight_ ? all_[*weight_].name : "";
+    if (!weight_) return;
+    if (weight_ == label_) table_.refuse(fmt::format("column {} cannot be both label and weight", in_quotes(name)));
+    table_.require_content(*weight_, {Content::integer, Content::real, Content::text}, "a weight");
+  }
+
   void find_features() {
     std::vector<std::string>& names = part_.columns.features;
     std::set<std::size_t> ignored;
@@ -133,7 +166,7 @@ class TrainingTable {
       ignored.insert(table_.position_of(name));
     for (std::size_t i = 0; options_.columns.features.empty() && i < all_.size(); ++i) {
       const bool is_index = all_[i].name.empty() || all_[i].name.starts_with("__index_level_");
-      if (i != label_ && !is_index && !ignored.contains(i)) names.push_back(all_[i].name);
+      if (i != label_ && i != weight_ && !is_index && !ignored.contains(i)) names.push_back(all_[i].name);
     }
     if (options_.features != 0 && names.size() != options_.features)
       table_.refuse(fmt::format("{} columns of features, the model has {}", names.size(), options_.features));
@@ -145,6 +178,23 @@ class TrainingTable {
       features_.push_back(*column);
     }
     part_.features = names.size();
+  }
+
+  void choose_hashing() {
+    TableColumns& columns = part_.columns;
+    const bool may_hash = !knows_columns() && options_.hashing != Hashing::never;
+    is_category_ = may_hash ? find_categories(comm_, table_, features_) : std::vector<char>(features_.size());
+    for (const std::string& name : std::exchange(columns.categories, {})) {
+      const auto feature = std::ranges::find(features_, table_.position_of(name));
+      if (feature == features_.end() || !(may_hash || columns.hashed))
+        table_.refuse(fmt::format("column {} is no feature that can hold categories", in_quotes(name)));
+      is_category_[static_cast<std::size_t>(feature - features_.begin())] = 1;
+    }
+    for (std::size_t c = 0; c < features_.size(); ++c) {
+      if (is_category_[c] != 0) columns.categories.push_back(columns.features[c]);
+      seeds_.push_back(hashed_key(0, columns.features[c]));
+    }
+    if (may_hash) columns.hashed = options_.hashing == Hashing::always || !columns.categories.empty();
   }
 
   /// Labels that are words are numbered in their bytewise order.
@@ -187,20 +237,52 @@ class TrainingTable {
                                     table_.source().name, in_quotes(*word)));
   }
 
-  /// Local, as the next one.
-  [[nodiscard]] T number_at(const tables::Batch& batch, std::size_t row, std::size_t column) const {
+  /// Local, as the next three. Numbers are added to `moments`, unless that is null.
+  void hash_row(const tables::Batch& batch, std::size_t row, Examples<T>& parsed, ColumnMoments* moments) {
+    std::string scratch;
+    for (std::size_t c = 0; c < features_.size(); ++c) {
+      const Cell& cell = batch.at(row, c);
+      if (is_category_[c] != 0 || (!number_in(cell) && is_missing(cell))) {
+        const std::string_view text = is_category_[c] == 0 ? "" : cell.is_text() ? cell.text() : text_of(cell, scratch);
+        parsed.keys.push_back(hashed_key(seeds_[c], text));
+        parsed.values.push_back(T{1});
+        continue;
+      }
+      parsed.keys.push_back(c);
+      parsed.values.push_back(number_at(batch, row, c));
+      if (moments != nullptr) moments->add(c, parsed.values.back());
+    }
+    parsed.row_begin.push_back(parsed.keys.size());
+  }
+
+  [[nodiscard]] T number_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
     const Cell& cell = batch.at(row, column);
     const std::optional<double> value = number_in(cell);
     if (value && std::abs(*value) <= static_cast<double>(std::numeric_limits<T>::max())) [[likely]]
       return static_cast<T>(*value);
+    const bool is_feature = column < features_.size();
+    const bool may_hash = is_feature && !knows_columns() && options_.hashing != Hashing::never;
+    if (may_hash && is_missing(cell)) {
+      needs_hashing_ = true;
+      throw tables::Enough();
+    }
     std::string scratch;
     const std::string_view text = core::trimmed(text_of(cell, scratch));
     if (text.empty()) batch.refuse(row, column, "the field is empty");
     if (value && std::isfinite(*value))
       batch.refuse(row, column, in_quotes(text) + " is too large for single precision");
-    const std::string reason = why_not_a_number(text);
-    const bool is_word = reason.ends_with("not a number") && column < features_.size();
-    batch.refuse(row, column, is_word ? reason + "; " + core::option_name("ignore") + " leaves a column out" : reason);
+    std::string reason = why_not_a_number(text);
+    if (is_feature && reason.ends_with("not a number")) {
+      reason += "; " + core::option_name("ignore") + " leaves a column out";
+      if (may_hash) reason += ", " + core::option_name("categories") + " takes its values as categories";
+    }
+    batch.refuse(row, column, reason);
+  }
+
+  [[nodiscard]] T weight_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
+    const T weight = number_at(batch, row, column);
+    if (weight < 0) batch.refuse(row, column, fmt::format("the weight {} is negative", weight));
+    return weight;
   }
 
   T label_at(const tables::Batch& batch, std::size_t row) {
@@ -227,8 +309,11 @@ class TrainingTable {
   tables::Table table_;
   const std::vector<tables::Column>& all_;
   std::unordered_multimap<std::string_view, std::size_t> positions_;
-  std::optional<std::size_t> label_;
+  std::optional<std::size_t> label_, weight_;
   std::vector<std::size_t> features_;
+  std::vector<char> is_category_;    // by feature
+  std::vector<std::uint64_t> seeds_; // of their hashes
+  bool needs_hashing_ = false;       // a value is missing in what was taken for a table of numbers
   std::unordered_map<std::string_view, std::size_t> classes_;
 };
 

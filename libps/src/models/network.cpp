@@ -156,8 +156,9 @@ double Network<T>::loss_and_gradient(std::span<const T> parameters, const Batch<
   const std::span<T> derivatives = grown(output_gradient_, scores.size());
   double loss = 0;
   for (std::size_t r = 0; r < batch.rows; ++r) {
-    loss += loss_->of_row(scores.subspan(r * outputs(), outputs()), batch.labels[r],
-                          derivatives.subspan(r * outputs(), outputs()));
+    const std::span<T> of_row = derivatives.subspan(r * outputs(), outputs());
+    loss += batch.weight(r) * loss_->of_row(scores.subspan(r * outputs(), outputs()), batch.labels[r], of_row);
+    for (T& derivative : of_row) derivative *= batch.weight(r);
   }
   if (batch.rows > 1) {
     const T share = T{1} / static_cast<T>(batch.rows);
@@ -180,7 +181,7 @@ Evaluation Network<T>::evaluate(std::span<const T> parameters, const Batch<T>& b
     const std::span<T> scores = forward(parameters, piece);
     for (std::size_t r = 0; r < piece.rows; ++r) {
       const std::span<const T> row = scores.subspan(r * outputs(), outputs());
-      result.loss_sum += loss_->of_row(row, piece.labels[r], {});
+      result.loss_sum += piece.weight(r) * loss_->of_row(row, piece.labels[r], {});
       if (loss_->is_correct(row, piece.labels[r])) ++result.correct;
     }
   }

@@ -57,7 +57,7 @@ template <class T>
 std::unique_ptr<Strategy<T>> make_async(const TrainingSite<T>& site, Consistency consistency) {
   std::unique_ptr<Exchange<T>> exchange;
   if (site.options.sparse_table)
-    exchange = make_sparse_exchange(site);
+    exchange = make_sparse_exchange(site, consistency);
   else
     exchange = std::make_unique<AsyncExchange<T>>(site);
   return std::make_unique<ServedStrategy<T>>(site, consistency, std::move(exchange));

@@ -28,9 +28,8 @@ namespace ps {
 template <class T>
 [[nodiscard]] std::unique_ptr<Strategy<T>> make_async(const TrainingSite<T>& site, Consistency consistency);
 
-/// Its exchange for linear models on sparse rows, with the parameters in a sparse table: see async_sparse.cpp.
-/// InputError on all ranks where rows are not sparse. Collective.
+/// The exchange of any consistency with the parameters in a sparse table. Collective.
 template <class T>
-[[nodiscard]] std::unique_ptr<Exchange<T>> make_sparse_exchange(const TrainingSite<T>& site);
+[[nodiscard]] std::unique_ptr<Exchange<T>> make_sparse_exchange(const TrainingSite<T>& site, Consistency consistency);
 
 } // namespace ps

@@ -58,6 +58,9 @@ void require_strategy_fits(const TrainingOptions& options, const Roles& roles) {
   if (!strategy.needs_servers && (!roles.servers().empty() || options.replicas > 0))
     throw InputError(fmt::format("{} has no servers: leave {} out", chosen,
                                  option_name(roles.servers().empty() ? "replicas" : "servers")));
+  if (!options.sparse_table && (options.update.rule == "ftrl" || options.l1 != 0))
+    throw InputError(
+        fmt::format("{} needs {} sparse", options.l1 != 0 ? option_name("l1") : "ftrl", option_name("table")));
   (void)full_scheme_name(options.compression);
   const bool codes = !options.coding.empty();
   const std::pair<std::string_view, bool> asked[] = {{"coding", codes},

@@ -120,6 +120,7 @@ bool ServedStrategy<T>::try_to_begin(Runner<T>& runner, std::uint64_t rounds) {
   const std::optional<std::uint64_t> lead = consistency_.lead_at_start(runner.round, updates, clocks_);
   if (!lead || !exchange_->may_begin(runner)) return false;
   if (consistency_.has_common_updates()) runner.acknowledged = updates;
+  runner.lead = *lead;
   site_.measured.clock_lead.add(*lead);
   stop_waiting(runner);
   // Read before the pull: at least these updates are in what is pulled. And after lead_at_start(): while the worker
@@ -240,6 +241,10 @@ bool ServedStrategy<T>::watch_loss() {
   const std::optional<std::uint64_t> updates = updates_at(version);
   if (!updates || !monitor.due(*updates)) return false;
   const core::Stopwatch reading;
+  if (const std::optional<Evaluation> found = exchange_->evaluate(monitor.sample())) {
+    monitor.record(*updates, gradients_at(version), *found, reading.seconds());
+    return true;
+  }
   exchange_->read_for_monitor(watched_);
   if (may_be_torn(*updates)) return true; // the next one, then
   monitor.look(*updates, gradients_at(version), watched_, reading.seconds());

@@ -35,6 +35,7 @@ class ServedStrategy final : public Strategy<T> {
   [[nodiscard]] std::uint64_t rounds_done() const noexcept override;
   [[nodiscard]] bool stopped() const noexcept override { return stopped_; }
   void read_parameters(std::span<T> parameters) override { exchange_->read_parameters(parameters); }
+  [[nodiscard]] SparseTable<T>* sparse_table() noexcept override { return exchange_->sparse_table(); }
   [[nodiscard]] core::checkpoint::Part save() override { return exchange_->save(); }
   [[nodiscard]] nlohmann::json describe() override;
   void restore(std::span<const std::uint64_t> rounds, std::vector<core::checkpoint::Part> parts,

@@ -5,6 +5,7 @@
 
 #include "stragglers/coded_gradients.hpp"
 #include "stragglers/quorum.hpp"
+#include "strategies/async.hpp"
 #include "strategies/dense_parameters.hpp"
 #include "strategies/served_strategy.hpp"
 
@@ -132,7 +133,9 @@ std::unique_ptr<Strategy<T>> make_sync(const TrainingSite<T>& site, CombineGradi
 
 template <class T>
 std::unique_ptr<Strategy<T>> make_sync(const TrainingSite<T>& site) {
-  return make_sync<T>(site, take_mean<T>);
+  if (!site.options.sparse_table) return make_sync<T>(site, take_mean<T>);
+  constexpr Consistency kTogether = Consistency::all_together();
+  return std::make_unique<ServedStrategy<T>>(site, kTogether, make_sparse_exchange(site, kTogether));
 }
 
 template std::unique_ptr<Strategy<float>> make_sync(const TrainingSite<float>&, CombineGradients<float>);
@@ -144,7 +147,7 @@ StrategyInfo sync_strategy() {
   return {.name = "sync",
           .summary = "servers average the gradients of all workers, then update once; all wait",
           .needs_servers = true,
-          .options = {"backup", "coding", "evict", "compress"},
+          .options = {"table", "backup", "coding", "evict", "compress"},
           .make_float = make_sync<float>,
           .make_double = make_sync<double>};
 }

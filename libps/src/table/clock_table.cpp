@@ -1,10 +1,12 @@
 // Clocks and their minimum, as the header describes.
 //
-// Why the stored minimum is exact when all have returned from advance(): of any two workers one has added to its
-// clock last. It read all clocks after that, so it saw the other's, and the last of all saw them all.
+// Why the stored minimum is exact when all have returned from advance(): whoever has named the current witness has seen
+// afterwards that its clock is still the minimum. So the witness's next advance comes later, and finds its name.
 #include "ps/table/clock_table.hpp"
 
 #include <algorithm>
+#include <ranges>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -13,12 +15,12 @@
 namespace ps {
 
 ClockTable::ClockTable(const core::Communicator& comm, std::size_t workers, int home)
-    : counters_(comm, 2 * workers + 1, home) {}
+    : counters_(comm, 2 * workers + 2, home) {}
 
 std::int64_t ClockTable::advance(std::size_t worker, std::int64_t rounds) {
   require_worker(worker);
   const std::int64_t clock = counters_.add(worker, rounds) + rounds;
-  raise_minimum();
+  if (std::cmp_equal(counters_.read(counters_.size() - 1), worker)) raise_minimum();
   return clock;
 }
 
@@ -58,8 +60,15 @@ std::vector<ClockTable::Member> ClockTable::members() {
 }
 
 void ClockTable::raise_minimum() {
-  const std::vector<Member> set = members(); // not read at one moment
-  if (!set.empty()) counters_.raise(workers(), std::ranges::min(set, {}, &Member::clock).clock);
+  for (;;) {
+    const std::vector<Member> set = members(); // not read at one moment
+    if (set.empty()) return;
+    // Of equals the last, because the workers of a rank advance in ascending order.
+    const Member slowest = std::ranges::min(std::views::reverse(set), {}, &Member::clock);
+    counters_.raise(workers(), slowest.clock);
+    counters_.write(counters_.size() - 1, static_cast<std::int64_t>(slowest.worker));
+    if (counters_.read(slowest.worker) == slowest.clock && counters_.read(workers() + 1 + slowest.worker) == 0) return;
+  }
 }
 
 void ClockTable::require_worker(std::size_t worker) const {

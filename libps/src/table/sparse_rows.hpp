@@ -1,143 +1,106 @@
-// The rows of a sparse table that one server holds: a hash index over one array, in which a row is its values followed
-// by the update rule's state for them. Rows are numbered in the order in which they came; whatever leaves the table is
-// sorted by key, so that it does not depend on that order.
+// The rows of one shard of a sparse table, and the rules that update them.
+//
+// A row is its key, a stamp, its values and the states of the rule. Rows lie in chunks in the order in which they came,
+// and never move. The index is a table with linear probing whose words hold a row's number and some bits of its hash.
+//
+// A penalty changes every weight at every update. That is done lazily: the stamp is then the update in which the row was
+// last touched, and a read applies the proximal steps since then in closed form (Duchi, Hazan, Singer, JMLR 2011). FTRL
+// needs no stamp, because its weights are a function of its sums and the number of updates (McMahan et al., KDD 2013).
+// Without a penalty the stamp counts the row's updates, which Adam needs.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
-#include <unordered_map>
-#include <utility>
+#include <string>
+#include <type_traits>
 #include <vector>
 
-#include <fmt/format.h>
-
-#include "core/random.hpp"
-#include "ps/error.hpp"
+#include "core/checkpoint/table.hpp"
+#include "core/threads/huge_vector.hpp"
 #include "ps/table/sparse_table.hpp"
 #include "ps/update/update_rule.hpp"
 
 namespace ps::detail {
 
+/// All functions are local.
 template <class T>
 class SparseRows {
  public:
-  /// Throws InputError for an impossible rule. All functions are local.
-  SparseRows(const UpdateOptions& update, std::size_t width)
-      : width_(width),
-        rule_(make_update_rule<T>(update, width)),
-        state_(rule_->state()),
-        stride_(width * (1 + state_.size())) {}
+  /// InputError for an impossible rule or penalty. With `can_undo`, no key may occur twice in one update.
+  SparseRows(const SparseTableOptions& options, bool can_undo);
 
-  /// The values of a key; zeros when it has none.
-  void read(std::uint64_t key, std::span<T> values) const {
-    const auto found = index_.find(key);
-    if (found == index_.end())
-      std::fill(values.begin(), values.end(), T{});
-    else
-      std::copy_n(row(found->second), width_, values.begin());
+  [[nodiscard]] std::size_t size() const noexcept { return size_; }
+  [[nodiscard]] std::uint64_t bytes() const noexcept { return size_ * stride_ + index_.size() * sizeof(std::uint64_t); }
+  /// Calls of apply(), and those that set_updates() has stated.
+  [[nodiscard]] std::uint64_t updates() const noexcept { return updates_; }
+  void set_updates(std::uint64_t updates) noexcept {
+    updates_ = updates;
+    has_undo_ = false;
   }
 
-  /// One rule object serves all rows: a row's state is copied in before the step and out after it.
-  void apply(std::uint64_t key, std::span<const T> gradient) {
-    const std::size_t number = row_of(key);
-    T* const values = row(number);
-    exchange_state(values + width_,
-                   [](T* in_row, std::span<T> in_rule) { std::copy_n(in_row, in_rule.size(), in_rule.begin()); });
-    rule_->set_steps(steps_[number]);
-    rule_->apply({values, width_}, gradient);
-    steps_[number] = rule_->steps();
-    exchange_state(values + width_,
-                   [](T* in_row, std::span<T> in_rule) { std::copy(in_rule.begin(), in_rule.end(), in_row); });
-  }
+  /// A key without a row gives zeros, or with `starts` its start values.
+  void read(std::span<const std::uint64_t> keys, T* values, bool starts) const;
+  /// One update, with a gradient for each key.
+  void apply(std::span<const std::uint64_t> keys, const T* gradients);
+  void for_each_row(const std::function<void(std::uint64_t, std::span<const T>)>& visit) const;
 
-  [[nodiscard]] std::vector<std::uint64_t> keys() const {
-    std::vector<std::uint64_t> keys;
-    keys.reserve(index_.size());
-    for (const auto& entry : index_) keys.push_back(entry.first);
-    std::sort(keys.begin(), keys.end());
-    return keys;
-  }
-
-  [[nodiscard]] SparseContent<T> content() const {
-    SparseContent<T> content;
-    content.keys = keys();
-    for (const auto& state : state_) content.states.push_back({state.name, {}});
-    for (const std::uint64_t key : content.keys) {
-      const std::size_t number = index_.at(key);
-      const T* values = row(number);
-      content.values.insert(content.values.end(), values, values + width_);
-      for (auto& state : content.states) {
-        values += width_;
-        state.values.insert(state.values.end(), values, values + width_);
-      }
-      content.steps.push_back(steps_[number]);
-    }
-    return content;
-  }
-
+  /// Ascending by key.
+  [[nodiscard]] SparseContent<T> content() const;
   /// Takes over the rows for which `is_mine(key)`.
-  template <class F>
-  void restore(const SparseContent<T>& content, F&& is_mine) {
-    require_fit(content);
-    for (std::size_t i = 0; i < content.keys.size(); ++i) {
-      if (!is_mine(content.keys[i])) continue;
-      const std::size_t number = row_of(content.keys[i]);
-      T* values = row(number);
-      std::copy_n(&content.values[i * width_], width_, values);
-      for (const auto& state : content.states) std::copy_n(&state.values[i * width_], width_, values += width_);
-      steps_[number] = content.steps[i];
-    }
-  }
+  void restore(const SparseContent<T>& content, const std::function<bool(std::uint64_t)>& is_mine);
+  /// The table `keys` of a checkpoint (training/state_tables.hpp); if `undone`, as it was before the last update.
+  [[nodiscard]] core::checkpoint::Table save(bool undone) const;
+  [[nodiscard]] bool has_undo() const noexcept { return has_undo_; }
 
  private:
-  struct Mix {
-    std::size_t operator()(std::uint64_t key) const noexcept { return core::mix64(key); }
-  };
+  using Stamp = std::conditional_t<sizeof(T) == 4, std::uint32_t, std::uint64_t>;
+  enum class Rule { sgd, adagrad, ftrl, other };
+  static constexpr std::size_t kNone = ~std::size_t{0};
 
-  [[nodiscard]] T* row(std::size_t number) noexcept { return storage_.data() + number * stride_; }
-  [[nodiscard]] const T* row(std::size_t number) const noexcept { return storage_.data() + number * stride_; }
-
-  /// The number of a key's row, which comes into being.
-  std::size_t row_of(std::uint64_t key) {
-    const auto [entry, is_new] = index_.try_emplace(key, steps_.size());
-    if (is_new) {
-      storage_.resize(storage_.size() + stride_);
-      steps_.push_back(0);
-    }
-    return entry->second;
+  [[nodiscard]] std::byte* row(std::size_t number) const noexcept {
+    return chunks_[number >> chunk_bits_].data() + (number & ((std::size_t{1} << chunk_bits_) - 1)) * stride_;
   }
+  [[nodiscard]] static std::uint64_t& key_of(std::byte* row) noexcept { return *reinterpret_cast<std::uint64_t*>(row); }
+  [[nodiscard]] static Stamp& stamp_of(std::byte* row) noexcept { return *reinterpret_cast<Stamp*>(row + 8); }
+  /// The states follow them.
+  [[nodiscard]] static T* values_of(std::byte* row) noexcept { return reinterpret_cast<T*>(row + 8 + sizeof(Stamp)); }
 
-  template <class F>
-  void exchange_state(T* in_row, F&& copy) {
-    for (const auto& state : state_) {
-      copy(in_row, state.values);
-      in_row += width_;
-    }
-  }
+  template <class Visit>
+  void for_each_key(std::span<const std::uint64_t> keys, const Visit& visit) const;
+  [[nodiscard]] std::size_t find(std::uint64_t key, std::uint64_t hash) const noexcept;
+  std::size_t add(std::uint64_t key, std::uint64_t hash);
+  void enter(std::size_t number, std::uint64_t hash) noexcept;
+  void start_values(std::uint64_t key, T* values) const noexcept;
 
-  void require_fit(const SparseContent<T>& content) const {
-    const std::size_t rows = content.keys.size(), elements = rows * width_;
-    bool fits =
-        content.values.size() == elements && content.steps.size() == rows && content.states.size() == state_.size();
-    for (std::size_t i = 0; fits && i < state_.size(); ++i)
-      fits = content.states[i].name == state_[i].name && content.states[i].values.size() == elements;
-    if (!fits)
-      throw PsError(
-          fmt::format("the stored rows of a sparse table are not those of {} values a key and this update "
-                      "rule: use the options of the run that stored them",
-                      width_));
-  }
+  [[nodiscard]] bool is_penalised(std::byte* row) const noexcept;
+  /// With the penalties up to now; `values` may be the row's own.
+  void current_values(std::byte* row, T* values) const noexcept;
+  void step(std::byte* row, const T* gradient, std::size_t width);
 
+  SparseTableOptions options_;
   std::size_t width_;
-  std::unique_ptr<UpdateRule<T>> rule_;
-  std::vector<typename UpdateRule<T>::State> state_; // views into the rule
-  std::size_t stride_;
-  std::unordered_map<std::uint64_t, std::size_t, Mix> index_;
-  std::vector<T> storage_;
-  std::vector<std::uint64_t> steps_;
+  Rule rule_;
+  T rate_, epsilon_;
+  std::unique_ptr<UpdateRule<T>> other_; // one object for all rows, whose states are copied in and out
+  std::vector<typename UpdateRule<T>::State> states_;
+  std::size_t stride_; // bytes of a row
+  unsigned chunk_bits_;
+
+  std::vector<core::HugeArray<std::byte>> chunks_;
+  core::HugeVector<std::uint64_t> index_;
+  std::size_t size_ = 0;
+  std::uint64_t updates_ = 0;
+
+  bool can_undo_, has_undo_ = false;
+  std::size_t size_before_ = 0;
+  std::vector<std::size_t> changed_;   // rows that the last update has found and changed
+  std::vector<std::byte> rows_before_; // their bytes
 };
+
+extern template class SparseRows<float>;
+extern template class SparseRows<double>;
 
 } // namespace ps::detail

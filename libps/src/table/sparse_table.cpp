@@ -1,66 +1,41 @@
-// Sparse tables: the messages between those who ask and the servers.
-//
-// A request is a vector of 64-bit words: first what it is and how many keys it names, then the keys, then (a push) the
-// gradients. The answer to a pull is the values in the order asked; to a push, an empty message. Messages between two
-// ranks arrive in the order in which they were sent and a server answers in the order of arrival, so answers need no
-// numbers: receives posted in the order of the requests meet them. All receives are posted before the first request
-// leaves.
-//
-// A rank's requests to itself are function calls.
+// Sparse tables: the side of those who ask. A call sorts its keys by server, sends each server one message, and is
+// complete when all have answered. Servers take the messages of one rank in order.
 #include "ps/table/sparse_table.hpp"
 
+#include <algorithm>
 #include <bit>
-#include <cstring>
-#include <deque>
 #include <exception>
+#include <map>
+#include <numeric>
 #include <utility>
 
 #include <fmt/format.h>
-#include <mpi.h>
 
 #include "core/mpi/agreement.hpp"
-#include "core/mpi/collectives.hpp"
+#include "core/mpi/copy_placement.hpp"
+#include "core/mpi/failure_watch.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
-#include "core/mpi/request.hpp"
 #include "core/mpi/waiting.hpp"
 #include "core/run/log.hpp"
 #include "ps/error.hpp"
 #include "servers.hpp"
-#include "sparse_rows.hpp"
 #include "table/key_map.hpp"
+#include "table/sparse_server.hpp"
 
 namespace ps {
 namespace {
 
+using detail::Envelope;
+
 constexpr const char* kSparseTable = "a sparse table";
-constexpr int kRequestTag = 1, kAnswerTag = 2;
-constexpr std::size_t kLongestMessage = std::size_t{1} << 17; // words: 1 MiB
-constexpr std::size_t kMostWidth = std::size_t{1} << 24;      // one key must fit into one message
-constexpr std::size_t kAnswersPerCall = 64;                   // the server may have other things to do
+constexpr std::size_t kMostWidth = std::size_t{1} << 24;
 constexpr std::chrono::microseconds kLongestPause{100};
-
-using Words = std::vector<std::uint64_t>;
-
-/// The first word of a request.
-struct Header {
-  bool is_push;
-  std::size_t keys;
-
-  [[nodiscard]] std::uint64_t word() const noexcept {
-    return static_cast<std::uint64_t>(keys) << 1 | (is_push ? 1 : 0);
-  }
-  static Header of(std::uint64_t word) noexcept { return {(word & 1) != 0, static_cast<std::size_t>(word >> 1)}; }
-};
-
-template <class T>
-std::size_t words_of(std::size_t values) noexcept {
-  return (values * sizeof(T) + sizeof(std::uint64_t) - 1) / sizeof(std::uint64_t);
-}
 
 SparseTableOptions checked(const core::Communicator& comm, SparseTableOptions options) {
   core::agree(comm, [&] {
     if (options.width == 0 || options.width > kMostWidth)
       throw PsError(fmt::format("{} has 1 to {} values a key, not {}", kSparseTable, kMostWidth, options.width));
+    if (options.synchronous && options.workers == 0) throw PsError("a synchronous table must know its workers");
   });
   return options;
 }
@@ -70,10 +45,33 @@ std::uint64_t fingerprint(const SparseTableOptions& options) {
   std::uint64_t mixed = core::mix64(options.width) ^ core::mix64(~options.largest_key);
   const UpdateOptions& update = options.update;
   for (const char letter : update.rule) mixed = core::mix64(mixed + static_cast<unsigned char>(letter));
-  for (const double number :
-       {update.learning_rate, update.momentum, update.decay, update.beta1, update.beta2, update.epsilon})
+  for (const double number : {update.learning_rate, update.momentum, update.decay, update.beta1, update.beta2,
+                              update.epsilon, options.l1, options.l2, options.start.scale})
     mixed = core::mix64(mixed ^ std::bit_cast<std::uint64_t>(number));
+  for (const std::uint64_t number :
+       {options.start.seed, std::uint64_t{options.workers}, std::uint64_t{options.replicas},
+        std::uint64_t{options.hashed}, std::uint64_t{options.synchronous}})
+    mixed = core::mix64(mixed ^ number);
   return mixed;
+}
+
+/// For each shard its server, then the ranks with its replicas. Collective.
+std::vector<std::vector<int>> place_shards(const core::Communicator& comm, const std::vector<int>& servers,
+                                           std::size_t replicas) {
+  std::vector<std::vector<int>> holders(servers.size());
+  if (replicas > 0)
+    holders = core::place_copies(core::nodes_of_ranks(comm), servers, std::min(replicas, servers.size() - 1));
+  for (std::size_t shard = 0; shard < servers.size(); ++shard)
+    holders[shard].insert(holders[shard].begin(), servers[shard]);
+  return holders;
+}
+
+template <class T>
+void copy_row(const T* from, std::size_t width, T* to) noexcept {
+  if (width == 1)
+    *to = *from;
+  else
+    std::copy_n(from, width, to);
 }
 
 } // namespace
@@ -81,173 +79,67 @@ std::uint64_t fingerprint(const SparseTableOptions& options) {
 template <class T>
 class SparseTable<T>::Impl {
  public:
-  Impl(const core::Communicator& comm, std::vector<int> servers, SparseTableOptions options)
-      : comm_(comm.duplicate()),
-        options_(checked(comm_, std::move(options))),
-        servers_(
-            detail::checked_servers(comm_, kSparseTable, options_.width, std::move(servers), fingerprint(options_))),
-        map_(options_.largest_key, servers_.size()),
-        shard_index_(detail::shard_index_of(servers_, comm_.rank())),
-        rows_(core::agree(comm_, [&] { return detail::SparseRows<T>(options_.update, options_.width); })) {}
+  Impl(const core::Communicator& parent, std::vector<int> servers, SparseTableOptions given)
+      : comm_(parent.duplicate()),
+        failure_watch_(core::watch_for_failures(parent)),
+        options_(checked(comm_, std::move(given))),
+        holders_(place_shards(
+            comm_,
+            detail::checked_servers(comm_, kSparseTable, options_.width, std::move(servers), fingerprint(options_)),
+            options_.replicas)),
+        map_(options_.largest_key, holders_.size()),
+        messenger_(comm_),
+        server_(core::agree(comm_, [&] {
+          return std::make_unique<detail::SparseServer<T>>(messenger_, options_, holders_, comm_.rank());
+        })) {}
 
-  void pull(std::span<const std::uint64_t> keys, std::span<T> values) { ask(keys, {}, values, false); }
-  void push(std::span<const std::uint64_t> keys, std::span<const T> gradients) { ask(keys, gradients, {}, true); }
-
-  std::size_t serve() {
-    while (!answers_.empty() && answers_.front().sent.test()) answers_.pop_front();
-    std::size_t answered = 0;
-    if (!is_server()) return answered;
-    while (answered < kAnswersPerCall) {
-      const std::optional<core::Arrival> arrival = core::probe<std::uint64_t>(comm_, kRequestTag);
-      if (!arrival) break;
-      Words request(arrival->count);
-      core::start_receive(comm_, std::span<std::uint64_t>(request), arrival->source, kRequestTag).wait();
-      answer(arrival->source, request);
-      ++answered;
+  /// A pull has `values`, a push `gradients`.
+  Ticket start(Envelope envelope, std::span<const std::uint64_t> keys, std::span<const T> gradients,
+               std::span<T> values) {
+    const bool is_push = envelope.kind == Envelope::Kind::push;
+    const std::size_t width = options_.width, elements = is_push ? gradients.size() : values.size();
+    if (elements % width != 0 || elements / width != keys.size())
+      throw PsError(
+          fmt::format("{} keys of {} values each do not match a span of {} values", keys.size(), width, elements));
+    if (is_push && options_.workers != 0 && envelope.worker >= options_.workers)
+      throw PsError(fmt::format("worker {} of {}: they count from 0", envelope.worker, options_.workers));
+    Call call = sort_by_shard(keys);
+    call.values = values;
+    envelope.ticket = ++tickets_;
+    for (std::size_t shard = 0; shard < holders_.size(); ++shard) {
+      const std::span<const std::size_t> positions = call.positions_of(shard);
+      if (positions.empty() && !(is_push && counts_all_pushes())) continue;
+      envelope.keys = positions.size();
+      detail::Message message = detail::make_message<T>(messenger_, envelope, is_push ? positions.size() * width : 0);
+      std::ranges::transform(positions, detail::keys_in(message).begin(), [keys](std::size_t i) { return keys[i]; });
+      T* const into = detail::values_in<T>(message);
+      for (std::size_t i = 0; is_push && i < positions.size(); ++i)
+        copy_row(&gradients[positions[i] * width], width, into + i * width);
+      messenger_.send(holders_[shard].front(), std::move(message));
+      ++call.unanswered;
+      ++traffic_.messages;
     }
-    return answered;
-  }
-
-  void barrier() {
-    core::NonblockingBarrier all_here(comm_);
-    wait_serving([&] { return all_here.test(); });
-  }
-
-  /// Every rank has come to the end: all answers have been received.
-  void close() {
-    duty = nullptr; // what it works on may be gone
-    barrier();
-    for (Answer& answer : answers_) answer.sent.wait();
-  }
-
-  void restore(const SparseContent<T>& content) {
-    rows_.restore(content, [&](std::uint64_t key) {
-      require_key(key);
-      return map_.server_of(key) == shard_index_;
-    });
-  }
-
-  std::function<void()> duty;
-  [[nodiscard]] const detail::SparseRows<T>& rows() const noexcept { return rows_; }
-  [[nodiscard]] const Traffic& traffic() const noexcept { return traffic_; }
-  [[nodiscard]] int owner_of(std::uint64_t key) const {
-    require_key(key);
-    return servers_[map_.server_of(key)];
-  }
-
- private:
-  /// One message to one server and its answer.
-  struct Exchange {
-    Words request;
-    std::vector<T> answer;
-    std::span<const std::size_t> positions; // of its keys in the call
-    core::Request sent, received;
-  };
-  struct Answer {
-    std::vector<T> values;
-    core::Request sent;
-  };
-
-  [[nodiscard]] bool is_server() const noexcept { return shard_index_ < servers_.size(); }
-
-  void require_key(std::uint64_t key) const {
-    if (key > options_.largest_key)
-      throw PsError(fmt::format("key {} is above {}, the largest key of the sparse table", key, options_.largest_key));
-  }
-
-  void ask(std::span<const std::uint64_t> keys, std::span<const T> gradients, std::span<T> values, bool is_push) {
-    const std::size_t elements = is_push ? gradients.size() : values.size();
-    if (elements % options_.width != 0 || elements / options_.width != keys.size())
-      throw PsError(fmt::format("{} keys of {} values each do not match a span of {} values", keys.size(),
-                                options_.width, elements));
-    for (const std::uint64_t key : keys) require_key(key);
-    const std::vector<std::vector<std::size_t>> by_server = positions_by_server(keys);
-    std::vector<Exchange> exchanges = start(by_server, keys, gradients, is_push);
-    if (is_server()) ask_myself(by_server[shard_index_], keys, gradients, values, is_push);
-    finish(exchanges, values);
     traffic_.bytes_pushed += keys.size_bytes() + gradients.size_bytes();
     traffic_.bytes_pulled += values.size_bytes();
+    if (call.unanswered != 0) calls_.emplace(envelope.ticket, std::move(call));
+    messenger_.transmit();
+    return Ticket{envelope.ticket};
   }
 
-  [[nodiscard]] std::vector<std::vector<std::size_t>> positions_by_server(std::span<const std::uint64_t> keys) {
-    std::vector<std::vector<std::size_t>> positions(servers_.size());
-    for (std::size_t i = 0; i < keys.size(); ++i) positions[map_.server_of(keys[i])].push_back(i);
-    for (const auto& of_server : positions) traffic_.messages += of_server.empty() ? 0 : 1;
-    return positions;
-  }
+  [[nodiscard]] bool is_done(Ticket ticket) const { return !calls_.contains(static_cast<std::uint64_t>(ticket)); }
 
-  /// Keys that one message, and its answer, may carry.
-  [[nodiscard]] std::size_t keys_per_message() const noexcept {
-    const std::size_t longest = std::min(core::count_limit(), kLongestMessage);
-    const std::size_t words_per_key = 1 + words_of<T>(options_.width);
-    return std::max<std::size_t>(1, (longest - 1) / words_per_key);
-  }
-
-  std::vector<Exchange> start(const std::vector<std::vector<std::size_t>>& by_server,
-                              std::span<const std::uint64_t> keys, std::span<const T> gradients, bool is_push) {
-    std::vector<Exchange> exchanges;
-    std::vector<int> targets;
-    for (std::size_t server = 0; server < servers_.size(); ++server) {
-      if (server == shard_index_) continue;
-      for (std::span<const std::size_t> rest = by_server[server]; !rest.empty();) {
-        const auto now = rest.first(std::min(rest.size(), keys_per_message()));
-        rest = rest.subspan(now.size());
-        exchanges.push_back({write_request(now, keys, gradients, is_push),
-                             std::vector<T>(is_push ? 0 : now.size() * options_.width),
-                             now,
-                             {},
-                             {}});
-        targets.push_back(servers_[server]);
-      }
-    }
-    for (std::size_t i = 0; i < exchanges.size(); ++i)
-      exchanges[i].received = core::start_receive(comm_, std::span<T>(exchanges[i].answer), targets[i], kAnswerTag);
-    for (std::size_t i = 0; i < exchanges.size(); ++i)
-      exchanges[i].sent =
-          core::start_send(comm_, std::span<const std::uint64_t>(exchanges[i].request), targets[i], kRequestTag);
-    return exchanges;
-  }
-
-  [[nodiscard]] Words write_request(std::span<const std::size_t> positions, std::span<const std::uint64_t> keys,
-                                    std::span<const T> gradients, bool is_push) const {
-    const std::size_t width = options_.width;
-    Words request{Header{is_push, positions.size()}.word()};
-    request.reserve(1 + positions.size() + (is_push ? words_of<T>(positions.size() * width) : 0));
-    for (const std::size_t position : positions) request.push_back(keys[position]);
-    if (!is_push) return request;
-    request.resize(request.capacity());
-    auto* to = reinterpret_cast<std::byte*>(request.data() + 1 + positions.size());
-    for (const std::size_t position : positions) {
-      std::memcpy(to, &gradients[position * width], width * sizeof(T));
-      to += width * sizeof(T);
-    }
-    return request;
-  }
-
-  void ask_myself(std::span<const std::size_t> positions, std::span<const std::uint64_t> keys,
-                  std::span<const T> gradients, std::span<T> values, bool is_push) {
-    const std::size_t width = options_.width;
-    for (const std::size_t position : positions) {
-      if (is_push)
-        rows_.apply(keys[position], gradients.subspan(position * width, width));
+  std::size_t serve() {
+    (void)failure_watch_.test();
+    bool moved = messenger_.collect();
+    std::size_t taken = 0;
+    for (; std::optional<detail::Messenger::Letter> letter = messenger_.next(); ++taken) {
+      if (detail::envelope_of(letter->message).kind == Envelope::Kind::answer)
+        take_answer(std::move(letter->message));
       else
-        rows_.read(keys[position], values.subspan(position * width, width));
+        server_->take(std::move(*letter));
     }
-  }
-
-  void finish(std::vector<Exchange>& exchanges, std::span<T> values) {
-    std::size_t done = 0;
-    wait_serving([&] {
-      while (done < exchanges.size() && exchanges[done].received.test()) ++done;
-      return done == exchanges.size();
-    });
-    const std::size_t width = options_.width;
-    for (Exchange& exchange : exchanges) {
-      exchange.sent.wait(); // at once: it has been answered
-      if (exchange.answer.empty()) continue;
-      for (std::size_t i = 0; i < exchange.positions.size(); ++i)
-        std::copy_n(&exchange.answer[i * width], width, &values[exchange.positions[i] * width]);
-    }
+    moved = messenger_.transmit() || moved;
+    return std::max<std::size_t>(taken, moved ? 1 : 0);
   }
 
   template <class F>
@@ -262,32 +154,108 @@ class SparseTable<T>::Impl {
     }
   }
 
-  void answer(int source, const Words& request) {
-    const Header header = Header::of(request[0]);
-    const std::size_t width = options_.width;
-    const std::uint64_t* const keys = request.data() + 1;
-    Answer& answer = answers_.emplace_back();
-    if (header.is_push) {
-      gradients_.resize(header.keys * width);
-      std::memcpy(gradients_.data(), keys + header.keys, gradients_.size() * sizeof(T));
-      for (std::size_t i = 0; i < header.keys; ++i)
-        rows_.apply(keys[i], std::span<const T>(gradients_).subspan(i * width, width));
-    } else {
-      answer.values.resize(header.keys * width);
-      for (std::size_t i = 0; i < header.keys; ++i)
-        rows_.read(keys[i], std::span<T>(answer.values).subspan(i * width, width));
+  void barrier() {
+    core::NonblockingBarrier all_here(comm_);
+    wait_serving([&] { return all_here.test(); });
+  }
+
+  void close() {
+    duty = nullptr;                                      // what it works on may be gone
+    for (auto& entry : calls_) entry.second.values = {}; // and so may these
+    barrier();
+    messenger_.close();
+  }
+
+  void restore(const SparseContent<T>& content) {
+    for (const auto& held : server_->shards())
+      held.second.rows->restore(content, [&](std::uint64_t key) { return shard_of(key) == held.first; });
+  }
+
+  [[nodiscard]] std::size_t shard_of(std::uint64_t key) const {
+    if (options_.hashed && key <= options_.largest_key) [[likely]]
+      return static_cast<std::size_t>((core::Uint128{core::mix64(key)} * holders_.size()) >> 64U);
+    return unhashed_shard_of(key);
+  }
+
+  [[nodiscard]] std::size_t unhashed_shard_of(std::uint64_t key) const {
+    if (key > options_.largest_key)
+      throw PsError(fmt::format("key {} is above {}, the largest key of the sparse table", key, options_.largest_key));
+    if (!options_.shard_of) return map_.server_of(key);
+    const std::size_t shard = options_.shard_of(key);
+    if (shard >= holders_.size()) throw PsError(fmt::format("key {} belongs to shard {}, which is none", key, shard));
+    return shard;
+  }
+
+  std::function<void()> duty;
+  [[nodiscard]] const SparseTableOptions& options() const noexcept { return options_; }
+  [[nodiscard]] const std::vector<std::vector<int>>& holders() const noexcept { return holders_; }
+  [[nodiscard]] detail::SparseServer<T>& server() const noexcept { return *server_; }
+  [[nodiscard]] const Traffic& traffic() const noexcept { return traffic_; }
+
+ private:
+  struct Call {
+    core::UntouchedVector<std::size_t> positions; // of its keys, by shard
+    std::vector<std::size_t> begins;              // of each shard's
+    std::span<T> values{};
+    std::size_t unanswered = 0;
+
+    [[nodiscard]] std::span<const std::size_t> positions_of(std::size_t shard) const noexcept {
+      return std::span(positions).subspan(begins[shard], begins[shard + 1] - begins[shard]);
     }
-    answer.sent = core::start_send(comm_, std::span<const T>(answer.values), source, kAnswerTag);
+  };
+
+  /// Rounds and penalties need every server to see every push, be it empty.
+  [[nodiscard]] bool counts_all_pushes() const noexcept {
+    return options_.workers != 0 || options_.l1 + options_.l2 > 0;
+  }
+
+  [[nodiscard]] Call sort_by_shard(std::span<const std::uint64_t> keys) {
+    // A counting sort in several lanes: with few shards, one counter each would make every key wait for the one before.
+    constexpr std::size_t kLanes = 4;
+    Call call{core::UntouchedVector<std::size_t>(keys.size()), std::vector<std::size_t>(holders_.size() + 1)};
+    std::vector<std::size_t> next(holders_.size() * kLanes + 1);
+    const std::size_t lane_length = (keys.size() + kLanes - 1) / kLanes;
+    const auto in_lanes = [&](const auto& visit) {
+      for (std::size_t step = 0; step < lane_length; ++step)
+        for (std::size_t lane = 0, i = step; lane < kLanes && i < keys.size(); ++lane, i += lane_length) visit(lane, i);
+    };
+    counters_.resize(keys.size());
+    in_lanes([&](std::size_t lane, std::size_t i) {
+      counters_[i] = static_cast<std::uint32_t>(shard_of(keys[i]) * kLanes + lane);
+      ++next[counters_[i] + 1];
+    });
+    std::partial_sum(next.begin(), next.end(), next.begin());
+    for (std::size_t shard = 0; shard < call.begins.size(); ++shard) call.begins[shard] = next[shard * kLanes];
+    in_lanes([&](std::size_t /*lane*/, std::size_t i) { call.positions[next[counters_[i]]++] = i; });
+    return call;
+  }
+
+  void take_answer(detail::Message answer) {
+    const Envelope& envelope = detail::envelope_of(answer);
+    const std::uint64_t ticket = envelope.ticket;
+    Call& call = calls_.at(ticket);
+    if (!call.values.empty()) {
+      const std::size_t width = options_.width;
+      const T* from = detail::values_in<T>(answer);
+      for (const std::size_t position : call.positions_of(envelope.shard)) {
+        copy_row(from, width, &call.values[position * width]);
+        from += width;
+      }
+    }
+    if (--call.unanswered == 0) calls_.erase(ticket);
+    messenger_.recycle(std::move(answer));
   }
 
   core::Communicator comm_; // its own: no other messages come in between
+  core::Request failure_watch_;
   SparseTableOptions options_;
-  std::vector<int> servers_;
+  std::vector<std::vector<int>> holders_;
   KeyMap map_;
-  std::size_t shard_index_;
-  detail::SparseRows<T> rows_;
-  std::deque<Answer> answers_; // under way
-  std::vector<T> gradients_;   // of the request being answered
+  detail::Messenger messenger_;
+  std::unique_ptr<detail::SparseServer<T>> server_;
+  std::map<std::uint64_t, Call> calls_; // that are not complete, by ticket
+  std::uint64_t tickets_ = 0;
+  std::vector<std::uint32_t> counters_; // in sort_by_shard(), of each key
   Traffic traffic_;
 };
 
@@ -302,18 +270,40 @@ SparseTable<T>::~SparseTable() {
   if (std::uncaught_exceptions() > exceptions_at_construction_) return;
   try {
     impl_->close();
+  } catch (const core::MpiError&) { // a death, which the next call on the parent communicator reports too
+    return;
   } catch (const core::Error& error) {
     core::log_error(fmt::format("a sparse table could not be closed: {}", error.what()));
   }
 }
 
 template <class T>
+auto SparseTable<T>::start_pull(std::span<const std::uint64_t> keys, std::span<T> values, const SparsePull& how)
+    -> Ticket {
+  const auto kind = how.with_starts ? Envelope::Kind::pull_with_starts : Envelope::Kind::pull;
+  return impl_->start({.kind = kind, .round = impl_->options().synchronous ? how.after_rounds : 0}, keys, {}, values);
+}
+template <class T>
+auto SparseTable<T>::start_push(std::span<const std::uint64_t> keys, std::span<const T> gradients, std::size_t worker,
+                                std::uint64_t round) -> Ticket {
+  return impl_->start({.kind = Envelope::Kind::push, .worker = worker, .round = round}, keys, gradients, {});
+}
+template <class T>
+bool SparseTable<T>::is_done(Ticket ticket) const {
+  return impl_->is_done(ticket);
+}
+template <class T>
+void SparseTable<T>::wait(Ticket ticket) {
+  impl_->wait_serving([&] { return impl_->is_done(ticket); });
+}
+template <class T>
 void SparseTable<T>::pull(std::span<const std::uint64_t> keys, std::span<T> values) {
-  impl_->pull(keys, values);
+  wait(start_pull(keys, values));
 }
 template <class T>
 void SparseTable<T>::push(std::span<const std::uint64_t> keys, std::span<const T> gradients) {
-  impl_->push(keys, gradients);
+  if (impl_->options().workers != 0) throw PsError("a push to this table names its worker and round: use start_push()");
+  wait(start_push(keys, gradients));
 }
 template <class T>
 std::size_t SparseTable<T>::serve() {
@@ -327,25 +317,75 @@ template <class T>
 void SparseTable<T>::barrier() {
   impl_->barrier();
 }
+
+template <class T>
+void SparseTable<T>::for_each_row(const std::function<void(std::uint64_t, std::span<const T>)>& visit) const {
+  impl_->server().own_rows().for_each_row(visit);
+}
+template <class T>
+void SparseTable<T>::read(std::span<const std::uint64_t> keys, std::span<T> values, bool with_starts) const {
+  if (values.size() != keys.size() * options().width) throw PsError("the keys do not match the span of their values");
+  impl_->server().own_rows().read(keys, values.data(), with_starts);
+}
 template <class T>
 std::vector<std::uint64_t> SparseTable<T>::keys() const {
-  return impl_->rows().keys();
+  std::vector<std::uint64_t> keys;
+  for_each_row([&](std::uint64_t key, std::span<const T>) { keys.push_back(key); });
+  std::ranges::sort(keys);
+  return keys;
 }
 template <class T>
 std::vector<T> SparseTable<T>::values() const {
-  return impl_->rows().content().values;
+  const std::vector<std::uint64_t> ascending = keys();
+  std::vector<T> values(ascending.size() * options().width);
+  read(ascending, values);
+  return values;
 }
 template <class T>
 SparseContent<T> SparseTable<T>::content() const {
-  return impl_->rows().content();
+  return impl_->server().own_rows().content();
 }
 template <class T>
 void SparseTable<T>::restore(const SparseContent<T>& content) {
   impl_->restore(content);
 }
 template <class T>
+void SparseTable<T>::set_rounds(std::span<const std::uint64_t> rounds) {
+  impl_->server().set_rounds(rounds);
+}
+template <class T>
+core::checkpoint::Table SparseTable<T>::save() const {
+  return impl_->server().own_rows().save(false);
+}
+template <class T>
+std::vector<SparseCopy> SparseTable<T>::copies() const {
+  std::vector<SparseCopy> copies;
+  for (const auto& held : impl_->server().shards()) {
+    const auto rows = held.second.rows;
+    copies.push_back({held.first, rows->updates(), held.second.rounds, [rows] { return rows->save(false); }});
+    if (!rows->has_undo()) continue;
+    const std::uint64_t before = rows->updates() - 1;
+    copies.push_back({held.first, before, std::vector(options().workers, before), [rows] { return rows->save(true); }});
+  }
+  return copies;
+}
+
+template <class T>
 int SparseTable<T>::owner_of(std::uint64_t key) const {
-  return impl_->owner_of(key);
+  return holders_of(key).front();
+}
+template <class T>
+std::span<const int> SparseTable<T>::holders_of(std::uint64_t key) const {
+  return impl_->holders()[impl_->shard_of(key)];
+}
+template <class T>
+SparseShard SparseTable<T>::shard() const {
+  const detail::SparseServer<T>& server = impl_->server();
+  return {server.own_rows().size(), server.own_rows().bytes(), server.safe_updates(), server.bytes_replicated()};
+}
+template <class T>
+const SparseTableOptions& SparseTable<T>::options() const noexcept {
+  return impl_->options();
 }
 template <class T>
 const Traffic& SparseTable<T>::traffic() const noexcept {

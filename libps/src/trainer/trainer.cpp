@@ -35,7 +35,10 @@ std::vector<Worker<T>> make_workers(const core::Communicator& comm, const Roles&
     for (const std::size_t share : coded_shares_of(options, roles, comm.rank()))
       if (!data.coded_shares.contains(share)) throw PsError(fmt::format("gradient coding needs share {} too", share));
     check_pace(options.pace, roles.workers());
-    (void)make_update_rule<T>(options.update, 0); // refused here, by all ranks, if at all
+    if (!options.sparse_table) (void)make_update_rule<T>(options.update, 0); // refused here, by all ranks, if at all
+    const auto has_weights = [](const Examples<T>& share) { return !share.weights.empty(); };
+    if (options.parallel && (!data.columns.weight.empty() || std::ranges::any_of(data.shares, has_weights)))
+      throw core::InputError("weights of rows do not go with " + core::option_name("parallel"));
     std::vector<Worker<T>> workers;
     const std::vector<std::size_t> numbers = roles.workers_of(comm.rank());
     for (std::size_t i = 0; i < numbers.size(); ++i) {
@@ -48,7 +51,9 @@ std::vector<Worker<T>> make_workers(const core::Communicator& comm, const Roles&
 }
 
 /// Only the rank that looks at the loss reports how far the training is.
-TrainingOptions options_on(const core::Communicator& comm, const Roles& roles, TrainingOptions options) {
+TrainingOptions options_on(const core::Communicator& comm, const Roles& roles, TrainingOptions options,
+                           bool is_sparse) {
+  options.sparse_table = options.sparse_table || is_sparse;
   options.progress = options.progress && comm.rank() == roles.monitor_rank();
   if (options.observer == nullptr) options.observer = options.spectator;
   return options;
@@ -65,21 +70,7 @@ std::uint64_t gradients_for(double epochs, std::size_t rows, std::size_t workers
 template <class T>
 Evaluation evaluate_shares(const core::Communicator& comm, const Roles& roles, Model<T>& model,
                            std::span<const T> parameters, std::span<const Examples<T>> shares) {
-  // Sums of workers, which others add zeros to, folded in worker order: no trace of who carries whom.
-  std::vector<double> losses(roles.workers());
-  std::vector<std::uint64_t> counts(2);
-  const std::vector<std::size_t> numbers = roles.workers_of(comm.rank());
-  for (std::size_t i = 0; i < shares.size(); ++i) {
-    const Evaluation found = evaluate_all(model, parameters, shares[i]);
-    losses[numbers[i]] = found.loss_sum;
-    counts[0] += found.correct;
-    counts[1] += found.rows;
-  }
-  core::all_reduce(comm, std::span(losses), core::Reduce::sum);
-  core::all_reduce(comm, std::span(counts), core::Reduce::sum);
-  Evaluation all{0, counts[0], counts[1]};
-  for (const double loss : losses) all.loss_sum += loss;
-  return all;
+  return evaluate_shares(comm, roles, TrainedModel<T>(model, parameters), shares);
 }
 
 nlohmann::json TrainingReport::to_json(std::size_t batch) const {
@@ -101,12 +92,12 @@ Trainer<T>::Trainer(const core::Communicator& comm, const Roles& roles, const Tr
     : comm_(&comm),
       roles_(&roles),
       model_(&model),
-      options_(options_on(comm, roles, options)),
+      options_(options_on(comm, roles, options, dynamic_cast<SparseModel<T>*>(&model) != nullptr)),
       steps_per_round_(steps_per_round(options)),
       data_(&data),
       job_(job),
       checks_(comm, roles, options, model, job),
-      workers_(make_workers(comm, roles, options, data, checks_)),
+      workers_(make_workers(comm, roles, options_, data, checks_)),
       monitor_(model, sample, options_),
       measured_(roles.workers()) {
   if (options_.observer != nullptr)
@@ -148,10 +139,34 @@ TrainingReport Trainer<T>::run(TrainingCheckpoints* checkpoints) {
 }
 
 template <class T>
+TrainedModel<T> Trainer<T>::trained() const {
+  if (auto* const sparse = dynamic_cast<SparseModel<T>*>(model_)) return {*sparse, *strategy_->sparse_table()};
+  return {*model_, parameters_};
+}
+
+template <class T>
+TrainerState Trainer<T>::state() {
+  return {strategy_->save(), strategy_->describe()};
+}
+
+template <class T>
+StartingPoint Trainer<T>::first_point() {
+  StartingPoint point(roles_->workers());
+  if (!start_) return point;
+  point.source = StateSource::checkpoint;
+  for (const TrainerState& state : *start_) point.parts.push_back(state.part);
+  const int teller = core::all_reduce_value(*comm_, start_->empty() ? 0 : comm_->rank(), core::Reduce::max);
+  point.strategy = nlohmann::json::parse(
+      core::broadcast_string(*comm_, start_->empty() ? "{}" : start_->front().strategy.dump(), teller));
+  point.strategy["version"] = 0;
+  return point;
+}
+
+template <class T>
 StartingPoint Trainer<T>::last_checkpoint(bool after_failure) {
-  if (checkpoints_ == nullptr) return StartingPoint(roles_->workers());
+  if (checkpoints_ == nullptr) return first_point();
   auto found = after_failure ? checkpoints_->restore_after_failure(*comm_) : checkpoints_->restore(*comm_);
-  if (!found) return StartingPoint(roles_->workers());
+  if (!found) return first_point();
   if (!after_failure) resumed_from_ = found->number;
   return from_checkpoint(*comm_, std::move(*found), options_, roles_->workers(), checkpoints_->options().elastic);
 }
@@ -235,14 +250,15 @@ TrainingReport Trainer<T>::make_report() {
   strategy_->read_parameters(parameters_);
   const bool seen_already = monitor_.curve().empty() || monitor_.curve().back().gradients == report.measured.gradients;
   if (monitor_.watches() && !monitor_.wants_stop() && !seen_already) // the last point: what has been learnt
-    monitor_.look(report.measured.gradients, report.measured.gradients, parameters_);
+    monitor_.record(report.measured.gradients, report.measured.gradients, trained().evaluate(monitor_.sample()), 0);
+  trained().meet();
   if (!monitor_.watches()) monitor_.count(report.measured.gradients);
   report.gradients_here = report.measured.gradients - gradients_before_;
   report.corruptions = corruptions_;
   report.resumed_from = resumed_from_;
   const nlohmann::json seen = curve_of_monitor();
   report.curve = curve_of(seen.at("curve"));
-  report.train = evaluate_shares<T>(*comm_, *roles_, *model_, parameters_, data_->shares);
+  report.train = evaluate_shares<T>(*comm_, *roles_, trained(), data_->shares);
   report.diverged = monitor_.judges_divergence()
                         ? seen.at("diverged").get<bool>() || has_diverged_by(report.train, seen)
                         : !std::ranges::all_of(parameters_, [](T x) { return std::isfinite(x); });

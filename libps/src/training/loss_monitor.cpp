@@ -7,11 +7,11 @@
 #include <fmt/format.h>
 
 #include "core/run/status.hpp"
+#include "ps/training/trained_model.hpp"
 
 namespace ps {
 namespace {
 
-constexpr std::size_t kRowsAtATime = 256;
 constexpr double kLeastPause = 1e-3;  // seconds between two questions for the version
 constexpr double kShareOfTime = 0.05; // that evaluations may take
 constexpr double kHopeless = 1e6;     // times the first loss
@@ -20,28 +20,12 @@ constexpr double kHopeless = 1e6;     // times the first loss
 
 template <class T>
 Evaluation evaluate_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples) {
-  Evaluation sum;
-  BatchBuilder<T> builder;
-  for (std::size_t first = 0; first < examples.rows; first += kRowsAtATime) {
-    const std::size_t count = std::min(kRowsAtATime, examples.rows - first);
-    const Evaluation part = model.evaluate(parameters, builder.range(examples, first, count));
-    sum.loss_sum += part.loss_sum;
-    sum.correct += part.correct;
-    sum.rows += part.rows;
-  }
-  return sum;
+  return TrainedModel<T>(model, parameters).evaluate(examples);
 }
 
 template <class T>
 std::vector<T> predict_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples) {
-  std::vector<T> predictions(examples.rows * model.outputs());
-  BatchBuilder<T> builder;
-  for (std::size_t first = 0; first < examples.rows; first += kRowsAtATime) {
-    const std::size_t count = std::min(kRowsAtATime, examples.rows - first);
-    model.predict(parameters, builder.range(examples, first, count),
-                  std::span(predictions).subspan(first * model.outputs(), count * model.outputs()));
-  }
-  return predictions;
+  return TrainedModel<T>(model, parameters).predict(examples, 0, examples.rows);
 }
 
 bool has_diverged(double loss, double loss_at_start) noexcept {
@@ -93,15 +77,22 @@ bool LossMonitor<T>::due(std::uint64_t version) const noexcept {
 template <class T>
 void LossMonitor<T>::look(std::uint64_t version, std::uint64_t gradients, std::span<const T> parameters,
                           double reading) {
-  const double now = seconds();
+  const core::Stopwatch evaluating;
   const Evaluation found = evaluate_all(*model_, parameters, *sample_);
-  const Point point{now, gradients, found.loss_sum / static_cast<double>(found.rows)};
+  const double cost = evaluating.seconds();
+  record(version, gradients, found, cost);
+  last_cost_ += reading;
+}
+
+template <class T>
+void LossMonitor<T>::record(std::uint64_t version, std::uint64_t gradients, const Evaluation& found, double cost) {
+  const Point point{std::max(before_, seconds() - cost), gradients, found.loss_sum / static_cast<double>(found.rows)};
   curve_.push_back(point);
   diverged_ = judges_divergence_ && has_diverged(point.loss, curve_.front().loss);
   if (target_ && point.loss <= *target_) reached_ = point;
   if (progress_) core::update_status("gradient", gradients, fmt::format("loss {:.6g}", point.loss));
   last_version_ = version;
-  last_cost_ = reading + (seconds() - now);
+  last_cost_ = cost;
   since_look_.lap();
 }
 

@@ -17,11 +17,16 @@
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
+#include "core/files/input_files.hpp"
 #include "core/files/stored_version.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/reading/input_file.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
+#include "ps/table/shard_map.hpp"
+#include "training/model_parts.hpp"
 #include "training/stored_versions.hpp"
 
 namespace ps {
@@ -30,10 +35,10 @@ namespace {
 namespace hdf5 = core::hdf5;
 
 constexpr std::string_view kFormat = "superstep model "; // the version follows
-constexpr std::size_t kHeadBytes = 512;
 constexpr const char* kLabelColumn = "label_column";
-constexpr const char* kFeatureColumns = "feature_columns"; // a line each
-constexpr const char* kClassNames = "class_names";         // likewise
+constexpr const char* kFeatureColumns = "feature_columns";   // a line each
+constexpr const char* kClassNames = "class_names";           // likewise
+constexpr const char* kCategoryColumns = "category_columns"; // likewise; only hashed tables have it
 
 /// The numbers of a shape and where they are, once for writing and reading.
 constexpr std::array<std::pair<const char*, std::size_t DataShape::*>, 5> kShape{
@@ -52,36 +57,39 @@ std::vector<std::size_t> numbers_in(const std::string& text) {
   return numbers;
 }
 
-/// The user block of a file whose other bytes have this checksum.
-std::string head_with(std::uint32_t checksum) {
-  std::string head =
-      fmt::format("Superstep model\nHDF5 follows from byte {} on, CRC-32 {:08x}\n", kHeadBytes, checksum);
-  head.resize(kHeadBytes, '\n');
-  return head;
-}
-
-bool has_right_checksum(const std::string& path) {
-  const core::InputFile file(path);
-  core::checkpoint::Checksum checksum;
-  std::string piece;
-  for (std::uint64_t offset = kHeadBytes; offset < file.size(); offset += piece.size()) {
-    piece.resize(std::min<std::uint64_t>(file.size() - offset, 1 << 20));
-    file.read_at(piece.data(), piece.size(), offset);
-    checksum.add(std::as_bytes(std::span(piece)));
-  }
-  return file.starts_with(head_with(checksum.value()));
+/// With `comm`, each rank reads a part of the file.
+bool has_right_checksum(const std::string& path, const core::Communicator* comm) {
+  FilePiece mine;
+  const auto read = [&] {
+    const core::InputFile file(path);
+    const ShardMap parts(file.size() - std::min<std::uint64_t>(file.size(), kHeadBytes),
+                         comm != nullptr ? comm->size() : 1);
+    const auto part = static_cast<std::size_t>(comm != nullptr ? comm->rank() : 0);
+    mine.offset = kHeadBytes + parts.begin(part);
+    for (std::string piece; mine.bytes < parts.length(part); mine.add(std::as_bytes(std::span(piece)))) {
+      piece.resize(std::min<std::uint64_t>(parts.length(part) - mine.bytes, 1 << 20));
+      file.read_at(piece.data(), piece.size(), mine.offset + mine.bytes);
+    }
+  };
+  comm != nullptr ? core::agree(*comm, read) : read();
+  return core::InputFile(path).starts_with(
+      head_of(comm != nullptr ? core::all_gather(*comm, mine) : std::vector{mine}));
 }
 
 /// Before HDF5 sees the file. Files of the first release begin as plain HDF5 does, and have no checksum.
-void require_undamaged(const std::string& path) {
+bool has_checksum(const std::string& path) {
   std::error_code error;
   if (!core::path_exists(path) || (!std::filesystem::is_regular_file(path, error) && !error))
-    return; // open() names what it is
+    return false; // open() names what it is
   constexpr std::string_view kHdf5 = "\x89HDF";
   const core::InputFile file(path);
   std::string after_head(kHdf5.size(), ' ');
   if (file.size() >= kHeadBytes + kHdf5.size()) file.read_at(after_head.data(), after_head.size(), kHeadBytes);
-  if ((file.starts_with("Superstep model") || after_head == kHdf5) && !has_right_checksum(path))
+  return file.starts_with("Superstep model") || after_head == kHdf5;
+}
+
+void require_undamaged(const std::string& path, const core::Communicator* comm = nullptr) {
+  if (has_checksum(path) && !has_right_checksum(path, comm))
     throw core::InputError(path + ": a damaged model: its checksum does not match");
 }
 
@@ -132,6 +140,22 @@ void require_known_format(const std::string& path, const hdf5::File& file) {
   core::require_known_version(path, "model", version, kModelVersion);
 }
 
+void read_sparse_options(const std::string& path, const hdf5::File& file, StoredModel& stored) {
+  stored.is_sparse = true;
+  stored.options.factors = hdf5::read_attribute<std::size_t>(file, "/", "factors");
+  stored.options.squared_loss = hdf5::read_attribute<unsigned>(file, "/", "squared_loss") != 0;
+  TableColumns& columns = stored.columns;
+  columns.hashed = hdf5::has_attribute(file, "/", kCategoryColumns);
+  if (!columns.hashed) return;
+  std::istringstream names(hdf5::read_string_attribute(file, "/", kCategoryColumns));
+  for (std::string name; std::getline(names, name);) columns.categories.push_back(name);
+  for (const char* const name : {"centre", "factor"})
+    if (hdf5::dataset_length(file, name) != columns.features.size() || columns.features.empty())
+      throw core::InputError(fmt::format("{}: a damaged model: its columns lack their {}", path, name));
+  columns.centres = hdf5::read_dataset<double>(file, "centre");
+  columns.factors = hdf5::read_dataset<double>(file, "factor");
+}
+
 StoredModel options_in(const std::string& path) {
   const hdf5::File file = open(path);
   StoredModel stored;
@@ -159,6 +183,7 @@ StoredModel options_in(const std::string& path) {
     stored.columns.first_index =
         hdf5::has_attribute(file, "/", "first_index") ? hdf5::read_attribute<unsigned>(file, "/", "first_index") : 1;
     stored.columns.has_header = !hdf5::has_attribute(file, "/", "header");
+    if (hdf5::has_object(file, "key")) read_sparse_options(path, file, stored);
     std::istringstream classes(
         hdf5::has_attribute(file, "/", kClassNames) ? hdf5::read_string_attribute(file, "/", kClassNames) : "");
     for (std::string name; std::getline(classes, name);) stored.columns.classes.push_back(name);
@@ -190,28 +215,32 @@ std::vector<T> parameters_in(const std::string& path, const Model<T>& model) {
 
 /// HDF5 itself crashes on some files: a string with a wrong length is enough.
 void require_harmless(const std::string& path, const std::function<void()>& read) {
-  require_undamaged(path);
   if (!core::survives(read)) throw core::InputError(path + ": damaged: HDF5 does not survive reading it");
 }
 
 } // namespace
 
-template <class T>
-void write_model(const std::string& path, const ModelOptions& options, const Model<T>& model,
-                 std::span<const T> parameters, const std::map<std::string, std::string>& notes,
-                 const TableColumns& columns) {
-  const hdf5::File file = hdf5::File::create_in_memory(path, kHeadBytes);
-  for (const Tensor& tensor : model.tensors())
-    hdf5::write_array<T>(file, tensor.name, parameters.subspan(tensor.first, tensor.count), tensor.shape);
+std::string head_of(std::vector<FilePiece> pieces) {
+  std::ranges::sort(pieces, {}, &FilePiece::offset);
+  core::checkpoint::Checksum checksum;
+  for (const FilePiece& piece : pieces) checksum.add(piece.checksum.value(), piece.bytes);
+  std::string head =
+      fmt::format("Superstep model\nHDF5 follows from byte {} on, CRC-32 {:08x}\n", kHeadBytes, checksum.value());
+  head.resize(kHeadBytes, '\n');
+  return head;
+}
+
+void describe_model(const hdf5::File& file, const StoredModel& model, const std::map<std::string, std::string>& notes) {
+  const auto& [options, single_precision, columns, is_sparse] = model;
   const bool is_of_first_version = columns.classes.empty() && columns.has_header && columns.first_index != 0;
-  hdf5::write_string_attribute(file, "/", "format",
-                               fmt::format("{}{}", kFormat, is_of_first_version ? 1 : kModelVersion));
+  const std::uint64_t version = is_sparse ? kModelVersion : is_of_first_version ? 1 : 2;
+  hdf5::write_string_attribute(file, "/", "format", fmt::format("{}{}", kFormat, version));
   if (!columns.classes.empty())
     hdf5::write_string_attribute(file, "/", kClassNames, fmt::format("{}", fmt::join(columns.classes, "\n")));
   if (!columns.has_header) hdf5::write_attribute(file, "/", "header", 0U);
   if (columns.first_index == 0) hdf5::write_attribute(file, "/", "first_index", 0U);
   hdf5::write_string_attribute(file, "/", "model", options.kind);
-  hdf5::write_string_attribute(file, "/", "precision", sizeof(T) == sizeof(float) ? "float" : "double");
+  hdf5::write_string_attribute(file, "/", "precision", single_precision ? "float" : "double");
   hdf5::write_string_attribute(file, "/", "hidden", fmt::format("{}", fmt::join(options.hidden, " ")));
   hdf5::write_attribute(file, "/", "l2", options.l2);
   for (const auto& [name, member] : kShape) hdf5::write_attribute(file, "/", name, options.shape.*member);
@@ -224,21 +253,52 @@ void write_model(const std::string& path, const ModelOptions& options, const Mod
     hdf5::write_string_attribute(file, "/", kFeatureColumns, fmt::format("{}", fmt::join(columns.features, "\n")));
   }
   for (const auto& [name, text] : notes) hdf5::write_string_attribute(file, "/", name, text);
+  if (!is_sparse) return;
+  hdf5::write_attribute(file, "/", "factors", options.factors);
+  hdf5::write_attribute(file, "/", "squared_loss", options.squared_loss ? 1U : 0U);
+  if (!columns.hashed) return;
+  hdf5::write_string_attribute(file, "/", kCategoryColumns, fmt::format("{}", fmt::join(columns.categories, "\n")));
+  hdf5::write_dataset<double>(file, "centre", columns.centres);
+  hdf5::write_dataset<double>(file, "factor", columns.factors);
+}
+
+template <class T>
+void write_model(const std::string& path, const ModelOptions& options, const Model<T>& model,
+                 std::span<const T> parameters, const std::map<std::string, std::string>& notes,
+                 const TableColumns& columns) {
+  const hdf5::File file = hdf5::File::create_in_memory(path, kHeadBytes);
+  for (const Tensor& tensor : model.tensors())
+    hdf5::write_array<T>(file, tensor.name, parameters.subspan(tensor.first, tensor.count), tensor.shape);
+  describe_model(file, {options, sizeof(T) == sizeof(float), columns}, notes);
   const std::vector<std::byte> image = file.image();
   const std::span<const std::byte> rest = std::span(image).subspan(kHeadBytes);
+  FilePiece all{kHeadBytes};
+  all.add(rest);
   core::AtomicFile target(path);
-  target.write(head_with(core::checkpoint::checksum_of(rest)));
+  target.write(head_of({all}));
   target.write({reinterpret_cast<const char*>(rest.data()), rest.size()});
   target.commit();
 }
 
 StoredModel read_model_options(const std::string& path) {
+  require_undamaged(path);
   require_harmless(path, [&] { (void)options_in(path); });
   return options_in(path);
 }
 
+StoredModel read_model_options(const core::Communicator& comm, const std::string& path) {
+  (void)core::agree(comm, [&] { return has_checksum(path); });
+  core::require_same_file(comm, path, true);
+  require_undamaged(path, &comm);
+  return core::agree(comm, [&] {
+    require_harmless(path, [&] { (void)options_in(path); });
+    return options_in(path);
+  });
+}
+
 template <class T>
 std::vector<T> read_model_parameters(const std::string& path, const Model<T>& model) {
+  require_undamaged(path);
   require_harmless(path, [&] { (void)parameters_in(path, model); });
   return parameters_in(path, model);
 }

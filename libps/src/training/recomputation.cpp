@@ -26,6 +26,7 @@ void Recomputation<T>::ask(std::size_t worker, std::uint64_t step, std::span<con
   add_list("keys", batch.keys);
   add_list("values", batch.values);
   add_list("labels", batch.labels);
+  add_list("weights", batch.weights);
   Message& message = outgoing_.emplace_back(Message{core::checkpoint::pack(part), {}});
   message.request = core::start_send<std::byte>(comm_, message.bytes, (comm_.rank() + 1) % comm_.size(), 0);
   ++asked_;
@@ -42,7 +43,8 @@ void Recomputation<T>::compare(std::span<const std::byte> bytes) {
                        .row_begin = table.column<std::size_t>("row_begin"),
                        .keys = table.column<std::uint64_t>("keys"),
                        .values = table.column<T>("values"),
-                       .labels = table.column<T>("labels")};
+                       .labels = table.column<T>("labels"),
+                       .weights = table.column<T>("weights")};
   std::vector<T> gradient(model_->parameter_count());
   (void)model_->loss_and_gradient(table.column<T>("parameters"), batch, gradient);
   ++compared_;

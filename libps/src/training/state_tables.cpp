@@ -22,6 +22,7 @@ constexpr const char* kParameters = "parameters";
 constexpr const char* kKeys = "keys";
 constexpr const char* kWorkers = "workers";
 constexpr const char* kSenders = "senders";
+constexpr std::uint64_t kAnyNumber = std::numeric_limits<std::uint64_t>::max();
 
 /// A column with a number for each row.
 std::span<const std::uint64_t> numbers_of(const Table& table, const char* key) {
@@ -42,7 +43,8 @@ Table to_owners(const core::Communicator& comm, std::span<const Part> parts, con
     Table rows = core::checkpoint::concatenate(std::move(tables));
     if (rows.rows() > 0) {
       for (const std::uint64_t number : numbers_of(rows, key)) {
-        if (number >= limit) throw PsError(fmt::format("the checkpoint has {} {} of {}", key, number, limit));
+        if (number >= limit && limit != kAnyNumber)
+          throw PsError(fmt::format("the checkpoint has {} {} of {}", key, number, limit));
         owners.push_back(owner(number));
       }
     }
@@ -217,7 +219,7 @@ Table key_table(const SparseContent<T>& content, std::size_t width) {
 template <class T>
 SparseContent<T> take_keys(const core::Communicator& comm, std::span<const Part> parts,
                            const std::function<int(std::uint64_t key)>& owner) {
-  const Table rows = to_owners(comm, parts, kKeys, "key", owner, std::numeric_limits<std::uint64_t>::max());
+  const Table rows = to_owners(comm, parts, kKeys, "key", owner, kAnyNumber);
   return core::agree(comm, [&] {
     const auto copy = [](auto column) { return std::vector(column.begin(), column.end()); };
     SparseContent<T> content;

@@ -1,7 +1,7 @@
 // Training state as tables of a checkpoint (core/checkpoint/table.hpp):
 //
 //   parameters   a row a parameter: index, value, and a column for each state of the update rule
-//   keys         of a sparse table: a row a key: key, its steps, and lists `values` and the rule's states
+//   keys         of a sparse table: a row a key: key, its steps, `values` and the rule's states (lists, if wide)
 //   workers      a row a worker that has a copy of its own: worker, and lists `parameters` and the rule's states
 //   senders      a row a worker that compresses: worker, and the list `state` of its compressors
 //

@@ -46,7 +46,7 @@ std::optional<AssembledState> assemble(const core::Communicator& comm, const Sur
   for (const auto& [index, offer] : chosen) {
     if (offer.holder != comm.rank()) continue;
     const SurvivingShard& shard = mine.shards[offer.position];
-    state.parts.push_back({shard.table});
+    state.parts.emplace_back().push_back(shard.make_table ? shard.make_table() : shard.table);
     state.rule_steps = std::max(state.rule_steps, shard.rule_steps);
     for (std::size_t worker = 0; worker < shard.rounds.size(); ++worker) {
       state.rounds[worker] = std::max(state.rounds[worker], shard.rounds[worker]);

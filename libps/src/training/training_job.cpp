@@ -109,6 +109,12 @@ void TrainingJob::run(const std::function<void(const core::Communicator&, const 
                                   fault.in_recovery ? "a recovery" : fmt::format("step {}", fault.step), fault.rank));
 }
 
+const Roles& TrainingJob::reassign(Roles at_launch) {
+  roles_ = std::move(at_launch);
+  for (const std::vector<int>& lost : losses_) roles_ = roles_.without(lost, options_.least_servers);
+  return roles_;
+}
+
 void TrainingJob::survive(const core::RankFailure& failure) {
   if (!options_.survive) {
     PsError error(
@@ -116,7 +122,7 @@ void TrainingJob::survive(const core::RankFailure& failure) {
     error.set_rank(failure.launcher_ranks.front()); // all survivors know
     throw error;
   }
-  if (!failure.ranks.empty()) roles_ = roles_.without(failure.ranks, options_.least_servers);
+  if (!failure.ranks.empty()) roles_ = roles_.without(losses_.emplace_back(failure.ranks), options_.least_servers);
   ++attempt_;
   if (std::ranges::count(failure.spares_used, session_.first_rank()) != 0) first_attempt_ = attempt_;
   if (!current_) { // else training has not gone on yet, and this is the same recovery

@@ -3,12 +3,11 @@
 import shutil
 import unittest
 
-from superstep_cli import CliTest, main, read_json, run
+from superstep_cli import ULFM, CliTest, has_ulfm, main, read_json, run
 
 GRAPH = ["--generate", "er:n=400,edges=1500,weights=real", "--directed"]
 JOB = ["pagerank", "--iterations", 30, *GRAPH]
 ON_DISK = ["--checkpoint-dir", "saved", "--checkpoint-every", 4]
-ULFM = ["sh", "-c", 'launcher=$1; shift; exec "$launcher" --with-ft ulfm "$@"', "sh"]
 
 
 def kills(*victims, unit="superstep"):
@@ -24,7 +23,7 @@ class Job(CliTest):
 class Spares(Job):
     @classmethod
     def setUpClass(cls):
-        if run("pregel", "degree", *GRAPH, "--on-failure", "shrink", ranks=2, before=ULFM).code != 0:
+        if not has_ulfm():
             raise unittest.SkipTest("this MPI has no ULFM")
 
     def survive(self, wanted, *words, ranks=4):

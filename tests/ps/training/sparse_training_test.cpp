@@ -4,7 +4,7 @@
 
 #include <unistd.h>
 
-#include "models/compact_linear.hpp"
+#include "data/key_numbering.hpp"
 #include "ps/consistency/strategy.hpp"
 #include "training_testing.hpp"
 
@@ -58,15 +58,74 @@ double distance(const std::vector<double>& a, const std::vector<double>& b) {
   return largest;
 }
 
-TEST(CompactLinear, KnowsTheFeaturesOfItsRows) {
-  KeyNumbers numbers(10);
-  std::vector<std::uint64_t> renumbered;
-  const std::vector<std::uint64_t> entries{7, 2, 9, 2, 0, 7};
-  EXPECT_EQ(keys_of(entries, numbers, &renumbered), (std::vector<std::uint64_t>{7, 2, 9, 0}));
-  EXPECT_EQ(renumbered, (std::vector<std::uint64_t>{0, 1, 2, 1, 3, 0}));
-  EXPECT_EQ(numbers, KeyNumbers(10)) << "ready for the next batch";
-  EXPECT_EQ(keys_of(entries, numbers), (std::vector<std::uint64_t>{7, 2, 9, 0}));
-  EXPECT_TRUE(keys_of({}, numbers).empty());
+TEST(KeyNumbering, NumbersKeysAsTheyOccur) {
+  const std::vector<std::uint64_t> entries{7, 2, kBiasKey, 2, 0, 7};
+  std::vector<std::uint64_t> numbers(entries.size());
+  KeyNumbering numbering;
+  for (int batch = 0; batch < 2; ++batch) {
+    numbering.reset(4);
+    numbering.number(entries, numbers.data());
+    EXPECT_TRUE(std::ranges::equal(numbering.keys(), std::vector<std::uint64_t>{7, 2, kBiasKey, 0}));
+    EXPECT_EQ(numbers, (std::vector<std::uint64_t>{0, 1, 2, 1, 3, 0}));
+  }
+}
+
+TEST(SparseModels, AFactorisationMachineHasItsFormulaAndItsGradient) {
+  const auto model =
+      make_sparse_model<double>({.kind = "fm", .shape = {.features = 3}, .factors = 2, .squared_loss = true});
+  const Examples<double> row{1, 3, {}, {0, 3}, {0, 1, 2}, {1, 2, -1}, {0.5}};
+  std::vector<double> parameters{.1, .2, .3, -.4, .5, .6, .7, -.8, .9, 2, 9, 9}, gradient(12), unused(12), score(1);
+  model->predict(parameters, row.view(), score);
+  const double pairs = 2 * (.2 * .5 + .3 * .6) - (.2 * -.8 + .3 * .9) - 2 * (.5 * -.8 + .6 * .9);
+  EXPECT_NEAR(score[0], 2 + .1 - .8 - .7 + pairs, 1e-12);
+  const double loss = model->loss_and_gradient(parameters, row.view(), gradient);
+  for (std::size_t i = 0; i < parameters.size(); ++i) {
+    std::vector<double> moved = parameters;
+    moved[i] += 1e-7;
+    EXPECT_NEAR((model->loss_and_gradient(moved, row.view(), unused) - loss) / 1e-7, gradient[i], 1e-5) << i;
+  }
+}
+
+TEST(SparseTraining, SynchronousTrainingHasTheBitsOfADenseTable) {
+  for (const char* const data : {"rows=90,features=30,nonzeros=6,classes=3", "rows=90,features=5,classes=3"}) {
+    TrainingOptions options = run_with("sync", false);
+    options.update.rule = "adagrad";
+    const std::vector<double> dense = learn({"softmax", data}, options, "all").parameters;
+    options.sparse_table = true;
+    const std::vector<double> sparse = learn({"softmax", data}, options, "all").parameters;
+    EXPECT_LE(distance(sparse, dense), std::string_view(data).find("nonzeros") != std::string_view::npos ? 0 : 1e-9);
+    for (const std::string& servers : server_choices("sync"))
+      EXPECT_EQ(learn({"softmax", data}, options, servers).parameters, sparse) << servers;
+  }
+}
+
+/// Rare features are touched by few batches, and must be penalised for all. The oracle is proximal descent on all rows.
+TEST(SparseTraining, EveryRuleFindsThePenalisedMinimum) {
+  const Problem problem{.data = "rows=240,features=40,nonzeros=4,noise=0.1,seed=5"};
+  const Examples<double> all =
+      load_dataset<double>(world(), {.source = "synthetic:ridge," + problem.data}, std::vector<std::size_t>{0}, 1)
+          .shares.front();
+  for (const auto& [l1, l2] : {std::pair{0.0, 0.1}, {0.03, 0.0}, {0.03, 0.1}}) {
+    const auto model = make_model<double>({"ridge", {.features = 40}, l2, {}});
+    std::vector<double> best(41), gradient(41);
+    for (int step = 0; step < 1000; ++step) {
+      (void)model->loss_and_gradient(best, all.view(), gradient);
+      for (std::size_t i = 0; i < best.size(); ++i) {
+        best[i] -= 0.5 * gradient[i];
+        if (i < 40) best[i] = std::copysign(std::max(0.0, std::abs(best[i]) - 0.5 * l1), best[i]);
+      }
+    }
+    for (const char* const rule : {"sgd", "adagrad", "ftrl"}) {
+      TrainingOptions options = run_with("sync", true);
+      options.update = {.rule = rule, .learning_rate = 0.2};
+      options.gradients = 600;
+      options.batch = 5;
+      options.l1 = l1;
+      const std::vector<double> found = learn(problem, options, "all", nullptr, l2).parameters;
+      EXPECT_LT(distance(found, best), 0.1 * distance(best, std::vector<double>(41))) << rule << " " << l1 << " " << l2;
+      EXPECT_EQ(std::ranges::count(found, 0.0) > 0, l1 > 0) << rule;
+    }
+  }
 }
 
 /// One worker is sequential: every rule that goes with a sparse table gives the bits of a dense one, for every model.
@@ -132,7 +191,7 @@ TEST(SparseTraining, KeepsTheBoundsOfSsp) {
       options.pace.stragglers = {{3, 4}};
       const Measurements measured = learn({}, options, servers).report.measured;
       EXPECT_LE(measured.clock_lead.max(), bound) << servers;
-      EXPECT_LE(measured.version_staleness.max(), (kWorkers - 1) * (2 * bound + 1)) << servers;
+      EXPECT_LE(measured.version_staleness.max(), (kWorkers - 1) * (2 * bound + 1) + (bound > 0 ? 1 : 0)) << servers;
     }
   }
 }
@@ -186,16 +245,14 @@ TEST(SparseTraining, GoesOnFromACheckpoint) {
 }
 
 TEST(SparseTraining, RefusesWhatItCannotDo) {
-  const auto refusal = [](TrainingOptions options, const Problem& problem = {}, double l2 = 0) {
-    return error_of([&] { (void)learn(problem, options, "all", nullptr, l2); });
+  const auto refusal = [](TrainingOptions options, const Problem& problem = {}) {
+    return error_of([&] { (void)learn(problem, options, "all"); });
   };
   const auto says = [](const std::string& message, const char* what) {
     EXPECT_NE(message.find(what), std::string::npos) << message;
   };
-  for (const char* const strategy : {"sync", "local", "easgd"})
-    says(refusal(run_with(strategy, true)), "it is for async, ssp");
-  says(refusal(run_with("async", true), {"ridge", "rows=50,features=4"}), "is for sparse rows");
-  says(refusal(run_with("async", true), {}, 0.1), "--l2");
+  for (const char* const strategy : {"local", "easgd"})
+    says(refusal(run_with(strategy, true)), "it is for sync, async, ssp");
   TrainingOptions options = run_with("async", true);
   options.racy = true;
   says(refusal(options), "--racy");

@@ -69,6 +69,34 @@ TEST(Survivors, HaveAllUpdatesWithOneReplica) {
   }
 }
 
+TEST(Survivors, HaveAllUpdatesOfASparseTable) {
+  for (const char* const name : {"sync", "async", "ssp"}) {
+    SCOPED_TRACE(name);
+    TrainingOptions options = small_run(name);
+    options.update.rule = "ftrl";
+    options.sparse_table = true;
+    options.l1 = 0.01;
+    options.replicas = 1;
+    const BareRun whole(world(), Roles::colocated(world().size(), kWorkers), options);
+    const std::vector<double> before = whole.parameters_after(2), at_the_death = whole.parameters_after(3);
+    whole.strategy->sparse_table()->barrier(); // replicas of a synchronous table may lag
+    InterruptedRun mine{whole.strategy->surviving_state(), whole.measured, 0, {}};
+    const core::Communicator living = world().split(world().rank() == 0 ? 1 : 0, world().rank());
+    for (std::uint64_t rounds = 3; world().rank() != 0 && rounds >= (depends_on_time(name) ? 3U : 2U); --rounds) {
+      // As if the dead server had not got to its last round.
+      std::erase_if(mine.state.shards,
+                    [&](const SurvivingShard& s) { return rounds == 2 && s.index == 0 && s.version == 3; });
+      StartingPoint point = from_survivors(living, mine, options, kWorkers).value();
+      EXPECT_EQ(point.rounds, std::vector<std::uint64_t>(kWorkers, rounds));
+      EXPECT_EQ(updates_lost(living, mine, point), 0U);
+      const BareRun rest(living, whole.roles.without({0}, 2), options);
+      rest.strategy->restore(point.rounds, std::move(point.parts), point.strategy);
+      EXPECT_EQ(rest.parameters_after(rounds), rounds == 3 ? at_the_death : before);
+      EXPECT_EQ(rest.parameters_after(3), at_the_death);
+    }
+  }
+}
+
 TEST(Survivors, HaveAllUpdatesWhenANodeIsLost) {
   if (world().size() < 3) GTEST_SKIP() << "needs three ranks";
   const int ranks = world().size(), node = world().rank() < ranks - 2 ? 0 : 1; // both dedicated servers on one node

@@ -11,6 +11,7 @@ namespace core::checkpoint {
 class Checksum {
  public:
   void add(std::span<const std::byte> bytes) noexcept;                  ///< the next piece
+  void add(std::uint32_t checksum, std::uint64_t bytes) noexcept;       ///< the same, by its own CRC-32 and length
   [[nodiscard]] std::uint32_t value() const noexcept { return value_; } ///< the CRC-32 of all pieces so far
 
  private:

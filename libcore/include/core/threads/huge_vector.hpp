@@ -104,16 +104,23 @@ void release_front(std::vector<T, Allocator>& items, std::size_t from, std::size
   if (begin < end) (void)madvise(reinterpret_cast<std::byte*>(items.data()) + begin, end - begin, MADV_DONTNEED);
 }
 
-/// `count` zeros for a table that is read in random order: on huge pages as far as they fit in, and never on disk
+/// An empty vector with room for `count` elements: on huge pages as far as they fit in, and never on disk
 /// (disk_memory.hpp). Local.
 template <class T>
-[[nodiscard]] std::vector<T> lookup_table(std::size_t count) {
+[[nodiscard]] std::vector<T> reserved_on_huge_pages(std::size_t count) {
   std::vector<T> table;
   table.reserve(count);
   auto* const block = reinterpret_cast<std::byte*>(table.data());
   const std::size_t before = -reinterpret_cast<std::uintptr_t>(block) % kHugePage, bytes = count * sizeof(T);
   if (bytes >= before + kHugePage)
     (void)madvise(block + before, (bytes - before) / kHugePage * kHugePage, MADV_HUGEPAGE);
+  return table;
+}
+
+/// `count` zeros in such a vector, for a table that is read in random order. Local.
+template <class T>
+[[nodiscard]] std::vector<T> lookup_table(std::size_t count) {
+  std::vector<T> table = reserved_on_huge_pages<T>(count);
   table.resize(count);
   return table;
 }

@@ -44,14 +44,26 @@ struct AlgorithmOptions {
   bool single_precision = false;           ///< reals of 4 bytes instead of 8 (option `precision`)
   bool parents = false;                    ///< bfs, sssp: add the column `parent`
   std::vector<std::pair<GlobalId, double>> start_values; ///< this rank's share, of any vertices (--values)
-  ValueRows start_rows;                    ///< the same where a vertex has several (Algorithm::reads_rows)
-  const NameDirectory* names = nullptr;    ///< of string ids, for messages
-  std::map<std::string, double> numbers{}; ///< the parameters without a member that were given, by name
+  ValueRows start_rows;                       ///< the same where a vertex has several (Algorithm::reads_rows)
+  const NameDirectory* names = nullptr;       ///< of string ids, for messages
+  std::map<std::string, double> numbers{};    ///< the parameters without a member that were given, by name
+  std::map<std::string, std::string> texts{}; ///< the same for those that are no numbers
+  std::string vertex_table{},                 ///< --vertices (Algorithm::reads_vertex_table)
+      id_column{};                            ///< of that table; empty: the usual one
+
+  /// The number of this name, or `usual` if it was not given. Local.
+  [[nodiscard]] double number(const std::string& name, double usual) const {
+    return numbers.contains(name) ? numbers.at(name) : usual;
+  }
+  /// The same for a text. Local.
+  [[nodiscard]] std::string text(const std::string& name, const std::string& usual = {}) const {
+    return texts.contains(name) ? texts.at(name) : usual;
+  }
 };
 
 /// A typed option of an algorithm. Algorithms that share a name share its member and its range.
 struct Parameter {
-  /// Where its value goes; `{}` is a real in AlgorithmOptions::numbers.
+  /// Where its value goes; `{}` is AlgorithmOptions::numbers or texts, by its `type`.
   using Member = std::variant<std::monostate, bool AlgorithmOptions::*, double AlgorithmOptions::*,
                               std::uint64_t AlgorithmOptions::*, std::optional<std::uint64_t> AlgorithmOptions::*>;
   std::string_view name;                            ///< without dashes in front
@@ -61,6 +73,9 @@ struct Parameter {
   double most = std::numeric_limits<double>::max(); ///< likewise
   std::string_view variant = {};                    ///< the only one that reads it; empty: all
   std::vector<std::string> words = {};              ///< for false and true, where a bool is no flag
+  /// What a parameter without a member is.
+  enum class Type { real, whole, text };
+  Type type = Type::real; ///< without a member
 };
 
 /// What an algorithm returns.
@@ -120,6 +135,10 @@ struct Algorithm {
   /// It does not read weights, though its usual definition does: Python warns on a graph that has them.
   bool disregards_weights = false;
   std::uint64_t bytes_a_mirror = 0; ///< memory that it takes for each, beside messages
+  bool reads_vertex_table = false;  ///< it needs --vertices, and reads its columns itself
+  bool reads_earlier_rows = false;  ///< with `reads_rows`: --values is an earlier result, whose vertices may be gone
+  std::vector<std::string_view> scores = {}; ///< aggregates that are also keys of the metrics themselves
+  std::string_view example = {};             ///< options that its help shows after --graph
 };
 
 /// All algorithms, in the order of --help.
@@ -127,6 +146,8 @@ struct Algorithm {
 /// Adds algorithms of a program of one's own at the end. InputError for a name that is taken. To be called before the
 /// table is used: references into it end. Local.
 void add_algorithms(std::vector<Algorithm> more);
+/// The same, instead of all others. Local.
+void replace_algorithms(std::vector<Algorithm> own);
 /// InputError listing the known names if `name` is not among them.
 [[nodiscard]] const Algorithm& find_algorithm(std::string_view name);
 

@@ -76,13 +76,20 @@ class GraphPart {
   /// the graph lacks. Collective.
   template <class Answer>
   [[nodiscard]] auto ask(std::span<const GlobalId> vertices, const Answer& answer) {
-    std::vector<std::decay_t<std::invoke_result_t<Answer, std::uint32_t>>> all(vertices.size()), given, returned;
-    Routing<GlobalId> routing;
-    in_rounds(vertices.size(), [&](std::size_t begin, std::size_t end) {
-      route(vertices.subspan(begin, end - begin), std::identity(), routing);
+    return ask(vertices, std::identity(), [&](GlobalId, std::uint32_t v) { return answer(v); });
+  }
+
+  /// The same for questions with content: answer(question, v), by the owner of vertex_of(question). Collective.
+  template <core::Transferable Question, class VertexOf, class Answer>
+  [[nodiscard]] auto ask(std::span<const Question> questions, const VertexOf& vertex_of, const Answer& answer) {
+    std::vector<std::decay_t<std::invoke_result_t<Answer, Question, std::uint32_t>>> all(questions.size()), given,
+        returned;
+    Routing<Question> routing;
+    in_rounds(questions.size(), [&](std::size_t begin, std::size_t end) {
+      route(questions.subspan(begin, end - begin), vertex_of, routing);
       given.clear();
-      for_each_local(graph(), std::span<const GlobalId>(routing.arrived), std::identity(),
-                     [&](GlobalId, std::uint32_t v) { given.push_back(answer(v)); });
+      for_each_local(graph(), std::span<const Question>(routing.arrived), vertex_of,
+                     [&](const Question& question, std::uint32_t v) { given.push_back(answer(question, v)); });
       exchange(given, routing.counts, returned);
       for (std::size_t i = begin; i < end; ++i) all[i] = returned[routing.places[i - begin]];
     });

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <utility>
 #include <variant>
@@ -34,6 +35,9 @@ struct ResultTable {
   std::vector<GlobalId> ids;        ///< the vertex of each row
   std::vector<NamedColumn> columns; ///< the same names and kinds on every rank
   std::string origin{};             ///< an attribute of HDF5 files: what it is the result of (incremental/follow.hpp)
+  bool has_vectors = false;         ///< plain text begins with the numbers of rows and columns, as word2vec's does
+  /// By the name of a column of signed numbers: the texts that they stand for, from 0 on; the same on every rank.
+  std::map<std::string, std::vector<std::string>> labels{};
 };
 
 /// Writes `path` as HDF5 (.h5, .hdf5: datasets `id` and one a column), as a table (.csv, .tsv: a header, empty fields

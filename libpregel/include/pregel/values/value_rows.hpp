@@ -29,4 +29,8 @@ struct ValueRows {
 [[nodiscard]] ValueRows read_value_rows(const core::Communicator& comm, const std::string& path,
                                         const NameDirectory* names, const DistributedGraph& graph);
 
+/// The same for the vectors of an earlier result, which may be word2vec text: vertices that `graph` lacks are left out.
+[[nodiscard]] ValueRows read_earlier_rows(const core::Communicator& comm, const std::string& path,
+                                          const NameDirectory* names, const DistributedGraph& graph);
+
 } // namespace pregel

@@ -20,6 +20,7 @@
 #include "core/checkpoint/table.hpp"
 #include "core/mpi/communicator.hpp"
 #include "ps/models/model.hpp"
+#include "ps/table/sparse_table.hpp"
 #include "ps/training/loss_monitor.hpp"
 #include "ps/training/measurements.hpp"
 #include "ps/training/roles.hpp"
@@ -84,6 +85,9 @@ class Strategy {
 
   /// The parameters that have been learnt, on every rank. Between two calls of train(). Collective.
   virtual void read_parameters(std::span<T> parameters) = 0;
+
+  /// The table that has the parameters, if it is a sparse one. Local.
+  [[nodiscard]] virtual SparseTable<T>* sparse_table() noexcept { return nullptr; }
 
   /// Adds to the object `findings` what only this strategy measures, the same on all ranks. After training. Collective.
   virtual void add_findings(nlohmann::json& /*findings*/) {}

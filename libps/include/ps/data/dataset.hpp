@@ -47,6 +47,20 @@ struct TableColumns {
   std::vector<std::string> classes = {};    ///< labels that are words, by their numbers; empty: found if there are such
   bool has_header = true;                   ///< else columns of text are called 1, 2, …
   std::optional<unsigned> first_index = {}; ///< of libsvm text, 0 or 1; nothing: 0 if a row has that index
+  std::string weight = {};                  ///< has the rows' weights, which are scaled to a mean of 1; empty: none
+  std::vector<std::string> categories = {}; ///< features whose values are categories; columns of words are added
+  /// Rows are sparse, for a SparseModel. A number has its position in `features` as its key, and is standardised; each
+  /// category and each column's missing value has a hashed key and the value 1.
+  bool hashed = false;
+  std::vector<double> centres = {}, ///< subtracted from the numbers of each feature, if `hashed`
+      factors = {};                 ///< and then applied
+};
+
+/// When the rows of a table become TableColumns::hashed.
+enum class Hashing {
+  never,     ///< words and missing values are refused
+  if_needed, ///< if it has any
+  always
 };
 
 /// Which data load_dataset() reads, and what it accepts.
@@ -71,6 +85,7 @@ struct DataOptions {
   unsigned pixel_max = 0; ///< IDX: what numbers are divided by; 0: 1, 16 or 255, by the greatest number of the file
   /// Instead of a refusal, an index above `features` is dropped, and a class beyond `classes` becomes the last one.
   bool clamp = false;
+  Hashing hashing = Hashing::never; ///< unless `columns` lists the features
 };
 
 /// The rows of this rank's workers, with what is known of the whole data set.

@@ -19,10 +19,13 @@ struct Batch {
   std::size_t features = 0;               ///< columns, also those that are zero in all rows
   std::span<const T> dense;               ///< rows x features, row by row
   std::span<const std::size_t> row_begin; ///< row r has the entries [row_begin[r], row_begin[r + 1])
-  std::span<const std::uint64_t> keys;    ///< feature of each entry, from 0, ascending within a row
+  std::span<const std::uint64_t> keys;    ///< feature of each entry, from 0; ascending within a row, unless hashed
   std::span<const T> values;              ///< value of each entry
   std::span<const T> labels;              ///< one per row
+  std::span<const T> weights{};           ///< factor of each row's loss; empty: 1
 
+  /// Local.
+  [[nodiscard]] T weight(std::size_t row) const noexcept { return weights.empty() ? T{1} : weights[row]; }
   /// True for compressed sparse rows. Local.
   [[nodiscard]] bool is_sparse() const noexcept { return !row_begin.empty(); }
   /// Rows [first, first + count), with their labels if there are any. Local.
@@ -34,6 +37,7 @@ struct Batch {
     else
       part.dense = dense.subspan(first * features, count * features);
     if (!labels.empty()) part.labels = labels.subspan(first, count);
+    if (!weights.empty()) part.weights = weights.subspan(first, count);
     return part;
   }
 };
@@ -48,15 +52,18 @@ struct Examples {
   std::size_t features = 0;           ///< columns, also those that are zero in all rows
   std::vector<T> dense;               ///< rows x features, row by row
   std::vector<std::size_t> row_begin; ///< rows + 1 entries when sparse, else empty
-  std::vector<std::uint64_t> keys;    ///< feature of each entry, from 0, ascending within a row
+  std::vector<std::uint64_t> keys;    ///< feature of each entry, from 0; ascending within a row, unless hashed
   std::vector<T> values;              ///< value of each entry
   std::vector<T> labels;              ///< one per row
   std::shared_ptr<RowFile<T>> file{}; ///< if not null it has all rows, and the vectors have none
+  std::vector<T> weights{};           ///< factor of each row's loss; empty: 1
 
   /// True for compressed sparse rows. Local.
   [[nodiscard]] bool is_sparse() const noexcept { return !row_begin.empty(); }
   /// All rows, which must be in memory. Local.
-  [[nodiscard]] Batch<T> view() const noexcept { return {rows, features, dense, row_begin, keys, values, labels}; }
+  [[nodiscard]] Batch<T> view() const noexcept {
+    return {rows, features, dense, row_begin, keys, values, labels, weights};
+  }
 };
 
 /// Copies chosen rows next to each other. Keeps its memory from batch to batch; a batch is valid until the next call.

@@ -103,6 +103,11 @@ struct ModelOptions {
   double l2 = 0;                        ///< loss gets l2 / 2 · |weights|²; biases are left out
   std::vector<std::size_t> hidden{128}; ///< of mlp
   EncoderOptions encoder{};             ///< of transformer
+  std::size_t factors = 8;              ///< of fm (sparse_model.hpp)
+  bool squared_loss = false;            ///< fm has the loss of ridge instead of that of logistic
+
+  /// The labels are targets, not classes. Local.
+  [[nodiscard]] bool is_regression() const noexcept { return kind == "ridge" || (kind == "fm" && squared_loss); }
 };
 
 /// Throws InputError when the data does not fit the model (cnn without images, one class, …). Local.

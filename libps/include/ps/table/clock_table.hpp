@@ -1,10 +1,10 @@
 // The clocks of workers, and their minimum: what bounded staleness needs (Ho et al., "More effective distributed ML via
 // a stale synchronous parallel parameter server", NIPS 2013).
 //
-// A worker that has finished an iteration adds one to its clock, reads all clocks, and raises the stored minimum to
-// what it found. Clocks only grow, so every minimum found is a lower bound for ever, and the last of several workers to
-// advance sees all the others: the stored minimum is exact when no worker is in the middle of advancing. Waiting reads
-// one number.
+// Beside the clocks, the table stores their minimum and a witness: one worker whose clock is that minimum. Only the
+// witness's advance can raise it, so only the witness reads all clocks, and names the next one. Clocks only grow, so the
+// stored minimum is always a lower bound; it is exact when no worker is in the middle of advancing. Waiting reads one
+// number.
 //
 // The clock of an evicted worker does not count. The minimum never falls, so a worker that returns catches up with it.
 #pragma once
@@ -45,16 +45,16 @@ class ClockTable {
   [[nodiscard]] std::vector<std::int64_t> all();
   /// The clocks, as Counters::at_home() gives them.
   [[nodiscard]] std::span<const std::int64_t> at_home() const noexcept {
-    return counters_.at_home().first(counters_.at_home().size() / 2);
+    return counters_.at_home().first(counters_.at_home().empty() ? 0 : workers());
   }
   /// Number of clocks.
-  [[nodiscard]] std::size_t workers() const noexcept { return counters_.size() / 2; }
+  [[nodiscard]] std::size_t workers() const noexcept { return counters_.size() / 2 - 1; }
 
  private:
   void require_worker(std::size_t worker) const;
   void raise_minimum();
 
-  Counters counters_; // the workers' clocks, the minimum, then for each worker whether it is evicted
+  Counters counters_; // the workers' clocks, the minimum, for each worker whether it is evicted, the witness
 };
 
 } // namespace ps

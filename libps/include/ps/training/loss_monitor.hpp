@@ -68,6 +68,8 @@ class LossMonitor {
   [[nodiscard]] bool due(std::uint64_t version) const noexcept;
   /// Evaluates the parameters; `reading` are the seconds that it took to get them.
   void look(std::uint64_t version, std::uint64_t gradients, std::span<const T> parameters, double reading = 0);
+  /// The same where the caller has evaluated the sample, in so many seconds.
+  void record(std::uint64_t version, std::uint64_t gradients, const Evaluation& found, double cost);
 
   /// Without a sample, progress is the number of gradients only: true when the next count() is due.
   [[nodiscard]] bool may_count() const noexcept {

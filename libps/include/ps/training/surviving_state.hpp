@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -23,6 +24,8 @@ struct SurvivingShard {
   std::uint64_t rule_steps = 0;        ///< gradients that its update rule has applied
   std::vector<std::uint64_t> rounds{}; ///< of each worker that are in it; empty if they are not counted
   core::checkpoint::Table table{};     ///< as in a checkpoint
+  /// If set, gives `table` when it is needed.
+  std::function<core::checkpoint::Table()> make_table{};
 };
 
 /// One rank's part. The first four members are the same on all ranks.

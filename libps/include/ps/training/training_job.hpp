@@ -91,6 +91,8 @@ class TrainingJob {
 
   /// Calls `attempt` until it has completed on all ranks that live; once where MPI does not survive deaths. Collective.
   void run(const std::function<void(const core::Communicator&, const Roles&)>& attempt);
+  /// Within an attempt: the job goes on as if it had been launched with these roles. Returns those of the living ranks.
+  const Roles& reassign(Roles at_launch);
   /// For the metrics: an object for each Recovery.
   [[nodiscard]] nlohmann::json recoveries() const;
   /// True from a death until training goes on.
@@ -127,7 +129,8 @@ class TrainingJob {
 
   core::Session& session_;
   Roles roles_;
-  TrainingJobOptions options_; // with the faults of this rank that have not struck
+  std::vector<std::vector<int>> losses_; // the ranks that each failure has taken from the roles
+  TrainingJobOptions options_;           // with the faults of this rank that have not struck
   int launched_;
   std::unique_ptr<core::Watchdog> watchdog_;
   std::uint64_t step_ = 0;

@@ -56,7 +56,7 @@ struct TrainingOptions {
   static constexpr std::uint64_t kUnbounded = std::numeric_limits<std::uint64_t>::max();
   std::uint64_t staleness = 3;   ///< ssp: rounds that a worker may be ahead of the slowest
   bool racy = false;             ///< async, ssp: pull with plain gets
-  bool sparse_table = false;     ///< async, ssp: parameters are in a SparseTable, for linear models on sparse rows
+  bool sparse_table = false;     ///< sync, async, ssp: parameters are in a SparseTable; a SparseModel implies it
   std::size_t local_steps = 10;  ///< local, easgd, federated: gradients between two exchanges
   std::optional<double> rho;     ///< easgd: nothing for 0.9 / (W · learning rate), the paper's
   std::string topology = "ring"; ///< gossip, pushsum, adpsgd: ring, torus, complete, exponential, or a file of edges
@@ -82,6 +82,8 @@ struct TrainingOptions {
   bool progress = false;             ///< the rank that looks at the loss reports how far it is, by core/run/status.hpp
   TrainingObserver* observer = nullptr;  ///< watches live, on all ranks or none; must outlive the run
   TrainingObserver* spectator = nullptr; ///< deprecated: use `observer`
+
+  double l1 = 0; ///< with a sparse table: the loss gets l1 · |weights|
 
   /// True if gradients lose information on their way. Local.
   [[nodiscard]] bool compresses() const noexcept { return compression != "none"; }

@@ -126,6 +126,8 @@ class Worker {
     if (share_->file) read_ahead(*share_, schedule_.entered_blocks());
     return builder_.gather(*share_, rows);
   }
+  /// The next gradient is that of `step`, though later batches have been taken.
+  void set_step(std::uint64_t step) noexcept { step_ = step; }
   /// The gradient of batch `step` at `parameters`, times the weight; returns the batch's loss. `ready` hears of the
   /// last repetition only.
   double gradient(Model<T>& model, std::span<const T> parameters, std::uint64_t step, std::span<T> gradient,

@@ -1,4 +1,4 @@
-#include "models/compact_linear.hpp"
+#include "../include/ps/detail/compact_linear.hpp"
 
 #include <algorithm>
 

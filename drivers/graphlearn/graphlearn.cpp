@@ -1,0 +1,11 @@
+// graphlearn: learn vectors or classes of a graph's vertices. Its input, output, checkpoints and recovery are pregel's.
+//
+//   mpirun -n 4 graphlearn embed --graph edges.csv --output vectors.csv
+#include "learn/algorithms.hpp"
+#include "pregel/program.hpp"
+
+int main(int argc, char** argv) {
+  return pregel::run_own_command_line(
+      argc, argv, "Learns vectors or classes of a graph's vertices; results are identical for any ranks and threads.",
+      learn::algorithms());
+}

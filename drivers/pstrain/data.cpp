@@ -1,0 +1,166 @@
+#include "data.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <sstream>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/error.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/mpi/copy_placement.hpp"
+#include "core/run/log.hpp"
+#include "core/threads/memory.hpp"
+#include "core/threads/memory_limits.hpp"
+#include "ps/consistency/strategy.hpp"
+
+namespace drivers {
+namespace {
+
+std::vector<std::string> names_of_columns(const std::string& list) {
+  std::vector<std::string> names;
+  std::istringstream items(list);
+  for (std::string name; std::getline(items, name, ',');) names.push_back(name);
+  return names;
+}
+
+ps::DataOptions source_of(const PstrainOptions& o) {
+  ps::DataOptions options;
+  options.source = o.data;
+  options.labels = labels_of(o.model_options());
+  options.columns.label = o.label;
+  options.columns.ignored = names_of_columns(o.ignore);
+  options.columns.categories = names_of_columns(o.categories);
+  options.columns.weight = o.weight;
+  options.columns.has_header = o.header == "yes";
+  if (o.first_index != "auto") options.columns.first_index = o.first_index == "0" ? 0 : 1;
+  options.features = o.features;
+  options.classes = o.classes;
+  options.pixel_max = o.pixel_max;
+  options.clamp = o.adds_noise(); // a refusal would let one row decide whether there is a model
+  options.seed = o.training.seed;
+  if (why_not_sparse(o).empty()) options.hashing = o.model == "fm" ? ps::Hashing::always : ps::Hashing::if_needed;
+  return options;
+}
+
+} // namespace
+
+ps::LabelKind labels_of(const ps::ModelOptions& model) {
+  if (model.is_regression()) return ps::LabelKind::real;
+  return model.kind == "logistic" || model.kind == "fm" ? ps::LabelKind::binary : ps::LabelKind::classes;
+}
+
+bool has_test_part(const std::string& source) {
+  return source == "digits" || source.starts_with("synthetic:");
+}
+
+std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& o) {
+  const auto ranks_here = static_cast<std::uint64_t>(core::ranks_on_this_node(comm));
+  if (o.memory_limit) return *o.memory_limit / ranks_here;
+  return std::min(core::available_bytes() / ranks_here, core::address_space_left()) / 2;
+}
+
+DataTraits look_at_first_rows(const core::Communicator& comm, const PstrainOptions& o) {
+  constexpr std::size_t kRows = 2048;
+  ps::DataOptions options = source_of(o);
+  options.max_rows = kRows;
+  options.labels = ps::LabelKind::real; // finding the classes may take all rows
+  options.unknown_labels = true;
+  const int reader = 0; // carries a worker in all roles
+  ps::Dataset<double> data;
+  try {
+    data = ps::load_dataset<double>(comm, options, std::vector<std::size_t>(comm.rank() == reader ? 1 : 0), 1);
+  } catch (const core::InputError&) { // on all ranks, and again when all rows are read
+    return {};
+  }
+  DataTraits traits{data.shape, data.columns.hashed};
+  traits.shape.classes = std::max<std::size_t>(2, o.classes);
+  if (comm.rank() == reader) {
+    const ps::Examples<double>& rows = data.shares.front();
+    const auto root_mean_square = [&](const std::vector<double>& numbers) {
+      double sum = 0;
+      for (const double x : numbers) sum += x * x;
+      return sum > 0 && std::isfinite(sum) ? std::sqrt(sum / static_cast<double>(rows.rows)) : 1;
+    };
+    traits.entries = rows.is_sparse() ? rows.keys.size() / rows.rows : rows.features;
+    traits.row_length = root_mean_square(rows.is_sparse() ? rows.values : rows.dense);
+    traits.label_size = root_mean_square(rows.labels);
+  }
+  return core::broadcast_value(comm, traits, reader);
+}
+
+template <class T>
+Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::Roles& roles) {
+  const std::vector<std::size_t> mine = roles.workers_of(comm.rank());
+  ps::DataOptions options = source_of(o);
+  options.alpha = o.alpha;
+  // Three quarters for training, an eighth each for the sample and the test.
+  const std::uint64_t eighth = std::max<std::uint64_t>(1, memory_for_rows(comm, o) / 8);
+  options.memory_limit = (o.training.coding.empty() ? 6 : 3) * eighth;
+  Data<T> data;
+  data.train = ps::load_dataset<T>(comm, options, mine, roles.workers());
+  if (!o.gradients && !o.data.starts_with("synthetic:")) data.train.inferred.emplace_back("gradients");
+  if (data.train.clamped && comm.rank() == 0)
+    core::log_warning("warning: " + o.data +
+                      ": indices above --features are dropped, and labels beyond --classes count as the last class");
+  const bool on_disk = !data.train.shares.empty() && data.train.shares.front().file;
+  data.streamed = core::all_reduce_value(comm, on_disk ? 1 : 0, core::Reduce::max) != 0;
+  data.options = options;
+  return data;
+}
+
+template <class T>
+void load_test(const core::Communicator& comm, const PstrainOptions& o, const ps::Roles& roles, Data<T>& data) {
+  const std::vector<std::size_t> mine = roles.workers_of(comm.rank());
+  ps::DataOptions options = data.options;
+  if (!o.sparse_model) options.features = data.train.shape.features; // else keys may be new
+  options.classes = data.train.shape.classes;
+  if (!data.train.columns.features.empty()) options.columns = data.train.columns;
+  options.columns.first_index = data.train.columns.first_index;
+  options.hashing = ps::Hashing::never; // unless the columns say so
+  ps::load_coded_shares(comm, options, o.training, roles, data.train);
+  options.alpha = 0;
+  options.memory_limit /= o.training.coding.empty() ? 6 : 3;
+  if (o.loss_sample > 0) {
+    ps::DataOptions sample = options;
+    sample.max_rows = o.loss_sample;
+    const std::vector<std::size_t> whole(comm.rank() == roles.monitor_rank() ? 1 : 0); // worker 0 of one
+    ps::Dataset<T> first_rows = ps::load_dataset<T>(comm, sample, whole, 1);
+    if (!first_rows.shares.empty()) data.sample = std::move(first_rows.shares.front());
+  }
+  if (o.test.empty() && !has_test_part(o.data)) return;
+  options.test_part = o.test.empty();
+  options.empty_shares = true;
+  options.clamp = false;
+  if (!o.test.empty()) options.source = o.test;
+  data.test = ps::load_dataset<T>(comm, options, mine, roles.workers());
+  if (o.model == "transformer" && data.test->shape.tokens != data.train.shape.tokens)
+    throw core::InputError(fmt::format("--test {}: not sequences of the tokens of --data", o.test));
+}
+
+template Data<float> load(const core::Communicator&, const PstrainOptions&, const ps::Roles&);
+template Data<double> load(const core::Communicator&, const PstrainOptions&, const ps::Roles&);
+template void load_test(const core::Communicator&, const PstrainOptions&, const ps::Roles&, Data<float>&);
+template void load_test(const core::Communicator&, const PstrainOptions&, const ps::Roles&, Data<double>&);
+
+std::string describe(const ps::TableColumns& columns) {
+  const auto first_of = [](const std::vector<std::string>& names) {
+    constexpr std::size_t kShown = 8;
+    return fmt::format("'{}'{}", fmt::join(std::span(names).first(std::min(names.size(), kShown)), "', '"),
+                       names.size() > kShown ? ", …" : "");
+  };
+  if (columns.features.empty()) return columns.first_index == 0 ? "indices count from 0" : "";
+  std::vector<std::string> numbers = columns.features;
+  std::erase_if(numbers, [&](const std::string& name) { return std::ranges::count(columns.categories, name) != 0; });
+  std::string text = fmt::format("label '{}'", columns.label);
+  if (!columns.classes.empty()) text += " with the classes " + first_of(columns.classes);
+  if (!columns.weight.empty()) text += fmt::format("; weight '{}'", columns.weight);
+  if (!columns.hashed) return text + "; features " + first_of(numbers);
+  if (!numbers.empty()) text += "; numbers, standardised and possibly missing: " + first_of(numbers);
+  if (!columns.categories.empty()) text += "; categories: " + first_of(columns.categories);
+  return text;
+}
+
+} // namespace drivers

@@ -1,0 +1,78 @@
+#include "defaults.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/error.hpp"
+#include "models.hpp"
+#include "ps/trainer.hpp"
+
+namespace drivers {
+namespace {
+
+/// A dense server keeps a gradient of each worker. Beyond so many numbers, all ranks share that.
+constexpr double kMostNumbersInMailboxes = 1 << 22;
+
+double dense_parameters(const PstrainOptions& o, const DataTraits& data) {
+  try {
+    return static_cast<double>(ps::make_model<float>(o.model_options(data.shape))->parameter_count());
+  } catch (const core::InputError&) { // the data is not known yet, or training will refuse it
+    return 0;
+  }
+}
+
+} // namespace
+
+std::string why_not_sparse(const PstrainOptions& o) {
+  if (o.table == "dense") return "--table is dense";
+  try {
+    ps::require_sparse_table_fits(o.training, o.model, o.l2);
+  } catch (const core::InputError& error) {
+    return error.what();
+  }
+  return "";
+}
+
+bool is_wide(const PstrainOptions& o, const DataTraits& data) {
+  constexpr std::size_t kLeastParameters = 1 << 15, kLeastFeaturesAnEntry = 128;
+  const std::size_t outputs = o.model == "softmax" ? std::max<std::size_t>(1, data.shape.classes) : 1;
+  return ps::is_linear_model(o.model) && data.shape.features >= kLeastParameters / outputs &&
+         data.shape.features / kLeastFeaturesAnEntry >= data.entries;
+}
+
+ps::Roles choose_table(PstrainOptions& o, const DataTraits& data, int ranks) {
+  o.sparse_model = why_not_sparse(o).empty() && (o.model == "fm" || data.hashed || is_wide(o, data));
+  o.training.sparse_table = o.sparse_model || o.table == "sparse";
+  o.training.update.rule = !o.rule.empty() ? o.rule : o.sparse_model ? "ftrl" : defaults_of(o.model).rule;
+  if (!o.servers.empty()) return roles_of(o, o.servers, o.workers, ranks);
+  if (o.sparse_model || std::cmp_greater_equal(o.job.least_servers, ranks)) return roles_of(o, "all", o.workers, ranks);
+  ps::Roles roles = roles_of(o, std::to_string(o.job.least_servers), o.workers, ranks);
+  // The workers stay as many, so that the result has the same bits.
+  const double in_mailboxes = dense_parameters(o, data) * static_cast<double>(roles.workers());
+  const bool is_crowded = roles.workers() > 1 && !o.federated && in_mailboxes > kMostNumbersInMailboxes;
+  return is_crowded ? roles_of(o, "all", roles.workers(), ranks) : roles;
+}
+
+void choose_steps(PstrainOptions& o, const DataTraits& data, std::size_t workers) {
+  constexpr std::size_t kUpdatesAnEpoch = 400, kLeastBatch = 8, kMostBatch = 1024;
+  constexpr double kRowsToSee = 100'000, kMostEpochs = 10;
+  ModelDefaults usual = defaults_of(o.model);
+  if (o.sparse_model && o.training.update.rule != "sgd") {
+    // An adaptive rule moves each weight by up to the rate, so the rate follows the scale of rows and targets.
+    const double rate = (o.model_options().is_regression() ? data.label_size : 1) / (2 * data.row_length);
+    usual.learning_rate = std::stod(fmt::format("{:.2g}", rate));
+    usual.batch = std::bit_floor(std::clamp(data.shape.rows / workers / kUpdatesAnEpoch, kLeastBatch, kMostBatch));
+    // Rare features are learnt by heart after a few passes.
+    usual.epochs = std::min(kMostEpochs, std::ceil(kRowsToSee / static_cast<double>(data.shape.rows)));
+  }
+  o.training.batch = o.batch.value_or(usual.batch);
+  o.training.update.learning_rate = o.learning_rate.value_or(usual.learning_rate);
+  o.training.gradients = o.gradients.value_or(
+      ps::gradients_for(o.epochs.value_or(usual.epochs), data.shape.rows, workers, o.training.batch));
+}
+
+} // namespace drivers

@@ -1,0 +1,33 @@
+// The defaults that depend on the data: table, servers, optimizer, batch, rate and epochs. All functions are local, and
+// give the same on all ranks.
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "options.hpp"
+#include "ps/data/dataset.hpp"
+
+namespace drivers {
+
+/// What the defaults depend on.
+struct DataTraits {
+  ps::DataShape shape{}; ///< without features: nothing is known
+  bool hashed = false;
+  std::size_t entries = 0;               ///< of a row, on average
+  double row_length = 1, label_size = 1; ///< root mean squares
+};
+
+/// Why these options cannot have a sparse table; empty if they can.
+[[nodiscard]] std::string why_not_sparse(const PstrainOptions& options);
+
+/// Whether a linear model on these rows has many parameters, of which a batch touches few.
+[[nodiscard]] bool is_wide(const PstrainOptions& options, const DataTraits& data);
+
+/// Chooses table and optimizer, and returns the roles on so many ranks. May be called again. InputError.
+[[nodiscard]] ps::Roles choose_table(PstrainOptions& options, const DataTraits& data, int ranks);
+
+/// After that, chooses batch, rate and gradients.
+void choose_steps(PstrainOptions& options, const DataTraits& data, std::size_t workers);
+
+} // namespace drivers

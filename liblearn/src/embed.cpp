@@ -1,0 +1,318 @@
+// DeepWalk (Perozzi, Al-Rfou, Skiena, KDD 2014) and node2vec: walks stream into skip-gram on a sparse table.
+//
+// Each pass starts one walk at every vertex, and a hash deals these walks into blocks. In a round, several blocks pull their
+// rows, learn on their copies, and push what has changed; a vertex's owner is its server, and applies the mean of the
+// changes. A superstep makes the walks of some rounds, learns from them and drops them. The sizes of blocks and rounds
+// follow from the number of vertices alone, so the vectors do not depend on ranks, threads or failures.
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <numeric>
+#include <optional>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "core/error.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/run/status.hpp"
+#include "learn/algorithms.hpp"
+#include "pregel/part/part_program.hpp"
+#include "ps/table/sparse_table.hpp"
+#include "skip_gram.hpp"
+#include "walks.hpp"
+
+namespace learn {
+namespace {
+
+using pregel::GlobalId;
+
+struct EmbedPlan {
+  EmbedPlan(const pregel::AlgorithmOptions& options, std::uint64_t vertices) {
+    constexpr std::uint64_t kBlockTokens = 4096, kLeastBlocksAStep = 128;
+    const auto whole = [&](const char* name, std::size_t usual) {
+      return static_cast<std::size_t>(options.number(name, static_cast<double>(usual)));
+    };
+    dimensions = whole("dimensions", options.start_rows.width != 0 ? options.start_rows.width : 128);
+    length = whole("walk-length", 80);
+    context = whole("context", 10);
+    rate = options.number("learning-rate", 0.025);
+    const std::uint64_t walks_a_block = std::max<std::uint64_t>(1, kBlockTokens / length);
+    blocks_a_pass = std::max<std::uint64_t>(1, (vertices + walks_a_block - 1) / walks_a_block);
+    blocks = blocks_a_pass * whole("walks", 10);
+    // Blocks of a round that share a vertex learn less from it, and servers hold all their changes at once.
+    blocks_a_round = std::bit_floor(std::max(std::clamp<std::uint64_t>(vertices / 2048, 1, 64), vertices / 16384));
+    blocks_a_step = std::max(blocks_a_round, kLeastBlocksAStep);
+  }
+  [[nodiscard]] std::uint64_t steps() const noexcept { return (blocks + blocks_a_step - 1) / blocks_a_step; }
+  [[nodiscard]] std::size_t width() const noexcept {
+    return 2 * ((dimensions + SkipGramBlock::kLanes - 1) / SkipGramBlock::kLanes * SkipGramBlock::kLanes);
+  }
+
+  std::size_t dimensions, length, context;
+  double rate;
+  std::uint64_t blocks_a_pass, blocks, blocks_a_round, blocks_a_step;
+};
+
+class EmbedProgram final : public pregel::PartProgram {
+ public:
+  EmbedProgram(const pregel::DistributedGraph& graph, const pregel::AlgorithmOptions& options, std::uint64_t seed)
+      : plan(options, graph.vertex_count), graph_(graph), options_(options), seed_(seed) {}
+
+  /// Rounded to six decimals, so that text is short. Throws if training has diverged. Local.
+  [[nodiscard]] pregel::ResultTable vectors() const {
+    pregel::ResultTable result{.ids = pregel::ids_ascending(graph_), .columns = {}, .has_vectors = true};
+    std::vector<std::vector<double>> columns(plan.dimensions, std::vector<double>(result.ids.size()));
+    std::vector<float> row(plan.width());
+    for (std::size_t i = 0; i < result.ids.size(); ++i) {
+      const std::uint64_t key = number(result.ids[i]);
+      table_->read({&key, 1}, row, true);
+      for (std::size_t c = 0; c < columns.size(); ++c) {
+        if (!(std::abs(row[c]) < 1e6)) throw core::Error("the vectors have diverged; try a smaller learning rate");
+        columns[c][i] = std::round(row[c] * 1e6) / 1e6;
+      }
+    }
+    for (std::size_t c = 0; c < columns.size(); ++c)
+      result.columns.push_back({fmt::format("x{}", c + 1), std::move(columns[c])});
+    return result;
+  }
+
+  const EmbedPlan plan;
+
+ private:
+  struct BlockStart {
+    std::uint64_t block;
+    WalkStart start;
+  };
+
+  void step(pregel::GraphPart& part) override {
+    if (part.superstep() == 0) {
+      prepare(part);
+      take_earlier_vectors(part);
+    }
+    const std::uint64_t first = part.superstep() * plan.blocks_a_step;
+    const std::uint64_t end = std::min(plan.blocks, first + plan.blocks_a_step);
+    const std::vector<BlockStart> dealt = deal_starts(part, first, end);
+    std::vector<WalkStart> starts;
+    for (const BlockStart& walk : dealt) starts.push_back(walk.start);
+    const std::vector<GlobalId> walks = walker_->walk(part, starts);
+
+    std::vector<std::uint64_t> pairs(blocks_.size());
+    for (std::uint64_t round_first = first; round_first < end; round_first += plan.blocks_a_round) {
+      part.for_blocks(blocks_.size(), 1, [&](int, std::size_t i, std::size_t) {
+        const auto mine = std::ranges::equal_range(dealt, round_first + worker_of(i), {}, &BlockStart::block);
+        const auto before = static_cast<std::size_t>(mine.begin() - dealt.begin());
+        blocks_[i].take(std::span(walks).subspan(before * plan.length, mine.size() * plan.length), plan.length,
+                        plan.width());
+      });
+      on_table(part, [&](std::size_t i) {
+        return table_->start_pull(blocks_[i].keys(), blocks_[i].rows, {true, rounds_});
+      });
+      const double left = 1 - static_cast<double>(round_first) / static_cast<double>(plan.blocks);
+      part.for_blocks(blocks_.size(), 1, [&](int thread, std::size_t i, std::size_t) {
+        pairs[i] += blocks_[i].train(plan.context, static_cast<float>(plan.rate * left),
+                                     core::CounterRandom(seed_, round_first + worker_of(i), 1),
+                                     scratch_[static_cast<std::size_t>(thread)]);
+      });
+      on_table(part, [&](std::size_t i) {
+        return table_->start_push(blocks_[i].keys(), blocks_[i].rows, worker_of(i), rounds_);
+      });
+      ++rounds_;
+    }
+    part.count(starts.size(), std::reduce(pairs.begin(), pairs.end()));
+    end == plan.blocks ? part.halt() : part.stay_active();
+  }
+
+  /// The place in a round of this rank's block `i`.
+  [[nodiscard]] std::size_t worker_of(std::size_t i) const noexcept {
+    return i * static_cast<std::size_t>(graph_.comm->size()) + static_cast<std::size_t>(graph_.comm->rank());
+  }
+
+  /// Starts a call for each block, and serves until those of all ranks are done.
+  template <class Start>
+  void on_table(pregel::GraphPart& part, const Start& start) {
+    part.together([&] {
+      std::vector<ps::SparseTable<float>::Ticket> tickets;
+      for (std::size_t i = 0; i < blocks_.size(); ++i) tickets.push_back(start(i));
+      for (const auto ticket : tickets) table_->wait(ticket);
+      table_->barrier();
+    });
+  }
+
+  void prepare(pregel::GraphPart& part) {
+    walker_ = std::make_unique<Walker>(part, plan.length, options_.walk_p, options_.walk_q);
+    std::vector<int> servers(static_cast<std::size_t>(graph_.comm->size()));
+    std::iota(servers.begin(), servers.end(), 0);
+    const ps::SparseTableOptions table{
+        .width = plan.width(),
+        .update = {.learning_rate = 1},
+        .shard_of = [this](std::uint64_t key) { return static_cast<std::size_t>(graph_.owner(GlobalId{key})); },
+        .start = {1 / static_cast<double>(plan.dimensions), seed_, 0, plan.dimensions},
+        .workers = plan.blocks_a_round,
+        .synchronous = true,
+        .averages_by_key = true};
+    part.together([&] { table_ = std::make_unique<ps::SparseTable<float>>(*graph_.comm, servers, table); });
+    while (worker_of(blocks_.size()) < plan.blocks_a_round) blocks_.emplace_back();
+    scratch_.resize(static_cast<std::size_t>(part.team().size()));
+  }
+
+  void take_earlier_vectors(pregel::GraphPart& part) {
+    const pregel::ValueRows& earlier = options_.start_rows;
+    if (earlier.width == 0) return;
+    if (earlier.width != plan.dimensions)
+      throw core::InputError(
+          fmt::format("the earlier vectors have {} dimensions, not {}", earlier.width, plan.dimensions));
+    std::vector<std::size_t> order(earlier.ids.size()), counts(static_cast<std::size_t>(graph_.comm->size()));
+    std::iota(order.begin(), order.end(), 0);
+    std::ranges::sort(order, {}, [&](std::size_t i) { return graph_.owner(earlier.ids[i]); });
+    ps::SparseContent<float> sent, mine;
+    for (const std::size_t i : order) {
+      ++counts[static_cast<std::size_t>(graph_.owner(earlier.ids[i]))];
+      sent.keys.push_back(number(earlier.ids[i]));
+      for (const double value : earlier.row(i)) sent.values.push_back(static_cast<float>(value));
+      sent.values.resize(sent.keys.size() * plan.width());
+    }
+    (void)part.exchange(sent.keys, counts, mine.keys);
+    for (std::size_t& count : counts) count *= plan.width();
+    (void)part.exchange(sent.values, counts, mine.values);
+    mine.steps.resize(mine.keys.size());
+    table_->restore(mine);
+  }
+
+  /// The walks of those blocks in [first, end) that this rank learns from, in a fixed order.
+  std::vector<BlockStart> deal_starts(pregel::GraphPart& part, std::uint64_t first, std::uint64_t end) {
+    const auto ranks = static_cast<std::size_t>(graph_.comm->size());
+    const auto rank_of = [&](const BlockStart& walk) { return walk.block % plan.blocks_a_round % ranks; };
+    std::vector<BlockStart> leaving, arrived;
+    for (std::uint64_t pass = first / plan.blocks_a_pass; pass * plan.blocks_a_pass < end; ++pass) {
+      if (pass_ != pass) order_starts(pass);
+      leaving.insert(leaving.end(), std::ranges::lower_bound(starts_, first, {}, &BlockStart::block),
+                     std::ranges::lower_bound(starts_, end, {}, &BlockStart::block));
+    }
+    std::ranges::sort(leaving, {}, rank_of);
+    std::vector<std::size_t> counts(ranks);
+    for (const BlockStart& walk : leaving) ++counts[rank_of(walk)];
+    (void)part.exchange(leaving, counts, arrived);
+    std::ranges::sort(arrived, {},
+                      [](const BlockStart& w) { return std::tuple(w.block, w.start.seed, w.start.vertex); });
+    return arrived;
+  }
+
+  void order_starts(std::uint64_t pass) {
+    starts_.clear();
+    for (const GlobalId vertex : std::span(graph_.slot_ids).first(graph_.local_count)) {
+      core::CounterRandom random(seed_, number(vertex), 2 + pass);
+      starts_.push_back({pass * plan.blocks_a_pass + random.below(plan.blocks_a_pass), {vertex, random.next()}});
+    }
+    std::ranges::sort(starts_, {}, &BlockStart::block);
+    pass_ = pass;
+  }
+
+  [[nodiscard]] core::checkpoint::Part save() override {
+    const std::vector<GlobalId> ids = pregel::ids_ascending(graph_);
+    core::checkpoint::Column rows{
+        "row", core::checkpoint::element_type<float>(), true, {}, std::vector<std::uint64_t>(ids.size(), plan.width())};
+    rows.data.resize(ids.size() * plan.width() * sizeof(float));
+    std::vector<std::uint64_t> keys(ids.size());
+    std::ranges::transform(ids, keys.begin(), [](GlobalId id) { return number(id); });
+    table_->read(keys, {reinterpret_cast<float*>(rows.data.data()), ids.size() * plan.width()}, true);
+    core::checkpoint::Part part;
+    part.emplace_back("vertices", ids.size()).add<GlobalId>("id", ids);
+    part.back().add_column(std::move(rows));
+    return part;
+  }
+
+  void restore(pregel::GraphPart& part, const core::checkpoint::Part& tables) override {
+    prepare(part);
+    const core::checkpoint::Table& vertices = core::checkpoint::require_table(tables, "vertices");
+    if (vertices.rows() == 0) return;
+    const std::span<const float> rows = vertices.column<float>("row");
+    ps::SparseContent<float> content{{}, {rows.begin(), rows.end()}, std::vector<std::uint64_t>(vertices.rows()), {}};
+    for (const GlobalId id : vertices.column<GlobalId>("id")) content.keys.push_back(number(id));
+    table_->restore(content);
+  }
+
+  const pregel::DistributedGraph& graph_;
+  const pregel::AlgorithmOptions& options_;
+  std::uint64_t seed_;
+  std::unique_ptr<Walker> walker_;
+  std::optional<std::uint64_t> pass_;
+  std::vector<BlockStart> starts_;          // of that pass at this rank's vertices, by block
+  std::vector<SkipGramBlock> blocks_;       // this rank's of a round
+  std::vector<std::vector<float>> scratch_; // by thread
+  std::uint64_t rounds_ = 0;                // that the table has seen
+  std::unique_ptr<ps::SparseTable<float>> table_;
+};
+
+} // namespace
+
+pregel::Algorithm embed_algorithm() {
+  using Type = pregel::Parameter::Type;
+  pregel::Algorithm entry{
+      .name = "embed",
+      .summary = "a vector for each vertex, learnt from random walks (DeepWalk, node2vec)",
+      .variants = {"standard", "directed"},
+      .options = {"values", "seed"},
+      .reads_weights = true,
+      .reads_rows = true,
+      .by_part = {"standard", "directed"},
+      .parameters = {{.name = "dimensions",
+                      .member = {},
+                      .help = "length of a vector (default: 128)",
+                      .least = 2,
+                      .most = 4096,
+                      .type = Type::whole},
+                     {.name = "walks",
+                      .member = {},
+                      .help = "walks from each vertex (default: 10)",
+                      .least = 1,
+                      .most = 1e6,
+                      .type = Type::whole},
+                     {.name = "walk-length",
+                      .member = {},
+                      .help = "vertices in a walk (default: 80)",
+                      .least = 2,
+                      .most = 4096,
+                      .type = Type::whole},
+                     {.name = "context",
+                      .member = {},
+                      .help = "most steps between two vertices that count as near (default: 10)",
+                      .least = 1,
+                      .most = 4096,
+                      .type = Type::whole},
+                     {"p", &pregel::AlgorithmOptions::walk_p,
+                      "node2vec return parameter, above 1 to step back less often (default: 1)", 1e-6, 1e6},
+                     {"q", &pregel::AlgorithmOptions::walk_q,
+                      "node2vec in-out parameter, above 1 to stay near the previous vertex (default: 1)", 1e-6, 1e6},
+                     {"learning-rate", {}, "first step size, which falls to 0 (default: 0.025)", 1e-9, 10}},
+      .variant_help = "standard ignores the direction of edges, directed follows it",
+      .lacks = {"trace-vertices", "relay-exchange"},
+      .bytes_a_vertex =
+          [](const pregel::AlgorithmOptions& all) {
+            return 12 * static_cast<std::uint64_t>(EmbedPlan(all, 0).width());
+          },
+      .reads_earlier_rows = true,
+      .example = "--output vectors.csv"};
+  entry.needs = [](const pregel::AlgorithmOptions& options) {
+    const bool directed = options.variant == "directed";
+    return pregel::GraphNeeds{.path = directed ? pregel::MessagePath::along_edges : pregel::MessagePath::both_ways,
+                              .weights = true,
+                              .push = false,
+                              .out_edges = directed};
+  };
+  entry.run = [](const pregel::DistributedGraph& graph, core::ThreadTeam& team, const pregel::AlgorithmOptions& options,
+                 const pregel::RunOptions& run_options) {
+    constexpr double kMostBias = 256; // a step may take so many trials on average
+    const auto [least, most] = std::minmax({1.0, options.walk_p, options.walk_q});
+    if (most > kMostBias * least)
+      throw core::InputError(fmt::format("embed: 1, p and q may differ by a factor of at most {}", kMostBias));
+    EmbedProgram program(graph, options, run_options.seed);
+    core::begin_status("embed", {.steps = program.plan.steps()});
+    pregel::AlgorithmRun run{pregel::run_part_program(program, graph, team, run_options), {}};
+    run.result = core::agree(*graph.comm, [&] { return program.vectors(); });
+    return run;
+  };
+  return entry;
+}
+
+} // namespace learn

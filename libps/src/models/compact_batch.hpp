@@ -1,0 +1,66 @@
+// A batch as a SparseModel takes it (ps/models/sparse_model.hpp), with the keys whose rows it needs.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "data/key_numbering.hpp"
+#include "ps/data/examples.hpp"
+#include "ps/models/sparse_model.hpp"
+
+namespace ps {
+
+/// All functions are local.
+template <class T>
+class CompactBatch {
+ public:
+  /// Copies the rows, dense or sparse, and makes room for `width` parameters a key.
+  void take(const Batch<T>& batch, std::size_t width) {
+    rows_.rows = batch.rows;
+    rows_.labels.assign(batch.labels.begin(), batch.labels.end());
+    rows_.weights.assign(batch.weights.begin(), batch.weights.end());
+    batch.is_sparse() ? take_sparse(batch) : take_dense(batch);
+    rows_.features = numbering_.keys().size();
+    (void)numbering_.number_of(kBiasKey);
+    parameters.resize(keys().size() * width);
+  }
+
+  [[nodiscard]] Batch<T> rows() const noexcept { return rows_.view(); }
+  /// In the order in which they occur, then that of the bias.
+  [[nodiscard]] std::span<const std::uint64_t> keys() const noexcept { return numbering_.keys(); }
+
+  std::vector<T> parameters; ///< the rows of keys()
+
+ private:
+  void take_sparse(const Batch<T>& batch) {
+    const std::size_t first = batch.row_begin.front(), entries = batch.row_begin[batch.rows] - first;
+    rows_.row_begin.resize(batch.rows + 1);
+    for (std::size_t r = 0; r <= batch.rows; ++r) rows_.row_begin[r] = batch.row_begin[r] - first;
+    rows_.values.assign(batch.values.data() + first, batch.values.data() + first + entries);
+    rows_.keys.resize(entries);
+    numbering_.reset(entries + 1);
+    numbering_.number(batch.keys.subspan(first, entries), rows_.keys.data());
+  }
+
+  void take_dense(const Batch<T>& batch) {
+    rows_.row_begin.assign(1, 0);
+    rows_.keys.clear();
+    rows_.values.clear();
+    numbering_.reset(batch.features + 1);
+    for (std::size_t r = 0; r < batch.rows; ++r) {
+      for (std::size_t c = 0; c < batch.features; ++c) {
+        if (batch.dense[r * batch.features + c] == 0) continue;
+        rows_.keys.push_back(numbering_.number_of(c));
+        rows_.values.push_back(batch.dense[r * batch.features + c]);
+      }
+      rows_.row_begin.push_back(rows_.keys.size());
+    }
+  }
+
+  Examples<T> rows_;
+  KeyNumbering numbering_;
+};
+
+} // namespace ps

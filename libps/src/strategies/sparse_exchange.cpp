@@ -1,0 +1,263 @@
+// Training with the parameters in a sparse table (table/sparse_table.hpp): a worker pulls and pushes the rows that its
+// batch touches, and holds no others.
+//
+// A worker asks for the rows of its next batch as early as its consistency allows:
+//
+//   async, ssp with room below its bound   before it computes, so they travel meanwhile and lack its own push
+//   sync, or the only worker               right behind its push; servers answer as soon as they have applied the round
+//   ssp at its bound                       when it may begin the round
+//
+// The rows that a batch does not have get a gradient of zero in a dense table. That must mean that they stay where they
+// are, so rules with momentum or a decay are refused. Without a penalty, dense and sparse tables then give the same bits.
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/error.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/mpi/fault_tolerance.hpp"
+#include "core/run/option_name.hpp"
+#include "models/compact_batch.hpp"
+#include "ps/training/trained_model.hpp"
+#include "strategies/async.hpp"
+#include "training/state_tables.hpp"
+
+namespace ps {
+namespace {
+
+/// The sparse form of a dense linear model; null if the site's model is sparse itself.
+template <class T>
+std::unique_ptr<SparseModel<T>> sparse_form_of(const TrainingSite<T>& site) {
+  if (dynamic_cast<SparseModel<T>*>(&site.model) != nullptr) return nullptr;
+  const std::size_t outputs = site.model.outputs();
+  return make_sparse_model<T>({site.model.kind(), {.features = 1, .classes = outputs == 1 ? 0 : outputs}});
+}
+
+template <class T>
+SparseTableOptions table_options(const TrainingSite<T>& site, const SparseModel<T>& model, bool synchronous) {
+  const TrainingOptions& options = site.options;
+  SparseTableOptions table{.width = model.width(),
+                           .update = options.update,
+                           .hashed = true,
+                           .start = {model.start_scale(), options.seed, model.outputs()},
+                           .l1 = options.l1,
+                           .l2 = site.model.l2(),
+                           .unpenalised_key = kBiasKey,
+                           .workers = site.roles.workers(),
+                           .synchronous = synchronous,
+                           .keeps_last_round = options.replicas > 0 || core::survives_failures(),
+                           .replicas = options.replicas};
+  // FTRL's beta is 1 for the gradients of single rows, and ours are means.
+  if (options.update.rule == "ftrl")
+    table.update.epsilon = 1 / static_cast<double>(options.batch * (synchronous ? table.workers : 1));
+  return table;
+}
+
+template <class T>
+class SparseExchange final : public Exchange<T> {
+ public:
+  SparseExchange(const TrainingSite<T>& site, Consistency consistency)
+      : site_(site),
+        consistency_(consistency),
+        own_model_(sparse_form_of(site)),
+        model_(own_model_ ? *own_model_ : dynamic_cast<SparseModel<T>&>(site.model)),
+        table_(site.comm, site.roles.servers(), table_options(site, model_, is_synchronous())) {
+    table_.while_waiting(core::progress); // the clocks are in windows
+  }
+
+  void prepare(Runner<T>& /*runner*/) override { workers_.emplace_back(); }
+
+  [[nodiscard]] bool may_begin(const Runner<T>& runner) override {
+    return table_.is_done(fetch(runner, runner.round).pull);
+  }
+
+  void begin(Runner<T>& runner) override {
+    runner.version_read = fetch(runner, runner.round).version;
+    if (!reads_own_pushes() && consistency_.allows_lead(runner.lead + 1)) fetch_next(runner);
+  }
+
+  /// A round is one gradient.
+  void compute(Runner<T>& runner, Model<T>& /*model*/, std::uint64_t step, const GradientReady& serving) override {
+    const CompactBatch<T>& batch = fetch(runner, runner.round).batch;
+    std::vector<T>& gradient = workers_[runner.place].gradient;
+    gradient.resize(batch.parameters.size());
+    runner.worker->set_step(step);
+    (void)runner.worker->gradient(model_, batch.parameters, batch.rows(), gradient, serving);
+  }
+
+  void deliver(Runner<T>& runner, RunStatus& /*status*/) override {
+    InFlight& worker = workers_[runner.place];
+    const std::span<const std::uint64_t> keys = fetch(runner, runner.round).batch.keys();
+    worker.push = table_.start_push(keys, worker.gradient, runner.worker->number(), runner.round);
+    ++site_.measured.messages;
+    site_.measured.bytes_pushed += keys.size_bytes() + worker.gradient.size() * sizeof(T);
+    if (reads_own_pushes()) fetch_next(runner, 1);
+  }
+
+  [[nodiscard]] bool is_delivered(const Runner<T>& runner) override {
+    if (!table_.is_done(workers_[runner.place].push)) return false;
+    if (!is_synchronous()) status_->count_update_from(runner.version_read);
+    return true;
+  }
+
+  bool serve(RunStatus& status) override {
+    status_ = &status;
+    core::progress();
+    bool moved = table_.serve() > 0;
+    const SparseShard shard = table_.shard();
+    site_.measured.bytes_replicated += shard.bytes_replicated - std::exchange(replicated_, shard.bytes_replicated);
+    for (; is_synchronous() && status.made_here() < shard.updates; moved = true) {
+      if (site_.is_first_server()) site_.measured.version_staleness.add(0, site_.roles.workers());
+      (void)status.count_update();
+    }
+    return moved;
+  }
+  /// A worker waits for each answer, so a server must not sleep as long as one that is not asked.
+  [[nodiscard]] std::chrono::microseconds longest_pause() const override { return std::chrono::microseconds{100}; }
+  void meet(const core::Communicator& /*comm*/) override { table_.barrier(); }
+
+  [[nodiscard]] SparseTable<T>* sparse_table() noexcept override { return &table_; }
+  [[nodiscard]] std::optional<Evaluation> evaluate(const Examples<T>& rows) override {
+    return TrainedModel<T>(model_, table_).evaluate(rows);
+  }
+  void read_for_monitor(std::span<T> /*parameters*/) override {} // evaluate() needs none
+
+  /// Of a dense model: servers send all ranks what they have, and all else is still zero.
+  void read_parameters(std::span<T> parameters) override {
+    if (!own_model_) return;
+    const auto keys = core::all_gather_varying<std::uint64_t>(site_.comm, table_.keys());
+    const auto values = core::all_gather_varying<T>(site_.comm, table_.values());
+    const std::size_t width = model_.width(), bias = parameters.size() / width - 1;
+    std::ranges::fill(parameters, T{0});
+    for (std::size_t i = 0; i < keys.size(); ++i)
+      std::copy_n(&values[i * width], width, &parameters[std::min<std::uint64_t>(keys[i], bias) * width]);
+  }
+
+  [[nodiscard]] core::checkpoint::Part save() override {
+    core::checkpoint::Part part;
+    if (site_.is_server()) part.push_back(table_.save());
+    return part;
+  }
+  [[nodiscard]] std::optional<std::uint64_t> rule_steps() const override { return std::nullopt; } // of each key
+
+  void restore(std::span<const core::checkpoint::Part> parts, std::uint64_t /*rule_steps*/,
+               std::span<const std::uint64_t> rounds) override {
+    // Before version 3 of the state, the bias had the key behind the last feature, which no feature has now either.
+    const auto current = [old_bias = site_.data.shape.features, is_hashed = site_.data.columns.hashed](
+                             std::uint64_t key) { return key == old_bias && !is_hashed ? kBiasKey : key; };
+    table_.set_rounds(rounds);
+    for (std::size_t copy = 0; copy < table_.holders_of(kBiasKey).size(); ++copy) {
+      SparseContent<T> mine =
+          take_keys<T>(site_.comm, parts, [&](std::uint64_t key) { return table_.holders_of(current(key))[copy]; });
+      std::ranges::transform(mine.keys, mine.keys.begin(), current);
+      core::agree(site_.comm, [&] {
+        if (!mine.keys.empty()) table_.restore(mine);
+      });
+    }
+  }
+
+  [[nodiscard]] SurvivingState surviving_state() override {
+    SurvivingState state{.usable = true, .shard_count = site_.roles.servers().size()};
+    for (SparseCopy& copy : table_.copies()) {
+      state.shards.push_back({.index = copy.shard,
+                              .version = copy.updates,
+                              .rounds = std::move(copy.rounds),
+                              .make_table = std::move(copy.table)});
+    }
+    return state;
+  }
+
+ private:
+  using Ticket = typename SparseTable<T>::Ticket;
+
+  /// The batch of a round, and the pull of its rows.
+  struct Fetched {
+    std::optional<std::uint64_t> round;
+    CompactBatch<T> batch;
+    Ticket pull = Ticket::none;
+    std::int64_t version = 0; // updates that are at least in the rows
+  };
+  struct InFlight {
+    std::array<Fetched, 2> fetched; // of an even and of an odd round
+    std::vector<T> gradient;
+    Ticket push = Ticket::none;
+  };
+
+  [[nodiscard]] bool is_synchronous() const noexcept { return consistency_.has_common_updates(); }
+  [[nodiscard]] bool reads_own_pushes() const noexcept { return is_synchronous() || site_.roles.workers() == 1; }
+
+  /// Starts the pull, unless that has been done. `uncounted`: updates that precede it, and are not in the version yet.
+  Fetched& fetch(const Runner<T>& runner, std::uint64_t round, std::int64_t uncounted = 0) {
+    Fetched& fetched = workers_[runner.place].fetched[round % 2];
+    if (fetched.round == round) return fetched;
+    table_.wait(fetched.pull); // of a round that an evicted worker has skipped
+    fetched.round = round;
+    fetched.batch.take(runner.worker->batch(round), model_.width());
+    if (!is_synchronous()) fetched.version = status_->read().version + uncounted;
+    fetched.pull = table_.start_pull(fetched.batch.keys(), fetched.batch.parameters, {true, round});
+    ++site_.measured.messages;
+    site_.measured.bytes_pushed += fetched.batch.keys().size_bytes();
+    site_.measured.bytes_pulled += fetched.batch.parameters.size() * sizeof(T);
+    return fetched;
+  }
+
+  void fetch_next(const Runner<T>& runner, std::int64_t uncounted = 0) {
+    if (runner.round + 1 < site_.options.gradients) (void)fetch(runner, runner.round + 1, uncounted);
+  }
+
+  TrainingSite<T> site_;
+  Consistency consistency_;
+  std::unique_ptr<SparseModel<T>> own_model_;
+  SparseModel<T>& model_;
+  std::deque<InFlight> workers_; // of this rank
+  RunStatus* status_ = nullptr;  // from the first serve() on, with which the loop begins
+  std::uint64_t replicated_ = 0;
+  SparseTable<T> table_;
+};
+
+} // namespace
+
+template <class T>
+std::unique_ptr<Exchange<T>> make_sparse_exchange(const TrainingSite<T>& site, Consistency consistency) {
+  return std::make_unique<SparseExchange<T>>(site, consistency);
+}
+
+template std::unique_ptr<Exchange<float>> make_sparse_exchange(const TrainingSite<float>&, Consistency);
+template std::unique_ptr<Exchange<double>> make_sparse_exchange(const TrainingSite<double>&, Consistency);
+
+void require_sparse_table_fits(const TrainingOptions& options, std::string_view model, double /*l2*/) {
+  const std::string_view rule = options.update.rule;
+  const std::string table = core::option_name("table");
+  if (!find_strategy(options.strategy).reads("table"))
+    throw core::InputError(fmt::format("{} sparse does not go with {} {}; it is for {}", table,
+                                       core::option_name("strategy"), options.strategy,
+                                       fmt::join(strategies_that_read("table"), ", ")));
+  if (!has_sparse_form(model))
+    throw core::InputError(
+        fmt::format("{} sparse does not go with {}; it is for ridge, logistic, softmax, fm", table, model));
+  if (rule != "sgd" && rule != "adagrad" && rule != "ftrl")
+    throw core::InputError(fmt::format(
+        "{} sparse does not go with {} {}, which moves weights without a gradient too; it is for sgd, adagrad, ftrl",
+        table, core::option_name("optimizer"), rule));
+  const VerifyOptions& verify = options.verify;
+  const std::pair<const char*, bool> dense_only[] = {
+      {"backup", options.backups > 0},
+      {"coding", !options.coding.empty()},
+      {"evict", options.evict_after > 0 && find_strategy(options.strategy).reads("backup")},
+      {"compress", options.compresses()},
+      {"verify", verify.checksum || verify.norm || verify.recompute_every > 0},
+      {"inject", !options.flips.empty()}};
+  for (const auto& [option, is_asked] : dense_only)
+    if (is_asked)
+      throw core::InputError(fmt::format("{} does not go with {} sparse", core::option_name(option), table));
+  if (options.racy)
+    throw core::InputError(fmt::format("{} does not go with {} sparse, whose servers answer each request",
+                                       core::option_name("racy"), table));
+}
+
+} // namespace ps

@@ -1,0 +1,38 @@
+// What the files of dense and of sparse models share. All functions are local.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/files/checksum.hpp"
+#include "core/files/hdf5.hpp"
+#include "ps/training/model_file.hpp"
+
+namespace ps {
+
+/// Of the user block.
+inline constexpr std::size_t kHeadBytes = 512;
+
+/// Consecutive bytes of a file.
+struct FilePiece {
+  std::uint64_t offset = 0, bytes = 0;
+  core::checkpoint::Checksum checksum{};
+
+  void add(std::span<const std::byte> more) noexcept {
+    bytes += more.size();
+    checksum.add(more);
+  }
+};
+
+/// The user block of a file whose other bytes are these pieces, in any order.
+[[nodiscard]] std::string head_of(std::vector<FilePiece> pieces);
+
+/// Writes all but the parameters.
+void describe_model(const core::hdf5::File& file, const StoredModel& model,
+                    const std::map<std::string, std::string>& notes);
+
+} // namespace ps

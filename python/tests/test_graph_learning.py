@@ -1,0 +1,39 @@
+"""embed() and classify() on Zachary's karate club."""
+
+import numpy as np
+import pytest
+
+import superstep
+
+nx, pd = pytest.importorskip("networkx"), pytest.importorskip("pandas")
+CLUB = nx.karate_club_graph()
+SIDES = [CLUB.nodes[v]["club"] for v in CLUB]
+
+
+def club():
+    return superstep.Graph.from_arrays(*np.array(CLUB.edges).T, directed=False)
+
+
+def test_vectors_and_a_warm_start():
+    result = club().embed(dimensions=6, walks=50)
+    vectors = result["vector"] / np.linalg.norm(result["vector"], axis=1, keepdims=True)
+    assert vectors.shape == (34, 6)
+    assert np.mean((vectors @ vectors[0] > vectors @ vectors[33]) == (np.array(SIDES) == SIDES[0])) > 0.9
+    earlier = result.to_pandas().rename(index={5: 99})
+    again = club().embed(values=earlier, walks=1, learning_rate=1e-9)["vector"]
+    assert np.delete(again, 5, 0) == pytest.approx(np.delete(result["vector"], 5, 0), abs=2e-6)
+
+
+def test_classes_from_a_frame_and_from_a_file(tmp_path):
+    frame = pd.DataFrame(np.eye(34)).assign(side=SIDES, split=["train", *["test"] * 32, "train"])
+    result = club().classify(vertices=frame, label="side")
+    assert result.report["test_accuracy"] > 0.9
+    assert np.mean(result["predicted"][1:33] == np.array(SIDES[1:33])) == result.report["test_accuracy"]
+    frame.to_csv(tmp_path / "vertices.csv", index_label="id")
+    np.savetxt(tmp_path / "edges.txt", CLUB.edges, "%d")
+    graph = superstep.Graph.read(tmp_path / "edges.txt", vertices=tmp_path / "vertices.csv", directed=False)
+    assert graph.classify(label="side").to_dict() == result.to_dict()
+    with pytest.raises(superstep.InputError, match="no column 'label'"):
+        club().classify(vertices=frame)
+    with pytest.raises(superstep.InputError, match="needs a table of vertices"):
+        club().classify()

@@ -1,0 +1,1 @@
+superstep_cli_test(NAME graphlearn SCRIPT graphlearn_test.py TIMEOUT 180 LABELS ps)

@@ -1,0 +1,108 @@
+"""graphlearn on planted communities, and on Cora where that is present."""
+
+import math
+import random
+import statistics
+
+from superstep_cli import ULFM, CliTest, has_ulfm, main, read_csv, read_json, real_data
+
+GROUPS = ("ash", "birch", "cedar")
+SIZE = 150
+
+
+def cosine(a, b):
+    return sum(x * y for x, y in zip(a, b)) / math.hypot(*a) / math.hypot(*b)
+
+
+class GraphLearn(CliTest):
+    def setUp(self):
+        """Vertex v is of the group v mod 3. Its features say little of that, and most of its edges stay inside."""
+        super().setUp()
+        draw = random.Random(1)
+        edges = [(v, (v + 3 * draw.randrange(1, SIZE // 3) + (draw.random() < 0.1)) % SIZE) for v in range(SIZE) for _ in range(5)]
+        (self.work / "edges.csv").write_text("source,target\n" + "".join(f"v{u},v{v}\n" for u, v in edges))
+        lines = ["id,a,b,c,note,kind,part"]
+        for v in range(SIZE):
+            features = ",".join("" if draw.random() < 0.05 else f"{1000 * draw.gauss(c == v % 3, 1) + 5e4:.0f}" for c in range(3))
+            part = ("train", "val", "test", "test", "")[v % 5]
+            lines.append(f"v{v},{features},text,{GROUPS[v % 3] if part else ''},{part}")
+        (self.work / "vertices.csv").write_text("\n".join(lines) + "\n")
+
+    def learn(self, words, output="out.csv", **options):
+        self.said = self.run_well("graphlearn", *words.split(), "--output", output, "--metrics", "m.json", cwd=self.work, **options)
+        return (self.work / output).read_bytes() if not options.get("code") else None
+
+    def vectors(self):
+        return {row.pop("id"): [float(x) for x in row.values()] for row in read_csv(self.work / "out.csv")}
+
+    def right_neighbours(self):
+        vectors = self.vectors()
+        nearest = {v: max((u for u in vectors if u != v), key=lambda u: cosine(vectors[u], x)) for v, x in vectors.items()}
+        return statistics.mean(int(v[1:]) % 3 == int(u[1:]) % 3 for v, u in nearest.items())
+
+    def test_vectors_find_the_groups(self):
+        for more in "", "--p 4 --q 2", "--variant directed":
+            self.learn("embed --graph edges.csv --dimensions 10 " + more)
+            self.assertEqual({len(vector) for vector in self.vectors().values()}, {10})
+            self.assertGreater(self.right_neighbours(), 0.93, more)
+
+    def test_walks_follow_weights(self):
+        lines = [f"v{u} v{v} {1 if u % 3 == v % 3 else 0.01}" for u in range(45) for v in range(u)]
+        (self.work / "all.txt").write_text("\n".join(lines) + "\n")
+        self.learn("embed --graph all.txt --ids string --weighted --dimensions 8")
+        self.assertEqual(self.right_neighbours(), 1)
+
+    def test_a_warm_start_from_word2vec_text(self):
+        text = self.learn("embed --graph edges.csv --dimensions 10", "old.txt").decode().splitlines()
+        self.assertEqual(text[0], f"{SIZE} 10")
+        (self.work / "old.txt").write_text("\n".join([text[0], "gone" + " 1" * 10, *text[2:]]) + "\n")
+        self.learn("embed --graph edges.csv --values old.txt --walks 1 --seed 2", ranks=2)
+        vectors = self.vectors()
+        self.assertEqual(len(vectors), SIZE)
+        self.assertGreater(min(cosine(vectors[line.split()[0]], list(map(float, line.split()[1:]))) for line in text[2:]), 0.9)
+
+    def test_classes(self):
+        for variant in "standard", "sage":
+            self.learn("classify --graph edges.csv --vertices vertices.csv --label kind --split part --ignore note --variant " + variant)
+            right = {int(row["id"][1:]): row["predicted"] == GROUPS[int(row["id"][1:]) % 3] for row in read_csv(self.work / "out.csv")}
+            accuracy = read_json(self.work / "m.json")["test_accuracy"]
+            self.assertAlmostEqual(accuracy, statistics.mean(right[v] for v in range(SIZE) if v % 5 in (2, 3)))
+            self.assertGreater(accuracy, 0.8, variant)
+
+    def test_the_same_bits_on_other_ranks_and_after_a_death(self):
+        jobs = (("embed --generate er:n=8200,degree=3 --dimensions 4 --walks 4 --walk-length 40 --context 2 --q 2", 1, 2),
+                ("classify --graph edges.csv --vertices vertices.csv --label kind --split part --ignore note --epochs 9 --layers 3", 13, 30))
+        for job, every, step in jobs:
+            wanted = self.learn(job)
+            self.assertEqual(self.learn(job + " --threads 2", ranks=3), wanted)
+            failing = f"{job} --checkpoint-every {every} --inject rank=1,superstep={step} --checkpoint-dir "
+            self.learn(f"{failing} saved{every}", ranks=2, code=137)
+            self.assertEqual(self.learn(f"{job} --checkpoint-dir saved{every} --resume", ranks=3), wanted)
+            self.assertGreater(read_json(self.work / "m.json")["resumed_from"], 0)
+            if has_ulfm():
+                self.assertEqual(self.learn(f"{failing} in_place{every}", ranks=3, before=ULFM), wanted)
+                self.assertEqual(len(read_json(self.work / "m.json")["recoveries"]), 1)
+
+    def test_refusals(self):
+        classify = "classify --graph edges.csv --vertices vertices.csv --label kind "
+        for words, reason in (("classify --graph edges.csv", "classify needs --vertices"),
+                              (classify + "--split part", "vertices.csv:2: column 'note': 'text' is not a finite number; --ignore"),
+                              (classify + "--split note", "'text' is not train, validation, test or none"),
+                              ("embed --graph edges.csv --p 1e-4", "may differ by a factor of at most 256"),
+                              ("embed --graph edges.csv --label kind", "--label does not go with embed"),
+                              ("pagerank --graph edges.csv", "known: embed, classify")):
+            self.learn(words, code=2)
+            self.assertIn(reason, self.said.err)
+
+    def test_cora(self):
+        if real_data() is None or not (real_data() / "learning").is_dir():
+            self.skipTest("no data/learning")
+        accuracies, cora = [], real_data() / "learning/cora"
+        for seed in range(1, 6):
+            self.learn(f"classify --graph {cora}-edges.csv.gz --vertices {cora}-vertices.csv.gz --seed {seed}")
+            accuracies.append(read_json(self.work / "m.json")["test_accuracy"])
+        self.assertGreater(statistics.mean(accuracies), 0.8)
+
+
+if __name__ == "__main__":
+    main()
