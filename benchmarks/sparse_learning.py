@@ -10,6 +10,7 @@ Times are medians of --turns runs, in turns with the peer, on two cores.
 
 import argparse
 import json
+import os
 import shlex
 import statistics
 import subprocess
@@ -20,7 +21,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import numpy as np
+os.environ["OPENBLAS_NUM_THREADS"] = "1"  # gensim has threads of its own
+import numpy as np  # noqa: E402
 
 BIN = Path(__file__).resolve().parents[1] / "build/release/bin"
 VOWPAL = """import sys, vowpalwabbit
@@ -92,7 +94,7 @@ def embed(work: Path, turns: int, edges_file: str, groups_file: str) -> None:
     groups[members[:, 0], members[:, 1]] = True
     arcs = np.unique(np.vstack([edges, edges[:, ::-1]]), axis=0)
     begin, random = np.searchsorted(arcs[:, 0], np.arange(len(groups) + 1)), np.random.default_rng(1)
-    steps = [random.permutation(np.tile(np.arange(len(groups)), 10))]
+    steps = [random.permutation(np.tile(np.arange(len(groups)), 20))]
     while len(steps) < 80:
         steps.append(arcs[random.integers(begin[steps[-1]], begin[steps[-1] + 1]), 1])
     walks = np.column_stack(steps).tolist()

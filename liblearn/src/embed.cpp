@@ -36,10 +36,10 @@ struct EmbedPlan {
     dimensions = whole("dimensions", options.start_rows.width != 0 ? options.start_rows.width : 128);
     length = whole("walk-length", 80);
     context = whole("context", 10);
-    rate = options.number("learning-rate", 0.025);
+    rate = options.number("learning-rate", 0.04);
     const std::uint64_t walks_a_block = std::max<std::uint64_t>(1, kBlockTokens / length);
     blocks_a_pass = std::max<std::uint64_t>(1, (vertices + walks_a_block - 1) / walks_a_block);
-    blocks = blocks_a_pass * whole("walks", 10);
+    blocks = blocks_a_pass * whole("walks", 20);
     // Blocks of a round that share a vertex learn less from it, and servers hold all their changes at once.
     blocks_a_round = std::bit_floor(std::max(std::clamp<std::uint64_t>(vertices / 2048, 1, 64), vertices / 16384));
     blocks_a_step = std::max(blocks_a_round, kLeastBlocksAStep);
@@ -264,7 +264,7 @@ pregel::Algorithm embed_algorithm() {
                       .type = Type::whole},
                      {.name = "walks",
                       .member = {},
-                      .help = "walks from each vertex (default: 10)",
+                      .help = "walks from each vertex (default: 20)",
                       .least = 1,
                       .most = 1e6,
                       .type = Type::whole},
@@ -284,7 +284,7 @@ pregel::Algorithm embed_algorithm() {
                       "node2vec return parameter, above 1 to step back less often (default: 1)", 1e-6, 1e6},
                      {"q", &pregel::AlgorithmOptions::walk_q,
                       "node2vec in-out parameter, above 1 to stay near the previous vertex (default: 1)", 1e-6, 1e6},
-                     {"learning-rate", {}, "first step size, which falls to 0 (default: 0.025)", 1e-9, 10}},
+                     {"learning-rate", {}, "first step size, which falls to 0 (default: 0.04)", 1e-9, 10}},
       .variant_help = "standard ignores the direction of edges, directed follows it",
       .lacks = {"trace-vertices", "relay-exchange"},
       .bytes_a_vertex =
