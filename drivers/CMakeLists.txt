@@ -49,7 +49,9 @@ target_link_libraries(graphlearn PRIVATE superstep_program Superstep::learn supe
 superstep_driver(graphgen LIBRARIES superstep_graph_files)
 superstep_driver(ringbench LIBRARIES Superstep::collectives)
 set_source_files_properties(ringbench/measurement.cpp PROPERTIES COMPILE_OPTIONS -O3) # it measures tens of nanoseconds
-superstep_driver(pstrain LIBRARIES Superstep::ps Superstep::monitor)
+superstep_driver_part(superstep_training_view SOURCES common/training_view.cpp LIBRARIES Superstep::ps)
+target_include_directories(superstep_training_view PRIVATE ${CMAKE_SOURCE_DIR}/libmonitor/include)
+superstep_driver(pstrain LIBRARIES superstep_training_view Superstep::ps Superstep::monitor)
 
 # Needs no MPI; a library of its own so that its parts can be tested.
 file(GLOB supervise_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/supervise/*.cpp)

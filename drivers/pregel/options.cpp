@@ -288,6 +288,10 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
   }
   options.command_line = fmt::format("{}", fmt::join(*parsed, " "));
   set_options(comm, values, options);
+  for (const AlgorithmChoice* choice : options.choices()) {
+    if (options.vertices.empty() && choice->run().algorithm.reads_vertex_table)
+      throw InputError(choice->algorithm + " needs --vertices TABLE");
+  }
   return options;
 }
 
@@ -314,8 +318,6 @@ std::vector<pregel::OptionWarning> check_pregel_options(const PregelOptions& o) 
   for (const AlgorithmChoice* choice : o.choices()) {
     check_choice(*choice);
     runs.push_back(choice->run());
-    if (runs.back().algorithm.reads_vertex_table && o.vertices.empty() && !o.command_line.empty())
-      throw InputError(choice->algorithm + " needs --vertices TABLE");
     if (runs.back().algorithm.reads_vertex_table && (o.largest_component || o.relabel != "none"))
       throw InputError(choice->algorithm +
                        " keeps the vertices of its table: leave --largest-component and --relabel out");

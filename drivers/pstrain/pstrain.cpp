@@ -27,7 +27,7 @@
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
 #include "data.hpp"
-#include "live_view.hpp"
+#include "training_view.hpp"
 #include "predict.hpp"
 #include "ps/error.hpp"
 #include "ps/trainer.hpp"
@@ -38,6 +38,18 @@
 namespace {
 
 using drivers::Data, drivers::PstrainOptions, drivers::say;
+
+/// For the live view. A sparse model has 0 `parameters`.
+nlohmann::json facts_of(const PstrainOptions& o, const std::string& data, std::size_t parameters) {
+  return {{"program", "pstrain"},
+          {"model", o.model},
+          {"strategy", o.training.strategy},
+          {"optimizer", o.training.update.rule},
+          {"learning_rate", o.training.update.learning_rate},
+          {"batch", o.training.batch},
+          {"data", monitor::without_directories(data)},
+          {"parameters", parameters == 0 ? nlohmann::json() : nlohmann::json(parameters)}};
+}
 
 /// A training, with what lasts from one attempt to the next when ranks die. All functions are collective.
 template <class T>
@@ -114,7 +126,7 @@ class Training {
 
   void serve_view(const core::Communicator& comm, const ps::Roles& roles, int ranks) {
     o_.training.observer = nullptr;
-    view_.emplace(o_, roles, ranks).serve(comm, o_.quiet);
+    view_.emplace(o_.monitor.endpoint(), facts_of(o_, o_.data, 0), roles, ranks).serve(comm, o_.quiet);
     o_.training.observer = &*view_;
   }
 
@@ -135,7 +147,7 @@ class Training {
     const std::size_t copies = 1 + (has_copies ? 2 * roles.workers_of(comm.rank()).size() : 0);
     core::require_available(comm, copies * parameters * sizeof(T),
                             fmt::format("{} with {} parameters", o_.model, parameters));
-    if (view_) view_->data_are_there(o_, roles, data.description, parameters);
+    if (view_) view_->data_are_there(facts_of(o_, data.description, parameters), roles, o_.training.gradients);
     if (job_.is_recovering()) return;
     say(comm, o_,
         fmt::format("{}; {} {}; {} worker{} and {} server{} on {} rank{}", data.description, o_.model,
@@ -216,7 +228,7 @@ class Training {
   int working_ranks_; // at the launch
   ps::TrainingJob job_;
   std::optional<core::StopRequest> stop_request_;
-  std::optional<drivers::PstrainView> view_;
+  std::optional<drivers::TrainingView> view_;
   nlohmann::json identity_; // of the attempt before
   std::optional<ps::TrainingCheckpoints> checkpoints_;
 };

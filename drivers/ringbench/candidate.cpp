@@ -85,15 +85,6 @@ class OurCandidate : public Candidate {
   std::byte* memory_ = nullptr;
 };
 
-/// The name in full, for the short ones.
-std::string_view canonical(std::string_view name) {
-  if (name == "ring") return "chunked_ring";
-  if (name == "tree") return "binomial_trees";
-  if (name == "naive") return "naive_ring";
-  if (name == "auto") return "automatic";
-  return name;
-}
-
 std::vector<std::string_view> names_with_own_way(Collective collective) {
   std::vector<std::string_view> names{name_of(kAutomatic)};
   for (const Algorithm algorithm : collectives::all_algorithms()) {
@@ -107,7 +98,7 @@ Algorithm algorithm_from(const std::string& word, const Options& options) {
       drivers::names_in(collectives::all_algorithms(), [](Algorithm a) { return collectives::name_of(a); });
   known.insert(known.end(), {"automatic", "auto", "ring", "tree", "naive", kMpi});
   drivers::suggest_known("all-reduce algorithm", word, known);
-  const Algorithm algorithm = collectives::algorithm_named(canonical(word));
+  const Algorithm algorithm = collectives::algorithm_named(word);
   if (!offers(algorithm, options.collective))
     throw core::InputError(fmt::format("--algorithms {}: {} has {} and mpi", word, name_of(options.collective),
                                        fmt::join(names_with_own_way(options.collective), ", ")));

@@ -45,7 +45,8 @@ std::optional<std::string> newest_checkpoint(const std::string& directory) {
   for (std::filesystem::directory_iterator entry(directory, error), end; !error && entry != end;
        entry.increment(error)) {
     std::error_code unreadable;
-    if (std::filesystem::exists(entry->path() / "checkpoint.h5", unreadable))
+    if (std::filesystem::exists(entry->path() / "state.pt", unreadable) || // of superstep.torch
+        std::filesystem::exists(entry->path() / "checkpoint.h5", unreadable))
       newest = std::max(newest, entry->path().filename().string());
     if (const std::string name = entry->path().filename(); name.starts_with("then-") || name.starts_with("result-"))
       of_later_steps.insert(name + newest_checkpoint(entry->path()).value_or(""));

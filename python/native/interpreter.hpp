@@ -4,6 +4,7 @@
 
 #include <cstring>
 #include <exception>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -98,6 +99,9 @@ class NativeCall {
     }
   }
 
+  /// What call_back() has raised was only the sign of another rank's death.
+  void forget_exception() noexcept { raised_ = nullptr; }
+
   /// Runs Python's signal handlers; that of Ctrl-C raises. Seldom, as a busy thread of Python keeps the lock for 5 ms.
   [[nodiscard]] InterruptCheck interrupt_check() {
     return [this] {
@@ -114,6 +118,42 @@ class NativeCall {
   core::Stopwatch since_check_;
 };
 
+/// What Python has of a Shared. The garbage collector must not destroy that, as this is collective.
+template <class S>
+class Handle {
+ public:
+  Handle(Runtime& runtime, const std::shared_ptr<S>& shared) : runtime_(&runtime), shared_(shared) {
+    runtime.open(shared);
+  }
+
+  [[nodiscard]] S& get() const {
+    if (is_closed()) throw core::InputError("this was closed, or was made before a rank died");
+    return *shared_.lock();
+  }
+  [[nodiscard]] bool is_closed() const noexcept { return shared_.expired(); }
+  void close() const {
+    if (!is_closed()) runtime_->close(&get());
+  }
+
+ private:
+  Runtime* runtime_;
+  std::weak_ptr<S> shared_;
+};
+
+/// The class of a Handle, with `closed` and close().
+template <class S>
+py::class_<Handle<S>> bind_handle(py::module_& module, const char* name) {
+  return py::class_<Handle<S>>(module, name)
+      .def_property_readonly("closed", &Handle<S>::is_closed)
+      .def("close", &Handle<S>::close, py::call_guard<py::gil_scoped_release>());
+}
+
+/// Adds the collectives of a group of ranks, on memory that is given by its address.
+void bind_groups(py::module_& module);
+/// Adds the exchange of gradients, and tables of rows.
+void bind_exchanges(py::module_& module);
+/// Adds what a training loop in Python needs to survive and to be watched.
+void bind_jobs(py::module_& module);
 /// Adds graphs and their runs to the module.
 void bind_graphs(py::module_& module);
 

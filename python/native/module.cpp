@@ -93,6 +93,13 @@ void bind_runtime(py::module_& module) {
       .def("size", [](const Runtime& runtime) { return runtime.world().size(); })
       .def("fortran_handle", [](const Runtime& runtime) { return MPI_Comm_c2f(runtime.world().native()); })
       .def("meet", &Runtime::meet, Unlocked())
+      .def(
+          "serve",
+          [](Runtime& runtime) {
+            runtime.serve();
+            return runtime.has_servers();
+          },
+          Unlocked())
       .def("leave", &Runtime::leave, Unlocked())
       .def("end_at_exit", &end_at_exit)
       .def("all_gather",
@@ -138,6 +145,7 @@ void translate_error(std::exception_ptr thrown) { // NOLINT(performance-unnecess
   try {
     std::rethrow_exception(thrown);
   } catch (const core::Error& error) {
+    if (dynamic_cast<const core::MpiError*>(&error) != nullptr) Runtime::note_mpi_error(thrown);
     const py::object made = py::module_::import("superstep._runtime")
                                 .attr("error_of")(string_of(error.what()), static_cast<int>(error.exit_code()));
     PyErr_SetObject(reinterpret_cast<PyObject*>(Py_TYPE(made.ptr())), made.ptr());
@@ -159,5 +167,8 @@ PYBIND11_MODULE(_native, module) {
   });
   python::bind_runtime(module);
   python::bind_table(module);
+  python::bind_groups(module);
+  python::bind_exchanges(module);
+  python::bind_jobs(module);
   python::bind_graphs(module);
 }

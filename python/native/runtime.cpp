@@ -1,17 +1,22 @@
 #include "runtime.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdlib>
 #include <span>
 #include <string_view>
 #include <thread>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
 
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/fault_tolerance.hpp"
+#include "core/mpi/nonblocking_barrier.hpp"
+#include "core/mpi/waiting.hpp"
 #include "core/run/log.hpp"
 #include "core/run/mpi_lifetime.hpp"
 #include "core/run/started_alike.hpp"
@@ -38,6 +43,8 @@ bool mpi_has_ended() {
   return ended != 0;
 }
 
+std::exception_ptr first_mpi_error; // of the attempt
+
 } // namespace
 
 Runtime::Runtime() : owns_mpi_(start_unless_started()) {
@@ -48,6 +55,7 @@ Runtime::Runtime() : owns_mpi_(start_unless_started()) {
 }
 
 void Runtime::guarded(const std::function<void()>& work) {
+  if (is_in_attempt_ || has_had_spares_) return work(); // spares have left, and cannot take part in an agreement
   std::vector<int> lost;
   session_.until_completed(
       [&] {
@@ -62,7 +70,10 @@ void Runtime::meet(const std::string& call) {
   if (mpi_has_ended()) throw core::Error("MPI has been finalised");
   if (world().size() == 1) return;
   try {
-    guarded([&] { core::require_same_settings(world(), {{"the next call", call}}); });
+    guarded([&] {
+      serve_until_all_come(world());
+      core::require_same_settings(world(), {{"the next call", call}});
+    });
   } catch (const core::InputError& error) {
     const std::string_view line = error.what();
     throw core::InputError(fmt::format("ranks do different things{}", line.substr(line.find(':'))));
@@ -89,9 +100,70 @@ collectives::AllReducer& Runtime::reducer(const std::string& algorithm, bool rep
     options.algorithm = collectives::algorithm_named(algorithm);
     options.reproducible = reproducible;
     options.exact = exact;
+    options.use_shared_memory = !is_in_attempt_ || !core::survives_failures(); // which does not report a death
     found = std::make_unique<collectives::AllReducer>(world(), options);
   }
   return *found;
+}
+
+void Runtime::close(const Shared* shared) {
+  const auto found = std::ranges::find(open_, shared, &std::shared_ptr<Shared>::get);
+  if (found == open_.end()) return;
+  const std::shared_ptr<Shared> last = std::move(*found);
+  open_.erase(found);
+}
+
+bool Runtime::has_servers(const Shared* except) const {
+  return std::ranges::any_of(open_, [&](const auto& shared) { return shared.get() != except && shared->is_server(); });
+}
+
+void Runtime::serve(const Shared* except) {
+  for (const std::shared_ptr<Shared>& shared : open_)
+    if (shared.get() != except) shared->serve();
+}
+
+void Runtime::serve_until_all_come(const core::Communicator& comm) {
+  if (!has_servers()) return;
+  core::NonblockingBarrier barrier(comm);
+  for (core::Backoff backoff(std::chrono::microseconds{200}); !barrier.test(); backoff.pause()) serve();
+}
+
+void Runtime::note_mpi_error(std::exception_ptr error) {
+  if (!first_mpi_error) first_mpi_error = std::move(error);
+}
+
+void Runtime::survive(int spares, const std::function<void()>& attempt,
+                      const std::function<void(const core::RankFailure&)>& lost) {
+  if (is_in_attempt_ || has_had_spares_) throw core::InputError("a job can neither run in another nor after one with spares");
+  if (spares < 0 || spares >= world().size())
+    throw core::InputError(fmt::format("--spares {}: must be fewer than the {} ranks", spares, world().size()));
+  if (spares > 0 && !core::survives_failures())
+    throw core::InputError("--spares needs an MPI that survives failures: mpirun --with-ft ulfm, from Open MPI 5 on");
+  reducers_.clear();
+  has_had_spares_ = spares > 0;
+  session_.keep_spares(world().size() - spares, lost);
+  session_.until_completed(
+      [&] {
+        core::configure_logging(world().rank(), core::LogLevel::normal);
+        first_mpi_error = nullptr;
+        std::exception_ptr thrown;
+        is_in_attempt_ = true;
+        try {
+          attempt();
+        } catch (...) {
+          thrown = std::current_exception();
+        }
+        is_in_attempt_ = false;
+        if (first_mpi_error) thrown = first_mpi_error;
+        if (!thrown) return;
+        if (!core::survives_failures()) std::rethrow_exception(thrown);
+        core::detail::revoke_all();
+        // The exception destroys these, so that they do not wait for other ranks.
+        const auto open = std::exchange(open_, {});
+        const auto reducers = std::exchange(reducers_, {});
+        std::rethrow_exception(thrown);
+      },
+      lost);
 }
 
 void Runtime::leave(int exit_code) {
@@ -118,6 +190,7 @@ void Runtime::leave(int exit_code) {
 void Runtime::end(int exit_code) {
   if (mpi_has_ended()) return;
   if (!session_.has_lost_ranks()) reducers_.clear();
+  // What is open stays so: the ranks need not have the same.
   if (owns_mpi_) core::end_mpi(exit_code, session_.has_lost_ranks());
 }
 

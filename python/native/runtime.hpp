@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <exception>
 #include <functional>
 #include <map>
 #include <memory>
@@ -19,6 +20,16 @@ namespace python {
 
 /// Throws if the user has asked to stop. Called often, without the interpreter's lock. Local.
 using InterruptCheck = std::function<void()>;
+
+/// Something of all ranks that lives from one call to the next. Its destructor is collective, unless an exception runs it.
+class Shared {
+ public:
+  virtual ~Shared() = default;
+  /// Whether other ranks wait for this one's serve(). The same on all of them. Local.
+  [[nodiscard]] virtual bool is_server() const noexcept { return false; }
+  /// Answers them. Local.
+  virtual void serve() {}
+};
 
 /// MPI, and what all calls of the package share. Functions are collective unless marked Local.
 class Runtime {
@@ -40,6 +51,23 @@ class Runtime {
   /// Runs `work`. Where MPI survives the death of a rank, that becomes an Error on all survivors.
   void guarded(const std::function<void()>& work);
 
+  /// Owns it until close(), or until a death ends the attempt of survive(). Local.
+  void open(std::shared_ptr<Shared> shared) { open_.push_back(std::move(shared)); }
+  /// Destroys it.
+  void close(const Shared* shared);
+  /// Whether anything other than `except` serves. Local.
+  [[nodiscard]] bool has_servers(const Shared* except = nullptr) const;
+  /// Lets all of these serve. Local.
+  void serve(const Shared* except = nullptr);
+  /// Before a call that waits without serving: serves until all ranks of `comm` have come.
+  void serve_until_all_come(const core::Communicator& comm);
+
+  /// Repeats `attempt` on the living, with `spares` set aside, until it has completed.
+  void survive(int spares, const std::function<void()>& attempt,
+               const std::function<void(const core::RankFailure&)>& lost);
+  /// An error of MPI is on its way through Python, which may wrap or catch it; survive() needs it as it is. Local.
+  static void note_mpi_error(std::exception_ptr error);
+
   /// Waits until all ranks have come to the end of their script. With an `exit_code` other than 0 it waits for some
   /// seconds only and then ends the process, which makes the launcher end the job.
   void leave(int exit_code);
@@ -50,6 +78,8 @@ class Runtime {
   bool owns_mpi_;
   core::Session session_;
   std::map<std::string, std::unique_ptr<collectives::AllReducer>> reducers_;
+  std::vector<std::shared_ptr<Shared>> open_;
+  bool is_in_attempt_ = false, has_had_spares_ = false;
 };
 
 } // namespace python

@@ -68,23 +68,29 @@ class EstimatorModel final : public ps::Model<T> {
 };
 
 ps::TrainingOptions training_options_of(const nlohmann::json& settings) {
-  ps::TrainingOptions options;
-  settings.at("strategy").get_to(options.strategy);
+  ps::TrainingOptions options = strategy_options_of(settings);
   settings.at("batch").get_to(options.batch);
   settings.at("seed").get_to(options.seed);
-  settings.at("optimizer").get_to(options.update.rule);
-  settings.at("learning_rate").get_to(options.update.learning_rate);
   options.gradients =
       ps::gradients_for(settings.at("epochs"), settings.at("rows"), settings.at("workers"), options.batch);
-  options.staleness = settings.value("staleness", options.staleness);
-  options.local_steps = settings.value("local_steps", options.local_steps);
-  options.topology = settings.value("topology", options.topology);
-  options.compression = ps::full_scheme_name(settings.value("compress", options.compression));
-  if (settings.contains("rho")) options.rho = settings.at("rho").get<double>();
   return options;
 }
 
 } // namespace
+
+ps::TrainingOptions strategy_options_of(const nlohmann::json& settings) {
+  ps::TrainingOptions options;
+  settings.at("strategy").get_to(options.strategy);
+  settings.at("optimizer").get_to(options.update.rule);
+  settings.at("learning_rate").get_to(options.update.learning_rate);
+  options.staleness = settings.value("staleness", options.staleness);
+  options.local_steps = settings.value("local_steps", options.local_steps);
+  options.topology = settings.value("topology", options.topology);
+  options.backups = settings.value("backup", options.backups);
+  options.compression = ps::full_scheme_name(settings.value("compress", options.compression));
+  if (settings.contains("rho")) options.rho = settings.at("rho").get<double>();
+  return options;
+}
 
 ParameterTable::ParameterTable(const core::Communicator& world, std::size_t size)
     : comm(world.duplicate()),

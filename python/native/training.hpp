@@ -5,13 +5,19 @@
 #include <string>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 #include "core/mpi/communicator.hpp"
 #include "ps/data/examples.hpp"
 #include "ps/table/clock_table.hpp"
 #include "ps/table/dense_table.hpp"
+#include "ps/training/training_options.hpp"
 #include "runtime.hpp"
 
 namespace python {
+
+/// From strategy, optimizer and learning_rate, and what else the object has of the strategies' options. Local.
+[[nodiscard]] ps::TrainingOptions strategy_options_of(const nlohmann::json& settings);
 
 /// Every rank is a worker and holds a shard. Construction and destruction are collective.
 struct ParameterTable {

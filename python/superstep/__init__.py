@@ -7,15 +7,17 @@
 In one process the package uses threads. Under `mpirun -n P python3 job.py` every rank runs the same script. All ranks
 make the calls that are marked *collective*, in the same order; results have the same bits for any number of ranks.
 
-`superstep.learn` has estimators for scikit-learn, `superstep.networkx` the backend for NetworkX.
+`superstep.learn` has estimators for scikit-learn, `superstep.networkx` the backend for NetworkX, and `superstep.torch`
+the one for PyTorch.
 """
 
 from ._options import VERSION as __version__
 from ._runtime import Error, InputError, StopRequested, all_gather, barrier, mpi4py_communicator, rank, size
+from .exchange import GradientExchange
 from .graph import Graph
 from .program import Vertices, pregel
 from .result import Result, UnfinishedWarning
 from .table import Table, all_reduce
 
-__all__ = ["Error", "Graph", "InputError", "Result", "StopRequested", "Table", "UnfinishedWarning", "Vertices",
-           "__version__", "all_gather", "all_reduce", "barrier", "mpi4py_communicator", "pregel", "rank", "size"]
+__all__ = ["Error", "GradientExchange", "Graph", "InputError", "Result", "StopRequested", "Table", "UnfinishedWarning",
+           "Vertices", "__version__", "all_gather", "all_reduce", "barrier", "mpi4py_communicator", "pregel", "rank", "size"]

@@ -49,8 +49,10 @@ _lock = threading.RLock()  # MPI is called by one thread at a time
 _running: str | None = None  # the collective call that the thread with the lock is in
 _native_runtime: Any = None
 _process = os.getpid()  # that has started MPI; until then, that has imported the package
+_has_left = False  # the script has ended on all ranks
 _exit_code = 0  # of an exception that nobody caught
 open_tables: list[Any] = []  # in the order in which all ranks have made them
+before_calls: list[Callable[[], None]] = []  # wait for calls that were started earlier, in the background
 
 
 def runtime() -> Any:
@@ -124,8 +126,11 @@ def _start() -> Any:
 
 
 def _leave() -> None:
+    global _has_left
     if _process != os.getpid():
         return
+    for wait in before_calls:
+        wait()
     with _lock:
         for stream in (sys.stdout, sys.stderr):
             if stream is not None and not stream.closed:
@@ -133,6 +138,7 @@ def _leave() -> None:
         for table in open_tables:
             table._stop_clock()
         _native_runtime.leave(_exit_code)
+        _has_left = True
         _native_runtime.end_at_exit(_exit_code)
 
 
@@ -153,6 +159,8 @@ class collective:
     def __enter__(self) -> Any:
         global _running
         native = runtime()
+        for wait in before_calls:
+            wait()
         _lock.acquire()
         try:
             if _running is not None:

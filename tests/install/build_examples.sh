@@ -68,7 +68,8 @@ own_msf() {
 fit_a_line() {
   run_ranks 3 fit_a_line/with_servers >line.txt
   run_ranks 2 fit_a_line/with_all_reduce >>line.txt
-  printf 'y = 3 x + 1\ny = 3 x + 1\n' | diff - line.txt
+  run_ranks 2 fit_a_line/with_a_model >>line.txt
+  printf 'y = 3 x + 1\n%.0s' 1 2 3 | diff - line.txt
 }
 
 # Draws its input, and must learn alike on any number of ranks.

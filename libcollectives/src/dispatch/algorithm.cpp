@@ -70,6 +70,10 @@ Collective collective_named(std::string_view name) {
 }
 
 Algorithm algorithm_named(std::string_view name) {
+  if (name == "ring") name = "chunked_ring";
+  if (name == "tree") name = "binomial_trees";
+  if (name == "naive") name = "naive_ring";
+  if (name == "auto") name = "automatic";
   const std::vector<detail::AlgorithmRow>& table = detail::algorithm_table();
   std::string known;
   for (std::size_t number = 0; number < table.size(); ++number) {

@@ -69,6 +69,7 @@ class Gossip final : public Strategy<T> {
   }
   [[nodiscard]] std::uint64_t rounds_done() const noexcept override { return loop_.round(); }
   [[nodiscard]] bool stopped() const noexcept override { return loop_.stopped(); }
+  [[nodiscard]] const std::vector<T>* next_parameters() override { return &replicas_.front().parameters; }
   void read_parameters(std::span<T> parameters) override { copies_.read_mean(parameters); }
   void add_findings(nlohmann::json& findings) override { copies_.add_findings(findings); }
   [[nodiscard]] core::checkpoint::Part save() override { return copies_.save(); }

@@ -55,6 +55,7 @@ class AllReduce final : public Strategy<T> {
   }
   [[nodiscard]] std::uint64_t rounds_done() const noexcept override { return loop_.round(); }
   [[nodiscard]] bool stopped() const noexcept override { return loop_.stopped(); }
+  [[nodiscard]] const std::vector<T>* next_parameters() override { return &parameters_; }
   void read_parameters(std::span<T> parameters) override { std::ranges::copy(parameters_, parameters.begin()); }
   [[nodiscard]] core::checkpoint::Part save() override;
   [[nodiscard]] nlohmann::json describe() override {

@@ -67,6 +67,17 @@ void ServedStrategy<T>::train(std::uint64_t rounds, StopAsked stop_asked) {
 }
 
 template <class T>
+const std::vector<T>* ServedStrategy<T>::next_parameters() {
+  Runner<T>& runner = runners_.front();
+  for (bool moved = true; moved;) {
+    moved = exchange_->serve(status_);
+    if (runner.phase == Phase::computing) return &runner.parameters;
+    moved = advance(runner, TrainingOptions::kUnbounded) || moved;
+  }
+  return nullptr;
+}
+
+template <class T>
 void ServedStrategy<T>::conclude() {
   // What was announced just before the meeting. Twice where other servers follow the choice of the first.
   for (int times = site_.options.passes_stragglers() ? 2 : 1; times > 0; --times) {

@@ -34,6 +34,8 @@ class ServedStrategy final : public Strategy<T> {
   void train(std::uint64_t rounds, StopAsked stop_asked) override;
   [[nodiscard]] std::uint64_t rounds_done() const noexcept override;
   [[nodiscard]] bool stopped() const noexcept override { return stopped_; }
+  [[nodiscard]] const std::vector<T>* next_parameters() override;
+  void take_gradient() override { compute(runners_.front()); }
   void read_parameters(std::span<T> parameters) override { exchange_->read_parameters(parameters); }
   [[nodiscard]] SparseTable<T>* sparse_table() noexcept override { return exchange_->sparse_table(); }
   [[nodiscard]] core::checkpoint::Part save() override { return exchange_->save(); }

@@ -163,6 +163,15 @@ class Adam final : public RuleBase<T> {
   std::vector<T> mean_, variance_;
 };
 
+template <class T>
+class Replace final : public RuleBase<T> {
+ public:
+  using RuleBase<T>::RuleBase;
+
+ private:
+  void update(T* __restrict w, const T* __restrict g) override { std::copy_n(g, this->size(), w); }
+};
+
 void require(bool sensible, const char* what, const char* range, double value) {
   if (!sensible) throw core::InputError(fmt::format("the {} must be {}, not {}", what, range, value));
 }
@@ -189,6 +198,7 @@ std::unique_ptr<UpdateRule<T>> make_update_rule(const UpdateOptions& options, st
   if (options.rule == "adagrad") return std::make_unique<AdaGrad<T>>(options, parameters);
   if (options.rule == "rmsprop") return std::make_unique<RmsProp<T>>(options, parameters);
   if (options.rule == "adam") return std::make_unique<Adam<T>>(options, parameters);
+  if (options.rule == kReplaceRule) return std::make_unique<Replace<T>>(options, parameters);
   throw core::InputError(
       fmt::format("no update rule is called '{}': choose from {}", options.rule, fmt::join(kNames, ", ")));
 }

@@ -18,6 +18,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "core/checkpoint/table.hpp"
+#include "core/error.hpp"
 #include "core/mpi/communicator.hpp"
 #include "ps/models/model.hpp"
 #include "ps/table/sparse_table.hpp"
@@ -82,6 +83,16 @@ class Strategy {
   [[nodiscard]] virtual std::uint64_t rounds_done() const noexcept = 0;
   /// train() has ended before its time. Local; the same on all ranks.
   [[nodiscard]] virtual bool stopped() const noexcept = 0;
+
+  // The same rounds a gradient at a time, for a rank's only worker (ps/gradient_exchange.hpp).
+
+  /// Serves, and moves the worker on as far as it gets without waiting. Returns the parameters at which its next gradient
+  /// is to be computed; null while it must wait. InputError from a strategy that cannot be driven so. Local.
+  [[nodiscard]] virtual const std::vector<T>* next_parameters() {
+    throw core::InputError("this strategy takes no gradients from outside");
+  }
+  /// Takes that gradient from the model. Collective without servers.
+  virtual void take_gradient() { train(rounds_done() + 1, nullptr); }
 
   /// The parameters that have been learnt, on every rank. Between two calls of train(). Collective.
   virtual void read_parameters(std::span<T> parameters) = 0;

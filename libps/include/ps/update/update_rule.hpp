@@ -18,6 +18,9 @@
 
 namespace ps {
 
+/// The rule w = g, for callers with an optimizer of their own: what they pull is the mean gradient of the last round.
+inline constexpr std::string_view kReplaceRule = "replace";
+
 /// An update rule and its constants; a rule ignores those of the others.
 struct UpdateOptions {
   std::string rule = "sgd";   ///< one of update_rule_names()

@@ -1,4 +1,4 @@
-// The live view of pstrain.
+// The live view of a training, by pstrain or from Python.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,6 @@
 #include "core/clock.hpp"
 #include "monitor/history.hpp"
 #include "monitor/live_view.hpp"
-#include "options.hpp"
 #include "ps/training/training_observer.hpp"
 
 namespace drivers {
@@ -26,14 +25,14 @@ struct StalenessPoint {
 };
 
 /// Functions are local.
-class PstrainView final : public monitor::LiveView, public ps::TrainingObserver {
+class TrainingView final : public monitor::LiveView, public ps::TrainingObserver {
  public:
-  PstrainView(const PstrainOptions& options, const ps::Roles& roles, int ranks);
-  ~PstrainView() override;
+  /// `facts`: program, model, strategy, optimizer, learning_rate, batch, data, parameters.
+  TrainingView(monitor::Endpoint endpoint, nlohmann::json facts, const ps::Roles& roles, int ranks);
+  ~TrainingView() override;
 
-  /// The data are there, and have decided the last defaults. A sparse model has 0 `parameters`.
-  void data_are_there(const PstrainOptions& options, const ps::Roles& roles, const std::string& description,
-                      std::size_t parameters);
+  /// The data are there, and have decided the last of the facts and the `gradients` of each worker.
+  void data_are_there(const nlohmann::json& facts, const ps::Roles& roles, std::uint64_t gradients);
 
   /// Ranks have died: these are the roles of the survivors.
   void shrink(const ps::Roles& roles, int ranks);
@@ -61,7 +60,6 @@ class PstrainView final : public monitor::LiveView, public ps::TrainingObserver 
   [[nodiscard]] std::uint64_t planned_of(std::size_t rank) const { return gradients_ * workers_of_[rank]; }
 
   // Under mutex_.
-  std::size_t batch_;
   std::vector<std::size_t> workers_of_; // each rank
   std::uint64_t gradients_ = 0;         // of each worker
   std::vector<ps::RankProgress> ranks_;

@@ -1,4 +1,4 @@
-#include "live_view.hpp"
+#include "training_view.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -14,46 +14,30 @@ namespace {
 /// Over which the present speed is taken.
 constexpr double kRateSeconds = 1;
 
-nlohmann::json facts_of(const PstrainOptions& o, const ps::Roles& roles, int ranks) {
-  return {{"program", "pstrain"},
-          {"model", o.model},
-          {"strategy", o.training.strategy},
-          {"optimizer", o.training.update.rule},
-          {"learning_rate", o.training.update.learning_rate},
-          {"batch", o.training.batch},
-          {"data", monitor::without_directories(o.data)},
-          {"parameters", nullptr},
-          {"workers", roles.workers()},
-          {"servers", roles.servers().size()},
-          {"ranks", ranks}};
-}
-
 } // namespace
 
-PstrainView::PstrainView(const PstrainOptions& options, const ps::Roles& roles, int ranks)
-    : LiveView(options.monitor.endpoint(), facts_of(options, roles, ranks)),
-      batch_(options.training.batch),
+TrainingView::TrainingView(monitor::Endpoint endpoint, nlohmann::json facts, const ps::Roles& roles, int ranks)
+    : LiveView(std::move(endpoint), std::move(facts)),
+      workers_of_(static_cast<std::size_t>(ranks)),
       ranks_(static_cast<std::size_t>(ranks)) {
-  for (int rank = 0; rank < ranks; ++rank) workers_of_.push_back(roles.workers_of(rank).size());
+  data_are_there({{"ranks", ranks}}, roles, 0);
 }
 
-PstrainView::~PstrainView() {
+TrainingView::~TrainingView() {
   stop_serving();
 }
 
-void PstrainView::data_are_there(const PstrainOptions& options, const ps::Roles& roles, const std::string& description,
-                                 std::size_t parameters) {
+void TrainingView::data_are_there(const nlohmann::json& facts, const ps::Roles& roles, std::uint64_t gradients) {
   const std::lock_guard lock(mutex_);
-  const auto ranks = static_cast<int>(workers_of_.size());
-  facts_.update(facts_of(options, roles, ranks));
-  facts_["data"] = monitor::without_directories(description);
-  if (parameters != 0) facts_["parameters"] = parameters;
-  for (int rank = 0; rank < ranks; ++rank) workers_of_[static_cast<std::size_t>(rank)] = roles.workers_of(rank).size();
-  batch_ = options.training.batch;
-  gradients_ = options.training.gradients;
+  facts_.update(facts);
+  facts_["workers"] = roles.workers();
+  facts_["servers"] = roles.servers().size();
+  for (std::size_t rank = 0; rank < workers_of_.size(); ++rank)
+    workers_of_[rank] = roles.workers_of(static_cast<int>(rank)).size();
+  gradients_ = gradients;
 }
 
-void PstrainView::shrink(const ps::Roles& roles, int ranks) {
+void TrainingView::shrink(const ps::Roles& roles, int ranks) {
   add_event("failure", std::nullopt, fmt::format("{} of {} ranks are left", ranks, workers_of_.size()));
   const std::lock_guard lock(mutex_);
   facts_["ranks"] = ranks;
@@ -64,7 +48,7 @@ void PstrainView::shrink(const ps::Roles& roles, int ranks) {
   counting_ = false;
 }
 
-void PstrainView::begin(const std::vector<ps::LossPoint>& curve, std::optional<std::uint64_t> resumed_from) {
+void TrainingView::begin(const std::vector<ps::LossPoint>& curve, std::optional<std::uint64_t> resumed_from) {
   enter_phase("training");
   if (was_restarted() || resumed_from)
     add_event(was_restarted() ? "recovery" : "resumption", resumed_from.value_or(0),
@@ -76,14 +60,14 @@ void PstrainView::begin(const std::vector<ps::LossPoint>& curve, std::optional<s
 }
 
 /// Under mutex_.
-void PstrainView::take_curve(const std::vector<ps::LossPoint>& curve) {
+void TrainingView::take_curve(const std::vector<ps::LossPoint>& curve) {
   curve_.clear();
   for (const ps::LossPoint& point : curve) curve_.add({point});
   if (!curve.empty()) loss_ = curve.back();
   losses_seen_ = curve.size();
 }
 
-void PstrainView::progress(std::span<const ps::RankProgress> ranks) {
+void TrainingView::progress(std::span<const ps::RankProgress> ranks) {
   const std::lock_guard lock(mutex_);
   ranks_.assign(ranks.begin(), ranks.end());
   for (const ps::RankProgress& rank : ranks_) {
@@ -98,7 +82,7 @@ void PstrainView::progress(std::span<const ps::RankProgress> ranks) {
 }
 
 /// Under mutex_.
-void PstrainView::take_rate(std::uint64_t gradients) {
+void TrainingView::take_rate(std::uint64_t gradients) {
   if (!std::exchange(counting_, true)) {
     gradients_at_begin_ = gradients_at_rate_ = gradients;
     since_rate_ = core::Stopwatch();
@@ -111,18 +95,18 @@ void PstrainView::take_rate(std::uint64_t gradients) {
   since_rate_ = core::Stopwatch();
 }
 
-void PstrainView::checkpoint(std::uint64_t step, std::uint64_t bytes, double seconds) {
+void TrainingView::checkpoint(std::uint64_t step, std::uint64_t bytes, double seconds) {
   add_event("checkpoint", step,
             fmt::format("{:.1f} MB written in {:.3f} s", static_cast<double>(bytes) / 1e6, seconds));
 }
 
-void PstrainView::trained(const std::vector<ps::LossPoint>& curve) {
+void TrainingView::trained(const std::vector<ps::LossPoint>& curve) {
   enter_phase("evaluating");
   const std::lock_guard lock(mutex_);
   take_curve(curve);
 }
 
-PstrainView::Sums PstrainView::sums() const {
+TrainingView::Sums TrainingView::sums() const {
   Sums all;
   double leads = 0, staleness = 0;
   for (const ps::RankProgress& rank : ranks_) {
@@ -142,7 +126,7 @@ PstrainView::Sums PstrainView::sums() const {
   return all;
 }
 
-void PstrainView::describe(nlohmann::json& status) const {
+void TrainingView::describe(nlohmann::json& status) const {
   const Sums all = sums();
   std::uint64_t planned = 0;
   for (std::size_t rank = 0; rank < ranks_.size(); ++rank) planned += planned_of(rank);
@@ -156,7 +140,7 @@ void PstrainView::describe(nlohmann::json& status) const {
         json_of(core::completion_of(share(all.gradients), share(gradients_at_begin_), training_.seconds()));
   }
   status["loss"] = loss_ ? nlohmann::json(loss_->loss) : nlohmann::json(nullptr);
-  status["samples_per_second"] = rate_ * static_cast<double>(batch_);
+  status["samples_per_second"] = rate_ * facts_.at("batch").get<double>();
   status["messages"] = all.messages;
   status["bytes_pushed"] = all.bytes_pushed;
   status["bytes_pulled"] = all.bytes_pulled;
@@ -171,7 +155,7 @@ void PstrainView::describe(nlohmann::json& status) const {
   describe_ranks(status);
 }
 
-void PstrainView::describe_ranks(nlohmann::json& status) const {
+void TrainingView::describe_ranks(nlohmann::json& status) const {
   nlohmann::json list = nlohmann::json::array();
   const double seconds = training_.seconds();
   for (std::size_t rank = 0; rank < ranks_.size(); ++rank) {
@@ -186,7 +170,7 @@ void PstrainView::describe_ranks(nlohmann::json& status) const {
   status["per_rank"] = std::move(list);
 }
 
-void PstrainView::measure(monitor::PrometheusText& text) const {
+void TrainingView::measure(monitor::PrometheusText& text) const {
   const Sums all = sums();
   text.gauge("ranks", "Ranks of the job.");
   text.sample(static_cast<double>(ranks_.size()));

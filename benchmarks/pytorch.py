@@ -1,0 +1,143 @@
+#!/usr/bin/env python3
+"""The figures of docs/guides/pytorch.md: Superstep in turns with Gloo, in the same processes. Medians of --turns.
+
+    mpirun -n 2 benchmarks/pytorch.py allreduce|step
+    mpirun -n 4 benchmarks/pytorch.py straggler
+    scripts/drills/virtual_cluster.sh run benchmarks/pytorch.py network --interface eth0     after `up 2 200mbit`
+"""
+
+import argparse
+import os
+import statistics
+import tempfile
+import time
+from collections.abc import Callable
+from typing import Any
+
+import torch
+import torch.distributed as dist
+from torch import nn
+
+import superstep.torch
+
+Wrap = Callable[[nn.Module, torch.optim.Optimizer], tuple[nn.Module, Any]]
+TARGET = 0.97
+
+
+def compare(title: str, turns: int, runs: dict[str, Callable[[int], float]]) -> None:
+    """The first run is the peer."""
+    times = [statistics.median(all_turns) for all_turns in zip(*([run(turn) for run in runs.values()] for turn in range(turns)))]
+    if superstep.rank() == 0:
+        print(title, *(f"{name} {t * 1e3:.2f} ms ({t / times[0]:.2f})" for name, t in zip(runs, times)), sep="; ", flush=True)
+
+
+def timed(call: Callable[[], Any], repeats: int) -> Callable[[int], float]:
+    def run(_: int) -> float:
+        call()
+        superstep.barrier()
+        start = time.perf_counter()
+        for _ in range(repeats):
+            call()
+        return max(superstep.all_gather(time.perf_counter() - start)) / repeats
+
+    return run
+
+
+def parallel(group: Any, scheme: str = "") -> Wrap:
+    def wrap(network: nn.Module, optimizer: torch.optim.Optimizer) -> tuple[nn.Module, Any]:
+        model = nn.parallel.DistributedDataParallel(network, process_group=group)
+        if scheme:
+            model.register_comm_hook(*superstep.torch.compression_hook(scheme))
+        return model, optimizer
+
+    return wrap
+
+
+def under(strategy: str, **options: Any) -> Wrap:
+    return lambda network, optimizer: (network, superstep.torch.DistributedOptimizer(optimizer, network, strategy, **options))
+
+
+def training_step(wrap: Wrap) -> Callable[[], None]:
+    network = nn.Sequential(*(part for _ in range(6) for part in (nn.Linear(2048, 2048), nn.ReLU())))
+    model, optimizer = wrap(network, torch.optim.SGD(network.parameters(), 0.01))
+    x = torch.randn(32, 2048)
+
+    def step() -> None:
+        optimizer.zero_grad()
+        model(x).square().mean().backward()
+        optimizer.step()
+
+    return step
+
+
+def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0) -> Callable[[int], float]:
+    """Trains for `seconds`; rank 0 keeps a copy of its model at each step, and evaluates these afterwards."""
+    from sklearn.datasets import load_digits
+
+    digits = load_digits()
+    images, labels = torch.tensor(digits.images / 16, dtype=torch.float32).unsqueeze(1), torch.tensor(digits.target)
+    is_test = torch.arange(len(labels)) % 5 == 0
+    x, y = images[~is_test], labels[~is_test]
+
+    def run(turn: int) -> float:
+        torch.manual_seed(turn * 100 + superstep.rank())
+        network = nn.Sequential(nn.Conv2d(1, 32, 3, padding=1), nn.ReLU(), nn.MaxPool2d(2), nn.Conv2d(32, 64, 3, padding=1),
+                                nn.ReLU(), nn.MaxPool2d(2), nn.Flatten(), nn.Linear(256, 256), nn.ReLU(), nn.Linear(256, 10))
+        model, optimizer = wrap(network, torch.optim.Adam(network.parameters(), 0.003))
+        is_lockstep = getattr(optimizer, "averages_gradients", True)
+        superstep.barrier()
+        start, copies = time.perf_counter(), []
+        while len(copies) < 150 if is_lockstep else time.perf_counter() - start < seconds:
+            began, rows = time.perf_counter(), torch.randint(len(y), (32,))
+            optimizer.zero_grad()
+            loss = nn.functional.cross_entropy(model(x[rows]), y[rows])
+            time.sleep(max(0.0, step_seconds * (4 if superstep.rank() == 3 else 1) - (time.perf_counter() - began)))
+            loss.backward()
+            optimizer.step()
+            copies.append((time.perf_counter() - start, nn.utils.parameters_to_vector(network.parameters()).detach()))
+        if model is network:
+            optimizer.synchronize()
+        reached = float("inf")
+        for at, parameters in copies if superstep.rank() == 0 else ():
+            nn.utils.vector_to_parameters(parameters, network.parameters())
+            with torch.no_grad():
+                if (network(images[is_test]).argmax(1) == labels[is_test]).float().mean() >= TARGET:
+                    reached = at
+                    break
+        return min(superstep.all_gather(reached))
+
+    return run
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("study", choices=["allreduce", "step", "straggler", "network"])
+    parser.add_argument("--turns", type=int, default=5)
+    parser.add_argument("--interface", default="lo", help="for Gloo")
+    options = parser.parse_args()
+    torch.set_num_threads(1)
+    os.environ["GLOO_SOCKET_IFNAME"] = options.interface
+    with tempfile.TemporaryDirectory() as work:
+        store = dist.FileStore(superstep.all_gather(work)[0] + "/store", superstep.size())
+        dist.init_process_group("superstep", store=store, rank=superstep.rank(), world_size=superstep.size())
+        gloo = dist.new_group(backend="gloo")
+        superstep.barrier()
+    groups = {"Gloo": gloo, "Superstep": None}
+    if options.study == "allreduce":
+        for mebibytes in (1, 4, 16, 64):
+            data = torch.zeros(mebibytes << 18)
+            compare(f"{mebibytes} MiB", options.turns,
+                    {name: timed(lambda g=g, d=data: dist.all_reduce(d, group=g), 256 // mebibytes)  # type: ignore[misc]
+                     for name, g in groups.items()})
+    elif options.study == "step":
+        compare("25 million parameters", options.turns, {name: timed(training_step(parallel(g)), 4) for name, g in groups.items()})
+    elif options.study == "straggler":
+        wraps = {"Gloo": parallel(gloo), "async": under("async"), "backup": under("sync", backup=1)}
+        compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 4, 0.02) for name, wrap in wraps.items()})
+    else:
+        wraps = {"Gloo": parallel(gloo), "topk:0.05": parallel(None, "topk:0.05"), "powersgd:4": parallel(None, "powersgd:4")}
+        compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 0) for name, wrap in wraps.items()})
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,146 @@
+// ps::GradientExchange and ps::SparseTable for training loops in Python. Every rank is a server of both, so each serves
+// the other while it waits.
+#include <cstdint>
+#include <numeric>
+
+#include <nlohmann/json.hpp>
+
+#include "core/mpi/agreement.hpp"
+#include "interpreter.hpp"
+#include "ps/consistency/strategy.hpp"
+#include "ps/gradient_exchange.hpp"
+#include "ps/table/sparse_table.hpp"
+#include "training.hpp"
+
+namespace python {
+namespace {
+
+using Shapes = std::vector<std::vector<std::size_t>>;
+
+template <class T>
+class Exchange final : public Shared {
+ public:
+  Exchange(Runtime& runtime, const ps::TrainingOptions& options, const Shapes& shapes, std::span<const T> start)
+      : runtime_(runtime),
+        exchange_(runtime.world(), options, shapes, start),
+        is_server_(ps::find_strategy(options.strategy).needs_servers) {}
+
+  [[nodiscard]] bool is_server() const noexcept override { return is_server_; }
+  void serve() override { exchange_.serve(); }
+
+  /// For one call.
+  [[nodiscard]] ps::GradientExchange<T>& exchange() {
+    exchange_.while_waiting({});
+    if (runtime_.has_servers(this)) exchange_.while_waiting([this] { runtime_.serve(this); });
+    return exchange_;
+  }
+
+ private:
+  Runtime& runtime_;
+  ps::GradientExchange<T> exchange_;
+  bool is_server_;
+};
+
+template <class T>
+void bind_exchange(py::module_& module, const char* name) {
+  using Self = Handle<Exchange<T>>;
+  bind_handle<Exchange<T>>(module, name)
+      .def(py::init([](Runtime& runtime, const std::string& settings, const Shapes& shapes, const py::object& array) {
+        const std::span<const T> start = elements_of<const T>(array);
+        const py::gil_scoped_release unlocked;
+        const ps::TrainingOptions options =
+            core::agree(runtime.world(), [&] { return strategy_options_of(nlohmann::json::parse(settings)); });
+        return Self(runtime, std::make_shared<Exchange<T>>(runtime, options, shapes, start));
+      }))
+      .def("step",
+           [](const Self& self, const py::object& given, const py::object& wanted) {
+             const std::span<const T> gradient = elements_of<const T>(given);
+             const std::span<T> parameters = elements_of<T>(wanted);
+             NativeCall().run([&] { self.get().exchange().step(gradient, parameters); });
+           })
+      .def("finish",
+           [](const Self& self, const py::object& wanted) {
+             const std::span<T> parameters = elements_of<T>(wanted);
+             NativeCall().run([&] { self.get().exchange().finish(parameters); });
+           })
+      .def("measured", [](const Self& self) { return self.get().exchange().measured().to_json().dump(); });
+}
+
+std::vector<int> every_rank(const core::Communicator& comm) {
+  std::vector<int> ranks(static_cast<std::size_t>(comm.size()));
+  std::iota(ranks.begin(), ranks.end(), 0);
+  return ranks;
+}
+
+struct Rows final : Shared {
+  Rows(Runtime& runtime, const ps::SparseTableOptions& options)
+      : comm(runtime.world().duplicate()), table(comm, every_rank(comm), options) {
+    table.while_waiting([this, &runtime] { runtime.serve(this); });
+  }
+
+  [[nodiscard]] bool is_server() const noexcept override { return true; }
+  void serve() override { (void)table.serve(); }
+
+  core::Communicator comm;
+  ps::SparseTable<float> table;
+};
+
+/// "keys", "values", "steps", and the states of the rule by their names.
+py::dict arrays_of(const ps::SparseContent<float>& content) {
+  py::dict arrays;
+  arrays["keys"] = array_of(content.keys, "uint64");
+  arrays["values"] = array_of(content.values, "float32");
+  arrays["steps"] = array_of(content.steps, "uint64");
+  for (const auto& state : content.states) arrays[state.name.c_str()] = array_of(state.values, "float32");
+  return arrays;
+}
+
+ps::SparseContent<float> content_of(const py::dict& arrays) {
+  ps::SparseContent<float> content{vector_of<std::uint64_t>(arrays["keys"]), vector_of<float>(arrays["values"]),
+                                   vector_of<std::uint64_t>(arrays["steps"]), {}};
+  for (const auto& [key, array] : arrays) {
+    if (const auto name = key.cast<std::string>(); name != "keys" && name != "values" && name != "steps")
+      content.states.push_back({name, vector_of<float>(array)});
+  }
+  return content;
+}
+
+void bind_rows(py::module_& module) {
+  bind_handle<Rows>(module, "Rows")
+      .def(py::init(
+          [](Runtime& runtime, std::size_t width, const std::string& rule, double rate, double scale, std::uint64_t seed) {
+            const py::gil_scoped_release unlocked;
+            const ps::SparseTableOptions options{.width = width,
+                                                 .update = {.rule = rule, .learning_rate = rate},
+                                                 .hashed = true,
+                                                 .start = {.scale = scale, .seed = seed}};
+            return Handle(runtime, std::make_shared<Rows>(runtime, options));
+          }))
+      .def("pull",
+           [](const Handle<Rows>& rows, const py::object& asked, const py::object& wanted) {
+             const std::span<const std::uint64_t> keys = elements_of<const std::uint64_t>(asked);
+             const std::span<float> values = elements_of<float>(wanted);
+             ps::SparseTable<float>& table = rows.get().table;
+             NativeCall().run([&] { table.wait(table.start_pull(keys, values, {.with_starts = true})); });
+           })
+      .def("push",
+           [](const Handle<Rows>& rows, const py::object& asked, const py::object& given) {
+             const std::span<const std::uint64_t> keys = elements_of<const std::uint64_t>(asked);
+             const std::span<const float> gradients = elements_of<const float>(given);
+             NativeCall().run([&] { rows.get().table.push(keys, gradients); });
+           })
+      .def("count", [](const Handle<Rows>& rows) { return rows.get().table.shard().keys; })
+      .def("content", [](const Handle<Rows>& rows) { return arrays_of(rows.get().table.content()); })
+      .def("restore",
+           [](const Handle<Rows>& rows, const py::dict& arrays) { rows.get().table.restore(content_of(arrays)); });
+}
+
+} // namespace
+
+void bind_exchanges(py::module_& module) {
+  bind_exchange<float>(module, "Exchange_float32");
+  bind_exchange<double>(module, "Exchange_float64");
+  bind_rows(module);
+}
+
+} // namespace python

@@ -1,0 +1,191 @@
+"""An optimizer of PyTorch under a strategy of libps."""
+
+from __future__ import annotations
+
+import itertools
+from typing import Any, Callable
+
+import torch
+from torch import Tensor
+
+from .. import _runtime
+from .._runtime import InputError
+from ..exchange import GradientExchange, settings_of
+from ._collectives import of_all_ranks, require_plain
+from ._hooks import matrix_of
+
+CALL = "DistributedOptimizer"
+
+
+def require_same_model(model: torch.nn.Module, call: str) -> None:
+    """InputError on all ranks that names the first tensor in which two ranks differ. Collective."""
+    tensors = [*model.named_parameters(), *model.named_buffers()]
+    mine = [f"{name} {tuple(t.shape)} {t.dtype}{'' if t.requires_grad else ' without gradient'}" for name, t in tensors]
+    first, *others = _runtime.gather_for(call, mine)
+    for rank, other in enumerate(others, 1):
+        for a, b in itertools.zip_longest(first, other, fillvalue="nothing"):
+            if a != b:
+                raise InputError(f"the models differ: rank 0 has {a} where rank {rank} has {b}")
+
+
+class DistributedOptimizer(torch.optim.Optimizer):
+    """Makes `optimizer` train `model` together with the other ranks. It takes the place of DistributedDataParallel.
+
+    With allreduce, and sync without backup workers, every rank's optimizer gets the mean gradient. With all others it
+    takes a step on the rank's own gradient, and the strategy treats that step as a gradient with the learning rate 1.
+    The ranks' models then differ until synchronize(). Construction is collective, and copies rank 0's model to all.
+
+    Parameters
+    ----------
+    strategy : str
+        allreduce, sync, async, ssp, local, easgd, gossip or pushsum.
+    **options
+        staleness, local_steps, topology, backup and compress, as pstrain's; rho, the elastic force of easgd, from 0 to 1.
+    """
+
+    def __init__(self, optimizer: torch.optim.Optimizer, model: torch.nn.Module, strategy: str = "allreduce",
+                 **options: Any) -> None:
+        self.optimizer, self.model, self.strategy = optimizer, model, strategy
+        self._options = options
+        self.averages_gradients = strategy in ("allreduce", "sync") and not options.get("backup")
+        self._exchange: GradientExchange | None = None
+        self._steps = 0
+        self.measured: list[dict[str, Any]] = []
+        _runtime.agree(CALL, self._check)
+        require_same_model(model, CALL)
+        of_all_ranks().broadcast_all([*model.parameters(), *model.buffers()])
+        # The base class gets its hooks; groups and state are those of `optimizer`.
+        self.__dict__["_groups"] = None
+        torch.optim.Optimizer.__init__(self, [torch.empty(0)], {})
+        self.__dict__["_groups"] = optimizer
+        self._open().finish()  # refuses wrong options now
+        self._exchange = None
+
+    def __getattribute__(self, name: str) -> Any:
+        if name in ("param_groups", "state", "defaults") and (inner := self.__dict__.get("_groups")) is not None:
+            return getattr(inner, name)
+        return super().__getattribute__(name)
+
+    def _check(self) -> None:
+        settings_of(self.strategy, self._options)
+        if isinstance(self.optimizer, torch.optim.LBFGS):
+            raise InputError("LBFGS is not supported: it evaluates the loss several times in a step")
+        if any(isinstance(part, torch.nn.parallel.DistributedDataParallel) for part in self.model.modules()):
+            raise InputError("DistributedOptimizer takes the place of DistributedDataParallel: give it the plain model")
+        names = {id(parameter): name for name, parameter in self.model.named_parameters()}
+        trained = self._trained()
+        if not trained:
+            raise InputError("no parameter of the optimizer requires a gradient")
+        for parameter in trained:
+            if id(parameter) not in names:
+                raise InputError(f"the optimizer has a parameter of the shape {tuple(parameter.shape)} that the model has not")
+            name = f"the parameter {names[id(parameter)]}"
+            require_plain(parameter, name)
+            if parameter.dtype not in (torch.float32, torch.float64) or parameter.dtype != trained[0].dtype:
+                raise InputError(f"{name} is {parameter.dtype}; all must be float32, or all float64")
+
+    def _trained(self) -> list[Tensor]:
+        return [parameter for group in self.optimizer.param_groups for parameter in group["params"] if parameter.requires_grad]
+
+    def _open(self) -> GradientExchange:
+        """Collective, unless it is open."""
+        if self._exchange is not None:
+            return self._exchange
+        _runtime.agree(CALL, self._check)
+        self._parameters = self._trained()
+        sizes, shapes = [p.numel() for p in self._parameters], [matrix_of(p) for p in self._parameters]
+        # Behind the gradients, a 1 for each parameter that has one. Compression would not keep these.
+        flags = len(sizes) if self.averages_gradients and self._options.get("compress") in (None, "none") else 0
+        self._flat = torch.zeros(sum(sizes) + flags, dtype=self._parameters[0].dtype)
+        *parts, self._used = self._flat.split([*sizes, flags])
+        self._views = [part.view(parameter.shape) for part, parameter in zip(parts, self._parameters)]
+        if not self.averages_gradients:
+            for view, parameter in zip(self._views, self._parameters):
+                view.copy_(parameter.detach())
+        self._exchange = GradientExchange(self._flat.numpy(), strategy=self.strategy, learning_rate=1,
+                                          optimizer="replace" if self.averages_gradients else "sgd",
+                                          shapes=[*shapes, (flags,)], **self._options)
+        return self._exchange
+
+    def step(self, closure: Callable[[], Any] | None = None) -> Any:
+        """Exchanges and applies the gradients. The first one after construction or synchronize() is collective."""
+        loss = None
+        if closure is not None:
+            with torch.enable_grad():
+                loss = closure()
+        exchange = self._open()
+        if changed := {id(p) for p in self._trained()} ^ {id(p) for p in self._parameters}:
+            names = [name for name, parameter in self.model.named_parameters() if id(parameter) in changed]
+            raise InputError(f"{', '.join(names) or 'a parameter'} was added, frozen or unfrozen; call synchronize() before that")
+        with torch.no_grad():
+            (self._step_on_mean if self.averages_gradients else self._step_alone)(exchange)
+        self._steps += 1
+        return loss
+
+    def _step_on_mean(self, exchange: GradientExchange) -> None:
+        for view, parameter in zip(self._views, self._parameters):
+            if parameter.grad is None:
+                view.zero_()
+            else:
+                view.copy_(parameter.grad.to_dense())
+        if len(self._used):
+            self._used.copy_(torch.tensor([parameter.grad is not None for parameter in self._parameters]))
+        exchange.step(self._flat.numpy(), self._flat.numpy())
+        used = self._used.tolist() or [1] * len(self._views)
+        for view, parameter, is_used in zip(self._views, self._parameters, used):
+            if not is_used:
+                continue
+            if parameter.grad is None or parameter.grad.is_sparse:
+                parameter.grad = torch.empty_like(parameter)
+            parameter.grad.copy_(view)
+        self.optimizer.step()
+
+    def _step_alone(self, exchange: GradientExchange) -> None:
+        torch._foreach_copy_(self._views, self._parameters)
+        self.optimizer.step()
+        torch._foreach_sub_(self._views, self._parameters)
+        exchange.step(self._flat.numpy(), self._flat.numpy())
+        torch._foreach_copy_(self._parameters, self._views)
+
+    def synchronize(self) -> None:
+        """Gives every rank the model that has been learnt, with the mean of the ranks' buffers. Collective.
+
+        Call it before evaluating, saving, loading or changing the model by hand. Training may go on afterwards.
+        """
+        exchange = self._open()
+        learnt = exchange.finish()
+        self.measured.append(exchange.measured)
+        self._exchange, steps, self._steps = None, _runtime.gather_for(CALL, self._steps), 0
+        if self.averages_gradients and len(set(steps)) > 1:
+            raise InputError(f"with {self.strategy} all ranks take the same number of steps, but they took {steps}")
+        with torch.no_grad():
+            if not self.averages_gradients:
+                self._flat.copy_(torch.from_numpy(learnt))
+                torch._foreach_copy_(self._parameters, self._views)
+            for buffer in self.model.buffers():
+                first = of_all_ranks().broadcast(buffer.clone())
+                if buffer.is_floating_point():  # so that equal values keep their bits, infinite ones too
+                    difference = torch.where(buffer == first, 0, buffer - first)
+                    first += of_all_ranks().all_reduce(difference, "average")
+                buffer.copy_(first)
+
+    def latest_measurements(self) -> dict[str, Any] | None:
+        """GradientExchange.measured of the steps since the last synchronize(), or else of those before it. Local."""
+        return self._exchange.measured if self._exchange else self.measured[-1] if self.measured else None
+
+    def zero_grad(self, set_to_none: bool = True) -> None:
+        self.optimizer.zero_grad(set_to_none)
+
+    def add_param_group(self, param_group: dict[str, Any]) -> None:
+        if self.__dict__["_groups"] is not None:
+            self.optimizer.add_param_group(param_group)
+
+    def state_dict(self) -> dict[str, Any]:
+        """That of the wrapped optimizer."""
+        return dict(self.optimizer.state_dict())
+
+    def load_state_dict(self, state_dict: dict[str, Any]) -> None:
+        self.optimizer.load_state_dict(state_dict)
+
+    def __repr__(self) -> str:
+        return f"DistributedOptimizer({self.optimizer!r}, strategy={self.strategy!r})"

@@ -1,0 +1,32 @@
+"""superstep.torch without failures. The scripts hold the assertions, as a rank needs seconds to import PyTorch."""
+
+import pathlib
+
+import pytest
+
+torch = pytest.importorskip("torch")
+EXAMPLE = pathlib.Path(__file__).parents[2] / "examples/python/digits_cnn.py"
+
+
+@pytest.mark.parametrize("ranks", [2, 3])
+def test_collectives_and_data_parallel_beside_gloo(python, ranks):
+    assert python("torch_backend.py", ranks=ranks, timeout=150).out.count("done") == ranks
+
+
+def test_strategies_and_embeddings(python):
+    assert python("torch_strategies.py", ranks=3, timeout=150).out.count("done") == 3
+
+
+@pytest.mark.parametrize("layer", ["Linear(3, 2 + d.get_rank())", "Linear(3, 2, bias=d.get_rank() == 0)"])
+def test_models_that_differ_are_an_error(python, layer):
+    script = ("import torch, torch.distributed as d, superstep.torch; d.init_process_group('superstep');"
+              f"torch.nn.parallel.DistributedDataParallel(torch.nn.{layer})")
+    err = python("-c", script, ranks=2, code=1).err
+    assert "appears not to match" in err or "same model across all ranks" in err
+
+
+def test_the_example_learns_the_digits(python, tmp_path):
+    pytest.importorskip("sklearn")
+    out = python(EXAMPLE, "--strategy", "ssp", "--output", "digits.pt", ranks=2, timeout=150).out
+    assert float(out.split()[-1]) > 0.95
+    assert torch.load(tmp_path / "digits.pt")["0.weight"].shape == (32, 1, 3, 3)
