@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The figures of docs/guides/pytorch.md: Superstep in turns with Gloo, in the same processes. Medians of --turns.
 
-    mpirun -n 2 benchmarks/pytorch.py allreduce|step
-    mpirun -n 4 benchmarks/pytorch.py straggler
+    run_ranks 2 benchmarks/pytorch.py allreduce|step
+    run_ranks 4 benchmarks/pytorch.py straggler
     scripts/drills/virtual_cluster.sh run benchmarks/pytorch.py network --interface eth0     after `up 2 200mbit`
 """
 
@@ -70,7 +70,7 @@ def training_step(wrap: Wrap) -> Callable[[], None]:
     return step
 
 
-def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0) -> Callable[[int], float]:
+def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden: int = 256) -> Callable[[int], float]:
     """Trains for `seconds`; rank 0 keeps a copy of its model at each step, and evaluates these afterwards."""
     from sklearn.datasets import load_digits
 
@@ -82,12 +82,13 @@ def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0) -> Cal
     def run(turn: int) -> float:
         torch.manual_seed(turn * 100 + superstep.rank())
         network = nn.Sequential(nn.Conv2d(1, 32, 3, padding=1), nn.ReLU(), nn.MaxPool2d(2), nn.Conv2d(32, 64, 3, padding=1),
-                                nn.ReLU(), nn.MaxPool2d(2), nn.Flatten(), nn.Linear(256, 256), nn.ReLU(), nn.Linear(256, 10))
+                                nn.ReLU(), nn.MaxPool2d(2), nn.Flatten(), nn.Linear(256, hidden), nn.ReLU(),
+                                nn.Linear(hidden, 10))
         model, optimizer = wrap(network, torch.optim.Adam(network.parameters(), 0.003))
         is_lockstep = getattr(optimizer, "averages_gradients", True)
         superstep.barrier()
         start, copies = time.perf_counter(), []
-        while len(copies) < 150 if is_lockstep else time.perf_counter() - start < seconds:
+        while len(copies) < 200 if is_lockstep else time.perf_counter() - start < seconds:
             began, rows = time.perf_counter(), torch.randint(len(y), (32,))
             optimizer.zero_grad()
             loss = nn.functional.cross_entropy(model(x[rows]), y[rows])
@@ -114,6 +115,7 @@ def main() -> None:
     parser.add_argument("study", choices=["allreduce", "step", "straggler", "network"])
     parser.add_argument("--turns", type=int, default=5)
     parser.add_argument("--interface", default="lo", help="for Gloo")
+    parser.add_argument("--hidden", type=int, default=256, help="network: width of the dense layer")
     options = parser.parse_args()
     torch.set_num_threads(1)
     os.environ["GLOO_SOCKET_IFNAME"] = options.interface
@@ -135,8 +137,8 @@ def main() -> None:
         wraps = {"Gloo": parallel(gloo), "async": under("async"), "backup": under("sync", backup=1)}
         compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 4, 0.02) for name, wrap in wraps.items()})
     else:
-        wraps = {"Gloo": parallel(gloo), "topk:0.05": parallel(None, "topk:0.05"), "powersgd:4": parallel(None, "powersgd:4")}
-        compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 0) for name, wrap in wraps.items()})
+        wraps = {"Gloo": parallel(gloo), "qsgd:8": parallel(None, "qsgd:8"), "powersgd:4": parallel(None, "powersgd:4")}
+        compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 0, 0, options.hidden) for name, wrap in wraps.items()})
 
 
 if __name__ == "__main__":

@@ -27,13 +27,13 @@
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
 #include "data.hpp"
-#include "training_view.hpp"
 #include "predict.hpp"
 #include "ps/error.hpp"
 #include "ps/trainer.hpp"
 #include "ps/training/model_file.hpp"
 #include "report.hpp"
 #include "spares_option.hpp"
+#include "training_view.hpp"
 
 namespace {
 

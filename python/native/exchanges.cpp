@@ -96,8 +96,10 @@ py::dict arrays_of(const ps::SparseContent<float>& content) {
 }
 
 ps::SparseContent<float> content_of(const py::dict& arrays) {
-  ps::SparseContent<float> content{vector_of<std::uint64_t>(arrays["keys"]), vector_of<float>(arrays["values"]),
-                                   vector_of<std::uint64_t>(arrays["steps"]), {}};
+  ps::SparseContent<float> content{vector_of<std::uint64_t>(arrays["keys"]),
+                                   vector_of<float>(arrays["values"]),
+                                   vector_of<std::uint64_t>(arrays["steps"]),
+                                   {}};
   for (const auto& [key, array] : arrays) {
     if (const auto name = key.cast<std::string>(); name != "keys" && name != "values" && name != "steps")
       content.states.push_back({name, vector_of<float>(array)});
@@ -107,15 +109,15 @@ ps::SparseContent<float> content_of(const py::dict& arrays) {
 
 void bind_rows(py::module_& module) {
   bind_handle<Rows>(module, "Rows")
-      .def(py::init(
-          [](Runtime& runtime, std::size_t width, const std::string& rule, double rate, double scale, std::uint64_t seed) {
-            const py::gil_scoped_release unlocked;
-            const ps::SparseTableOptions options{.width = width,
-                                                 .update = {.rule = rule, .learning_rate = rate},
-                                                 .hashed = true,
-                                                 .start = {.scale = scale, .seed = seed}};
-            return Handle(runtime, std::make_shared<Rows>(runtime, options));
-          }))
+      .def(py::init([](Runtime& runtime, std::size_t width, const std::string& rule, double rate, double scale,
+                       std::uint64_t seed) {
+        const py::gil_scoped_release unlocked;
+        const ps::SparseTableOptions options{.width = width,
+                                             .update = {.rule = rule, .learning_rate = rate},
+                                             .hashed = true,
+                                             .start = {.scale = scale, .seed = seed}};
+        return Handle(runtime, std::make_shared<Rows>(runtime, options));
+      }))
       .def("pull",
            [](const Handle<Rows>& rows, const py::object& asked, const py::object& wanted) {
              const std::span<const std::uint64_t> keys = elements_of<const std::uint64_t>(asked);

@@ -69,7 +69,8 @@ void bind_view(py::module_& module) {
       }))
       .def("begin",
            [](TrainingView& view, const std::string& facts, int ranks, std::uint64_t steps,
-              const std::vector<std::tuple<double, std::uint64_t, double>>& points, std::optional<std::uint64_t> resumed) {
+              const std::vector<std::tuple<double, std::uint64_t, double>>& points,
+              std::optional<std::uint64_t> resumed) {
              view.data_are_there(nlohmann::json::parse(facts), one_worker_each(ranks), steps);
              std::vector<ps::LossPoint> curve;
              for (const auto& [seconds, gradients, loss] : points) curve.push_back({seconds, gradients, loss});

@@ -134,7 +134,8 @@ void Runtime::note_mpi_error(std::exception_ptr error) {
 
 void Runtime::survive(int spares, const std::function<void()>& attempt,
                       const std::function<void(const core::RankFailure&)>& lost) {
-  if (is_in_attempt_ || has_had_spares_) throw core::InputError("a job can neither run in another nor after one with spares");
+  if (is_in_attempt_ || has_had_spares_)
+    throw core::InputError("a job can neither run in another nor after one with spares");
   if (spares < 0 || spares >= world().size())
     throw core::InputError(fmt::format("--spares {}: must be fewer than the {} ranks", spares, world().size()));
   if (spares > 0 && !core::survives_failures())

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import atexit
 import ctypes
+import io
 import itertools
 import os
 import pickle
@@ -119,6 +120,9 @@ def _start() -> Any:
             return
         _exit_code = error.exit_code if isinstance(error, Error) else 1
         if ours:
+            if isinstance(sys.stderr, io.StringIO):  # PyTorch's hook would print it when this one has returned
+                held, sys.stderr = sys.stderr.getvalue(), sys.__stderr__
+                print(held, end="", file=sys.stderr)
             raise SystemExit(_exit_code)
 
     sys.excepthook = report

@@ -27,8 +27,10 @@ class GivenGradients final : public Model<T> {
       first += count;
     }
     if (first != start.size() || first == 0)
-      throw core::InputError(fmt::format("the shapes have {} elements and the parameters {}; both need the same "
-                                         "number, at least 1", first, start.size()));
+      throw core::InputError(
+          fmt::format("the shapes have {} elements and the parameters {}; both need the same "
+                      "number, at least 1",
+                      first, start.size()));
   }
 
   /// The next gradient; empty for zeros.

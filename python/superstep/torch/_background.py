@@ -38,6 +38,8 @@ def wait() -> None:
 def start(call: Callable[[], Any]) -> torch.futures.Future:
     """The future result of `call`."""
     global _thread
+    if threading.current_thread() is _thread:  # from a callback, which may wait for it
+        return now(call)
     if _thread is None:
         _thread = threading.Thread(target=_work, name="superstep communication", daemon=True)
         _thread.start()

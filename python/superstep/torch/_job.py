@@ -157,7 +157,9 @@ class Job:
         self._has_begun = self._has_stopped = False
         if dist.is_initialized():
             dist.destroy_process_group()
+        hook = sys.excepthook
         dist.init_process_group(_backend.NAME, store=_backend.STORE, rank=_runtime.rank(), world_size=_runtime.size())
+        sys.excepthook = hook  # each attempt would add its rank to the lines of an exception
         if self._failure:
             self._record.lose_ranks()
         try:
