@@ -14,11 +14,10 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+import superstep.torch
 import torch
 import torch.distributed as dist
 from torch import nn
-
-import superstep.torch
 
 Wrap = Callable[[nn.Module, torch.optim.Optimizer], tuple[nn.Module, Any]]
 TARGET = 0.97
@@ -87,7 +86,8 @@ def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden
         model, optimizer = wrap(network, torch.optim.Adam(network.parameters(), 0.003))
         is_lockstep = getattr(optimizer, "averages_gradients", True)
         superstep.barrier()
-        start, copies = time.perf_counter(), []
+        copies: list[tuple[float, torch.Tensor]] = []
+        start = time.perf_counter()
         while len(copies) < 200 if is_lockstep else time.perf_counter() - start < seconds:
             began, rows = time.perf_counter(), torch.randint(len(y), (32,))
             optimizer.zero_grad()

@@ -22,7 +22,7 @@ from pathlib import Path
 from typing import Any
 
 os.environ["OPENBLAS_NUM_THREADS"] = "1"  # gensim has threads of its own
-import numpy as np  # noqa: E402
+import numpy as np
 
 BIN = Path(__file__).resolve().parents[1] / "build/release/bin"
 VOWPAL = """import sys, vowpalwabbit

@@ -5,11 +5,10 @@
 
 import argparse
 
+import superstep.torch
 import torch
 from sklearn.datasets import load_digits
 from torch import nn
-
-import superstep.torch
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("--strategy", help="one of DistributedOptimizer's (default: DistributedDataParallel)")

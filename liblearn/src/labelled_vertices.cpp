@@ -84,8 +84,8 @@ void agree_on_classes(const core::Communicator& comm, const std::map<std::string
 std::vector<std::size_t> choose_columns(const tables::Table& table, const pregel::AlgorithmOptions& options) {
   const std::vector<tables::Column>& all = table.layout().columns;
   const std::size_t label = table.position_of(options.text("label", "label"));
-  const bool has_split =
-      options.texts.contains("split") || std::ranges::count(all, "split", &tables::Column::name) != 0;
+  const auto is_split = [](const tables::Column& column) { return tables::lower_case(column.name) == "split"; };
+  const bool has_split = options.texts.contains("split") || std::ranges::any_of(all, is_split);
   std::vector<std::size_t> columns{pregel::id_column_of(table), label,
                                    has_split ? table.position_of(options.text("split", "split")) : label};
   std::set<std::size_t> taken(columns.begin(), columns.end());

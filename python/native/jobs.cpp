@@ -61,7 +61,9 @@ void bind_view(py::module_& module) {
   py::class_<TrainingView>(module, "TrainingView")
       .def(py::init([](Runtime& runtime, int port, int ranks) {
         const py::gil_scoped_release unlocked;
-        const nlohmann::json facts = {{"program", "torch"}, {"model", ""}, {"strategy", ""}, {"batch", 0}};
+        const nlohmann::json facts = {{"program", "torch"}, {"model", ""},        {"strategy", ""},
+                                      {"optimizer", ""},    {"learning_rate", 0}, {"parameters", nullptr},
+                                      {"data", ""},         {"batch", 0}};
         auto view = std::make_unique<TrainingView>(monitor::Endpoint{"127.0.0.1", port, {}}, facts,
                                                    one_worker_each(ranks), ranks);
         view->serve(runtime.world(), false);

@@ -6,7 +6,7 @@ import sys
 import threading
 import time
 
-from . import _native, _runtime
+from . import _native, _runtime  # type: ignore[attr-defined]
 
 _PAUSE_SECONDS = 0.0005
 _thread: threading.Thread | None = None

@@ -10,7 +10,7 @@ from typing import Any
 
 import numpy as np
 
-from . import _native, _runtime, _serving
+from . import _native, _runtime, _serving  # type: ignore[attr-defined]
 from ._options import STRATEGIES
 from ._runtime import InputError, agree, collective
 

@@ -6,8 +6,9 @@ if(no_pytest)
 endif()
 
 list(JOIN SUPERSTEP_MPI_LAUNCHER_FLAGS " " launcher_flags)
+set(seconds 180)
 function(superstep_python_test name)
-  superstep_program_test(NAME python_${name} TIMEOUT 180 CORES 2 LABELS python ${ARGN}
+  superstep_program_test(NAME python_${name} TIMEOUT ${seconds} CORES 2 LABELS python ${ARGN}
     COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1
       PYTHONPATH=${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/tests/cli SUPERSTEP_BIN_DIR=${CMAKE_BINARY_DIR}/bin
       "SUPERSTEP_LAUNCHER=${MPIEXEC_EXECUTABLE} ${launcher_flags} ${MPIEXEC_NUMPROC_FLAG}"
@@ -18,6 +19,10 @@ endfunction()
 foreach(name exchange graph graph_learning program ranks tables)
   superstep_python_test(${name})
 endforeach()
-foreach(name failures features learn networkx guide install torch torch_recovery)
+foreach(name failures features learn networkx guide install)
+  superstep_python_test(${name} thorough)
+endforeach()
+set(seconds 600) # every rank imports PyTorch
+foreach(name torch torch_recovery)
   superstep_python_test(${name} thorough)
 endforeach()

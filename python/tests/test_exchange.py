@@ -2,12 +2,15 @@
 
 import numpy as np
 import pytest
-
 import superstep
+import superstep_cli
 
 
-def test_every_strategy_on_three_ranks(python):
-    assert python("exchanges.py", ranks=3, timeout=150).out.count("done") == 3
+@pytest.mark.parametrize("launch", [(), superstep_cli.ULFM], ids=["plain", "ulfm"])
+def test_every_strategy_on_three_ranks(python, launch):
+    if launch and not superstep_cli.has_ulfm():
+        pytest.skip("this MPI does not survive the death of a rank")
+    assert python("exchanges.py", ranks=3, timeout=150, before=launch).out.count("done") == 3
 
 
 @pytest.mark.parametrize("strategy", ["allreduce", "sync", "async", "ssp", "local", "gossip"])

@@ -2,7 +2,6 @@
 
 import numpy as np
 import pytest
-
 import superstep
 
 nx, pd = pytest.importorskip("networkx"), pytest.importorskip("pandas")

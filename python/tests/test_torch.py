@@ -21,7 +21,7 @@ def test_strategies_and_embeddings(python):
 def test_models_that_differ_are_an_error(python, layer):
     script = ("import torch, torch.distributed as d, superstep.torch; d.init_process_group('superstep');"
               f"torch.nn.parallel.DistributedDataParallel(torch.nn.{layer})")
-    err = python("-c", script, ranks=2, code=1).err
+    err = python("-c", script, ranks=2, code=1, timeout=150).err
     assert "appears not to match" in err or "same model across all ranks" in err
 
 

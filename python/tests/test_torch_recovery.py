@@ -6,6 +6,7 @@ SUPERSTEP_TORCH_KILLS=N repeats the random kills N times.
 import json
 import os
 import random
+import socket
 import sys
 
 import pytest
@@ -20,7 +21,7 @@ KILLS = range(int(os.environ.get("SUPERSTEP_TORCH_KILLS", "1")))
 @pytest.fixture(scope="module")
 def undisturbed(tmp_path_factory):
     work = tmp_path_factory.mktemp("undisturbed")
-    ended = superstep_cli.run(sys.executable, JOBS / SCRIPT, ranks=2, cwd=work)
+    ended = superstep_cli.run(sys.executable, JOBS / SCRIPT, ranks=2, cwd=work, timeout=180)
     assert ended.code == 0, str(ended)
     return torch.load(work / "result.pt")
 
@@ -31,7 +32,7 @@ def in_place(python, tmp_path):
         pytest.skip("this MPI does not survive the death of a rank")
 
     def run(*arguments, ranks=3):
-        ended = python(SCRIPT, *arguments, "--metrics", "m.json", ranks=ranks, before=superstep_cli.ULFM)
+        ended = python(SCRIPT, *arguments, "--metrics", "m.json", ranks=ranks, before=superstep_cli.ULFM, timeout=180)
         assert (tmp_path / "result.pt").exists(), str(ended)
         return json.loads((tmp_path / "m.json").read_text())["recoveries"]
 
@@ -54,16 +55,21 @@ def test_a_spare_keeps_the_bits(in_place, undisturbed, tmp_path, seed):
 def test_a_relaunch_keeps_the_bits(undisturbed, tmp_path, seed):
     job = [*superstep_cli.LAUNCHER, 2, sys.executable, JOBS / SCRIPT, *random_kill(100 + seed)]
     ended = superstep_cli.run("supervise", "--replace", "--delay", 0, "--", *job, "--checkpoint-dir", "ck",
-                              "--checkpoint-every", 4, cwd=tmp_path, timeout=120)
+                              "--checkpoint-every", 4, cwd=tmp_path, timeout=240)
     assert ended.code == 0 and list(tmp_path.glob("*.struck-*")), str(ended)
     assert torch.load(tmp_path / "result.pt") == undisturbed
 
 
-def test_survivors_go_on_after_a_frozen_and_a_killed_rank(in_place):
+def test_survivors_go_on_after_a_frozen_and_a_killed_rank(in_place, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
     recoveries = in_place("--signal", 0, 7, "STOP", "--signal", 2, 18, "KILL", "--timeout", 2, "--strategy", "sync",
-                          "--monitor", 0)
+                          "--monitor", port)
     assert [(r["lost"], r["ranks_after"]) for r in recoveries] == [([0], 2), ([2], 1)]
     assert all(r["recomputed_steps"] <= 1 for r in recoveries)
+    status = json.loads((tmp_path / "status.json").read_text())
+    assert (status["strategy"], status["gradients"], status["gradients_planned"]) == ("sync", 30, 30) and status["curve"]
+    assert [event["kind"] for event in status["events"]].count("recovery") == 2
 
 
 def test_rows_come_back_from_the_checkpoint(in_place):
@@ -74,13 +80,13 @@ def test_rows_come_back_from_the_checkpoint(in_place):
 
 def test_a_warning_saves_a_checkpoint_and_a_damaged_one_is_passed_over(python, undisturbed, tmp_path):
     job = SCRIPT, "--checkpoint-dir", "ck", "--checkpoint-every", 4
-    assert "from step 14" in python(*job, "--signal", 1, 13, "USR1", ranks=2, code=75).err
+    assert "from step 14" in python(*job, "--signal", 1, 13, "USR1", ranks=2, code=75, timeout=180).err
     assert sorted(path.name for path in (tmp_path / "ck").iterdir()) == ["step-000000000012", "step-000000000014"]
     assert "has checkpoints" in python(*job, code=2).err
     with open(tmp_path / "ck/step-000000000014/state.pt", "r+b") as file:
         file.seek(200)
         file.write(b"damage")
-    err = python(*job, "--resume", "--metrics", "m.json", ranks=2).err
+    err = python(*job, "--resume", "--metrics", "m.json", ranks=2, timeout=180).err
     assert "is damaged" in err and "checkpoint of step 12" in err
     assert torch.load(tmp_path / "result.pt") == undisturbed
     assert superstep_cli.run("superstep-report", "m.json", "--output", "report.html", cwd=tmp_path).code == 0

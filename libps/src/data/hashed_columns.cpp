@@ -9,6 +9,16 @@
 #include "core/reading/table_record.hpp"
 
 namespace ps {
+namespace {
+
+/// "1,71" or "1,200.5": meant as a number, so it is to be refused as one rather than taken for a category.
+bool has_digits_and_commas(const tables::Cell& cell) {
+  std::string scratch;
+  const std::string_view text = core::trimmed(text_of(cell, scratch));
+  return text.find(',') != text.npos && text.find_first_not_of("0123456789,.+-") == text.npos;
+}
+
+} // namespace
 
 std::optional<double> number_in(const tables::Cell& cell) {
   if (const std::optional<double> value = real_in(cell)) return value;
@@ -32,8 +42,10 @@ std::vector<char> find_categories(const core::Communicator& comm, const tables::
   const auto take = [&](int, const tables::Batch& batch) {
     for (std::size_t row = 0; row < batch.size(); ++row) {
       first = std::min(first, batch.places[row]);
-      for (std::size_t c = 0; c < columns.size(); ++c)
-        more_numbers[c] += number_in(batch.at(row, c)) ? 2 : is_missing(batch.at(row, c)) ? 0 : -1;
+      for (std::size_t c = 0; c < columns.size(); ++c) {
+        const tables::Cell& cell = batch.at(row, c);
+        more_numbers[c] += number_in(cell) || has_digits_and_commas(cell) ? 2 : is_missing(cell) ? 0 : -1;
+      }
       if (++rows == kRows) throw tables::Enough();
     }
   };

@@ -16,7 +16,7 @@ from torch._C._distributed_c10d import _create_work_from_future
 from .. import _runtime
 from .._runtime import InputError
 from . import _background
-from ._collectives import Collectives, require_plain
+from ._collectives import Collectives, require_cpu
 
 NAME = "superstep"
 _OPERATIONS = {"SUM": "sum", "AVG": "average", "PRODUCT": "product", "MIN": "min", "MAX": "max", "BAND": "bit_and",
@@ -45,7 +45,7 @@ class ProcessGroup(dist.ProcessGroup):
         super().__init__(rank, collectives.size)
         self._collectives, self._name = collectives, name
 
-    def getBackendName(self) -> str:  # noqa: N802
+    def getBackendName(self) -> str:
         return NAME
 
     @property
@@ -58,7 +58,7 @@ class ProcessGroup(dist.ProcessGroup):
 
     def _run(self, options: Any, call: Callable[[], Any], result: list[Tensor], inputs: Any = ()) -> Any:
         for tensor in (*result, *inputs):
-            require_plain(tensor)
+            require_cpu(tensor)
 
         def work() -> list[Tensor]:
             call()
@@ -69,7 +69,14 @@ class ProcessGroup(dist.ProcessGroup):
 
     def allreduce(self, tensors: list[Tensor], opts: Any = None) -> Any:
         operation = _operation_of(opts)
-        return self._run(opts, lambda: [self._collectives.all_reduce(tensor, operation) for tensor in tensors], tensors)
+
+        def reduce() -> None:
+            for tensor in tensors:
+                dense = self._collectives.all_reduce(tensor.to_dense(), operation)
+                if tensor.is_sparse:
+                    tensor.copy_(dense.to_sparse(tensor.sparse_dim()))
+
+        return self._run(opts, reduce, tensors)
 
     allreduce_coalesced = allreduce
 

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 import torch
 
-from .. import _native, _runtime
+from .. import _native, _runtime  # type: ignore[attr-defined]
 from .._runtime import InputError
 
 _TYPES = {torch.float16: "f16", torch.bfloat16: "bf16", torch.float32: "f32", torch.float64: "f64", torch.int8: "i8",
@@ -15,12 +15,17 @@ _TYPES = {torch.float16: "f16", torch.bfloat16: "bf16", torch.float32: "f32", to
 _OF_TRUTHS = {"sum": "max", "product": "min"}
 
 
-def require_plain(tensor: torch.Tensor, what: str = "a tensor") -> None:
-    """InputError unless it is dense and on the CPU."""
+def require_cpu(tensor: torch.Tensor, what: str = "a tensor") -> None:
+    """InputError for any other device."""
     if tensor.device.type != "cpu":
         raise InputError(f"superstep works on the CPU only, and {what} is on {tensor.device}")
+
+
+def require_plain(tensor: torch.Tensor, what: str = "a tensor") -> None:
+    """InputError unless it is dense and on the CPU."""
+    require_cpu(tensor, what)
     if tensor.layout != torch.strided:
-        raise InputError(f"{what} is sparse; use sparse=False, or superstep.torch.Embedding")
+        raise InputError(f"{what} is sparse, and must be dense here")
 
 
 def _plain(tensor: torch.Tensor) -> torch.Tensor:

@@ -11,7 +11,7 @@ import numpy as np
 import torch
 from torch import Tensor
 
-from .. import _native, _runtime, _serving
+from .. import _native, _runtime, _serving  # type: ignore[attr-defined]
 from .._runtime import InputError, agree, collective
 from ._collectives import require_plain
 from ._files import replacing

@@ -17,7 +17,7 @@ import numpy as np
 import torch
 import torch.distributed as dist
 
-from .. import _native, _runtime
+from .. import _native, _runtime  # type: ignore[attr-defined]
 from .._runtime import InputError, StopRequested, agree, gather_for
 from . import _backend, _background, _checkpoints
 from ._collectives import of_all_ranks
@@ -170,8 +170,11 @@ class Job:
             return None
         if not self._has_begun:
             raise InputError("the training function must call job.keep() and take its data from job.batches()")
+        optimizers: list[Any] = self._kept.distributed if self._kept else []
+        for optimizer in optimizers:
+            if not optimizer.is_synchronized:  # also after a loop that was left early
+                optimizer.synchronize()
         if self.metrics is not None:
-            optimizers = self._kept.distributed if self._kept else []
             measured = [part for optimizer in optimizers for part in optimizer.measured]
             self._record.write_metrics(pathlib.Path(self.metrics), self.step, measured)
         _runtime.barrier()
@@ -257,9 +260,6 @@ class Job:
             self._record.count(_runtime.size())
             if kept.is_synchronous or self.step % self.synchronize_every == 0 or self.step == total:
                 self._meet(kept, self.step == total)
-        for optimizer in kept.distributed:
-            if optimizer.averages_gradients:
-                optimizer.synchronize()
 
     def report(self, loss: Any) -> None:
         """Adds this step's loss to the curve of the live view and the metrics. Local."""

@@ -135,6 +135,9 @@ class DistributedOptimizer(torch.optim.Optimizer):
         for view, parameter, is_used in zip(self._views, self._parameters, used):
             if not is_used:
                 continue
+            if isinstance(self.optimizer, torch.optim.SparseAdam):
+                parameter.grad = view.to_sparse(1)
+                continue
             if parameter.grad is None or parameter.grad.is_sparse:
                 parameter.grad = torch.empty_like(parameter)
             parameter.grad.copy_(view)
@@ -168,6 +171,11 @@ class DistributedOptimizer(torch.optim.Optimizer):
                     difference = torch.where(buffer == first, 0, buffer - first)
                     first += of_all_ranks().all_reduce(difference, "average")
                 buffer.copy_(first)
+
+    @property
+    def is_synchronized(self) -> bool:
+        """Whether no step has followed the construction or the last synchronize(). Local."""
+        return self._exchange is None
 
     def latest_measurements(self) -> dict[str, Any] | None:
         """GradientExchange.measured of the steps since the last synchronize(), or else of those before it. Local."""

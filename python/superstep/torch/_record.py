@@ -9,7 +9,7 @@ import sys
 import time
 from typing import Any
 
-from .. import _native, _runtime
+from .. import _native, _runtime  # type: ignore[attr-defined]
 from ._files import replacing
 
 _MOST_POINTS = 1000

@@ -4,7 +4,6 @@ import time
 
 import numpy as np
 import pytest
-
 import superstep
 from superstep import GradientExchange, InputError
 

@@ -3,12 +3,11 @@
 import os
 
 import pytest
+import superstep.torch
 import torch
 import torch.distributed as dist
 from torch.nn.parallel import DistributedDataParallel
 from torch_models import Convolutional, Tied, Unused, distance, trained
-
-import superstep.torch
 
 torch.set_num_threads(1)
 with pytest.raises(Exception, match="MASTER_ADDR"):
@@ -30,6 +29,12 @@ x = torch.tensor([rank == 0, False, True])
 dist.all_reduce(x)
 assert x.tolist() == [True, False, True]
 dist.all_reduce(torch.empty(0))
+x = torch.eye(size + 1)[rank].to_sparse()
+dist.all_reduce(x)
+assert x.is_sparse and x.to_dense().tolist() == [1] * size + [0]
+x = torch.ones(1)  # as PyTorch's own hooks do
+dist.all_reduce(x, async_op=True).get_future().then(lambda _: dist.all_reduce(x, async_op=True).wait()).wait()
+assert x == size * size
 x = torch.tensor([rank])
 dist.reduce(x, 1)
 assert x == (ranks.sum() if rank == 1 else rank)

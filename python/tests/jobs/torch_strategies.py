@@ -3,15 +3,14 @@
 import warnings
 
 import pytest
+import superstep.torch
 import torch
 import torch.distributed as dist
+from superstep import InputError
+from superstep.torch import DistributedOptimizer, Embedding
 from torch import nn
 from torch.nn.parallel import DistributedDataParallel
 from torch_models import Convolutional, Tied, Unused, distance, trained
-
-import superstep.torch
-from superstep import InputError
-from superstep.torch import DistributedOptimizer, Embedding
 
 warnings.simplefilter("error", UserWarning)
 torch.set_num_threads(1)

@@ -4,11 +4,11 @@ import argparse
 import os
 import pathlib
 import signal
-
-import torch
-from torch import nn
+import urllib.request
 
 import superstep.torch
+import torch
+from torch import nn
 
 parser = argparse.ArgumentParser()
 parser.add_argument("--signal", nargs=3, action="append", default=[])
@@ -67,6 +67,9 @@ def train(job):
         counts["steps"] += 1
         job.report(loss)
     assert counts["steps"] == job.step == 10 * arguments.epochs
+    if arguments.monitor and superstep.rank() == 0:
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        pathlib.Path("status.json").write_bytes(direct.open(f"http://127.0.0.1:{arguments.monitor}/status.json").read())
     if network.rows:
         assert (network.rows(torch.arange(ROWS)) - arguments.epochs).abs().max() < 1e-3
     return network.state_dict()

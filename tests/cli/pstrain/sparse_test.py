@@ -85,6 +85,11 @@ class Sparse(CliTest):
         refused = self.run_well("pstrain", "ridge", "--data", "b.csv", cwd=self.work, code=2)
         self.assertRegex(refused.err, "b.csv:3002: column 'x': 'five' is not a number; .* --categories")
 
+    def test_decimal_commas_are_no_categories(self):
+        self.write(a_csv="x;label\n1,5;1\n2,25;0\n")
+        refused = self.run_well("pstrain", "logistic", "--data", "a.csv", cwd=self.work, code=2)
+        self.assertIn("a.csv:2: column 'x': '1,5' is not a number", refused.err)
+
     def test_weights(self):
         self.write(a_csv="x,w,label\n" + "1,6,1\n1,2,0\n" * 200, b_csv="x,w,label\n1,-1,1\n")
         for job in "logistic --learning-rate 0.05", "mlp --learning-rate 0.01", "fm --memory-limit 2K":
