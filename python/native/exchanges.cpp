@@ -8,8 +8,8 @@
 #include "core/mpi/agreement.hpp"
 #include "interpreter.hpp"
 #include "ps/consistency/strategy.hpp"
-#include "ps/gradient_exchange.hpp"
 #include "ps/table/sparse_table.hpp"
+#include "ps/trainer/gradient_exchange.hpp"
 #include "training.hpp"
 
 namespace python {

@@ -1,4 +1,4 @@
-#include "ps/gradient_exchange.hpp"
+#include "ps/trainer/gradient_exchange.hpp"
 
 #include <algorithm>
 #include <chrono>

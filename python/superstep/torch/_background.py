@@ -20,7 +20,7 @@ def _work() -> None:
         try:
             with torch.no_grad():
                 result = call()
-        except Exception as error:
+        except Exception as error:  # noqa: BLE001 - the future raises it
             future.set_exception(error)
         else:
             future.set_result(result)

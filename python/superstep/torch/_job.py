@@ -28,10 +28,16 @@ T = TypeVar("T")
 CALL = "Job"
 _CHECKPOINT_SECONDS = 600
 _PROGRESS_SECONDS = 0.25
-
-
-def _option(default: Any, kind: Any, text: str) -> Any:
-    return dataclasses.field(default=default, metadata={"type": kind, "help": text})
+_OPTIONS: dict[str, tuple[Any, str]] = {
+    "checkpoint_dir": (str, "directory for checkpoints, shared by all ranks"),
+    "checkpoint_every": (int, "steps between two checkpoints (default: ten minutes)"),
+    "resume": (None, "go on from the newest checkpoint, if there is one"),
+    "spares": (int, "ranks that wait to replace a dead one; needs mpirun --with-ft ulfm"),
+    "timeout": (float, "seconds after which a stopped rank is killed; 0: never (default: 60)"),
+    "synchronize_every": (int, "where ranks have different models: steps between two meetings (default: 100)"),
+    "metrics": (str, "write the metrics to this JSON file"),
+    "monitor": (int, "serve a live view on this port; 0 picks a free one"),
+}
 
 
 @dataclasses.dataclass
@@ -51,22 +57,23 @@ class Job:
     The fields are the options that add_arguments() describes. Each has the same value on all ranks.
     """
 
-    checkpoint_dir: str | os.PathLike[str] | None = _option(None, str, "directory for checkpoints, shared by all ranks")
-    checkpoint_every: int = _option(0, int, "steps between two checkpoints (default: ten minutes)")
-    resume: bool = _option(False, None, "go on from the newest checkpoint, if there is one")
-    spares: int = _option(0, int, "ranks that wait to replace a dead one; needs mpirun --with-ft ulfm")
-    timeout: float = _option(60, float, "seconds after which a stopped rank is killed; 0: never (default: 60)")
-    synchronize_every: int = _option(100, int, "where ranks have different models: steps between two meetings (default: 100)")
-    metrics: str | os.PathLike[str] | None = _option(None, str, "write the metrics to this JSON file")
-    monitor: int | None = _option(None, int, "serve a live view on this port; 0 picks a free one")
+    checkpoint_dir: str | os.PathLike[str] | None = None
+    checkpoint_every: int = 0
+    resume: bool = False
+    spares: int = 0
+    timeout: float = 60
+    synchronize_every: int = 100
+    metrics: str | os.PathLike[str] | None = None
+    monitor: int | None = None
 
     @classmethod
     def add_arguments(cls, parser: argparse.ArgumentParser) -> None:
         """Adds an option for each field, such as --checkpoint-dir and --resume, which supervise needs."""
         group = parser.add_argument_group("checkpoints and recovery")
         for field in dataclasses.fields(cls):
-            how = {"type": field.metadata["type"]} if field.metadata["type"] else {"action": "store_true"}
-            group.add_argument("--" + field.name.replace("_", "-"), default=field.default, help=field.metadata["help"], **how)
+            kind, text = _OPTIONS[field.name]
+            how: dict[str, Any] = {"type": kind} if kind else {"action": "store_true"}
+            group.add_argument("--" + field.name.replace("_", "-"), default=field.default, help=text, **how)
 
     @classmethod
     def from_arguments(cls, arguments: argparse.Namespace) -> Job:

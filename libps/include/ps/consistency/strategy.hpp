@@ -84,7 +84,7 @@ class Strategy {
   /// train() has ended before its time. Local; the same on all ranks.
   [[nodiscard]] virtual bool stopped() const noexcept = 0;
 
-  // The same rounds a gradient at a time, for a rank's only worker (ps/gradient_exchange.hpp).
+  // The same rounds a gradient at a time, for a rank's only worker (GradientExchange).
 
   /// Serves, and moves the worker on as far as it gets without waiting. Returns the parameters at which its next gradient
   /// is to be computed; null while it must wait. InputError from a strategy that cannot be driven so. Local.
