@@ -22,6 +22,7 @@ from superstep._options import ALGORITHMS
 
 pandas = pytest.importorskip("pandas")
 SPEC = "er:n=60,edges=200,weights=real"
+OF_PREGEL = {name: entry for name, entry in ALGORITHMS.items() if name not in ("embed", "classify")}
 
 
 def run(graph, algorithm, source):
@@ -29,12 +30,12 @@ def run(graph, algorithm, source):
 
 
 def test_every_algorithm_gives_the_bits_of_the_program(tmp_path):
-    steps = [f"{name} --output {name}.txt" + " --source 1" * entry["needs_source"] for name, entry in ALGORITHMS.items()]
+    steps = [f"{name} --output {name}.txt" + " --source 1" * entry["needs_source"] for name, entry in OF_PREGEL.items()]
     ended = superstep_cli.run("pregel", "degree", "--generate", SPEC, "--directed", "--quiet",
                               *(f"--then={step}" for step in steps), cwd=tmp_path)
     assert ended.code == 0, str(ended)
     graph = Graph.generate(SPEC, directed=True)  # one for all: each must find its own form
-    for name in ALGORITHMS:
+    for name in OF_PREGEL:
         result = run(graph, name, 1)
         ours = [list(row) for row in zip(result.vertices.tolist(), *(column.tolist() for column in result.columns.values()))]
         lines = (tmp_path / f"{name}.txt").read_text().splitlines()
@@ -47,7 +48,7 @@ def test_graphs_without_edges(vertices):
     graph = Graph.from_arrays([], [], vertices=vertices)
     assert (graph.vertex_count(), graph.edge_count()) == (vertices, 0)
     for name, entry in ALGORITHMS.items():
-        if vertices or not entry["needs_source"]:
+        if (vertices or not entry["needs_source"]) and not entry["reads_vertex_table"]:
             result = run(graph, name, 0)
             assert len(result.to_pandas()) == (0 if entry["gives_edges"] else vertices), name
     assert len(graph.pagerank().top(5)) == vertices

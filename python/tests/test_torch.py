@@ -4,7 +4,7 @@ import pathlib
 
 import pytest
 
-torch = pytest.importorskip("torch")
+torch = pytest.importorskip("torch", minversion="2.4")
 EXAMPLE = pathlib.Path(__file__).parents[2] / "examples/python/digits_cnn.py"
 
 

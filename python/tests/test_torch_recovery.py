@@ -13,7 +13,7 @@ import pytest
 import superstep_cli
 from conftest import JOBS
 
-torch = pytest.importorskip("torch")
+torch = pytest.importorskip("torch", minversion="2.4")
 SCRIPT = "torch_survival.py"
 KILLS = range(int(os.environ.get("SUPERSTEP_TORCH_KILLS", "1")))
 

@@ -167,6 +167,8 @@ class SparseTable<T>::Impl {
   }
 
   void restore(const SparseContent<T>& content) {
+    if (server_->shards().empty()) // all ranks refuse what does not fit
+      detail::SparseRows<T>(options_, false).restore(content, [](std::uint64_t) { return false; });
     for (const auto& held : server_->shards())
       held.second.rows->restore(content, [&](std::uint64_t key) { return shard_of(key) == held.first; });
   }

@@ -287,7 +287,9 @@ StoredModel read_model_options(const std::string& path) {
 }
 
 StoredModel read_model_options(const core::Communicator& comm, const std::string& path) {
-  (void)core::agree(comm, [&] { return has_checksum(path); });
+  core::agree(comm, [&] {
+    if (!has_checksum(path)) (void)read_model_options(path); // which names what else it is
+  });
   core::require_same_file(comm, path, true);
   require_undamaged(path, &comm);
   return core::agree(comm, [&] {

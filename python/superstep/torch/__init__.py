@@ -6,6 +6,11 @@
 Nothing here is compiled against PyTorch. Tensors must be on the CPU.
 """
 
+import torch
+
+if torch.__version__ < "2.4":  # its own class, which compares versions
+    raise ImportError(f"superstep.torch needs PyTorch 2.4 or later, not {torch.__version__}")
+
 from . import _backend
 from ._embedding import Embedding
 from ._hooks import compression_hook

@@ -91,6 +91,6 @@ if superstep.rank() == 0:
     pathlib.Path("changes").write_text("+ 1 151 2\n")
 table = re.search(r"(?ms)^\| algorithm .*?\n\n", pathlib.Path(sys.argv[1]).read_text())[0]
 head, _, *rows = [[cell.strip(" `") for cell in line.split("|")[1:-1]] for line in table.strip().splitlines()]
-assert len(rows) == sum(len(row["variants"]) for row in ALGORITHMS.values())
+assert len(rows) == sum(len(row["variants"]) for name, row in ALGORITHMS.items() if name not in ("embed", "classify"))
 wrong = [f"{title}: {fault}" for title, *cells in rows for fault in check_row(title, dict(zip(head[1:], cells)))]
 assert not wrong, "\n".join(wrong)

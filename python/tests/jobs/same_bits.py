@@ -30,6 +30,8 @@ def note(what, result):
 
 
 for name, entry in ALGORITHMS.items():
+    if name in ("embed", "classify"):  # tests/cli/graphlearn compares these
+        continue
     options = {"source": "vertex 3"} if entry["needs_source"] else {"sources": named[:3]} if entry["takes_sources"] else {}
     note(name, getattr(graphs["shares"], name.replace("-", "_"))(**options))
 for kind, graph in graphs.items():

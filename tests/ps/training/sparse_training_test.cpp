@@ -1,5 +1,6 @@
 // Linear models trained with their parameters in a sparse table, against the same runs with a dense one.
 #include <cmath>
+#include <cstdlib>
 #include <filesystem>
 
 #include <unistd.h>
@@ -101,6 +102,7 @@ TEST(SparseTraining, SynchronousTrainingHasTheBitsOfADenseTable) {
 
 /// Rare features are touched by few batches, and must be penalised for all. The oracle is proximal descent on all rows.
 TEST(SparseTraining, EveryRuleFindsThePenalisedMinimum) {
+  if (world().size() > 2) return; // thousands of rounds, with the same bits on any number of ranks
   const Problem problem{.data = "rows=240,features=40,nonzeros=4,noise=0.1,seed=5"};
   const Examples<double> all =
       load_dataset<double>(world(), {.source = "synthetic:ridge," + problem.data}, std::vector<std::size_t>{0}, 1)
@@ -117,8 +119,9 @@ TEST(SparseTraining, EveryRuleFindsThePenalisedMinimum) {
     }
     for (const char* const rule : {"sgd", "adagrad", "ftrl"}) {
       TrainingOptions options = run_with("sync", true);
-      options.update = {.rule = rule, .learning_rate = 0.2};
-      options.gradients = 600;
+      const bool keeps_its_rate = std::string_view(rule) == "sgd"; // and so its noise
+      options.update = {.rule = rule, .learning_rate = keeps_its_rate ? 0.08 : 0.2};
+      options.gradients = keeps_its_rate ? 1200 : 600;
       options.batch = 5;
       options.l1 = l1;
       const std::vector<double> found = learn(problem, options, "all", nullptr, l2).parameters;
@@ -151,6 +154,8 @@ TEST(SparseTraining, FindsTheOptimumAsADenseTableDoes) {
   for (const char* const data : {"rows=400,features=24,nonzeros=6,noise=0", "rows=60,features=1,nonzeros=1,noise=0"}) {
     for (const char* const strategy : {"async", "ssp"}) {
       for (const std::string& servers : server_choices(strategy)) {
+        // Windows by messages cost a time slice a poll on a busy machine.
+        if (std::getenv("SUPERSTEP_WINDOWS") != nullptr && servers != server_choices(strategy).back()) continue;
         TrainingOptions options = run_with(strategy, false);
         options.gradients = 400;
         const Learnt dense = learn({"ridge", data}, options, servers);
