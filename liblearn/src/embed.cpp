@@ -93,8 +93,8 @@ class EmbedProgram final : public pregel::PartProgram {
     const std::uint64_t first = part.superstep() * plan.blocks_a_step;
     const std::uint64_t end = std::min(plan.blocks, first + plan.blocks_a_step);
     const std::vector<BlockStart> dealt = deal_starts(part, first, end);
-    std::vector<WalkStart> starts;
-    for (const BlockStart& walk : dealt) starts.push_back(walk.start);
+    std::vector<WalkStart> starts(dealt.size());
+    std::ranges::transform(dealt, starts.begin(), &BlockStart::start);
     const std::vector<GlobalId> walks = walker_->walk(part, starts);
 
     std::vector<std::uint64_t> pairs(blocks_.size());
@@ -132,8 +132,8 @@ class EmbedProgram final : public pregel::PartProgram {
   template <class Start>
   void on_table(pregel::GraphPart& part, const Start& start) {
     part.together([&] {
-      std::vector<ps::SparseTable<float>::Ticket> tickets;
-      for (std::size_t i = 0; i < blocks_.size(); ++i) tickets.push_back(start(i));
+      std::vector<ps::SparseTable<float>::Ticket> tickets(blocks_.size());
+      for (std::size_t i = 0; i < blocks_.size(); ++i) tickets[i] = start(i);
       for (const auto ticket : tickets) table_->wait(ticket);
       table_->barrier();
     });

@@ -48,16 +48,16 @@ struct ReadRows {
 };
 
 Split split_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
-  static const std::map<std::string, Split> kWords{
+  static const std::map<std::string, Split> splits{
       {"train", Split::train},      {"training", Split::train}, {"validation", Split::validation},
       {"valid", Split::validation}, {"val", Split::validation}, {"dev", Split::validation},
       {"test", Split::test},        {"testing", Split::test}};
   if (ps::is_missing(batch.at(row, column))) return Split::none;
   std::string scratch;
   const std::string word = tables::lower_case(core::trimmed(text_of(batch.at(row, column), scratch)));
-  if (!kWords.contains(word))
+  if (!splits.contains(word))
     batch.refuse(row, column, tables::in_quotes(word) + " is not train, validation, test or none");
-  return kWords.at(word);
+  return splits.at(word);
 }
 
 /// Numbers the classes of all ranks, by value if all are whole numbers, else bytewise. `mine` has this rank's numbers.

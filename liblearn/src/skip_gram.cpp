@@ -39,7 +39,7 @@ inline void learn_pair(float* input, const std::array<float*, kOutputs>& outputs
     const Lanes halves = sums[k] + __builtin_shufflevector(sums[k], sums[k], 4, 5, 6, 7, 0, 1, 2, 3);
     const float score = (halves[0] + halves[2]) + (halves[1] + halves[3]);
     const float place = (std::min(kLargestScore, std::max(-kLargestScore, score)) + kLargestScore) *
-                        (kSigmoidSteps / 2 / kLargestScore);
+                        (kSigmoidSteps / (2 * kLargestScore));
     steps[k] = rates[k] * ((k == 0 ? 1.0F : 0.0F) - kSigmoid[static_cast<unsigned>(place)]);
   }
   for (std::size_t at = 0; at < length; at += kLanes) {

@@ -75,6 +75,7 @@ void bind_view(py::module_& module) {
               std::optional<std::uint64_t> resumed) {
              view.data_are_there(nlohmann::json::parse(facts), one_worker_each(ranks), steps);
              std::vector<ps::LossPoint> curve;
+             curve.reserve(points.size());
              for (const auto& [seconds, gradients, loss] : points) curve.push_back({seconds, gradients, loss});
              view.begin(curve, resumed);
            })

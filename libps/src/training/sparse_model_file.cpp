@@ -144,6 +144,7 @@ std::unique_ptr<SparseTable<T>> read_sparse_model(const core::Communicator& comm
   return table;
 }
 
+// NOLINTBEGIN(bugprone-macro-parentheses): T is a type
 #define SUPERSTEP_INSTANTIATE(T)                                                                       \
   template void write_sparse_model(const core::Communicator&, const std::string&, const ModelOptions&, \
                                    const SparseTable<T>&, const std::map<std::string, std::string>&,   \
@@ -152,5 +153,6 @@ std::unique_ptr<SparseTable<T>> read_sparse_model(const core::Communicator& comm
 SUPERSTEP_INSTANTIATE(float);
 SUPERSTEP_INSTANTIATE(double);
 #undef SUPERSTEP_INSTANTIATE
+// NOLINTEND(bugprone-macro-parentheses)
 
 } // namespace ps

@@ -162,6 +162,7 @@ double area_under_curve(const core::Communicator& comm, const TrainedModel<T>& m
   return core::sum_over_ranks(comm, pairs) / (static_cast<double>(totals[0]) * static_cast<double>(totals[1]));
 }
 
+// NOLINTBEGIN(bugprone-macro-parentheses): T is a type
 #define SUPERSTEP_INSTANTIATE(T)                                                                       \
   template class TrainedModel<T>;                                                                      \
   template Evaluation evaluate_shares(const core::Communicator&, const Roles&, const TrainedModel<T>&, \
@@ -170,5 +171,6 @@ double area_under_curve(const core::Communicator& comm, const TrainedModel<T>& m
 SUPERSTEP_INSTANTIATE(float);
 SUPERSTEP_INSTANTIATE(double);
 #undef SUPERSTEP_INSTANTIATE
+// NOLINTEND(bugprone-macro-parentheses)
 
 } // namespace ps
