@@ -68,6 +68,12 @@ def runtime() -> Any:
     return _native_runtime
 
 
+def wait_for_earlier_calls() -> None:
+    """So that all ranks make their calls in the same order. Local."""
+    for wait in before_calls:
+        wait()
+
+
 def _is_launched() -> bool:
     return any(name.startswith(("PMI_", "PMIX_RANK", "OMPI_COMM_WORLD_", "SLURM_STEP_ID")) for name in os.environ)
 
@@ -133,8 +139,7 @@ def _leave() -> None:
     global _has_left
     if _process != os.getpid():
         return
-    for wait in before_calls:
-        wait()
+    wait_for_earlier_calls()
     with _lock:
         for stream in (sys.stdout, sys.stderr):
             if stream is not None and not stream.closed:
@@ -163,8 +168,7 @@ class collective:
     def __enter__(self) -> Any:
         global _running
         native = runtime()
-        for wait in before_calls:
-            wait()
+        wait_for_earlier_calls()
         _lock.acquire()
         try:
             if _running is not None:

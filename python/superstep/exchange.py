@@ -16,7 +16,7 @@ from ._runtime import InputError, agree, collective
 
 NAMES = [name for name in STRATEGIES if name not in ("adpsgd", "federated")]
 _LEAST = {"staleness": 0, "local_steps": 1, "backup": 0}
-_KINDS = {**dict.fromkeys(_LEAST, numbers.Integral), "rho": numbers.Real, "topology": str, "compress": str}
+_OPTIONS = (*_LEAST, "rho", "topology", "compress")
 
 
 def settings_of(strategy: str, options: Mapping[str, Any]) -> dict[str, Any]:
@@ -25,8 +25,8 @@ def settings_of(strategy: str, options: Mapping[str, Any]) -> dict[str, Any]:
         raise InputError(f"strategy {strategy!r}: one of {', '.join(NAMES)}")
     given = {name: value for name, value in options.items() if value is not None}
     for name, value in given.items():
-        if name not in _KINDS:
-            raise InputError(f"there is no option {name}; strategies have {', '.join(_KINDS)}")
+        if name not in _OPTIONS:
+            raise InputError(f"there is no option {name}; strategies have {', '.join(_OPTIONS)}")
         readers = [other for other in NAMES if name.replace("_", "-") in STRATEGIES[other]["options"]]
         if strategy not in readers:
             raise InputError(f"{name} does not go with strategy {strategy}; it is for {', '.join(readers)}")
@@ -103,8 +103,7 @@ class GradientExchange:
         if gradient.shape != self._shape or out.shape != self._shape or out.dtype != self._dtype:
             raise InputError(f"a gradient of the shape {gradient.shape} and a result of {out.shape} {out.dtype} for "
                              f"parameters of {self._shape} {self._dtype}")
-        for wait in _runtime.before_calls:
-            wait()
+        _runtime.wait_for_earlier_calls()
         with _runtime._lock:
             self._native.step(gradient, out)
         return out
@@ -112,8 +111,7 @@ class GradientExchange:
     def finish(self) -> np.ndarray:
         """Waits for the other ranks, and returns what has been learnt, the same on all. Once. Collective."""
         learnt = np.empty(self._shape, self._dtype)
-        for wait in _runtime.before_calls:
-            wait()
+        _runtime.wait_for_earlier_calls()
         with _runtime._lock:
             self._native.finish(learnt)
             self._measured = self._native.measured()

@@ -57,8 +57,7 @@ class Collectives:
 
     def __init__(self, ranks: Sequence[int] = (), timeout: float = 600, reproducible: bool = False) -> None:
         self.size = len(ranks) or _runtime.size()
-        for wait in _runtime.before_calls:
-            wait()
+        _runtime.wait_for_earlier_calls()
         with _runtime._lock:
             self._native = _native.Group(_runtime.runtime(), list(ranks), timeout, reproducible)
 
