@@ -27,6 +27,7 @@ dependencies:
   - libsodium
   - nlohmann_json
   - openmpi 5.*
+  - pugixml
   - spdlog >=1.15
   - zlib
   - zstd
@@ -42,6 +43,7 @@ dependencies:
   - gmock
   - gtest
   - ipykernel
+  - ipyparallel
   - mpi4py
   - nbclient
   - networkx

@@ -24,6 +24,15 @@ if(scotch_has_contexts AND SUPERSTEP_SCOTCH_LIBRARY AND SUPERSTEP_SCOTCH_ERROR_L
 else()
   message(STATUS "Scotch 7 not found: its partitioner is refused")
 endif()
+find_path(SUPERSTEP_PUGIXML_INCLUDE_DIR pugixml.hpp)
+find_library(SUPERSTEP_PUGIXML_LIBRARY pugixml)
+if(SUPERSTEP_PUGIXML_INCLUDE_DIR AND SUPERSTEP_PUGIXML_LIBRARY)
+  target_compile_definitions(superstep_pregel PRIVATE SUPERSTEP_WITH_PUGIXML)
+  target_include_directories(superstep_pregel SYSTEM PRIVATE ${SUPERSTEP_PUGIXML_INCLUDE_DIR})
+  target_link_libraries(superstep_pregel PRIVATE ${SUPERSTEP_PUGIXML_LIBRARY})
+else()
+  message(STATUS "pugixml not found (libpugixml-dev): GraphML and GEXF are refused")
+endif()
 find_path(SUPERSTEP_HIGHWAY_INCLUDE_DIR hwy/contrib/sort/vqsort.h)
 find_library(SUPERSTEP_HIGHWAY_LIBRARY hwy_contrib)
 find_library(SUPERSTEP_HIGHWAY_BASE_LIBRARY hwy)
@@ -44,9 +53,9 @@ target_include_directories(superstep_vector_internals INTERFACE $<TARGET_PROPERT
 # files that Highway compiles for several targets.
 superstep_unity(superstep_pregel EXCEPT table.cpp group_packing.cpp plain_lines.cpp
   COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
-    "formats/(graph_hdf5_writer|edge_table|table_doubts)" "async/(async_options|phases|snapshots|model/)" algorithms/features
+    "formats/(graph_hdf5_writer|edge_table|table_doubts|xml/)" "async/(async_options|phases|snapshots|model/)" algorithms/features
   GROUPS "/(formats|text|values|results|generators)/" "/(builder|input|partition|prepare)/" "/(graph|exchange|checkpoint)/"
-    "/(communities|forests|strong_components|triangles|trusses|walks)/" "/(incremental|engine|part|mutation)/|src/async/"
+    "/(centrality|similarity|biconnected)/" "/(communities|forests|strong_components|triangles|trusses|walks)/" "/(incremental|engine|part|mutation)/|src/async/"
     "/(pagerank|hits|graph_convolution)" "/(shortest_paths|bfs|path|components|edge_weights|async/)" algorithms/)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.

@@ -57,6 +57,7 @@ void add_parameter(OptionTable& add, const pregel::Parameter& p, pregel::Algorit
   if (p.words.empty()) return;
   option.type = OptionType::text;
   option.usual = p.words.front();
+  if (p.type == pregel::Parameter::Type::text) return;
   option.set = [set = option.set, no = option.usual](const std::string& text) { set(text == no ? "false" : "true"); };
 }
 
@@ -64,8 +65,13 @@ void add_parameter(OptionTable& add, const pregel::Parameter& p, pregel::Algorit
 bool inherits(const AlgorithmChoice& choice, const OptionValues& own, const std::string& name,
               const std::string& value) {
   const pregel::Algorithm& algorithm = known_algorithm(choice.algorithm);
-  for (const auto& [one, other] : {std::pair{"iterations", "tolerance"}, {"source", "sources"}, {"target", "sources"}})
+  for (const auto& [one, other] :
+       {std::pair{"iterations", "tolerance"}, {"source", "sources"}, {"target", "sources"}, {"best", "pairs"}})
     if ((name == one && own.contains(other)) || (name == other && own.contains(one))) return false;
+  const std::set<std::string> ways_to_sources{"source", "sources", "samples", "error"};
+  if (std::ranges::count(algorithm.options, "samples") != 0 && ways_to_sources.contains(name) &&
+      std::ranges::any_of(ways_to_sources, [&](const std::string& way) { return own.contains(way); }))
+    return false;
   if (name == "variant") return std::ranges::count(algorithm.variants, value) != 0;
   if (name.starts_with("source")) return algorithm.needs_source || algorithm.takes_sources;
   const std::set<std::string> of_all{"max-supersteps", "combiner", "repeat", "top", "summary"};
@@ -121,9 +127,11 @@ pregel::AskedRun AlgorithmChoice::run() const {
 void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
   add.group = "Run";
   add("source", o.source,
-      "source vertex; bfs, sssp, ppr: required unless --sources is given; bc: all vertices by default", {"ID"});
+      "source vertex; bfs, sssp, ppr: required unless --sources is given; centralities: all vertices by default",
+      {"ID"});
   add("sources", o.sources_file,
-      "file with one source per line; bfs, sssp, ppr: one run per source; bc: one run that sums over them", {"FILE"});
+      "file with one source per line; bfs, sssp, ppr: one run per source; centralities: one run that sums over them",
+      {"FILE"});
   add("target", o.target, "bfs, sssp: print a shortest path from --source to this vertex", {"ID"});
   std::set<std::string_view> known;
   for (const pregel::Algorithm& algorithm : pregel::algorithms())
@@ -147,7 +155,8 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
       {.least = 1, .most = 1000000});
   add.group = "Output";
   add("output", o.output,
-      "write the result of the last run: .csv or .tsv with a header, .parquet, .arrow, .h5, or else `id value` lines; "
+      "write the result of the last run: .csv or .tsv with a header, .parquet, .arrow, .h5, .graphml or .gexf with the "
+      "graph, or else `id value` lines; "
       "add .gz or .zst to "
       "compress text, and a slash for a folder with a part per rank",
       {"FILE"});
@@ -155,7 +164,7 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
   add("trace-vertices", o.trace_vertices, "write a CSV row per vertex and superstep (for small graphs)",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
-  add("top", o.top, "print the N results with the largest values; msf, ktruss: these are edges");
+  add("top", o.top, "print the N results with the largest values; these may be edges");
   add("summary", o.summary, "print statistics: extremes, quantiles and distribution, or group sizes");
 }
 
@@ -203,6 +212,9 @@ void check_choice(const AlgorithmChoice& o) {
   } else if (given("source") || given("sources")) {
     refuse(o.algorithm + " has no source; leave --source and --sources out");
   }
+  if ((given("samples") || (given("error") && std::ranges::count(algorithm.options, "samples") != 0)) &&
+      (given("source") || given("sources")))
+    refuse("--samples and --error draw their own sources; leave --source and --sources out");
 }
 
 } // namespace drivers

@@ -5,6 +5,7 @@
 #include "core/threads/memory.hpp"
 #include "forecast.hpp"
 #include "job_options.hpp"
+#include "pregel/formats/graph_writer.hpp"
 #include "pregel/values/vertex_tables.hpp"
 
 namespace drivers {
@@ -87,10 +88,12 @@ void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
   if (i == 0 && o_.carries())
     carried_ =
         pregel::read_vertex_columns(world(), o_.vertices, split_at_commas(o_.vertex_columns), loaded.names.get());
-  if (loaded.names && !step.choice.output.empty())
+  if (loaded.names && !step.choice.output.empty() && !pregel::holds_graph_and_results(step.choice.output))
     pregel::require_names_fit(world(), *loaded.names, step.choice.output);
   resolve_sources(world(), step.choice, loaded, step.sources);
   resolve_sources(world(), step.choice, loaded, step.target);
+  if (step.options.texts.contains("pairs"))
+    step.options.pairs = pregel::read_vertex_pairs(step.options.text("pairs"), loaded.graph, loaded.names.get());
   if (step.choice.values_file.empty()) return;
   if (step.algorithm.reads_rows) {
     const auto read = step.algorithm.reads_earlier_rows ? pregel::read_earlier_rows : pregel::read_value_rows;
@@ -112,6 +115,18 @@ pregel::WriteOptions AlgorithmList::write_options(const LoadedGraph& loaded) {
   return {keeps_ids ? loaded.id_type : "", carried_ ? &*carried_ : nullptr, o_.raw_names, &job_.team()};
 }
 
+void AlgorithmList::write(const pregel::ResultTable& table, pregel::ResultKind kind, const std::string& path,
+                          const LoadedGraph& loaded) {
+  timeline_.in_phase(core::Timeline::Kind::output, [&] {
+    if (!pregel::holds_graph_and_results(path)) {
+      pregel::write_results(world(), table, names_after(loaded), path, write_options(loaded));
+      return;
+    }
+    const LoadedGraph whole = graph_to_write(); // the algorithm's may lack loops, repeats, weights or directions
+    pregel::write_graph_with_results(whole.graph, whole.names.get(), table, kind, path, write_options(loaded).carried);
+  });
+}
+
 pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& loaded) {
   const AlgorithmChoice& choice = steps_[i].choice;
   if (view_) view_->graph_is_there(loaded);
@@ -121,6 +136,7 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
   if (outcome.cut_short()) unfinished_ += (unfinished_.empty() ? "" : "; ") + why_cut_short(choice, outcome);
   for (const Source& target : steps_[i].target) take_path(world(), choice, loaded, target.vertex(), outcome);
   for (const std::string& line : screen_lines(world(), choice, loaded, names_after(loaded), outcome)) say(line);
+  for (const std::string& line : outcome.last.warnings) warn(line);
   nlohmann::json summary;
   if (choice.summary) {
     summary = pregel::summarise_results(world(), outcome.last.result, names_after(loaded), steps_[i].algorithm.result);
@@ -130,9 +146,7 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
   const core::Stopwatch output_time;
   if (!choice.output.empty()) {
     core::begin_status("writing " + choice.output);
-    timeline_.in_phase(core::Timeline::Kind::output, [&] {
-      pregel::write_results(world(), outcome.last.result, names_after(loaded), choice.output, write_options(loaded));
-    });
+    write(outcome.last.result, steps_[i].algorithm.result, choice.output, loaded);
   }
   nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
   if (choice.summary) entry["summary"] = std::move(summary);

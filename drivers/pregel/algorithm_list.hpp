@@ -34,6 +34,10 @@ class AlgorithmList {
   AlgorithmList(core::Session& session, const PregelOptions& options, const pregel::JobOptions& job);
   virtual void attempt() = 0;
   virtual void say(const std::string& /*line*/) const {}
+  /// Of a result. Local.
+  virtual void warn(const std::string& line) = 0;
+  /// The edges as they were read, in ranges, for GraphML and GEXF.
+  [[nodiscard]] virtual pregel::LoadedGraph graph_to_write() = 0;
   [[nodiscard]] const core::Communicator& world() const noexcept { return job_.world(); }
 
   // The parts of an attempt, in their order.
@@ -45,6 +49,8 @@ class AlgorithmList {
   void prepare_step(std::size_t i, const pregel::LoadedGraph& loaded);
   /// Runs an algorithm, prints, and writes its result.
   [[nodiscard]] pregel::ResultTable run_step(std::size_t i, const pregel::LoadedGraph& loaded);
+  void write(const pregel::ResultTable& table, pregel::ResultKind kind, const std::string& path,
+             const pregel::LoadedGraph& loaded);
   /// Of the last run's result: batches may have added some. Local.
   [[nodiscard]] const pregel::NameDirectory* names_after(const pregel::LoadedGraph& loaded) const;
   /// Local.

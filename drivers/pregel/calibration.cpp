@@ -16,6 +16,7 @@
 namespace drivers {
 namespace {
 
+constexpr std::uint64_t kMostSources = 64; // of one run, which share its passes over the edges
 constexpr int kSmallestScale = 6, kLargestScale = 15;
 constexpr std::uint64_t kDegree = 16, kUsualWidth = 16;
 /// So many of a long run are measured.
@@ -81,6 +82,25 @@ pregel::GlobalId largest_hub(const core::Communicator& comm, const pregel::Distr
   return pregel::GlobalId{core::all_reduce_value(comm, most == most_of_all ? hub : 0, core::Reduce::max)};
 }
 
+/// Those with the smallest ids, which a Kronecker graph has in random order. Collective.
+std::vector<pregel::GlobalId> some_vertices(const core::Communicator& comm, const pregel::DistributedGraph& graph,
+                                            std::size_t count) {
+  std::vector<pregel::GlobalId> ids(std::min<std::size_t>(count, graph.local_count));
+  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = graph.id_of(graph.ascending[i]);
+  ids = core::all_gather_varying(comm, std::span<const pregel::GlobalId>(ids));
+  std::ranges::sort(ids);
+  ids.resize(std::min(ids.size(), count));
+  return ids;
+}
+
+/// The sources of a run that is given none.
+std::uint64_t own_sources(const pregel::AlgorithmOptions& options, std::uint64_t vertices) {
+  const auto all = static_cast<double>(vertices);
+  const double for_error =
+      options.numbers.contains("error") ? pregel::bc_samples_for(options.number("error", 1), vertices) : all;
+  return static_cast<std::uint64_t>(std::min(all, options.number("samples", for_error)));
+}
+
 /// One algorithm with its options, all its runs. `ratio`: edges of the job's graph over those of the small one;
 /// `sources`: how many there will be. Nothing if it cannot run on the small graph. Collective.
 AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, const pregel::Algorithm& algorithm,
@@ -91,6 +111,15 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
   const pregel::GlobalId hub = largest_hub(comm, graph);
   options.source = hub;
   options.sources = {hub};
+  if (options.texts.contains("pairs")) return {choice.algorithm, std::nullopt, "it depends on the pairs"};
+  if (options.variant == "hyperball") { // it takes all sources at once
+    options.sources.clear();
+    sources = 0;
+  } else if (algorithm.takes_sources) {
+    if (sources > 1) options.sources = some_vertices(comm, graph, std::min(sources, kMostSources));
+    options.numbers.erase("samples");
+    options.numbers.erase("error");
+  }
   pregel::RunOptions run_options;
   run_options.use_combiner = choice.combiner == "on";
   run_options.seed = choice.seed_or_usual();
@@ -114,7 +143,8 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
   };
   const std::uint64_t iterations =
       report.cut_short ? 0 : choice.parameters.iterations.value_or(0); // a limit ends both runs
-  for (const Part& part : {Part{iterations, kMostIterations, "iterations"}, Part{sources, 1, "sources"},
+  for (const Part& part : {Part{iterations, kMostIterations, "iterations"},
+                           Part{sources, std::max<std::uint64_t>(options.sources.size(), 1), "sources"},
                            Part{static_cast<std::uint64_t>(choice.repeat), 1, "repetitions"}}) {
     if (part.wanted <= part.measured) continue;
     *time.seconds *= static_cast<double>(part.wanted) / static_cast<double>(part.measured);
@@ -147,7 +177,7 @@ JobTime measure_job_time(const core::Communicator& comm, core::ThreadTeam& team,
     const pregel::Algorithm& algorithm = *users[i].algorithm;
     std::uint64_t sources = 0;
     for (const Source& source : read_sources(comm, options, *choices[i])) sources += source.is_comment ? 0 : 1;
-    if (algorithm.takes_sources && sources == 0) sources = size.vertices;
+    if (algorithm.takes_sources && sources == 0) sources = own_sources(choices[i]->parameters, size.vertices);
     try {
       const pregel::DistributedGraph& graph = loaded.graphs[loaded.graph_of[i]].graph;
       time.algorithms.push_back(measure(comm, team, algorithm, *choices[i], graph, ratio, sources));

@@ -148,7 +148,8 @@ void add_working_memory(const PregelOptions& o, const Shares& s, Forecast& f) {
     if (row.bytes_a_vertex != nullptr)
       most.by_vertex = std::max(most.by_vertex, static_cast<double>(row.bytes_a_vertex(choice->parameters)));
     if (row.bytes_an_edge != nullptr) most.by_edge = std::max(most.by_edge, row.bytes_an_edge(choice->parameters));
-    most.by_mirror = std::max(most.by_mirror, static_cast<double>(row.bytes_a_mirror));
+    if (row.bytes_a_vertex == nullptr || row.bytes_a_vertex(choice->parameters) != 0)
+      most.by_mirror = std::max(most.by_mirror, static_cast<double>(row.bytes_a_mirror));
     words = std::max(words, row.message_words);
   }
   f.memory.values += static_cast<std::uint64_t>(most.by_vertex * s.vertices + most.by_edge * s.edges +

@@ -132,6 +132,7 @@ std::map<std::string, std::string> graph_files_of(const PregelOptions& o) {
 
 std::map<std::string, std::string> job_files_of(const PregelOptions& job, const AlgorithmChoice& o) {
   if (!job.changes.delta.empty()) return {{"--delta", job.changes.delta}};
+  if (o.parameters.texts.contains("pairs")) return {{"--pairs", o.parameters.text("pairs")}};
   if (o.values_file.empty()) return {};
   return {{"--values", o.values_file}};
 }

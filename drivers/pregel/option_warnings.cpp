@@ -4,6 +4,7 @@
 
 #include "file_endings.hpp"
 #include "options.hpp"
+#include "pregel/formats/graph_writer.hpp"
 #include "pregel/generators/generators.hpp"
 #include "pregel/job/fault_injection.hpp"
 
@@ -42,7 +43,7 @@ void add_file_name_warnings(const PregelOptions& o, Warnings& warnings) {
   check(o.timeline, "timelines", {".json"});
   check(o.old_ids, "results", kResultEndings);
   for (const AlgorithmChoice* choice : o.choices()) {
-    check(choice->output, "results", kResultEndings);
+    if (!pregel::holds_graph_and_results(choice->output)) check(choice->output, "results", kResultEndings);
     check(choice->trace, "traces", {".csv"});
     check(choice->trace_vertices, "traces", {".csv"});
   }

@@ -22,6 +22,7 @@
 #include "help_pages.hpp"
 #include "job_options.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
+#include "pregel/formats/graph_writer.hpp"
 #include "pregel/results/results.hpp"
 #include "spares_option.hpp"
 
@@ -34,7 +35,7 @@ void add_input_options(OptionTable& add, PregelOptions& o) {
   add.group = "Input";
   add("graph", o.graph,
       "edge list (`u v [weight]` per line), CSV, Parquet or Arrow, as a file, folder, pattern or comma-separated list; "
-      "Matrix Market, METIS, DIMACS, Graphalytics, adjacency list, HDF5 or a "
+      "Matrix Market, METIS, DIMACS, Graphalytics, adjacency list, GraphML, HDF5 or a "
       "directory from --save-graph; text may be compressed (.gz, .zst, .xz, .bz2); - reads standard input",
       {"FILE"});
   add("generate", o.generate,
@@ -198,6 +199,9 @@ void check_files(const PregelOptions& o) {
     inputs.insert(inputs.end(),
                   {{"--values of a --then", &other.values_file}, {"--sources of a --then", &other.sources_file}});
   }
+  for (const AlgorithmChoice* choice : o.choices())
+    if (choice->parameters.texts.contains("pairs"))
+      inputs.push_back({"--pairs", &choice->parameters.texts.at("pairs")});
   if (!o.save_graph.empty()) {
     core::checkpoint::require_usable_directory(o.save_graph);
     std::error_code error;
@@ -207,11 +211,21 @@ void check_files(const PregelOptions& o) {
   }
   const auto check_result = [&](const std::string& path) {
     if (path.empty()) return;
-    pregel::require_result_form(path, o.carries());
+    if (!pregel::holds_graph_and_results(path.substr(0, path.find_last_not_of('/') + 1))) {
+      if (&path == &o.joined) pregel::require_result_name(path);
+      pregel::require_result_form(path, o.carries());
+    } else {
+      pregel::require_xml("write " + path);
+      const char* const reason = path.ends_with('/') ? "it is one file; leave the slash out"
+                                 : o.changes.any()   ? "it holds the graph, which changes in this job"
+                                 : o.graph.empty() && o.generate.empty()
+                                     ? "it holds the graph, so give --graph or --generate"
+                                     : nullptr;
+      if (reason != nullptr) throw InputError("cannot write " + path + ": " + reason);
+    }
     if (!path.ends_with('/')) require_shared_target(path, "results");
   };
   for (const AlgorithmChoice* choice : o.choices()) check_result(choice->output);
-  if (!o.joined.empty()) pregel::require_result_name(o.joined);
   check_result(o.joined);
   // A folder of results is compared with the other files by its marker.
   std::deque<std::string> markers;
@@ -321,7 +335,8 @@ std::vector<pregel::OptionWarning> check_pregel_options(const PregelOptions& o) 
     if (runs.back().algorithm.reads_vertex_table && (o.largest_component || o.relabel != "none"))
       throw InputError(choice->algorithm +
                        " keeps the vertices of its table: leave --largest-component and --relabel out");
-    if (o.carries() && runs.back().algorithm.result == pregel::ResultKind::edges && !choice->output.empty())
+    if (o.carries() && runs.back().algorithm.result == pregel::ResultKind::edges && !choice->output.empty() &&
+        !pregel::holds_graph_and_results(choice->output))
       throw InputError("--vertex-columns: the rows of " + choice->algorithm +
                        " are edges, so nothing is carried into them");
   }

@@ -71,6 +71,15 @@ class Program final : public drivers::AlgorithmList {
     std::fflush(stdout);
   }
 
+  void warn(const std::string& line) override {
+    if (world().rank() == 0) core::log_warning("warning: " + line);
+  }
+  LoadedGraph graph_to_write() override {
+    return pregel::load_graph(world(), drivers::graph_source_of(o_, o_.graph, o_.generate),
+                              {.weights = true, .push = false, .out_edges = true}, {pregel::PartitionKind::range},
+                              job_.team());
+  }
+
   /// Everything from the graph to the files. Collective.
   void attempt() override {
     if (o_.compares_partitions) return compare_partitions();
@@ -214,9 +223,7 @@ class Program final : public drivers::AlgorithmList {
     if (o_.joined.empty()) return;
     core::agree(world(), [&] { joined_.add(steps_[i].choice.algorithm, result); });
     if (i + 1 != steps_.size()) return;
-    timeline_.in_phase(core::Timeline::Kind::output, [&] {
-      pregel::write_results(world(), joined_.table(), names_after(graph_of(i)), o_.joined, write_options(graph_of(i)));
-    });
+    write(joined_.table(), pregel::ResultKind::values, o_.joined, graph_of(i));
     joined_ = {};
   }
 

@@ -44,6 +44,15 @@ std::string TextHead::first_bytes(std::size_t count) {
   return text_.substr(begin, count);
 }
 
+std::string TextHead::whole_text() && {
+  while (read_more()) {
+  }
+  if (stream_ && !stream_->failure().empty())
+    throw FileError(file_.path(), 1 + static_cast<std::uint64_t>(std::ranges::count(text_, '\n')), stream_->failure());
+  if (text_.starts_with(core::kByteOrderMark)) text_.erase(0, core::kByteOrderMark.size());
+  return std::move(text_);
+}
+
 std::string TextHead::complete_line(std::size_t& end) {
   end = text_.find('\n', begin_);
   while (end == std::string::npos) {

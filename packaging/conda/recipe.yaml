@@ -39,6 +39,7 @@ requirements:
     - libparquet >=22
     - libscotch >=7
     - libsodium
+    - pugixml
     - nlohmann_json
     - numpy
     - openmpi >=5 # has ULFM, for recovery in place

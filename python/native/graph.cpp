@@ -193,6 +193,11 @@ const pregel::LoadedGraph& Graph::form_with_edges(core::Session& session) {
   return in_own_placement(session, {nullptr, {.push = false, .out_edges = true}});
 }
 
+pregel::LoadedGraph Graph::in_ranges(const core::Communicator& comm, core::ThreadTeam& team) {
+  if (comm_ != &comm) edges_.reset(); // they are the shares of other ranks
+  return build(comm, {.weights = weighted_, .push = false, .out_edges = true}, {pregel::PartitionKind::range}, team);
+}
+
 std::uint64_t Graph::save(core::Session& session, const std::string& directory) {
   return pregel::save_prepared_graph(in_own_placement(session, {nullptr, pregel::needs_of_prepared_graphs()}),
                                      directory);

@@ -42,6 +42,8 @@ class Graph {
   [[nodiscard]] const pregel::LoadedGraph& any_form(core::Session& session);
   /// A form that has its out-edges.
   [[nodiscard]] const pregel::LoadedGraph& form_with_edges(core::Session& session);
+  /// With its weights and out-edges, as the writers of graphs need it. It is not kept.
+  [[nodiscard]] pregel::LoadedGraph in_ranges(const core::Communicator& comm, core::ThreadTeam& team);
   /// As a prepared graph. Returns the bytes of its files.
   std::uint64_t save(core::Session& session, const std::string& directory);
 

@@ -157,7 +157,7 @@ py::tuple rows_of(Graph& graph, Runtime& runtime) {
 
 py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, drivers::OptionValues options,
                         std::vector<std::string> sources, const py::object& values, bool with_weights,
-                        std::string identity, const py::object& program) {
+                        std::string identity, const py::object& program, const py::object& pairs) {
   NativeCall call;
   RunRequest request{std::move(algorithm), std::move(options), std::move(sources), {},
                      with_weights,         std::move(identity)};
@@ -166,10 +166,29 @@ py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, d
     request.values = {rows.attr("shape")[py::int_(1)].cast<std::size_t>(),
                       vector_of<pregel::GlobalId>(values[py::int_(0)]), vector_of<double>(rows)};
   }
+  if (py::isinstance<py::list>(pairs))
+    request.pairs = pairs.cast<std::vector<std::string>>();
+  else if (!pairs.is_none())
+    request.pairs = vector_of<pregel::GlobalId>(pairs);
   std::optional<PythonProgram> on_arrays;
   if (!program.is_none()) request.program = &on_arrays.emplace(program, call);
   return tuple_of(call.run_interruptibly(
       runtime.world(), [&] { return run_on(graph, runtime.session(), request, call.interrupt_check()); }));
+}
+
+/// `columns`: [(name, numbers, "real", "whole" or "vertex")]
+void write_graph(Graph& graph, Runtime& runtime, const std::string& path, const py::object& ids,
+                 const std::vector<std::tuple<std::string, py::object, std::string>>& columns,
+                 std::map<std::string, std::vector<std::string>> labels) {
+  pregel::ResultTable table{.ids = vector_of<pregel::GlobalId>(ids), .columns = {}, .labels = std::move(labels)};
+  table.columns.reserve(columns.size());
+  for (const auto& [name, numbers, kind] : columns) {
+    table.columns.push_back({name, kind == "real"    ? pregel::ResultColumn(vector_of<double>(numbers))
+                                   : kind == "whole" ? pregel::ResultColumn(vector_of<std::int64_t>(numbers))
+                                                     : pregel::ResultColumn(vector_of<pregel::GlobalId>(numbers))});
+  }
+  NativeCall().run_interruptibly(
+      runtime.world(), [&] { runtime.guarded([&] { write_with_results(graph, runtime.session(), table, path); }); });
 }
 
 } // namespace
@@ -193,6 +212,7 @@ void bind_graphs(py::module_& module) {
              NativeCall().run_interruptibly(
                  runtime.world(), [&] { runtime.guarded([&] { (void)graph.save(runtime.session(), directory); }); });
            })
+      .def("write", &write_graph)
       .def("run", &run_algorithm);
 }
 

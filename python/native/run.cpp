@@ -17,6 +17,8 @@
 #include "job_options.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/error.hpp"
+#include "pregel/formats/graph_writer.hpp"
+#include "pregel/values/vertex_tables.hpp"
 #include "ps/consistency/strategy.hpp"
 
 namespace python {
@@ -65,8 +67,12 @@ class GraphJob final : public drivers::AlgorithmList {
   }
 
   RunResult result;
+  std::vector<std::string> warnings;
 
  private:
+  void warn(const std::string& line) override { warnings.push_back(line); }
+  pregel::LoadedGraph graph_to_write() override { return graph_.in_ranges(world(), job_.team()); }
+
   void attempt() override {
     const pregel::LoadedGraph* loaded = nullptr;
     while_loading([&] {
@@ -127,6 +133,8 @@ class GraphJob final : public drivers::AlgorithmList {
         return run_array_program(*request_.program, loaded, team, run);
       };
     }
+    if (request_.pairs)
+      step.options.pairs = std::visit([&](const auto& ends) { return share_of_pairs(ends, loaded); }, *request_.pairs);
     if (!request_.values) return;
     pregel::AlgorithmOptions& options = step.options;
     options.start_values.clear();
@@ -141,6 +149,27 @@ class GraphJob final : public drivers::AlgorithmList {
       for (std::size_t i = 0; i < values.ids.size(); ++i)
         options.start_values.emplace_back(values.ids[i], values.values[i]);
     }
+  }
+
+  template <class End>
+  std::vector<pregel::Edge> share_of_pairs(const std::vector<End>& ends, const pregel::LoadedGraph& loaded) {
+    const auto border = [&](int rank) { return 2 * (std::ssize(ends) / 2 * rank / world().size()); };
+    const std::span<const End> mine(ends.begin() + border(world().rank()), ends.begin() + border(world().rank() + 1));
+    std::vector<pregel::GlobalId> ids;
+    if constexpr (std::same_as<End, std::string>)
+      ids = loaded.names->ids_of(world(), mine);
+    else
+      ids.assign(mine.begin(), mine.end());
+    const std::optional<std::size_t> unknown = pregel::find_unknown(loaded.graph, ids);
+    core::agree(world(), [&] {
+      if (!unknown) return;
+      if constexpr (std::same_as<End, std::string>)
+        throw core::InputError(fmt::format("pairs: vertex '{}' does not exist in the graph", mine[*unknown]));
+      throw core::InputError(fmt::format("pairs: vertex {} does not exist in the graph", number(ids[*unknown])));
+    });
+    std::vector<pregel::Edge> pairs(ids.size() / 2);
+    for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i] = {ids[2 * i], ids[2 * i + 1]};
+    return pairs;
   }
 
   Graph& graph_;
@@ -159,8 +188,9 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
   options.generate = graph.description();
   if (options.graph.empty()) options.ids = "string"; // the graph decides whether a source is a name or a number
   const pregel::Algorithm& algorithm = pregel::find_algorithm(request.algorithm);
-  if (graph.options().carries() && algorithm.result != pregel::ResultKind::edges && options.changes.delta.empty() &&
-      options.changes.watch.empty()) {
+  const bool has_vertices =
+      algorithm.result != pregel::ResultKind::edges || pregel::holds_graph_and_results(options.output);
+  if (graph.options().carries() && has_vertices && options.changes.delta.empty() && options.changes.watch.empty()) {
     options.vertices = graph.options().vertices;
     options.vertex_columns = graph.options().vertex_columns;
     drivers::check_pregel_files(session.world(), options);
@@ -182,6 +212,7 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
   job_options.observers = {&interrupts};
   GraphJob job(graph, session, request, options, job_options);
   job.run(false);
+  warnings.insert(warnings.end(), job.warnings.begin(), job.warnings.end());
   job.result.warnings = std::move(warnings);
   return std::move(job.result);
 }
@@ -213,6 +244,22 @@ RunResult edges_of(Graph& graph, core::Session& session) {
   result.metrics =
       text_of({{"algorithm", "edges"}, {"vertices", loaded.graph.vertex_count}, {"edges", loaded.graph.edge_count}});
   return result;
+}
+
+void write_with_results(Graph& graph, core::Session& session, const pregel::ResultTable& table,
+                        const std::string& path) {
+  drivers::PregelOptions options = graph.options();
+  options.output = path;
+  drivers::check_pregel_files(session.world(), options);
+  core::ThreadTeam team(options.threads);
+  const pregel::LoadedGraph whole = graph.in_ranges(session.world(), team);
+  std::optional<pregel::VertexColumns> carried;
+  if (options.carries()) {
+    carried = pregel::read_vertex_columns(session.world(), options.vertices,
+                                          drivers::split_at_commas(options.vertex_columns), whole.names.get());
+  }
+  pregel::write_graph_with_results(whole.graph, whole.names.get(), table, pregel::ResultKind::values, path,
+                                   carried ? &*carried : nullptr);
 }
 
 std::string describe_registries() {

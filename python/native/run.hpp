@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "array_program.hpp"
@@ -22,6 +23,8 @@ struct RunRequest {
   bool with_weights = true;                ///< false: each edge counts 1
   std::string identity;                    ///< of what options do not say, for checkpoints
   ArrayProgram* program = nullptr;         ///< with the algorithm kArrayProgram
+  /// Instead of the file of --pairs: the ends of all pairs, as ids, or in a graph with names as these.
+  std::optional<std::variant<std::vector<pregel::GlobalId>, std::vector<std::string>>> pairs{};
 };
 
 /// This rank's rows of a result.
@@ -46,6 +49,10 @@ struct RunResult {
 
 /// A result whose rows are the edges that begin on this rank. Collective.
 [[nodiscard]] RunResult edges_of(Graph& graph, core::Session& session);
+
+/// Writes GraphML or GEXF; `table` has this rank's vertices. Collective.
+void write_with_results(Graph& graph, core::Session& session, const pregel::ResultTable& table,
+                        const std::string& path);
 
 /// The tables of algorithms and of options, as JSON. Local.
 [[nodiscard]] std::string describe_registries();

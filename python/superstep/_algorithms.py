@@ -23,6 +23,7 @@ def _docstring(algorithm: Mapping[str, Any]) -> str:
                          "weights are not read, and a graph that has them gives a warning unless this is False", **algorithm["help"],
              "vertices": "a pandas DataFrame of features, labels and splits whose index is the vertex (default: the table "
                          "that Graph.read() was given)"}
+    texts["pairs"] = "the pairs to compare, instead of best: a file, or rows of two vertices that are the same on all ranks"
     if algorithm["reads_earlier_rows"]:
         texts["values"] = "earlier vectors to start from: a Result, a dict or a DataFrame, of any of the vertices"
     parts = [f"{algorithm['summary'][0].upper()}{algorithm['summary'][1:]}.",

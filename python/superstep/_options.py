@@ -50,7 +50,7 @@ class Option:
         """The type of its values, for the stub file."""
         if self.name in ("source", "target"):
             return "Hashable"
-        if self.name in ("sources", "values", "vertices", "columns", "vertex-columns"):
+        if self.name in ("sources", "pairs", "values", "vertices", "columns", "vertex-columns"):
             return "Any"
         if self.name == "memory-limit" or (self.choices and self.least):
             return "int | str"

@@ -13,9 +13,10 @@ from typing import Any, Callable, Hashable, Iterable, Mapping, Sequence, TypeVar
 
 import numpy as np
 
-from . import _arrow, _learning, _native, _options
+from . import _arrow, _display, _learning, _native, _options, _views
 from ._algorithms import Algorithms, method_name
 from ._edges import CALL, Edges, edges_of, local_edges, numbered, shared
+from ._pairs import ends_of
 from ._runtime import InputError, agree, collective, gather_for, rank, size, warn
 from ._values import VertexValues
 from .result import Result, UnfinishedWarning
@@ -226,6 +227,29 @@ class Graph(Algorithms):
         with collective(f"saving {self._name} to {path!r}") as runtime:
             self._native.save(runtime, os.fsencode(directory))
 
+    def write(self, path: str | os.PathLike[str], /, **results: Result) -> None:
+        """Writes the graph as GraphML or GEXF, by the name of the file, for Gephi or Cytoscape. Collective.
+
+        Each result becomes an attribute of the nodes, called as its keyword; further columns are called keyword_column.
+        The columns of read(vertex_columns=...) follow. For a result whose rows are edges, give its run `output=path`.
+        """
+        _views.write(self, path, results)
+
+    def draw(self, result: Result | None = None, column: str | None = None) -> _display.Drawing:
+        """A picture of a graph of up to 2,000 vertices, with vertices or edges coloured by a column of `result`.
+
+        Groups get a hue each, and numbers go from yellow for the smallest to dark blue. Needs NetworkX. Collective.
+        """
+        return _views.draw(self, result, column)
+
+    def _repr_html_(self) -> str:
+        """A notebook may show a graph on one rank alone, which must not start a collective call."""
+        facts: dict[str, Any] = {"directed": self._directed, "weighted": self._weighted, "ranks": size()}
+        if size() == 1:
+            report = self._own_vertices().report
+            facts = {"vertices": f"{report['vertices']:,}", "edges": f"{report['edges']:,}", **facts}
+        return _display.table(f"Graph: {self._description}", list(facts), [list(facts.values())])
+
     @property
     def directed(self) -> bool:
         """Whether edges have a direction. Local."""
@@ -331,12 +355,13 @@ class Graph(Algorithms):
                  for name, numbers, of_vertices, words in columns}
         result = Result(ids, self._vertices_of(ids, names), table, metrics, of_edges=of_edges,
                         of_vertices=tuple(column[0] for column in columns if column[2]))
-        result._id_type, result._has_names = id_type, names is not None
+        result._id_type, result._has_names, result._graph_name = id_type, names is not None, self._name
+        result._column_ids = {name: numbers for name, numbers, of_vertices, _ in columns if of_vertices}
         result.attributes = {name: _typed(kind, texts) for name, kind, texts in carried}
         return result
 
     def _run(self, algorithm: str, options: Mapping[str, Any], *, identity: Any, sources: Iterable[str] = (),
-             values: tuple | None = None, program: Any = None, of_edges: bool = False) -> Result:
+             values: tuple | None = None, program: Any = None, pairs: Any = None, of_edges: bool = False) -> Result:
         """`identity`: what options do not say of the run; equal on all ranks, and for a run that is resumed."""
         options = {**self._inherited, **{keyword: value for keyword, value in options.items() if value is not None}}
         if program is not None:
@@ -351,7 +376,7 @@ class Graph(Algorithms):
         digest = hashlib.sha1(json.dumps([identity, with_weights]).encode()).hexdigest()[:8]
         with collective(f"{method_name(algorithm)} of {self._name} (arguments {digest})") as runtime:
             returned = self._native.run(runtime, algorithm, asked, [os.fsencode(word) for word in sources], values,
-                                        with_weights, digest, program)
+                                        with_weights, digest, program, pairs)
         result = self._result_of(returned, of_edges)
         if '"cut_short":true' in result._metrics:
             warnings.warn(f"{method_name(algorithm)} was stopped after {result.report['supersteps']} supersteps, before "
@@ -379,7 +404,13 @@ class Graph(Algorithms):
         if start is not None:
             values = start.as_start_values(rows=algorithm["reads_rows"])
             fingerprint = start.fingerprint()
-        result = self._run(algorithm["name"], options, identity=[words, fingerprint], sources=words, values=values,
+        pairs = None
+        if isinstance(options.get("pairs"), (str, bytes, os.PathLike)):
+            self._require_no_labels("pairs")
+        elif options.get("pairs") is not None:
+            pairs = ends_of(self, options.pop("pairs"))
+            fingerprint = hashlib.sha1(b"\0".join(pairs) if isinstance(pairs, list) else pairs.tobytes()).hexdigest()
+        result = self._run(algorithm["name"], options, identity=[words, fingerprint], sources=words, values=values, pairs=pairs,
                            of_edges=algorithm["gives_edges"])
         _learning.complete(algorithm, result, classes)
         if options.get("target") is not None and "path" in result.report:

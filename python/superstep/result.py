@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import functools
 import json
-from typing import Any, Hashable
+import math
+from typing import Any, Hashable, Iterator
 
 import numpy as np
 
-from . import _arrow
+from . import _arrow, _display
 from ._runtime import InputError, gather_for, size
 
 UNREACHABLE = 2**63 - 1  # in a column of integers
@@ -42,6 +43,9 @@ class Result:
         self.columns = columns
         self.attributes: dict[str, np.ndarray] = {}
         self._id_type, self._has_names = "", False
+        self._graph_name = ""
+        self._column_ids: dict[str, np.ndarray] = {}  # of the columns that hold vertices
+        self._part: Result | None = None  # this rank's, of a result that was gathered
         self.path: list[Hashable] | None = None
         self._ids, self._metrics, self._of_edges, self._of_vertices = ids, metrics, of_edges, of_vertices
         self._complete = complete or size() == 1
@@ -75,6 +79,44 @@ class Result:
     def __repr__(self) -> str:
         where = "" if self._complete else " on this rank"
         return f"<Result of {self.report['algorithm']}: {len(self)} rows{where}, columns {', '.join(self.columns)}>"
+
+    def _repr_html_(self) -> str:
+        """The largest values of this rank, or its largest groups. Local."""
+        shown = 8
+        caption = f"{self.report['algorithm']}: {len(self):,} rows{'' if self._complete else ' on this rank'}"
+        aggregates = list(self.report.get("aggregates", {}).items())
+        caption += "".join(f", {name} {value:.6g}" for name, value in aggregates[:5] if value is not None)
+        values = self.values if self.columns else self._ids
+        if self.columns and self._main_column() in ("component", "community"):
+            ids = self._column_ids.get(self._main_column()) if self._part is None else None
+            _, first, sizes = np.unique(values.astype(str) if ids is None else ids, return_index=True, return_counts=True)
+            largest = np.argsort(-sizes, kind="stable")[:shown]
+            return _display.table(f"{caption}; the largest of {len(sizes):,} groups", [self._main_column(), "vertices"],
+                                  zip(values[first[largest]].tolist(), sizes[largest].tolist()))
+        rows = np.arange(min(len(self), shown))
+        if self.columns and values.ndim == 1 and values.dtype.kind in "iuf" and self._main_column() not in self._of_vertices:
+            known = values < (np.inf if values.dtype.kind == "f" else UNREACHABLE)
+            rows = np.argsort(np.where(known, -values.astype(np.float64), np.inf), kind="stable")[:shown]
+            caption += f"; by {self._main_column()}"
+        columns = dict(list({**self.columns, **self._carried(self.columns)}.items())[:shown])
+        cells = [[f"{len(cell)} numbers" if isinstance(cell, list) else math.inf if cell == UNREACHABLE else cell
+                  for cell in column[rows].tolist()] for column in columns.values()]
+        return _display.table(caption, ["vertex", *columns], zip(self.vertices[rows].tolist(), *cells))
+
+    def _attributes(self, keyword: str) -> Iterator[tuple[str, np.ndarray, str, list[str]]]:
+        """This rank's columns for Graph.write(): name, numbers, their kind, and the texts that they stand for. Collective."""
+        part = self if self._part is None else self._part
+        for name, column in part.columns.items():
+            title = keyword if name == self._main_column() else f"{keyword}_{name}"
+            if name in part._column_ids:
+                yield title, part._column_ids[name], "vertex", []
+            elif column.dtype.kind not in "biuf":
+                texts = sorted({text for each in gather_for("write", set(column.astype(str))) for text in each})
+                yield title, np.searchsorted(np.array(texts), column.astype(str)).astype(np.int64), "whole", texts
+            else:
+                kind, dtype = ("real", "float64") if column.dtype.kind == "f" else ("whole", "int64")
+                for k, numbers in enumerate([column] if column.ndim == 1 else column.T):
+                    yield title if column.ndim == 1 else f"{title}_{k + 1}", np.ascontiguousarray(numbers, dtype), kind, []
 
     def _keys(self, rows: Any = slice(None)) -> list[Hashable]:
         keys = self.vertices[rows].tolist()
@@ -150,5 +192,6 @@ class Result:
         whole = Result(ids[order], np.concatenate([part[1] for part in parts])[order], columns, self._metrics,
                        of_edges=self._of_edges, of_vertices=self._of_vertices, complete=True)
         whole.path, whole._id_type, whole._has_names = self.path, self._id_type, self._has_names
+        whole._graph_name, whole._part = self._graph_name, self
         whole.attributes = {name: np.concatenate([part[3][name] for part in parts])[order] for name in self.attributes}
         return whole

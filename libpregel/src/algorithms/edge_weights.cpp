@@ -118,6 +118,13 @@ void require_non_negative_weights(const DistributedGraph& graph, const NameDirec
   });
 }
 
+double largest_weight(const DistributedGraph& graph) {
+  const ArcWeights& weights = graph.in_arcs.weights;
+  double largest = graph.weighted ? 0 : 1;
+  for (std::uint64_t a = 0; a < weights.size(); ++a) largest = std::max(largest, std::abs(weights[a]));
+  return largest;
+}
+
 std::vector<double> leaving_weights(const DistributedGraph& graph, const NameDirectory* names, bool single_precision) {
   // A rank of 1e-12 divided by any of these is a normal float.
   const double smallest = single_precision ? 0x1p-80 : std::numeric_limits<double>::min();

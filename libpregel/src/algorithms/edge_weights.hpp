@@ -24,6 +24,7 @@ void require_non_negative_weights(const DistributedGraph& graph, const NameDirec
 /// The name of a vertex, or its number; for messages. Collective: all ranks give the same vertex.
 [[nodiscard]] std::string word_for(const DistributedGraph& graph, const NameDirectory* names, GlobalId id);
 
-// What pagerank() and ppr() share.
+/// Of this rank's arcs, without its sign; 1 in a graph without weights. Local.
+[[nodiscard]] double largest_weight(const DistributedGraph& graph);
 
 } // namespace pregel

@@ -53,6 +53,22 @@ template <class P, class Result, class Column, class F = std::identity>
   return run_program<Result>(graph, team, std::move(program), options, take);
 }
 
+/// To be called before row(i) is read in a loop over i below `count`, as the rows of a frontier lie far apart.
+template <class Entry, class Row>
+void prefetch_rows(const Rows<Entry>& rows, std::size_t i, std::size_t count, const Row& row) {
+  constexpr std::size_t kAhead = 8;
+  __builtin_prefetch(&rows.offsets[row(std::min(i + 2 * kAhead, count - 1))]);
+  __builtin_prefetch(rows.entries.data() + rows.offsets[row(std::min(i + kAhead, count - 1))]);
+}
+
+/// Divides the scores of all ranks by their Euclidean length. Collective.
+inline void scale_to_length_one(const DistributedGraph& graph, std::vector<double>& scores) {
+  core::ExactSum squares;
+  for (const double score : scores) squares.add(score * score);
+  const double length = std::sqrt(core::sum_over_ranks(*graph.comm, squares));
+  for (double& score : scores) score /= length;
+}
+
 // What rows of the table share.
 
 AsyncForm pagerank_form(), ppr_form(), sssp_form(), bfs_form(), wcc_form(), coloring_form();

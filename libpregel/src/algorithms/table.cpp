@@ -28,6 +28,15 @@ static std::vector<Algorithm>& table() {
       ALGORITHM(scc),
       ALGORITHM(kcore),
       ALGORITHM(bc),
+      ALGORITHM(edge_bc),
+      ALGORITHM(closeness),
+      ALGORITHM(harmonic),
+      ALGORITHM(eigenvector),
+      ALGORITHM(katz),
+      ALGORITHM(similarity),
+      ALGORITHM(biconnected),
+      ALGORITHM(articulation),
+      ALGORITHM(toposort),
       ALGORITHM(mis),
       ALGORITHM(coloring),
       ALGORITHM(matching),
@@ -55,7 +64,12 @@ const std::vector<Algorithm>& algorithms() {
 }
 
 void add_algorithms(std::vector<Algorithm> more) {
+  // Programs for 0.2.0 may have given these names to algorithms of their own.
+  static std::vector<std::string_view> yielding{"edge-bc",    "closeness",   "harmonic",     "eigenvector", "katz",
+                                                "similarity", "biconnected", "articulation", "toposort"};
   for (Algorithm& algorithm : with_parameter_names(std::move(more))) {
+    if (std::erase(yielding, algorithm.name) != 0)
+      std::erase_if(table(), [&](const Algorithm& row) { return row.name == algorithm.name; });
     if (std::ranges::find(table(), algorithm.name, &Algorithm::name) != table().end())
       throw core::InputError("there is an algorithm '" + std::string(algorithm.name) + "' already");
     table().push_back(std::move(algorithm));

@@ -45,8 +45,9 @@ struct Format {
   /// Vertices, edges and direction as the file's first bytes tell them; nothing where they are not what they should be.
   /// Null: the size is estimated. Local.
   std::optional<GraphSize> (*size_in_header)(const std::string& path) = nullptr;
-  bool lists_neighbours = false; ///< for the estimate: a line is a vertex and its neighbours, and no single edge
-  FormatChoices choices = {};    ///< what the user can say of a file in this format
+  bool lists_neighbours = false;   ///< for the estimate: a line is a vertex and its neighbours, and no single edge
+  FormatChoices choices = {};      ///< what the user can say of a file in this format
+  bool describes_vertices = false; ///< it may have names, and be its own table of vertices
 
   // Writing.
 

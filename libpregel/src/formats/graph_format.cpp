@@ -129,7 +129,8 @@ void require_choices(const ReadOptions& options, const Format& format) {
     throw core::InputError(file +
                            ": this is read as no table (csv), so it has no columns, header or separator to choose");
   if (format.dialect) return;
-  if (options.vertex_file || !options.where.empty() || options.skip_nulls || options.time_column)
+  const bool other_vertices = options.vertex_file && !(format.describes_vertices && options.vertex_file == file);
+  if (other_vertices || !options.where.empty() || options.skip_nulls || options.time_column)
     throw core::InputError(fmt::format(
         "{}: the format {} has no rows to filter, no times and no table of vertices; edge lists and tables do", file,
         format.name));
@@ -157,7 +158,8 @@ std::string describe_guesses(const core::Communicator& comm, const ReadOptions& 
 bool may_have_names(const core::Communicator& comm, const ReadOptions& options) {
   if (options.ids == IdKind::text) return true;
   const Format& format = recognise_format(comm, options);
-  return !format.is_text || (format.dialect && !open_edge_table(comm, options).table.layout().is_list);
+  return !format.is_text || format.describes_vertices ||
+         (format.dialect && !open_edge_table(comm, options).table.layout().is_list);
 }
 
 } // namespace pregel

@@ -14,13 +14,6 @@
 namespace pregel {
 namespace {
 
-/// GraphError unless the graph lies in ranges and has its out-edges. Local.
-void require_writable(const core::Communicator& comm, const DistributedGraph& graph) {
-  if (graph.partitioner.kind() != PartitionKind::range && comm.size() > 1)
-    throw GraphError("a graph is written from a partition by ranges");
-  if (!graph.out_edges.built()) throw GraphError("a graph is written from its out-edges");
-}
-
 /// InputError where `format` cannot hold this rank's part of the graph. Local.
 void require_fit(const Writing& writing, const Format& format) {
   if (!format.is_text) core::require_plain_name(writing.path);
@@ -37,6 +30,12 @@ void require_fit(const Writing& writing, const Format& format) {
 }
 
 } // namespace
+
+void require_writable(const core::Communicator& comm, const DistributedGraph& graph) {
+  if (graph.partitioner.kind() != PartitionKind::range && comm.size() > 1)
+    throw GraphError("a graph is written from a partition by ranges");
+  if (!graph.out_edges.built()) throw GraphError("a graph is written from its out-edges");
+}
 
 bool numbers_from_one(GraphFormat format) {
   return format != GraphFormat() && format.entry()->numbers_from_one;

@@ -15,6 +15,8 @@ const std::vector<Format>& formats() {
       FORMAT(dimacs),
       FORMAT(adjacency_list),
       FORMAT(csv),
+      FORMAT(graphml),
+      FORMAT(gexf),
       FORMAT(parquet),
       FORMAT(arrow),
       FORMAT(hdf5),

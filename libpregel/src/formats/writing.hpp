@@ -51,6 +51,9 @@ struct Writing {
   const std::string& path;
 };
 
+/// GraphError unless the graph lies in ranges and has its out-edges. Local.
+void require_writable(const core::Communicator& comm, const DistributedGraph& graph);
+
 /// Calls visit(target, weight) for the edges that are written at `vertex`, ascending by target: an undirected edge at
 /// its smaller end.
 template <class Visit>

@@ -84,7 +84,8 @@ void keep_as_it_is(Table& /*table*/) {}
 struct StateChange {
   std::string_view algorithm, variant;
   std::uint64_t from;
-  void (*convert)(Table&); ///< is given each table; null: the old state has no meaning for the new method
+  void (*convert)(Table&);     ///< is given each table; null: the old state has no meaning for the new method
+  const char* given = nullptr; ///< the change is for jobs with a text here; the states of others have no meaning
 };
 
 /// A step from version 1 or later needs a row only if it can be converted.
@@ -102,6 +103,7 @@ constexpr StateChange kStateChanges[] = {
     {"sssp", "textbook", 1, keep_as_it_is},
     {"kcore", "standard", 1, keep_as_it_is},
     {"bc", "standard", 1, keep_as_it_is},
+    {"bc", "standard", 2, keep_as_it_is, "/job/--source"},
     {"scc", "standard", 1, keep_as_it_is},
     {"louvain", "standard", 1, widen_community_labels},
     {"leiden", "standard", 1, widen_community_labels},
@@ -122,7 +124,7 @@ const StateChange* find_state_change(const nlohmann::json& meta, std::uint64_t f
   const nlohmann::json algorithm = entry_at(meta, "/job/algorithm"), variant = entry_at(meta, "/job/--variant");
   for (const StateChange& change : kStateChanges) {
     if (change.from == from && algorithm == nlohmann::json(change.algorithm) &&
-        variant == nlohmann::json(change.variant))
+        variant == nlohmann::json(change.variant) && (change.given == nullptr || entry_at(meta, change.given) != ""))
       return &change;
   }
   return nullptr;

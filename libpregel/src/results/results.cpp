@@ -30,9 +30,12 @@ void keep_heaviest(std::vector<Row>& rows, std::size_t count) {
 std::vector<TopEdge> top_edges(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                                std::size_t count) {
   const auto& ends = std::get<std::vector<GlobalId>>(table.columns.front().values);
-  const auto& weights = std::get<std::vector<double>>(table.columns.back().values);
   std::vector<Row> rows;
-  for (std::size_t i = 0; i < table.ids.size(); ++i) rows.push_back({table.ids[i], ends[i], weights[i]});
+  const auto add_rows = [&](const auto& weights) {
+    for (std::size_t i = 0; i < table.ids.size(); ++i)
+      rows.push_back({table.ids[i], ends[i], static_cast<double>(weights[i])});
+  };
+  std::visit(add_rows, table.columns.back().values);
   keep_heaviest(rows, count);
   rows = core::all_gather_varying(comm, std::span<const Row>(rows));
   keep_heaviest(rows, count);

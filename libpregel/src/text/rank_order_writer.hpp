@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/agreement.hpp"
@@ -30,26 +31,41 @@ void in_chunks(const AppendLines& append_lines, const Take& take) {
   take(text.view());
 }
 
-/// `append_lines(text, line_done)` appends this rank's lines to `text` and calls `line_done()` after each; it is called
-/// twice and must do the same both times. Returns the bytes written by all. Collective.
+/// `append_lines(section, text, line_done)` appends this rank's lines of a section to `text` and calls `line_done()` after
+/// each; it is called twice and must do the same both times. A section begins where the one before ends on the last rank.
+/// Returns the bytes written by all. Collective.
+template <class AppendLines>
+std::uint64_t write_sections_in_rank_order(const core::Communicator& comm, const std::string& path,
+                                           std::size_t sections, const AppendLines& append_lines) {
+  const auto format = [&](std::size_t section, const auto& take) {
+    core::agree(
+        comm, [&] { in_chunks([&](TextBuffer& text, const auto& done) { append_lines(section, text, done); }, take); });
+  };
+  std::vector<std::uint64_t> places(sections);
+  std::uint64_t total = 0;
+  for (std::size_t section = 0; section < sections; ++section) {
+    std::uint64_t length = 0;
+    format(section, [&](std::string_view chunk) { length += chunk.size(); });
+    places[section] = total + core::exclusive_scan_sum(comm, length);
+    total += core::all_reduce_value(comm, length, core::Reduce::sum);
+  }
+  core::SharedAtomicFile file(comm, path);
+  for (std::size_t section = 0; section < sections; ++section) {
+    format(section, [&](std::string_view chunk) {
+      file.write_at(std::as_bytes(std::span(chunk)), places[section]);
+      places[section] += chunk.size();
+    });
+  }
+  file.commit();
+  return total;
+}
+
+/// The same for one section, with `append_lines(text, line_done)`.
 template <class AppendLines>
 std::uint64_t write_in_rank_order(const core::Communicator& comm, const std::string& path,
                                   const AppendLines& append_lines) {
-  const std::uint64_t length = core::agree(comm, [&] {
-    std::uint64_t bytes = 0;
-    in_chunks(append_lines, [&](std::string_view chunk) { bytes += chunk.size(); });
-    return bytes;
-  });
-  std::uint64_t place = core::exclusive_scan_sum(comm, length);
-  core::SharedAtomicFile file(comm, path);
-  core::agree(comm, [&] {
-    in_chunks(append_lines, [&](std::string_view chunk) {
-      file.write_at(std::as_bytes(std::span(chunk)), place);
-      place += chunk.size();
-    });
-  });
-  file.commit();
-  return core::all_reduce_value(comm, length, core::Reduce::sum);
+  return write_sections_in_rank_order(
+      comm, path, 1, [&](std::size_t, TextBuffer& text, const auto& done) { append_lines(text, done); });
 }
 
 } // namespace pregel

@@ -9,6 +9,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/reading/table_record.hpp"
 #include "formats/reading.hpp"
+#include "formats/xml/graphml.hpp"
 #include "graph/string_exchange.hpp"
 #include "vertex_ids.hpp"
 
@@ -29,11 +30,33 @@ bool is_table(const std::string& path) {
          tables::has_ending(path, ".tsv");
 }
 
+/// The first rank reads them. Collective.
+VertexColumns read_node_columns(const core::Communicator& comm, const std::string& path,
+                                std::span<const std::string> wanted, const NameDirectory* names) {
+  const NodeAttributes nodes =
+      core::agree(comm, [&] { return comm.rank() == 0 ? read_node_attributes(path, wanted) : NodeAttributes(); });
+  std::vector<VertexColumns::Column> columns(wanted.size());
+  for (std::size_t c = 0; c < columns.size(); ++c)
+    columns[c] = {wanted[c], core::broadcast_string(comm, comm.rank() == 0 ? nodes.columns[c].type : "", 0)};
+  std::vector<GlobalId> ids(nodes.ids.size());
+  if (names != nullptr)
+    ids = names->ids_of(comm, nodes.ids);
+  else
+    std::ranges::transform(nodes.ids, ids.begin(),
+                           [](const std::string& id) { return GlobalId{parse_count(id).value_or(number(kNoVertex))}; });
+  return {comm, std::move(columns), ids, nodes.rows};
+}
+
 } // namespace
 
 VertexColumns read_vertex_columns(const core::Communicator& comm, const std::string& path,
                                   const std::vector<std::string>& columns, const NameDirectory* names) {
   using tables::Content;
+  const auto is_graphml = [&] {
+    return comm.rank() == 0 && is_regular(path) && begins_graphml(TextHead(path).first_bytes(kSignatureBytes));
+  };
+  if (core::broadcast_value(comm, core::agree(comm, is_graphml), 0) && !columns.empty())
+    return read_node_columns(comm, path, std::span(columns).subspan(1), names);
   const tables::Table table = open_vertex_table(comm, path, columns, has_text_ids(names));
   tables::Scan scan{.columns = {id_column_of(table)}, .roles = {"vertex"}};
   std::vector<VertexColumns::Column> kept;

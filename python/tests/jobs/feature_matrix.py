@@ -29,6 +29,9 @@ def check_row(title, cells):
     row, file = ALGORITHMS[name], title.replace(" ", "")
     graph = BIPARTITE if name == "matching" else GRAPH
     own = {"variant": variant or None, "source": 1 if row["needs_source"] or row["takes_sources"] else None}
+    if name == "bc":  # with weights it is no vertex program
+        own["weighted"] = False
+    reseeded = {"source": None, "samples": 9} if "samples" in row["options"] else {}
 
     def run(**options):  # below the methods, which do not even have the keywords that their row lacks
         return graph._run_algorithm(row, {**own, **options})
@@ -50,7 +53,7 @@ def check_row(title, cells):
         return same(result) and pathlib.Path(f"{file}.logs").is_dir()
 
     features = {
-        "seed": ({"seed": 7}, lambda r: not same(r)),
+        "seed": ({"seed": 7, **reseeded}, lambda r: bits(r) != bits(run(**reseeded))),
         "combiner off": ({"combiner": "off"}, lambda _: delivered(combiner="off") > delivered()),
         "layout": ({"layout": "segments"}, lambda r: same(r) and r.report["layout"] == "segments"),
         "hub-threshold": ({"hub_threshold": 5}, lambda r: same(r) and cut_hubs(5) > cut_hubs("off")),
@@ -65,7 +68,7 @@ def check_row(title, cells):
         "from": ({"from_": f"{file}.h5", "delta": "changes"}, lambda r: r.report["batches"][0]["incremental"]),
     }
     assert set(cells) == {"weighted", *features}
-    if (cells["weighted"] == "yes") == same(run(weighted=False)):
+    if (cells["weighted"] == "yes") == (bits(run(weighted=None)) == bits(run(weighted=False))):
         yield "weighted"
     for feature, (options, has_effect) in features.items():
         with warnings.catch_warnings(record=True) as caught:

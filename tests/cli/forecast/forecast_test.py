@@ -48,12 +48,15 @@ class DryRun(RefusalTest):
         names.remove("ising")  # which has no supersteps to measure
         self.assertIn("--dry-run does not go with --serialisable",
                       run("pregel", "ising", "--serialisable", "--generate", "chain:n=3", "--dry-run").err)
+        names.remove("toposort")  # which needs directions
         first, *others = (f"{name} --source 1" if name in ("bfs", "sssp", "ppr") else name for name in names)
         text = self.dry_run(*first.split(), *itertools.chain(*(("--then", other) for other in others)), "--generate",
                             "kron:scale=16")
         for name in names:
             self.assertRegex(text, rf"\n  {name} +[\d.e-]+ s  \(")
-        self.assertIn(", 1 of 65536 sources)", text)  # bc
+        self.assertIn(", 64 of 65536 sources)", text)  # bc
+        text = self.dry_run("toposort", "--then", "bc --samples 500", "--generate", "kron:scale=12", "--directed")
+        self.assertRegex(text, r"toposort +[\d.e-]+ s .*\n  bc .*, 64 of 500 sources\)")
         self.assertEqual(self.dry_run("wcc", "--generate", "er:n=0,edges=0").count("\n"), 11)
 
     def test_what_cannot_run_on_the_small_graph(self):

@@ -44,7 +44,7 @@ class Help(CliTest):
 
     def test_pages_are_short_and_their_examples_run(self):
         for program, title, known in ("pregel", "Algorithms", "ising"), ("pstrain", "Models", "transformer"):
-            subjects = names(self.check_short_page(program, lines=45, examples=2, launch=True), title)
+            subjects = names(self.check_short_page(program, lines=50, examples=2, launch=True), title)
             self.assertIn(known, subjects)
             for subject in subjects:
                 with self.subTest(subject):

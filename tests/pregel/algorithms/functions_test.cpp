@@ -80,10 +80,12 @@ struct LargestNeighbour {
 TEST(OwnAlgorithms, JoinTheTable) {
   static const std::size_t before = [] { // once in a process, however often the test is repeated
     const std::size_t count = algorithms().size();
-    add_algorithms({vertex_program<LargestNeighbour>("largest-neighbour", "the largest id around a vertex")});
+    add_algorithms({vertex_program<LargestNeighbour>("largest-neighbour", "the largest id around a vertex"),
+                    vertex_program<LargestNeighbour>("katz", "of a program for 0.2.0")});
     return count;
   }();
   ASSERT_EQ(algorithms().size(), before + 1);
+  EXPECT_EQ(find_algorithm("katz").summary, "of a program for 0.2.0");
   const Algorithm& own = find_algorithm("largest-neighbour");
   core::ThreadTeam team(1);
   const DistributedGraph graph = path_graph(own.needs({}));

@@ -130,7 +130,7 @@ TEST_F(ConfinedRecoveries, KeepWhatVerticesWaitFor) {
     SCOPED_TRACE(name);
     const Algorithm& algorithm = find_algorithm(name);
     build_.needs = algorithm.needs(options);
-    build_.needs.weights = algorithm.reads_weights;
+    build_.needs.weights = algorithm.name == "sssp"; // with weights bc is no vertex program
     const Runner run = run_of(algorithm, options);
     checkpoint_ = run(build(graph_, build_), team_, {}).report.supersteps() * 3 / 5;
     logged_ = 2;

@@ -33,6 +33,7 @@ std::vector<Case> cases() {
         std::ranges::replace(next.name, '-', '_');
         next.options.variant = variant;
         next.options.tolerance = 0.01;
+        if (variant == "hyperball") next.options.numbers["error"] = 0.1;
         all.push_back(std::move(next));
       }
     }
@@ -43,6 +44,7 @@ std::vector<Case> cases() {
   Case parents{"bfs_parents", &find_algorithm("bfs"), {}};
   parents.options.parents = true;
   all.push_back(std::move(parents));
+  all.push_back({"bc_passes", &find_algorithm("bc"), {}});
   return all;
 }
 
@@ -80,14 +82,16 @@ struct Job {
 
 Job job_of(const Case& c, const oracle::Graph& listed) {
   Job job{c.name.starts_with("matching_textbook") ? two_sided(listed) : listed, c.options, {}, {}};
+  if (c.algorithm->name == "toposort") job.graph.directed = true;
   const std::vector<oracle::Id>& vertices = job.graph.vertices;
   if (c.algorithm->needs_source && !vertices.empty()) job.options.source = GlobalId{vertices.front()};
   if (c.algorithm->takes_sources && !vertices.empty())
     job.options.sources = {GlobalId{vertices.front()}, GlobalId{vertices.back()}};
+  if (c.algorithm->name == "bc" && c.name != "bc_passes" && !vertices.empty()) job.options.sources.resize(1);
   for (std::size_t i = 0; i < vertices.size(); ++i)
     if (world().rank() == 0) job.options.start_values.emplace_back(GlobalId{vertices[i]}, 0.1 * static_cast<double>(i));
   job.needs = c.algorithm->needs(job.options);
-  job.needs.weights = c.algorithm->reads_weights;
+  job.needs.weights = c.algorithm->reads_weights && (c.algorithm->name != "bc" || c.name == "bc_passes");
   job.run = run_of(*c.algorithm, job.options);
   return job;
 }
@@ -107,10 +111,10 @@ INSTANTIATE_TEST_SUITE_P(All, ResumedAlgorithms, testing::ValuesIn(cases()),
 
 TEST_P(ResumedAlgorithms, FromEverySuperstep) {
   const Case& c = GetParam();
-  const bool by_part = std::ranges::count(c.algorithm->by_part, c.options.variant) != 0;
+  const bool by_part = std::ranges::count(c.algorithm->by_part, c.options.variant) != 0 || c.name == "bc_passes";
   std::size_t longest = 0;
   for (const auto& [name, listed] : graphs()) {
-    if (listed.vertices.empty() && c.algorithm->needs_source) continue;
+    if (listed.vertices.empty() && (c.algorithm->needs_source || c.name.starts_with("bc_standard"))) continue;
     SCOPED_TRACE(name);
     const Job job = job_of(c, listed);
     const Runner run = c.options.variant == "local-halt" ? limited(job.run, 8) : job.run;

@@ -36,7 +36,7 @@ bool keeps_isolated(GraphFormat format) {
 /// Whether the file says that its edges have weights.
 bool declares_weights(GraphFormat format) {
   return format == format_named("matrixmarket") || format == format_named("metis") ||
-         format == format_named("dimacs") || format == format_named("hdf5");
+         format == format_named("dimacs") || format == format_named("hdf5") || format == format_named("graphml");
 }
 
 std::string bytes_in(const std::string& path) {
@@ -175,7 +175,7 @@ TEST(FormatsWritten, what_a_format_cannot_hold_is_refused) {
   const DistributedGraph directed = testing_support::build(graph, options);
   EXPECT_THROW(write_graph(world(), directed, nullptr, format_named("metis"), "", directory.path("x.graph")),
                core::InputError);
-  for (const char* name : {"x.gexf", "x.graphml", "x.gml", "x.dot", "x.net", "x.json.gz", "x.h5.zst", "x.mtx.xz"})
+  for (const char* name : {"x.gml", "x.dot", "x.net", "x.json.gz", "x.h5.zst", "x.mtx.xz"})
     EXPECT_THROW(std::ignore = format_to_write(name), core::InputError) << name;
 }
 

@@ -74,7 +74,6 @@ TEST_F(FormatsReader, files_of_other_formats_are_refused_by_name) {
   const auto unread = [](const std::string& format) {
     return "FILE:1: this is a " + format + " file, which is not read: write the graph as an edge list or CSV first";
   };
-  EXPECT_EQ(refused("<?xml version=\"1.0\"?>\n<graphml xmlns=\"x\">\n"), unread("GraphML"));
   EXPECT_EQ(refused("\n<gexf>\n"), unread("GEXF"));
   EXPECT_EQ(refused("{\"nodes\": []}\n"), unread("JSON"));
   EXPECT_EQ(refused("[\n  {\"source\": 1}]\n"), unread("JSON"));

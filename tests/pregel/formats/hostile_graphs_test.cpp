@@ -22,6 +22,7 @@
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/prepare/prepare.hpp"
 #include "reader_testing.hpp"
+#include "tables/cell.hpp"
 
 namespace pregel {
 namespace {
@@ -123,6 +124,13 @@ bool is_refused(const HostileGraph& graph, GraphFormat format) {
   }
   if (numbers_from_one(format)) return true;
   if (format == format_named("csv") || format == format_named("hdf5")) return false;
+  if (format == format_named("graphml")) {
+    const auto is_no_xml = [](std::string_view name) {
+      return !tables::is_utf8(name) || std::ranges::any_of(name, [](unsigned char c) { return c < ' ' && c != '\t'; });
+    };
+    return any_edge(
+        [&](const auto& edge) { return is_no_xml(graph.names[edge.source]) || is_no_xml(graph.names[edge.target]); });
+  }
   return any_edge([&](const auto& edge) {
     std::string_view first = graph.names[edge.source], second = graph.names[edge.target];
     if (!graph.directed && second < first) std::swap(first, second);

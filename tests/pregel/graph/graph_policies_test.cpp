@@ -158,7 +158,7 @@ TEST(Directions, AreSignsOfWeights) {
   EXPECT_FALSE(build(oracle::with_direction(graph, false), options).signed_weights);
 
   core::ThreadTeam team(1);
-  for (const char* const name : {"hits", "scc", "bc", "lcc"}) // which read marks, and would take weights for them
+  for (const char* const name : {"hits", "scc", "lcc"}) // which read marks, and would take weights for them
     EXPECT_THROW((void)find_algorithm(name).run(built, team, {}, {}), GraphError) << name;
 }
 

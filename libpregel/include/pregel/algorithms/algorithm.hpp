@@ -50,6 +50,7 @@ struct AlgorithmOptions {
   std::map<std::string, std::string> texts{}; ///< the same for those that are no numbers
   std::string vertex_table{},                 ///< --vertices (Algorithm::reads_vertex_table)
       id_column{};                            ///< of that table; empty: the usual one
+  std::optional<std::vector<Edge>> pairs{};   ///< this rank's share, of any vertices (the file of --pairs)
 
   /// The number of this name, or `usual` if it was not given. Local.
   [[nodiscard]] double number(const std::string& name, double usual) const {
@@ -72,7 +73,7 @@ struct Parameter {
   double least = 0;                                 ///< of a number
   double most = std::numeric_limits<double>::max(); ///< likewise
   std::string_view variant = {};                    ///< the only one that reads it; empty: all
-  std::vector<std::string> words = {};              ///< for false and true, where a bool is no flag
+  std::vector<std::string> words = {}; ///< for false and true, where a bool is no flag; or a text's choices
   /// What a parameter without a member is.
   enum class Type { real, whole, text };
   Type type = Type::real; ///< without a member
@@ -80,8 +81,9 @@ struct Parameter {
 
 /// What an algorithm returns.
 struct AlgorithmRun {
-  RunReport report;   ///< times and counts of its supersteps
-  ResultTable result; ///< this rank's rows
+  RunReport report;                    ///< times and counts of its supersteps
+  ResultTable result;                  ///< this rank's rows
+  std::vector<std::string> warnings{}; ///< about the result, the same on all ranks
 };
 
 /// Algorithm::bytes_an_edge of a vertex program that changes most of its edges.
@@ -134,7 +136,7 @@ struct Algorithm {
   std::vector<std::string_view> ignores = {};
   /// It does not read weights, though its usual definition does: Python warns on a graph that has them.
   bool disregards_weights = false;
-  std::uint64_t bytes_a_mirror = 0; ///< memory that it takes for each, beside messages
+  std::uint64_t bytes_a_mirror = 0; ///< memory that it takes for each, beside messages, unless bytes_a_vertex() is 0
   bool reads_vertex_table = false;  ///< it needs --vertices, and reads its columns itself
   bool reads_earlier_rows = false;  ///< with `reads_rows`: --values is an earlier result, whose vertices may be gone
   std::vector<std::string_view> scores = {}; ///< aggregates that are also keys of the metrics themselves
@@ -143,8 +145,8 @@ struct Algorithm {
 
 /// All algorithms, in the order of --help.
 [[nodiscard]] const std::vector<Algorithm>& algorithms();
-/// Adds algorithms of a program of one's own at the end. InputError for a name that is taken. To be called before the
-/// table is used: references into it end. Local.
+/// Adds algorithms of a program of one's own at the end. One replaces a built-in algorithm of its name that 0.2.0 lacked;
+/// InputError for another name that is taken. To be called before the table is used: references into it end. Local.
 void add_algorithms(std::vector<Algorithm> more);
 /// The same, instead of all others. Local.
 void replace_algorithms(std::vector<Algorithm> own);

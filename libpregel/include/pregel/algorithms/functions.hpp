@@ -103,10 +103,18 @@ struct HitsResult : VertexResult {
 
 /// Of bc().
 struct BcOptions {
-  std::vector<GlobalId> sources{}; ///< the same on every rank; none: all vertices
+  std::vector<GlobalId> sources{};      ///< the same on every rank; none: all vertices
+  bool weighted = false;                ///< by the weights, if the graph was built with them
+  std::uint64_t samples = 0;            ///< an estimate from so many sources, drawn by RunOptions::seed
+  double error = 0;                     ///< or from enough of them that the aggregate `error` is at most this
+  const NameDirectory* names = nullptr; ///< of string ids, for messages
+  /// Whether the result is an estimate. Local.
+  [[nodiscard]] bool is_sampled() const noexcept { return samples != 0 || error != 0; }
   /// What the graph must be built with. Local.
   [[nodiscard]] GraphNeeds needs() const;
 };
+/// How many sources keep so many `scores` within BcOptions::error; not rounded. Local.
+[[nodiscard]] double bc_samples_for(double error, std::uint64_t scores);
 /// Of bc().
 struct BcResult : VertexResult {
   std::vector<double> centrality; ///< not normalised

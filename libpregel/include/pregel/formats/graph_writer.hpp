@@ -16,6 +16,7 @@
 #include "core/mpi/communicator.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/name_directory.hpp"
+#include "pregel/results/results.hpp"
 #include "readers.hpp"
 
 namespace pregel {
@@ -38,6 +39,16 @@ void require_names_fit_list(const core::Communicator& comm, const NameDirectory&
 std::uint64_t write_graph(const core::Communicator& comm, const DistributedGraph& graph, const NameDirectory* names,
                           GraphFormat format, const std::string& header, const std::string& path);
 
+/// Whether the name is that of GraphML or GEXF, which hold a graph together with results. Local.
+[[nodiscard]] bool holds_graph_and_results(const std::string& path);
+/// InputError, "cannot PURPOSE: ...", in a build without pugixml. Local.
+void require_xml(const std::string& purpose);
+/// Writes such a file. The columns of `table`, which may come from any partition, and the `carried` ones are attributes
+/// of the nodes. The rows of ResultKind::edges are written instead of the graph's edges.
+std::uint64_t write_graph_with_results(const DistributedGraph& graph, const NameDirectory* names,
+                                       const ResultTable& table, ResultKind kind, const std::string& path,
+                                       const VertexColumns* carried = nullptr);
+
 /// An ending of names and the format that is written under it; text formats may have .gz or .zst behind it.
 struct WrittenEnding {
   std::string_view ending; ///< with its point
@@ -47,7 +58,7 @@ struct WrittenEnding {
 [[nodiscard]] std::span<const WrittenEnding> written_endings();
 
 /// The format that a name to be written implies; an edge list for other names. InputError for names that
-/// promise a form that is not written, GraphML for one. Local.
+/// promise a form that is not written, GML for one. Local.
 [[nodiscard]] GraphFormat format_to_write(const std::string& path);
 
 /// True for the formats whose vertices are 1 .. n. Local.

@@ -38,6 +38,7 @@ struct ResultTable {
   bool has_vectors = false;         ///< plain text begins with the numbers of rows and columns, as word2vec's does
   /// By the name of a column of signed numbers: the texts that they stand for, from 0 on; the same on every rank.
   std::map<std::string, std::vector<std::string>> labels{};
+  bool has_directed_rows = false; ///< where rows are edges: they lead from `ids` to the first column
 };
 
 /// Writes `path` as HDF5 (.h5, .hdf5: datasets `id` and one a column), as a table (.csv, .tsv: a header, empty fields

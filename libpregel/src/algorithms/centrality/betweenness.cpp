@@ -9,6 +9,8 @@
 // itself brings 1/2 instead of 1, because the pair comes up a second time from that end. Neighbours are a set: loops
 // and repeated edges do not count.
 //
+// This vertex program serves a single source without weights. All else runs in passes (betweenness_passes.cpp).
+//
 // A wave reads messages only where they matter: outwards who has no depth, backwards who is at the level at hand. On
 // the way back each vertex waits for the superstep of its level, so a superstep costs only the arcs of that level.
 //
@@ -18,7 +20,9 @@
 #include <cmath>
 #include <limits>
 
-#include "kernel_support.hpp"
+#include "algorithms/kernel_support.hpp"
+#include "betweenness_passes.hpp"
+#include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
 
@@ -152,6 +156,10 @@ struct Betweenness {
   }
 };
 
+bool is_single_wave(const DistributedGraph& graph, const BcOptions& options) {
+  return options.sources.size() == 1 && !options.is_sampled() && !uses_weights(graph, options);
+}
+
 } // namespace
 
 GraphNeeds BcOptions::needs() const {
@@ -164,22 +172,38 @@ ResultTable BcResult::table() && {
 
 BcResult bc(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptions& options,
             const RunOptions& run_options) {
+  if (!is_single_wave(graph, options)) return bc_in_passes(graph, team, options, run_options);
   require_directions_alone(graph, "bc");
-  std::vector<GlobalId> sources = options.sources;
-  std::ranges::sort(sources);
-  return run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &sources}, run_options,
+  return run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &options.sources}, run_options,
                  &Betweenness::Value::centrality);
 }
 
 Algorithm bc_algorithm() {
-  return entry_of({.name = "bc",
-                   .summary = "betweenness centrality (unnormalised), from all or selected sources",
-                   .takes_sources = true,
-                   .combines = true,
-                   .state_version = 2,
-                   .lacks = {"overlap-exchange"},
-                   .disregards_weights = true},
-                  bc, [](const AlgorithmOptions& all) { return BcOptions{all.sources}; });
+  Algorithm row = entry_of({.name = "bc",
+                            .summary = "betweenness centrality (unnormalised), from all, selected or sampled sources",
+                            .options = {"seed"},
+                            .takes_sources = true,
+                            .reads_weights = true,
+                            .combines = true,
+                            .state_version = 3,
+                            .parameters = bc_parameters(),
+                            .lacks = {"overlap-exchange"},
+                            .bytes_a_vertex = [](const AlgorithmOptions& all) -> std::uint64_t {
+                              return bc_options(all).is_sampled() ? 350 : 0;
+                            },
+                            .bytes_a_mirror = 140},
+                           bc, bc_options);
+  row.run = [run = row.run](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
+                            const RunOptions& options) {
+    AlgorithmRun done = run(graph, team, all, options);
+    if (is_single_wave(graph, bc_options(all))) return done;
+    const std::string reason = " has no effect on bc with weights or several sources";
+    if (!options.use_combiner) done.warnings.push_back(core::option_name("combiner off") + reason);
+    if (options.checkpointer != nullptr && options.checkpointer->logs_messages())
+      done.warnings.push_back(core::option_name("log-messages") + reason);
+    return done;
+  };
+  return row;
 }
 
 } // namespace pregel

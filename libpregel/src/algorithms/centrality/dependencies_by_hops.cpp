@@ -1,0 +1,180 @@
+// Dependencies without weights. A wave (wave.hpp) counts paths on its way out and notes which of its searches meet each
+// vertex at each level. The way back visits the same levels.
+#include <array>
+#include <deque>
+
+#include "dependencies.hpp"
+#include "wave.hpp"
+
+namespace pregel {
+namespace {
+
+/// A wave with a row of numbers for each slot that it reaches. All members are local.
+class CountingWave {
+ public:
+  CountingWave(const DependencyTask& task, std::size_t width, Mailbox<double>& mail, std::size_t box)
+      : wave(task.arcs),
+        task_(task),
+        width_(width),
+        mail_(mail),
+        box_(box),
+        paths_(task.arcs.graph.slot_count() * width),
+        shares_(paths_.size()),
+        used_by_(task.of_edges ? task.arcs.out.entries.size() : 0) {}
+
+  void begin(std::span<const GlobalId> sources) {
+    visits_.clear();
+    level_starts_.assign(1, 0);
+    wave.begin(sources, [&](std::uint32_t v, std::uint8_t lane) {
+      row(paths_, v)[lane] = 1;
+      visits_.push_back({v, Lanes{1} << lane});
+      mail_.to_mirrors(box_, v, 1, lane);
+    });
+  }
+
+  bool go_out() {
+    for (const auto& letter : mail_.arrived(box_)) {
+      wave.enter(letter.slot, Lanes{1} << letter.tag);
+      row(paths_, letter.slot)[letter.tag] = letter.value;
+    }
+    level_starts_.push_back(visits_.size());
+    return wave.advance([&](std::span<const Visit> level) {
+      visits_.insert(visits_.end(), level.begin(), level.end());
+      sum_over(task_.arcs.in, level, paths_, nullptr, [&](std::uint32_t v, std::uint8_t lane, double paths) {
+        require_countable(row(paths_, v)[lane] = paths);
+        mail_.to_mirrors(box_, v, paths, lane);
+      });
+    });
+  }
+
+  /// The frontier is the level behind the one at hand.
+  bool go_back() {
+    for (const auto& letter : mail_.arrived(box_)) {
+      wave.mark(letter.slot, Lanes{1} << letter.tag);
+      row(shares_, letter.slot)[letter.tag] = letter.value;
+    }
+    const std::span<const Visit> level = std::span(visits_).subspan(level_starts_.back());
+    level_starts_.pop_back();
+    const bool is_last = level_starts_.empty();
+    sum_over(task_.arcs.out, level, shares_, task_.of_edges ? used_by_.data() : nullptr,
+             [&](std::uint32_t v, std::uint8_t lane, double shares) {
+               double& paths = row(paths_, v)[lane];
+               const double dependency = paths * shares,
+                            share = row(shares_, v)[lane] = (task_.as_end(v) + dependency) / paths;
+               if (!task_.of_edges) paths = is_last ? 0 : dependency;
+               if (!is_last) mail_.to_mirrors(box_, v, share, lane);
+             });
+    wave.clear_frontier();
+    for (const auto& [v, lanes] : level) wave.mark(v, lanes);
+    visits_.resize(visits_.size() - level.size());
+    return !is_last;
+  }
+
+  /// After the way back. Threads may take different vertices.
+  void add_scores(std::uint32_t v, std::span<double> scores) {
+    const double* const own = row(paths_, v);
+    if (!task_.of_edges) return for_each_lane(wave.seen(v), [&](std::uint8_t lane) { scores[v] += own[lane]; });
+    const Rows<Slot>& out = task_.arcs.out;
+    for (std::uint64_t a = out.offsets[v]; a < out.offsets[v + std::size_t{1}]; ++a) {
+      for_each_lane(std::exchange(used_by_[a], 0),
+                    [&](std::uint8_t lane) { scores[a] += own[lane] * row(shares_, index(out.entries[a]))[lane]; });
+    }
+  }
+
+  Wave wave;
+
+ private:
+  using Table = core::UntouchedVector<double>;
+  struct Term {
+    const double* values;
+    Lanes lanes;
+  };
+
+  double* row(Table& table, std::uint32_t slot) const { return table.data() + slot * width_; }
+
+  /// Calls take(v, lane, sum) with the sum of `table` over the neighbours in the lane's frontier. The terms of several vertices
+  /// are collected first, without a branch, so that their cache misses overlap.
+  template <class Take>
+  void sum_over(const Rows<Slot>& arcs, std::span<const Visit> level, Table& table, Lanes* used_by, const Take& take) {
+    std::array<std::size_t, 32> ends;
+    for (std::size_t begin = 0; begin < level.size(); begin += ends.size()) {
+      const std::span<const Visit> block = level.subspan(begin, std::min(ends.size(), level.size() - begin));
+      std::size_t count = 0;
+      for (std::size_t i = 0; i < block.size(); ++i) {
+        prefetch_rows(arcs, begin + i, level.size(), [&](std::size_t j) { return level[j].v; });
+        const auto [v, lanes] = block[i];
+        __builtin_prefetch(row(paths_, v) + std::countr_zero(lanes));
+        if (&table == &shares_) __builtin_prefetch(row(shares_, v) + std::countr_zero(lanes));
+        if (terms_.size() <= count + arcs.length(v)) terms_.resize(2 * (count + arcs.length(v)) + 1);
+        Term* const terms = terms_.data();
+        for (std::uint64_t a = arcs.offsets[v], end = arcs.offsets[v + std::size_t{1}]; a < end; ++a) {
+          const Lanes both = wave.front(index(arcs.entries[a])) & lanes;
+          if (used_by != nullptr) used_by[a] |= both;
+          terms[count] = {row(table, index(arcs.entries[a])), both};
+          count += both != 0 ? 1U : 0U;
+        }
+        ends[i] = count;
+      }
+      for (const Term& term : std::span(terms_).first(count))
+        __builtin_prefetch(term.values + std::countr_zero(term.lanes));
+      for (std::size_t i = 0, t = 0; i < block.size(); ++i) {
+        for (; t < ends[i]; ++t)
+          for_each_lane(terms_[t].lanes,
+                        [&, values = terms_[t].values](std::uint8_t lane) { sums_[lane] += values[lane]; });
+        for_each_lane(block[i].lanes,
+                      [&](std::uint8_t lane) { take(block[i].v, lane, std::exchange(sums_[lane], 0)); });
+      }
+    }
+  }
+
+  const DependencyTask& task_;
+  std::size_t width_;
+  Mailbox<double>& mail_;
+  std::size_t box_;
+  Table paths_;                     // shortest paths from the source; for vertices, at the end their dependencies
+  Table shares_;                    // (as_end + dependency) / paths
+  core::HugeVector<Lanes> used_by_; // by arc: the searches in which it lies on a shortest path
+  std::vector<Visit> visits_;       // of local vertices, level by level
+  std::vector<std::size_t> level_starts_;
+  std::vector<Term> terms_;
+  std::array<double, 64> sums_{};
+};
+
+class HopDependencies final : public Dependencies {
+ public:
+  HopDependencies(const DependencyTask& task, LanePlan plan)
+      : task_(task), plan_(plan), mail_(task.arcs.graph, plan.groups) {
+    while (waves_.size() < plan.groups) waves_.emplace_back(task_, plan.width, mail_, waves_.size());
+  }
+
+  [[nodiscard]] std::size_t lanes() const override { return plan_.groups * plan_.width; }
+
+  std::uint64_t add(GraphPart& part, std::span<const GlobalId> sources, std::span<double> scores) override {
+    part.for_blocks(waves_.size(), 1,
+                    [&](int, std::size_t w, std::size_t) { waves_[w].begin(share_of(sources, w, plan_.width)); });
+    mail_.exchange(part);
+    run_rounds(part, waves_.size(), mail_, [&](std::size_t w, double) { return waves_[w].go_out() ? 0 : kEndless; });
+    run_rounds(part, waves_.size(), mail_, [&](std::size_t w, double) { return waves_[w].go_back() ? 0 : kEndless; });
+    std::uint64_t work = 0;
+    for (CountingWave& counting : waves_) {
+      counting.wave.for_each_reached(part, [&](std::uint32_t v) { counting.add_scores(v, scores); });
+      work += 3 * counting.wave.take_work();
+    }
+    return work;
+  }
+
+ private:
+  DependencyTask task_;
+  LanePlan plan_;
+  Mailbox<double> mail_;
+  std::deque<CountingWave> waves_;
+};
+
+} // namespace
+
+std::unique_ptr<Dependencies> dependencies_by_hops(GraphPart& part, const DependencyTask& task) {
+  return std::make_unique<HopDependencies>(
+      task, plan_lanes(part, task.sources.count, {64, 2, room_for_lanes(part.graph(), 1 << 24, 16)}));
+}
+
+} // namespace pregel

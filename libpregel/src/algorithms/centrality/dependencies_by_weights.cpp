@@ -1,0 +1,212 @@
+// Dependencies with weights. Once the distances are known (dijkstra.hpp), the arcs on shortest paths form an acyclic graph.
+// Paths are counted along it and dependencies against it: a vertex is computed as soon as all that it depends on are, so
+// each rank goes as far as it can between two exchanges. As in NetworkX, two paths tie if their lengths are equal as doubles.
+#include <fmt/format.h>
+
+#include "dependencies.hpp"
+#include "dijkstra.hpp"
+
+namespace pregel {
+namespace {
+
+/// Values of which each is a function of the sum of some others. They are numbered as DijkstraLanes::Search::reached.
+class DependentValues {
+ public:
+  struct Term {
+    std::uint32_t of, value;
+    std::size_t next_use; ///< of the same value; before connect(), the arc that gave it
+  };
+
+  void reset(std::size_t count) {
+    values.resize(count);
+    starts_.resize(count + 1);
+    starts_[0] = 0;
+  }
+  /// Room for the terms of value i, which end_sum() then counts. The values must come in ascending order.
+  Term* begin_sum(std::uint32_t i, std::size_t most) {
+    if (terms_.size() < starts_[i] + most) terms_.resize(2 * (starts_[i] + most));
+    return terms_.data() + starts_[i];
+  }
+  void end_sum(std::uint32_t i, std::size_t count) { starts_[i + 1] = starts_[i] + count; }
+  [[nodiscard]] std::span<const Term> terms() const { return std::span(terms_).first(starts_.back()); }
+
+  /// Terms have named slots so far. Other ranks compute the values of mirrors.
+  void connect(std::span<const std::uint32_t> slots, const std::uint32_t* places, std::uint32_t local_count) {
+    first_use_.assign(slots.size(), kNone);
+    missing_.resize(slots.size());
+    ready_.resize(slots.size() + 1);
+    for (std::size_t t = 0; t < starts_.back(); ++t) {
+      terms_[t].value = places[terms_[t].value];
+      terms_[t].next_use = std::exchange(first_use_[terms_[t].value], t);
+    }
+    done_ = ready_count_ = 0;
+    for (std::uint32_t i = 0; i < slots.size(); ++i) {
+      missing_[i] = static_cast<std::uint32_t>(starts_[i + 1] - starts_[i]);
+      ready_[ready_count_] = i;
+      ready_count_ += (missing_[i] | (slots[i] < local_count ? 0U : 1U)) == 0 ? 1U : 0U;
+    }
+  }
+
+  void set(std::uint32_t i, double value) {
+    values[i] = value;
+    for (std::size_t use = first_use_[i]; use != kNone; use = terms_[use].next_use) {
+      ready_[ready_count_] = terms_[use].of;
+      ready_count_ += --missing_[terms_[use].of] == 0 ? 1U : 0U;
+    }
+  }
+  /// Sets each value i whose terms are known to function(i, sum).
+  template <class Function>
+  void evaluate(const Function& function) {
+    while (done_ < ready_count_) {
+      const std::uint32_t i = ready_[done_++];
+      double sum = 0;
+      for (std::size_t t = starts_[i]; t < starts_[i + 1]; ++t) sum += values[terms_[t].value];
+      set(i, function(i, sum));
+    }
+  }
+
+  std::vector<double> values;
+
+ private:
+  static constexpr std::size_t kNone = ~std::size_t{0};
+  std::vector<Term> terms_;
+  std::vector<std::size_t> starts_, first_use_;
+  std::vector<std::uint32_t> missing_, ready_;
+  std::size_t done_ = 0, ready_count_ = 0;
+};
+
+class WeightDependencies final : public Dependencies {
+ public:
+  WeightDependencies(GraphPart& part, const DependencyTask& task)
+      : task_(task),
+        searches_(part, task.arcs, task.sources.count),
+        lanes_(searches_.size()),
+        mail_(part.graph(), lanes_.size()) {}
+
+  [[nodiscard]] std::size_t lanes() const override { return lanes_.size(); }
+
+  std::uint64_t add(GraphPart& part, std::span<const GlobalId> sources, std::span<double> scores) override {
+    const std::uint64_t work = searches_.run(part, sources);
+    part.for_blocks(sources.size(), 1, [&](int, std::size_t l, std::size_t) { link(lanes_[l], searches_[l]); });
+    evaluate(part, sources.size(), &Lane::paths, [](Lane&, std::uint32_t, std::uint32_t, double sum) {
+      require_countable(sum);
+      return sum == 0 ? 1 : sum; // only the source has no arc in
+    });
+    evaluate(part, sources.size(), &Lane::shares, [&](Lane& lane, std::uint32_t i, std::uint32_t v, double sum) {
+      lane.dependencies[i] = lane.paths.values[i] * sum;
+      return (task_.as_end(v) + lane.dependencies[i]) / lane.paths.values[i];
+    });
+    for (std::size_t l = 0; l < sources.size(); ++l) add_scores(part, lanes_[l], searches_[l], scores);
+    return 2 * work;
+  }
+
+ private:
+  struct alignas(64) Lane {
+    core::UntouchedVector<std::uint32_t> places; ///< by slot
+    DependentValues paths, shares;
+    std::vector<double> dependencies;
+    std::vector<std::uint64_t> arcs; ///< for edges: of each term of `shares`
+  };
+
+  void link(Lane& lane, const DijkstraLanes::Search& search) const {
+    const SearchArcs& arcs = task_.arcs;
+    const auto count = static_cast<std::uint32_t>(search.reached.size());
+    lane.places.resize(arcs.graph.slot_count());
+    for (std::uint32_t i = 0; i < count; ++i) lane.places[search.reached[i]] = i;
+    lane.paths.reset(count);
+    lane.shares.reset(count);
+    lane.dependencies.resize(count);
+    for (std::uint32_t i = 0; i < count; ++i) {
+      if (search.reached[i] >= arcs.graph.local_count) {
+        lane.paths.end_sum(i, 0);
+        lane.shares.end_sum(i, 0);
+      } else if (arcs.graph.directed) {
+        link_arcs<true, false>(lane, search, i, arcs.in);
+        link_arcs<false, true>(lane, search, i, arcs.out);
+      } else {
+        link_arcs<true, true>(lane, search, i, arcs.in);
+      }
+    }
+    for (const DependentValues::Term& term : lane.paths.terms()) {
+      const double distance = search.distances[term.value];
+      if (distance == search.distances[search.reached[term.of]])
+        refuse_weight(arcs.in.weights[term.next_use], distance);
+    }
+    lane.arcs.resize(task_.of_edges ? lane.shares.terms().size() : 0);
+    for (std::size_t t = 0; t < lane.arcs.size(); ++t) lane.arcs[t] = lane.shares.terms()[t].next_use;
+    lane.paths.connect(search.reached, lane.places.data(), arcs.graph.local_count);
+    lane.shares.connect(search.reached, lane.places.data(), arcs.graph.local_count);
+  }
+
+  template <bool kIn, bool kOut>
+  static void link_arcs(Lane& lane, const DijkstraLanes::Search& search, std::uint32_t i, const Rows<Slot>& arcs) {
+    const std::uint32_t v = search.reached[i];
+    const double *const distances = search.distances.data(), here = distances[v];
+    const Slot* const others = arcs.entries.data();
+    DependentValues::Term* const before = kIn ? lane.paths.begin_sum(i, arcs.length(v)) : nullptr;
+    DependentValues::Term* const behind = kOut ? lane.shares.begin_sum(i, arcs.length(v)) : nullptr;
+    std::size_t ins = 0, outs = 0;
+    arcs.weights.visit([&](auto weights) {
+      for (std::uint64_t a = arcs.offsets[v], end = arcs.offsets[v + std::size_t{1}]; a < end;
+           ++a) { // without a branch
+        const double weight = static_cast<double>(weights[a]), there = distances[index(others[a])];
+        if constexpr (kIn) before[ins] = {i, index(others[a]), a};
+        if constexpr (kOut) behind[outs] = {i, index(others[a]), a};
+        ins += there + weight <= here ? 1U : 0U; // no path is shorter
+        outs += here + weight <= there ? 1U : 0U;
+      }
+    });
+    if constexpr (kIn) lane.paths.end_sum(i, ins);
+    if constexpr (kOut) lane.shares.end_sum(i, outs);
+  }
+
+  [[noreturn]] static void refuse_weight(double weight, double distance) {
+    throw core::InputError(
+        weight == 0
+            ? "betweenness needs weights above 0, and an edge on a shortest path has 0"
+            : fmt::format("betweenness: the weight {} is lost in the rounding of the distance {}", weight, distance));
+  }
+
+  template <class Function>
+  void evaluate(GraphPart& part, std::size_t count, DependentValues Lane::*which, const Function& function) {
+    run_rounds(part, count, mail_, [&](std::size_t l, double) {
+      Lane& lane = lanes_[l];
+      for (const auto& letter : mail_.arrived(l)) (lane.*which).set(lane.places[letter.slot], letter.value);
+      (lane.*which).evaluate([&](std::uint32_t i, double sum) {
+        const std::uint32_t v = searches_[l].reached[i];
+        const double value = function(lane, i, v, sum);
+        mail_.to_mirrors(l, v, value);
+        return value;
+      });
+      return mail_.has_posted(l) ? 0 : kEndless;
+    });
+  }
+
+  void add_scores(GraphPart& part, const Lane& lane, const DijkstraLanes::Search& search,
+                  std::span<double> scores) const {
+    const std::size_t count = task_.of_edges ? lane.arcs.size() : search.reached.size();
+    part.for_blocks(count, 1 << 14, [&](int, std::size_t begin, std::size_t end) {
+      for (std::size_t i = begin; i < end; ++i) {
+        if (task_.of_edges) {
+          const DependentValues::Term& term = lane.shares.terms()[i];
+          scores[lane.arcs[i]] += lane.paths.values[term.of] * lane.shares.values[term.value];
+        } else if (const std::uint32_t v = search.reached[i]; v < scores.size() && search.distances[v] != 0) {
+          scores[v] += lane.dependencies[i];
+        }
+      }
+    });
+  }
+
+  DependencyTask task_;
+  DijkstraLanes searches_;
+  std::vector<Lane> lanes_;
+  Mailbox<double> mail_;
+};
+
+} // namespace
+
+std::unique_ptr<Dependencies> dependencies_by_weights(GraphPart& part, const DependencyTask& task) {
+  return std::make_unique<WeightDependencies>(part, task);
+}
+
+} // namespace pregel

@@ -1,0 +1,100 @@
+// Katz centrality: the walks that end in a vertex, where one of k edges counts alpha^k times the product of its weights
+// (Katz, "A new status index derived from sociometric analysis", Psychometrika 18, 1953). As in NetworkX the empty walk
+// counts too, and the scores are scaled to length 1. Superstep k adds the walks of k edges.
+//
+// The sum converges if alpha is below 1 over the largest eigenvalue. No eigenvalue exceeds the largest sum of the weights
+// into a vertex, so the default alpha is safe.
+#include <cmath>
+
+#include <fmt/format.h>
+
+#include "algorithms/edge_weights.hpp"
+#include "algorithms/kernel_support.hpp"
+#include "pregel/engine/serialization.hpp"
+
+namespace pregel {
+namespace {
+
+struct Katz {
+  using Value = double;
+  using Message = double; // the walks of this superstep's length
+  static constexpr bool always_active = true;
+  static Message combine(Message a, Message b) { return a + b; }
+  static Message neutral() { return 0; }
+  static Message along(Message walks, double weight) { return walks * weight; }
+
+  double alpha, tolerance;
+  std::optional<std::uint64_t> iterations;
+  MaxAggregator<double> change{}, largest{};
+
+  void declare(AggregatorRegistry& registry) {
+    change = registry.max<double>("max_delta");
+    largest = registry.max<double>("");
+  }
+  void compute(Vertex<Katz>& vertex, std::span<const Message> messages, Context& context) const {
+    double sum = 0;
+    for (const Message message : messages) sum += message;
+    const double walks = context.superstep() == 0 ? 1 : alpha * sum;
+    vertex.value() += walks;
+    context.aggregate(change, walks / vertex.value());
+    context.aggregate(largest, walks);
+    vertex.send_to_neighbors(walks);
+  }
+  void master(MasterContext& context) const {
+    if (const double most = context.aggregated(largest).value_or(0); !(most < 1e100)) {
+      const double growth = std::pow(std::min(most, 1e308), 1 / static_cast<double>(context.superstep()));
+      refuse_on_all_ranks(
+          fmt::format("katz does not converge: {} {} must be below 1 over the largest eigenvalue, about {:.2g}",
+                      core::option_name("alpha"), alpha, alpha / growth));
+    }
+    if (iterations ? context.superstep() >= *iterations : context.aggregated(change).value_or(0) < tolerance)
+      context.halt();
+  }
+};
+
+double safe_alpha(const DistributedGraph& graph) {
+  double most = 0;
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) {
+    const Rows<Slot>& arcs = graph.in_arcs;
+    double sum = graph.weighted ? 0 : static_cast<double>(arcs.length(v));
+    for (std::uint64_t a = arcs.offsets[v]; graph.weighted && a < arcs.offsets[v + std::size_t{1}]; ++a)
+      sum += arcs.weights[a];
+    most = std::max(most, sum);
+  }
+  most = core::all_reduce_value(*graph.comm, most, core::Reduce::max);
+  if (std::isinf(most)) refuse_on_all_ranks("katz: a sum of weights is too large for a double");
+  return most <= 9 ? 0.1 : 0.9 / most;
+}
+
+AlgorithmRun run_katz(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                      const RunOptions& asked) {
+  require_non_negative_weights(graph, options.names, "Katz centrality needs");
+  const double alpha = options.number("alpha", safe_alpha(graph));
+  Engine<Katz> engine(graph, Katz{alpha, options.tolerance, options.iterations}, team,
+                      options.iterations ? asked : with_end(asked, kMostUpdates + 1));
+  AlgorithmRun run = run_for_values(graph, engine);
+  run.result.columns[0].name = "centrality";
+  scale_to_length_one(graph, std::get<std::vector<double>>(run.result.columns[0].values));
+  run.report.aggregates.emplace_back("alpha", alpha);
+  return run;
+}
+
+} // namespace
+
+Algorithm katz_algorithm() {
+  return {
+      .name = "katz",
+      .summary = "Katz centrality",
+      .reads_weights = true,
+      .supersteps_an_iteration = 1,
+      .combines = true,
+      .needs = [](const AlgorithmOptions&) { return GraphNeeds{.push = false, .dense = true}; },
+      .run = run_katz,
+      .parameters = {
+          {"alpha", {}, "what each edge of a walk counts (default: 0.1, or less so that the sum is sure to converge)"},
+          {"tolerance", &AlgorithmOptions::tolerance,
+           "stop when every vertex grows by less than this share (default: 1e-9)"},
+          iterations_parameter("number of iterations, instead of --tolerance")}};
+}
+
+} // namespace pregel

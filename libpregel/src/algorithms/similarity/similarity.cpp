@@ -1,0 +1,99 @@
+// Similarity of two vertices by their c common neighbours, with degrees a and b: Jaccard c / (a + b - c), cosine
+// c / sqrt(a b), overlap c / min(a, b), and Adamic-Adar, the sum of 1 / ln(degree) over the common neighbours.
+// Direction is ignored, and neighbours are a set.
+#include "similarity.hpp"
+
+#include "algorithms/kernel_support.hpp"
+
+namespace pregel {
+
+void SimilarityProgram::step(GraphPart& part) {
+  if (!std::exchange(is_prepared_, true)) {
+    degrees_.resize(graph_.slot_count());
+    for (std::uint32_t v = 0; v < graph_.local_count; ++v)
+      degrees_[v] = static_cast<std::uint32_t>(graph_.in_arcs.length(v));
+    part.update_mirrors(degrees_);
+    if (measure_ == Measure::adamic_adar) {
+      terms_.resize(degrees_.size());
+      std::ranges::transform(degrees_, terms_.begin(),
+                             [](double degree) { return degree > 1 ? 1 / std::log(degree) : 0; });
+    }
+    prepare(part);
+  }
+  part.stay_active();
+  if (part.superstep() == 0) return;
+  next_ = number(add_batch(part, GlobalId{next_}));
+  if (GlobalId{next_} == kNoVertex) part.halt();
+}
+
+core::checkpoint::Part SimilarityProgram::save() {
+  core::checkpoint::Part tables;
+  tables.emplace_back("direct", matches.size()).add<GlobalId>("target", members_of(matches, &Match::from));
+  tables.back().add<GlobalId>("to", members_of(matches, &Match::to));
+  tables.back().add<double>("score", members_of(matches, &Match::score));
+  return tables;
+}
+
+/// The rows of a vertex come from one rank, in their order.
+void SimilarityProgram::restore(GraphPart& /*part*/, const core::checkpoint::Part& tables) {
+  const core::checkpoint::Table& table = core::checkpoint::require_table(tables, "direct");
+  if (table.rows() == 0) return;
+  const std::span<const GlobalId> from = table.column<GlobalId>("target"), to = table.column<GlobalId>("to");
+  const std::span<const double> scores = table.column<double>("score");
+  matches.resize(table.rows());
+  for (std::size_t row = 0; row < matches.size(); ++row) matches[row] = {from[row], to[row], scores[row], 0};
+  std::ranges::stable_sort(matches, {}, &Match::from);
+}
+
+namespace {
+
+const std::vector<std::string>& measure_names() {
+  static const std::vector<std::string> names{"jaccard", "cosine", "overlap", "adamic-adar"};
+  return names;
+}
+
+GraphNeeds similarity_needs(const AlgorithmOptions& options) {
+  if (options.numbers.contains("best") && (options.pairs || options.texts.contains("pairs")))
+    refuse_on_all_ranks("give either " + core::option_name("best") + " or " + core::option_name("pairs"));
+  return {.path = MessagePath::both_ways, .simple = true};
+}
+
+AlgorithmRun run_similarity(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                            const RunOptions& run_options) {
+  (void)similarity_needs(options);
+  const auto named = std::ranges::find(measure_names(), options.text("measure", "jaccard"));
+  if (named == measure_names().end()) refuse_on_all_ranks("there is no measure '" + options.text("measure") + "'");
+  const auto measure = static_cast<Measure>(named - measure_names().begin());
+  const std::unique_ptr<SimilarityProgram> program =
+      options.pairs ? given_pairs(graph, measure, *options.pairs)
+                    : best_matches(graph, measure, static_cast<std::size_t>(options.number("best", 10)));
+  AlgorithmRun run{run_part_program(*program, graph, team, run_options), {}};
+  const std::vector<Match>& matches = program->matches;
+  run.result = table_of(members_of(matches, &Match::from), NamedColumn{"to", members_of(matches, &Match::to)},
+                        NamedColumn{"similarity", members_of(matches, &Match::score)});
+  run.result.has_directed_rows = true;
+  return run;
+}
+
+} // namespace
+
+Algorithm similarity_algorithm() {
+  using Type = Parameter::Type;
+  return {.name = "similarity",
+          .summary = "similarity by common neighbours: the best matches of each vertex, or given pairs",
+          .result = ResultKind::edges,
+          .by_part = {"standard"},
+          .cost_growth = 0.4,
+          .needs = similarity_needs,
+          .run = run_similarity,
+          .parameters =
+              {{"measure", {}, "how common neighbours count", 0, 1, {}, measure_names(), Type::text},
+               {"best", {}, "matches of each vertex (default: 10)", 1, 1e9, {}, {}, Type::whole},
+               {"pairs", {}, "list or table of the pairs to compare, instead of --best", 0, 1, {}, {}, Type::text}},
+          .lacks = {"trace-vertices"},
+          .bytes_a_vertex =
+              [](const AlgorithmOptions& all) { return 30 + 56 * static_cast<std::uint64_t>(all.number("best", 10)); },
+          .bytes_a_mirror = 90};
+}
+
+} // namespace pregel

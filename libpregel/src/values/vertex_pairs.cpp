@@ -1,0 +1,64 @@
+// Pairs of a graph's vertices, from a list or table.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/run/log.hpp"
+#include "formats/edge_table.hpp"
+#include "pregel/exchange/deliver.hpp"
+#include "pregel/text/fields.hpp"
+#include "pregel/values/vertex_tables.hpp"
+#include "vertex_ids.hpp"
+
+namespace pregel {
+
+std::optional<std::size_t> find_unknown(const DistributedGraph& graph, const std::vector<GlobalId>& ids) {
+  std::uint64_t smallest = number(kNoVertex);
+  const auto look_up = [&](std::span<const GlobalId> arrived) {
+    for (const GlobalId id : arrived)
+      if (!graph.find(id)) smallest = std::min(smallest, number(id));
+  };
+  deliver(
+      *graph.comm, ids, [&](GlobalId id) { return id == kNoVertex ? 0 : graph.owner(id); }, look_up);
+  const auto first = std::ranges::find(ids, GlobalId{core::all_reduce_value(*graph.comm, smallest, core::Reduce::min)});
+  return first == ids.end() ? std::nullopt : std::optional(static_cast<std::size_t>(first - ids.begin()));
+}
+
+std::vector<Edge> read_vertex_pairs(const std::string& path, const DistributedGraph& graph,
+                                    const NameDirectory* names) {
+  const core::Communicator& comm = *graph.comm;
+  const tables::Table table(comm, {.name = path,
+                                   .keys = 2,
+                                   .names = has_text_ids(names),
+                                   .usually_headed = !has_text_ids(names),
+                                   .quoted_lists = names != nullptr,
+                                   .content = "pairs"});
+  const EdgeColumns chosen = choose_edge_columns(table, {.graph_file = path});
+  if (!chosen.doubts.empty() && comm.rank() == 0) {
+    core::log_warning(fmt::format(
+        "warning: {}: the pairs are taken from columns {} and {}; to choose, call two columns source and target", path,
+        chosen.source + 1, chosen.target + 1));
+  }
+  VertexIds vertices(names);
+  std::vector<tables::Place> places;
+  const auto take = [&](int, const tables::Batch& batch) {
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      vertices.add(batch, row, 0);
+      vertices.add(batch, row, 1);
+    }
+    places.insert(places.end(), batch.places.begin(), batch.places.end());
+  };
+  core::ThreadTeam team(1);
+  table.scan(team,
+             {.columns = {chosen.source, chosen.target}, .roles = {"first vertex", "second vertex"}, .take = take});
+  const std::vector<GlobalId> ids = vertices.resolve(comm);
+  std::optional<tables::Fault> fault;
+  if (const std::optional<std::size_t> i = find_unknown(graph, ids))
+    fault = {places[*i / 2], in_quotes(vertices.word(*i)) + " is not a vertex of the graph"};
+  table.refuse_first(fault);
+  std::vector<Edge> pairs(places.size());
+  for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i] = {ids[2 * i], ids[2 * i + 1]};
+  return pairs;
+}
+
+} // namespace pregel
