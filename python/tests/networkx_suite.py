@@ -21,6 +21,8 @@ import superstep.networkx as backend
 from superstep.networkx.graph import NETWORKX_VERSION
 
 FILES = """link_analysis/pagerank link_analysis/hits centrality/betweenness_centrality centrality/degree_centrality
+centrality/closeness_centrality centrality/harmonic_centrality centrality/eigenvector_centrality centrality/katz_centrality
+link_prediction components/biconnected bridges
 components/connected components/weakly_connected components/strongly_connected core cluster matching mis dag
 shortest_paths/unweighted shortest_paths/weighted shortest_paths/generic traversal/bfs tree/mst coloring/coloring
 community/louvain community/leiden approximation/distance_measures""".split()
@@ -48,7 +50,7 @@ def places_of(name):
     """The modules from which tests take a function of NetworkX, and its name there."""
     if name == "approximate_diameter":
         return [nx.approximation], "diameter"
-    modules = [nx, nx.algorithms, nx.algorithms.community, nx.algorithms.coloring, nx.algorithms.dag]
+    modules = [nx, nx.algorithms, nx.algorithms.centrality, nx.algorithms.community, nx.algorithms.coloring, nx.algorithms.dag]
     return [module for module in modules if hasattr(module, name)], name
 
 

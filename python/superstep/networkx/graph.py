@@ -165,8 +165,8 @@ class Graph:
         return kernels.Graph.from_arrays(source, target, weight, vertices=len(self), directed=directed, whole=True,
                                          threads=1 if len(source) < 50_000 else None)
 
-    def form(self, weight: Hashable = None, *, reverse: bool = False, as_arcs: bool = False) -> kernels.Graph:
-        """The graph for the kernels. `as_arcs`: directed in any case."""
+    def form(self, weight: Hashable = None, *, reverse: bool = False, as_arcs: bool = False) -> Any:
+        """The superstep.Graph for the kernels, whose methods are made at run time. `as_arcs`: directed in any case."""
         weight = weight if self.is_weighted(weight) else None
         key = (weight, reverse and self.is_directed(), as_arcs or self.is_directed())
         if key not in self._forms:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from typing import Iterator
+from typing import Any, Iterator
 
 import networkx as nx
 import numpy as np
@@ -58,8 +58,8 @@ def _length(G: Graph, source, target, weight=None):
     return found.item()
 
 
-def _paths(G: Graph, source, weight, cutoff) -> dict:
-    reached, _, parents = _search(G, source, weight, cutoff=cutoff, parents=True)
+def _paths(G: Graph, source, weight, cutoff, reverse: bool = False) -> dict:
+    reached, _, parents = _search(G, source, weight, cutoff=cutoff, parents=True, reverse=reverse)
     parent, paths = parents.tolist(), {G.index[source]: [source]}
     for vertex in reached.tolist():
         waiting = []  # over edges of weight 0 a vertex may come before its parent
@@ -134,6 +134,26 @@ def shortest_path_length(G, source=None, target=None, weight=None, method="dijks
     if weight is None:
         _require(G, target)
     return _length(G, source, target, weight)
+
+
+@offered()
+def shortest_path(G: Graph, source: Any = None, target: Any = None, weight: Any = None, method: str = "dijkstra") -> Any:
+    """As networkx.shortest_path, with a source or a target; of several shortest paths it may be another one."""
+    if method not in ("dijkstra", "bellman-ford"):
+        raise ValueError(f"method not supported: {method}")
+    refuse_if(source is None and target is None, "the distances of all pairs")
+    if target is None:
+        return _paths(G, source, weight, None)
+    if source is None:
+        return {node: path[::-1] for node, path in _paths(G, target, weight, None, reverse=True).items()}
+    start, end = _require(G, source), _require(G, target)
+    reached, _, parents = _search(G, source, weight, parents=True)
+    if end not in reached:
+        raise nx.NetworkXNoPath(f"No path between {source} and {target}.")
+    path = [end]
+    while path[-1] != start:
+        path.append(int(parents[path[-1]]))
+    return [G.nodes[vertex] for vertex in reversed(path)]
 
 
 @offered()

@@ -11,9 +11,11 @@ from collections.abc import Mapping
 from typing import Any
 
 _COSTLY = "triangles clustering average_clustering transitivity k_truss louvain_communities leiden_communities"
-_LINEAR = """pagerank hits betweenness_centrality core_number k_core k_shell k_crust maximal_independent_set
+_LINEAR = """pagerank hits betweenness_centrality edge_betweenness_centrality eigenvector_centrality katz_centrality
+    core_number k_core k_shell k_crust maximal_independent_set
     minimum_spanning_edges maximum_spanning_edges minimum_spanning_tree maximum_spanning_tree"""
 LEAST_EDGES = {**dict.fromkeys(_COSTLY.split(), 10_000), **dict.fromkeys(_LINEAR.split(), 100_000)}
+LEAST_EDGES.update(closeness_centrality=10_000, harmonic_centrality=10_000)
 LEAST_SOURCES = 8  # of a sample for betweenness; with more, fewer edges suffice
 
 
@@ -29,10 +31,10 @@ def reason_to_decline(name: str, arguments: Mapping[str, Any]) -> str | None:
     """Why NetworkX's own code is likely to be faster for a call with these arguments, by name; or None."""
     if name not in LEAST_EDGES or arguments.get("core_number") is not None:
         return "converting the graph would cost about as much as the call"
-    if arguments.get("nodes") is not None and name != "maximal_independent_set":
+    if name != "maximal_independent_set" and any(arguments.get(some) is not None for some in ("nodes", "nbunch", "u", "sources")):
         return "the kernel would compute all nodes"
     graph, least = arguments["G"], LEAST_EDGES[name]
-    if name == "betweenness_centrality":
+    if name.endswith("betweenness_centrality"):
         sources = arguments.get("k") or len(graph)
         if sources < LEAST_SOURCES:
             return f"there are fewer than {LEAST_SOURCES} sources"
