@@ -16,10 +16,10 @@ function(superstep_python_test name)
   set_tests_properties(python_${name} PROPERTIES SKIP_REGULAR_EXPRESSION "(^|\n)[0-9]+ skipped in ")
 endfunction()
 
-foreach(name exchange graph graph_learning program ranks tables)
+foreach(name exchange graph graph_files graph_learning program ranks tables)
   superstep_python_test(${name})
 endforeach()
-foreach(name failures features learn networkx guide install)
+foreach(name analysis failures features learn networkx guide install)
   superstep_python_test(${name} thorough)
 endforeach()
 set(seconds 600) # every rank imports PyTorch
