@@ -21,7 +21,8 @@ NOISE_SECONDS = 0.01
 # The first has no options, as --then would pass them on to the others.
 ALGORITHMS = ["wcc", "pagerank --iterations 10", "ppr --source {} --iterations 10", "hits --iterations 10", "triangles", "lcc", "msf",
               "mis", "coloring", "matching", "degree", "bfs --source {}", "sssp --source {}", "bc --source {}", "scc", "kcore",
-              "diameter", "ktruss", "cdlp", "louvain", "leiden", "random-walk", "gcn"]
+              "diameter", "ktruss", "cdlp", "louvain", "leiden", "random-walk", "gcn", "closeness --source {}", "edge-bc --samples 8",
+              "eigenvector --iterations 10", "katz --iterations 10", "similarity", "biconnected", "articulation", "toposort"]
 
 
 def path(n: int) -> Edges:

@@ -19,6 +19,8 @@ from jobs import BIN, default_launch
 JOBS = ("pagerank --iterations 3", "ppr --source 1 --iterations 3", "hits --iterations 2", "bfs --source 1", "sssp --source 1",
         "wcc", "scc --directed", "kcore", "cdlp --iterations 3", "louvain", "leiden", "triangles", "lcc", "ktruss", "msf",
         "coloring", "matching", "mis", "bc --source 1", "diameter", "degree", "aggregate", "random-walk", "gcn",
+        "bc --samples 16", "edge-bc --samples 16", "closeness --sources SOURCES", "harmonic --variant hyperball --error 0.13",
+        "eigenvector --iterations 3", "katz", "similarity", "biconnected", "articulation", "toposort --directed",
         "wcc --delta DELTA", "pagerank --delta DELTA", "wcc --watch BATCHES", "pagerank --watch BATCHES",
         "kcore --watch BATCHES", "triangles --watch BATCHES", "wcc --partition ldg", "wcc --partition fennel")
 UNITS = {"bytes": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9, "KiB": 2**10, "MiB": 2**20, "GiB": 2**30}
@@ -62,6 +64,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as directory:
         os.chdir(directory)
         write_batches(options.vertices)
+        pathlib.Path("SOURCES").write_text("".join(f"{v}\n" for v in range(256)), encoding="ascii")
         empty = {ranks: metrics_of(ranks, ["degree", "--generate", "er:n=64,edges=64"])["peak_rss_bytes"] for ranks in (1, 4, 16)}
         print("| job | MB on 1 rank | on 4 | on 16 | 16 / 1 | forecast / actual, 1 rank | 16 ranks | MB sent by a rank of 4 | of 16 |")
         print("|---" * 9 + "|")
