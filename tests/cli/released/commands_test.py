@@ -21,9 +21,9 @@ class Commands(CliTest):
         (self.work / "g.csv").write_text("1,2,5\n2,3,1\n1,3,9\n")
         self.start(f"pregel wcc {GRAPH} --checkpoint-dir ck")
         for job, option, warning in (
-                (f"pagerank {GRAPH}", "--seed 2", "--seed does not go with pagerank; it is for mis, "),
+                (f"pagerank {GRAPH}", "--seed 2", "--seed does not go with pagerank; it is for bc, "),
                 ("bfs --source 1 --graph g.csv", "--weighted",
-                 "--weighted does not go with bfs; it is for pagerank, sssp, msf, cdlp, louvain, leiden, ppr"),
+                 "--weighted does not go with bfs; it is for pagerank, sssp, bc, "),
                 ("pagerank --variant textbook --graph g.csv", "--weighted", "--weighted does not go with pagerank --variant textbook"),
                 ("bfs --source 1 --graph g.csv", "--columns 1,2,3", "the weight in --columns does not go with bfs"),
                 *((f"{name} {GRAPH}", "--weighted", "--weighted: smallworld:n=12,k=4 has no weights")

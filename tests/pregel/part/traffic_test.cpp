@@ -77,6 +77,7 @@ Traffic traffic_of(const AskedRun& run, const ExchangeOptions& exchange) {
   const core::Communicator comm = world().split(0, world().rank()); // without the node's memory
   AlgorithmOptions options = run.options;
   options.sources = {options.source.emplace(GlobalId{input.edges.front().source})};
+  if (options.variant == "hyperball") options.sources.clear(); // so that all vertices send
   BuildOptions build{.needs = run.algorithm.needs(options)};
   build.distribution.exchange = exchange;
   const DistributedGraph graph = testing_support::build(input, build, comm);
