@@ -28,7 +28,7 @@ class Result:
     Attributes
     ----------
     vertices : array of shape (rows,)
-        Ids (int64; uint64 if one needs all 64 bits), or objects for names. Where rows are edges, their smaller ends.
+        Ids (int64; uint64 if one needs all 64 bits), or objects for names. Where rows are edges, their first ends.
     columns : dict from name to array of shape (rows,)
         A vertex program's may have the shape (rows, width).
     attributes : dict from name to array of shape (rows,)
