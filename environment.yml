@@ -26,7 +26,7 @@ dependencies:
   - libscotch
   - libsodium
   - nlohmann_json
-  - openmpi 5.*
+  - openmpi >=5.0.7,<5.0.10 # 5.0.10 and 5.0.11 crash when a rank dies while a communicator is made
   - pugixml
   - spdlog >=1.15
   - zlib

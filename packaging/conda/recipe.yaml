@@ -42,7 +42,7 @@ requirements:
     - pugixml
     - nlohmann_json
     - numpy
-    - openmpi >=5 # has ULFM, for recovery in place
+    - openmpi >=5.0.7,<5.0.10 # has ULFM; later ones crash when a rank dies while a communicator is made
     - pybind11 >=2.12
     - python
     - spdlog >=1.15
@@ -51,6 +51,7 @@ requirements:
     - libdeflate
   run:
     - numpy >=1.23
+    - openmpi >=5.0.7,<5.0.10
     - python
 
 tests:
