@@ -32,7 +32,7 @@ target_include_directories(superstep_core
   PUBLIC
     $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>
     $<INSTALL_INTERFACE:include>
-  PRIVATE src ${CMAKE_CURRENT_BINARY_DIR}/generated)
+  PRIVATE src private ${CMAKE_CURRENT_BINARY_DIR}/generated)
 target_link_libraries(superstep_core
   PUBLIC superstep_options MPI::MPI_CXX Threads::Threads fmt::fmt nlohmann_json::nlohmann_json hdf5::hdf5
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> spdlog::spdlog ZLIB::ZLIB Superstep::zstd ${CMAKE_DL_LIBS})

@@ -94,7 +94,7 @@ Texts LiveView::texts() {
 
 void LiveView::serve(const core::Communicator& comm, bool quiet) {
   core::agree(comm, [&] {
-    if (comm.rank() != 0) return;
+    if (comm.rank() != 0 || server_) return; // it serves already if a death has made the ranks repeat this
     endpoint_.token = choose_token(endpoint_.address);
     server_ = std::make_unique<Server>(endpoint_, texts(), was_restarted() ? kRetrySeconds : 0);
   });

@@ -23,6 +23,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -60,6 +61,8 @@ struct AllReduceOptions {
   /// For use behind a program's own MPI calls, as in the drop-in: the reducer's buffers are outside /dev/shm and are
   /// released without waiting for other ranks, and a rank that has waited for 5 ms polls MPI instead of sleeping.
   bool embedded = false;
+  /// Called often while a blocking call waits for other ranks. What it throws ends the call, and the reducer's use.
+  std::function<void()> while_waiting{};
 };
 
 /// One or more ranks did not take part in a call within the time-out.
@@ -126,7 +129,8 @@ class AllReduceHandle {
   AllReduceHandle(AllReduceHandle&& other) noexcept;
   /// Exchanges the operations of the two handles.
   AllReduceHandle& operator=(AllReduceHandle&& other) noexcept;
-  /// Completes the operation; abandons it if the destructor runs because of an exception.
+  /// Completes the operation; abandons it if the destructor runs because of an exception. A failure is printed,
+  /// and makes run_driver() end with exit code 1; wait() throws it instead.
   ~AllReduceHandle();
 
   /// True when complete (and for an empty handle). Advances all operations of the reducer. Throws the operation's

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "algorithms/automatic.hpp"
+#include "core/deferred_error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "reducer.hpp"
 
@@ -69,7 +70,8 @@ AllReduceHandle::~AllReduceHandle() {
   }
   try {
     wait();
-  } catch (...) { // who waits for the result is told; the reducer refuses what follows
+  } catch (...) {
+    core::defer_current_exception("an all-reduce that was not waited for has failed");
   }
 }
 

@@ -245,6 +245,7 @@ std::chrono::microseconds Reducer::longest_sleep() const noexcept {
 }
 
 void Reducer::move_on(Call& waiting) {
+  if (options_.while_waiting) options_.while_waiting();
   record_.let_mpi_progress();
   if (running_.empty()) return;
   advance_others(&waiting);

@@ -18,6 +18,7 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/error.hpp"
+#include "core/files/own_files.hpp"
 #include "files/file_calls.hpp"
 #include "files/retries.hpp"
 
@@ -112,6 +113,7 @@ void NewFile::commit() {
   if (fsync(descriptor_) != 0) throw_system("write", path_, errno);
   if (close(std::exchange(descriptor_, -1)) != 0) throw_system("write", path_, errno);
   about_to_write(path_);
+  claim_file(path_);
   if (retry_rename(temporary_path_, path_) != 0) throw_system("create", path_, errno);
   temporary_path_.clear();
 }

@@ -150,7 +150,7 @@ std::vector<std::uint64_t> superfluous_after(const StoreLayout& layout, std::uin
 
 /// Removes what is superfluous. Rank 0 takes the indexes away; then each rank deletes some of the parts, because
 /// deleting large files takes time too (3 ms for 12 MB here, a quarter of what writing them takes). Rank 0 finally
-/// deletes whatever it finds. A failure costs disk space only. Collective.
+/// deletes what is left. A failure costs disk space only. Collective.
 void prune(const Communicator& comm, const StoreLayout& layout, std::uint64_t number, int keep) {
   std::vector<std::uint64_t> superfluous;
   if (comm.rank() == 0) {
@@ -165,8 +165,7 @@ void prune(const Communicator& comm, const StoreLayout& layout, std::uint64_t nu
     or_warn([&] { candidates = superfluous_after(layout, number, keep); });
     for (const std::uint64_t old : candidates) {
       or_warn([&] {
-        layout.remove_index(old);
-        superfluous.push_back(old);
+        if (layout.remove_index(old)) superfluous.push_back(old);
       });
     }
   }
@@ -361,10 +360,13 @@ void Store::remove_incomplete(const Communicator& comm) const {
   const StoreLayout layout(directory_, prefix_);
   agree(comm, [&] {
     if (comm.rank() != 0) return;
-    for (const std::uint64_t number : layout.list().incomplete)
-      if (const std::string reason = layout.remove(number); !reason.empty())
-        throw Error(fmt::format("cannot remove {}: {}", layout.directory_of(number), reason));
+    for (const std::uint64_t number : layout.list().incomplete) remove(number);
   });
+}
+
+void Store::remove(std::uint64_t number) const {
+  if (const std::string reason = StoreLayout(directory_, prefix_).remove(number); !reason.empty())
+    throw Error(fmt::format("cannot remove {}: {}", path_of(number), reason));
 }
 
 std::string Store::path_of(std::uint64_t number) const {

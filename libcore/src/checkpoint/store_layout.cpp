@@ -2,7 +2,9 @@
 #include "store_layout.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
+#include <filesystem>
 #include <optional>
 #include <string_view>
 #include <system_error>
@@ -12,7 +14,9 @@
 
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
+#include "core/files/own_files.hpp"
 #include "files/file_calls.hpp"
+#include "files/retries.hpp"
 #include "index_file.hpp"
 #include "new_file.hpp"
 #include "part_file.hpp"
@@ -35,6 +39,12 @@ std::optional<std::uint64_t> number_in(std::string_view name, const std::string&
   return number;
 }
 
+/// A folder that this user may not read is another user's.
+bool has_own_files(const std::string& folder) {
+  if (retry_access(folder, R_OK) != 0 && errno == EACCES) return false;
+  return folder_content(folder).has_own();
+}
+
 } // namespace
 
 std::string StoreLayout::directory_of(std::uint64_t number) const {
@@ -47,9 +57,14 @@ std::string StoreLayout::index_of(std::uint64_t number) const {
 
 StoreLayout::Listing StoreLayout::list() const {
   Listing listing;
-  for (const std::string& name : directory_entries(directory_))
-    if (const auto number = number_in(name, prefix_))
-      (path_exists(index_of(*number)) ? listing.committed : listing.incomplete).push_back(*number);
+  for (const std::string& name : directory_entries(directory_)) {
+    const std::optional<std::uint64_t> number = number_in(name, prefix_);
+    if (!number) continue;
+    if (path_exists(index_of(*number)))
+      listing.committed.push_back(*number);
+    else if (has_own_files(directory_of(*number)))
+      listing.incomplete.push_back(*number);
+  }
   std::ranges::sort(listing.committed);
   std::ranges::sort(listing.incomplete);
   return listing;
@@ -65,22 +80,49 @@ void StoreLayout::prepare(std::uint64_t number) const {
     throw Error(fmt::format("cannot replace {}: {}", path, reason));
   about_to_write(path);
   if (const std::error_code error = make_directories(path)) throw_system("create", path, error.value());
+  if (std::error_code unknown; std::filesystem::is_symlink(path, unknown))
+    throw Error(fmt::format("cannot replace {}: it is a link; move or remove it", path));
+  claim_file(index_of(number));
+}
+
+bool StoreLayout::take_ownership(std::uint64_t number) const {
+  const std::string folder = directory_of(number);
+  const FolderContent content = folder_content(folder);
+  if (std::ranges::count(content.foreign, kIndexName) == 0) return content.has_own();
+  Index index;
+  try {
+    index = read_index(folder);
+  } catch (const UnreadableError&) {
+    throw;
+  } catch (const Error&) { // another program's file, or too damaged to prove anything
+    return false;
+  }
+  if (index.number != number) return false; // the user's copy
+  for (int part = 0; part < std::ssize(index.parts); ++part) adopt_file(folder + '/' + part_name(part));
+  adopt_file(index_of(number));
+  return true;
 }
 
 std::string StoreLayout::remove(std::uint64_t number) const {
-  std::error_code error = remove_tree(index_of(number));
-  if (!error) error = remove_tree(directory_of(number));
+  try {
+    if (!remove_index(number)) return {};
+  } catch (const Error& error) {
+    return error.what();
+  }
+  const std::error_code error = remove_own_files(directory_of(number));
   return error ? error.message() : std::string();
 }
 
-void StoreLayout::remove_index(std::uint64_t number) const {
+bool StoreLayout::remove_index(std::uint64_t number) const {
   require_known_index(directory_of(number));
-  if (const std::error_code error = remove_tree(index_of(number)))
-    throw_system("remove", index_of(number), error.value());
+  if (!take_ownership(number)) return false;
+  const std::error_code error = remove_own_file(index_of(number));
+  if (error && error != std::errc::no_such_file_or_directory) throw_system("remove", index_of(number), error.value());
+  return true;
 }
 
 bool StoreLayout::remove_part(std::uint64_t number, int part) const {
-  return unlink((directory_of(number) + '/' + part_name(part)).c_str()) == 0;
+  return !remove_own_file(directory_of(number) + '/' + part_name(part));
 }
 
 void StoreLayout::sync(std::uint64_t number) const {

@@ -15,27 +15,31 @@ class StoreLayout {
   [[nodiscard]] std::string directory_of(std::uint64_t number) const;
   [[nodiscard]] std::string index_of(std::uint64_t number) const;
 
-  /// Numbers, ascending, of directories with an index, and without.
+  /// Numbers, ascending, of directories with an index, and of our own ones without.
   struct Listing {
     std::vector<std::uint64_t> committed, incomplete;
   };
   /// Empty when the store's directory does not exist; throws core::Error when it cannot be read.
   [[nodiscard]] Listing list() const;
 
-  /// Makes an empty directory for `number`, and the store's own. What is there under that number, and directories
-  /// without an index, are removed first. Throws core::Error.
+  /// Makes a directory for `number`, and the store's own. Our checkpoint of that number, and incomplete
+  /// ones, are removed first. Throws core::Error.
   void prepare(std::uint64_t number) const;
   /// Removes a checkpoint, its index first, so that no reader takes what is left for a whole one. Returns the system's
   /// reason when something could not be removed, else nothing.
   std::string remove(std::uint64_t number) const;
   /// Steps of remove() that several ranks may share. The first throws core::Error, also for an index that is
-  /// unreadable or of a later release. The second returns whether it has removed such a part.
-  void remove_index(std::uint64_t number) const;
+  /// unreadable or of a later release. Both return false, and remove nothing, for what is not ours.
+  bool remove_index(std::uint64_t number) const;
   bool remove_part(std::uint64_t number, int part) const;
   /// Makes the checkpoint's name, and those in it, permanent. Throws core::Error.
   void sync(std::uint64_t number) const;
 
  private:
+  /// Whether the directory has files of ours (core/files/own_files.hpp). Releases before 0.4.0 marked none: their proof
+  /// is an intact index, whose files are marked now.
+  [[nodiscard]] bool take_ownership(std::uint64_t number) const;
+
   const std::string& directory_;
   const std::string& prefix_;
 };

@@ -16,20 +16,13 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "file_calls.hpp"
+#include "permissions.hpp"
 #include "retries.hpp"
 
 namespace core {
 namespace {
 
 constexpr std::size_t kBufferBytes = std::size_t{1} << 20;
-
-/// Makes a rename permanent. Some file systems refuse to sync a directory: the file is in place all the same.
-void synchronise_directory(const std::string& path) noexcept {
-  const int directory = open(directory_of(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (directory < 0) return;
-  (void)fsync(directory);
-  (void)close(directory);
-}
 
 } // namespace
 
@@ -50,6 +43,12 @@ AtomicFile::AtomicFile(const std::string& path) : path_(path) {
   marked_ = TemporaryName(temporary_path_);
   descriptor_ = retry_open(temporary_path_, O_WRONLY | O_CREAT | O_TRUNC);
   if (descriptor_ < 0) throw_system("create", path_, errno);
+  try {
+    copy_permissions(path_, temporary_path_);
+  } catch (...) {
+    discard();
+    throw;
+  }
 }
 
 AtomicFile::~AtomicFile() {
@@ -91,7 +90,7 @@ void AtomicFile::commit() {
   if (temporary_path_.empty()) return; // a device or a pipe
   if (retry_rename(temporary_path_, path_) != 0) fail("replace", errno);
   temporary_path_.clear();
-  synchronise_directory(path_);
+  synchronise_directory_of(path_);
 }
 
 SharedAtomicFile::SharedAtomicFile(const Communicator& comm, const std::string& path) : comm_(comm) {
@@ -126,8 +125,9 @@ void SharedAtomicFile::commit() {
   if (!is_plain) compress_together(comm_, temporary_path(), path_);
   agree(comm_, [this] {
     if (comm_.rank() != 0) return;
+    copy_permissions(path_, temporary_path());
     if (retry_rename(temporary_path(), path_) != 0) throw_system("replace", path_, errno);
-    synchronise_directory(path_);
+    synchronise_directory_of(path_);
   });
 }
 

@@ -11,6 +11,7 @@
 #include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "permissions.hpp"
 #include "retries.hpp"
 
 namespace core {
@@ -47,6 +48,7 @@ BlockWriter::BlockWriter(const Communicator& comm, const std::string& path)
     if (comm_.rank() != 0) return;
     file_ = Descriptor(retry_open(temporary_path(), O_WRONLY | O_CREAT | O_TRUNC));
     if (file_.get() < 0) throw_system("create", path_, errno);
+    copy_permissions(path_, temporary_path(), S_IRUSR | S_IWUSR); // other ranks open it
   });
   owners_ = ranks_sharing(comm_, temporary_path(), O_WRONLY);
 }

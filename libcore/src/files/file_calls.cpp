@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
+#include <climits>
 #include <filesystem>
 #include <random>
 #include <system_error>
@@ -15,6 +16,8 @@
 
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/checksum.hpp"
+#include "permissions.hpp"
 #include "retries.hpp"
 
 namespace core {
@@ -82,6 +85,13 @@ std::string follow_links(const std::string& path, const Visit& visit) {
   return target.string();
 }
 
+constexpr std::uint64_t kNineDigits = 1'000'000'000;
+
+std::string temporary_ending(std::uint64_t random) {
+  const std::string text = fmt::format(".tmp-{:09}", random);
+  return fmt::format("{}{:09}", text, checkpoint::checksum_of(std::as_bytes(std::span(text))) % kNineDigits);
+}
+
 bool is_pipe(const std::string& path) {
   struct stat status {};
   return retry_stat(path, status) == 0 && S_ISFIFO(status.st_mode);
@@ -139,7 +149,24 @@ std::string directory_of(const std::string& path) {
 }
 
 std::string temporary_name(const std::string& path) {
-  return fmt::format("{}.tmp-{}", path, std::random_device()());
+  const std::string ending = temporary_ending(std::random_device()() % kNineDigits);
+  const std::size_t length = std::filesystem::path(path).filename().native().size();
+  // A name that is too long itself stays so, and is refused.
+  const bool must_shorten = length <= NAME_MAX && length + ending.size() > NAME_MAX;
+  return path.substr(0, path.size() - (must_shorten ? ending.size() : 0)) + ending;
+}
+
+bool is_temporary_name(const std::string& path) {
+  const std::size_t dash = path.rfind('-');
+  if (dash == std::string::npos) return false;
+  std::uint64_t number = 0;
+  std::from_chars(path.data() + dash + 1, path.data() + path.size(), number);
+  return path.ends_with(temporary_ending(number / kNineDigits));
+}
+
+void synchronise_directory_of(const std::string& path) noexcept {
+  const Descriptor directory(open(directory_of(path).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (directory.get() >= 0) (void)fsync(directory.get());
 }
 
 void require_writable_target(const std::string& path) {
@@ -163,6 +190,7 @@ void require_writable_target(const std::string& path) {
   if (retry_stat(directory, status) != 0) refuse(reason_text(errno));
   if (!S_ISDIR(status.st_mode)) refuse(reason_text(ENOTDIR));
   if (retry_access(directory, W_OK | X_OK) != 0) refuse(reason_text(errno));
+  if (const std::string reason = why_not_replaceable(target); !reason.empty()) refuse(reason);
 }
 
 void require_creatable(const std::string& path) {

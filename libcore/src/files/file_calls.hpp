@@ -85,6 +85,10 @@ class TemporaryFile {
 [[nodiscard]] std::string directory_of(const std::string& path);
 /// A new name under which a file is written until it is complete. It is random: process ids repeat between nodes.
 [[nodiscard]] std::string temporary_name(const std::string& path);
+/// Whether temporary_name() has made it, which its check digits show.
+[[nodiscard]] bool is_temporary_name(const std::string& path);
+/// Makes a rename to `path` permanent. Some file systems refuse to sync a directory: it is in place all the same.
+void synchronise_directory_of(const std::string& path) noexcept;
 
 /// The system's words for an errno.
 [[nodiscard]] std::string reason_text(int reason);

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <iterator>
 #include <set>
+#include <span>
 
 #include <fmt/format.h>
 #include <fnmatch.h>
@@ -101,7 +102,32 @@ std::string percent_decoded(std::string_view text) {
   return plain;
 }
 
+using Steps = std::span<const std::filesystem::path>;
+
+/// Whether add_matches() would come to a file, of which these `steps` are left.
+bool leads_to(Steps pattern, Steps steps) {
+  const auto is_skipped = [](const std::filesystem::path& step) { return is_marker(step.native()); };
+  if (pattern.empty() || pattern.front().empty()) return std::ranges::none_of(steps, is_skipped);
+  if (steps.empty()) return false;
+  if (pattern.front() == steps.front()) return leads_to(pattern.subspan(1), steps.subspan(1));
+  const bool any_depth = pattern.front() == "**";
+  if (any_depth && leads_to(pattern.subspan(1), steps)) return true;
+  if (is_skipped(steps.front()) || fnmatch(pattern.front().c_str(), steps.front().c_str(), 0) != 0) return false;
+  return leads_to(any_depth ? pattern : pattern.subspan(1), steps.subspan(1));
+}
+
+std::vector<std::filesystem::path> canonical_steps(const std::string& name) {
+  const std::filesystem::path path = file_identity(name);
+  return {path.begin(), path.end()};
+}
+
 } // namespace
+
+bool would_name(const std::string& name, const std::string& file) {
+  return std::ranges::any_of(items_of(name), [&](const std::string& item) {
+    return (is_pattern(item) || is_folder(item)) && leads_to(canonical_steps(item), canonical_steps(file));
+  });
+}
 
 bool is_folder(const std::string& path) {
   std::error_code error;

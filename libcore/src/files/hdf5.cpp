@@ -363,17 +363,24 @@ std::string read_string_attribute(const File& file, const std::string& object, c
 }
 
 std::uint64_t create_contiguous_dataset(const File& file, const std::string& name, hid_t type, std::size_t count) {
+  return create_contiguous_array(file, name, type, {&count, 1});
+}
+
+std::uint64_t create_contiguous_array(const File& file, const std::string& name, hid_t type,
+                                      std::span<const std::size_t> shape) {
   const std::string action = about(file, "create dataset", name);
   const PropertyList creation = creation_list(action);
   check(H5Pset_layout(creation.id(), H5D_CONTIGUOUS), action);
   check(H5Pset_alloc_time(creation.id(), H5D_ALLOC_TIME_EARLY), action);
   // The content comes from elsewhere: filling first would write the file twice.
   check(H5Pset_fill_time(creation.id(), H5D_FILL_TIME_NEVER), action);
-  const Dataspace space = one_dimensional(count);
+  const std::vector<hsize_t> extents(shape.begin(), shape.end());
+  const auto space =
+      own<Dataspace>(H5Screate_simple(static_cast<int>(extents.size()), extents.data(), nullptr), action);
   const PropertyList links = intermediate_groups();
   const auto dataset = own<Dataset>(
       H5Dcreate2(file.id(), name.c_str(), type, space.id(), links.id(), creation.id(), H5P_DEFAULT), action);
-  if (count == 0) return 0;
+  if (H5Sget_simple_extent_npoints(space.id()) == 0) return 0;
   const haddr_t offset = H5Dget_offset(dataset.id());
   if (offset == HADDR_UNDEF) throw_hdf5_error(action);
   return offset;

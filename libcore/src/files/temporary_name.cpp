@@ -12,6 +12,8 @@
 
 #include <unistd.h>
 
+#include "mpi/rank_deaths.hpp"
+
 namespace core {
 namespace {
 
@@ -29,7 +31,7 @@ std::array<Slot, 16> slots;
 
 void remove_and_end(int signal) {
   remove_temporary_files();
-  (void)raise(signal); // SA_RESETHAND: the default action, as soon as this handler returns
+  end_by_signal(signal);
 }
 
 void handle_ending_signals() {
@@ -38,7 +40,7 @@ void handle_ending_signals() {
     if (sigaction(signal, nullptr, &current) != 0 || current.sa_handler != SIG_DFL) continue;
     struct sigaction ours {};
     ours.sa_handler = remove_and_end;
-    ours.sa_flags = SA_RESETHAND | SA_RESTART;
+    ours.sa_flags = SA_RESTART;
     sigemptyset(&ours.sa_mask);
     (void)sigaction(signal, &ours, nullptr);
   }

@@ -14,7 +14,6 @@
 #include "core/error.hpp"
 #include "core/mpi/datatype.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "mpi/crash_in_creation.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
 
@@ -25,9 +24,8 @@ namespace {
 template <class Make>
 Communicator derive(const Communicator& parent, const char* call, Make&& make) {
   detail::serve_windows_until_all_arrive(parent);
-  // Earlier deaths, and the wait for the last rank, stay outside the call: see CrashInCreation.
+  // Earlier deaths, and the wait for the last rank, stay outside the call, in which Open MPI 5.0.10 crashes of them.
   if (survives_failures()) check_mpi(MPI_Barrier(parent.native()), "MPI_Barrier");
-  const CrashInCreation reported;
   MPI_Comm handle = MPI_COMM_NULL;
   check_mpi(make(&handle), call);
   Communicator made = Communicator::adopt(handle);

@@ -7,7 +7,6 @@
 #include <string_view>
 
 #include "core/error.hpp"
-#include "mpi/crash_in_creation.hpp"
 #ifdef SUPERSTEP_HAVE_ULFM
 #include <mpi-ext.h>
 #endif
@@ -93,7 +92,6 @@ int agree_flags(const Communicator& comm, int flags) {
 }
 
 Communicator shrink(const Communicator& comm) {
-  const CrashInCreation reported;
   MPI_Comm survivors = MPI_COMM_NULL;
   check_mpi(MPIX_Comm_shrink(comm.native(), &survivors), "MPIX_Comm_shrink");
   return Communicator::adopt(survivors);

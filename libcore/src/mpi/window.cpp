@@ -16,6 +16,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "mpi/message_window.hpp"
+#include "mpi/quiet_ucx.hpp"
 
 namespace core::detail {
 namespace {
@@ -150,6 +151,7 @@ RawWindow::RawWindow(const Communicator& comm, std::size_t bytes, std::size_t el
   require_shared_memory(comm, bytes);
   const auto size = static_cast<MPI_Aint>(bytes);
   const auto unit = static_cast<int>(element_bytes);
+  const QuietUcx quiet;
   if (shared) {
     MPI_Info info = separate_pages();
     const int result = MPI_Win_allocate_shared(size, unit, info, comm.native(), &base_, &handle_);

@@ -26,6 +26,7 @@
 #include <unistd.h>
 
 #include "core/clock.hpp"
+#include "core/deferred_error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
@@ -36,9 +37,11 @@
 #include "core/run/mpi_lifetime.hpp"
 #include "core/run/started_alike.hpp"
 #include "core/run/status.hpp"
+#include "core/run/supervision.hpp"
 #include "core/run/watchdog.hpp"
 #include "run/early_stop.hpp"
 #include "run/start_deadline.hpp"
+#include "run/ulfm_setup.hpp"
 
 namespace core {
 namespace {
@@ -66,12 +69,6 @@ void keep_libraries_loaded() {
       },
       &names);
   for (const std::string& name : names) (void)dlopen(name.c_str(), RTLD_LAZY | RTLD_NOLOAD | RTLD_NODELETE);
-}
-
-/// A crash becomes a death at once. Open MPI and UCX install handlers that print a backtrace, for which they allocate
-/// memory: after a crash inside malloc they hang, and the others wait for a rank that is neither dead nor alive.
-void crash_at_once() {
-  for (const int signal : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) (void)std::signal(signal, SIG_DFL);
 }
 
 /// How one rank left the body, as it travels.
@@ -139,9 +136,17 @@ struct Leaving {
   std::optional<LocalFailure> failure;
 };
 
+/// A summary or a table on standard output is a result too.
+void require_output_written() {
+  if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) throw Error("cannot write to standard output");
+}
+
 Leaving run_body(Session& session, int argc, char** argv, const SessionBody& body) {
   try {
-    return {body(session, argc, argv), std::nullopt};
+    const ExitCode code = body(session, argc, argv);
+    require_output_written();
+    if (has_deferred_error()) throw Error("the results are not to be trusted after the error above");
+    return {code, std::nullopt};
   } catch (...) {
     LocalFailure failure = describe_current_exception();
     const ExitCode code = failure.code;
@@ -211,6 +216,7 @@ bool leave_out_fabrics() {
 
 std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int thread_level) {
   handle_early_stop_requests(argv != nullptr); // SIGTERM is left to an interpreter
+  report_rank_started();
   // With TCP connections made on demand, Open MPI 5.0.7 hung in MPIX_Comm_agree after 9 of 23 losses of a host's ranks.
   if (survives_failures()) setenv("OMPI_MCA_mpi_preconnect_all", "1", 0);
   // Its hierarchical collectives wait in communicators of their own, which a revocation does not reach.
@@ -222,9 +228,7 @@ std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int t
   if (has_chosen_transports) unsetenv("OMPI_MCA_btl"); // a child process may span hosts
   start_deadline.reset();
   if (!has_started) return std::nullopt;
-  if (survives_failures()) crash_at_once();
-  // Open MPI's TCP transport may write to the socket of a dead rank, and the signal would end the survivor too.
-  if (survives_failures()) (void)std::signal(SIGPIPE, SIG_IGN);
+  prepare_for_deaths();
   return provided;
 }
 
@@ -266,6 +270,7 @@ int run_session(const char* program, int argc, char** argv, const SessionBody& b
     end_early_stop_requests();
     exit_code = conclude(session, program, leaving);
     has_lost_ranks = session.has_lost_ranks();
+    if (exit_code == 0 && !session.is_spare()) report_rank_succeeded();
   } catch (const std::exception& error) { // from the duplicates: MPI itself does not work
     print_line(fmt::format("{}: error: {}", program, error.what()));
     abort_job(exit_code);

@@ -12,8 +12,10 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/waiting.hpp"
+#include "mpi/rank_deaths.hpp"
 #include "run/early_stop.hpp"
 #include "run/transport.hpp"
+#include "run/ulfm_setup.hpp"
 
 namespace core {
 namespace {
@@ -43,6 +45,14 @@ RankFailure replace_the_dead(const std::vector<int>& members, const std::vector<
   return failure;
 }
 
+/// A new communicator. Unlike a duplicate, it can be made while ranks die. Collective over the living.
+Communicator living_ranks() {
+  if (!survives_failures()) return Communicator::world().duplicate();
+  Communicator living = shrink(Communicator::world());
+  living.leave_unfreed();
+  return living;
+}
+
 int position_of(int value, const std::vector<int>& list) {
   return static_cast<int>(std::ranges::find(list, value) - list.begin());
 }
@@ -56,15 +66,32 @@ std::string words_of_spares(const std::vector<int>& spares) {
 
 Session::Session() {
   handle_early_stop_requests(false); // where the program has started MPI itself
-  closings_.push_back(Communicator::world().duplicate());
-  worlds_.push_back(Communicator::world().duplicate());
+  prepare_for_deaths();
+  closings_.push_back(living_ranks());
+  Communicator living = living_ranks();
+  // The first world has all ranks, dead or not: the first attempt then fails, and the death is reported like any other.
+  const bool is_whole = living.size() == Communicator::world().size();
+  worlds_.push_back(is_whole ? std::move(living) : Communicator::world());
   living_.resize(static_cast<std::size_t>(world().size()));
   std::iota(living_.begin(), living_.end(), 0);
   members_ = living_;
   if (first_rank() == 0) show_transport_if_asked();
-  if (!survives_failures()) return;
+  if (survives_failures()) detail::revoke_on_failure(worlds_.back());
+}
+
+Session::Session(Communicator world, Communicator closing) : living_(static_cast<std::size_t>(world.size())) {
+  std::iota(living_.begin(), living_.end(), 0);
+  members_ = living_;
+  closings_.push_back(std::move(closing));
   closings_.back().leave_unfreed();
-  detail::revoke_on_failure(worlds_.back());
+  detail::revoke_on_failure(worlds_.emplace_back(std::move(world)));
+}
+
+void Session::start_up(const std::function<void(const Communicator&)>& step) {
+  if (!survives_failures()) return step(world());
+  Communicator living = shrink(world());
+  Session survivors(std::move(living), shrink(world()));
+  survivors.until_completed([&] { step(survivors.world()); }, [](const RankFailure&) {});
 }
 
 void Session::keep_spares(int working, const std::function<void(const RankFailure&)>& lost) {
@@ -146,6 +173,7 @@ void Session::shrink_everyone(std::deque<Communicator>& into) {
   Communicator survivors = shrink(everyone());
   closings_.push_back(shrink(closing()));
   closings_.back().leave_unfreed();
+  for (const int rank : lost_ranks(Communicator::world(), survivors)) note_rank_death(rank);
   const std::vector<int> dead = lost_ranks(everyone(), survivors);
   for (auto rank = dead.rbegin(); rank != dead.rend(); ++rank) living_.erase(living_.begin() + *rank);
   has_lost_ranks_ = has_lost_ranks_ || !dead.empty();

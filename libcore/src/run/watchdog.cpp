@@ -9,21 +9,26 @@
 #include <charconv>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <new>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include <fmt/format.h>
 #include <spawn.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "core/error.hpp"
+#include "core/mpi/fault_tolerance.hpp"
+#include "mpi/rank_deaths.hpp"
 
 extern char** environ;
 
@@ -32,7 +37,9 @@ namespace {
 
 constexpr const char* kGuardName = "superstep-guard";
 constexpr int kSharedDescriptor = 3; // in the guard
+constexpr std::string_view kStartUp = "start-up";
 std::vector<std::string> guard_command;
+pid_t start_up_guard = -1;
 
 double now_seconds() {
   timespec now{};
@@ -54,6 +61,28 @@ char process_state(pid_t process) {
   std::getline(file, line);
   const std::size_t after_name = line.rfind(')'); // the name may hold anything
   return after_name == std::string::npos || after_name + 2 >= line.size() ? '\0' : line[after_name + 2];
+}
+
+void end_guard(pid_t guard) {
+  if (guard > 0 && kill(guard, SIGKILL) == 0) (void)waitpid(guard, nullptr, 0);
+}
+
+/// The launcher of a job that survives failures would end with 0 if SIGKILL ended the last rank.
+void kill_silent_rank(pid_t process) {
+  constexpr double kSecondsToDie = 2;
+  if (survives_failures()) {
+    syscall(SYS_tgkill, process, process, kWatchdogSignal); // to the main thread, which must not go on
+    kill(process, SIGCONT);
+    sleep_seconds(kSecondsToDie); // the guard ends with the rank
+  }
+  if (getppid() == process) kill(process, SIGKILL);
+}
+
+/// "rank 2", before MPI can tell.
+std::string name_by_launcher() {
+  for (const char* variable : {"OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK"})
+    if (const char* const rank = std::getenv(variable)) return fmt::format("rank {}", rank);
+  return "rank 0";
 }
 
 template <class T>
@@ -99,12 +128,18 @@ Watchdog::Watchdog(double limit_seconds, const std::string& who, std::string uni
     munmap(shared_, sizeof(Shared));
     throw Error("cannot start the guard of a silent rank: " + std::generic_category().message(failed));
   }
+  end_guard(std::exchange(start_up_guard, -1));
+}
+
+void watch_start_up(double limit_seconds) {
+  Watchdog watchdog(limit_seconds, name_by_launcher(), std::string(kStartUp));
+  start_up_guard = std::exchange(watchdog.guard_, -1);
 }
 
 Watchdog::~Watchdog() {
   waiting();
   munmap(shared_, sizeof(Shared));
-  if (!guard_command.empty() && kill(guard_, SIGKILL) == 0) (void)waitpid(guard_, nullptr, 0);
+  if (!guard_command.empty()) end_guard(guard_);
 }
 
 void set_guard_command(std::vector<std::string> words) {
@@ -147,11 +182,11 @@ std::optional<int> run_as_guard(int argc, char** argv) {
     seen = changes;
     silent = stopped || working ? silent + passed : 0;
     if (silent < limit) continue;
-    const std::string line =
-        fmt::format("{} (process {}): silent for {:.1f} s in {} {} ({}); killed\n", argv[3], process, silent, argv[4],
-                    shared->superstep.load(std::memory_order_relaxed), stopped ? "stopped" : "computing");
+    const std::string place = argv[4] == kStartUp ? argv[4] : fmt::format("{} {}", argv[4], shared->superstep.load());
+    const std::string line = fmt::format("{} (process {}): silent for {:.1f} s in {} ({}); killed\n", argv[3], process,
+                                         silent, place, stopped ? "stopped" : "computing");
     (void)!::write(STDERR_FILENO, line.data(), line.size());
-    kill(process, SIGKILL);
+    kill_silent_rank(process);
     return 0;
   }
   return 0;

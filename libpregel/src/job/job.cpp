@@ -69,6 +69,7 @@ void Job::run(const std::function<void()>& attempt, const std::function<void()>&
     core::log_warning("warning: " + core::option_name("checkpoint-memory") +
                       " is of no use: this MPI ends a job whose rank has died");
   accept_stop_requests();
+  if (options_.silence_limit > 0) watch_->limit_silence(options_.silence_limit, session_.first_rank());
   const auto lost = [this](const core::RankFailure& failure) { survive(failure); };
   if (options_.spares != 0) {
     const int working = world().size() - options_.spares;
@@ -76,7 +77,6 @@ void Job::run(const std::function<void()>& attempt, const std::function<void()>&
     session_.keep_spares(working, lost);
     for (JobCheckpoints& each : checkpoints_) each.expect_spares();
   }
-  if (options_.silence_limit > 0) watch_->limit_silence(options_.silence_limit, session_.first_rank());
   session_.until_completed(
       [&] {
         begin_attempt(prepare);

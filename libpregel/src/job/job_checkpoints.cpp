@@ -21,6 +21,7 @@
 #include "core/mpi/simulation.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "core/run/supervision.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "exchange/moving_rows.hpp"
 #include "job/migrations.hpp"
@@ -82,11 +83,7 @@ void JobCheckpoints::prepare(const core::Communicator& comm) {
     }
     // A graph without states was left by a job that did not get far: it need not be this one's.
     if (!options_.resume) {
-      for (const std::uint64_t number : graphs_.committed()) {
-        for (const std::string& path : {graphs_.index_path_of(number), graphs_.path_of(number)})
-          if (const std::error_code error = core::remove_tree(path))
-            throw core::InputError("cannot empty the checkpoint directory " + directory + ": " + error.message());
-      }
+      for (const std::uint64_t number : graphs_.committed()) graphs_.remove(number);
       return;
     }
     // A write that was cut short looks like an index that was lost: who wants to go on should know.
@@ -121,7 +118,7 @@ void JobCheckpoints::complete(const core::Communicator& comm) const {
   if (!on_disk()) return;
   unless_required("the job is complete, but supervise may not know", [&] {
     core::agree(comm, [&] {
-      if (comm.rank() == 0) core::AtomicFile(completion_file()).commit();
+      if (comm.rank() == 0) core::write_completion_file(options_.directory);
     });
   });
 }

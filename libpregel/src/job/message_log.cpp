@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "core/files/file_system.hpp"
+#include "core/files/own_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/reading/input_file.hpp"
 #include "core/run/log.hpp"
@@ -57,9 +58,10 @@ core::checkpoint::Checksum checksum_for(const fs::path& path) {
   return checksum;
 }
 
-/// Throws std::system_error.
+/// Throws std::system_error or core::Error.
 void write_file(const fs::path& path, const Part& part) {
   if (const std::error_code error = core::make_directories(path.parent_path())) throw std::system_error(error);
+  core::claim_file(path);
   std::ofstream file(path, std::ios::binary);
   core::checkpoint::Checksum checksum = checksum_for(path);
   core::checkpoint::pack(part, [&](std::span<const std::byte> piece) {
@@ -134,7 +136,7 @@ void MessageLog::remove_other_logs() {
   in_memory_.clear();
   try {
     for (const std::string& log : logs_in(directory_)) // all ranks that see an old log remove it
-      if (!log.starts_with(prefix_of(name_))) (void)core::remove_tree(directory_ / log);
+      if (!log.starts_with(prefix_of(name_))) (void)core::remove_own_files(directory_ / log);
   } catch (const core::UnreadableError& error) { // it costs disk space only
     core::log_warning(fmt::format("warning: old message logs are not removed: {}", error.what()));
   }
@@ -149,12 +151,11 @@ void MessageLog::put(const char* kind, std::uint64_t superstep, Part part) {
   }
   try {
     write_file(path, part);
-  } catch (const std::system_error& error) {
+  } catch (const std::runtime_error& error) {
     is_open_ = false;
     core::log_warning(fmt::format("warning: rank {} logs no messages until the next checkpoint: cannot write to {}: {}",
-                                  rank_, directory_.string(), error.code().message()));
-    std::error_code ignored; // the checkpoint needs the room more
-    fs::remove_all(path.parent_path(), ignored);
+                                  rank_, directory_.string(), error.what()));
+    (void)core::remove_own_files(path.parent_path()); // the checkpoint needs the room more
   }
 }
 
@@ -170,8 +171,7 @@ void MessageLog::append(std::uint64_t superstep, Part tables) {
   if (!is_open_) return;
   const fs::path outdated = path_of(rank_, "vertices", superstep - 2);
   in_memory_.erase(outdated);
-  std::error_code ignored; // it costs disk space only
-  if (!directory_.empty()) fs::remove(outdated, ignored);
+  if (!directory_.empty()) (void)core::remove_own_file(outdated); // a failure costs disk space only
   const auto vertices = std::ranges::find(tables, "vertices", &Table::name);
   put("vertices", superstep, part_of(std::move(*vertices)));
   tables.erase(vertices);

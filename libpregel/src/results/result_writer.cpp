@@ -36,7 +36,7 @@ void require_result_name(const std::string& path) {
                                  {".txt", ".csv", ".tsv", ".h5", ".hdf5", ".parquet", ".pq", ".arrow", ".feather"});
 }
 
-void require_result_form(const std::string& path, bool carried) {
+static void require_result_format(const std::string& path, bool carried) {
   const std::optional<TextLayout> layout = layout_of(path);
   const bool is_columnar = tables::columnar_format_of(path).has_value();
   if (is_columnar) tables::require_arrow("write " + path);
@@ -47,7 +47,11 @@ void require_result_form(const std::string& path, bool carried) {
   require_result_name(path);
   if (!layout && !is_columnar)
     throw core::InputError("cannot write " + path + ": HDF5 results are one file; leave the slash out");
-  tables::require_replaceable_folder(path);
+}
+
+void require_result_form(const std::string& path, bool carried) {
+  require_result_format(path, carried);
+  if (tables::names_folder(path)) core::require_replaceable_folder(path);
 }
 
 void refuse_name(const std::string& path, std::string_view name, std::string_view advice) {
@@ -74,7 +78,8 @@ std::uint64_t write_results(const core::Communicator& comm, const ResultTable& t
 std::uint64_t write_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
                             const std::string& path, const WriteOptions& options) {
   core::agree(comm, [&] {
-    if (comm.rank() == 0) require_result_form(path, options.carried != nullptr);
+    // A folder that cannot be replaced shows when the new one is complete, which is then kept.
+    if (comm.rank() == 0) require_result_format(path, options.carried != nullptr);
   });
   if (const auto format = tables::columnar_format_of(path))
     return write_columnar_results(comm, table, names, path, *format, options);

@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "core/deferred_error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/copy_placement.hpp"
 #include "core/mpi/failure_watch.hpp"
@@ -274,8 +275,8 @@ SparseTable<T>::~SparseTable() {
     impl_->close();
   } catch (const core::MpiError&) { // a death, which the next call on the parent communicator reports too
     return;
-  } catch (const core::Error& error) {
-    core::log_error(fmt::format("a sparse table could not be closed: {}", error.what()));
+  } catch (const core::Error&) {
+    core::defer_current_exception("a sparse table could not be closed");
   }
 }
 

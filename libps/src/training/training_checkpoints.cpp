@@ -15,6 +15,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "core/run/supervision.hpp"
 #include "training/stored_versions.hpp"
 
 namespace ps {
@@ -151,7 +152,7 @@ void TrainingCheckpoints::complete(const core::Communicator& comm) const {
   if (options_.directory.empty()) return;
   core::checkpoint::write_or_warn(comm, options_.required, "the job is complete, but supervise may not know", [&] {
     core::agree(comm, [&] {
-      if (comm.rank() == 0) core::AtomicFile(options_.directory + "/completed").commit();
+      if (comm.rank() == 0) core::write_completion_file(options_.directory);
     });
   });
 }

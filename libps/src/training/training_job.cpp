@@ -88,10 +88,10 @@ TrainingJob::TrainingJob(core::Session& session, Roles roles, TrainingJobOptions
 
 void TrainingJob::run(const std::function<void(const core::Communicator&, const Roles&)>& attempt) {
   const auto lost = [this](const core::RankFailure& failure) { survive(failure); };
-  session_.keep_spares(launched_ - options_.spares, lost);
   if (options_.silence_limit > 0)
     watchdog_ =
         std::make_unique<core::Watchdog>(options_.silence_limit, fmt::format("rank {}", session_.first_rank()), "step");
+  session_.keep_spares(launched_ - options_.spares, lost);
   session_.until_completed(
       [&] {
         const core::Communicator& world = session_.world();

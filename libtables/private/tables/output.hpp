@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "core/files/atomic_file.hpp"
+#include "core/files/atomic_folder.hpp"
 #include "core/mpi/communicator.hpp"
 #include "tables/table.hpp"
 
@@ -66,15 +67,13 @@ void require_arrow(const std::string& action);
 [[nodiscard]] std::string part_name(const std::string& path, int rank = 0);
 /// Nothing for names of other formats.
 [[nodiscard]] std::optional<ColumnarFormat> columnar_format_of(const std::string& path);
-/// InputError unless a folder can be written there: nothing but an earlier folder of such parts is replaced.
-void require_replaceable_folder(const std::string& path);
 
 /// Functions are collective, and throw on all ranks. `comm` and `framing` must outlive the output.
 class Output {
  public:
   Output(const core::Communicator& comm, std::string path, const Framing& framing);
   /// Removes what was not committed.
-  ~Output();
+  ~Output() = default;
   Output(const Output&) = delete;
   Output& operator=(const Output&) = delete;
 
@@ -84,17 +83,13 @@ class Output {
   std::uint64_t commit();
 
  private:
-  void begin_folder();
-  void replace_folder() const;
-
   const core::Communicator& comm_;
   std::string path_;
   const Framing& framing_;
   std::uint64_t size_ = 0; // of this rank's file
   std::string summaries_;  // of this rank's pieces
   std::optional<core::SharedAtomicFile> file_;
-  std::string temporary_folder_;
-  std::optional<core::AtomicFile> part_;
+  std::optional<core::AtomicFolder> folder_;
 };
 
 } // namespace tables

@@ -150,6 +150,8 @@ class Store {
 
   /// Removes the directories without an index. Collective.
   void remove_incomplete(const Communicator& comm) const;
+  /// Removes the files of a checkpoint that Superstep wrote, and no others. Throws core::Error. Local.
+  void remove(std::uint64_t number) const;
 
   /// The directory of one checkpoint, for messages. Local.
   [[nodiscard]] std::string path_of(std::uint64_t number) const;

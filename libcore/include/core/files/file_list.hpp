@@ -20,6 +20,8 @@ namespace core {
 [[nodiscard]] bool names_parts(const std::string& name);
 /// Whether anything exists that `name` stands for.
 [[nodiscard]] bool names_a_file(const std::string& name);
+/// Whether a folder or pattern in `name` would include `file`, once that exists.
+[[nodiscard]] bool would_name(const std::string& name, const std::string& file);
 
 /// The keys and decoded values of the folders KEY=VALUE that lead to `file`, one of files_named(name), as Hive, Spark and
 /// DuckDB write them. None if `name` is that file.

@@ -29,7 +29,8 @@ class UnreadableError : public Error {
 /// Creates a directory and those above it, as far as they are missing. Local.
 [[nodiscard]] std::error_code make_directories(const std::string& directory);
 
-/// Removes a file, or a directory with its content. What is absent or vanishes meanwhile is no error. Local.
+/// Removes a file, or a directory with its content. What is absent or vanishes meanwhile is no error. It does not
+/// ask who wrote them, so Superstep itself uses remove_own_files() (own_files.hpp). Local.
 [[nodiscard]] std::error_code remove_tree(const std::string& path);
 
 /// Throws InputError on all ranks if one of them does not see what rank 0 creates in `directory`. Other faults, such as

@@ -166,7 +166,10 @@ void read_attribute(const File&, const std::string& object, const std::string& n
 /// without writing them, and returns the byte at which they begin (0 when there are none). No dataset of ours carries
 /// the time of its making, so that equal contents are equal files.
 std::uint64_t create_contiguous_dataset(const File& file, const std::string& name, hid_t type, std::size_t count);
-/// The same for elements of type T.
+/// The same with several dimensions.
+std::uint64_t create_contiguous_array(const File& file, const std::string& name, hid_t type,
+                                      std::span<const std::size_t> shape);
+/// One dimension of elements of type T.
 template <class T>
 std::uint64_t create_contiguous_dataset(const File& file, const std::string& name, std::size_t count) {
   return create_contiguous_dataset(file, name, native_type<T>(), count);

@@ -30,7 +30,8 @@ using Loss [[deprecated("use core::RankFailure")]] = RankFailure;
 /// The living ranks of a job, and the repeated attempts at its work when some die.
 class Session {
  public:
-  /// Duplicates MPI_COMM_WORLD twice. Collective.
+  /// Of all ranks of MPI_COMM_WORLD. Where MPI survives failures, the first attempt reports those that have died.
+  /// Collective.
   Session();
 
   /// The living ranks that work; on a spare, the spares. The reference, and those to earlier worlds, stay valid as long
@@ -44,6 +45,11 @@ class Session {
   /// Collectives of few bytes on world() go through memory that the ranks share, where that can be
   /// (Communicator::use_node_memory). Collective; before the first attempt.
   void use_node_memory() { worlds_.back().use_node_memory(); }
+
+  /// For what ranks do together before their first attempt, such as reading options: repeats `step` on the living until
+  /// it has completed. world() keeps its size, so that defaults do not depend on an early death, which the first attempt
+  /// reports. The communicator is valid during the step. Collective; before keep_spares().
+  void start_up(const std::function<void(const Communicator&)>& step);
 
   /// Leaves the first `working` ranks in world(), and makes spares of the others: until_completed() gives them no
   /// attempt before one has taken the place of a dead rank. `lost` is called as there. Needs an MPI that survives
@@ -67,6 +73,7 @@ class Session {
   [[nodiscard]] bool has_lost_ranks() const noexcept { return has_lost_ranks_; }
 
  private:
+  Session(Communicator world, Communicator closing);
   /// The living ranks, spares included, in the launcher's order.
   [[nodiscard]] const Communicator& everyone() const noexcept {
     return everyones_.empty() ? world() : everyones_.back();

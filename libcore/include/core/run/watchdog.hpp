@@ -35,11 +35,16 @@ class Watchdog {
 
  private:
   struct Shared; // in memory that this process and the guard share
+  friend void watch_start_up(double limit_seconds);
   friend std::optional<int> run_as_guard(int argc, char** argv);
 
   Shared* shared_ = nullptr;
   int guard_ = -1; // its process
 };
+
+/// Kills this process if it is stopped for `limit_seconds` before its first Watchdog, which takes over. May be called
+/// before MPI starts. Local.
+void watch_start_up(double limit_seconds);
 
 /// For an interpreter, which cannot be its own guard: a command that passes its further words to run_as_guard(). Such
 /// guards end with their Watchdog. Local.

@@ -168,7 +168,6 @@ class JobCheckpoints final : public Checkpointer {
   /// Calls `write`, which commits the checkpoint of `superstep`, and reports it. False if that has failed. Collective.
   bool commit_state(std::uint64_t superstep,
                     const std::function<core::checkpoint::WriteReport(const core::checkpoint::WriteHooks&)>& write);
-  [[nodiscard]] std::string completion_file() const { return options_.directory + "/completed"; }
   void warn(const std::string& line) const;
   void add_hooks(const CheckpointHooks& hooks);
   /// What cannot be written is a warning with this consequence, or ends the job if checkpoints are required. Returns

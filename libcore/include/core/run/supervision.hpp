@@ -1,0 +1,18 @@
+// What a job tells supervise, since a fault-tolerant launcher returns 0 even if all ranks were killed. Programs get
+// all of it from run_session() and the job classes. All functions are local.
+#pragma once
+
+#include <string>
+
+namespace core {
+
+/// From now on supervise takes the job for failed unless a rank reports its success. Does nothing without supervise,
+/// and where MPI does not survive failures.
+void report_rank_started() noexcept;
+/// The job's work is done, and this rank is about to exit with 0.
+void report_rank_succeeded() noexcept;
+
+/// Leaves the empty file DIRECTORY/completed. Anything else of that name is the user's, and stays. Throws Error.
+void write_completion_file(const std::string& directory);
+
+} // namespace core
