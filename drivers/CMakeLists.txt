@@ -11,7 +11,7 @@ endfunction()
 superstep_driver_part(superstep_option_text SOURCES common/config_file.cpp common/help_text.cpp
   LIBRARIES superstep_options fmt::fmt)
 superstep_driver_part(superstep_command_line
-  SOURCES common/arguments.cpp common/command_line.cpp common/option_table.cpp
+  SOURCES common/arguments.cpp common/command_line.cpp common/option_table.cpp common/separate_files.cpp common/start_up.cpp
   LIBRARIES superstep_option_text Superstep::core)
 superstep_unity(superstep_option_text)
 superstep_unity(superstep_command_line)
@@ -52,12 +52,13 @@ set_source_files_properties(ringbench/measurement.cpp PROPERTIES COMPILE_OPTIONS
 superstep_driver_part(superstep_training_view SOURCES common/training_view.cpp LIBRARIES Superstep::ps)
 target_include_directories(superstep_training_view PRIVATE ${CMAKE_SOURCE_DIR}/libmonitor/include)
 superstep_driver(pstrain LIBRARIES superstep_training_view Superstep::ps Superstep::monitor)
+target_include_directories(pstrain PRIVATE ${CMAKE_SOURCE_DIR}/libcore/private)
 
 # Needs no MPI; a library of its own so that its parts can be tested.
 file(GLOB supervise_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/supervise/*.cpp)
 list(REMOVE_ITEM supervise_parts ${CMAKE_CURRENT_SOURCE_DIR}/supervise/supervise.cpp)
 add_library(superstep_supervise STATIC ${supervise_parts})
-target_include_directories(superstep_supervise PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
+target_include_directories(superstep_supervise PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/libcore/private)
 target_link_libraries(superstep_supervise PUBLIC superstep_options fmt::fmt nlohmann_json::nlohmann_json
   superstep_option_text PRIVATE superstep_warnings superstep_cold_code)
 superstep_unity(superstep_supervise)
@@ -66,6 +67,6 @@ target_link_libraries(supervise PRIVATE superstep_supervise CLI11::CLI11 superst
 target_include_directories(supervise PRIVATE ${CMAKE_SOURCE_DIR}/libmonitor/include) # the token's header needs no library
 
 add_executable(superstep-report report/page.cpp report/report.cpp report/run.cpp)
-target_link_libraries(superstep-report PRIVATE superstep_option_text nlohmann_json::nlohmann_json superstep_warnings
+target_link_libraries(superstep-report PRIVATE superstep_option_text Superstep::core superstep_warnings
   superstep_cold_code)
 superstep_unity(superstep-report)

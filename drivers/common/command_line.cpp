@@ -4,7 +4,6 @@
 #include <cerrno> // program_invocation_short_name
 #include <charconv>
 #include <cstdlib>
-#include <filesystem>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -18,7 +17,6 @@
 #include "arguments.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
-#include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -273,36 +271,13 @@ void require_shared_target(const std::string& path, const char* what) {
     throw core::InputError(fmt::format("cannot write {}: {} need a regular file, which all ranks write", path, what));
 }
 
-/// Whether `path` would be read as one of the parts that `name` stands for.
-static bool lies_in(const std::string& path, const std::string& name) {
-  if (!core::names_parts(name) || !core::names_a_file(name) || !core::is_regular_or_new(path)) return false;
-  const std::string file = core::file_identity(path);
-  if (core::is_folder(name)) return file.starts_with((std::filesystem::path(core::file_identity(name)) / "").string());
-  return std::ranges::any_of(core::files_named(name),
-                             [&](const std::string& part) { return core::file_identity(part) == file; });
-}
-
-void require_separate_files(std::span<const NamedFile> inputs, std::span<const NamedFile> targets) {
-  std::vector<NamedFile> taken;
-  for (const NamedFile& input : inputs)
-    if (!input.path->empty()) taken.push_back(input);
-  for (const NamedFile& target : targets) {
-    if (target.path->empty()) continue;
-    for (const NamedFile& input : inputs) {
-      if (lies_in(*target.path, *input.path))
-        throw core::InputError(
-            fmt::format("{} {} would become a part of {} {}", target.option, *target.path, input.option, *input.path));
-    }
-    core::require_writable_target(*target.path);
-    core::require_creatable(*target.path);
-    if (!core::is_regular_or_new(*target.path)) continue;
-    for (const NamedFile& other : taken) {
-      if (core::file_identity(*other.path) == core::file_identity(*target.path))
-        throw core::InputError(
-            fmt::format("{} and {} name the same file, {}", other.option, target.option, *target.path));
-    }
-    taken.push_back(target);
+std::string value_in(const std::vector<std::string>& words, const std::string& option) {
+  std::string value;
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (words[i - 1] == option) value = words[i];
+    if (words[i].starts_with(option + '=')) value = words[i].substr(option.size() + 1);
   }
+  return value;
 }
 
 } // namespace drivers

@@ -105,13 +105,7 @@ void take_standard_input(const core::Communicator& comm, std::string& path);
 /// message. Local.
 void require_shared_target(const std::string& path, const char* what);
 
-/// An option and the file that it names; an empty path stands for an option that was not given.
-struct NamedFile {
-  const char* option;
-  const std::string* path;
-};
-/// InputError, naming both options, unless each target can be written, which is tried, and is neither an input nor
-/// another target. What is no regular file, /dev/null for one, may be given twice. Local.
-void require_separate_files(std::span<const NamedFile> inputs, std::span<const NamedFile> targets);
+/// The value of "OPTION VALUE" or "OPTION=VALUE" among `words`; empty if there is none. Local.
+[[nodiscard]] std::string value_in(const std::vector<std::string>& words, const std::string& option);
 
 } // namespace drivers

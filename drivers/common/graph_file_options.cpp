@@ -12,7 +12,9 @@
 
 #include "command_line.hpp"
 #include "core/error.hpp"
+#include "core/files/file_system.hpp"
 #include "core/reading/compressed_stream.hpp"
+#include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
 #include "tables/filter.hpp"
 
@@ -205,6 +207,19 @@ pregel::GraphSource graph_source_of(const GraphFileOptions& o, const std::string
 
 void require_old_ids(const GraphFileOptions& o, const pregel::GraphEdges& edges) {
   if (!o.old_ids.empty() && edges.old_ids.columns.empty()) refuse_old_ids();
+}
+
+std::vector<NamedFile> files_of_graph(const std::string& option, const std::string& graph) {
+  std::vector<NamedFile> files{{option, graph}, {"the properties of " + option, properties_beside(graph)}};
+  if (pregel::is_prepared_graph(graph)) files.push_back({option, std::filesystem::path(graph).parent_path()});
+  const std::string vertices = vertex_file_beside(graph);
+  if (vertices.empty()) return files;
+  files.push_back({"the vertices of " + option, vertices});
+  for (const std::string_view ending : core::compression_endings()) {
+    const std::string packed = vertices + std::string(ending);
+    if (core::path_exists(packed)) files.push_back({"the vertices of " + option, packed});
+  }
+  return files;
 }
 
 } // namespace drivers

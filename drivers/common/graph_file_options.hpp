@@ -7,6 +7,7 @@
 
 #include "option_table.hpp"
 #include "pregel/prepare/graph_source.hpp"
+#include "separate_files.hpp"
 
 namespace drivers {
 
@@ -51,5 +52,8 @@ void check_graph_file_options(const GraphFileOptions& options, bool numbers_from
 
 /// InputError if --old-ids is given and no vertex was renumbered. Local, alike on every rank.
 void require_old_ids(const GraphFileOptions& options, const pregel::GraphEdges& edges);
+
+/// `graph`, and the files beside it that are read with it. Local.
+[[nodiscard]] std::vector<NamedFile> files_of_graph(const std::string& option, const std::string& graph);
 
 } // namespace drivers

@@ -131,23 +131,20 @@ void check(const Options& options) {
   drivers::require_shared_target(options.target(), "graphs");
   if (options.vertex_output) drivers::require_shared_target(*options.vertex_output, "graphs");
   const std::string source = options.convert.empty() ? "" : options.convert[0], target = options.target();
-  const std::string beside_source = drivers::vertex_file_beside(source),
-                    beside_target = drivers::vertex_file_beside(target),
-                    source_properties = drivers::properties_beside(source),
-                    target_properties = drivers::properties_beside(target);
+  const std::string beside_target = drivers::vertex_file_beside(target);
   std::string vertices = options.vertex_output.value_or("");
   if (!vertices.empty() && !beside_target.empty() &&
       core::file_identity(vertices) == core::file_identity(beside_target))
     vertices.clear(); // the same list, and no other file
-  const drivers::NamedFile inputs[] = {{"IN of --convert", &source},
-                                       {"the vertices of IN", &beside_source},
-                                       {"the properties of IN", &source_properties}};
-  const drivers::NamedFile targets[] = {{options.convert.empty() ? "--output" : "OUT", &target},
-                                        {"the vertices of OUT", &beside_target},
-                                        {"the properties of OUT", &target_properties},
-                                        {"--vertices", &vertices},
-                                        {"--old-ids", &options.old_ids}};
-  drivers::require_separate_files(inputs, targets);
+  drivers::JobFiles files{.inputs = drivers::files_of_graph("IN", source),
+                          .outputs = {{options.convert.empty() ? "--output" : "OUT", target},
+                                      {"the vertices of OUT", beside_target},
+                                      {"the properties of OUT", drivers::properties_beside(target)},
+                                      {"--vertices", vertices},
+                                      {"--old-ids", options.old_ids}}};
+  files.inputs.front().option = "IN of --convert";
+  drivers::require_separate_files(files);
+  drivers::require_writable_outputs(files);
 }
 
 /// Local.

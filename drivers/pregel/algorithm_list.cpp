@@ -29,14 +29,15 @@ AlgorithmList::AlgorithmList(core::Session& session, const PregelOptions& option
       view_(o_.monitor.port
                 ? std::make_unique<PregelView>(o_, session.first_rank(), session.world().size() - job.spares)
                 : nullptr),
-      job_(session, observed(job)) {
+      job_(session, observed(job)),
+      session_(session) {
   timeline_.watch(job_.team());
   for (const AlgorithmChoice* choice : o_.choices())
     steps_.push_back({*choice, pregel::find_algorithm(choice->algorithm), algorithm_options_of(*choice), {}, {}});
 }
 
 void AlgorithmList::run(bool quiet) {
-  if (view_) view_->serve(world(), quiet);
+  if (view_) session_.start_up([&](const core::Communicator& living) { view_->serve(living, quiet); });
   job_.run([this] { attempt(); }, [this] { prepare(); });
   if (view_) view_->end("finished");
 }

@@ -73,6 +73,7 @@ class AlgorithmList {
   void prepare();
   [[nodiscard]] pregel::AlgorithmRun run_once(const Step& step, const pregel::LoadedGraph& loaded, Outcome& outcome);
 
+  core::Session& session_;
   GraphChanges changes_{o_, [this](const std::string& line) { say(line); }};
   std::vector<nlohmann::json> entries_; // of this attempt's steps, for the metrics
   std::string unfinished_;

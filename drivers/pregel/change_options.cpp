@@ -1,5 +1,7 @@
 #include "change_options.hpp"
 
+#include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -68,6 +70,28 @@ namespace {
 
 namespace fs = std::filesystem;
 
+fs::path directory_above(const std::string& name) {
+  const fs::path path = fs::absolute(name);
+  return (path.has_filename() ? path : path.parent_path()).parent_path();
+}
+
+/// The files and folders that exist, and have a name which the job would give to a result.
+std::vector<std::string> numbered_results(const PregelOptions& o) {
+  const auto entry_of = [&](std::uint64_t number) {
+    const fs::path path = numbered_name(o.output, number);
+    return path.has_filename() ? path : path.parent_path();
+  };
+  const std::string low = entry_of(0).filename(), high = entry_of(999'999).filename();
+  const auto digits = static_cast<std::size_t>(std::ranges::mismatch(low, high).in1 - low.begin());
+  std::vector<std::string> found;
+  for (const std::string& name : core::directory_entries(directory_above(o.output))) {
+    const std::uint64_t number = std::strtoull(name.c_str() + std::min(digits, name.size()), nullptr, 10);
+    if (number != 0 && number <= o.changes.batches.value_or(number) && entry_of(number).filename() == name)
+      found.push_back(numbered_name(o.output, number));
+  }
+  return found;
+}
+
 /// Returns whether there is a journal to go on with.
 bool check_watched_directory(const PregelOptions& o) {
   const std::string& watched = o.changes.watch;
@@ -75,7 +99,7 @@ bool check_watched_directory(const PregelOptions& o) {
   if (!core::path_exists(watched + "/")) throw core::InputError("--watch " + watched + ": no such directory");
   for (const std::string& file :
        {o.graph, o.changes.from, o.output, o.metrics, o.trace, o.timeline, o.joined, journal_of(o)}) {
-    if (!file.empty() && fs::equivalent(fs::absolute(file).parent_path(), watched, error))
+    if (!file.empty() && fs::equivalent(directory_above(file), watched, error))
       throw core::InputError(fmt::format("--watch {}: the directory is for batches alone, not for {}", watched, file));
   }
   const bool has_journal = core::path_exists(journal_of(o)) && !core::directory_entries(journal_of(o)).empty();
@@ -89,8 +113,12 @@ bool check_watched_directory(const PregelOptions& o) {
 void check_stream_files(const PregelOptions& o) {
   if (!o.changes.streams()) return;
   const bool goes_on = o.changes.watch.empty() ? o.resume : check_watched_directory(o);
-  if (const std::string first = numbered_name(o.output, 1); !goes_on && core::path_exists(first))
-    throw core::InputError(first + " is of an earlier job: remove its results, or choose another --output");
+  if (o.output.empty()) return;
+  for (const std::string& result : numbered_results(o)) {
+    require_separate_files({.inputs = inputs_of(o), .folders = {{"--output", result}}});
+    if (!goes_on)
+      throw core::InputError(result + " is of an earlier job: remove its results, or choose another --output");
+  }
 }
 
 } // namespace drivers

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <deque>
-#include <filesystem>
 #include <set>
 #include <string_view>
 #include <system_error>
@@ -54,12 +52,6 @@ void add_input_options(OptionTable& add, PregelOptions& o) {
       "edge storage for algorithms with a combiner: rows, or cache-sized segments; auto uses segments for pagerank, "
       "ppr and hits on large graphs",
       {.choices = {"auto", "rows", "segments"}});
-}
-
-std::vector<std::string_view> partition_names() {
-  std::vector<std::string_view> names;
-  for (const pregel::PartitionKind kind : pregel::computed_partitions()) names.push_back(pregel::partition_name(kind));
-  return names;
 }
 
 void add_distribution_options(OptionTable& add, PregelOptions& o) {
@@ -169,79 +161,13 @@ void check_distribution(const PregelOptions& o) {
     throw InputError("partition-stats compares times to build: give the edges, not a prepared graph");
 }
 
-void check_files(const PregelOptions& o) {
-  std::vector<NamedFile> targets{{"--output", &o.output},
-                                 {"--old-ids", &o.old_ids},
-                                 {"--metrics", &o.metrics},
-                                 {"--timeline", &o.timeline},
-                                 {"--joined", &o.joined},
-                                 {"--trace", &o.trace},
-                                 {"--trace-vertices", &o.trace_vertices}};
-  const std::string beside_graph = vertex_file_beside(o.graph), properties = properties_beside(o.graph);
-  const std::string partition_file = partition_kind_of(o) == pregel::PartitionKind::file ? o.partition : "";
-  if (!partition_file.empty() && !core::path_exists(partition_file)) {
-    throw InputError(
-        fmt::format("--partition {}: neither a file nor one of {}", o.partition, fmt::join(partition_names(), ", ")));
-  }
-  std::vector<NamedFile> inputs{{"--graph", &o.graph},
-                                {"the vertices of --graph", &beside_graph},
-                                {"the properties of --graph", &properties},
-                                {"--vertices", &o.vertices},
-                                {"--partition", &partition_file},
-                                {"--delta", &o.changes.delta},
-                                {"--from", &o.changes.from},
-                                {"--values", &o.values_file},
-                                {"--sources", &o.sources_file}};
-  for (const AlgorithmChoice& other : o.others) {
-    targets.insert(targets.end(), {{"--output of a --then", &other.output},
-                                   {"--trace of a --then", &other.trace},
-                                   {"--trace-vertices of a --then", &other.trace_vertices}});
-    inputs.insert(inputs.end(),
-                  {{"--values of a --then", &other.values_file}, {"--sources of a --then", &other.sources_file}});
-  }
-  for (const AlgorithmChoice* choice : o.choices())
-    if (choice->parameters.texts.contains("pairs"))
-      inputs.push_back({"--pairs", &choice->parameters.texts.at("pairs")});
-  if (!o.save_graph.empty()) {
-    core::checkpoint::require_usable_directory(o.save_graph);
-    std::error_code error;
-    if (pregel::is_prepared_graph(o.graph) &&
-        std::filesystem::equivalent(std::filesystem::path(o.graph).parent_path().parent_path(), o.save_graph, error))
-      throw InputError("--save-graph " + o.save_graph + ": --graph reads the graph that is there");
-  }
-  const auto check_result = [&](const std::string& path) {
-    if (path.empty()) return;
-    if (!pregel::holds_graph_and_results(path.substr(0, path.find_last_not_of('/') + 1))) {
-      if (&path == &o.joined) pregel::require_result_name(path);
-      pregel::require_result_form(path, o.carries());
-    } else {
-      pregel::require_xml("write " + path);
-      const char* const reason = path.ends_with('/') ? "it is one file; leave the slash out"
-                                 : o.changes.any()   ? "it holds the graph, which changes in this job"
-                                 : o.graph.empty() && o.generate.empty()
-                                     ? "it holds the graph, so give --graph or --generate"
-                                     : nullptr;
-      if (reason != nullptr) throw InputError("cannot write " + path + ": " + reason);
-    }
-    if (!path.ends_with('/')) require_shared_target(path, "results");
-  };
-  for (const AlgorithmChoice* choice : o.choices()) check_result(choice->output);
-  check_result(o.joined);
-  // A folder of results is compared with the other files by its marker.
-  std::deque<std::string> markers;
-  for (NamedFile& target : targets) {
-    const bool is_folder = target.path->ends_with('/') &&
-                           (target.path == &o.joined || std::string_view(target.option).starts_with("--output"));
-    if (is_folder)
-      target.path = &markers.emplace_back(core::path_exists(*target.path)
-                                              ? *target.path + "_SUCCESS"
-                                              : target.path->substr(0, target.path->find_last_not_of('/') + 1));
-  }
-  check_stream_files(o);
-  require_separate_files(inputs, targets);
-}
-
 } // namespace
+
+std::vector<std::string_view> partition_names() {
+  std::vector<std::string_view> names;
+  for (const pregel::PartitionKind kind : pregel::computed_partitions()) names.push_back(pregel::partition_name(kind));
+  return names;
+}
 
 OptionTable option_table(PregelOptions& o) {
   OptionTable add;
@@ -301,6 +227,7 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
     parsed->emplace(parsed->begin() + 1, kPartitionStats);
   }
   options.command_line = fmt::format("{}", fmt::join(*parsed, " "));
+  options.other_inputs = {{"--config", value_in(*parsed, "--config")}};
   set_options(comm, values, options);
   for (const AlgorithmChoice* choice : options.choices()) {
     if (options.vertices.empty() && choice->run().algorithm.reads_vertex_table)
@@ -373,13 +300,6 @@ double slowness_of(const PregelOptions& o, int rank, int ranks) {
     if (straggler == static_cast<std::size_t>(rank)) slowness = factor;
   }
   return slowness;
-}
-
-void check_pregel_files(const core::Communicator& comm, const PregelOptions& options) {
-  core::agree(comm, [&] {
-    if (comm.rank() == 0) check_files(options);
-  });
-  if (!options.save_graph.empty()) core::require_shared_directory(comm, options.save_graph);
 }
 
 } // namespace drivers

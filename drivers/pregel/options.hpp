@@ -14,6 +14,7 @@
 #include "modes.hpp"
 #include "monitor_options.hpp"
 #include "pregel/algorithms/algorithm.hpp"
+#include "separate_files.hpp"
 
 namespace drivers {
 
@@ -43,6 +44,7 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   double mtbf = 24 * 3600, timeout = 0;
   bool checkpoint_required = false, checkpoint_memory = false, resume = false, log_messages = false;
   std::vector<std::string> inject;
+  std::vector<NamedFile> other_inputs; ///< that no member names, and that outputs must not cover
 
   /// Columns of --vertices go into the results.
   [[nodiscard]] bool carries() const { return split_at_commas(vertex_columns).size() > 1; }
@@ -77,5 +79,10 @@ void set_options(const core::Communicator& comm, const OptionValues& values, Pre
 /// InputError unless every file that will be written can be written, is another file than the others, and is not an
 /// input. Collective.
 void check_pregel_files(const core::Communicator& comm, const PregelOptions& options);
+
+/// The values of --partition that are no file. Local.
+[[nodiscard]] std::vector<std::string_view> partition_names();
+/// The files, folders and patterns that a job reads. Local.
+[[nodiscard]] std::vector<NamedFile> inputs_of(const PregelOptions& options);
 
 } // namespace drivers

@@ -34,6 +34,7 @@
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
 #include "spares_option.hpp"
+#include "start_up.hpp"
 
 namespace {
 
@@ -86,6 +87,7 @@ class Program final : public drivers::AlgorithmList {
     core::configure_logging(world().rank(), o_.quiet ? core::LogLevel::quiet : core::LogLevel::normal);
     while_loading([this] { obtain_graphs(); });
     for (std::size_t i = 0; i < steps_.size(); ++i) prepare_step(i, graph_of(i)); // refuses before anything runs
+    offer_weights_to_bc();
     write_old_ids();
     joined_ = {};
     for (std::size_t i = 0; i < steps_.size(); ++i) {
@@ -200,6 +202,16 @@ class Program final : public drivers::AlgorithmList {
     say(fmt::format("{} graphs in memory: {}", users.size(), fmt::join(users, " | ")));
   }
 
+  /// The weights may be meant for another algorithm, or come with a generator. Release 0.2.0 then counted hops.
+  void offer_weights_to_bc() {
+    if (steps_.size() == 1 && o_.weighted) return;
+    for (Step& step : steps_) {
+      const drivers::AlgorithmChoice& choice = step.choice;
+      if (choice.algorithm == "bc" && !choice.asked.contains("samples") && !choice.asked.contains("error"))
+        step.options.texts["weights are optional"] = "yes";
+    }
+  }
+
   void write_old_ids() {
     if (o_.old_ids.empty()) return;
     if (!loaded_.old_ids.columns.empty()) {
@@ -234,22 +246,31 @@ class Program final : public drivers::AlgorithmList {
   drivers::JoinedResults joined_; // with --joined
 };
 
+/// Nothing if --help or --version was answered. `ranks` were launched, and `living` has those that are left. Collective.
+std::optional<PregelOptions> checked_options(const core::Communicator& living, int ranks, int argc, char** argv) {
+  std::optional<PregelOptions> options = drivers::parse_pregel_options(living, argc, argv);
+  if (!options) return options;
+  std::vector<pregel::OptionWarning> warnings = drivers::check_pregel_options(*options);
+  drivers::check_spares(options->spares, ranks, options->on_failure);
+  if (options->spares != 0 && options->dry_run)
+    throw InputError("--dry-run takes no --spares: start it on the ranks that would work");
+  drivers::check_pregel_files(living, *options);
+  std::ranges::move(drivers::option_warnings(*options, ranks), std::back_inserter(warnings));
+  for (const auto& [reason, consequence] : warnings)
+    if (living.rank() == 0) core::log_warning(fmt::format("warning: {} ({})", reason, consequence));
+  return options;
+}
+
 core::ExitCode run(core::Session& session, int argc, char** argv) {
   const core::Communicator& world = session.world();
   if (argc > 1 && argv[1] == drivers::kModelAsync && drivers::own_description().empty()) {
     drivers::run_model_async(world, argc - 1, argv + 1);
     return core::ExitCode::success;
   }
-  std::optional<PregelOptions> options = drivers::parse_pregel_options(world, argc, argv);
+  std::optional<PregelOptions> options;
+  session.start_up(
+      [&](const core::Communicator& living) { options = checked_options(living, world.size(), argc, argv); });
   if (!options) return core::ExitCode::success;
-  std::vector<pregel::OptionWarning> warnings = drivers::check_pregel_options(*options);
-  drivers::check_spares(options->spares, world.size(), options->on_failure);
-  if (options->spares != 0 && options->dry_run)
-    throw InputError("--dry-run takes no --spares: start it on the ranks that would work");
-  drivers::check_pregel_files(world, *options);
-  std::ranges::move(drivers::option_warnings(*options, world.size()), std::back_inserter(warnings));
-  for (const auto& [reason, consequence] : warnings)
-    if (world.rank() == 0) core::log_warning(fmt::format("warning: {} ({})", reason, consequence));
   drivers::take_standard_input(world, options->graph);
   Program algorithms(session, *options);
   if (options->dry_run)
@@ -265,6 +286,7 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
 } // namespace
 
 int pregel::run_command_line(int argc, char** argv, std::vector<Algorithm> own) {
+  drivers::apply_timeout_to_start_up(argc, argv);
   return core::run_session(drivers::program_name().c_str(), argc, argv,
                            [&own](core::Session& session, int count, char** words) {
                              own.insert(own.begin(), ising_algorithm());
@@ -274,6 +296,7 @@ int pregel::run_command_line(int argc, char** argv, std::vector<Algorithm> own) 
 }
 
 int pregel::run_own_command_line(int argc, char** argv, const std::string& description, std::vector<Algorithm> own) {
+  drivers::apply_timeout_to_start_up(argc, argv);
   return core::run_session(drivers::program_name().c_str(), argc, argv,
                            [&](core::Session& session, int count, char** words) {
                              drivers::own_description() = description;

@@ -25,6 +25,16 @@ double dense_parameters(const PstrainOptions& o, const DataTraits& data) {
   }
 }
 
+ps::Roles default_roles(const PstrainOptions& o, const DataTraits& data, std::size_t workers, int ranks) {
+  if (!o.servers.empty()) return roles_of(o, o.servers, workers, ranks);
+  if (o.sparse_model || std::cmp_greater_equal(o.job.least_servers, ranks)) return roles_of(o, "all", workers, ranks);
+  ps::Roles roles = roles_of(o, std::to_string(o.job.least_servers), workers, ranks);
+  // The workers stay as many, so that the result has the same bits.
+  const double in_mailboxes = dense_parameters(o, data) * static_cast<double>(roles.workers());
+  const bool is_crowded = roles.workers() > 1 && !o.federated && in_mailboxes > kMostNumbersInMailboxes;
+  return is_crowded ? roles_of(o, "all", roles.workers(), ranks) : roles;
+}
+
 } // namespace
 
 std::string why_not_sparse(const PstrainOptions& o) {
@@ -48,13 +58,8 @@ ps::Roles choose_table(PstrainOptions& o, const DataTraits& data, int ranks) {
   o.sparse_model = why_not_sparse(o).empty() && (o.model == "fm" || data.hashed || is_wide(o, data));
   o.training.sparse_table = o.sparse_model || o.table == "sparse";
   o.training.update.rule = !o.rule.empty() ? o.rule : o.sparse_model ? "ftrl" : defaults_of(o.model).rule;
-  if (!o.servers.empty()) return roles_of(o, o.servers, o.workers, ranks);
-  if (o.sparse_model || std::cmp_greater_equal(o.job.least_servers, ranks)) return roles_of(o, "all", o.workers, ranks);
-  ps::Roles roles = roles_of(o, std::to_string(o.job.least_servers), o.workers, ranks);
-  // The workers stay as many, so that the result has the same bits.
-  const double in_mailboxes = dense_parameters(o, data) * static_cast<double>(roles.workers());
-  const bool is_crowded = roles.workers() > 1 && !o.federated && in_mailboxes > kMostNumbersInMailboxes;
-  return is_crowded ? roles_of(o, "all", roles.workers(), ranks) : roles;
+  const bool has_shrunk = o.workers == 0 && o.first_ranks > ranks;
+  return default_roles(o, data, has_shrunk ? default_roles(o, data, 0, o.first_ranks).workers() : o.workers, ranks);
 }
 
 void choose_steps(PstrainOptions& o, const DataTraits& data, std::size_t workers) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstdlib>
 #include <limits>
 #include <string_view>
 #include <utility>
@@ -25,6 +26,8 @@
 #include "help_pages.hpp"
 #include "models.hpp"
 #include "ps/consistency/strategy.hpp"
+#include "rank_reports.hpp"
+#include "separate_files.hpp"
 
 namespace drivers {
 namespace {
@@ -211,11 +214,14 @@ void complete_prediction(const PstrainOptions& o) {
 }
 
 void check_files(const PstrainOptions& o) {
-  std::vector<NamedFile> inputs;
-  for (const NamedFile& input : {NamedFile{"--data", &o.data}, {"--test", &o.test}, {"--predict", &o.predict}})
-    if (!input.path->starts_with("synthetic:")) inputs.push_back(input);
-  const NamedFile targets[] = {{"--output", &o.output}, {"--metrics", &o.metrics}};
-  require_separate_files(inputs, targets);
+  JobFiles files{.inputs = {{"--predict", o.predict}, {"--config", value_in(o.words, "--config")}},
+                 .outputs = {{"--output", o.output}, {"--metrics", o.metrics}},
+                 .directories = {{"--checkpoint-dir", o.checkpoints.directory}}};
+  for (const NamedFile& data : {NamedFile{"--data", o.data}, {"--test", o.test}})
+    for (const std::string& name : ps::files_of_source(data.path)) files.inputs.push_back({data.option, name});
+  if (ps::is_topology_file(o.training.topology)) files.inputs.push_back({"--topology", o.training.topology});
+  require_separate_files(files);
+  require_writable_outputs(files);
   if (!o.predicts()) core::require_plain_name(o.output);
   for (const std::optional<std::string>& reason :
        {misleading_ending(o.metrics, "metrics", {".json"}),
@@ -328,6 +334,12 @@ void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& o
   if (!o.batch && stored("--batch").is_number_unsigned()) o.batch = stored("--batch").get<std::size_t>();
   if (!o.learning_rate && stored("--learning-rate").is_number())
     o.learning_rate = stored("--learning-rate").get<double>();
+}
+
+void take_over_from_first_launch(const core::Communicator& comm, PstrainOptions& o) {
+  const char* const text = std::getenv(core::kFirstRanksVariable);
+  const int ranks = text == nullptr || o.checkpoints.elastic ? 0 : std::atoi(text);
+  o.first_ranks = core::all_reduce_value(comm, ranks, core::Reduce::max);
 }
 
 ps::Roles roles_of(const PstrainOptions& options, const std::string& servers, std::size_t workers, int ranks) {

@@ -61,6 +61,7 @@ struct PstrainOptions {
   ps::CheckpointOptions checkpoints;
   std::string on_failure = "auto", error_feedback = "on";
   double timeout = 0;
+  int first_ranks = 0; ///< in a relaunch by supervise: the working ranks of the first launch
   bool evict = false;
   std::vector<std::string> verify, inject;
   std::uint64_t verify_every = 100;
@@ -115,6 +116,8 @@ void check_pstrain_files(const core::Communicator& comm, const PstrainOptions& o
 /// With --resume: the workers (unless --elastic), micro-batches, table and fitted settings of the run that is gone on
 /// from, where the command line does not give them. Collective.
 void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& options);
+/// Sets `first_ranks`, so that a relaunch on fewer ranks keeps its workers even without a checkpoint. Collective.
+void take_over_from_first_launch(const core::Communicator& comm, PstrainOptions& options);
 
 /// Who does what. InputError when no rank is left for workers. Local.
 [[nodiscard]] ps::Roles roles_of(const PstrainOptions& options, const std::string& servers, std::size_t workers,

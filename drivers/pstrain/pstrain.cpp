@@ -33,6 +33,7 @@
 #include "ps/training/model_file.hpp"
 #include "report.hpp"
 #include "spares_option.hpp"
+#include "start_up.hpp"
 #include "training_view.hpp"
 
 namespace {
@@ -62,7 +63,9 @@ class Training {
         job_(session, drivers::choose_table(o_, {}, working_ranks_), o_.job) {
     if (o_.job.spares == 0 || !o_.monitor.port) return;
     // A spare may have to take it over.
-    serve_view(session.world(), drivers::choose_table(o_, {}, working_ranks_), working_ranks_);
+    session.start_up([this](const core::Communicator& living) {
+      serve_view(living, drivers::choose_table(o_, {}, working_ranks_), working_ranks_);
+    });
   }
 
   void run() {
@@ -254,17 +257,22 @@ void warn_of_useless_options(const PstrainOptions& o) {
 
 core::ExitCode run(core::Session& session, int argc, char** argv) {
   const core::Communicator& world = session.world();
-  std::optional<PstrainOptions> options = drivers::parse_pstrain_options(world, argc, argv);
+  std::optional<PstrainOptions> options;
+  session.start_up([&](const core::Communicator& living) {
+    options = drivers::parse_pstrain_options(living, argc, argv);
+    if (!options) return;
+    drivers::check_spares(options->job.spares, world.size(), options->on_failure);
+    drivers::complete_pstrain_options(*options);
+    drivers::check_pstrain_files(living, *options);
+    drivers::take_over_from_checkpoint(living, *options);
+    drivers::take_over_from_first_launch(living, *options);
+  });
   if (!options) return core::ExitCode::success;
-  drivers::check_spares(options->job.spares, world.size(), options->on_failure);
-  drivers::complete_pstrain_options(*options);
-  drivers::check_pstrain_files(world, *options);
   drivers::take_standard_input(world, options->data);
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);
   const std::string command_line = public_command_line(options->words);
   // Checkpoints hold the secret of the noise.
   if (options->adds_noise() && !options->checkpoints.directory.empty()) umask(S_IRWXG | S_IRWXO);
-  drivers::take_over_from_checkpoint(world, *options);
   if (world.rank() == 0) warn_of_useless_options(*options);
   if (options->predicts()) {
     drivers::predict(world, *options);
@@ -279,5 +287,6 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
 } // namespace
 
 int main(int argc, char** argv) {
+  drivers::apply_timeout_to_start_up(argc, argv);
   return core::run_session("pstrain", argc, argv, run);
 }

@@ -1,13 +1,11 @@
 // superstep-report: the command line.
-#include <cerrno>
 #include <filesystem>
-#include <fstream>
 #include <system_error>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
-#include <unistd.h>
 
+#include "core/files/atomic_file.hpp"
 #include "help_text.hpp"
 #include "page.hpp"
 
@@ -17,20 +15,6 @@ constexpr const char* kDescription =
     "Compares runs of pregel and pstrain by their --metrics files, on one HTML page: speed-up and efficiency, where "
     "the time "
     "went, which rank was waited for, the options that differ, and failures.";
-
-/// Complete or absent.
-void write_page(const std::string& path, const std::string& html) {
-  const bool is_special =
-      std::filesystem::exists(path) && !std::filesystem::is_regular_file(std::filesystem::symlink_status(path));
-  const std::string written = is_special ? path : fmt::format("{}.tmp-{}", path, getpid());
-  std::ofstream file(written);
-  file << html;
-  file.close();
-  if (file && (is_special || std::rename(written.c_str(), path.c_str()) == 0)) return;
-  const int reason = errno;
-  if (!is_special) unlink(written.c_str());
-  throw std::system_error(reason, std::generic_category(), "cannot write " + path);
-}
 
 void run(int argc, char** argv) {
   std::vector<std::string> files;
@@ -46,13 +30,16 @@ void run(int argc, char** argv) {
   } catch (const CLI::Success&) {
     return fmt::print("{}", drivers::full_help(app, "METRICS... [--output FILE]"));
   }
+  core::require_writable_target(output);
   std::vector<report::Run> runs;
   for (const std::string& file : files) {
     for (report::Run& run : report::read_runs(file)) runs.push_back(std::move(run));
     if (std::error_code absent; std::filesystem::equivalent(file, output, absent))
       throw std::runtime_error(fmt::format("--output {} would replace a metrics file", output));
   }
-  write_page(output, report::page_of(std::move(runs)));
+  core::AtomicFile page(output);
+  page.write(report::page_of(std::move(runs)));
+  page.commit();
 }
 
 } // namespace

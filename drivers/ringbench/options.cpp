@@ -22,6 +22,7 @@
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 #include "help_text.hpp"
+#include "separate_files.hpp"
 
 namespace ringbench {
 namespace {
@@ -139,16 +140,6 @@ void require_writable(const std::optional<std::string>& path, const char* option
   core::require_creatable(*path);
 }
 
-/// One result must not replace another.
-void require_different(std::initializer_list<std::pair<const char*, std::optional<std::string>>> files) {
-  for (auto a = files.begin(); a != files.end(); ++a) {
-    for (auto b = files.begin(); b != a; ++b) {
-      if (a->second && a->second == b->second)
-        throw core::InputError(fmt::format("{} and {} name the same file {}", b->first, a->first, *a->second));
-    }
-  }
-}
-
 constexpr std::array kOptionsOfReductions{"--operation", "--exact", "--reproducible"};
 
 /// Options that mean something for some collectives only.
@@ -191,7 +182,10 @@ void require_sense(const Options& o) {
   const auto is_ours = [](const std::string& name) { return name != kMpi; };
   if (o.tune && !o.algorithms.empty() && std::ranges::none_of(o.algorithms, is_ours))
     throw core::InputError("--tune: none of --algorithms is ours to choose");
-  require_different({{"--json", o.json}, {"--csv", o.csv}, {"--tune", o.tune}});
+  const drivers::NamedFile json{"--json", o.json.value_or("")}, csv{"--csv", o.csv.value_or("")};
+  drivers::require_separate_files({.outputs = {json, csv, {"--tune", o.tune.value_or("")}}});
+  // --tune may renew the table that the run has used.
+  drivers::require_separate_files({.inputs = {{"--tuning", o.tuning.value_or("")}}, .outputs = {json, csv}});
   require_writable(o.json, "--json");
   require_writable(o.csv, "--csv");
   require_writable(o.tune, "--tune");

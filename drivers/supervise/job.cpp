@@ -113,6 +113,7 @@ struct JobRunner::Running {
   bool ended = false;
   Descriptor errors; // what it writes to standard error
   Diagnosis diagnosis;
+  ReportFilter report_filter;
   BannerFilter filter;
   Clock::time_point start = Clock::now();
   std::optional<Clock::time_point> kill_at;
@@ -141,7 +142,7 @@ struct JobRunner::Running {
       if (count < 0 && errno == EINTR) continue;
       if (count < 0 && errno == EAGAIN) return;
       if (count <= 0) return errors.reset();
-      const std::string_view text(buffer.data(), static_cast<std::size_t>(count));
+      const std::string text = report_filter.pass({buffer.data(), static_cast<std::size_t>(count)});
       write_all(STDERR_FILENO, filter.pass(text));
       diagnosis.read(text);
       if (count < static_cast<ssize_t>(buffer.size())) return;
@@ -167,7 +168,8 @@ Ending JobRunner::run(const Words& words) {
   if (job.ending.exit_code() == 0) wait_for_helpers();
   kill_leftovers(job);
   job.pass_errors_on();
-  write_all(STDERR_FILENO, job.filter.finish());
+  write_all(STDERR_FILENO, job.filter.finish() + job.report_filter.finish());
+  job.ending.reports = job.report_filter.reports();
   job.ending.failure = job.diagnosis.conclude(job.ending.wait_status);
   // Once MPICH's launcher has forwarded a signal, it may drop the ranks' exit codes.
   if (job.ending.exit_code() == 0 && job.ending.stop_requested && job.diagnosis.stopped_on_request())

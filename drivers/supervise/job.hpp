@@ -9,6 +9,7 @@
 
 #include <sys/types.h>
 
+#include "completion.hpp"
 #include "diagnosis.hpp"
 #include "launch_command.hpp"
 #include "process_tree.hpp"
@@ -24,6 +25,7 @@ struct Ending {
   bool stop_requested = false;    ///< the job was sent SIGUSR1
   bool grace_expired = false;     ///< it was killed for not ending in time
   int leftovers = 0;              ///< processes that outlived the launcher and were killed
+  RankReports reports;
 
   /// The launcher's exit code; 128 + signal when a signal ended it.
   [[nodiscard]] int exit_code() const;

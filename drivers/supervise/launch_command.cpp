@@ -132,6 +132,18 @@ Words without_old_faults(const Words& arguments, int restart) {
   return kept;
 }
 
+/// Appends the option if it is not there: the command line overrides a configuration file.
+void set_spares(Words& arguments, int spares) {
+  const std::string value = std::to_string(spares);
+  for (std::size_t at = arguments.size(); at-- > 0;) {
+    const bool is_joined = arguments[at].starts_with("--spares=");
+    if (!is_joined && (at == 0 || arguments[at - 1] != "--spares")) continue;
+    arguments[at] = is_joined ? "--spares=" + value : value;
+    return;
+  }
+  arguments.insert(arguments.end(), {"--spares", value});
+}
+
 bool has_argument(const LaunchCommand& command, std::string_view name) {
   const auto arguments_begin = command.words.begin() + static_cast<std::ptrdiff_t>(command.program) + 1;
   return std::any_of(arguments_begin, command.words.end(), [name](const std::string& word) {
@@ -191,7 +203,9 @@ Words relaunch_words(const LaunchCommand& command, const Relaunch& relaunch) {
   std::string& count = result[command.rank_word];
   count = count.substr(0, command.rank_begin) + std::to_string(relaunch.ranks);
 
-  const Words arguments = without_old_faults(Words(arguments_begin, command.words.end()), relaunch.restart);
+  Words arguments = without_old_faults(Words(arguments_begin, command.words.end()), relaunch.restart);
+  const int spares = spares_of(command), lost = command.ranks - relaunch.ranks;
+  if (spares > 0 && lost > 0) set_spares(arguments, std::max(0, spares - lost));
   result.insert(result.end(), arguments.begin(), arguments.end());
   if (relaunch.resume && !has_argument(command, "--resume")) result.emplace_back("--resume");
   return result;
@@ -206,6 +220,13 @@ std::string program_option(const LaunchCommand& command, std::string_view name) 
       value = word.substr(name.size() + 1);
   }
   return value;
+}
+
+int spares_of(const LaunchCommand& command) {
+  const std::string text = program_option(command, "--spares");
+  int spares = 0;
+  std::from_chars(text.data(), text.data() + text.size(), spares);
+  return spares;
 }
 
 bool tolerates_deaths(const LaunchCommand& command) {

@@ -41,12 +41,15 @@ struct Relaunch {
 [[nodiscard]] LaunchCommand parse_launch_command(Words words);
 
 /// The words of a restart. Faults that the program was told to inject belong to the first launch: the first restart
-/// keeps only those with where=recovery, later ones none.
+/// keeps only those with where=recovery, later ones none. The ranks that are lost come off --spares first.
 [[nodiscard]] Words relaunch_words(const LaunchCommand& command, const Relaunch& relaunch);
 
 /// The value of "NAME VALUE" or "NAME=VALUE" among the program's arguments, the last one's, or else in its
 /// configuration file; empty if there is none.
 [[nodiscard]] std::string program_option(const LaunchCommand& command, std::string_view name);
+
+/// The program's --spares; 0 without.
+[[nodiscard]] int spares_of(const LaunchCommand& command);
 
 /// Does the launcher let a job go on without ranks that have died (`mpirun --with-ft`)? It then returns 0 even if all
 /// have.

@@ -7,14 +7,11 @@
 // (the command line), job (processes and signals), banner_filter (what need not be said twice), diagnosis (who failed),
 // repetition (what cannot get better), restart_delay, story (what the next launch hears).
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <exception>
 #include <optional>
 #include <string>
-#include <system_error>
-#include <thread>
 #include <utility>
 
 #include <CLI/CLI.hpp>
@@ -29,6 +26,7 @@
 #include "launch_command.hpp"
 #include "monitor/token.hpp"
 #include "process_tree.hpp"
+#include "rank_reports.hpp"
 #include "restart_log.hpp"
 #include "sigterm_mask.hpp"
 
@@ -70,7 +68,8 @@ constexpr const char* kDescription =
     "Injected faults (--inject) apply to the first launch. The first restart keeps only those with where=recovery, and "
     "later restarts keep none.\n\n"
     "A fault-tolerant launcher (`mpirun --with-ft`) returns 0 even if all ranks have died. Such a job has succeeded "
-    "only if it wrote DIR/completed, as pregel does.";
+    "only if a rank reports that on standard error, as Superstep's do; another program writes DIR/completed. A "
+    "restart on fewer ranks gives up --spares first.";
 
 std::string list_exit_codes() {
   return drivers::help_list(
@@ -165,19 +164,6 @@ supervise::StopPolicy stop_policy(const LaunchCommand& command, const Options& o
           .block_sigterm = checkpoints && should_block_sigterm(command)};
 }
 
-/// True if `call` succeeds on the file, false if there is no such file. Other errors may pass on a network file system:
-/// the call is repeated for three seconds before it throws.
-template <class Call>
-bool if_present(const std::string& file, Call call) {
-  constexpr int kAttempts = 6;
-  for (int attempt = 1;; ++attempt) {
-    if (call(file.c_str()) == 0) return true;
-    if (errno == ENOENT || errno == ENOTDIR) return false;
-    if (attempt == kAttempts) throw std::system_error(errno, std::generic_category(), file);
-    std::this_thread::sleep_for(std::chrono::milliseconds(50 << attempt));
-  }
-}
-
 class Supervisor {
  public:
   Supervisor(LaunchCommand command, const Options& options)
@@ -190,12 +176,13 @@ class Supervisor {
   /// Returns the exit code.
   int run() {
     keep_page_token();
+    setenv(core::kSupervisedVariable, "1", 1);
     supervise::Words words = command_.words;
     int ranks = command_.ranks;
     for (int restarts = 0;; ++restarts) {
-      (void)if_present(completion_file(), unlink); // an earlier job's
+      const supervise::Completion completion(command_);
       Ending ending = runner_.run(words);
-      if (const std::optional<int> code = final_code(ending, restarts)) return *code;
+      if (const std::optional<int> code = final_code(ending, completion, restarts)) return *code;
 
       const int ranks_before = std::exchange(ranks, ranks_after(ending, ranks));
       story_.add_failure(ending.failure.who() + ": " + ending.failure.how, ranks_before, ranks);
@@ -204,6 +191,7 @@ class Supervisor {
                          ranks == 1 ? "" : "s", seconds));
       if (const std::optional<int> code = wait_before_restart(seconds)) return *code;
       story_.tell();
+      setenv(core::kFirstRanksVariable, std::to_string(command_.ranks - spares_of(command_)).c_str(), 1);
       words = relaunch_words(command_, {.ranks = ranks, .restart = restarts + 1, .resume = !options_.from_scratch});
     }
   }
@@ -221,15 +209,16 @@ class Supervisor {
   }
 
   /// The exit code if this was the last launch; reports why. Reports a failure in any case.
-  [[nodiscard]] std::optional<int> final_code(Ending& ending, int restarts) {
+  [[nodiscard]] std::optional<int> final_code(Ending& ending, const supervise::Completion& completion, int restarts) {
     int code = ending.exit_code();
     if (ending.leftovers > 0)
       report(fmt::format("killed {} process{} that the job left behind", ending.leftovers,
                          ending.leftovers == 1 ? "" : "es"));
-    const bool all_died = code == kSuccess && nobody_completed();
+    const bool all_died = code == kSuccess && nobody_completed(completion.verdict(ending.reports));
     if (all_died) {
-      ending.failure = {
-          .ranks = {}, .how = "all ranks died, though the launcher ended with exit code 0", .from_outside = true};
+      ending.failure = {.ranks = {},
+                        .how = "all ranks died or failed, though the launcher ended with exit code 0",
+                        .from_outside = true};
       code = kFailure;
     }
     if (code == kSuccess) {
@@ -293,15 +282,10 @@ class Supervisor {
            (failure.obstacle == supervise::Obstacle::slots && restarts == 0);
   }
 
-  /// A launcher that tolerates deaths returns 0 whatever happened; the program leaves a file when it has completed.
-  [[nodiscard]] bool nobody_completed() const {
-    const std::string file = completion_file();
-    return !file.empty() && !if_present(file, [](const char* path) { return access(path, F_OK); });
-  }
-  /// That file; empty where the launcher's word is enough.
-  [[nodiscard]] std::string completion_file() const {
-    const std::string directory = supervise::program_option(command_, "--checkpoint-dir");
-    return tolerates_deaths(command_) && !directory.empty() ? directory + "/completed" : std::string();
+  [[nodiscard]] static bool nobody_completed(supervise::Verdict verdict) {
+    if (verdict == supervise::Verdict::unknown)
+      say("warning: no rank has reported to supervise, and this launcher ends with 0 even if all ranks have died");
+    return verdict == supervise::Verdict::failed;
   }
 
   [[nodiscard]] int ranks_after(const Ending& ending, int ranks) const {

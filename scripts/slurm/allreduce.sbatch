@@ -17,5 +17,5 @@ here=$(dirname "$(scontrol show job "$SLURM_JOB_ID" | sed -n 's/^ *Command=\([^ 
 source "$here/batch.sh"
 
 [ $# -gt 0 ] || set -- --min 8 --max 16M
-run "${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/ringbench" "$@" --json "$results/job-$tasks.json"
+run "${launch_once[@]}" -n "$tasks" "${prefix[@]}" "$programs/ringbench" "$@" --json "$results/job-$tasks.json"
 draw allreduce.py --results "$results"

@@ -5,6 +5,7 @@
 #   programs     the directory of pregel, pstrain, ringbench, supervise
 #   threads      of each rank: SLURM_CPUS_PER_TASK, else 1
 #   launcher     an array: what stands before a program to start one rank a task; add_ranks N for fewer
+#   launch_once  the same for a job without restarts; unlike a launcher with ULFM, it fails if all ranks die
 # and sends all output to results/log.txt as well as to Slurm's own file.
 #
 # Environment, for all scripts:
@@ -155,6 +156,12 @@ set_launcher() {
   launcher+=("${more[@]}")
 }
 set_launcher
+# shellcheck disable=SC2034 # for the scripts whose jobs are not resumed
+if [ "$ulfm" = 1 ]; then
+  launch_once=("$programs/supervise" --from-scratch --max-restarts 0 -- "${launcher[@]}")
+else
+  launch_once=("${launcher[@]}")
+fi
 
 describe_job() {
   say "$SLURM_JOB_NAME, job $SLURM_JOB_ID${SLURM_RESTART_COUNT:+, started again $SLURM_RESTART_COUNT times}:" \

@@ -22,13 +22,13 @@ source "$here/batch.sh"
 
 [ $# -gt 0 ] || set -- pagerank --generate kron:scale=14 --iterations 30
 [ "$tasks" -ge 2 ] || fail "needs two ranks at least, one to lose"
-job=("${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" --checkpoint-every 5)
+job=(-n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" --checkpoint-every 5)
 
 say "undisturbed"
-run "${job[@]}" --output "$results/undisturbed.txt" --metrics "$results/undisturbed.json" \
+run "${launch_once[@]}" "${job[@]}" --output "$results/undisturbed.txt" --metrics "$results/undisturbed.json" \
   --checkpoint-dir "$results/checkpoints-undisturbed"
 say "rank $((tasks - 1)) is killed in superstep 12"
-run "$programs/supervise" --max-restarts 3 -- "${job[@]}" --output "$results/disturbed.txt" \
+run "$programs/supervise" --max-restarts 3 -- "${launcher[@]}" "${job[@]}" --output "$results/disturbed.txt" \
   --metrics "$results/disturbed.json" --checkpoint-dir "$results/checkpoints" \
   --inject "rank=$((tasks - 1)),superstep=12"
 

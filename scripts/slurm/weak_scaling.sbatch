@@ -19,7 +19,7 @@ source "$here/batch.sh"
 
 counts=1
 for ((ranks = 2; ranks <= tasks; ranks *= 2)); do counts+=,$ranks; done
-launch="${launcher[*]} -n {ranks} ${SUPERSTEP_PREFIX:-}"
+launch="${launch_once[*]} -n {ranks} ${SUPERSTEP_PREFIX:-}"
 run "$repository/benchmarks/scaling/scaling_study.py" weak --launch "$launch" --ranks "$counts" --threads "$threads" \
   --results "$results" "$@"
 draw scaling.py "$results"

@@ -259,4 +259,15 @@ std::string find_digits() {
       "scripts/get_digits.sh fetches some into ./digits");
 }
 
+std::vector<std::string> files_of_source(const std::string& source) {
+  if (source.starts_with("synthetic:")) return {};
+  if (source == "digits") {
+    const std::string images = find_digits(), held_out = test_path(images);
+    return {images, label_path(images), held_out, label_path(held_out)};
+  }
+  if (find_idx(name_of(source)) == std::string::npos || name_of(source).find("images") == std::string::npos)
+    return {source};
+  return {source, label_path(source)};
+}
+
 } // namespace ps

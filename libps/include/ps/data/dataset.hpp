@@ -111,6 +111,10 @@ template <class T>
 [[nodiscard]] Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& options,
                                       std::span<const std::size_t> my_workers, std::size_t workers);
 
+/// The names that DataOptions::source stands for: itself, and for IDX images their labels and held-out part; none for
+/// a generator. Opens no file. Local.
+[[nodiscard]] std::vector<std::string> files_of_source(const std::string& source);
+
 // A hash that distinguishes data sets of the same shape, so that a run is not resumed with other data.
 
 /// A hash of all rows: their labels, keys and values, in the precision T, and their order. `shares` are those of this
