@@ -94,7 +94,7 @@ def test_pairs_of_names(tmp_path):
     (1, "katz", {"alpha": 0.6}, "does not converge: alpha 0.6 must be below 1 over the largest eigenvalue, about 0.5"),
     (-1, "katz", {}, "weights that are not negative"), (-1, "eigenvector", {}, "weights that are not negative"),
     (-1, "closeness", {}, "weights that are not negative"), (1e308, "harmonic", {}, "could overflow"),
-    (0, "bc", {}, "weights above 0"), (1e-20, "edge_bc", {}, "lost in the rounding"),
+    (0, "bc", {"weighted": True}, "weights above 0"), (1e-20, "edge_bc", {}, "lost in the rounding"),
     (1, "bc", {"samples": 2, "error": 0.1}, "only one of"), (1, "bc", {"samples": 2, "sources": [0]}, "only one of|chosen"),
     (1, "closeness", {"error": 0.1}, "does not go with closeness"), (1, "harmonic", {"variant": "hyperball", "error": 0.001}, "0.01"),
     (1, "similarity", {"measure": "dice"}, "jaccard"), (1, "similarity", {"best": 1, "pairs": [(0, 1)]}, "either best or pairs"),
