@@ -9,7 +9,7 @@ import json
 import os
 import textwrap
 import warnings
-from typing import Any, Callable, Hashable, Iterable, Mapping, Sequence, TypeVar
+from typing import Any, Callable, Hashable, Iterable, Iterator, Mapping, Sequence, TypeVar
 
 import numpy as np
 
@@ -383,7 +383,23 @@ class Graph(Algorithms):
                           "its end; see max_supersteps", UnfinishedWarning, stacklevel=3 if program else 4)
         return result
 
+    def _bc_with_optional_weights(self, algorithm: Mapping[str, Any], options: dict[str, Any]) -> Result:
+        """Release 0.2.0 counted hops, whatever the weights."""
+        if isinstance(options.get("sources"), Iterator):
+            options["sources"] = list(options["sources"])
+        try:
+            result = self._run_algorithm(algorithm, {**options, "weighted": True})
+        except InputError as refusal:
+            if not str(refusal).startswith("betweenness"):
+                raise
+            warn(f"{refusal}; bc ignores all weights and counts hops")
+            return self._run_algorithm(algorithm, {**options, "weighted": False})
+        warn("bc has taken the graph's weights as lengths, where release 0.2.0 counted hops; weighted=True or False settles it")
+        return result
+
     def _run_algorithm(self, algorithm: Mapping[str, Any], options: dict[str, Any]) -> Result:
+        if algorithm["name"] == "bc" and self._weighted and all(options.get(key) is None for key in ("weighted", "samples", "error")):
+            return self._bc_with_optional_weights(algorithm, options)
         for role in ("source", "target"):
             if options.get(role) is not None:
                 options[role] = self._word_of(role, options[role])

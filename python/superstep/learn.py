@@ -35,6 +35,7 @@ from ._runtime import Error, InputError, agree, collective, gather_for, rank, si
 __all__ = ["LogisticRegression", "MLPClassifier", "Ridge", "SoftmaxRegression"]
 
 CALL = "fit"
+PICKLE_VERSION = 1  # pickles of 0.2.0 and 0.3.0 have none
 TOLERANCE = 0.01  # of the objective above its minimum, as a fraction of the loss of the best constant prediction
 STRATEGY_OPTIONS = ("staleness", "local_steps", "rho", "topology", "compress")
 CLASS_WEIGHT = """
@@ -155,6 +156,19 @@ class _Estimator(BaseEstimator):
         for name in self._get_param_names():
             setattr(self, name, given[name])
 
+    def __getstate__(self) -> dict[str, Any]:
+        return {**super().__getstate__(), "_superstep_version": PICKLE_VERSION}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        state = dict(state)
+        version = state.pop("_superstep_version", 0)
+        if version > PICKLE_VERSION:
+            raise InputError(f"this pickled {type(self).__name__} has version {version}, and this release of Superstep "
+                             f"reads up to {PICKLE_VERSION}")
+        if version == 0 and isinstance(self, ClassifierMixin):
+            state.setdefault("class_weight", None)
+        super().__setstate__(state)
+
     def _checked(self, X: Any, *y: Any, reset: bool, **checks: Any) -> Any:
         checks.update(reset=reset, accept_sparse="csr", dtype=[np.float64, np.float32])
         if hasattr(validation, "validate_data"):  # scikit-learn 1.6
@@ -165,6 +179,8 @@ class _Estimator(BaseEstimator):
         """Unless they are for partial_fit(), what has been learnt is forgotten. Collective."""
         if not partial or not hasattr(self, "report_"):
             self._scaling, self._state, self._weight_seen = None, None, 0
+        elif not hasattr(self, "_state"):
+            raise InputError("partial_fit() needs the optimizer's state, which Superstep 0.2.0 did not keep: call fit()")
 
         def checked() -> tuple:
             features, targets = self._checked(X, y, reset=self._state is None, **checks)

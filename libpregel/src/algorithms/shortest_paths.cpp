@@ -23,6 +23,7 @@
 #include "kernel_support.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
+#include "second_run.hpp"
 #include "spreading_programs.hpp"
 
 namespace pregel {
@@ -178,12 +179,24 @@ SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const Sss
   const core::Stopwatch choosing;
   const DistanceBuckets buckets = choose_buckets(graph);
   const double seconds = core::all_reduce_value(*graph.comm, choosing.seconds(), core::Reduce::max);
-  SsspResult result =
-      options.parents
-          ? run_program<SsspResult>(graph, team, ShortestPathTree{options.source, buckets}, run_options, take_tree)
-          : run_program<SsspResult>(graph, team, ShortestPaths{{options.source}, buckets}, run_options, take);
+  const auto search = [&](DistanceBuckets with, const RunOptions& how) {
+    if (options.parents)
+      return run_program<SsspResult>(graph, team, ShortestPathTree{options.source, with}, how, take_tree);
+    return run_program<SsspResult>(graph, team, ShortestPaths{{options.source}, with}, how, take);
+  };
+  SsspResult result = search(buckets, run_options);
   result.report.run_seconds += seconds;
-  return result;
+  if (!result.report.cut_short || buckets.per_distance == 0) return result;
+
+  // A single bucket costs more work, but needs the fewest supersteps: the limit may suffice for it.
+  const RunOptions traced = without_checkpoints(run_options);
+  RunOptions untraced = traced;
+  untraced.trace_file = untraced.trace_vertices_file = "";
+  SsspResult complete = search({}, untraced);
+  if (complete.report.cut_short) return result;
+  if (!traced.trace_file.empty() || !traced.trace_vertices_file.empty()) complete = search({}, traced);
+  complete.report.run_seconds += result.report.run_seconds;
+  return complete;
 }
 
 Algorithm sssp_algorithm() {

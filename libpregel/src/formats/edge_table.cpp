@@ -128,7 +128,25 @@ class ColumnChooser {
       std::ranges::copy_if(free_, std::back_inserter(likely), [&](std::size_t i) { return may_be_weight(i); });
     const bool is_doubtful = likely.size() > 1 || (likely.empty() && layout_.has_header && !free_.empty());
     found_.weight = likely.empty() ? take_next() : take(likely.front());
-    if (is_doubtful && options_.weighted) doubt("weights are taken from " + in_quotes(name(found_.weight)));
+    if (!options_.weighted) return;
+    if (is_doubtful) {
+      doubt("weights are taken from " + in_quotes(name(found_.weight)));
+    } else if (const std::optional<std::size_t> passed = numbers_passed_over()) {
+      doubt(fmt::format("weights are taken from {}, not from {}", in_quotes(name(found_.weight)),
+                        in_quotes(name(*passed))));
+    }
+  }
+
+  /// The column behind the ends, if release 0.2.0 took the weights from it and they are now taken from another.
+  [[nodiscard]] std::optional<std::size_t> numbers_passed_over() const {
+    const std::size_t next = std::max(found_.source, found_.target) + 1;
+    const bool was_found_by_name = found_.declares_weights && !layout_.is_list;
+    if (!layout_.has_header || layout_.is_columnar || was_found_by_name || std::ranges::count(free_, next) == 0)
+      return std::nullopt;
+    const auto has_number = [next](const std::vector<std::string>& record) {
+      return next < record.size() && real_in(tables::Cell::of_text(record[next]));
+    };
+    return std::ranges::all_of(layout_.sample, has_number) ? std::optional(next) : std::nullopt;
   }
 
   void require_columns() const {

@@ -230,10 +230,17 @@ std::string head_of(std::vector<FilePiece> pieces) {
   return head;
 }
 
+bool has_dense_tensors(const StoredModel& model) {
+  const DataShape& shape = model.options.shape;
+  const std::size_t outputs = model.options.kind == "softmax" ? std::max<std::size_t>(1, shape.classes) : 1;
+  return is_linear_model(model.options.kind) && !model.columns.hashed && shape.features <= kLargestModel / outputs;
+}
+
 void describe_model(const hdf5::File& file, const StoredModel& model, const std::map<std::string, std::string>& notes) {
   const auto& [options, single_precision, columns, is_sparse] = model;
   const bool is_of_first_version = columns.classes.empty() && columns.has_header && columns.first_index != 0;
-  const std::uint64_t version = is_sparse ? kModelVersion : is_of_first_version ? 1 : 2;
+  std::uint64_t version = is_of_first_version ? 1 : 2;
+  if (is_sparse) version = has_dense_tensors(model) ? kModelVersion : 3;
   hdf5::write_string_attribute(file, "/", "format", fmt::format("{}{}", kFormat, version));
   if (!columns.classes.empty())
     hdf5::write_string_attribute(file, "/", kClassNames, fmt::format("{}", fmt::join(columns.classes, "\n")));

@@ -31,6 +31,9 @@ struct FilePiece {
 /// The user block of a file whose other bytes are these pieces, in any order.
 [[nodiscard]] std::string head_of(std::vector<FilePiece> pieces);
 
+/// Whether a sparse model could be a dense one, whose tensors its file then has too.
+[[nodiscard]] bool has_dense_tensors(const StoredModel& model);
+
 /// Writes all but the parameters.
 void describe_model(const core::hdf5::File& file, const StoredModel& model,
                     const std::map<std::string, std::string>& notes);

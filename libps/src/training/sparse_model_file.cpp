@@ -13,6 +13,8 @@
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "core/reading/input_file.hpp"
+#include "ps/models/sparse_model.hpp"
+#include "training/dense_tensors.hpp"
 #include "training/model_parts.hpp"
 
 namespace ps {
@@ -20,24 +22,31 @@ namespace {
 
 constexpr std::size_t kNumbersAtATime = std::size_t{1} << 20;
 
-/// Where the keys and the values begin, and the bytes before, between and behind them with their offsets.
+/// Where the keys, the values and the dense weights begin, and the bytes before, between and behind them with their offsets.
 struct Frame {
-  std::array<std::uint64_t, 2> offsets{};
+  std::array<std::uint64_t, 3> offsets{};
   std::map<std::uint64_t, std::string> gaps;
 };
 
 template <class T>
 Frame lay_out(const std::string& path, const StoredModel& model, const std::map<std::string, std::string>& notes,
-              std::uint64_t rows, std::size_t width) {
+              std::uint64_t rows, std::span<const T> bias) {
+  const std::size_t width = bias.size(), features = has_dense_tensors(model) ? model.options.shape.features : 0;
   Frame frame;
   core::hdf5::File file = core::hdf5::File::create(path);
   describe_model(file, model, notes);
   frame.offsets = {core::hdf5::create_contiguous_dataset<std::uint64_t>(file, "key", rows),
                    core::hdf5::create_contiguous_dataset<T>(file, "value", rows * width)};
+  if (features != 0) {
+    core::hdf5::write_dataset<T>(file, "bias", bias);
+    frame.offsets[2] =
+        core::hdf5::create_contiguous_array(file, "weight", core::hdf5::native_type<T>(), std::array{features, width});
+  }
   file.close();
   const core::InputFile written(path);
   const std::map<std::uint64_t, std::uint64_t> unwritten{{frame.offsets[0], rows * sizeof(std::uint64_t)},
                                                          {frame.offsets[1], rows * width * sizeof(T)},
+                                                         {frame.offsets[2], features * width * sizeof(T)},
                                                          {written.size(), 0}};
   std::uint64_t begin = 0;
   for (const auto& [offset, bytes] : unwritten) {
@@ -69,11 +78,14 @@ void write_sparse_model(const core::Communicator& comm, const std::string& path,
   });
   const auto before = core::exclusive_scan_sum<std::uint64_t>(comm, keys.size());
   const auto rows = core::all_reduce_value<std::uint64_t>(comm, keys.size(), core::Reduce::sum);
+  const StoredModel model{options, sizeof(T) == sizeof(float), columns, true};
+  std::vector<T> bias(width);
+  if (std::ranges::count(keys, kBiasKey) != 0) table.read(std::span(&kBiasKey, 1), bias);
+  core::all_reduce(comm, std::span(bias), core::Reduce::sum);
   core::SharedAtomicFile file(comm, path);
   Frame frame = core::agree(comm, [&] {
     try {
-      const StoredModel model{options, sizeof(T) == sizeof(float), columns, true};
-      return comm.rank() == 0 ? lay_out<T>(file.temporary_path(), model, notes, rows, width) : Frame();
+      return comm.rank() == 0 ? lay_out<T>(file.temporary_path(), model, notes, rows, bias) : Frame();
     } catch (const core::hdf5::Hdf5Error& error) { // it names the temporary file, which the user does not know
       throw core::Error(fmt::format("cannot write {}: {}", path, error.reason()));
     }
@@ -96,6 +108,11 @@ void write_sparse_model(const core::Communicator& comm, const std::string& path,
       append(pieces[1], std::as_bytes(std::span(values)));
     });
     file.flush();
+  }
+  if (has_dense_tensors(model)) {
+    const std::vector<FilePiece> weights =
+        write_dense_weights(comm, file, kHeadBytes + frame.offsets[2], table, std::move(keys), options.shape.features);
+    pieces.insert(pieces.end(), weights.begin(), weights.end());
   }
   core::agree(comm, [&] {
     for (const auto& [offset, gap] : frame.gaps)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import warnings
 from typing import Any
 
@@ -100,7 +101,7 @@ def betweenness_centrality(G, k=None, normalized=True, weight=None, endpoints=Fa
         raise ZeroDivisionError("k is 0: a sample needs a source")
     sources = None if k in (None, n) else drawn(random_state(seed).sample(range(n), k))
     is_source = np.ones(n) if sources is None else np.bincount(sources, minlength=n)
-    dependency = _dependencies(form.bc, sources).values  # summed over ordered pairs
+    dependency = _dependencies(functools.partial(form.bc, weighted=form._weighted), sources).values  # summed over ordered pairs
     if endpoints:
         component = G.form().wcc().gather().values
         others = np.bincount(component)[component] - 1

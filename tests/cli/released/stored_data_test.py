@@ -1,4 +1,4 @@
-"""Every case of tests/data/released/*/cases.tsv. SUPERSTEP_CASES chooses some by a regular expression."""
+"""Every case of tests/data/released/*/cases*.tsv. SUPERSTEP_CASES chooses some by a regular expression."""
 
 import concurrent.futures
 import math
@@ -12,12 +12,17 @@ from superstep_cli import BIN, LAUNCHER, PREFIX, CliTest, main, read_json, run
 
 # Kernels whose method has changed since that release. Their result counts, and not `resumed_from`.
 COMPUTED_AGAIN = {"0.1.0": {"resume-coloring", "resume-matching", "resume-msf", "resume-random-walk", "resume-wcc"}}
+# The cases of cases-conda.tsv, each with a command that succeeds where it can run.
+HAS_ARROW = "pregel degree --generate chain:n=2 --output probe.parquet"
+NEEDS = {"result-arrow": HAS_ARROW, "result-parquet": HAS_ARROW, "torch-job": "$PY -c 'import torch'",
+         "estimators": "$PY -c 'import sklearn, numpy; assert numpy.__version__[0] != \"1\"'"}
 MPIRUN = f'mpirun() {{ command {shlex.join(LAUNCHER)} "$2" {shlex.join(PREFIX)} "${{@:3}}"; }}; '
 
 
 def cases_of(release):
     """Name, command, expected file and comparison of each case."""
-    rows = [line.split("\t") for line in (RELEASES / release / "cases.tsv").read_text().splitlines()[1:]]
+    rows = [line.split("\t") for table in sorted((RELEASES / release).glob("cases*.tsv"))
+            for line in table.read_text().splitlines()[1:]]
     return [row for row in rows if re.search(os.environ.get("SUPERSTEP_CASES", ""), row[0])]
 
 
@@ -53,8 +58,11 @@ class StoredData(CliTest):
             if command.startswith("$PY") and not HAS_PACKAGE:
                 print(f"{release} {name}: not checked, as this build has no Python package")
                 continue
+            directory, finished = outcome.result()
+            if name in NEEDS and self.run_case(release, f"probe-{name}", NEEDS[name])[1].code != 0:
+                print(f"{release} {name}: not checked, as this fails here: {NEEDS[name]}")
+                continue
             with self.subTest(f"{release} {name}"):
-                directory, finished = outcome.result()
                 self.assertEqual(finished.code, 0, str(finished))
                 self.compare((directory / "out.txt").read_text(), (directory / expected).read_text(), comparison)
                 if name in COMPUTED_AGAIN.get(release, ()):

@@ -55,12 +55,16 @@ class ReleasedPrograms(CliTest):
                     (self.work / name).write_text(part.replace("…", ""), encoding="utf-8")
         return extensions
 
-    def build(self, release):
+    def install_with_headers_of(self, release):
         self.unpack(release)
         prefix = self.work / "prefix"
         self.call(CMAKE, "--install", BUILD, "--prefix", prefix)
         headers = text_of(self.work / "headers.txt").split()
         self.assertEqual([header for header in headers if not (prefix / "include" / header).is_file()], [])
+        return prefix, headers
+
+    def build(self, release):
+        prefix, headers = self.install_with_headers_of(release)
         (self.work / "all_headers.inc").write_text("".join(f'#include "{header}"\n' for header in headers))
         examples = [file.parent.name for file in self.work.glob("examples/*/CMakeLists.txt") if has_changed(file.parent)]
         settings = {
@@ -100,6 +104,9 @@ class ReleasedPrograms(CliTest):
 
     def test_0_2_0_compiles(self):
         self.build("0.2.0")
+
+    def test_headers_of_0_3_0_are_installed(self):
+        self.install_with_headers_of("0.3.0")
 
     @unittest.skipUnless(any(BUILD.glob("python/superstep/*.so")), "the Python package is not built")
     def test_python_of_0_2_0_runs(self):

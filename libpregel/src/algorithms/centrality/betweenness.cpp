@@ -21,6 +21,7 @@
 #include <limits>
 
 #include "algorithms/kernel_support.hpp"
+#include "algorithms/second_run.hpp"
 #include "betweenness_passes.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/serialization.hpp"
@@ -160,6 +161,18 @@ bool is_single_wave(const DistributedGraph& graph, const BcOptions& options) {
   return options.sources.size() == 1 && !options.is_sampled() && !uses_weights(graph, options);
 }
 
+/// Releases up to 0.2.0 counted hops whatever the weights, so a job whose weights bc cannot use must still work.
+AlgorithmRun bc_by_hops(const DistributedGraph& graph, core::ThreadTeam& team, BcOptions options,
+                        const RunOptions& run_options, const std::string& reason) {
+  options.weighted = false;
+  BcResult result = bc(graph, team, options, without_checkpoints(run_options));
+  AlgorithmRun done;
+  done.report = result.report;
+  done.result = std::move(result).table();
+  done.warnings.push_back(reason + "; bc ignores all weights and counts hops");
+  return done;
+}
+
 } // namespace
 
 GraphNeeds BcOptions::needs() const {
@@ -195,7 +208,17 @@ Algorithm bc_algorithm() {
                            bc, bc_options);
   row.run = [run = row.run](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
                             const RunOptions& options) {
-    AlgorithmRun done = run(graph, team, all, options);
+    const bool weights_are_optional = all.texts.contains("weights are optional");
+    AlgorithmRun done;
+    try {
+      done = run(graph, team, all, options);
+    } catch (const core::InputError& refusal) { // on all ranks
+      const bool is_of_weights = std::string_view(refusal.what()).starts_with("betweenness");
+      if (!is_of_weights || !weights_are_optional) throw;
+      return bc_by_hops(graph, team, bc_options(all), options, refusal.what());
+    }
+    if (weights_are_optional && uses_weights(graph, bc_options(all)))
+      done.warnings.emplace_back("bc has taken the graph's weights as lengths, where release 0.2.0 counted hops");
     if (is_single_wave(graph, bc_options(all))) return done;
     const std::string reason = " has no effect on bc with weights or several sources";
     if (!options.use_combiner) done.warnings.push_back(core::option_name("combiner off") + reason);

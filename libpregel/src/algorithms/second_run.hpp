@@ -1,0 +1,15 @@
+// For a kernel that starts again by another method.
+#pragma once
+
+#include "pregel/engine/run_report.hpp"
+
+namespace pregel {
+
+/// The job's checkpoints are those of the first method, so the second neither reads nor writes any. Local.
+[[nodiscard]] inline RunOptions without_checkpoints(RunOptions options) {
+  options.checkpointer = nullptr;
+  options.stop_requested = nullptr;
+  return options;
+}
+
+} // namespace pregel
