@@ -23,10 +23,15 @@ class Exchange final : public Shared {
   Exchange(Runtime& runtime, const ps::TrainingOptions& options, const Shapes& shapes, std::span<const T> start)
       : runtime_(runtime),
         exchange_(runtime.world(), options, shapes, start),
-        is_server_(ps::find_strategy(options.strategy).needs_servers) {}
+        is_server_(ps::find_strategy(options.strategy).needs_servers),
+        parameter_count_(start.size()) {}
 
   [[nodiscard]] bool is_server() const noexcept override { return is_server_; }
   void serve() override { exchange_.serve(); }
+  void finish() override {
+    std::vector<T> learnt(parameter_count_);
+    exchange().finish(learnt);
+  }
 
   /// For one call.
   [[nodiscard]] ps::GradientExchange<T>& exchange() {
@@ -39,6 +44,7 @@ class Exchange final : public Shared {
   Runtime& runtime_;
   ps::GradientExchange<T> exchange_;
   bool is_server_;
+  std::size_t parameter_count_;
 };
 
 template <class T>

@@ -39,8 +39,10 @@ pregel::GraphInput share_of(const core::Communicator& comm, const EdgeArrays& ar
 } // namespace
 
 drivers::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
-                                       const drivers::OptionValues& values, std::vector<std::string>& warnings) {
+                                       const drivers::OptionValues& values, std::vector<std::string>& warnings,
+                                       std::vector<drivers::NamedFile> other_inputs) {
   drivers::PregelOptions options;
+  options.other_inputs = std::move(other_inputs);
   options.command_line = options.algorithm = algorithm;
   core::Settings settings{{"the program", core::build_identity()}};
   for (const auto& [name, texts] : values) {

@@ -21,7 +21,8 @@ namespace python {
 /// The checked options of a job; those without effect are added to `warnings`. InputError as in pregel. Collective.
 [[nodiscard]] drivers::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
                                                      const drivers::OptionValues& values,
-                                                     std::vector<std::string>& warnings);
+                                                     std::vector<std::string>& warnings,
+                                                     std::vector<drivers::NamedFile> other_inputs = {});
 
 /// Functions are collective unless marked Local.
 class Graph {

@@ -25,8 +25,10 @@ core::Communicator communicator_of(const core::Communicator& world, const std::v
   return made;
 }
 
-collectives::AllReduceOptions group_options(double timeout_seconds, bool reproducible) {
+collectives::AllReduceOptions group_options(double timeout_seconds, bool reproducible,
+                                            std::function<void()> while_waiting) {
   collectives::AllReduceOptions options;
+  options.while_waiting = std::move(while_waiting);
   options.timeout_seconds = timeout_seconds;
   options.reproducible = reproducible;
   options.use_shared_memory = !core::survives_failures(); // which does not report a death
@@ -38,17 +40,28 @@ class Group final : public Shared {
  public:
   Group(Runtime& runtime, const std::vector<int>& ranks, double timeout_seconds, bool reproducible)
       : runtime_(runtime),
+        name_(runtime.departures().add_group(ranks)),
         comm_(communicator_of(runtime.world(), ranks)),
-        reducer_(comm_, group_options(timeout_seconds, reproducible)) {}
+        reducer_(comm_, group_options(timeout_seconds, reproducible, [this] { require_members(); })) {}
 
   /// For one call.
   [[nodiscard]] collectives::AllReducer& reducer() {
-    runtime_.serve_until_all_come(comm_);
+    runtime_.departures().count_call(name_);
+    runtime_.serve_until_all_come(comm_, [this] { require_members(); });
     return reducer_;
   }
 
  private:
+  void require_members() {
+    constexpr double kSecondsBetweenChecks = 0.2;
+    if (since_check_.seconds() < kSecondsBetweenChecks) return;
+    since_check_.lap();
+    runtime_.departures().require_members(runtime_.world(), name_);
+  }
+
   Runtime& runtime_;
+  std::string name_;
+  core::Stopwatch since_check_;
   core::Communicator comm_;
   collectives::AllReducer reducer_;
 };
@@ -75,6 +88,7 @@ void bind_groups(py::module_& module) {
   bind_handle<Group>(module, "Group")
       .def(py::init([](Runtime& runtime, const std::vector<int>& ranks, double timeout, bool reproducible) {
         const py::gil_scoped_release released;
+        if (ranks.empty() || std::ssize(ranks) == runtime.world().size()) runtime.meet("a new process group");
         return Handle(runtime, std::make_shared<Group>(runtime, ranks, timeout, reproducible));
       }))
       .def(

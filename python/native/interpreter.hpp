@@ -154,6 +154,8 @@ void bind_groups(py::module_& module);
 void bind_exchanges(py::module_& module);
 /// Adds what a training loop in Python needs to survive and to be watched.
 void bind_jobs(py::module_& module);
+/// Adds libcore's ways to write and remove files.
+void bind_files(py::module_& module);
 /// Adds graphs and their runs to the module.
 void bind_graphs(py::module_& module);
 

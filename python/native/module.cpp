@@ -1,7 +1,11 @@
 // The module superstep._native: the session, all-reduce, tables and training. It is thin; the package around it checks
 // arguments, and lets one thread in at a time.
+#include <cstdio>
+#include <cstdlib>
 #include <memory>
 #include <mutex>
+
+#include <unistd.h>
 
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
@@ -29,13 +33,26 @@ struct Warnings {
   }
 };
 
-/// MPI ends after all else, so that other modules can use it while the interpreter ends.
-void end_at_exit(Runtime& runtime, int exit_code) {
+/// `status` is what the process is about to exit with.
+void end_runtime(Runtime& runtime, int exit_code, int status) {
+  exit_code = runtime.leave(exit_code);
+  runtime.end(exit_code);
+  if (exit_code == status) return;
+  std::fflush(nullptr);
+  _exit(exit_code);
+}
+
+/// MPI ends after all else, so that other modules can use it while the interpreter ends. `known_code` is that of an
+/// exception. That of sys.exit() only exit() tells, which comes too late where mpi4py ends MPI.
+void end_at_exit(Runtime& runtime, int known_code) {
   static Runtime* ending = nullptr;
   static int code = 0;
   ending = &runtime;
-  code = exit_code;
-  (void)Py_AtExit([] { ending->end(code); });
+  code = known_code;
+  if (known_code == 0 && runtime.owns_mpi())
+    (void)on_exit([](int status, void*) { end_runtime(*ending, status, status); }, nullptr);
+  else
+    (void)Py_AtExit([] { end_runtime(*ending, code, 0); });
 }
 
 void reduce_in_place(Runtime& runtime, const py::object& array, const std::string& type, const std::string& operation,
@@ -100,7 +117,6 @@ void bind_runtime(py::module_& module) {
             return runtime.has_servers();
           },
           Unlocked())
-      .def("leave", &Runtime::leave, Unlocked())
       .def("end_at_exit", &end_at_exit)
       .def("all_gather",
            [](Runtime& runtime, const std::string& mine) {
@@ -170,5 +186,6 @@ PYBIND11_MODULE(_native, module) {
   python::bind_groups(module);
   python::bind_exchanges(module);
   python::bind_jobs(module);
+  python::bind_files(module);
   python::bind_graphs(module);
 }

@@ -182,7 +182,8 @@ class GraphJob final : public drivers::AlgorithmList {
 
 RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request, const InterruptCheck& check) {
   std::vector<std::string> warnings;
-  drivers::PregelOptions options = checked_options(session.world(), request.algorithm, request.options, warnings);
+  drivers::PregelOptions options = checked_options(session.world(), request.algorithm, request.options, warnings,
+                                                   drivers::inputs_of(graph.options()));
   if (options.changes.any() && (request.values || !request.sources.empty()))
     throw core::InputError("values and sources do not go with a graph that changes");
   options.generate = graph.description();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <cstdio>
 #include <cstdlib>
 #include <span>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include "core/deferred_error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
@@ -20,6 +22,7 @@
 #include "core/run/log.hpp"
 #include "core/run/mpi_lifetime.hpp"
 #include "core/run/started_alike.hpp"
+#include "core/run/supervision.hpp"
 
 namespace python {
 namespace {
@@ -122,10 +125,13 @@ void Runtime::serve(const Shared* except) {
     if (shared.get() != except) shared->serve();
 }
 
-void Runtime::serve_until_all_come(const core::Communicator& comm) {
+void Runtime::serve_until_all_come(const core::Communicator& comm, const std::function<void()>& while_waiting) {
   if (!has_servers()) return;
   core::NonblockingBarrier barrier(comm);
-  for (core::Backoff backoff(std::chrono::microseconds{200}); !barrier.test(); backoff.pause()) serve();
+  for (core::Backoff backoff(std::chrono::microseconds{200}); !barrier.test(); backoff.pause()) {
+    serve();
+    if (while_waiting) while_waiting();
+  }
 }
 
 void Runtime::note_mpi_error(std::exception_ptr error) {
@@ -147,6 +153,7 @@ void Runtime::survive(int spares, const std::function<void()>& attempt,
       [&] {
         core::configure_logging(world().rank(), core::LogLevel::normal);
         first_mpi_error = nullptr;
+        if (session_.has_lost_ranks()) departures_ = {}; // a spare knows none of the earlier groups
         std::exception_ptr thrown;
         is_in_attempt_ = true;
         try {
@@ -167,29 +174,45 @@ void Runtime::survive(int spares, const std::function<void()>& attempt,
       lost);
 }
 
-void Runtime::leave(int exit_code) {
-  if (mpi_has_ended() || world().size() == 1) return;
-  static std::atomic<bool> all_have_come{false};
-  if (exit_code != 0) {
-    std::thread([exit_code] {
-      std::this_thread::sleep_for(kGraceAfterError);
-      if (!all_have_come) _exit(exit_code);
-    }).detach();
-  }
-  while (!all_have_come) {
+void Runtime::meet_at_the_end() {
+  for (;;) {
     try {
-      meet("the end of the script");
-      all_have_come = true;
-    } catch (const core::MpiError&) {
-      throw;
-    } catch (const core::Error&) { // it is the others' exception; they come again when their script ends
+      return meet("the end of the script");
+    } catch (const core::InputError&) { // it is the others' exception; they come again when their script ends
       continue;
     }
   }
 }
 
+int Runtime::leave(int exit_code) noexcept {
+  if (exit_code == 0 && core::has_deferred_error()) exit_code = 1;
+  if (mpi_has_ended() || world().size() == 1 || session_.is_spare()) return exit_code;
+  static std::atomic<bool> all_have_come{false};
+  try {
+    if (exit_code != 0) {
+      std::thread([exit_code] {
+        std::this_thread::sleep_for(kGraceAfterError);
+        if (!all_have_come) _exit(exit_code);
+      }).detach();
+    }
+    departures_.announce(world());
+    if (exit_code == 0)
+      for (const std::shared_ptr<Shared>& shared : open_) shared->finish();
+    meet_at_the_end();
+    all_have_come = true;
+  } catch (const std::exception& error) { // a rank has not done the rest of its script, such as saving a result
+    if (exit_code == 0)
+      core::log_error(fmt::format("superstep: error: not all ranks have ended well: {}", error.what()));
+    std::fflush(nullptr);
+    _exit(exit_code == 0 ? 1 : exit_code);
+  }
+  return exit_code;
+}
+
 void Runtime::end(int exit_code) {
+  if (exit_code == 0 && !session_.is_spare()) core::report_rank_succeeded();
   if (mpi_has_ended()) return;
+  if (!core::survives_failures()) departures_.receive(world()); // UCX warns of messages that are left
   if (!session_.has_lost_ranks()) reducers_.clear();
   // What is open stays so: the ranks need not have the same.
   if (owns_mpi_) core::end_mpi(exit_code, session_.has_lost_ranks());

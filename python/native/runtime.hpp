@@ -15,6 +15,7 @@
 
 #include "collectives/all_reduce.hpp"
 #include "core/run/session.hpp"
+#include "departures.hpp"
 
 namespace python {
 
@@ -29,6 +30,8 @@ class Shared {
   [[nodiscard]] virtual bool is_server() const noexcept { return false; }
   /// Answers them. Local.
   virtual void serve() {}
+  /// The script has ended well without closing it, and other ranks may still need this one.
+  virtual void finish() {}
 };
 
 /// MPI, and what all calls of the package share. Functions are collective unless marked Local.
@@ -60,7 +63,10 @@ class Runtime {
   /// Lets all of these serve. Local.
   void serve(const Shared* except = nullptr);
   /// Before a call that waits without serving: serves until all ranks of `comm` have come.
-  void serve_until_all_come(const core::Communicator& comm);
+  /// `while_waiting` may throw.
+  void serve_until_all_come(const core::Communicator& comm, const std::function<void()>& while_waiting = {});
+  /// Local.
+  [[nodiscard]] Departures& departures() noexcept { return departures_; }
 
   /// Repeats `attempt` on the living, with `spares` set aside, until it has completed.
   void survive(int spares, const std::function<void()>& attempt,
@@ -68,17 +74,23 @@ class Runtime {
   /// An error of MPI is on its way through Python, which may wrap or catch it; survive() needs it as it is. Local.
   static void note_mpi_error(std::exception_ptr error);
 
+  /// Whether MPI was started here, and not by mpi4py. Local.
+  [[nodiscard]] bool owns_mpi() const noexcept { return owns_mpi_; }
   /// Waits until all ranks have come to the end of their script. With an `exit_code` other than 0 it waits for some
-  /// seconds only and then ends the process, which makes the launcher end the job.
-  void leave(int exit_code);
+  /// seconds only and then ends the process, which ends the job. So does the death of a rank before its end. Returns
+  /// the exit code.
+  [[nodiscard]] int leave(int exit_code) noexcept;
   /// Ends MPI if it was started here. The object must not be used or destroyed afterwards.
   void end(int exit_code);
 
  private:
+  void meet_at_the_end();
+
   bool owns_mpi_;
   core::Session session_;
   std::map<std::string, std::unique_ptr<collectives::AllReducer>> reducers_;
   std::vector<std::shared_ptr<Shared>> open_;
+  Departures departures_;
   bool is_in_attempt_ = false, has_had_spares_ = false;
 };
 

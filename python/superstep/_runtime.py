@@ -8,6 +8,7 @@ import io
 import itertools
 import os
 import pickle
+import signal
 import sys
 import tempfile
 import threading
@@ -50,10 +51,11 @@ _lock = threading.RLock()  # MPI is called by one thread at a time
 _running: str | None = None  # the collective call that the thread with the lock is in
 _native_runtime: Any = None
 _process = os.getpid()  # that has started MPI; until then, that has imported the package
-_has_left = False  # the script has ended on all ranks
+_has_left = False  # the script has ended
 _exit_code = 0  # of an exception that nobody caught
 open_tables: list[Any] = []  # in the order in which all ranks have made them
 before_calls: list[Callable[[], None]] = []  # wait for calls that were started earlier, in the background
+unreported_errors: list[Exception] = []  # of background threads, until the script has been given them
 
 
 def runtime() -> Any:
@@ -124,7 +126,10 @@ def _start() -> Any:
             sys.stderr.write(f"[rank {started.rank()}] superstep: {kind.__name__}: {error}\n")
         if sys.flags.inspect or hasattr(sys, "ps1"):  # the session goes on
             return
-        _exit_code = error.exit_code if isinstance(error, Error) else 1
+        if isinstance(error, KeyboardInterrupt):
+            _exit_code = 128 + signal.SIGINT
+        else:
+            _exit_code = error.exit_code if isinstance(error, Error) else 1
         if ours:
             if isinstance(sys.stderr, io.StringIO):  # PyTorch's hook would print it when this one has returned
                 held, sys.stderr = sys.stderr.getvalue(), sys.__stderr__
@@ -139,16 +144,21 @@ def _leave() -> None:
     global _has_left
     if _process != os.getpid():
         return
-    wait_for_earlier_calls()
+    exit_code = _exit_code
+    try:
+        wait_for_earlier_calls()
+        with _lock:
+            for table in open_tables:
+                table._stop_clock()
+        if unreported_errors:
+            raise unreported_errors[0]
+    except Exception as error:  # the interpreter would print it, and exit with 0
+        if exit_code == 0:
+            sys.stderr.write(f"[rank {rank()}] superstep: error: a call in the background has failed: {error}\n")
+            exit_code = 1
     with _lock:
-        for stream in (sys.stdout, sys.stderr):
-            if stream is not None and not stream.closed:
-                stream.flush()
-        for table in open_tables:
-            table._stop_clock()
-        _native_runtime.leave(_exit_code)
         _has_left = True
-        _native_runtime.end_at_exit(_exit_code)
+        _native_runtime.end_at_exit(exit_code)
 
 
 def warn(line: str) -> None:

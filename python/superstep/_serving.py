@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import sys
 import threading
 import time
 
@@ -10,19 +9,28 @@ from . import _native, _runtime  # type: ignore[attr-defined]
 
 _PAUSE_SECONDS = 0.0005
 _thread: threading.Thread | None = None
+_failure: Exception | None = None
+
+
+def _raise_failure() -> None:
+    if _failure is not None:
+        raise _runtime.Error(f"serving other ranks has failed: {_failure}") from _failure
+
+
+_runtime.before_calls.append(_raise_failure)
 
 
 def _serve() -> None:
-    global _thread
+    global _thread, _failure
     while True:
         time.sleep(_PAUSE_SECONDS)
         with _runtime._lock:
             try:
                 goes_on = not _runtime._has_left and _runtime.runtime().serve()
-            except _runtime.Error as error:
+            except Exception as error:  # noqa: BLE001 - the script's next call raises it
                 goes_on = False
-                if not _native.survives_failures():  # else a rank has died, and the script's next call reports it
-                    print(f"[rank {_runtime.rank()}] superstep: serving has failed: {error}", file=sys.stderr)
+                if not _native.survives_failures():  # else a rank has died, which that call finds out itself
+                    _failure = error
             if not goes_on:
                 _thread = None
                 return

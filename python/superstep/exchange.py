@@ -93,7 +93,6 @@ class GradientExchange:
         with collective(f"a GradientExchange of {_shape_text(tensors)}, {start.dtype}, {settings}") as native:
             self._native = getattr(_native, f"Exchange_{start.dtype}")(native, settings, tensors, start)
         self._measured = ""
-        _runtime.open_tables.append(self)
         _serving.start()
 
     def step(self, gradient: Any, out: np.ndarray | None = None) -> np.ndarray:
@@ -115,7 +114,6 @@ class GradientExchange:
         with _runtime._lock:
             self._native.finish(learnt)
             self._measured = self._native.measured()
-            _runtime.open_tables.remove(self)
             self._native.close()
         return learnt
 
@@ -124,8 +122,3 @@ class GradientExchange:
         """This rank's messages, bytes, waiting and staleness, with the keys of pstrain's metrics. Local."""
         with _runtime._lock:
             return dict(json.loads(self._measured or self._native.measured()))
-
-    def _stop_clock(self) -> None:
-        """The script has ended without finish(), and others may wait for this rank."""
-        if _runtime._exit_code == 0 and not self._native.closed:
-            self._native.finish(np.empty(self._shape, self._dtype))

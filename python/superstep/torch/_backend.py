@@ -11,7 +11,6 @@ from typing import Any, Callable, NoReturn
 import torch
 import torch.distributed as dist
 from torch import Tensor
-from torch._C._distributed_c10d import _create_work_from_future
 
 from .. import _runtime
 from .._runtime import InputError
@@ -21,6 +20,7 @@ from ._collectives import Collectives, require_cpu
 NAME = "superstep"
 _OPERATIONS = {"SUM": "sum", "AVG": "average", "PRODUCT": "product", "MIN": "min", "MAX": "max", "BAND": "bit_and",
                "BOR": "bit_or"}
+_KEEPS_WORK_ALIVE = torch.__version__ >= "2.7"  # the C++ of earlier versions may drop a Work of Python while it uses it
 reproducible = False  # new groups add in the order of the ranks, whatever the buckets
 
 
@@ -64,8 +64,9 @@ class ProcessGroup(dist.ProcessGroup):
             call()
             return result
 
-        run = _background.start if getattr(options, "asyncOp", True) else _background.now
-        return _create_work_from_future(run(work))
+        if getattr(options, "asyncOp", True) and _KEEPS_WORK_ALIVE:
+            return _background.start(work)
+        return _background.now(work)
 
     def allreduce(self, tensors: list[Tensor], opts: Any = None) -> Any:
         operation = _operation_of(opts)

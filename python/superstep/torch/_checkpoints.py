@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
+import errno
 import io
+import itertools
+import os
 import pathlib
 import re
-import shutil
 import warnings
 import zipfile
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import torch
 
-from .. import _runtime
+from .. import _native, _runtime  # type: ignore[attr-defined]
 from .._runtime import InputError, agree
-from ._embedding import Embedding
-from ._files import replacing
+from ._embedding import Embedding, ranks_that_saved, rows_file
+from ._files import claim, replacing
 
 FORMAT_VERSION = 1
 _KEPT = 2
@@ -50,10 +52,49 @@ def require_loadable(state: Mapping[str, Any]) -> None:
             raise InputError(f"the state of {name} cannot be kept: it must consist of tensors and plain values") from error
 
 
+def _adopt_unmarked(folder: pathlib.Path, names: Iterable[str]) -> None:
+    """Release 0.3.0 marked no files. Their content is the proof that a Job wrote them."""
+    try:
+        state = torch.load(folder / "state.pt", weights_only=True, mmap=True)
+        is_ours = state["version"] == FORMAT_VERSION and "plan" in state and folder.name == f"step-{state['step']:012d}"
+    except Exception:  # noqa: BLE001 - whatever else it is, it stays
+        return
+    if not is_ours:
+        return
+    for name in names:
+        for rank in range(ranks_that_saved(rows_file(folder / name, 0)) or 0):
+            _native.adopt_file(os.fsencode(rows_file(folder / name, rank)))
+    _native.adopt_file(os.fsencode(folder / "state.pt"))
+
+
+def _remove(folder: pathlib.Path, embeddings: Mapping[str, Embedding]) -> None:
+    """Removes the files that a Job wrote, state.pt first. Local."""
+    if folder.is_symlink() or not folder.is_dir():
+        return
+    if not _native.has_own_files(os.fsencode(folder)):
+        _adopt_unmarked(folder, embeddings)
+    if not _native.has_own_files(os.fsencode(folder)):
+        return
+    reason = _native.remove_own_file(os.fsencode(folder / "state.pt"))
+    for part in (*(folder / name for name in embeddings), folder):
+        if reason in (0, errno.ENOENT):
+            reason = _native.remove_own_files(os.fsencode(part))
+    if reason != 0:
+        raise OSError(reason, os.strerror(reason), str(folder))
+
+
 def save(directory: pathlib.Path, state: Mapping[str, Any], embeddings: Mapping[str, Embedding]) -> int:
     """Returns the bytes of the checkpoint on rank 0. Collective."""
     folder = directory / f"step-{state['step']:012d}"
-    agree(CALL, lambda: (folder / "state.pt").unlink(missing_ok=True) if _runtime.rank() == 0 else None)
+
+    def prepare() -> None:
+        if _runtime.rank() == 0:
+            _remove(folder, embeddings)
+            claim(folder / "state.pt")
+            for name, rank in itertools.product(embeddings, range(_runtime.size())):
+                claim(rows_file(folder / name, rank))
+
+    agree(CALL, prepare)
     for name, embedding in embeddings.items():
         embedding.save(folder / name)
 
@@ -65,7 +106,7 @@ def save(directory: pathlib.Path, state: Mapping[str, Any], embeddings: Mapping[
         kept = [other for other in complete_ones(directory) if other <= folder][:_KEPT]
         for other in _folders(directory):
             if other < folder and other not in kept:
-                shutil.rmtree(other)
+                _remove(other, embeddings)
         return sum(path.stat().st_size for path in folder.rglob("*") if path.is_file())
 
     return agree(CALL, write)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import pathlib
 import warnings
+import zipfile
 from typing import Any
 
 import numpy as np
@@ -18,6 +19,19 @@ from ._files import replacing
 
 FORMAT_VERSION = 1
 _ABOUT = ("version", "ranks", "stamp", "optimizer", "embedding_dim")
+
+
+def rows_file(directory: str | os.PathLike[str], rank: int) -> pathlib.Path:
+    """Where Embedding.save() writes the rows of a rank."""
+    return pathlib.Path(directory, f"rows-{rank}.npz")
+
+
+def ranks_that_saved(path: pathlib.Path) -> int | None:
+    """How many ranks took part in the save() that wrote this file; None if none did."""
+    if not path.is_file() or not zipfile.is_zipfile(path):
+        return None
+    with np.load(path) as file:
+        return int(file["ranks"]) if all(name in file for name in _ABOUT) else None
 
 
 class Embedding(torch.nn.Module):
@@ -68,6 +82,11 @@ class Embedding(torch.nn.Module):
     def save(self, directory: str | os.PathLike[str]) -> None:
         """Each rank writes its rows and their optimizer state to rows-RANK.npz, with `keys` and `values`. Collective."""
         stamp = _runtime.gather_for("Embedding.save", os.urandom(8).hex())[0]
+        path = rows_file(directory, _runtime.rank())
+
+        def check() -> None:
+            if os.path.lexists(path) and ranks_that_saved(path) is None:
+                raise InputError(f"cannot replace {path}: it holds no rows of an Embedding; move or remove it")
 
         def write() -> None:
             with _runtime._lock:
@@ -75,9 +94,10 @@ class Embedding(torch.nn.Module):
             arrays["keys"] = arrays["keys"].view(np.int64)
             arrays["values"] = arrays["values"].reshape(-1, self.embedding_dim)
             about = dict(zip(_ABOUT, (FORMAT_VERSION, _runtime.size(), stamp, self.optimizer, self.embedding_dim)))
-            with replacing(pathlib.Path(directory, f"rows-{_runtime.rank()}.npz")) as file:
+            with replacing(path) as file:
                 np.savez(file, **arrays, **about)
 
+        agree("Embedding.save", check)
         agree("Embedding.save", write)
 
     def load(self, directory: str | os.PathLike[str]) -> None:
@@ -86,7 +106,7 @@ class Embedding(torch.nn.Module):
             first: dict[str, Any] = {}
             rank = 0
             while rank < first.get("ranks", 1):
-                path = pathlib.Path(directory, f"rows-{rank}.npz")
+                path = rows_file(directory, rank)
                 try:
                     with np.load(path) as file:
                         about = {name: file[name].item() for name in _ABOUT}

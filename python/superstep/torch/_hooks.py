@@ -33,7 +33,7 @@ class _Compression:
             exchange.step(values, values)
             return buffer
 
-        return _background.start(average)
+        return _background.start(average).get_future()
 
 
 def matrix_of(tensor: torch.Tensor) -> tuple[int, ...]:

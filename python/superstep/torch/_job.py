@@ -140,8 +140,8 @@ class Job:
     def _prepare_files(self) -> None:
         if _runtime.rank() != 0:
             return
-        if self.metrics is not None and not os.access(pathlib.Path(self.metrics).parent, os.W_OK):
-            raise InputError(f"cannot write {self.metrics}")
+        if self.metrics is not None:
+            _native.require_writable_target(os.fsencode(self.metrics))
         if self._directory is None:
             return
         try:
@@ -150,11 +150,16 @@ class Job:
             raise InputError(f"cannot make {self._directory}: {error.strerror}") from error
         if not self.resume and _checkpoints.complete_ones(self._directory):
             raise InputError(f"{self._directory} has checkpoints: resume from them, or choose another directory")
-        (self._directory / "completed").unlink(missing_ok=True)
+        if not os.access(self._directory, os.W_OK | os.X_OK):
+            raise InputError(f"cannot write to {self._directory}")
+        completed = self._directory / "completed"
+        if completed.is_file() and not completed.is_symlink() and completed.stat().st_size == 0:  # else it is the user's
+            completed.unlink()
 
     def _note_failure(self, lost: list[int], spares: list[int], ranks_before: int) -> None:
         self._failure = self._failure or {"lost": [], "spares": [], "ranks_before": ranks_before, "step": self.step,
                                           "began": time.monotonic()}
+        _runtime.unreported_errors.clear()  # the death has caused them, and their step is repeated
         self._failure["lost"] += lost
         self._failure["spares"] += spares
 
@@ -162,6 +167,7 @@ class Job:
         self._kept: Kept | None = None
         self._plan: list[int] | None = None
         self._has_begun = self._has_stopped = False
+        _background.forget_failures()
         if dist.is_initialized():
             dist.destroy_process_group()
         hook = sys.excepthook
@@ -175,6 +181,7 @@ class Job:
             if not self._has_stopped:
                 raise
             return None
+        _background.require_success()
         if not self._has_begun:
             raise InputError("the training function must call job.keep() and take its data from job.batches()")
         optimizers: list[Any] = self._kept.distributed if self._kept else []
@@ -186,7 +193,7 @@ class Job:
             self._record.write_metrics(pathlib.Path(self.metrics), self.step, measured)
         _runtime.barrier()
         if self._directory is not None and _runtime.rank() == 0:
-            (self._directory / "completed").touch()
+            _native.write_completion_file(os.fsencode(self._directory))
         return result
 
     def keep(self, **objects: Any) -> None:
@@ -254,6 +261,7 @@ class Job:
             raise InputError(f"the checkpoint is of step {self.step}, and this job has only {total}: ask for more epochs")
         self._record.begin({**kept.facts(), "data": type(dataset).__name__, "batch": batch_size / _runtime.size()}, total)
         self._saved_at, self._saved_step, self._told_at = time.monotonic(), self.step, 0.0
+        _background.require_success()
         self._take_snapshot(kept)
         order = None
         while self.step < total:
@@ -282,7 +290,7 @@ class Job:
 
     def _meet(self, kept: Kept, is_last: bool) -> None:
         """Between two steps. Collective."""
-        _background.wait()
+        _background.require_success()  # or the snapshot would keep a step with unreduced data
         kept.make_equal()
         self._take_snapshot(kept)
         now = time.monotonic()

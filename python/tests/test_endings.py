@@ -1,0 +1,47 @@
+"""A script ends with 0 only if every rank has come to its end, and its outputs leave its inputs alone."""
+
+import pytest
+import superstep_cli
+
+import superstep
+
+START = "import os, signal, sys, time, superstep; superstep.barrier(); r = superstep.rank()\n"
+
+
+@pytest.fixture
+def ulfm():
+    if not superstep_cli.has_ulfm():
+        pytest.skip("this MPI has no ULFM")
+    return superstep_cli.ULFM
+
+
+def test_an_exit_code_ends_ranks_that_are_busy(python):
+    assert "no data" in python("-c", START + "sys.exit('no data') if r else time.sleep(600)", ranks=2, code=1).err
+
+
+def test_a_rank_dies_after_the_last_collective(python, ulfm):
+    ended = python("-c", START + "if r == 0: time.sleep(0.3); os.kill(os.getpid(), 9)", ranks=3, before=ulfm, code=1)
+    assert "rank 0 died" in ended.err
+
+
+@pytest.mark.parametrize("ending, code", [("sys.exit(7)", 7), ("raise KeyboardInterrupt", 130), ("os.abort()", 134)])
+def test_the_exit_code_after_a_recovery(python, ulfm, ending, code):
+    run = "superstep.Graph.generate('chain:n=9').pagerank(inject='rank=1,superstep=2')\n"
+    python("-c", START + run + ending, ranks=3, before=ulfm, code=code)
+
+
+def test_a_result_does_not_cover_the_file_of_its_graph(tmp_path):
+    folder = f"{tmp_path}/e.csv/"
+    superstep.Graph.generate("chain:n=9").wcc(output=folder)
+    graph = superstep.Graph.read(folder + "*.csv")
+    for output in folder, folder + "part-00000.csv":
+        with pytest.raises(superstep.InputError, match="graph"):
+            graph.degree(output=output)
+    assert (tmp_path / "e.csv/part-00000.csv").read_text().startswith("id,component")
+
+
+@pytest.mark.parametrize("library", ["polars", "pandas"])
+def test_other_programs_read_a_marked_folder(tmp_path, library):
+    pytest.importorskip("pyarrow")
+    superstep.Graph.generate("chain:n=9").wcc(output=f"{tmp_path}/r/")
+    assert len(pytest.importorskip(library).read_parquet(tmp_path / "r")) == 9
