@@ -9,6 +9,11 @@ target_link_libraries(superstep_chaos PRIVATE superstep_options MPI::MPI_CXX sup
 target_compile_options(superstep_chaos PRIVATE -O1)
 set_target_properties(superstep_chaos PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
 
+add_library(superstep_strike SHARED strike.cpp)
+target_link_libraries(superstep_strike PRIVATE superstep_warnings ${CMAKE_DL_LIBS})
+target_compile_options(superstep_strike PRIVATE -O1) # no tail calls, which would write to arguments that were not passed
+set_target_properties(superstep_strike PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
+
 add_executable(planted_faults planted_faults.cpp)
 target_link_libraries(planted_faults PRIVATE superstep_options MPI::MPI_CXX superstep_warnings)
 set_target_properties(planted_faults PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
@@ -20,3 +25,6 @@ set(chaos ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/chaos.py --bu
 superstep_program_test(NAME chaos.planted_faults COMMAND ${chaos} planted CORES 4 LABELS chaos)
 superstep_program_test(NAME chaos.schedules COMMAND ${chaos} schedules --seeds 10 CORES 3 LABELS chaos thorough)
 superstep_program_test(NAME chaos.kills COMMAND ${chaos} kills --seeds 4 CORES 3 LABELS chaos thorough)
+superstep_program_test(NAME every_call TIMEOUT 300 CORES 4 LABELS chaos thorough
+  COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/every_call.py --build ${CMAKE_BINARY_DIR}
+    --launcher "${MPIEXEC_EXECUTABLE} ${flags}" --sample 2)

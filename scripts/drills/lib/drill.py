@@ -22,7 +22,6 @@ from table import render, text_of
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 WAYS = ("in-place", "memory", "relaunch")
 TOO_LATE = "too late"
-MPI_CRASH = "MPI crashed while it made a communicator"
 MOST_REPORTED = 12  # runs on the page
 
 
@@ -84,8 +83,7 @@ class Drill:
         self.random = random.Random(options.seed)
         self.scratch = pathlib.Path(tempfile.mkdtemp(prefix="drill-"))
         self.rows, self.failures, self.too_late, self.jobs = [], 0, 0, []
-        self.reported, self.mpi_crashes = [], 0
-        self.may_crash_mpi = False  # a blow may come while communicators are made
+        self.reported = []
         self.flags = shlex.split(os.environ.get("SUPERSTEP_MPI_FLAGS", ""))
         self.began = time.monotonic()
         for number in (signal.SIGTERM, signal.SIGHUP):
@@ -215,15 +213,7 @@ class Drill:
     def redrawn(self, attempt, *arguments):
         """What attempt() returns, until it is not TOO_LATE: a blow that comes after the job's end does not count."""
         for _ in range(30):
-            try:
-                row = attempt(*arguments)
-            except Failed as failure:
-                if not self.may_crash_mpi or MPI_CRASH not in str(failure) or self.mpi_crashes > self.options.times // 10:
-                    raise
-                self.mpi_crashes += 1
-                self.say(f"not counted: {MPI_CRASH}, a known fault of Open MPI; the job said so and ended")
-                self.end_jobs()
-                continue
+            row = attempt(*arguments)
             if row is not TOO_LATE:
                 return row
             self.too_late += 1

@@ -71,8 +71,8 @@ class Job:
         return {p.rank: p.pid for p in processes.marked(self.mark) if p.name == self.program and p.rank is not None}
 
     def guarded(self):
-        """The ranks that have a guard beside them."""
-        return {p.rank for p in processes.marked(self.mark) if p.words and p.words[0] == GUARD}
+        """The ranks that have their job's guard beside them, which follows that of the start-up."""
+        return {p.rank for p in processes.marked(self.mark) if p.words and p.words[0] == GUARD and "start-up" not in p.words}
 
     def launcher(self):
         """Pids of what started the ranks: mpirun, prterun, and wrappers around them; without supervise."""

@@ -156,7 +156,6 @@ def main():
     if not 1 <= options.victims < options.ranks:
         p.error("--victims must leave a rank alive")
     with Drill("kill a rank" if options.victims == 1 else f"kill {options.victims} ranks", options, COLUMNS) as drill:
-        drill.may_crash_mpi = options.victims > 1
         kills = KillARank(drill)
         for number, victims in enumerate(kills.choose_victims(), 1):
             drill.once(f"{number} of {options.times}", drill.redrawn, kills.attempt, victims, number % 2 == 0)

@@ -130,7 +130,6 @@ def main():
     parser.add_argument("--options", default="")
     options = drill.parse(parser)
     with TrainingDrill("training", options, ["strategy", "rank", "step", "from", "updates lost", "seconds"]) as d:
-        d.may_crash_mpi = True
         for strategy in options.strategies.split(","):
             if options.victim == "server" and strategy in WITHOUT_SERVERS:
                 d.say(f"{strategy} has no servers")
