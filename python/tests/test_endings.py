@@ -1,9 +1,8 @@
 """A script ends with 0 only if every rank has come to its end, and its outputs leave its inputs alone."""
 
 import pytest
-import superstep_cli
-
 import superstep
+import superstep_cli
 
 START = "import os, signal, sys, time, superstep; superstep.barrier(); r = superstep.rank()\n"
 

@@ -4,7 +4,6 @@ import pickle
 
 import numpy as np
 import pytest
-
 import superstep
 
 X = np.random.default_rng(1).normal(size=(40, 3))

@@ -8,11 +8,10 @@ import sys
 import time
 
 import pytest
-import torch
-import torch.distributed as dist
-
 import superstep
 import superstep.torch as st
+import torch
+import torch.distributed as dist
 
 rank = superstep.rank()
 

@@ -3,7 +3,17 @@
 import lzma
 import unittest
 
-from superstep_cli import BIN, LAUNCHER, ULFM, CliTest, has_ulfm, main, read_json, real_data, run
+from superstep_cli import (
+    BIN,
+    LAUNCHER,
+    ULFM,
+    CliTest,
+    has_ulfm,
+    main,
+    read_json,
+    real_data,
+    run,
+)
 
 JOB = ["pagerank", "--generate", "er:n=500,degree=4", "--iterations", 8, "--output", "r.csv"]
 SAVES = ["--checkpoint-dir", "ck", "--checkpoint-every", 3]
