@@ -28,9 +28,10 @@ class Exchange final : public Shared {
 
   [[nodiscard]] bool is_server() const noexcept override { return is_server_; }
   void serve() override { exchange_.serve(); }
-  void finish() override {
+  bool finish() override {
     std::vector<T> learnt(parameter_count_);
     exchange().finish(learnt);
+    return true;
   }
 
   /// For one call.

@@ -1,11 +1,13 @@
 #include "graph.hpp"
 
+#include <filesystem>
 #include <memory>
 #include <utility>
 
 #include <fmt/ranges.h>
 
 #include "core/clock.hpp"
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/started_alike.hpp"
@@ -36,6 +38,21 @@ pregel::GraphInput share_of(const core::Communicator& comm, const EdgeArrays& ar
   return input;
 }
 
+/// Empty if it has been removed.
+std::string working_directory() {
+  std::error_code removed;
+  return std::filesystem::current_path(removed);
+}
+
+/// `name` is a file, folder, pattern or list.
+std::string seen_from(const std::filesystem::path& directory, const std::string& name) {
+  if (name.empty()) return name;
+  if (core::path_exists(directory / name)) return directory / name;
+  std::vector<std::string> items = drivers::split_at_commas(name);
+  for (std::string& item : items) item = item.empty() ? item : (directory / item).string();
+  return fmt::format("{}", fmt::join(items, ","));
+}
+
 } // namespace
 
 drivers::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
@@ -60,7 +77,11 @@ drivers::PregelOptions checked_options(const core::Communicator& comm, const std
 }
 
 Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std::optional<EdgeArrays> arrays)
-    : options_(std::move(options)), arrays_(std::move(arrays)), first_ranks_(comm.size()), comm_(&comm) {
+    : options_(std::move(options)),
+      directory_(working_directory()),
+      arrays_(std::move(arrays)),
+      first_ranks_(comm.size()),
+      comm_(&comm) {
   if (pregel::is_prepared_graph(options_.graph)) { // it records what a file would need options for
     const pregel::PreparedGraph prepared(comm, options_.graph);
     options_.weighted = options_.weighted || prepared.size().weighted;
@@ -104,7 +125,20 @@ drivers::PregelOptions Graph::as_input_of(const core::Communicator& comm, driver
   return run;
 }
 
-pregel::GraphSource Graph::source() const {
+void Graph::keep_same_files() {
+  if (working_directory() == directory_) return;
+  options_.graph = seen_from(directory_, options_.graph);
+  options_.vertices = seen_from(directory_, options_.vertices);
+}
+
+void Graph::inherit_inputs(Graph& parent) {
+  parent.keep_same_files();
+  for (const auto& [option, name] : drivers::inputs_of(parent.options_))
+    options_.other_inputs.push_back({option, seen_from(directory_, name)});
+}
+
+pregel::GraphSource Graph::source() {
+  keep_same_files();
   return drivers::graph_source_of(options_, options_.graph, options_.generate);
 }
 

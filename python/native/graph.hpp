@@ -35,6 +35,10 @@ class Graph {
   [[nodiscard]] const pregel::LoadedGraph& built_for(const core::Communicator& comm, const drivers::GraphUser& user,
                                                      bool with_weights, pregel::Placement placement,
                                                      const std::string& form, core::ThreadTeam& team);
+  /// If the working directory has changed, makes the names of the graph's files absolute. Local.
+  void keep_same_files();
+  /// Outputs must not cover the files of `parent` either. Local.
+  void inherit_inputs(Graph& parent);
   /// Frees all forms. Local.
   void forget_forms() { forms_.clear(); }
   /// The options of a run, with this graph as their input, for a forecast.
@@ -62,7 +66,7 @@ class Graph {
     pregel::GraphNeeds needs;
     pregel::LoadedGraph loaded;
   };
-  [[nodiscard]] pregel::GraphSource source() const;
+  [[nodiscard]] pregel::GraphSource source();
   [[nodiscard]] pregel::GraphInput input(const core::Communicator& comm, core::ThreadTeam& team);
   void read(const core::Communicator& comm, core::ThreadTeam& team);
   [[nodiscard]] pregel::LoadedGraph build(const core::Communicator& comm, const pregel::GraphNeeds& needs,
@@ -70,6 +74,7 @@ class Graph {
   [[nodiscard]] const pregel::LoadedGraph& in_own_placement(core::Session& session, const drivers::GraphUser& user);
 
   drivers::PregelOptions options_;
+  std::string directory_; // the working directory in which the options were given
   std::optional<EdgeArrays> arrays_;
   int first_ranks_;                         // that have brought the arrays
   const core::Communicator* comm_;          // of what follows

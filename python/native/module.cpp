@@ -35,6 +35,8 @@ struct Warnings {
 
 /// `status` is what the process is about to exit with.
 void end_runtime(Runtime& runtime, int exit_code, int status) {
+  static bool has_ended = false;
+  if (std::exchange(has_ended, true)) return;
   exit_code = runtime.leave(exit_code);
   runtime.end(exit_code);
   if (exit_code == status) return;
@@ -49,10 +51,22 @@ void end_at_exit(Runtime& runtime, int known_code) {
   static int code = 0;
   ending = &runtime;
   code = known_code;
-  if (known_code == 0 && runtime.owns_mpi())
-    (void)on_exit([](int status, void*) { end_runtime(*ending, status, status); }, nullptr);
-  else
+  if (known_code != 0) {
     (void)Py_AtExit([] { end_runtime(*ending, code, 0); });
+    return;
+  }
+  (void)on_exit([](int status, void*) { end_runtime(*ending, status, status); }, nullptr);
+  int finalized = 0;
+  MPI_Finalized(&finalized);
+  if (runtime.owns_mpi() || finalized != 0) return;
+  // MPI_Finalize begins by deleting this attribute; `python -m mpi4py` may abort the job instead.
+  const auto at_finalize = [](MPI_Comm, int, void*, void*) {
+    end_runtime(*ending, 0, 0);
+    return MPI_SUCCESS;
+  };
+  int key = MPI_KEYVAL_INVALID;
+  core::check_mpi(MPI_Comm_create_keyval(MPI_COMM_NULL_COPY_FN, at_finalize, &key, nullptr), "MPI_Comm_create_keyval");
+  core::check_mpi(MPI_Comm_set_attr(MPI_COMM_SELF, key, nullptr), "MPI_Comm_set_attr");
 }
 
 void reduce_in_place(Runtime& runtime, const py::object& array, const std::string& type, const std::string& operation,
@@ -117,6 +131,7 @@ void bind_runtime(py::module_& module) {
             return runtime.has_servers();
           },
           Unlocked())
+      .def("owns_mpi", &Runtime::owns_mpi)
       .def("end_at_exit", &end_at_exit)
       .def("all_gather",
            [](Runtime& runtime, const std::string& mine) {

@@ -182,8 +182,11 @@ class GraphJob final : public drivers::AlgorithmList {
 
 RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request, const InterruptCheck& check) {
   std::vector<std::string> warnings;
-  drivers::PregelOptions options = checked_options(session.world(), request.algorithm, request.options, warnings,
-                                                   drivers::inputs_of(graph.options()));
+  graph.keep_same_files();
+  drivers::OptionValues values = request.options;
+  if (values.contains("graph")) values["graph"] = {graph.options().graph}; // windows read it again
+  drivers::PregelOptions options =
+      checked_options(session.world(), request.algorithm, values, warnings, drivers::inputs_of(graph.options()));
   if (options.changes.any() && (request.values || !request.sources.empty()))
     throw core::InputError("values and sources do not go with a graph that changes");
   options.generate = graph.description();
@@ -249,6 +252,7 @@ RunResult edges_of(Graph& graph, core::Session& session) {
 
 void write_with_results(Graph& graph, core::Session& session, const pregel::ResultTable& table,
                         const std::string& path) {
+  graph.keep_same_files();
   drivers::PregelOptions options = graph.options();
   options.output = path;
   drivers::check_pregel_files(session.world(), options);

@@ -196,8 +196,10 @@ int Runtime::leave(int exit_code) noexcept {
       }).detach();
     }
     departures_.announce(world());
-    if (exit_code == 0)
-      for (const std::shared_ptr<Shared>& shared : open_) shared->finish();
+    for (const auto& each : std::vector<std::weak_ptr<Shared>>(open_.begin(), open_.end())) {
+      Shared* const shared = each.lock().get();
+      if (exit_code == 0 && shared->finish()) close(shared);
+    }
     meet_at_the_end();
     all_have_come = true;
   } catch (const std::exception& error) { // a rank has not done the rest of its script, such as saving a result

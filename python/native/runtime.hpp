@@ -30,8 +30,9 @@ class Shared {
   [[nodiscard]] virtual bool is_server() const noexcept { return false; }
   /// Answers them. Local.
   virtual void serve() {}
-  /// The script has ended well without closing it, and other ranks may still need this one.
-  virtual void finish() {}
+  /// The script has ended well without closing it, and other ranks may still need this one. Returns whether it
+  /// is to be closed now, as the others close theirs.
+  virtual bool finish() { return false; }
 };
 
 /// MPI, and what all calls of the package share. Functions are collective unless marked Local.

@@ -15,7 +15,7 @@ import threading
 import warnings
 from typing import Any, Callable, TypeVar
 
-from . import _native
+from . import _native, _system_exit
 from ._options import with_keywords
 
 T = TypeVar("T")
@@ -115,6 +115,8 @@ def _start_alone() -> Any:
 def _start() -> Any:
     started = _native.Runtime() if _is_launched() else _start_alone()
     atexit.register(_leave)
+    if not started.owns_mpi() and started.size() > 1:
+        _system_exit.watch()
     earlier_hook = sys.excepthook
 
     def report(kind: Any, error: BaseException, traceback: Any) -> None:
@@ -144,7 +146,7 @@ def _leave() -> None:
     global _has_left
     if _process != os.getpid():
         return
-    exit_code = _exit_code
+    exit_code = _exit_code or _system_exit.code()
     try:
         wait_for_earlier_calls()
         with _lock:

@@ -296,7 +296,8 @@ class Graph(Algorithms):
         mine.id_type = own._id_type
         made = type(self)({"generate": "arrays", "directed": self._directed, "threads": self._inherited["threads"]},
                           shared(mine, False))
-        made._labels = self._labels
+        made._labels, made._read_from = self._labels, self._read_from
+        made._native.inherit_inputs(self._native)
         return made
 
     def vertex_count(self) -> int:

@@ -18,6 +18,34 @@ def test_an_exit_code_ends_ranks_that_are_busy(python):
     assert "no data" in python("-c", START + "sys.exit('no data') if r else time.sleep(600)", ranks=2, code=1).err
 
 
+@pytest.mark.parametrize("ending, code", [("if r: sys.exit(7)", 7), ("try: sys.exit(7)\nexcept SystemExit: pass", 0)])
+def test_an_exit_where_mpi4py_has_started_mpi(python, ending, code):
+    pytest.importorskip("mpi4py")
+    python("-c", f"from mpi4py import MPI\n{START}{ending}\nMPI.COMM_WORLD.Barrier()", ranks=2, code=code)
+
+
+@pytest.mark.parametrize("strategy", ["allreduce", "ssp"])
+def test_an_exit_from_an_open_exchange(python, strategy):
+    script = f"e = superstep.GradientExchange([0.0], strategy='{strategy}')\nif r: sys.exit()\ne.step([1]); e.finish()\n"
+    assert "the end of the script on rank 1" in python("-c", START + script + "superstep.barrier()", ranks=2, code=2).err
+
+
+def test_a_graph_keeps_its_file_in_another_directory(tmp_path, monkeypatch):
+    (tmp_path / "sub").mkdir()
+    (tmp_path / "e.txt").write_text("0 1\n")
+    (tmp_path / "sub/e.txt").write_text("7 8\n")
+    monkeypatch.chdir(tmp_path)
+    graph, lazy = superstep.Graph.read("e.txt"), superstep.Graph.read("*.txt", memory_limit="1G")
+    part = graph.subgraph([0])
+    monkeypatch.chdir("sub")
+    assert lazy.wcc().to_dict() == {0: 0, 1: 0}
+    for each in graph, part:
+        with pytest.raises(superstep.InputError, match="same file"):
+            each.wcc(output="../e.txt")
+    graph.wcc(output="e.txt")
+    assert (tmp_path / "sub/e.txt").read_text() == "0 0\n1 0\n"
+
+
 def test_a_rank_dies_after_the_last_collective(python, ulfm):
     ended = python("-c", START + "if r == 0: time.sleep(0.3); os.kill(os.getpid(), 9)", ranks=3, before=ulfm, code=1)
     assert "rank 0 died" in ended.err
