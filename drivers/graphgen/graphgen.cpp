@@ -18,6 +18,7 @@
 #include "command_line.hpp"
 #include "core/clock.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/log.hpp"
 #include "core/run/runtime.hpp"
@@ -145,6 +146,15 @@ void check(const Options& options) {
   files.inputs.front().option = "IN of --convert";
   drivers::require_separate_files(files);
   drivers::require_writable_outputs(files);
+  if (beside_target.empty() || format != pregel::format_named("graphalytics")) return;
+  // The command names neither of these, so they are replaced only together with their graph.
+  const std::string edges = beside_target.substr(0, beside_target.size() - 1) + 'e';
+  if (core::path_exists(edges) || core::path_exists(edges + ".gz") || core::path_exists(edges + ".zst")) return;
+  const bool names_vertices = options.vertex_output && vertices.empty();
+  for (const std::string& beside : {names_vertices ? "" : beside_target, drivers::properties_beside(target)}) {
+    if (core::path_exists(beside))
+      throw core::InputError(fmt::format("cannot write {}: that would replace {}; move or remove it", target, beside));
+  }
 }
 
 /// Local.

@@ -206,7 +206,7 @@ void JobRunner::start(const Words& words, Running& job) {
 /// Until the launcher has ended. At the deadline after a stop signal everything is killed.
 void JobRunner::wait(Running& job) {
   while (!job.ended) {
-    const int timeout = job.diagnosis.lost_a_connection() || job.kill_at || job.repeat_at ? 100 : -1; // milliseconds
+    const int timeout = job.diagnosis.lost_a_connection() || job.kill_at || job.repeat_at ? 100 : 1000; // milliseconds
     std::array<pollfd, 2> sources{{{.fd = signals_.descriptor(), .events = POLLIN, .revents = 0},
                                    {.fd = job.errors.get(), .events = POLLIN, .revents = 0}}};
     poll(sources.data(), sources.size(), timeout);
@@ -214,7 +214,7 @@ void JobRunner::wait(Running& job) {
     handle_signals(job);
     if (job.kill_at && !job.ended && Clock::now() >= *job.kill_at) end_by_force(job);
     if (job.repeat_at && Clock::now() >= *job.repeat_at) job.request_stop();
-    if (!job.ended && job.diagnosis.lost_a_connection()) end_stuck_launcher(job);
+    if (!job.ended && sources[1].revents == 0) end_stuck_launcher(job);
   }
 }
 
@@ -228,12 +228,18 @@ void JobRunner::end_by_force(Running& job) {
   job.kill_at.reset();
 }
 
-/// When a rank dies while it connects, Open MPI 4.1's mpirun ends the other ranks and may then wait for ever.
+/// When a rank dies while it connects, Open MPI's mpirun ends the other ranks and may then wait for ever. It has
+/// then reported a lost connection, or does not reap its children.
 void JobRunner::end_stuck_launcher(Running& job) {
   const pid_t launcher = find_launcher_process(job.process);
-  if (!std::ranges::all_of(descendants(launcher), &Process::ended)) return job.alone_since.reset();
+  const std::vector<Process> children = descendants(launcher);
+  const bool is_suspect = job.diagnosis.lost_a_connection() || !children.empty();
+  if (!is_suspect || !std::ranges::all_of(children, &Process::ended)) return job.alone_since.reset();
   if (!job.alone_since) job.alone_since = Clock::now();
-  if (seconds_since(*job.alone_since) < policy_.grace_seconds) return;
+  constexpr double kSecondsToReap = 5; // a healthy mpirun sleeps for two while it ends a job
+  if (seconds_since(*job.alone_since) <
+      std::max(policy_.grace_seconds, job.diagnosis.lost_a_connection() ? 0 : kSecondsToReap))
+    return;
   report_(fmt::format("the launcher has had no ranks for {:g} s and does not end; killing it", policy_.grace_seconds));
   kill(launcher, SIGKILL);
   job.alone_since.reset();

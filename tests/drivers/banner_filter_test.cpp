@@ -6,6 +6,9 @@
 
 #include <gtest/gtest.h>
 
+#include "rank_reports.hpp"
+#include "supervise/completion.hpp"
+
 namespace {
 
 using supervise::BannerFilter;
@@ -26,6 +29,19 @@ std::string filtered(std::string_view text, std::size_t piece) {
 
 void expect(const std::string& text, const std::string& wanted) {
   for (const std::size_t piece : {1, 7, 100000}) EXPECT_EQ(filtered(text, piece), wanted) << "cut every " << piece;
+}
+
+TEST(ReportFilter, TakesReportsOutWhereverTheStreamIsCut) {
+  const std::string text =
+      "a < b" + std::string(core::kRankStarted) + "\n<super\n" + std::string(core::kRankSucceeded) + "<s";
+  for (std::size_t cut = 0; cut <= text.size(); ++cut) {
+    supervise::ReportFilter filter;
+    std::string passed = filter.pass(text.substr(0, cut));
+    EXPECT_EQ(filter.reports().succeeded, cut + 2 >= text.size());
+    passed += filter.pass(text.substr(cut));
+    EXPECT_EQ(passed + filter.finish(), "a < b\n<super\n<s");
+    EXPECT_TRUE(filter.reports().started && filter.reports().succeeded);
+  }
 }
 
 TEST(BannerFilter, LeavesOutHowRanksEnded) {

@@ -26,10 +26,10 @@ std::string without_slashes(const std::string& path) {
 
 /// Empty if nothing speaks against replacing a folder that exists.
 std::string why_folder_must_stay(const std::string& folder) {
+  if (retry_access(folder, R_OK | W_OK | X_OK) != 0) return reason_text(errno);
   if (std::string reason = why_not_replaceable(folder); !reason.empty()) return reason + "; name a folder inside it";
   if (std::error_code unknown; std::filesystem::equivalent(folder, ".", unknown))
     return "it is the working directory; name a folder inside it";
-  if (retry_access(folder, R_OK | W_OK | X_OK) != 0) return reason_text(errno);
   const FolderContent content = folder_content(folder);
   if (content.foreign.empty()) return {};
   return fmt::format(

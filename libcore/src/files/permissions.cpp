@@ -43,6 +43,7 @@ std::string why_not_replaceable(const std::string& path) {
   struct stat parent {};
   if (retry_lstat(path, status) != 0 || retry_stat(directory_of(path), parent) != 0) return {};
   if (S_ISDIR(status.st_mode) && status.st_dev != parent.st_dev) return "it is a mount point";
+  if ((status.st_mode & S_IWUSR) == 0 && retry_access(path, W_OK) != 0) return "it is write-protected";
 #ifdef STATX_ATTR_IMMUTABLE
   constexpr unsigned kMountRoot = 0x2000; // STATX_ATTR_MOUNT_ROOT of Linux 5.8, which also tells of bind mounts
   if (struct statx more{}; statx(AT_FDCWD, path.c_str(), AT_SYMLINK_NOFOLLOW, 0, &more) == 0) {

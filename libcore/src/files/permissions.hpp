@@ -11,7 +11,7 @@ namespace core {
 /// system allow. `added` are further bits of the mode. Throws UnreadableError.
 void copy_permissions(const std::string& earlier, const std::string& made, mode_t added = 0);
 
-/// Why nothing can be renamed onto `path`, although its directory is writable; empty if there is no such reason.
+/// Why nothing can or should be renamed onto `path`, although its directory is writable; empty if there is no such reason.
 [[nodiscard]] std::string why_not_replaceable(const std::string& path);
 
 } // namespace core

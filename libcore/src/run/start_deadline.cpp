@@ -27,6 +27,8 @@ constexpr std::chrono::milliseconds kSpread{300};
 
 constexpr double kMostSeconds = 1e9;
 
+bool is_start_always_limited = false;
+
 /// What the environment specifies; nothing for what is no number from 0 to 1e9.
 std::optional<double> seconds_in(const char* text) {
   char* end = nullptr;
@@ -36,7 +38,7 @@ std::optional<double> seconds_in(const char* text) {
 
 /// Without SUPERSTEP_START_TIMEOUT.
 double usual_seconds() {
-  if (!survives_failures()) return 0;
+  if (!survives_failures() && !is_start_always_limited) return 0;
   const char* const ranks = std::getenv("OMPI_COMM_WORLD_SIZE");
   return kSeconds + kSecondsPerRank * (ranks == nullptr ? 1 : seconds_in(ranks).value_or(1));
 }
@@ -64,6 +66,10 @@ bool is_first_here() {
 }
 
 } // namespace
+
+void always_limit_start() noexcept {
+  is_start_always_limited = true;
+}
 
 std::unique_ptr<CallDeadline> deadline_of_start(const char* program) {
   const char* const chosen = std::getenv(kVariable);

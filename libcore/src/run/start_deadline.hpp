@@ -46,4 +46,7 @@ class CallDeadline {
 /// job that has lost a rank. Null if there is none. `program` is the name in the message. Local.
 [[nodiscard]] std::unique_ptr<CallDeadline> deadline_of_start(const char* program);
 
+/// Makes that deadline the default under any launcher: none of them misses a rank that is stopped. Local.
+void always_limit_start() noexcept;
+
 } // namespace core

@@ -29,6 +29,7 @@
 #include "core/error.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "mpi/rank_deaths.hpp"
+#include "run/start_deadline.hpp"
 
 extern char** environ;
 
@@ -132,6 +133,7 @@ Watchdog::Watchdog(double limit_seconds, const std::string& who, std::string uni
 }
 
 void watch_start_up(double limit_seconds) {
+  always_limit_start();
   Watchdog watchdog(limit_seconds, name_by_launcher(), std::string(kStartUp));
   start_up_guard = std::exchange(watchdog.guard_, -1);
 }

@@ -16,6 +16,7 @@
 #include "core/clock.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
+#include "core/files/own_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
@@ -185,7 +186,19 @@ std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& 
     if (comm.rank() == 0) require_replaceable(store);
   });
   const std::uint64_t next = newest_number(comm, directory).value_or(0) + 1; // the old one stays until this is complete
-  return store.write(comm, next, part, description).bytes;
+  namespace fs = std::filesystem;
+  std::error_code ignored; // there is no old one, or the file system has no modes
+  const fs::file_status old_folder = fs::status(store.path_of(next - 1), ignored);
+  const fs::file_status old_index = fs::status(store.index_path_of(next - 1), ignored);
+  const std::uint64_t bytes = store.write(comm, next, part, description).bytes;
+  core::agree(comm, [&] {
+    if (comm.rank() != 0 || !fs::exists(old_folder) || !fs::exists(old_index)) return;
+    const fs::path folder = store.path_of(next);
+    for (const std::string& name : core::folder_content(folder).own)
+      fs::permissions(folder / name, old_index.permissions(), ignored);
+    fs::permissions(folder, old_folder.permissions(), ignored);
+  });
+  return bytes;
 }
 
 std::string prepared_graph_in(const core::Communicator& comm, const std::string& path) {

@@ -1,5 +1,6 @@
 """Outputs replace neither inputs nor what Superstep did not write, and keep the modes of what they do replace."""
 
+import os
 import shutil
 import stat
 import subprocess
@@ -104,13 +105,29 @@ class Files(CliTest):
             self.start("pstrain ridge --data synthetic:ridge,rows=9,features=2 --gradients 1 --output model.h5")
             self.start("superstep-report m.json")
 
-        modes = {"r.csv": 0o2750, "r.csv/part-00001.csv": 0o600, "m.json": 0o640, "j.csv.gz": 0o600, "r.h5": 0o440,
+        modes = {"r.csv": 0o2750, "r.csv/part-00001.csv": 0o600, "m.json": 0o640, "j.csv.gz": 0o600, "r.h5": 0o604,
                  "model.h5": 0o660, "report.html": 0o600}
         write_all()
         for name, mode in modes.items():
             (self.work / name).chmod(mode)
         write_all()
         self.assertEqual({name: stat.S_IMODE((self.work / name).stat().st_mode) for name in modes}, modes)
+
+    def test_a_prepared_graph_stays_private(self):
+        self.start(f"{CHAIN} --save-graph saved", before=["sh", "-c", 'umask 077; exec "$@"', "sh"])
+        self.start(f"{CHAIN} --save-graph saved")
+        paths = (*self.work.glob("saved/*"), *self.work.glob("saved/*/*.h5"))
+        self.assertEqual([stat.S_IMODE(path.stat().st_mode) for path in paths], [0o700, 0o600, 0o600])
+
+    def test_a_write_protected_file(self):
+        self.write("r.csv")
+        (self.work / "r.csv").chmod(0o444)
+        as_user = ["setpriv", "--bounding-set=-dac_override"] if os.geteuid() == 0 else []
+        self.refused(f"{CHAIN} --output r.csv", "write-protected", before=as_user)
+
+    def test_files_that_the_command_does_not_name(self):
+        self.write("app.properties")
+        self.refused("graphgen chain:n=9 --output app.e", "would replace app.properties")
 
     def test_standard_output_that_is_full(self):
         finished = run(*f"{CHAIN} --summary".split(), before=["sh", "-c", 'exec "$@" >/dev/full', "sh"])

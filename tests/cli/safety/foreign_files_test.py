@@ -86,7 +86,7 @@ class ForeignFiles(CliTest):
 
     def test_graphlearn(self):
         self.drill("graphlearn embed --generate er:n=8200,degree=3 --dimensions 4 --walks 4 --walk-length 40 --context 2 "
-                   "--output r.txt", kill="superstep=3")
+                   "--output r.txt", kill="superstep=2")
 
     def test_pstrain(self):
         self.drill("pstrain ridge --data synthetic:ridge,rows=60,features=3 --workers 2 --strategy allreduce --gradients 12 "

@@ -100,6 +100,11 @@ class Signals(SuperviseTest):
         self.assertEqual((finished.code, len(self.launches())), (0, 2), finished.err)
         self.assertEqual(finished.err.count("has had no ranks for 2 s"), 1, finished.err)
 
+    def test_a_launcher_that_does_not_reap_its_ranks_is_killed(self):
+        self.plan({"orphan": "zombie", "wait": 100}, {})
+        finished = self.supervise(*COMMAND, options=["--grace", "5", "--delay", "0.01"])
+        self.assertEqual((finished.code, len(self.launches())), (0, 2), finished.err)
+
     def test_user_signals_reach_the_job_and_it_goes_on(self):
         self.plan({"on_signal": "ignore", "wait": 1})
         process = self.start(*COMMAND)

@@ -6,7 +6,7 @@ a list of dictionaries with any of
     sleep       seconds before anything else
     err, out    text for standard error and output
     echo_stdin  copy standard input to standard output
-    orphan      leave a process behind: "group" (in our process group), "session" (in a session of its own), "stopped"
+    orphan      leave a process behind: "group" (in our process group), "session" (in a session of its own), "stopped", "zombie"
     on_signal   exit code to end with after a signal, whose name is recorded; "ignore" to go on
     wait        seconds to wait for a signal
     touch       a file to leave
@@ -61,6 +61,8 @@ if "orphan" in step:
     (work / f"orphan.{{number}}").write_text(str(orphan.pid))
     if step["orphan"] == "stopped":
         orphan.send_signal(signal.SIGSTOP)
+    if step["orphan"] == "zombie":
+        orphan.kill()
 end = time.time() + step.get("wait", 0)
 while time.time() < end:
     time.sleep(0.02)
