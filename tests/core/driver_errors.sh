@@ -42,6 +42,7 @@ expect agreed 1 "probe: error: disk full$on_rank"
 expect agreed-input 2 "probe: error: graph.e:7: not a number"
 expect alone-waited-for 1 "${rank_prefix}probe: error: lost my way"
 expect alone-at-the-end 1 "${rank_prefix}probe: error: out of memory"
+expect deferred 1 "${rank_prefix}probe: error: the results are not to be trusted after the error above"
 expect no-exception-class 1 "probe: error: unknown exception"
 
 each=()

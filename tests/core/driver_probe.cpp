@@ -8,6 +8,7 @@
 
 #include <unistd.h>
 
+#include "core/deferred_error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
@@ -38,6 +39,13 @@ core::ExitCode end_as_told(const core::Communicator& world, int argc, char** arg
   if (how == "alone-at-the-end" && last) throw std::bad_alloc();
   if (how == "each-its-own") throw core::Error("rank " + std::to_string(world.rank()) + " has its own trouble");
   if (how == "no-exception-class") throw 42;
+  if (how == "deferred" && last) {
+    try {
+      throw core::Error("lost");
+    } catch (...) {
+      core::defer_current_exception("a destructor");
+    }
+  }
   if (how == "log") {
     core::log_info("information");
     core::log_debug("details");

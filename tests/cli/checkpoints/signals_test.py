@@ -59,7 +59,7 @@ class StopRequests(CheckpointTest):
             self.assertLess(time.monotonic(), deadline, "the job does not start")
             time.sleep(0.002)
             processes = processes_of_session(started.pid)
-            guards = [pid for pid, command in processes.items() if command.startswith("superstep-guard")]
+            guards = [pid for pid, command in processes.items() if command.startswith("superstep-guard") and "start-up" not in command]
         ranks = [pid for pid, command in processes.items() if command.split() and command.split()[0].endswith("bin/pregel")]
         os.kill(min(ranks), signal.SIGUSR1)
         self.assertFalse((self.work / "ck").exists() and self.states(), "the signal came too late to prove anything")

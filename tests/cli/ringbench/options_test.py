@@ -30,7 +30,7 @@ REFUSED = (
     (["--seconds", "-1"], "--seconds"),
     (["--seconds", "nan"], "--seconds nan"),
     (["--timeout", "nan"], "--timeout nan"),
-    (["--json", "r", "--csv", "r"], "--json and --csv name the same file r"),
+    (["--json", "r", "--csv", "r"], "--json and --csv name the same file, r"),
     (["--tune=t.json", "--algorithms", "mpi"], "--tune: none of --algorithms"),
     (["--algorithms", "shared_memory", "--messages", "--type", "f64"], "works inside one node", 2),
     (["--tuning", "/"], "/: cannot be read"),

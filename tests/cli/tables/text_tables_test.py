@@ -103,7 +103,9 @@ class Parts(TableTest):
     def test_a_folder_of_results_replaces_only_its_like(self):
         for ranks in 3, 2:
             self.command("wcc --graph p --output r.csv/", ranks=ranks)
-        self.assertEqual(sorted(os.listdir(self.work / "r.csv")), ["_SUCCESS", "part-00000.csv", "part-00001.csv"])
+        files = ["_SUCCESS", "part-00000.csv", "part-00001.csv"]
+        self.assertEqual([name.partition(".content-")[0] for name in sorted(os.listdir(self.work / "r.csv"))],
+                         [f".superstep.{name}" for name in files] + files)
         self.assertEqual(sorted(os.listdir(self.work)), ["p", "r.csv"])
         self.expect("degree --graph r.csv --where 'id=b' --columns id,component --ids string", "a:1:1:0 b:1:0:1")
         self.write("r.csv/notes.txt", "mine")
@@ -168,7 +170,8 @@ class Changes(TableTest):
             self.write(name, text)
             self.assertIn("2 windows", self.command(f"wcc --graph {name} {options} --output w.csv").out)
             self.assertEqual([self.values(f"w-00000{k}.csv") for k in (1, 2)], ["1:1 2:1 3:3", "1:1 2:2 3:2"], text)
-            (self.work / "w-000001.csv").unlink()
+            for k in 1, 2:
+                (self.work / f"w-00000{k}.csv").unlink()
         self.write("g.txt", "% bip unweighted\n1 1 1 0\n2 1 1 5\n")
         self.expect("wcc --graph g.txt --window 5", "1:1 2:2 3:2")
         self.write("g.txt", "1 2 2024-01-01 10:00\n")

@@ -11,6 +11,7 @@
 #include "checkpoint_testing.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/files/hdf5.hpp"
+#include "core/files/own_files.hpp"
 #include "core/temporary_directory.hpp"
 
 namespace core::checkpoint {
@@ -241,7 +242,7 @@ TEST_F(CheckpointStore, ReplacingLeavesNothingOfTheOldOne) {
   const Communicator fewer = world().split(world().rank() == 0 ? 0 : 1, world().rank());
   if (world().rank() == 0) {
     (void)store_.write(fewer, 4, sample_part(4, 0), {});
-    EXPECT_EQ(test::files_in(store_.path_of(4)), 2U) << "one part and the index";
+    EXPECT_EQ(test::files_in(store_.path_of(4)), 4U) << "one part and the index, with their markers";
   }
   barrier(world());
   expect_whole(world(), latest(world()), 1);
@@ -252,8 +253,10 @@ TEST_F(CheckpointStore, IncompleteDirectoriesAreIgnoredAndRemoved) {
   const auto leave_behind = [&](std::uint64_t number) {
     if (world().rank() == 0) {
       fs::create_directory(store_.path_of(number));
+      claim_file(store_.path_of(number) + "/part-00000.h5");
       std::ofstream(store_.path_of(number) + "/part-00000.h5") << "half";
-      std::ofstream(store_.path_of(number) + "/part-00001.h5.tmp-17") << "half";
+      std::ofstream(store_.path_of(number) + "/part-00001.h5.tmp-000000017393673122")
+          << "half"; // with its check digits
     }
     barrier(world());
   };
@@ -273,7 +276,7 @@ TEST_F(CheckpointStore, IncompleteDirectoriesAreIgnoredAndRemoved) {
   write(4);
   EXPECT_TRUE(store_.incomplete().empty());
   expect_whole(world(), latest(world()), world().size());
-  EXPECT_EQ(names().size(), 3 + 2 * (static_cast<std::size_t>(world().size()) + 1)) << "a file is left behind";
+  EXPECT_EQ(names().size(), 3 + 4 * (static_cast<std::size_t>(world().size()) + 1)) << "a file is left behind";
 }
 
 TEST_F(CheckpointStore, WhatIsNotACheckpointStays) {

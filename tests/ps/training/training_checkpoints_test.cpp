@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "core/files/own_files.hpp"
 #include "core/run/option_name.hpp"
 #include "interrupting_model.hpp"
 #include "training/checkpoint_timer.hpp"
@@ -171,7 +172,10 @@ TEST(TrainingCheckpoints, OfALaterReleaseAreRefusedAndKept) {
   (void)train(small_run("sync"), "all", &first);
   const core::checkpoint::Store store(directory.path(), "step", 0);
   restate_version(store, 99);
-  if (world().rank() == 0) std::filesystem::create_directory(store.path_of(24));
+  if (world().rank() == 0) {
+    std::filesystem::create_directory(store.path_of(24));
+    core::claim_file(store.index_path_of(24));
+  }
   TrainingCheckpoints second({.directory = directory.path(), .resume = true}, kIdentity);
   const std::string refusal = store.path_of(16) + ": the training state has format version 99";
   EXPECT_NE(error_of([&] { second.prepare(world()); }).find(refusal), std::string::npos);
