@@ -64,6 +64,7 @@ void warn_or_refuse(const std::string& line) {
 }
 
 void protect_input(const NamedFile& input, const std::vector<NamedFile>& outputs) {
+  if (outputs.empty()) return;
   const std::string name = input.path == "-" ? std::string(core::kStandardInput) : input.path;
   const bool has_parts = core::names_parts(name) && core::names_a_file(name);
   for (const NamedFile& output : outputs) {

@@ -2,35 +2,37 @@
 
 from __future__ import annotations
 
+import dis
 import sys
 import threading
+import traceback
+from types import FrameType
 from typing import Any, NoReturn
 
-_latest: SystemExit | None = None
+_status: Any = None  # of the latest call
+_callers: list[tuple[FrameType, int]] = []  # its stack, with the instruction that each frame was at
 
 
 def watch() -> None:
-    """Makes sys.exit() remember its exception."""
+    """Makes sys.exit() remember its calls."""
     original = sys.exit
 
-    def exit_and_remember(status: Any = None, /) -> NoReturn:
-        global _latest
-        try:
-            original(status)
-        except SystemExit as raised:
-            if threading.current_thread() is threading.main_thread():
-                _latest = raised
-            raise
+    def remember_and_exit(status: Any = None, /) -> NoReturn:
+        global _status
+        if threading.current_thread() is threading.main_thread():
+            _status = status
+            _callers[:] = [(frame, frame.f_lasti) for frame, _ in traceback.walk_stack(sys._getframe(1))]
+        original(status)
 
-    sys.exit = exit_and_remember
+    sys.exit = remember_and_exit
+
+
+def _was_left_by_exception(frame: FrameType, instruction: int) -> bool:
+    return frame.f_lasti == instruction or dis.opname[frame.f_code.co_code[frame.f_lasti]] == "RERAISE"
 
 
 def code() -> int:
     """In an exit handler: what sys.exit() has ended the script with; 0 if it was not called, or was caught."""
-    outermost = None if _latest is None else _latest.__traceback__
-    if _latest is None or outermost is None:
+    if _status is None or not all(_was_left_by_exception(*caller) for caller in _callers):
         return 0
-    was_caught = outermost.tb_frame.f_back is not None or outermost.tb_frame.f_lasti != outermost.tb_lasti
-    if was_caught or _latest.code is None:
-        return 0
-    return _latest.code % 256 if isinstance(_latest.code, int) else 1
+    return _status % 256 if isinstance(_status, int) else 1

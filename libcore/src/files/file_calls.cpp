@@ -151,8 +151,8 @@ std::string directory_of(const std::string& path) {
 std::string temporary_name(const std::string& path) {
   const std::string ending = temporary_ending(std::random_device()() % kNineDigits);
   const std::size_t length = std::filesystem::path(path).filename().native().size();
-  // A name that is too long itself stays so, and is refused.
-  const bool must_shorten = length <= NAME_MAX && length + ending.size() > NAME_MAX;
+  constexpr std::size_t kLongestName = 240; // that every release could write; longer ones are refused
+  const bool must_shorten = length <= kLongestName && length + ending.size() > NAME_MAX;
   return path.substr(0, path.size() - (must_shorten ? ending.size() : 0)) + ending;
 }
 

@@ -137,11 +137,12 @@ class ColumnChooser {
     }
   }
 
-  /// The column behind the ends, if release 0.2.0 took the weights from it and they are now taken from another.
+  /// The column behind the ends, if release 0.2.0 took the weights from it and they are now taken from another. A row's
+  /// key, or anything beside a column named `weight`, was simply the wrong one.
   [[nodiscard]] std::optional<std::size_t> numbers_passed_over() const {
     const std::size_t next = std::max(found_.source, found_.target) + 1;
-    const bool was_found_by_name = found_.declares_weights && !layout_.is_list;
-    if (!layout_.has_header || layout_.is_columnar || was_found_by_name || std::ranges::count(free_, next) == 0)
+    if (!layout_.has_header || layout_.is_columnar || found_.declares_weights || std::ranges::count(free_, next) == 0 ||
+        means(name(next), Meaning::row))
       return std::nullopt;
     const auto has_number = [next](const std::vector<std::string>& record) {
       return next < record.size() && real_in(tables::Cell::of_text(record[next]));
