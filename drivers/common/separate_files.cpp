@@ -7,6 +7,7 @@
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_list.hpp"
+#include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
@@ -86,6 +87,15 @@ void protect_input(const NamedFile& input, const std::vector<NamedFile>& outputs
   }
 }
 
+/// An output may lie in it, beside the checkpoints.
+void protect_directory(const NamedFile& directory, const NamedFile& output) {
+  const fs::path place = place_of(directory.path), folder = place_of(output.path).parent_path();
+  require_not_covered(directory, place, output);
+  const bool is_below = lies_within(folder, place) && !is_same_place(folder, place);
+  if (is_below && core::path_exists(folder / "checkpoint.h5"))
+    throw core::InputError(fmt::format("{} lies in a checkpoint of {}", text_of(output), text_of(directory)));
+}
+
 } // namespace
 
 void require_separate_files(const JobFiles& files) {
@@ -105,7 +115,7 @@ void require_separate_files(const JobFiles& files) {
       if (&output != &kept) require_not_covered(kept, place_of(kept.path), output);
   }
   for (const NamedFile& directory : given(files.directories))
-    for (const NamedFile& output : replaced) require_not_covered(directory, place_of(directory.path), output);
+    for (const NamedFile& output : replaced) protect_directory(directory, output);
 }
 
 void require_writable_outputs(const JobFiles& files) {

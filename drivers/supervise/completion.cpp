@@ -49,6 +49,12 @@ bool must_report(const LaunchCommand& command) {
          std::ranges::none_of(std::span(command.words).first(command.program), redirects);
 }
 
+bool may_begin_report(std::string_view text) {
+  const auto begins = [text](const auto& failure) { return failure.second.starts_with(text); };
+  return core::kRankStarted.starts_with(text) || core::kRankSucceeded.starts_with(text) ||
+         std::ranges::any_of(core::kRankFailures, begins);
+}
+
 } // namespace
 
 bool ReportFilter::take(std::string_view report) {
@@ -62,9 +68,11 @@ std::string ReportFilter::pass(std::string_view text) {
   held_ += text;
   if (take(core::kRankStarted)) reports_.started = true;
   if (take(core::kRankSucceeded)) reports_.succeeded = true;
+  for (const auto& [code, report] : core::kRankFailures)
+    if (take(report)) reports_.failure = code;
   const std::size_t begin = std::min(held_.rfind(core::kRankStarted.front()), held_.size());
   const std::string tail = held_.substr(begin);
-  if (!core::kRankStarted.starts_with(tail) && !core::kRankSucceeded.starts_with(tail)) return finish();
+  if (!may_begin_report(tail)) return finish();
   held_.resize(begin);
   return std::exchange(held_, tail);
 }

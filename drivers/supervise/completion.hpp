@@ -13,6 +13,7 @@ namespace supervise {
 struct RankReports {
   bool started = false;
   bool succeeded = false;
+  int failure = 0; ///< the exit code of a rank that has failed
 };
 
 /// Takes these reports out of a stream.

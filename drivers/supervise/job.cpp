@@ -170,6 +170,7 @@ Ending JobRunner::run(const Words& words) {
   job.pass_errors_on();
   write_all(STDERR_FILENO, job.filter.finish() + job.report_filter.finish());
   job.ending.reports = job.report_filter.reports();
+  if (job.ending.exit_code() == 0) job.ending.wait_status = W_EXITCODE(job.ending.reports.failure, 0);
   job.ending.failure = job.diagnosis.conclude(job.ending.wait_status);
   // Once MPICH's launcher has forwarded a signal, it may drop the ranks' exit codes.
   if (job.ending.exit_code() == 0 && job.ending.stop_requested && job.diagnosis.stopped_on_request())

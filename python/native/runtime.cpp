@@ -32,6 +32,7 @@ constexpr std::chrono::seconds kGraceAfterError{3};
 
 /// Returns whether MPI was started here. Calls come from any thread, one at a time.
 bool start_unless_started() {
+  core::report_rank_started();
   int started = 0;
   MPI_Initialized(&started);
   if (started != 0) return false;
@@ -212,7 +213,7 @@ int Runtime::leave(int exit_code) noexcept {
 }
 
 void Runtime::end(int exit_code) {
-  if (exit_code == 0 && !session_.is_spare()) core::report_rank_succeeded();
+  if (!session_.is_spare()) core::report_rank_ended(exit_code);
   if (mpi_has_ended()) return;
   if (!core::survives_failures()) departures_.receive(world()); // UCX warns of messages that are left
   if (!session_.has_lost_ranks()) reducers_.clear();

@@ -40,7 +40,7 @@ void count_call(const char* function) {
   if (++calls != call || rank != own_rank() || access("struck", F_OK) == 0) return;
   std::ofstream("struck") << function;
   // The others may not have returned from MPI_Init yet, and a death before that is not recovered from.
-  for (int other = 0; other < std::atoi(variable("OMPI_COMM_WORLD_SIZE").c_str()); ++other)
+  for (int other = 0; other < std::stoi("0" + variable("OMPI_COMM_WORLD_SIZE")); ++other)
     while (access(("calls-" + std::to_string(other)).c_str(), F_OK) != 0) usleep(1000);
   if (how == "exit") std::exit(1);
   (void)std::raise(how == "stop" ? SIGSTOP : SIGKILL);

@@ -216,7 +216,6 @@ bool leave_out_fabrics() {
 
 std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int thread_level) {
   handle_early_stop_requests(argv != nullptr); // SIGTERM is left to an interpreter
-  report_rank_started();
   // With TCP connections made on demand, Open MPI 5.0.7 hung in MPIX_Comm_agree after 9 of 23 losses of a host's ranks.
   if (survives_failures()) setenv("OMPI_MCA_mpi_preconnect_all", "1", 0);
   // Its hierarchical collectives wait in communicators of their own, which a revocation does not reach.
@@ -249,6 +248,7 @@ int run_driver(const char* program, int argc, char** argv, const DriverBody& bod
 
 int run_session(const char* program, int argc, char** argv, const SessionBody& body) {
   if (const std::optional<int> guarded = run_as_guard(argc, argv)) return *guarded;
+  report_rank_started();
   const std::optional<int> provided = start_mpi(program, &argc, &argv, MPI_THREAD_FUNNELED);
   if (!provided) {
     print_line(fmt::format("{}: error: cannot initialise MPI", program));
@@ -270,7 +270,7 @@ int run_session(const char* program, int argc, char** argv, const SessionBody& b
     end_early_stop_requests();
     exit_code = conclude(session, program, leaving);
     has_lost_ranks = session.has_lost_ranks();
-    if (exit_code == 0 && !session.is_spare()) report_rank_succeeded();
+    if (!session.is_spare()) report_rank_ended(exit_code);
   } catch (const std::exception& error) { // from the duplicates: MPI itself does not work
     print_line(fmt::format("{}: error: {}", program, error.what()));
     abort_job(exit_code);

@@ -26,13 +26,20 @@ void tell_supervisor(std::string_view line) noexcept {
 } // namespace
 
 void report_rank_started() noexcept {
-  if (supervisor_stream >= 0 || std::getenv(kSupervisedVariable) == nullptr || !survives_failures()) return;
+  if (supervisor_stream >= 0 || std::getenv(kSupervisedVariable) == nullptr) return;
   supervisor_stream = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
-  tell_supervisor(kRankStarted);
+  if (survives_failures()) tell_supervisor(kRankStarted);
 }
 
-void report_rank_succeeded() noexcept {
-  tell_supervisor(kRankSucceeded);
+void report_rank_ended(int exit_code) noexcept {
+  if (exit_code == 0) {
+    if (survives_failures()) tell_supervisor(kRankSucceeded);
+    return;
+  }
+  std::string_view report = kRankFailures.front().second;
+  for (const auto& [code, line] : kRankFailures)
+    if (code == exit_code) report = line;
+  tell_supervisor(report);
 }
 
 void write_completion_file(const std::string& directory) {

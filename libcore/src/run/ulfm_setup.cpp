@@ -10,7 +10,6 @@
 #include "core/files/temporary_name.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
-#include "core/run/supervision.hpp"
 #include "mpi/rank_deaths.hpp"
 
 namespace core {
@@ -35,7 +34,6 @@ void warn_of_crashing_mpi() {
 void prepare_for_deaths() {
   static bool is_prepared = false;
   if (!survives_failures() || std::exchange(is_prepared, true)) return;
-  report_rank_started();
   remove_temporary_files_on_signals();
   watch_rank_deaths();
   // Open MPI's TCP transport may write to the socket of a dead rank, and the signal would end the survivor too.

@@ -150,6 +150,8 @@ class ProcessGroup(dist.ProcessGroup):
 
 def _create(given: Any, _: Any) -> ProcessGroup:
     ranks = list(given.global_ranks_in_group)
+    if not ranks:  # a script that starts over with a new default group has dealt with them
+        _runtime.unreported_errors.clear()
     if not ranks and (given.group_rank, given.group_size) != (_runtime.rank(), _runtime.size()):
         raise InputError(f"PyTorch takes this process for rank {given.group_rank} of {given.group_size}, and MPI for rank "
                          f"{_runtime.rank()} of {_runtime.size()}: start it by mpirun or srun, and name no rank")

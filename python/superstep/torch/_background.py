@@ -28,7 +28,6 @@ class Work(dist.Work):
         self._is_inference = torch.is_inference_mode_enabled()
         self._promise: torch.futures.Future = torch.futures.Future()
         self._future = self._promise.then(lambda done: done.value())  # C++ sees an exception only if a callback raises it
-        self._is_observed = False
 
     def run(self, call: Callable[[], Any]) -> None:
         """Makes the call, in the mode of the thread that has started it."""
@@ -37,9 +36,8 @@ class Work(dist.Work):
                 result = call()
         except Exception as error:  # noqa: BLE001 - wait() and the future raise it
             _note_failure(error)
+            _runtime.unreported_errors.append(error)
             self._error = error
-            if not self._is_observed:
-                _runtime.unreported_errors.append(error)
             self._ended.set()
             self._promise.set_exception(error)
         else:
@@ -61,8 +59,7 @@ class Work(dist.Work):
         return self._error
 
     def get_future(self) -> torch.futures.Future:
-        self._is_observed = True  # the future raises the error
-        self.exception()
+        """It raises the error too, but a callback may drop that, so this does not count as asking."""
         return self._future
 
     def is_completed(self) -> bool:

@@ -45,7 +45,7 @@ def waits():
     model.register_buffer("unequal", torch.zeros(1 + rank))
     with pytest.raises(RuntimeError):
         torch.nn.parallel.DistributedDataParallel(model, process_group=dist.new_group())
-    dist.all_reduce(torch.ones(1 + rank), group=dist.new_group(), async_op=True)  # which nobody waits for
+    dist.all_reduce(torch.ones(1 + rank), group=dist.new_group(), async_op=True).get_future().then(lambda _: None)
     print("done", flush=True)
     superstep.barrier()
 

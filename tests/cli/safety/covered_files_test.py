@@ -86,6 +86,8 @@ class Files(CliTest):
         for option in "--trace r.csv/t.csv", "--checkpoint-dir r.csv/ck", "--checkpoint-dir r.csv", "--save-graph r.csv/g":
             self.refused(f"{CHAIN} --output r.csv/ {option}", option.split()[0])
         self.refused(f"{CHAIN} --output new --checkpoint-dir new/ck", "lies in it")
+        self.start(f"{CHAIN} --checkpoint-dir ck --checkpoint-every 1")
+        self.refused("pregel wcc --checkpoint-dir ck --resume --output ck/graph-000000000000/part-00000.h5", "lies in a checkpoint")
 
     def test_mount_points(self):
         if subprocess.run(["sh", "-c", "unshare -m true"], capture_output=True, check=False).returncode != 0:

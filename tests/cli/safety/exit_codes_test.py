@@ -30,6 +30,12 @@ class AnyMpi(CliTest):
         finished = self.run_well("pstrain", "ridge", "--data", "synthetic:ridge,rows=9,features=2", "--gradients", 2, ranks=2)
         self.assertNotIn("Error", finished.out + finished.err)
 
+    def test_supervise_behind_a_wrapper_that_drops_the_exit_code(self):
+        for more, code in ([], 0), (["--damping", 7], 2), (["--max-supersteps", 2], 3):
+            finished = self.run_well("supervise", "--from-scratch", "--", *LAUNCHER, 2, "sh", "-c", '"$@"; true', "sh",
+                                     BIN / "pregel", *JOB, *more, cwd=self.work, code=code)
+            self.assertNotIn("<superstep", finished.err)
+
     def test_a_real_graph_to_a_folder_with_a_kill(self):
         if real_data() is None or not (real_data() / "real/web-cnr.wel.xz").exists():
             self.skipTest("web-cnr is not there")

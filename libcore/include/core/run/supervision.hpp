@@ -9,8 +9,8 @@ namespace core {
 /// From now on supervise takes the job for failed unless a rank reports its success. Does nothing without supervise,
 /// and where MPI does not survive failures.
 void report_rank_started() noexcept;
-/// The job's work is done, and this rank is about to exit with 0.
-void report_rank_succeeded() noexcept;
+/// This rank has taken part in the work, and is about to exit with this code.
+void report_rank_ended(int exit_code) noexcept;
 
 /// Leaves the empty file DIRECTORY/completed. Anything else of that name is the user's, and stays. Throws Error.
 void write_completion_file(const std::string& directory);
