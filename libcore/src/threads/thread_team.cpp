@@ -75,7 +75,7 @@ struct ThreadTeam::State {
 
   const int spins;
   // Written by the caller before `generation` is raised, read by the workers after they have seen it.
-  const std::function<void(int)>* work = nullptr;
+  const FunctionRef<void(int)>* work = nullptr;
   Observer observer;
   bool stop = false;
   std::vector<std::exception_ptr> errors;
@@ -110,6 +110,11 @@ bool ThreadTeam::spins() const noexcept {
 
 void ThreadTeam::for_blocks(std::size_t count, std::size_t block,
                             const std::function<void(int, std::size_t, std::size_t)>& body) {
+  share_blocks(count, block, body);
+}
+
+void ThreadTeam::share_blocks(std::size_t count, std::size_t block,
+                              FunctionRef<void(int, std::size_t, std::size_t)> body) {
   if (block == 0) throw Error("for_blocks() needs blocks of at least one number");
   std::atomic<std::size_t> next{0};
   const auto work = [&](int thread) {
@@ -118,7 +123,10 @@ void ThreadTeam::for_blocks(std::size_t count, std::size_t block,
       body(thread, begin, std::min(count, begin + block));
     }
   };
-  count <= block ? work(0) : run(work);
+  if (count <= block)
+    work(0);
+  else
+    run(work);
 }
 
 void ThreadTeam::observe(Observer observer) {
@@ -126,6 +134,10 @@ void ThreadTeam::observe(Observer observer) {
 }
 
 void ThreadTeam::run(const std::function<void(int thread)>& work) {
+  run_on_all(work);
+}
+
+void ThreadTeam::run_on_all(FunctionRef<void(int)> work) {
   interruption_point();
   if (!state_) {
     work(0);

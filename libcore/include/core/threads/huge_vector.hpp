@@ -21,25 +21,7 @@ namespace detail {
 
 /// Anonymous memory on a 2 MiB boundary, straight from the kernel: blocks of one huge page and more are few, and what
 /// is freed is given back at once, where a heap would keep it in pieces. nullptr when there is none. Local.
-[[nodiscard]] inline void* map_huge(std::size_t bytes) noexcept {
-  const auto map = [](std::size_t size) -> std::byte* {
-    void* block = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    return block == MAP_FAILED ? nullptr : static_cast<std::byte*>(block);
-  };
-  const auto excess = [](const std::byte* block) { return reinterpret_cast<std::uintptr_t>(block) % kHugePage; };
-  std::byte* block = map(bytes); // kernels from 6.7 on place it well themselves
-  if (block != nullptr && excess(block) != 0) {
-    munmap(block, bytes);
-    block = map(bytes + kHugePage);
-    if (block == nullptr) return nullptr;
-    const std::size_t before = (kHugePage - excess(block)) % kHugePage;
-    if (before != 0) munmap(block, before);
-    munmap(block + before + bytes, kHugePage - before);
-    block += before;
-  }
-  return block;
-}
-
+[[nodiscard]] void* map_huge(std::size_t bytes) noexcept;
 /// The same in a file, if arrays are to be on disk (disk_memory.hpp), else nullptr. Throws Error if the disk is full.
 /// Local.
 [[nodiscard]] void* map_on_disk(std::size_t bytes);
@@ -48,6 +30,11 @@ void unmap_huge(void* block, std::size_t bytes) noexcept;
 
 /// Throws OutOfMemory (core/threads/memory.hpp).
 [[noreturn]] void throw_out_of_memory(std::size_t bytes);
+
+/// The work of HugePageAllocator, compiled once. Local.
+[[nodiscard, gnu::malloc, gnu::returns_nonnull]] void* allocate_block(std::size_t bytes, std::size_t alignment);
+/// Frees what allocate_block() returned for these arguments. Local.
+void free_block(void* block, std::size_t bytes, std::size_t alignment) noexcept;
 
 } // namespace detail
 
@@ -65,31 +52,12 @@ struct HugePageAllocator {
 
   /// Memory for `count` elements, not initialised. Throws std::bad_alloc that knows the size (OutOfMemory).
   [[nodiscard]] T* allocate(std::size_t count) {
-    const std::size_t bytes = count * sizeof(T);
-    if (bytes < kHugePage) return static_cast<T*>(::operator new(bytes, kAlignment));
-    if (void* const block = detail::map_on_disk(mapped_bytes(count))) return static_cast<T*>(block);
-    void* const block = detail::map_huge(mapped_bytes(count));
-    if (block == nullptr) detail::throw_out_of_memory(bytes);
-    // Whole pages only: the tail must not grow the process. A kernel that refuses leaves small pages, which work too.
-    (void)madvise(block, bytes / kHugePage * kHugePage, MADV_HUGEPAGE);
-    return static_cast<T*>(block);
+    return static_cast<T*>(detail::allocate_block(count * sizeof(T), alignof(T)));
   }
   /// Frees what allocate(count) returned.
-  void deallocate(T* block, std::size_t count) noexcept {
-    if (count * sizeof(T) < kHugePage)
-      ::operator delete(block, kAlignment);
-    else
-      detail::unmap_huge(block, mapped_bytes(count));
-  }
+  void deallocate(T* block, std::size_t count) noexcept { detail::free_block(block, count * sizeof(T), alignof(T)); }
   /// Any allocator can free what another one allocated.
   friend bool operator==(const HugePageAllocator&, const HugePageAllocator&) noexcept { return true; }
-
- private:
-  static constexpr std::align_val_t kAlignment{alignof(T) > 16 ? alignof(T) : 16};
-
-  static std::size_t mapped_bytes(std::size_t count) noexcept {
-    return (count * sizeof(T) + kHugePage - 1) / kHugePage * kHugePage;
-  }
 };
 
 /// A std::vector on huge pages.

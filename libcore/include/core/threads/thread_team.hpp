@@ -8,6 +8,7 @@
 #include <span>
 #include <vector>
 
+#include "core/function_ref.hpp"
 #include "huge_vector.hpp"
 
 namespace core {
@@ -35,6 +36,17 @@ class ThreadTeam {
   /// takes the next. Error if `block` is 0.
   void for_blocks(std::size_t count, std::size_t block, const std::function<void(int, std::size_t, std::size_t)>& body);
 
+  /// run() for a lambda, which needs no std::function of its own.
+  template <ConstCallable<int> Work>
+  void run(const Work& work) {
+    run_on_all(work);
+  }
+  /// for_blocks() likewise.
+  template <ConstCallable<int, std::size_t, std::size_t> Body>
+  void for_blocks(std::size_t count, std::size_t block, const Body& body) {
+    share_blocks(count, block, body);
+  }
+
   /// Receives the times at which a thread began and ended its work.
   using Observer = std::function<void(int thread, std::chrono::steady_clock::time_point begin,
                                       std::chrono::steady_clock::time_point end)>;
@@ -43,6 +55,10 @@ class ThreadTeam {
 
  private:
   struct State;
+
+  void run_on_all(FunctionRef<void(int)> work);
+  void share_blocks(std::size_t count, std::size_t block, FunctionRef<void(int, std::size_t, std::size_t)> body);
+
   int size_;
   std::unique_ptr<State> state_; // null for one thread
 };
