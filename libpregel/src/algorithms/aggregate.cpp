@@ -7,6 +7,7 @@ namespace pregel {
 namespace {
 
 struct AboveMean {
+  static constexpr bool kUntuned = true;
   using Value = double;
   using Message = double;
 

@@ -12,6 +12,7 @@ namespace pregel {
 namespace {
 
 struct CountDegrees {
+  static constexpr bool kUntuned = true;
   struct Value {
     std::uint64_t in = 0, out = 0;
   };

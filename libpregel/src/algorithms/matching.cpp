@@ -249,6 +249,7 @@ class LocalMatching {
 };
 
 struct FourPhaseMatching {
+  static constexpr bool kUntuned = true;
   using Value = GlobalId; // the partner
   struct Message {
     GlobalId from = kNoVertex;

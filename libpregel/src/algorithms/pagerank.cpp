@@ -28,6 +28,7 @@ namespace {
 
 /// Both variants: they differ only in when a vertex halts.
 struct TextbookPageRank {
+  static constexpr bool kUntuned = true;
   using Value = double;
   using Message = double;
   static Message combine(Message a, Message b) { return a + b; }

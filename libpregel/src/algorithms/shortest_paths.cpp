@@ -85,6 +85,7 @@ struct ShortestPathTree {
 };
 
 struct TextbookShortestPaths : Distances {
+  static constexpr bool kUntuned = true;
   SumAggregator<std::uint64_t> reachable{};
 
   void declare(AggregatorRegistry& registry) { reachable = registry.sum<std::uint64_t>("reachable"); }

@@ -77,6 +77,7 @@ struct ShortestPaths : Distances {
 void require_finite_sums(const DistributedGraph& graph, const NameDirectory* names, std::span<const double> distances);
 
 struct PropagatedLabels {
+  static constexpr bool kUntuned = true;
   using Value = GlobalId;
   using Message = GlobalId;
   static constexpr bool combine_in_any_order = true;

@@ -30,6 +30,11 @@ bool AggregatorBoard::is_exact(const AggregatorRegistry::Declaration& d) noexcep
   return d.kind == AggregateKind::sum && d.type == AggregatorRegistry::Type::real;
 }
 
+std::uint32_t AggregatorRegistry::add(std::string_view name, AggregateKind kind, Type type) {
+  declarations_.push_back({std::string(name), kind, type});
+  return static_cast<std::uint32_t>(declarations_.size() - 1);
+}
+
 AggregatorBoard::AggregatorBoard(std::vector<AggregatorRegistry::Declaration> declarations, int threads)
     : declarations_(std::move(declarations)),
       threads_(static_cast<std::size_t>(threads), std::vector<Accumulator>(declarations_.size())),

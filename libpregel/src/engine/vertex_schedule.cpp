@@ -105,8 +105,7 @@ SkippedVertices::SkippedVertices(const HubBlocks& hubs, std::span<const std::uin
   stretches_.back().end = std::numeric_limits<std::uint32_t>::max();
 }
 
-void SkippedVertices::for_others(VertexRange range,
-                                 const std::function<void(std::uint32_t, std::uint32_t)>& body) const {
+void SkippedVertices::for_others(VertexRange range, core::FunctionRef<void(std::uint32_t, std::uint32_t)> body) const {
   if (range.begin == range.end) return;
   auto stretch = std::ranges::upper_bound(stretches_, range.begin, {}, &VertexRange::end);
   for (; stretch != stretches_.end() && stretch->begin < range.end; ++stretch)

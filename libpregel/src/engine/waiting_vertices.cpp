@@ -28,6 +28,14 @@ std::optional<Awaited> WaitingVertices::lowest(std::size_t kind) {
   return found;
 }
 
+void WaitingVertices::add(std::size_t thread, std::uint32_t v, Awaited awaited) {
+  Queue& queue = queues_[2 * thread + awaited % 2];
+  Queue::Recent& recent = queue.recent_for(awaited);
+  if (recent.awaited != awaited) recent = {awaited, &queue.lists[awaited]};
+  recent.list->push_back({v, last_computed_[v]});
+  ++queue.size;
+}
+
 std::optional<std::uint64_t> WaitingVertices::lowest_bucket() {
   const std::optional<Awaited> awaited = lowest(1);
   return awaited ? std::optional(*awaited / 2) : std::nullopt;

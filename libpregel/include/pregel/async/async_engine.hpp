@@ -85,12 +85,11 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
       : Base(graph, team, std::move(options), std::move(async)),
         run_(graph, std::move(program), team, true),
         inboxes_(graph.local_count) {
-    run_.incoming.messages = core::HugeVector<Message>(); // the inboxes take their place
+    run_.incoming.messages = {}; // the inboxes take their place
     AggregatorRegistry registry;
     if constexpr (DeclaresAggregators<P>) run_.program.declare(registry);
-    AggregatorBoard& board = this->board_ = AggregatorBoard(registry.declarations(), team.size());
-    for (int t = 0; t < team.size(); ++t)
-      run_.workers.emplace_back(Context(board, board.of_thread(t), graph.vertex_count, this->options_.seed));
+    this->board_ = AggregatorBoard(registry.declarations(), team.size());
+    run_.add_workers(this->board_, this->options_.seed);
   }
 
   /// By LocalId.
@@ -286,7 +285,7 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
 
   // Snapshots. A message in a channel is recorded in the inboxes of its targets, so that any partition can take it.
 
-  void record() override {
+  [[gnu::cold]] void record() override {
     recorded_ = save_values(this->graph_, elements_at(run_.values.data()));
     recorded_messages_.resize(inboxes_.size());
     recorded_states_.resize(inboxes_.size());
@@ -296,7 +295,7 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
       recorded_states_[v] = (state.has_message ? kHasMessage : 0) | (state.scheduled ? kScheduled : 0);
     }
   }
-  void record(const PacketMessages& packet) override {
+  [[gnu::cold]] void record(const PacketMessages& packet) override {
     const auto add = [this](LocalId target, const Message& message) {
       Message& recorded = recorded_messages_[index(target)];
       recorded = (recorded_states_[index(target)] & kHasMessage) != 0 ? combine(recorded, message) : message;
@@ -311,12 +310,12 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
       if (const std::optional<LocalId> v = this->graph_.find(target)) add(*v, message);
     });
   }
-  [[nodiscard]] core::checkpoint::Part recorded() override {
+  [[nodiscard, gnu::cold]] core::checkpoint::Part recorded() override {
     recorded_.front().add("message", std::span<const Message>(recorded_messages_));
     recorded_.front().add("state", std::span<const std::uint8_t>(recorded_states_));
     return std::move(recorded_);
   }
-  void load(const core::checkpoint::Part& tables) override {
+  [[gnu::cold]] void load(const core::checkpoint::Part& tables) override {
     core::agree(*this->graph_.comm, [&] {
       load_values(tables, this->graph_, elements_at(run_.values.data()));
       const core::checkpoint::Table& table = core::checkpoint::require_table(tables, "vertices");

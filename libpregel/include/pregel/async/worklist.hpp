@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "pregel/async/async_options.hpp"
+#include "pregel/engine/detail/untyped_vector.hpp"
 
 namespace pregel {
 /// \cond INTERNAL
@@ -37,7 +38,6 @@ class PriorityBuckets {
   }
 
   void push(std::uint32_t v, std::uint32_t key) {
-    if (recent_.empty()) recent_.resize(kRecent);
     Recent& recent = recent_[place_of(key)];
     if (recent.bucket == nullptr || recent.key != key) recent = {key, &bucket_of(key)};
     recent.bucket->vertices.push_back(v);
@@ -50,8 +50,7 @@ class PriorityBuckets {
     for (;;) {
       auto& [key, bucket] = *buckets_.begin();
       if (bucket.next == bucket.vertices.size()) {
-        recent_[place_of(key)] = {};
-        buckets_.erase(buckets_.begin());
+        drop_first_bucket();
         continue;
       }
       --entries_;
@@ -70,11 +69,13 @@ class PriorityBuckets {
   static constexpr unsigned kRecentBits = 10;
   static constexpr std::size_t kRecent = std::size_t{1} << kRecentBits;
   struct Bucket {
-    std::vector<std::uint32_t> vertices;
+    detail::TypedVector<std::uint32_t> vertices;
     std::size_t next = 0;
 
-    void forget_served() {
-      vertices.erase(vertices.begin(), vertices.begin() + static_cast<std::ptrdiff_t>(std::exchange(next, 0)));
+    [[gnu::noinline]] void forget_served() {
+      std::copy(vertices.begin() + next, vertices.end(), vertices.begin());
+      vertices.resize(vertices.size() - next);
+      next = 0;
     }
   };
   struct Recent {
@@ -86,13 +87,17 @@ class PriorityBuckets {
   }
 
   [[gnu::noinline]] Bucket& bucket_of(std::uint32_t key) { return buckets_[key]; }
+  [[gnu::noinline]] void drop_first_bucket() {
+    recent_[place_of(buckets_.begin()->first)] = {};
+    buckets_.erase(buckets_.begin());
+  }
 
   /// Leaves one entry for each scheduled vertex.
   template <class StateOf>
   [[gnu::noinline]] void drop_old_entries(StateOf& state_of) {
     entries_ = 0;
     for (auto& entry : buckets_) {
-      std::vector<std::uint32_t> kept;
+      detail::TypedVector<std::uint32_t> kept;
       for (std::size_t i = entry.second.next; i < entry.second.vertices.size(); ++i) {
         WorkState& state = state_of(entry.second.vertices[i]);
         if (state.key == entry.first && std::exchange(state.scheduled, false)) kept.push_back(entry.second.vertices[i]);
@@ -104,7 +109,7 @@ class PriorityBuckets {
   }
 
   std::map<std::uint32_t, Bucket> buckets_;
-  std::vector<Recent> recent_; // spares most searches of the map
+  std::vector<Recent> recent_ = std::vector<Recent>(kRecent); // spares most searches of the map
   std::size_t entries_ = 0;
 };
 

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "pregel/async/async_part.hpp"
+#include "pregel/engine/detail/untyped_vector.hpp"
 
 namespace pregel {
 /// \cond INTERNAL
@@ -101,7 +102,7 @@ class WorklistEngine : public AsyncPart {
   /// Fewer vertices or messages than this take less time than starting the other threads.
   static constexpr std::size_t kWorthThreads = 128;
   struct alignas(128) Emitted {
-    std::vector<std::pair<std::uint32_t, Message>> list;
+    detail::TypedVector<std::pair<std::uint32_t, Message>> list;
   };
 
   [[nodiscard]] Engine& engine() noexcept { return static_cast<Engine&>(*this); }
@@ -115,9 +116,10 @@ class WorklistEngine : public AsyncPart {
   }
 
   /// Puts the messages of local vertices into the outbox.
-  [[gnu::noinline]] void send_to_mirrors(const std::vector<std::pair<std::uint32_t, Message>>& list) {
+  [[gnu::noinline]] void send_to_mirrors(const detail::TypedVector<std::pair<std::uint32_t, Message>>& list) {
     if (list.empty() || list.front().first >= graph_.local_count) return; // a packet's
-    outbox_.put(std::span(list), [this](const Message& a, const Message& b) { return engine().combine(a, b); });
+    outbox_.put(std::span<const std::pair<std::uint32_t, Message>>(list),
+                [this](const Message& a, const Message& b) { return engine().combine(a, b); });
   }
 
   /// On the only thread: a loop without calls, and then all that goes to other ranks.
@@ -198,7 +200,7 @@ class WorklistEngine : public AsyncPart {
     });
   }
   template <class Weights>
-  [[gnu::flatten]] void deliver_list(const std::vector<std::pair<std::uint32_t, Message>>& list, Lane& lane,
+  [[gnu::flatten]] void deliver_list(const detail::TypedVector<std::pair<std::uint32_t, Message>>& list, Lane& lane,
                                      Weights weights) {
     const Rows<LocalId>& arcs = graph_.arcs_from_slot;
     constexpr std::size_t kRowsAtATime = 64;

@@ -95,9 +95,10 @@ class AggregatorRegistry {
                            : std::same_as<T, std::int64_t> ? Type::signed_integer
                            : std::same_as<T, bool>         ? Type::boolean
                                                            : Type::unsigned_integer;
-    declarations_.push_back({std::string(name), Kind, kType});
-    return {static_cast<std::uint32_t>(declarations_.size() - 1)};
+    return {add(name, Kind, kType)};
   }
+  /// Returns its index.
+  std::uint32_t add(std::string_view name, AggregateKind kind, Type type);
 
   std::vector<Declaration> declarations_;
 };

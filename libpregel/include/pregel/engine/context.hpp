@@ -67,7 +67,7 @@ class Context {
   void enter_bucket(std::uint64_t bucket) noexcept { bucket_ = bucket; }
 
  private:
-  void request(const Mutation& mutation) {
+  [[gnu::noinline]] void request(const Mutation& mutation) {
     if (!mutates_) throw GraphError("a program that changes the graph runs on a MutatingEngine");
     requests_.push_back(mutation);
   }

@@ -41,7 +41,8 @@ struct DeliveryKey {
 /// Sorts keys whose positions ascend; false if they were in order. Local.
 bool sort_for_delivery(std::vector<DeliveryKey>& keys);
 
-/// Brings messages into the order of delivery. `target_number` gives the number of a message's target. Local.
+/// Brings messages into the order of delivery. `target_number` gives the number of a message's target. Deprecated, as
+/// is the next function: the engine sorts and combines without types. Local.
 template <class Item, class TargetNumber>
 void sort_messages(std::vector<Item>& messages, TargetNumber&& target_number) {
   std::vector<DeliveryKey> keys;
@@ -70,101 +71,105 @@ void combine_by_target(std::vector<DirectMessage<Message>>& outbox, Combine&& co
   outbox.resize(kept);
 }
 
+namespace detail {
+
+/// Where the content of a DirectMessage or a ReceivedMessage begins: behind its target and its sender.
+[[nodiscard]] inline std::size_t content_offset(const UntypedVector& messages) noexcept {
+  return std::max(2 * sizeof(GlobalId), messages.traits().alignment);
+}
+
+/// combine_by_target() for a vector of DirectMessage. Local.
+void combine_outbox(UntypedVector& outbox, core::FunctionRef<void(void* total, const void* message)> combine);
+
+/// The part of DirectMessages that does not depend on their type. Members are local unless marked.
+class DirectList {
+ public:
+  /// `traits` are those of a ReceivedMessage.
+  explicit DirectList(const ElementTraits& traits) noexcept : messages_(traits) {}
+
+  [[nodiscard]] bool empty() const noexcept { return messages_.empty(); }
+  [[nodiscard]] std::size_t size() const noexcept { return messages_.count(); }
+  void clear() noexcept;
+  /// By target, then sender, then order of sending.
+  void sort();
+  /// Makes room for so many messages, which the caller fills in.
+  void resize(std::size_t count);
+
+  [[nodiscard]] const UntypedVector& elements() const noexcept { return messages_; }
+  [[nodiscard]] std::uint32_t target(std::size_t i) const noexcept {
+    return index(*reinterpret_cast<const LocalId*>(messages_.element(i)));
+  }
+  [[nodiscard]] GlobalId sender(std::size_t i) const noexcept {
+    return *reinterpret_cast<const GlobalId*>(messages_.element(i) + sizeof(GlobalId));
+  }
+  [[nodiscard]] const void* content(std::size_t i) const noexcept {
+    return messages_.element(i) + content_offset(messages_);
+  }
+  /// The number of messages for vertices before `v`. They must be sorted.
+  [[nodiscard]] std::size_t first_for(std::uint32_t v) const noexcept;
+
+  /// DirectMessages::exchange() for messages that are trivially copyable. Collective.
+  ExchangeVolume exchange_bytes(const DistributedGraph& graph, std::span<const std::byte> outbox, UnknownTarget policy,
+                                std::uint64_t superstep);
+
+ protected:
+  /// Nothing for a message that is dropped; GraphError if the policy forbids that.
+  [[nodiscard]] static std::optional<LocalId> find_target(const DistributedGraph& graph, GlobalId target,
+                                                          GlobalId sender, UnknownTarget policy,
+                                                          std::uint64_t superstep);
+
+  UntypedVector messages_;
+  bool sorted_ = true;
+};
+
+} // namespace detail
+
 /// The messages to given ids that a rank has received and not read yet.
 template <class Message>
-class DirectMessages {
+class DirectMessages : public detail::DirectList {
+  static_assert(sizeof(DirectMessage<Message>) == sizeof(ReceivedMessage<Message>));
+
  public:
-  /// True without messages. Local.
-  [[nodiscard]] bool empty() const noexcept { return messages_.empty(); }
-  /// Number of messages. Local.
-  [[nodiscard]] std::size_t size() const noexcept { return messages_.size(); }
-  /// Forgets all messages. Local.
-  void clear() noexcept {
-    messages_.clear();
-    sorted_ = true;
-  }
+  DirectMessages() noexcept : DirectList(detail::kElementTraits<ReceivedMessage<Message>>) {}
+
   /// Adds a message at the end; sort() must follow before in_range(). Local.
   void add(ReceivedMessage<Message> message) {
-    messages_.push_back(std::move(message));
-    sorted_ = false;
-  }
-  /// By target, then sender, then order of sending. Local.
-  void sort();
-  /// Makes room for so many messages, to be filled in through data(). Local.
-  void resize(std::size_t count) {
-    messages_.resize(count);
+    messages_.append(std::move(message));
     sorted_ = false;
   }
   /// All messages, in order after sort(). Local.
-  [[nodiscard]] ReceivedMessage<Message>* data() noexcept { return messages_.data(); }
+  [[nodiscard]] ReceivedMessage<Message>* data() const noexcept {
+    return messages_.begin_as<ReceivedMessage<Message>>();
+  }
   /// Those for local vertices begin .. end-1. The messages must be sorted.
   [[nodiscard]] std::span<const ReceivedMessage<Message>> in_range(std::uint32_t begin, std::uint32_t end) const {
-    const auto before = [](const ReceivedMessage<Message>& m, std::uint32_t bound) { return index(m.target) < bound; };
-    const auto first = std::lower_bound(messages_.begin(), messages_.end(), begin, before);
-    const auto last = std::lower_bound(first, messages_.end(), end, before);
-    return {first, last};
+    return {data() + first_for(begin), data() + first_for(end)};
   }
 
   /// Sends `outbox` to the owners of its targets and takes what arrives, sorted. Collective. Throws GraphError on every
   /// rank for a target that does not exist, unless the policy is to drop.
-  ExchangeVolume exchange(const DistributedGraph& graph, std::vector<DirectMessage<Message>>&& outbox,
-                          UnknownTarget policy, std::uint64_t superstep);
-
- private:
-  std::vector<ReceivedMessage<Message>> messages_;
-  bool sorted_ = true;
-};
-
-template <class Message>
-void DirectMessages<Message>::sort() {
-  if (sorted_) return;
-  sort_messages(messages_, [](const auto& m) { return std::uint64_t{index(m.target)}; });
-  sorted_ = true;
-}
-
-template <class Message>
-ExchangeVolume DirectMessages<Message>::exchange(const DistributedGraph& graph,
-                                                 std::vector<DirectMessage<Message>>&& outbox, UnknownTarget policy,
-                                                 std::uint64_t superstep) {
-  ExchangeVolume volume;
-  for (const auto& m : outbox) {
-    if (graph.owner(m.target) != graph.comm->rank()) ++volume.values;
-  }
-  const auto accept = [&](const DirectMessage<Message>& m) {
-    if (const std::optional<LocalId> target = graph.find(m.target)) {
-      add({*target, m.sender, m.message});
-    } else if (policy == UnknownTarget::error) {
-      throw GraphError("superstep " + std::to_string(superstep) + ": vertex " + std::to_string(number(m.sender)) +
-                       " sent a message to vertex " + std::to_string(number(m.target)) + ", which does not exist");
+  template <class Outbox = std::vector<DirectMessage<Message>>>
+  ExchangeVolume exchange(const DistributedGraph& graph, Outbox&& outbox, UnknownTarget policy,
+                          std::uint64_t superstep) {
+    if constexpr (core::Transferable<Message>) {
+      const auto* const bytes = reinterpret_cast<const std::byte*>(outbox.data());
+      return exchange_bytes(graph, {bytes, outbox.size() * sizeof(DirectMessage<Message>)}, policy, superstep);
+    } else {
+      std::vector<std::vector<DirectMessage<Message>>> by_owner(static_cast<std::size_t>(graph.comm->size()));
+      for (auto& m : outbox) by_owner[static_cast<std::size_t>(graph.owner(m.target))].push_back(std::move(m));
+      const auto delivery = exchange_serialized(*graph.comm, by_owner);
+      core::agree(*graph.comm, [&] {
+        for (const auto& from_rank : delivery.items) {
+          for (const auto& m : from_rank) {
+            const std::optional<LocalId> target = find_target(graph, m.target, m.sender, policy, superstep);
+            if (target) add({*target, m.sender, m.message});
+          }
+        }
+      });
+      sort();
+      return {outbox.size() - by_owner[static_cast<std::size_t>(graph.comm->rank())].size(), delivery.bytes_sent};
     }
-  };
-  if constexpr (core::Transferable<Message>) {
-    volume.bytes = volume.values * sizeof(DirectMessage<Message>);
-    auto produce = collectives::produce_each(
-        outbox, [&](auto& push, const DirectMessage<Message>& m) { push(graph.owner(m.target), m); });
-    collectives::routed_exchange<DirectMessage<Message>>(*graph.comm, produce,
-                                                         [&](int, std::span<const DirectMessage<Message>> items) {
-                                                           for (const auto& m : items) accept(m);
-                                                         });
-  } else {
-    std::vector<std::vector<DirectMessage<Message>>> by_owner(static_cast<std::size_t>(graph.comm->size()));
-    for (auto& m : outbox) by_owner[static_cast<std::size_t>(graph.owner(m.target))].push_back(std::move(m));
-    const auto delivery = exchange_serialized(*graph.comm, by_owner);
-    volume.bytes = delivery.bytes_sent;
-    core::agree(*graph.comm, [&] {
-      for (const auto& from_rank : delivery.items) {
-        for (const auto& m : from_rank) accept(m);
-      }
-    });
   }
-  sort();
-  return volume;
-}
-
-// Compiled once (direct_messages.cpp) for the messages that most programs send.
-extern template class DirectMessages<double>;
-extern template class DirectMessages<std::uint32_t>;
-extern template class DirectMessages<std::uint64_t>;
-extern template class DirectMessages<GlobalId>;
+};
 
 } // namespace pregel

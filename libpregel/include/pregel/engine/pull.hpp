@@ -138,10 +138,16 @@ template <Senders kSenders, class P, class Weights>
   return any;
 }
 
-template <class P>
+/// `kIsHot`: the caller gets its own copy of compute().
+template <bool kIsHot = true, class P>
 void compute_folded(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t v, const ReceivedOf<P>& folded, bool any) {
   any = any && run.takes(v, folded);
-  if (any || run.is_active(v)) run.compute_unskipped(worker, v, std::span<const ReceivedOf<P>>(&folded, any ? 1 : 0));
+  if (!any && !run.is_active(v)) return;
+  const std::span<const ReceivedOf<P>> messages(&folded, any ? 1 : 0);
+  if constexpr (kIsHot)
+    run.compute_unskipped(worker, v, messages);
+  else
+    run.compute_out_of_line(worker, v, messages);
 }
 
 /// Computes as many vertices from `first` on as have `folded` messages, as arrays where the program can.
@@ -158,94 +164,97 @@ template <ComputesArrays P>
   }
 }
 
-/// Folds and computes begin .. end-1: the hottest loop.
-template <Senders kSenders, bool kFar, class P, class Weights>
-[[gnu::flatten, gnu::noinline]] void pull_range(RankRun<P>& run, WorkerState<P>& worker, Weights weights,
-                                                std::uint32_t begin, std::uint32_t end) {
-  std::uint32_t v = begin;
-  if constexpr (ComputesArrays<P>) {
-    for (std::array<ReceivedOf<P>, kArrayVertices> folded; v < end;) {
-      const std::uint32_t first = v, count = std::min(kArrayVertices, end - v);
-      for (; v < first + count; ++v) {
-        if (!fold<kSenders, kFar>(run, v, weights, folded[v - first])) folded[v - first] = P::neutral();
-      }
-      compute_all_folded(run, worker, first, std::span(folded).first(count));
+/// What is known of the senders when no arc needs a test.
+template <class P>
+inline constexpr Senders kUntestedSenders = HasIdentityElement<P> ? Senders::filled : Senders::all;
+
+/// Folds and computes begin .. end-1, some hundred vertices at a time.
+template <bool kFar, ComputesArrays P, class Weights>
+[[gnu::flatten, gnu::noinline]] void pull_arrays(RankRun<P>& run, WorkerState<P>& worker, Weights weights,
+                                                 std::uint32_t begin, std::uint32_t end) {
+  std::array<ReceivedOf<P>, kArrayVertices> folded;
+  for (std::uint32_t v = begin; v < end;) {
+    const std::uint32_t first = v, count = std::min(kArrayVertices, end - v);
+    for (; v < first + count; ++v) {
+      if (!fold<Senders::filled, kFar>(run, v, weights, folded[v - first])) folded[v - first] = P::neutral();
     }
-    return;
-  } else if constexpr (kFoldLanes<P> && kSenders != Senders::some && !kFar) {
-    for (; v + kLanes <= end; v += kLanes) {
-      std::array<ReceivedOf<P>, kLanes> folded;
-      const std::array<bool, kLanes> any = fold_lanes<kSenders>(run, v, weights, folded);
-#pragma GCC unroll 1
-      for (std::uint32_t k = 0; k < kLanes; ++k) compute_folded(run, worker, v + k, folded[k], any[k]);
-    }
+    compute_all_folded(run, worker, first, {folded.data(), count});
   }
-  for (; v < end; ++v) {
+}
+
+/// Folds and computes whole groups of kLanes vertices from `v` on, and returns the first vertex that is left.
+template <class P, class Weights>
+[[gnu::flatten, gnu::noinline]] std::uint32_t pull_lanes(RankRun<P>& run, WorkerState<P>& worker, Weights weights,
+                                                         std::uint32_t v, std::uint32_t end) {
+  for (; v + kLanes <= end; v += kLanes) {
+    std::array<ReceivedOf<P>, kLanes> folded;
+    const std::array<bool, kLanes> any = fold_lanes<kUntestedSenders<P>>(run, v, weights, folded);
+#pragma GCC unroll 1
+    for (std::uint32_t k = 0; k < kLanes; ++k) compute_folded(run, worker, v + k, folded[k], any[k]);
+  }
+  return v;
+}
+
+/// Folds and computes begin .. end-1: the hottest loop. The choice of the fold is the same for every vertex, so the
+/// processor predicts it, and all folds share one copy of compute().
+template <class P, class Weights>
+[[gnu::flatten, gnu::noinline]] void pull_rows(RankRun<P>& run, WorkerState<P>& worker, Weights weights,
+                                               std::uint32_t begin, std::uint32_t end, bool far) {
+  const bool all = run.incoming.all;
+  const auto fold_row = [&](std::uint32_t v, ReceivedOf<P>& folded) {
+    if constexpr (!HasIdentityElement<P>) {
+      if (!all && far && !ExitsEarly<P>) return fold<Senders::some, true>(run, v, weights, folded);
+      if (!all) return fold<Senders::some, false>(run, v, weights, folded);
+    }
+    if (far && !ExitsEarly<P>) return fold<kUntestedSenders<P>, true>(run, v, weights, folded);
+    return fold<kUntestedSenders<P>, false>(run, v, weights, folded);
+  };
+  for (std::uint32_t v = begin; v < end; ++v) {
     ReceivedOf<P> folded{};
-    const bool any = run.needs_messages(v) && fold<kSenders, kFar>(run, v, weights, folded);
+    const bool any = run.needs_messages(v) && fold_row(v, folded);
     compute_folded(run, worker, v, folded, any);
   }
 }
 
-template <Senders kSenders, class P>
-void pull_combined(RankRun<P>& run) {
-  // A confined recovery reads few rows, so that few of their messages are in the cache yet.
-  const bool far = run.graph.slot_count() * sizeof(typename P::Message) > kCachedBytes || run.skipped.survivors() != 0;
-  run.for_ranges([&run, far](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
-    run.with_weights(run.graph.in_arcs, [&](const auto& weights) {
+template <class P>
+void pull_combined(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end, bool far) {
+  run.with_weights(run.graph.in_arcs, [&](const auto& weights) {
+    if constexpr (ComputesArrays<P>) {
       if (far)
-        pull_range<kSenders, !ExitsEarly<P>>(run, worker, weights, begin, end);
+        pull_arrays<true>(run, worker, weights, begin, end);
       else
-        pull_range<kSenders, false>(run, worker, weights, begin, end);
-    });
+        pull_arrays<false>(run, worker, weights, begin, end);
+    } else {
+      if constexpr (kFoldLanes<P>) {
+        if (!far && (HasIdentityElement<P> || run.incoming.all)) begin = pull_lanes(run, worker, weights, begin, end);
+      }
+      pull_rows(run, worker, weights, begin, end, far);
+    }
   });
 }
 
 /// Without a combiner: gathers the messages of a vertex one by one.
 template <class P>
-void pull_uncombined(RankRun<P>& run) {
+void pull_uncombined(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
   const Rows<Slot>& arcs = run.graph.in_arcs;
-  run.for_ranges([&](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
-    for (std::uint32_t v = begin; v < end; ++v) {
-      worker.gathered.clear();
-      if (run.needs_messages(v) && run.incoming.all) {
-        const std::uint64_t first = arcs.offsets[v];
-        worker.gathered.resize(arcs.length(v)); // filling is twice as fast as appending
-        for (std::size_t i = 0; i < worker.gathered.size(); ++i)
-          worker.gathered[i] = run.message_along(arcs.weights, first + i, arcs.entries[first + i]);
-      } else if (run.needs_messages(v)) {
-        for (std::uint64_t a = arcs.offsets[v]; a < arcs.offsets[v + std::size_t{1}]; ++a) {
-          const Slot from = arcs.entries[a];
-          if (run.incoming.set.contains(index(from)))
-            worker.gathered.push_back(run.message_along(arcs.weights, a, from));
-        }
-      }
-      if constexpr (FiltersMessages<P>)
-        std::erase_if(worker.gathered, [&](const ReceivedOf<P>& message) { return !run.takes(v, message); });
-      if (!worker.gathered.empty() || run.is_active(v)) run.compute(worker, v, worker.gathered);
+  const bool all = run.incoming.all;
+  for (std::uint32_t v = begin; v < end; ++v) {
+    const std::uint64_t first = arcs.offsets[v];
+    const std::uint64_t length = run.needs_messages(v) ? arcs.length(v) : 0;
+    if (worker.gathered.size() < length) worker.gathered.resize(length); // filling is twice as fast as appending
+    ReceivedOf<P>* const gathered = worker.gathered.data();
+    std::size_t count = 0;
+    for (std::uint64_t a = first; a < first + length; ++a) {
+      const Slot from = arcs.entries[a];
+      if (!all && !run.incoming.set.contains(index(from))) continue;
+      gathered[count] = run.message_along(arcs.weights, a, from);
+      if (run.takes(v, gathered[count])) ++count;
     }
-  });
+    if (count != 0 || run.is_active(v)) run.compute_out_of_line(worker, v, {gathered, count});
+  }
 }
 
 } // namespace detail
-
-/// Computes every vertex that is active or has messages from neighbours. Local.
-template <class P>
-void compute_by_pull(RankRun<P>& run) {
-  using detail::Senders;
-  if constexpr (HasCombiner<P>) {
-    if (run.use_combiner) {
-      if constexpr (HasIdentityElement<P>) {
-        if (!run.incoming.all) detail::fill_silent_slots(run);
-        return detail::pull_combined<Senders::filled>(run);
-      } else {
-        if (run.incoming.all) return detail::pull_combined<Senders::all>(run);
-        return detail::pull_combined<Senders::some>(run);
-      }
-    }
-  }
-  detail::pull_uncombined(run);
-}
 
 /// \endcond
 /// Its place in 0.1.

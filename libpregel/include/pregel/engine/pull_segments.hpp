@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <concepts>
 #include <cstdint>
 #include <span>
@@ -23,7 +22,7 @@ concept GainsBySegments = RankRun<P>::kHasContent && !ExitsEarly<P> && !SettlesV
 
 namespace detail {
 
-/// One thread's work on segments in one superstep.
+/// One thread's work on one segment.
 template <class P>
 class SegmentFolder {
  public:
@@ -33,9 +32,8 @@ class SegmentFolder {
     const std::size_t side = std::min(run.graph.slot_count(), ArcSegments::kTileSide);
     if (worker.tile_values.empty()) {
       const bool large = side == ArcSegments::kTileSide; // then both halves lie on one huge page
-      worker.tile_values =
-          core::HugeVector<Received>(std::max(2 * side, large ? core::kHugePage / sizeof(Received) + 1 : 0));
-      if constexpr (HasEdgeFunction<P>) worker.sent_window = std::vector<typename P::Message>(side);
+      worker.tile_values.resize(std::max(2 * side, large ? core::kHugePage / sizeof(Received) + 1 : 0));
+      if constexpr (HasEdgeFunction<P>) worker.sent_window.resize(side);
     }
     running_ = worker.tile_values.data() + side;
   }
@@ -48,12 +46,15 @@ class SegmentFolder {
     else
       std::fill_n(has_value_.begin(), count, false);
     first_ = first;
-    cursors_.clear();
+    worker_.cursors.clear();
     hubs_end_ = run_.hubs.end_before(first + count);
     for (std::uint32_t v = first; OrderDependent<P> && v < hubs_end_; ++v)
-      cursors_.push_back({run_.hubs.first(v), run_.graph.in_arcs.offsets[v]});
+      worker_.cursors.push_back({run_.hubs.first(v), run_.graph.in_arcs.offsets[v]});
     for (std::size_t tile = segments_.first_tile[s]; tile < segments_.first_tile[s + 1]; ++tile) {
-      run_.with_weights(segments_.arcs, [&](const auto& weights) { fold_tile(tile, weights); });
+      if constexpr (kIsTuned || !HasEdgeFunction<P>)
+        run_.with_weights(segments_.arcs, [&](auto weights) { fold_tile(tile, weights); });
+      else
+        fold_tile<const ArcWeights&>(tile, segments_.arcs.weights);
       run_.let_messages_travel(worker_);
     }
     run_.skipped.for_others({first, first + count}, [this](std::uint32_t begin, std::uint32_t end) {
@@ -65,11 +66,8 @@ class SegmentFolder {
   }
 
  private:
-  /// How far the fold of a hub is: its next arc in DistributedGraph::in_arcs, and the block that has it.
-  struct Cursor {
-    std::size_t block;
-    std::uint64_t arc;
-  };
+  /// The others meet segments only where the user asks for them, or need not be fast.
+  static constexpr bool kIsTuned = GainsBySegments<P> && !Untuned<P>;
 
   template <class Weights>
   [[gnu::flatten, gnu::noinline]] void fold_tile(std::size_t tile, Weights weights) {
@@ -83,7 +81,9 @@ class SegmentFolder {
       fetch(tile, [&](std::size_t i, Slot sender) {
         if (RankRun<P>::kHasContent) window[i] = run_.incoming.messages[index(sender)];
       });
-      fold_runs(tile, [=, &run = run_](std::uint64_t a) { return run.along(window[arcs[a]], weights, a); });
+      fold_runs(tile, [window, arcs, &weights, &run = run_](std::uint64_t a) {
+        return run.along(window[arcs[a]], weights, a);
+      });
     }
   }
 
@@ -113,7 +113,7 @@ class SegmentFolder {
       const std::uint64_t end = a + run.length;
       if constexpr (OrderDependent<P>) {
         if (first_ + run.target < hubs_end_ && run_.hubs.contains(first_ + run.target)) {
-          fold_into_blocks(cursors_[run.target], std::exchange(a, end), end, message_of);
+          fold_into_blocks(worker_.cursors[run.target], std::exchange(a, end), end, message_of);
           continue;
         }
       }
@@ -129,9 +129,9 @@ class SegmentFolder {
         for (std::size_t k = 0; k < count; ++k) folded = program.combine(folded, message_of(a + k));
         a = opaque(a + count);
       };
-      if (const std::uint64_t length = end - a; GainsBySegments<P> && all && length == 1) { // most runs
+      if (const std::uint64_t length = end - a; kIsTuned && all && length == 1) { // most runs
         fold_next(1);
-      } else if (GainsBySegments<P> && all) {
+      } else if (kIsTuned && all) {
         const std::uint64_t last = end - length % 8;
         while (a != last) fold_next(8);
         if ((length & 4) != 0) fold_next(4);
@@ -148,7 +148,7 @@ class SegmentFolder {
 
   /// Folds a run of a hub, arcs a .. end-1.
   template <class MessageOf>
-  [[gnu::noinline]] void fold_into_blocks(Cursor& cursor, std::uint64_t a, std::uint64_t end, MessageOf message_of) {
+  [[gnu::noinline]] void fold_into_blocks(HubCursor& cursor, std::uint64_t a, std::uint64_t end, MessageOf message_of) {
     const ArcSegments::Arc* const arcs = segments_.arcs.entries.data();
     const std::span<const HubBlocks::Block> blocks = run_.hubs.blocks();
     while (a < end && cursor.block < blocks.size()) {
@@ -171,7 +171,8 @@ class SegmentFolder {
 
   [[gnu::flatten, gnu::noinline]] void compute(std::uint32_t begin, std::uint32_t end) {
     for (std::uint32_t v = begin, first = first_; v < end; ++v)
-      compute_folded(run_, worker_, v, running_[v - first], has_received(v - first) && run_.needs_messages(v));
+      compute_folded<kIsTuned>(run_, worker_, v, running_[v - first],
+                               has_received(v - first) && run_.needs_messages(v));
   }
   [[nodiscard]] bool has_received(std::uint32_t target) const {
     if constexpr (HasIdentityElement<P>)
@@ -186,34 +187,12 @@ class SegmentFolder {
   Received* running_ = nullptr; // by target
   std::uint32_t first_ = 0;     // vertex of the segment
   std::uint32_t hubs_end_ = 0;  // the segment has no hubs from this vertex on
-  std::vector<Cursor> cursors_; // by target, up to the last hub
   // Only for programs without an identity element:
   std::array<bool, ArcSegments::kTileSide> published_; // by place in the window
   std::array<bool, ArcSegments::kTileSide> has_value_; // by target
 };
 
 } // namespace detail
-
-/// Computes every vertex that is active or has messages from neighbours. The graph must have segments. Local.
-template <HasCombiner P>
-void compute_by_segments(RankRun<P>& run) {
-  if constexpr (HasIdentityElement<P>) {
-    if (!run.incoming.all) detail::fill_silent_slots(run);
-  }
-  const ArcSegments& segments = run.graph.segments;
-  const std::size_t first = segments.segment_of(run.skipped.first_lost().value_or(0));
-  const std::size_t count = run.stage != nullptr ? run.stage->size() : segments.count() - first;
-  const auto segment = [&](std::size_t i) {
-    return run.stage != nullptr ? segments.segment_of((*run.stage)[i].begin) : first + i;
-  };
-  std::atomic<std::size_t> next{0};
-  run.team.run([&](int thread) {
-    WorkerState<P>& worker = run.workers[static_cast<std::size_t>(thread)];
-    worker.begin(run.superstep, false);
-    detail::SegmentFolder<P> folder(run, worker);
-    for (std::size_t i = next++; i < count; i = next++) folder.fold_and_compute(segment(i));
-  });
-}
 
 /// \endcond
 } // namespace pregel

@@ -101,48 +101,5 @@ void load_dense(const core::checkpoint::Table& messages, std::span<const std::ui
 /// Restores logged vertices; `at` has the LocalId of each row. Throws as load_run(). Local.
 void load_logged(const core::checkpoint::Table& vertices, const std::vector<std::uint32_t>& at, const SavedParts& run);
 
-/// A list of direct messages; valid until their number changes.
-template <class List>
-[[nodiscard]] DirectElements elements_of(List& direct) {
-  auto* const first = direct.data();
-  using Message = decltype(first->message);
-  constexpr std::size_t kStride = sizeof(*first);
-  if (first == nullptr) return {0, {}, {}, elements_at(static_cast<Message*>(nullptr))};
-  return {direct.size(), elements_at(&first->target, kStride), elements_at(&first->sender, kStride),
-          elements_at(&first->message, kStride)};
-}
-
-/// The parts of `run`, which must outlive them.
-template <class P>
-[[nodiscard]] SavedParts saved_parts(RankRun<P>& run) {
-  return {run.graph,
-          elements_at(run.values.data()),
-          AlwaysActive<P> ? nullptr : &run.active,
-          run.last_computed,
-          run.incoming.set,
-          run.incoming.all,
-          elements_at(run.incoming.messages.data()),
-          elements_of(run.direct),
-          run.skipped.survivors(),
-          run.waiting ? &*run.waiting : nullptr};
-}
-
-/// The parts of `run` between the barrier and the exchange: messages are those that it has sent, with room for
-/// `more_direct` behind them.
-template <class P>
-[[nodiscard, gnu::cold]] SavedParts sent_parts(RankRun<P>& run, std::size_t more_direct) {
-  auto& outbox = run.merged_outbox();
-  outbox.resize(outbox.size() + more_direct);
-  return {run.graph,
-          elements_at(run.values.data()),
-          AlwaysActive<P> ? nullptr : &run.active,
-          run.last_computed,
-          run.outgoing.set,
-          false,
-          elements_at(run.outgoing.messages.data()),
-          elements_of(outbox),
-          0,
-          run.waiting ? &*run.waiting : nullptr};
-}
 /// \endcond
 } // namespace pregel

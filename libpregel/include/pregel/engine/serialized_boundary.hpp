@@ -63,7 +63,40 @@ SerializedDelivery<Item> exchange_serialized(const core::Communicator& comm,
   return delivery;
 }
 
-/// The engine's view of the exchange, whatever the message is.
+namespace detail {
+
+/// BoundaryExchange::exchange() for messages that are not trivially copyable. Collective.
+template <class Message>
+ExchangeVolume exchange_as_archives(const DistributedGraph& graph, Message* slots, VertexSet& published,
+                                    bool all_published) {
+  using Item = std::pair<std::uint32_t, Message>; // position in the agreed list, message
+  const ExchangePlan& plan = graph.plan;
+  const auto ranks = static_cast<std::size_t>(graph.comm->size());
+  if (ranks == 1) return {};
+  std::vector<std::vector<Item>> send(ranks);
+  ExchangeVolume volume;
+  for (std::size_t p = 0; p < ranks; ++p) {
+    for (std::size_t i = plan.send_offsets[p]; i < plan.send_offsets[p + 1]; ++i) {
+      const std::uint32_t v = index(plan.send_vertices[i]);
+      if (published.contains(v)) send[p].emplace_back(static_cast<std::uint32_t>(i - plan.send_offsets[p]), slots[v]);
+    }
+    volume.values += send[p].size();
+  }
+  auto delivery = exchange_serialized(*graph.comm, send);
+  volume.bytes = delivery.bytes_sent;
+  for (std::size_t p = 0; p < ranks; ++p) {
+    for (Item& item : delivery.items[p]) {
+      const auto slot = static_cast<std::uint32_t>(graph.local_count + plan.receive_offsets[p] + item.first);
+      slots[slot] = std::move(item.second);
+      if (!all_published) published.insert(slot);
+    }
+  }
+  return volume;
+}
+
+} // namespace detail
+
+/// The exchange of the boundary, whatever the message is.
 template <class Message>
 class BoundaryFor {
  public:
@@ -76,39 +109,13 @@ class BoundaryFor {
     if constexpr (core::Transferable<Message>) {
       return raw_.exchange(reinterpret_cast<std::byte*>(slots.data()), published, all_published);
     } else {
-      return exchange_one_by_one(slots, published, all_published);
+      return detail::exchange_as_archives(graph_, slots.data(), published, all_published);
     }
   }
   /// For messages that are sent early, which those in archives never are. Local.
   [[nodiscard]] BoundaryExchange& raw() noexcept { return raw_; }
 
  private:
-  ExchangeVolume exchange_one_by_one(std::span<Message> slots, VertexSet& published, bool all_published) {
-    using Item = std::pair<std::uint32_t, Message>; // position in the agreed list, message
-    const ExchangePlan& plan = graph_.plan;
-    const auto ranks = static_cast<std::size_t>(graph_.comm->size());
-    if (ranks == 1) return {};
-    std::vector<std::vector<Item>> send(ranks);
-    ExchangeVolume volume;
-    for (std::size_t p = 0; p < ranks; ++p) {
-      for (std::size_t i = plan.send_offsets[p]; i < plan.send_offsets[p + 1]; ++i) {
-        const std::uint32_t v = index(plan.send_vertices[i]);
-        if (published.contains(v)) send[p].emplace_back(static_cast<std::uint32_t>(i - plan.send_offsets[p]), slots[v]);
-      }
-      volume.values += send[p].size();
-    }
-    auto delivery = exchange_serialized(*graph_.comm, send);
-    volume.bytes = delivery.bytes_sent;
-    for (std::size_t p = 0; p < ranks; ++p) {
-      for (Item& item : delivery.items[p]) {
-        const auto slot = static_cast<std::uint32_t>(graph_.local_count + plan.receive_offsets[p] + item.first);
-        slots[slot] = std::move(item.second);
-        if (!all_published) published.insert(slot);
-      }
-    }
-    return volume;
-  }
-
   const DistributedGraph& graph_;
   BoundaryExchange raw_;
 };

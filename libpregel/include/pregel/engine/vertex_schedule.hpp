@@ -78,7 +78,7 @@ class SkippedVertices {
   [[nodiscard]] std::size_t survivors() const noexcept { return survivors_; }
   [[nodiscard]] bool has_survived(std::uint32_t v) const noexcept { return survivors_ != 0 && surviving_[v] != 0; }
   /// Calls body(begin, end) for the stretches of `range` between them.
-  void for_others(VertexRange range, const std::function<void(std::uint32_t, std::uint32_t)>& body) const;
+  void for_others(VertexRange range, core::FunctionRef<void(std::uint32_t, std::uint32_t)> body) const;
 
  private:
   std::span<const std::uint8_t> surviving_;

@@ -6,6 +6,7 @@
 
 #include "core/threads/huge_vector.hpp"
 #include "pregel/engine/context.hpp"
+#include "pregel/engine/detail/untyped_vector.hpp"
 #include "pregel/engine/program.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/input/types.hpp"
@@ -21,46 +22,47 @@ struct DirectMessage {
 };
 
 namespace detail {
-/// PUSH: the messages from one thread to the vertices of another.
-template <class Message>
-struct alignas(128) Mailbox {
-  /// One message.
-  struct Letter {
-    std::uint32_t target,                  ///< a local vertex
-        sender;                            ///< a slot
-    [[no_unique_address]] Message message; ///< after the edge function
-  };
-  std::vector<Letter> mail; ///< in order of sending
+
+/// How far the fold of a hub is: its next arc in DistributedGraph::in_arcs, and the block that has it.
+struct HubCursor {
+  std::size_t block;
+  std::uint64_t arc;
 };
+
+/// The part of a WorkerState that does not depend on the program.
+struct alignas(128) WorkerCore { // two cache lines: neighbours are prefetched in pairs
+  /// `own` is the thread's own context.
+  explicit WorkerCore(const Context& own);
+  WorkerCore(WorkerCore&&) noexcept;
+  ~WorkerCore();
+
+  /// Empties the lists that the last superstep has left. `sparse` becomes `listing`.
+  void begin(std::uint64_t superstep, bool sparse);
+
+  Context context;                      ///< that the thread's vertices see
+  SuperstepCounts counts;               ///< of the vertices that this thread computed
+  bool listing = false;                 ///< few vertices compute: list who publishes and who stays active
+  TypedVector<std::uint32_t> published, ///< local vertices that sent to all neighbours, while listing
+      active;                           ///< local vertices that stay active, while listing
+  TypedVector<std::uint32_t> touched;   ///< PUSH and LIST: vertices of this thread that got a message
+  TypedVector<HubCursor> cursors;       ///< segments: by target, up to the last hub
+};
+
 } // namespace detail
 
 /// The counts, lists and messages of one thread.
 template <class P>
-struct alignas(128) WorkerState { // two cache lines: neighbours are prefetched in pairs
+struct WorkerState : detail::WorkerCore {
   using Received = ReceivedOf<P>; ///< what vertices receive
 
   /// `c` is the thread's own.
-  explicit WorkerState(const Context& c) : context(c) {}
+  explicit WorkerState(const Context& c) : WorkerCore(c) {}
 
-  /// Empties the lists that the last superstep has left. `sparse` becomes `listing`.
-  void begin(std::uint64_t superstep, bool sparse) {
-    context.enter_superstep(superstep);
-    listing = sparse;
-    published.clear();
-    active.clear();
-  }
+  detail::TypedVector<DirectMessage<Received>> outbox; ///< messages to given ids
+  detail::TypedVector<Received> gathered;              ///< messages of one vertex, where there is no combiner
 
-  Context context;                             ///< that the thread's vertices see
-  SuperstepCounts counts;                      ///< of the vertices that this thread computed
-  bool listing = false;                        ///< few vertices compute: list who publishes and who stays active
-  std::vector<std::uint32_t> published,        ///< local vertices that sent to all neighbours, while listing
-      active;                                  ///< local vertices that stay active, while listing
-  std::vector<std::uint32_t> touched;          ///< PUSH and LIST: vertices of this thread that got a message
-  std::vector<DirectMessage<Received>> outbox; ///< messages to given ids
-  std::vector<Received> gathered;              ///< messages of one vertex, where there is no combiner
-
-  core::HugeVector<Received> tile_values;       ///< segments: a tile's window, then the running values of its targets
-  std::vector<typename P::Message> sent_window; ///< segments with weights: the window, before the edge function
+  detail::TypedVector<Received> tile_values; ///< segments: a tile's window, then the running values of its targets
+  detail::TypedVector<typename P::Message> sent_window; ///< segments with weights: the window, before the edge function
 };
 
 } // namespace pregel

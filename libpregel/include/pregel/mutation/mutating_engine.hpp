@@ -27,13 +27,13 @@ template <Mutates P>
 class MutatingEngine final : public Engine<P> {
  public:
   /// `graph` and `team` must outlive the engine. Local.
-  MutatingEngine(MutableGraph& graph, P program, core::ThreadTeam& team, RunOptions options)
-      : Engine<P>(graph.rows(), std::move(program), team, std::move(options)), mutable_(graph) {
+  MutatingEngine(MutableGraph& graph, P program, core::ThreadTeam& team, const RunOptions& options)
+      : Engine<P>(graph.rows(), std::move(program), team, options), mutable_(graph) {
     this->graph_changes_ = true;
-    AggregatorRegistry registry;
-    if constexpr (DeclaresAggregators<P>) run_->program.declare(registry);
-    requested_ = registry.sum<std::uint64_t>("mutations");
-    this->board_ = AggregatorBoard(registry.declarations(), team.size());
+    this->declare_aggregators([this](AggregatorRegistry& registry) {
+      if constexpr (DeclaresAggregators<P>) run_->program.declare(registry);
+      requested_ = registry.sum<std::uint64_t>("mutations");
+    });
     lay_out_again(std::move(run_->program));
   }
 
@@ -60,7 +60,7 @@ class MutatingEngine final : public Engine<P> {
     const bool creates = this->options_.unknown_target == UnknownTarget::create && (any_request || totals_.direct != 0);
     sends_by_id_ = false;
     if (!any_request && !creates && !mutable_.has_delta()) return;
-    (void)run_->merged_outbox();
+    run_->RunCore::merged_outbox();
     VertexSet by_id(graph_.local_count);
     if (any_request) apply_requests(by_id);
     if (creates) {
@@ -95,8 +95,12 @@ class MutatingEngine final : public Engine<P> {
   }
   void send_delta_by_id(VertexSet& by_id) {
     std::vector<std::uint32_t> along_rows;
-    run_->outgoing.set.for_each(
-        [&](std::uint32_t v) { mutable_.in_delta(v) ? send_by_id(v, by_id) : along_rows.push_back(v); });
+    run_->outgoing.set.for_each([&](std::uint32_t v) {
+      if (mutable_.in_delta(v))
+        send_by_id(v, by_id);
+      else
+        along_rows.push_back(v);
+    });
     run_->outgoing.set.clear();
     for (const std::uint32_t v : along_rows) run_->outgoing.set.insert(v);
   }

@@ -18,6 +18,7 @@ namespace pregel {
 namespace {
 
 struct Contraction {
+  static constexpr bool kUntuned = true;
   struct Value {
     GlobalId parent = kNoVertex; ///< into which the vertex was contracted
     std::uint64_t edge = 0;      ///< position of the edge to it

@@ -66,6 +66,7 @@ class UpdateLog {
 };
 
 struct SlowRanks {
+  static constexpr bool kUntuned = true;
   using Value = double;
   using Message = double;
   static constexpr bool async_safe = true;

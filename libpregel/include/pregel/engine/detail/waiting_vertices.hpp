@@ -28,13 +28,7 @@ class WaitingVertices {
   WaitingVertices(int threads, std::span<std::uint32_t> last_computed, VertexSet& active);
 
   /// Holds until `v` computes again. Threads may add at the same time.
-  void add(std::size_t thread, std::uint32_t v, Awaited awaited) {
-    Queue& queue = queues_[2 * thread + awaited % 2];
-    Queue::Recent& recent = queue.recent_for(awaited);
-    if (recent.awaited != awaited) recent = {awaited, &queue.lists[awaited]};
-    recent.list->push_back({v, last_computed_[v]});
-    ++queue.size;
-  }
+  void add(std::size_t thread, std::uint32_t v, Awaited awaited);
 
   /// The lowest bucket that a vertex waits for.
   [[nodiscard]] std::optional<std::uint64_t> lowest_bucket();

@@ -1,0 +1,101 @@
+// A run as the code sees it that all programs share (src/engine/): arrays of bytes, and virtual functions for the few
+// things that need the program's types. typed_run.hpp implements these. A `void*` points to a ReceivedOf<P>.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "pregel/engine/detail/run_core.hpp"
+#include "pregel/engine/direct_messages.hpp"
+
+namespace pregel {
+struct ElementArray; // saved_run.hpp
+} // namespace pregel
+
+namespace pregel::detail {
+
+/// PUSH: the messages from one thread to the vertices of another, in order of sending.
+struct alignas(128) PushQueue {
+  UntypedVector messages;
+};
+
+/// The members of a RankRun, without their types.
+struct RunArrays {
+  RunCore& core;
+  UntypedVector& values;
+  Publishers& incoming;
+  UntypedVector& incoming_messages;
+  Publishers& outgoing;
+  UntypedVector& outgoing_messages;
+  DirectList& direct;
+  UntypedVector& inbox;
+  UntypedVector& partials;
+  const ElementTraits& pushed_message; ///< of a PushQueue
+  bool has_content;                    ///< RankRun::kHasContent
+  bool gains_by_segments;              ///< GainsBySegments
+  bool sends_bytes;                    ///< a Message is core::Transferable
+  bool receives_bytes;                 ///< so is what a vertex receives
+};
+
+/// Members are local unless marked.
+class UntypedRun : public RunArrays {
+ public:
+  /// The kinds of data that a checkpoint keeps.
+  enum class Stored { value, message, received };
+
+  explicit UntypedRun(const RunArrays& arrays);
+  virtual ~UntypedRun();
+
+  [[nodiscard]] bool combining() const noexcept { return core.traits.has_combiner && core.use_combiner; }
+  [[nodiscard]] bool is_active(std::uint32_t v) const noexcept {
+    return core.traits.always_active || core.active.contains(v);
+  }
+
+  // The program's own members.
+  virtual void begin_superstep() = 0;
+  virtual void compute(WorkerCore& worker, std::uint32_t v, const void* messages, std::size_t count) = 0;
+  [[nodiscard]] virtual bool needs_messages(std::uint32_t v) const = 0;
+  [[nodiscard]] virtual bool takes(std::uint32_t v, const void* message) const = 0;
+  [[nodiscard]] virtual bool is_neutral(const void* message) const = 0;
+  /// Combines `message` into `total`, or copies it there if it is the first.
+  virtual void fold_into(void* total, const void* message, bool is_first) const = 0;
+
+  // The hot loops.
+  /// Computes vertices begin .. end-1 without messages.
+  virtual void compute_range(WorkerCore& worker, std::uint32_t begin, std::uint32_t end) = 0;
+  /// Gives every slot that did not publish the identity element.
+  virtual void fill_silent_slots() = 0;
+  /// PULL for vertices begin .. end-1. `far`: messages outgrow the cache.
+  virtual void pull_range(WorkerCore& worker, std::uint32_t begin, std::uint32_t end, bool far) = 0;
+  virtual void pull_segment(WorkerCore& worker, std::size_t segment) = 0;
+  /// Folds arcs begin .. end-1 in order; false if none had a message. `all`: every slot has one.
+  virtual bool fold_arcs(const Rows<Slot>& arcs, std::uint64_t begin, std::uint64_t end, bool all,
+                         void* result) const = 0;
+  /// Fills `queues`, one for each receiving thread, with the messages along the arcs of `piece`.
+  virtual void push_along(ArcPiece piece, PushQueue* queues) const = 0;
+  virtual void receive_pushed(WorkerCore& worker, const PushQueue& queue) = 0;
+  virtual void receive_direct(WorkerCore& worker, std::uint32_t v, const void* message) = 0;
+  virtual void compute_touched(WorkerCore& worker) = 0;
+  /// Adds the message along one arc to `direct`.
+  virtual void list_message(LocalId target, Slot sender, double weight) = 0;
+  /// Computes the targets of the messages begin .. end-1 of `direct`, and marks them as touched.
+  virtual void compute_listed(WorkerCore& worker, std::size_t begin, std::size_t end) = 0;
+
+  // Exchanges, which may need archives. Collective.
+  virtual ExchangeVolume exchange_archived(UntypedVector& slots, VertexSet& published, bool all_published) = 0;
+  /// Sends and empties the first thread's outbox.
+  virtual ExchangeVolume exchange_direct(UnknownTarget policy, std::uint64_t superstep) = 0;
+
+  // Traces and checkpoints.
+  virtual void message_along(Slot sender, double weight, void* result) const = 0;
+  [[nodiscard]] virtual std::string describe_value(std::uint32_t v) const = 0;
+  [[nodiscard]] virtual std::string describe_message(const void* message) const = 0;
+  /// An array of no elements.
+  [[nodiscard]] virtual ElementArray stored_form(Stored kind) const = 0;
+
+  std::vector<PushQueue> push_queues; ///< by the parity of the round, then by sending and receiving thread
+};
+
+} // namespace pregel::detail
