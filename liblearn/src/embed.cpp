@@ -120,7 +120,7 @@ class EmbedProgram final : public pregel::PartProgram {
       ++rounds_;
     }
     part.count(starts.size(), std::reduce(pairs.begin(), pairs.end()));
-    end == plan.blocks ? part.halt() : part.stay_active();
+    part.continue_if(end != plan.blocks);
   }
 
   /// The place in a round of this rank's block `i`.
@@ -162,19 +162,17 @@ class EmbedProgram final : public pregel::PartProgram {
     if (earlier.width != plan.dimensions)
       throw core::InputError(
           fmt::format("the earlier vectors have {} dimensions, not {}", earlier.width, plan.dimensions));
-    std::vector<std::size_t> order(earlier.ids.size()), counts(static_cast<std::size_t>(graph_.comm->size()));
-    std::iota(order.begin(), order.end(), 0);
-    std::ranges::sort(order, {}, [&](std::size_t i) { return graph_.owner(earlier.ids[i]); });
-    ps::SparseContent<float> sent, mine;
-    for (const std::size_t i : order) {
-      ++counts[static_cast<std::size_t>(graph_.owner(earlier.ids[i]))];
-      sent.keys.push_back(number(earlier.ids[i]));
-      for (const double value : earlier.row(i)) sent.values.push_back(static_cast<float>(value));
-      sent.values.resize(sent.keys.size() * plan.width());
-    }
-    (void)part.exchange(sent.keys, counts, mine.keys);
+    pregel::Requests requests(part.items(), earlier.ids.size(),
+                              [&](std::size_t i) { return graph_.owner(earlier.ids[i]); });
+    const std::span<const std::uint64_t> keys = requests.send([&](std::size_t i) { return number(earlier.ids[i]); });
+    ps::SparseContent<float> mine;
+    mine.keys.assign(keys.begin(), keys.end());
+    std::vector<float> rows(earlier.ids.size() * plan.width());
+    for (std::size_t i = 0; i < earlier.ids.size(); ++i)
+      std::ranges::copy(earlier.row(i), &rows[requests.places()[i] * plan.width()]);
+    std::vector<std::size_t> counts(requests.counts().begin(), requests.counts().end());
     for (std::size_t& count : counts) count *= plan.width();
-    (void)part.exchange(sent.values, counts, mine.values);
+    (void)part.exchange(rows, counts, mine.values);
     mine.steps.resize(mine.keys.size());
     table_->restore(mine);
   }
@@ -182,17 +180,16 @@ class EmbedProgram final : public pregel::PartProgram {
   /// The walks of those blocks in [first, end) that this rank learns from, in a fixed order.
   std::vector<BlockStart> deal_starts(pregel::GraphPart& part, std::uint64_t first, std::uint64_t end) {
     const auto ranks = static_cast<std::size_t>(graph_.comm->size());
-    const auto rank_of = [&](const BlockStart& walk) { return walk.block % plan.blocks_a_round % ranks; };
-    std::vector<BlockStart> leaving, arrived;
+    std::vector<BlockStart> leaving;
     for (std::uint64_t pass = first / plan.blocks_a_pass; pass * plan.blocks_a_pass < end; ++pass) {
       if (pass_ != pass) order_starts(pass);
       leaving.insert(leaving.end(), std::ranges::lower_bound(starts_, first, {}, &BlockStart::block),
                      std::ranges::lower_bound(starts_, end, {}, &BlockStart::block));
     }
-    std::ranges::sort(leaving, {}, rank_of);
-    std::vector<std::size_t> counts(ranks);
-    for (const BlockStart& walk : leaving) ++counts[rank_of(walk)];
-    (void)part.exchange(leaving, counts, arrived);
+    pregel::Requests requests(part.items(), leaving.size(),
+                              [&](std::size_t i) { return leaving[i].block % plan.blocks_a_round % ranks; });
+    const std::span<const BlockStart> sent = requests.send([&](std::size_t i) { return leaving[i]; });
+    std::vector<BlockStart> arrived(sent.begin(), sent.end());
     std::ranges::sort(arrived, {},
                       [](const BlockStart& w) { return std::tuple(w.block, w.start.seed, w.start.vertex); });
     return arrived;

@@ -49,7 +49,7 @@ class Components final : public PartProgram {
     if (part.superstep() == 1) complete(part);
     if (part.superstep() >= 2) join_labels(part);
     part.count(graph_.local_count, part.superstep() == 1 ? graph_.plan.send_vertices.size() : 0);
-    part.superstep() < 2 ? part.stay_active() : part.halt();
+    part.continue_if(part.superstep() < 2);
   }
 
   void restore(GraphPart& part, const core::checkpoint::Part& /*tables*/) override {

@@ -1,13 +1,15 @@
 // A compressed block has the first 4-byte word of all items, then the second, and so on. Neighbouring words then
 // belong to the same member and have their zero bytes in common, which group_packing.hpp leaves out.
-#include "item_exchange.hpp"
+#include "pregel/graph/item_exchange.hpp"
 
 #include <algorithm>
 #include <cstdint>
-#include <numeric>
+#include <limits>
 
+#include "difference_code.hpp"
 #include "group_packing.hpp"
 #include "network.hpp"
+#include "pregel/error.hpp"
 #include "unaligned.hpp"
 
 namespace pregel {
@@ -15,6 +17,7 @@ namespace {
 
 using ItemWord = std::uint32_t;
 using ItemHeader = std::uint64_t; // of a block that is not empty: twice its items, plus 1 if it is compressed
+constexpr std::size_t kLeastCompressedBytes = 1024; // of all ranks
 
 void transpose_words(const std::byte* from, std::size_t rows, std::size_t columns, std::byte* to) {
   for (std::size_t row = 0; row < rows; ++row) {
@@ -25,42 +28,42 @@ void transpose_words(const std::byte* from, std::size_t rows, std::size_t column
 
 } // namespace
 
-ItemExchange::ItemExchange(const DistributedGraph& graph) : comm_(*graph.comm) {
-  const Network* const network = graph.network.get();
-  if (network == nullptr || network->compress == Use::off) return;
-  for (int rank = 0; rank < comm_.size(); ++rank) {
-    choices_.emplace_back(rank == comm_.rank() ? Use::off : network->compress,
-                          network->is_remote[static_cast<std::size_t>(rank)] ? network->seconds_a_byte : 0.0);
+class ItemExchange::Compressor {
+ public:
+  Compressor(const core::Communicator& comm, const Network& network) : comm_(comm) {
+    for (int rank = 0; rank < comm.size(); ++rank) {
+      choices_.emplace_back(rank == comm.rank() ? Use::off : network.compress,
+                            network.is_remote[static_cast<std::size_t>(rank)] ? network.seconds_a_byte : 0.0);
+    }
   }
-}
 
-std::vector<std::size_t> ItemExchange::exchange(std::span<const std::byte> items, std::size_t item_bytes,
-                                                std::span<const std::size_t> counts, const MakeRoom& make_room) {
-  if (choices_.empty() || item_bytes % sizeof(ItemWord) != 0) {
-    counts_.update(comm_, counts);
-    core::detail::all_to_all_varying(comm_, items.data(), make_room(counts_.receive_total), counts_,
-                                     core::bytes_datatype(item_bytes), item_bytes);
-    return counts_.receive_counts;
+  void exchange(const std::byte* items, std::size_t item_bytes, const core::ExchangeCounts& counts, std::byte* room) {
+    sent_.clear();
+    std::vector<std::size_t> block_bytes(choices_.size());
+    for (std::size_t p = 0; p < choices_.size(); ++p) {
+      const std::span block(items + counts.send_offsets[p] * item_bytes, counts.send_counts[p] * item_bytes);
+      const std::size_t before = sent_.size();
+      if (!block.empty()) encode(block, item_bytes, choices_[p]);
+      block_bytes[p] = sent_.size() - before;
+    }
+    core::exchange_blocks(comm_, sent_.data(), block_bytes, received_, blocks_);
+    for (std::size_t p = 0; p < choices_.size(); ++p)
+      if (counts.receive_counts[p] != 0) room = decode(&received_[blocks_.receive_offsets[p]], item_bytes, room);
   }
-  sent_.clear();
-  std::vector<std::size_t> block_bytes(counts.size()), arrived(counts.size());
-  for (std::size_t p = 0; p < counts.size(); ++p) {
-    const std::size_t before = sent_.size();
-    if (counts[p] != 0) encode(items.first(counts[p] * item_bytes), item_bytes, choices_[p]);
-    items = items.subspan(counts[p] * item_bytes);
-    block_bytes[p] = sent_.size() - before;
-  }
-  core::exchange_blocks(comm_, sent_.data(), block_bytes, received_, counts_);
-  for (std::size_t p = 0; p < counts.size(); ++p)
-    if (counts_.receive_counts[p] != 0) arrived[p] = load<ItemHeader>(&received_[counts_.receive_offsets[p]]) / 2;
-  std::byte* next = make_room(std::reduce(arrived.begin(), arrived.end()));
-  for (std::size_t p = 0; p < counts.size(); ++p)
-    if (arrived[p] != 0) next = decode(&received_[counts_.receive_offsets[p]], item_bytes, next);
-  return arrived;
-}
+
+ private:
+  void encode(std::span<const std::byte> items, std::size_t item_bytes, CompressionChoice& choice);
+  std::byte* decode(const std::byte* block, std::size_t item_bytes, std::byte* items);
+
+  const core::Communicator& comm_;
+  std::vector<CompressionChoice> choices_; // by rank
+  core::ExchangeCounts blocks_;
+  std::vector<std::byte> columns_, sent_, received_;
+};
 
 /// Appends a block to sent_.
-void ItemExchange::encode(std::span<const std::byte> items, std::size_t item_bytes, CompressionChoice& choice) {
+void ItemExchange::Compressor::encode(std::span<const std::byte> items, std::size_t item_bytes,
+                                      CompressionChoice& choice) {
   const bool compressed = choice.tries(items.size());
   const std::size_t count = items.size() / item_bytes, begin = sent_.size() + sizeof(ItemHeader);
   sent_.resize(begin);
@@ -79,7 +82,7 @@ void ItemExchange::encode(std::span<const std::byte> items, std::size_t item_byt
 }
 
 /// Returns the end of the items.
-std::byte* ItemExchange::decode(const std::byte* block, std::size_t item_bytes, std::byte* items) {
+std::byte* ItemExchange::Compressor::decode(const std::byte* block, std::size_t item_bytes, std::byte* items) {
   const auto header = load<ItemHeader>(block);
   const std::size_t count = header / 2, bytes = count * item_bytes;
   if (header % 2 == 0) return std::copy_n(block + sizeof(header), bytes, items);
@@ -87,6 +90,84 @@ std::byte* ItemExchange::decode(const std::byte* block, std::size_t item_bytes, 
   unpack_words<ItemWord>(block + sizeof(header), bytes / sizeof(ItemWord), columns_.data());
   transpose_words(columns_.data(), item_bytes / sizeof(ItemWord), count, items);
   return items + bytes;
+}
+
+ItemExchange::ItemExchange(const core::Communicator& comm)
+    : comm_(comm), guard_([](core::FunctionRef<void()> operation) { operation(); }) {}
+
+ItemExchange::ItemExchange(const DistributedGraph& graph, Guard guard) : comm_(*graph.comm), guard_(std::move(guard)) {
+  if (graph.network && graph.network->compress != Use::off)
+    compressor_ = std::make_unique<Compressor>(comm_, *graph.network);
+}
+
+ItemExchange::~ItemExchange() = default;
+
+void ItemExchange::exchange(const std::byte* items, std::size_t item_bytes, core::ExchangeCounts& counts,
+                            bool counts_are_known, MakeRoom make_room) {
+  items_sent_ += counts.send_total - counts.send_counts[static_cast<std::size_t>(comm_.rank())];
+  guard_([&] {
+    if (!counts_are_known) counts.update(comm_, std::vector(counts.send_counts));
+    if (item_bytes == 0) return;
+    std::byte* const room = make_room(counts.receive_total);
+    // Few bytes are not worth the further collective call that their compressed sizes take.
+    if (compressor_ && item_bytes % sizeof(ItemWord) == 0 && counts.grand_total * item_bytes >= kLeastCompressedBytes)
+      compressor_->exchange(items, item_bytes, counts, room);
+    else
+      core::detail::all_to_all_varying(comm_, items, room, counts, core::bytes_datatype(item_bytes), item_bytes);
+  });
+}
+
+Requests::Requests(ItemExchange& exchange) : exchange_(exchange) {}
+Requests::~Requests() = default;
+
+std::uint32_t* Requests::room_for_ranks(std::size_t count) {
+  if (count > std::numeric_limits<std::uint32_t>::max())
+    throw GraphError("one rank has more than 2^32-1 items to send at once; use more ranks");
+  places_.resize(count);
+  return places_.data();
+}
+
+/// A counting sort, which replaces the rank of each request by its place.
+void Requests::sort_by_rank() {
+  std::vector<std::size_t> next(static_cast<std::size_t>(exchange_.comm().size()));
+  for (const std::uint32_t rank : places_) ++next[rank];
+  counts_.set_blocks(next);
+  next = counts_.send_offsets;
+  for (std::uint32_t& rank : places_) rank = static_cast<std::uint32_t>(next[rank]++);
+}
+
+std::vector<std::uint32_t> Requests::order() const {
+  std::vector<std::uint32_t> requests(places_.size());
+  for (std::size_t i = 0; i < places_.size(); ++i) requests[places_[i]] = static_cast<std::uint32_t>(i);
+  return requests;
+}
+
+void Requests::announce() {
+  exchange_.exchange(nullptr, 0, counts_, false, [](std::size_t) { return nullptr; });
+}
+
+const std::byte* Requests::send_bytes(std::size_t item_bytes) {
+  if (exchange_.comm().size() == 1) {
+    announce();
+    arrived_.swap(outgoing_);
+    return arrived_.data();
+  }
+  exchange_.exchange(outgoing_.data(), item_bytes, counts_, false, [&](std::size_t count) {
+    arrived_.require(count * item_bytes);
+    return arrived_.data();
+  });
+  return arrived_.data();
+}
+
+const std::byte* Requests::reply_bytes(std::size_t reply_bytes) {
+  if (exchange_.comm().size() == 1) return outgoing_.data();
+  core::ExchangeCounts back = counts_;
+  back.send_counts.swap(back.receive_counts);
+  back.send_offsets.swap(back.receive_offsets);
+  std::swap(back.send_total, back.receive_total);
+  returned_.require(back.receive_total * reply_bytes);
+  exchange_.exchange(outgoing_.data(), reply_bytes, back, true, [&](std::size_t) { return returned_.data(); });
+  return returned_.data();
 }
 
 } // namespace pregel

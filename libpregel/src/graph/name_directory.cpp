@@ -83,19 +83,15 @@ std::vector<GlobalId> ask_intervals(const core::Communicator& comm, PackList min
   team.for_blocks(mine.size(), 8192, [&](int, std::size_t begin, std::size_t end) {
     for (std::size_t i = begin; i < end; ++i) ranks[i] = splitters.rank_of(mine[i]);
   });
-  std::vector<std::size_t> counts;
-  StringPack sent;
-  {
-    const Routes routes(ranks, comm.size());
-    sent = StringPack::of(mine.size(), team, [&](std::size_t i) { return mine[routes.items[i]]; });
-    counts = routes.counts;
-    mine = PackList({});
-  }
-  StringDelivery arrived = exchange_strings(comm, std::move(sent), counts);
-  const std::vector<GlobalId> replies = exchange_values(comm, answer(std::move(arrived.strings)), arrived.counts);
-  std::exclusive_scan(counts.begin(), counts.end(), counts.begin(), std::size_t{0});
-  std::vector<GlobalId> ids(ranks.size());
-  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = replies[counts[static_cast<std::size_t>(ranks[i])]++];
+  ItemExchange exchange(comm);
+  Requests requests(exchange, ranks.size(), [&](std::size_t i) { return ranks[i]; });
+  ranks = std::vector<int>();
+  StringPack sent = strings_by_rank(requests, team, [&](std::size_t i) { return mine[i]; });
+  mine = PackList({});
+  requests.announce();
+  const std::vector<GlobalId> replies = answer(exchange_strings(comm, std::move(sent), requests.counts()).strings);
+  std::vector<GlobalId> ids(requests.places().size());
+  requests.reply([&](std::size_t j) { return replies[j]; }, [&](std::size_t i, GlobalId id) { ids[i] = id; });
   return ids;
 }
 

@@ -36,19 +36,4 @@ StringPack gather_strings(const core::Communicator& comm, const StringPack& mine
   return all;
 }
 
-Routes::Routes(std::span<const int> rank_of_item, int ranks)
-    : counts(static_cast<std::size_t>(ranks)), items(rank_of_item.size()) {
-  for (const int rank : rank_of_item) ++counts[static_cast<std::size_t>(rank)];
-  std::vector<std::size_t> next(counts.size());
-  std::exclusive_scan(counts.begin(), counts.end(), next.begin(), std::size_t{0});
-  for (std::size_t item = 0; item < items.size(); ++item)
-    items[next[static_cast<std::size_t>(rank_of_item[item])]++] = item;
-}
-
-std::vector<std::size_t> Routes::places() const {
-  std::vector<std::size_t> found(items.size());
-  for (std::size_t place = 0; place < items.size(); ++place) found[items[place]] = place;
-  return found;
-}
-
 } // namespace pregel

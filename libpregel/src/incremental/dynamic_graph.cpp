@@ -50,11 +50,12 @@ std::vector<GlobalId> targets_of(const std::vector<Edge>& edges) {
 
 } // namespace
 
-DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team)
-    : DynamicGraph(graph, view, team, leaving_edges(graph, view)) {}
+DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team,
+                           ItemExchange& exchange)
+    : DynamicGraph(graph, view, team, exchange, leaving_edges(graph, view)) {}
 
 DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team,
-                           const std::vector<Edge>& leaving)
+                           ItemExchange& exchange, const std::vector<Edge>& leaving)
     : comm_(*graph.comm),
       team_(team),
       view_(view),
@@ -63,7 +64,7 @@ DynamicGraph::DynamicGraph(const DistributedGraph& graph, GraphView view, core::
       vertex_count_(graph.vertex_count),
       edge_count_(graph.edge_count),
       fingerprint_(graph.fingerprint),
-      known_(graph, targets_of(leaving)),
+      known_(graph, targets_of(leaving), exchange),
       owned_(graph.local_count),
       edges_(weighted_) {
   const Rows<Slot>& arcs = graph.in_arcs;

@@ -38,7 +38,7 @@ struct ArcChange {
 class DynamicGraph {
  public:
   /// `graph` has kNeedsOfFollowing. `team` must outlive this. Collective.
-  DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team);
+  DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team, ItemExchange& exchange);
 
   [[nodiscard]] const core::Communicator& comm() const noexcept { return comm_; }
   [[nodiscard]] bool weighted() const noexcept { return weighted_; }
@@ -91,7 +91,8 @@ class DynamicGraph {
  private:
   using Ends = std::array<std::uint32_t, 2>;
 
-  DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team, const std::vector<Edge>& leaving);
+  DynamicGraph(const DistributedGraph& graph, GraphView view, core::ThreadTeam& team, ItemExchange& exchange,
+               const std::vector<Edge>& leaving);
   void find_neighbours(const std::vector<Edge>& leaving);
   [[nodiscard]] std::vector<Ends> add_vertices(const Batch& batch);
   [[nodiscard]] std::vector<ArcChange> change_edges(const Batch& batch, std::span<const Ends> ends);

@@ -59,9 +59,10 @@ class BatchProgram final : public PartProgram {
     state.keep_number(common_state_);
   }
   void step(GraphPart& part) override {
+    exchange_ = &part.items();
     part.together([&] { advance(part); });
     for (const auto& [name, value] : std::exchange(aggregates_, {})) part.report(name, value);
-    done_ < last_batch_ ? part.stay_active() : part.halt();
+    part.continue_if(done_ < last_batch_);
   }
   [[nodiscard]] double& reported(const std::string& name) { return aggregates_.emplace_back(name, 0).second; }
 
@@ -95,7 +96,7 @@ class BatchProgram final : public PartProgram {
       (void)recompute();
   }
   void take_graph(const DistributedGraph& graph) {
-    dynamic_.emplace(graph, form_ != nullptr ? form_->view : GraphView::none, team_);
+    dynamic_.emplace(graph, form_ != nullptr ? form_->view : GraphView::none, team_, *exchange_);
     if (form_ != nullptr) incremental_ = form_->make(*dynamic_, asked_.algorithm);
   }
 
@@ -241,6 +242,7 @@ class BatchProgram final : public PartProgram {
     return tables;
   }
   void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
+    exchange_ = &part.items();
     part.together([&] { restore_graph(core::checkpoint::require_table(tables, "vertices")); });
     if (incremental_) incremental_->restore_common(common_state_);
   }
@@ -260,6 +262,7 @@ class BatchProgram final : public PartProgram {
     incremental_->restore(dynamic_->known().by_number(cells_of<GlobalId>(vertices, "id"), values));
   }
 
+  ItemExchange* exchange_ = nullptr; // while the run lasts
   const DistributedGraph& graph_;
   core::ThreadTeam& team_;
   const RunOptions& options_;

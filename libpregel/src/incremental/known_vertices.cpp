@@ -8,8 +8,8 @@
 
 namespace pregel {
 
-KnownVertices::KnownVertices(const DistributedGraph& graph, std::vector<GlobalId> more)
-    : comm_(*graph.comm), partitioner_(graph.partitioner), ids_(graph.slot_ids) {
+KnownVertices::KnownVertices(const DistributedGraph& graph, std::vector<GlobalId> more, ItemExchange& exchange)
+    : comm_(*graph.comm), exchange_(exchange), partitioner_(graph.partitioner), ids_(graph.slot_ids) {
   std::erase_if(more, [&](GlobalId id) { return graph.index.find(number(id)).has_value(); });
   std::ranges::sort(more);
   std::unique_copy(more.begin(), more.end(), std::back_inserter(ids_));
@@ -75,9 +75,9 @@ std::vector<std::pair<std::uint32_t, KnownVertices::Mirror>> KnownVertices::lear
     Mirror mirror;
   };
   const std::vector<std::uint32_t> mine = mirrors_from(first);
-  Errand errand(comm_, mine.size(), [&](std::size_t i) { return partitioner_.owner(ids_[mine[i]]); });
+  Requests requests(exchange_, mine.size(), [&](std::size_t i) { return partitioner_.owner(ids_[mine[i]]); });
   std::vector<std::pair<std::uint32_t, Mirror>> mirrors;
-  for (const auto& [id, mirror] : errand.send([&](std::size_t i) {
+  for (const auto& [id, mirror] : requests.send([&](std::size_t i) {
          return Notice{ids_[mine[i]], {comm_.rank(), mine[i]}};
        }))
     mirrors.emplace_back(find(id), mirror);
@@ -86,8 +86,9 @@ std::vector<std::pair<std::uint32_t, KnownVertices::Mirror>> KnownVertices::lear
 
 std::vector<std::uint64_t> KnownVertices::by_number(std::span<const GlobalId> ids,
                                                     std::span<const std::uint64_t> values) const {
-  Errand errand(comm_, std::min(ids.size(), values.size()), [&](std::size_t i) { return partitioner_.owner(ids[i]); });
-  const auto arrived = errand.send([&](std::size_t i) { return std::array{number(ids[i]), values[i]}; });
+  Requests requests(exchange_, std::min(ids.size(), values.size()),
+                    [&](std::size_t i) { return partitioner_.owner(ids[i]); });
+  const auto arrived = requests.send([&](std::size_t i) { return std::array{number(ids[i]), values[i]}; });
   std::vector<std::uint64_t> all(size());
   std::vector<bool> is_missing = is_owned_;
   bool fits =

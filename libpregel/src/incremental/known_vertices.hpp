@@ -8,8 +8,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "pregel/exchange/detail/errand.hpp"
 #include "pregel/graph/distributed_graph.hpp"
+#include "pregel/graph/item_exchange.hpp"
 
 namespace pregel {
 
@@ -20,7 +20,7 @@ class KnownVertices {
   static constexpr std::uint32_t kUnknown = std::numeric_limits<std::uint32_t>::max();
 
   /// The slots of `graph` keep their numbers; `more` are further mirrors, perhaps repeated. Collective.
-  KnownVertices(const DistributedGraph& graph, std::vector<GlobalId> more);
+  KnownVertices(const DistributedGraph& graph, std::vector<GlobalId> more, ItemExchange& exchange);
 
   [[nodiscard]] std::uint32_t size() const noexcept { return static_cast<std::uint32_t>(ids_.size()); }
   [[nodiscard]] GlobalId id(std::uint32_t v) const noexcept { return ids_[v]; }
@@ -54,13 +54,13 @@ class KnownVertices {
       for (const std::span<const Mirror> some : {first_mirrors_of(items[i].vertex), later_mirrors_of(items[i].vertex)})
         for (const Mirror mirror : some) copies.push_back({i, mirror});
     }
-    Errand errand(comm_, copies.size(), [&](std::size_t c) { return copies[c].to.rank; });
-    std::vector<Item> arrived = errand.send([&](std::size_t c) {
+    Requests requests(exchange_, copies.size(), [&](std::size_t c) { return copies[c].to.rank; });
+    const std::span<const Item> arrived = requests.send([&](std::size_t c) {
       Item item = items[copies[c].item];
       item.vertex = copies[c].to.number;
       return item;
     });
-    return {std::move(arrived), errand.any()};
+    return {{arrived.begin(), arrived.end()}, requests.any()};
   }
 
   /// Calls set(v, value) for each mirror of the last announcement, with get(v) of its owner. Collective.
@@ -76,9 +76,11 @@ class KnownVertices {
   /// Brings each item to the owner of its `vertex`, with the number that this has there. Collective.
   template <class Item>
   [[nodiscard]] std::vector<Item> to_owners(const std::vector<Item>& items) const {
-    Errand errand(comm_, items.size(), [&](std::size_t i) { return partitioner_.owner(ids_[items[i].vertex]); });
-    const std::vector<GlobalId> ids = errand.send([&](std::size_t i) { return ids_[items[i].vertex]; });
-    std::vector<Item> arrived = errand.send([&](std::size_t i) { return items[i]; });
+    Requests requests(exchange_, items.size(),
+                      [&](std::size_t i) { return partitioner_.owner(ids_[items[i].vertex]); });
+    const std::span<const Item> sent = requests.send([&](std::size_t i) { return items[i]; });
+    std::vector<Item> arrived(sent.begin(), sent.end());
+    const std::span<const GlobalId> ids = requests.send([&](std::size_t i) { return ids_[items[i].vertex]; });
     for (std::size_t i = 0; i < ids.size(); ++i) arrived[i].vertex = find(ids[i]);
     return arrived;
   }
@@ -100,14 +102,14 @@ class KnownVertices {
   template <class Get, class Set>
   void fill_mirrors(std::uint32_t first, const Get& get, const Set& set) const {
     const std::vector<std::uint32_t> mirrors = mirrors_from(first);
-    Errand errand(comm_, mirrors.size(), [&](std::size_t i) { return partitioner_.owner(ids_[mirrors[i]]); });
-    std::vector<decltype(get(0U))> answers;
-    for (const GlobalId id : errand.send([&](std::size_t i) { return ids_[mirrors[i]]; }))
-      answers.push_back(get(find(id)));
-    errand.answer(answers, [&](std::size_t i, const auto& value) { set(mirrors[i], value); });
+    Requests requests(exchange_, mirrors.size(), [&](std::size_t i) { return partitioner_.owner(ids_[mirrors[i]]); });
+    const std::span<const GlobalId> asked = requests.send([&](std::size_t i) { return ids_[mirrors[i]]; });
+    requests.reply([&](std::size_t j) { return get(find(asked[j])); },
+                   [&](std::size_t i, const auto& value) { set(mirrors[i], value); });
   }
 
   const core::Communicator& comm_;
+  ItemExchange& exchange_;
   Partitioner partitioner_;
   std::vector<GlobalId> ids_;
   std::vector<bool> is_owned_;

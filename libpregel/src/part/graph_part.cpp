@@ -32,22 +32,26 @@ void GraphPart::stay_active() noexcept {
 void GraphPart::halt() noexcept {
   loop_.halted_ = true;
 }
+void GraphPart::continue_if(bool goes_on) noexcept {
+  if (goes_on)
+    stay_active();
+  else
+    halt();
+}
 void GraphPart::report(const std::string& name, double value) {
   loop_.reported(name) = value;
 }
 void GraphPart::together(const std::function<void()>& work) {
   loop_.run_operation(work);
 }
-
-std::vector<std::size_t> GraphPart::ranks_to_places(std::span<std::uint32_t> ranks) const {
-  std::vector<std::size_t> counts(static_cast<std::size_t>(graph().comm->size())), next(counts.size());
-  for (std::uint32_t rank : ranks) ++counts[rank];
-  std::exclusive_scan(counts.begin(), counts.end(), next.begin(), std::size_t{0});
-  for (std::uint32_t& rank : ranks) rank = static_cast<std::uint32_t>(next[rank]++);
-  return counts;
+void GraphPart::run_operation(core::FunctionRef<void()> work) {
+  loop_.run_operation(work);
+}
+ItemExchange& GraphPart::items() noexcept {
+  return loop_.items_;
 }
 
-void GraphPart::in_rounds(std::size_t count, const std::function<void(std::size_t, std::size_t)>& round) {
+void GraphPart::in_rounds(std::size_t count, core::FunctionRef<void(std::size_t, std::size_t)> round) {
   constexpr std::size_t kItemsPerRound = std::size_t{1} << 16;
   const std::size_t most = reduce(count, core::Reduce::max);
   for (std::size_t begin = 0; begin < most; begin += kItemsPerRound)
@@ -74,15 +78,14 @@ void GraphPart::update_mirror_bytes(std::span<std::byte> slots, std::size_t valu
 
 std::vector<std::size_t> GraphPart::exchange_bytes(std::span<const std::byte> items, std::size_t item_bytes,
                                                    std::span<const std::size_t> counts,
-                                                   const std::function<std::byte*(std::size_t)>& make_room) {
+                                                   ItemExchange::MakeRoom make_room) {
   const core::Communicator& comm = *graph().comm;
   const std::size_t total = std::reduce(counts.begin(), counts.end());
   if (std::ssize(counts) != comm.size() || total * item_bytes != items.size())
     throw GraphError("exchange() needs a count per rank, and as many items as their sum");
-  loop_.volume_.values += total - counts[static_cast<std::size_t>(comm.rank())];
-  std::vector<std::size_t> arrived;
-  together([&] { arrived = loop_.items_.exchange(items, item_bytes, counts, make_room); });
-  return arrived;
+  loop_.item_counts_.set_blocks(counts);
+  loop_.items_.exchange(items.data(), item_bytes, loop_.item_counts_, false, make_room);
+  return loop_.item_counts_.receive_counts;
 }
 
 } // namespace pregel

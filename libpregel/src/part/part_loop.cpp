@@ -34,7 +34,9 @@ class PartLoop::Meter final : public core::TrafficObserver {
 
 PartLoop::PartLoop(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,
                    const RunOptions& options)
-    : SuperstepLoop(graph, team, options), program_(program), items_(graph) {
+    : SuperstepLoop(graph, team, options),
+      program_(program),
+      items_(graph, [this](core::FunctionRef<void()> operation) { run_operation(operation); }) {
   program.declare(state_);
   ignores_logs_ = state_.accepts_message_logs;
   board_ = AggregatorBoard(state_.aggregators.declarations(), team.size());
@@ -61,11 +63,13 @@ SuperstepCounts PartLoop::compute() {
   mode_ = superstep_ == 0 ? FoldMode::none : FoldMode::list;
   counts_ = {};
   volume_ = {};
+  const std::uint64_t items_before = items_.items_sent();
   Meter meter(*this);
   run_guarded([this] {
     begin_phase(Phase::compute);
     program_.step(part_);
   });
+  volume_.values += items_.items_sent() - items_before;
   count_sent(volume_);
   return counts_;
 }
@@ -81,7 +85,7 @@ void PartLoop::run_guarded(const std::function<void()>& work) {
   agree(failure);
 }
 
-void PartLoop::run_operation(const std::function<void()>& work) {
+void PartLoop::run_operation(core::FunctionRef<void()> work) {
   if (std::exchange(in_operation_, true)) return work();
   agree(std::nullopt);
   work();

@@ -11,8 +11,8 @@
 #include <optional>
 #include <string>
 
-#include "exchange/item_exchange.hpp"
 #include "pregel/engine/superstep_loop.hpp"
+#include "pregel/graph/item_exchange.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {
@@ -39,13 +39,14 @@ class PartLoop final : public SuperstepLoop {
   void refill_mirrors(bool all_published) override;
 
   void run_guarded(const std::function<void()>& work);
-  void run_operation(const std::function<void()>& work);
+  void run_operation(core::FunctionRef<void()> work);
   void agree(const std::optional<core::LocalFailure>& failure);
 
   PartProgram& program_;
   GraphPart part_{*this};
   PartState state_;
   ItemExchange items_;
+  core::ExchangeCounts item_counts_;                   // of GraphPart::exchange()
   std::map<std::size_t, BoundaryExchange> boundaries_; // by the size of a value
   SuperstepCounts counts_;                             // of this superstep
   ExchangeVolume volume_;                              // likewise

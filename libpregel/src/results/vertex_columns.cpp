@@ -36,16 +36,12 @@ std::optional<std::string_view> VertexColumns::Rows::value(std::size_t row, std:
 VertexColumns::VertexColumns(const core::Communicator& comm, std::vector<Column> columns, std::span<const GlobalId> ids,
                              const StringPack& rows)
     : columns_(std::move(columns)) {
-  std::vector<int> keepers;
-  for (const GlobalId id : ids) keepers.push_back(rank_with_row(id, comm));
-  const Routes routes(keepers, comm.size());
+  ItemExchange exchange(comm);
+  Requests requests(exchange, ids.size(), [&](std::size_t i) { return rank_with_row(ids[i], comm); });
   core::ThreadTeam alone(1);
-  const auto row_at = [&](std::size_t i) { return rows[routes.items[i]]; };
-  rows_ = exchange_strings(comm, StringPack::of(ids.size(), alone, row_at), routes.counts).strings;
-  std::vector<GlobalId> sent;
-  sent.reserve(routes.items.size());
-  for (const std::size_t item : routes.items) sent.push_back(ids[item]);
-  for (const GlobalId id : exchange_values(comm, sent, routes.counts)) index_.emplace_back(id, index_.size());
+  const auto row_at = [&](std::size_t i) { return rows[i]; };
+  rows_ = exchange_strings(comm, strings_by_rank(requests, alone, row_at), requests.counts()).strings;
+  for (const GlobalId id : requests.send([&](std::size_t i) { return ids[i]; })) index_.emplace_back(id, index_.size());
   std::ranges::sort(index_);
   const auto twice = std::ranges::adjacent_find(index_, {}, &std::pair<GlobalId, std::size_t>::first);
   repeated_ = GlobalId{

@@ -124,7 +124,10 @@ TEST_P(Incremental, GoesOnFromEveryBatchWithTheSameBits) {
     following.run = [&](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
                         const RunOptions& run) {
       AlgorithmRun done = follow(graph, team, algorithm_, *listed_batches(history.batches), options_, run).run;
-      done.report.bytes_sent = 0; // it resumes without the mirrors of removed edges
+      // Results are promised to be equal, traffic is not: a running job keeps the mirror of a vertex whose last arc was
+      // removed and goes on updating it, while a resumed job builds its graph anew, without that mirror.
+      done.report.bytes_sent = 0;
+      done.report.values_sent = 0;
       return done;
     };
     EXPECT_EQ(expect_resumable(run_of(following, {}), history.graphs[0], {.needs = needs(history)}), 5U);

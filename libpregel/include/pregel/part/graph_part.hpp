@@ -16,6 +16,7 @@
 #include "pregel/engine/context.hpp"
 #include "pregel/exchange/deliver.hpp"
 #include "pregel/graph/distributed_graph.hpp"
+#include "pregel/graph/item_exchange.hpp"
 #include "pregel/graph/vertex_set.hpp"
 
 namespace pregel {
@@ -38,8 +39,8 @@ class GraphPart {
   /// Aggregators and random numbers, for one thread. Local.
   [[nodiscard]] Context context(int thread = 0) const;
   /// Calls body(thread, begin, end) for blocks of at most `block` of the numbers below `count`, on all threads. Local.
-  void for_blocks(std::size_t count, std::size_t block,
-                  const std::function<void(int, std::size_t, std::size_t)>& body) const {
+  template <class Body>
+  void for_blocks(std::size_t count, std::size_t block, const Body& body) const {
     team().for_blocks(count, block, body);
   }
 
@@ -51,6 +52,8 @@ class GraphPart {
   void stay_active() noexcept;
   /// This superstep is the last, whatever was counted. To be called on all ranks or none.
   void halt() noexcept;
+  /// stay_active() if `goes_on`, else halt(). It must be the same on all ranks.
+  void continue_if(bool goes_on) noexcept;
   /// Sets an aggregate of the report, which must be the same on all ranks. Local.
   void report(const std::string& name, double value);
 
@@ -61,14 +64,16 @@ class GraphPart {
     update_mirror_bytes(std::as_writable_bytes(std::span(slots)), width * sizeof(T), frontier);
   }
 
+  /// For Requests, whose items are addressed to ranks. Local.
+  [[nodiscard]] ItemExchange& items() noexcept;
+
   /// Sends each item to the owner of the vertex vertex_of(item), where take(span of items) receives it. The order of
   /// arrival depends on the partition. Collective.
   template <core::Transferable Item, class Allocator, class VertexOf, class Take>
   void deliver(const std::vector<Item, Allocator>& items, const VertexOf& vertex_of, const Take& take) {
-    Routing<Item> routing;
+    Requests requests(this->items());
     in_rounds(items.size(), [&](std::size_t begin, std::size_t end) {
-      route(std::span(items).subspan(begin, end - begin), vertex_of, routing);
-      take(std::span<const Item>(routing.arrived));
+      take(send_to_owners(requests, items.data() + begin, end - begin, vertex_of));
     });
   }
 
@@ -82,16 +87,16 @@ class GraphPart {
   /// The same for questions with content: answer(question, v), by the owner of vertex_of(question). Collective.
   template <core::Transferable Question, class VertexOf, class Answer>
   [[nodiscard]] auto ask(std::span<const Question> questions, const VertexOf& vertex_of, const Answer& answer) {
-    std::vector<std::decay_t<std::invoke_result_t<Answer, Question, std::uint32_t>>> all(questions.size()), given,
-        returned;
-    Routing<Question> routing;
+    std::vector<std::decay_t<std::invoke_result_t<Answer, Question, std::uint32_t>>> all(questions.size()), given;
+    Requests requests(items());
     in_rounds(questions.size(), [&](std::size_t begin, std::size_t end) {
-      route(questions.subspan(begin, end - begin), vertex_of, routing);
+      const std::span<const Question> arrived =
+          send_to_owners(requests, questions.data() + begin, end - begin, vertex_of);
       given.clear();
-      for_each_local(graph(), std::span<const Question>(routing.arrived), vertex_of,
+      for_each_local(graph(), arrived, vertex_of,
                      [&](const Question& question, std::uint32_t v) { given.push_back(answer(question, v)); });
-      exchange(given, routing.counts, returned);
-      for (std::size_t i = begin; i < end; ++i) all[i] = returned[routing.places[i - begin]];
+      requests.reply([&](std::size_t j) { return given[j]; },
+                     [&](std::size_t i, const auto& reply) { all[begin + i] = reply; });
     });
     return all;
   }
@@ -99,7 +104,7 @@ class GraphPart {
   /// The reduction of the ranks' values. Sum reals with an aggregator, which is exact. Collective.
   template <class T>
   [[nodiscard]] T reduce(T value, core::Reduce operation) {
-    together([&] { value = core::all_reduce_value(*graph().comm, value, operation); });
+    run_operation([&] { value = core::all_reduce_value(*graph().comm, value, operation); });
     return value;
   }
 
@@ -119,33 +124,20 @@ class GraphPart {
   void together(const std::function<void()>& work);
 
  private:
-  template <class Item>
-  struct Routing {
-    std::vector<std::uint32_t> places; // of each item in `by_rank`
-    std::vector<Item> by_rank, arrived;
-    std::vector<std::size_t> counts; // of `arrived`
-  };
-
   template <class Item, class VertexOf>
-  void route(std::span<const Item> items, const VertexOf& vertex_of, Routing<Item>& routing) {
+  std::span<const Item> send_to_owners(Requests& requests, const Item* first, std::size_t count,
+                                       const VertexOf& vertex_of) {
     const DistributedGraph& whole = graph();
-    routing.places.resize(items.size());
-    for (std::size_t i = 0; i < items.size(); ++i)
-      routing.places[i] = static_cast<std::uint32_t>(whole.owner(std::invoke(vertex_of, items[i])));
-    const std::vector<std::size_t> counts = ranks_to_places(routing.places);
-    routing.by_rank.resize(items.size());
-    for (std::size_t i = 0; i < items.size(); ++i) routing.by_rank[routing.places[i]] = items[i];
-    routing.counts = exchange(routing.by_rank, counts, routing.arrived);
+    requests.address(count, [&](std::size_t i) { return whole.owner(std::invoke(vertex_of, first[i])); });
+    return requests.send([first](std::size_t i) { return first[i]; });
   }
 
-  /// A counting sort; returns how often each rank occurs.
-  [[nodiscard]] std::vector<std::size_t> ranks_to_places(std::span<std::uint32_t> ranks) const;
+  void run_operation(core::FunctionRef<void()> work);
   /// Calls round(begin, end) equally often on all ranks, which bounds the buffers.
-  void in_rounds(std::size_t count, const std::function<void(std::size_t, std::size_t)>& round);
+  void in_rounds(std::size_t count, core::FunctionRef<void(std::size_t, std::size_t)> round);
   void update_mirror_bytes(std::span<std::byte> slots, std::size_t value_bytes, VertexSet* frontier);
   std::vector<std::size_t> exchange_bytes(std::span<const std::byte> items, std::size_t item_bytes,
-                                          std::span<const std::size_t> counts,
-                                          const std::function<std::byte*(std::size_t)>& make_room);
+                                          std::span<const std::size_t> counts, ItemExchange::MakeRoom make_room);
 
   PartLoop& loop_;
 };

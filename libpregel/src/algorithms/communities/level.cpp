@@ -58,9 +58,9 @@ void complete_level(Level& level) {
   level.arc_count = totals[2];
   if (comm.size() == 1) return;
   const auto slot_of = [&](std::size_t i) { return static_cast<std::uint32_t>(level.size() + i); };
-  Errand errand(comm, level.nodes.size() - level.size(),
-                [&](std::size_t i) { return rank_of(level.nodes[slot_of(i)]); });
-  const auto ghosts = errand.send([&](std::size_t i) {
+  Requests requests(level.exchange(), level.nodes.size() - level.size(),
+                    [&](std::size_t i) { return rank_of(level.nodes[slot_of(i)]); });
+  const auto ghosts = requests.send([&](std::size_t i) {
     return std::array{number_at_owner(level.nodes[slot_of(i)]), slot_of(i)};
   });
   Rows<Node>& rows = level.ghosts_of;
@@ -69,7 +69,7 @@ void complete_level(Level& level) {
   std::partial_sum(rows.offsets.begin(), rows.offsets.end(), rows.offsets.begin());
   rows.entries.resize(ghosts.size());
   auto next = ghosts.begin();
-  for (int rank = 0; const std::size_t count : errand.arrivals()) {
+  for (int rank = 0; const std::size_t count : requests.arrivals()) {
     for (std::size_t i = 0; i < count; ++i, ++next)
       rows.entries[rows.offsets[next->front() + std::size_t{1}]++] = node_at(rank, next->back());
     ++rank;
@@ -124,7 +124,8 @@ class ArcMerger {
     for (std::uint32_t& end : next.ends) {
       if (end < next.size()) continue;
       std::uint32_t& slot = slots[end - next.size()];
-      end = slot != 0 ? slot : (slot = next.nodes.add(known_[end]));
+      if (slot == 0) slot = next.nodes.add(known_[end]);
+      end = slot;
     }
   }
 
@@ -158,9 +159,8 @@ class ArcMerger {
           if (end != group) arcs.push_back({number_at_owner(node), rank_of(node), known_[end], weight});
         });
       }
-      const std::vector<Arc> some = Errand(level_.comm(), arcs.size(), [&](std::size_t i) {
-                                      return arcs[i].rank;
-                                    }).send([&](std::size_t i) { return arcs[i]; });
+      Requests requests(level_.exchange(), arcs.size(), [&](std::size_t i) { return arcs[i].rank; });
+      const std::span<const Arc> some = requests.send([&](std::size_t i) { return arcs[i]; });
       arrived.insert(arrived.end(), some.begin(), some.end());
     }
     return arrived;
@@ -175,19 +175,20 @@ class ArcMerger {
 
 } // namespace
 
-Level first_level(const DistributedGraph& graph) {
+Level first_level(const DistributedGraph& graph, ItemExchange& exchange) {
   const core::Communicator& comm = *graph.comm;
-  Level level{{comm, graph.local_count}};
+  Level level{{exchange, graph.local_count}};
   level.graph = &graph;
   level.names.assign(graph.slot_ids.begin(), graph.slot_ids.begin() + graph.local_count);
   const ExchangePlan& plan = graph.plan;
   const auto reader = [&](std::size_t i) {
     return std::ranges::upper_bound(plan.send_offsets, i) - plan.send_offsets.begin() - 1;
   };
-  for (const Node mirror : Errand(comm, plan.send_vertices.size(), reader).send([&](std::size_t i) {
-         return node_at(comm.rank(), index(plan.send_vertices[i]));
-       }))
-    level.nodes.add(mirror);
+  {
+    Requests requests(exchange, plan.send_vertices.size(), reader);
+    const auto node_of = [&](std::size_t i) { return node_at(comm.rank(), index(plan.send_vertices[i])); };
+    for (const Node mirror : requests.send(node_of)) level.nodes.add(mirror);
+  }
 
   const int scale = scale_of_weights(graph);
   const bool weighs = has_edge_weights(graph);
@@ -212,7 +213,8 @@ Level first_level(const DistributedGraph& graph) {
   return level;
 }
 
-Grouping groups_of_labels(const core::Communicator& comm, std::span<const GlobalId> labels) {
+Grouping groups_of_labels(ItemExchange& exchange, std::span<const GlobalId> labels) {
+  const core::Communicator& comm = exchange.comm();
   const auto distinct = [](std::vector<GlobalId> some) {
     std::ranges::sort(some);
     some.erase(std::unique(some.begin(), some.end()), some.end());
@@ -222,15 +224,15 @@ Grouping groups_of_labels(const core::Communicator& comm, std::span<const Global
     return static_cast<std::uint32_t>(std::ranges::lower_bound(sorted, label) - sorted.begin());
   };
   const std::vector<GlobalId> mine = distinct({labels.begin(), labels.end()});
-  Errand errand(comm, mine.size(),
-                [&](std::size_t i) { return core::mix64(number(mine[i])) % static_cast<unsigned>(comm.size()); });
-  const std::vector<GlobalId> asked = errand.send([&](std::size_t i) { return mine[i]; }), own = distinct(asked);
-  std::vector<Node> answers(asked.size()), of_mine(mine.size()), groups(labels.size());
-  std::ranges::transform(asked, answers.begin(),
-                         [&](GlobalId label) { return node_at(comm.rank(), place_in(own, label)); });
-  errand.answer(answers, [&](std::size_t i, Node group) { of_mine[i] = group; });
+  Requests requests(exchange, mine.size(),
+                    [&](std::size_t i) { return core::mix64(number(mine[i])) % static_cast<unsigned>(comm.size()); });
+  const std::span<const GlobalId> asked = requests.send([&](std::size_t i) { return mine[i]; });
+  const std::vector<GlobalId> own = distinct({asked.begin(), asked.end()});
+  std::vector<Node> of_mine(mine.size()), groups(labels.size());
+  requests.reply([&](std::size_t j) { return node_at(comm.rank(), place_in(own, asked[j])); },
+                 [&](std::size_t i, Node group) { of_mine[i] = group; });
   std::ranges::transform(labels, groups.begin(), [&](GlobalId label) { return of_mine[place_in(mine, label)]; });
-  return grouping_of(comm, groups, static_cast<std::uint32_t>(own.size()));
+  return grouping_of(exchange, groups, static_cast<std::uint32_t>(own.size()));
 }
 
 Grouping named_groups(const Level& level, const Grouping& own) {
@@ -240,7 +242,7 @@ Grouping named_groups(const Level& level, const Grouping& own) {
   names = own.groups.fetch_all(std::move(names));
   std::vector<Node> by_node(level.size());
   for (std::uint32_t node = 0; node < level.size(); ++node) by_node[node] = names[own.of[node]];
-  return grouping_of(level.comm(), level.nodes.fetch_all(std::move(by_node)), level.size());
+  return grouping_of(level.exchange(), level.nodes.fetch_all(std::move(by_node)), level.size());
 }
 
 Grouping nodes_of_groups(const Level& level, const Grouping& groups) {
@@ -265,11 +267,11 @@ Grouping gathered_nodes(const Level& level, Gathered which) {
   std::vector<Node> names(level.size());
   for (std::uint32_t node = 0; node < level.size(); ++node)
     names[node] = moves(node) ? node_at(0, next++) : node_at(comm.rank(), own_count++);
-  return grouping_of(comm, level.nodes.fetch_all(std::move(names)), own_count);
+  return grouping_of(level.exchange(), level.nodes.fetch_all(std::move(names)), own_count);
 }
 
 Level contract(const Level& level, const Grouping& above, Grouping& communities) {
-  Level next{{level.comm(), above.groups.own_count()}};
+  Level next{{level.exchange(), above.groups.own_count()}};
   next.gathered = level.gathered;
   next.precedences.resize(above.groups.size());
   const auto take_first = [](Precedence& own, const Precedence& other) { own = std::min(own, other); };
@@ -282,7 +284,7 @@ Level contract(const Level& level, const Grouping& above, Grouping& communities)
     next.names.push_back(first.name);
     community_of.push_back(first.with);
   }
-  communities = grouping_of(level.comm(), std::exchange(community_of, {}), communities.groups.own_count());
+  communities = grouping_of(level.exchange(), std::exchange(community_of, {}), communities.groups.own_count());
   ArcMerger(level, above).fill(next);
   complete_level(next);
   communities = named_groups(next, communities);

@@ -41,6 +41,7 @@ struct Level {
   Rows<Node> ghosts_of{};                  ///< by own node: the ranks and slots of its ghosts; not built on one rank
 
   [[nodiscard]] const core::Communicator& comm() const noexcept { return nodes.comm(); }
+  [[nodiscard]] ItemExchange& exchange() const noexcept { return nodes.exchange(); }
   /// Own nodes.
   [[nodiscard]] std::uint32_t size() const noexcept { return nodes.own_count(); }
   [[nodiscard]] std::uint64_t degree(std::uint32_t node) const noexcept {
@@ -61,9 +62,9 @@ struct Level {
 // All of these are collective. Their groupings have a group for each slot of the level, unless said otherwise.
 
 /// A node a vertex. `graph` has ModularityOptions::needs(), and no negative weight.
-[[nodiscard]] Level first_level(const DistributedGraph& graph);
+[[nodiscard]] Level first_level(const DistributedGraph& graph, ItemExchange& exchange);
 /// The groups that labels stand for; any numbers serve as labels, and the grouping has a group for each.
-[[nodiscard]] Grouping groups_of_labels(const core::Communicator& comm, std::span<const GlobalId> labels);
+[[nodiscard]] Grouping groups_of_labels(ItemExchange& exchange, std::span<const GlobalId> labels);
 /// The groups of `own`, which has any groups for the own nodes, each named after its node with the smallest name.
 [[nodiscard]] Grouping named_groups(const Level& level, const Grouping& own);
 

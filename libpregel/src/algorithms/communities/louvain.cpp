@@ -23,12 +23,9 @@ namespace {
 class LevelProgram final : public PartProgram {
  public:
   LevelProgram(const DistributedGraph& graph, std::uint64_t seed, const ModularityOptions& options, bool refines)
-      : graph_(graph),
-        seed_(seed),
-        asked_(options),
-        refines_(refines),
-        nodes_(singletons({*graph.comm, graph.local_count}, graph.local_count)),
-        communities_(nodes_) {
+      : graph_(graph), seed_(seed), asked_(options), refines_(refines) {
+    nodes_.of.resize(graph.local_count);
+    std::iota(nodes_.of.begin(), nodes_.of.end(), 0U);
     for (std::uint32_t v = 0; v < graph.local_count; ++v) places_.push_back({graph.slot_ids[v], graph.slot_ids[v]});
   }
 
@@ -48,11 +45,11 @@ class LevelProgram final : public PartProgram {
   void declare(PartState& state) override { state.keep_number(passes_); }
   void step(GraphPart& part) override {
     if (passes_ < asked_.iterations) part.together([&] { run_level(part); });
-    passes_ < asked_.iterations ? part.stay_active() : part.halt();
+    part.continue_if(passes_ < asked_.iterations);
   }
 
   void run_level(GraphPart& part) {
-    if (!first_) begin_pass(nodes_);
+    if (!first_) begin_pass(singletons({part.items(), graph_.local_count}, graph_.local_count));
     gather_if_small();
     const std::uint64_t nodes = level().node_count;
     const MoveOptions options{asked_.resolution, core::CounterRandom(seed_, part.superstep()).next()};
@@ -79,7 +76,7 @@ class LevelProgram final : public PartProgram {
 
   /// With the vertices in these communities.
   void begin_pass(const Grouping& communities) {
-    if (!first_) first_ = std::make_unique<Level>(first_level(graph_));
+    if (!first_) first_ = std::make_unique<Level>(first_level(graph_, communities.groups.exchange()));
     contracted_.reset();
     communities_ = named_groups(*first_, communities);
     nodes_ = singletons(first_->nodes, first_->size());
@@ -114,8 +111,8 @@ class LevelProgram final : public PartProgram {
   void restore(GraphPart& part, const core::checkpoint::Part& tables) override {
     load_values(tables, graph_, elements_at(places_.data()));
     part.together([&] {
-      const Grouping nodes = groups_of_labels(*graph_.comm, members_of(places_, &Place::node));
-      begin_pass(groups_of_labels(*graph_.comm, members_of(places_, &Place::community)));
+      const Grouping nodes = groups_of_labels(part.items(), members_of(places_, &Place::node));
+      begin_pass(groups_of_labels(part.items(), members_of(places_, &Place::community)));
       const Grouping above = nodes_of_groups(level(), named_groups(level(), nodes));
       if (sum(above.groups.own_count()) != level().node_count) go_up(above);
       find_places();
@@ -159,7 +156,7 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
        .parameters = {{"resolution", &AlgorithmOptions::resolution,
                        "modularity resolution, above 1 for more and smaller communities (default: 1)", 0, 1e9},
                       iterations_parameter("number of full passes (default: 2)")},
-       .lacks = {"trace-vertices", "compress-exchange", "relay-exchange"}},
+       .lacks = {"trace-vertices", "relay-exchange"}},
       function, chosen);
 }
 

@@ -289,9 +289,9 @@ class BatchMover : MoveJudge {
 
   /// Leaves the moves that the owners of their groups have admitted, and returns how many they have not.
   std::int64_t admit(std::vector<Move>& moves, std::uint8_t batch) {
-    Errand errand(level_.comm(), moves.size(),
-                  [&](std::size_t i) { return rank_of(grouping_.groups[moves[i].group]); });
-    const std::vector<Offer> offers = errand.send([&](std::size_t i) {
+    Requests requests(level_.exchange(), moves.size(),
+                      [&](std::size_t i) { return rank_of(grouping_.groups[moves[i].group]); });
+    const std::span<const Offer> offers = requests.send([&](std::size_t i) {
       const Move& move = moves[i];
       const std::int64_t strength = level_.strengths[move.node];
       const double limit = static_cast<double>(groups_[grouping_.of[move.node]].strength - strength) +
@@ -303,7 +303,8 @@ class BatchMover : MoveJudge {
     const std::vector<std::uint8_t> verdicts = judge(offers);
     for (const Move& move : moves) offers_[move.node] = 0;
     std::size_t kept = 0;
-    errand.answer(verdicts, [&](std::size_t i, std::uint8_t is_admitted) {
+    const auto verdict_at = [&](std::size_t j) { return verdicts[j]; };
+    requests.reply(verdict_at, [&](std::size_t i, std::uint8_t is_admitted) {
       if (is_admitted != 0)
         moves[kept++] = moves[i];
       else
@@ -355,8 +356,8 @@ class BatchMover : MoveJudge {
         notices.push_back({ghost, static_cast<std::uint64_t>(grouping_.groups[move.group]), true});
     }
     moves_ += moves.size();
-    Errand errand(level_.comm(), notices.size(), [&](std::size_t i) { return rank_of(notices[i].about); });
-    for (const Notice& notice : errand.send([&](std::size_t i) { return notices[i]; })) {
+    Requests requests(level_.exchange(), notices.size(), [&](std::size_t i) { return rank_of(notices[i].about); });
+    for (const Notice& notice : requests.send([&](std::size_t i) { return notices[i]; })) {
       if (notice.is_ghost)
         grouping_.of[number_at_owner(notice.about)] = grouping_.groups.add(Node{notice.value});
       else

@@ -31,21 +31,21 @@ std::uint32_t KnownNodes::add_other(Node node) {
 }
 
 Grouping singletons(const KnownNodes& nodes, std::size_t count) {
-  Grouping grouping{count > nodes.own_count() ? nodes : KnownNodes(nodes.comm(), nodes.own_count()),
+  Grouping grouping{count > nodes.own_count() ? nodes : KnownNodes(nodes.exchange(), nodes.own_count()),
                     std::vector<std::uint32_t>(count)};
   std::iota(grouping.of.begin(), grouping.of.end(), 0U);
   return grouping;
 }
 
-Grouping grouping_of(const core::Communicator& comm, std::span<const Node> groups, std::uint32_t own_count) {
-  Grouping grouping{{comm, own_count}, std::vector<std::uint32_t>(groups.size())};
+Grouping grouping_of(ItemExchange& exchange, std::span<const Node> groups, std::uint32_t own_count) {
+  Grouping grouping{{exchange, own_count}, std::vector<std::uint32_t>(groups.size())};
   for (std::size_t i = 0; i < groups.size(); ++i)
     if (groups[i] != kNoNode) grouping.of[i] = grouping.groups.add(groups[i]);
   return grouping;
 }
 
 Grouping renamed(const Grouping& grouping, std::vector<Node> names, std::uint32_t own_count) {
-  Grouping result = grouping_of(grouping.groups.comm(), grouping.groups.fetch_all(std::move(names)), own_count);
+  Grouping result = grouping_of(grouping.groups.exchange(), grouping.groups.fetch_all(std::move(names)), own_count);
   const std::vector<std::uint32_t> numbers = std::exchange(result.of, grouping.of);
   for (std::uint32_t& group : result.of) group = numbers[group];
   return result;

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "pregel/exchange/detail/errand.hpp"
+#include "pregel/graph/item_exchange.hpp"
 
 namespace pregel {
 
@@ -29,26 +29,28 @@ inline constexpr Node kNoNode{~std::uint64_t{0}};
 /// local unless marked.
 class KnownNodes {
  public:
-  KnownNodes(const core::Communicator& comm, std::uint32_t own_count) : comm_(&comm), own_count_(own_count) {}
+  KnownNodes() = default;
+  KnownNodes(ItemExchange& exchange, std::uint32_t own_count)
+      : exchange_(&exchange), rank_(exchange.comm().rank()), own_count_(own_count) {}
 
-  [[nodiscard]] const core::Communicator& comm() const noexcept { return *comm_; }
+  [[nodiscard]] ItemExchange& exchange() const noexcept { return *exchange_; }
+  [[nodiscard]] const core::Communicator& comm() const noexcept { return exchange_->comm(); }
   [[nodiscard]] std::uint32_t own_count() const noexcept { return own_count_; }
   [[nodiscard]] std::uint32_t size() const noexcept { return own_count_ + static_cast<std::uint32_t>(others_.size()); }
   [[nodiscard]] Node operator[](std::uint32_t number) const noexcept {
-    return number < own_count_ ? node_at(comm_->rank(), number) : others_[number - own_count_];
+    return number < own_count_ ? node_at(rank_, number) : others_[number - own_count_];
   }
   /// Returns its number. GraphError beyond 2^32-2 nodes on this rank.
-  std::uint32_t add(Node node) { return rank_of(node) == comm_->rank() ? number_at_owner(node) : add_other(node); }
+  std::uint32_t add(Node node) { return rank_of(node) == rank_ ? number_at_owner(node) : add_other(node); }
 
   /// Sets the `values` of `numbers`, which are of other ranks, to those that their owners have. Collective.
   template <class T>
   void fetch(std::span<const std::uint32_t> numbers, std::vector<T>& values) const {
     values.resize(size());
-    Errand errand(*comm_, numbers.size(), [&](std::size_t i) { return rank_of((*this)[numbers[i]]); });
-    const auto asked = errand.send([&](std::size_t i) { return number_at_owner((*this)[numbers[i]]); });
-    std::vector<T> answers(asked.size());
-    for (std::size_t i = 0; i < asked.size(); ++i) answers[i] = values[asked[i]];
-    errand.answer(answers, [&](std::size_t i, const T& value) { values[numbers[i]] = value; });
+    Requests requests(*exchange_, numbers.size(), [&](std::size_t i) { return rank_of((*this)[numbers[i]]); });
+    const auto asked = requests.send([&](std::size_t i) { return number_at_owner((*this)[numbers[i]]); });
+    requests.reply([&](std::size_t j) { return values[asked[j]]; },
+                   [&](std::size_t i, const T& value) { values[numbers[i]] = value; });
   }
   /// The values of all known nodes, from those of each rank's own. Collective.
   template <class T>
@@ -70,8 +72,8 @@ class KnownNodes {
     std::vector<std::uint32_t> numbers;
     for (std::uint32_t number = own_count_; number < values.size(); ++number)
       if (values[number] != T{}) numbers.push_back(number);
-    Errand errand(*comm_, numbers.size(), [&](std::size_t i) { return rank_of((*this)[numbers[i]]); });
-    for (const Item& item : errand.send([&](std::size_t i) {
+    Requests requests(*exchange_, numbers.size(), [&](std::size_t i) { return rank_of((*this)[numbers[i]]); });
+    for (const Item& item : requests.send([&](std::size_t i) {
            return Item{number_at_owner((*this)[numbers[i]]), values[numbers[i]]};
          }))
       combine(values[item.number], item.value);
@@ -82,8 +84,9 @@ class KnownNodes {
   std::uint32_t add_other(Node node);
   [[nodiscard]] std::uint32_t& entry_of(Node node) noexcept;
 
-  const core::Communicator* comm_;
-  std::uint32_t own_count_;
+  ItemExchange* exchange_ = nullptr;
+  int rank_ = 0;
+  std::uint32_t own_count_ = 0;
   std::vector<Node> others_;
   std::vector<std::uint32_t> table_; // open addressing: positions in others_ from 1, or 0
 };
@@ -100,8 +103,7 @@ struct Grouping {
 /// Each of the first `count` of `nodes` in the group of its own name. Local.
 [[nodiscard]] Grouping singletons(const KnownNodes& nodes, std::size_t count);
 /// Thing i in groups[i]; this rank owns `own_count` groups. Local.
-[[nodiscard]] Grouping grouping_of(const core::Communicator& comm, std::span<const Node> groups,
-                                   std::uint32_t own_count);
+[[nodiscard]] Grouping grouping_of(ItemExchange& exchange, std::span<const Node> groups, std::uint32_t own_count);
 /// Replaces each group by the one that its owner has for it in `names`, which may be kNoNode for an empty group. This rank
 /// owns `own_count` of the new ones. Collective.
 [[nodiscard]] Grouping renamed(const Grouping& grouping, std::vector<Node> names, std::uint32_t own_count);

@@ -51,7 +51,9 @@ class StrongComponents final : public PartProgram {
       default: colour(part);
     }
     if (before != rest_->live.size()) part.context().aggregate(leaving_, before - rest_->live.size());
-    part.superstep() != 0 && part.reduce(rest_->live.size(), core::Reduce::max) == 0 ? part.halt() : part.stay_active();
+    bool has_work = true;
+    if (part.superstep() != 0) has_work = part.reduce(rest_->live.size(), core::Reduce::max) != 0;
+    part.continue_if(has_work);
   }
 
   [[nodiscard]] core::checkpoint::Part save() override { return save_values(graph_, elements_at(components_.data())); }

@@ -1,4 +1,4 @@
-// One exchange of items that are addressed to ranks, and of their answers.
+// A header of 0.3.
 #pragma once
 
 #include <cstddef>
@@ -6,7 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "core/detail/deprecated_header.hpp"
 #include "core/mpi/collectives.hpp"
+
+SUPERSTEP_DEPRECATED_HEADER("pregel/graph/item_exchange.hpp")
 
 namespace pregel {
 
