@@ -10,8 +10,8 @@
 #include <span>
 #include <vector>
 
+#include "core/detail/key_numbering.hpp"
 #include "core/random.hpp"
-#include "data/key_numbering.hpp"
 #include "pregel/input/types.hpp"
 
 namespace learn {
@@ -33,7 +33,7 @@ class SkipGramBlock {
 
  private:
   std::size_t width_ = 0;
-  ps::KeyNumbering numbering_;
+  core::detail::KeyNumbering numbering_;
   std::vector<std::uint32_t> tokens_; // numbers of keys, walk after walk
   std::vector<std::size_t> ends_;     // of each walk in these
 };

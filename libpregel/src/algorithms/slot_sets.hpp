@@ -31,6 +31,14 @@ class SlotSets {
       if (at(high).compare_exchange_strong(high, std::min(a, b), std::memory_order_relaxed)) return;
     }
   }
+  /// The name of the slot's set at this moment. Halves the path on its way.
+  [[nodiscard]] std::uint32_t root(std::uint32_t slot) {
+    for (std::uint32_t above = parent(slot);; above = parent(slot)) {
+      const std::uint32_t next = parent(above);
+      if (next == above) return above;
+      at(std::exchange(slot, next)).store(next, std::memory_order_relaxed);
+    }
+  }
 
   /// Joins pairs in batches, for one thread. Most are in one set already, which a loop without a branch finds.
   class Joiner {
@@ -99,14 +107,6 @@ class SlotSets {
  private:
   std::atomic_ref<std::uint32_t> at(std::size_t slot) { return std::atomic_ref(parents_[slot]); }
   [[nodiscard]] std::uint32_t parent(std::size_t slot) { return at(slot).load(std::memory_order_relaxed); }
-  /// Halves the path on its way.
-  [[nodiscard]] std::uint32_t root(std::uint32_t slot) {
-    for (std::uint32_t above = parent(slot);; above = parent(slot)) {
-      const std::uint32_t next = parent(above);
-      if (next == above) return above;
-      at(std::exchange(slot, next)).store(next, std::memory_order_relaxed);
-    }
-  }
 
   core::HugeVector<std::uint32_t> parents_;
   bool concurrent_; // a single thread needs no compare-and-swap, which waits for all loads before it

@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "data/key_numbering.hpp"
+#include "core/detail/key_numbering.hpp"
 #include "ps/data/examples.hpp"
 #include "ps/models/sparse_model.hpp"
 
@@ -60,7 +60,7 @@ class CompactBatch {
   }
 
   Examples<T> rows_;
-  KeyNumbering numbering_;
+  core::detail::KeyNumbering numbering_;
 };
 
 } // namespace ps

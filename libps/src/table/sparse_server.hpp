@@ -13,7 +13,7 @@
 #include <span>
 #include <vector>
 
-#include "data/key_numbering.hpp"
+#include "core/detail/key_numbering.hpp"
 #include "ps/table/sparse_table.hpp"
 #include "table/messenger.hpp"
 #include "table/sparse_rows.hpp"
@@ -105,7 +105,7 @@ class SparseServer {
   // Of a synchronous table.
   std::map<std::uint64_t, std::vector<Message>> pushes_; // by round
   std::vector<Messenger::Letter> early_pulls_;
-  KeyNumbering numbering_;
+  core::detail::KeyNumbering numbering_;
   std::vector<std::uint32_t> numbers_, pushers_;
 };
 

@@ -5,7 +5,7 @@
 
 #include <unistd.h>
 
-#include "data/key_numbering.hpp"
+#include "core/detail/key_numbering.hpp"
 #include "ps/consistency/strategy.hpp"
 #include "training_testing.hpp"
 
@@ -59,10 +59,19 @@ double distance(const std::vector<double>& a, const std::vector<double>& b) {
   return largest;
 }
 
+TEST(KeyNumbering, KeepsItsNumbersWhenItGrows) {
+  core::detail::KeyNumbering numbering;
+  for (std::uint64_t i = 0; i < 5000; ++i) {
+    ASSERT_EQ(numbering.add(i << 32U), i);
+    ASSERT_EQ(numbering.add(i / 2 << 32U), i / 2);
+  }
+  EXPECT_EQ(numbering.keys().size(), 5000U);
+}
+
 TEST(KeyNumbering, NumbersKeysAsTheyOccur) {
   const std::vector<std::uint64_t> entries{7, 2, kBiasKey, 2, 0, 7};
   std::vector<std::uint64_t> numbers(entries.size());
-  KeyNumbering numbering;
+  core::detail::KeyNumbering numbering;
   for (int batch = 0; batch < 2; ++batch) {
     numbering.reset(4);
     numbering.number(entries, numbers.data());

@@ -3,31 +3,14 @@
 #include <algorithm>
 #include <limits>
 
-#include "core/random.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
 
-std::uint32_t& KnownNodes::entry_of(Node node) noexcept {
-  const std::size_t mask = table_.size() - 1;
-  std::size_t place = core::mix64(static_cast<std::uint64_t>(node)) & mask;
-  while (table_[place] != 0 && others_[table_[place] - 1] != node) place = (place + 1) & mask;
-  return table_[place];
-}
-
 std::uint32_t KnownNodes::add_other(Node node) {
-  if (2 * others_.size() >= table_.size()) {
-    table_.assign(std::max<std::size_t>(64, 2 * table_.size()), 0);
-    for (std::uint32_t i = 0; i < others_.size(); ++i) entry_of(others_[i]) = i + 1;
-  }
-  std::uint32_t& entry = entry_of(node);
-  if (entry == 0) {
-    if (size() >= std::numeric_limits<std::uint32_t>::max() - 1)
-      throw GraphError("more than 2^32-2 communities meet on one rank; use more ranks");
-    others_.push_back(node);
-    entry = static_cast<std::uint32_t>(others_.size());
-  }
-  return own_count_ + entry - 1;
+  if (size() >= std::numeric_limits<std::uint32_t>::max() - 1)
+    throw GraphError("more than 2^32-2 communities meet on one rank; use more ranks");
+  return own_count_ + others_.add(static_cast<std::uint64_t>(node));
 }
 
 Grouping singletons(const KnownNodes& nodes, std::size_t count) {

@@ -7,6 +7,7 @@
 #include <span>
 #include <vector>
 
+#include "core/detail/key_numbering.hpp"
 #include "pregel/graph/item_exchange.hpp"
 
 namespace pregel {
@@ -36,9 +37,11 @@ class KnownNodes {
   [[nodiscard]] ItemExchange& exchange() const noexcept { return *exchange_; }
   [[nodiscard]] const core::Communicator& comm() const noexcept { return exchange_->comm(); }
   [[nodiscard]] std::uint32_t own_count() const noexcept { return own_count_; }
-  [[nodiscard]] std::uint32_t size() const noexcept { return own_count_ + static_cast<std::uint32_t>(others_.size()); }
+  [[nodiscard]] std::uint32_t size() const noexcept {
+    return own_count_ + static_cast<std::uint32_t>(others_.keys().size());
+  }
   [[nodiscard]] Node operator[](std::uint32_t number) const noexcept {
-    return number < own_count_ ? node_at(rank_, number) : others_[number - own_count_];
+    return number < own_count_ ? node_at(rank_, number) : Node{others_.keys()[number - own_count_]};
   }
   /// Returns its number. GraphError beyond 2^32-2 nodes on this rank.
   std::uint32_t add(Node node) { return rank_of(node) == rank_ ? number_at_owner(node) : add_other(node); }
@@ -55,7 +58,7 @@ class KnownNodes {
   /// The values of all known nodes, from those of each rank's own. Collective.
   template <class T>
   [[nodiscard]] std::vector<T> fetch_all(std::vector<T> values) const {
-    std::vector<std::uint32_t> numbers(others_.size());
+    std::vector<std::uint32_t> numbers(others_.keys().size());
     std::iota(numbers.begin(), numbers.end(), own_count_);
     fetch(numbers, values);
     return values;
@@ -82,13 +85,11 @@ class KnownNodes {
 
  private:
   std::uint32_t add_other(Node node);
-  [[nodiscard]] std::uint32_t& entry_of(Node node) noexcept;
 
   ItemExchange* exchange_ = nullptr;
   int rank_ = 0;
   std::uint32_t own_count_ = 0;
-  std::vector<Node> others_;
-  std::vector<std::uint32_t> table_; // open addressing: positions in others_ from 1, or 0
+  core::detail::KeyNumbering others_;
 };
 
 /// A group for each of some things of this rank.

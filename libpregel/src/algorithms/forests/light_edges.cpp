@@ -8,6 +8,8 @@
 #include <numeric>
 #include <span>
 
+#include "algorithms/slot_sets.hpp"
+
 namespace pregel {
 namespace {
 
@@ -21,30 +23,10 @@ struct NumberedEdge {
   }
 };
 
-/// Union-find: trees that grow together.
-class Trees {
- public:
-  explicit Trees(std::size_t count) : parents_(count) { std::iota(parents_.begin(), parents_.end(), 0U); }
-  [[nodiscard]] std::uint32_t root(std::uint32_t tree) {
-    while (parents_[tree] != tree) tree = parents_[tree] = parents_[parents_[tree]];
-    return tree;
-  }
-  /// False if both are one already.
-  bool join(std::uint32_t a, std::uint32_t b) {
-    a = root(a);
-    b = root(b);
-    parents_[std::max(a, b)] = std::min(a, b);
-    return a != b;
-  }
-
- private:
-  std::vector<std::uint32_t> parents_;
-};
-
 class LocalForest {
  public:
   LocalForest(const DistributedGraph& graph, core::ThreadTeam& team)
-      : graph_(graph), team_(team), trees_(graph.slot_count()), number_of_slot_(graph.slot_count()) {
+      : graph_(graph), team_(team), trees_(graph.slot_count(), 1), number_of_slot_(graph.slot_count()) {
     for (std::uint32_t i = 0; i < graph.slot_count(); ++i) number_of_slot_[graph.slot_of_ordinal[i]] = i;
   }
 
@@ -123,7 +105,10 @@ class LocalForest {
     }
     sort(edges);
     for (const NumberedEdge& edge : edges) {
-      if (trees_.join(edge.a, edge.b)) found_.push_back(edge);
+      const std::uint32_t a = trees_.root(edge.a), b = trees_.root(edge.b);
+      if (a == b) continue;
+      trees_.join(a, b);
+      found_.push_back(edge);
     }
   }
   /// Halves the edges until each thread has some pieces to sort.
@@ -155,7 +140,7 @@ class LocalForest {
 
   const DistributedGraph& graph_;
   core::ThreadTeam& team_;
-  Trees trees_;                               // by number
+  SlotSets trees_;                            // by number
   std::vector<std::uint32_t> number_of_slot_; // the ordinal of its id
   std::vector<NumberedEdge> found_;
 };

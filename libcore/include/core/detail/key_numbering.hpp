@@ -1,4 +1,4 @@
-// Numbers 64-bit keys from 0, in the order in which they first occur: a small hash table that is cleared for each batch.
+// Numbers 64-bit keys from 0, in the order in which they first occur.
 #pragma once
 
 #include <algorithm>
@@ -8,20 +8,23 @@
 #include <span>
 #include <vector>
 
-#include "ps/error.hpp"
+#include "core/error.hpp"
 
-namespace ps {
+namespace core::detail {
 
 /// All functions are local.
 class KeyNumbering {
  public:
+  static constexpr std::size_t kMostKeys = 0xffff'fffe;
+
   /// Forgets all keys. At most `most` different ones will follow.
   void reset(std::size_t most) {
-    if (most >> 31U != 0) throw PsError("a batch has more than 2^31 keys");
+    if (most > kMostKeys) throw Error("more than 2^32-2 keys meet in one batch or on one rank");
     slots_.assign(std::bit_ceil(2 * most + 2), 0);
     shift_ = static_cast<unsigned>(std::countl_zero(slots_.size())) + 1;
     if (keys_.size() < most + 2) keys_.resize(most + 2);
     count_ = 0;
+    most_ = most;
   }
 
   /// Writes the number of each key to `numbers`, and returns their end.
@@ -52,14 +55,26 @@ class KeyNumbering {
     return found;
   }
 
+  /// number_of() for a caller that does not know how many keys will come.
+  [[nodiscard]] std::uint32_t add(std::uint64_t key) {
+    if (count_ == most_) grow();
+    return number_of(key);
+  }
+
   /// By their numbers.
   [[nodiscard]] std::span<const std::uint64_t> keys() const noexcept { return std::span(keys_).subspan(1, count_); }
 
  private:
+  [[gnu::noinline]] void grow() {
+    const std::vector<std::uint64_t> known(keys().begin(), keys().end());
+    reset(std::max(count_ + 1, std::min(2 * count_ + 1, kMostKeys)));
+    for (const std::uint64_t key : known) (void)number_of(key);
+  }
+
   std::vector<std::uint32_t> slots_;      // a number + 1, or 0
   std::vector<std::uint64_t> keys_ = {0}; // by these
-  std::size_t count_ = 0;
+  std::size_t count_ = 0, most_ = 0;
   unsigned shift_ = 0;
 };
 
-} // namespace ps
+} // namespace core::detail
