@@ -5,9 +5,7 @@
 // update. A checkpoint has the parameters only: a run that resumes repeats the layers of the pass that it is in.
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <cmath>
-#include <cstring>
 #include <limits>
 
 #include "core/error.hpp"
@@ -42,7 +40,6 @@ class ClassifyProgram final : public pregel::PartProgram {
       rule_ = ps::make_update_rule<float>({.rule = "adam", .learning_rate = options.number("learning-rate", 0.01)},
                                           parameters_.size());
     });
-    store();
   }
 
   [[nodiscard]] std::uint64_t steps() const noexcept { return epochs_ * steps_an_epoch() + shape_.layers(); }
@@ -74,9 +71,11 @@ class ClassifyProgram final : public pregel::PartProgram {
   }
 
   void declare(pregel::PartState& state) override {
-    state.keep_number(best_epoch_);
-    state.keep_number(best_loss_bits_);
-    state.keep_text(stored_);
+    state.keep(best_epoch_);
+    state.keep(best_loss_);
+    state.keep(std::span(parameters_));
+    state.keep(std::span(best_));
+    for (const auto& moments : rule_->state()) state.keep(moments.values);
   }
 
   void step(pregel::GraphPart& part) override {
@@ -121,19 +120,17 @@ class ClassifyProgram final : public pregel::PartProgram {
     rule_->set_steps(epoch);
     rule_->apply(parameters_, mean);
     if (count_of(Split::validation) == 0) keep_as_best(epoch);
-    store();
   }
 
   void validate(pregel::GraphPart& part, std::uint64_t epoch) {
     const double loss = score(part, Split::validation).loss;
-    if (!(loss < std::bit_cast<double>(best_loss_bits_))) return;
-    best_loss_bits_ = std::bit_cast<std::uint64_t>(loss);
+    if (!(loss < best_loss_)) return;
+    best_loss_ = loss;
     keep_as_best(epoch);
-    store();
   }
 
   void keep_as_best(std::uint64_t epoch) {
-    best_ = parameters_;
+    std::ranges::copy(parameters_, best_.begin());
     best_epoch_ = epoch + 1;
   }
 
@@ -153,24 +150,7 @@ class ClassifyProgram final : public pregel::PartProgram {
     return {loss / count, static_cast<double>(part.reduce(right, core::Reduce::sum)) / count};
   }
 
-  [[nodiscard]] std::vector<std::span<float>> kept_vectors() {
-    std::vector<std::span<float>> vectors{parameters_, best_};
-    for (const auto& state : rule_->state()) vectors.push_back(state.values);
-    return vectors;
-  }
-
-  void store() {
-    stored_.clear();
-    for (const std::span<float> vector : kept_vectors())
-      stored_.append(reinterpret_cast<const char*>(vector.data()), vector.size_bytes());
-  }
-
   void restore(pregel::GraphPart& part, const core::checkpoint::Part& /*tables*/) override {
-    const std::vector<std::span<float>> vectors = kept_vectors();
-    if (stored_.size() != vectors.size() * vectors.front().size_bytes())
-      throw pregel::GraphError("the checkpoint is of a network with other features or classes");
-    for (std::size_t i = 0; i < vectors.size(); ++i)
-      std::memcpy(vectors[i].data(), &stored_[i * vectors[i].size_bytes()], vectors[i].size_bytes());
     network_ = std::make_unique<GraphNetwork>(part, shape_, vertices_);
     const std::uint64_t epoch = part.superstep() / steps_an_epoch(), phase = part.superstep() % steps_an_epoch();
     for (std::uint64_t done = phase < 2 * shape_.layers() ? 0 : 2 * shape_.layers(); done < phase; ++done)
@@ -186,9 +166,8 @@ class ClassifyProgram final : public pregel::PartProgram {
   std::vector<float> parameters_, best_;
   std::vector<double> gradient_;
   std::unique_ptr<ps::UpdateRule<float>> rule_;
-  std::uint64_t best_epoch_ = 0,
-                best_loss_bits_ = std::bit_cast<std::uint64_t>(std::numeric_limits<double>::infinity());
-  std::string stored_; // kept_vectors(), for checkpoints
+  std::uint64_t best_epoch_ = 0;
+  double best_loss_ = std::numeric_limits<double>::infinity();
   std::unique_ptr<GraphNetwork> network_;
 };
 

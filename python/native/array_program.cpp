@@ -51,7 +51,7 @@ class ArrayPart final : public pregel::PartProgram {
     changed_ = registry.logical_or("");
     least_layout_ = registry.min<std::uint64_t>("");
     greatest_layout_ = registry.max<std::uint64_t>("");
-    state.keep_text(layout_);
+    state.keep(layout_);
   }
 
   void step(pregel::GraphPart& part) override {

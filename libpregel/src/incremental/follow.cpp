@@ -55,8 +55,8 @@ class BatchProgram final : public PartProgram {
 
  private:
   void declare(PartState& state) override {
-    state.keep_number(done_);
-    state.keep_number(common_state_);
+    state.keep(done_);
+    state.keep(common_state_);
   }
   void step(GraphPart& part) override {
     exchange_ = &part.items();

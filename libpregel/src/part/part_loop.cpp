@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <sstream>
 #include <utility>
 
 #include "core/mpi/traffic.hpp"
@@ -114,17 +113,11 @@ TraceDetails PartLoop::trace_details(bool describe_vertices) {
 }
 
 std::string PartLoop::save_program() {
-  std::string text;
-  for (const std::uint64_t* const number : state_.numbers_) text += (text.empty() ? "" : " ") + std::to_string(*number);
-  return state_.text_ == nullptr ? text : text + (text.empty() ? "" : " ") + *state_.text_;
+  return state_.save_shared();
 }
 
 void PartLoop::load_program(const std::string& bytes) {
-  std::istringstream text(bytes);
-  for (std::uint64_t* const number : state_.numbers_)
-    if (!(text >> *number)) throw GraphError("the checkpoint lacks a number that the program keeps");
-  if (!state_.numbers_.empty()) text.ignore();
-  if (state_.text_ != nullptr) state_.text_->assign(std::istreambuf_iterator<char>(text), {});
+  state_.load_shared(bytes);
 }
 
 /// Checkpoints have three tables in a fixed order (checkpointer.hpp).

@@ -34,16 +34,45 @@ class PartState {
       return elements_at(values.data());
     };
   }
-  /// Checkpoints keep `number`, which is the same on all ranks.
-  void keep_number(std::uint64_t& number) { numbers_.push_back(&number); }
-  /// The same for one string.
-  void keep_text(std::string& text) { text_ = &text; }
+  /// Checkpoints keep `shared`, which is the same on all ranks: a trivially copyable value, or a vector or string of such
+  /// values, whose length is restored too. Calls must come in the same order in every run.
+  template <class T>
+  void keep(T& shared) {
+    if constexpr (std::is_arithmetic_v<T> && sizeof(T) == sizeof(std::uint64_t)) {
+      numbers_.push_back(&shared);
+    } else if constexpr (requires { shared.resize(0); }) {
+      static_assert(core::Transferable<typename T::value_type>, "kept elements must be trivially copyable");
+      blocks_.push_back({[&shared] { return std::as_writable_bytes(std::span(shared)); },
+                         [&shared](std::size_t bytes) { shared.resize(bytes / sizeof(typename T::value_type)); }});
+    } else {
+      keep(std::span<T>(&shared, 1));
+    }
+  }
+  /// The same for elements that stay where they are. A checkpoint with another number of them is refused.
+  template <class T, std::size_t kExtent>
+  void keep(std::span<T, kExtent> shared) {
+    static_assert(core::Transferable<T> && !std::is_pointer_v<T>,
+                  "a kept value must be trivially copyable, and no pointer");
+    blocks_.push_back({[shared] { return std::span<std::byte>(std::as_writable_bytes(shared)); }, {}});
+  }
+  /// Deprecated: use keep().
+  void keep_number(std::uint64_t& number);
+  /// Likewise.
+  void keep_text(std::string& text);
 
  private:
   friend class PartLoop;
-  std::string* text_ = nullptr;
+  struct Block {
+    std::function<std::span<std::byte>()> bytes;
+    std::function<void(std::size_t bytes)> resize; // null if the size is fixed
+  };
+
+  [[nodiscard]] std::string save_shared() const;
+  void load_shared(std::string_view saved) const;
+
   std::function<ElementArray(std::size_t)> values_;
-  std::vector<std::uint64_t*> numbers_;
+  std::vector<void*> numbers_; // of 8 bytes
+  std::vector<Block> blocks_;
 };
 
 /// The base of part programs. Only step() is required.

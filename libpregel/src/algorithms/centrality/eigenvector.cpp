@@ -33,8 +33,8 @@ class Eigenvector final : public PartProgram {
  private:
   void declare(PartState& state) override {
     state.keep_values(values);
-    state.keep_number(basis_size_);
-    state.keep_text(numbers_);
+    state.keep(basis_size_);
+    state.keep(numbers_);
   }
 
   void step(GraphPart& part) override {
@@ -46,8 +46,10 @@ class Eigenvector final : public PartProgram {
       if (graph_.edge_count == 0 || options_.iterations == 0U) part.halt();
     } else if (graph_.directed || options_.iterations) {
       power_step(part);
+    } else if (basis_size_ == 0) {
+      extend_matrix(part);
     } else {
-      basis_size_ == 0 ? extend_matrix(part) : add_basis_vector(part);
+      add_basis_vector(part);
     }
   }
 
@@ -55,7 +57,7 @@ class Eigenvector final : public PartProgram {
     const double largest = part.reduce(largest_weight(graph_), core::Reduce::max);
     scale_ = std::isnormal(largest) ? std::ldexp(1.0, -std::ilogb(largest)) : 1;
     for (std::uint32_t v = 0; v < graph_.local_count; ++v) vector_[v] = values[v].current;
-    if (basis_size_ != 0) factors_ = largest_eigenpair(kept()).vector;
+    if (basis_size_ != 0) factors_ = largest_eigenpair(numbers_).vector;
   }
 
   void begin(GraphPart& part) {
@@ -66,7 +68,7 @@ class Eigenvector final : public PartProgram {
   void power_step(GraphPart& part) {
     multiply(part, 0);
     const double length = std::sqrt(sum(part, [&](Value& value) { return value.previous * value.previous; }));
-    if (numbers_.empty()) keep(length);
+    if (numbers_.empty()) numbers_.push_back(length);
     part.report("eigenvalue", length / scale_);
     vanishes = length <= 1e-6 * kept_at(0);
     if (length <= 1e-12 * kept_at(0)) return part.halt();
@@ -83,17 +85,17 @@ class Eigenvector final : public PartProgram {
   }
 
   void extend_matrix(GraphPart& part) {
-    multiply(part, numbers_.empty() ? 0 : kept_at(numbers_.size() / sizeof(double) - 1));
+    multiply(part, numbers_.empty() ? 0 : numbers_.back());
     const double alpha = sum(part, [&](Value& value) { return value.previous * value.current; });
     const double beta = std::sqrt(sum(part, [&](Value& value) {
       const double rest = value.previous - alpha * value.current;
       return rest * rest;
     }));
-    keep(alpha);
-    keep(beta);
+    numbers_.push_back(alpha);
+    numbers_.push_back(beta);
     const std::uint64_t size = part.superstep();
     if (size % std::bit_ceil(size / 32 + 1) == 0 || beta <= 1e-6 * kept_at(0)) { // a check costs `size` steps
-      Eigenpair pair = largest_eigenpair(kept());
+      Eigenpair pair = largest_eigenpair(numbers_);
       if (beta * std::abs(pair.vector.back()) <= std::max(options_.tolerance, 1e-14) * pair.value) {
         part.report("eigenvalue", pair.value / scale_);
         basis_size_ = size;
@@ -158,24 +160,16 @@ class Eigenvector final : public PartProgram {
     return total;
   }
 
-  void keep(double number) { numbers_.append(reinterpret_cast<const char*>(&number), sizeof number); }
   [[nodiscard]] double kept_at(std::size_t i) const {
-    if (i >= numbers_.size() / sizeof(double)) throw GraphError("the checkpoint lacks a number of Lanczos' method");
-    double number = 0;
-    std::memcpy(&number, numbers_.data() + i * sizeof number, sizeof number);
-    return number;
-  }
-  [[nodiscard]] std::vector<double> kept() const {
-    std::vector<double> all(numbers_.size() / sizeof(double));
-    for (std::size_t i = 0; i < all.size(); ++i) all[i] = kept_at(i);
-    return all;
+    if (i >= numbers_.size()) throw GraphError("the checkpoint lacks a number of Lanczos' method");
+    return numbers_[i];
   }
 
   const DistributedGraph& graph_;
   const AlgorithmOptions& options_;
   core::HugeVector<double> vector_; // Value::current, by slot
   double scale_ = 1;
-  std::string numbers_;          // doubles: the tridiagonal matrix, or the first length of power iteration
+  std::vector<double> numbers_;  // the tridiagonal matrix, or the first length of power iteration
   std::uint64_t basis_size_ = 0; // once the matrix is complete
   std::vector<double> factors_;  // its eigenvector
 };

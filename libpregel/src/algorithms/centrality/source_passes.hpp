@@ -33,8 +33,8 @@ class SourcePasses : public PartProgram {
  protected:
   explicit SourcePasses(const Sources& sources) : sources_(sources) {}
   void declare(PartState& state) override {
-    state.keep_number(next_.component);
-    state.keep_number(next_.id);
+    state.keep(next_.component);
+    state.keep(next_.id);
   }
   /// Returns the number of lanes, the same on all ranks. Collective.
   virtual std::size_t prepare(GraphPart& part) = 0;

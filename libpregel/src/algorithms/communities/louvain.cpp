@@ -42,7 +42,7 @@ class LevelProgram final : public PartProgram {
     GlobalId node, community;
   };
 
-  void declare(PartState& state) override { state.keep_number(passes_); }
+  void declare(PartState& state) override { state.keep(passes_); }
   void step(GraphPart& part) override {
     if (passes_ < asked_.iterations) part.together([&] { run_level(part); });
     part.continue_if(passes_ < asked_.iterations);

@@ -57,7 +57,7 @@ class SimilarityProgram : public PartProgram {
   std::vector<std::uint32_t> degrees_; ///< by slot
 
  private:
-  void declare(PartState& state) override { state.keep_number(next_); }
+  void declare(PartState& state) override { state.keep(next_); }
   void step(GraphPart& part) override;
   [[nodiscard]] core::checkpoint::Part save() override;
   void restore(GraphPart& part, const core::checkpoint::Part& tables) override;

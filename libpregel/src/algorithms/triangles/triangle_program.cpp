@@ -21,7 +21,7 @@ void TriangleProgram::declare(PartState& state) {
   edge_sum_ = state.aggregators.sum<std::uint64_t>("simple_edges");
   triangle_sum_ = state.aggregators.sum<std::uint64_t>("triangles");
   if (triangles_.mean_clustering) mean_clustering_ = state.aggregators.sum<double>("mean_clustering");
-  state.keep_number(rounds_);
+  state.keep(rounds_);
 }
 
 double TriangleProgram::clustering(LocalId v) const {
