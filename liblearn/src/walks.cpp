@@ -15,8 +15,7 @@ using pregel::GlobalId, pregel::kNoVertex;
 Walker::Walker(pregel::GraphPart& part, std::size_t length, double p, double q)
     : graph_(part.graph()),
       length_(length),
-      back_(1 / p),
-      away_(1 / q),
+      bias_{1 / p, 1 / q},
       offsets_(graph_.out_edges.built() ? graph_.out_edges.offsets : graph_.in_arcs.offsets) {
   const pregel::ArcWeights& weights = graph_.out_edges.built() ? graph_.out_edges.weights : graph_.in_arcs.weights;
   bool is_valid = true;
@@ -68,19 +67,20 @@ std::vector<GlobalId> Walker::walk(pregel::GraphPart& part, std::span<const Walk
     return core::mix64(walk.seed +
                        core::mix64(std::uint64_t{walk.step} << 33U | std::uint64_t{walk.trial} << 1U | which));
   };
-  const double highest = std::max({1.0, back_, away_});
   // Returns whether the walk goes on.
   const auto take = [&](Walk& walk, GlobalId answer) {
     const GlobalId asked = std::exchange(walk.candidate, kNoVertex), next = asked != kNoVertex ? asked : answer;
     if (next == kNoVertex) return false;
-    if (walk.step > 0 && (back_ != 1 || away_ != 1)) {
-      const double level = static_cast<double>(draw(walk, 1) >> 11U) * 0x1p-53 * highest;
-      const bool returns = next == walk.at[-1];
-      if (asked == kNoVertex && !returns && (level < 1) != (level < away_)) {
+    if (walk.step > 0 && !bias_.is_uniform()) {
+      using Verdict = pregel::detail::WalkBias::Verdict;
+      const double level = bias_.level(static_cast<double>(draw(walk, 1) >> 11U) * 0x1p-53);
+      Verdict verdict = bias_.judge(level, next == walk.at[-1]);
+      if (asked != kNoVertex) verdict = bias_.accepts(level, answer != kNoVertex) ? Verdict::accept : Verdict::reject;
+      if (verdict == Verdict::ask_previous) {
         walk.candidate = next;
         return true;
       }
-      if (level >= (returns ? back_ : answer != kNoVertex ? 1 : away_)) {
+      if (verdict == Verdict::reject) {
         ++walk.trial;
         return true;
       }

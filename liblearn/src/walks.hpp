@@ -10,6 +10,7 @@
 #include <span>
 #include <vector>
 
+#include "pregel/algorithms/detail/walk_bias.hpp"
 #include "pregel/part/graph_part.hpp"
 
 namespace learn {
@@ -40,7 +41,7 @@ class Walker {
 
   const pregel::DistributedGraph& graph_;
   std::size_t length_;
-  double back_, away_; // weights of returning, and of leaving the neighbours of the vertex before
+  pregel::detail::WalkBias bias_;
   std::span<const std::uint64_t> offsets_;
   std::vector<double> sums_; // of the weights of a vertex's arcs up to each; empty without weights
 };

@@ -39,7 +39,7 @@ ResultTable RandomWalkResult::table() && {
 
 RandomWalkResult random_walk(const DistributedGraph& graph, core::ThreadTeam& team, const RandomWalkOptions& options,
                              const RunOptions& run_options) {
-  WalkProgram program(graph, team.size(), {run_options.seed, options.steps, 1 / options.p, 1 / options.q});
+  WalkProgram program(graph, team.size(), {run_options.seed, options.steps, {1 / options.p, 1 / options.q}});
   RandomWalkResult result;
   result.report = run_part_program(program, graph, team, run_options);
   result.ids = ids_ascending(graph);

@@ -105,8 +105,8 @@ void WalkProgram::move_all(Mover& mover, std::span<const Walker> walkers) {
     if (group[i].candidate != kNowhere)
       answer(mover, group[i], *rows[i]);
     else if (rows[i]->length == 0)
-      continue;                                           // the walk ends here
-    else if (rules_.is_uniform() || rows[i]->length == 1) // whatever its weight
+      continue;                                                // the walk ends here
+    else if (rules_.bias.is_uniform() || rows[i]->length == 1) // whatever its weight
       step_to(mover, group[i], number(targets[edges[i]]));
     else
       turn(mover, group[i], targets[edges[i]]);
@@ -122,10 +122,10 @@ GlobalId WalkProgram::needed_by(const Walker& walker) noexcept {
 void WalkProgram::turn(Mover& mover, Walker walker, GlobalId candidate) {
   const std::uint64_t to = number(candidate);
   if (walker.from == kNowhere) return step_to(mover, walker, to);
-  const double level = level_of(walker);
-  const bool returns = to == walker.from;
-  if (level < (returns ? rules_.back : std::min(1.0, rules_.away))) return step_to(mover, walker, to);
-  if (returns || level >= std::max(1.0, rules_.away)) {
+  using Verdict = detail::WalkBias::Verdict;
+  const Verdict verdict = rules_.bias.judge(level_of(walker), to == walker.from);
+  if (verdict == Verdict::accept) return step_to(mover, walker, to);
+  if (verdict == Verdict::reject) {
     ++walker.trial;
     mover.next.push_back(walker);
     return;
@@ -139,7 +139,7 @@ void WalkProgram::answer(Mover& mover, Walker walker, Row row) {
   const std::uint64_t candidate = std::exchange(walker.candidate, kNowhere);
   const bool near = std::ranges::binary_search(std::span(graph_.out_edges.entries).subspan(row.begin, row.length),
                                                GlobalId{candidate});
-  if (level_of(walker) < (near ? 1.0 : rules_.away)) return step_to(mover, walker, candidate);
+  if (rules_.bias.accepts(level_of(walker), near)) return step_to(mover, walker, candidate);
   ++walker.trial;
   go_on(mover, walker);
 }
@@ -191,7 +191,7 @@ core::CounterRandom WalkProgram::draws(const Walker& walker) const noexcept {
 double WalkProgram::level_of(const Walker& walker) const noexcept {
   core::CounterRandom random = draws(walker);
   (void)random.next();
-  return random.uniform() * std::max({1.0, rules_.back, rules_.away});
+  return rules_.bias.level(random.uniform());
 }
 
 void WalkProgram::trace(TraceDetails& details, bool describe_vertices) const {

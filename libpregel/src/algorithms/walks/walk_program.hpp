@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/random.hpp"
+#include "pregel/algorithms/detail/walk_bias.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {
@@ -18,9 +19,7 @@ namespace pregel {
 /// What decides a walk (random_walk.cpp).
 struct WalkRules {
   std::uint64_t seed = 1, steps = 10;
-  double back = 1, away = 1; ///< 1/p and 1/q: weights of going back and of leaving the last vertex's neighbours
-
-  [[nodiscard]] bool is_uniform() const noexcept { return back == 1 && away == 1; }
+  detail::WalkBias bias;
 };
 
 class WalkProgram final : public PartProgram {
