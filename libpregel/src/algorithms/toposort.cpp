@@ -96,10 +96,12 @@ AlgorithmRun run_toposort(const DistributedGraph& graph, core::ThreadTeam& team,
   unordered = core::all_reduce_value(*graph.comm, unordered, core::Reduce::sum);
   std::vector<GlobalId> next(graph.local_count, kNoVertex);
   if (unordered != 0 && !run.report.cut_short) {
+    const core::Stopwatch searching;
     const GlobalId start{core::all_reduce_value(*graph.comm, smallest, core::Reduce::min)};
     next = find_cycle(graph, values_by_slot<std::uint8_t>(graph, has_level), start);
     const auto own = next.size() - static_cast<std::size_t>(std::ranges::count(next, kNoVertex));
     length = core::all_reduce_value<std::uint64_t>(*graph.comm, own, core::Reduce::sum);
+    run.report.run_seconds += core::all_reduce_value(*graph.comm, searching.seconds(), core::Reduce::max);
     if (length != 0) {
       run.warnings.push_back(fmt::format("{} of {} vertices have no level, as the graph has a cycle: {}", unordered,
                                          graph.vertex_count, describe_cycle(graph, next, options.names, length)));
