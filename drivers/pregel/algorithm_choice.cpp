@@ -20,7 +20,7 @@ namespace {
 using core::InputError;
 
 /// "bfs, sssp: one text; gcn: another", of the algorithms for which help_of() is not empty.
-std::string clauses_of(const std::function<std::string_view(const pregel::Algorithm&)>& help_of) {
+std::string clauses_of(const std::function<std::string(const pregel::Algorithm&)>& help_of) {
   std::vector<std::string> clauses;
   for (const pregel::Algorithm& algorithm : pregel::algorithms()) {
     const std::string tail = fmt::format(": {}", help_of(algorithm));
@@ -37,7 +37,7 @@ std::string clauses_of(const std::function<std::string_view(const pregel::Algori
 void add_parameter(OptionTable& add, const pregel::Parameter& p, pregel::AlgorithmOptions& options) {
   const std::string help = clauses_of([&](const pregel::Algorithm& algorithm) {
     const auto own = std::ranges::find(algorithm.parameters, p.name, &pregel::Parameter::name);
-    return own == algorithm.parameters.end() ? "" : own->help;
+    return own == algorithm.parameters.end() ? "" : own->full_help();
   });
   const OptionRule rule{.choices = p.words, .least = p.least, .most = p.most};
   const auto add_member = [&]<class Member>(Member member) -> Option& {
@@ -137,7 +137,9 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
   for (const pregel::Algorithm& algorithm : pregel::algorithms())
     for (const pregel::Parameter& parameter : algorithm.parameters)
       if (known.insert(parameter.name).second) add_parameter(add, parameter, o.parameters);
-  add("variant", o.parameters.variant, "implementation to use; " + clauses_of(&pregel::Algorithm::variant_help),
+  add("variant", o.parameters.variant, "implementation to use; " + clauses_of([](const pregel::Algorithm& row) {
+                                         return std::string(row.variant_help);
+                                       }),
       {"NAME"});
   add("max-supersteps", o.max_supersteps,
       "stop after N supersteps, with exit code 3 if the run is unfinished (default: no limit)", {.least = 1});

@@ -20,6 +20,18 @@
 namespace learn {
 namespace {
 
+constexpr pregel::KernelOption<std::uint64_t> kEpochs{
+    .name = "epochs", .default_value = 200, .help = "updates of the parameters", .least = 1, .most = 1e9};
+constexpr pregel::KernelOption<double> kAdamRate{
+    .name = "learning-rate", .default_value = 0.01, .help = "step size of Adam", .least = 1e-9, .most = 10};
+constexpr pregel::KernelOption<double> kDropout{.name = "dropout",
+                                                .default_value = 0.5,
+                                                .help = "fraction of each layer's inputs that training drops",
+                                                .least = 0,
+                                                .most = 0.99};
+constexpr pregel::KernelOption<double> kL2{
+    .name = "l2", .default_value = 5e-4, .help = "L2 penalty on the first layer's weights", .least = 0, .most = 1e6};
+
 class ClassifyProgram final : public pregel::PartProgram {
  public:
   /// Collective.
@@ -27,9 +39,9 @@ class ClassifyProgram final : public pregel::PartProgram {
       : graph_(graph),
         vertices_(read_labelled_vertices(graph, options)),
         shape_{options.variant == "sage", std::vector<std::size_t>(options.layers + 1, options.width),
-               options.number("dropout", 0.5), seed},
-        epochs_(static_cast<std::uint64_t>(options.number("epochs", 200))),
-        l2_(options.number("l2", 5e-4)) {
+               options[kDropout], seed},
+        epochs_(options[kEpochs]),
+        l2_(options[kL2]) {
     shape_.widths.front() = vertices_.width;
     shape_.widths.back() = vertices_.classes.size();
     for (const Split split : vertices_.splits) ++counts_.at(static_cast<std::size_t>(split));
@@ -37,8 +49,7 @@ class ClassifyProgram final : public pregel::PartProgram {
     core::agree(*graph.comm, [&] {
       best_ = parameters_ = shape_.start_parameters();
       gradient_.resize(parameters_.size());
-      rule_ = ps::make_update_rule<float>({.rule = "adam", .learning_rate = options.number("learning-rate", 0.01)},
-                                          parameters_.size());
+      rule_ = ps::make_update_rule<float>({.rule = "adam", .learning_rate = options[kAdamRate]}, parameters_.size());
     });
   }
 
@@ -174,7 +185,6 @@ class ClassifyProgram final : public pregel::PartProgram {
 } // namespace
 
 pregel::Algorithm classify_algorithm() {
-  using Type = pregel::Parameter::Type;
   pregel::Algorithm entry{
       .name = "classify",
       .summary = "a class for each vertex, learnt from features and some labels (GCN, GraphSAGE)",
@@ -183,30 +193,12 @@ pregel::Algorithm classify_algorithm() {
       .reads_weights = true,
       .reads_rows = true,
       .by_part = {"standard", "sage"},
-      .parameters = {{.name = "label",
-                      .member = {},
-                      .help = "column with the classes, empty where unknown (default: label)",
-                      .type = Type::text},
-                     {.name = "split",
-                      .member = {},
-                      .help =
-                          "column with train, validation, test or none (default: split; without it, all labels train)",
-                      .type = Type::text},
-                     {.name = "ignore",
-                      .member = {},
-                      .help = "columns that are not features, separated by commas",
-                      .type = Type::text},
-                     {"layers", &pregel::AlgorithmOptions::layers, "number of layers (default: 2)", 1, 64},
-                     {"width", &pregel::AlgorithmOptions::width, "units in each hidden layer (default: 16)", 1, 4096},
-                     {.name = "epochs",
-                      .member = {},
-                      .help = "updates of the parameters (default: 200)",
-                      .least = 1,
-                      .most = 1e9,
-                      .type = Type::whole},
-                     {"learning-rate", {}, "step size of Adam (default: 0.01)", 1e-9, 10},
-                     {"dropout", {}, "fraction of each layer's inputs that training drops (default: 0.5)", 0, 0.99},
-                     {"l2", {}, "L2 penalty on the first layer's weights (default: 0.0005)", 0, 1e6}},
+      .parameters = {kLabelColumn, kSplitColumn, kIgnoredColumns,
+                     pregel::with_member_default(
+                         {"layers", &pregel::AlgorithmOptions::layers, "number of layers", 1, 64}),
+                     pregel::with_member_default(
+                         {"width", &pregel::AlgorithmOptions::width, "units in each hidden layer", 1, 4096}),
+                     kEpochs, kAdamRate, kDropout, kL2},
       .variant_help = "standard is a graph convolutional network, sage is GraphSAGE with the mean of all neighbours",
       .lacks = {"trace-vertices", "relay-exchange"},
       .bytes_a_vertex = [](const pregel::AlgorithmOptions& all) { return 4 * all.width * (all.layers + 4); },

@@ -27,19 +27,35 @@ namespace {
 
 using pregel::GlobalId;
 
+constexpr pregel::KernelOption<std::uint64_t> kDimensions{
+    .name = "dimensions", .default_value = 128, .help = "length of a vector", .least = 2, .most = 4096};
+constexpr pregel::KernelOption<std::uint64_t> kWalks{
+    .name = "walks", .default_value = 20, .help = "walks from each vertex", .least = 1, .most = 1e6};
+constexpr pregel::KernelOption<std::uint64_t> kWalkLength{
+    .name = "walk-length", .default_value = 80, .help = "vertices in a walk", .least = 2, .most = 4096};
+constexpr pregel::KernelOption<std::uint64_t> kContext{.name = "context",
+                                                       .default_value = 10,
+                                                       .help = "most steps between two vertices that count as near",
+                                                       .least = 1,
+                                                       .most = 4096};
+constexpr pregel::KernelOption<double> kFirstRate{.name = "learning-rate",
+                                                  .default_value = 0.04,
+                                                  .help = "first step size, which falls to 0",
+                                                  .least = 1e-9,
+                                                  .most = 10};
+
 struct EmbedPlan {
   EmbedPlan(const pregel::AlgorithmOptions& options, std::uint64_t vertices) {
     constexpr std::uint64_t kBlockTokens = 4096, kLeastBlocksAStep = 128;
-    const auto whole = [&](const char* name, std::size_t usual) {
-      return static_cast<std::size_t>(options.number(name, static_cast<double>(usual)));
-    };
-    dimensions = whole("dimensions", options.start_rows.width != 0 ? options.start_rows.width : 128);
-    length = whole("walk-length", 80);
-    context = whole("context", 10);
-    rate = options.number("learning-rate", 0.04);
+    auto dimensions_option = kDimensions;
+    if (options.start_rows.width != 0) dimensions_option.default_value = options.start_rows.width;
+    dimensions = options[dimensions_option];
+    length = options[kWalkLength];
+    context = options[kContext];
+    rate = options[kFirstRate];
     const std::uint64_t walks_a_block = std::max<std::uint64_t>(1, kBlockTokens / length);
     blocks_a_pass = std::max<std::uint64_t>(1, (vertices + walks_a_block - 1) / walks_a_block);
-    blocks = blocks_a_pass * whole("walks", 20);
+    blocks = blocks_a_pass * options[kWalks];
     // Blocks of a round that share a vertex learn less from it, and servers hold all their changes at once.
     blocks_a_round = std::bit_floor(std::max(std::clamp<std::uint64_t>(vertices / 2048, 1, 64), vertices / 16384));
     blocks_a_step = std::max(blocks_a_round, kLeastBlocksAStep);
@@ -244,7 +260,6 @@ class EmbedProgram final : public pregel::PartProgram {
 } // namespace
 
 pregel::Algorithm embed_algorithm() {
-  using Type = pregel::Parameter::Type;
   pregel::Algorithm entry{
       .name = "embed",
       .summary = "a vector for each vertex, learnt from random walks (DeepWalk, node2vec)",
@@ -253,35 +268,14 @@ pregel::Algorithm embed_algorithm() {
       .reads_weights = true,
       .reads_rows = true,
       .by_part = {"standard", "directed"},
-      .parameters = {{.name = "dimensions",
-                      .member = {},
-                      .help = "length of a vector (default: 128)",
-                      .least = 2,
-                      .most = 4096,
-                      .type = Type::whole},
-                     {.name = "walks",
-                      .member = {},
-                      .help = "walks from each vertex (default: 20)",
-                      .least = 1,
-                      .most = 1e6,
-                      .type = Type::whole},
-                     {.name = "walk-length",
-                      .member = {},
-                      .help = "vertices in a walk (default: 80)",
-                      .least = 2,
-                      .most = 4096,
-                      .type = Type::whole},
-                     {.name = "context",
-                      .member = {},
-                      .help = "most steps between two vertices that count as near (default: 10)",
-                      .least = 1,
-                      .most = 4096,
-                      .type = Type::whole},
-                     {"p", &pregel::AlgorithmOptions::walk_p,
-                      "node2vec return parameter, above 1 to step back less often (default: 1)", 1e-6, 1e6},
-                     {"q", &pregel::AlgorithmOptions::walk_q,
-                      "node2vec in-out parameter, above 1 to stay near the previous vertex (default: 1)", 1e-6, 1e6},
-                     {"learning-rate", {}, "first step size, which falls to 0 (default: 0.04)", 1e-9, 10}},
+      .parameters = {kDimensions, kWalks, kWalkLength, kContext,
+                     pregel::with_member_default({"p", &pregel::AlgorithmOptions::walk_p,
+                                                  "node2vec return parameter, above 1 to step back less often", 1e-6,
+                                                  1e6}),
+                     pregel::with_member_default({"q", &pregel::AlgorithmOptions::walk_q,
+                                                  "node2vec in-out parameter, above 1 to stay near the previous vertex",
+                                                  1e-6, 1e6}),
+                     kFirstRate},
       .variant_help = "standard ignores the direction of edges, directed follows it",
       .lacks = {"trace-vertices", "relay-exchange"},
       .bytes_a_vertex =

@@ -83,13 +83,13 @@ void agree_on_classes(const core::Communicator& comm, const std::map<std::string
 /// Those of the id, the label and the split, which is the label's if there is none; then those of the features.
 std::vector<std::size_t> choose_columns(const tables::Table& table, const pregel::AlgorithmOptions& options) {
   const std::vector<tables::Column>& all = table.layout().columns;
-  const std::size_t label = table.position_of(options.text("label", "label"));
+  const std::size_t label = table.position_of(std::string(options[kLabelColumn]));
   const auto is_split = [](const tables::Column& column) { return tables::lower_case(column.name) == "split"; };
   const bool has_split = options.texts.contains("split") || std::ranges::any_of(all, is_split);
   std::vector<std::size_t> columns{pregel::id_column_of(table), label,
-                                   has_split ? table.position_of(options.text("split", "split")) : label};
+                                   has_split ? table.position_of(std::string(options[kSplitColumn])) : label};
   std::set<std::size_t> taken(columns.begin(), columns.end());
-  std::istringstream ignored(options.text("ignore"));
+  std::istringstream ignored{std::string(options[kIgnoredColumns])};
   for (std::string name; std::getline(ignored, name, ',');) taken.insert(table.position_of(name));
   for (std::size_t c = 0; c < all.size(); ++c) {
     if (taken.contains(c) || tables::is_frame_index(all[c].name)) continue;

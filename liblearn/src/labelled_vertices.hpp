@@ -10,6 +10,15 @@
 
 namespace learn {
 
+inline constexpr pregel::KernelOption<std::string_view> kLabelColumn{
+    .name = "label", .default_value = "label", .help = "column with the classes, empty where unknown"};
+inline constexpr pregel::KernelOption<std::string_view> kSplitColumn{
+    .name = "split",
+    .default_value = "split",
+    .help = "column with train, validation, test or none, without which all labels train"};
+inline constexpr pregel::KernelOption<std::string_view> kIgnoredColumns{
+    .name = "ignore", .default_value = "", .help = "columns that are not features, separated by commas"};
+
 enum class Split : std::uint8_t { none, train, validation, test };
 
 /// By local vertex, but for the first two members, which are the same on all ranks.

@@ -271,7 +271,7 @@ std::string describe_registries() {
   nlohmann::json tables = {{"version", core::build_stamp().at("version")}};
   for (const pregel::Algorithm& a : pregel::algorithms()) {
     nlohmann::json help = nlohmann::json::object();
-    for (const pregel::Parameter& parameter : a.parameters) help[std::string(parameter.name)] = parameter.help;
+    for (const pregel::Parameter& parameter : a.parameters) help[std::string(parameter.name)] = parameter.full_help();
     tables["algorithms"].push_back({{"name", a.name},
                                     {"summary", a.summary},
                                     {"variants", a.variants},

@@ -278,11 +278,12 @@ Algorithm gcn_algorithm() {
        .combines = true,
        .uncombined_variants = {"sage"},
        .cost_growth = 0.15,
-       .parameters = {{"layers", &AlgorithmOptions::layers, "number of layers (default: 2)", 1, 1000},
-                      {"width", &AlgorithmOptions::width, "features per vertex in each layer (default: 16)", 1, 4096},
-                      {"sample", &AlgorithmOptions::sample,
-                       "neighbours sampled per vertex and layer by --variant sage (default: 10)", 1, HUGE_VAL, "sage"},
-                      precision_parameter()},
+       .parameters =
+           {with_member_default({"layers", &AlgorithmOptions::layers, "number of layers", 1, 1000}),
+            with_member_default({"width", &AlgorithmOptions::width, "features per vertex in each layer", 1, 4096}),
+            with_member_default({"sample", &AlgorithmOptions::sample,
+                                 "neighbours sampled per vertex and layer by --variant sage", 1, HUGE_VAL, "sage"}),
+            precision_parameter()},
        .variant_help = "sage is GraphSAGE",
        // Four rows: before and after a layer, a block of messages, and the result.
        .bytes_a_vertex = [](const AlgorithmOptions& all) { return 4 * sizeof(double) * all.width; },

@@ -138,16 +138,16 @@ HitsResult hits(const DistributedGraph& graph, core::ThreadTeam& team, const Hit
 }
 
 Algorithm hits_algorithm() {
-  return entry_of({.name = "hits",
-                   .summary = "HITS hub and authority scores",
-                   .supersteps_an_iteration = 2,
-                   .combines = true,
-                   .parameters = {{"tolerance", &AlgorithmOptions::tolerance,
-                                   "stop when every vertex changes by less than this (default: 1e-9)"},
-                                  iterations_parameter("number of iterations, instead of --tolerance"),
-                                  precision_parameter()},
-                   .disregards_weights = true},
-                  hits, hits_options);
+  return entry_of(
+      {.name = "hits",
+       .summary = "HITS hub and authority scores",
+       .supersteps_an_iteration = 2,
+       .combines = true,
+       .parameters = {with_member_default({"tolerance", &AlgorithmOptions::tolerance,
+                                           "stop when every vertex changes by less than this"}),
+                      iterations_parameter("number of iterations, instead of --tolerance"), precision_parameter()},
+       .disregards_weights = true},
+      hits, hits_options);
 }
 
 } // namespace pregel

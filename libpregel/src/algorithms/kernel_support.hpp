@@ -75,8 +75,12 @@ AsyncForm pagerank_form(), ppr_form(), sssp_form(), bfs_form(), wcc_form(), colo
 extern const IncrementalForm kIncrementalPagerank, kIncrementalSssp, kIncrementalBfs, kIncrementalWcc,
     kIncrementalKcore, kIncrementalTriangles;
 
-[[nodiscard]] inline Parameter iterations_parameter(std::string_view help) {
-  return {.name = "iterations", .member = &AlgorithmOptions::iterations, .help = help, .variant = "standard"};
+[[nodiscard]] inline Parameter iterations_parameter(std::string_view help, std::optional<std::uint64_t> usual = {}) {
+  return {.name = "iterations",
+          .member = &AlgorithmOptions::iterations,
+          .help = help,
+          .variant = "standard",
+          .default_text = usual ? std::to_string(*usual) : ""};
 }
 [[nodiscard]] inline Parameter precision_parameter(std::string_view variant = {}) {
   return {"precision",

@@ -73,7 +73,7 @@ PprOptions ppr_options(const AlgorithmOptions& all) {
 }
 
 std::vector<Parameter> rank_parameters() {
-  return {{"damping", &AlgorithmOptions::damping, "probability of following an edge (default: 0.85)", 0, 1},
+  return {with_member_default({"damping", &AlgorithmOptions::damping, "probability of following an edge", 0, 1}),
           {"tolerance", &AlgorithmOptions::tolerance,
            "stop when every vertex changes by less than this (default: 1e-9, or 0.001/n with n > 1e6 vertices)"},
           iterations_parameter("number of iterations, instead of --tolerance"),

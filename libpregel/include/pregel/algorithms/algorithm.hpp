@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -26,6 +27,9 @@ namespace pregel {
 
 struct AsyncForm;       // pregel/async/forms.hpp
 struct IncrementalForm; // src/incremental/incremental_algorithm.hpp
+
+template <class T>
+struct KernelOption;
 
 /// The parameters of all algorithms; each reads those that Algorithm::options lists.
 struct AlgorithmOptions {
@@ -52,32 +56,59 @@ struct AlgorithmOptions {
       id_column{};                            ///< of that table; empty: the usual one
   std::optional<std::vector<Edge>> pairs{};   ///< this rank's share, of any vertices (the file of --pairs)
 
+  /// The value that was given for the option, or its default. Local.
+  template <class T>
+  [[nodiscard]] T operator[](const KernelOption<T>& option) const;
   /// The number of this name, or `usual` if it was not given. Local.
-  [[nodiscard]] double number(const std::string& name, double usual) const {
-    return numbers.contains(name) ? numbers.at(name) : usual;
-  }
+  [[nodiscard]] double number(const std::string& name, double usual) const;
   /// The same for a text. Local.
-  [[nodiscard]] std::string text(const std::string& name, const std::string& usual = {}) const {
-    return texts.contains(name) ? texts.at(name) : usual;
-  }
+  [[nodiscard]] std::string text(const std::string& name, const std::string& usual = {}) const;
 };
 
-/// A typed option of an algorithm. Algorithms that share a name share its member and its range.
+/// An option in the table of algorithms; see KernelOption. Algorithms that share a name share its member and its range.
 struct Parameter {
   /// Where its value goes; `{}` is AlgorithmOptions::numbers or texts, by its `type`.
   using Member = std::variant<std::monostate, bool AlgorithmOptions::*, double AlgorithmOptions::*,
                               std::uint64_t AlgorithmOptions::*, std::optional<std::uint64_t> AlgorithmOptions::*>;
   std::string_view name;                            ///< without dashes in front
   Member member;                                    ///< decides its type
-  std::string_view help;                            ///< with its default
+  std::string_view help;                            ///< what it is for
   double least = 0;                                 ///< of a number
   double most = std::numeric_limits<double>::max(); ///< likewise
   std::string_view variant = {};                    ///< the only one that reads it; empty: all
   std::vector<std::string> words = {}; ///< for false and true, where a bool is no flag; or a text's choices
   /// What a parameter without a member is.
   enum class Type { real, whole, text };
-  Type type = Type::real; ///< without a member
+  Type type = Type::real;        ///< without a member
+  std::string default_text = {}; ///< its default; empty if it has none, or if `help` describes it
+
+  /// `help` with the default. Local.
+  [[nodiscard]] std::string full_help() const;
 };
+
+/// An option of an algorithm, declared once with its default. T is double, std::uint64_t or std::string_view.
+///
+///     constexpr KernelOption<double> kAlpha{.name = "alpha", .default_value = 0.1, .help = "attenuation", .most = 1};
+///
+/// List kAlpha in Algorithm::parameters, and read it as `options[kAlpha]`.
+template <class T>
+struct KernelOption {
+  static_assert(std::is_same_v<T, double> || std::is_same_v<T, std::uint64_t> || std::is_same_v<T, std::string_view>,
+                "an option is a double, a std::uint64_t or a std::string_view");
+
+  std::string_view name;                            ///< without dashes in front
+  T default_value;                                  ///< the help shows it
+  std::string_view help;                            ///< what it is for
+  double least = 0;                                 ///< of a number
+  double most = std::numeric_limits<double>::max(); ///< likewise; a whole number is at most 2^53-1
+  std::string_view variant = {};                    ///< the only one that reads it; empty: all
+
+  /// For Algorithm::parameters.
+  operator Parameter() const;
+};
+
+/// `parameter`, which sets a number among the members of AlgorithmOptions, with that member's default. Local.
+[[nodiscard]] Parameter with_member_default(Parameter parameter);
 
 /// What an algorithm returns.
 struct AlgorithmRun {

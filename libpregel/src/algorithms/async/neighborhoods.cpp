@@ -106,7 +106,10 @@ Algorithm ising_algorithm() {
                  const RunOptions& run_options) {
                 return run_ising(graph, team, {options, {.mode = Mode::adaptive, .staleness = 0}}, run_options).run;
               },
-          .parameters = {{"iterations", &AlgorithmOptions::iterations, "number of sweeps (default: 100)"}},
+          .parameters = {{.name = "iterations",
+                          .member = &AlgorithmOptions::iterations,
+                          .help = "number of sweeps",
+                          .default_text = std::to_string(kUsualSweeps)}},
           .lacks = {"barriers"},
           .async_form = ising_form};
 }

@@ -150,7 +150,7 @@ Algorithm closeness_row(std::string_view name, std::string_view summary) {
           .needs = [](const AlgorithmOptions&) { return GraphNeeds{}; },
           .run = [name](const auto& graph, auto& team, const auto& options,
                         const auto& run) { return run_closeness(graph, team, options, run, name == "harmonic"); },
-          .parameters = {{"error", {}, "relative standard error of hyperball (default: 0.07)", 1e-4, 1, "hyperball"}},
+          .parameters = {kHyperballError},
           .variant_help = "hyperball estimates it, for large graphs",
           .lacks = {"standard:seed", "standard:relay-exchange", "standard:trace-vertices"},
           .bytes_a_vertex = [](const AlgorithmOptions& all) -> std::uint64_t {

@@ -7,6 +7,13 @@
 
 namespace pregel {
 
+inline constexpr KernelOption<double> kHyperballError{.name = "error",
+                                                      .default_value = 0.07,
+                                                      .help = "relative standard error of hyperball",
+                                                      .least = 1e-4,
+                                                      .most = 1,
+                                                      .variant = "hyperball"};
+
 /// For each row of a result, of the other sources that reach its vertex.
 struct DistanceSums {
   RunReport report;

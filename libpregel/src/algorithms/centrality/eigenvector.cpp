@@ -195,17 +195,18 @@ AlgorithmRun run_eigenvector(const DistributedGraph& graph, core::ThreadTeam& te
 } // namespace
 
 Algorithm eigenvector_algorithm() {
-  return {.name = "eigenvector",
-          .summary = "eigenvector centrality",
-          .reads_weights = true,
-          .supersteps_an_iteration = 1,
-          .by_part = {"standard"},
-          .needs = [](const AlgorithmOptions&) { return GraphNeeds{.push = false}; },
-          .run = run_eigenvector,
-          .parameters = {{"tolerance", &AlgorithmOptions::tolerance, "stop at this relative residual (default: 1e-9)"},
-                         iterations_parameter("number of iterations, instead of --tolerance")},
-          .lacks = {"trace-vertices"},
-          .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{8}; }};
+  return {
+      .name = "eigenvector",
+      .summary = "eigenvector centrality",
+      .reads_weights = true,
+      .supersteps_an_iteration = 1,
+      .by_part = {"standard"},
+      .needs = [](const AlgorithmOptions&) { return GraphNeeds{.push = false}; },
+      .run = run_eigenvector,
+      .parameters = {with_member_default({"tolerance", &AlgorithmOptions::tolerance, "stop at this relative residual"}),
+                     iterations_parameter("number of iterations, instead of --tolerance")},
+      .lacks = {"trace-vertices"},
+      .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{8}; }};
 }
 
 } // namespace pregel

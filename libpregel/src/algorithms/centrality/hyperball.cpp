@@ -90,7 +90,7 @@ struct HyperBall {
 
 DistanceSums estimate_distance_sums(const DistributedGraph& graph, core::ThreadTeam& team,
                                     const AlgorithmOptions& options, const RunOptions& run_options, bool reciprocals) {
-  const double error = options.number("error", 0.07), runs = std::ceil(std::pow(kErrorOfOneRun / error, 2));
+  const double error = options[kHyperballError], runs = std::ceil(std::pow(kErrorOfOneRun / error, 2));
   if (error < 0.01)
     refuse_on_all_ranks(core::option_name("error") + " must be 0.01 or more for hyperball, whose bias is that large");
   std::vector<GlobalId> sources = options.sources;

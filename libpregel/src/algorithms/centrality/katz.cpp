@@ -92,8 +92,8 @@ Algorithm katz_algorithm() {
       .run = run_katz,
       .parameters = {
           {"alpha", {}, "what each edge of a walk counts (default: 0.1, or less so that the sum is sure to converge)"},
-          {"tolerance", &AlgorithmOptions::tolerance,
-           "stop when every vertex grows by less than this share (default: 1e-9)"},
+          with_member_default(
+              {"tolerance", &AlgorithmOptions::tolerance, "stop when every vertex grows by less than this share"}),
           iterations_parameter("number of iterations, instead of --tolerance")}};
 }
 

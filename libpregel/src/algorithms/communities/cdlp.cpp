@@ -199,7 +199,7 @@ Algorithm cdlp_algorithm() {
                    .result = ResultKind::groups,
                    .supersteps_an_iteration = 1,
                    .usual_iterations = CdlpOptions{}.iterations,
-                   .parameters = {iterations_parameter("number of iterations (default: 10)")},
+                   .parameters = {iterations_parameter("number of iterations", CdlpOptions{}.iterations)},
                    .lacks = {"combiner off"},
                    .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{24}; },
                    .bytes_a_mirror = 32},

@@ -153,9 +153,9 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
        .result = ResultKind::groups,
        .by_part = {"standard"},
        .state_version = 2,
-       .parameters = {{"resolution", &AlgorithmOptions::resolution,
-                       "modularity resolution, above 1 for more and smaller communities (default: 1)", 0, 1e9},
-                      iterations_parameter("number of full passes (default: 2)")},
+       .parameters = {with_member_default({"resolution", &AlgorithmOptions::resolution,
+                                           "modularity resolution, above 1 for more and smaller communities", 0, 1e9}),
+                      iterations_parameter("number of full passes", ModularityOptions{}.iterations)},
        .lacks = {"trace-vertices", "relay-exchange"}},
       function, chosen);
 }

@@ -47,6 +47,9 @@ void SimilarityProgram::restore(GraphPart& /*part*/, const core::checkpoint::Par
 
 namespace {
 
+constexpr KernelOption<std::uint64_t> kBestMatches{
+    .name = "best", .default_value = 10, .help = "matches of each vertex", .least = 1, .most = 1e9};
+
 const std::vector<std::string>& measure_names() {
   static const std::vector<std::string> names{"jaccard", "cosine", "overlap", "adamic-adar"};
   return names;
@@ -61,12 +64,11 @@ GraphNeeds similarity_needs(const AlgorithmOptions& options) {
 AlgorithmRun run_similarity(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
                             const RunOptions& run_options) {
   (void)similarity_needs(options);
-  const auto named = std::ranges::find(measure_names(), options.text("measure", "jaccard"));
+  const auto named = std::ranges::find(measure_names(), options.text("measure", measure_names().front()));
   if (named == measure_names().end()) refuse_on_all_ranks("there is no measure '" + options.text("measure") + "'");
   const auto measure = static_cast<Measure>(named - measure_names().begin());
   const std::unique_ptr<SimilarityProgram> program =
-      options.pairs ? given_pairs(graph, measure, *options.pairs)
-                    : best_matches(graph, measure, static_cast<std::size_t>(options.number("best", 10)));
+      options.pairs ? given_pairs(graph, measure, *options.pairs) : best_matches(graph, measure, options[kBestMatches]);
   AlgorithmRun run{run_part_program(*program, graph, team, run_options), {}};
   const std::vector<Match>& matches = program->matches;
   run.result = table_of(members_of(matches, &Match::from), NamedColumn{"to", members_of(matches, &Match::to)},
@@ -88,11 +90,10 @@ Algorithm similarity_algorithm() {
           .run = run_similarity,
           .parameters =
               {{"measure", {}, "how common neighbours count", 0, 1, {}, measure_names(), Type::text},
-               {"best", {}, "matches of each vertex (default: 10)", 1, 1e9, {}, {}, Type::whole},
+               kBestMatches,
                {"pairs", {}, "list or table of the pairs to compare, instead of --best", 0, 1, {}, {}, Type::text}},
           .lacks = {"trace-vertices"},
-          .bytes_a_vertex =
-              [](const AlgorithmOptions& all) { return 30 + 56 * static_cast<std::uint64_t>(all.number("best", 10)); },
+          .bytes_a_vertex = [](const AlgorithmOptions& all) { return 30 + 56 * all[kBestMatches]; },
           .bytes_a_mirror = 90};
 }
 
