@@ -80,11 +80,13 @@ template <class Visit>
       hashes[i % kRing] = core::mix64(keys[i]);
       __builtin_prefetch(&index_[hashes[i % kRing] & mask]);
     }
+    // Before the first key has reached a stage, j wraps around to a number beyond all keys.
     if (const std::size_t j = i - kApart; j < keys.size()) {
       const std::uint64_t tag = tag_of(hashes[j % kRing]);
       std::size_t at = hashes[j % kRing] & mask;
       while (index_[at] != 0 && (index_[at] & ~kNumberMask) != tag) at = (at + 1) & mask;
-      const std::size_t number = candidates[j % kRing] = (index_[at] & kNumberMask) - 1; // kNone for an empty slot
+      const std::size_t number = (index_[at] & kNumberMask) - 1; // wraps around to kNone for an empty slot
+      candidates[j % kRing] = number;
       const std::byte* const found = number != kNone ? row(number) : reinterpret_cast<const std::byte*>(hashes.data());
       __builtin_prefetch(found);
       __builtin_prefetch(found + std::min(stride_, sizeof hashes) - 1);

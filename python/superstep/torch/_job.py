@@ -41,6 +41,17 @@ _OPTIONS: dict[str, tuple[Any, str]] = {
 
 
 @dataclasses.dataclass
+class _Failure:
+    """The deaths since the last attempt that restored its state."""
+
+    ranks_before: int
+    step: int
+    began: float
+    lost: list[int] = dataclasses.field(default_factory=list)
+    spares: list[int] = dataclasses.field(default_factory=list)
+
+
+@dataclasses.dataclass
 class Job:
     """Runs a training function again after a failure, from where it was.
 
@@ -106,7 +117,7 @@ class Job:
         self._seed = gather_for(CALL, torch.initial_seed())[0]
         self._record = Record(self.monitor, max(1, _runtime.size() - self.spares))
         self._snapshot: dict[str, Any] | None = None
-        self._failure: dict[str, Any] | None = None
+        self._failure: _Failure | None = None
         self._has_stopped = False
         generators = torch.get_rng_state(), np.random.get_state(), random.getstate()
         results: list[T] = []
@@ -157,11 +168,10 @@ class Job:
             completed.unlink()
 
     def _note_failure(self, lost: list[int], spares: list[int], ranks_before: int) -> None:
-        self._failure = self._failure or {"lost": [], "spares": [], "ranks_before": ranks_before, "step": self.step,
-                                          "began": time.monotonic()}
+        self._failure = self._failure or _Failure(ranks_before, self.step, time.monotonic())
         _runtime.unreported_errors.clear()  # the death has caused them, and their step is repeated
-        self._failure["lost"] += lost
-        self._failure["spares"] += spares
+        self._failure.lost += lost
+        self._failure.spares += spares
 
     def _attempt(self, train: Callable[[Job], T]) -> Any:
         self._kept: Kept | None = None
@@ -226,12 +236,13 @@ class Job:
             if not failures and _runtime.rank() == 0:
                 print(f"resumed from the checkpoint of step {self.step}", file=sys.stderr, flush=True)
         if self._failure:
-            failure = max(failures, key=lambda other: len(other["lost"]))
-            step = max(self.step, *(other["step"] for other in failures))
-            self._record.add_recovery({**{key: failure[key] for key in ("lost", "spares", "ranks_before")}, "step": step,
+            failure = max(failures, key=lambda other: len(other.lost))
+            step = max(self.step, *(other.step for other in failures))
+            self._record.add_recovery({"lost": failure.lost, "spares": failure.spares,
+                                       "ranks_before": failure.ranks_before, "step": step,
                                        "ranks_after": _runtime.size(), "source": source, "recomputed_steps": step - self.step,
                                        "restored_from": None if state is None else self.step,
-                                       "restore_seconds": time.monotonic() - self._failure["began"]})
+                                       "restore_seconds": time.monotonic() - self._failure.began})
         self._failure = None
 
     def batches(self, dataset: Any, batch_size: int, epochs: int = 1, *, shuffle: bool = True,
@@ -274,7 +285,7 @@ class Job:
             self.step += 1
             self._record.count(_runtime.size())
             if kept.is_synchronous or self.step % self.synchronize_every == 0 or self.step == total:
-                self._meet(kept, self.step == total)
+                self._synchronise(kept, self.step == total)
 
     def report(self, loss: Any) -> None:
         """Adds this step's loss to the curve of the live view and the metrics. Local."""
@@ -288,7 +299,7 @@ class Job:
         if _native.survives_failures() and not kept.embeddings:  # the rows of a dead server are in checkpoints only
             self._snapshot = {**copied(self._state(kept), self._snapshot), "history": self._record.history}
 
-    def _meet(self, kept: Kept, is_last: bool) -> None:
+    def _synchronise(self, kept: Kept, is_last: bool) -> None:
         """Between two steps. Collective."""
         _background.require_success()  # or the snapshot would keep a step with unreduced data
         kept.make_equal()

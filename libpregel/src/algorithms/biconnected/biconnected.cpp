@@ -38,7 +38,7 @@ class Biconnected final : public PartProgram {
     for (std::uint32_t v = 0; v < graph_.local_count && graph_.slot_count() > graph_.local_count; ++v)
       if (edges_[v].parent != kNoVertex) mail.to_mirror_on(graph_.owner(edges_[v].parent), 0, v, edges_[v]);
     mail.exchange(part);
-    for (const auto& letter : mail.arrived()) edges_[letter.slot] = letter.value;
+    for (const auto& message : mail.arrived()) edges_[message.slot] = message.value;
   }
 
   /// A vertex is in the block of the edge to its parent, and heads all of its others.

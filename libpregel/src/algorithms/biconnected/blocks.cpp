@@ -28,9 +28,9 @@ class BreadthFirstForest {
       if (edges[v].parent == graph_.slot_ids[v]) reach(v, v, mail);
     while (part.reduce(next.size(), core::Reduce::max) != 0) {
       mail.exchange(part);
-      for (const auto& letter : mail.arrived()) {
-        if (const std::optional<LocalId> parent = graph_.find(letter.value)) add(letter.slot, index(*parent));
-        next.push_back(letter.slot);
+      for (const auto& message : mail.arrived()) {
+        if (const std::optional<LocalId> parent = graph_.find(message.value)) add(message.slot, index(*parent));
+        next.push_back(message.slot);
       }
       level_starts_.push_back(nodes_.size());
       frontier.swap(next);
@@ -72,7 +72,7 @@ class BreadthFirstForest {
         if (node.slot >= graph_.local_count) mail.to_owner(0, node.slot, node.first);
       }
       mail.exchange(part_);
-      for (const auto& letter : mail.arrived()) nodes_[node_of_[letter.slot]].first = letter.value;
+      for (const auto& message : mail.arrived()) nodes_[node_of_[message.slot]].first = message.value;
     }
   }
 
@@ -141,7 +141,7 @@ class BreadthFirstForest {
         if (node.slot < graph_.local_count && !has_local_parent(node))
           mail.to_mirror_on(graph_.owner_of(Slot{parents_[node.slot]}), 0, node.slot, node.*member);
       mail.exchange(part_);
-      for (const auto& letter : mail.arrived()) nodes_[node_of_[letter.slot]].*member = letter.value;
+      for (const auto& message : mail.arrived()) nodes_[node_of_[message.slot]].*member = message.value;
       for (Node& node : nodes_of(level))
         if (has_local_parent(node)) fold(node, nodes_[node.parent]);
     }

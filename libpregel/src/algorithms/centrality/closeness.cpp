@@ -63,7 +63,7 @@ class Closeness final : public SourcePasses {
     mail.exchange(part);
     run_rounds(part, waves_.size(), mail, [&](std::size_t w, double) {
       Wave& wave = waves_[w];
-      for (const auto& letter : mail.arrived(w)) wave.mark(letter.slot, letter.value);
+      for (const auto& message : mail.arrived(w)) wave.mark(message.slot, message.value);
       const std::uint64_t level = wave.level() + 1, unit = reciprocals_ ? (std::uint64_t{1} << 63) / level : level;
       const auto add = [&, sums = sums_[w].data()](std::span<const Visit> visits) {
         for (const auto& [v, lanes] : visits) {

@@ -1,7 +1,8 @@
-// Dependencies without weights. A wave (wave.hpp) counts paths on its way out and notes which of its searches meet each
-// vertex at each level. The way back visits the same levels.
+// Dependencies without weights. A wave (wave.hpp) counts paths in its forward pass and notes which of its searches meet each
+// vertex at each level. The backward pass visits the same levels.
 #include <array>
 #include <deque>
+#include <limits>
 
 #include "dependencies.hpp"
 #include "wave.hpp"
@@ -32,45 +33,46 @@ class CountingWave {
     });
   }
 
-  bool go_out() {
-    for (const auto& letter : mail_.arrived(box_)) {
-      wave.enter(letter.slot, Lanes{1} << letter.tag);
-      row(paths_, letter.slot)[letter.tag] = letter.value;
+  bool step_forward() {
+    for (const auto& message : mail_.arrived(box_)) {
+      wave.enter(message.slot, Lanes{1} << message.tag);
+      row(paths_, message.slot)[message.tag] = message.value;
     }
     level_starts_.push_back(visits_.size());
     return wave.advance([&](std::span<const Visit> level) {
       visits_.insert(visits_.end(), level.begin(), level.end());
-      sum_over(task_.arcs.in, level, paths_, nullptr, [&](std::uint32_t v, std::uint8_t lane, double paths) {
-        require_countable(row(paths_, v)[lane] = paths);
+      sum_over<Direction::forward>(level, [&](std::uint32_t v, std::uint8_t lane, double paths) {
+        require_countable(paths);
+        row(paths_, v)[lane] = paths;
         mail_.to_mirrors(box_, v, paths, lane);
       });
     });
   }
 
   /// The frontier is the level behind the one at hand.
-  bool go_back() {
-    for (const auto& letter : mail_.arrived(box_)) {
-      wave.mark(letter.slot, Lanes{1} << letter.tag);
-      row(shares_, letter.slot)[letter.tag] = letter.value;
+  bool step_backward() {
+    for (const auto& message : mail_.arrived(box_)) {
+      wave.mark(message.slot, Lanes{1} << message.tag);
+      row(shares_, message.slot)[message.tag] = message.value;
     }
     const std::span<const Visit> level = std::span(visits_).subspan(level_starts_.back());
     level_starts_.pop_back();
     const bool is_last = level_starts_.empty();
-    sum_over(task_.arcs.out, level, shares_, task_.of_edges ? used_by_.data() : nullptr,
-             [&](std::uint32_t v, std::uint8_t lane, double shares) {
-               double& paths = row(paths_, v)[lane];
-               const double dependency = paths * shares,
-                            share = row(shares_, v)[lane] = (task_.as_end(v) + dependency) / paths;
-               if (!task_.of_edges) paths = is_last ? 0 : dependency;
-               if (!is_last) mail_.to_mirrors(box_, v, share, lane);
-             });
+    sum_over<Direction::backward>(level, [&](std::uint32_t v, std::uint8_t lane, double shares) {
+      double& paths = row(paths_, v)[lane];
+      const double dependency = paths * shares;
+      const double share = (task_.as_end(v) + dependency) / paths;
+      row(shares_, v)[lane] = share;
+      if (!task_.of_edges) paths = is_last ? 0 : dependency;
+      if (!is_last) mail_.to_mirrors(box_, v, share, lane);
+    });
     wave.clear_frontier();
     for (const auto& [v, lanes] : level) wave.mark(v, lanes);
     visits_.resize(visits_.size() - level.size());
     return !is_last;
   }
 
-  /// After the way back. Threads may take different vertices.
+  /// After the backward pass. Threads may take different vertices.
   void add_scores(std::uint32_t v, std::span<double> scores) {
     const double* const own = row(paths_, v);
     if (!task_.of_edges) return for_each_lane(wave.seen(v), [&](std::uint8_t lane) { scores[v] += own[lane]; });
@@ -84,6 +86,7 @@ class CountingWave {
   Wave wave;
 
  private:
+  enum class Direction { forward, backward };
   using Table = core::UntouchedVector<double>;
   struct Term {
     const double* values;
@@ -92,10 +95,14 @@ class CountingWave {
 
   double* row(Table& table, std::uint32_t slot) const { return table.data() + slot * width_; }
 
-  /// Calls take(v, lane, sum) with the sum of `table` over the neighbours in the lane's frontier. The terms of several vertices
+  /// Calls take(v, lane, sum) with the sum of the paths (forward) or shares (backward) of the neighbours in the lane's frontier. The terms of several vertices
   /// are collected first, without a branch, so that their cache misses overlap.
-  template <class Take>
-  void sum_over(const Rows<Slot>& arcs, std::span<const Visit> level, Table& table, Lanes* used_by, const Take& take) {
+  template <Direction kDirection, class Take>
+  void sum_over(std::span<const Visit> level, const Take& take) {
+    constexpr bool kIsBackward = kDirection == Direction::backward;
+    const Rows<Slot>& arcs = kIsBackward ? task_.arcs.out : task_.arcs.in;
+    Table& table = kIsBackward ? shares_ : paths_;
+    Lanes* const used_by = kIsBackward && task_.of_edges ? used_by_.data() : nullptr;
     std::array<std::size_t, 32> ends;
     for (std::size_t begin = 0; begin < level.size(); begin += ends.size()) {
       const std::span<const Visit> block = level.subspan(begin, std::min(ends.size(), level.size() - begin));
@@ -104,7 +111,7 @@ class CountingWave {
         prefetch_rows(arcs, begin + i, level.size(), [&](std::size_t j) { return level[j].v; });
         const auto [v, lanes] = block[i];
         __builtin_prefetch(row(paths_, v) + std::countr_zero(lanes));
-        if (&table == &shares_) __builtin_prefetch(row(shares_, v) + std::countr_zero(lanes));
+        if (kIsBackward) __builtin_prefetch(row(shares_, v) + std::countr_zero(lanes));
         if (terms_.size() <= count + arcs.length(v)) terms_.resize(2 * (count + arcs.length(v)) + 1);
         Term* const terms = terms_.data();
         for (std::uint64_t a = arcs.offsets[v], end = arcs.offsets[v + std::size_t{1}]; a < end; ++a) {
@@ -153,8 +160,10 @@ class HopDependencies final : public Dependencies {
     part.for_blocks(waves_.size(), 1,
                     [&](int, std::size_t w, std::size_t) { waves_[w].begin(share_of(sources, w, plan_.width)); });
     mail_.exchange(part);
-    run_rounds(part, waves_.size(), mail_, [&](std::size_t w, double) { return waves_[w].go_out() ? 0 : kEndless; });
-    run_rounds(part, waves_.size(), mail_, [&](std::size_t w, double) { return waves_[w].go_back() ? 0 : kEndless; });
+    run_rounds(part, waves_.size(), mail_,
+               [&](std::size_t w, double) { return waves_[w].step_forward() ? 0 : kEndless; });
+    run_rounds(part, waves_.size(), mail_,
+               [&](std::size_t w, double) { return waves_[w].step_backward() ? 0 : kEndless; });
     std::uint64_t work = 0;
     for (CountingWave& counting : waves_) {
       counting.wave.for_each_reached(part, [&](std::uint32_t v) { counting.add_scores(v, scores); });
@@ -173,8 +182,13 @@ class HopDependencies final : public Dependencies {
 } // namespace
 
 std::unique_ptr<Dependencies> dependencies_by_hops(GraphPart& part, const DependencyTask& task) {
-  return std::make_unique<HopDependencies>(
-      task, plan_lanes(part, task.sources.count, {64, 2, room_for_lanes(part.graph(), 1 << 24, 16)}));
+  // A cell, which is one search at one slot, takes 16 bytes: 256 MiB, or in a large graph 256 bytes per vertex.
+  constexpr std::uint64_t kLeastCells = 1 << 24;
+  constexpr std::uint64_t kCellsPerVertex = 16;
+  const LaneLimits limits{.width = std::numeric_limits<Lanes>::digits,
+                          .groups = 2,
+                          .room = room_for_lanes(part.graph(), kLeastCells, kCellsPerVertex)};
+  return std::make_unique<HopDependencies>(task, plan_lanes(part, task.sources.count, limits));
 }
 
 } // namespace pregel

@@ -171,7 +171,7 @@ class WeightDependencies final : public Dependencies {
   void evaluate(GraphPart& part, std::size_t count, DependentValues Lane::*which, const Function& function) {
     run_rounds(part, count, mail_, [&](std::size_t l, double) {
       Lane& lane = lanes_[l];
-      for (const auto& letter : mail_.arrived(l)) (lane.*which).set(lane.places[letter.slot], letter.value);
+      for (const auto& message : mail_.arrived(l)) (lane.*which).set(lane.places[message.slot], message.value);
       (lane.*which).evaluate([&](std::uint32_t i, double sum) {
         const std::uint32_t v = searches_[l].reached[i];
         const double value = function(lane, i, v, sum);

@@ -98,9 +98,9 @@ double DijkstraLanes::advance(std::size_t lane, double bound) {
       }
     });
   };
-  for (const auto& letter : mail_.arrived(lane)) { // each is shorter than the last one for its mirror
-    if (distances[letter.slot] == kEndless) search.reached.push_back(letter.slot);
-    relax(letter.slot, distances[letter.slot] = letter.value);
+  for (const auto& message : mail_.arrived(lane)) { // each is shorter than the last one for its mirror
+    if (distances[message.slot] == kEndless) search.reached.push_back(message.slot);
+    relax(message.slot, distances[message.slot] = message.value);
   }
   double least_sent = kEndless;
   const double next = search.open.drain(bound, [&](const BucketQueue::Entry& entry) {

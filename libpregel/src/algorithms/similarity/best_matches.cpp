@@ -103,7 +103,7 @@ class BestMatches final : public SimilarityProgram {
     }
     mail_.exchange(part);
     const auto own = std::ssize(paths_);
-    for (const auto& letter : mail_.arrived()) paths_.push_back({letter.value, letter.slot});
+    for (const auto& message : mail_.arrived()) paths_.push_back({message.value, message.slot});
     merge_tail(paths_, 0, own, [](const Path& a, const Path& b) { return a.from.id < b.from.id; });
     return end;
   }
