@@ -30,6 +30,7 @@ add_subdirectory(libpregel)
 add_subdirectory(libps)
 add_subdirectory(liblearn)
 add_subdirectory(libmonitor)
+add_subdirectory(libjobs)
 add_subdirectory(compat)
 add_subdirectory(drivers)
 

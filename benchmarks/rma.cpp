@@ -54,14 +54,21 @@ struct Options {
 
 std::optional<Options> parse_options(const core::Communicator& comm, int argc, char** argv) {
   Options options;
-  CLI::App app("Push, pull and deposit through parameter tables against the bare one-sided calls of MPI", "rma_bench");
-  const CLI::AsSizeValue size(false);
-  app.add_option("--min", options.min_bytes, "Smallest vector in bytes; K and M are powers of 1024")->transform(size);
-  app.add_option("--max", options.max_bytes, "Largest vector")->transform(size);
-  app.add_option("--repetitions", options.repetitions, "Calls of each candidate; 0: from 11 to 201, by size");
-  app.add_option("--json", options.json, "Write the results to this file");
-  app.add_flag("--quiet", options.quiet, "No table");
-  if (drivers::answers_itself(comm, app, argc, argv)) return std::nullopt;
+  jobs::OptionTable add;
+  const auto add_size = [&add](const char* name, std::size_t& bytes, const char* help) {
+    add.add(name, help, {"SIZE"}).set = [&bytes](std::string text) {
+      if (const std::string fault = CLI::AsSizeValue(false)(text); !fault.empty()) throw core::InputError(fault);
+      bytes = std::stoull(text);
+    };
+  };
+  add_size("min", options.min_bytes, "Smallest vector in bytes; K and M are powers of 1024");
+  add_size("max", options.max_bytes, "Largest vector");
+  add("repetitions", options.repetitions, "Calls of each candidate; 0: from 11 to 201, by size");
+  add("json", options.json, "Write the results to this file");
+  add("quiet", options.quiet, "No table");
+  const jobs::TableCommand command{
+      "rma_bench", "Push, pull and deposit through parameter tables against the bare one-sided calls of MPI"};
+  if (!drivers::parse_command_line(comm, command, add, {argv, argv + argc})) return std::nullopt;
   if (options.min_bytes < sizeof(float) || options.max_bytes < options.min_bytes)
     throw core::InputError("--min must be at least 4 and not above --max");
   return options;

@@ -59,5 +59,6 @@ else()
 endif()
 superstep_unity(superstep_core EXCEPT metrics.cpp # which is compiled again for each commit
   log.cpp # which the drop-in replaces
+  error.cpp option_name.cpp # which need no MPI
   COLD run/ threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
   GROUPS "/(files|reading|checkpoint)/" src/)

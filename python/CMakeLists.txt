@@ -47,11 +47,8 @@ file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/native/*.cpp)
 Python_add_library(superstep_python MODULE WITH_SOABI ${sources})
 set_target_properties(superstep_python PROPERTIES OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package}
   CXX_VISIBILITY_PRESET hidden)
-# Options, reports and the live view are those of the program pregel.
-target_include_directories(superstep_python PRIVATE ${CMAKE_SOURCE_DIR}/drivers/pregel ${CMAKE_SOURCE_DIR}/drivers/common
-  ${CMAKE_SOURCE_DIR}/libmonitor/include)
 target_include_directories(superstep_python SYSTEM PRIVATE ${SUPERSTEP_PYBIND11_INCLUDE_DIR})
-target_link_libraries(superstep_python PRIVATE superstep_training_view superstep_program Superstep::learn superstep_warnings
+target_link_libraries(superstep_python PRIVATE superstep_training_view superstep_graph_jobs Superstep::learn superstep_warnings
   superstep_cold_code)
 target_link_options(superstep_python PRIVATE -Wl,--exclude-libs,ALL) # calls between the libraries stay direct
 superstep_unity(superstep_python EXCEPT edges.cpp fold.cpp) # the loops over all edges

@@ -19,7 +19,6 @@
 #include <string>
 #include <vector>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -270,16 +269,18 @@ int main(int argc, char** argv) {
       "mapreduce_pagerank", argc, argv, [](const core::Communicator& world, int count, char** words) {
         Options options;
         std::string combine = "on";
-        CLI::App app("PageRank as a chain of MapReduce jobs, to compare with pregel pagerank", "mapreduce_pagerank");
-        app.add_option("--generate", options.generate, "the graph, as pregel takes it")->required();
-        app.add_option("--iterations", options.iterations, "rounds")
-            ->check(drivers::whole_number())
-            ->capture_default_str();
-        app.add_option("--directory", options.directory, "where the files of each round go")->required();
-        app.add_option("--combine", combine, "on, or off")->check(CLI::IsMember({"on", "off"}))->capture_default_str();
-        app.add_option("--output", options.output, "ranks as text, a part FILE.RANK each");
-        app.add_option("--metrics", options.metrics, "JSON");
-        if (drivers::answers_itself(world, app, count, words)) return core::ExitCode::success;
+        jobs::OptionTable add;
+        add("generate", options.generate, "the graph, as pregel takes it");
+        add("iterations", options.iterations, "rounds");
+        add("directory", options.directory, "where the files of each round go");
+        add("combine", combine, "on, or off", {.choices = {"on", "off"}});
+        add("output", options.output, "ranks as text, a part FILE.RANK each");
+        add("metrics", options.metrics, "JSON");
+        const jobs::TableCommand command{"mapreduce_pagerank",
+                                         "PageRank as a chain of MapReduce jobs, to compare with pregel pagerank"};
+        if (!drivers::parse_command_line(world, command, add, {words, words + count})) return core::ExitCode::success;
+        if (options.generate.empty() || options.directory.empty())
+          throw core::InputError("--generate and --directory are required");
         options.combine = combine == "on";
         return run(world, options);
       });

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "command_line.hpp"
-#include "config_file.hpp"
 #include "core/mpi/simulation.hpp"
 #include "core/run/watchdog.hpp"
+#include "options/config_file.hpp"
 
 namespace drivers {
 namespace {

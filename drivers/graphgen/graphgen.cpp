@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "command_line.hpp"
+#include "common/file_endings.hpp"
 #include "core/clock.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
@@ -24,9 +24,8 @@
 #include "core/run/runtime.hpp"
 #include "core/run/status.hpp"
 #include "core/threads/thread_team.hpp"
-#include "file_endings.hpp"
-#include "graph_file_options.hpp"
-#include "help_text.hpp"
+#include "graph_files/graph_file_options.hpp"
+#include "options/help_text.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/formats/graph_writer.hpp"
 #include "pregel/generators/generators.hpp"
@@ -92,32 +91,27 @@ std::string list_endings() {
   return drivers::help_list("Endings of the files written (add .gz or .zst to compress text)", entries);
 }
 
-void declare(CLI::App& app, Options& options) {
-  app.footer(list_generators() + list_endings());
-  auto* convert = app.add_option("--convert", options.convert, "read one graph file and write another")
-                      ->option_text("IN OUT")
-                      ->expected(2)
-                      ->check(drivers::not_empty());
-  app.add_option("SPEC", options.spec, "what to generate")->excludes(convert);
-  app.add_option("--output", options.output, "file for the generated graph")->option_text("FILE")->excludes(convert);
-  app.add_option("--to", options.to,
-                 fmt::format("one of {}; auto selects the output's format by its name, and prepared is not written",
-                             fmt::join(pregel::graph_format_names(), ", ")))
-      ->option_text("NAME")
-      ->check(CLI::IsMember(pregel::graph_format_names()))
-      ->capture_default_str();
-  drivers::OptionTable input;
-  drivers::add_graph_file_options(input, options);
-  input.declare(app);
-  for (const char* option : {"--self-loops", "--multi-edges"})
-    app.get_option(option)->expected(0, 1)->default_str("keep"); // as flags they keep
-  app.get_option("--self-loops")->option_text("[auto|keep|drop]");
-  app.get_option("--multi-edges")->option_text("[auto|keep|drop|first|sum]");
-  app.add_option("--vertices", options.vertex_output,
-                 "also write all vertex ids, including isolated ones, one per line")
-      ->option_text("FILE");
-  app.add_option("--threads", options.threads, "threads per rank")->check(CLI::Range(1, 1024))->capture_default_str();
-  app.add_flag("--quiet", options.quiet, "print errors only");
+jobs::OptionTable option_table(Options& options) {
+  jobs::OptionTable add;
+  add("convert", options.convert, "read one graph file and write another",
+      {.placeholder = "IN OUT", .quirk = jobs::OptionQuirk::takes_two_words});
+  add("SPEC", options.spec, "what to generate", {.excludes = {"convert"}, .is_positional = true});
+  add("output", options.output, "file for the generated graph", {.placeholder = "FILE", .excludes = {"convert"}});
+  add("to", options.to,
+      fmt::format("one of {}; auto selects the output's format by its name, and prepared is not written",
+                  fmt::join(pregel::graph_format_names(), ", ")),
+      {"NAME", pregel::graph_format_names()});
+  jobs::add_graph_file_options(add, options);
+  for (const char* name : {"self-loops", "multi-edges"}) {
+    jobs::OptionRule& rule = add.at(name).rule;
+    rule.implied = "keep";
+    rule.placeholder = fmt::format("[{}]", fmt::join(rule.choices, "|"));
+  }
+  add.group.clear();
+  add("vertices", options.vertex_output, "also write all vertex ids, including isolated ones, one per line", {"FILE"});
+  add("threads", options.threads, "threads per rank", {.least = 1, .most = 1024});
+  add("quiet", options.quiet, "print errors only");
+  return add;
 }
 
 /// What is refused before a file is opened. Local.
@@ -222,10 +216,12 @@ core::ExitCode run(const core::Communicator& world, Options& options) {
 int main(int argc, char** argv) {
   return core::run_driver("graphgen", argc, argv, [](const core::Communicator& world, int count, char** words) {
     Options options;
-    CLI::App app(kDescription, "graphgen");
-    declare(app, options);
-    const drivers::CommandSyntax syntax{.usage = "(SPEC --output FILE | --convert IN OUT) [OPTIONS]"};
-    if (!drivers::parse_command_line(world, app, count, words, syntax)) return core::ExitCode::success;
+    const jobs::TableCommand command{.name = "graphgen",
+                                     .description = kDescription,
+                                     .footer = list_generators() + list_endings(),
+                                     .syntax = {"(SPEC --output FILE | --convert IN OUT) [OPTIONS]"}};
+    if (!drivers::parse_command_line(world, command, option_table(options), {words, words + count}))
+      return core::ExitCode::success;
     return run(world, options);
   });
 }

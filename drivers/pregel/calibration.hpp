@@ -9,10 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "command_line.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/thread_team.hpp"
-#include "input.hpp"
-#include "options.hpp"
+#include "graph_options/input.hpp"
+#include "graph_options/options.hpp"
 #include "pregel/formats/readers.hpp"
 
 namespace drivers {

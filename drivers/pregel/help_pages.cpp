@@ -7,11 +7,11 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "algorithm_choice.hpp"
 #include "command_line.hpp"
 #include "core/run/metrics.hpp"
-#include "help_text.hpp"
+#include "graph_options/algorithm_choice.hpp"
 #include "model_async.hpp"
+#include "options/help_text.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/async/forms.hpp"
 
@@ -118,7 +118,8 @@ TableCommand pregel_command() {
           description(),
           pregel_help_footer(),
           core::build_stamp().at("version"),
-          {pregel_usage("ALGORITHM"), pregel_help_page, alternatives}};
+          {pregel_usage("ALGORITHM"), pregel_help_page, alternatives},
+          true};
 }
 
 } // namespace drivers

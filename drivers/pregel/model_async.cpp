@@ -90,7 +90,7 @@ void run_model_async(const core::Communicator& comm, int argc, char** argv) {
        .needs = {"real"},
        .excludes = {"straggler-cost", "hot", "peripheral"}});
   OptionValues values;
-  if (!parse_command_line(comm, command, add, {argv, argv + argc}, values)) return;
+  if (!parse_command_line(comm, command, add, {argv, argv + argc}, &values)) return;
   (void)add.apply(values);
   if (!graph.empty()) options.edges = read_model_edges(comm, graph);
   const std::vector<pregel::ModelRow> rows = slowness ? pregel::measured_modes(comm, options, unit, *slowness)

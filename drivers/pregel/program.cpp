@@ -17,9 +17,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "algorithm_list.hpp"
 #include "calibration.hpp"
 #include "command_line.hpp"
+#include "common/spares_option.hpp"
 #include "core/clock.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
@@ -27,13 +27,14 @@
 #include "core/run/runtime.hpp"
 #include "core/threads/binding.hpp"
 #include "core/threads/memory.hpp"
-#include "forecast.hpp"
-#include "job_options.hpp"
+#include "graph/algorithm_list.hpp"
+#include "graph/forecast.hpp"
+#include "graph/partition_stats.hpp"
+#include "graph_options/job_options.hpp"
 #include "model_async.hpp"
-#include "partition_stats.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
-#include "spares_option.hpp"
+#include "pregel_command.hpp"
 #include "start_up.hpp"
 
 namespace {

@@ -3,7 +3,6 @@
 #include <string_view>
 #include <vector>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "command_line.hpp"
@@ -58,7 +57,7 @@ std::string pstrain_help_footer() {
 
 std::string pstrain_help_page(const CLI::App& app, const std::string& model) {
   if (!model.empty()) return model_page(app, defaults_of(model));
-  return help_header(app.get_description(), fmt::format("pstrain {}", kPstrainUsage)) + overview_lists() +
+  return help_header(kPstrainDescription, fmt::format("pstrain {}", kPstrainUsage)) + overview_lists() +
          "\n`pstrain MODEL --help` shows a model's options, --help-all shows all.\n";
 }
 

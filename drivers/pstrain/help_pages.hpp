@@ -3,9 +3,12 @@
 
 #include <string>
 
-#include "help_text.hpp"
+#include "options/help_text.hpp"
 
 namespace drivers {
+
+inline constexpr const char* kPstrainDescription =
+    "Trains a model on MPI ranks, with a parameter server, all-reduce or gossip.";
 
 /// The arguments in the usage line.
 inline constexpr const char* kPstrainUsage = "(MODEL | --predict FILE) --data SOURCE [OPTIONS]";

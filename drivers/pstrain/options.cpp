@@ -9,11 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "command_line.hpp"
+#include "common/file_endings.hpp"
+#include "common/separate_files.hpp"
 #include "core/error.hpp"
 #include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
@@ -22,12 +23,10 @@
 #include "core/run/metrics.hpp"
 #include "core/run/option_name.hpp"
 #include "defaults.hpp"
-#include "file_endings.hpp"
 #include "help_pages.hpp"
 #include "models.hpp"
 #include "ps/consistency/strategy.hpp"
 #include "rank_reports.hpp"
-#include "separate_files.hpp"
 
 namespace drivers {
 namespace {
@@ -77,12 +76,20 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
       {"auto|off|BYTES"});
 }
 
-CLI::Validator bound_on_staleness() {
-  return {[](const std::string& text) -> std::string {
-            if (text == "inf" || whole_number()(text).empty()) return {};
-            return fmt::format("{} is neither a whole number of at least 0 nor inf, or too large", text);
-          },
-          "NUMBER|inf"};
+bool is_whole_number(const std::string& text, std::uint64_t least) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size() && number >= least;
+}
+
+std::string fault_of_staleness(const std::string& text) {
+  if (text.empty()) return "the value is empty";
+  if (text == "inf" || is_whole_number(text, 0)) return {};
+  return fmt::format("{} is neither a whole number of at least 0 nor inf, or too large", text);
+}
+
+std::string fault_of_units(const std::string& text) {
+  return is_whole_number(text, 1) ? "" : fmt::format("{} is not a whole number of at least 1, or too large", text);
 }
 
 void add_strategy_options(OptionTable& add, PstrainOptions& o) {
@@ -97,7 +104,7 @@ void add_strategy_options(OptionTable& add, PstrainOptions& o) {
       "the strategy has servers: --replicas + 1; all for a large or sparse model, or if no worker would be left)",
       {"N|all"});
   add("staleness", o.staleness, for_strategies("staleness", "rounds by which a worker may lead the slowest"),
-      {"N|inf"});
+      {.placeholder = "N|inf", .check = fault_of_staleness});
   add("racy", o.training.racy, for_strategies("racy", "read parameters without atomicity (Hogwild)"));
   add("table", o.table,
       "workers pull and push all parameters (dense) or only those of their batch (sparse); auto is sparse for fm, and "
@@ -239,13 +246,8 @@ std::string for_strategies(std::string_view option, std::string_view what) {
 
 std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& comm, int argc, char** argv) {
   PstrainOptions options;
-  CLI::App app{"Trains a model on MPI ranks, with a parameter server, all-reduce or gossip."};
-  app.name("pstrain");
-  app.footer(pstrain_help_footer());
-  add_config_option(app);
-  app.set_version_flag("--version", "pstrain " + core::build_stamp().at("version").get<std::string>());
-  app.add_option("model", options.model, "what to train (see below)");
   OptionTable add;
+  add("model", options.model, "what to train (see below)", {.quirk = OptionQuirk::may_be_empty, .is_positional = true});
   add_data_options(add, options);
   add_strategy_options(add, options);
   add_training_options(add, options);
@@ -254,24 +256,30 @@ std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& co
   add_drill_options(add, options);
   add_output_options(add, options);
   add_monitor_options(add, options.monitor);
-  add.declare(app);
-  app.get_option("--staleness")->check(bound_on_staleness());
-  app.get_option("--verify")->delimiter(',');
-  for (const char* name : {"--clip", "--noise-multiplier"}) app.get_option(name)->default_str("");
-  CLI::Option* const hidden = app.add_option("--hidden", options.hidden, "mlp: units in each hidden layer");
-  hidden->option_text("N,N,...")
-      ->delimiter(',')
-      ->check(whole_number(1))
-      ->capture_default_str()
-      ->group("Data and model");
+  add.at("clip").usual.clear();
+  add.at("noise-multiplier").usual.clear();
+  std::vector<std::string> hidden;
+  add.group = "Data and model";
+  add("hidden", hidden, fmt::format("mlp: units in each hidden layer (default: {})", fmt::join(options.hidden, ",")),
+      {.placeholder = "N,N,...",
+       .quirk = OptionQuirk::takes_many_words,
+       .splits_at_commas = true,
+       .check = fault_of_units});
   const CommandSyntax syntax{.usage = kPstrainUsage,
                              .short_help = pstrain_help_page,
                              .alternatives = {{"--epochs", "--gradients"}, {"--strategy", "--federated"}}};
-  std::optional<std::vector<std::string>> words = parse_command_line(comm, app, argc, argv, syntax);
-  if (!words) return std::nullopt;
-  options.words = std::move(*words);
-  for (const CLI::Option* option : app.get_options())
-    if (option->count() > 0 && !option->get_positional()) options.given.insert(option->get_name());
+  const TableCommand command{.name = "pstrain",
+                             .description = kPstrainDescription,
+                             .footer = pstrain_help_footer(),
+                             .version = core::build_stamp().at("version"),
+                             .syntax = syntax,
+                             .reads_config = true};
+  std::optional<CommandLine> line = parse_command_line(comm, command, add, {argv, argv + argc});
+  if (!line) return std::nullopt;
+  options.words = std::move(line->words);
+  options.given = std::move(line->given);
+  if (!hidden.empty()) options.hidden.clear();
+  for (const std::string& units : hidden) OptionTable::read(units, options.hidden.emplace_back());
   return options;
 }
 

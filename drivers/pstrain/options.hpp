@@ -11,9 +11,10 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "command_line.hpp"
+#include "common/monitor_options.hpp"
 #include "core/mpi/communicator.hpp"
-#include "monitor_options.hpp"
-#include "option_table.hpp"
+#include "options/option_table.hpp"
 #include "ps/models/model.hpp"
 #include "ps/training/roles.hpp"
 #include "ps/training/training_checkpoints.hpp"

@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 
 #include "command_line.hpp"
+#include "common/spares_option.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -32,9 +33,8 @@
 #include "ps/trainer.hpp"
 #include "ps/training/model_file.hpp"
 #include "report.hpp"
-#include "spares_option.hpp"
 #include "start_up.hpp"
-#include "training_view.hpp"
+#include "training/training_view.hpp"
 
 namespace {
 

@@ -4,11 +4,11 @@
 #include <fmt/format.h>
 
 #include "command_line.hpp"
+#include "common/spares_option.hpp"
 #include "core/error.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "options.hpp"
 #include "ps/compression/compressor.hpp"
-#include "spares_option.hpp"
 
 namespace drivers {
 namespace {
@@ -68,7 +68,7 @@ void add_gradient_options(OptionTable& add, PstrainOptions& o) {
   add("error-feedback", o.error_feedback, "add the compression error to the next gradient", {.choices = {"on", "off"}});
   add("verify", o.verify,
       "comma-separated checks for corrupted gradients; a failed check rolls back to the last checkpoint",
-      {.choices = {"checksum", "norm", "recompute", "all"}});
+      {.choices = {"checksum", "norm", "recompute", "all"}, .splits_at_commas = true});
   add("verify-every", o.verify_every, "steps between two recomputations by another rank", {.least = 1});
 }
 

@@ -2,11 +2,10 @@
 #include <filesystem>
 #include <system_error>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "core/files/atomic_file.hpp"
-#include "help_text.hpp"
+#include "options/arguments.hpp"
 #include "page.hpp"
 
 namespace {
@@ -19,17 +18,18 @@ constexpr const char* kDescription =
 void run(int argc, char** argv) {
   std::vector<std::string> files;
   std::string output = "report.html";
-  CLI::App app(kDescription, "superstep-report");
-  drivers::add_help_all(app);
-  app.add_option("METRICS", files,
-                 "metrics files; runs of one algorithm or model are compared with the first that has the fewest cores")
-      ->required();
-  app.add_option("--output", output, "the page")->option_text("FILE")->capture_default_str();
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::Success&) {
-    return fmt::print("{}", drivers::full_help(app, "METRICS... [--output FILE]"));
+  jobs::OptionTable add;
+  add("METRICS", files,
+      "metrics files; runs of one algorithm or model are compared with the first that has the fewest cores",
+      {.quirk = jobs::OptionQuirk::takes_many_words, .is_positional = true});
+  add("output", output, "the page", {"FILE"});
+  jobs::Parser parser(
+      {.name = "superstep-report", .description = kDescription, .syntax = {"METRICS... [--output FILE]"}}, add);
+  if (const std::optional<std::string> help = parser.parse({parser.app(), {argv, argv + argc}})) {
+    fmt::print("{}", *help);
+    return;
   }
+  if (files.empty()) throw std::runtime_error("METRICS is required");
   core::require_writable_target(output);
   std::vector<report::Run> runs;
   for (const std::string& file : files) {

@@ -9,20 +9,19 @@
 #include <string_view>
 #include <utility>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include "collectives/algorithm.hpp"
 #include "command_line.hpp"
+#include "common/separate_files.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/compression.hpp"
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
-#include "help_text.hpp"
-#include "separate_files.hpp"
+#include "options/help_text.hpp"
 
 namespace ringbench {
 namespace {
@@ -61,67 +60,53 @@ struct Words {
   std::string min = "8", max = "64M", segment = "0";
 };
 
-void declare(CLI::App& app, Options& o, Words& words) {
-  app.add_option("--op", words.collective, "collective to measure; reduce_scatter and the like are accepted too")
-      ->type_name(fmt::format("TEXT:{{{}}}", fmt::join(names_of_collectives(), ",")))
-      ->capture_default_str();
-  app.add_option("--root", o.root, "root of a broadcast")->option_text("RANK")->capture_default_str();
-  app.add_option("--algorithms,--algorithm", o.algorithms, "algorithms to measure (default: all that can run here)")
-      ->option_text("A,B,...")
-      ->delimiter(',');
-  app.add_option("--min", words.min, "smallest vector to measure, in whole elements")
-      ->option_text("SIZE")
-      ->capture_default_str();
-  app.add_option("--max", words.max, "largest vector to measure")->option_text("SIZE")->capture_default_str();
-  app.add_option("--factor", o.factor, "ratio between consecutive sizes")->capture_default_str();
-  app.add_option("--type", words.type, "element type: f32, f64, i8, i16, i32, i64, u8, u16, u32, u64, f16 or bf16")
-      ->option_text("NAME")
-      ->capture_default_str();
-  app.add_option("--operation", words.operation,
-                 "allreduce, reducescatter: sum, product, min, max, average, bit_and or bit_or")
-      ->option_text("NAME")
-      ->capture_default_str();
-  auto* iterations = app.add_option("--iterations", o.iterations, "rounds per size")->check(CLI::Range(1, 1000000));
-  app.add_option("--seconds", o.seconds, "time per size for all algorithms together, with at least 5 rounds")
-      ->check(CLI::Range(0.0, 1e6))
-      ->capture_default_str()
-      ->excludes(iterations);
-  app.add_option("--warmup", o.warmup, "warm-up calls per algorithm and size")
-      ->check(CLI::Range(0, 1000000))
-      ->capture_default_str();
-  app.add_flag("--check", o.check, "verify every round (default: one call per size)");
-  app.add_flag("--in-place", o.in_place, "overwrite the input with the result");
-  app.add_flag("--in-window", o.in_window, "run in place, in memory that the all-reduce library has allocated");
-  app.add_flag("--compare-mpi", o.compare_mpi, "also measure each of Open MPI's algorithms 3 to 6");
-  app.add_option("--segment", words.segment, "message size of segmented algorithms; 0 lets the algorithm choose")
-      ->option_text("SIZE")
-      ->capture_default_str();
-  app.add_option("--channels", o.channels, "concurrent messages per neighbour; 0 lets the algorithm choose")
-      ->check(CLI::Range(0, 16))
-      ->capture_default_str();
-  app.add_option("--node-size", o.node_size, "treat N consecutive ranks as one node; 0 asks MPI")
-      ->check(CLI::Range(0, 1 << 20))
-      ->capture_default_str();
-  app.add_flag("--messages", o.messages_only, "use no shared memory, as if each rank had a node of its own");
-  app.add_flag("--reproducible", o.reproducible, "allreduce, reducescatter: reduce in rank order");
-  app.add_flag("--exact", o.exact, "allreduce, reducescatter: sum floating-point numbers exactly");
-  app.add_option("--timeout", o.timeout_seconds,
-                 "fail when a rank does not respond for this long; 0 disables the limit")
-      ->option_text("SECONDS")
-      ->check(CLI::Range(0.0, 1e9))
-      ->capture_default_str();
+jobs::OptionTable option_table(Options& o, Words& words) {
+  jobs::OptionTable add;
+  add("op", words.collective, "collective to measure; reduce_scatter and the like are accepted too",
+      {.placeholder = fmt::format("{}", fmt::join(names_of_collectives(), "|"))});
+  add("root", o.root, "root of a broadcast", {.placeholder = "RANK"});
+  add("algorithms", o.algorithms, "algorithms to measure (default: all that can run here)",
+      {.placeholder = "A,B,...",
+       .quirk = jobs::OptionQuirk::takes_many_words,
+       .splits_at_commas = true,
+       .alias = "algorithm"});
+  add("min", words.min, "smallest vector to measure, in whole elements", {.placeholder = "SIZE"});
+  add("max", words.max, "largest vector to measure", {.placeholder = "SIZE"});
+  add("factor", o.factor, "ratio between consecutive sizes");
+  add("type", words.type, "element type: f32, f64, i8, i16, i32, i64, u8, u16, u32, u64, f16 or bf16",
+      {.placeholder = "NAME"});
+  add("operation", words.operation, "allreduce, reducescatter: sum, product, min, max, average, bit_and or bit_or",
+      {.placeholder = "NAME"});
+  add("iterations", o.iterations, "rounds per size", {.least = 1, .most = 1000000});
+  add("seconds", o.seconds, "time per size for all algorithms together, with at least 5 rounds",
+      {.most = 1e6, .excludes = {"iterations"}});
+  add("warmup", o.warmup, "warm-up calls per algorithm and size", {.most = 1000000});
+  add("check", o.check, "verify every round (default: one call per size)");
+  add("in-place", o.in_place, "overwrite the input with the result");
+  add("in-window", o.in_window, "run in place, in memory that the all-reduce library has allocated");
+  add("compare-mpi", o.compare_mpi, "also measure each of Open MPI's algorithms 3 to 6");
+  add("segment", words.segment, "message size of segmented algorithms; 0 lets the algorithm choose",
+      {.placeholder = "SIZE"});
+  add("channels", o.channels, "concurrent messages per neighbour; 0 lets the algorithm choose", {.most = 16});
+  add("node-size", o.node_size, "treat N consecutive ranks as one node; 0 asks MPI", {.most = 1 << 20});
+  add("messages", o.messages_only, "use no shared memory, as if each rank had a node of its own");
+  add("reproducible", o.reproducible, "allreduce, reducescatter: reduce in rank order");
+  add("exact", o.exact, "allreduce, reducescatter: sum floating-point numbers exactly");
+  add("timeout", o.timeout_seconds, "fail when a rank does not respond for this long; 0 disables the limit",
+      {.placeholder = "SECONDS", .most = 1e9});
   // The second name because mpirun of Open MPI 4 searches its program's words, too, for its own --tune.
-  app.add_option("--tune,--write-tuning", o.tune,
-                 "record this collective's fastest algorithms in a tuning table; with Open MPI 4 write `--tune=FILE` "
-                 "or --write-tuning, because its mpirun takes --tune for itself")
-      ->option_text("FILE");
-  app.add_option("--tuning", o.tuning, "tuning table for `automatic`, written by --tune")->option_text("FILE");
-  app.add_option("--json", o.json, "write all results as JSON")->option_text("FILE")->transform(drivers::output_name());
-  app.add_option("--csv", o.csv, "write all results as CSV")->option_text("FILE")->transform(drivers::output_name());
-  app.add_flag("--quiet", o.quiet, "print no table");
-  app.add_flag("--dry-run", o.dry_run, "print which algorithm `automatic` selects for each size, without measuring")
-      ->excludes("--algorithms", "--in-window", "--compare-mpi", "--tune", "--json", "--csv", "--quiet");
-  app.set_version_flag("--version", "ringbench " + core::build_stamp().at("version").get<std::string>());
+  add("tune", o.tune,
+      "record this collective's fastest algorithms in a tuning table; with Open MPI 4 write `--tune=FILE` "
+      "or --write-tuning, because its mpirun takes --tune for itself",
+      {.placeholder = "FILE", .alias = "write-tuning"});
+  add("tuning", o.tuning, "tuning table for `automatic`, written by --tune",
+      {.placeholder = "FILE", .quirk = jobs::OptionQuirk::may_be_empty});
+  add("json", o.json, "write all results as JSON", {.placeholder = "FILE", .quirk = jobs::OptionQuirk::dash_is_output});
+  add("csv", o.csv, "write all results as CSV", {.placeholder = "FILE", .quirk = jobs::OptionQuirk::dash_is_output});
+  add("quiet", o.quiet, "print no table");
+  add("dry-run", o.dry_run, "print which algorithm `automatic` selects for each size, without measuring",
+      {.excludes = {"algorithms", "in-window", "compare-mpi", "tune", "json", "csv", "quiet"}});
+  return add;
 }
 
 Collective collective_from(const std::string& word) {
@@ -143,14 +128,13 @@ void require_writable(const std::optional<std::string>& path, const char* option
 constexpr std::array kOptionsOfReductions{"--operation", "--exact", "--reproducible"};
 
 /// Options that mean something for some collectives only.
-void require_fitting(const CLI::App& app, const Options& o, int ranks) {
+void require_fitting(const std::set<std::string>& given, const Options& o, int ranks) {
   for (const char* option : kOptionsOfReductions) {
-    if (!traits_of(o.collective).reduces && o.collective != Collective::all_gather &&
-        app.get_option(option)->count() > 0)
+    if (!traits_of(o.collective).reduces && o.collective != Collective::all_gather && given.contains(option))
       throw core::InputError(
           fmt::format("{} does not go with --op {}, which reduces nothing", option, name_of(o.collective)));
   }
-  if (o.collective != Collective::broadcast && app.get_option("--root")->count() > 0)
+  if (o.collective != Collective::broadcast && given.contains("--root"))
     throw core::InputError("--root goes with --op broadcast only");
   if (o.root < 0 || o.root >= ranks)
     throw core::InputError(fmt::format("--root {}: the ranks are 0 to {}", o.root, ranks - 1));
@@ -160,9 +144,6 @@ void require_sense(const Options& o) {
   if (o.min_bytes == 0) throw core::InputError("--min 0: at least one byte");
   if (o.min_bytes > o.max_bytes)
     throw core::InputError(fmt::format("--min {} is more than --max {}", o.min_bytes, o.max_bytes));
-  // A range that the command line is checked for lets "nan" through.
-  if (std::isnan(o.seconds)) throw core::InputError("--seconds nan: not a number");
-  if (std::isnan(o.timeout_seconds)) throw core::InputError("--timeout nan: not a number");
   if (!(o.factor > 1 && o.factor <= 1e9)) throw core::InputError(fmt::format("--factor {}: more than 1", o.factor));
   if (counts_of(o).empty() && o.grain > 1)
     throw core::InputError(
@@ -193,10 +174,10 @@ void require_sense(const Options& o) {
 }
 
 /// What makes little sense, but was accepted by release 0.1. Returns the warnings.
-std::vector<std::string> accept_deprecated(const CLI::App& app, Options& o) {
+std::vector<std::string> accept_deprecated(const std::set<std::string>& given, Options& o) {
   std::vector<std::string> warnings;
   for (const char* option : kOptionsOfReductions) {
-    if (o.collective == Collective::all_gather && app.get_option(option)->count() > 0)
+    if (o.collective == Collective::all_gather && given.contains(option))
       warnings.push_back(fmt::format("{} has no effect with --op allgather, which reduces nothing", option));
   }
   if (counts_of(o).empty()) {
@@ -222,12 +203,11 @@ std::vector<std::string> accept_deprecated(const CLI::App& app, Options& o) {
 std::optional<Options> parse_options(const core::Communicator& comm, int argc, char** argv) {
   Options options;
   Words words;
-  CLI::App app(kDescription, "ringbench");
-  app.footer(help_footer());
-  declare(app, options, words);
-  if (drivers::answers_itself(comm, app, argc, argv)) return std::nullopt;
+  const jobs::TableCommand command{"ringbench", kDescription, help_footer(), core::build_stamp().at("version")};
+  const auto line = drivers::parse_command_line(comm, command, option_table(options, words), {argv, argv + argc});
+  if (!line) return std::nullopt;
   options.collective = collective_from(words.collective);
-  require_fitting(app, options, comm.size());
+  require_fitting(line->given, options, comm.size());
   if (options.collective == Collective::all_to_all) options.grain = static_cast<std::size_t>(comm.size());
   options.type = collectives::element_type_named(words.type);
   options.operation = collectives::operation_named(words.operation);
@@ -237,7 +217,7 @@ std::optional<Options> parse_options(const core::Communicator& comm, int argc, c
   options.in_place = options.in_place || options.in_window;
   if (options.dry_run) options.algorithms = {"automatic"};
   require_sense(options);
-  for (const std::string& warning : accept_deprecated(app, options)) {
+  for (const std::string& warning : accept_deprecated(line->given, options)) {
     if (comm.rank() == 0) core::log_warning("warning: " + warning);
   }
   return options;

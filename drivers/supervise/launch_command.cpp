@@ -152,7 +152,7 @@ bool has_argument(const LaunchCommand& command, std::string_view name) {
 }
 
 std::string configured_value(const LaunchCommand& command, std::string_view name) {
-  for (const drivers::ConfigEntry& entry : command.config)
+  for (const jobs::ConfigEntry& entry : command.config)
     if (entry.key == name.substr(2) && !entry.values.empty()) return entry.values.back();
   return {};
 }

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "config_file.hpp"
+#include "options/config_file.hpp"
 
 namespace supervise {
 
@@ -27,7 +27,7 @@ struct LaunchCommand {
   std::size_t rank_begin = 0; ///< where in that word the number begins: 0, or behind "-n" or "--ntasks="
   std::size_t program = 0;    ///< the program's word; its arguments follow
   int ranks = 0;
-  std::vector<drivers::ConfigEntry> config; ///< of the program's --config; the caller reads the file
+  std::vector<jobs::ConfigEntry> config; ///< of the program's --config; the caller reads the file
 };
 
 /// What changes when the job is started again.

@@ -14,17 +14,18 @@
 #include <string>
 #include <utility>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <poll.h>
 #include <unistd.h>
 
+#include "core/error.hpp"
 #include "diagnosis.hpp"
-#include "help_text.hpp"
 #include "job.hpp"
 #include "launch_command.hpp"
 #include "monitor/token.hpp"
+#include "options/arguments.hpp"
+#include "options/help_text.hpp"
 #include "process_tree.hpp"
 #include "rank_reports.hpp"
 #include "restart_log.hpp"
@@ -35,11 +36,11 @@ namespace {
 using supervise::Ending;
 using supervise::LaunchCommand;
 
-// What a job returns (core/error.hpp has the same codes; this program does without the libraries, and so without MPI).
+// What a job returns (core/error.hpp has the same codes).
 constexpr int kSuccess = 0;
 constexpr int kFailure = 1;
 constexpr int kBadInput = 2;
-constexpr int kUnfinished = 3; // of pregel: drivers/pregel/report.hpp
+constexpr int kUnfinished = 3; // of pregel: libjobs/src/graph/report.hpp
 constexpr int kRequeue = 75;
 
 struct Options {
@@ -72,7 +73,7 @@ constexpr const char* kDescription =
     "restart on fewer ranks gives up --spares first.";
 
 std::string list_exit_codes() {
-  return drivers::help_list(
+  return jobs::help_list(
       "Exit codes", {{"0", "the job succeeded"},
                      {"1", "the job failed and supervise gave up"},
                      {"2", "the job rejected its input, or the command is invalid or cannot be started"},
@@ -81,34 +82,24 @@ std::string list_exit_codes() {
                      {"128+N", "signal N (SIGINT, SIGTERM or SIGHUP) ended the job with a code other than 0 or 75"}});
 }
 
-void declare(CLI::App& app, Options& options) {
-  app.footer(list_exit_codes());
-  drivers::add_help_all(app);
-  app.add_option("--max-restarts", options.max_restarts, "give up after N restarts")
-      ->check(CLI::Range(0, 1000000))
-      ->capture_default_str();
-  app.add_option("--max-repeats", options.max_repeats,
-                 "give up after N identical failures in a row without a new checkpoint; SIGKILL, SIGTERM and "
-                 "unresponsive ranks do not count; 0 disables the limit")
-      ->check(CLI::Range(0, 1000000))
-      ->capture_default_str();
-  app.add_option("--min-ranks", options.min_ranks, "never restart on fewer ranks")
-      ->check(CLI::Range(1, 1 << 30))
-      ->capture_default_str();
-  app.add_flag("--replace", options.replace, "restart on the same number of ranks");
-  app.add_option("--delay", options.delay,
-                 "delay before the first restart; it doubles up to 60 and is reset after a run of 10 minutes")
-      ->option_text("SECONDS")
-      ->check(CLI::Range(0.0, 60.0))
-      ->capture_default_str();
-  app.add_option("--grace", options.grace,
-                 "time until a job is killed after SIGINT, SIGTERM or SIGHUP, or after its launcher has lost the ranks")
-      ->option_text("SECONDS")
-      ->check(CLI::Range(0.0, 1e6))
-      ->capture_default_str();
-  app.add_flag("--from-scratch", options.from_scratch,
-               "restart without --resume, for programs without --checkpoint-dir");
-  app.add_flag("--quiet", options.quiet, "print only why supervise gave up");
+jobs::OptionTable option_table(Options& options) {
+  jobs::OptionTable add;
+  add("max-restarts", options.max_restarts, "give up after N restarts", {.most = 1000000});
+  add("max-repeats", options.max_repeats,
+      "give up after N identical failures in a row without a new checkpoint; SIGKILL, SIGTERM and "
+      "unresponsive ranks do not count; 0 disables the limit",
+      {.most = 1000000});
+  add("min-ranks", options.min_ranks, "never restart on fewer ranks", {.least = 1, .most = 1 << 30});
+  add("replace", options.replace, "restart on the same number of ranks");
+  add("delay", options.delay,
+      "delay before the first restart; it doubles up to 60 and is reset after a run of 10 minutes",
+      {.placeholder = "SECONDS", .most = 60.0});
+  add("grace", options.grace,
+      "time until a job is killed after SIGINT, SIGTERM or SIGHUP, or after its launcher has lost the ranks",
+      {.placeholder = "SECONDS", .most = 1e6});
+  add("from-scratch", options.from_scratch, "restart without --resume, for programs without --checkpoint-dir");
+  add("quiet", options.quiet, "print only why supervise gave up");
+  return add;
 }
 
 /// One line on standard error, in one write so that it does not mix with the job's.
@@ -123,12 +114,12 @@ void read_config(LaunchCommand& command, const Options& options) {
   const std::string path = program_option(command, "--config");
   if (path.empty()) return;
   try {
-    command.config = drivers::parse_config(drivers::read_config_text(path), path);
-  } catch (const drivers::ConfigError& error) {
+    command.config = jobs::parse_config(jobs::read_config_text(path), path);
+  } catch (const jobs::ConfigError& error) {
     if (!options.from_scratch && !program_has_option(command, "--checkpoint-dir"))
       throw supervise::CommandError(error.what());
   }
-  for (const drivers::ConfigEntry& entry : command.config) {
+  for (const jobs::ConfigEntry& entry : command.config) {
     if (entry.key == "inject" && !entry.values.empty())
       throw supervise::CommandError(entry.place +
                                     ": every restart would repeat this fault; give --inject on the command line");
@@ -335,22 +326,23 @@ int run_program(int argc, char** argv) {
   supervise::Words words(separator == end ? end : separator + 1, end);
 
   Options options;
-  CLI::App app(kDescription, "supervise");
-  declare(app, options);
+  const jobs::CommandSyntax syntax{.usage = "[OPTIONS] -- mpirun -n P PROGRAM ARGS... --checkpoint-dir DIR"};
+  jobs::Parser parser({.name = "supervise", .description = kDescription, .footer = list_exit_codes(), .syntax = syntax},
+                      option_table(options));
   try {
-    app.parse(static_cast<int>(separator - argv), argv);
+    if (const std::optional<std::string> help = parser.parse({parser.app(), {argv, separator}})) {
+      fmt::print("{}", *help);
+      return kSuccess;
+    }
     return Supervisor(understand(std::move(words), options), options).run();
-  } catch (const CLI::Success&) {
-    fmt::print("{}", drivers::full_help(app, "[OPTIONS] -- mpirun -n P PROGRAM ARGS... --checkpoint-dir DIR"));
-    return kSuccess;
-  } catch (const CLI::ParseError& error) {
+  } catch (const core::InputError& error) {
     std::string message = error.what();
     std::ranges::replace(message, '\n', ' ');
-    if (const std::vector<std::string> extras = app.remaining(); !extras.empty())
-      message =
-          fmt::format("not expected: {}{}", fmt::join(extras, " "),
-                      separator == end ? "; the job stands behind --: supervise [OPTIONS] -- mpirun -n P PROGRAM" : "");
-    say(fmt::format("error: {} (see --help)", message));
+    if (separator == end && !parser.unexpected().empty())
+      message = fmt::format(
+          "not expected: {}; the job stands behind --: supervise [OPTIONS] -- mpirun -n P PROGRAM (see --help)",
+          fmt::join(parser.unexpected(), " "));
+    say(fmt::format("error: {}", message));
   } catch (const supervise::CommandError& error) {
     say(fmt::format("error: {}", error.what()));
   }

@@ -23,7 +23,7 @@ class Block:
 
 
 def parse_help(text: str) -> list[Block]:
-    """Undoes the layout of drivers/common/help_text.cpp: two blanks indent an entry, and more its further lines."""
+    """Undoes the layout of libjobs/src/options/help_text.cpp: two blanks indent an entry, and more its further lines."""
     blocks = []
     for block in text.strip().split("\n\n"):
         title, *rows = re.split(r"\n  (?=\S)", block)

@@ -11,8 +11,8 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/started_alike.hpp"
-#include "forecast.hpp"
-#include "job_options.hpp"
+#include "graph/forecast.hpp"
+#include "graph_options/job_options.hpp"
 #include "pregel/error.hpp"
 #include "pregel/prepare/prepare.hpp"
 
@@ -48,17 +48,17 @@ std::string working_directory() {
 std::string seen_from(const std::filesystem::path& directory, const std::string& name) {
   if (name.empty()) return name;
   if (core::path_exists(directory / name)) return directory / name;
-  std::vector<std::string> items = drivers::split_at_commas(name);
+  std::vector<std::string> items = jobs::split_at_commas(name);
   for (std::string& item : items) item = item.empty() ? item : (directory / item).string();
   return fmt::format("{}", fmt::join(items, ","));
 }
 
 } // namespace
 
-drivers::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
-                                       const drivers::OptionValues& values, std::vector<std::string>& warnings,
-                                       std::vector<drivers::NamedFile> other_inputs) {
-  drivers::PregelOptions options;
+jobs::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
+                                    const jobs::OptionValues& values, std::vector<std::string>& warnings,
+                                    std::vector<jobs::NamedFile> other_inputs) {
+  jobs::PregelOptions options;
   options.other_inputs = std::move(other_inputs);
   options.command_line = options.algorithm = algorithm;
   core::Settings settings{{"the program", core::build_identity()}};
@@ -67,16 +67,16 @@ drivers::PregelOptions checked_options(const core::Communicator& comm, const std
     for (const std::string& text : texts) options.command_line += fmt::format(" --{}={}", name, text);
   }
   core::require_same_settings(comm, settings);
-  drivers::set_options(comm, values, options);
-  for (const auto& [reason, consequence] : drivers::check_pregel_options(options))
+  jobs::set_options(comm, values, options);
+  for (const auto& [reason, consequence] : jobs::check_pregel_options(options))
     warnings.push_back(fmt::format("{} ({})", reason, consequence));
-  if (const auto mistakes = drivers::option_warnings(options, comm.size()); !mistakes.empty())
+  if (const auto mistakes = jobs::option_warnings(options, comm.size()); !mistakes.empty())
     throw core::InputError(mistakes.front().reason);
-  drivers::check_pregel_files(comm, options);
+  jobs::check_pregel_files(comm, options);
   return options;
 }
 
-Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std::optional<EdgeArrays> arrays)
+Graph::Graph(const core::Communicator& comm, jobs::PregelOptions options, std::optional<EdgeArrays> arrays)
     : options_(std::move(options)),
       directory_(working_directory()),
       arrays_(std::move(arrays)),
@@ -99,7 +99,7 @@ Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std
     weighted_ = options_.weighted;
     description_ = options_.graph;
   } else if (options_.is_memory_limited()) { // the edges are read when a run has decided where to keep them
-    const drivers::Forecast known = drivers::forecast(comm, options_, drivers::graph_users(options_), {});
+    const jobs::Forecast known = jobs::forecast(comm, options_, jobs::graph_users(options_), {});
     build_.directed = known.directed;
     weighted_ = known.size.weighted;
     description_ = options_.graph + options_.generate;
@@ -109,8 +109,8 @@ Graph::Graph(const core::Communicator& comm, drivers::PregelOptions options, std
   }
 }
 
-drivers::PregelOptions Graph::as_input_of(const core::Communicator& comm, drivers::PregelOptions run) const {
-  static_cast<drivers::GraphFileOptions&>(run) = options_;
+jobs::PregelOptions Graph::as_input_of(const core::Communicator& comm, jobs::PregelOptions run) const {
+  static_cast<jobs::GraphFileOptions&>(run) = options_;
   run.graph = options_.graph;
   run.generate = arrays_ ? "" : options_.generate;
   if (!arrays_) return run;
@@ -133,13 +133,13 @@ void Graph::keep_same_files() {
 
 void Graph::inherit_inputs(Graph& parent) {
   parent.keep_same_files();
-  for (const auto& [option, name] : drivers::inputs_of(parent.options_))
+  for (const auto& [option, name] : jobs::inputs_of(parent.options_))
     options_.other_inputs.push_back({option, seen_from(directory_, name)});
 }
 
 pregel::GraphSource Graph::source() {
   keep_same_files();
-  return drivers::graph_source_of(options_, options_.graph, options_.generate);
+  return jobs::graph_source_of(options_, options_.graph, options_.generate);
 }
 
 void Graph::read(const core::Communicator& comm, core::ThreadTeam& team) {
@@ -187,7 +187,7 @@ pregel::LoadedGraph Graph::build(const core::Communicator& comm, const pregel::G
   return loaded;
 }
 
-const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, const drivers::GraphUser& user,
+const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, const jobs::GraphUser& user,
                                             bool with_weights, pregel::Placement placement, const std::string& form,
                                             core::ThreadTeam& team) {
   if (std::exchange(comm_, &comm) != &comm) {
@@ -195,10 +195,10 @@ const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, cons
     edges_.reset();
   }
   if (!forms_.empty()) placement.partitioner = forms_.front().loaded.graph.partitioner; // one owner in all forms
-  pregel::GraphNeeds needs = drivers::plan_graphs({user}, build_, weighted_ && with_weights).needs.front();
+  pregel::GraphNeeds needs = jobs::plan_graphs({user}, build_, weighted_ && with_weights).needs.front();
   for (auto known = forms_.begin(); known != forms_.end(); ++known) {
     const pregel::GraphNeeds& has = known->needs;
-    const drivers::GraphPlan both = drivers::plan_graphs({{nullptr, has}, {nullptr, needs}}, build_, needs.weights);
+    const jobs::GraphPlan both = jobs::plan_graphs({{nullptr, has}, {nullptr, needs}}, build_, needs.weights);
     if (known->name != form || has.weights != needs.weights || both.needs.size() != 1) continue;
     const pregel::GraphNeeds& wanted = both.needs.front();
     if (has.push == wanted.push && has.out_edges == wanted.out_edges && has.dense == wanted.dense &&
@@ -214,15 +214,15 @@ const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, cons
   return loaded;
 }
 
-const pregel::LoadedGraph& Graph::in_own_placement(core::Session& session, const drivers::GraphUser& user) {
-  const pregel::JobOptions job = drivers::job_options_of(options_, session);
+const pregel::LoadedGraph& Graph::in_own_placement(core::Session& session, const jobs::GraphUser& user) {
+  const pregel::JobOptions job = jobs::job_options_of(options_, session);
   core::ThreadTeam team(options_.threads);
   return built_for(session.world(), user, true, {job.partition, {}, job.layout, job.distribution}, "", team);
 }
 
 const pregel::LoadedGraph& Graph::any_form(core::Session& session) {
   if (comm_ == &session.world() && !forms_.empty()) return forms_.front().loaded;
-  return in_own_placement(session, drivers::graph_users(options_).front());
+  return in_own_placement(session, jobs::graph_users(options_).front());
 }
 
 const pregel::LoadedGraph& Graph::form_with_edges(core::Session& session) {

@@ -12,27 +12,26 @@
 #include "core/run/session.hpp"
 #include "core/threads/thread_team.hpp"
 #include "edges.hpp"
-#include "input.hpp"
-#include "options.hpp"
+#include "graph_options/input.hpp"
+#include "graph_options/options.hpp"
 #include "pregel/prepare/graph_source.hpp"
 
 namespace python {
 
 /// The checked options of a job; those without effect are added to `warnings`. InputError as in pregel. Collective.
-[[nodiscard]] drivers::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
-                                                     const drivers::OptionValues& values,
-                                                     std::vector<std::string>& warnings,
-                                                     std::vector<drivers::NamedFile> other_inputs = {});
+[[nodiscard]] jobs::PregelOptions checked_options(const core::Communicator& comm, const std::string& algorithm,
+                                                  const jobs::OptionValues& values, std::vector<std::string>& warnings,
+                                                  std::vector<jobs::NamedFile> other_inputs = {});
 
 /// Functions are collective unless marked Local.
 class Graph {
  public:
   /// Reads or generates the edges that `options` name; with `arrays`, takes these.
-  Graph(const core::Communicator& comm, drivers::PregelOptions options, std::optional<EdgeArrays> arrays);
+  Graph(const core::Communicator& comm, jobs::PregelOptions options, std::optional<EdgeArrays> arrays);
 
   /// The graph as `user` needs it; valid until the next call. `form`: the options of `placement` that make it differ
   /// from others, as text. After the death of a rank the edges are read again: Error if that rank alone had them.
-  [[nodiscard]] const pregel::LoadedGraph& built_for(const core::Communicator& comm, const drivers::GraphUser& user,
+  [[nodiscard]] const pregel::LoadedGraph& built_for(const core::Communicator& comm, const jobs::GraphUser& user,
                                                      bool with_weights, pregel::Placement placement,
                                                      const std::string& form, core::ThreadTeam& team);
   /// If the working directory has changed, makes the names of the graph's files absolute. Local.
@@ -42,7 +41,7 @@ class Graph {
   /// Frees all forms. Local.
   void forget_forms() { forms_.clear(); }
   /// The options of a run, with this graph as their input, for a forecast.
-  [[nodiscard]] drivers::PregelOptions as_input_of(const core::Communicator& comm, drivers::PregelOptions run) const;
+  [[nodiscard]] jobs::PregelOptions as_input_of(const core::Communicator& comm, jobs::PregelOptions run) const;
   /// Any form; that of pagerank if there is none yet.
   [[nodiscard]] const pregel::LoadedGraph& any_form(core::Session& session);
   /// A form that has its out-edges.
@@ -52,12 +51,12 @@ class Graph {
   /// As a prepared graph. Returns the bytes of its files.
   std::uint64_t save(core::Session& session, const std::string& directory);
 
-  [[nodiscard]] bool directed() const noexcept { return build_.directed; }                  ///< Local, as all below.
-  [[nodiscard]] bool weighted() const noexcept { return weighted_; }                        ///< Its edges have weights.
-  [[nodiscard]] const std::string& description() const noexcept { return description_; }    ///< For messages.
-  [[nodiscard]] double read_seconds() const noexcept { return read_seconds_; }              ///< Of the slowest rank.
-  [[nodiscard]] const drivers::PregelOptions& options() const noexcept { return options_; } ///< That it was made with.
-  [[nodiscard]] bool has_unread_weights() const noexcept { return notes_.unread_weights; }  ///< In its file.
+  [[nodiscard]] bool directed() const noexcept { return build_.directed; }                 ///< Local, as all below.
+  [[nodiscard]] bool weighted() const noexcept { return weighted_; }                       ///< Its edges have weights.
+  [[nodiscard]] const std::string& description() const noexcept { return description_; }   ///< For messages.
+  [[nodiscard]] double read_seconds() const noexcept { return read_seconds_; }             ///< Of the slowest rank.
+  [[nodiscard]] const jobs::PregelOptions& options() const noexcept { return options_; }   ///< That it was made with.
+  [[nodiscard]] bool has_unread_weights() const noexcept { return notes_.unread_weights; } ///< In its file.
   [[nodiscard]] bool has_signed_ids() const noexcept { return is_signed_; } ///< Known once a form is built.
 
  private:
@@ -71,9 +70,9 @@ class Graph {
   void read(const core::Communicator& comm, core::ThreadTeam& team);
   [[nodiscard]] pregel::LoadedGraph build(const core::Communicator& comm, const pregel::GraphNeeds& needs,
                                           const pregel::Placement& placement, core::ThreadTeam& team);
-  [[nodiscard]] const pregel::LoadedGraph& in_own_placement(core::Session& session, const drivers::GraphUser& user);
+  [[nodiscard]] const pregel::LoadedGraph& in_own_placement(core::Session& session, const jobs::GraphUser& user);
 
-  drivers::PregelOptions options_;
+  jobs::PregelOptions options_;
   std::string directory_; // the working directory in which the options were given
   std::optional<EdgeArrays> arrays_;
   int first_ranks_;                         // that have brought the arrays

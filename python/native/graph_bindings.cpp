@@ -132,7 +132,7 @@ class PythonProgram final : public ArrayProgram {
   NativeCall& call_;
 };
 
-std::unique_ptr<Graph> make_graph(Runtime& runtime, const drivers::OptionValues& options, const py::object& arrays) {
+std::unique_ptr<Graph> make_graph(Runtime& runtime, const jobs::OptionValues& options, const py::object& arrays) {
   const std::optional<EdgeArrays> edges = edge_arrays_of(arrays);
   std::unique_ptr<Graph> graph;
   const auto read = [&] {
@@ -155,7 +155,7 @@ py::tuple rows_of(Graph& graph, Runtime& runtime) {
   return tuple_of(result);
 }
 
-py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, drivers::OptionValues options,
+py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, jobs::OptionValues options,
                         std::vector<std::string> sources, const py::object& values, bool with_weights,
                         std::string identity, const py::object& program, const py::object& pairs) {
   NativeCall call;

@@ -9,12 +9,12 @@
 #include "core/run/stop_request.hpp"
 #include "core/run/watchdog.hpp"
 #include "interpreter.hpp"
-#include "training_view.hpp"
+#include "training/training_view.hpp"
 
 namespace python {
 namespace {
 
-using drivers::TrainingView;
+using jobs::TrainingView;
 
 /// lost(the launcher's numbers of the dead, those of the spares that came, ranks before). Returns whether this rank
 /// has stayed a spare.

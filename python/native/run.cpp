@@ -8,13 +8,13 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "algorithm_list.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
-#include "job_options.hpp"
+#include "graph/algorithm_list.hpp"
+#include "graph_options/job_options.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/graph_writer.hpp"
@@ -55,9 +55,9 @@ class InterruptObserver final : public pregel::RunObserver {
 };
 
 /// Functions are collective.
-class GraphJob final : public drivers::AlgorithmList {
+class GraphJob final : public jobs::AlgorithmList {
  public:
-  GraphJob(Graph& graph, core::Session& session, const RunRequest& request, const drivers::PregelOptions& options,
+  GraphJob(Graph& graph, core::Session& session, const RunRequest& request, const jobs::PregelOptions& options,
            const pregel::JobOptions& job)
       : AlgorithmList(session, options, job), graph_(graph), request_(request) {}
   ~GraphJob() override {
@@ -76,7 +76,7 @@ class GraphJob final : public drivers::AlgorithmList {
   void attempt() override {
     const pregel::LoadedGraph* loaded = nullptr;
     while_loading([&] {
-      drivers::GraphUser user = drivers::graph_users(o_).front();
+      jobs::GraphUser user = jobs::graph_users(o_).front();
       if (request_.program != nullptr && request_.program->both_ways) user.needs.path = pregel::MessagePath::both_ways;
       if (o_.changes.any()) user.needs = pregel::kNeedsOfFollowing;
       const auto on_disk = o_.is_memory_limited() ? make_room(user) : nullptr;
@@ -98,13 +98,13 @@ class GraphJob final : public drivers::AlgorithmList {
   }
 
   /// The limit is for the job: what the interpreter holds already comes on top.
-  std::unique_ptr<core::AllocateOnDisk> make_room(const drivers::GraphUser& user) {
+  std::unique_ptr<core::AllocateOnDisk> make_room(const jobs::GraphUser& user) {
     graph_.forget_forms();
     return limit_memory(graph_.as_input_of(world(), o_), {user}, core::resident_bytes());
   }
 
   /// After a death the job's stored graph, if it has one: the edges of the dead may be nowhere else.
-  const pregel::LoadedGraph& obtain_graph(drivers::GraphUser user) {
+  const pregel::LoadedGraph& obtain_graph(jobs::GraphUser user) {
     fingerprint_ = core::all_reduce_value(world(), fingerprint_, core::Reduce::max);
     if (fingerprint_ != 0) {
       user.needs.weights = graph_.weighted() && request_.with_weights && user.algorithm->reads_weights;
@@ -183,10 +183,10 @@ class GraphJob final : public drivers::AlgorithmList {
 RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request, const InterruptCheck& check) {
   std::vector<std::string> warnings;
   graph.keep_same_files();
-  drivers::OptionValues values = request.options;
+  jobs::OptionValues values = request.options;
   if (values.contains("graph")) values["graph"] = {graph.options().graph}; // windows read it again
-  drivers::PregelOptions options =
-      checked_options(session.world(), request.algorithm, values, warnings, drivers::inputs_of(graph.options()));
+  jobs::PregelOptions options =
+      checked_options(session.world(), request.algorithm, values, warnings, jobs::inputs_of(graph.options()));
   if (options.changes.any() && (request.values || !request.sources.empty()))
     throw core::InputError("values and sources do not go with a graph that changes");
   options.generate = graph.description();
@@ -197,7 +197,7 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
   if (graph.options().carries() && has_vertices && options.changes.delta.empty() && options.changes.watch.empty()) {
     options.vertices = graph.options().vertices;
     options.vertex_columns = graph.options().vertex_columns;
-    drivers::check_pregel_files(session.world(), options);
+    jobs::check_pregel_files(session.world(), options);
   }
   if (algorithm.reads_vertex_table && !request.values) {
     options.vertices = graph.options().vertices;
@@ -209,7 +209,7 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
     warnings.push_back(request.algorithm +
                        " does not read the graph's weights; weighted=False says that this is meant");
   InterruptObserver interrupts(check);
-  pregel::JobOptions job_options = drivers::job_options_of(options, session);
+  pregel::JobOptions job_options = jobs::job_options_of(options, session);
   job_options.identity["the sources, values or program"] = request.identity;
   job_options.identity["weighted"] = graph.weighted() && request.with_weights;
   job_options.graph_source = nlohmann::json::object(); // fingerprints are compared instead
@@ -253,15 +253,15 @@ RunResult edges_of(Graph& graph, core::Session& session) {
 void write_with_results(Graph& graph, core::Session& session, const pregel::ResultTable& table,
                         const std::string& path) {
   graph.keep_same_files();
-  drivers::PregelOptions options = graph.options();
+  jobs::PregelOptions options = graph.options();
   options.output = path;
-  drivers::check_pregel_files(session.world(), options);
+  jobs::check_pregel_files(session.world(), options);
   core::ThreadTeam team(options.threads);
   const pregel::LoadedGraph whole = graph.in_ranges(session.world(), team);
   std::optional<pregel::VertexColumns> carried;
   if (options.carries()) {
     carried = pregel::read_vertex_columns(session.world(), options.vertices,
-                                          drivers::split_at_commas(options.vertex_columns), whole.names.get());
+                                          jobs::split_at_commas(options.vertex_columns), whole.names.get());
   }
   pregel::write_graph_with_results(whole.graph, whole.names.get(), table, pregel::ResultKind::values, path,
                                    carried ? &*carried : nullptr);
@@ -286,9 +286,9 @@ std::string describe_registries() {
                                     {"reads_vertex_table", a.reads_vertex_table},
                                     {"gives_edges", a.result == pregel::ResultKind::edges}});
   }
-  drivers::PregelOptions defaults;
+  jobs::PregelOptions defaults;
   constexpr const char* kTypes[] = {"bool", "int", "float", "str", "list"}; // as in OptionType
-  for (const drivers::Option& o : drivers::option_table(defaults).rows) {
+  for (const jobs::Option& o : jobs::option_table(defaults).rows) {
     tables["options"].push_back({{"name", o.name},
                                  {"group", o.group},
                                  {"text", o.help},

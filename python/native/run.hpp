@@ -17,7 +17,7 @@ namespace python {
 /// What a run is given.
 struct RunRequest {
   std::string algorithm;
-  drivers::OptionValues options;           ///< but for the graph's
+  jobs::OptionValues options;              ///< but for the graph's
   std::vector<std::string> sources;        ///< of one run, as --sources lists them
   std::optional<pregel::ValueRows> values; ///< instead of the file of --values
   bool with_weights = true;                ///< false: each edge counts 1

@@ -12,7 +12,7 @@ KERNELS = "libpregel/src/algorithms"
 
 def read_layers(root: Path) -> dict[str, tuple[list[str], list[str]]]:
     """For each library of the table: the libraries that it may use, and its directories from the lowest up."""
-    rows = re.findall(r"(?m)^\| `(lib\w+)` \|(.*)\|(.*)\|$", (root / "ARCHITECTURE.md").read_text(encoding="utf-8"))
+    rows = re.findall(r"(?m)^\| `(\w+)` \|(.*)\|(.*)\|$", (root / "ARCHITECTURE.md").read_text(encoding="utf-8"))
     return {name: (re.findall(r"`(.*?)`", uses), re.findall(r"`(.*?)`", order)) for name, uses, order in rows}
 
 
@@ -28,6 +28,7 @@ def layer_of(path: Path, order: list[str]) -> str:
 def included_files(root: Path, path: Path) -> Iterator[tuple[int, Path]]:
     """The line and the file of each #include of a file of the project."""
     places = [root / path.parent, root / path.parts[0] / "src", *sorted(root.glob("*/include"))]
+    places += [root / "libjobs/src", root / "drivers/common", root / "drivers/pregel", root / "drivers/pregel/include"]
     for number, line in enumerate((root / path).read_text(encoding="utf-8").splitlines(), 1):
         if match := re.match(r'#\s*include ["<](.*\.hpp)[">]', line):
             found = [place / match[1] for place in places if (place / match[1]).exists()]
@@ -46,7 +47,8 @@ def fault_of(path: Path, included: Path, uses: list[str], order: list[str]) -> s
 
 def faults(root: Path) -> Iterator[str]:
     layers = read_layers(root)
-    for file in sorted(root.glob("lib*/**/*.[ch]pp")):
+    files = [file for top in ("lib*", "drivers", "python") for file in root.glob(f"{top}/**/*.[ch]pp")]
+    for file in sorted(files):
         path = file.relative_to(root)
         uses, order = layers.get(path.parts[0], ([], []))
         if layer_of(path, order) not in order:

@@ -13,13 +13,14 @@ PLANTED = {
     "libpregel/src/algorithms/b.cpp": ("class Mine : public SuperstepLoop {};", "derive from no loop"),
     "libps/src/table/a.cpp": ("#include <pregel/error.hpp>", "libps may not use libpregel"),
     "libps/src/new/a.cpp": ("", "does not list its directory"),
+    "python/native/a.cpp": ('#include "command_line.hpp"', "python may not use drivers"),
 }
 
 
 class Layers(CliTest):
     def test_planted_faults_are_the_only_ones(self):
         shutil.copy(REPOSITORY / "ARCHITECTURE.md", self.work)
-        for library in REPOSITORY.glob("lib*"):
+        for library in [*REPOSITORY.glob("lib*"), REPOSITORY / "drivers", REPOSITORY / "python"]:
             shutil.copytree(library, self.work / library.name)
         for path, (text, _) in PLANTED.items():
             (self.work / path).parent.mkdir(exist_ok=True)

@@ -1,0 +1,40 @@
+#include "pregel_command.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/error.hpp"
+#include "help_pages.hpp"
+
+namespace drivers {
+
+std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm, int argc, char** argv) {
+  PregelOptions options;
+  TableCommand command = pregel_command();
+  command.algorithm = &options.algorithm;
+  std::vector<char*> words(argv, argv + argc);
+  options.compares_partitions = argc > 1 && own_description().empty() && words[1] == kPartitionStats;
+  if (options.compares_partitions) {
+    command.hidden_flag = fmt::format("--{}", kPartitionStats); // as an option, ranks compare it like all others
+    words[1] = command.hidden_flag.data();
+    options.algorithm = "pagerank";
+    command.syntax.short_help = partition_stats_page;
+  }
+  OptionValues values;
+  std::optional<CommandLine> parsed = parse_command_line(comm, command, option_table(options), words, &values);
+  if (!parsed) return std::nullopt;
+  if (options.compares_partitions) { // record the command as it is typed
+    std::erase(parsed->words, command.hidden_flag);
+    parsed->words.emplace(parsed->words.begin() + 1, kPartitionStats);
+  }
+  options.command_line = fmt::format("{}", fmt::join(parsed->words, " "));
+  options.other_inputs = {{"--config", value_in(parsed->words, "--config")}};
+  set_options(comm, values, options);
+  for (const AlgorithmChoice* choice : options.choices()) {
+    if (options.vertices.empty() && choice->run().algorithm.reads_vertex_table)
+      throw core::InputError(choice->algorithm + " needs --vertices TABLE");
+  }
+  return options;
+}
+
+} // namespace drivers

@@ -1,0 +1,220 @@
+#include "algorithm_list.hpp"
+
+#include "core/mpi/agreement.hpp"
+#include "core/run/metrics.hpp"
+#include "core/threads/memory.hpp"
+#include "forecast.hpp"
+#include "graph_options/job_options.hpp"
+#include "pregel/formats/graph_writer.hpp"
+#include "pregel/values/vertex_tables.hpp"
+
+namespace jobs {
+
+using pregel::LoadedGraph;
+
+/// Run `number`, from 1, of so many `runs` begins.
+static void begin_run_status(const AlgorithmChoice& choice, std::size_t number, std::size_t runs) {
+  const pregel::Algorithm& row = pregel::find_algorithm(choice.algorithm);
+  const auto share = [runs](std::size_t done) { return static_cast<double>(done) / static_cast<double>(runs); };
+  core::StatusPlan plan{.steps = {}, .from = share(number - 1), .to = share(number)};
+  const auto iterations = choice.parameters.iterations ? choice.parameters.iterations : row.usual_iterations;
+  if (row.supersteps_an_iteration != 0 && iterations)
+    plan.steps = std::min(choice.max_supersteps, row.supersteps_an_iteration * *iterations + 1);
+  core::begin_status(choice.algorithm + (runs == 1 ? "" : fmt::format(", run {} of {}", number, runs)), plan);
+}
+
+AlgorithmList::AlgorithmList(core::Session& session, const PregelOptions& options, const pregel::JobOptions& job)
+    : o_(options),
+      timeline_(o_, session.first_rank(), session.world().size()),
+      view_(o_.monitor.port
+                ? std::make_unique<PregelView>(o_, session.first_rank(), session.world().size() - job.spares)
+                : nullptr),
+      job_(session, observed(job)),
+      session_(session) {
+  timeline_.watch(job_.team());
+  for (const AlgorithmChoice* choice : o_.choices())
+    steps_.push_back({*choice, pregel::find_algorithm(choice->algorithm), algorithm_options_of(*choice), {}, {}});
+}
+
+void AlgorithmList::run(bool quiet) {
+  if (view_) session_.start_up([&](const core::Communicator& living) { view_->serve(living, quiet); });
+  job_.run([this] { attempt(); }, [this] { prepare(); });
+  if (view_) view_->end("finished");
+}
+
+void AlgorithmList::while_loading(const std::function<void()>& load) {
+  entries_.clear();
+  unfinished_.clear();
+  facts_.bindings = core::all_bindings(world());
+  core::agree(world(), [&] {
+    if (world().rank() == 0 && !o_.quiet && !reporter_) reporter_ = std::make_unique<core::StatusReporter>(o_.progress);
+  });
+  const std::string& source = o_.graph.empty() ? o_.generate : o_.graph;
+  core::begin_status("loading " + (source.empty() ? "the graph" : source));
+  if (view_) view_->enter_phase(job_.attempts() > 0 ? "recovering" : "loading the graph");
+  timeline_.in_phase(core::Timeline::Kind::load, load);
+}
+
+std::unique_ptr<core::AllocateOnDisk> AlgorithmList::limit_memory(const PregelOptions& input,
+                                                                  const std::vector<GraphUser>& users,
+                                                                  std::uint64_t exempt_bytes) {
+  const std::optional<std::uint64_t> resident = plan_memory(world(), input, users, job_.placement());
+  if (!resident) return nullptr;
+  const std::string directory = core::large_files_directory();
+  core::agree(world(), [&] { core::limit_resident_memory(*resident + exempt_bytes, directory); });
+  say(fmt::format("edges are on disk, in {}: a rank may take {} of memory", directory, core::bytes_text(*resident)));
+  return std::make_unique<core::AllocateOnDisk>();
+}
+
+pregel::JobOptions AlgorithmList::observed(pregel::JobOptions options) {
+  options.observers.push_back(&timeline_);
+  if (view_) options.observers.push_back(view_.get());
+  return options;
+}
+
+/// What is done once, and again if a rank died before all had done it. Collective.
+void AlgorithmList::prepare() {
+  for (Step& step : steps_) {
+    step.sources = read_sources(world(), o_, step.choice);
+    step.target = read_target(world(), o_, step.choice);
+  }
+  timeline_.start(world());
+}
+
+void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
+  Step& step = steps_[i];
+  step.options.names = loaded.names.get();
+  step.options.vertex_table = o_.vertices;
+  step.options.id_column = o_.vertex_columns.substr(0, o_.vertex_columns.find(','));
+  if (i == 0 && o_.carries())
+    carried_ =
+        pregel::read_vertex_columns(world(), o_.vertices, split_at_commas(o_.vertex_columns), loaded.names.get());
+  if (loaded.names && !step.choice.output.empty() && !pregel::holds_graph_and_results(step.choice.output))
+    pregel::require_names_fit(world(), *loaded.names, step.choice.output);
+  resolve_sources(world(), step.choice, loaded, step.sources);
+  resolve_sources(world(), step.choice, loaded, step.target);
+  if (step.options.texts.contains("pairs"))
+    step.options.pairs = pregel::read_vertex_pairs(step.options.text("pairs"), loaded.graph, loaded.names.get());
+  if (step.choice.values_file.empty()) return;
+  if (step.algorithm.reads_rows) {
+    const auto read = step.algorithm.reads_earlier_rows ? pregel::read_earlier_rows : pregel::read_value_rows;
+    step.options.start_rows = read(world(), step.choice.values_file, loaded.names.get(), loaded.graph);
+    return;
+  }
+  step.options.start_values = pregel::read_values(world(), step.choice.values_file, loaded.names.get());
+  pregel::require_values_of(world(), step.choice.values_file, loaded.names.get(), loaded.graph,
+                            step.options.start_values);
+}
+
+const pregel::NameDirectory* AlgorithmList::names_after(const LoadedGraph& loaded) const {
+  return changes_.grown_names() != nullptr ? changes_.grown_names() : loaded.names.get();
+}
+
+pregel::WriteOptions AlgorithmList::write_options(const LoadedGraph& loaded) {
+  // Batches may bring ids that the type of the first ones cannot hold.
+  const bool keeps_ids = o_.changes.delta.empty() && o_.changes.watch.empty();
+  return {keeps_ids ? loaded.id_type : "", carried_ ? &*carried_ : nullptr, o_.raw_names, &job_.team()};
+}
+
+void AlgorithmList::write(const pregel::ResultTable& table, pregel::ResultKind kind, const std::string& path,
+                          const LoadedGraph& loaded) {
+  timeline_.in_phase(core::Timeline::Kind::output, [&] {
+    if (!pregel::holds_graph_and_results(path)) {
+      pregel::write_results(world(), table, names_after(loaded), path, write_options(loaded));
+      return;
+    }
+    const LoadedGraph whole = graph_to_write(); // the algorithm's may lack loops, repeats, weights or directions
+    pregel::write_graph_with_results(whole.graph, whole.names.get(), table, kind, path, write_options(loaded).carried);
+  });
+}
+
+pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& loaded) {
+  const AlgorithmChoice& choice = steps_[i].choice;
+  if (view_) view_->graph_is_there(loaded);
+  timeline_.begins(choice.algorithm);
+  Outcome outcome = run_all(steps_[i], loaded, steps_[i].choice.repeat);
+  if (i + 1 == steps_.size()) job_.stop_at_once();
+  if (outcome.cut_short()) unfinished_ += (unfinished_.empty() ? "" : "; ") + why_cut_short(choice, outcome);
+  for (const Source& target : steps_[i].target) take_path(world(), choice, loaded, target.vertex(), outcome);
+  for (const std::string& line : screen_lines(world(), choice, loaded, names_after(loaded), outcome)) say(line);
+  for (const std::string& line : outcome.last.warnings) warn(line);
+  nlohmann::json summary;
+  if (choice.summary) {
+    summary = pregel::summarise_results(world(), outcome.last.result, names_after(loaded), steps_[i].algorithm.result);
+    for (const std::string& line : pregel::summary_lines(summary)) say(line);
+  }
+  if (view_) view_->enter_phase("writing results");
+  const core::Stopwatch output_time;
+  if (!choice.output.empty()) {
+    core::begin_status("writing " + choice.output);
+    write(outcome.last.result, steps_[i].algorithm.result, choice.output, loaded);
+  }
+  nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
+  if (choice.summary) entry["summary"] = std::move(summary);
+  if (o_.changes.any()) entry.update(changes_.to_json());
+  entry["checkpoints"] = job_.checkpoints().written();
+  entries_.push_back(std::move(entry));
+  return std::move(outcome.last.result);
+}
+
+Outcome AlgorithmList::run_all(Step& step, const LoadedGraph& loaded, int repetitions) {
+  std::vector<Source> sources = step.sources;
+  if (step.algorithm.takes_sources) {
+    step.options.sources.clear();
+    for (const Source& source : std::exchange(sources, {})) step.options.sources.push_back(source.vertex());
+  }
+  if (sources.empty()) sources.emplace_back(); // one run without a source
+  Outcome outcome;
+  const auto repeat = static_cast<std::size_t>(repetitions);
+  for (int repetition = 0; repetition < repetitions; ++repetition) {
+    for (const Source& source : sources) {
+      step.options.source = source.id;
+      begin_run_status(step.choice, outcome.runs.size() + 1, sources.size() * repeat);
+      if (view_) view_->begin_run(step.choice, outcome.runs.size() + 1, sources.size() * repeat);
+      outcome.last =
+          job_.run_step(entries_.size(), loaded.graph, outcome.async, [&] { return run_once(step, loaded, outcome); });
+      const pregel::RunReport& report = outcome.last.report;
+      outcome.runs.push_back({source.word, report.run_seconds, report.supersteps(), report.cut_short});
+    }
+  }
+  return outcome;
+}
+
+pregel::AlgorithmRun AlgorithmList::run_once(const Step& step, const LoadedGraph& loaded, Outcome& outcome) {
+  pregel::RunOptions run_options = run_options_of(step.choice, job_);
+  run_options.progress = !o_.quiet || view_;
+  run_options.timeline = timeline_.get();
+  run_options.rank_times = view_.get();
+  try {
+    if (o_.changes.any()) return changes_.run(job_, loaded, step.options, run_options, write_options(loaded));
+  } catch (const core::Error& error) { // a request to stop is the usual end of --watch, so it has metrics too
+    entries_.assign(1, changes_.to_json());
+    entries_.front()["checkpoints"] = job_.checkpoints().written();
+    if (error.exit_code() == core::ExitCode::requeue) write_reports(false);
+    throw;
+  }
+  const pregel::DistributedGraph& graph = loaded.graph;
+  pregel::AlgorithmRun run;
+  if (const pregel::AsyncForm* const form = chosen_form(o_, step.choice, graph)) {
+    pregel::FormOptions options = form_options_of(o_.modes, *form, step.options);
+    if (view_) options.async.watch = [this](const pregel::AsyncStatus& status) { view_->take_status(status); };
+    pregel::FormRun done = form->run(graph, job_.team(), options, run_options);
+    run = std::move(done.run);
+    outcome.async = done.async.to_json();
+  } else {
+    run = step.algorithm.run(graph, job_.team(), step.options, run_options);
+  }
+  if (!run.report.cut_short) run.result.origin = pregel::origin_of(step.algorithm, step.options, graph.fingerprint);
+  return run;
+}
+
+nlohmann::json AlgorithmList::write_reports(bool wanted) {
+  nlohmann::json metrics = wanted || !o_.metrics.empty() ? metrics_of(job_, o_, facts_, entries_) : nlohmann::json();
+  core::agree(world(), [&] {
+    if (world().rank() == 0 && !o_.metrics.empty()) core::write_json(o_.metrics, metrics);
+  });
+  timeline_.write(world());
+  return metrics;
+}
+
+} // namespace jobs

@@ -1,0 +1,82 @@
+// The algorithms of a job, from loaded graphs to files and metrics: what the program pregel and Python share.
+#pragma once
+
+#include "changes.hpp"
+#include "core/run/status.hpp"
+#include "core/threads/disk_memory.hpp"
+#include "graph_options/input.hpp"
+#include "live_view.hpp"
+#include "report.hpp"
+#include "timeline.hpp"
+
+namespace jobs {
+
+/// Members are collective unless marked.
+class AlgorithmList {
+ public:
+  virtual ~AlgorithmList() = default;
+  /// Calls attempt() until all living ranks are done. `quiet`: the address of a live view is not printed.
+  void run(bool quiet);
+  /// What the job has not brought to its end, as a line; empty if all is done. Local.
+  [[nodiscard]] const std::string& unfinished() const { return unfinished_; }
+
+ protected:
+  /// An algorithm of the list.
+  struct Step {
+    const AlgorithmChoice& choice;
+    pregel::Algorithm algorithm;
+    pregel::AlgorithmOptions options;
+    std::vector<Source> sources;
+    std::vector<Source> target; // one, or none
+  };
+
+  /// `options` must outlive the list.
+  AlgorithmList(core::Session& session, const PregelOptions& options, const pregel::JobOptions& job);
+  virtual void attempt() = 0;
+  virtual void say(const std::string& /*line*/) const {}
+  /// Of a result. Local.
+  virtual void warn(const std::string& line) = 0;
+  /// The edges as they were read, in ranges, for GraphML and GEXF.
+  [[nodiscard]] virtual pregel::LoadedGraph graph_to_write() = 0;
+  [[nodiscard]] const core::Communicator& world() const noexcept { return job_.world(); }
+
+  // The parts of an attempt, in their order.
+  void while_loading(const std::function<void()>& load);
+  /// Not null if the graphs of `input` must be built on disk, which they are while it lives.
+  [[nodiscard]] std::unique_ptr<core::AllocateOnDisk> limit_memory(const PregelOptions& input,
+                                                                   const std::vector<GraphUser>& users,
+                                                                   std::uint64_t exempt_bytes = 0);
+  void prepare_step(std::size_t i, const pregel::LoadedGraph& loaded);
+  /// Runs an algorithm, prints, and writes its result.
+  [[nodiscard]] pregel::ResultTable run_step(std::size_t i, const pregel::LoadedGraph& loaded);
+  void write(const pregel::ResultTable& table, pregel::ResultKind kind, const std::string& path,
+             const pregel::LoadedGraph& loaded);
+  /// Of the last run's result: batches may have added some. Local.
+  [[nodiscard]] const pregel::NameDirectory* names_after(const pregel::LoadedGraph& loaded) const;
+  /// Local.
+  [[nodiscard]] pregel::WriteOptions write_options(const pregel::LoadedGraph& loaded);
+  [[nodiscard]] Outcome run_all(Step& step, const pregel::LoadedGraph& loaded, int repetitions);
+  /// Writes metrics and timeline. Returns the metrics if they are `wanted`.
+  nlohmann::json write_reports(bool wanted);
+
+  const PregelOptions& o_;
+  JobTimeline timeline_;
+  std::unique_ptr<PregelView> view_;               // with --monitor
+  std::unique_ptr<core::StatusReporter> reporter_; // on the first rank
+  pregel::Job job_;
+  std::vector<Step> steps_;
+  JobFacts facts_;
+  std::optional<pregel::VertexColumns> carried_; // of --vertex-columns, from prepare_step() on
+
+ private:
+  [[nodiscard]] pregel::JobOptions observed(pregel::JobOptions options);
+  void prepare();
+  [[nodiscard]] pregel::AlgorithmRun run_once(const Step& step, const pregel::LoadedGraph& loaded, Outcome& outcome);
+
+  core::Session& session_;
+  GraphChanges changes_{o_, [this](const std::string& line) { say(line); }};
+  std::vector<nlohmann::json> entries_; // of this attempt's steps, for the metrics
+  std::string unfinished_;
+};
+
+} // namespace jobs

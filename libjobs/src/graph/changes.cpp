@@ -1,0 +1,95 @@
+#include "changes.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/files/file_system.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "graph_options/job_options.hpp"
+
+namespace jobs {
+namespace {
+
+std::unique_ptr<pregel::BatchSource> batch_source_of(const core::Communicator& comm, const PregelOptions& o,
+                                                     bool weighted, const pregel::NameDirectory* names) {
+  const ChangeOptions& c = o.changes;
+  if (c.window) {
+    return pregel::sliding_windows(
+        comm, {o.graph, *c.window, c.slide.value_or(*c.window), weighted, graph_source_of(o, o.graph, "").file, names});
+  }
+  if (!c.watch.empty()) return pregel::watched_batches(comm, {c.watch, journal_of(o), weighted, names});
+  return pregel::listed_batches({pregel::read_batch(comm, c.delta, weighted, names)});
+}
+
+} // namespace
+
+pregel::AlgorithmRun GraphChanges::run(pregel::Job& job, const pregel::LoadedGraph& loaded,
+                                       const pregel::AlgorithmOptions& options, pregel::RunOptions run_options,
+                                       const pregel::WriteOptions& writing) {
+  const core::Communicator& comm = job.world();
+  const GraphUser user = graph_users(o_).front();
+  const auto source = batch_source_of(comm, o_, loaded.graph.weighted, loaded.names.get());
+  if (o_.changes.window && source->count() > 1) print_(fmt::format("{} windows", source->count().value_or(0)));
+  pregel::FollowOptions follow{
+      .algorithm = options,
+      .from = o_.changes.from,
+      .recompute = o_.changes.recompute,
+      .placement = job.placement(),
+      .needs = user.needs,
+      .keep_graph = !o_.save_graph.empty(),
+      .deliver = [&](const auto& batch, const auto& result) { deliver(comm, batch, result, writing); }};
+  if (o_.changes.batches) follow.last_batch = *o_.changes.batches;
+  run_options.observers.push_back(this);
+  pregel::FollowedRun followed =
+      pregel::follow(loaded.graph, job.team(), *user.algorithm, *source, follow, run_options);
+  grown_names_ = followed.names;
+  if (followed.graph) {
+    (void)pregel::save_prepared_graph(
+        {std::move(*followed.graph), followed.names ? followed.names : loaded.names, loaded.description},
+        o_.save_graph);
+    print_(o_.save_graph + ": changed graph saved, " + (loaded.graph.weighted ? "with" : "without") + " weights");
+  }
+  return std::move(followed.run);
+}
+
+void GraphChanges::deliver(const core::Communicator& comm, const pregel::BatchReport& batch,
+                           const pregel::ResultTable& result, const pregel::WriteOptions& writing) {
+  batches_[batch.number] = batch;
+  std::string file;
+  if (o_.changes.streams() && !o_.output.empty()) {
+    file = numbered_name(o_.output, batch.number);
+    const auto exists = [&] { return comm.rank() == 0 && core::path_exists(file); };
+    if (batch.may_be_delivered && core::broadcast_value(comm, core::agree(comm, exists), 0)) return;
+    pregel::write_results(comm, result, batch.names, file, writing);
+  }
+  print_(fmt::format("batch {} ({}): +{} -{}, now {} edges, {} in {:.4f} s{}{}", batch.number, batch.name,
+                     batch.insertions, batch.deletions, batch.edges, batch.incremental ? "updated" : "recomputed",
+                     batch.graph_seconds + batch.compute_seconds, file.empty() ? "" : ": ", file));
+}
+
+void GraphChanges::superstep_done(const pregel::SuperstepReport& row, const pregel::RunReport& report) {
+  aggregates_ = {report.aggregates.begin(), report.aggregates.end()};
+  if (row.superstep == 0 && !o_.changes.watch.empty()) print_("waiting for batches in " + o_.changes.watch);
+}
+
+nlohmann::json GraphChanges::to_json() const {
+  nlohmann::json entry{{"algorithm", o_.algorithm}, {"aggregates", aggregates_}, {"batches", nlohmann::json::array()}};
+  for (const auto& [number, batch] : batches_) {
+    entry.update({{"vertices", batch.vertices}, {"edges", batch.edges}});
+    entry["batches"].push_back({{"batch", number},
+                                {"name", batch.name},
+                                {"insertions", batch.insertions},
+                                {"deletions", batch.deletions},
+                                {"vertices", batch.vertices},
+                                {"edges", batch.edges},
+                                {"incremental", batch.incremental},
+                                {"graph_seconds", batch.graph_seconds},
+                                {"compute_seconds", batch.compute_seconds}});
+  }
+  return entry;
+}
+
+} // namespace jobs

@@ -1,0 +1,225 @@
+#include "graph_file_options.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+#include <sstream>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "common/option_values.hpp"
+#include "core/error.hpp"
+#include "core/files/file_system.hpp"
+#include "core/reading/compressed_stream.hpp"
+#include "pregel/checkpoint/prepared_graph.hpp"
+#include "pregel/results/results.hpp"
+#include "tables/filter.hpp"
+
+namespace jobs {
+namespace {
+
+[[noreturn]] void refuse_old_ids() {
+  throw core::InputError("--old-ids: vertices keep their ids here; it goes with --relabel degree");
+}
+
+/// For an option that specifies something which files in the format `asked_for` do not have; `choice` is true for
+/// formats that have it.
+[[noreturn]] void refuse_choice(std::string_view option, bool pregel::FormatChoices::*choice,
+                                const std::string& asked_for) {
+  std::vector<std::string> names;
+  for (const std::string& name : pregel::graph_format_names()) {
+    const pregel::GraphFormat format = pregel::format_named(name);
+    if (format != pregel::GraphFormat() && pregel::choices_of(format).*choice) names.push_back(name);
+  }
+  std::ranges::sort(names);
+  throw core::InputError(fmt::format("{} goes with the format{} {}; leave --format {} out", option,
+                                     names.size() == 1 ? "" : "s", fmt::join(names, names.size() == 2 ? " and " : ", "),
+                                     asked_for));
+}
+
+} // namespace
+
+bool GraphFileOptions::describe_file() const {
+  const GraphFileOptions usual;
+  return !where.empty() || skip_nulls || ids == "string" || format != usual.format || columns != usual.columns ||
+         header != usual.header || separator != usual.separator;
+}
+
+std::optional<bool> GraphFileOptions::asked_direction() const {
+  if (directed) return true;
+  if (undirected || symmetrise) return false;
+  return std::nullopt;
+}
+
+void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
+  add.group = "Input";
+  add("format", o.format,
+      fmt::format("one of {}; auto detects the input's format from the file's name and first bytes",
+                  fmt::join(pregel::graph_format_names(), ", ")),
+      {.placeholder = "NAME", .choices = pregel::graph_format_names()});
+  add("columns", o.columns,
+      "table columns with source, target and weight, by name or by number from 1; a weight column implies --weighted",
+      {.placeholder = "SRC,DST[,W]", .quirk = OptionQuirk::may_be_empty});
+  add.rows.back().set = [&o](const std::string& text) { o.weighted |= std::ranges::count(o.columns = text, ',') == 2; };
+  add("header", o.header, "whether the first line of a table or edge list holds column names",
+      {.choices = {"auto", "yes", "no"}});
+  add("separator", o.separator, "field separator of a table: comma, semicolon, tab, blank or a character", {"NAME"});
+  add("ids", o.ids,
+      "vertex ids: 64-bit integers or strings; auto takes strings where a table or a stored graph shows that it has "
+      "them",
+      {.choices = {"auto", "number", "string"}});
+  add("where", o.where, "read only the rows that meet these comparisons, such as \"score>=0.9 and kind!='spam'\"",
+      {"CONDITION"});
+  add("skip-nulls", o.skip_nulls, "skip and count rows whose id or weight is null or empty, instead of rejecting them");
+  add("directed", o.directed, "treat edges as directed (the default unless the file says otherwise)");
+  add("undirected", o.undirected, "treat edges as undirected", {.excludes = {"directed"}});
+  add("symmetrise", o.symmetrise,
+      "merge `u v` and `v u` into one undirected edge, like --undirected with --multi-edges drop",
+      {.excludes = {"directed"}});
+  add("weighted", o.weighted, "read edge weights (an edge list's third column); otherwise all are 1");
+  add("self-loops", o.self_loops,
+      "keep or drop self-loops; auto, or no option, keeps those of a file and follows the generator otherwise",
+      {.choices = {"auto", "keep", "drop"}});
+  add("multi-edges", o.multi_edges,
+      "keep duplicate edges, or merge them with the smallest weight (drop), the first weight or the sum; auto works as "
+      "for --self-loops",
+      {.choices = {"auto", "keep", "drop", "first", "sum"}});
+  add("largest-component", o.largest_component, "keep only the largest weakly connected component");
+  add("relabel", o.relabel, "renumber the vertices from 0 by descending degree", {.choices = {"none", "degree"}});
+  add("old-ids", o.old_ids, "after renumbering, write the ids as `new old` lines, or as HDF5 if the name ends in .h5",
+      {"FILE"});
+}
+
+void check_graph_file_options(const GraphFileOptions& o, bool numbers_from_one) {
+  const pregel::FormatChoices choices = pregel::choices_of(pregel::format_named(o.format));
+  if (!o.vertices.empty() && !choices.vertex_file)
+    throw core::InputError("--vertices goes with edge lists and tables; leave --format " + o.format + " out");
+  if (!o.vertex_columns.empty() && o.vertices.empty()) throw core::InputError("--vertex-columns needs --vertices");
+  if (split_at_commas(o.vertex_columns).size() > 1 && o.relabel != "none")
+    throw core::InputError("--vertex-columns carries columns by id; it does not go with --relabel");
+  (void)tables::parse_condition(o.where);
+  using Choices = pregel::FormatChoices;
+  if (!o.columns.empty() && !choices.columns) refuse_choice("--columns", &Choices::columns, o.format);
+  if (o.separator != "auto" && !choices.columns) refuse_choice("--separator", &Choices::columns, o.format);
+  if (o.header != "auto" && !choices.header) refuse_choice("--header", &Choices::header, o.format);
+  if (o.relabel != "none" && o.ids == "string")
+    throw core::InputError("--relabel renumbers vertices; it does not go with --ids string");
+  if (o.symmetrise && o.multi_edges == "keep")
+    throw core::InputError("--symmetrise makes u v and v u one edge; use --undirected to keep both");
+  if (o.old_ids.empty()) return;
+  if (o.relabel == "none" && !numbers_from_one) refuse_old_ids();
+  pregel::require_result_form(o.old_ids);
+  require_shared_target(o.old_ids, "results");
+}
+
+namespace {
+
+/// --separator, a word or the character itself; 0 for auto.
+[[nodiscard]] char parse_separator(const std::string& word) {
+  constexpr std::pair<std::string_view, char> kNames[] = {{"auto", '\0'}, {"comma", ','}, {"semicolon", ';'},
+                                                          {"tab", '\t'},  {"\\t", '\t'},  {"blank", ' '}};
+  for (const auto& [name, separator] : kNames) {
+    if (word == name) return separator;
+  }
+  constexpr std::string_view kNever = "\"#%.+-_\r\n";
+  const bool is_letter = word.size() == 1 && std::isalnum(static_cast<unsigned char>(word[0])) != 0;
+  if (word.size() != 1 || is_letter || kNever.find(word[0]) != std::string_view::npos)
+    throw core::InputError("--separator " + word +
+                           ": expected comma, semicolon, tab, blank, or one character that no " + "number holds");
+  return word[0];
+}
+
+[[nodiscard]] pregel::TableHeader parse_header(const std::string& word) {
+  if (word == "yes") return pregel::TableHeader::yes;
+  return word == "no" ? pregel::TableHeader::no : pregel::TableHeader::automatic;
+}
+
+[[nodiscard]] pregel::ReadOptions read_options_of(const GraphFileOptions& o, const std::string& graph) {
+  pregel::ReadOptions read;
+  read.graph_file = graph;
+  if (!o.vertices.empty()) read.vertex_file = o.vertices;
+  read.format = pregel::format_named(o.format);
+  read.ids = o.ids == "string" ? pregel::IdKind::text : pregel::IdKind::number;
+  read.ids_if_declared = o.ids == "auto";
+  read.where = o.where;
+  read.skip_nulls = o.skip_nulls;
+  read.vertex_columns = split_at_commas(o.vertex_columns);
+  read.time_column = o.time_column;
+  read.columns = split_at_commas(o.columns);
+  if (!o.columns.empty() && (read.columns.size() < 2 || read.columns.size() > 3))
+    throw core::InputError("--columns " + o.columns + ": expected source,target or source,target,weight");
+  read.header = parse_header(o.header);
+  read.separator = parse_separator(o.separator);
+  return read;
+}
+
+} // namespace
+
+std::vector<std::string> split_at_commas(const std::string& text) {
+  std::vector<std::string> words;
+  std::istringstream stream(text);
+  for (std::string word; std::getline(stream, word, ',');) words.push_back(word);
+  return words;
+}
+
+std::string vertex_file_beside(const std::string& graph) {
+  std::filesystem::path file = core::unpacked_name(graph);
+  return file.extension() == ".e" ? file.replace_extension(".v").string() : "";
+}
+
+std::string properties_beside(const std::string& graph) {
+  std::filesystem::path file = core::unpacked_name(graph);
+  return file.extension() == ".e" ? file.replace_extension(".properties").string() : "";
+}
+
+std::string tell_guesses(const std::string& guessed) {
+  return guessed.empty() ? "" : "; taken to be " + guessed;
+}
+
+pregel::GraphSource graph_source_of(const GraphFileOptions& o, const std::string& graph, const std::string& generator,
+                                    bool numbers_from_one) {
+  pregel::GraphSource source;
+  if (graph.empty())
+    source.generator = generator;
+  else
+    source.file = read_options_of(o, graph);
+  source.file.weighted = o.weighted;
+  source.file.directed = o.asked_direction();
+  if (o.self_loops != "auto")
+    source.self_loops = o.self_loops == "keep" ? pregel::SelfLoops::keep : pregel::SelfLoops::drop;
+  constexpr std::pair<std::string_view, pregel::RepeatedEdges> kRepeated[] = {{"keep", pregel::RepeatedEdges::keep},
+                                                                              {"drop", pregel::RepeatedEdges::smallest},
+                                                                              {"first", pregel::RepeatedEdges::first},
+                                                                              {"sum", pregel::RepeatedEdges::sum}};
+  if (o.symmetrise) source.repeated_edges = pregel::RepeatedEdges::smallest;
+  for (const auto& [name, policy] : kRepeated) {
+    if (o.multi_edges == name) source.repeated_edges = policy;
+  }
+  source.largest_component = o.largest_component;
+  if (o.relabel == "degree") source.renumber = pregel::NewOrder::degree;
+  source.first_id = numbers_from_one ? 1 : 0;
+  source.keep_old_ids = !o.old_ids.empty();
+  return source;
+}
+
+void require_old_ids(const GraphFileOptions& o, const pregel::GraphEdges& edges) {
+  if (!o.old_ids.empty() && edges.old_ids.columns.empty()) refuse_old_ids();
+}
+
+std::vector<NamedFile> files_of_graph(const std::string& option, const std::string& graph) {
+  std::vector<NamedFile> files{{option, graph}, {"the properties of " + option, properties_beside(graph)}};
+  if (pregel::is_prepared_graph(graph)) files.push_back({option, std::filesystem::path(graph).parent_path()});
+  const std::string vertices = vertex_file_beside(graph);
+  if (vertices.empty()) return files;
+  files.push_back({"the vertices of " + option, vertices});
+  for (const std::string_view ending : core::compression_endings()) {
+    const std::string packed = vertices + std::string(ending);
+    if (core::path_exists(packed)) files.push_back({"the vertices of " + option, packed});
+  }
+  return files;
+}
+
+} // namespace jobs

@@ -1,0 +1,222 @@
+#include "algorithm_choice.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <set>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "common/option_values.hpp"
+#include "core/error.hpp"
+#include "pregel/algorithms/algorithm.hpp"
+
+namespace jobs {
+namespace {
+
+using core::InputError;
+
+/// "bfs, sssp: one text; gcn: another", of the algorithms for which help_of() is not empty.
+std::string clauses_of(const std::function<std::string(const pregel::Algorithm&)>& help_of) {
+  std::vector<std::string> clauses;
+  for (const pregel::Algorithm& algorithm : pregel::algorithms()) {
+    const std::string tail = fmt::format(": {}", help_of(algorithm));
+    if (tail == ": ") continue;
+    const auto same = std::ranges::find_if(clauses, [&](const std::string& clause) { return clause.ends_with(tail); });
+    if (same == clauses.end())
+      clauses.push_back(std::string(algorithm.name) + tail);
+    else
+      same->insert(same->size() - tail.size(), fmt::format(", {}", algorithm.name));
+  }
+  return fmt::format("{}", fmt::join(clauses, "; "));
+}
+
+void add_parameter(OptionTable& add, const pregel::Parameter& p, pregel::AlgorithmOptions& options) {
+  const std::string help = clauses_of([&](const pregel::Algorithm& algorithm) {
+    const auto own = std::ranges::find(algorithm.parameters, p.name, &pregel::Parameter::name);
+    return own == algorithm.parameters.end() ? "" : own->full_help();
+  });
+  const OptionRule rule{.choices = p.words, .least = p.least, .most = p.most};
+  const auto add_member = [&]<class Member>(Member member) -> Option& {
+    if constexpr (std::is_member_pointer_v<Member>) return add(p.name, options.*member, help, rule);
+    Option& own = add.add(p.name, help, rule);
+    using Type = pregel::Parameter::Type;
+    own.type = p.type == Type::text ? OptionType::text : p.type == Type::whole ? OptionType::integer : OptionType::real;
+    own.set = [&options, name = own.name, type = p.type](const std::string& text) {
+      if (type == Type::text)
+        options.texts[name] = text;
+      else
+        OptionTable::read(text, options.numbers[name]);
+    };
+    return own;
+  };
+  Option& option = std::visit(add_member, p.member);
+  if (p.words.empty()) return;
+  option.type = OptionType::text;
+  option.usual = p.words.front();
+  if (p.type == pregel::Parameter::Type::text) return;
+  option.set = [set = option.set, no = option.usual](const std::string& text) { set(text == no ? "false" : "true"); };
+}
+
+/// Whether a --then, with its `own` values, takes an option over from the command line.
+bool inherits(const AlgorithmChoice& choice, const OptionValues& own, const std::string& name,
+              const std::string& value) {
+  const pregel::Algorithm& algorithm = known_algorithm(choice.algorithm);
+  for (const auto& [one, other] :
+       {std::pair{"iterations", "tolerance"}, {"source", "sources"}, {"target", "sources"}, {"best", "pairs"}})
+    if ((name == one && own.contains(other)) || (name == other && own.contains(one))) return false;
+  const std::set<std::string> ways_to_sources{"source", "sources", "samples", "error"};
+  if (std::ranges::count(algorithm.options, "samples") != 0 && ways_to_sources.contains(name) &&
+      std::ranges::any_of(ways_to_sources, [&](const std::string& way) { return own.contains(way); }))
+    return false;
+  if (name == "variant") return std::ranges::count(algorithm.variants, value) != 0;
+  if (name.starts_with("source")) return algorithm.needs_source || algorithm.takes_sources;
+  const std::set<std::string> of_all{"max-supersteps", "combiner", "repeat", "top", "summary"};
+  return of_all.contains(name) || (name != "trace-vertices" && has_feature(choice.run(), name));
+}
+
+/// The words of a --then, without their quotes. A quote opens only at the start of a word or after `=`, and a backslash
+/// escapes the closing one. CLI11's own splitter removes the quotes in some releases and keeps them in others.
+std::vector<std::string> split_then(const std::string& text) {
+  const auto is_blank = [&](std::size_t at) { return std::isspace(static_cast<unsigned char>(text[at])) != 0; };
+  std::vector<std::string> words;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (is_blank(at)) continue;
+    const bool starts_word = at == 0 || is_blank(at - 1);
+    if (starts_word) words.emplace_back();
+    const char first = text[at];
+    if ((first != '\'' && first != '"' && first != '`') || !(starts_word || text[at - 1] == '=')) {
+      words.back() += first;
+      continue;
+    }
+    for (const std::size_t open = at++; text[at] != first; ++at) {
+      if (at == text.size())
+        throw InputError(fmt::format("the quote {} in {} is not closed", first, text.substr(open)));
+      if (text[at] == '\\' && text[at + 1] == first) ++at;
+      words.back() += text[at];
+    }
+  }
+  return words;
+}
+
+} // namespace
+
+std::string& own_description() {
+  static std::string description;
+  return description;
+}
+
+const pregel::Algorithm& known_algorithm(const std::string& name) {
+  suggest_known("algorithm", name, names_in(pregel::algorithms(), &pregel::Algorithm::name));
+  return pregel::find_algorithm(name);
+}
+
+pregel::AlgorithmOptions algorithm_options_of(const AlgorithmChoice& o) {
+  pregel::AlgorithmOptions options = o.parameters;
+  options.parents = options.parents || !o.target.empty(); // a path is read off the tree
+  return options;
+}
+
+pregel::AskedRun AlgorithmChoice::run() const {
+  return {known_algorithm(algorithm), parameters, asked, then.empty() ? "" : "--then \"" + then + "\": "};
+}
+
+void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
+  add.group = "Run";
+  add("source", o.source,
+      "source vertex; bfs, sssp, ppr: required unless --sources is given; centralities: all vertices by default",
+      {"ID"});
+  add("sources", o.sources_file,
+      "file with one source per line; bfs, sssp, ppr: one run per source; centralities: one run that sums over them",
+      {"FILE"});
+  add("target", o.target, "bfs, sssp: print a shortest path from --source to this vertex", {"ID"});
+  std::set<std::string_view> known;
+  for (const pregel::Algorithm& algorithm : pregel::algorithms())
+    for (const pregel::Parameter& parameter : algorithm.parameters)
+      if (known.insert(parameter.name).second) add_parameter(add, parameter, o.parameters);
+  add("variant", o.parameters.variant, "implementation to use; " + clauses_of([](const pregel::Algorithm& row) {
+                                         return std::string(row.variant_help);
+                                       }),
+      {"NAME"});
+  add("max-supersteps", o.max_supersteps,
+      "stop after N supersteps, with exit code 3 if the run is unfinished (default: no limit)", {.least = 1});
+  add("combiner", o.combiner, "combine messages to the same vertex; off delivers each one separately",
+      {.choices = {"on", "off"}});
+  add("values", o.values_file,
+      own_description().empty()
+          ? "initial vertex values; aggregate: `id value` per line; gcn: `id value value ...` per line"
+          : "start from an earlier result; vertices that are new or gone do no harm",
+      {"FILE"});
+  add("unknown-target", o.unknown_target, "how a custom program treats a message or new edge to a missing vertex",
+      {.choices = {"error", "drop", "create"}});
+  add("seed", o.seed, "random seed (default: 1)");
+  add("repeat", o.repeat, "run N times and report median times; partition-stats also builds the graph N times",
+      {.least = 1, .most = 1000000});
+  add.group = "Output";
+  add("output", o.output,
+      "write the result of the last run: .csv or .tsv with a header, .parquet, .arrow, .h5, .graphml or .gexf with the "
+      "graph, or else `id value` lines; "
+      "add .gz or .zst to "
+      "compress text, and a slash for a folder with a part per rank",
+      {"FILE"});
+  add("trace", o.trace, "write a CSV row per superstep, with exact counts of delivered messages",
+      {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
+  add("trace-vertices", o.trace_vertices, "write a CSV row per vertex and superstep (for small graphs)",
+      {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
+  add("top", o.top, "print the N results with the largest values; these may be edges");
+  add("summary", o.summary, "print statistics: extremes, quantiles and distribution, or group sizes");
+}
+
+AlgorithmChoice parse_then(const std::string& text, const OptionValues& values, const OptionTable& job) try {
+  AlgorithmChoice choice;
+  choice.then = text;
+  OptionTable table;
+  add_algorithm_options(table, choice);
+  const std::vector<std::string> words = split_then(text);
+  for (const std::string& word : words) {
+    const std::string name = word.starts_with("--") ? word.substr(2, word.find('=') - 2) : "";
+    if (name == "help" || (job.find(name) != nullptr && table.find(name) == nullptr))
+      throw InputError("--" + name + " is for the whole job; it does not go into a --then");
+  }
+  const OptionValues own = parse_words(table, words, "algorithm", choice.algorithm);
+  static_cast<void>(known_algorithm(choice.algorithm));
+  OptionValues all = own;
+  for (const bool is_variant : {true, false}) { // it decides which of the others are read
+    for (const auto& [name, value] : values)
+      if ((name == "variant") == is_variant && table.find(name) != nullptr && inherits(choice, own, name, value.back()))
+        all.emplace(name, value);
+    choice.asked = table.apply(all);
+  }
+  return choice;
+} catch (const InputError& error) {
+  throw InputError(fmt::format("--then \"{}\": {}", text, error.what()));
+}
+
+void check_choice(const AlgorithmChoice& o) {
+  const pregel::Algorithm& algorithm = known_algorithm(o.algorithm);
+  const auto refuse = [&](const std::string& reason) { throw InputError(o.run().prefix + reason); };
+  const auto given = [&](const char* name) { return o.asked.contains(name); };
+  if (const std::string& variant = o.parameters.variant; std::ranges::count(algorithm.variants, variant) == 0)
+    refuse(fmt::format("--variant {}: {} has {}", variant, o.algorithm, fmt::join(algorithm.variants, ", ")));
+  if (given("iterations") && given("tolerance"))
+    refuse("give either --iterations or --tolerance: one of them ends the run");
+  if (o.parameters.tolerance == 0 && !o.is_limited())
+    refuse("--tolerance 0 is never reached, as roundings go on for ever; give --max-supersteps too");
+  if (given("target") && given("sources"))
+    refuse("--target wants the path of one run: give --source instead of --sources");
+  if (algorithm.takes_sources) {
+    if (given("source") && given("sources")) refuse("give either --source ID or --sources FILE");
+  } else if (algorithm.needs_source) {
+    if (given("source") == given("sources")) refuse(o.algorithm + " needs either --source ID or --sources FILE");
+  } else if (given("source") || given("sources")) {
+    refuse(o.algorithm + " has no source; leave --source and --sources out");
+  }
+  if ((given("samples") || (given("error") && std::ranges::count(algorithm.options, "samples") != 0)) &&
+      (given("source") || given("sources")))
+    refuse("--samples and --error draw their own sources; leave --source and --sources out");
+}
+
+} // namespace jobs

@@ -1,0 +1,261 @@
+#include "input.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <sstream>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/clock.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
+#include "pregel/error.hpp"
+#include "pregel/formats/readers.hpp"
+#include "pregel/generators/generators.hpp"
+#include "pregel/graph/graph_builder.hpp"
+#include "pregel/graph/name_directory.hpp"
+#include "pregel/text/fields.hpp"
+#include "pregel/values/vertex_tables.hpp"
+
+namespace jobs {
+namespace {
+
+using core::InputError;
+
+[[noreturn]] void refuse_source(const AlgorithmChoice& o, const Source& source, const std::string& reason) {
+  if (source.line != 0) throw pregel::FileError(o.sources_file, source.line, reason);
+  throw InputError(
+      o.sources_file.empty() || source.role != std::string_view("source") ? reason : o.sources_file + ": " + reason);
+}
+
+/// The lines of --sources that name a vertex. Local.
+std::vector<Source> parse_sources(const AlgorithmChoice& o, const std::string& text) {
+  std::istringstream in(text);
+  std::vector<Source> sources;
+  unsigned long long number = 0;
+  for (std::string line; std::getline(in, line);) {
+    std::istringstream fields(line);
+    Source source{{}, ++number, {}};
+    source.whole_line = line;
+    if (!(fields >> source.word)) continue;
+    source.is_comment = source.word[0] == '#' || source.word[0] == '%';
+    source.word = pregel::quoted_name(line).value_or(source.word);
+    sources.push_back(source);
+  }
+  if (std::ranges::all_of(sources, &Source::is_comment)) throw InputError(o.sources_file + " names no source vertex");
+  return sources;
+}
+
+/// The vertex that the whole line names, or else its first word. Collective.
+std::optional<pregel::GlobalId> find_name(const core::Communicator& comm, const pregel::NameDirectory& names,
+                                          Source& source) {
+  if (const auto id = names.find(comm, source.whole_line)) {
+    source.word = source.whole_line;
+    return id;
+  }
+  return names.find(comm, source.word);
+}
+
+/// Leaves comments out; refuses one that is the name of a vertex. Collective.
+void drop_comments(const core::Communicator& comm, const AlgorithmChoice& choice, const pregel::NameDirectory* names,
+                   std::vector<Source>& sources) {
+  for (const Source& source : sources) {
+    if (source.is_comment && names != nullptr && names->find(comm, source.whole_line))
+      refuse_source(choice, source,
+                    "this may be a comment or the vertex of that name: quote the name, or add a word to the comment");
+  }
+  std::erase_if(sources, [](const Source& source) { return source.is_comment; });
+}
+
+pregel::GlobalId parse_id(const AlgorithmChoice& o, const Source& source) {
+  std::uint64_t id = 0;
+  const char* const last = source.word.data() + source.word.size();
+  const auto [end, error] = std::from_chars(source.word.data(), last, id);
+  if (error != std::errc{} || end != last)
+    refuse_source(o, source, fmt::format("{} vertex '{}' is not an unsigned 64-bit number", source.role, source.word));
+  return pregel::GlobalId{id};
+}
+
+/// Collective.
+bool may_have_names(const core::Communicator& comm, const PregelOptions& o) {
+  if (o.graph.empty()) return o.generate.empty() || o.ids == "string"; // a stored graph records what its ids are
+  // With --resume the file need not be there any more.
+  return o.resume || pregel::may_have_names(comm, graph_source_of(o, o.graph, "").file);
+}
+
+/// Numbers are known before the graph is. Collective.
+void parse_ids(const core::Communicator& comm, const PregelOptions& o, const AlgorithmChoice& choice,
+               std::vector<Source>& sources) {
+  const auto is_number = [](const Source& source) {
+    return source.is_comment || source.word.find_first_not_of("0123456789") == std::string::npos;
+  };
+  if (std::ranges::all_of(sources, is_number) || may_have_names(comm, o)) return; // resolve_sources() parses them
+  std::erase_if(sources, [](const Source& source) { return source.is_comment; });
+  for (Source& source : sources) source.id = parse_id(choice, source);
+}
+
+} // namespace
+
+static void add_needs(pregel::GraphNeeds& all, const pregel::GraphNeeds& needs) {
+  all.push = all.push || needs.push;
+  all.out_edges = all.out_edges || needs.out_edges;
+  all.hubs = std::min(all.hubs, needs.hubs);
+  if (needs.dense) all.any_order = needs.any_order && (all.any_order || !all.dense);
+  all.dense = all.dense || needs.dense;
+}
+
+std::optional<LoadedGraphs> stored_graphs(pregel::Job& job, std::span<const GraphUser> users,
+                                          const pregel::GraphSource& source, LoadedGraphs before) {
+  LoadedGraphs loaded;
+  loaded.graph_of.assign(users.size(), users.size());
+  for (std::size_t first = 0; first < users.size(); ++first) {
+    if (loaded.graph_of[first] != users.size()) continue;
+    loaded.graph_of[first] = loaded.graphs.size();
+    const auto needs_of = [&](const std::vector<std::size_t>& steps) {
+      pregel::GraphNeeds needs = users[first].needs;
+      for (const std::size_t step : steps) {
+        loaded.graph_of.at(step) = loaded.graphs.size();
+        add_needs(needs, users[step].needs);
+      }
+      return needs;
+    };
+    pregel::DistributedGraph* const kept =
+        first < before.graph_of.size() ? &before.graphs.at(before.graph_of[first]).graph : nullptr;
+    std::optional<pregel::LoadedGraph> stored = job.stored_graph(first, needs_of, source, kept);
+    if (!stored) return std::nullopt;
+    loaded.graphs.push_back(std::move(*stored));
+  }
+  return loaded;
+}
+
+GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOptions& build, bool weighted) {
+  GraphPlan plan;
+  for (const GraphUser& user : users) {
+    pregel::GraphNeeds needs = user.needs;
+    needs.weights = weighted && (user.algorithm == nullptr || user.algorithm->reads_weights);
+    if (build.self_loops == pregel::SelfLoops::drop && build.multi_edges == pregel::MultiEdges::drop)
+      needs.simple = false; // it is anyway
+    if (!build.directed) {  // both ways anyway, and nothing to mark
+      needs.path = pregel::MessagePath::along_edges;
+      needs.directions = false;
+    }
+    const auto same = std::ranges::find_if(plan.needs, [&](const pregel::GraphNeeds& other) {
+      return other.path == needs.path && other.weights == needs.weights && other.directions == needs.directions &&
+             other.simple == needs.simple && (other.hubs == needs.hubs || !build.distribution.asks_for_cut());
+    });
+    plan.graph_of.push_back(static_cast<std::size_t>(same - plan.needs.begin()));
+    same == plan.needs.end() ? plan.needs.push_back(needs) : add_needs(*same, needs);
+  }
+  return plan;
+}
+
+std::optional<PreparedPlan> plan_prepared(const core::Communicator& comm, const pregel::GraphSource& source,
+                                          const std::vector<GraphUser>& users, const pregel::Placement& placement) {
+  std::optional<pregel::PreparedGraph> prepared = pregel::find_prepared_graph(comm, source);
+  if (!prepared) return std::nullopt;
+  pregel::BuildOptions build;
+  placement.apply_to(build);
+  build.directed = *prepared->size().directed;
+  GraphPlan plan = plan_graphs(users, build, source.file.weighted);
+  const auto served = [&](const pregel::GraphNeeds& needs) { return prepared->serves(needs, placement); };
+  if (!std::ranges::all_of(plan.needs, served)) return std::nullopt;
+  return PreparedPlan{std::move(*prepared), std::move(plan)};
+}
+
+namespace {
+
+/// The graphs as a prepared one has them; nothing unless it has all of them. Collective.
+std::optional<LoadedGraphs> load_prepared(const core::Communicator& comm, const pregel::GraphSource& source,
+                                          const std::vector<GraphUser>& users, const pregel::Placement& placement,
+                                          core::ThreadTeam& team) {
+  const std::optional<PreparedPlan> prepared = plan_prepared(comm, source, users, placement);
+  if (!prepared) return std::nullopt;
+  LoadedGraphs loaded{{}, prepared->plan.graph_of, 0, {}, {}};
+  for (const pregel::GraphNeeds& needs : prepared->plan.needs) {
+    loaded.graphs.push_back(prepared->graph.load(needs, placement, team));
+    loaded.read_seconds += loaded.graphs.back().seconds;
+  }
+  for (pregel::LoadedGraph& graph : loaded.graphs) graph.seconds = loaded.read_seconds;
+  return loaded;
+}
+
+} // namespace
+
+LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o, const std::vector<GraphUser>& users,
+                         const pregel::Placement& placement, core::ThreadTeam& team) {
+  core::barrier(comm);
+  const core::Stopwatch watch;
+  const pregel::GraphSource source = graph_source_of(o, o.graph, o.generate);
+  const std::optional<pregel::PreparedGraph> saved = pregel::find_prepared_graph(comm, source);
+  const auto reads_weights = [](const GraphUser& user) { return user.algorithm && user.algorithm->reads_weights; };
+  if (saved && saved->size().weighted && !source.file.weighted && std::ranges::any_of(users, reads_weights) &&
+      comm.rank() == 0)
+    core::log_warning("warning: " + o.graph + " was saved with weights, which count only with --weighted");
+  if (std::optional<LoadedGraphs> prepared = load_prepared(comm, source, users, placement, team))
+    return std::move(*prepared);
+  pregel::GraphEdges edges = pregel::read_edges(comm, source, team);
+  require_old_ids(o, edges);
+  if (edges.notes.unread_weights && std::ranges::any_of(users, reads_weights) && comm.rank() == 0)
+    core::log_warning("warning: " + o.graph + " has weights, which count only with --weighted");
+  pregel::placement_for(comm, source, placement).apply_to(edges.build);
+  const GraphPlan plan = plan_graphs(users, edges.build, edges.weighted);
+  LoadedGraphs loaded{
+      {}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids), edges.notes.columns};
+  for (std::size_t g = 0; g < plan.needs.size(); ++g) {
+    const bool is_last = g + 1 == plan.needs.size();
+    edges.build.needs = plan.needs[g];
+    pregel::LoadedGraph graph;
+    graph.names = edges.input.names;
+    graph.description = edges.input.description;
+    graph.id_type = edges.notes.id_type;
+    graph.graph = pregel::build_graph(comm, is_last ? std::move(edges.input) : edges.input.copy(), edges.build, team);
+    edges.build.partitioner = graph.graph.partitioner; // a vertex has one owner in all of them
+    loaded.graphs.push_back(std::move(graph));
+  }
+  const double seconds = core::all_reduce_value(comm, watch.seconds(), core::Reduce::max);
+  for (pregel::LoadedGraph& graph : loaded.graphs) graph.seconds = seconds;
+  return loaded;
+}
+
+std::vector<Source> read_sources(const core::Communicator& comm, const PregelOptions& o,
+                                 const AlgorithmChoice& choice) {
+  std::vector<Source> sources;
+  if (!choice.source.empty()) sources.push_back({choice.source, 0, {}});
+  if (const std::string& file = choice.sources_file; !file.empty()) {
+    const bool names = o.ids == "string" || (o.ids == "auto" && !o.graph.empty() && may_have_names(comm, o));
+    if (const auto words = pregel::read_vertex_ids(comm, file, names)) {
+      for (const std::string& word : *words) sources.push_back({word, 0, {}, "source", word});
+      if (sources.empty()) throw InputError(file + " names no source vertex");
+    } else {
+      const auto read = [&] {
+        return comm.rank() == 0 ? fmt::format("{}", fmt::join(pregel::read_small_text(file), "\n")) : "";
+      };
+      sources = parse_sources(choice, core::broadcast_string(comm, core::agree(comm, read), 0));
+    }
+  }
+  parse_ids(comm, o, choice, sources);
+  return sources;
+}
+
+std::vector<Source> read_target(const core::Communicator& comm, const PregelOptions& o, const AlgorithmChoice& choice) {
+  if (choice.target.empty()) return {};
+  std::vector<Source> target{{choice.target, 0, {}, "target"}};
+  parse_ids(comm, o, choice, target);
+  return target;
+}
+
+void resolve_sources(const core::Communicator& comm, const AlgorithmChoice& choice, const pregel::LoadedGraph& loaded,
+                     std::vector<Source>& sources) {
+  drop_comments(comm, choice, loaded.names.get(), sources);
+  for (Source& source : sources) {
+    source.id = loaded.names ? find_name(comm, *loaded.names, source) : parse_id(choice, source);
+    if (!source.id || !loaded.graph.exists(*source.id))
+      refuse_source(choice, source,
+                    fmt::format("{} vertex {} does not exist in {}", source.role, source.word, loaded.description));
+  }
+}
+
+} // namespace jobs

@@ -1,0 +1,69 @@
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "common/file_endings.hpp"
+#include "options.hpp"
+#include "pregel/formats/graph_writer.hpp"
+#include "pregel/generators/generators.hpp"
+#include "pregel/job/fault_injection.hpp"
+
+namespace jobs {
+namespace {
+
+using Warnings = std::vector<pregel::OptionWarning>;
+
+void add_algorithm_warnings(const AlgorithmChoice& o, Warnings& warnings) {
+  const pregel::AlgorithmOptions& a = o.parameters;
+  if (a.damping == 1.0 && !a.iterations && !o.is_limited()) {
+    warnings.push_back({"with --damping 1 the ranks may swing for ever; give --iterations or --max-supersteps too",
+                        "the run ends after 100,000 updates at most"});
+  }
+  for (const auto& [option, bias] : {std::pair{"--p", a.walk_p}, {"--q", a.walk_q}}) {
+    if (bias >= 1e-3 && bias <= 1e3) continue;
+    warnings.push_back({fmt::format("{}: {} is not a number from 0.001 to 1000", option, bias),
+                        "a step of a walk may take very many trials"});
+  }
+}
+
+void add_weight_warnings(const PregelOptions& o, Warnings& warnings) {
+  if (!o.weighted) return;
+  if (!o.generate.empty() && pregel::parse_generator(o.generate).weights == pregel::WeightKind::none) {
+    warnings.push_back({fmt::format("--weighted: {} has no weights; add weights=int or weights=real to it", o.generate),
+                        "each edge counts as 1"});
+  }
+}
+
+void add_file_name_warnings(const PregelOptions& o, Warnings& warnings) {
+  const auto check = [&](const std::string& path, const char* what, const Endings& endings) {
+    if (const auto reason = misleading_ending(path, what, endings))
+      warnings.push_back({*reason, fmt::format("the file is written as {}", endings.front())});
+  };
+  check(o.metrics, "metrics", {".json"});
+  check(o.timeline, "timelines", {".json"});
+  check(o.old_ids, "results", kResultEndings);
+  for (const AlgorithmChoice* choice : o.choices()) {
+    if (!pregel::holds_graph_and_results(choice->output)) check(choice->output, "results", kResultEndings);
+    check(choice->trace, "traces", {".csv"});
+    check(choice->trace_vertices, "traces", {".csv"});
+  }
+}
+
+} // namespace
+
+std::vector<pregel::OptionWarning> option_warnings(const PregelOptions& o, int ranks) {
+  Warnings warnings;
+  for (const AlgorithmChoice* choice : o.choices()) add_algorithm_warnings(*choice, warnings);
+  add_weight_warnings(o, warnings);
+  add_file_name_warnings(o, warnings);
+  if (o.graph.empty() && o.generate.empty() && o.is_memory_limited())
+    warnings.push_back({"--memory-limit looks at a graph: give --graph or --generate too"});
+  for (const std::string& spec : o.inject) {
+    // A restart may have fewer ranks than the launch whose faults it was given.
+    if (const int rank = pregel::parse_fault(spec).rank; rank >= ranks && !o.resume)
+      warnings.push_back({fmt::format("--inject {}: there is no rank {} among {}", spec, rank, ranks)});
+  }
+  return warnings;
+}
+
+} // namespace jobs
