@@ -25,14 +25,14 @@ std::string escaped(std::string_view value) {
 
 void PrometheusText::begin(std::string_view name, std::string_view help, std::string_view type) {
   name_ = fmt::format("superstep_{}", name);
-  fmt::format_to(std::back_inserter(text_), "# HELP {0} {1}\n# TYPE {0} {2}\n", name_, help, type);
+  text_ += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name_, help, type);
 }
 
 void PrometheusText::sample(double value, const Labels& labels) {
   text_ += name_;
   const char* before = "{";
   for (const auto& [label, content] : labels) {
-    fmt::format_to(std::back_inserter(text_), "{}{}=\"{}\"", before, label, escaped(content));
+    text_ += fmt::format("{}{}=\"{}\"", before, label, escaped(content));
     before = ",";
   }
   if (!labels.empty()) text_ += '}';
@@ -41,7 +41,7 @@ void PrometheusText::sample(double value, const Labels& labels) {
   else if (std::isinf(value))
     text_ += value > 0 ? " +Inf\n" : " -Inf\n";
   else
-    fmt::format_to(std::back_inserter(text_), " {}\n", value);
+    text_ += fmt::format(" {}\n", value);
 }
 
 } // namespace monitor

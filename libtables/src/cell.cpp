@@ -177,8 +177,8 @@ std::string_view text_of(const Cell& cell, std::string& scratch) {
     case Kind::text: return cell.text();
     case Kind::integer: return scratch = fmt::to_string(cell.integer);
     case Kind::natural: return scratch = fmt::to_string(cell.natural);
-    case Kind::real: return scratch = fmt::to_string(cell.real);
-    case Kind::single: return scratch = fmt::to_string(static_cast<float>(cell.real));
+    case Kind::real: return scratch = fmt::format("{}", cell.real);
+    case Kind::single: return scratch = fmt::format("{}", static_cast<float>(cell.real));
     case Kind::boolean: return cell.integer != 0 ? "true" : "false";
     default: return scratch = text_of_instant(instant_in(cell).value_or(0), cell.kind);
   }

@@ -27,7 +27,6 @@
 #include <ranges>
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
@@ -38,6 +37,13 @@
 
 namespace pregel {
 namespace {
+
+/// fmt::join() would compile fmt's printing of reals once more.
+std::string describe_reals(const auto& reals) {
+  std::string text;
+  for (const auto x : reals) text += fmt::format("{}{:.6g}", text.empty() ? "" : " ", x);
+  return text;
+}
 
 constexpr std::size_t kBlock = 8;
 using Block = FeatureBlock<kBlock>;
@@ -88,8 +94,8 @@ struct GraphConvolution {
     std::ranges::copy(message.columns, received.columns.begin());
     return received;
   }
-  std::string describe(const Value& value) const { return fmt::format("{:.6g}", fmt::join(row_of(value), " ")); }
-  static std::string describe(const Received& block) { return fmt::format("{:.6g}", fmt::join(block.columns, " ")); }
+  std::string describe(const Value& value) const { return describe_reals(row_of(value)); }
+  static std::string describe(const Received& block) { return describe_reals(block.columns); }
 
   std::uint64_t seed, layers, width, sample;
   bool sage;

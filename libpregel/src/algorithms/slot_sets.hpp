@@ -23,13 +23,17 @@ class SlotSets {
 
   /// Before any join: puts a slot into the set of one that is not larger.
   void hook(std::uint32_t slot, std::uint32_t parent) { parents_[slot] = parent; }
-  /// Several threads may join at a time.
-  void join(std::uint32_t a, std::uint32_t b) {
+  /// False if both were in one set already. Several threads may join at a time.
+  bool join(std::uint32_t a, std::uint32_t b) {
     for (a = root(a), b = root(b); a != b; a = root(a), b = root(b)) {
       std::uint32_t high = std::max(a, b);
-      if (!concurrent_) return at(high).store(std::min(a, b), std::memory_order_relaxed);
-      if (at(high).compare_exchange_strong(high, std::min(a, b), std::memory_order_relaxed)) return;
+      if (!concurrent_) {
+        at(high).store(std::min(a, b), std::memory_order_relaxed);
+        return true;
+      }
+      if (at(high).compare_exchange_strong(high, std::min(a, b), std::memory_order_relaxed)) return true;
     }
+    return false;
   }
   /// The name of the slot's set at this moment. Halves the path on its way.
   [[nodiscard]] std::uint32_t root(std::uint32_t slot) {

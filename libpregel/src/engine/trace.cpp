@@ -17,8 +17,7 @@ namespace {
 std::string pack_vertices(const std::vector<VertexTrace>& vertices) {
   std::string text;
   for (const VertexTrace& v : vertices) {
-    fmt::format_to(std::back_inserter(text), "{},{},{},{},{}\n", number(v.id), v.value, v.active ? 1 : 0, v.delivered,
-                   v.woken_by);
+    text += fmt::format("{},{},{},{},{}\n", number(v.id), v.value, v.active ? 1 : 0, v.delivered, v.woken_by);
   }
   return text;
 }

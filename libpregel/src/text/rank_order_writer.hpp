@@ -12,53 +12,33 @@
 #include <vector>
 
 #include "core/files/atomic_file.hpp"
+#include "core/function_ref.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "text_buffer.hpp"
 
 namespace pregel {
 
-/// Formats what one rank writes and hands it to `take` chunk by chunk.
-template <class AppendLines, class Take>
-void in_chunks(const AppendLines& append_lines, const Take& take) {
-  constexpr std::size_t kChunkBytes = std::size_t{1} << 22;
-  TextBuffer text;
-  append_lines(text, [&] {
+/// Hands the text on, once it has become a chunk.
+struct LineDone {
+  static constexpr std::size_t kChunkBytes = std::size_t{1} << 22;
+
+  TextBuffer& text;
+  core::FunctionRef<void(std::string_view)> take;
+
+  void operator()() const {
     if (text.view().size() < kChunkBytes) return;
     take(text.view());
     text.clear();
-  });
-  take(text.view());
-}
+  }
+};
 
 /// `append_lines(section, text, line_done)` appends this rank's lines of a section to `text` and calls `line_done()` after
 /// each; it is called twice and must do the same both times. A section begins where the one before ends on the last rank.
 /// Returns the bytes written by all. Collective.
-template <class AppendLines>
-std::uint64_t write_sections_in_rank_order(const core::Communicator& comm, const std::string& path,
-                                           std::size_t sections, const AppendLines& append_lines) {
-  const auto format = [&](std::size_t section, const auto& take) {
-    core::agree(
-        comm, [&] { in_chunks([&](TextBuffer& text, const auto& done) { append_lines(section, text, done); }, take); });
-  };
-  std::vector<std::uint64_t> places(sections);
-  std::uint64_t total = 0;
-  for (std::size_t section = 0; section < sections; ++section) {
-    std::uint64_t length = 0;
-    format(section, [&](std::string_view chunk) { length += chunk.size(); });
-    places[section] = total + core::exclusive_scan_sum(comm, length);
-    total += core::all_reduce_value(comm, length, core::Reduce::sum);
-  }
-  core::SharedAtomicFile file(comm, path);
-  for (std::size_t section = 0; section < sections; ++section) {
-    format(section, [&](std::string_view chunk) {
-      file.write_at(std::as_bytes(std::span(chunk)), places[section]);
-      places[section] += chunk.size();
-    });
-  }
-  file.commit();
-  return total;
-}
+std::uint64_t write_sections_in_rank_order(
+    const core::Communicator& comm, const std::string& path, std::size_t sections,
+    core::FunctionRef<void(std::size_t, TextBuffer&, const LineDone&)> append_lines);
 
 /// The same for one section, with `append_lines(text, line_done)`.
 template <class AppendLines>

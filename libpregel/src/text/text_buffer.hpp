@@ -14,8 +14,6 @@
 #include <memory>
 #include <string_view>
 
-#include <fmt/compile.h>
-
 #include "pregel/input/types.hpp"
 
 namespace pregel {
@@ -51,13 +49,7 @@ class TextBuffer {
   }
   /// "infinity", "-infinity" and "nan" (whatever its sign) for what is no number. Whole numbers below 1e16 have no
   /// exponent. Measured: 70 ns, where 17 digits take 110.
-  void append_number(double value) {
-    if (std::isnan(value)) return append(std::string_view("nan"));
-    if (std::isinf(value)) return append(std::string_view(value > 0 ? "infinity" : "-infinity"));
-    char* const begin = room(kLongestNumber);
-    const char* const end = fmt::format_to(begin, FMT_COMPILE("{}"), value);
-    size_ += static_cast<std::size_t>(end - begin);
-  }
+  void append_number(double value);
   /// A vertex id; kNoVertex is -1.
   void append_number(GlobalId id) {
     if (id == kNoVertex) return append(std::string_view("-1"));
@@ -89,13 +81,7 @@ class TextBuffer {
     if (size_ + more > capacity_) grow(size_ + more);
     return bytes_.get() + size_;
   }
-  void grow(std::size_t needed) {
-    const std::size_t larger = needed + needed / 2 + 4096;
-    auto bytes = std::make_unique_for_overwrite<char[]>(larger);
-    if (size_ > 0) std::memcpy(bytes.get(), bytes_.get(), size_);
-    bytes_ = std::move(bytes);
-    capacity_ = larger;
-  }
+  void grow(std::size_t needed);
 
   std::unique_ptr<char[]> bytes_;
   std::size_t size_ = 0, capacity_ = 0;

@@ -27,12 +27,7 @@ template <class Value, class F = std::identity>
 }
 
 /// The ids of this rank's vertices, ascending. Local.
-[[nodiscard]] inline std::vector<GlobalId> ids_ascending(const DistributedGraph& graph) {
-  std::vector<GlobalId> ids;
-  ids.reserve(graph.ascending.size());
-  for (const LocalId v : graph.ascending) ids.push_back(graph.id_of(v));
-  return ids;
-}
+[[nodiscard]] std::vector<GlobalId> ids_ascending(const DistributedGraph& graph);
 
 /// Runs `engine`; `take(result, values)` fills the result's columns from the vertices' values, which are by LocalId.
 /// Collective.
@@ -68,7 +63,7 @@ template <std::same_as<NamedColumn>... Columns>
 /// `entry` with `needs` and `run`, for an algorithm that is the typed function `function`. `chosen` picks the options
 /// of that function from those that all algorithms share.
 template <class Function, class Chosen>
-[[nodiscard]] Algorithm entry_of(Algorithm entry, Function function, Chosen chosen) {
+[[nodiscard, gnu::cold]] Algorithm entry_of(Algorithm entry, Function function, Chosen chosen) {
   entry.needs = [chosen](const AlgorithmOptions& all) {
     GraphNeeds needs = chosen(all).needs();
     needs.weights = false; // reads_weights covers that; a graph has them if its source does
@@ -90,16 +85,32 @@ template <class Options>
   return {};
 }
 
+namespace detail {
+
+template <class Value>
+inline constexpr bool kIsResultCell = std::is_same_v<Value, double> || std::is_same_v<Value, std::int64_t> ||
+                                      std::is_same_v<Value, std::uint64_t> || std::is_same_v<Value, GlobalId>;
+
+/// run_for_values(), compiled once for each kind of cell. `values` is called after the run. Collective.
+template <class Value>
+[[nodiscard]] AlgorithmRun run_for_column(const DistributedGraph& graph, SuperstepLoop& loop,
+                                          core::FunctionRef<const Value*()> values);
+
+using RunFunction = AlgorithmRun(const DistributedGraph&, core::ThreadTeam&, const AlgorithmOptions&,
+                                 const RunOptions&);
+/// The row of vertex_program(). Local.
+[[nodiscard]] Algorithm vertex_program_row(std::string_view name, std::string_view summary, const GraphNeeds& needs,
+                                           bool combines, RunFunction* run);
+
+} // namespace detail
+
 /// Runs `engine`; the result is one column, the value of each vertex. Collective.
 template <class P>
 [[nodiscard]] AlgorithmRun run_for_values(const DistributedGraph& graph, Engine<P>& engine) {
   using Value = typename P::Value;
-  static_assert(std::constructible_from<ResultColumn, std::vector<Value>>,
+  static_assert(detail::kIsResultCell<Value>,
                 "a result has values of type double, std::int64_t, std::uint64_t or GlobalId: use entry_of()");
-  std::vector<Value> column;
-  VertexResult result = run_engine<VertexResult>(
-      graph, engine, [&](VertexResult&, std::span<const Value> values) { column = rows(graph, values); });
-  return {std::move(result.report), table_of(std::move(result.ids), NamedColumn{"value", std::move(column)})};
+  return detail::run_for_column<Value>(graph, engine, [&engine] { return engine.values().data(); });
 }
 
 /// A vertex program without options as an algorithm, whose result is one column: the value of each vertex, a number or
@@ -107,19 +118,12 @@ template <class P>
 template <class P>
 [[nodiscard]] Algorithm vertex_program(std::string_view name, std::string_view summary, GraphNeeds needs = {}) {
   static_assert(!Mutates<P>, "use mutating_program(), of pregel/mutation/mutating_engine.hpp");
-  Algorithm entry{.name = name,
-                  .summary = summary,
-                  .options = {"seed", "unknown-target"},
-                  .reads_weights = needs.weights,
-                  .combines = HasCombiner<P>};
-  if (!HasCombiner<P>) entry.lacks = {"combiner off"};
-  entry.needs = [needs](const AlgorithmOptions&) { return needs; };
-  entry.run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
-                 const RunOptions& run_options) {
+  const auto run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
+                      const RunOptions& run_options) {
     Engine<P> engine(graph, P{}, team, run_options);
     return run_for_values(graph, engine);
   };
-  return entry;
+  return detail::vertex_program_row(name, summary, needs, HasCombiner<P>, run);
 }
 
 } // namespace pregel

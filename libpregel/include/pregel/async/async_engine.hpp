@@ -81,7 +81,8 @@ class AsyncEngine final : public WorklistEngine<AsyncEngine<P>, typename P::Mess
   using Message = typename P::Message; ///< what vertices send
 
   /// `graph`, built with GraphNeeds::push, and `team` must outlive the engine.
-  AsyncEngine(const DistributedGraph& graph, P program, core::ThreadTeam& team, RunOptions options, AsyncOptions async)
+  [[gnu::noinline]] AsyncEngine(const DistributedGraph& graph, P program, core::ThreadTeam& team, RunOptions options,
+                                AsyncOptions async)
       : Base(graph, team, std::move(options), std::move(async)),
         run_(graph, std::move(program), team, true),
         inboxes_(graph.local_count) {

@@ -70,7 +70,7 @@ class Engine : public detail::VertexLoop {
  protected:
   /// \cond INTERNAL
   /// Makes the arrays of a run for the graph as it is now.
-  void lay_out(P program) {
+  [[gnu::cold]] void lay_out(P program) {
     release();
     run_.emplace(graph_, std::move(program), team_, options_.use_combiner);
     run_->add_workers(board_, options_.seed);

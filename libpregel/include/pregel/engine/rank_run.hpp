@@ -66,7 +66,7 @@ struct RankRun : detail::RunCore {
   static constexpr bool kHasContent = !std::is_empty_v<Message>;
 
   /// `on` and `threads` must outlive the run. `workers` are empty until add_workers().
-  RankRun(const DistributedGraph& on, P vertex_program, core::ThreadTeam& threads, bool combines)
+  [[gnu::cold]] RankRun(const DistributedGraph& on, P vertex_program, core::ThreadTeam& threads, bool combines)
       : RunCore(on, detail::kProgramTraits<P>, threads, combines),
         program(std::move(vertex_program)),
         incoming(on),
@@ -83,10 +83,14 @@ struct RankRun : detail::RunCore {
   }
 
   /// Makes the state of each thread, once. `board` must outlive the run.
-  void add_workers(AggregatorBoard& board, std::uint64_t seed) {
+  [[gnu::cold]] void add_workers(AggregatorBoard& board, std::uint64_t seed) {
     for (int t = 0; t < team.size(); ++t)
       workers.append(WorkerState<P>(Context(board, board.of_thread(t), graph.vertex_count, seed)));
-    for (WorkerState<P>& worker : workers) register_worker(worker, worker.outbox);
+    register_workers();
+  }
+  /// Makes `workers` known to the code that does not know their type.
+  void register_workers() {
+    for (std::size_t t = 0; t < workers.size(); ++t) register_worker(t, workers[t], workers[t].outbox);
   }
 
   /// Whether the messages to a vertex are folded into one.
@@ -218,6 +222,51 @@ struct RankRun : detail::RunCore {
     } else {
       refuse_second_message(v);
     }
+  }
+
+  // Deprecated: for code that drives a run by itself. The engine uses the untyped forms of these.
+  /// Works on vertices begin .. end-1.
+  using RangeBody = std::function<void(WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end)>;
+  /// Calls `body` for pieces of all ranges, on all threads.
+  void for_ranges(const RangeBody& body) {
+    register_workers();
+    RunCore::for_ranges([&](auto& worker, auto... range) { body(static_cast<WorkerState<P>&>(worker), range...); });
+  }
+  /// Calls `body` for the range of each thread, or for everything if `work` is little.
+  void for_fixed_ranges(std::size_t work, const RangeBody& body) {
+    register_workers();
+    RunCore::for_fixed_ranges(
+        work, [&](auto& worker, auto... range) { body(static_cast<WorkerState<P>&>(worker), range...); });
+  }
+  /// Computes the vertices that have not halted, without messages.
+  void compute_active() {
+    for_ranges([this](WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end) {
+      for (std::uint32_t v = begin; v < end; ++v)
+        if (superstep == 0 || is_active(v)) compute(worker, v, {});
+    });
+  }
+  /// Closes a compute phase.
+  SuperstepCounts end_of_compute() {
+    register_workers();
+    direct.clear();
+    return end_compute(incoming, outgoing);
+  }
+  /// Moves all threads' messages to given ids to the first thread's outbox, and returns that.
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): the same vector, with its type
+  detail::TypedVector<DirectMessage<Received>>& merged_outbox() {
+    register_workers();
+    RunCore::merged_outbox();
+    return workers[0].outbox;
+  }
+  /// Takes them out, combined by target where the combiner allows it.
+  [[nodiscard]] std::vector<DirectMessage<Received>> collect_outbox() {
+    const auto taken = std::exchange(merged_outbox(), {});
+    std::vector<DirectMessage<Received>> outbox(taken.begin(), taken.end());
+    if constexpr (OrderIndependent<P>) {
+      if (use_combiner)
+        combine_by_target(outbox, [&](const Received& a, const Received& b) { return program.combine(a, b); });
+    }
+    return outbox;
   }
 
   P program;                                   ///< with what its master() has changed

@@ -104,12 +104,8 @@ class LocalForest {
       edges = {heavier, end};
     }
     sort(edges);
-    for (const NumberedEdge& edge : edges) {
-      const std::uint32_t a = trees_.root(edge.a), b = trees_.root(edge.b);
-      if (a == b) continue;
-      trees_.join(a, b);
-      found_.push_back(edge);
-    }
+    for (const NumberedEdge& edge : edges)
+      if (trees_.join(edge.a, edge.b)) found_.push_back(edge);
   }
   /// Halves the edges until each thread has some pieces to sort.
   void sort(std::span<NumberedEdge> edges) {
@@ -166,7 +162,7 @@ void merge_trees(LightEdges& light) {
     trees.insert(number(light.roots[e.b]));
   }
   const std::vector<std::uint64_t> ids = trees.finish();
-  Trees grown(ids.size());
+  SlotSets grown(static_cast<std::uint32_t>(ids.size()), 1);
   std::size_t kept = 0;
   for (LightEdges::Edge e : light.edges) {
     e.a = trees.ordinal(number(light.roots[e.a]));
