@@ -3,7 +3,7 @@ project(Superstep VERSION 0.4.0 LANGUAGES C CXX
   DESCRIPTION "Graphs, parameter servers and all-reduce on MPI")
 
 if(NOT CMAKE_BUILD_TYPE)
-  set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Debug, Asan, Tsan or Coverage" FORCE)
+  set(CMAKE_BUILD_TYPE Release CACHE STRING "Release, Dev, Debug, Asan, Tsan or Coverage" FORCE)
 endif()
 
 option(SUPERSTEP_NATIVE "Compile for this machine's processor (-march=native)" OFF)
@@ -11,6 +11,7 @@ option(SUPERSTEP_SIMULATED "Build the programs for SimGrid; the compiler must be
 option(SUPERSTEP_TESTS "Build the tests" ON)
 option(SUPERSTEP_BENCHMARKS "Build the benchmarks" ON)
 option(SUPERSTEP_UNITY "Compile the sources of a directory together: a third of the time from nothing" ON)
+option(SUPERSTEP_SEPARATE_KERNELS "Compile each graph kernel alone, so that an edit recompiles only that (preset dev)" OFF)
 option(SUPERSTEP_CCACHE "Compile through ccache where it is installed" ON)
 option(SUPERSTEP_WERROR "Treat warnings as errors (presets ci and debug)" OFF)
 
@@ -18,6 +19,7 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 include(SuperstepPlatform)     # the system's libraries, or a conda environment's
 include(SuperstepOptions)      # compiler flags shared by every target
 include(SuperstepDependencies) # find_package for everything we use
+include(SuperstepPrecompiled)  # superstep_precompile()
 include(SuperstepUnity)        # superstep_unity(): files of a directory compiled together
 include(SuperstepMpiTest)      # superstep_mpi_test(): one GoogleTest binary, a CTest per rank count
 

@@ -43,9 +43,9 @@ target_compile_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-falign-
 # By default GCC collects its garbage so often that this takes a tenth of its time for these sources. The value is in KiB.
 target_compile_options(superstep_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=786432>)
 # For code outside of hot loops, as programs and the live view: the standard library checks positions in its containers too,
-# and -Os takes half the time to compile. So does -O1, but it keeps an empty loop over the elements of a vector that is freed:
-# 0.2 s a rank for a graph of scale 22.
-set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-Os>)
+# and -Os takes a fifth less time to compile. -O1 is no quicker, and keeps an empty loop over the elements of a vector that is freed:
+# 0.2 s a rank for a graph of scale 22. Without its macro, -Os can use the precompiled header of -O3.
+set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-Os> $<$<CONFIG:Release>:-U__OPTIMIZE_SIZE__>)
 add_library(superstep_cold_code INTERFACE)
 target_compile_definitions(superstep_cold_code INTERFACE $<$<CONFIG:Release>:_GLIBCXX_ASSERTIONS>)
 target_compile_options(superstep_cold_code INTERFACE ${SUPERSTEP_COLD_FLAGS})
@@ -57,6 +57,7 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 set(CMAKE_CXX_FLAGS_RELEASE "-O3 -DNDEBUG")
+set(CMAKE_CXX_FLAGS_DEV "-Og -DNDEBUG")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g")
 set(CMAKE_CXX_FLAGS_COVERAGE "-O1 -g --coverage -fprofile-update=atomic")
 set(CMAKE_CXX_FLAGS_ASAN "-O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer")
@@ -66,7 +67,9 @@ if(SUPERSTEP_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   find_program(SUPERSTEP_CCACHE_PROGRAM ccache NO_CACHE) # it may be uninstalled later
   if(SUPERSTEP_CCACHE_PROGRAM)
     set(CMAKE_C_COMPILER_LAUNCHER ${SUPERSTEP_CCACHE_PROGRAM})
-    set(CMAKE_CXX_COMPILER_LAUNCHER ${SUPERSTEP_CCACHE_PROGRAM})
+    # Clones share their results, a miss costs no second run of the preprocessor, and precompiled headers are cached too.
+    set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_DEPEND=1 CCACHE_INODECACHE=1
+      CCACHE_SLOPPINESS=pch_defines,time_macros ${SUPERSTEP_CCACHE_PROGRAM})
   endif()
 endif()
 

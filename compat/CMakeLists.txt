@@ -1,10 +1,6 @@
 # What programs written for earlier releases need (docs/reference/upgrading.md). include/ has their header paths; it is installed, but is on
-# no include path of this build. src/ defines deprecated members of today's classes.
+# no include path of this build. src/ defines deprecated members of today's classes; libpregel lists its own.
 include(GNUInstallDirs)
-
-target_sources(superstep_pregel PRIVATE src/checkpoints.cpp src/edge_blocks.cpp src/graph_format.cpp)
-set_source_files_properties(src/checkpoints.cpp src/edge_blocks.cpp src/graph_format.cpp TARGET_DIRECTORY superstep_pregel
-  PROPERTIES UNITY_GROUP compat)
 
 target_sources(superstep_ps PRIVATE src/compact_linear.cpp)
 

@@ -24,12 +24,13 @@ target_link_libraries(superstep_program PUBLIC superstep_pregel
 
 superstep_unity(superstep_program GROUPS pregel/)
 
+set_source_files_properties(common/allocation.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 function(superstep_driver name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "LIBRARIES")
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.cpp)
   add_executable(${name} ${sources} common/allocation.cpp)
   target_link_libraries(${name} PRIVATE ${arg_LIBRARIES} superstep_command_line superstep_warnings superstep_cold_code)
-  superstep_unity(${name})
+  superstep_unity(${name} EXCEPT allocation.cpp GROUPS ${name}/)
 endfunction()
 
 add_executable(pregel pregel/pregel.cpp common/allocation.cpp)
@@ -52,6 +53,9 @@ superstep_unity(superstep_supervise)
 add_executable(supervise supervise/supervise.cpp)
 target_link_libraries(supervise PRIVATE superstep_supervise superstep_warnings superstep_cold_code)
 target_link_options(supervise PRIVATE LINKER:--as-needed) # of libcore it takes only the errors, so it does not load MPI
+foreach(program pregel graphlearn supervise)
+  superstep_precompile(${program})
+endforeach()
 
 add_executable(superstep-report report/page.cpp report/report.cpp report/run.cpp)
 target_link_libraries(superstep-report PRIVATE superstep_parser superstep_warnings

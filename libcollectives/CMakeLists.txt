@@ -3,6 +3,7 @@ file(GLOB_RECURSE superstep_collectives_sources CONFIGURE_DEPENDS ${CMAKE_CURREN
 add_library(superstep_routing STATIC src/routed_exchange.cpp)
 target_include_directories(superstep_routing PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>)
 target_link_libraries(superstep_routing PUBLIC superstep_core PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
+superstep_precompile(superstep_routing)
 add_library(superstep_collectives STATIC ${superstep_collectives_sources})
 add_library(Superstep::collectives ALIAS superstep_collectives)
 set_target_properties(superstep_collectives PROPERTIES EXPORT_NAME collectives)
@@ -17,7 +18,7 @@ target_link_libraries(superstep_collectives
 # Without this GCC does not vectorise the conversions of 16-bit floats, which compute both sides of a condition. No value changes.
 set_source_files_properties(src/operation.cpp PROPERTIES COMPILE_OPTIONS -fno-trapping-math)
 # The table of algorithms stays an object of its own: a program can be linked with another one.
-superstep_unity(superstep_collectives EXCEPT table.cpp routed_exchange.cpp COLD "src/(dispatch/algorithm|call_signature)[.]cpp"
+superstep_unity(superstep_collectives EXCEPT /table.cpp routed_exchange.cpp COLD "src/(dispatch/algorithm|call_signature)[.]cpp"
   GROUPS algorithms/ src/)
 
 # The drop-in for MPI programs is a shared library with what it uses of both libraries in it. It takes their archives without
@@ -31,9 +32,9 @@ foreach(library superstep_core superstep_collectives)
 endforeach()
 file(GLOB superstep_drop_in_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/drop_in/*.cpp)
 add_library(superstep_allreduce SHARED ${superstep_drop_in_sources})
-superstep_unity(superstep_allreduce EXCEPT private_fmt.cpp)
 set_source_files_properties(drop_in/private_fmt.cpp PROPERTIES
   COMPILE_DEFINITIONS FMT_HEADER_ONLY COMPILE_OPTIONS "-O0;-U_FORTIFY_SOURCE")
+superstep_unity(superstep_allreduce)
 target_compile_options(superstep_allreduce PRIVATE -fno-semantic-interposition
   -ftls-model=initial-exec) # a preloaded library's thread-local variables are found without a call
 set_target_properties(superstep_allreduce PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)

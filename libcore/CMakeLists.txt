@@ -27,6 +27,10 @@ string(STRIP "${SUPERSTEP_BUILD_FLAGS}" SUPERSTEP_BUILD_FLAGS)
 string(REPLACE "\\" "\\\\" SUPERSTEP_BUILD_FLAGS "${SUPERSTEP_BUILD_FLAGS}")
 string(REPLACE "\"" "\\\"" SUPERSTEP_BUILD_FLAGS "${SUPERSTEP_BUILD_FLAGS}")
 configure_file(src/run/build_info.hpp.in ${CMAKE_CURRENT_BINARY_DIR}/generated/build_info.hpp @ONLY)
+file(CONFIGURE OUTPUT generated/commit.cpp CONTENT
+  "#include \"build_info.hpp\"\nconst char* const core::build_info::kCommit = \"${SUPERSTEP_COMMIT}\";\n")
+target_sources(superstep_core PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated/commit.cpp)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/generated/commit.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 
 target_include_directories(superstep_core
   PUBLIC
@@ -57,8 +61,9 @@ if(SUPERSTEP_LIBDEFLATE_INCLUDE_DIR AND SUPERSTEP_LIBDEFLATE_LIBRARY)
 else()
   message(STATUS "libdeflate not found (libdeflate-dev): checkpoints use the slower CRC-32 of zlib")
 endif()
-superstep_unity(superstep_core EXCEPT metrics.cpp # which is compiled again for each commit
-  log.cpp # which the drop-in replaces
-  error.cpp option_name.cpp # which need no MPI
-  COLD run/ threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
-  GROUPS "/(files|reading|checkpoint)/" src/)
+set_source_files_properties(src/run/log.cpp PROPERTIES COMPILE_FLAGS $<$<CONFIG:Release>:-O1>)
+superstep_unity(superstep_core EXCEPT /commit.cpp
+  /log.cpp # which the drop-in replaces
+  /error.cpp /option_name.cpp # which need no MPI
+  COLD run/ "files/(hdf5|own_files|temporary_name|atomic_folder|permissions|file_system)" threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
+  GROUPS src/)

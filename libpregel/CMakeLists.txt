@@ -1,5 +1,6 @@
 file(GLOB_RECURSE superstep_pregel_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
-add_library(superstep_pregel STATIC ${superstep_pregel_sources})
+add_library(superstep_pregel STATIC ${superstep_pregel_sources}
+  ../compat/src/checkpoints.cpp ../compat/src/edge_blocks.cpp ../compat/src/graph_format.cpp)
 # Users get libcollectives with it. The library itself needs only the routed exchange, so the program pregel builds without the rest.
 add_library(superstep_pregel_for_users INTERFACE)
 target_link_libraries(superstep_pregel_for_users INTERFACE superstep_pregel superstep_collectives)
@@ -51,12 +52,18 @@ target_include_directories(superstep_vector_internals INTERFACE $<TARGET_PROPERT
   ${PROJECT_SOURCE_DIR}/libcollectives/src ${PROJECT_SOURCE_DIR}/libps/src ${PROJECT_SOURCE_DIR}/tests)
 # The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the
 # files that Highway compiles for several targets.
-superstep_unity(superstep_pregel EXCEPT table.cpp group_packing.cpp plain_lines.cpp
+set(alone /table.cpp group_packing.cpp plain_lines.cpp)
+if(SUPERSTEP_SEPARATE_KERNELS)
+  list(APPEND alone src/algorithms/)
+endif()
+superstep_unity(superstep_pregel EXCEPT ${alone}
   COLD job/ "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
-    "formats/(graph_hdf5_writer|edge_table|table_doubts|xml/)" "async/(async_options|phases|snapshots|model/)" algorithms/features
+    "formats/(graph_hdf5_writer|edge_table|table_doubts|xml/)" "async/(async_options|phases|snapshots|model/)" "algorithms/(features|options)"
+    "checkpoint/stored_" partition/description exchange/network generator_spec "formats/(graph_format|graphalytics_prop)"
+    engine/rank_times prepare/graph_source part/part_state
   GROUPS "/(formats|text|values|results|generators)/" "/(builder|input|partition|prepare)/" "/(graph|exchange|checkpoint)/"
     "/(centrality|similarity|biconnected)/" "/(communities|forests|strong_components|triangles|trusses|walks)/" "/(incremental|engine|part|mutation)/|src/async/"
-    "/(pagerank|hits|graph_convolution)" "/(shortest_paths|bfs|path|components|edge_weights|async/)" algorithms/)
+    "/(shortest_paths|bfs|path|components|edge_weights|async/)" algorithms/)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)

@@ -28,5 +28,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
     COMPILE_OPTIONS -Wno-maybe-uninitialized)
 endif()
 # The table of strategies stays an object of its own: a program can be linked with another one.
-superstep_unity(superstep_ps EXCEPT strategy.cpp
-  COLD src/trainer "training/(measurements|model_file|stored_versions|training_)" state_tables surviving_state requirements)
+superstep_unity(superstep_ps EXCEPT strategies/strategy.cpp
+  COLD src/trainer "training/(measurements|model_file|stored_versions|training_)" state_tables surviving_state requirements
+  GROUPS "/(strategies|consistency|replication|stragglers|compression)/" "/(parallel|federated|decentralised)/" "/(data|models)/"
+    "/(table|training|update)/")

@@ -15,4 +15,4 @@ target_link_libraries(superstep_tables PUBLIC superstep_core PRIVATE $<BUILD_INT
 if(SUPERSTEP_HAS_ARROW)
   target_link_libraries(superstep_tables PRIVATE Arrow::arrow_shared Parquet::parquet_shared)
 endif()
-superstep_unity(superstep_tables COLD "src/(layout|header_line|column_names|output|table|text_head)\\.cpp" GROUPS columnar/ src/)
+superstep_unity(superstep_tables COLD "src/(columnar/without_arrow|layout|header_line|column_names|output|table|text_head)\\.cpp" GROUPS columnar/ src/)

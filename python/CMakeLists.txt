@@ -51,9 +51,10 @@ target_include_directories(superstep_python SYSTEM PRIVATE ${SUPERSTEP_PYBIND11_
 target_link_libraries(superstep_python PRIVATE superstep_training_view superstep_graph_jobs Superstep::learn superstep_warnings
   superstep_cold_code)
 target_link_options(superstep_python PRIVATE -Wl,--exclude-libs,ALL) # calls between the libraries stay direct
-superstep_unity(superstep_python EXCEPT edges.cpp fold.cpp) # the loops over all edges
+# The loops over all edges.
 set_source_files_properties(native/edges.cpp native/fold.cpp PROPERTIES
   COMPILE_OPTIONS "$<$<CONFIG:Release>:-O2;-U_GLIBCXX_ASSERTIONS>")
+superstep_unity(superstep_python)
 
 # Links, so that a change of a Python file needs no build.
 file(GLOB_RECURSE python_files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}/superstep superstep/*.py superstep/py.typed)

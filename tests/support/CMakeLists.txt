@@ -1,9 +1,10 @@
 # What tests of all libraries share: oracles, awkward graphs, graphs as text. Include as "support/oracles.hpp".
-add_compile_options($<$<CONFIG:Release>:-O1>)
+superstep_test_optimisation(O1)
 add_library(superstep_test_support STATIC awkward_graphs.cpp graph_text.cpp neighbour_oracles.cpp oracles.cpp
   weighted_oracles.cpp)
 target_include_directories(superstep_test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/..)
-target_link_libraries(superstep_test_support PUBLIC superstep_options PRIVATE superstep_warnings)
+target_link_libraries(superstep_test_support PUBLIC superstep_core GTest::gtest PRIVATE superstep_warnings)
+superstep_unity(superstep_test_support EXCEPT ^oracles.cpp)
 
 superstep_mpi_test(NAME oracles SOURCES neighbour_oracles_test.cpp oracles_test.cpp LIBRARIES superstep_test_support RANKS 1 LABELS support)
 target_compile_definitions(support_tests PRIVATE SUPERSTEP_TEST_FILES="${CMAKE_SOURCE_DIR}/tests/data")

@@ -24,7 +24,7 @@ constexpr std::string_view kKinds[] = {"ridge", "logistic", "softmax", "mlp", "c
 // The convolutional network of the textbooks on Keras (Chollet 2017, chapter 5, with a narrower top).
 constexpr std::size_t kFirstFilters = 32, kSecondFilters = 64, kTopWidth = 64;
 constexpr std::size_t kSmallestValid = 10; // from this side on two unpadded convolutions and two poolings leave a pixel
-constexpr std::size_t kLargestSide = std::size_t{1} << 20;
+constexpr std::size_t kLargestImageSide = std::size_t{1} << 20;
 constexpr std::size_t kSmallestImage = 4; // with padding: 4 -> 2 -> 1
 
 constexpr std::size_t kWidening = 4; // between the dense layers of an encoder
@@ -106,7 +106,7 @@ std::unique_ptr<Model<T>> make_cnn(const ModelOptions& options) {
   const DataShape& shape = options.shape;
   const ImageShape image{shape.image_rows, shape.image_columns, std::max<std::size_t>(shape.channels, 1)};
   for (const std::size_t side : {image.rows, image.columns, image.channels}) // or their product might wrap around
-    if (side > kLargestSide) refuse(options, fmt::format("images with a side of {}", side));
+    if (side > kLargestImageSide) refuse(options, fmt::format("images with a side of {}", side));
   if (image.size() == 0) refuse(options, "needs images (an IDX file, digits, or synthetic:images)");
   if (image.size() != shape.features) {
     refuse(options, fmt::format("{} features are not {} x {} pixels", shape.features, image.rows, image.columns));

@@ -1,7 +1,8 @@
 # Runs that end early and go on elsewhere: states, stored graphs, and the store that has them.
-add_compile_options($<$<CONFIG:Release>:-O1>)
+superstep_test_optimisation(O1)
 add_library(superstep_resumption STATIC forged_state.cpp resumption.cpp)
 target_link_libraries(superstep_resumption PUBLIC superstep_pregel_testing PRIVATE superstep_warnings)
+superstep_unity(superstep_resumption)
 
 superstep_mpi_test(NAME resume_programs SOURCES resume_programs_test.cpp LIBRARIES superstep_resumption RANKS 1 2 3 4
   LABELS checkpoint TIMEOUT 120)

@@ -1,6 +1,7 @@
 add_library(superstep_reader_testing STATIC reader_testing.cpp)
 target_link_libraries(superstep_reader_testing
   PUBLIC Superstep::pregel GTest::gtest PRIVATE superstep_warnings ZLIB::ZLIB Superstep::zstd)
+superstep_unity(superstep_reader_testing)
 
 superstep_mpi_test(NAME fields SOURCES fields_test.cpp LIBRARIES Superstep::pregel RANKS 1)
 foreach(reader edge_list_reader graphalytics_reader gzip_reader names reader_fuzz)
