@@ -7,6 +7,7 @@ channels:
 dependencies:
   # Build tools
   - binutils
+  - ccache
   - cmake >=3.25
   - gcc 15.*
   - gxx 15.*

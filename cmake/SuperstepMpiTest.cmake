@@ -1,15 +1,25 @@
-# superstep_mpi_test(): GoogleTest sources, and a CTest for each number of ranks that runs their tests.
+# superstep_mpi_test(): GoogleTest sources, and the numbers of ranks on which their tests run.
 #
 #   superstep_mpi_test(NAME exact_sum SOURCES exact_sum_test.cpp LIBRARIES Superstep::core RANKS 1 2 4
 #                      [TIMEOUT 60] [LABELS core …] [THREADED])
 #
-# gives the tests exact_sum.ranks1, exact_sum.ranks2 and exact_sum.ranks4. A test passes when every rank passes
-# (tests/support/mpi_test_main.cpp). TIMEOUT is in seconds (default 120) for a release build; sanitizers get more.
-# THREADED marks tests in which a rank has several threads: label `threaded`, the suite of the tsan build.
-# Plain scripts/test.sh runs a test on two ranks, or on one if it is not registered for two. The other numbers are labelled
-# `thorough`. Continuous integration leaves out those that are also `exhaustive`: 3 where 7 runs, and 4 where an odd number does,
-# except for the collectives, to which powers of two matter.
+# The sources of a directory make one program, which is launched once for each number of ranks: core_tests.ranks2. A test passes
+# when every rank passes (tests/support/mpi_test_main.cpp). `ctest -C Single` also has a test for each NAME and for each source,
+# such as exact_sum.ranks2; scripts/test.sh -R uses these.
+#
+# TIMEOUT is in seconds (default 120) for a release build; sanitizers get more. THREADED marks tests in which a rank has several
+# threads: label `threaded`, the suite of the tsan build.
+#
+# Tests that tests/quick.txt names are labelled `quick`, and all others `thorough`. Continuous integration leaves out those that are
+# also `exhaustive`: 3 ranks where 7 run, and 4 where 3 do, except for the collectives, to which powers of two matter. These
+# have a launch of their own, such as core_tests.ranks4.exhaustive.
+#
 # superstep_program_test() registers any command under the same limits and environment.
+
+if(SUPERSTEP_TESTS)
+  file(STRINGS ${PROJECT_SOURCE_DIR}/tests/quick.txt superstep_quick_tests REGEX "^[^#]")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tests/quick.txt)
+endif()
 
 if(POLICY CMP0174)
   cmake_policy(SET CMP0174 NEW) # TIMEOUT "" means the default
@@ -27,6 +37,9 @@ cmake_path(SET superstep_default_data NORMALIZE ${CMAKE_SOURCE_DIR}/../shared/da
 set(SUPERSTEP_TEST_DATA ${superstep_default_data} CACHE PATH
   "Directory with real graphs; tests that use them are skipped when it does not exist")
 set(SUPERSTEP_TEST_ENVIRONMENT ${SUPERSTEP_MPI_ENVIRONMENT} GTEST_COLOR=no SUPERSTEP_TEST_DATA=${SUPERSTEP_TEST_DATA})
+if(SUPERSTEP_CCACHE_PROGRAM) # for the tests that build programs as a user does
+  list(APPEND SUPERSTEP_TEST_ENVIRONMENT CMAKE_CXX_COMPILER_LAUNCHER=${SUPERSTEP_CCACHE_PROGRAM} CCACHE_DEPEND=1)
+endif()
 if(SUPERSTEP_MPI_FLAVOUR STREQUAL mpich)
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT LD_PRELOAD=$<TARGET_FILE:yield_when_idle>
     UCX_DEBUG_SIGNO=0 # UCX would take SIGHUP for itself
@@ -54,9 +67,10 @@ endif()
 
 # superstep_program_test(NAME n COMMAND … [TESTS_OF file.cpp …] [RANKS r] [TIMEOUT s] [LABELS …] [CORES c]): a CTest for a
 # command. With RANKS the command is started on that many ranks, else as it stands. TESTS_OF: of a program of GoogleTests, run
-# those of these sources only (tests/support/mpi_test_main.cpp).
+# those of these sources only (tests/support/mpi_test_main.cpp). TARGETS: what scripts/test.sh must build for it, beside each
+# $<TARGET_FILE:…> of the command. SINGLE: only for `ctest -C Single`.
 function(superstep_program_test)
-  cmake_parse_arguments(PARSE_ARGV 0 arg "" "NAME;RANKS;TIMEOUT;CORES" "COMMAND;LABELS;TESTS_OF")
+  cmake_parse_arguments(PARSE_ARGV 0 arg "SINGLE" "NAME;RANKS;TIMEOUT;CORES" "COMMAND;LABELS;TESTS_OF;TARGETS")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_NAME OR NOT arg_COMMAND)
     message(FATAL_ERROR "superstep_program_test(${arg_NAME}): NAME and COMMAND are needed; not understood: "
       "'${arg_UNPARSED_ARGUMENTS}'")
@@ -84,9 +98,20 @@ function(superstep_program_test)
       set(arg_CORES ${arg_RANKS})
     endif()
   endif()
-  add_test(NAME ${arg_NAME}
+  set(configurations "")
+  if(arg_SINGLE)
+    set(configurations CONFIGURATIONS Single)
+  elseif(arg_NAME IN_LIST superstep_quick_tests)
+    list(APPEND arg_LABELS quick)
+  else()
+    list(APPEND arg_LABELS thorough)
+  endif()
+  string(REGEX MATCHALL "TARGET_FILE:[^>]+" targets "${command};${SUPERSTEP_TEST_ENVIRONMENT}")
+  list(TRANSFORM targets REPLACE "TARGET_FILE:" "")
+  string(JOIN "," targets ${targets} ${arg_TARGETS})
+  add_test(NAME ${arg_NAME} ${configurations}
     COMMAND bash ${CMAKE_SOURCE_DIR}/tests/support/run_with_limit.sh ${arg_NAME} ${limit} ${command})
-  set(environment ${SUPERSTEP_TEST_ENVIRONMENT})
+  set(environment ${SUPERSTEP_TEST_ENVIRONMENT} SUPERSTEP_TEST_TARGETS=${targets})
   if(arg_TESTS_OF)
     list(TRANSFORM arg_TESTS_OF REPLACE "^.*/" "")
     string(JOIN "," tests_of ${arg_TESTS_OF})
@@ -109,7 +134,26 @@ function(superstep_test_program variable)
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
   target_link_libraries(${program} PRIVATE superstep_test_main superstep_warnings)
   # When all sources are known. A deferred call would expand the variable later.
-  cmake_language(EVAL CODE "cmake_language(DEFER CALL superstep_unity ${program})")
+  cmake_language(EVAL CODE "cmake_language(DEFER CALL superstep_unity ${program})
+    cmake_language(DEFER CALL superstep_launch_test_program ${program})")
+endfunction()
+
+# Registers the launches that superstep_mpi_test() has collected in the properties of the program.
+function(superstep_launch_test_program program)
+  get_property(launches TARGET ${program} PROPERTY launches)
+  list(REMOVE_DUPLICATES launches)
+  foreach(launch IN LISTS launches)
+    foreach(property sources labels limits)
+      get_property(${property} TARGET ${program} PROPERTY ${property}_of_${launch})
+    endforeach()
+    list(REMOVE_DUPLICATES labels)
+    list(SORT limits COMPARE NATURAL)
+    list(GET limits -1 longest)
+    math(EXPR limit "2 * ${longest}")
+    string(REGEX MATCH "[0-9]+" ranks ${launch})
+    superstep_program_test(NAME ${program}.${launch} COMMAND $<TARGET_FILE:${program}> TESTS_OF ${sources} RANKS ${ranks}
+      TIMEOUT ${limit} LABELS ${labels})
+  endforeach()
 endfunction()
 
 function(superstep_mpi_test)
@@ -118,8 +162,8 @@ function(superstep_mpi_test)
     message(FATAL_ERROR "superstep_mpi_test(${arg_NAME}): NAME, SOURCES and RANKS are needed; not understood: "
       "'${arg_UNPARSED_ARGUMENTS}'")
   endif()
-  if(arg_THREADED)
-    list(APPEND arg_LABELS threaded)
+  if(NOT arg_TIMEOUT)
+    set(arg_TIMEOUT 120)
   endif()
 
   superstep_test_program(program)
@@ -128,17 +172,26 @@ function(superstep_mpi_test)
 
   foreach(ranks IN LISTS arg_RANKS)
     set(labels ${arg_LABELS})
-    if(ranks GREATER 2 OR (ranks EQUAL 1 AND 2 IN_LIST arg_RANKS))
-      list(APPEND labels thorough)
-    endif()
+    set(launch ranks${ranks})
     if((ranks EQUAL 4 AND 3 IN_LIST arg_RANKS AND NOT collectives IN_LIST arg_LABELS) OR (ranks EQUAL 3 AND 7 IN_LIST arg_RANKS))
       list(APPEND labels exhaustive)
+      string(APPEND launch .exhaustive)
     endif()
-    set(cores ${ranks})
+    set_property(TARGET ${program} APPEND PROPERTY launches ${launch})
+    set_property(TARGET ${program} APPEND PROPERTY sources_of_${launch} ${arg_SOURCES})
+    set_property(TARGET ${program} APPEND PROPERTY labels_of_${launch} ${labels})
+    set_property(TARGET ${program} APPEND PROPERTY limits_of_${launch} ${arg_TIMEOUT})
+
+    set(single SINGLE COMMAND $<TARGET_FILE:${program}> RANKS ${ranks} TIMEOUT ${arg_TIMEOUT})
+    list(LENGTH arg_SOURCES count)
+    foreach(source IN LISTS arg_SOURCES)
+      if(count GREATER 1 AND source MATCHES "^([a-z0-9_]+)_test[.]cpp$" AND NOT source STREQUAL ${arg_NAME}_test.cpp)
+        superstep_program_test(NAME ${CMAKE_MATCH_1}.ranks${ranks} ${single} TESTS_OF ${source} LABELS ${labels})
+      endif()
+    endforeach()
     if(arg_THREADED)
-      math(EXPR cores "${ranks} * 2")
+      list(APPEND labels threaded)
     endif()
-    superstep_program_test(NAME ${arg_NAME}.ranks${ranks} COMMAND $<TARGET_FILE:${program}> TESTS_OF ${arg_SOURCES}
-      RANKS ${ranks} TIMEOUT "${arg_TIMEOUT}" LABELS ${labels} CORES ${cores})
+    superstep_program_test(NAME ${arg_NAME}.ranks${ranks} ${single} TESTS_OF ${arg_SOURCES} LABELS ${labels})
   endforeach()
 endfunction()

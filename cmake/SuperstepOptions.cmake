@@ -14,9 +14,10 @@ add_library(superstep_warnings INTERFACE)
 target_compile_definitions(superstep_warnings INTERFACE SUPERSTEP_LEAN_HEADERS) # see pregel/engine/engine.hpp
 target_compile_options(superstep_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor $<$<BOOL:${SUPERSTEP_WERROR}>:-Werror>)
-# GCC 12 sees an overlapping copy in every inlined `"text" + std::string` (GCC bug 105651, mended in 13).
+# GCC 12 sees an overlapping or too long copy in every inlined `"text" + std::string` (GCC bug 105651, mended in 13).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  target_compile_options(superstep_warnings INTERFACE -Wno-restrict $<$<CONFIG:Debug>:-Wno-mismatched-new-delete>)
+  target_compile_options(superstep_warnings INTERFACE -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds
+    $<$<CONFIG:Debug>:-Wno-mismatched-new-delete>)
 endif()
 # GCC 15 follows a branch of fmt 12 in which the output pointer is null.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
@@ -43,9 +44,9 @@ target_compile_options(superstep_warnings INTERFACE $<$<CONFIG:Release>:-falign-
 # By default GCC collects its garbage so often that this takes a tenth of its time for these sources. The value is in KiB.
 target_compile_options(superstep_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=786432>)
 # For code outside of hot loops, as programs and the live view: the standard library checks positions in its containers too,
-# and -Os takes a fifth less time to compile. -O1 is no quicker, and keeps an empty loop over the elements of a vector that is freed:
-# 0.2 s a rank for a graph of scale 22. Without its macro, -Os can use the precompiled header of -O3.
-set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-Os> $<$<CONFIG:Release>:-U__OPTIMIZE_SIZE__>)
+# and -O1 compiles a tenth faster than -Os. Without -ffinite-loops it keeps an empty loop over the elements of a vector that is
+# freed: 0.2 s a rank for a graph of scale 22.
+set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-O1> $<$<CONFIG:Release>:-ffinite-loops>)
 add_library(superstep_cold_code INTERFACE)
 target_compile_definitions(superstep_cold_code INTERFACE $<$<CONFIG:Release>:_GLIBCXX_ASSERTIONS>)
 target_compile_options(superstep_cold_code INTERFACE ${SUPERSTEP_COLD_FLAGS})
@@ -57,7 +58,7 @@ set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 set(CMAKE_CXX_FLAGS_RELEASE "-O3 -DNDEBUG")
-set(CMAKE_CXX_FLAGS_DEV "-Og -DNDEBUG")
+set(CMAKE_CXX_FLAGS_DEV "-O1 -ffinite-loops -DNDEBUG")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g")
 set(CMAKE_CXX_FLAGS_COVERAGE "-O1 -g --coverage -fprofile-update=atomic")
 set(CMAKE_CXX_FLAGS_ASAN "-O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer")

@@ -87,6 +87,8 @@ if conda_is_active && [ "$CONDA_PREFIX" -ef "$chosen_environment" ]; then
 elif conda_is_active; then
   say "dependencies: from the active environment $CONDA_PREFIX"
 elif command -v dpkg-query >/dev/null && install_missing install_dependencies "${packages[@]}"; then
+  command -v ccache >/dev/null || install_missing install_ccache ccache ||
+    say "dependencies: without ccache, which cannot be installed; it only makes later builds faster"
   [ "$for_tests" = no ] || install_for_tests
   say "dependencies: all installed"
 elif [ -f "$repository/build/release/build.ninja" ] && ! grep -qs / "$repository/build/release/platform"; then

@@ -1,53 +1,81 @@
 #!/usr/bin/env bash
-# Builds the release preset and runs its tests: the command to run before every commit.
+# Runs tests, after building what they need: the command to run before every commit.
 #
-#   scripts/test.sh [--preset NAME] [--all | CTEST OPTIONS]
+#   scripts/test.sh [--preset NAME] [--all] [CTEST OPTIONS]
 #
-#   scripts/test.sh                      the suite, about a quarter of an hour with the first build on two cores
-#   scripts/test.sh --all                also the tests labelled `thorough`: on all numbers of ranks, not two alone, of all
-#                                        refusals, of the examples, under Slurm
-#   scripts/test.sh -R exact_sum         tests whose name matches
+#   scripts/test.sh                      the tests of tests/quick.txt: every library and program, Python, and a killed rank
+#   scripts/test.sh --all                all tests: on all numbers of ranks, of all refusals, of the examples, under Slurm
+#   scripts/test.sh -R exact_sum         tests whose name matches; GoogleTest sources are named without _test.cpp
 #   scripts/test.sh -L ps                by label
+#   scripts/test.sh -N -R .              list the names, and build nothing
+#   scripts/test.sh --preset dev -R bfs  with little optimisation and each kernel compiled alone: for editing
 #   scripts/test.sh --preset asan        another preset of CMakePresets.json
 #   scripts/test.sh --preset conda       with conda-forge's compiler and libraries, beside the build with the system's
 #
-# Whole jobs that lose ranks under an MPI that survives it are scripts/drills/smoke.sh; .ci/run has both.
+# On two cores, the first takes about 6 minutes after the quickstart; docs/reference/building.md has all times. Whole jobs that lose
+# ranks under an MPI that survives it are scripts/drills/smoke.sh; .ci/run has both.
 #
-# Prints a line a test, the whole output of those that fail, and ctest's summary. Exit code 0 only if all passed.
+# Prints a line a test, the whole output of those that fail, ctest's summary and the slowest tests. Exit code 0 only if all passed.
 set -euo pipefail
 source "$(dirname "$0")/lib/common.sh"
 
 preset=release
-case "${1:-}" in
-  -h | --help)
-    print_usage "$0"
-    exit 0
-    ;;
-  --preset)
-    preset=${2:?--preset needs a name}
-    shift 2
-    ;;
-esac
-
-selection=("$@")
-targets=(all thorough)
-case "${1:-}" in
-  "")
-    selection=(-LE thorough)
-    targets=(all)
-    ;;
-  --all)
-    selection=("${@:2}")
-    targets+=(benchmarks)
-    ;;
-esac
+all=no selects=no lists=no
+options=()
+while [ $# -gt 0 ]; do
+  case "$1" in
+    -h | --help)
+      print_usage "$0"
+      exit 0
+      ;;
+    --preset)
+      preset=${2:?--preset needs a name}
+      shift
+      ;;
+    --preset=*) preset=${1#*=} ;;
+    --all) all=yes ;;
+    -N | --show-only) lists=yes ;;
+    -R* | -L* | -E* | -I* | --*-regex* | --label-exclude* | --tests-* | --rerun-failed)
+      selects=yes
+      options+=("$1")
+      ;;
+    *) options+=("$1") ;;
+  esac
+  shift
+done
 
 if [[ $preset == *conda ]] && ! conda_is_active; then use_conda_forge; fi
 "$repository/scripts/install_dependencies.sh" --tests
 source "$repository/scripts/lib/mpi_env.sh"
-build_preset "$preset" "${targets[@]}"
+cd "$repository"
+directory=$(directory_of_preset "$preset")
+configure_preset "$preset"
+
+# CTest remembers failures by their numbers, which depend on whether the single tests are there.
+case " ${options[*]} " in
+  *" --rerun-failed "*) configuration=$(cat "$directory/test_configuration" 2>/dev/null || true) ;;
+  *" -R"* | *" --tests-regex"* | *"threaded"*) configuration=Single ;;
+  *) configuration="" ;;
+esac
+if [ -n "$configuration" ]; then options+=(-C "$configuration"); fi
+if [ "$lists" = yes ]; then exec ctest --preset "$preset" -N "${options[@]}"; fi
+if [ "$all" = no ] && [ "$selects" = no ] && [ "$preset" != tsan ]; then options+=(-L quick); fi
+
+# Each test names its targets in its environment (cmake/SuperstepMpiTest.cmake).
+selected=$(ctest --preset "$preset" --show-only=json-v1 "${options[@]}")
+mapfile -t targets < <(sed -n 's/.*"SUPERSTEP_TEST_TARGETS=\([^"]*\)".*/\1/p' <<<"$selected" | tr , '\n' | grep . | sort -u)
+if [ "$all" = yes ]; then targets+=(all benchmarks); fi
+if [ ${#targets[@]} -gt 0 ]; then build_preset "$preset" "${targets[@]}"; fi
 
 # A test counts as many processors as it has ranks, and starting mpirun is mostly waiting: so twice the cores.
 say "test $preset"
-cd "$repository"
-exec ctest --preset "$preset" -j $((cores * 2)) "${selection[@]}"
+export SUPERSTEP_TEST_TIMES=$repository/$directory/test_times.txt
+: >"$SUPERSTEP_TEST_TIMES"
+status=0
+ctest --preset "$preset" -j $((cores * 2)) --no-label-summary "${options[@]}" || status=$?
+if [ "$status" -ne 0 ]; then echo "$configuration" >"$directory/test_configuration"; fi
+if [ "$(wc -l <"$SUPERSTEP_TEST_TIMES")" -gt 10 ]; then
+  say "the slowest tests (all: $directory/test_times.txt)"
+  sort -rn "$SUPERSTEP_TEST_TIMES" | awk 'NR <= 10 { printf "%6d s, %4d s of processor time  %s\n", $1, $2, $3 }'
+fi
+exit "$status"

@@ -11,7 +11,7 @@ foreach(directory support core collectives pregel ps vector monitor drivers cli 
   add_subdirectory(${directory})
 endforeach()
 
-# What only tests labelled `thorough` need: --target thorough.
+# What `all` leaves out: --target thorough.
 add_custom_target(thorough)
 foreach(directory adding examples)
   add_subdirectory(${directory} EXCLUDE_FROM_ALL)

@@ -8,7 +8,8 @@ endif()
 list(JOIN SUPERSTEP_MPI_LAUNCHER_FLAGS " " launcher_flags)
 set(seconds 180)
 function(superstep_python_test name)
-  superstep_program_test(NAME python_${name} TIMEOUT ${seconds} CORES 2 LABELS python ${ARGN}
+  superstep_program_test(NAME python_${name} TIMEOUT ${seconds} CORES 2 LABELS python TARGETS superstep_python pregel pstrain graphlearn
+    graphgen supervise superstep-report
     COMMAND ${CMAKE_COMMAND} -E env PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1
       PYTHONPATH=${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/tests/cli SUPERSTEP_BIN_DIR=${CMAKE_BINARY_DIR}/bin
       "SUPERSTEP_LAUNCHER=${MPIEXEC_EXECUTABLE} ${launcher_flags} ${MPIEXEC_NUMPROC_FLAG}"
@@ -16,13 +17,11 @@ function(superstep_python_test name)
   set_tests_properties(python_${name} PROPERTIES SKIP_REGULAR_EXPRESSION "(^|\n)[0-9]+ skipped in ")
 endfunction()
 
-foreach(name exchange graph graph_files graph_learning program ranks released tables)
+foreach(name exchange graph graph_files graph_learning program ranks released tables
+    analysis endings failures features learn networkx guide install)
   superstep_python_test(${name})
-endforeach()
-foreach(name analysis endings failures features learn networkx guide install)
-  superstep_python_test(${name} thorough)
 endforeach()
 set(seconds 600) # every rank imports PyTorch
 foreach(name torch torch_errors torch_recovery)
-  superstep_python_test(${name} thorough)
+  superstep_python_test(${name})
 endforeach()

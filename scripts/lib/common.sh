@@ -78,11 +78,13 @@ build_progress() { tail -c 2000 "$1" 2>/dev/null | grep -oE '\[[0-9]+/[0-9]+\]' 
 # run_build LOG COMMAND...: run_logged that says how far the build is: on a terminal every second on one line, else every
 # minute on a line of its own.
 run_build() {
-  local log=$1 build seconds=0 status=0
+  local log=$1 build polls=0 seconds=0 status=0
   rm -f "$log" # its progress would be taken for that of this build
   run_logged "$@" &
   build=$!
-  while sleep 1 && kill -0 "$build" 2>/dev/null; do
+  while sleep 0.2 && kill -0 "$build" 2>/dev/null; do
+    polls=$((polls + 1))
+    [ $((polls % 5)) -eq 0 ] || continue
     seconds=$((seconds + 1))
     if [ -t 1 ]; then
       printf '\r   %s' "$(build_progress "$log")"
@@ -106,25 +108,53 @@ install_check_tools() {
   ! conda_program >/dev/null || create_environment check "$repository/scripts/lib/check_tools.yml"
 }
 
-# build_preset NAME [TARGET...]: configures and builds into build/NAME. A directory that was configured for another platform
+# directory_of_preset NAME: relative to the repository.
+directory_of_preset() {
+  if [ "$1" = ci ]; then echo build/release; else echo "build/${1#ci-}"; fi
+}
+
+# What configuring finds or records, beside the files that Ninja watches by itself.
+configuration_inputs() {
+  echo "$1 ${CONDA_PREFIX:-} ${CMAKE_PREFIX_PATH:-} ${LOADEDMODULES:-}"
+  command -v ccache python3 mpicxx || true
+  git describe --always --dirty 2>/dev/null || true
+  stat -c '%n %y' CMakePresets.json CMakeUserPresets.json /var/lib/dpkg/status "${CONDA_PREFIX:-}/conda-meta" \
+    "$(directory_of_preset "$1")/CMakeCache.txt" 2>/dev/null || true
+}
+
+# configure_preset NAME: unless nothing has changed since the last time. A directory that was configured for another platform
 # (the system's packages, or a conda environment) is configured afresh.
-build_preset() (
-  preset=$1
-  shift
-  targets=() fresh=() platform=system
-  [ $# -eq 0 ] || targets=(--target "$@")
-  directory=build/${preset#ci-}
-  [ "$preset" != ci ] || directory=build/release
+configure_preset() (
+  preset=$1 fresh=() platform=system
+  directory=$(directory_of_preset "$preset")
   if conda_is_active; then platform=$CONDA_PREFIX; fi
   cd "$repository" && mkdir -p "$directory" && exec 9>"$directory/lock" || exit
   flock 9 || true # some file systems have no locks
-  say "configure and build $preset on $jobs cores (log: $directory/build.log)"
 
-  if [ -f "$directory/platform" ] && [ "$(cat "$directory/platform")" != "$platform" ]; then fresh=(--fresh); fi
-  # Configuring takes seconds, which a drill that only looks whether its programs are current need not spend.
-  if [ ${#fresh[@]} -gt 0 ] || [ ! -f "$directory/build.ninja" ] || [ "${reconfigure:-yes}" = yes ]; then
-    run_logged "$directory/configure.log" cmake --preset "$preset" "${fresh[@]}" || exit
+  if [ -f "$directory/platform" ] && [ "$(cat "$directory/platform")" != "$platform" ]; then
+    fresh=(--fresh)
+  elif [ -f "$directory/build.ninja" ]; then
+    [ "${reconfigure:-yes}" = yes ] || exit 0 # a drill takes the build as it is
+    if configuration_inputs "$preset" | cmp -s - "$directory/configured_with"; then
+      run_logged "$directory/configure.log" cmake --build "$directory" --target build.ninja
+      exit
+    fi
   fi
+  run_logged "$directory/configure.log" cmake --preset "$preset" "${fresh[@]}" || exit
+  configuration_inputs "$preset" >"$directory/configured_with"
+)
+
+# build_preset NAME [TARGET...]: configures and builds.
+build_preset() (
+  preset=$1
+  shift
+  targets=()
+  [ $# -eq 0 ] || targets=(--target "$@")
+  directory=$(directory_of_preset "$preset")
+  say "configure and build $preset on $jobs cores (log: $directory/build.log)"
+  configure_preset "$preset" || exit
+  cd "$repository" && exec 9>"$directory/lock" || exit
+  flock 9 || true
   run_build "$directory/build.log" cmake --build --preset "$preset" -j "$jobs" "${targets[@]}"
 )
 

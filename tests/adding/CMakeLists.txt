@@ -31,7 +31,8 @@ function(superstep_page_test page)
     set_target_properties(${page}_${program} PROPERTIES OUTPUT_NAME ${program} RUNTIME_OUTPUT_DIRECTORY ${tree}/bin)
     target_link_libraries(${page}_${program} PRIVATE ${libraries})
   endforeach()
-  superstep_program_test(NAME ${page} TIMEOUT 60 CORES 2 LABELS adding thorough
+  list(TRANSFORM ARGN PREPEND ${page}_ OUTPUT_VARIABLE programs)
+  superstep_program_test(NAME ${page} TIMEOUT 60 CORES 2 TARGETS ${programs} LABELS adding
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/page.py run ${text} ${tree}/bin)
 endfunction()
 

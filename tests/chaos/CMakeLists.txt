@@ -22,9 +22,9 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 list(JOIN SUPERSTEP_MPI_LAUNCHER_FLAGS " " flags)
 set(chaos ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/chaos.py --build ${CMAKE_BINARY_DIR}
   --launcher "${MPIEXEC_EXECUTABLE} ${flags}")
-superstep_program_test(NAME chaos.planted_faults COMMAND ${chaos} planted CORES 4 LABELS chaos)
-superstep_program_test(NAME chaos.schedules COMMAND ${chaos} schedules --seeds 10 CORES 3 LABELS chaos thorough)
-superstep_program_test(NAME chaos.kills COMMAND ${chaos} kills --seeds 4 CORES 3 LABELS chaos thorough)
-superstep_program_test(NAME every_call TIMEOUT 300 CORES 4 LABELS chaos thorough
+superstep_program_test(NAME chaos.planted_faults COMMAND ${chaos} planted TARGETS superstep_chaos planted_faults CORES 4 LABELS chaos)
+superstep_program_test(NAME chaos.schedules COMMAND ${chaos} schedules --seeds 10 TARGETS all CORES 3 LABELS chaos)
+superstep_program_test(NAME chaos.kills COMMAND ${chaos} kills --seeds 4 TARGETS all CORES 3 LABELS chaos)
+superstep_program_test(NAME every_call TARGETS superstep_strike pregel pstrain supervise TIMEOUT 300 CORES 4 LABELS chaos
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/every_call.py --build ${CMAKE_BINARY_DIR}
     --launcher "${MPIEXEC_EXECUTABLE} ${flags}" --sample 2)

@@ -87,11 +87,19 @@ def session_directory():
     return directory
 
 
+def require_built(program):
+    """A program that the test's CMakeLists.txt does not name may be missing or out of date."""
+    targets = os.environ.get("SUPERSTEP_TEST_TARGETS", "programs").split(",")
+    if os.sep not in str(program) and "programs" not in targets and program not in targets:
+        raise AssertionError(f"add {program} to tested_programs in the CMakeLists.txt of this test")
+
+
 def run(program, *arguments, ranks=1, timeout=60, environment=None, cwd=None, before=()):
     """Runs bin/PROGRAM on `ranks` ranks; a run that does not end is killed with all its ranks and reported.
 
     A single rank is started without the launcher, which would take longer than the program. `before`: words before all.
     """
+    require_built(program)
     launcher = [*LAUNCHER, str(ranks)] if ranks > 1 else []
     if not launcher:
         environment = {"OMPI_MCA_orte_tmpdir_base": session_directory(), **(environment or {})}

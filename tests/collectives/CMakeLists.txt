@@ -12,8 +12,6 @@ superstep_mpi_test(NAME element_kernels SOURCES element_kernels_test.cpp LIBRARI
   LABELS collectives RANKS 1)
 superstep_mpi_test(NAME all_reduce_safety SOURCES all_reduce_safety_test.cpp LIBRARIES Superstep::collectives
   LABELS collectives RANKS 2 4)
-# Most of its time its ranks wait for each other in vain. More than two must be awake in time to name the one that is not.
-set_tests_properties(all_reduce_safety.ranks2 PROPERTIES PROCESSORS 1)
 superstep_mpi_test(NAME announcements SOURCES announcements_test.cpp LIBRARIES Superstep::collectives
   LABELS collectives RANKS 2)
 superstep_mpi_test(NAME drop_in_trial SOURCES drop_in_trial_test.cpp LIBRARIES Superstep::collectives LABELS collectives RANKS 2)
@@ -34,7 +32,7 @@ set_target_properties(all_reduce_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMA
 target_link_libraries(all_reduce_probe PRIVATE Superstep::collectives superstep_warnings)
 foreach(lost stop.chunked_ring stop.shared_memory stop.hierarchical kill.chunked_ring kill.shared_memory)
   string(REPLACE "." ";" how_and_algorithm ${lost})
-  superstep_program_test(NAME lost_rank.${lost} LABELS collectives thorough CORES 4
+  superstep_program_test(NAME lost_rank.${lost} LABELS collectives CORES 4
     COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/lost_rank.sh $<TARGET_FILE:all_reduce_probe> ${how_and_algorithm}
       ${MPIEXEC_EXECUTABLE} ${SUPERSTEP_MPI_LAUNCHER_FLAGS} ${MPIEXEC_NUMPROC_FLAG} 4 ${SUPERSTEP_TEST_PREFIX})
 endforeach()

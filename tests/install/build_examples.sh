@@ -24,6 +24,7 @@ cp -r "$source_dir"/libpregel/src/algorithms/{forests,kernel_support.hpp,slot_se
 sed -i -E '/^[A-Za-z]+ Msf(Options|Result)::/,/^}/d; /^#include/!s/\b(msf|Forest|forest_by|light_|Light|merge_trees)/own_\1/g' "$copy"/algorithms/forests/*
 cmake --install "$build_dir" --prefix "$work/prefix" >"$work/install.log" || { cat "$work/install.log"; exit 1; }
 cd "$work"
+export CCACHE_BASEDIR=$work
 
 # Not optimised, which takes half the time: the question is whether headers, libraries and results are right.
 build() {

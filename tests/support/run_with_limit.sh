@@ -10,6 +10,9 @@ name=$1
 seconds=$2
 shift 2
 cores=$(nproc)
+start=$SECONDS
+times_file=${SUPERSTEP_TEST_TIMES:-} # gets a line: seconds, processor seconds, name
+unset SUPERSTEP_TEST_TIMES
 
 # Ends when the time is used up. Runs in the background.
 use_up_time() {
@@ -48,4 +51,8 @@ while kill -0 "$command" 2>/dev/null; do
 done
 kill -TERM "$guard" 2>/dev/null
 wait "$guard" 2>/dev/null
+if [ -n "$times_file" ]; then
+  read -r -a fields </proc/$$/stat # 15 and 16: the user and system time of all that it has waited for
+  echo "$((SECONDS - start)) $(((fields[15] + fields[16]) / $(getconf CLK_TCK))) $name" >>"$times_file"
+fi
 exit "$status"

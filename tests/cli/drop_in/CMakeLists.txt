@@ -1,3 +1,4 @@
+set(tested_programs superstep_allreduce ringbench)
 if(NOT TARGET superstep_allreduce)
   return()
 endif()
@@ -5,7 +6,7 @@ add_executable(plain_mpi_program plain_mpi_program.c)
 set_target_properties(plain_mpi_program PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
 target_link_libraries(plain_mpi_program PRIVATE MPI::MPI_CXX Threads::Threads)
 superstep_cli_test(NAME drop_in SCRIPT drop_in_test.py ARGUMENTS OnTwoRanks OnFourRanks TIMEOUT 300 CORES 4)
-superstep_cli_test(NAME drop_in_on_hosts SCRIPT drop_in_test.py ARGUMENTS OnFourHosts TIMEOUT 300 LABELS thorough CORES 4)
+superstep_cli_test(NAME drop_in_on_hosts SCRIPT drop_in_test.py ARGUMENTS OnFourHosts TIMEOUT 300 CORES 4)
 
 add_executable(host_program host_program.cpp)
 add_library(mock_gpu MODULE mock_gpu.c)

@@ -1,4 +1,5 @@
 # File systems that fail, have no locks, or are not shared. A real NFS is in scripts/drills/nfs.sh.
+set(tested_programs pregel pstrain graphgen)
 add_library(faulty_file_system MODULE faulty_file_system.cpp)
 set_target_properties(faulty_file_system PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
 target_compile_options(faulty_file_system PRIVATE -U_FORTIFY_SOURCE -fno-sanitize=all)
@@ -7,6 +8,8 @@ target_link_libraries(faulty_file_system PRIVATE ${CMAKE_DL_LIBS})
 
 superstep_cli_test(NAME shared_files SCRIPT shared_files_test.py TIMEOUT 240 LABELS checkpoint)
 superstep_cli_test(NAME failing_calls SCRIPT failing_calls_test.py ARGUMENTS Pregel Pstrain TIMEOUT 600 CORES 4
-  LABELS checkpoint thorough)
+  LABELS checkpoint)
+superstep_cli_test(NAME failing_calls_other_errors SCRIPT failing_calls_test.py ARGUMENTS OtherErrors TIMEOUT 900 CORES 4
+  LABELS checkpoint exhaustive)
 superstep_cli_test(NAME failing_calls_on_ranks SCRIPT failing_calls_test.py ARGUMENTS OnTwoRanks TIMEOUT 1800 CORES 4
-  LABELS checkpoint thorough exhaustive)
+  LABELS checkpoint exhaustive)

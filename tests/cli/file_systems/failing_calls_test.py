@@ -18,6 +18,7 @@ FAULTS = [(errno.ESTALE, False), (errno.EIO, True), (errno.ENOSPC, False)]
 
 
 class FailingCalls(CliTest):
+    shifts = (0,)  # call k gets the fault k + shift, modulo their number
 
     def setUp(self):
         super().setUp()
@@ -51,7 +52,8 @@ class FailingCalls(CliTest):
             shutil.rmtree(work)
 
         with ThreadPoolExecutor(4) as pool:
-            attempts = [pool.submit(attempt, k, *fault) for k in range(1, len(calls) + 1) for fault in FAULTS]
+            attempts = [pool.submit(attempt, k, *FAULTS[(k + shift) % len(FAULTS)])
+                        for k in range(1, len(calls) + 1) for shift in self.shifts]
         for outcome in attempts:
             with self.subTest():
                 outcome.result()
@@ -84,7 +86,12 @@ class Pstrain(FailingCalls):
         self.fail_each_call([*job, "--gradients", 10, "--resume", "--output", "model.h5"], "model.h5", "step")
 
 
+class OtherErrors(Pregel, Pstrain):
+    shifts = range(1, len(FAULTS))
+
+
 class OnTwoRanks(FailingCalls):
+    shifts = range(len(FAULTS))
 
     def test_first_rank(self):
         self.pagerank("result.txt", ranks=2, rank=0)

@@ -1,2 +1,3 @@
+set(tested_programs pregel graphgen)
 superstep_cli_test(NAME forecast SCRIPT forecast_test.py TIMEOUT 120)
-superstep_cli_test(NAME memory_limit SCRIPT memory_limit_test.py TIMEOUT 240 CORES 4 LABELS thorough)
+superstep_cli_test(NAME memory_limit SCRIPT memory_limit_test.py TIMEOUT 240 CORES 4)

@@ -42,6 +42,7 @@ class VertexProgram(TutorialTest):
             steps_of(page),
             CXX=cache["CMAKE_CXX_COMPILER"],
             CMAKE_GENERATOR=cache["CMAKE_GENERATOR"],
+            CCACHE_BASEDIR=str(self.work),
             # Without optimisation it compiles in half the time.
             CMAKE_BUILD_TYPE="None",
             CXXFLAGS=os.environ.get("CXXFLAGS", "") + " -O0",

@@ -31,7 +31,8 @@ def has_changed(example):
 
 class ReleasedPrograms(CliTest):
     def call(self, *command):
-        ended = subprocess.run(command, cwd=self.work, capture_output=True, text=True, check=False)
+        environment = {**os.environ, "CCACHE_BASEDIR": str(self.work)}
+        ended = subprocess.run(command, cwd=self.work, env=environment, capture_output=True, text=True, check=False)
         self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
 
     def unpack(self, release):

@@ -1,8 +1,7 @@
 # The batch scripts under a real Slurm, started for the test on two virtual nodes. Root only; installs Slurm's packages
 # where they are missing.
-superstep_cli_test(NAME slurm.batch_scripts SCRIPT batch_scripts_test.py ARGUMENTS BatchScripts TIMEOUT 300 LABELS slurm thorough)
+superstep_cli_test(NAME slurm.batch_scripts SCRIPT batch_scripts_test.py ARGUMENTS BatchScripts TIMEOUT 300 LABELS slurm)
 set_tests_properties(slurm.batch_scripts PROPERTIES COST 50) # among the first, as it takes long
-# One of them in the default suite, where Slurm is installed.
 superstep_cli_test(NAME slurm.requeue SCRIPT batch_scripts_test.py ARGUMENTS Requeue TIMEOUT 200 LABELS slurm)
 set_tests_properties(slurm.batch_scripts slurm.requeue PROPERTIES RESOURCE_LOCK local_slurm)
 set_tests_properties(slurm.requeue PROPERTIES DEPENDS slurm.batch_scripts) # which installs Slurm

@@ -1,4 +1,5 @@
 # The program that starts failed jobs again: with a simulated launcher, then with the real one.
+set(tested_programs pregel pstrain supervise)
 superstep_cli_test(NAME supervise.restarts SCRIPT restarts_test.py TIMEOUT 120 LABELS supervise CORES 1)
 superstep_cli_test(NAME supervise.processes SCRIPT processes_test.py TIMEOUT 120 LABELS supervise CORES 1)
 

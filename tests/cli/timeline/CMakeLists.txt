@@ -1,1 +1,2 @@
+set(tested_programs pregel graphgen)
 superstep_cli_test(NAME timeline_and_straggler SCRIPT timeline_test.py TIMEOUT 120 CORES 4)

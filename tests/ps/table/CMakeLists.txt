@@ -4,7 +4,7 @@ foreach(name IN LISTS superstep_tables)
   superstep_mpi_test(NAME ${name} SOURCES ${name}_test.cpp LIBRARIES Superstep::ps LABELS ps RANKS 1 2 3 4 7)
 endforeach()
 
-superstep_program_test(NAME tables.message_windows RANKS 3 LABELS ps thorough
+superstep_program_test(NAME tables.message_windows RANKS 3 LABELS ps
   COMMAND env SUPERSTEP_WINDOWS=messages $<TARGET_FILE:ps_table_tests>
   TESTS_OF dense_table_test.cpp counters_test.cpp mailboxes_test.cpp)
 

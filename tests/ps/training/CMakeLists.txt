@@ -19,7 +19,7 @@ superstep_mpi_test(NAME decentralised SOURCES decentralised_test.cpp LIBRARIES S
 superstep_mpi_test(NAME streamed_rows SOURCES streaming_test.cpp LIBRARIES Superstep::ps RANKS 1 2 LABELS ps)
 
 # With the windows of a job that survives deaths.
-superstep_program_test(NAME training.message_windows RANKS 3 TIMEOUT 240 LABELS ps thorough
+superstep_program_test(NAME training.message_windows RANKS 3 TIMEOUT 240 LABELS ps
   COMMAND env SUPERSTEP_WINDOWS=messages $<TARGET_FILE:ps_training_tests>
   TESTS_OF sparse_training_test.cpp stopping_test.cpp stragglers_test.cpp corruption_test.cpp survivors_test.cpp)
 
