@@ -1,6 +1,6 @@
-# A graph neural network of your own, built against an installed Superstep:
+# A graph neural network in a program of your own, built against an installed Superstep:
 #   cmake -S . -B build -DCMAKE_PREFIX_PATH=/where/superstep/is/installed && cmake --build build
-#   mpirun -n 4 build/node_classification
+#   mpirun -n 4 build/node_classification classes.csv
 cmake_minimum_required(VERSION 3.25)
 project(NodeClassification LANGUAGES CXX)
 
@@ -9,7 +9,6 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 
 find_package(Superstep REQUIRED)
-find_package(CLI11 REQUIRED)
 
-add_executable(node_classification main.cpp network.cpp planted_partition.cpp training.cpp)
-target_link_libraries(node_classification PRIVATE Superstep::pregel Superstep::ps CLI11::CLI11)
+add_executable(node_classification main.cpp)
+target_link_libraries(node_classification PRIVATE Superstep::learn)

@@ -76,16 +76,13 @@ fit_a_line() {
 # Draws its input, and must learn alike on any number of ranks.
 node_classification() {
   for ranks in 1 3; do
-    run_ranks "$ranks" node_classification/node_classification --vertices 200 --epochs 3 --every 1 \
-      --metrics metrics.json >"$ranks.txt"
-    grep ' epoch ' "$ranks.txt" >"$ranks.curve"
+    run_ranks "$ranks" node_classification/node_classification "$ranks.csv" >scores.txt
   done
-  [ "$(wc -l <1.curve)" = 12 ] # three models after 0 to 3 updates
-  diff 1.curve 3.curve
-  grep -q '"test_accuracy"' metrics.json
+  cmp 1.csv 3.csv
+  awk '{ print } $1 == "test_accuracy" && $2 > 0.95 { good = 1 } END { exit !good }' scores.txt
 }
 
-mapfile -t examples < <(find examples -mindepth 1 -maxdepth 1 -type d ! -name python -printf '%f\n' | sort -r) # node_classification takes longest
+mapfile -t examples < <(find examples -mindepth 1 -maxdepth 1 -type d ! -name python -printf '%f\n' | sort -r)
 export -f build
 export generator compiler work
 printf '%s\0' "${examples[@]}" | xargs -0 -P 2 -I{} bash -c 'build {}' # on the two cores that the test has
