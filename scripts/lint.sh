@@ -4,7 +4,7 @@
 #
 #   scripts/lint.sh [--quick] [--since COMMIT]
 #
-#   --quick          without clang-tidy, which takes minutes and needs the build's dependencies
+#   --quick          without clang-tidy, which needs the build's dependencies, and minutes until it has cached its verdicts
 #   --since COMMIT   only those of the files that have changed since then
 #
 # The tools are those of scripts/lib/check_tools.yml where there is micromamba, mamba or conda, else those in PATH. One that is
@@ -59,7 +59,7 @@ lint() {
   fi
   if [ "$tool" = clang-tidy ]; then
     run_logged build/lint/configure.log cmake --fresh -S . -B build/lint -G Ninja -DSUPERSTEP_UNITY=OFF || status=1
-    command=(python3 scripts/lib/tidy.py "${command[0]}" build/lint)
+    command=(python3 -B scripts/lib/tidy.py "${command[0]}" build/lint "$superstep_cache/tidy")
   fi
   if "${command[@]}" "${@:2}" "${files[@]}"; then
     say "$tool: clean"

@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Runs clang-tidy on the given sources and headers, and reports findings in these files alone.
 
-    scripts/lib/tidy.py CLANG_TIDY BUILD_DIRECTORY FILE...
+    scripts/lib/tidy.py CLANG_TIDY BUILD_DIRECTORY CACHE_DIRECTORY FILE...
 
 Paths are relative to the working directory, the top of the repository. The build must be configured without unity
 builds. A file that it does not compile gets the flags of its nearest neighbour.
+
+Most of the time goes into what a file includes. So files are checked in batches, and clean ones are remembered.
 """
 
 import json
@@ -14,13 +16,18 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from tidy_cache import CleanFiles
+
 HEADERS = (".hpp", ".h")
 # Some tests generate such files when they run, and Arrow is optional. Sources are checked as far as they parse without them.
 GENERATED = re.compile(r"error: '(\w+\.inc|arrow/\S+)' file not found")
+# Unused using-declarations and deprecated headers are found in the main file only.
+CHECKED_ALONE = re.compile(r"(?m)^(using \w+::|int main\(|#include <(arrow/|(std\w+|string|math|errno|signal|time)\.h>))")
 
 
 def read_flags(build: Path) -> dict[Path, list[str]]:
@@ -50,42 +57,75 @@ def flags_for(file: Path, flags: dict[Path, list[str]]) -> list[str]:
     return [standard, *own, *everywhere]
 
 
-def main() -> int:
-    program, build = sys.argv[1], Path(sys.argv[2])
-    files = [Path(name).resolve() for name in sys.argv[3:]]
-    flags = read_flags(build)
-    units = [(file, flags_for(file, flags)) for file in files if file.suffix not in HEADERS]
-
-    # Most of the time goes into what a file includes, so the headers of a library are checked together.
-    libraries = defaultdict(list)
-    for file in files:
+def batches_of(flags: dict[Path, list[str]]) -> list[list[Path]]:
+    """The headers of a library, and the sources of a directory that have the same flags; the largest batch first."""
+    batches: dict[tuple[object, ...], list[Path]] = defaultdict(list)
+    for file, words in flags.items():
+        parts = file.relative_to(Path.cwd()).parts
         if file.suffix in HEADERS:
-            parts = file.relative_to(Path.cwd()).parts
-            libraries["libps" if parts[:2] == ("compat", "private") else parts[0]].append(file)
-    for library, headers in libraries.items():
-        unit = build / f"headers_of_{library}.cpp"
-        unit.write_text("".join(f'#include "{header}"\n' for header in headers))
-        units.append((unit, flags_for(headers[0], flags)))
+            batches[("libps" if parts[:2] == ("compat", "private") else parts[0],)].append(file)
+        elif file.suffix == ".c" or CHECKED_ALONE.search(file.read_text()):
+            batches[(file,)].append(file)
+        else:
+            batches[(file.parent, *words)].append(file)
+    return sorted(batches.values(), key=len, reverse=True)
 
-    common = ["-w", "-Icompat/include", f"-I{build}/compat/include", *standard_library(build)]
-    beside_tool = Path(shutil.which(program) or program).resolve().parents[1] / "include"  # has Arrow, which Debian lacks
-    common.append(f"-idirafter{beside_tool}")
-    only_these = json.dumps([{"name": str(file)} for file in files])
-    options = ["--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", "--header-filter=.*"]
 
-    def check(unit: tuple[Path, list[str]]) -> bool:
-        command = [program, *options, f"--line-filter={only_these}", str(unit[0]), "--", *common, *unit[1]]
-        if "#include <arrow/" in unit[0].read_text():  # the analyser takes arrow::Status for freeing its state twice
-            command.insert(1, "--checks=-clang-analyzer-cplusplus.NewDelete")
-        run = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
-        errors = re.findall(r"error: .*", run.stdout)
-        if run.returncode == 0 or (len(errors) == 1 and GENERATED.match(errors[0])):
+class Tidy:
+    def __init__(self, program: str, build: Path, cache: Path, files: list[Path]) -> None:
+        compiled = read_flags(build)
+        self.flags = {file: flags_for(file, compiled) for file in files}
+        beside_tool = Path(shutil.which(program) or program).resolve().parents[1] / "include"  # has Arrow, which Debian lacks
+        self.common = ["-w", "-Icompat/include", f"-I{build}/compat/include", *standard_library(build), f"-idirafter{beside_tool}"]
+        only_these = json.dumps([{"name": str(file)} for file in files])
+        self.command = [program, "--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", "--header-filter=.*",
+                        f"--line-filter={only_these}"]
+        version = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout
+        settings = [version, Path(".clang-tidy").read_text(), Path(__file__).read_text(), *self.common]
+        self.clean = CleanFiles(cache, " ".join(settings), files)
+
+    def unchecked(self) -> dict[Path, list[str]]:
+        return {file: words for file, words in self.flags.items() if not self.clean.has(file, words)}
+
+    def check(self, batch: list[Path]) -> bool:
+        findings, included = self.run(batch)
+        if len(batch) > 1 and findings:  # their names may clash, and the clean ones are worth remembering
+            verdicts = [self.check([file]) for file in batch]
+            return all(verdicts)
+        errors = re.findall(r"error: .*", findings)
+        if len(errors) == 1 and GENERATED.match(errors[0]):
             return True
-        print(re.sub(r"(?m)^\d+ warnings? generated\.\n", "", run.stdout), end="", flush=True)
-        return False
+        print(findings, end="", flush=True)
+        if not findings and included:
+            sources = {file for file in batch if file.suffix not in HEADERS}
+            for file in batch:
+                self.clean.add(file, self.flags[file], included - sources)
+        return not findings
 
+    def run(self, batch: list[Path]) -> tuple[str, set[Path]]:
+        """The findings, and the files that were read."""
+        with tempfile.TemporaryDirectory() as directory:
+            unit, dependencies = batch[0], Path(directory) / "dependencies"
+            if len(batch) > 1 or unit.suffix in HEADERS:
+                unit = Path(directory) / "UnifiedSource.cpp"  # by this name, the analyser looks into included sources
+                unit.write_text("".join(f'#include "{file}"\n' for file in batch))
+            command = [*self.command, str(unit), "--", f"-Wp,-MD,{dependencies}", *self.common, *self.flags[batch[0]]]
+            if "#include <arrow/" in unit.read_text():  # the analyser takes arrow::Status for freeing its state twice
+                command.insert(1, "--checks=-clang-analyzer-cplusplus.NewDelete")
+            ended = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+            if ended.returncode != 0:
+                findings = re.sub(r"(?m)^\d+ warnings? generated\.\n", "", ended.stdout)
+                return findings or f"clang-tidy ended with code {ended.returncode} on {batch[0]}\n", set()
+            if not dependencies.exists():
+                return "", set()
+            names = shlex.split(dependencies.read_text().replace("\\\n", " "))[2:]  # behind the target and the unit
+            return "", {Path(name).resolve() for name in names} | set(batch)
+
+
+def main() -> int:
+    tidy = Tidy(sys.argv[1], Path(sys.argv[2]), Path(sys.argv[3]), [Path(name).resolve() for name in sys.argv[4:]])
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        passed = list(pool.map(check, units))
+        passed = list(pool.map(tidy.check, batches_of(tidy.unchecked())))
     return 0 if all(passed) else 1
 
 

@@ -8,6 +8,7 @@ from superstep_cli import REPOSITORY, CliTest, main
 
 MISTAKES = {
     "source.cpp": ("int* nothing() { return 0; }\n", "modernize-use-nullptr"),
+    "other.cpp": ("int quotient() { int zero = 0; return 1 / zero; }\n", "core.DivideZero"),
     "tests/header.hpp": ("inline int BadName() { return 1; }\n", "readability-identifier-naming"),
     "tests/unused.py": ("import os\n", "F401"),
     "untyped.py": ("def twice(x):\n    return 2 * x\n", "no-untyped-def"),
@@ -59,6 +60,16 @@ class Lint(CliTest):
         self.commit()
         run = self.lint()
         self.assertEqual((run.returncode, run.stdout), (0, "== clang-tidy: clean\n"))
+
+        # A verdict is reused only while all that the file includes stays the same.
+        header = self.work / "moved/tests/header.hpp"
+        header.write_text(header.read_text() + "#define A int\n")
+        self.commit()
+        (self.work / "reader.cpp").write_text('#include "moved/tests/header.hpp"\nA nothing() { return 0; }\n')
+        self.assertEqual(self.lint().returncode, 0)
+        header.write_text(header.read_text().replace("A int", "A int*"))
+        for _ in range(2):
+            self.assertRegex(self.lint().stdout, "reader.cpp.*modernize-use-nullptr")
 
 
 if __name__ == "__main__":
