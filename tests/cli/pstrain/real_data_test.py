@@ -21,7 +21,14 @@ class RealDataTest(CliTest):
             with self.subTest(strategy):
                 a9a = self.accuracy("logistic", "--data", files / "a9a", "--test", files / "a9a.t", "--strategy",
                                     strategy, ranks=ranks)
-                self.assertGreaterEqual(a9a, 0.835 if strategy == "async" else 0.845)  # staleness depends on the load
+                # Nothing bounds the staleness of async: a worker that the system has paused pushes a gradient of any
+                # age, also as the last update. So a single run only comes near; the median of five must be as good.
+                if strategy == "async":
+                    runs = [a9a, *(self.accuracy("logistic", "--data", files / "a9a", "--test", files / "a9a.t",
+                                                 "--strategy", strategy, ranks=ranks) for _ in range(4))]
+                    self.assertGreaterEqual(a9a, 0.835)
+                    a9a = sorted(runs)[2]
+                self.assertGreaterEqual(a9a, 0.845)
                 agaricus = self.accuracy("logistic", "--data", files / "agaricus.txt.train", "--test",
                                          files / "agaricus.txt.test", "--strategy", strategy, ranks=ranks)
                 self.assertGreaterEqual(agaricus, 0.99)

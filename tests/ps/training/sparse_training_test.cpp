@@ -205,6 +205,8 @@ TEST(SparseTraining, KeepsTheBoundsOfSsp) {
       options.pace.stragglers = {{3, 4}};
       const Measurements measured = learn({}, options, servers).report.measured;
       EXPECT_LE(measured.clock_lead.max(), bound) << servers;
+      // SSP promises the clock's lead. Where that allows it, a worker pulls its next rows while it computes, so they
+      // lack one more update than the other workers account for: its own.
       EXPECT_LE(measured.version_staleness.max(), (kWorkers - 1) * (2 * bound + 1) + (bound > 0 ? 1 : 0)) << servers;
     }
   }
