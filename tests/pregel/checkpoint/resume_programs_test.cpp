@@ -6,6 +6,7 @@
 
 #include "aggregating_programs.hpp"
 #include "core/error.hpp"
+#include "pregel/part/part_program.hpp"
 #include "resumption.hpp"
 #include "resumption_programs.hpp"
 
@@ -37,6 +38,38 @@ std::size_t expect_resumable_on_all(Make&& make, const ResumptionOptions& option
     longest = std::max(longest, expect_resumable(run_of(make(graph.vertices)), graph, with_weights));
   }
   return longest;
+}
+
+/// Keeps one shared value of each kind. Its result depends on all of them.
+struct SharedState : PartProgram {
+  std::vector<double> values;
+  double sum = -0.1;
+  int steps = 0;
+  std::vector<float> history;
+  std::string text;
+  std::array<double, 2> last{};
+
+  void declare(PartState& state) override {
+    state.keep(history);
+    state.keep(sum);
+    state.keep(text);
+    state.keep(steps);
+    state.keep(std::span(last));
+  }
+  void step(GraphPart& part) override {
+    sum += std::accumulate(history.begin(), history.end(), last[0] - last[1]) +
+           std::accumulate(text.begin(), text.end(), 0);
+    history.push_back(static_cast<float>(sum / 3));
+    text += " 1";
+    last = {sum, last[0]};
+    values.assign(part.graph().local_count, sum);
+    part.continue_if(++steps < 5);
+  }
+};
+
+TEST(ResumePartPrograms, SharedValuesOfAnyTypeAreKept) {
+  const Algorithm algorithm = part_program<SharedState>("shared", "");
+  EXPECT_EQ(expect_resumable(run_of(algorithm, {}), oracle::random_graph(20, 40, true, 1), {.by_part = true}), 5U);
 }
 
 TEST(ResumedPrograms, MessagesOneByOne) {

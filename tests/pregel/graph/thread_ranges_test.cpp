@@ -120,6 +120,19 @@ struct Numbers {
   }
 };
 
+TEST(RankRun, CanBeDrivenByHandAsInEarlierReleases) {
+  core::ThreadTeam team(1);
+  const DistributedGraph graph =
+      build_graph(testing_support::world(), generate(testing_support::world(), parse_generator("chain:n=5"), team), {});
+  RankRun<Numbers> run(graph, {}, team, true);
+  AggregatorBoard board({}, 1);
+  run.workers.emplace_back(Context(board, board.of_thread(0), graph.vertex_count, 1));
+  run.compute_active();
+  EXPECT_EQ(run.end_of_compute().published, 5U);
+  EXPECT_EQ(std::accumulate(run.values.begin(), run.values.end(), std::uint64_t{0}), 10U);
+  EXPECT_TRUE(run.collect_outbox().empty());
+}
+
 class FirstTouchOfAJob : public testing::Test {
  protected:
   void SetUp() override {
@@ -161,7 +174,8 @@ TEST_F(FirstTouchOfAJob, ArcsAreTouchedByTheThreadsThatOwnThemAndSoIsAnEnginesMe
     const double in_turn = pages(graph.arcs_from_slot.entries.size() * sizeof(LocalId)) / 3;
     temporary.push_back(building[t - 1] - own - in_turn);
   }
-  // What is left is each thread's equal share of the arrays for sorting.
+  // All threads sort, so each also touches an equal share of temporary arrays, whose size is no part of the contract.
+  // Each thread's count may be off by 64 pages. A thread that left its arcs to another would be off by about 1,700.
   EXPECT_GT(temporary[0], 0);
   EXPECT_NEAR(temporary[0], temporary[1], 128);
 

@@ -69,6 +69,45 @@ TEST_P(PartOperations, OneRankDeliversAndAsksInManyRounds) {
   });
 }
 
+TEST_P(PartOperations, RequestsKeepTheirOrderAndGetTheirReplies) {
+  constexpr std::size_t kPerRank = 1000;
+  run([=](GraphPart& part) {
+    const auto ranks = static_cast<std::size_t>(world().size()), self = static_cast<std::size_t>(world().rank());
+    Requests requests(part.items(), kPerRank * ranks, [&](std::size_t i) { return i % ranks; });
+    const std::span<const std::size_t> arrived = requests.send([](std::size_t i) { return i; });
+    EXPECT_EQ(arrived.size(), kPerRank * ranks);
+    for (std::size_t j = 0; j < arrived.size(); ++j) EXPECT_EQ(arrived[j], j % kPerRank * ranks + self);
+    std::size_t right = 0;
+    requests.reply(
+        [&](std::size_t j) {
+          return std::array{arrived[j], self};
+        },
+        [&](std::size_t i, const auto& reply) {
+          right += reply == std::array{i, i % ranks} ? 1 : 0;
+        });
+    EXPECT_EQ(right, kPerRank * ranks);
+    EXPECT_EQ(part.items().items_sent(), 2 * kPerRank * (ranks - 1));
+
+    requests.address(0, [](std::size_t) { return 0; });
+    EXPECT_TRUE(requests.send([](std::size_t i) { return i; }).empty());
+    EXPECT_FALSE(requests.any());
+  });
+}
+
+TEST(KernelOptions, HaveOneDefaultForCodeAndHelp) {
+  constexpr KernelOption<double> kAlpha{.name = "alpha", .default_value = 1e-9, .help = "a"};
+  constexpr KernelOption<std::uint64_t> kRounds{.name = "rounds", .default_value = 7, .help = "r"};
+  constexpr KernelOption<std::string_view> kColumn{.name = "column", .default_value = "id", .help = "c"};
+  AlgorithmOptions options;
+  EXPECT_EQ(std::tuple(options[kAlpha], options[kRounds], options[kColumn]), std::tuple(1e-9, 7U, "id"));
+  options.numbers = {{"alpha", 0.5}, {"rounds", 0}};
+  options.texts = {{"column", "name"}};
+  EXPECT_EQ(std::tuple(options[kAlpha], options[kRounds], options[kColumn]), std::tuple(0.5, 0U, "name"));
+  EXPECT_EQ(Parameter(kAlpha).full_help(), "a (default: 1e-9)");
+  EXPECT_EQ(Parameter(kRounds).full_help(), "r (default: 7)");
+  EXPECT_EQ(Parameter(kColumn).full_help(), "c (default: id)");
+}
+
 TEST_P(PartOperations, AnExceptionOnOneRankReachesAll) {
   for (int place = 0; place < 4; ++place) {
     const auto pass = [place](int here) {
