@@ -97,7 +97,15 @@ void compute_active(UntypedRun& run) {
         [&](WorkerCore& worker, std::uint32_t begin, std::uint32_t end) { run.compute_range(worker, begin, end); });
   } else if (core.active.listed() && (core.team.size() == 1 || core.active.count() < RunCore::kWorthThreads)) {
     core.begin_workers(true);
-    for (const std::uint32_t v : core.active.members()) compute_without_messages(run, *core.worker_cores.front(), v);
+    constexpr std::size_t kAhead = 8;
+    const std::span<const std::uint32_t> listed = core.active.members();
+    for (std::size_t i = 0; i < listed.size(); ++i) {
+      const std::uint32_t later = listed[std::min(i + kAhead, listed.size() - 1)];
+      __builtin_prefetch(run.values.element(later));
+      __builtin_prefetch(&core.graph.out_degrees[later]);
+      if (run.has_content) __builtin_prefetch(run.outgoing_messages.element(later));
+      compute_without_messages(run, *core.worker_cores.front(), listed[i]);
+    }
   } else {
     core.for_ranges([&](WorkerCore& worker, std::uint32_t begin, std::uint32_t end) {
       for (std::uint32_t v = begin; v < end; ++v) {

@@ -1,11 +1,13 @@
 #include "pregel/engine/detail/waiting_vertices.hpp"
 
-#include <algorithm>
-
 namespace pregel::detail {
 
 WaitingVertices::WaitingVertices(int threads, std::span<std::uint32_t> last_computed, VertexSet& active)
     : queues_(2 * static_cast<std::size_t>(threads)), last_computed_(last_computed), active_(&active) {}
+
+TypedVector<WaitingVertices::Entry>& WaitingVertices::Queue::list_for(Awaited awaited) {
+  return lists[awaited];
+}
 
 WaitingVertices::Queue::Lists::iterator WaitingVertices::Queue::erase(Lists::iterator list) {
   size -= list->second.size();
@@ -18,7 +20,7 @@ std::optional<Awaited> WaitingVertices::lowest(std::size_t kind) {
   for (std::size_t q = kind; q < queues_.size(); q += 2) {
     Queue& queue = queues_[q];
     for (auto list = queue.lists.begin(); list != queue.lists.end(); list = queue.erase(list)) {
-      std::vector<Entry>& entries = list->second;
+      TypedVector<Entry>& entries = list->second;
       for (; !entries.empty() && is_void(entries.back()); --queue.size) entries.pop_back();
       if (entries.empty()) continue;
       found = std::min(found.value_or(list->first), list->first);
@@ -26,14 +28,6 @@ std::optional<Awaited> WaitingVertices::lowest(std::size_t kind) {
     }
   }
   return found;
-}
-
-void WaitingVertices::add(std::size_t thread, std::uint32_t v, Awaited awaited) {
-  Queue& queue = queues_[2 * thread + awaited % 2];
-  Queue::Recent& recent = queue.recent_for(awaited);
-  if (recent.awaited != awaited) recent = {awaited, &queue.lists[awaited]};
-  recent.list->push_back({v, last_computed_[v]});
-  ++queue.size;
 }
 
 std::optional<std::uint64_t> WaitingVertices::lowest_bucket() {
@@ -50,7 +44,7 @@ void WaitingVertices::wake(std::uint64_t superstep, std::optional<std::uint64_t>
   for (std::size_t q = 0; q < queues_.size(); ++q) {
     Queue& queue = queues_[q];
     for (auto list = queue.lists.begin(); list != queue.lists.end() && list->first <= last[q % 2];) {
-      std::vector<Entry>& entries = list->second;
+      TypedVector<Entry>& entries = list->second;
       std::size_t due = 0;
       for (const Entry entry : entries) { // without a branch, so that the cache misses overlap
         entries[due] = entry;
@@ -69,8 +63,11 @@ void WaitingVertices::wake(std::uint64_t superstep, std::optional<std::uint64_t>
 /// Bounds the memory by the number of vertices.
 void WaitingVertices::drop_void_entries(Queue& queue) {
   for (auto list = queue.lists.begin(); list != queue.lists.end();) {
-    queue.size -= std::erase_if(list->second, [this](Entry entry) { return is_void(entry); });
-    list->second.shrink_to_fit();
+    TypedVector<Entry> kept;
+    for (const Entry entry : list->second)
+      if (!is_void(entry)) kept.push_back(entry);
+    queue.size -= list->second.size() - kept.size();
+    list->second = std::move(kept);
     list = list->second.empty() ? queue.erase(list) : std::next(list);
   }
 }

@@ -57,7 +57,10 @@ class OutEdgeRange {
   /// The i-th edge, ascending by target; i < size().
   [[nodiscard]] OutEdgeView operator[](std::uint64_t i) const { return *Iterator(rows_, rows_.offsets[vertex_] + i); }
   /// Whether an edge leads to `target`.
-  [[nodiscard]] bool contains(GlobalId target) const { return std::ranges::binary_search(rows_.row(vertex_), target); }
+  [[nodiscard]] bool contains(GlobalId target) const {
+    const GlobalId* const first = rows_.entries.data() + rows_.offsets[vertex_];
+    return std::binary_search(first, first + size(), target);
+  }
 
  private:
   const Rows<GlobalId>& rows_;

@@ -63,7 +63,7 @@ struct ArcSegments {
   [[nodiscard]] std::size_t count() const noexcept { return bounds.size() - 1; }
   /// The segment that leads to local vertex `v`, if built(); count() for the end of the last.
   [[nodiscard]] std::size_t segment_of(std::uint32_t v) const noexcept {
-    return static_cast<std::size_t>(std::ranges::upper_bound(bounds, v) - bounds.begin()) - 1;
+    return static_cast<std::size_t>(std::upper_bound(bounds.begin(), bounds.end(), v) - bounds.begin()) - 1;
   }
   /// Bytes held by the rows.
   [[nodiscard]] std::uint64_t bytes() const noexcept { return senders.bytes() + runs.bytes() + arcs.bytes(); }

@@ -66,7 +66,7 @@ class VertexSet {
 
   /// Takes its members from a bitmap with as many words as its own.
   void assign(std::span<const std::uint64_t> words) {
-    std::ranges::copy(words, words_.begin());
+    std::copy_n(words.data(), words.size(), words_.data());
     unlist();
     count_ = 0;
     for (const std::uint64_t word : words) count_ += static_cast<std::size_t>(std::popcount(word));

@@ -46,6 +46,8 @@ template <class T>
 template <class T>
 inline constexpr ElementTraits kElementTraits = traits_of_elements<T>();
 
+// NOLINTBEGIN(clang-analyzer-core.NullPointerArithm): its three pointers are null together
+
 /// A vector whose type of elements is known at run time.
 class UntypedVector {
  public:
@@ -88,6 +90,11 @@ class UntypedVector {
     ::new (static_cast<void*>(place)) T(std::move(value));
     end_ = place + sizeof(T);
   }
+  template <class T>
+  void drop_last() noexcept {
+    end_ -= sizeof(T);
+    end_as<T>()->~T();
+  }
 
  private:
   /// Makes room for `more` elements behind the last.
@@ -117,7 +124,10 @@ class TypedVector : public UntypedVector {
   void emplace_back(Arguments&&... arguments) {
     push_back(T(std::forward<Arguments>(arguments)...));
   }
+  void pop_back() noexcept { drop_last<T>(); }
   void push_back(T value) { append<T>(std::move(value)); }
 };
+
+// NOLINTEND(clang-analyzer-core.NullPointerArithm)
 
 } // namespace pregel::detail

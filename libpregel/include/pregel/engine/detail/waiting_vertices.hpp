@@ -12,6 +12,7 @@
 #include <span>
 #include <vector>
 
+#include "pregel/engine/detail/untyped_vector.hpp"
 #include "pregel/graph/vertex_set.hpp"
 
 namespace pregel::detail {
@@ -28,7 +29,13 @@ class WaitingVertices {
   WaitingVertices(int threads, std::span<std::uint32_t> last_computed, VertexSet& active);
 
   /// Holds until `v` computes again. Threads may add at the same time.
-  void add(std::size_t thread, std::uint32_t v, Awaited awaited);
+  void add(std::size_t thread, std::uint32_t v, Awaited awaited) {
+    Queue& queue = queues_[2 * thread + awaited % 2];
+    Queue::Recent& recent = queue.recent_for(awaited);
+    if (recent.awaited != awaited) recent = {awaited, &queue.list_for(awaited)};
+    recent.list->push_back({v, last_computed_[v]});
+    ++queue.size;
+  }
 
   /// The lowest bucket that a vertex waits for.
   [[nodiscard]] std::optional<std::uint64_t> lowest_bucket();
@@ -48,11 +55,12 @@ class WaitingVertices {
   struct Queue {
     struct Recent {
       Awaited awaited = 0;
-      std::vector<Entry>* list = nullptr;
+      TypedVector<Entry>* list = nullptr;
     };
-    using Lists = std::map<Awaited, std::vector<Entry>>;
+    using Lists = std::map<Awaited, TypedVector<Entry>>;
 
     [[nodiscard]] Recent& recent_for(Awaited awaited) noexcept { return recent[awaited / 2 % recent.size()]; }
+    [[nodiscard]] TypedVector<Entry>& list_for(Awaited awaited);
     Lists::iterator erase(Lists::iterator list);
 
     Lists lists;
