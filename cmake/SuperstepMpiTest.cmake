@@ -1,14 +1,14 @@
 # superstep_mpi_test(): GoogleTest sources, and the numbers of ranks on which their tests run.
 #
 #   superstep_mpi_test(NAME exact_sum SOURCES exact_sum_test.cpp LIBRARIES Superstep::core RANKS 1 2 4
-#                      [TIMEOUT 60] [LABELS core …] [THREADED])
+#                      [TIMEOUT 60] [LABELS core …] [THREADED] [ALONE])
 #
 # The sources of a directory make one program, which is launched once for each number of ranks: core_tests.ranks2. A test passes
 # when every rank passes (tests/support/mpi_test_main.cpp). `ctest -C Single` also has a test for each NAME and for each source,
 # such as exact_sum.ranks2; scripts/test.sh -R uses these.
 #
 # TIMEOUT is in seconds (default 120) for a release build; sanitizers get more. THREADED marks tests in which a rank has several
-# threads: label `threaded`, the suite of the tsan build.
+# threads: label `threaded`, the suite of the tsan build. ALONE: they need a process in which no other test has run.
 #
 # Tests that tests/quick.txt names are labelled `quick`, and all others `thorough`. Continuous integration leaves out those that are
 # also `exhaustive`: 3 ranks where 7 run, and 4 where 3 do, except for the collectives, to which powers of two matter. These
@@ -157,7 +157,7 @@ function(superstep_launch_test_program program)
 endfunction()
 
 function(superstep_mpi_test)
-  cmake_parse_arguments(PARSE_ARGV 0 arg "THREADED" "NAME;TIMEOUT" "SOURCES;LIBRARIES;RANKS;LABELS")
+  cmake_parse_arguments(PARSE_ARGV 0 arg "THREADED;ALONE" "NAME;TIMEOUT" "SOURCES;LIBRARIES;RANKS;LABELS")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_NAME OR NOT arg_SOURCES OR NOT arg_RANKS)
     message(FATAL_ERROR "superstep_mpi_test(${arg_NAME}): NAME, SOURCES and RANKS are needed; not understood: "
       "'${arg_UNPARSED_ARGUMENTS}'")
@@ -173,6 +173,9 @@ function(superstep_mpi_test)
   foreach(ranks IN LISTS arg_RANKS)
     set(labels ${arg_LABELS})
     set(launch ranks${ranks})
+    if(arg_ALONE)
+      string(APPEND launch .${arg_NAME})
+    endif()
     if((ranks EQUAL 4 AND 3 IN_LIST arg_RANKS AND NOT collectives IN_LIST arg_LABELS) OR (ranks EQUAL 3 AND 7 IN_LIST arg_RANKS))
       list(APPEND labels exhaustive)
       string(APPEND launch .exhaustive)
