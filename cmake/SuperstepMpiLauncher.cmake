@@ -27,8 +27,8 @@ endif()
 message(STATUS "MPI launcher: ${MPIEXEC_EXECUTABLE} (${SUPERSTEP_MPI_FLAVOUR})")
 
 # pml ob1 is what Open MPI takes on one host in the end; looking at the networks first costs each start 0.2 s, and looking at
-# the machine's other devices a seventh of the rest.
-set(SUPERSTEP_MPI_ENVIRONMENT OMPI_MCA_pml=ob1 HWLOC_COMPONENTS=-pci,-linuxio
+# the machine's other devices a seventh of the rest. So does loading hwloc's plug-ins, which bring X11, OpenCL and ICU.
+set(SUPERSTEP_MPI_ENVIRONMENT OMPI_MCA_pml=ob1 HWLOC_COMPONENTS=-pci,-linuxio HWLOC_PLUGINS_PATH=/nonexistent
   OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1
   PRTE_ALLOW_RUN_AS_ROOT=1 PRTE_ALLOW_RUN_AS_ROOT_CONFIRM=1
   PRTE_MCA_rmaps_default_mapping_policy=:oversubscribe)
