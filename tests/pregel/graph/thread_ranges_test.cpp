@@ -133,6 +133,27 @@ TEST(RankRun, CanBeDrivenByHandAsInEarlierReleases) {
   EXPECT_TRUE(run.collect_outbox().empty());
 }
 
+TEST(RankRun, ArraysWorkAsTheVectorsOfEarlierReleases) {
+  using Values = core::HugeVector<std::uint64_t>;
+  core::ThreadTeam team(1);
+  const DistributedGraph graph =
+      build_graph(testing_support::world(), generate(testing_support::world(), parse_generator("chain:n=5"), team), {});
+  RankRun<Numbers> run(graph, {}, team, true);
+  run.values.assign(2, 7);
+  run.values.resize(4, 8);
+  EXPECT_TRUE(run.values == (Values{7, 7, 8, 8}));
+  const auto saved = run.values;
+  run.values = Values{1, 2, 3};
+  run.values.insert(run.values.begin() + 1, saved.begin() + 1, saved.end());
+  run.values.erase(run.values.begin() + 2);
+  const Values edited = run.values;
+  EXPECT_EQ(edited, (Values{1, 7, 8, 2, 3}));
+  EXPECT_EQ(*run.values.rbegin(), 3U);
+  EXPECT_THROW((void)run.values.at(5), std::out_of_range);
+  run.values = saved;
+  EXPECT_EQ(run.values.at(3), 8U);
+}
+
 class FirstTouchOfAJob : public testing::Test {
  protected:
   void SetUp() override {

@@ -2,11 +2,16 @@
 // the access to an element depends on its type. Large arrays lie on huge pages. All members are local.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <initializer_list>
+#include <iterator>
 #include <new>
 #include <span>
+#include <stdexcept>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace pregel::detail {
 
@@ -60,6 +65,9 @@ class UntypedVector {
   [[nodiscard]] const ElementTraits& traits() const noexcept { return *traits_; }
   [[nodiscard]] bool empty() const noexcept { return first_ == end_; }
   [[nodiscard]] std::size_t count() const noexcept { return static_cast<std::size_t>(end_ - first_) / traits_->bytes; }
+  [[nodiscard]] std::size_t capacity() const noexcept {
+    return static_cast<std::size_t>(room_end_ - first_) / traits_->bytes;
+  }
   [[nodiscard]] std::byte* element(std::size_t i) const noexcept { return first_ + i * traits_->bytes; }
 
   void reserve(std::size_t count);
@@ -107,25 +115,90 @@ class UntypedVector {
   std::byte* room_end_ = nullptr;
 };
 
-/// The same with the members of a std::vector.
+/// The same with the members of a std::vector, which the public arrays of RankRun and WorkerState were in 0.3.
 template <class T>
 class TypedVector : public UntypedVector {
  public:
+  using value_type = T;
+  using iterator = T*;
+  using const_iterator = const T*;
+
   TypedVector() noexcept : UntypedVector(kElementTraits<T>) {}
+  TypedVector(std::initializer_list<T> values) : TypedVector() { assign(values.begin(), values.end()); }
+  template <class Allocator>
+  TypedVector(const std::vector<T, Allocator>& values) : TypedVector() {
+    assign(values.begin(), values.end());
+  }
+  TypedVector(const TypedVector& other) : TypedVector() { assign(other.begin(), other.end()); }
+  TypedVector(TypedVector&&) noexcept = default;
+  TypedVector& operator=(const TypedVector& other) {
+    if (this != &other) assign(other.begin(), other.end());
+    return *this;
+  }
+  TypedVector& operator=(TypedVector&&) noexcept = default;
+  template <class Allocator>
+  operator std::vector<T, Allocator>() const {
+    return std::vector<T, Allocator>(begin(), end());
+  }
 
   [[nodiscard]] T* data() const noexcept { return begin_as<T>(); }
   [[nodiscard]] T* begin() const noexcept { return begin_as<T>(); }
   [[nodiscard]] T* end() const noexcept { return end_as<T>(); }
+  [[nodiscard]] const T* cbegin() const noexcept { return begin(); }
+  [[nodiscard]] const T* cend() const noexcept { return end(); }
+  [[nodiscard]] auto rbegin() const noexcept { return std::reverse_iterator(end()); }
+  [[nodiscard]] auto rend() const noexcept { return std::reverse_iterator(begin()); }
   [[nodiscard]] std::size_t size() const noexcept { return static_cast<std::size_t>(end() - begin()); }
   [[nodiscard]] T& operator[](std::size_t i) const noexcept { return begin()[i]; }
+  [[nodiscard]] T& at(std::size_t i) const {
+    if (i >= size()) throw std::out_of_range("no element at this position");
+    return begin()[i];
+  }
   [[nodiscard]] T& front() const noexcept { return *begin(); }
   [[nodiscard]] T& back() const noexcept { return *(end() - 1); }
-  template <class... Arguments>
-  void emplace_back(Arguments&&... arguments) {
-    push_back(T(std::forward<Arguments>(arguments)...));
+  [[nodiscard]] bool operator==(const TypedVector& other) const {
+    return std::equal(begin(), end(), other.begin(), other.end());
   }
-  void pop_back() noexcept { drop_last<T>(); }
+
+  template <class... Arguments>
+  T& emplace_back(Arguments&&... arguments) {
+    push_back(T(std::forward<Arguments>(arguments)...));
+    return back();
+  }
   void push_back(T value) { append<T>(std::move(value)); }
+  void pop_back() noexcept { drop_last<T>(); }
+  using UntypedVector::resize;
+  void resize(std::size_t count, T value) {
+    reserve(count);
+    while (size() > count) pop_back();
+    while (size() < count) push_back(value);
+  }
+  void assign(std::size_t count, T value) {
+    clear();
+    resize(count, std::move(value));
+  }
+  template <std::input_iterator Iterator>
+  void assign(Iterator first, Iterator last) {
+    clear();
+    for (; first != last; ++first) push_back(*first);
+  }
+  template <std::input_iterator Iterator>
+  T* insert(const T* position, Iterator first, Iterator last) {
+    const std::ptrdiff_t offset = position - begin();
+    const std::size_t old_size = size();
+    for (; first != last; ++first) push_back(*first);
+    std::rotate(begin() + offset, begin() + old_size, end());
+    return begin() + offset;
+  }
+  T* insert(const T* position, T value) { return insert(position, &value, &value + 1); }
+  T* erase(const T* first, const T* last) {
+    T* const gap = begin() + (first - begin());
+    const T* const new_end = std::move(gap + (last - first), end(), gap);
+    while (end() != new_end) pop_back();
+    return gap;
+  }
+  T* erase(const T* position) { return erase(position, position + 1); }
+  void swap(TypedVector& other) noexcept { std::swap(*this, other); }
 };
 
 // NOLINTEND(clang-analyzer-core.NullPointerArithm)
