@@ -28,6 +28,9 @@ HEADERS = (".hpp", ".h")
 GENERATED = re.compile(r"error: '(\w+\.inc|arrow/\S+)' file not found")
 # Unused using-declarations and deprecated headers are found in the main file only.
 CHECKED_ALONE = re.compile(r"(?m)^(using \w+::|int main\(|#include <(arrow/|(std\w+|string|math|errno|signal|time)\.h>))")
+# The analyser spends most of its default budget, 225,000 nodes per function, on paths through libstdc++ and fmt. With this one it
+# takes a fifth of the time.
+ANALYSER_BUDGET = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=30000"]
 
 
 def read_flags(build: Path) -> dict[Path, list[str]]:
@@ -76,7 +79,8 @@ class Tidy:
         compiled = read_flags(build)
         self.flags = {file: flags_for(file, compiled) for file in files}
         beside_tool = Path(shutil.which(program) or program).resolve().parents[1] / "include"  # has Arrow, which Debian lacks
-        self.common = ["-w", "-Icompat/include", f"-I{build}/compat/include", *standard_library(build), f"-idirafter{beside_tool}"]
+        self.common = ["-w", *ANALYSER_BUDGET, "-Icompat/include", f"-I{build}/compat/include", *standard_library(build),
+                       f"-idirafter{beside_tool}"]
         only_these = json.dumps([{"name": str(file)} for file in files])
         self.command = [program, "--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", "--header-filter=.*",
                         f"--line-filter={only_these}"]
