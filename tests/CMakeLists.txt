@@ -1,7 +1,5 @@
 # One directory for each library. A test is one line: superstep_mpi_test() (cmake/SuperstepMpiTest.cmake).
-# The libraries under test keep their -O3. Directories whose tests compute much themselves say -O1, which takes half as long
-# again to compile and a third of the time to run.
-superstep_test_optimisation(O0)
+superstep_test_flags() # the libraries under test keep their own
 add_library(superstep_test_main STATIC support/mpi_test_main.cpp)
 target_include_directories(superstep_test_main PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}) # "support/…"
 target_link_libraries(superstep_test_main PUBLIC superstep_core GTest::gtest PRIVATE superstep_warnings)

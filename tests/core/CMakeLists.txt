@@ -1,4 +1,3 @@
-superstep_test_optimisation(O1)
 foreach(name communicator collectives exact_sum metrics window progress)
   superstep_mpi_test(NAME ${name} SOURCES ${name}_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 2 3 4)
 endforeach()

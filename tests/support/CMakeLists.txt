@@ -1,5 +1,4 @@
 # What tests of all libraries share: oracles, awkward graphs, graphs as text. Include as "support/oracles.hpp".
-superstep_test_optimisation(O1)
 add_library(superstep_test_support STATIC awkward_graphs.cpp graph_text.cpp neighbour_oracles.cpp oracles.cpp
   weighted_oracles.cpp)
 target_include_directories(superstep_test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/..)

@@ -1,4 +1,3 @@
-superstep_test_optimisation(O1)
 superstep_mpi_test(NAME algorithms
   SOURCES pagerank_test.cpp shortest_paths_test.cpp bfs_test.cpp components_test.cpp aggregate_test.cpp cdlp_test.cpp triangles_test.cpp degree_test.cpp
     link_analysis_test.cpp weighted_test.cpp functions_test.cpp shares_test.cpp

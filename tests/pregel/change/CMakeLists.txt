@@ -1,4 +1,3 @@
 # Graphs that change: by their vertex programs, and by batches.
-superstep_test_optimisation(O1)
 superstep_mpi_test(NAME changing_graphs SOURCES mutation_test.cpp incremental_test.cpp
   LIBRARIES superstep_resumption RANKS 1 2 3 4 7 TIMEOUT 240)

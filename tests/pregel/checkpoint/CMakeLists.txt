@@ -1,5 +1,4 @@
 # Runs that end early and go on elsewhere: states, stored graphs, and the store that has them.
-superstep_test_optimisation(O1)
 add_library(superstep_resumption STATIC forged_state.cpp resumption.cpp)
 target_link_libraries(superstep_resumption PUBLIC superstep_pregel_testing PRIVATE superstep_warnings)
 superstep_unity(superstep_resumption)

@@ -1,4 +1,3 @@
-superstep_test_optimisation(O1)
 superstep_mpi_test(NAME id_index SOURCES id_index_test.cpp LIBRARIES Superstep::pregel RANKS 1)
 superstep_mpi_test(NAME edge_blocks SOURCES edge_blocks_test.cpp LIBRARIES Superstep::pregel RANKS 1)
 superstep_mpi_test(NAME radix_sort SOURCES radix_sort_test.cpp LIBRARIES Superstep::pregel RANKS 1)

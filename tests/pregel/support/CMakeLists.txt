@@ -1,5 +1,4 @@
 # From the oracles' graphs to distributed ones and back: what tests of builder, engine and algorithms share.
-superstep_test_optimisation(O1)
 add_library(superstep_pregel_testing STATIC pregel_testing.cpp)
 target_link_libraries(superstep_pregel_testing PUBLIC Superstep::pregel superstep_test_support GTest::gtest
   PRIVATE superstep_warnings)
