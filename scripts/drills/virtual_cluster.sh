@@ -173,7 +173,7 @@ run() {
   local agent=$here/lib/enter_virtual_host.sh launch
   case "$mpi_flavour" in
     openmpi4) launch=("${mpi_flags[@]}" --mca plm_rsh_agent "$agent" --mca oob_tcp_if_include "$network.0/24" --mca btl "tcp,self") ;;
-    openmpi5) launch=("${mpi_flags[@]/#^tcp/tcp,self}" --prtemca plm_ssh_agent "$agent") ;;
+    openmpi5) launch=("${mpi_flags[@]/#self,sm/tcp,self}" --prtemca plm_ssh_agent "$agent") ;;
     *) fail "needs Open MPI, to start ranks in namespaces; found: $mpi_flavour" ;;
   esac
   local list="" slots=$(((ranks + hosts - 1) / hosts))

@@ -58,7 +58,7 @@ export SUPERSTEP_ULFM=1 SUPERSTEP_BUILD=$repository/build/$preset
 export SUPERSTEP_BIN_DIR=$SUPERSTEP_BUILD/bin PATH=$SUPERSTEP_BUILD/bin:$PATH
 # The same for an mpirun without run_ranks: more ranks than cores, no pinning, no network on one host.
 export PRTE_MCA_rmaps_default_mapping_policy=:oversubscribe PRTE_MCA_hwloc_default_binding_policy=none
-export OMPI_MCA_mpi_yield_when_idle=1 OMPI_MCA_btl=^tcp
+export OMPI_MCA_mpi_yield_when_idle=1 OMPI_MCA_btl=self,sm
 source "$repository/scripts/lib/mpi_env.sh"
 export SUPERSTEP_MPI_FLAGS="${mpi_flags[*]}"
 exec "$@"

@@ -21,8 +21,8 @@ if command -v mpirun >/dev/null 2>&1; then
       ;;
     *"(Open MPI) "*)
       mpi_flavour=openmpi5
-      # One host needs no TCP, and version 5 complains at length where it finds no network.
-      mpi_flags=(--oversubscribe --bind-to none --mca mpi_yield_when_idle 1 --mca btl ^tcp)
+      # One host needs no network. Version 5 looks for one for a second, and complains at length where it finds none.
+      mpi_flags=(--oversubscribe --bind-to none --mca mpi_yield_when_idle 1 --mca btl "self,sm")
       if [ "${SUPERSTEP_ULFM:-}" = 1 ]; then mpi_flags=(--with-ft ulfm "${mpi_flags[@]}"); fi
       ;;
     *HYDRA* | *MPICH*) mpi_flavour=mpich ;; # oversubscribes and leaves ranks unbound by default
