@@ -59,7 +59,13 @@ case " ${options[*]} " in
 esac
 if [ -n "$configuration" ]; then options+=(-C "$configuration"); fi
 if [ "$lists" = yes ]; then exec ctest --preset "$preset" -N "${options[@]}"; fi
-if [ "$all" = no ] && [ "$selects" = no ] && [ "$preset" != tsan ]; then options+=(-L quick); fi
+if [ "$all" = no ] && [ "$selects" = no ] && [ "$preset" != tsan ]; then
+  options+=(-L quick)
+  known=$(ctest --preset "$preset" -N -L quick | sed -n 's/^ *Test *#[0-9]*: //p')
+  for name in $(sed '/^#/d' tests/quick.txt); do
+    grep -qxF "$name" <<<"$known" || say "SKIPPED: $name of tests/quick.txt, as this build has no such test"
+  done
+fi
 
 # Each test names its targets in its environment (cmake/SuperstepMpiTest.cmake).
 selected=$(ctest --preset "$preset" --show-only=json-v1 "${options[@]}")
