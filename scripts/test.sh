@@ -7,6 +7,7 @@
 #   scripts/test.sh --all                all tests: on all numbers of ranks, of all refusals, of the examples, under Slurm
 #   scripts/test.sh -R exact_sum         tests whose name matches; GoogleTest sources are named without _test.cpp
 #   scripts/test.sh -L ps                by label
+#   scripts/test.sh --rerun-failed       those that failed in the last run with a failure
 #   scripts/test.sh -N -R .              list the names, and build nothing
 #   scripts/test.sh --preset dev -R bfs  with little optimisation and each kernel compiled alone: for editing
 #   scripts/test.sh --preset asan        another preset of CMakePresets.json
@@ -20,7 +21,7 @@ set -euo pipefail
 source "$(dirname "$0")/lib/common.sh"
 
 preset=release
-all=no selects=no lists=no
+all=no selects=no lists=no reruns=no
 options=()
 while [ $# -gt 0 ]; do
   case "$1" in
@@ -35,7 +36,8 @@ while [ $# -gt 0 ]; do
     --preset=*) preset=${1#*=} ;;
     --all) all=yes ;;
     -N | --show-only) lists=yes ;;
-    -R* | -L* | -E* | -I* | --*-regex* | --label-exclude* | --tests-* | --rerun-failed)
+    --rerun-failed) reruns=yes selects=yes ;;
+    -R* | -L* | -E* | -I* | --*-regex* | --label-exclude* | --tests-*)
       selects=yes
       options+=("$1")
       ;;
@@ -51,13 +53,15 @@ cd "$repository"
 directory=$(directory_of_preset "$preset")
 configure_preset "$preset"
 
-# CTest remembers failures by their numbers, which depend on whether the single tests are there.
+# CTest would rerun failures by their numbers, which depend on the selection.
+if [ "$reruns" = yes ]; then
+  failures=$directory/Testing/Temporary/LastTestsFailed.log
+  [ -s "$failures" ] || { echo "test.sh: --rerun-failed: no test of $directory has failed" >&2; exit 2; }
+  options+=(-R "^($(cut -d: -f2- "$failures" | sed 's/[.]/[.]/g' | paste -sd '|'))\$")
+fi
 case " ${options[*]} " in
-  *" --rerun-failed "*) configuration=$(cat "$directory/test_configuration" 2>/dev/null || true) ;;
-  *" -R"* | *" --tests-regex"* | *"threaded"*) configuration=Single ;;
-  *) configuration="" ;;
+  *" -R"* | *" --tests-regex"* | *"threaded"*) options+=(-C Single) ;;
 esac
-if [ -n "$configuration" ]; then options+=(-C "$configuration"); fi
 if [ "$lists" = yes ]; then exec ctest --preset "$preset" -N "${options[@]}"; fi
 if [ "$all" = no ] && [ "$selects" = no ] && [ "$preset" != tsan ]; then
   options+=(-L quick)
@@ -79,7 +83,6 @@ export SUPERSTEP_TEST_TIMES=$repository/$directory/test_times.txt
 : >"$SUPERSTEP_TEST_TIMES"
 status=0
 ctest --preset "$preset" -j $((cores * 2)) --no-label-summary "${options[@]}" || status=$?
-if [ "$status" -ne 0 ]; then echo "$configuration" >"$directory/test_configuration"; fi
 if [ "$(wc -l <"$SUPERSTEP_TEST_TIMES")" -gt 10 ]; then
   say "the slowest tests (all: $directory/test_times.txt)"
   sort -rn "$SUPERSTEP_TEST_TIMES" | awk 'NR <= 10 { printf "%6d s, %4d s of processor time  %s\n", $1, $2, $3 }'

@@ -155,7 +155,16 @@ build_preset() (
   configure_preset "$preset" || exit
   cd "$repository" && exec 9>"$directory/lock" || exit
   flock 9 || true
-  run_build "$directory/build.log" cmake --build --preset "$preset" -j "$jobs" "${targets[@]}"
+  # Ninja before 1.12 takes a file that was saved while it was being compiled for up to date.
+  while touch "$directory/build_began"; do
+    status=0
+    run_build "$directory/build.log" cmake --build --preset "$preset" -j "$jobs" "${targets[@]}" || status=$?
+    mapfile -t saved < <(find . -path ./build -prune -o -name '*.[ch]pp' -newer "$directory/build_began" -print 2>/dev/null)
+    [ ${#saved[@]} -gt 0 ] || exit "$status"
+    say "building again, as ${saved[0]#./} changed meanwhile"
+    touch -c "${saved[@]}" || exit
+  done
+  exit 1
 )
 
 # python_with MODULE...: prints a Python that has them, or fails. Debian's packages are for Debian's own Python, which need
