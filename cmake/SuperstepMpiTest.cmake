@@ -140,6 +140,13 @@ endfunction()
 
 # Registers the launches that superstep_mpi_test() has collected in the properties of the program.
 function(superstep_launch_test_program program)
+  get_target_property(registered ${program} SOURCES)
+  file(GLOB forgotten CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_test.cpp)
+  list(REMOVE_ITEM forgotten ${registered})
+  if(forgotten)
+    message(FATAL_ERROR "No superstep_mpi_test() in ${CMAKE_CURRENT_SOURCE_DIR}/CMakeLists.txt names ${forgotten}")
+  endif()
+
   get_property(launches TARGET ${program} PROPERTY launches)
   list(REMOVE_DUPLICATES launches)
   foreach(launch IN LISTS launches)

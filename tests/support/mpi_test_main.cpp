@@ -123,7 +123,7 @@ class Verdict : public testing::EmptyTestEventListener {
 };
 
 /// Leaves out the tests of all sources but those that SUPERSTEP_TESTS_OF names, separated by commas: a program has the
-/// tests of a whole directory.
+/// tests of a whole directory. A test that a header defines belongs to no source, and always runs.
 void select_sources() {
   const char* const names = std::getenv("SUPERSTEP_TESTS_OF");
   if (names == nullptr) return;
@@ -135,6 +135,7 @@ void select_sources() {
     for (int t = 0; t < suite.total_test_count(); ++t) {
       const testing::TestInfo& test = *suite.GetTestInfo(t);
       const std::string file = test.file();
+      if (!file.ends_with(".cpp")) continue;
       if (wanted.find("," + file.substr(file.rfind('/') + 1) + ",") != std::string::npos) continue;
       others += std::string(others.empty() ? "" : ":") + suite.name() + "." + test.name();
     }
