@@ -67,6 +67,14 @@ set(CMAKE_CXX_FLAGS_TSAN "-O1 -g1 -fsanitize=thread -fno-omit-frame-pointer")
 if(SUPERSTEP_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   find_program(SUPERSTEP_CCACHE_PROGRAM ccache NO_CACHE) # it may be uninstalled later
   if(SUPERSTEP_CCACHE_PROGRAM)
+    execute_process(COMMAND sh -c [[cache=$("$0" --get-config cache_dir) && mkdir -p "$cache" && test -w "$cache"]]
+      ${SUPERSTEP_CCACHE_PROGRAM} RESULT_VARIABLE superstep_cache_is_closed ERROR_QUIET)
+    if(superstep_cache_is_closed)
+      message(STATUS "ccache: not used, as its directory cannot be written (CCACHE_DIR names another)")
+      unset(SUPERSTEP_CCACHE_PROGRAM)
+    endif()
+  endif()
+  if(SUPERSTEP_CCACHE_PROGRAM)
     set(CMAKE_C_COMPILER_LAUNCHER ${SUPERSTEP_CCACHE_PROGRAM})
     # Clones share their results, a miss costs no second run of the preprocessor, and precompiled headers are cached too.
     set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_DEPEND=1 CCACHE_INODECACHE=1
