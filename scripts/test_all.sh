@@ -26,8 +26,16 @@ stage() {
   "$@" || failed+=("$name")
 }
 
+# Unity builds and precompiled headers hide a missing #include.
+compile_each_file_alone() {
+  local build=$repository/build/separate
+  run_logged "$build/configure.log" cmake -S "$repository" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Dev -DSUPERSTEP_UNITY=OFF &&
+    run_build "$build/build.log" cmake --build "$build" -j "$jobs"
+}
+
 stage format "$repository/scripts/check_format.sh"
 stage release env SUPERSTEP_STRESS_ROUNDS=1000000 "$repository/scripts/test.sh" --all
+stage includes compile_each_file_alone
 stage drills "$repository/scripts/drills/smoke.sh"
 stage nfs "$repository/scripts/drills/nfs.sh"
 stage chaos "$repository/scripts/drills/chaos.py" schedules --seeds 2300

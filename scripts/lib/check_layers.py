@@ -25,15 +25,15 @@ def layer_of(path: Path, order: list[str]) -> str:
     return f"{tree}/{first}" if f"{tree}/{first}" in order else first
 
 
-def included_files(root: Path, path: Path) -> Iterator[tuple[int, Path]]:
-    """The line and the file of each #include of a file of the project."""
+def included_files(root: Path, path: Path) -> Iterator[tuple[int, list[Path]]]:
+    """The line of each #include of a file of the project, and the files that it can mean, the nearest first."""
     places = [root / path.parent, root / path.parts[0] / "src", *sorted(root.glob("*/include"))]
     places += [root / "libjobs/src", root / "drivers/common", root / "drivers/pregel", root / "drivers/pregel/include"]
     for number, line in enumerate((root / path).read_text(encoding="utf-8").splitlines(), 1):
         if match := re.match(r'#\s*include ["<](.*\.hpp)[">]', line):
-            found = [place / match[1] for place in places if (place / match[1]).exists()]
+            found = [(place / match[1]).resolve().relative_to(root) for place in places if (place / match[1]).exists()]
             if found:
-                yield number, found[0].resolve().relative_to(root)
+                yield number, list(dict.fromkeys(found))
 
 
 def fault_of(path: Path, included: Path, uses: list[str], order: list[str]) -> str | None:
@@ -56,7 +56,10 @@ def faults(root: Path) -> Iterator[str]:
             continue
         if path.is_relative_to(KERNELS) and re.search(r": (public )?\w*(Loop|Engine)\b", file.read_text("utf-8")):
             yield f"{path}: kernels are programs, and derive from no loop"
-        for number, included in included_files(root, path):
+        for number, (included, *hidden) in included_files(root, path):
+            # Neither Ninja nor ccache notices that a new header takes the place of another. Drivers do not see each other.
+            if hidden and hidden[0].parts[0] != "drivers":
+                yield f"{path}:{number}: {included} hides {hidden[0]}"
             if fault := fault_of(path, included, uses, order):
                 yield f"{path}:{number}: includes {included}, but {fault}"
 

@@ -127,6 +127,10 @@ class Tidy:
 
 
 def main() -> int:
+    folders = {folder for name in sys.argv[4:] for folder in Path(name).parents} - {Path()}
+    if nested := sorted(str(folder) for folder in folders if (folder / ".clang-tidy").exists()):
+        print(f"only the .clang-tidy at the top is read; remove that of {', '.join(nested)}")
+        return 1
     tidy = Tidy(sys.argv[1], Path(sys.argv[2]), Path(sys.argv[3]), [Path(name).resolve() for name in sys.argv[4:]])
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         passed = list(pool.map(tidy.check, batches_of(tidy.unchecked())))

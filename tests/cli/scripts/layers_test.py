@@ -18,6 +18,17 @@ PLANTED = {
 
 
 class Layers(CliTest):
+    def test_a_header_that_hides_another(self):
+        shutil.copy(REPOSITORY / "ARCHITECTURE.md", self.work)
+        for path in ("libcore/include/core/files/a.hpp", "libcore/src/files/core/files/a.hpp"):
+            (self.work / path).parent.mkdir(parents=True)
+            (self.work / path).touch()
+        (self.work / "libcore/src/files/a.cpp").write_text('#include "core/files/a.hpp"')
+        command = [sys.executable, REPOSITORY / "scripts/lib/check_layers.py", self.work]
+        ended = subprocess.run(command, capture_output=True, text=True, check=False)
+        self.assertEqual(ended.returncode, 1)
+        self.assertIn("libcore/src/files/core/files/a.hpp hides libcore/include/core/files/a.hpp", ended.stderr)
+
     def test_planted_faults_are_the_only_ones(self):
         shutil.copy(REPOSITORY / "ARCHITECTURE.md", self.work)
         for library in [*REPOSITORY.glob("lib*"), REPOSITORY / "drivers", REPOSITORY / "python"]:
