@@ -164,11 +164,14 @@ core::ExitCode run_tests(const core::Communicator& world, int argc, char** argv)
   auto* verdict = new Verdict(world.native()); // GoogleTest owns listeners
   listeners.Append(verdict);
   int result = RUN_ALL_TESTS();
-  if (tests.test_to_run_count() == 0) {
-    if (world.rank() == 0) std::fprintf(stderr, "no test matches the filter\n");
+  if (tests.test_to_run_count() == 0 || testing::GTEST_FLAG(repeat) == 0) {
+    if (world.rank() == 0) std::fprintf(stderr, "no test matches the filter, or it is repeated 0 times\n");
     result = EXIT_FAILURE;
   }
-  return verdict->job_failed(result != 0) ? core::ExitCode::failure : core::ExitCode::success;
+  const bool failed = verdict->job_failed(result != 0);
+  const char* const unfinished = std::getenv("SUPERSTEP_TEST_UNFINISHED"); // run_with_limit.sh
+  if (unfinished != nullptr && world.rank() == 0) std::remove(unfinished);
+  return failed ? core::ExitCode::failure : core::ExitCode::success;
 }
 
 } // namespace

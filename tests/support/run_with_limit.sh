@@ -13,6 +13,9 @@ cores=$(nproc)
 start=$SECONDS
 times_file=${SUPERSTEP_TEST_TIMES:-} # gets a line: seconds, processor seconds, name
 unset SUPERSTEP_TEST_TIMES
+# A program of GoogleTests removes this file after its last test: MPI_Abort() can end it earlier with code 0.
+unfinished=${SUPERSTEP_TESTS_OF:+$(mktemp)}
+export SUPERSTEP_TEST_UNFINISHED=$unfinished
 
 # Ends when the time is used up. Runs in the background.
 use_up_time() {
@@ -51,6 +54,11 @@ while kill -0 "$command" 2>/dev/null; do
 done
 kill -TERM "$guard" 2>/dev/null
 wait "$guard" 2>/dev/null
+if [ -e "$unfinished" ]; then
+  rm -f "$unfinished"
+  echo "$name ended before its last test" >&2
+  [ "$status" -ne 0 ] || status=1
+fi
 if [ -n "$times_file" ]; then
   read -r -a fields </proc/$$/stat # 15 and 16: the user and system time of all that it has waited for
   echo "$((SECONDS - start)) $(((fields[15] + fields[16]) / $(getconf CLK_TCK))) $name" >>"$times_file"

@@ -20,3 +20,8 @@ status=0
 bash "$limited" endless 1 sleep 60 >"$output" 2>&1 || status=$?
 [ "$status" -eq 143 ] || fail "exit code $status instead of 143"
 grep -q "^TIME LIMIT: endless did not end within 1 s" "$output" || fail "no message: $(cat "$output")"
+
+# A program of GoogleTests must reach its end.
+if SUPERSTEP_TESTS_OF=a_test.cpp bash "$limited" early 30 true 2>"$output"; then fail "an early exit with code 0 has passed"; fi
+grep -q "^early ended before its last test" "$output" || fail "no message: $(cat "$output")"
+SUPERSTEP_TESTS_OF=a_test.cpp bash "$limited" whole 30 sh -c 'rm "$SUPERSTEP_TEST_UNFINISHED"' || fail "a whole run has failed"
