@@ -155,17 +155,25 @@ build_preset() (
   configure_preset "$preset" || exit
   cd "$repository" && exec 9>"$directory/lock" || exit
   flock 9 || true
-  # Ninja before 1.12 takes a file that was saved while it was being compiled for up to date.
-  while touch "$directory/build_began"; do
+  # Ninja misses a source that was replaced by an older file, and before 1.12 one that was saved while it was being compiled.
+  began=$directory/build_began
+  if [ -f "$began" ]; then touch_sources -cnewer "$began" ! -newer "$began" >/dev/null; fi
+  for _ in 1 2 3; do
+    touch "$began"
     status=0
     run_build "$directory/build.log" cmake --build --preset "$preset" -j "$jobs" "${targets[@]}" || status=$?
-    mapfile -t saved < <(find . -path ./build -prune -o -name '*.[ch]pp' -newer "$directory/build_began" -print 2>/dev/null)
-    [ ${#saved[@]} -gt 0 ] || exit "$status"
-    say "building again, as ${saved[0]#./} changed meanwhile"
-    touch -c "${saved[@]}" || exit
+    changed=$(touch_sources -cnewer "$began")
+    [ -n "$changed" ] || exit "$status"
+    say "building again, as ${changed%%$'\n'*} changed meanwhile"
   done
+  echo "the sources changed during three builds in a row; run this again" >&2
   exit 1
 )
+
+# touch_sources TEST...: the C++ files below the working directory that pass these tests of find. Prints their names.
+touch_sources() {
+  find . -path ./build -prune -o -name '*.[ch]pp' "$@" -printf '%P\n' -exec touch -c {} + 2>/dev/null || true
+}
 
 # python_with MODULE...: prints a Python that has them, or fails. Debian's packages are for Debian's own Python, which need
 # not be the first one.

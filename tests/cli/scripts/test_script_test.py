@@ -53,6 +53,14 @@ class Script(CliTest):
         (self.work / "next.txt").write_text("wrong")
         self.assertIn("building again, as source.cpp changed", self.run_script("-R", "second", code=8))
 
+    def test_a_source_that_is_replaced_by_an_older_file(self):
+        older = self.work / "older.txt"
+        older.write_text("wrong")
+        self.source.write_text("right")
+        self.run_script("-R", "second", code=0)
+        older.replace(self.source)
+        self.run_script("-R", "second", code=8)
+
     def test_a_quick_test_that_does_not_exist_is_named(self):
         self.source.write_text("right")
         skipped = [line for line in self.run_script(code=0).splitlines() if "SKIPPED" in line]
