@@ -174,6 +174,7 @@ void Server::Running::declare_routes() {
 
 /// errno explains why not.
 bool Server::Running::bind() {
+  http.stop(); // after a failed attempt, newer versions of cpp-httplib refuse all others until this call
   errno = 0;
   if (endpoint.port == 0) {
     const int chosen = http.bind_to_any_port(endpoint.address);
