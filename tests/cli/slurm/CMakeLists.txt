@@ -7,4 +7,4 @@ set_tests_properties(slurm.batch_scripts slurm.requeue PROPERTIES RESOURCE_LOCK 
 set_tests_properties(slurm.requeue PROPERTIES DEPENDS slurm.batch_scripts) # which installs Slurm
 
 # The same scripts in the environment of a job, without Slurm.
-superstep_cli_test(NAME slurm.mock_job SCRIPT mock_job_test.py TIMEOUT 200 CORES 1 LABELS slurm)
+superstep_cli_test(NAME slurm.mock_job SCRIPT mock_job_test.py TIMEOUT 200 LABELS slurm)
