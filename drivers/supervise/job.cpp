@@ -126,6 +126,11 @@ struct JobRunner::Running {
     if (!ended) kill(find_launcher_process(process), signal);
   }
 
+  /// Whether the ranks have said that they stopped on request.
+  [[nodiscard]] bool has_stopped() const {
+    return diagnosis.stopped_on_request() || report_filter.reports().failure == EX_TEMPFAIL;
+  }
+
   /// Asks the ranks to write a checkpoint and end.
   void request_stop() {
     send(SIGUSR1);
@@ -172,8 +177,9 @@ Ending JobRunner::run(const Words& words) {
   job.ending.reports = job.report_filter.reports();
   if (job.ending.exit_code() == 0) job.ending.wait_status = W_EXITCODE(job.ending.reports.failure, 0);
   job.ending.failure = job.diagnosis.conclude(job.ending.wait_status);
-  // Once MPICH's launcher has forwarded a signal, it may drop the ranks' exit codes.
-  if (job.ending.exit_code() == 0 && job.ending.stop_requested && job.diagnosis.stopped_on_request())
+  // The ranks' word counts, not the launcher's: MPICH's may drop their exit codes once it has forwarded a signal, and
+  // Open MPI's may fail on a request that reaches it while it ends.
+  if (job.ending.stop_requested && job.has_stopped())
     job.ending.wait_status = W_EXITCODE(EX_TEMPFAIL, 0);
   return job.ending;
 }
@@ -214,6 +220,7 @@ void JobRunner::wait(Running& job) {
     if (sources[1].revents != 0) job.pass_errors_on();
     handle_signals(job);
     if (job.kill_at && !job.ended && Clock::now() >= *job.kill_at) end_by_force(job);
+    if (job.has_stopped()) job.repeat_at.reset();
     if (job.repeat_at && Clock::now() >= *job.repeat_at) job.request_stop();
     if (!job.ended && sources[1].revents == 0) end_stuck_launcher(job);
   }

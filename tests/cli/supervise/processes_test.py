@@ -52,6 +52,19 @@ class Signals(SuperviseTest):
         _, err = process.communicate(timeout=30)
         self.assertEqual((process.returncode, len(self.launches())), (75, 1), err)
 
+    def test_a_launcher_that_fails_after_the_ranks_have_stopped(self):
+        for said in "pstrain: stopped on request; to go on from step 1\n", "<superstep: rank stopped>\n":
+            with self.subTest(said):
+                for path in self.work.glob("launch.*"):
+                    path.unlink()
+                self.plan({"err": said + "ending\n", "on_signal": 139, "wait": 30})
+                process = self.start(*COMMAND)
+                while process.stderr.readline() != "ending\n":
+                    self.assertIsNone(process.poll())
+                process.send_signal(signal.SIGTERM)
+                _, err = process.communicate(timeout=30)
+                self.assertEqual((process.returncode, len(self.launches())), (75, 1), err)
+
     def test_a_failure_after_the_request_is_not_restarted(self):
         self.plan({"on_signal": 7, "wait": 30})
         code, err, _ = self.interrupt(signal.SIGUSR1)
