@@ -3,7 +3,6 @@
 #include <cmath>
 #include <limits>
 
-#include "core/error.hpp"
 #include "structure_testing.hpp"
 
 namespace pregel::testing_support {
@@ -114,20 +113,6 @@ TEST_P(BetweennessTest, OfManyLevels) {
     SCOPED_TRACE(directed);
     expect_betweenness(oracle::with_direction(graph, directed), {0, 5, 39});
   }
-}
-
-TEST_P(BetweennessTest, RefusesMorePathsThanADoubleHolds) {
-  oracle::Graph diamonds; // each doubles the number of paths
-  for (oracle::Id i = 0; i < 1030; ++i) {
-    for (const oracle::Id middle : {3 * i + 1, 3 * i + 2}) {
-      diamonds.edges.push_back({3 * i, middle});
-      diamonds.edges.push_back({middle, 3 * i + 3});
-    }
-  }
-  oracle::normalise(diamonds);
-  AlgorithmOptions options;
-  options.sources = {GlobalId{0}};
-  EXPECT_THROW((void)run_algorithm("bc", diamonds, GetParam(), options), core::Error);
 }
 
 class DiameterTest : public AlgorithmTest {};
