@@ -9,7 +9,8 @@
 // itself brings 1/2 instead of 1, because the pair comes up a second time from that end. Neighbours are a set: loops
 // and repeated edges do not count.
 //
-// This vertex program serves a single source without weights. All else runs in passes (betweenness_passes.cpp).
+// This vertex program serves a single source without weights. All else runs in passes (betweenness_passes.cpp),
+// and so does a source that turns out to have more paths than doubles can count.
 //
 // A wave reads messages only where they matter: outwards who has no depth, backwards who is at the level at hand. On
 // the way back each vertex waits for the superstep of its level, so a superstep costs only the arcs of that level.
@@ -23,6 +24,7 @@
 #include "algorithms/kernel_support.hpp"
 #include "algorithms/second_run.hpp"
 #include "betweenness_passes.hpp"
+#include "dependencies.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
@@ -36,7 +38,7 @@ struct Betweenness {
   static constexpr std::uint32_t kFar = std::numeric_limits<std::uint32_t>::max();
   static constexpr bool waits_in_buckets = true;
   struct Value {
-    double centrality = 0;
+    double centrality = 0; ///< infinite where the paths were too many
     double paths = 0;
     double delta = 0;
     std::uint32_t depth = kFar;
@@ -142,9 +144,10 @@ struct Betweenness {
       vertex.vote_to_halt();
   }
   static void settle(Vertex<Betweenness>& vertex, std::uint32_t depth, double paths) {
-    if (std::isinf(paths))
-      throw GraphError("betweenness: vertex " + std::to_string(number(vertex.id())) +
-                       " has more shortest paths from a source than a double can count");
+    if (are_too_many(paths)) {
+      vertex.value().centrality = std::numeric_limits<double>::infinity();
+      return;
+    }
     vertex.value().depth = depth;
     vertex.value().paths = paths;
     vertex.send_to_neighbors(paths);
@@ -187,8 +190,13 @@ BcResult bc(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptio
             const RunOptions& run_options) {
   if (!is_single_wave(graph, options)) return bc_in_passes(graph, team, options, run_options);
   require_directions_alone(graph, "bc");
-  return run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &options.sources}, run_options,
-                 &Betweenness::Value::centrality);
+  BcResult wave = run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &options.sources},
+                          run_options, &Betweenness::Value::centrality);
+  const bool has_overflowed = std::ranges::any_of(wave.centrality, [](double score) { return std::isinf(score); });
+  if (core::all_reduce_value(*graph.comm, has_overflowed ? 1 : 0, core::Reduce::max) == 0) return wave;
+  BcResult result = bc_in_passes(graph, team, options, without_checkpoints(run_options));
+  result.report.run_seconds += wave.report.run_seconds;
+  return result;
 }
 
 Algorithm bc_algorithm() {

@@ -32,11 +32,26 @@ class BetweennessPasses final : public SourcePasses {
     state.accepts_message_logs = !task_.of_edges;
   }
   std::size_t prepare(GraphPart& part) override {
-    dependencies_ = (weighted_ ? dependencies_by_weights : dependencies_by_hops)(part, task_);
+    count_paths_in<double>(part);
     return dependencies_->lanes();
   }
   std::uint64_t pass(GraphPart& part, std::span<const GlobalId> sources) override {
-    return dependencies_->add(part, sources, scores);
+    std::uint64_t work = 0;
+    while (!sources.empty()) {
+      const std::size_t count = std::min(sources.size(), dependencies_->lanes());
+      if (const std::optional<std::uint64_t> arcs = dependencies_->add(part, sources.first(count), scores)) {
+        work += *arcs;
+        sources = sources.subspan(count);
+      } else {
+        count_paths_in<ScaledDouble>(part); // from now on, which may leave room for fewer lanes
+      }
+    }
+    return work;
+  }
+  template <class Count>
+  void count_paths_in(GraphPart& part) {
+    dependencies_.reset(); // frees its memory first
+    dependencies_ = weighted_ ? dependencies_by_weights<Count>(part, task_) : dependencies_by_hops<Count>(part, task_);
   }
 
   /// The arcs of a vertex are in the same order on any rank.

@@ -1,12 +1,17 @@
 // Brandes' dependencies (betweenness.cpp) of many sources in one pass. Paths and dependencies are summed over neighbours in
 // the order of their ids, and dependencies over sources in the order of theirs. The bits are thus the same for any number
 // of lanes, and those of the vertex program that serves a single source.
+//
+// Paths are counted in doubles, or in ScaledDouble, which is slower and has no limit. Where both can count, they give the
+// same bits, so it does not matter with which others a source shares its pass.
 #pragma once
 
-#include <cmath>
+#include <concepts>
 #include <memory>
+#include <optional>
 #include <span>
 
+#include "scaled_double.hpp"
 #include "source_passes.hpp"
 
 namespace pregel {
@@ -29,18 +34,23 @@ class Dependencies {
   virtual ~Dependencies() = default;
   /// The most sources of a pass. Local.
   [[nodiscard]] virtual std::size_t lanes() const = 0;
-  /// Adds to `scores`, by local vertex or by arc of SearchArcs::out. Returns the arcs that this rank has looked at.
-  /// Collective.
-  virtual std::uint64_t add(GraphPart& part, std::span<const GlobalId> sources, std::span<double> scores) = 0;
+  /// Adds to `scores`, by local vertex or by arc of SearchArcs::out. Returns the arcs that this rank has looked at; or
+  /// nothing on all ranks, with `scores` as they were, if there are too many paths to count. Collective.
+  virtual std::optional<std::uint64_t> add(GraphPart& part, std::span<const GlobalId> sources,
+                                           std::span<double> scores) = 0;
 };
 
-// Both are collective. What `task` refers to must outlive the result.
+// Both are collective. Count is double or ScaledDouble. What `task` refers to must outlive the result.
+template <class Count>
 [[nodiscard]] std::unique_ptr<Dependencies> dependencies_by_hops(GraphPart& part, const DependencyTask& task);
+template <class Count>
 [[nodiscard]] std::unique_ptr<Dependencies> dependencies_by_weights(GraphPart& part, const DependencyTask& task);
 
-/// GraphError for a number of paths that has overflowed. Local.
-inline void require_countable(double paths) {
-  if (std::isinf(paths)) throw GraphError("betweenness: two vertices have more shortest paths than a double can count");
+/// Whether so many paths are too many for their type: a half, divided by them, would lose digits.
+template <class Count>
+[[nodiscard]] bool are_too_many(Count paths) {
+  if constexpr (std::same_as<Count, double>) return paths > 0x1p1021;
+  return false;
 }
 
 } // namespace pregel

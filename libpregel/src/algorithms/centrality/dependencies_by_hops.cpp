@@ -11,9 +11,10 @@ namespace pregel {
 namespace {
 
 /// A wave with a row of numbers for each slot that it reaches. All members are local.
+template <class Count>
 class CountingWave {
  public:
-  CountingWave(const DependencyTask& task, std::size_t width, Mailbox<double>& mail, std::size_t box)
+  CountingWave(const DependencyTask& task, std::size_t width, Mailbox<Count>& mail, std::size_t box)
       : wave(task.arcs),
         task_(task),
         width_(width),
@@ -27,9 +28,9 @@ class CountingWave {
     visits_.clear();
     level_starts_.assign(1, 0);
     wave.begin(sources, [&](std::uint32_t v, std::uint8_t lane) {
-      row(paths_, v)[lane] = 1;
+      row(paths_, v)[lane] = Count{1};
       visits_.push_back({v, Lanes{1} << lane});
-      mail_.to_mirrors(box_, v, 1, lane);
+      mail_.to_mirrors(box_, v, Count{1}, lane);
     });
   }
 
@@ -41,8 +42,8 @@ class CountingWave {
     level_starts_.push_back(visits_.size());
     return wave.advance([&](std::span<const Visit> level) {
       visits_.insert(visits_.end(), level.begin(), level.end());
-      sum_over<Direction::forward>(level, [&](std::uint32_t v, std::uint8_t lane, double paths) {
-        require_countable(paths);
+      sum_over<Direction::forward>(level, [&](std::uint32_t v, std::uint8_t lane, Count paths) {
+        if (are_too_many(paths)) has_overflowed = true;
         row(paths_, v)[lane] = paths;
         mail_.to_mirrors(box_, v, paths, lane);
       });
@@ -58,12 +59,12 @@ class CountingWave {
     const std::span<const Visit> level = std::span(visits_).subspan(level_starts_.back());
     level_starts_.pop_back();
     const bool is_last = level_starts_.empty();
-    sum_over<Direction::backward>(level, [&](std::uint32_t v, std::uint8_t lane, double shares) {
-      double& paths = row(paths_, v)[lane];
-      const double dependency = paths * shares;
-      const double share = (task_.as_end(v) + dependency) / paths;
+    sum_over<Direction::backward>(level, [&](std::uint32_t v, std::uint8_t lane, Count shares) {
+      Count& paths = row(paths_, v)[lane];
+      const Count dependency = paths * shares;
+      const Count share = Count{task_.as_end(v) + static_cast<double>(dependency)} / paths;
       row(shares_, v)[lane] = share;
-      if (!task_.of_edges) paths = is_last ? 0 : dependency;
+      if (!task_.of_edges) paths = is_last ? Count{} : dependency;
       if (!is_last) mail_.to_mirrors(box_, v, share, lane);
     });
     wave.clear_frontier();
@@ -74,26 +75,29 @@ class CountingWave {
 
   /// After the backward pass. Threads may take different vertices.
   void add_scores(std::uint32_t v, std::span<double> scores) {
-    const double* const own = row(paths_, v);
-    if (!task_.of_edges) return for_each_lane(wave.seen(v), [&](std::uint8_t lane) { scores[v] += own[lane]; });
+    const Count* const own = row(paths_, v);
+    if (!task_.of_edges)
+      return for_each_lane(wave.seen(v), [&](std::uint8_t lane) { scores[v] += static_cast<double>(own[lane]); });
     const Rows<Slot>& out = task_.arcs.out;
     for (std::uint64_t a = out.offsets[v]; a < out.offsets[v + std::size_t{1}]; ++a) {
-      for_each_lane(std::exchange(used_by_[a], 0),
-                    [&](std::uint8_t lane) { scores[a] += own[lane] * row(shares_, index(out.entries[a]))[lane]; });
+      for_each_lane(std::exchange(used_by_[a], 0), [&](std::uint8_t lane) {
+        scores[a] += static_cast<double>(own[lane] * row(shares_, index(out.entries[a]))[lane]);
+      });
     }
   }
 
   Wave wave;
+  bool has_overflowed = false; ///< in any forward pass so far
 
  private:
   enum class Direction { forward, backward };
-  using Table = core::UntouchedVector<double>;
+  using Table = core::UntouchedVector<Count>;
   struct Term {
-    const double* values;
+    const Count* values;
     Lanes lanes;
   };
 
-  double* row(Table& table, std::uint32_t slot) const { return table.data() + slot * width_; }
+  Count* row(Table& table, std::uint32_t slot) const { return table.data() + slot * width_; }
 
   /// Calls take(v, lane, sum) with the sum of the paths (forward) or shares (backward) of the neighbours in the lane's frontier. The terms of several vertices
   /// are collected first, without a branch, so that their cache misses overlap.
@@ -129,14 +133,14 @@ class CountingWave {
           for_each_lane(terms_[t].lanes,
                         [&, values = terms_[t].values](std::uint8_t lane) { sums_[lane] += values[lane]; });
         for_each_lane(block[i].lanes,
-                      [&](std::uint8_t lane) { take(block[i].v, lane, std::exchange(sums_[lane], 0)); });
+                      [&](std::uint8_t lane) { take(block[i].v, lane, std::exchange(sums_[lane], Count{})); });
       }
     }
   }
 
   const DependencyTask& task_;
   std::size_t width_;
-  Mailbox<double>& mail_;
+  Mailbox<Count>& mail_;
   std::size_t box_;
   Table paths_;                     // shortest paths from the source; for vertices, at the end their dependencies
   Table shares_;                    // (as_end + dependency) / paths
@@ -144,9 +148,10 @@ class CountingWave {
   std::vector<Visit> visits_;       // of local vertices, level by level
   std::vector<std::size_t> level_starts_;
   std::vector<Term> terms_;
-  std::array<double, 64> sums_{};
+  std::array<Count, 64> sums_{};
 };
 
+template <class Count>
 class HopDependencies final : public Dependencies {
  public:
   HopDependencies(const DependencyTask& task, LanePlan plan)
@@ -156,16 +161,19 @@ class HopDependencies final : public Dependencies {
 
   [[nodiscard]] std::size_t lanes() const override { return plan_.groups * plan_.width; }
 
-  std::uint64_t add(GraphPart& part, std::span<const GlobalId> sources, std::span<double> scores) override {
+  std::optional<std::uint64_t> add(GraphPart& part, std::span<const GlobalId> sources,
+                                   std::span<double> scores) override {
     part.for_blocks(waves_.size(), 1,
                     [&](int, std::size_t w, std::size_t) { waves_[w].begin(share_of(sources, w, plan_.width)); });
     mail_.exchange(part);
     run_rounds(part, waves_.size(), mail_,
                [&](std::size_t w, double) { return waves_[w].step_forward() ? 0 : kEndless; });
+    const bool has_overflowed = std::ranges::any_of(waves_, &CountingWave<Count>::has_overflowed);
+    if (part.reduce(has_overflowed ? 1 : 0, core::Reduce::max) != 0) return std::nullopt;
     run_rounds(part, waves_.size(), mail_,
                [&](std::size_t w, double) { return waves_[w].step_backward() ? 0 : kEndless; });
     std::uint64_t work = 0;
-    for (CountingWave& counting : waves_) {
+    for (CountingWave<Count>& counting : waves_) {
       counting.wave.for_each_reached(part, [&](std::uint32_t v) { counting.add_scores(v, scores); });
       work += 3 * counting.wave.take_work();
     }
@@ -175,20 +183,24 @@ class HopDependencies final : public Dependencies {
  private:
   DependencyTask task_;
   LanePlan plan_;
-  Mailbox<double> mail_;
-  std::deque<CountingWave> waves_;
+  Mailbox<Count> mail_;
+  std::deque<CountingWave<Count>> waves_;
 };
 
 } // namespace
 
+template <class Count>
 std::unique_ptr<Dependencies> dependencies_by_hops(GraphPart& part, const DependencyTask& task) {
-  // A cell, which is one search at one slot, takes 16 bytes: 256 MiB, or in a large graph 256 bytes per vertex.
-  constexpr std::uint64_t kLeastCells = 1 << 24;
-  constexpr std::uint64_t kCellsPerVertex = 16;
+  // A cell is one search at one slot. Cells take 256 MiB, or in a large graph 256 bytes per vertex.
+  constexpr std::uint64_t kCellBytes = 2 * sizeof(Count);
+  constexpr std::uint64_t kLeastCells = (256 << 20) / kCellBytes;
+  constexpr std::uint64_t kCellsPerVertex = 256 / kCellBytes;
   const LaneLimits limits{.width = std::numeric_limits<Lanes>::digits,
                           .groups = 2,
                           .room = room_for_lanes(part.graph(), kLeastCells, kCellsPerVertex)};
-  return std::make_unique<HopDependencies>(task, plan_lanes(part, task.sources.count, limits));
+  return std::make_unique<HopDependencies<Count>>(task, plan_lanes(part, task.sources.count, limits));
 }
+template std::unique_ptr<Dependencies> dependencies_by_hops<double>(GraphPart&, const DependencyTask&);
+template std::unique_ptr<Dependencies> dependencies_by_hops<ScaledDouble>(GraphPart&, const DependencyTask&);
 
 } // namespace pregel

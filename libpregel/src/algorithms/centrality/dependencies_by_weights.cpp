@@ -9,26 +9,28 @@
 namespace pregel {
 namespace {
 
+/// A value that is part of the sum of another.
+struct Summand {
+  std::uint32_t of, value;
+  std::size_t next_use; ///< of the same value; before DependentValues::connect(), the arc that gave it
+};
+
 /// Values of which each is a function of the sum of some others. They are numbered as DijkstraLanes::Search::reached.
+template <class Count>
 class DependentValues {
  public:
-  struct Term {
-    std::uint32_t of, value;
-    std::size_t next_use; ///< of the same value; before connect(), the arc that gave it
-  };
-
   void reset(std::size_t count) {
     values.resize(count);
     starts_.resize(count + 1);
     starts_[0] = 0;
   }
   /// Room for the terms of value i, which end_sum() then counts. The values must come in ascending order.
-  Term* begin_sum(std::uint32_t i, std::size_t most) {
+  Summand* begin_sum(std::uint32_t i, std::size_t most) {
     if (terms_.size() < starts_[i] + most) terms_.resize(2 * (starts_[i] + most));
     return terms_.data() + starts_[i];
   }
   void end_sum(std::uint32_t i, std::size_t count) { starts_[i + 1] = starts_[i] + count; }
-  [[nodiscard]] std::span<const Term> terms() const { return std::span(terms_).first(starts_.back()); }
+  [[nodiscard]] std::span<const Summand> terms() const { return std::span(terms_).first(starts_.back()); }
 
   /// Terms have named slots so far. Other ranks compute the values of mirrors.
   void connect(std::span<const std::uint32_t> slots, const std::uint32_t* places, std::uint32_t local_count) {
@@ -47,34 +49,37 @@ class DependentValues {
     }
   }
 
-  void set(std::uint32_t i, double value) {
+  void set(std::uint32_t i, Count value) {
     values[i] = value;
     for (std::size_t use = first_use_[i]; use != kNone; use = terms_[use].next_use) {
       ready_[ready_count_] = terms_[use].of;
       ready_count_ += --missing_[terms_[use].of] == 0 ? 1U : 0U;
     }
   }
+  /// Whether value i is a sum of others.
+  [[nodiscard]] bool has_terms(std::uint32_t i) const { return starts_[i] != starts_[i + 1]; }
   /// Sets each value i whose terms are known to function(i, sum).
   template <class Function>
   void evaluate(const Function& function) {
     while (done_ < ready_count_) {
       const std::uint32_t i = ready_[done_++];
-      double sum = 0;
+      Count sum{};
       for (std::size_t t = starts_[i]; t < starts_[i + 1]; ++t) sum += values[terms_[t].value];
       set(i, function(i, sum));
     }
   }
 
-  std::vector<double> values;
+  std::vector<Count> values;
 
  private:
   static constexpr std::size_t kNone = ~std::size_t{0};
-  std::vector<Term> terms_;
+  std::vector<Summand> terms_;
   std::vector<std::size_t> starts_, first_use_;
   std::vector<std::uint32_t> missing_, ready_;
   std::size_t done_ = 0, ready_count_ = 0;
 };
 
+template <class Count>
 class WeightDependencies final : public Dependencies {
  public:
   WeightDependencies(GraphPart& part, const DependencyTask& task)
@@ -85,16 +90,19 @@ class WeightDependencies final : public Dependencies {
 
   [[nodiscard]] std::size_t lanes() const override { return lanes_.size(); }
 
-  std::uint64_t add(GraphPart& part, std::span<const GlobalId> sources, std::span<double> scores) override {
+  std::optional<std::uint64_t> add(GraphPart& part, std::span<const GlobalId> sources,
+                                   std::span<double> scores) override {
     const std::uint64_t work = searches_.run(part, sources);
     part.for_blocks(sources.size(), 1, [&](int, std::size_t l, std::size_t) { link(lanes_[l], searches_[l]); });
-    evaluate(part, sources.size(), &Lane::paths, [](Lane&, std::uint32_t, std::uint32_t, double sum) {
-      require_countable(sum);
-      return sum == 0 ? 1 : sum; // only the source has no arc in
+    evaluate(part, sources.size(), &Lane::paths, [](Lane& lane, std::uint32_t i, std::uint32_t, Count sum) {
+      if (are_too_many(sum)) lane.has_overflowed = true;
+      return lane.paths.has_terms(i) ? sum : Count{1}; // only the source has no arc in
     });
-    evaluate(part, sources.size(), &Lane::shares, [&](Lane& lane, std::uint32_t i, std::uint32_t v, double sum) {
-      lane.dependencies[i] = lane.paths.values[i] * sum;
-      return (task_.as_end(v) + lane.dependencies[i]) / lane.paths.values[i];
+    const bool has_overflowed = std::ranges::any_of(lanes_, &Lane::has_overflowed);
+    if (part.reduce(has_overflowed ? 1 : 0, core::Reduce::max) != 0) return std::nullopt;
+    evaluate(part, sources.size(), &Lane::shares, [&](Lane& lane, std::uint32_t i, std::uint32_t v, Count sum) {
+      lane.dependencies[i] = static_cast<double>(lane.paths.values[i] * sum);
+      return Count{task_.as_end(v) + lane.dependencies[i]} / lane.paths.values[i];
     });
     for (std::size_t l = 0; l < sources.size(); ++l) add_scores(part, lanes_[l], searches_[l], scores);
     return 2 * work;
@@ -103,9 +111,10 @@ class WeightDependencies final : public Dependencies {
  private:
   struct alignas(64) Lane {
     core::UntouchedVector<std::uint32_t> places; ///< by slot
-    DependentValues paths, shares;
+    DependentValues<Count> paths, shares;
     std::vector<double> dependencies;
     std::vector<std::uint64_t> arcs; ///< for edges: of each term of `shares`
+    bool has_overflowed = false;
   };
 
   void link(Lane& lane, const DijkstraLanes::Search& search) const {
@@ -127,7 +136,7 @@ class WeightDependencies final : public Dependencies {
         link_arcs<true, true>(lane, search, i, arcs.in);
       }
     }
-    for (const DependentValues::Term& term : lane.paths.terms()) {
+    for (const Summand& term : lane.paths.terms()) {
       const double distance = search.distances[term.value];
       if (distance == search.distances[search.reached[term.of]])
         refuse_weight(arcs.in.weights[term.next_use], distance);
@@ -143,8 +152,8 @@ class WeightDependencies final : public Dependencies {
     const std::uint32_t v = search.reached[i];
     const double *const distances = search.distances.data(), here = distances[v];
     const Slot* const others = arcs.entries.data();
-    DependentValues::Term* const before = kIn ? lane.paths.begin_sum(i, arcs.length(v)) : nullptr;
-    DependentValues::Term* const behind = kOut ? lane.shares.begin_sum(i, arcs.length(v)) : nullptr;
+    Summand* const before = kIn ? lane.paths.begin_sum(i, arcs.length(v)) : nullptr;
+    Summand* const behind = kOut ? lane.shares.begin_sum(i, arcs.length(v)) : nullptr;
     std::size_t ins = 0, outs = 0;
     arcs.weights.visit([&](auto weights) {
       for (std::uint64_t a = arcs.offsets[v], end = arcs.offsets[v + std::size_t{1}]; a < end;
@@ -168,13 +177,13 @@ class WeightDependencies final : public Dependencies {
   }
 
   template <class Function>
-  void evaluate(GraphPart& part, std::size_t count, DependentValues Lane::*which, const Function& function) {
+  void evaluate(GraphPart& part, std::size_t count, DependentValues<Count> Lane::*which, const Function& function) {
     run_rounds(part, count, mail_, [&](std::size_t l, double) {
       Lane& lane = lanes_[l];
       for (const auto& message : mail_.arrived(l)) (lane.*which).set(lane.places[message.slot], message.value);
-      (lane.*which).evaluate([&](std::uint32_t i, double sum) {
+      (lane.*which).evaluate([&](std::uint32_t i, Count sum) {
         const std::uint32_t v = searches_[l].reached[i];
-        const double value = function(lane, i, v, sum);
+        const Count value = function(lane, i, v, sum);
         mail_.to_mirrors(l, v, value);
         return value;
       });
@@ -188,8 +197,8 @@ class WeightDependencies final : public Dependencies {
     part.for_blocks(count, 1 << 14, [&](int, std::size_t begin, std::size_t end) {
       for (std::size_t i = begin; i < end; ++i) {
         if (task_.of_edges) {
-          const DependentValues::Term& term = lane.shares.terms()[i];
-          scores[lane.arcs[i]] += lane.paths.values[term.of] * lane.shares.values[term.value];
+          const Summand& term = lane.shares.terms()[i];
+          scores[lane.arcs[i]] += static_cast<double>(lane.paths.values[term.of] * lane.shares.values[term.value]);
         } else if (const std::uint32_t v = search.reached[i]; v < scores.size() && search.distances[v] != 0) {
           scores[v] += lane.dependencies[i];
         }
@@ -200,13 +209,16 @@ class WeightDependencies final : public Dependencies {
   DependencyTask task_;
   DijkstraLanes searches_;
   std::vector<Lane> lanes_;
-  Mailbox<double> mail_;
+  Mailbox<Count> mail_;
 };
 
 } // namespace
 
+template <class Count>
 std::unique_ptr<Dependencies> dependencies_by_weights(GraphPart& part, const DependencyTask& task) {
-  return std::make_unique<WeightDependencies>(part, task);
+  return std::make_unique<WeightDependencies<Count>>(part, task);
 }
+template std::unique_ptr<Dependencies> dependencies_by_weights<double>(GraphPart&, const DependencyTask&);
+template std::unique_ptr<Dependencies> dependencies_by_weights<ScaledDouble>(GraphPart&, const DependencyTask&);
 
 } // namespace pregel
