@@ -38,6 +38,8 @@ class Graph {
   void keep_same_files();
   /// Outputs must not cover the files of `parent` either. Local.
   void inherit_inputs(Graph& parent);
+  /// Betweenness on this graph breaks ties as NetworkX does (pregel::BcOptions::exact_ties). Local.
+  void use_exact_ties() { has_exact_ties_ = true; }
   /// Frees all forms. Local.
   void forget_forms() { forms_.clear(); }
   /// The options of a run, with this graph as their input, for a forecast.
@@ -57,7 +59,8 @@ class Graph {
   [[nodiscard]] double read_seconds() const noexcept { return read_seconds_; }             ///< Of the slowest rank.
   [[nodiscard]] const jobs::PregelOptions& options() const noexcept { return options_; }   ///< That it was made with.
   [[nodiscard]] bool has_unread_weights() const noexcept { return notes_.unread_weights; } ///< In its file.
-  [[nodiscard]] bool has_signed_ids() const noexcept { return is_signed_; } ///< Known once a form is built.
+  [[nodiscard]] bool has_signed_ids() const noexcept { return is_signed_; }      ///< Known once a form is built.
+  [[nodiscard]] bool has_exact_ties() const noexcept { return has_exact_ties_; } ///< See use_exact_ties().
 
  private:
   struct Form {
@@ -85,6 +88,7 @@ class Graph {
   double read_seconds_ = 0;
   pregel::ReadNotes notes_;
   bool is_signed_ = false;
+  bool has_exact_ties_ = false;
 };
 
 } // namespace python

@@ -205,6 +205,7 @@ void bind_graphs(py::module_& module) {
              return py::make_tuple(graph.directed(), graph.weighted(), string_of(graph.description()));
            })
       .def("has_signed_ids", &Graph::has_signed_ids)
+      .def("use_exact_ties", &Graph::use_exact_ties)
       .def("inherit_inputs", &Graph::inherit_inputs)
       .def("vertices", &rows_of<vertices_of>)
       .def("edges", &rows_of<edges_of>)

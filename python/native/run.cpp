@@ -133,6 +133,7 @@ class GraphJob final : public jobs::AlgorithmList {
         return run_array_program(*request_.program, loaded, team, run);
       };
     }
+    if (graph_.has_exact_ties()) step.options.texts["exact ties"] = "yes";
     if (request_.pairs)
       step.options.pairs = std::visit([&](const auto& ends) { return share_of_pairs(ends, loaded); }, *request_.pairs);
     if (!request_.values) return;

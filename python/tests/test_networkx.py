@@ -11,6 +11,7 @@ import pytest
 
 nx = pytest.importorskip("networkx")
 pytest.importorskip("scipy")
+import superstep
 import superstep.networkx as backend
 from superstep.networkx.graph import NETWORKX_VERSION
 
@@ -228,3 +229,13 @@ assert list(backend.minimum_spanning_edges(graph)) == list(nx.minimum_spanning_e
 answers = superstep.all_gather([backend.pagerank(graph), backend.louvain_communities(graph)])
 assert answers[0] == answers[1] and len(answers[0][0]) == len(graph)
 """, ranks=2)
+
+
+def test_rounding_decides_between_routes_as_in_networkx():
+    graph = nx.DiGraph()
+    graph.add_weighted_edges_from([(1, 2, 0.1), (2, 4, 0.2), (1, 3, 0.15), (3, 4, 0.15)])
+    for name in ("betweenness_centrality", "edge_betweenness_centrality"):
+        expected = getattr(nx, name)(graph, weight="weight")
+        assert getattr(backend, name)(backend.Graph(graph), weight="weight") == pytest.approx(expected)
+    assert nx.betweenness_centrality(graph, weight="weight")[2] == 0
+    assert superstep.Graph.from_networkx(graph, "weight").bc(weighted=True).to_dict() == {1: 0, 2: 0.5, 3: 0.5, 4: 0}

@@ -78,7 +78,9 @@ def hits(G, max_iter=100, tol=1e-08, nstart=None, normalized=True, *, method="sv
 
 def _form_of_lengths(G: Graph, weight: Any) -> Any:
     refuse_if(G.is_weighted(weight) and (G.weights(weight)[0] == 0).any(), "betweenness with weights of 0")
-    return G.form(weight, as_arcs=True)
+    form = G.form(weight, as_arcs=True)
+    form._native.use_exact_ties()  # for NetworkX, 0.1 + 0.2 is longer than 0.15 + 0.15
+    return form
 
 
 def _dependencies(kernel: Any, sources: list[int] | None) -> Result:

@@ -2,6 +2,7 @@
 #include <limits>
 #include <numeric>
 
+#include "core/error.hpp"
 #include "core/random.hpp"
 #include "structure_testing.hpp"
 
@@ -179,12 +180,68 @@ TEST_P(PathCounts, PassTheLargestDoubleFromAllSources) {
 TEST_P(PathCounts, GiveTheSameBitsBesideASourceWithTooMany) {
   oracle::Graph graph = layers(true, GetParam().threads == 1);
   const oracle::Id first = graph.vertices.size();
-  for (const auto& [u, v] : oracle::random_graph(300, 1500, true, 7).edges) graph.edges.push_back({first + u, first + v});
+  for (const auto& [u, v] : oracle::random_graph(300, 1500, true, 7).edges)
+    graph.edges.push_back({first + u, first + v});
   if (!graph.weights.empty()) graph.weights.resize(graph.edges.size(), 1);
   oracle::normalise(graph);
   const auto apart = column_of<double>(run_algorithm("bc", graph, GetParam(), from_sources({first + 1, first + 2})));
-  const auto beside = column_of<double>(run_algorithm("bc", graph, GetParam(), from_sources({0, first + 1, first + 2})));
+  const auto beside =
+      column_of<double>(run_algorithm("bc", graph, GetParam(), from_sources({0, first + 1, first + 2})));
   EXPECT_TRUE(std::equal(apart.find(first), apart.end(), beside.find(first), beside.end()));
+}
+
+/// The same graph with its lengths in another unit.
+oracle::Graph divided(oracle::Graph graph, double divisor) {
+  for (double& weight : graph.weights) weight /= divisor;
+  return graph;
+}
+
+oracle::Graph weighted_graph(std::vector<oracle::Edge> edges, std::vector<double> weights, bool directed) {
+  oracle::Graph graph{{}, std::move(edges), std::move(weights), directed};
+  oracle::normalise(graph);
+  return graph;
+}
+
+TEST_P(PathCounts, TieWhateverTheRounding) {
+  for (const bool directed : {true, false}) {
+    const oracle::Graph routes = weighted_graph({{0, 1}, {1, 3}, {0, 2}, {2, 3}}, {10, 20, 15, 15}, directed);
+    const ExactScores exact(routes, {0, 1, 2, 3});
+    EXPECT_EQ(exact.vertices[1], 0.5);
+    for (const double divisor : {100.0, 1e30, 7e-30}) expect_scores(divided(routes, divisor), {}, exact);
+  }
+}
+
+TEST_P(PathCounts, TieOnLongRoutesThroughStreets) {
+  constexpr oracle::Id kWidth = 6, kVertices = kWidth * 150;
+  oracle::Graph streets;
+  streets.directed = GetParam().threads == 1;
+  core::CounterRandom random(3);
+  for (oracle::Id v = 0; v < kVertices; ++v) {
+    if ((v + 1) % kWidth != 0) streets.edges.push_back({v, v + 1});
+    if (v + kWidth < kVertices) streets.edges.push_back({v, v + kWidth});
+  }
+  while (streets.weights.size() < streets.edges.size())
+    streets.weights.push_back(static_cast<double>(801 + random.below(3)));
+  oracle::normalise(streets);
+  const std::set<oracle::Id> sources{0, 4, 451, kVertices - 1};
+  expect_scores(divided(streets, 10), from_sources(sources), ExactScores(streets, sources));
+}
+
+TEST_P(PathCounts, DoNotTieIfWholeLengthsDiffer) {
+  const oracle::Graph routes = weighted_graph({{0, 1}, {1, 3}, {0, 2}, {2, 3}}, {1e12, 1e12 + 1, 1e12, 1e12}, false);
+  expect_scores(routes, {}, ExactScores(routes, {0, 1, 2, 3}));
+}
+
+/// Behind a long edge, all of these are within the tolerance of each other, and 2 and 3 are equally far.
+TEST_P(PathCounts, DoNotTieByEdgesBelowTheTolerance) {
+  const oracle::Graph graph =
+      weighted_graph({{0, 1}, {1, 2}, {1, 3}, {2, 3}, {2, 4}, {3, 4}, {1, 4}}, {1e12, 2, 2, 1, 1, 3, 5}, false);
+  expect_scores(divided(graph, 1e12), from_sources({0}), ExactScores(graph, {0}));
+}
+
+TEST_P(PathCounts, RefuseAWeightOfZeroOnARouteThatTies) {
+  const oracle::Graph graph = weighted_graph({{0, 1}, {1, 2}, {2, 3}, {0, 3}}, {0.1, 0.2, 0, 0.3}, true);
+  EXPECT_THROW((void)run_algorithm("bc", graph, GetParam(), from_sources({0})), core::InputError);
 }
 
 } // namespace

@@ -108,6 +108,7 @@ struct BcOptions {
   std::uint64_t samples = 0;            ///< an estimate from so many sources, drawn by RunOptions::seed
   double error = 0;                     ///< or from enough of them that the aggregate `error` is at most this
   const NameDirectory* names = nullptr; ///< of string ids, for messages
+  bool exact_ties = false;              ///< lengths tie only if equal as doubles, as in NetworkX; else within 1e-10
   /// Whether the result is an estimate. Local.
   [[nodiscard]] bool is_sampled() const noexcept { return samples != 0 || error != 0; }
   /// What the graph must be built with. Local.

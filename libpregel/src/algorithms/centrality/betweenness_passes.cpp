@@ -103,7 +103,7 @@ std::vector<double> run_passes(const SearchArcs& arcs, core::ThreadTeam& team, c
     const double for_error = options.error > 0 ? std::min(n, std::ceil(needed / (options.error * options.error))) : 0;
     sources.draw(graph, std::max(options.samples, static_cast<std::uint64_t>(for_error)), run_options.seed);
   }
-  BetweennessPasses program({arcs, sources, of_edges, samples}, weighted);
+  BetweennessPasses program({arcs, sources, of_edges, samples, options.exact_ties}, weighted);
   report = run_part_program(program, graph, team, run_options);
   if (!samples) return std::move(program.scores);
   const auto k = static_cast<double>(sources.count);
@@ -182,8 +182,12 @@ BcResult bc_in_passes(const DistributedGraph& graph, core::ThreadTeam& team, con
 }
 
 BcOptions bc_options(const AlgorithmOptions& all) {
-  const BcOptions options{all.sources, true, static_cast<std::uint64_t>(all.number("samples", 0)),
-                          all.number("error", 0), all.names};
+  const BcOptions options{all.sources,
+                          true,
+                          static_cast<std::uint64_t>(all.number("samples", 0)),
+                          all.number("error", 0),
+                          all.names,
+                          all.texts.contains("exact ties")};
   if ((options.samples != 0 ? 1 : 0) + (options.error != 0 ? 1 : 0) + (options.sources.empty() ? 0 : 1) > 1) {
     refuse_on_all_ranks("give only one of " + core::option_name("samples") + ", " + core::option_name("error") +
                         " and chosen sources");

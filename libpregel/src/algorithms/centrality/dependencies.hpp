@@ -22,6 +22,7 @@ struct DependencyTask {
   const Sources& sources;
   bool of_edges;
   bool halves_all; ///< of an undirected graph: every pair counts half, not only those of two sources
+  bool exact_ties; ///< as in BcOptions
 
   /// What a path that ends in local vertex v counts.
   [[nodiscard]] double as_end(std::uint32_t v) const {

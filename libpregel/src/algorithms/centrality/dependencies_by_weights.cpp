@@ -1,13 +1,37 @@
 // Dependencies with weights. Once the distances are known (dijkstra.hpp), the arcs on shortest paths form an acyclic graph.
 // Paths are counted along it and dependencies against it: a vertex is computed as soon as all that it depends on are, so
-// each rank goes as far as it can between two exchanges. As in NetworkX, two paths tie if their lengths are equal as doubles.
+// each rank goes as far as it can between two exchanges.
+//
+// Paths of equal length differ in their rounding: 0.1 + 0.2 is not 0.15 + 0.15. So, as in igraph, an arc is on a shortest
+// path if it exceeds the distance of its end by a relative tolerance at most. The excess must also be a small share of the
+// arc's own weight, or light arcs would tie with anything and form cycles. Both ends of an arc decide this from the same
+// three numbers, so they agree on any ranks.
+#include <algorithm>
+#include <functional>
+
 #include <fmt/format.h>
 
+#include "algorithms/edge_weights.hpp"
 #include "dependencies.hpp"
 #include "dijkstra.hpp"
 
 namespace pregel {
 namespace {
+
+constexpr double kTieTolerance = 1e-10;    // of the distance; covers the roundings of a million arcs
+constexpr double kShareOfWeight = 0x1p-10; // the most that a tie may be off, of the weight of its last arc
+
+/// Whether all lengths of paths are whole numbers that a double holds. Collective.
+bool are_lengths_exact(GraphPart& part) {
+  const DistributedGraph& graph = part.graph();
+  const ArcWeights& weights = graph.in_arcs.weights;
+  bool are_exact = largest_weight(graph) * static_cast<double>(graph.vertex_count) <= 0x1p53;
+  for (std::size_t a = 0; are_exact && a < weights.size(); ++a) {
+    const double weight = weights[a];
+    are_exact = static_cast<double>(static_cast<std::int64_t>(weight)) == weight;
+  }
+  return part.reduce(are_exact ? 1 : 0, core::Reduce::min) == 1;
+}
 
 /// A value that is part of the sum of another.
 struct Summand {
@@ -86,7 +110,8 @@ class WeightDependencies final : public Dependencies {
       : task_(task),
         searches_(part, task.arcs, task.sources.count),
         lanes_(searches_.size()),
-        mail_(part.graph(), lanes_.size()) {}
+        mail_(part.graph(), lanes_.size()),
+        stretch_(task.exact_ties || are_lengths_exact(part) ? 1 : 1 + kTieTolerance) {}
 
   [[nodiscard]] std::size_t lanes() const override { return lanes_.size(); }
 
@@ -136,11 +161,6 @@ class WeightDependencies final : public Dependencies {
         link_arcs<true, true>(lane, search, i, arcs.in);
       }
     }
-    for (const Summand& term : lane.paths.terms()) {
-      const double distance = search.distances[term.value];
-      if (distance == search.distances[search.reached[term.of]])
-        refuse_weight(arcs.in.weights[term.next_use], distance);
-    }
     lane.arcs.resize(task_.of_edges ? lane.shares.terms().size() : 0);
     for (std::size_t t = 0; t < lane.arcs.size(); ++t) lane.arcs[t] = lane.shares.terms()[t].next_use;
     lane.paths.connect(search.reached, lane.places.data(), arcs.graph.local_count);
@@ -148,12 +168,14 @@ class WeightDependencies final : public Dependencies {
   }
 
   template <bool kIn, bool kOut>
-  static void link_arcs(Lane& lane, const DijkstraLanes::Search& search, std::uint32_t i, const Rows<Slot>& arcs) {
+  void link_arcs(Lane& lane, const DijkstraLanes::Search& search, std::uint32_t i, const Rows<Slot>& arcs) const {
     const std::uint32_t v = search.reached[i];
     const double *const distances = search.distances.data(), here = distances[v];
     const Slot* const others = arcs.entries.data();
     Summand* const before = kIn ? lane.paths.begin_sum(i, arcs.length(v)) : nullptr;
     Summand* const behind = kOut ? lane.shares.begin_sum(i, arcs.length(v)) : nullptr;
+    const double stretch = stretch_;
+    double lightest = kEndless;
     std::size_t ins = 0, outs = 0;
     arcs.weights.visit([&](auto weights) {
       for (std::uint64_t a = arcs.offsets[v], end = arcs.offsets[v + std::size_t{1}]; a < end;
@@ -161,12 +183,38 @@ class WeightDependencies final : public Dependencies {
         const double weight = static_cast<double>(weights[a]), there = distances[index(others[a])];
         if constexpr (kIn) before[ins] = {i, index(others[a]), a};
         if constexpr (kOut) behind[outs] = {i, index(others[a]), a};
-        ins += there + weight <= here ? 1U : 0U; // no path is shorter
-        outs += here + weight <= there ? 1U : 0U;
+        ins += there + weight <= here * stretch ? 1U : 0U; // no path is shorter
+        outs += here + weight <= there * stretch ? 1U : 0U;
+        lightest = std::min(lightest, weight);
       }
     });
+    if (lightest <= here * (2 * kTieTolerance / kShareOfWeight)) { // else the tolerance is the stricter test
+      if constexpr (kIn) {
+        ins = keep_if({before, ins}, [&](const Summand& term) {
+          return is_tie_for_its_weight(distances[term.value], arcs.weights[term.next_use], here);
+        });
+      }
+      if constexpr (kOut) {
+        outs = keep_if({behind, outs}, [&](const Summand& term) {
+          return is_tie_for_its_weight(here, arcs.weights[term.next_use], distances[term.value]);
+        });
+      }
+    }
     if constexpr (kIn) lane.paths.end_sum(i, ins);
     if constexpr (kOut) lane.shares.end_sum(i, outs);
+  }
+
+  /// Moves the terms that stay to the front, and returns their number.
+  template <class Predicate>
+  static std::size_t keep_if(std::span<Summand> terms, const Predicate& stays) {
+    return terms.size() - std::ranges::remove_if(terms, std::not_fn(stays)).size();
+  }
+
+  /// Of an arc between two distances that is within the tolerance. InputError if it does not lengthen its path.
+  static bool is_tie_for_its_weight(double from, double weight, double to) {
+    const double length = from + weight;
+    if (length == from && from >= to) refuse_weight(weight, from);
+    return length - to <= weight * kShareOfWeight;
   }
 
   [[noreturn]] static void refuse_weight(double weight, double distance) {
@@ -210,6 +258,7 @@ class WeightDependencies final : public Dependencies {
   DijkstraLanes searches_;
   std::vector<Lane> lanes_;
   Mailbox<Count> mail_;
+  double stretch_; // a path ties with the shortest if it is at most so many times as long
 };
 
 } // namespace
