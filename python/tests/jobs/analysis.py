@@ -109,7 +109,8 @@ def check_cuts(graph, ours):
     components = found.to_dict("component")
     assert {frozenset(edge for edge in components if components[edge] == name) for name in components.values()} == {
         frozenset(tuple(sorted(edge)) for edge in block) for block in nx.biconnected_component_edges(plain)}
-    assert {edge for edge, is_one in found.to_dict("bridge").items() if is_one} == {tuple(sorted(e)) for e in nx.bridges(plain)}
+    bridges = nx.bridges(plain if graph.is_directed() else graph)
+    assert {edge for edge, is_one in found.to_dict("bridge").items() if is_one} == {tuple(sorted(e)) for e in bridges}
     points = whole(ours.articulation())
     assert set(points.vertices[points.values == 1]) == set(nx.articulation_points(plain))
     assert [points.report["aggregates"][name] for name in ("components", "bridges", "articulation_points")] == [
