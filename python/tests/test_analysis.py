@@ -118,6 +118,20 @@ def test_a_later_algorithm_chooses_its_own_sources():
     assert ended.code == 0 and "samples = 2" in ended.out, str(ended)
 
 
+@pytest.mark.parametrize("edges, options, bridges, warns", [
+    ("1 2,1 2,2 3", "--undirected", ["2 3"], False),
+    ("1 2,1 2,2 3", "--undirected --then kcore --then wcc", ["2 3"], False),
+    ("1 2,1 2,2 3", "--undirected --multi-edges drop", ["1 2", "2 3"], False),
+    ("1 2,2 1,2 3,3 2", "--undirected", [], True),
+    ("1 2,2 1,2 3,3 2", "--symmetrise", ["1 2", "2 3"], False),
+    ("1 2,2 1,2 3,3 2", "", ["1 2", "2 3"], False)])
+def test_bridges_of_repeated_edges(tmp_path, edges, options, bridges, warns):
+    (tmp_path / "g.txt").write_text(edges.replace(",", "\n") + "\n")
+    ended = superstep_cli.run("pregel", "biconnected", "--graph=g.txt", "--output=r.txt", *options.split(), cwd=tmp_path)
+    assert ended.code == 0 and ("--symmetrise" in ended.err) == warns, str(ended)
+    assert [line[:3] for line in (tmp_path / "r.txt").read_text().splitlines() if line.endswith("1")] == bridges
+
+
 def test_warnings():
     with pytest.warns(UserWarning, match="largest eigenvalue is 0"):
         Graph.from_arrays([0, 1], [1, 2]).eigenvector()

@@ -239,3 +239,10 @@ def test_rounding_decides_between_routes_as_in_networkx():
         assert getattr(backend, name)(backend.Graph(graph), weight="weight") == pytest.approx(expected)
     assert nx.betweenness_centrality(graph, weight="weight")[2] == 0
     assert superstep.Graph.from_networkx(graph, "weight").bc(weighted=True).to_dict() == {1: 0, 2: 0.5, 3: 0.5, 4: 0}
+
+
+@pytest.mark.filterwarnings("error")
+def test_parallel_edges_are_no_bridge():
+    graph = nx.MultiGraph([(1, 2), (1, 2), (2, 3), (3, 4), (4, 3), (4, 4)])
+    assert list(backend.bridges(backend.Graph(graph))) == list(nx.bridges(graph)) == [(2, 3)]
+    assert set(backend.articulation_points(backend.Graph(graph))) == {2, 3}

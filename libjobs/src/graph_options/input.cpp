@@ -136,6 +136,7 @@ GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOp
   for (const GraphUser& user : users) {
     pregel::GraphNeeds needs = user.needs;
     needs.weights = weighted && (user.algorithm == nullptr || user.algorithm->reads_weights);
+    needs.simple = pregel::is_made_simple(needs, build);
     if (build.self_loops == pregel::SelfLoops::drop && build.multi_edges == pregel::MultiEdges::drop)
       needs.simple = false; // it is anyway
     if (!build.directed) {  // both ways anyway, and nothing to mark

@@ -274,7 +274,7 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
 DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input, const BuildOptions& wanted,
                              core::ThreadTeam& team) {
   BuildOptions options = wanted;
-  if (options.needs.simple) {
+  if (is_made_simple(options.needs, options)) {
     options.self_loops = SelfLoops::drop;
     options.multi_edges = MultiEdges::drop;
   }

@@ -8,7 +8,7 @@ superstep_mpi_test(NAME determinism SOURCES determinism_test.cpp LIBRARIES super
   TIMEOUT 240)
 superstep_mpi_test(NAME structure
   SOURCES core_numbers_test.cpp strong_components_test.cpp greedy_sets_test.cpp betweenness_test.cpp
-    path_counts_test.cpp
+    path_counts_test.cpp bridges_test.cpp
     spanning_forest_test.cpp matching_test.cpp random_walk_test.cpp
     graph_convolution_test.cpp cohesive_groups_test.cpp
   LIBRARIES superstep_pregel_testing RANKS 1 2 3 4 7 TIMEOUT 120)

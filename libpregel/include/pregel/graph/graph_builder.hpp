@@ -34,6 +34,7 @@ struct GraphNeeds {
   bool dense = false;              ///< most vertices send in most of many supersteps, which pays for making ArcSegments
   bool any_order = false;          ///< with `dense`: the combiner needs no order, which makes segments faster
   HubSplit hubs = HubSplit::whole; ///< where the arcs into a hub may lie; whole with `out_edges`
+  bool undirected_repeats = false; ///< `simple` does not hold for an undirected graph with MultiEdges::keep
 };
 
 /// How the arcs are kept that a superstep walks in which most vertices send.
@@ -58,6 +59,11 @@ struct BuildOptions {
   /// get segments of their own. No result depends on it, and ranks need not agree.
   std::function<bool(GlobalId)> is_lost{};
 };
+
+/// Whether loops and repeats are removed for the sake of `needs`. Local.
+[[nodiscard]] inline bool is_made_simple(const GraphNeeds& needs, const BuildOptions& options) {
+  return needs.simple && !(needs.undirected_repeats && !options.directed && options.multi_edges == MultiEdges::keep);
+}
 
 /// Consumes `input`, which is read_graph()'s result, std::move(input), or input.copy() to build from it again: its
 /// edges are freed on the way. Vertices are the endpoints of all edges (also of dropped ones), the listed ones and the

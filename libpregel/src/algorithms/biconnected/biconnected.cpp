@@ -1,7 +1,10 @@
 // Biconnected components, bridges and articulation points. Two edges are in one component if a cycle has both. A bridge is
 // alone in its component, and an articulation point has edges in several: removing either disconnects the graph.
-// Direction is ignored, and neighbours are a set. The method is in blocks.hpp.
-#include <atomic>
+// The method is in blocks.hpp.
+//
+// Loops are ignored. The parallel edges of an undirected graph form a cycle, so they are no bridge, and share one row of the
+// result. In a directed graph all edges between two vertices are one link, as such files often list each link both ways.
+#include <fmt/format.h>
 
 #include "algorithms/kernel_support.hpp"
 #include "blocks.hpp"
@@ -17,9 +20,16 @@ class Biconnected final : public PartProgram {
       : graph_(graph), of_edges_(of_edges), edges_(graph.slot_count()) {}
 
   ResultTable result; ///< without columns until the run has ended
+  /// Links that would be bridges but for their repeats, if most links are repeated: the input may list both directions.
+  std::uint64_t doubtful_bridges = 0;
 
  private:
   static constexpr std::size_t kBlock = 4096;
+
+  struct alignas(64) Counts {
+    std::uint64_t blocks = 0, bridges = 0, points = 0;
+    std::uint64_t neighbours = 0, repeated_neighbours = 0, repeated_bridges = 0;
+  };
 
   void declare(PartState& state) override { state.keep_values(edges_); }
 
@@ -41,35 +51,58 @@ class Biconnected final : public PartProgram {
     for (const auto& message : mail.arrived()) edges_[message.slot] = message.value;
   }
 
-  /// A vertex is in the block of the edge to its parent, and heads all of its others.
   void classify(GraphPart& part) {
     is_bridge_.resize(graph_.slot_count());
     is_articulation_.resize(graph_.local_count);
-    std::atomic<std::uint64_t> blocks{0}, bridges{0}, points{0};
-    part.for_blocks(graph_.local_count, kBlock, [&](int, std::size_t begin, std::size_t end) {
-      std::uint64_t new_blocks = 0, new_bridges = 0, new_points = 0;
-      for (std::size_t v = begin; v < end; ++v) {
-        const std::span<const Slot> row = graph_.in_arcs.row(v);
-        const GlobalId first = row.empty() ? kNoVertex : block_of(v, row.front());
-        std::size_t in_first = 0, in_own = 0;
-        for (const Slot other : row) {
-          const GlobalId block = block_of(v, other);
-          in_first += block == first ? 1U : 0U;
-          in_own += block == edges_[v].block ? 1U : 0U;
-        }
-        new_blocks += in_own != 0 && edges_[v].block == graph_.slot_ids[v] ? 1U : 0U;
-        new_bridges += is_bridge_[v] = in_own == 1 ? 1 : 0;
-        new_points += is_articulation_[v] = in_first != row.size() ? 1 : 0;
-      }
-      blocks += new_blocks;
-      bridges += new_bridges;
-      points += new_points;
+    std::vector<Counts> of_threads(static_cast<std::size_t>(part.team().size()));
+    part.for_blocks(graph_.local_count, kBlock, [&](int thread, std::size_t begin, std::size_t end) {
+      for (std::size_t v = begin; v < end; ++v) classify_vertex(v, of_threads[static_cast<std::size_t>(thread)]);
     });
-    for (const auto& [name, count] :
-         {std::pair{"components", &blocks}, {"bridges", &bridges}, {"articulation_points", &points}})
-      part.report(name, static_cast<double>(part.reduce(count->load(), core::Reduce::sum)));
+    const auto total = [&](std::uint64_t Counts::*member) {
+      std::uint64_t sum = 0;
+      for (const Counts& counts : of_threads) sum += counts.*member;
+      return part.reduce(sum, core::Reduce::sum);
+    };
+    part.report("components", static_cast<double>(total(&Counts::blocks)));
+    part.report("bridges", static_cast<double>(total(&Counts::bridges)));
+    part.report("articulation_points", static_cast<double>(total(&Counts::points)));
+    if (2 * total(&Counts::repeated_neighbours) > total(&Counts::neighbours))
+      doubtful_bridges = total(&Counts::repeated_bridges);
   }
 
+  /// A vertex is in the block of the edge to its parent, and heads all of its others. Repeats of an arc follow each other.
+  void classify_vertex(std::size_t v, Counts& counts) {
+    const std::span<const Slot> row = graph_.in_arcs.row(v);
+    const GlobalId own = edges_[v].block;
+    GlobalId first = kNoVertex;
+    std::size_t neighbours = 0, repeated = 0, in_first = 0, in_own = 0;
+    bool repeats_in_own = false;
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (index(row[i]) == v) continue;
+      const GlobalId block = block_of(v, row[i]);
+      if (is_repeat(row, i)) {
+        repeated += is_repeat(row, i - 1) ? 0U : 1U;
+        repeats_in_own = repeats_in_own || block == own;
+        continue;
+      }
+      if (neighbours == 0) first = block;
+      ++neighbours;
+      in_first += block == first ? 1U : 0U;
+      in_own += block == own ? 1U : 0U;
+    }
+    is_bridge_[v] = in_own == 1 && !repeats_in_own ? 1 : 0;
+    is_articulation_[v] = in_first != neighbours ? 1 : 0;
+    counts.blocks += in_own != 0 && own == graph_.slot_ids[v] ? 1U : 0U;
+    counts.bridges += is_bridge_[v];
+    counts.points += is_articulation_[v];
+    counts.neighbours += neighbours;
+    counts.repeated_neighbours += repeated;
+    counts.repeated_bridges += in_own == 1 && repeats_in_own ? 1U : 0U;
+  }
+
+  [[nodiscard]] static bool is_repeat(std::span<const Slot> row, std::size_t i) {
+    return i > 0 && row[i] == row[i - 1];
+  }
   [[nodiscard]] bool is_child(std::size_t v, Slot other) const {
     return edges_[index(other)].parent == graph_.slot_ids[v];
   }
@@ -83,13 +116,23 @@ class Biconnected final : public PartProgram {
                     NamedColumn{"articulation", rows(graph_, std::span(is_articulation_), widened)});
   }
 
+  [[nodiscard]] GlobalId id_of(Slot slot) const { return graph_.slot_ids[index(slot)]; }
+
+  /// Calls visit(slot) once for each neighbour with a larger id, in ascending order.
+  template <class Visit>
+  void for_larger_neighbours(std::size_t v, const Visit& visit) const {
+    const std::span<const Slot> row = graph_.in_arcs.row(v);
+    const auto is_not_larger = [&](Slot other) { return id_of(other) <= graph_.slot_ids[v]; };
+    const std::span<const Slot> larger(std::ranges::partition_point(row, is_not_larger), row.end());
+    for (std::size_t i = 0; i < larger.size(); ++i)
+      if (!is_repeat(larger, i)) visit(larger[i]);
+  }
+
   [[nodiscard]] ResultTable edge_rows(GraphPart& part) {
     part.update_mirrors(is_bridge_);
-    const auto id_of = [&](Slot slot) { return graph_.slot_ids[index(slot)]; };
-    std::vector<std::size_t> counts(graph_.local_count), starts(graph_.local_count); // of the edges to larger ids
+    std::vector<std::size_t> counts(graph_.local_count), starts(graph_.local_count); // of the rows of each vertex
     part.for_blocks(counts.size(), kBlock, [&](int, std::size_t begin, std::size_t end) {
-      for (std::size_t v = begin; v < end; ++v)
-        for (const Slot other : graph_.in_arcs.row(v)) counts[v] += id_of(other) > graph_.slot_ids[v] ? 1U : 0U;
+      for (std::size_t v = begin; v < end; ++v) for_larger_neighbours(v, [&](Slot) { ++counts[v]; });
     });
     std::size_t total = 0;
     for (const LocalId v : graph_.ascending) starts[index(v)] = std::exchange(total, total + counts[index(v)]);
@@ -98,12 +141,12 @@ class Biconnected final : public PartProgram {
     part.for_blocks(counts.size(), kBlock, [&](int, std::size_t begin, std::size_t end) {
       for (std::size_t v = begin; v < end; ++v) {
         std::size_t row = starts[v];
-        for (const Slot other : graph_.in_arcs.row(v).last(counts[v])) {
+        for_larger_neighbours(v, [&](Slot other) {
           from[row] = graph_.slot_ids[v];
           to[row] = id_of(other);
           component[row] = block_of(v, other);
           bridge[row++] = is_bridge_[is_child(v, other) ? index(other) : v];
-        }
+        });
       }
     });
     return table_of(std::move(from), NamedColumn{"to", std::move(to)}, NamedColumn{"component", std::move(component)},
@@ -116,19 +159,31 @@ class Biconnected final : public PartProgram {
   std::vector<std::uint8_t> is_bridge_, is_articulation_; // the first of the edge to the parent
 };
 
+std::string warning_of_repeats(std::uint64_t bridges) {
+  return fmt::format(
+      "most edges are listed more than once, and parallel edges are no bridges; if the input lists each edge in both "
+      "directions, merge them with {} or {}, which gives {} more bridge{}",
+      core::option_name("symmetrise"), core::option_name("multi-edges drop"), bridges, bridges == 1 ? "" : "s");
+}
+
 Algorithm biconnected_row(std::string_view name, std::string_view summary, ResultKind kind) {
   const auto run = [kind](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
                           const RunOptions& run_options) -> AlgorithmRun {
     Biconnected program(graph, kind == ResultKind::edges);
     RunReport report = run_part_program(program, graph, team, run_options);
     if (program.result.columns.empty()) refuse_cut_short("the components were known");
-    return {std::move(report), std::move(program.result)};
+    AlgorithmRun done{std::move(report), std::move(program.result)};
+    if (program.doubtful_bridges != 0) done.warnings.push_back(warning_of_repeats(program.doubtful_bridges));
+    return done;
   };
   return {.name = name,
           .summary = summary,
           .result = kind,
           .by_part = {"standard"},
-          .needs = [](const AlgorithmOptions&) { return GraphNeeds{.path = MessagePath::both_ways, .simple = true}; },
+          .needs =
+              [](const AlgorithmOptions&) {
+                return GraphNeeds{.path = MessagePath::both_ways, .simple = true, .undirected_repeats = true};
+              },
           .run = run,
           .lacks = {"trace-vertices"},
           .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{35}; },

@@ -19,7 +19,7 @@ struct TreeEdge {
   GlobalId parent = kNoVertex;
 };
 
-// The graph has its arcs both ways, and no loops or repeats. `edges` begin with those of the local vertices, and no others are
+// The graph has its arcs both ways; loops and repeats have no effect. `edges` begin with those of the local vertices, and no others are
 // read or set. Both functions are collective.
 
 /// Makes the smallest vertex of each component a root, which is its own parent.
