@@ -147,6 +147,9 @@ void add_working_memory(const PregelOptions& o, const Shares& s, Forecast& f) {
     const pregel::Algorithm& row = pregel::find_algorithm(choice->algorithm);
     if (row.bytes_a_vertex != nullptr)
       most.by_vertex = std::max(most.by_vertex, static_cast<double>(row.bytes_a_vertex(choice->parameters)));
+    if (row.bounded_bytes_a_vertex != nullptr)
+      most.by_vertex =
+          std::max(most.by_vertex, row.bounded_bytes_a_vertex(choice->parameters, f.size.vertices, f.size.edges));
     if (row.bytes_an_edge != nullptr) most.by_edge = std::max(most.by_edge, row.bytes_an_edge(choice->parameters));
     if (row.bytes_a_vertex == nullptr || row.bytes_a_vertex(choice->parameters) != 0)
       most.by_mirror = std::max(most.by_mirror, static_cast<double>(row.bytes_a_mirror));

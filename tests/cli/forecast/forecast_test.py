@@ -143,6 +143,14 @@ class Limits(RefusalTest):
         self.expect_refusal(["wcc", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
                             re.compile(r" edges take about [\d.]+ GB on 1 rank of a machine"), ranks=(1,))
 
+    def test_the_graph_bounds_what_an_option_asks_for(self):
+        (self.work / "g.txt").write_text("1 2\n1 2\n2 3\n", encoding="utf-8")
+        every_match = ["similarity", "--best", 10**9, "--memory-limit", "500M"]
+        self.run_well("pregel", *every_match, "--graph", "g.txt", "--output", "r.txt", cwd=self.work)
+        self.assertEqual([line.split()[:2] for line in (self.work / "r.txt").read_text().splitlines()], [["1", "3"], ["3", "1"]])
+        self.run_well("pregel", *every_match, "--generate", "grid:rows=200,cols=200")
+        self.expect_refusal([*every_match, "--generate", "er:n=100000,edges=5000000"], re.compile(" edges take about "), ranks=(1,))
+
     def test_ulimit_counts(self):
         small = ["wcc", "--generate", "chain:n=100"]
         self.run_well("pregel", *small, "--metrics", self.work / "small.json")

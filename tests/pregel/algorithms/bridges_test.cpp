@@ -61,8 +61,9 @@ TEST_P(BridgesTest, OfATreeWithRepeatsAndLoops) {
   }
   oracle::normalise(tree);
   for (const bool directed : {true, false}) expect_bridges(oracle::with_direction(tree, directed));
-  EXPECT_EQ(column_of<std::uint64_t>(run_algorithm("articulation", oracle::with_direction(tree, false), GetParam(), {})),
-            column_of<std::uint64_t>(run_algorithm("articulation", tree, GetParam(), {})));
+  EXPECT_EQ(
+      column_of<std::uint64_t>(run_algorithm("articulation", oracle::with_direction(tree, false), GetParam(), {})),
+      column_of<std::uint64_t>(run_algorithm("articulation", tree, GetParam(), {})));
 }
 
 } // namespace

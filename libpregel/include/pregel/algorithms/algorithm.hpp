@@ -172,6 +172,8 @@ struct Algorithm {
   bool reads_earlier_rows = false;  ///< with `reads_rows`: --values is an earlier result, whose vertices may be gone
   std::vector<std::string_view> scores = {}; ///< aggregates that are also keys of the metrics themselves
   std::string_view example = {};             ///< options that its help shows after --graph
+  /// In place of `bytes_a_vertex`, where the size of the whole graph bounds what an option asks for. Local.
+  double (*bounded_bytes_a_vertex)(const AlgorithmOptions&, std::uint64_t vertices, std::uint64_t edges) = nullptr;
 };
 
 /// All algorithms, in the order of --help.

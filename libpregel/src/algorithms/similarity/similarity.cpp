@@ -61,6 +61,15 @@ GraphNeeds similarity_needs(const AlgorithmOptions& options) {
   return {.path = MessagePath::both_ways, .simple = true};
 }
 
+/// A vertex has no more matches than there are vertices, or paths of two edges from it. With even degrees these are the
+/// square of the degree; hubs make them more, so the default number of matches is always allowed for.
+double similarity_bytes(const AlgorithmOptions& options, std::uint64_t vertices, std::uint64_t edges) {
+  constexpr double kVertexBytes = 30, kMatchBytes = 56;
+  const double degree = 2 * static_cast<double>(edges) / std::max(1.0, static_cast<double>(vertices));
+  const double paths = std::max(degree * degree, static_cast<double>(kBestMatches.default_value));
+  return kVertexBytes + kMatchBytes * std::min(paths, static_cast<double>(std::min(options[kBestMatches], vertices)));
+}
+
 AlgorithmRun run_similarity(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
                             const RunOptions& run_options) {
   (void)similarity_needs(options);
@@ -93,8 +102,8 @@ Algorithm similarity_algorithm() {
                kBestMatches,
                {"pairs", {}, "list or table of the pairs to compare, instead of --best", 0, 1, {}, {}, Type::text}},
           .lacks = {"trace-vertices"},
-          .bytes_a_vertex = [](const AlgorithmOptions& all) { return 30 + 56 * all[kBestMatches]; },
-          .bytes_a_mirror = 90};
+          .bytes_a_mirror = 90,
+          .bounded_bytes_a_vertex = similarity_bytes};
 }
 
 } // namespace pregel
