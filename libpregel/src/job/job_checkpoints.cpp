@@ -346,15 +346,18 @@ bool JobCheckpoints::confirm_source(const nlohmann::json& meta) const {
 
 bool JobCheckpoints::adopt(Found& found, const DistributedGraph& graph) const {
   require_same_job(found.meta);
-  if (found.meta.at("fingerprint").get<std::uint64_t>() != graph.fingerprint) {
+  const bool is_same_graph = found.meta.at("fingerprint").get<std::uint64_t>() == graph.fingerprint;
+  if (!is_same_graph && !had_another_form(found.meta, graph)) {
     refuse_on_all_ranks("cannot resume from " + options_.directory + ": its job ran on another graph");
   }
   const std::optional<StateMigration> migrate = find_state_migration(found.meta, options_.state_version);
-  if (!migrate) {
+  if (!migrate || !is_same_graph) {
     warn(states_.path_of(found.superstep) +
          " is of an earlier version of the algorithm: the job computes again, with the same graph and options");
     return false;
   }
+  if (const std::string_view caveat = caveat_of_state(found.meta, graph); !caveat.empty())
+    warn(fmt::format("{} is of an earlier version of the algorithm: {}", states_.path_of(found.superstep), caveat));
   if (!records_file_contents(found.meta)) {
     for (const auto& [option, path] : options_.job_files)
       warn(fmt::format("the checkpoint has no checksum of {}: {} is assumed to be unchanged", option, path));

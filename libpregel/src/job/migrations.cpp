@@ -15,6 +15,7 @@
 #include "pregel/algorithms/detail/shares.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/graph/cells.hpp"
+#include "pregel/graph/distributed_graph.hpp"
 #include "stored_versions.hpp"
 
 namespace pregel {
@@ -104,6 +105,10 @@ constexpr StateChange kStateChanges[] = {
     {"kcore", "standard", 1, keep_as_it_is},
     {"bc", "standard", 1, keep_as_it_is},
     {"bc", "standard", 2, keep_as_it_is, "/job/--source"},
+    {"bc", "standard", 3, keep_as_it_is},
+    {"edge-bc", "standard", 1, keep_as_it_is},
+    {"biconnected", "standard", 1, keep_as_it_is},
+    {"articulation", "standard", 1, keep_as_it_is},
     {"scc", "standard", 1, keep_as_it_is},
     {"louvain", "standard", 1, widen_community_labels},
     {"leiden", "standard", 1, widen_community_labels},
@@ -134,6 +139,10 @@ const StateChange* find_state_change(const nlohmann::json& meta, std::uint64_t f
 std::uint64_t job_version_of(const nlohmann::json& meta) {
   const bool is_first = !entry_at(meta, "/job/--combiner").is_null() && entry_at(meta, "/job/--precision").is_null();
   return version_at(meta, "/format_version", is_first ? 1 : 2);
+}
+
+bool is_state_of(const nlohmann::json& meta, std::string_view algorithm, std::uint64_t version) {
+  return entry_at(meta, "/job/algorithm") == nlohmann::json(algorithm) && state_version_of(meta) == version;
 }
 
 } // namespace
@@ -175,6 +184,18 @@ std::optional<StateMigration> find_state_migration(const nlohmann::json& meta, s
   return [steps](Part& part) {
     for (const StateChange* step : steps) std::ranges::for_each(part, step->convert);
   };
+}
+
+std::string_view caveat_of_state(const nlohmann::json& meta, const DistributedGraph& graph) {
+  const bool has_lengths = graph.directed ? graph.signed_weights : graph.weighted;
+  if (has_lengths && (is_state_of(meta, "bc", 3) || is_state_of(meta, "edge-bc", 1)))
+    return "for the sources that it has finished, rounding has decided between routes of equal length";
+  if (had_another_form(meta, graph)) return "its graph has merged any parallel edges, so these may count as bridges";
+  return {};
+}
+
+bool had_another_form(const nlohmann::json& meta, const DistributedGraph& graph) {
+  return !graph.directed && (is_state_of(meta, "biconnected", 1) || is_state_of(meta, "articulation", 1));
 }
 
 } // namespace pregel

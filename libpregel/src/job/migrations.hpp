@@ -6,12 +6,15 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include <nlohmann/json_fwd.hpp>
 
 #include "core/checkpoint/store.hpp"
 
 namespace pregel {
+
+struct DistributedGraph;
 
 /// Throws core::NewerVersionError if the graph or state that `meta` describes, or a message log that follows it, is of
 /// a later release. `job` and `state_version` are those of the running job.
@@ -33,5 +36,11 @@ using StateMigration = std::function<void(core::checkpoint::Part&)>;
 /// How a stored state becomes one of `state_version`; nothing if it cannot, so that the job has to compute again.
 [[nodiscard]] std::optional<StateMigration> find_state_migration(const nlohmann::json& meta,
                                                                  std::uint32_t state_version);
+
+/// How the result may differ from that of a new run, if a job on `graph` goes on from this state; empty if it cannot.
+[[nodiscard]] std::string_view caveat_of_state(const nlohmann::json& meta, const DistributedGraph& graph);
+
+/// Whether the release that stored this state built another graph from the same edges as `graph`.
+[[nodiscard]] bool had_another_form(const nlohmann::json& meta, const DistributedGraph& graph);
 
 } // namespace pregel

@@ -105,6 +105,19 @@ class Versions(StoredTest):
             self.assertEqual(("computes again" in finished.err, self.resumed_from() is None), (again, again))
             self.assertEqual((self.work / "r.txt").read_text(), (self.work / "wanted.txt").read_text())
 
+    def test_a_state_by_an_earlier_rule_goes_on_with_a_warning(self):
+        (self.work / "g").write_text("1 2 0.1\n2 3 0.2\n")
+        for job, version, caveat in (("bc --weighted", 4, "rounding has decided"), ("edge-bc --weighted", 2, "rounding has decided"),
+                                     ("biconnected --undirected", 2, "parallel edges"), ("bc", 4, ""), ("biconnected", 2, "")):
+            with self.subTest(job):
+                shutil.rmtree(self.work / "ck", ignore_errors=True)
+                self.pregel(f"{job} --graph g {SAVING}")
+                self.edit_indexes("ck/superstep-*", f'"state_version":{version}', f'"state_version":{version - 1}')
+                finished = self.pregel(f"{job} --graph g {SAVING} --resume --metrics m.json")
+                self.assertIsNotNone(self.resumed_from())
+                self.assertIn(caveat, finished.err)
+                self.assertEqual("earlier version" in finished.err, caveat != "")
+
     def test_a_converted_state_is_saved_as_current(self):
         unpack("0.1.0", self.work)
         job = "pagerank --iterations 8 --checkpoint-dir checkpoints/resume-pagerank --checkpoint-every 3 --resume"

@@ -185,6 +185,7 @@ Algorithm biconnected_row(std::string_view name, std::string_view summary, Resul
                 return GraphNeeds{.path = MessagePath::both_ways, .simple = true, .undirected_repeats = true};
               },
           .run = run,
+          .state_version = 2,
           .lacks = {"trace-vertices"},
           .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{35}; },
           .bytes_a_mirror = 80};

@@ -206,7 +206,7 @@ Algorithm bc_algorithm() {
                             .takes_sources = true,
                             .reads_weights = true,
                             .combines = true,
-                            .state_version = 3,
+                            .state_version = 4,
                             .parameters = bc_parameters(),
                             .lacks = {"overlap-exchange"},
                             .bytes_a_vertex = [](const AlgorithmOptions& all) -> std::uint64_t {

@@ -211,6 +211,7 @@ Algorithm edge_bc_algorithm() {
           .bytes_an_edge = [](const AlgorithmOptions&) { return 80.0; },
           .needs = [](const AlgorithmOptions& all) { return bc_options(all).needs(); },
           .run = run_edge_bc,
+          .state_version = 2,
           .parameters = bc_parameters(),
           .lacks = {"relay-exchange", "trace-vertices"},
           .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{300}; },
