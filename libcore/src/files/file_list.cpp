@@ -1,7 +1,6 @@
 #include "core/files/file_list.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <iterator>
 #include <set>
@@ -12,6 +11,7 @@
 
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
+#include "table_logs.hpp"
 
 namespace core {
 namespace {
@@ -35,10 +35,8 @@ std::string below(const std::string& folder, const std::string& entry) {
 std::vector<std::string> data_entries(const std::string& folder) {
   std::vector<std::string> entries = directory_entries(folder.empty() ? "." : folder);
   const bool is_iceberg = std::ranges::count(entries, "metadata") != 0 && std::ranges::count(entries, "data") != 0;
-  if (std::ranges::count(entries, "_delta_log") != 0 || std::ranges::count(entries, ".hoodie") != 0 || is_iceberg) {
-    throw InputError("cannot read " + folder +
-                     ": the files of a Delta Lake, Hudi or Iceberg table include deleted rows; export it as Parquet");
-  }
+  if (std::ranges::count(entries, "_delta_log") != 0 || std::ranges::count(entries, ".hoodie") != 0 || is_iceberg)
+    refuse_lake(folder);
   std::erase_if(entries, is_marker);
   std::ranges::sort(entries, precedes_naturally);
   return entries;
@@ -89,19 +87,6 @@ std::vector<std::string> files_of_item(const std::string& item) {
   return files;
 }
 
-std::string percent_decoded(std::string_view text) {
-  std::string plain;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned byte = 0;
-    const char* const digits = text.data() + i + 1;
-    const bool is_code =
-        text[i] == '%' && i + 2 < text.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    plain += is_code ? static_cast<char>(byte) : text[i];
-    i += is_code ? 2 : 0;
-  }
-  return plain;
-}
-
 using Steps = std::span<const std::filesystem::path>;
 
 /// Whether add_matches() would come to a file, of which these `steps` are left.
@@ -145,6 +130,9 @@ std::vector<std::string> files_named(const std::string& name) {
     if (found.empty()) files.push_back(item);
     files.insert(files.end(), found.begin(), found.end());
   }
+  obey_table_logs(files);
+  if (files.empty())
+    throw InputError("cannot read " + name + ": Spark's log in _spark_metadata lists none of its files");
   std::set<std::string> seen;
   for (const std::string& file : files) {
     if (items.size() > 1 && !seen.insert(file_identity(file)).second)

@@ -11,8 +11,9 @@
 namespace core {
 
 /// The files of `name`: those of a list in its order, those of folders and patterns in natural order, subfolders
-/// included, without markers and hidden files. A name that stands for nothing else is returned as it is, so that
-/// opening it gives the reason. InputError for a folder or pattern without files, and for a file that comes twice.
+/// included, without markers, hidden files, and those that a streaming log of Spark does not list. A name that stands for nothing else is returned as it is, so that
+/// opening it gives the reason. InputError for a folder or pattern without files, for a file that comes twice, and
+/// for the parts of a Delta Lake, Hudi or Iceberg table.
 [[nodiscard]] std::vector<std::string> files_named(const std::string& name);
 /// Whether there is a folder of this name.
 [[nodiscard]] bool is_folder(const std::string& path);
