@@ -84,14 +84,17 @@ class Parts(TableTest):
     def test_conditions(self):
         self.expect("wcc --graph p --where 'Score >= 0.9 AND day<2'", "a:a b:a c:c d:c", ranks=2)
         self.expect("wcc --graph p --where \"src!='a' and score<1\"", "b:b c:b d:d e:d")
-        self.refused("wcc --graph p --where 'score>1 or day=2'", "joined by `and`")
+        self.expect("wcc --graph p --where 'score>1 or day=2'", "d:d e:d f:d")
         self.refused("wcc --graph p --where 'rank>1'", "no column has the name 'rank'")
         self.refused("wcc --graph p --where 'dst>1'", "part-9.csv:2: column 'dst': 'b' cannot be compared with 1")
 
     def test_parts_that_differ(self):
         self.write("p/day=2/part-1.csv", "dst,src,score\nx,y,1\n")
         for ranks in 1, 3:
-            self.refused("wcc --graph p", "p/day=2/part-1.csv:1: this part begins with 'dst,src,score', and p/day=1/part-9.csv", ranks=ranks)
+            self.expect("bfs --graph p --source y", "a: b: c: d: e: f: x:1 y:0", ranks=ranks)
+        self.write("p/day=2/part-1.csv", "to,from,n\nx,y,1\n")
+        for ranks in 1, 3:
+            self.refused("wcc --graph p", "p/day=2/part-1.csv:1: this part begins with 'to,from,n', and p/day=1/part-9.csv", ranks=ranks)
         self.write("p/_delta_log/0.json", "{}")
         self.refused("wcc --graph p", "Delta Lake")
 

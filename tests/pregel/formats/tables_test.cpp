@@ -56,7 +56,8 @@ TEST_F(Tables, that_are_refused) {
   EXPECT_EQ(error("a.csv", "a,b\n1,2.5\n"),
             "FILE:2: column 'b': '2.5' is not a vertex id: ids are decimal integers without sign, point or exponent");
   EXPECT_EQ(error("a.csv", "a,b\n\"1,2\n"),
-            "FILE:2: a quote is not closed on this line, or something follows it: a record is one line");
+            "FILE:2: a quote is not closed on this line, or something follows it, or the record that goes on below has "
+            "other fields");
   EXPECT_EQ(error("a.csv", "a,b,c\n1,2,\n", weighted()),
             "FILE:2: column 'c': there is no weight; --skip-nulls leaves such rows out");
   EXPECT_EQ(error("a.csv", "a,b,c\n1,2,3\n", columns({"a", "b"}, true)),
@@ -123,9 +124,10 @@ TEST_F(Tables, carry_names_byte_for_byte) {
   EXPECT_EQ(names("a.csv", "source,target\n x,y \n\" \",\"\t\"\n").edges, (Names{{" ", "\t", 1}, {" x", "y ", 1}}));
   EXPECT_EQ(names("a.csv", "source, target\nann, bob\n").edges, (Names{{"ann", "bob", 1}})) << "a blank after each";
   EXPECT_EQ(names("a.tsv", "source\ttarget\n'x'\t\"\"\"\"\n#\n").edges, (Names{{"'x'", "\"", 1}}));
-  const std::string unsure = "source,target\nann,bob\n#sun,#sea\n";
-  EXPECT_EQ(names("a.csv", unsure).error,
-            "FILE:3: this may be a comment or a record: quote the first name, or give a comment no separators");
+  const std::string hashtags = "source,target\nann,bob\n#sun,#sea\n";
+  EXPECT_EQ(names("a.csv", hashtags).edges, (Names{{"#sun", "#sea", 1}, {"ann", "bob", 1}}));
+  EXPECT_EQ(names("a.csv", "# a file with comments\n" + hashtags).error,
+            "FILE:4: this may be a comment or a record: quote the first name, or give a comment no separators");
   EXPECT_EQ(read("a.csv", "source,target\n1,2\n#3,4\n").edges, (Edges{{1, 2, 1}})) << "no number begins so";
 }
 
