@@ -8,8 +8,8 @@ target_include_directories(superstep_ps PUBLIC
   PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/libcore/private)
 # Eigen stays out of the public headers: only models compute with it.
 target_link_libraries(superstep_ps
-  PUBLIC superstep_core superstep_collectives
-  PRIVATE superstep_tables $<BUILD_INTERFACE:superstep_warnings> $<BUILD_INTERFACE:Eigen3::Eigen> hdf5::hdf5)
+  PUBLIC superstep_core superstep_collectives superstep_tables
+  PRIVATE $<BUILD_INTERFACE:superstep_warnings> $<BUILD_INTERFACE:Eigen3::Eigen> hdf5::hdf5)
 find_path(SUPERSTEP_SODIUM_INCLUDE_DIR sodium.h)
 find_library(SUPERSTEP_SODIUM_LIBRARY sodium)
 if(SUPERSTEP_SODIUM_INCLUDE_DIR AND SUPERSTEP_SODIUM_LIBRARY)

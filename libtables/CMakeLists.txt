@@ -1,6 +1,6 @@
 file(GLOB superstep_tables_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
 if(SUPERSTEP_HAS_ARROW)
-  list(APPEND superstep_tables_sources src/columnar/reader.cpp src/columnar/types.cpp src/columnar/writer.cpp)
+  list(APPEND superstep_tables_sources src/columnar/frame_index.cpp src/columnar/reader.cpp src/columnar/types.cpp src/columnar/writer.cpp)
 else()
   list(APPEND superstep_tables_sources src/columnar/without_arrow.cpp)
 endif()
@@ -15,4 +15,4 @@ target_link_libraries(superstep_tables PUBLIC superstep_core PRIVATE $<BUILD_INT
 if(SUPERSTEP_HAS_ARROW)
   target_link_libraries(superstep_tables PRIVATE Arrow::arrow_shared Parquet::parquet_shared)
 endif()
-superstep_unity(superstep_tables COLD "src/(columnar/without_arrow|layout|header_line|column_names|output|table|text_head)\\.cpp" GROUPS columnar/ src/)
+superstep_unity(superstep_tables COLD "src/(columnar/without_arrow|layout|separator|sample|part_heads|header_line|column_names|column_union|column_pairs|condition|plan|time_zone|output|table|text_head)\\.cpp" GROUPS columnar/ src/)

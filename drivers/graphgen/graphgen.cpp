@@ -176,6 +176,18 @@ pregel::GraphEdges read_edges(const core::Communicator& world, const Options& op
   return edges;
 }
 
+/// GraphML and GEXF keep the attributes of a GraphML input. Collective.
+std::uint64_t write_graph(const Options& options, const pregel::DistributedGraph& graph,
+                          const pregel::NameDirectory* names, const std::string& header) {
+  const std::string& target = options.target();
+  if (options.convert.empty() || !pregel::holds_graph_and_results(target) ||
+      options.target_format() != pregel::format_to_write(target))
+    return pregel::write_graph(*graph.comm, graph, names, options.target_format(), header, target);
+  pregel::GraphOrigin origin = drivers::graph_origin_of(options, options.convert[0]);
+  origin.read.weights_if_declared = true;
+  return pregel::write_graph_with_results(graph, names, {}, pregel::ResultKind::values, target, nullptr, origin);
+}
+
 core::ExitCode run(const core::Communicator& world, Options& options) {
   check(options);
   warn_of_misleading_names(world, options);
@@ -198,7 +210,7 @@ core::ExitCode run(const core::Communicator& world, Options& options) {
                   graph.directed ? "directed" : "undirected", graph.weighted ? ", weighted" : "");
   if (options.vertex_output && names) pregel::require_names_fit_list(world, *names, *options.vertex_output);
   core::begin_status("writing " + options.target());
-  const std::uint64_t bytes = pregel::write_graph(world, graph, names.get(), format, header, options.target());
+  const std::uint64_t bytes = write_graph(options, graph, names.get(), header);
   if (options.vertex_output) pregel::write_vertex_list(world, graph, *options.vertex_output, names.get());
   if (!options.old_ids.empty()) pregel::write_results(world, edges.old_ids, nullptr, options.old_ids);
 
@@ -206,8 +218,8 @@ core::ExitCode run(const core::Communicator& world, Options& options) {
   if (world.rank() == 0 && !options.quiet)
     fmt::print("{}: {} vertices, {} edges, {} bytes, {:.2f} s{}\n", options.target(), graph.vertex_count,
                graph.edge_count, bytes, watch.seconds(), drivers::tell_guesses(edges.guessed));
-  if (world.rank() == 0 && !options.quiet && !edges.notes.columns.empty())
-    fmt::print("columns: {}\n", edges.notes.columns);
+  for (const std::string& line : drivers::tell_of_input(edges.notes))
+    if (world.rank() == 0 && !options.quiet) fmt::print("{}\n", line);
   return core::ExitCode::success;
 }
 

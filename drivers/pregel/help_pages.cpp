@@ -19,6 +19,7 @@ namespace drivers {
 namespace {
 
 constexpr std::string_view kPartitionStatsSummary = "compare all partitioners on an algorithm (default: pagerank)";
+constexpr std::string_view kInspectSummary = "show how a graph file is read: its plan, doubts and first edges";
 
 std::string description() {
   if (!own_description().empty()) return own_description();
@@ -83,7 +84,8 @@ std::string pregel_help_footer() {
     return help_list("Algorithms", algorithms) + help_list("Example", {example_of(pregel::algorithms().front())});
   return help_list("Algorithms", algorithms) +
          help_list("Other commands",
-                   {{std::string(kPartitionStats), std::string(kPartitionStatsSummary)},
+                   {{std::string(kInspect), std::string(kInspectSummary)},
+                    {std::string(kPartitionStats), std::string(kPartitionStatsSummary)},
                     {std::string(kModelAsync), "simulate synchronous and asynchronous PageRank with a straggler"}}) +
          help_list("Examples", {example_with("pagerank --graph edges.txt --top 10"),
                                 example_with("bfs --generate grid:rows=10,cols=10 --source 0 --output result.csv")});
@@ -91,6 +93,7 @@ std::string pregel_help_footer() {
 
 std::string pregel_help_page(const CLI::App& app, const std::string& subject) {
   if (subject == kPartitionStats) return partition_stats_page(app, subject);
+  if (subject == kInspect) return inspect_page(app, subject);
   if (subject == "features") return pregel::feature_matrix();
   if (!subject.empty()) return algorithm_page(app, known_algorithm(subject));
   return help_header(description(), fmt::format("{} {}", program_name(), pregel_usage("ALGORITHM"))) +
@@ -109,6 +112,13 @@ std::string partition_stats_page(const CLI::App& app, const std::string& /*subje
                    option_entries(
                        app, {"graph", "generate", "undirected", "repeat", "threads", "metrics", "config", "help-all"},
                        kPartitionStats, {}));
+}
+
+std::string inspect_page(const CLI::App& app, const std::string& /*subject*/) {
+  return help_header(fmt::format("{}: {}", kInspect, kInspectSummary),
+                     fmt::format("{} {} --graph FILE [OPTIONS]", program_name(), kInspect)) +
+         help_list("Example", {HelpEntry{fmt::format("{} {} --graph edges.txt", program_name(), kInspect)}}) +
+         help_list("Options", option_entries(app, {kOptionsOfInspect.begin(), kOptionsOfInspect.end()}, kInspect, {}));
 }
 
 TableCommand pregel_command() {

@@ -1,5 +1,7 @@
 #include "pregel_command.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -7,6 +9,11 @@
 #include "help_pages.hpp"
 
 namespace drivers {
+
+/// A program may have its own algorithm with the name of a command.
+static bool is_algorithm(std::string_view name) {
+  return std::ranges::count(pregel::algorithms(), name, &pregel::Algorithm::name) != 0;
+}
 
 std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm, int argc, char** argv) {
   PregelOptions options;
@@ -20,6 +27,13 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
     options.algorithm = "pagerank";
     command.syntax.short_help = partition_stats_page;
   }
+  options.inspects = argc > 1 && words[1] == kInspect && !is_algorithm(kInspect);
+  if (options.inspects) {
+    command.hidden_flag = fmt::format("--{}", kInspect);
+    words[1] = command.hidden_flag.data();
+    options.algorithm = pregel::algorithms().front().name; // whose options are refused later
+    command.syntax.short_help = inspect_page;
+  }
   OptionValues values;
   std::optional<CommandLine> parsed = parse_command_line(comm, command, option_table(options), words, &values);
   if (!parsed) return std::nullopt;
@@ -30,6 +44,7 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
   options.command_line = fmt::format("{}", fmt::join(parsed->words, " "));
   options.other_inputs = {{"--config", value_in(parsed->words, "--config")}};
   set_options(comm, values, options);
+  if (options.inspects) return options;
   for (const AlgorithmChoice* choice : options.choices()) {
     if (options.vertices.empty() && choice->run().algorithm.reads_vertex_table)
       throw core::InputError(choice->algorithm + " needs --vertices TABLE");

@@ -31,6 +31,7 @@
 #include "graph/forecast.hpp"
 #include "graph/partition_stats.hpp"
 #include "graph_options/job_options.hpp"
+#include "inspect.hpp"
 #include "model_async.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
@@ -81,6 +82,8 @@ class Program final : public drivers::AlgorithmList {
                               {.weights = true, .push = false, .out_edges = true}, {pregel::PartitionKind::range},
                               job_.team());
   }
+
+  [[nodiscard]] pregel::GraphOrigin graph_origin() const override { return drivers::graph_origin_of(o_, o_.graph); }
 
   /// Everything from the graph to the files. Collective.
   void attempt() override {
@@ -150,6 +153,7 @@ class Program final : public drivers::AlgorithmList {
     }
     facts_.load_seconds = loaded_.graphs.front().seconds;
     facts_.read_seconds = loaded_.read_seconds;
+    if (!loaded_.notes.plan.choices.empty()) facts_.notes = loaded_.notes; // a stored graph has none
     facts_.graph = loaded_.graphs.front().description;
     std::vector<std::vector<std::size_t>> steps_of(loaded_.graphs.size());
     for (std::size_t i = 0; i < steps_.size(); ++i) steps_of[loaded_.graph_of[i]].push_back(i);
@@ -183,7 +187,7 @@ class Program final : public drivers::AlgorithmList {
                     g.graph.vertex_count, g.graph.edge_count, g.graph.directed ? "directed" : "undirected", g.seconds,
                     world().size(), world().size() == 1 ? "" : "s", o_.threads, o_.threads == 1 ? "" : "s",
                     drivers::tell_guesses(loaded_.guessed)));
-    if (!loaded_.columns.empty()) say("columns: " + loaded_.columns);
+    for (const std::string& line : drivers::tell_of_input(loaded_.notes)) say(line);
     say(core::describe(facts_.bindings, o_.threads));
     const pregel::Partitioner& owners = g.graph.partitioner;
     const auto ranks = static_cast<std::uint64_t>(world().size());
@@ -251,6 +255,10 @@ class Program final : public drivers::AlgorithmList {
 std::optional<PregelOptions> checked_options(const core::Communicator& living, int ranks, int argc, char** argv) {
   std::optional<PregelOptions> options = drivers::parse_pregel_options(living, argc, argv);
   if (!options) return options;
+  if (options->inspects) {
+    drivers::check_inspection(*options);
+    return options;
+  }
   std::vector<pregel::OptionWarning> warnings = drivers::check_pregel_options(*options);
   drivers::check_spares(options->spares, ranks, options->on_failure);
   if (options->spares != 0 && options->dry_run)
@@ -273,6 +281,10 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
       [&](const core::Communicator& living) { options = checked_options(living, world.size(), argc, argv); });
   if (!options) return core::ExitCode::success;
   drivers::take_standard_input(world, options->graph);
+  if (options->inspects) {
+    drivers::inspect(world, *options);
+    return core::ExitCode::success;
+  }
   Program algorithms(session, *options);
   if (options->dry_run)
     algorithms.print_forecast();

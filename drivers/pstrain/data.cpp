@@ -27,9 +27,20 @@ std::vector<std::string> names_of_columns(const std::string& list) {
 }
 
 ps::DataOptions source_of(const PstrainOptions& o) {
+  ps::DataOptions options = columns_asked_for(o);
+  options.labels = labels_of(o.model_options());
+  options.clamp = o.adds_noise(); // a refusal would let one row decide whether there is a model
+  options.seed = o.training.seed;
+  if (why_not_sparse(o).empty()) options.hashing = o.model == "fm" ? ps::Hashing::always : ps::Hashing::if_needed;
+  return options;
+}
+
+} // namespace
+
+ps::DataOptions columns_asked_for(const PstrainOptions& o) {
   ps::DataOptions options;
   options.source = o.data;
-  options.labels = labels_of(o.model_options());
+  options.states_header = o.given.contains("--header");
   options.columns.label = o.label;
   options.columns.ignored = names_of_columns(o.ignore);
   options.columns.categories = names_of_columns(o.categories);
@@ -39,13 +50,8 @@ ps::DataOptions source_of(const PstrainOptions& o) {
   options.features = o.features;
   options.classes = o.classes;
   options.pixel_max = o.pixel_max;
-  options.clamp = o.adds_noise(); // a refusal would let one row decide whether there is a model
-  options.seed = o.training.seed;
-  if (why_not_sparse(o).empty()) options.hashing = o.model == "fm" ? ps::Hashing::always : ps::Hashing::if_needed;
   return options;
 }
-
-} // namespace
 
 ps::LabelKind labels_of(const ps::ModelOptions& model) {
   if (model.is_regression()) return ps::LabelKind::real;

@@ -21,7 +21,8 @@ struct Data {
   ps::DataOptions options; ///< that `train` was read with
 };
 
-/// Local, as the next two.
+/// The source and its columns, whatever the model. Local, as the next three.
+[[nodiscard]] ps::DataOptions columns_asked_for(const PstrainOptions& options);
 [[nodiscard]] ps::LabelKind labels_of(const ps::ModelOptions& model);
 [[nodiscard]] bool has_test_part(const std::string& source);
 /// Which columns were taken; empty where there was no choice.

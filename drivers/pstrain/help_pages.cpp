@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "command_line.hpp"
+#include "inspect.hpp"
 #include "models.hpp"
 #include "ps/compression/compressor.hpp"
 #include "ps/consistency/strategy.hpp"
@@ -22,7 +23,8 @@ std::string overview_lists() {
     strategies.push_back({std::string(s.name), std::string(s.summary)});
   return help_list("Examples",
                    {HelpEntry{"mpirun -n 2 pstrain logistic --data train.csv --strategy allreduce --output model.h5"},
-                    HelpEntry{"pstrain --predict model.h5 --data test.csv --output predictions.txt"}}) +
+                    HelpEntry{"pstrain --predict model.h5 --data test.csv --output predictions.txt"},
+                    HelpEntry{"pstrain inspect --data train.csv"}}) +
          help_list("Models (default optimizer, learning rate, batch size, epochs)", kinds) +
          help_list("Strategies", strategies);
 }
@@ -43,6 +45,12 @@ std::string model_page(const CLI::App& app, const ModelDefaults& m) {
          list("Job", {"checkpoint-dir", "resume", "config", "help-all"});
 }
 
+std::string inspect_page(const CLI::App& app) {
+  return help_header("inspect: show how data are read: the plan, its doubts and the first rows",
+                     "pstrain inspect --data SOURCE [OPTIONS]") +
+         help_list("Options", option_entries(app, {kOptionsOfInspect.begin(), kOptionsOfInspect.end()}, kInspect, {}));
+}
+
 } // namespace
 
 std::string pstrain_help_footer() {
@@ -56,6 +64,7 @@ std::string pstrain_help_footer() {
 }
 
 std::string pstrain_help_page(const CLI::App& app, const std::string& model) {
+  if (model == kInspect) return inspect_page(app);
   if (!model.empty()) return model_page(app, defaults_of(model));
   return help_header(kPstrainDescription, fmt::format("pstrain {}", kPstrainUsage)) + overview_lists() +
          "\n`pstrain MODEL --help` shows a model's options, --help-all shows all.\n";

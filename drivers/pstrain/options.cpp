@@ -51,6 +51,7 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
       "table columns whose numbers are categories, such as ids; columns of words always are", {"NAME[,NAME...]"});
   add("weight", o.weight, "table column with a weight for each row's loss", {"NAME"});
   add("header", o.header, "whether the first line of a CSV file holds column names", {.choices = {"yes", "no"}});
+  add("strict", o.strict, "reject data that need a guess, instead of warning");
   add("first-index", o.first_index, "first feature index of LIBSVM data; auto is 0 if that index occurs, else 1",
       {.choices = {"auto", "0", "1"}});
   add("features", o.features, "number of input features (default: from the data)", {.least = 1});

@@ -105,6 +105,7 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
   source.memory_limit = std::max<std::uint64_t>(1, memory_for_rows(comm, o));
   const ps::Roles roles = ps::Roles::colocated(comm.size(), 0);
   const ps::Dataset<T> data = ps::load_dataset<T>(comm, source, roles.workers_of(comm.rank()), roles.workers());
+  tables::report(comm, o.data, data.plan);
 
   std::unique_ptr<ps::SparseModel<T>> sparse;
   std::unique_ptr<ps::Model<T>> dense;

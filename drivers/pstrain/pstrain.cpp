@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 
 #include "command_line.hpp"
+#include "common/input_report.hpp"
 #include "common/spares_option.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
@@ -28,6 +29,7 @@
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
 #include "data.hpp"
+#include "inspect.hpp"
 #include "predict.hpp"
 #include "ps/error.hpp"
 #include "ps/trainer.hpp"
@@ -120,6 +122,8 @@ class Training {
       traits.hashed = data.train.columns.hashed;
       if (const auto before = std::exchange(choice, choose()); before != choice) continue;
       drivers::load_test<T>(comm, o_, roles, data);
+      if (!job_.is_recovering()) tables::report(comm, o_.data, data.train.plan);
+      if (!job_.is_recovering() && data.test) tables::report(comm, o_.test, data.test->plan);
       drivers::choose_steps(o_, traits, roles.workers());
       if (!o_.sparse_model && o_.table != "dense" && is_wide(o_, traits) && comm.rank() == 0 && !job_.is_recovering())
         core::log_warning("warning: a sparse table would be much faster on these rows, but " + why_not_sparse(o_));
@@ -159,6 +163,7 @@ class Training {
                     roles.servers().size() == 1 ? "" : "s", comm.size(), comm.size() == 1 ? "" : "s"));
     if (const std::string columns = drivers::describe(data.columns); !columns.empty())
       say(comm, o_, "columns: " + columns);
+    if (data.rows) say(comm, o_, "rows: " + data.rows->text());
     if (!o_.sparse_model) return;
     const ps::TrainingOptions& t = o_.training;
     const double epochs =
@@ -211,6 +216,7 @@ class Training {
       document["stamp"]["command_line"] = command_line_;
       document["stamp"]["data"] = data.train.description;
       document["checkpoints"] = checkpoints_ ? checkpoints_->written() : nlohmann::json::array();
+      if (data.train.rows) document["input"] = jobs::input_report(data.train.plan, data.train.rows);
       document["streamed"] = data.streamed;
       document["recoveries"] = job_.recoveries();
       core::write_json(o_.metrics, document);
@@ -261,6 +267,7 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   session.start_up([&](const core::Communicator& living) {
     options = drivers::parse_pstrain_options(living, argc, argv);
     if (!options) return;
+    if (options->model == drivers::kInspect) return drivers::check_inspection(*options);
     drivers::check_spares(options->job.spares, world.size(), options->on_failure);
     drivers::complete_pstrain_options(*options);
     drivers::check_pstrain_files(living, *options);
@@ -270,6 +277,11 @@ core::ExitCode run(core::Session& session, int argc, char** argv) {
   if (!options) return core::ExitCode::success;
   drivers::take_standard_input(world, options->data);
   core::configure_logging(world.rank(), options->quiet ? core::LogLevel::quiet : core::LogLevel::normal);
+  const tables::GuessPolicy policy(options->strict);
+  if (options->model == drivers::kInspect) {
+    drivers::inspect(world, *options);
+    return core::ExitCode::success;
+  }
   const std::string command_line = public_command_line(options->words);
   // Checkpoints hold the secret of the noise.
   if (options->adds_noise() && !options->checkpoints.directory.empty()) umask(S_IRWXG | S_IRWXO);

@@ -179,8 +179,7 @@ Ending JobRunner::run(const Words& words) {
   job.ending.failure = job.diagnosis.conclude(job.ending.wait_status);
   // The ranks' word counts, not the launcher's: MPICH's may drop their exit codes once it has forwarded a signal, and
   // Open MPI's may fail on a request that reaches it while it ends.
-  if (job.ending.stop_requested && job.has_stopped())
-    job.ending.wait_status = W_EXITCODE(EX_TEMPFAIL, 0);
+  if (job.ending.stop_requested && job.has_stopped()) job.ending.wait_status = W_EXITCODE(EX_TEMPFAIL, 0);
   return job.ending;
 }
 

@@ -92,7 +92,7 @@ std::vector<std::size_t> choose_columns(const tables::Table& table, const pregel
   std::istringstream ignored{std::string(options[kIgnoredColumns])};
   for (std::string name; std::getline(ignored, name, ',');) taken.insert(table.position_of(name));
   for (std::size_t c = 0; c < all.size(); ++c) {
-    if (taken.contains(c) || tables::is_frame_index(all[c].name)) continue;
+    if (taken.contains(c) || all[c].is_range || tables::is_frame_index(all[c].name)) continue;
     using tables::Content;
     table.require_content(c, {Content::integer, Content::real, Content::boolean, Content::text},
                           "a feature; " + core::option_name("ignore") + " leaves it out");

@@ -36,7 +36,8 @@ Ticks Batch::time(std::size_t row, std::size_t column) const {
 }
 
 BatchBuilder::BatchBuilder(const ScanPlan& plan, int thread)
-    : plan_(plan),
+    : noticed(plan.filter.counters()),
+      plan_(plan),
       thread_(thread),
       capacity_(std::clamp<std::size_t>(65536 / (plan.columns.size() + 1), 1, 1024)),
       batch_(plan.labels) {
@@ -48,7 +49,7 @@ void BatchBuilder::begin_part(const std::string& path) {
   constants_.clear();
   const std::vector<Column>& columns = plan_.layout.columns;
   for (const auto& [key, value] : core::folder_columns(plan_.name, path)) {
-    if (value.empty() || value == "__HIVE_DEFAULT_PARTITION__" || value == "NULL") continue;
+    if (is_null_in_folder_name(value)) continue;
     for (std::size_t i = 0; i < plan_.columns.size(); ++i) {
       const std::size_t column = plan_.columns[i];
       if (column < columns.size() && columns[column].from_folders && columns[column].name == key)
@@ -76,9 +77,7 @@ void BatchBuilder::filter() {
   };
   try {
     for (std::size_t row = 0; row < batch_.size(); ++row) {
-      std::size_t position = plan_.scan.columns.size();
-      const auto holds = [&](const Comparison& comparison) { return comparison.holds(batch_, row, position++); };
-      if (!std::ranges::all_of(plan_.condition, holds)) continue;
+      if (!plan_.filter.keeps(batch_, row, noticed)) continue;
       for (std::size_t i = 0; i < width; ++i) batch_.cells[kept * width + i] = batch_.at(row, i);
       if (!batch_.widths.empty()) batch_.widths[kept] = batch_.widths[row];
       batch_.places[kept++] = batch_.places[row];
@@ -88,6 +87,7 @@ void BatchBuilder::filter() {
     take();
     throw;
   }
+  counts.filtered += batch_.size() - kept;
   drop_rest();
 }
 
@@ -111,8 +111,10 @@ void BatchBuilder::flush() {
   for (const auto& [position, value] : constants_)
     for (std::size_t row = 0; row < batch_.size(); ++row)
       batch_.cells[row * plan_.columns.size() + position] = Cell::of_text(value);
-  if (!plan_.condition.empty()) filter();
+  counts.read += batch_.size();
+  if (!plan_.filter.empty()) filter();
   take();
+  if (plan_.scan.sample_rows != 0 && counts.read >= plan_.scan.sample_rows) throw Enough();
 }
 
 } // namespace tables

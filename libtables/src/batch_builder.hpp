@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tables/filter.hpp"
+#include "filter.hpp"
 #include "tables/table.hpp"
 
 namespace tables {
@@ -17,11 +17,15 @@ namespace tables {
 struct ScanPlan {
   const Scan& scan;
   const Layout& layout;
-  const std::string& name;             ///< of the table
-  std::vector<std::size_t> columns{};  ///< those of the scan, then one for each comparison
-  std::vector<std::string> labels{};   ///< of these
-  std::vector<Comparison> condition{}; ///< of Scan::where
+  const std::string& name;            ///< of the table
+  std::vector<std::size_t> columns{}; ///< those of the scan, then those of the filter
+  std::vector<std::string> labels{};  ///< of these
+  Filter filter{};
 };
+
+[[nodiscard]] inline bool is_null_in_folder_name(std::string_view value) noexcept {
+  return value.empty() || value == "__HIVE_DEFAULT_PARTITION__" || value == "NULL";
+}
 
 /// All members are local.
 class BatchBuilder {
@@ -46,6 +50,12 @@ class BatchBuilder {
   [[nodiscard]] std::string_view keep(std::string_view text);
   /// Has the rows taken that meet the condition.
   void flush();
+  /// A cell of this batch may have a line break.
+  void note_line_break() noexcept { batch_.is_of_lines = false; }
+
+  RowCounts counts{};                 ///< of this thread
+  std::uint64_t doubtful_records = 0; ///< they may be comments
+  std::vector<std::uint64_t> noticed; ///< by the filter
 
  private:
   void filter();

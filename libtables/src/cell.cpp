@@ -1,5 +1,6 @@
 #include "tables/cell.hpp"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <charconv>
@@ -51,11 +52,12 @@ class TimeText {
     return ticks;
   }
   /// What the zone is ahead of UTC: nothing, Z, UTC, or a sign and hh[[:]mm].
-  Ticks zone() noexcept {
+  std::optional<Ticks> zone() noexcept {
     take(" ");
-    if (rest_ == "UTC") rest_ = {};
+    if (rest_ == "UTC") rest_ = "Z";
+    if (take("Zz")) return 0;
     const bool behind = take("-");
-    if (!behind && !take("+")) return take("Zz"), 0;
+    if (!behind && !take("+")) return std::nullopt;
     const int hours = number(2, 23), minutes = 60 * hours + (take(":") || has_digit() ? number(2, 59) : 0);
     return (behind ? -60 : 60) * kTicksAUnit * minutes;
   }
@@ -65,7 +67,7 @@ class TimeText {
   bool good_ = true;
 };
 
-std::optional<Ticks> parse_instant(std::string_view text) noexcept {
+std::optional<Moment> parse_moment(std::string_view text) noexcept {
   TimeText parts(text);
   const std::chrono::year year{parts.number(4, 9999)};
   parts.require("-");
@@ -73,12 +75,13 @@ std::optional<Ticks> parse_instant(std::string_view text) noexcept {
   parts.require("-");
   const std::chrono::year_month_day date = year / month / parts.number(2, 31);
   if (!date.ok()) return std::nullopt;
-  Ticks ticks = std::chrono::sys_days(date).time_since_epoch().count() * kTicksADay;
+  Moment moment{std::chrono::sys_days(date).time_since_epoch().count() * kTicksADay};
   if (parts.take("Tt ")) {
-    ticks += parts.clock();
-    ticks -= parts.zone();
+    moment.ticks += parts.clock();
+    moment.ahead = parts.zone();
+    moment.ticks -= moment.ahead.value_or(0);
   }
-  return parts.good() ? std::optional(ticks) : std::nullopt;
+  return parts.good() ? std::optional(moment) : std::nullopt;
 }
 
 std::string text_of_instant(Ticks ticks, Kind kind) {
@@ -130,6 +133,19 @@ std::optional<Integer> integer_in(const Cell& cell) noexcept {
   return negative ? -Integer{value} : Integer{value};
 }
 
+std::optional<Integer> whole_number_in(const Cell& cell) noexcept {
+  constexpr double kFirstInexactInFloat = 1 << 24;
+  if (const std::optional<Integer> integer = integer_in(cell)) return integer;
+  if (cell.is_text()) {
+    const std::string_view text = core::trimmed(cell.text());
+    if (!text.ends_with(".0") || !integer_in(Cell::of_text(text.substr(0, text.size() - 2)))) return std::nullopt;
+  }
+  const std::optional<double> real = real_in(cell);
+  const double limit = cell.kind == Kind::single ? kFirstInexactInFloat : kFirstInexactInteger;
+  if (!real || std::abs(*real) >= limit || std::trunc(*real) != *real) return std::nullopt;
+  return static_cast<std::int64_t>(*real);
+}
+
 std::optional<double> real_in(const Cell& cell) noexcept {
   double value = 0;
   switch (cell.kind) {
@@ -150,10 +166,25 @@ std::optional<bool> truth_in(const Cell& cell) {
   return word == "true" || word == "false" ? std::optional(word == "true") : std::nullopt;
 }
 
+std::optional<Moment> moment_in(const Cell& cell) noexcept {
+  if (cell.kind == Kind::date) return Moment{cell.integer * kTicksADay};
+  if (cell.kind == Kind::time || cell.kind == Kind::zoned_time) return Moment{Ticks{cell.integer} * cell.size};
+  return cell.is_text() ? parse_moment(core::trimmed(cell.text())) : std::nullopt;
+}
+
 std::optional<Ticks> instant_in(const Cell& cell) noexcept {
-  if (cell.kind == Kind::date) return cell.integer * kTicksADay;
-  if (cell.kind == Kind::time || cell.kind == Kind::zoned_time) return Ticks{cell.integer} * cell.size;
-  return cell.is_text() ? parse_instant(core::trimmed(cell.text())) : std::nullopt;
+  const std::optional<Moment> moment = moment_in(cell);
+  return moment ? std::optional(moment->ticks) : std::nullopt;
+}
+
+bool is_nan(const Cell& cell) noexcept {
+  if (cell.kind == Kind::real || cell.kind == Kind::single) return std::isnan(cell.real);
+  const std::string_view text = cell.is_text() ? core::trimmed(cell.text()) : "";
+  return text == "nan" || text == "NaN" || text == "-nan";
+}
+
+bool is_word_for_null(const Cell& cell) noexcept {
+  return is_nan(cell) || (cell.is_text() && std::ranges::count(kWordsForNull, core::trimmed(cell.text())) != 0);
 }
 
 std::optional<Ticks> time_in(const Cell& cell) {

@@ -1,7 +1,7 @@
-// Where ids are numbers the matter is clear. Where they are names, a header is told by the usual names of columns, by
-// words above columns of numbers, and by looking unlike all ids below; a record by a number in it, and by ids that come
-// again below. Where nothing decides, a delimited table has a header, as most do, and the user is warned; a list has
-// none.
+// Where ids are numbers the matter is clear, but for the names 0, 1, … that pandas gives to columns. Where ids are names, a
+// header is told by the usual names of columns, by words above columns of numbers, and by looking unlike all ids below; a
+// record by a number in it, and by ids that come again below. Where nothing decides, a delimited table has a header, as
+// most do, and a list has none; both are guesses.
 #include "header_line.hpp"
 
 #include <algorithm>
@@ -24,13 +24,57 @@ bool begins_with_digit(std::string_view field) {
   return !field.empty() && field[0] >= '0' && field[0] <= '9';
 }
 
-bool has_usual_names(const Record& line, std::size_t keys) {
-  const auto count = [&](Meaning meaning) {
-    return std::ranges::count_if(line, [&](const std::string& field) { return means(field, meaning); });
-  };
-  if (std::ranges::any_of(line, is_number)) return false;
-  if (keys == 1) return count(Meaning::vertex) + count(Meaning::source) != 0 || lower_case(line.front()) == "name";
-  return count(Meaning::source) + count(Meaning::target) >= 2;
+/// "u12" and "u7" as "u0".
+std::string shape_of(std::string_view field) {
+  std::string shape;
+  for (const char c : field) {
+    const bool is_digit = c >= '0' && c <= '9';
+    if (!is_digit || !shape.ends_with('0')) shape += is_digit ? '0' : c;
+  }
+  return shape;
+}
+
+/// Whether each id has digits, and differs in these alone from one below it.
+bool is_shaped_like(const Record& first, std::span<const Record> others, const Keys& keys) {
+  return std::ranges::all_of(keys, [&](std::size_t key) {
+    const std::string shape = key < first.size() ? shape_of(first[key]) : "";
+    const auto is_alike = [&](const Record& other) {
+      return key < other.size() && other != first && shape_of(other[key]) == shape;
+    };
+    return shape.find('0') != std::string::npos && std::ranges::any_of(others, is_alike);
+  });
+}
+
+/// Whether an id of the first line comes again. Joined files repeat their header, which does not count.
+bool recurs(const Record& first, std::span<const Record> others, const Keys& keys) {
+  for (const Record& other : others)
+    for (const std::size_t key : keys)
+      for (const std::size_t own : keys)
+        if (key < other.size() && own < first.size() && other[key] == first[own] && other != first) return true;
+  return false;
+}
+
+bool has_word_above_numbers(const Record& first, std::span<const Record> others) {
+  for (std::size_t column = 0; column < first.size(); ++column) {
+    const Cell cell = Cell::of_text(first[column]);
+    if (cell.size == 0 || begins_with_digit(first[column]) || real_in(cell) || is_word_for_null(cell)) continue;
+    std::size_t numbers = 0, words = 0;
+    for (const Record& other : others) {
+      const bool is_null =
+          column >= other.size() || other[column].empty() || is_word_for_null(Cell::of_text(other[column]));
+      if (!is_null && other != first) ++(begins_with_digit(other[column]) ? numbers : words);
+    }
+    if (numbers != 0 && words == 0) return true;
+  }
+  return false;
+}
+
+/// 0,1,2 or, with an index, ,0,1,2: what pandas calls the columns of a frame that was made of tuples or an array.
+bool has_numbers_of_pandas(const Record& first) {
+  const std::size_t index = first.front().empty() ? 1 : 0;
+  for (std::size_t i = index; i < first.size(); ++i)
+    if (first[i] != std::to_string(i - index)) return false;
+  return first.size() >= index + 2;
 }
 
 /// What names of columns seldom have: 1 for a digit, 2 for signs as in addresses and UUIDs.
@@ -41,26 +85,22 @@ unsigned oddities_of(std::string_view field) {
 
 /// For ids that are names.
 Verdict judge_names(const Record& first, std::span<const Record> others, const Keys& keys) {
-  if (std::ranges::any_of(first, begins_with_digit)) return Verdict::record;
-  const auto is_key = [&](const std::string& field) {
-    return std::ranges::any_of(keys, [&](std::size_t key) { return first[key] == field; });
+  const auto is_end = [](const std::string& field) {
+    return means(field, Meaning::source) || means(field, Meaning::target);
   };
+  if (std::ranges::any_of(first, begins_with_digit)) // columns may be called 2020
+    return std::ranges::count_if(first, is_end) >= 2 && !recurs(first, others, keys) ? Verdict::unknown
+                                                                                     : Verdict::record;
   unsigned of_first = 3, of_all_others = others.empty() ? 0 : 3;
   for (const std::size_t key : keys) {
     of_first &= oddities_of(first[key]);
-    for (const Record& other : others) {
-      if (key >= other.size() || other == first) continue; // joined files repeat their header
-      if (is_key(other[key])) return Verdict::record;
-      of_all_others &= oddities_of(other[key]);
-    }
+    for (const Record& other : others)
+      if (key < other.size() && other != first) of_all_others &= oddities_of(other[key]);
   }
+  if (recurs(first, others, keys))
+    return has_word_above_numbers(first, others) && first.size() > keys.size() ? Verdict::unknown : Verdict::record;
   if ((of_first & 2U) != 0) return Verdict::record;
-  for (std::size_t column = 0; column < first.size() && !others.empty(); ++column) {
-    const auto has_number = [&](const Record& other) {
-      return column < other.size() && begins_with_digit(other[column]);
-    };
-    if (!first[column].empty() && std::ranges::all_of(others, has_number)) return Verdict::header;
-  }
+  if (has_word_above_numbers(first, others)) return Verdict::header;
   if (std::ranges::count(others, first) != 0) return Verdict::likely_record;
   if ((of_all_others & ~of_first) != 0) return Verdict::likely_header;
   return of_first != 0 ? Verdict::likely_record : Verdict::unknown;
@@ -95,11 +135,44 @@ bool has_all(const Record& header, const std::vector<std::string>& columns) {
   });
 }
 
+/// For a delimited table whose first line has_numbers_of_pandas(). pandas takes it as a header, and DuckDB as a row.
+HeaderChoice choose_for_numbers(const Record& first, std::span<const Record> others) {
+  if (first.front().empty()) return {HeaderPlace::first_line};
+  for (std::size_t column = 0; column < first.size() && !others.empty(); ++column) {
+    const auto has_word = [&](const Record& other) { return column < other.size() && !is_number(other[column]); };
+    if (std::ranges::all_of(others, has_word)) return {HeaderPlace::first_line};
+  }
+  return {HeaderPlace::none, true};
+}
+
+bool differ_in_case_at_most(const Record& a, const Record& b) {
+  return std::ranges::equal(a, b, {}, lower_case, lower_case);
+}
+
 } // namespace
+
+bool has_usual_names(const Record& line, std::size_t keys) {
+  const auto count = [&](Meaning meaning) {
+    return std::ranges::count_if(line, [&](const std::string& field) { return means(field, meaning); });
+  };
+  if (std::ranges::any_of(line, is_number)) return false;
+  if (keys == 1) return count(Meaning::vertex) + count(Meaning::source) != 0 || lower_case(line.front()) == "name";
+  return count(Meaning::source) + count(Meaning::target) >= 2;
+}
+
+FirstLine judge_later_line(const Source& source, const Record& line, const Layout& layout) {
+  if (source.keys != 0 && has_usual_names(line, source.keys)) return FirstLine::header;
+  const std::optional<Keys> keys = keys_by_number(source);
+  if (keys && recurs(line, layout.sample, *keys)) return FirstLine::record;
+  if (std::ranges::any_of(line, begins_with_digit)) return FirstLine::record;
+  if (has_word_above_numbers(line, layout.first_rows())) return FirstLine::header;
+  return keys && !keys->empty() && is_shaped_like(line, layout.first_rows(), *keys) ? FirstLine::record
+                                                                                    : FirstLine::unknown;
+}
 
 HeaderChoice choose_header(const Source& source, const HeaderEvidence& evidence) {
   if (source.header == TableHeader::no) return {};
-  const std::span<const Record> records = evidence.records;
+  const std::span<const Record> all = evidence.records, records = all.first(std::min(all.size(), kFirstRows));
   const Record& first = records.front();
   const Record none;
   const Record& comment = evidence.comment && evidence.comment->size() == first.size() ? *evidence.comment : none;
@@ -110,6 +183,9 @@ HeaderChoice choose_header(const Source& source, const HeaderEvidence& evidence)
                                                                               : HeaderPlace::first_line};
   }
   const bool is_given = source.header == TableHeader::yes;
+  if (!is_given && !evidence.is_list && source.keys == 2 && source.usually_headed && !evidence.comment &&
+      has_numbers_of_pandas(first))
+    return choose_for_numbers(first, records.subspan(1));
   const Verdict verdict = judge(first, records.subspan(1), *keys, source.names);
   const Verdict of_comment = comment.size() < 2 ? Verdict::record : judge(comment, records, *keys, source.names);
   if (evidence.is_list || !source.usually_headed) {
@@ -117,16 +193,25 @@ HeaderChoice choose_header(const Source& source, const HeaderEvidence& evidence)
     const bool is_header =
         verdict == Verdict::usual_names || (verdict == Verdict::header && source.usually_headed && source.keys > 1);
     if (is_given || (is_header && !(source.names && evidence.comment))) return {HeaderPlace::first_line};
-    return {of_comment == Verdict::usual_names && source.keys > 1 ? HeaderPlace::comment : HeaderPlace::none};
+    if (of_comment == Verdict::usual_names && source.keys > 1) return {HeaderPlace::comment};
+    const bool may_be_header = source.names && source.keys == 2 && source.usually_headed && !evidence.comment &&
+                               all.size() > 1 && verdict <= Verdict::unknown && !recurs(first, all.subspan(1), *keys);
+    return {HeaderPlace::none, may_be_header};
   }
-  if (verdict <= Verdict::header || (!source.names && verdict == Verdict::unknown)) return {HeaderPlace::first_line};
+  if (verdict <= Verdict::header) return {HeaderPlace::first_line};
+  if (!source.names && verdict == Verdict::unknown) // a line alone may be an edge between names
+    return {HeaderPlace::first_line, !is_given && source.keys == 2 && all.size() == 1 && evidence.parts == 1};
   // Prose has a blank behind the sign of a comment.
   if (of_comment <= Verdict::header || (of_comment <= Verdict::unknown && !comment.front().starts_with(' ')))
-    return {HeaderPlace::comment};
+    return {HeaderPlace::comment, source.names && of_comment > Verdict::likely_header};
   if (is_given) return {HeaderPlace::first_line};
   if (verdict == Verdict::record) return {};
-  if (evidence.first_of_next_part)
-    return {*evidence.first_of_next_part == first ? HeaderPlace::first_line : HeaderPlace::none};
+  if (is_shaped_like(first, records.subspan(1), *keys) && evidence.first_of_next_part) return {};
+  if (evidence.first_of_next_part && differ_in_case_at_most(*evidence.first_of_next_part, first))
+    return {HeaderPlace::first_line,
+            verdict != Verdict::likely_header && evidence.parts == 2}; // two parts may begin with one edge
+  if (evidence.first_of_next_part && verdict != Verdict::likely_header)
+    return {HeaderPlace::none, !recurs(first, all.subspan(1), *keys)};
   return {verdict == Verdict::likely_record ? HeaderPlace::none : HeaderPlace::first_line,
           verdict != Verdict::likely_header};
 }

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/reading/compressed_stream.hpp"
+#include "record_ends.hpp"
 #include "tables/table.hpp"
 
 namespace tables {
@@ -28,14 +29,15 @@ struct ByteRange {
   std::uint64_t begin = 0, end = 0;
 };
 
-/// Reads the lines that begin in a range of a plain file, in order.
-void read_range(const std::string& path, Place file, ByteRange range, const TextLimits& limits,
+/// Reads the lines that begin in a range of a plain file, in order; with a `shape`, the records.
+void read_range(const std::string& path, Place file, ByteRange range, const TextLimits& limits, RecordShape shape,
                 const std::function<void(LineBlock)>& take);
 
 /// The lines of a compressed file.
 class InflatedLines {
  public:
-  InflatedLines(const std::string& path, Place file, const TextLimits& limits);
+  /// With a `shape`, blocks are whole records.
+  InflatedLines(const std::string& path, Place file, const TextLimits& limits, RecordShape shape);
 
   /// Valid until the next call; nothing at the end.
   [[nodiscard]] std::optional<LineBlock> next();
@@ -46,6 +48,7 @@ class InflatedLines {
   core::InputFile file_;
   std::unique_ptr<core::CompressedStream> stream_;
   const TextLimits& limits_;
+  char separator_;
   Place first_;
   std::vector<char> buffer_;
   std::uint64_t position_ = 0;       // of buffer_[0] in the text

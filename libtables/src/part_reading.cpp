@@ -74,6 +74,10 @@ class Parts::Reading {
     }
   }
 
+  [[nodiscard]] RecordShape shape_of(std::size_t part) const {
+    return take_.shape_of ? take_.shape_of(part) : RecordShape();
+  }
+
   void read_share(int thread, ByteRange share) const {
     const auto take_block = [&](LineBlock block) { take_.lines(thread, block.place, block.lines); };
     const auto is_mine = [&](auto unit) { return unit != units_.end() && unit->first_byte() < share.end; };
@@ -86,9 +90,9 @@ class Parts::Reading {
         if (core::InputFile(part.path).size() != part.bytes)
           throw core::InputError("cannot read " + part.path +
                                  ": it changed while it was read, or ranks see different files");
-        read_range(part.path, place_of(unit->part), range, limits_, take_block);
+        read_range(part.path, place_of(unit->part), range, limits_, shape_of(unit->part), take_block);
       } else if (part.form == Form::compressed) {
-        InflatedLines stream(part.path, place_of(unit->part), limits_);
+        InflatedLines stream(part.path, place_of(unit->part), limits_, shape_of(unit->part));
         while (const std::optional<LineBlock> block = stream.next()) take_block(*block);
       } else {
         const std::size_t first = unit->group;
@@ -133,7 +137,8 @@ class Parts::Reading {
     std::vector<std::string> for_rank(counts.size());
     for (std::size_t k = 0; k < served * threads_ && next_stream_ < streams_.size();) {
       const std::size_t part = streams_[next_stream_];
-      if (!stream_) stream_ = std::make_unique<InflatedLines>(parts_.all()[part].path, place_of(part), limits_);
+      if (!stream_)
+        stream_ = std::make_unique<InflatedLines>(parts_.all()[part].path, place_of(part), limits_, shape_of(part));
       const std::size_t before = k;
       noting_faults(0, [&] {
         const std::optional<LineBlock> block = stream_->next();

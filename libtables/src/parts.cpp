@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <limits>
-#include <map>
 
 #include <fmt/format.h>
 
+#include "column_union.hpp"
 #include "columnar_parts.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
@@ -25,38 +25,6 @@ Form form_of(const core::InputFile& file, bool as_text) {
   if (!as_text && begins_parquet(head)) return Form::parquet;
   if (!as_text && begins_arrow(head)) return head.starts_with('A') ? Form::arrow_file : Form::arrow_stream;
   return core::is_compressed(file) ? Form::compressed : Form::text;
-}
-
-std::string packed_columns(const std::vector<Column>& columns) {
-  std::string bytes;
-  for (const Column& column : columns) {
-    pack(bytes, column.name);
-    pack(bytes, column.type);
-    pack(bytes, static_cast<std::uint64_t>(column.content));
-  }
-  return bytes;
-}
-
-std::vector<Column> unpacked_columns(std::string_view bytes) {
-  std::vector<Column> columns;
-  for (Unpacker packed(bytes); !packed.empty();)
-    columns.push_back({std::string(packed.text()), std::string(packed.text()), static_cast<Content>(packed.number())});
-  return columns;
-}
-
-/// Columns may come in another order, and one without any value has no type. Returns how `others` differ.
-std::string merge_columns(std::vector<Column>& columns, const std::vector<Column>& others) {
-  std::multimap<std::string_view, const Column*> by_name;
-  for (const Column& other : others) by_name.emplace(other.name, &other);
-  for (Column& column : columns) {
-    const auto found = by_name.lower_bound(column.name);
-    if (found == by_name.end() || found->first != column.name) return "it has no column " + in_quotes(column.name);
-    const Column& other = *by_name.extract(found).mapped();
-    if (column.type == "null") column = other;
-    if (other.type != "null" && other.type != column.type)
-      return fmt::format("column {} has the type {}, not {}", in_quotes(column.name), other.type, column.type);
-  }
-  return by_name.empty() ? "" : "it has another column, " + in_quotes(by_name.begin()->first);
 }
 
 } // namespace
@@ -105,16 +73,20 @@ Parts Parts::text_file(const core::Communicator& comm, const std::string& path) 
   return file;
 }
 
-/// Each reader opens a share of the parts.
+std::pair<std::size_t, std::size_t> Parts::share_to_open() const noexcept {
+  if (!reader_) return {0, 0};
+  const auto first_of = [&](std::size_t reader) {
+    return (parts_.size() * reader + readers_.size() - 1) / readers_.size();
+  };
+  return {first_of(*reader_), first_of(*reader_ + 1)};
+}
+
 void Parts::describe(bool as_text) {
   if (parts_.size() == 1) core::require_same_file(comm_, parts_.front().path, reader_.has_value());
   const std::string mine = core::agree(comm_, [&] {
     std::string found, columns_before;
-    if (!reader_) return found;
-    const auto first_of = [&](std::size_t reader) {
-      return (parts_.size() * reader + readers_.size() - 1) / readers_.size();
-    };
-    for (std::size_t i = first_of(*reader_); i < first_of(*reader_ + 1); ++i) {
+    const auto [first, end] = share_to_open();
+    for (std::size_t i = first; i < end; ++i) {
       Part& part = parts_[i];
       const core::InputFile file(part.path);
       part.form = form_of(file, as_text);
@@ -143,10 +115,10 @@ void Parts::describe(bool as_text) {
       if (first == nullptr && !columns.empty()) columns_ = columns;
       if (part.form == Form::empty || (part.is_columnar() && part.groups.empty())) continue;
       if (first == nullptr) first = &part;
-      std::string difference = columns.empty() ? "" : merge_columns(columns_, columns);
-      if (part.is_columnar() != first->is_columnar()) difference = "only one of the two is a Parquet or Arrow file";
-      if (!difference.empty())
-        throw core::InputError(fmt::format("{}: this part differs from {}: {}", part.path, first->path, difference));
+      if (part.is_columnar() != first->is_columnar())
+        throw core::InputError(fmt::format(
+            "{}: this part differs from {}: only one of the two is a Parquet or Arrow file", part.path, first->path));
+      if (!columns.empty()) unite_columns(columns_, first->path, columns, part.path);
     }
     if (first != nullptr && !first->is_columnar()) columns_.clear();
   });

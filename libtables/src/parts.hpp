@@ -11,8 +11,10 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "record_ends.hpp"
 #include "tables/table.hpp"
 
 namespace tables {
@@ -42,6 +44,7 @@ struct PieceReaders {
   std::function<void(int thread, Place, std::string_view lines)> lines = {};
   std::function<void(int thread, std::size_t part, std::size_t first_group, std::size_t end_group)> groups = {};
   std::function<bool()> after_round = {};
+  std::function<RecordShape(std::size_t part)> shape_of = {}; ///< if set, pieces of text are whole records
 };
 
 /// The same on all ranks. Functions are collective unless marked Local.
@@ -56,6 +59,8 @@ class Parts {
   [[nodiscard]] const std::vector<Part>& all() const noexcept { return parts_; }         ///< At least one.
   [[nodiscard]] const std::vector<Column>& columns() const noexcept { return columns_; } ///< Of columnar parts.
   [[nodiscard]] int first_reader() const noexcept { return readers_.front(); }
+  /// The first and the end of the parts that this rank opens, when each is opened once. Local.
+  [[nodiscard]] std::pair<std::size_t, std::size_t> share_to_open() const noexcept;
   /// The place of a part's first byte or row.
   [[nodiscard]] static Place place_of(std::size_t part) noexcept { return Place{part} << kOffsetBits; }
   [[nodiscard]] std::size_t part_at(Place place) const noexcept {

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "dictionaries.hpp"
 #include "line_blocks.hpp"
 
 namespace tables {
@@ -40,6 +41,17 @@ std::string_view first_line_of(std::string_view lines) {
   return line;
 }
 
+/// With the lines that a field in quotes adds to it.
+std::string_view first_record_of(std::string_view lines, char separator) {
+  std::size_t end = lines.find('\n');
+  while (separator != '\0' && ends_in_quotes(lines.substr(0, end), separator)) {
+    const std::size_t quote = lines.find('"', end);
+    if (quote == std::string_view::npos) return first_line_of(lines);
+    end = lines.find('\n', quote);
+  }
+  return lines.substr(0, lines.find_last_not_of("\r\n", end) + 1);
+}
+
 bool has_empty_cell(std::string_view lines) noexcept {
   const auto has = [&](const char* pair) { return memmem(lines.data(), lines.size(), pair, 2) != nullptr; };
   return lines.starts_with('\t') || has("\t\t") || has("\n\t");
@@ -48,16 +60,22 @@ bool has_empty_cell(std::string_view lines) noexcept {
 } // namespace
 
 RecordParser::RecordParser(const Parts& parts, const TextLayout& text, bool names, BatchBuilder& rows)
-    : parts_(parts),
-      text_(text),
-      plan_(rows.plan()),
-      names_(names),
-      rows_(rows),
-      width_(static_cast<std::size_t>(std::ranges::count(plan_.layout.columns, false, &Column::from_folders))),
-      next_cell_(plan_.columns.size(), kNoCell) {
+    : parts_(parts), text_(text), plan_(rows.plan()), names_(names), rows_(rows) {
+  use_order(0);
+}
+
+void RecordParser::use_order(std::size_t order) {
+  const std::vector<std::size_t>& columns = text_.orders[order];
+  order_ = order;
+  width_ = columns.size();
+  std::vector<std::size_t> field_of(plan_.layout.columns.size(), kNoCell);
+  for (std::size_t field = 0; field < columns.size(); ++field) field_of[columns[field]] = field;
+  first_cell_.clear();
+  next_cell_.assign(plan_.columns.size(), kNoCell);
   for (std::size_t cell = 0; cell < plan_.columns.size(); ++cell) {
-    const std::size_t column = plan_.columns[cell];
-    if (column >= width_ && column < plan_.layout.columns.size()) continue; // of folders
+    const std::size_t column =
+        plan_.columns[cell] < field_of.size() ? field_of[plan_.columns[cell]] : plan_.columns[cell];
+    if (column == kNoCell) continue; // of folders, or of other parts
     if (column >= first_cell_.size()) first_cell_.resize(column + 1, kNoCell);
     next_cell_[cell] = std::exchange(first_cell_[column], cell);
     if (cell < plan_.scan.roles.size()) needed_ = std::max(needed_, column + 1);
@@ -65,11 +83,14 @@ RecordParser::RecordParser(const Parts& parts, const TextLayout& text, bool name
 }
 
 void RecordParser::parse(int thread, Place place, std::string_view lines) {
-  skip_header(place, lines);
+  const std::size_t part = parts_.part_at(place);
+  const PartHead head = text_.head_of(part);
+  skip_before(std::max(text_.first_record, Parts::place_of(part) + head.first_record), place, lines);
   if (lines.empty()) return;
+  if (head.order != order_) use_order(head.order);
   if (plan_.scan.take_lines && plan_.layout.is_list && !(text_.by_tabs && has_empty_cell(lines)))
     return throw_if_bad(place, plan_.scan.take_lines(thread, lines));
-  rows_.begin_part(parts_.all()[parts_.part_at(place)].path);
+  rows_.begin_part(parts_.all()[part].path);
   const std::optional<BadLine> bad = for_each_raw_line(
       lines,
       [&](const char* line, const char* end) {
@@ -81,45 +102,40 @@ void RecordParser::parse(int thread, Place place, std::string_view lines) {
   throw_if_bad(place, bad);
 }
 
-void RecordParser::skip_header(Place& place, std::string_view& lines) const {
-  skip_before(text_.first_record, place, lines);
-  const Place part = Parts::place_of(parts_.part_at(place));
-  if (text_.header.empty() || part <= text_.first_record || place - part > core::kByteOrderMark.size()) return;
-  for (std::string_view line; !lines.empty();) {
-    line = first_line_of(lines);
-    const bool is_record = !core::trimmed(line).empty() && !is_comment_sign(core::trimmed(line).front());
-    if (is_record && (plan_.layout.is_list ? text_.split_list_line(line) : text_.grammar.split(line)) != text_.header) {
-      throw Fault{
-          place,
-          fmt::format("this part begins with {}, and {} with the header {}", in_quotes(line), text_.file,
-                      in_quotes(fmt::format("{}", fmt::join(text_.header, std::string{text_.grammar.separator()}))))};
-    }
-    skip_before(place + lines.find('\n') + 1, place, lines);
-    if (is_record) return;
-  }
-}
-
 const char* RecordParser::parse_line(const char* line, const char* end, Place place) {
   const std::string_view rest(line, end), header = text_.header_line;
   const std::string_view unmarked =
       rest.substr(rest.starts_with(core::kByteOrderMark) ? core::kByteOrderMark.size() : 0);
-  if (!header.empty() && unmarked.starts_with(header) && core::ends_line(unmarked[header.size()])) [[unlikely]]
+  if (!header.empty() && unmarked.starts_with(header) && core::ends_line(unmarked[header.size()])) [[unlikely]] {
+    const bool begins_part = place - Parts::place_of(parts_.part_at(place)) <= core::kByteOrderMark.size();
+    if (!begins_part) ++rows_.counts.repeated_headers;
     return next_line(unmarked.data() + header.size());
+  }
   const char* const first = skip_blanks(line);
-  if (core::ends_line(*first)) [[unlikely]]
+  if (core::ends_line(*first)) [[unlikely]] {
+    if (text_.grammar.separator() == '\t' && first != line) ++rows_.counts.empty;
     return detail::skip_columns(first);
+  }
   if (is_comment_sign(plan_.layout.is_list ? *first : *line)) [[unlikely]] {
-    // A name may begin with the sign. Where blanks separate, it has to be quoted.
-    const bool may_be_record =
-        names_ && text_.grammar.separator() != ' ' &&
-        text_.grammar.split(first_line_of(rest)).value_or(std::vector<std::string>()).size() == width_;
-    return may_be_record ? nullptr : detail::skip_comment(first, end);
+    const SignedLine kind =
+        text_.classify(plan_.layout, order_, names_, first_record_of(rest, text_.shape_of(0).separator));
+    is_ambiguous_ = kind == SignedLine::ambiguous;
+    if (is_ambiguous_) return nullptr;
+    if (kind == SignedLine::doubtful_comment) ++rows_.counts.comments;
+    if (kind == SignedLine::doubtful_record) ++rows_.doubtful_records;
+    if (kind < SignedLine::doubtful_record) return detail::skip_comment(first, end);
   }
   Cell* const cells = rows_.add_rows(place, 1);
   bool is_empty = false;
-  const char* const next =
-      plan_.layout.is_list ? parse_list_line(line, end, cells) : parse_record(line, cells, is_empty);
+  const char* next = nullptr;
+  if (!plan_.layout.is_list)
+    next = parse_record(line, text_.grammar.separator() == ' ' ? nullptr : end, cells, is_empty);
+  else if (plan_.layout.has_dictionaries)
+    next = parse_dictionary_line(line, end, cells);
+  else
+    next = parse_list_line(line, end, cells);
   if (next == nullptr || is_empty) rows_.drop_last_row();
+  if (is_empty) ++rows_.counts.empty;
   return next;
 }
 
@@ -131,7 +147,7 @@ const char* RecordParser::parse_line(const char* line, const char* end, Place pl
 }
 
 [[gnu::always_inline]] inline const char* RecordParser::take_field(const core::RecordGrammar& grammar, const char* p,
-                                                                   std::string_view& field) {
+                                                                   const char* end, std::string_view& field) {
   const char separator = grammar.separator();
   if (!is_blank(*p)) { // most fields need no copy
     const bool quoted = *p == '"';
@@ -143,16 +159,19 @@ const char* RecordParser::parse_line(const char* line, const char* end, Place pl
     field = {begin, stop};
     if (is_whole && (quoted || field.empty() || !is_blank(field.back()))) return after;
   }
-  p = grammar.take_field(p, field, scratch_);
-  if (p != nullptr && field.data() == scratch_.data()) field = rows_.keep(field);
+  p = grammar.take_field(p, end, field, scratch_);
+  if (p != nullptr && field.data() == scratch_.data()) {
+    if (std::ranges::any_of(field, core::ends_line)) rows_.note_line_break();
+    field = rows_.keep(field);
+  }
   return p;
 }
 
-const char* RecordParser::parse_record(const char* p, Cell* cells, bool& is_empty) {
+const char* RecordParser::parse_record(const char* p, const char* end, Cell* cells, bool& is_empty) {
   std::size_t column = 0, bytes = 0;
   for (;; ++p) {
     std::string_view field;
-    p = take_field(text_.grammar, p, field);
+    p = take_field(text_.grammar, p, end, field);
     if (p == nullptr) return nullptr;
     store(column++, field, cells);
     bytes += field.size();
@@ -171,7 +190,7 @@ const char* RecordParser::parse_list_line(const char* p, const char* end, Cell* 
     std::string_view field;
     const char* const begin = p;
     if (text_.has_quotes && *p == '"') {
-      p = take_field(by_tabs ? tabs_ : text_.grammar, p, field);
+      p = take_field(by_tabs ? tabs_ : text_.grammar, p, nullptr, field);
       if (p == nullptr) return nullptr;
     } else {
       for (p = find_sign(p, by_tabs ? '\t' : ' '); !ends_field(*p); p = find_sign(p + 1, by_tabs ? '\t' : ' '))
@@ -190,16 +209,33 @@ const char* RecordParser::parse_list_line(const char* p, const char* end, Cell* 
   return next_line(skip_blanks(p));
 }
 
+const char* RecordParser::parse_dictionary_line(const char* p, const char* end, Cell* cells) {
+  const std::string_view line = first_line_of({p, end});
+  const DictionaryLine found = split_dictionary_line(line).value_or(DictionaryLine{line, {}});
+  const std::vector<std::string_view> ends = split_columns(found.before);
+  if (ends.size() != 2 || !why_not_text(line).empty()) return nullptr;
+  for (std::size_t i = 0; i < ends.size(); ++i) store(i, ends[i], cells);
+  const std::span<const Column> columns = plan_.layout.columns;
+  for (const auto& [key, value] : found.entries) {
+    const auto column = std::ranges::find(columns, key, &Column::name);
+    if (column != columns.end()) store(static_cast<std::size_t>(column - columns.begin()), value, cells);
+  }
+  rows_.set_width(ends.size());
+  return next_line(p + line.size());
+}
+
 std::string RecordParser::why_not(std::string_view line) const {
+  if (plan_.layout.has_dictionaries)
+    return "expected two names without blanks, and attributes in braces; write CSV instead";
   std::string open_quote = "a quote is not closed on this line, or something follows it";
   const auto counted = [](std::size_t count, std::string_view what) {
     return fmt::format("{} {}{}", count, what, count == 1 ? "" : "s");
   };
   const auto fields = text_.grammar.split(line);
   if (!plan_.layout.is_list) {
-    if (is_comment_sign(line.front()))
+    if (is_ambiguous_)
       return "this may be a comment or a record: quote the first name, or give a comment no separators";
-    if (!fields) return open_quote + ": a record is one line";
+    if (!fields) return open_quote + ", or the record that goes on below has other fields";
     return fmt::format("{} where the {} has {}", counted(fields->size(), "field"),
                        plan_.layout.has_header ? "header" : "first line", width_);
   }

@@ -1,8 +1,8 @@
 // From lines of text to rows.
 //
-// Delimited text follows RFC 4180, but a record is one line (core/reading/table_record.hpp). Every record has as many
-// fields as the first line: the usual reason for another number is a separator inside a field. A line of a list needs
-// only the columns that are read. Empty lines, lines of separators only, and lines that begin with # or % are skipped.
+// Delimited text follows RFC 4180. Every record has as many fields as the header or first line of its part: the usual
+// reason for another number is a separator inside a field. A line of a list needs only the columns that are read. Empty
+// lines, lines of separators only, and comments are skipped.
 #pragma once
 
 #include <cstddef>
@@ -25,12 +25,15 @@ class RecordParser {
   void parse(int thread, Place place, std::string_view lines);
 
  private:
-  void skip_header(Place& place, std::string_view& lines) const;
+  void use_order(std::size_t order);
   /// These return the next line, or null for a bad one.
   [[nodiscard]] const char* parse_line(const char* line, const char* end, Place place);
-  [[nodiscard]] const char* parse_record(const char* p, Cell* cells, bool& is_empty);
+  [[nodiscard]] const char* parse_record(const char* p, const char* end, Cell* cells, bool& is_empty);
   [[nodiscard]] const char* parse_list_line(const char* p, const char* end, Cell* cells);
-  [[nodiscard]] const char* take_field(const core::RecordGrammar& grammar, const char* p, std::string_view& field);
+  [[nodiscard]] const char* parse_dictionary_line(const char* p, const char* end, Cell* cells);
+  /// `end`: of the block if quotes may hold line breaks, else null.
+  [[nodiscard]] const char* take_field(const core::RecordGrammar& grammar, const char* p, const char* end,
+                                       std::string_view& field);
   void store(std::size_t column, std::string_view field, Cell* cells) const noexcept;
   [[nodiscard]] std::string why_not(std::string_view line) const;
 
@@ -40,7 +43,9 @@ class RecordParser {
   bool names_;
   BatchBuilder& rows_;
   core::RecordGrammar tabs_{'\t', true};
-  std::size_t width_;                               // of a record
+  std::size_t order_ = 0;                           // of the part's columns
+  std::size_t width_ = 0;                           // of a record
+  bool is_ambiguous_ = false;                       // the bad line may be a comment
   std::size_t needed_ = 0;                          // fields of a list
   std::vector<std::size_t> first_cell_, next_cell_; // the cells of a row that get a field, as linked lists
   std::string scratch_;

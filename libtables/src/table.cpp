@@ -1,14 +1,19 @@
 #include "tables/table.hpp"
 
 #include <algorithm>
+#include <array>
 #include <deque>
+#include <map>
 
 #include <fmt/format.h>
 
+#include "column_union.hpp"
 #include "columnar_parts.hpp"
 #include "core/files/file_list.hpp"
+#include "core/mpi/agreement.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "core/run/option_name.hpp"
+#include "packing.hpp"
 #include "records.hpp"
 #include "tables/error.hpp"
 #include "tables/text_head.hpp"
@@ -41,10 +46,63 @@ std::string label_of(const Layout& layout, std::size_t position) {
   return fmt::format("column {}{}: ", in_quotes(column.name), column.type.empty() ? "" : " (" + column.type + ")");
 }
 
+/// Local.
+std::optional<Fault> scan_held_rows(const HeldRows& held, BatchBuilder& rows) {
+  const std::vector<std::size_t>& columns = rows.plan().columns;
+  try {
+    for (std::size_t row = 0; row < held.size(); ++row) {
+      if (rows.is_full()) rows.flush();
+      Cell* const cells = rows.add_rows(row, 1);
+      for (std::size_t i = 0; i < columns.size(); ++i) cells[i] = held.at(row, columns[i]);
+    }
+    rows.flush();
+  } catch (const Fault& fault) {
+    return fault;
+  } catch (const Enough&) { // NOLINT(bugprone-empty-catch): it only ends the work
+  }
+  return std::nullopt;
+}
+
+/// Of all threads and ranks. Collective.
+ScanResult sum_up(const core::Communicator& comm, const ScanPlan& plan, const std::deque<BatchBuilder>& threads) {
+  constexpr std::array kCounts{&RowCounts::read, &RowCounts::filtered, &RowCounts::empty, &RowCounts::repeated_headers,
+                               &RowCounts::comments};
+  std::vector<std::uint64_t> sums(kCounts.size() + plan.filter.counters() + 1);
+  for (const BatchBuilder& thread : threads) {
+    for (std::size_t i = 0; i < kCounts.size(); ++i) sums[i] += thread.counts.*kCounts[i];
+    for (std::size_t i = 0; i < thread.noticed.size(); ++i) sums[kCounts.size() + i] += thread.noticed[i];
+    sums.back() += thread.doubtful_records;
+  }
+  core::all_reduce(comm, std::span(sums), core::Reduce::sum);
+  ScanResult result{.plan = plan.filter.plan(std::span(sums).subspan(kCounts.size()))};
+  RowCounts& rows = result.rows;
+  for (std::size_t i = 0; i < kCounts.size(); ++i) rows.*kCounts[i] = sums[i];
+  rows.read += rows.skipped(); // these never were in a batch
+  if (rows.filtered != 0 && rows.used() == 0) {
+    result.plan.warnings.push_back(fmt::format("{} keeps none of the {}{} rows", core::option_name("where"),
+                                               plan.scan.sample_rows != 0 ? "first " : "", rows.filtered));
+  }
+  if (rows.comments != 0) {
+    result.plan.guess(
+        "comments", "lines that begin with # or %",
+        fmt::format("{} line{} with the fields of a row began with # or %, and {} skipped; delete what is a "
+                    "comment, and put the first field of a row in double quotes",
+                    rows.comments, rows.comments == 1 ? "" : "s", rows.comments == 1 ? "was" : "were"));
+  }
+  if (sums.back() != 0) {
+    result.plan.guess(
+        "comments", "none",
+        fmt::format("{} line{} that began like a comment had the fields of a row, and {} read as one; delete "
+                    "what is a comment, and put the first field of a row in double quotes",
+                    sums.back(), sums.back() == 1 ? "" : "s", sums.back() == 1 ? "was" : "were each"));
+  }
+  return result;
+}
+
 } // namespace
 
 Table::Table(const core::Communicator& comm, Source source, bool reads)
-    : source_(std::move(source)), parts_(std::make_shared<const Parts>(comm, source_.name, reads)) {
+    : comm_(&comm), source_(std::move(source)), parts_(std::make_shared<const Parts>(comm, source_.name, reads)) {
   layout_.parts = parts_->all().size();
   layout_.columns = parts_->columns();
   layout_.has_header = layout_.is_columnar = !layout_.columns.empty();
@@ -52,25 +110,53 @@ Table::Table(const core::Communicator& comm, Source source, bool reads)
     text_ = std::make_shared<const TextLayout>(look_at_text(*parts_, source_, layout_));
   } else if (source_.header != TableHeader::automatic || source_.separator != '\0') {
     refuse("Parquet and Arrow files have no header or separator to choose");
+  } else {
+    layout_.plan.choose("header", "the file's schema", Basis::stated);
   }
   for (const Part& part : parts_->all())
     for (const RowGroup& group : part.groups) layout_.rows += group.rows;
   add_folder_columns();
 }
 
+Table::Table(const core::Communicator& comm, Source source, const std::vector<Column>& columns,
+             std::shared_ptr<const HeldRows> rows)
+    : comm_(&comm), source_(std::move(source)), held_(std::move(rows)) {
+  layout_.columns = unpacked_columns(core::broadcast_string(comm, packed_columns(columns), 0));
+  layout_.has_header = layout_.is_columnar = true;
+  layout_.rows = core::broadcast_value<std::uint64_t>(comm, comm.rank() == 0 ? held_->size() : 0, 0);
+}
+
 void Table::add_folder_columns() {
   std::vector<Column>& columns = layout_.columns;
+  std::map<std::string, std::vector<std::vector<std::string>>> values; // by key, a row for each part
   for (const Part& part : parts_->all()) {
     for (const auto& [key, value] : core::folder_columns(source_.name, part.path)) {
       if (!columns.empty() && std::ranges::find(columns, key, &Column::name) == columns.end())
         columns.push_back({.name = key, .from_folders = true});
+      if (!is_null_in_folder_name(value)) values[key].push_back({value});
     }
+  }
+  for (Column& column : columns) {
+    if (!column.from_folders) continue;
+    // month=01 is a number to Hive, Spark and DuckDB.
+    const auto is_integer = [](const auto& row) { return integer_in(Cell::of_text(row.front())).has_value(); };
+    column.seen =
+        std::ranges::all_of(values[column.name], is_integer) ? Content::integer : content_seen(values[column.name], 0);
   }
 }
 
 void Table::refuse(const std::string& reason) const {
   if (text_) throw_alike(FileError(text_->file, layout_.line, reason));
   throw_alike(core::InputError(source_.name + ": " + reason));
+}
+
+std::optional<std::size_t> Table::find(const std::string& name) const {
+  const std::vector<Column>& columns = layout_.columns;
+  auto found = std::ranges::find(columns, name, &Column::name);
+  const auto differs_in_case = [&](const Column& column) { return lower_case(column.name) == lower_case(name); };
+  if (found == columns.end() && std::ranges::count_if(columns, differs_in_case) == 1)
+    found = std::ranges::find_if(columns, differs_in_case);
+  return found == columns.end() ? std::nullopt : std::optional(static_cast<std::size_t>(found - columns.begin()));
 }
 
 std::size_t Table::position_of(const std::string& wanted) const {
@@ -83,9 +169,7 @@ std::size_t Table::position_of(const std::string& wanted) const {
   }
   const Integer number = integer_in(Cell::of_text(wanted)).value_or(0);
   if (number >= 1 && number <= static_cast<Integer>(columns.size())) return static_cast<std::size_t>(number - 1);
-  const auto differs_in_case = [&](const Column& column) { return lower_case(column.name) == lower_case(wanted); };
-  if (std::ranges::count_if(columns, differs_in_case) == 1)
-    return static_cast<std::size_t>(std::ranges::find_if(columns, differs_in_case) - columns.begin());
+  if (const std::optional<std::size_t> found = find(wanted)) return *found;
   if (!layout_.has_header)
     refuse(fmt::format("there is no column {}: {} columns without names", in_quotes(wanted), columns.size()));
   refuse(fmt::format("no column has the name {}: the {} '{}'", in_quotes(wanted), text_ ? "header is" : "columns are",
@@ -95,20 +179,35 @@ std::size_t Table::position_of(const std::string& wanted) const {
 void Table::require_content(std::size_t column, std::initializer_list<Content> contents, std::string_view what) const {
   if (column >= layout_.columns.size()) return;
   const Column& found = layout_.columns[column];
+  if (!found.conflict.empty()) throw_alike(core::InputError(found.conflict));
   if (found.content == Content::unknown || std::ranges::count(contents, found.content) != 0) return;
   refuse(fmt::format("column {} has the type {}, which cannot be {}", in_quotes(found.name), found.type, what));
 }
 
-void Table::scan(core::ThreadTeam& team, const Scan& scan) const {
-  ScanPlan plan{scan, layout_, source_.name, scan.columns};
-  plan.condition = core::agree(parts_->comm(), [&] { return parse_condition(scan.where); });
-  if (layout_.columns.empty()) plan.condition.clear(); // an empty list
-  for (Comparison& comparison : plan.condition) {
-    const Column& column = layout_.columns[plan.columns.emplace_back(position_of(comparison.column))];
-    if (!comparison.adapt_to(column.content))
-      refuse(fmt::format("column {} has the type {}, which {} cannot compare with {}", in_quotes(column.name),
-                         column.type, core::option_name("where"), in_quotes(comparison.text)));
+std::vector<std::string> Table::first_values(std::size_t column) const {
+  std::vector<std::string> values;
+  if (text_ && !layout_.columns[column].from_folders) {
+    for (const std::vector<std::string>& row : layout_.sample) values.push_back(column < row.size() ? row[column] : "");
+    return values;
   }
+  std::string mine, scratch;
+  const auto take = [&](int, const Batch& batch) {
+    for (std::size_t row = 0; row < batch.size(); ++row) pack(mine, text_of(batch.at(row, 0), scratch));
+    throw Enough();
+  };
+  core::ThreadTeam team(1);
+  scan(team, {.columns = {column}, .sample_rows = 1, .take = take});
+  // Shares are in the order of the ranks, so the first rank with rows has the first ones.
+  const int first = core::all_reduce_value(*comm_, mine.empty() ? comm_->size() - 1 : comm_->rank(), core::Reduce::min);
+  const std::string bytes = core::broadcast_string(*comm_, mine, first);
+  for (Unpacker packed(bytes); !packed.empty();) values.emplace_back(packed.text());
+  return values;
+}
+
+ScanResult Table::scan(core::ThreadTeam& team, const Scan& scan) const {
+  ScanPlan plan{scan, layout_, source_.name, scan.columns};
+  const Condition condition = core::agree(*comm_, [&] { return parse_condition(scan.where); });
+  if (!layout_.columns.empty()) plan.filter = Filter(*this, scan, condition, plan.columns); // else an empty list
   for (const std::size_t column : plan.columns) plan.labels.push_back(label_of(layout_, column));
 
   std::deque<BatchBuilder> rows;
@@ -117,17 +216,30 @@ void Table::scan(core::ThreadTeam& team, const Scan& scan) const {
     rows.emplace_back(plan, thread);
     if (text_) parsers.emplace_back(*parts_, *text_, source_.names, rows.back());
   }
+  if (!parts_) {
+    refuse_first(
+        core::agree(*comm_, [&] { return comm_->rank() == 0 ? scan_held_rows(*held_, rows.front()) : std::nullopt; }));
+    return sum_up(*comm_, plan, rows);
+  }
   const auto parse_lines = [&](int thread, Place place, std::string_view lines) {
     parsers[static_cast<std::size_t>(thread)].parse(thread, place, lines);
   };
   const auto read_groups = [&](int thread, std::size_t part, std::size_t first, std::size_t end) {
     read_columnar(parts_->all()[part], Parts::place_of(part), first, end, rows[static_cast<std::size_t>(thread)]);
   };
-  parts_->read(team, source_.limits, {parse_lines, read_groups, scan.after_round});
+  PieceReaders readers{parse_lines, read_groups, scan.after_round};
+  if (scan.sample_rows != 0)
+    readers.after_round = [&] { return sum_up(*comm_, plan, rows).rows.read < scan.sample_rows; };
+  if (text_ && !layout_.is_list) readers.shape_of = [this](std::size_t part) { return text_->shape_of(part); };
+  parts_->read(team, source_.limits, readers);
+  return sum_up(*comm_, plan, rows);
 }
 
 void Table::refuse_first(const std::optional<Fault>& fault) const {
-  parts_->refuse_first(fault);
+  if (parts_) return parts_->refuse_first(fault);
+  core::agree(*comm_, [&] {
+    if (fault && held_) held_->refuse(static_cast<std::size_t>(fault->place), fault->reason);
+  });
 }
 
 void read_text_parts(const core::Communicator& comm, const std::string& name, bool reads, core::ThreadTeam& team,

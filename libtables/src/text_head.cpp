@@ -44,9 +44,12 @@ std::string TextHead::first_bytes(std::size_t count) {
   return text_.substr(begin, count);
 }
 
-std::string TextHead::whole_text() && {
-  while (read_more()) {
+std::string TextHead::whole_text(std::uint64_t most) && {
+  while (text_.size() <= most && read_more()) {
   }
+  if (text_.size() > most)
+    throw FileError(file_.path(), 1,
+                    fmt::format("this is read into memory as a whole, and has more than {} bytes", most));
   if (stream_ && !stream_->failure().empty())
     throw FileError(file_.path(), 1 + static_cast<std::uint64_t>(std::ranges::count(text_, '\n')), stream_->failure());
   if (text_.starts_with(core::kByteOrderMark)) text_.erase(0, core::kByteOrderMark.size());

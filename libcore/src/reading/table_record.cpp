@@ -7,6 +7,17 @@ constexpr bool is_blank(char c) noexcept {
   return c == ' ' || c == '\t';
 }
 
+/// Without an `end`, the quotes must be closed on the same line.
+const char* take_quoted(const char* p, const char* end, std::string& scratch) {
+  scratch.clear();
+  for (++p; *p != '"' || p[1] == '"'; ++p) {
+    if (*p == '\0' || (end == nullptr ? ends_line(*p) : p + 1 == end)) return nullptr;
+    if (*p == '"') ++p;
+    scratch += *p;
+  }
+  return p + 1;
+}
+
 } // namespace
 
 RecordGrammar::RecordGrammar(char separator, bool loose) : separator_(separator), loose_(loose || separator == ' ') {
@@ -19,20 +30,15 @@ const char* RecordGrammar::skip_margin(const char* p) const noexcept {
   return p;
 }
 
-const char* RecordGrammar::take_quoted(const char* p, std::string& scratch) const {
-  scratch.clear();
-  for (++p; *p != '"' || p[1] == '"'; ++p) {
-    if (ends_line(*p) || *p == '\0') return nullptr;
-    if (*p == '"') ++p;
-    scratch += *p;
-  }
-  return p + 1;
+const char* RecordGrammar::take_field(const char* p, std::string_view& field, std::string& scratch) const {
+  return take_field(p, nullptr, field, scratch);
 }
 
-const char* RecordGrammar::take_field(const char* p, std::string_view& field, std::string& scratch) const {
+const char* RecordGrammar::take_field(const char* p, const char* end, std::string_view& field,
+                                      std::string& scratch) const {
   const char* const first = skip_margin(p);
   if (*first == '"') {
-    if ((p = take_quoted(first, scratch)) == nullptr) return nullptr;
+    if ((p = take_quoted(first, end, scratch)) == nullptr) return nullptr;
     field = scratch;
     if (separator_ != ' ') p = skip_margin(p);
     if (!ends_field_[static_cast<unsigned char>(*p)]) return nullptr;
@@ -56,7 +62,8 @@ std::optional<std::vector<std::string>> RecordGrammar::split(std::string_view li
   std::string scratch;
   for (const char* p = text.data();; ++p) {
     std::string_view field;
-    if ((p = take_field(p, field, scratch)) == nullptr) return std::nullopt;
+    const char* const end = separator_ == ' ' ? nullptr : text.data() + line.size() + 1;
+    if ((p = take_field(p, end, field, scratch)) == nullptr) return std::nullopt;
     fields.emplace_back(field);
     if (ends_line(*p)) return fields;
   }

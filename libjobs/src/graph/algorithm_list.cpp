@@ -38,6 +38,7 @@ AlgorithmList::AlgorithmList(core::Session& session, const PregelOptions& option
 
 void AlgorithmList::run(bool quiet) {
   if (view_) session_.start_up([&](const core::Communicator& living) { view_->serve(living, quiet); });
+  const tables::GuessPolicy policy(o_.strict);
   job_.run([this] { attempt(); }, [this] { prepare(); });
   if (view_) view_->end("finished");
 }
@@ -123,8 +124,10 @@ void AlgorithmList::write(const pregel::ResultTable& table, pregel::ResultKind k
       pregel::write_results(world(), table, names_after(loaded), path, write_options(loaded));
       return;
     }
+    const tables::GuessPolicy were_reported(tables::OnGuess::ignore);
     const LoadedGraph whole = graph_to_write(); // the algorithm's may lack loops, repeats, weights or directions
-    pregel::write_graph_with_results(whole.graph, whole.names.get(), table, kind, path, write_options(loaded).carried);
+    pregel::write_graph_with_results(whole.graph, whole.names.get(), table, kind, path, write_options(loaded).carried,
+                                     graph_origin());
   });
 }
 

@@ -38,6 +38,8 @@ class AlgorithmList {
   virtual void warn(const std::string& line) = 0;
   /// The edges as they were read, in ranges, for GraphML and GEXF.
   [[nodiscard]] virtual pregel::LoadedGraph graph_to_write() = 0;
+  /// Local.
+  [[nodiscard]] virtual pregel::GraphOrigin graph_origin() const = 0;
   [[nodiscard]] const core::Communicator& world() const noexcept { return job_.world(); }
 
   // The parts of an attempt, in their order.

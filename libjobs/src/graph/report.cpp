@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "common/input_report.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/metrics.hpp"
@@ -219,6 +220,9 @@ nlohmann::json metrics_of(const pregel::Job& job, const PregelOptions& options, 
          {"peak_rss_bytes", peak},
          {"resumed_from", job.resumed_from() ? nlohmann::json(*job.resumed_from()) : nlohmann::json(nullptr)},
          {"recoveries", recoveries}});
+    if (!facts.notes.plan.choices.empty()) document["input"] = input_report(facts.notes.plan, facts.notes.rows);
+    if (facts.notes.vertex_rows)
+      document["vertex_input"] = input_report(facts.notes.vertex_plan, facts.notes.vertex_rows);
     nlohmann::json stamp = core::build_stamp();
     stamp.update({{"command_line", options.command_line},
                   {"seed", options.seed_or_usual()},

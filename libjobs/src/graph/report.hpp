@@ -94,6 +94,7 @@ struct JobFacts {
   double load_seconds = 0;             ///< the slowest rank's, all of it
   double read_seconds = 0;             ///< reading or generating alone
   std::vector<core::Binding> bindings; ///< a rank
+  pregel::ReadNotes notes{};           ///< of the reader, if this job has read a file
 };
 
 /// `entries`: an algorithm each. Collective.

@@ -16,7 +16,8 @@
 #include "core/reading/compressed_stream.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
-#include "tables/filter.hpp"
+#include "tables/condition.hpp"
+#include "tables/table.hpp"
 
 namespace jobs {
 namespace {
@@ -43,9 +44,14 @@ namespace {
 } // namespace
 
 bool GraphFileOptions::describe_file() const {
-  const GraphFileOptions usual;
+  static const GraphFileOptions usual;
   return !where.empty() || skip_nulls || ids == "string" || format != usual.format || columns != usual.columns ||
          header != usual.header || separator != usual.separator;
+}
+
+bool GraphFileOptions::carries() const {
+  const std::size_t count = split_at_commas(vertex_columns).size();
+  return count > 1 || (count == 1 && vertex_columns != "id" && tables::has_ending(vertices, ".graphml"));
 }
 
 std::optional<bool> GraphFileOptions::asked_direction() const {
@@ -71,9 +77,10 @@ void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
       "vertex ids: 64-bit integers or strings; auto takes strings where a table or a stored graph shows that it has "
       "them",
       {.choices = {"auto", "number", "string"}});
-  add("where", o.where, "read only the rows that meet these comparisons, such as \"score>=0.9 and kind!='spam'\"",
+  add("where", o.where, "read only the rows that meet a condition of SQL, such as \"score >= 0.9 and kind != 'spam'\"",
       {"CONDITION"});
   add("skip-nulls", o.skip_nulls, "skip and count rows whose id or weight is null or empty, instead of rejecting them");
+  add("strict", o.strict, "reject an input that needs a guess, instead of warning");
   add("directed", o.directed, "treat edges as directed (the default unless the file says otherwise)");
   add("undirected", o.undirected, "treat edges as undirected", {.excludes = {"directed"}});
   add("symmetrise", o.symmetrise,
@@ -98,7 +105,7 @@ void check_graph_file_options(const GraphFileOptions& o, bool numbers_from_one) 
   if (!o.vertices.empty() && !choices.vertex_file)
     throw core::InputError("--vertices goes with edge lists and tables; leave --format " + o.format + " out");
   if (!o.vertex_columns.empty() && o.vertices.empty()) throw core::InputError("--vertex-columns needs --vertices");
-  if (split_at_commas(o.vertex_columns).size() > 1 && o.relabel != "none")
+  if (o.carries() && o.relabel != "none")
     throw core::InputError("--vertex-columns carries columns by id; it does not go with --relabel");
   (void)tables::parse_condition(o.where);
   using Choices = pregel::FormatChoices;
@@ -146,6 +153,7 @@ namespace {
   read.ids_if_declared = o.ids == "auto";
   read.where = o.where;
   read.skip_nulls = o.skip_nulls;
+  read.strict = o.strict;
   read.vertex_columns = split_at_commas(o.vertex_columns);
   read.time_column = o.time_column;
   read.columns = split_at_commas(o.columns);
@@ -203,6 +211,19 @@ pregel::GraphSource graph_source_of(const GraphFileOptions& o, const std::string
   source.first_id = numbers_from_one ? 1 : 0;
   source.keep_old_ids = !o.old_ids.empty();
   return source;
+}
+
+pregel::GraphOrigin graph_origin_of(const GraphFileOptions& o, const std::string& graph) {
+  const pregel::GraphSource source = graph_source_of(o, graph, "");
+  return {source.file, source.renumber.has_value()};
+}
+
+std::vector<std::string> tell_of_input(const pregel::ReadNotes& notes) {
+  std::vector<std::string> lines;
+  if (!notes.columns.empty()) lines.push_back("columns: " + notes.columns);
+  if (notes.rows) lines.push_back("rows: " + notes.rows->text());
+  if (notes.vertex_rows) lines.push_back("rows of vertices: " + notes.vertex_rows->text());
+  return lines;
 }
 
 void require_old_ids(const GraphFileOptions& o, const pregel::GraphEdges& edges) {

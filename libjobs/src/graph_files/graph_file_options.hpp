@@ -7,6 +7,7 @@
 
 #include "common/separate_files.hpp"
 #include "options/option_table.hpp"
+#include "pregel/formats/graph_writer.hpp"
 #include "pregel/prepare/graph_source.hpp"
 
 namespace jobs {
@@ -18,11 +19,13 @@ struct GraphFileOptions {
   std::string self_loops = "auto", multi_edges = "auto", relabel = "none", old_ids;
   bool symmetrise = false, largest_component = false;
   std::string where, vertex_columns;
-  bool skip_nulls = false;
+  bool skip_nulls = false, strict = false;
   std::optional<std::string> time_column; ///< set for a graph with times; empty: not chosen
 
   /// Something is said that only a file can have. --vertices, which not every program has, is left out.
   [[nodiscard]] bool describe_file() const;
+  /// --vertex-columns names more than the ids. Those of GraphML are no attribute, and need not be named.
+  [[nodiscard]] bool carries() const;
   /// The direction that the user has given.
   [[nodiscard]] std::optional<bool> asked_direction() const;
 };
@@ -49,6 +52,12 @@ void check_graph_file_options(const GraphFileOptions& options, bool numbers_from
 /// 1, 2, ... InputError for impossible values. Local.
 [[nodiscard]] pregel::GraphSource graph_source_of(const GraphFileOptions& options, const std::string& graph,
                                                   const std::string& generator, bool numbers_from_one = false);
+
+/// The same, for results that keep the attributes of `graph`. Local.
+[[nodiscard]] pregel::GraphOrigin graph_origin_of(const GraphFileOptions& options, const std::string& graph);
+
+/// The lines about the columns and rows that were read. Local.
+[[nodiscard]] std::vector<std::string> tell_of_input(const pregel::ReadNotes& notes);
 
 /// InputError if --old-ids is given and no vertex was renumbered. Local, alike on every rank.
 void require_old_ids(const GraphFileOptions& options, const pregel::GraphEdges& edges);

@@ -168,6 +168,15 @@ std::optional<PreparedPlan> plan_prepared(const core::Communicator& comm, const 
 
 namespace {
 
+/// It is a guess where the user could have chosen the columns, and has not. Local.
+void report_unread_weights(const core::Communicator& comm, const PregelOptions& o, const pregel::ReadNotes& notes) {
+  tables::Plan plan;
+  if (notes.rows && o.columns.empty())
+    plan.guess("weight", "none", "it has weights; --weighted reads them, and --columns SOURCE,TARGET leaves them out");
+  tables::refuse_guesses(o.graph, plan);
+  if (comm.rank() == 0) core::log_warning("warning: " + o.graph + " has weights, which count only with --weighted");
+}
+
 /// The graphs as a prepared one has them; nothing unless it has all of them. Collective.
 std::optional<LoadedGraphs> load_prepared(const core::Communicator& comm, const pregel::GraphSource& source,
                                           const std::vector<GraphUser>& users, const pregel::Placement& placement,
@@ -199,12 +208,11 @@ LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o,
     return std::move(*prepared);
   pregel::GraphEdges edges = pregel::read_edges(comm, source, team);
   require_old_ids(o, edges);
-  if (edges.notes.unread_weights && std::ranges::any_of(users, reads_weights) && comm.rank() == 0)
-    core::log_warning("warning: " + o.graph + " has weights, which count only with --weighted");
+  if (edges.notes.unread_weights && std::ranges::any_of(users, reads_weights))
+    report_unread_weights(comm, o, edges.notes);
   pregel::placement_for(comm, source, placement).apply_to(edges.build);
   const GraphPlan plan = plan_graphs(users, edges.build, edges.weighted);
-  LoadedGraphs loaded{
-      {}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids), edges.notes.columns};
+  LoadedGraphs loaded{{}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids), edges.notes};
   for (std::size_t g = 0; g < plan.needs.size(); ++g) {
     const bool is_last = g + 1 == plan.needs.size();
     edges.build.needs = plan.needs[g];

@@ -48,7 +48,7 @@ struct LoadedGraphs {
   double read_seconds = 0;           ///< reading or generating alone, the slowest rank
   std::string guessed;               ///< about the file, for the line about the graph; may be empty
   pregel::OldIds old_ids;            ///< for --old-ids; without columns if nothing was renumbered here
-  std::string columns{};             ///< that were taken from a table; may be empty
+  pregel::ReadNotes notes{};         ///< of the file's reader
 };
 
 /// Takes over a prepared graph as it was saved, if that serves all `users`. Else reads or generates the edges once and

@@ -25,6 +25,7 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   std::string partition; ///< empty: hash, or what a prepared graph has
   std::string hub_threshold = "auto", compress_exchange = "auto", overlap_exchange = "auto", relay_exchange = "auto";
   bool compares_partitions = false; ///< the first word was partition-stats
+  bool inspects = false;            ///< the first word was inspect
   int threads = 1;
   bool progress = false, quiet = false;
   std::string metrics, timeline, joined;
@@ -46,8 +47,6 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   std::vector<std::string> inject;
   std::vector<NamedFile> other_inputs; ///< that no member names, and that outputs must not cover
 
-  /// Columns of --vertices go into the results.
-  [[nodiscard]] bool carries() const { return split_at_commas(vertex_columns).size() > 1; }
   /// States are saved, on disk or in memory.
   [[nodiscard]] bool saves() const noexcept { return !checkpoint_dir.empty() || checkpoint_memory; }
   /// --memory-limit is a size.

@@ -12,6 +12,8 @@
 #include "format.hpp"
 #include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "sampled_ids.hpp"
+#include "table_doubts.hpp"
 #include "writing.hpp"
 
 namespace pregel {
@@ -28,13 +30,18 @@ template <class Id>
   return *p == ':' && ends_field(p[1]) ? skip_blanks(p + 1) : p;
 }
 
-/// Why a line was refused: the first field that is not what it should be.
-[[nodiscard]] std::string why_not(std::string_view line, bool names, bool weighted) {
-  std::vector<std::string_view> fields = split_columns(line);
+void drop_colon(std::vector<std::string_view>& fields) {
+  if (fields.empty()) return;
   if (fields[0].size() > 1 && fields[0].ends_with(':'))
     fields[0].remove_suffix(1);
   else if (fields.size() > 1 && fields[1] == ":")
     fields.erase(fields.begin() + 1);
+}
+
+/// Why a line was refused: the first field that is not what it should be.
+[[nodiscard]] std::string why_not(std::string_view line, bool names, bool weighted) {
+  std::vector<std::string_view> fields = split_columns(line);
+  drop_colon(fields);
   std::uint64_t id = 0;
   double weight = 0;
   std::string scratch;
@@ -76,11 +83,41 @@ template <class Id, bool kWeighted>
   });
 }
 
+/// As asked for, or as the first lines show. Collective.
+[[nodiscard]] bool ids_are_names(const Reading& reading) {
+  const ReadOptions& options = reading.options;
+  tables::Plan& plan = reading.notes.plan;
+  if (options.ids == IdKind::text || !options.ids_if_declared) {
+    plan.choose("ids", options.ids == IdKind::text ? "strings" : "numbers", tables::Basis::stated);
+    return options.ids == IdKind::text;
+  }
+  const tables::Table lines(reading.comm,
+                            {.name = options.graph_file, .dialect = tables::Dialect::list, .header = TableHeader::no});
+  SampledIds ids;
+  for (const std::vector<std::string>& line : lines.layout().sample) {
+    std::vector<std::string_view> fields(line.begin(), line.end());
+    drop_colon(fields);
+    std::vector<std::string_view> vertices;
+    for (std::size_t i = 0; i < fields.size(); ++i)
+      if (!options.weighted || i == 0 || i % 2 == 1) vertices.push_back(fields[i]);
+    ids.add_row(vertices);
+  }
+  // A colon behind the first word shows an adjacency list only among numbers.
+  const auto ends_name = [&](std::string_view ending) { return tables::has_ending(options.graph_file, ending); };
+  const bool is_certain = options.format != GraphFormat() || std::ranges::any_of(reading.format.endings, ends_name);
+  std::string evidence = is_certain && ids.has_row_of_words() ? ids.evidence_of_names() : "";
+  if (evidence.empty() && ids.are_signed()) evidence = "the first rows have negative numbers";
+  plan.choose("ids", evidence.empty() ? "numbers" : "strings", tables::Basis::only_sensible, evidence);
+  if (evidence.empty() && ids.are_padded()) doubt_leading_zeros(plan);
+  return !evidence.empty();
+}
+
 [[nodiscard]] GraphInput read_adjacency_list(const Reading& reading) {
-  const bool names = reading.options.ids == IdKind::text, weighted = reading.options.weighted;
+  const bool names = ids_are_names(reading), weighted = reading.options.weighted;
   const auto parse_names = weighted ? parse_lists<std::string_view, true> : parse_lists<std::string_view, false>;
   const auto parse_numbers = weighted ? parse_lists<std::uint64_t, true> : parse_lists<std::uint64_t, false>;
-  return join(reading, read_shares(reading, weighted, 0, names ? parse_names : parse_numbers));
+  return join(reading, read_shares(reading, weighted, 0, names ? parse_names : parse_numbers), names,
+              NameOrder::bytewise);
 }
 
 std::uint64_t write_adjacency_list(const Writing& writing) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "edge_columns.hpp"
 #include "pregel/formats/readers.hpp"
 #include "tables/table.hpp"
 
@@ -32,20 +33,6 @@ struct KonectHeader {
                                                   const KonectHeader& header, std::uint64_t first,
                                                   std::uint64_t second);
 
-/// The positions of the columns. Without a choice they are found by their usual names, else by their order.
-struct EdgeColumns {
-  std::size_t source = 0, target = 1;
-  std::size_t weight = 2;          ///< where weights are, if they are read; in a list it may be beyond the last
-  std::optional<std::size_t> time; ///< with ReadOptions::time_column
-  bool declares_weights = false;   ///< the column of weights is called so
-  std::vector<std::string> doubts; ///< other readings that are likely, each with the option that gives it
-};
-
-/// `taken`: a column that holds something else. InputError on all ranks. Local.
-[[nodiscard]] EdgeColumns choose_edge_columns(const tables::Table& table, const ReadOptions& options,
-                                              const std::optional<KonectHeader>& konect = {},
-                                              std::optional<std::size_t> taken = {});
-
 struct EdgeTable {
   /// Opens the graph file. Collective.
   EdgeTable(const core::Communicator& comm, const ReadOptions& options, tables::Dialect dialect);
@@ -61,7 +48,9 @@ struct EdgeTable {
   tables::Table table;
   std::optional<KonectHeader> konect;
   EdgeColumns columns;
-  bool names; ///< ids are names, as asked for or as the table shows
+  bool names = false;           ///< ids are names, as asked for or as the table shows
+  bool may_be_negative = false; ///< ids that are numbers
+  tables::Plan plan{};          ///< what is known before the rows are read
 };
 
 /// Opens a table of edges in whichever format the options ask for or the file shows. InputError for formats that are no

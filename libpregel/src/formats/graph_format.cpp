@@ -120,20 +120,22 @@ namespace {
 /// InputError for a choice of columns, header or separator in a format that has none. Local.
 void require_choices(const ReadOptions& options, const Format& format) {
   const bool chooses_columns = !options.columns.empty() || options.separator != '\0';
-  const bool chooses_header = options.header != TableHeader::automatic;
+  const bool chooses_header =
+      options.header != TableHeader::automatic || (format.describes_vertices && options.separator != '\0');
   const bool refused = (chooses_columns && !format.choices.columns) || (chooses_header && !format.choices.header);
   const std::string& file = options.graph_file;
   if (refused && format.choices.columns)
-    throw core::InputError(file + ": this is no text, so it has no header to choose");
+    throw core::InputError(file + ": this is no delimited text, so it has no header or separator to choose");
   if (refused)
     throw core::InputError(file +
                            ": this is read as no table (csv), so it has no columns, header or separator to choose");
   if (format.dialect) return;
   const bool other_vertices = options.vertex_file && !(format.describes_vertices && options.vertex_file == file);
-  if (other_vertices || !options.where.empty() || options.skip_nulls || options.time_column)
-    throw core::InputError(fmt::format(
-        "{}: the format {} has no rows to filter, no times and no table of vertices; edge lists and tables do", file,
-        format.name));
+  const bool filters = !options.where.empty() || options.skip_nulls;
+  if (other_vertices || (filters && !format.choices.columns) || options.time_column)
+    throw core::InputError(
+        fmt::format("{}: the format {} has {}no times and no table of vertices; edge lists and tables do", file,
+                    format.name, format.choices.columns ? "" : "no rows to filter, "));
   if (core::names_parts(file))
     throw core::InputError(fmt::format(
         "{}: a graph of the format {} is one file; edge lists and tables may come in parts", file, format.name));
@@ -141,13 +143,25 @@ void require_choices(const ReadOptions& options, const Format& format) {
 
 } // namespace
 
-GraphInput read_graph(const core::Communicator& comm, const ReadOptions& options, core::ThreadTeam& team) {
+GraphInput read_and_plan(const core::Communicator& comm, const ReadOptions& options, core::ThreadTeam& team,
+                         std::size_t sample_rows) {
   const Format& format = recognise_format(comm, options);
   core::agree(comm, [&] { require_choices(options, format); });
   if (!format.dialect) core::require_same_file(comm, options.graph_file); // before each rank reads the header
   ReadNotes notes;
-  GraphInput input = format.read({comm, options, team, format, notes});
+  const bool is_stated = options.format != GraphFormat() || format.has_signature != nullptr;
+  notes.plan.choose("format", std::string(format.name),
+                    is_stated ? tables::Basis::stated : tables::Basis::only_sensible);
+  GraphInput input = format.read({comm, options, team, format, notes, sample_rows});
   input.notes = std::move(notes);
+  return input;
+}
+
+GraphInput read_graph(const core::Communicator& comm, const ReadOptions& options, core::ThreadTeam& team) {
+  const tables::GuessPolicy policy(options.strict);
+  GraphInput input = read_and_plan(comm, options, team);
+  tables::report(comm, options.graph_file, input.notes.plan);
+  tables::report(comm, options.vertex_file.value_or(options.graph_file), input.notes.vertex_plan);
   return input;
 }
 
@@ -158,8 +172,10 @@ std::string describe_guesses(const core::Communicator& comm, const ReadOptions& 
 bool may_have_names(const core::Communicator& comm, const ReadOptions& options) {
   if (options.ids == IdKind::text) return true;
   const Format& format = recognise_format(comm, options);
-  return !format.is_text || format.describes_vertices ||
-         (format.dialect && !open_edge_table(comm, options).table.layout().is_list);
+  if (!format.is_text || format.describes_vertices) return true;
+  if (!format.dialect) return format.lists_neighbours && options.ids_if_declared;
+  const EdgeTable edges = open_edge_table(comm, options);
+  return edges.names || edges.may_be_negative;
 }
 
 } // namespace pregel

@@ -30,8 +30,13 @@ struct Reading {
   const ReadOptions& options;
   core::ThreadTeam& team;
   const Format& format;
-  ReadNotes& notes; ///< for the reader to fill
+  ReadNotes& notes;            ///< for the reader to fill
+  std::size_t sample_rows = 0; ///< if not 0, about so many rows of a table are enough
 };
+
+/// read_graph(), but the guesses are left in the notes and not reported. Collective.
+[[nodiscard]] GraphInput read_and_plan(const core::Communicator& comm, const ReadOptions& options,
+                                       core::ThreadTeam& team, std::size_t sample_rows = 0);
 
 /// One thread's edges and listed vertices. With names the ids in them are indices into the name table. Aligned, so that
 /// threads do not write into each other's cache lines.

@@ -37,48 +37,129 @@ std::string any_known(const core::Communicator& comm, const NameDirectory& names
   return names.names_of(comm, least).front();
 }
 
-/// Collective.
-void add_doubts_about_names(const core::Communicator& comm, const NameDirectory& names,
-                            std::vector<std::string>& doubts) {
-  StringPack missing, trimmed;
-  for (const char* const word : {"NA", "N/A", "n/a", "#N/A", "<NA>", "NaN", "nan", "NULL", "null", "None", "\\N"})
+/// Where the user has stated that ids are strings, these are remarks. Collective.
+void add_doubts_about_names(const core::Communicator& comm, const NameDirectory& names, bool are_stated,
+                            tables::Plan& plan) {
+  const auto doubt = [&](const std::string& word, const std::string& warning) {
+    if (are_stated)
+      plan.warnings.push_back(warning);
+    else
+      plan.guess("name", in_quotes(word),
+                 fmt::format("{}; {} string confirms that", warning, core::option_name("ids")));
+  };
+  StringPack missing, trimmed, whole;
+  for (const std::string_view word : tables::kWordsForNull)
     if (comm.rank() == 0) missing.add(word);
   if (const std::string word = any_known(comm, names, missing); !word.empty()) {
-    doubts.push_back(
-        fmt::format("{} is taken as the name of a vertex; if it stands for a missing value, leave its rows out with {}",
-                    in_quotes(word), core::option_name("where")));
+    doubt(word,
+          fmt::format(
+              "{} is taken as the name of a vertex (if it stands for a missing value, leave its rows out with {})",
+              in_quotes(word), core::option_name("where")));
   }
   const StringPack& mine = names.local_pack();
-  for (std::size_t i = 0; i < mine.size(); ++i)
+  for (std::size_t i = 0; i < mine.size(); ++i) {
     if (is_blank(mine[i].front()) || is_blank(mine[i].back())) trimmed.add(core::trimmed(mine[i]));
+    if (mine[i].ends_with(".0") && whole_number_in(tables::Cell::of_text(mine[i])))
+      whole.add(mine[i].substr(0, mine[i].size() - 2));
+  }
   if (const std::string word = any_known(comm, names, trimmed); !word.empty())
-    doubts.push_back(
-        fmt::format("{} comes with and without blanks around it, and these are different vertices", in_quotes(word)));
+    doubt(word,
+          fmt::format("{} comes with and without blanks around it, and these are different vertices", in_quotes(word)));
+  if (const std::string word = any_known(comm, names, whole); !word.empty())
+    doubt(word, fmt::format("{} and {} are different vertices", in_quotes(word), in_quotes(word + ".0")));
+}
+
+/// The first of three or more columns ascends as the index of a data frame does. The sources of a path do so too.
+bool begins_with_row_numbers(const tables::Layout& layout) {
+  constexpr std::size_t kFewestWithGaps = 8;
+  const std::vector<tables::Column>& columns = layout.columns;
+  if (columns.size() < 3 || layout.sample.size() < 2 || columns[0].seen != tables::Content::integer ||
+      columns[1].seen != columns[2].seen)
+    return false;
+  std::size_t row_number = 0, steps_of_path = 0;
+  bool has_gaps = false;
+  tables::Integer before = -1;
+  for (const std::vector<std::string>& row : layout.sample) {
+    const std::optional<tables::Integer> first = integer_in(tables::Cell::of_text(row.front()));
+    if (!first || *first <= before || row.size() < 3) return false;
+    before = *first;
+    has_gaps = has_gaps || *first != row_number;
+    steps_of_path += integer_in(tables::Cell::of_text(row[1])) == *first + 1 ? 1 : 0;
+    ++row_number;
+  }
+  const bool is_path = steps_of_path != 0 && steps_of_path + 1 >= row_number;
+  return !is_path && (!has_gaps || row_number >= kFewestWithGaps || columns[1].seen == tables::Content::text);
+}
+
+/// Of a line of a list, before a comment.
+std::size_t fields_in(const std::vector<std::string>& row) {
+  const auto is_comment = [](const std::string& field) { return field.starts_with('#') || field.starts_with('%'); };
+  return static_cast<std::size_t>(std::find_if(row.begin() + (row.empty() ? 0 : 1), row.end(), is_comment) -
+                                  row.begin());
+}
+
+/// For a table without a header, whose first two columns were taken.
+void add_doubts_about_positions(const EdgeTable& edges, tables::Plan& plan) {
+  const tables::Layout& layout = edges.table.layout();
+  const auto doubt = [&](std::string_view sign, std::string_view remedy) {
+    plan.guess("source", "column 1",
+               fmt::format("edges are taken to lead from column 1 to column 2, though {}; {}", sign, remedy));
+  };
+  const std::string choose = core::option_name("columns") + " chooses the columns";
+  const auto has_fractions = [&](std::size_t i) { return layout.columns[i].seen == tables::Content::real; };
+  const auto has_other_width = [&](const auto& row) { return fields_in(row) != fields_in(layout.sample.front()); };
+  if (begins_with_row_numbers(layout)) {
+    doubt("the first may number the rows", choose);
+  } else if (edges.names && layout.columns.size() > 2 && (has_fractions(0) || has_fractions(1))) {
+    doubt("one of them has fractions", choose);
+  } else if (layout.is_list && edges.options.format == GraphFormat() &&
+             std::ranges::any_of(layout.sample, has_other_width)) {
+    doubt("lines differ in their number of fields",
+          fmt::format("{0} edgelist or {0} adjacency settles it{1}", core::option_name("format"),
+                      edges.names ? ", and names with blanks need quotes or tabs" : ""));
+  } else if (edges.names && layout.columns.size() > 2 && layout.columns[2].seen == tables::Content::text) {
+    doubt(layout.is_list ? "more words follow, as of names with blanks" : "the third has words too", choose);
+  }
 }
 
 } // namespace
 
-std::vector<std::string> doubts_about(const core::Communicator& comm, const EdgeTable& edges, std::uint64_t rows,
-                                      const NameDirectory* names) {
-  const tables::Layout& layout = edges.table.layout();
-  std::vector<std::string> doubts = edges.columns.doubts;
-  if (!layout.doubt.empty()) doubts.push_back(layout.doubt);
-  if (edges.options.columns.empty() && !edges.konect && looks_like_matrix(layout, rows)) {
-    doubts.push_back(
-        fmt::format("this looks like an adjacency matrix, and is read as an edge in each row; write a matrix in Matrix "
-                    "Market's format, or confirm the edges with {}",
-                    core::option_name("columns")));
-  }
-  if (names != nullptr && edges.names) add_doubts_about_names(comm, *names, doubts);
-  return doubts;
+void doubt_leading_zeros(tables::Plan& plan) {
+  plan.guess("ids", "numbers",
+             fmt::format("ids are taken as numbers, and lose their leading zeros; {0} number or {0} string settles it",
+                         core::option_name("ids")));
 }
 
-std::optional<std::size_t> column_of_directions(const tables::Layout& layout) {
-  for (std::size_t i = 0; i < layout.columns.size() && !layout.sample.empty(); ++i) {
-    const std::vector<std::string>& first = layout.sample.front();
-    if (i < first.size() && tables::lower_case(layout.columns[i].name) == "type" &&
-        tables::lower_case(first[i]).ends_with("directed"))
-      return i;
+void add_doubts_about_sample(const EdgeTable& edges, tables::Plan& plan) {
+  const tables::Layout& layout = edges.table.layout();
+  const ReadOptions& options = edges.options;
+  if (layout.sample.empty() || edges.konect) return;
+  if (!layout.has_header && !layout.has_dictionaries && options.columns.empty() && layout.columns.size() >= 2 &&
+      !options.time_column)
+    add_doubts_about_positions(edges, plan);
+}
+
+void add_doubts_about_graph(const core::Communicator& comm, const EdgeTable& edges, std::uint64_t rows,
+                            const NameDirectory* names, tables::Plan& plan) {
+  if (edges.options.columns.empty() && !edges.konect && looks_like_matrix(edges.table.layout(), rows)) {
+    plan.guess("rows", "edges",
+               fmt::format("this looks like an adjacency matrix, and is read as an edge in each row; write a matrix in "
+                           "Matrix Market's format, or confirm the edges with {}",
+                           core::option_name("columns")));
+  }
+  if (names != nullptr && edges.names) add_doubts_about_names(comm, *names, edges.options.ids == IdKind::text, plan);
+}
+
+std::optional<std::size_t> column_of_directions(const tables::Table& table) {
+  const std::vector<tables::Column>& columns = table.layout().columns;
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (tables::lower_case(columns[i].name) != "type" || columns[i].likely_content() != tables::Content::text ||
+        !columns[i].conflict.empty())
+      continue;
+    const auto is_direction = [](const std::string& value) {
+      return tables::lower_case(value) == "directed" || tables::lower_case(value) == "undirected";
+    };
+    if (std::ranges::any_of(table.first_values(i), is_direction)) return i;
   }
   return std::nullopt;
 }

@@ -11,12 +11,16 @@
 
 namespace pregel {
 
-/// A sentence for each, on rank 0 at least. `rows` of all ranks were read; `names` may be null. Collective.
-[[nodiscard]] std::vector<std::string> doubts_about(const core::Communicator& comm, const EdgeTable& edges,
-                                                    std::uint64_t rows, const NameDirectory* names);
+/// Those that its first rows show. Local.
+void add_doubts_about_sample(const EdgeTable& edges, tables::Plan& plan);
+/// Those that show once all `rows` of all ranks are read; `names` may be null. Collective.
+void add_doubts_about_graph(const core::Communicator& comm, const EdgeTable& edges, std::uint64_t rows,
+                            const NameDirectory* names, tables::Plan& plan);
+/// For numbers such as 007. Local.
+void doubt_leading_zeros(tables::Plan& plan);
 
-/// Gephi's column "Type", whose cells say Directed or Undirected. Local.
-[[nodiscard]] std::optional<std::size_t> column_of_directions(const tables::Layout& layout);
+/// Gephi's column "Type", whose cells say Directed or Undirected. Collective.
+[[nodiscard]] std::optional<std::size_t> column_of_directions(const tables::Table& table);
 /// Of a cell in it. Local.
 [[nodiscard]] bool is_undirected(const tables::Cell& cell);
 

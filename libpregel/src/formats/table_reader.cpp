@@ -8,106 +8,31 @@
 #include <fmt/format.h>
 
 #include "core/mpi/collectives.hpp"
-#include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "edge_table.hpp"
 #include "format.hpp"
 #include "pregel/error.hpp"
 #include "reading.hpp"
+#include "row_taker.hpp"
 #include "table_doubts.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
 namespace {
 
-/// What one thread notes of its rows, beside its ThreadShare.
-class alignas(64) RowTaker {
- public:
-  enum Count : std::size_t { negative, beyond_signed, skipped, undirected, further_words, counts };
-
-  RowTaker(const EdgeTable& edges, ThreadShare& share) : edges_(edges), share_(share) {}
-
-  /// `type`: the position of Gephi's column of directions, if it is read.
-  void take_edges(const tables::Batch& batch, std::optional<std::size_t> type) {
-    const bool weighted = edges_.options.weighted;
-    weights_.clear();
-    for (std::size_t row = 0; row < batch.size(); ++row) {
-      if (skips(batch, row, weighted ? 3 : 2)) continue;
-      add_id(batch, row, 0);
-      add_id(batch, row, 1);
-      weights_.push_back(weighted ? batch.real(row, 2, "weight") : 1);
-      if (type) found[undirected] += is_undirected(batch.at(row, *type)) ? 1 : 0;
-    }
-    look_up_names();
-    for (std::size_t i = 0; i < weights_.size(); ++i)
-      share_.edges.append({GlobalId{ids_[2 * i]}, GlobalId{ids_[2 * i + 1]}}, weights_[i]);
-    ids_.clear();
-  }
-
-  void take_vertices(const tables::Batch& batch) {
-    for (std::size_t row = 0; row < batch.size(); ++row) {
-      if (!skips(batch, row, 1)) add_id(batch, row, 0);
-      found[further_words] += !batch.widths.empty() && batch.widths[row] > 1 ? 1 : 0;
-    }
-    look_up_names();
-    for (const std::uint64_t id : std::exchange(ids_, {})) share_.vertices.push_back(GlobalId{id});
-  }
-
-  std::array<std::uint64_t, counts> found{};
-
- private:
-  /// Whether one of the first `columns` cells is missing, and may be.
-  bool skips(const tables::Batch& batch, std::size_t row, std::size_t columns) {
-    std::size_t column = 0;
-    while (column < columns && !is_missing(batch.at(row, column))) ++column;
-    if (column == columns) [[likely]]
-      return false;
-    if (!edges_.options.skip_nulls)
-      batch.refuse(row, column,
-                   fmt::format("there is no {}; {} leaves such rows out", column == 2 ? "weight" : "vertex",
-                               core::option_name("skip-nulls")));
-    ++found[skipped];
-    return true;
-  }
-
-  void add_id(const tables::Batch& batch, std::size_t row, std::size_t column) {
-    if (edges_.names) {
-      names_.push_back(
-          name_at(batch, row, column, batch.at(row, column).is_text() ? unused_ : scratch_.emplace_back()));
-      return;
-    }
-    const tables::Integer id = number_at(batch, row, column, !edges_.table.layout().is_list && !edges_.konect);
-    found[negative] += id < 0 ? 1 : 0;
-    found[beyond_signed] += id > std::numeric_limits<std::int64_t>::max() ? 1 : 0;
-    ids_.push_back(static_cast<std::uint64_t>(id));
-  }
-
-  void look_up_names() {
-    if (names_.empty()) return;
-    ids_.resize(names_.size());
-    share_.table.indices_of(names_, ids_);
-    names_.clear();
-    scratch_.clear();
-  }
-
-  const EdgeTable& edges_;
-  ThreadShare& share_;
-  std::vector<std::uint64_t> ids_; // of a batch, as the next three
-  std::vector<double> weights_;
-  std::vector<std::string_view> names_;
-  std::deque<std::string> scratch_;
-  std::string unused_;
-};
-
 /// Functions are collective.
 class TableReader {
  public:
-  TableReader(const Reading& reading, tables::Dialect dialect)
+  /// `spaces` are put before the sources and the targets.
+  TableReader(const Reading& reading, tables::Dialect dialect, IdSpaces spaces = {})
       : reading_(reading),
         edges_(reading.comm, reading.options, dialect),
+        spaces_(std::move(spaces)),
         vertex_file_(find_vertex_file(reading.comm, reading.options).value_or("")),
         shares_(make_shares(reading, reading.options.weighted)) {
-    for (ThreadShare& share : shares_) takers_.emplace_back(edges_, share);
+    tables::refuse_guesses(reading.options.graph_file, edges_.plan); // before time is spent
+    edges_.names = edges_.names || !spaces_[0].empty();
+    for (ThreadShare& share : shares_) takers_.emplace_back(edges_, spaces_, share);
   }
 
   GraphInput read() {
@@ -124,33 +49,75 @@ class TableReader {
     GraphInput input = join(reading_, std::move(shares_), edges_.names || is_signed,
                             is_signed ? NameOrder::signed_numbers : NameOrder::bytewise);
     if (edges_.konect) apply_konect_header(*edges_.konect, input);
-    if (!vertex_file_.empty()) require_listed(input);
-
-    const auto rows = core::all_reduce_value<std::uint64_t>(reading_.comm, input.edges.size(), core::Reduce::sum);
-    std::vector<std::string> doubts = doubts_about(reading_.comm, edges_, rows, input.names.get());
-    if (const std::uint64_t count = found[RowTaker::skipped]; count != 0)
-      doubts.push_back(
-          fmt::format("{} row{} with a null {} skipped", count, count == 1 ? "" : "s", count == 1 ? "was" : "were"));
-    if (const std::uint64_t count = found[RowTaker::undirected]; count == rows && rows != 0)
-      input.directed = false;
-    else if (count != 0)
-      doubts.push_back(
-          fmt::format("{} of {} edges are called undirected, and all are taken as directed; {} or {} settles it", count,
-                      rows, core::option_name("directed"), core::option_name("undirected")));
-    for (const std::string& doubt : doubts) warn(reading_.options.graph_file, doubt);
-    if (found[RowTaker::further_words] != 0 && takes_first_words_)
-      warn(vertex_file_, "only the first word of a line is taken as a name; put names with blanks in double quotes");
-    reading_.notes = {.guessed = edges_.table.layout().guessed,
-                      .columns = edges_.describe_columns(),
-                      .id_type = id_type_,
-                      .unread_weights = edges_.columns.declares_weights && !reading_.options.weighted};
+    if (!vertex_file_.empty() && reading_.sample_rows == 0) require_listed(input);
+    account_for_rows(found);
+    const bool all_are_undirected = found[RowTaker::undirected] != 0 && found[RowTaker::undirected] == rows_.used();
+    if (all_are_undirected) input.directed = false;
+    add_doubts_about_graph(reading_.comm, edges_, rows_.used(), input.names.get(), edges_.plan);
     return input;
   }
 
- private:
-  void warn(const std::string& file, const std::string& doubt) const {
-    if (reading_.comm.rank() == 0) core::log_warning(fmt::format("warning: {}: {}", file, doubt));
+  /// Those that the header declares, if both ends have one and an id occurs in both.
+  [[nodiscard]] std::optional<IdSpaces> overlapping_spaces(const GraphInput& input) {
+    const std::optional<IdSpaces> spaces = id_spaces_of(edges_);
+    if (!spaces) return std::nullopt;
+    std::vector<GlobalId> sources;
+    input.edges.for_each([&](Edge edge, double) { sources.push_back(edge.source); });
+    const auto only_targets = unlisted_endpoints(reading_.comm, sources, input.edges);
+    int overlaps = 0;
+    input.edges.for_each([&](Edge edge, double) { overlaps |= only_targets.contains(number(edge.target)) ? 0 : 1; });
+    if (core::all_reduce_value(reading_.comm, overlaps, core::Reduce::max) == 0) return std::nullopt;
+    const ReadOptions& options = reading_.options;
+    const bool may_be_names = options.ids == IdKind::text || options.ids_if_declared;
+    if (may_be_names && vertex_file_.empty() && !options.time_column) return spaces;
+    edges_.plan.guess("id spaces", "one",
+                      fmt::format("the header declares the id spaces {} and {}, but equal ids are taken as one vertex; "
+                                  "make the ids unique, or remove the spaces from the header",
+                                  in_quotes((*spaces)[0]), in_quotes((*spaces)[1])));
+    return std::nullopt;
   }
+
+  /// Local.
+  void fill_notes() {
+    ReadNotes& notes = reading_.notes;
+    notes.guessed = edges_.table.layout().guessed;
+    notes.columns = edges_.describe_columns();
+    if (!spaces_[0].empty()) {
+      const std::string ids = fmt::format("{}:ID and {}:ID", spaces_[0], spaces_[1]);
+      notes.columns += ": " + ids;
+      std::erase_if(edges_.plan.choices, [](const tables::Choice& choice) { return choice.subject == "ids"; });
+      edges_.plan.choose("ids", ids, tables::Basis::stated, "the header declares two id spaces, and they overlap");
+    }
+    notes.id_type = spaces_[0].empty() ? id_type_ : "";
+    notes.unread_weights = edges_.columns.declares_weights && !reading_.options.weighted;
+    notes.plan.append(edges_.plan);
+    notes.rows = rows_;
+  }
+
+ private:
+  /// Local.
+  void account_for_rows(const std::array<std::uint64_t, RowTaker::counts>& found) {
+    ReadNotes& notes = reading_.notes;
+    rows_.read += found[RowTaker::plain_edges];
+    note_null_rows(found[RowTaker::null_edges], rows_, edges_.plan);
+    if (notes.vertex_rows) {
+      notes.vertex_rows->read += found[RowTaker::plain_vertices];
+      note_null_rows(found[RowTaker::null_vertices], *notes.vertex_rows, notes.vertex_plan);
+    }
+    if (found[RowTaker::padded] != 0 && reading_.options.ids_if_declared) doubt_leading_zeros(edges_.plan);
+    if (const std::uint64_t count = found[RowTaker::undirected]; count != 0 && count != rows_.used()) {
+      edges_.plan.guess(
+          "direction", "directed",
+          fmt::format("{} of {} edges are called undirected, and all are taken as directed; {} or {} settles it", count,
+                      rows_.used(), core::option_name("directed"), core::option_name("undirected")));
+    }
+    if (found[RowTaker::further_words] != 0 && takes_first_words_) {
+      notes.vertex_plan.guess(
+          "separator", "blanks",
+          "only the first word of a line is taken as a name; put names with blanks in double quotes");
+    }
+  }
+
   [[nodiscard]] RowTaker& taker(int thread) { return takers_[static_cast<std::size_t>(thread)]; }
 
   /// Ids keep their type if all of their columns have the same, and they are read as what they are. Local.
@@ -167,15 +134,24 @@ class TableReader {
                                                   edges_.names, reading_.options.limits);
     tables::Scan scan{.columns = {id_column_of(table)}, .roles = {"vertex"}};
     note_type(table, scan.columns.front());
-    if (!table.layout().doubt.empty()) warn(vertex_file_, table.layout().doubt);
+    scan.sample_rows = reading_.sample_rows;
+    tables::Plan& plan = reading_.notes.vertex_plan = table.layout().plan;
+    if (scan.columns.front() < table.layout().columns.size())
+      plan.choose("id", column_title(table.layout(), scan.columns.front()),
+                  table.source().chosen.empty() ? tables::Basis::only_sensible : tables::Basis::stated);
     takes_first_words_ = edges_.names && table.source().dialect != tables::Dialect::list &&
                          !table.layout().has_header && reading_.options.vertex_columns.empty();
     scan.take = [&](int thread, const tables::Batch& batch) { taker(thread).take_vertices(batch); };
-    if (!edges_.names && scan.columns.front() == 0 && edges_.table.layout().is_list)
-      scan.take_lines = [&](int thread, std::string_view lines) {
-        return load_vertex_lines(lines, of_thread(shares_, thread));
-      };
-    table.scan(reading_.team, scan);
+    if (!edges_.names && scan.columns.front() == 0 && edges_.table.layout().is_list && allows_plain_lines())
+      scan.take_lines = [&](int thread, std::string_view lines) { return taker(thread).take_vertex_lines(lines); };
+    const tables::ScanResult found = table.scan(reading_.team, scan);
+    plan.append(found.plan);
+    reading_.notes.vertex_rows = found.rows;
+  }
+
+  /// The fast path for lines of numbers knows no nulls and no signs, and does not stop.
+  [[nodiscard]] bool allows_plain_lines() const {
+    return !reading_.options.skip_nulls && !edges_.may_be_negative && reading_.sample_rows == 0;
   }
 
   void read_edges() {
@@ -183,17 +159,19 @@ class TableReader {
     note_type(edges_.table, edges_.columns.source);
     note_type(edges_.table, edges_.columns.target);
     std::optional<std::size_t> type;
-    if (const auto column = reading_.options.directed ? std::nullopt : column_of_directions(edges_.table.layout())) {
+    if (const auto column = reading_.options.directed ? std::nullopt : column_of_directions(edges_.table)) {
       type = scan.columns.size();
       scan.columns.push_back(*column);
     }
     scan.take = [&](int thread, const tables::Batch& batch) { taker(thread).take_edges(batch, type); };
     const bool is_plain = std::ranges::equal(scan.columns, std::views::iota(std::size_t{0}, scan.roles.size()));
-    if (is_plain && !edges_.names && scan.where.empty())
-      scan.take_lines = [&](int thread, std::string_view lines) {
-        return load_edge_lines(lines, of_thread(shares_, thread));
-      };
-    edges_.table.scan(reading_.team, scan);
+    const bool reads_dictionaries = edges_.table.layout().has_dictionaries && reading_.options.weighted;
+    if (is_plain && !edges_.names && scan.where.empty() && !reads_dictionaries && allows_plain_lines())
+      scan.take_lines = [&](int thread, std::string_view lines) { return taker(thread).take_edge_lines(lines); };
+    scan.sample_rows = reading_.sample_rows;
+    const tables::ScanResult found = edges_.table.scan(reading_.team, scan);
+    edges_.plan.append(found.plan);
+    rows_ = found.rows;
   }
 
   /// Local.
@@ -249,8 +227,9 @@ class TableReader {
     scan.take = [&](int, const tables::Batch& batch) {
       std::string scratch;
       for (std::size_t row = 0; row < batch.size(); ++row) {
-        for (std::size_t end = 0; end < 2 && !is_missing(batch.at(row, 0)) && !is_missing(batch.at(row, 1)); ++end) {
-          const std::string word = edges_.names ? std::string(name_at(batch, row, end, scratch))
+        if (takers_.front().first_missing(batch, row, scan.roles.size())) continue;
+        for (std::size_t end = 0; end < 2; ++end) {
+          const std::string word = edges_.names ? std::string(takers_.front().name_of_end(batch, row, end, scratch))
                                                 : fmt::to_string(number_at(batch, row, end, true));
           if (refused.contains(word))
             batch.refuse(row, end, in_quotes(word) + " is not listed in the vertex file " + vertex_file_);
@@ -264,6 +243,8 @@ class TableReader {
 
   const Reading& reading_;
   EdgeTable edges_;
+  IdSpaces spaces_;
+  tables::RowCounts rows_;
   std::string vertex_file_; // empty if there is none
   ThreadShares shares_;
   std::deque<RowTaker> takers_;
@@ -288,7 +269,15 @@ tables::Table open_vertex_table(const core::Communicator& comm, const std::strin
 }
 
 GraphInput read_edge_table(const Reading& reading) {
-  return TableReader(reading, reading.format.dialect.value_or(tables::Dialect::list)).read();
+  const tables::Dialect dialect = reading.format.dialect.value_or(tables::Dialect::list);
+  std::optional<TableReader> reader(std::in_place, reading, dialect);
+  GraphInput input = reader->read();
+  if (const std::optional<IdSpaces> spaces = reader->overlapping_spaces(input)) {
+    input.edges = EdgeBlocks(false); // frees them
+    input = reader.emplace(reading, dialect, *spaces).read();
+  }
+  reader->fill_notes();
+  return input;
 }
 
 } // namespace pregel

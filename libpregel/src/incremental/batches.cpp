@@ -107,7 +107,10 @@ class SlidingWindows final : public BatchSource {
     VertexIds ends(options_.names);
     scan.take = [&](int, const tables::Batch& batch) {
       for (std::size_t row = 0; row < batch.size(); ++row) {
-        const auto lacks = [&](std::size_t column) { return is_missing(batch.at(row, column)); };
+        const auto lacks = [&](std::size_t column) {
+          return column < 2 && edges.names ? is_missing(batch.at(row, column))
+                                           : is_missing_number(batch.at(row, column));
+        };
         if (read.skip_nulls && (lacks(0) || lacks(1) || (read.weighted && lacks(3)))) continue;
         ends.add(batch, row, 0);
         ends.add(batch, row, 1);

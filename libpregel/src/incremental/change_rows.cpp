@@ -40,7 +40,8 @@ class BatchReader {
       for (std::size_t row = 0; row < batch.size(); ++row) take_row(batch, row);
     };
     core::ThreadTeam team(1);
-    table_.scan(team, scan);
+    plan_.append(table_.scan(team, scan).plan);
+    tables::report(comm_, table_.source().name, plan_);
     const std::vector<EdgeChange> changes = core::all_gather_varying<EdgeChange>(comm_, changes_);
     const StringPack words = gather_strings(comm_, words_);
     std::vector<std::size_t> order(changes.size());
@@ -68,12 +69,13 @@ class BatchReader {
       return layout.is_list ? std::vector<std::size_t>{1, 2, 0, 3, 4} : std::vector<std::size_t>{1, 2, 0, 3};
     const std::optional<std::size_t> signs =
         layout.has_header ? only_column(layout.columns, tables::Meaning::change) : 0;
-    const EdgeColumns found = choose_edge_columns(table_, {}, {}, signs);
+    const EdgeColumns found = choose_edge_columns(table_, {}, {.taken = signs});
+    plan_.append(found.plan);
     has_signs_ = signs.has_value();
     has_weights_ = weighted_ && found.weight < layout.columns.size();
     const std::size_t known = 2 + (has_signs_ ? 1 : 0) + (found.declares_weights || has_weights_ ? 1 : 0);
-    if (!has_signs_ && layout.columns.size() > known && comm_.rank() == 0)
-      core::log_warning("warning: " + table_.source().name + ": all rows are insertions, as no column is called op");
+    if (!has_signs_ && layout.columns.size() > known)
+      plan_.guess("changes", "insertions", "all rows are insertions, as no column is called op");
     return {found.source, found.target, signs.value_or(found.source), has_weights_ ? found.weight : found.source};
   }
 
@@ -131,6 +133,7 @@ class BatchReader {
   bool weighted_;
   const NameDirectory* names_;
   tables::Table table_;
+  tables::Plan plan_ = table_.layout().plan;
   std::string_view form_;
   bool has_signs_ = true, has_weights_ = true;
   std::vector<EdgeChange> changes_;

@@ -1,22 +1,47 @@
 #include "id_cells.hpp"
 
+#include <algorithm>
+
 #include "core/reading/table_record.hpp"
 #include "pregel/text/fields.hpp"
 #include "tables/column_names.hpp"
 
 namespace pregel {
+namespace {
+
+bool is_real(const tables::Cell& cell) {
+  return cell.kind == tables::Cell::Kind::real || cell.kind == tables::Cell::Kind::single;
+}
+
+[[noreturn]] void refuse_real(const tables::Batch& batch, std::size_t row, std::size_t column) {
+  std::string scratch;
+  batch.refuse(
+      row, column,
+      in_quotes(text_of(batch.at(row, column), scratch)) +
+          " is not a vertex id: a real must be whole, and too small to have been rounded; store ids as integers");
+}
+
+} // namespace
 
 tables::Integer number_at(const tables::Batch& batch, std::size_t row, std::size_t column, bool may_be_negative) {
   const tables::Cell& cell = batch.at(row, column);
-  const std::optional<tables::Integer> id = integer_in(cell);
+  std::optional<tables::Integer> id = integer_in(cell);
+  if (!id && batch.widths.empty()) id = whole_number_in(cell); // not in a list
   if (id && *id <= kLargestId && (*id >= 0 || may_be_negative)) return *id;
   std::string scratch;
   const std::string_view text = core::trimmed(text_of(cell, scratch));
+  if (is_real(cell)) refuse_real(batch, row, column);
   batch.refuse(row, column, text.empty() ? "there is no vertex" : why_not_an_id(text));
 }
 
 std::string_view name_at(const tables::Batch& batch, std::size_t row, std::size_t column, std::string& scratch) {
-  const std::string_view name = text_of(batch.at(row, column), scratch);
+  tables::Cell cell = batch.at(row, column);
+  if (is_real(cell)) [[unlikely]] {
+    const std::optional<tables::Integer> whole = whole_number_in(cell);
+    if (!whole) refuse_real(batch, row, column);
+    cell = tables::Cell::of_integer(static_cast<std::int64_t>(*whole));
+  }
+  const std::string_view name = text_of(cell, scratch);
   if (name.empty()) batch.refuse(row, column, "there is no vertex");
   if (batch.is_of_lines) return name;
   unsigned char least = 0xff;
@@ -26,13 +51,29 @@ std::string_view name_at(const tables::Batch& batch, std::size_t row, std::size_
   return name;
 }
 
+void require_ids(const tables::Table& table, std::size_t column) {
+  using tables::Content;
+  const std::vector<tables::Column>& columns = table.layout().columns;
+  const auto is_whole = [](const std::string& text) {
+    const tables::Cell cell = tables::Cell::of_text(text);
+    return is_missing_number(cell) || whole_number_in(cell);
+  };
+  const bool has_floats = column < columns.size() && columns[column].content == Content::real &&
+                          !columns[column].type.starts_with("decimal") && columns[column].conflict.empty();
+  if (has_floats && std::ranges::all_of(table.first_values(column), is_whole)) return;
+  table.require_content(column, {Content::integer, Content::text}, "an id");
+}
+
 std::size_t id_column_of(const tables::Table& table) {
   const std::vector<tables::Column>& columns = table.layout().columns;
   const bool has_index = columns.size() > 1 && tables::is_frame_index(columns.front().name);
+  std::size_t usual = has_index ? 1 : 0;
+  if (std::ranges::count(columns, true, &tables::Column::is_index) == 1)
+    usual = static_cast<std::size_t>(std::ranges::find(columns, true, &tables::Column::is_index) - columns.begin());
   const std::size_t column = table.source().chosen.empty()
-                                 ? only_column(columns, tables::Meaning::vertex).value_or(has_index ? 1 : 0)
+                                 ? only_column(columns, tables::Meaning::vertex).value_or(usual)
                                  : table.position_of(table.source().chosen.front());
-  table.require_content(column, {tables::Content::integer, tables::Content::text}, "an id");
+  require_ids(table, column);
   return column;
 }
 

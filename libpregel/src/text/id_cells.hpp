@@ -1,4 +1,4 @@
-// Cells of a table that stand for vertices. All functions are local, and throw a tables::Fault for other cells.
+// Cells of a table that stand for vertices. Those for cells are local, and throw a tables::Fault for other cells.
 #pragma once
 
 #include <cstddef>
@@ -14,6 +14,14 @@ namespace pregel {
   return cell.is_null() || (cell.is_text() && cell.size == 0);
 }
 
+/// Also NaN, and the words that stand for a null in a column of numbers, such as NA.
+[[nodiscard]] inline bool is_missing_number(const tables::Cell& cell) noexcept {
+  if (is_missing(cell)) return true;
+  const bool is_plain =
+      cell.is_text() ? cell.letters[0] >= '0' && cell.letters[0] <= '9' : cell.kind == tables::Cell::Kind::integer;
+  return !is_plain && is_word_for_null(cell);
+}
+
 /// A number up to kLargestId, and from 0 on unless it `may_be_negative`.
 [[nodiscard]] tables::Integer number_at(const tables::Batch& batch, std::size_t row, std::size_t column,
                                         bool may_be_negative = false);
@@ -21,8 +29,10 @@ namespace pregel {
 [[nodiscard]] std::string_view name_at(const tables::Batch& batch, std::size_t row, std::size_t column,
                                        std::string& scratch);
 
-/// The position of the ids in a table of vertices: the column that is called so, else the first. InputError on all ranks
-/// if it cannot hold ids.
+/// InputError on all ranks unless the column can hold ids. Floats can if the first ones are whole. Collective.
+void require_ids(const tables::Table& table, std::size_t column);
+/// The position of the ids in a table of vertices: the column that is called so, else a frame's index, else the first. InputError on all ranks
+/// if it cannot hold ids. Collective.
 [[nodiscard]] std::size_t id_column_of(const tables::Table& table);
 
 } // namespace pregel

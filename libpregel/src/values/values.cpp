@@ -13,7 +13,6 @@
 #include "checked_values.hpp"
 #include "collectives/routed_exchange.hpp"
 #include "core/error.hpp"
-#include "core/run/log.hpp"
 #include "pregel/results/results.hpp"
 #include "pregel/text/fields.hpp"
 #include "pregel/values/value_rows.hpp"
@@ -97,7 +96,8 @@ class ValueTable {
       }
     };
     core::ThreadTeam team(1); // a row a vertex: small beside the graph
-    table_.scan(team, scan);
+    plan = layout().plan;
+    plan.append(table_.scan(team, scan).plan);
     rows.ids = vertices_.resolve(comm);
     if (!is_earlier) refuse_first_of({{number(kNoVertex), Fault::unknown}});
   }
@@ -115,6 +115,7 @@ class ValueTable {
   }
 
   ValueRows rows;
+  tables::Plan plan;
 
  private:
   /// 0 unless the first line has the numbers of rows and of values.
@@ -129,7 +130,8 @@ class ValueTable {
     const std::vector<tables::Column>& all = layout().columns;
     std::vector<std::size_t> columns{id_column_of(table_)};
     for (std::size_t i = 0; i < all.size(); ++i) {
-      if (i == columns.front() || all[i].from_folders || tables::is_frame_index(all[i].name)) continue;
+      if (i == columns.front() || all[i].from_folders || all[i].is_range || tables::is_frame_index(all[i].name))
+        continue;
       columns.insert(!whole_rows && tables::lower_case(all[i].name) == "value" ? columns.begin() + 1 : columns.end(),
                      i);
     }
@@ -159,11 +161,6 @@ class ValueTable {
   std::vector<tables::Place> places_;
 };
 
-void warn_of_doubt(const core::Communicator& comm, const std::string& path, const ValueTable& table) {
-  if (comm.rank() == 0 && !table.layout().doubt.empty())
-    core::log_warning("warning: " + path + ": " + table.layout().doubt);
-}
-
 } // namespace
 
 std::vector<std::pair<GlobalId, double>> read_values(const core::Communicator& comm, const std::string& path,
@@ -174,7 +171,7 @@ std::vector<std::pair<GlobalId, double>> read_values(const core::Communicator& c
 std::vector<std::pair<GlobalId, double>> read_checked_values(const core::Communicator& comm, const std::string& path,
                                                              const NameDirectory* names, const ValueCheck& check) {
   const ValueTable table(comm, path, names, false, check);
-  warn_of_doubt(comm, path, table);
+  tables::report(comm, path, table.plan);
   std::vector<std::pair<GlobalId, double>> values;
   for (const GlobalId id : table.rows.ids) values.emplace_back(id, table.rows.values[values.size()]);
   return values;
@@ -213,7 +210,7 @@ ValueRows read_earlier_rows(const core::Communicator& comm, const std::string& p
 ValueRows read_value_rows(const core::Communicator& comm, const std::string& path, const NameDirectory* names,
                           const DistributedGraph& graph) {
   ValueTable table(comm, path, names, true);
-  warn_of_doubt(comm, path, table);
+  tables::report(comm, path, table.plan);
   table.refuse_first_of(ask_owners(comm, graph, table.rows.ids));
   if (core::all_reduce_value<std::uint64_t>(comm, table.rows.ids.size(), core::Reduce::sum) == 0)
     throw core::InputError("cannot read " + path + ": it has no line with values");

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "core/run/log.hpp"
 #include "formats/edge_table.hpp"
 #include "pregel/exchange/deliver.hpp"
 #include "pregel/text/fields.hpp"
@@ -34,10 +33,11 @@ std::vector<Edge> read_vertex_pairs(const std::string& path, const DistributedGr
                                    .quoted_lists = names != nullptr,
                                    .content = "pairs"});
   const EdgeColumns chosen = choose_edge_columns(table, {.graph_file = path});
-  if (!chosen.doubts.empty() && comm.rank() == 0) {
-    core::log_warning(fmt::format(
-        "warning: {}: the pairs are taken from columns {} and {}; to choose, call two columns source and target", path,
-        chosen.source + 1, chosen.target + 1));
+  tables::Plan plan = table.layout().plan;
+  if (!chosen.plan.doubts().empty()) {
+    plan.guess("pairs", "by position",
+               fmt::format("the pairs are taken from columns {} and {}; to choose, call two columns source and target",
+                           chosen.source + 1, chosen.target + 1));
   }
   VertexIds vertices(names);
   std::vector<tables::Place> places;
@@ -49,8 +49,10 @@ std::vector<Edge> read_vertex_pairs(const std::string& path, const DistributedGr
     places.insert(places.end(), batch.places.begin(), batch.places.end());
   };
   core::ThreadTeam team(1);
-  table.scan(team,
-             {.columns = {chosen.source, chosen.target}, .roles = {"first vertex", "second vertex"}, .take = take});
+  const tables::Scan scan{
+      .columns = {chosen.source, chosen.target}, .roles = {"first vertex", "second vertex"}, .take = take};
+  plan.append(table.scan(team, scan).plan);
+  tables::report(comm, path, plan);
   const std::vector<GlobalId> ids = vertices.resolve(comm);
   std::optional<tables::Fault> fault;
   if (const std::optional<std::size_t> i = find_unknown(graph, ids))

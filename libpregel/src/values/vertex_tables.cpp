@@ -35,9 +35,10 @@ VertexColumns read_node_columns(const core::Communicator& comm, const std::strin
                                 std::span<const std::string> wanted, const NameDirectory* names) {
   const NodeAttributes nodes =
       core::agree(comm, [&] { return comm.rank() == 0 ? read_node_attributes(path, wanted) : NodeAttributes(); });
-  std::vector<VertexColumns::Column> columns(wanted.size());
-  for (std::size_t c = 0; c < columns.size(); ++c)
-    columns[c] = {wanted[c], core::broadcast_string(comm, comm.rank() == 0 ? nodes.columns[c].type : "", 0)};
+  std::vector<VertexColumns::Column> columns = nodes.columns;
+  columns.resize(core::broadcast_value<std::uint64_t>(comm, columns.size(), 0));
+  for (VertexColumns::Column& column : columns)
+    column = {core::broadcast_string(comm, column.name, 0), core::broadcast_string(comm, column.type, 0)};
   std::vector<GlobalId> ids(nodes.ids.size());
   if (names != nullptr)
     ids = names->ids_of(comm, nodes.ids);
@@ -56,7 +57,7 @@ VertexColumns read_vertex_columns(const core::Communicator& comm, const std::str
     return comm.rank() == 0 && is_regular(path) && begins_graphml(TextHead(path).first_bytes(kSignatureBytes));
   };
   if (core::broadcast_value(comm, core::agree(comm, is_graphml), 0) && !columns.empty())
-    return read_node_columns(comm, path, std::span(columns).subspan(1), names);
+    return read_node_columns(comm, path, columns, names);
   const tables::Table table = open_vertex_table(comm, path, columns, has_text_ids(names));
   tables::Scan scan{.columns = {id_column_of(table)}, .roles = {"vertex"}};
   std::vector<VertexColumns::Column> kept;
@@ -73,7 +74,8 @@ VertexColumns read_vertex_columns(const core::Communicator& comm, const std::str
   std::string packed, scratch;
   scan.take = [&](int, const tables::Batch& batch) {
     for (std::size_t row = 0; row < batch.size(); ++row) {
-      if (is_missing(batch.at(row, 0))) continue; // the graph's reader has refused or counted it
+      if (has_text_ids(names) ? is_missing(batch.at(row, 0)) : is_missing_number(batch.at(row, 0)))
+        continue; // the graph's reader has refused or counted it
       vertices.add(batch, row, 0);
       packed.clear();
       for (std::size_t c = 0; c < kept.size(); ++c) {
@@ -116,7 +118,9 @@ std::optional<std::vector<std::string>> read_vertex_ids(const core::Communicator
     }
   };
   core::ThreadTeam team(1);
-  table.scan(team, {.columns = {id_column_of(table)}, .roles = {"vertex"}, .take = take});
+  tables::Plan plan = table.layout().plan;
+  plan.append(table.scan(team, {.columns = {id_column_of(table)}, .roles = {"vertex"}, .take = take}).plan);
+  tables::report(comm, path, plan);
   words = gather_strings(comm, words);
   std::vector<std::string> all(words.size());
   for (std::size_t i = 0; i < all.size(); ++i) all[i] = words[i];

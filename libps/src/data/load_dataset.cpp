@@ -153,6 +153,8 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
   const int reader = core::all_reduce_value(comm, part.name.empty() ? 0 : comm.rank(), core::Reduce::max);
   data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse, part.columns.hashed);
   data.columns = part.columns;
+  data.plan = std::move(part.plan);
+  data.rows = part.counts;
   data.labels_known = agreed(comm, part.labels.unknown ? 1 : 0) == 0;
   data.shares = std::move(part.shares);
   for (Examples<T>& share : data.shares) share.features = data.shape.features;

@@ -41,6 +41,8 @@ struct Part {
   std::string name;
   RowSpiller<T> spiller; ///< readers tell it of each row that they add
   Rescaling rescaling;   ///< that the rows still need
+  tables::Plan plan;
+  std::optional<tables::RowCounts> counts;
 };
 
 // Which rows a rank keeps: worker w has the rows r with r mod W = w.

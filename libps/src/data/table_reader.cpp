@@ -21,6 +21,7 @@
 #include "data/number_field.hpp"
 #include "data/readers.hpp"
 #include "data/row_dealer.hpp"
+#include "data/table_plan.hpp"
 #include "tables/table.hpp"
 
 namespace ps {
@@ -72,6 +73,7 @@ class TrainingTable {
         options.columns.classes.empty())
       find_classes();
     for (const std::string& name : part.columns.classes) classes_.emplace(name, classes_.size());
+    part.plan = plan_of_training_table(table_.layout(), options, part.columns, label_.has_value());
   }
 
   void read(const WorkerRows& rows) {
@@ -98,13 +100,15 @@ class TrainingTable {
       return !needs_hashing_ && dealer.end_round();
     };
     core::ThreadTeam team(1);
-    table_.scan(team, scan);
+    const tables::ScanResult found = table_.scan(team, scan);
     if (std::exchange(needs_hashing_, false)) {
       part_.columns.hashed = true;
       part_.rows = 0;
       part_.spiller = {};
       return read(rows);
     }
+    part_.plan.append(found.plan);
+    part_.counts = found.rows;
     if (hashed && !knows_columns()) moments.finish(comm_, part_.columns.centres, part_.columns.factors);
     const double total = weight_ ? core::sum_over_ranks(comm_, weights) : static_cast<double>(part_.rows);
     if (total == 0 && part_.rows != 0 && options_.max_rows == 0)
@@ -165,7 +169,7 @@ class TrainingTable {
          options_.columns.features.empty() ? options_.columns.ignored : std::vector<std::string>())
       ignored.insert(table_.position_of(name));
     for (std::size_t i = 0; options_.columns.features.empty() && i < all_.size(); ++i) {
-      const bool is_index = all_[i].name.empty() || all_[i].name.starts_with("__index_level_");
+      const bool is_index = all_[i].name.empty() || all_[i].is_range || all_[i].name.starts_with("__index_level_");
       if (i != label_ && i != weight_ && !is_index && !ignored.contains(i)) names.push_back(all_[i].name);
     }
     if (options_.features != 0 && names.size() != options_.features)
@@ -200,7 +204,7 @@ class TrainingTable {
   /// Labels that are words are numbered in their bytewise order.
   void find_classes() {
     const std::size_t label = label_.value();
-    const std::vector<std::vector<std::string>>& sample = table_.layout().sample;
+    const std::span<const std::vector<std::string>> sample = table_.layout().first_rows();
     const auto has_number = [&](const std::vector<std::string>& record) {
       return label < record.size() && is_number(record[label]);
     };
@@ -218,7 +222,7 @@ class TrainingTable {
       }
     };
     core::ThreadTeam team(1);
-    table_.scan(team, {.columns = {label}, .take = take});
+    table_.scan(team, {.columns = {label}, .sample_rows = options_.is_sample ? options_.max_rows : 0, .take = take});
     const std::string mine = words.empty() ? "" : fmt::format("{}\n", fmt::join(words, "\n"));
     const std::vector<char> bytes = core::all_gather_varying<char>(comm_, mine);
     std::istringstream lines(std::string(bytes.begin(), bytes.end()));

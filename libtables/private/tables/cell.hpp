@@ -2,6 +2,7 @@
 // All functions are local.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -16,6 +17,15 @@ inline constexpr Ticks kTicksAUnit = 1'000'000'000;
 
 /// A signed or an unsigned integer of 64 bits.
 __extension__ using Integer = __int128;
+
+/// 2^53. A double of this size may be another integer, rounded.
+inline constexpr double kFirstInexactInteger = 9007199254740992.0;
+
+/// A time, and the zone in which it was written.
+struct Moment {
+  Ticks ticks = 0;              ///< since 1970 in UTC
+  std::optional<Ticks> ahead{}; ///< of UTC; nothing unless a text names its zone
+};
 
 /// Text is borrowed.
 struct Cell {
@@ -63,14 +73,30 @@ struct Cell {
 // Each of these gives nothing for a cell that is no such thing. Blanks around text do not count.
 
 [[nodiscard]] std::optional<Integer> integer_in(const Cell& cell) noexcept;
+/// Also a real without a fraction, or text such as "7.0", if it cannot have been rounded. pandas makes these of
+/// integers once one of them is null.
+[[nodiscard]] std::optional<Integer> whole_number_in(const Cell& cell) noexcept;
 /// Infinities included, NaN not.
 [[nodiscard]] std::optional<double> real_in(const Cell& cell) noexcept;
 /// A boolean, or the words true and false in any case.
 [[nodiscard]] std::optional<bool> truth_in(const Cell& cell);
 /// A date or a time: text as in ISO 8601, "2024-01-31" or "2024-01-31T12:30:00.5+01:00". Without a zone it is UTC.
 [[nodiscard]] std::optional<Ticks> instant_in(const Cell& cell) noexcept;
-/// The same, or a number of up to 1e27 in any unit.
+[[nodiscard]] std::optional<Moment> moment_in(const Cell& cell) noexcept;
+/// As instant_in(), or a number of up to 1e27 in any unit.
 [[nodiscard]] std::optional<Ticks> time_in(const Cell& cell);
+
+/// As a real or as text.
+[[nodiscard]] bool is_nan(const Cell& cell) noexcept;
+/// What R, pandas, Excel and databases write for a missing value.
+inline constexpr std::array<std::string_view, 12> kWordsForNull{"NA",  "N/A", "n/a",  "#N/A", "<NA>", "NaN",
+                                                                "nan", "NaT", "NULL", "null", "None", "\\N"};
+/// One of these, or NaN. Among numbers it is a null.
+[[nodiscard]] bool is_word_for_null(const Cell& cell) noexcept;
+/// Text such as "007", which as a number would lose its zeros.
+[[nodiscard]] inline bool has_leading_zero(const Cell& cell) noexcept {
+  return cell.is_text() && cell.size > 1 && cell.letters[0] == '0' && cell.letters[1] >= '0' && cell.letters[1] <= '9';
+}
 
 /// The cell as a text file would have it; empty for null. It may lie in `scratch`.
 [[nodiscard]] std::string_view text_of(const Cell& cell, std::string& scratch);

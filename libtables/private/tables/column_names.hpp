@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "tables/table.hpp"
 
@@ -28,5 +29,29 @@ enum class Meaning {
 [[nodiscard]] std::optional<std::size_t> only_column(std::span<const Column> columns, Meaning meaning);
 /// Whether a data frame has added this column for its row numbers.
 [[nodiscard]] bool is_frame_index(std::string_view column);
+/// Whether the name ends with a word for an amount or a time, as "rating" and "start_year".
+[[nodiscard]] bool names_quantity(std::string_view column);
+
+/// What the names of a pair say of the direction of edges.
+enum class PairOrder {
+  directed, ///< as src and dst
+  usual,    ///< as u and v, which mostly come in this order
+  none      ///< as parent and child
+};
+/// How likely a pair holds the ends of edges, ascending.
+enum class PairStrength {
+  letters,    ///< a and b, x and y
+  properties, ///< src_port and dst_port
+  ids         ///< u and v, unique_id_l and unique_id_r
+};
+/// Two columns whose names differ in opposite words alone.
+struct ColumnPair {
+  std::size_t source, target;
+  PairOrder order;
+  PairStrength strength;
+};
+/// Among the `candidates`, in the order of their sources.
+[[nodiscard]] std::vector<ColumnPair> pairs_of_columns(std::span<const Column> columns,
+                                                       std::span<const std::size_t> candidates);
 
 } // namespace tables

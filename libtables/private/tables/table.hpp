@@ -7,6 +7,7 @@
 // Each byte range, compressed file and row group is read by one rank, and only the columns asked for are converted.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -20,6 +21,7 @@
 #include "core/mpi/communicator.hpp"
 #include "core/threads/thread_team.hpp"
 #include "tables/cell.hpp"
+#include "tables/plan.hpp"
 #include "tables/text_lines.hpp"
 
 namespace tables {
@@ -67,21 +69,38 @@ struct Column {
   std::string type = {};              ///< as Arrow calls it; empty in text files
   Content content = Content::unknown; ///< unknown in text files
   bool from_folders = false;          ///< its values are in the names of folders, as day=7
+  Content seen = Content::unknown;    ///< what its text looks like in the first rows
+  bool is_index = false;              ///< a level of a data frame's index that has a name
+  bool is_range = false;              ///< such a level of consecutive numbers, which pandas stores in the footer alone
+  std::string lacking = {};           ///< the error that names the first part without this column, where it is null
+  std::string conflict = {};          ///< the error that names a part in which it has an incompatible type
+
+  /// As it is declared, or else as it looks.
+  [[nodiscard]] Content likely_content() const noexcept { return content == Content::unknown ? seen : content; }
 };
+
+/// So many rows of a text show the types of its columns, and so many of them its separator and header.
+inline constexpr std::size_t kSampledRows = 1024, kFirstRows = 32;
 
 /// What is known of a table once it is open; the same on all ranks.
 struct Layout {
   std::vector<Column> columns;
-  bool is_columnar = false;                          ///< Parquet or Arrow
+  bool is_columnar = false;                          ///< Parquet, Arrow, or rows in memory
   bool is_list = false;                              ///< `columns` are those of its first line
+  bool has_dictionaries = false;                     ///< a list of NetworkX: 1 2 {'weight': 3}; the keys are columns
   bool has_header = false;                           ///< or columns have names by themselves
   std::uint64_t line = 1;                            ///< of the header, or of the first record
   std::vector<std::vector<std::string>> sample = {}; ///< the first records of text
   std::vector<std::string> comments = {};            ///< the lines before them, empty ones too
   std::string guessed = {}; ///< what the user did not say, as "comma-separated, headed by line 1"
-  std::string doubt = {};   ///< another reading that is likely, and the option that gives it
+  Plan plan = {};           ///< of the form, the separator and the header
   std::size_t parts = 1;
   std::uint64_t rows = 0; ///< of a columnar table, about
+
+  /// The first kFirstRows of the sample. Local.
+  [[nodiscard]] std::span<const std::vector<std::string>> first_rows() const noexcept {
+    return std::span(sample).first(std::min(sample.size(), kFirstRows));
+  }
 };
 
 /// Some rows with the columns of a Scan. Valid during the call that gets it.
@@ -116,7 +135,9 @@ class Batch {
 struct Scan {
   std::vector<std::size_t> columns;    ///< positions in Layout::columns; in a list they may lie beyond
   std::vector<std::string> roles = {}; ///< of the first columns, for messages: a line of a list must have these
-  std::string where = {};              ///< only rows that meet it are taken (filter.hpp)
+  std::string where = {};              ///< only rows that meet it are taken (condition.hpp)
+  std::vector<std::size_t> names = {}; ///< columns that hold text, whatever it looks like
+  std::size_t sample_rows = 0;         ///< if not 0, the scan ends after about so many rows
   /// On any thread of the team, each with its rows in ascending order. It must not communicate.
   std::function<void(int thread, const Batch&)> take = {};
   /// If set, gets the lines of a list instead, where it can read them: the fast path for plain numbers.
@@ -124,6 +145,23 @@ struct Scan {
   /// If set, the table is read in rounds of about a MiB, a row group or a compressed part for each thread, in the order
   /// of ranks and threads. Called on all ranks after each, so it may communicate; false ends the scan.
   std::function<bool()> after_round = {};
+};
+
+/// What a scan has found; the same on all ranks. Lines that went to Scan::take_lines are not counted.
+struct ScanResult {
+  RowCounts rows{};
+  Plan plan{}; ///< of the filter, and of lines that may be comments
+};
+
+/// The rows of a table that rank 0 has in memory, such as the edges of an XML file. Members are local.
+class HeldRows {
+ public:
+  virtual ~HeldRows() = default;
+  [[nodiscard]] virtual std::size_t size() const = 0;
+  /// Its text lives as long as the rows.
+  [[nodiscard]] virtual Cell at(std::size_t row, std::size_t column) const = 0;
+  /// Throws an InputError that says where the row is.
+  [[noreturn]] virtual void refuse(std::size_t row, const std::string& reason) const = 0;
 };
 
 class Parts;
@@ -135,9 +173,14 @@ class Table {
   /// Lists the parts, and looks at their first lines or their metadata. A rank that passes false for `reads` opens no
   /// file and gets no rows; some rank must read.
   Table(const core::Communicator& comm, Source source, bool reads = true);
+  /// `columns` and `rows` count on rank 0, which alone gets rows in a scan. `source` gives the name, and the choice of columns.
+  Table(const core::Communicator& comm, Source source, const std::vector<Column>& columns,
+        std::shared_ptr<const HeldRows> rows);
 
   [[nodiscard]] const Layout& layout() const noexcept { return layout_; } ///< Local.
   [[nodiscard]] const Source& source() const noexcept { return source_; } ///< Local.
+  /// Of the column that has this name, if need be in other capitals. Local.
+  [[nodiscard]] std::optional<std::size_t> find(const std::string& name) const;
   /// Of the column of this name, or of this number from 1 if none has the name. Local, and alike on all ranks.
   [[nodiscard]] std::size_t position_of(const std::string& wanted) const;
   /// Refuses a column of a columnar table that holds none of `contents`; `what` is "an id" or the like. Local.
@@ -145,15 +188,19 @@ class Table {
   /// Throws for the header. Local, and alike on all ranks.
   [[noreturn]] void refuse(const std::string& reason) const;
 
-  void scan(core::ThreadTeam& team, const Scan& scan) const;
+  /// The first cells of a column as text; empty for null.
+  [[nodiscard]] std::vector<std::string> first_values(std::size_t column) const;
+  ScanResult scan(core::ThreadTeam& team, const Scan& scan) const; // NOLINT(modernize-use-nodiscard)
   /// Throws for the first of the ranks' faults, if there is one.
   void refuse_first(const std::optional<Fault>& fault) const;
 
  private:
   void add_folder_columns();
 
+  const core::Communicator* comm_;
   Source source_;
-  std::shared_ptr<const Parts> parts_;
+  std::shared_ptr<const HeldRows> held_;
+  std::shared_ptr<const Parts> parts_;     // null for rows in memory
   std::shared_ptr<const TextLayout> text_; // null for a columnar table
   Layout layout_;
 };

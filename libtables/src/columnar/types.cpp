@@ -9,6 +9,7 @@
 #include <arrow/extension/uuid.h>
 #include <arrow/type.h>
 #include <arrow/util/decimal.h>
+#include <arrow/util/float16.h>
 
 namespace tables {
 namespace {
@@ -103,7 +104,11 @@ Column column_of(const arrow::Field& field) {
     case Type::BOOL: return column(Content::boolean);
     case Type::FLOAT:
     case Type::DOUBLE: return column(Content::real);
+    case Type::HALF_FLOAT: return column(Content::real, "float");
+    case Type::DECIMAL32:
+    case Type::DECIMAL64:
     case Type::DECIMAL128:
+    case Type::DECIMAL256:
       return column(static_cast<const arrow::DecimalType&>(type).scale() == 0 ? Content::integer : Content::real);
     case Type::STRING:
     case Type::LARGE_STRING:
@@ -125,8 +130,10 @@ std::shared_ptr<arrow::DataType> type_named(const std::string& name) {
   known.insert(known.end(), {arrow::boolean(), arrow::binary(), arrow::date32()});
   const auto number_after = [&](std::size_t position) { return std::stoi(name.substr(position + 1)); };
   if (name.starts_with("fixed_size_binary[")) known.push_back(arrow::fixed_size_binary(number_after(name.find('['))));
-  if (name.starts_with("decimal128("))
-    known.push_back(arrow::decimal128(number_after(name.find('(')), number_after(name.find(','))));
+  if (name.starts_with("decimal")) { // narrow ones become 128 bits wide
+    const int digits = number_after(name.find('(')), scale = number_after(name.find(','));
+    return name.starts_with("decimal256") ? arrow::decimal256(digits, scale) : arrow::decimal128(digits, scale);
+  }
   const std::size_t zone = name.find("tz=");
   for (const arrow::TimeUnit::type unit : kTimeUnits)
     known.push_back(
@@ -156,9 +163,14 @@ void to_cells(const arrow::Array& array, std::int64_t first, std::size_t count, 
     write_hex(typed.GetView(row), as_uuid, scratch);
     return Cell::of_text(texts.keep(scratch));
   };
-  const auto decimal = [&](const arrow::Decimal128Array& typed, std::int64_t row) {
-    const int scale = static_cast<const arrow::DecimalType&>(*typed.type()).scale();
-    return Cell::of_text(texts.keep(decimal_text(arrow::Decimal128(typed.GetValue(row)).ToIntegerString(), scale)));
+  const auto fill_decimals = [&]<class Array, class Value>() {
+    const int scale = static_cast<const arrow::DecimalType&>(*stored.type()).scale();
+    fill.template operator()<Array>([&](const Array& typed, std::int64_t row) {
+      return Cell::of_text(texts.keep(decimal_text(Value(typed.GetValue(row)).ToIntegerString(), scale)));
+    });
+  };
+  const auto half = [](const arrow::HalfFloatArray& typed, std::int64_t row) {
+    return cell_of(arrow::util::Float16::FromBits(typed.Value(row)).ToFloat());
   };
   const auto entry = [&](const arrow::DictionaryArray& typed, std::int64_t row) {
     Cell cell;
@@ -178,7 +190,11 @@ void to_cells(const arrow::Array& array, std::int64_t first, std::size_t count, 
     case Type::STRING_VIEW:
     case Type::BINARY_VIEW: return fill.operator()<arrow::BinaryViewArray>(text);
     case Type::FIXED_SIZE_BINARY: return fill.operator()<arrow::FixedSizeBinaryArray>(hex);
-    case Type::DECIMAL128: return fill.operator()<arrow::Decimal128Array>(decimal);
+    case Type::HALF_FLOAT: return fill.operator()<arrow::HalfFloatArray>(half);
+    case Type::DECIMAL32: return fill_decimals.operator()<arrow::Decimal32Array, arrow::Decimal32>();
+    case Type::DECIMAL64: return fill_decimals.operator()<arrow::Decimal64Array, arrow::Decimal64>();
+    case Type::DECIMAL128: return fill_decimals.operator()<arrow::Decimal128Array, arrow::Decimal128>();
+    case Type::DECIMAL256: return fill_decimals.operator()<arrow::Decimal256Array, arrow::Decimal256>();
     case Type::DICTIONARY: return fill.operator()<arrow::DictionaryArray>(entry);
     case Type::BOOL: return fill.operator()<arrow::BooleanArray>(integer(CellKind::boolean));
     case Type::DATE32: return fill.operator()<arrow::Date32Array>(integer(CellKind::date));
@@ -234,10 +250,14 @@ std::shared_ptr<arrow::Array> to_array(const std::shared_ptr<arrow::DataType>& t
   const auto decimal = [&](const Cell& cell) { // its text has all digits of the scale
     return std::optional(checked(arrow::Decimal128::FromString(text_of(cell, scratch))));
   };
+  const auto wide_decimal = [&](const Cell& cell) {
+    return std::optional(checked(arrow::Decimal256::FromString(text_of(cell, scratch))));
+  };
   if (!visit_number(type->id(), fill_numbers)) {
     switch (type->id()) {
       case Type::FIXED_SIZE_BINARY: fill.operator()<arrow::FixedSizeBinaryBuilder>(hex); break;
       case Type::DECIMAL128: fill.operator()<arrow::Decimal128Builder>(decimal); break;
+      case Type::DECIMAL256: fill.operator()<arrow::Decimal256Builder>(wide_decimal); break;
       case Type::BOOL: fill.operator()<arrow::BooleanBuilder>(truth_in); break;
       case Type::DATE32: fill.operator()<arrow::Date32Builder>(in_units(86'400 * kTicksAUnit)); break;
       case Type::TIMESTAMP: fill.operator()<arrow::TimestampBuilder>(in_units(nanoseconds_in(*type))); break;

@@ -143,6 +143,24 @@ class Columnar(TableTest):
         self.table("p/3.parquet", source=["8"], target=[9])
         self.refused("wcc --graph p", "p/3.parquet: this part differs from p/0.parquet: column 'source' has the type string, not int64")
 
+    def test_parts_that_have_grown(self):
+        self.table("p/0.parquet", src=pa.array([1], pa.int32()), dst=pa.array([2], pa.int32()), at=["x"])
+        self.table("p/1.parquet", note=["new"], src=[2], dst=[2**40], at=[1])
+        self.assertEqual(self.result("wcc --graph p", ranks=2), pa.table({"id": [1, 2, 2**40], "component": [1, 1, 1]}))
+        self.expect("wcc --graph p --where 'note is null'", "1:1 2:1")
+        self.refused("wcc --graph p --where at=1", "column 'at' has the type int64, not string")
+
+    def test_types_and_zones(self):
+        for kind in pa.decimal256(50, 10), pa.decimal128(3, 1):
+            self.table("g.parquet", src=[1], dst=[2], weight=pa.array([decimal.Decimal("1.5")], kind))
+            self.expect("sssp --graph g.parquet --source 1 --weighted", "1:0 2:1.5")
+        utc = [datetime.datetime(2024, 2, 1, hour, tzinfo=datetime.timezone.utc) for hour in (2, 6)]
+        for zone in "America/New_York", "-05:00":
+            self.table("g.parquet", src=[1, 3], dst=[2, 4], at=pa.array(utc, pa.timestamp("us", zone)), x=[float("nan"), 0])
+            self.expect("wcc --graph g.parquet --where 'at < 2024-02-01'", "1:1 2:1")
+        self.expect("wcc --graph g.parquet --where 'at > 2024-02-01T03:00Z'", "3:3 4:3")
+        self.expect("wcc --graph g.parquet --where 'x != 0'", "1:1 2:1")
+
     def test_all_inputs_take_parquet(self):
         day = [datetime.date(2024, 1, k) for k in (1, 2)]
         self.table("g.parquet", on=day, a=["x", "y"], b=["y", "z"], w=[2.5, 1])

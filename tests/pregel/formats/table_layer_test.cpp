@@ -11,7 +11,8 @@
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/incremental/batches.hpp"
 #include "reader_testing.hpp"
-#include "tables/filter.hpp"
+#include "tables/condition.hpp"
+#include "tables/table.hpp"
 
 namespace pregel {
 namespace {
@@ -130,6 +131,58 @@ TEST_F(TableFuzz, random_parts_and_conditions) {
   }
   EXPECT_GT(loaded, round / 8) << "too few tables are valid for the fuzzer to reach the rows";
   EXPECT_LT(loaded, round) << "nothing was ever refused";
+}
+
+TEST_F(TableFuzz, random_conditions) {
+  const testing_support::FuzzBudget budget(world_, 600);
+  const std::vector<std::string> words{
+      "id",   "t",    "n",    "\"n\"", "'b'", "7", "-1e3", "2024-02-01", "date",    "'2024-02-01'", "::text", "null",
+      "true", "=",    "!=",   "<=",    ">",   "(", ")",    ",",          "and",     "or",           "not",    "in",
+      "is",   "like", "'%_'", "'",     "`",   "1", "from", "::date",     "between", "distinct"};
+  const std::vector<std::string> valid{"n > 1 and (id in ('b', 7) or not t >= '2024-02-01')",
+                                       "id like '%_' or n is not null",
+                                       "t between date '2024-01-01' and 2024-03-01 and n::text is distinct from id"};
+  const tables::Source source{.name = directory_.write("t.csv", "id,t,n\nb,2024-01-31,1\n7,2024-02-01T09:00+01:00,\n")};
+  std::uint64_t loaded = 0, round = 0;
+  for (; budget.allows(round); ++round) {
+    core::CounterRandom random(79, round);
+    std::string where = round % 2 == 0 ? testing_support::mutated(valid[random.below(valid.size())], random) : "";
+    for (std::uint64_t count = round % 2 == 0 ? 0 : 1 + random.below(8); count > 0; --count)
+      where += words[random.below(words.size())] + ' ';
+    const std::string told = rows_told(alone_, source, where, 1, false);
+    ASSERT_EQ(rows_told(world_, source, where, 2, false), told) << where;
+    loaded += told.starts_with("rows ") ? 1 : 0;
+  }
+  EXPECT_GT(loaded, round / 100) << "too few conditions are valid for the fuzzer to reach the rows";
+}
+
+TEST(TableConditions, have_a_nesting_limit) {
+  const auto nested = [](int depth) {
+    return std::string(static_cast<std::size_t>(depth), '(') + "a" + std::string(static_cast<std::size_t>(depth), ')');
+  };
+  EXPECT_NO_THROW((void)tables::parse_condition(nested(tables::kDeepestCondition)));
+  for (const int depth : {tables::kDeepestCondition + 1, 1'000'000})
+    EXPECT_THROW((void)tables::parse_condition(nested(depth)), core::InputError);
+}
+
+TEST_F(TableFuzz, random_line_breaks_in_quotes) {
+  const testing_support::FuzzBudget budget(world_, 200);
+  const std::vector<std::string> pieces{"\n", "\r\n", ",", "\"\"", "x", "# y", "7,8,z\n", " "};
+  for (std::uint64_t round = 0; budget.allows(round); ++round) {
+    core::CounterRandom random(80, round);
+    std::string text = "id,t,note\n";
+    const std::uint64_t rows = 1 + random.below(12);
+    for (std::uint64_t row = 0; row < rows; ++row) {
+      std::string note = "\"";
+      for (std::uint64_t count = random.below(6); count > 0; --count) note += pieces[random.below(pieces.size())];
+      text += "a," + std::to_string(row) + ',' + (random.below(5) == 0 ? "5\"" : note + '"') + '\n';
+    }
+    tables::Source source{.name = directory_.write("q.csv", random.below(3) == 0 ? testing_support::gzip(text) : text)};
+    const std::string told = rows_told(alone_, source, "", 1, false);
+    ASSERT_EQ(static_cast<std::uint64_t>(std::ranges::count(told, '{')), rows + 1) << text << told;
+    source.limits.block_bytes = 1 + random.below(60);
+    ASSERT_EQ(rows_told(world_, source, "", 1 + static_cast<int>(random.below(3)), random.below(2) == 0), told) << text;
+  }
 }
 
 TEST_F(TableFuzz, random_batches) {

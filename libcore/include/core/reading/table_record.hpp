@@ -1,6 +1,6 @@
 // The records of a table, field by field, as RFC 4180 writes them: a field may stand in double quotes, in which a
-// doubled quote is a quote; what stands outside of quotes is the field byte for byte, blanks included. A record is one
-// line.
+// doubled quote is a quote; what stands outside of quotes is the field byte for byte, blanks included. A field in
+// quotes may hold line breaks.
 //
 // Tables may also be divided by blanks, any number of them; a field that holds a blank then has to be quoted.
 #pragma once
@@ -29,13 +29,15 @@ class RecordGrammar {
   /// before the next field, or the line end; null for a zero byte, and for a quote that is not closed or is followed by
   /// more.
   [[nodiscard]] const char* take_field(const char* p, std::string_view& field, std::string& scratch) const;
+  /// The same for lines that end at `end`, where quotes may be closed on a later one.
+  [[nodiscard]] const char* take_field(const char* p, const char* end, std::string_view& field,
+                                       std::string& scratch) const;
 
-  /// All fields of a line that needs no line end; nothing where take_field() gives null.
+  /// All fields of a record that needs no line end; nothing where take_field() gives null.
   [[nodiscard]] std::optional<std::vector<std::string>> split(std::string_view line) const;
 
  private:
   [[nodiscard]] const char* skip_margin(const char* p) const noexcept;
-  [[nodiscard]] const char* take_quoted(const char* p, std::string& scratch) const;
 
   char separator_;
   bool loose_;

@@ -43,11 +43,17 @@ std::uint64_t write_graph(const core::Communicator& comm, const DistributedGraph
 [[nodiscard]] bool holds_graph_and_results(const std::string& path);
 /// InputError, "cannot PURPOSE: ...", in a build without pugixml. Local.
 void require_xml(const std::string& purpose);
+/// How a graph was read.
+struct GraphOrigin {
+  ReadOptions read{};         ///< without a file for other graphs
+  bool is_renumbered = false; ///< its ids are no longer those of the file
+};
 /// Writes such a file. The columns of `table`, which may come from any partition, and the `carried` ones are attributes
-/// of the nodes. The rows of ResultKind::edges are written instead of the graph's edges.
+/// of the nodes. The rows of ResultKind::edges are written instead of the graph's edges. If the `origin` is
+/// a GraphML file, it is read again, and its attributes are kept.
 std::uint64_t write_graph_with_results(const DistributedGraph& graph, const NameDirectory* names,
                                        const ResultTable& table, ResultKind kind, const std::string& path,
-                                       const VertexColumns* carried = nullptr);
+                                       const VertexColumns* carried = nullptr, const GraphOrigin& origin = {});
 
 /// An ending of names and the format that is written under it; text formats may have .gz or .zst behind it.
 struct WrittenEnding {

@@ -37,20 +37,25 @@ struct ReadOptions {
   TableHeader header = TableHeader::automatic; ///< whether the first line names the columns
   char separator = '\0';  ///< a blank stands for any number of blanks and tabs; 0: told by the first lines
   TextLimits limits = {}; ///< buffer sizes
-  /// Ids are names also where the file shows it: by the type of its columns, by its header, or as a table whose first
-  /// rows have no numbers as ids.
+  /// Ids are names also where the file shows it: by the type of its columns, by its header, or by words as
+  /// ids in its first rows.
   bool ids_if_declared = false;
-  // Of edge lists and tables.
+  // Of edge lists, tables and GraphML.
   std::string where = {};  ///< only rows that meet this are edges: "score>=0.9 and kind!='spam'"
   bool skip_nulls = false; ///< rows without an id or a weight are counted in a warning, not refused
   std::vector<std::string> vertex_columns = {}; ///< of `vertex_file`: that of the ids, then others for results
   /// Set for a graph with times, whose column then holds no weights. Empty: the one that is called so, else the next.
   std::optional<std::string> time_column = {};
+  bool strict = false; ///< a guess is an InputError, not a warning
 };
 
 /// What read_graph() takes for granted about a table that the options leave open, as "comma-separated, no header";
 /// empty if there is nothing. Collective.
 [[nodiscard]] std::string describe_guesses(const core::Communicator& comm, const ReadOptions& options);
+
+/// Lines that tell how read_graph() would read the file: its plan with all doubts, and the first edges. They come from the
+/// first rows of a table; a file of another format is read if it is small. Throws as read_graph() does. Collective.
+[[nodiscard]] std::vector<std::string> inspect_graph(const core::Communicator& comm, const ReadOptions& options);
 
 /// False where read_graph() is sure to give numbers as ids, and no NameDirectory. Collective.
 [[nodiscard]] bool may_have_names(const core::Communicator& comm, const ReadOptions& options);

@@ -10,6 +10,7 @@
 
 #include "pregel/input/edge_blocks.hpp"
 #include "pregel/input/types.hpp"
+#include "tables/plan.hpp"
 
 namespace pregel {
 
@@ -21,6 +22,10 @@ struct ReadNotes {
   std::string columns{};       ///< which it took, as "source 'left', target 'right'"; empty where there is no choice
   std::string id_type{};       ///< of the ids in a Parquet or Arrow file, as Arrow calls it; else empty
   bool unread_weights = false; ///< the file states that it has weights, and they were not asked for
+  tables::Plan plan{};         ///< how the file was read, and why
+  tables::Plan vertex_plan{};  ///< the same of the table of vertices
+  std::optional<tables::RowCounts> rows{};        ///< of a list, a table, or the edges of GraphML
+  std::optional<tables::RowCounts> vertex_rows{}; ///< of the table of vertices
 };
 
 /// One rank's share of a graph that has been read or generated, but not built.

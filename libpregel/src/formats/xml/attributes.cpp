@@ -92,20 +92,38 @@ ResultTable rows_for(const DistributedGraph& graph, const ResultTable& table) {
   return mine;
 }
 
-/// Of a column of Arrow; those of text files are strings.
-std::string xml_type_of(const std::string& type) {
-  if (type == "bool") return "boolean";
-  if (type == "float" || type == "double") return "double";
-  return type.starts_with("int") || (type.starts_with("uint") && type != "uint64") ? "long" : "string";
-}
-
 std::vector<GlobalId> node_ids(const DistributedGraph& graph) {
   std::vector<GlobalId> ids(graph.local_count);
   std::ranges::transform(graph.ascending, ids.begin(), [&](LocalId v) { return graph.id_of(v); });
   return ids;
 }
 
+/// `rows`: those of the result on this rank.
+WrittenRows written_rows(const DistributedGraph& graph, const ResultTable& rows, bool of_edges) {
+  WrittenRows written{.nodes = node_ids(graph), .edges_are_results = of_edges};
+  if (!of_edges) {
+    for_each_edge(graph, [&](GlobalId source, GlobalId target, double weight) {
+      written.edges.push_back({source, target});
+      if (graph.weighted) written.weights.push_back(weight);
+    });
+    return written;
+  }
+  const auto& targets = std::get<std::vector<GlobalId>>(rows.columns.at(0).values);
+  for (std::size_t row = 0; row < targets.size(); ++row) written.edges.push_back({rows.ids[row], targets[row]});
+  for (const NamedColumn& column : rows.columns)
+    if (const auto* const reals = std::get_if<std::vector<double>>(&column.values);
+        reals != nullptr && column.name == "weight")
+      written.weights = *reals;
+  return written;
+}
+
 } // namespace
+
+std::string xml_type_of(const std::string& type) {
+  if (type == "bool") return "boolean";
+  if (type == "float" || type == "double") return "double";
+  return type.starts_with("int") || (type.starts_with("uint") && type != "uint64") ? "long" : "string";
+}
 
 AttributedGraph attributed_graph(const Writing& writing) {
   const auto text_of = [&ids = writing.ids](GlobalId id) {
@@ -136,7 +154,7 @@ bool holds_graph_and_results(const std::string& path) {
 
 std::uint64_t write_graph_with_results(const DistributedGraph& graph, const NameDirectory* names,
                                        const ResultTable& table, ResultKind kind, const std::string& path,
-                                       const VertexColumns* carried) {
+                                       const VertexColumns* carried, const GraphOrigin& origin) {
   const core::Communicator& comm = *graph.comm;
   require_writable(comm, graph);
   const IdText ids(comm, graph, names);
@@ -144,8 +162,9 @@ std::uint64_t write_graph_with_results(const DistributedGraph& graph, const Name
   const Writing writing{comm, graph, names, ids, no_header, path};
   AttributedGraph all = attributed_graph(writing);
   ResultTable rows = rows_for(graph, table);
-  const std::vector<GlobalId> nodes = node_ids(graph);
   const bool of_edges = kind == ResultKind::edges;
+  const WrittenRows written = written_rows(graph, rows, of_edges);
+  const std::vector<GlobalId>& nodes = written.nodes;
   core::agree(comm, [&] {
     if (!of_edges && !rows.columns.empty() && rows.ids != nodes)
       throw core::InputError("cannot write " + path + ": the result is not of the vertices of this graph");
@@ -167,6 +186,7 @@ std::uint64_t write_graph_with_results(const DistributedGraph& graph, const Name
     all.of_nodes.push_back({std::ranges::count(all.of_nodes, name, &Attribute::name) == 0 ? name : "vertex_" + name,
                             xml_type_of(type), [&values, c](std::size_t row) { return Text(values.value(row, c)); }});
   }
+  keep_attributes(writing, origin, written, carried, all);
   return write_xml(comm, all, tables::has_ending(path, ".gexf") ? XmlDialect::gexf : XmlDialect::graphml, path);
 }
 

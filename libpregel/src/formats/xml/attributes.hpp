@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "formats/writing.hpp"
+#include "pregel/formats/graph_writer.hpp"
 
 namespace pregel {
 
@@ -22,7 +23,23 @@ struct AttributedGraph {
   std::size_t nodes = 0, edges = 0;
   Attribute id, source, target;
   std::vector<Attribute> of_nodes, of_edges;
+  std::vector<Attribute> of_graph{}; ///< with one row, on the first rank; GraphML alone has them, and the next
+  Attribute edge_id{};               ///< may be unset
 };
+
+/// What the rows of an AttributedGraph are.
+struct WrittenRows {
+  std::vector<GlobalId> nodes;
+  std::vector<Edge> edges{};
+  std::vector<double> weights{}; ///< may be empty
+  bool edges_are_results = false;
+};
+/// Adds the attributes of the graph's input, if that is GraphML, except those that are `carried`. Collective.
+void keep_attributes(const Writing& writing, const GraphOrigin& origin, const WrittenRows& written,
+                     const VertexColumns* carried, AttributedGraph& graph);
+
+/// Of a column of Arrow; those of text files are strings. Local.
+[[nodiscard]] std::string xml_type_of(const std::string& type);
 
 /// The graph alone, with the attribute "weight" if it has weights. What `writing` refers to must outlive it. Local.
 [[nodiscard]] AttributedGraph attributed_graph(const Writing& writing);

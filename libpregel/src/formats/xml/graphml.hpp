@@ -20,7 +20,7 @@ struct NodeAttributes {
   std::vector<std::string> ids;
   detail::StringPack rows; ///< packed by VertexColumns::append_value()
 };
-/// Those of these names. FileError for a name that the file lacks, or a value that is not of its type. Local.
+/// Those of these names, of which the first may stand for the ids. FileError for a name that the file lacks, or a value that is not of its type. Local.
 [[nodiscard]] NodeAttributes read_node_attributes(const std::string& path, std::span<const std::string> wanted);
 
 /// Collective. In xml_writer.cpp.

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/threads/memory.hpp"
 #include "pregel/error.hpp"
 #include "tables/cell.hpp"
 #include "tables/fields.hpp"
@@ -29,7 +30,10 @@ bool is_reference(std::string_view name) {
 
 } // namespace
 
-XmlDocument::XmlDocument(std::string path) : path_(std::move(path)), text_(TextHead(path_).whole_text()) {
+XmlDocument::XmlDocument(std::string path, std::size_t longest_value)
+    : path_(std::move(path)),
+      text_(TextHead(path_).whole_text(core::machine_bytes() / 4)),
+      longest_value_(longest_value) {
   if (const std::string reason = tables::foreign_format(text_.substr(0, kSignatureBytes));
       !reason.empty() && !text_.substr(std::min(text_.size(), text_.find_first_not_of(" \t\r\n")), 1).starts_with('<'))
     throw FileError(path_, 1, reason);
@@ -93,8 +97,14 @@ void XmlDocument::check_references() const {
 void XmlDocument::check_elements(pugi::xml_node element, int depth) const {
   if (depth > kMostDepth) refuse(element, fmt::format("elements are nested more than {} deep", kMostDepth));
   std::vector<std::string_view> names;
-  for (const pugi::xml_attribute attribute : element.attributes())
+  std::size_t longest = 0, of_text = 0;
+  for (const pugi::xml_attribute attribute : element.attributes()) {
     names.emplace_back(attribute.name()); // NOLINT(performance-inefficient-vector-operation)
+    longest = std::max(longest, std::string_view(attribute.value()).size());
+  }
+  for (const pugi::xml_node child : element.children()) of_text += std::string_view(child.value()).size();
+  if (std::max(longest, of_text) > longest_value_)
+    refuse(element, fmt::format("a name or value of more than {} bytes", longest_value_));
   std::ranges::sort(names);
   if (const auto twice = std::ranges::adjacent_find(names); twice != names.end())
     refuse(element, fmt::format("broken XML: the attribute {} is given twice", *twice));

@@ -15,8 +15,9 @@ class XmlDocument {
  public:
   static constexpr int kMostDepth = 100;
 
-  /// The file may be compressed. FileError with line and column unless it is well-formed and at most kMostDepth deep.
-  explicit XmlDocument(std::string path);
+  /// The file may be compressed. FileError with line and column unless it is well-formed and at most kMostDepth deep,
+  /// and no value has more than `longest_value` bytes. It must fit into a quarter of the memory.
+  XmlDocument(std::string path, std::size_t longest_value);
 
   [[nodiscard]] pugi::xml_node root() const { return document_.document_element(); }
   [[nodiscard]] std::uint64_t line_of(pugi::xml_node node) const;
@@ -29,6 +30,7 @@ class XmlDocument {
   void check_elements(pugi::xml_node element, int depth) const;
 
   std::string path_, text_;
+  std::size_t longest_value_;
   pugi::xml_document document_;
 };
 

@@ -41,7 +41,14 @@ class XmlPrinter final : pugi::xml_writer {
     }
     declare("node", graph_.of_nodes);
     declare("edge", graph_.of_edges);
+    if (!is_gexf_) declare("graph", graph_.of_graph);
     text_.append(is_gexf_ ? "<nodes>\n" : fmt::format("<graph edgedefault=\"{}\">\n", direction));
+    for (std::size_t i = 0; i < graph_.of_graph.size() && !is_gexf_; ++i) {
+      const pugi::xml_node data = document_.append_child("data");
+      set(data, "key", key_of("graph", i));
+      data.text().set(checked(graph_.of_graph[i].value(0).value_or("")));
+      print(data);
+    }
   }
   void middle() { text_.append(is_gexf_ ? "</nodes>\n<edges>\n" : ""); }
   void tail() { text_.append(is_gexf_ ? "</edges>\n</graph>\n</gexf>\n" : "</graph>\n</graphml>\n"); }
@@ -56,6 +63,8 @@ class XmlPrinter final : pugi::xml_writer {
   void edge(std::size_t row, std::uint64_t number) {
     const pugi::xml_node element = document_.append_child("edge");
     if (is_gexf_) set(element, "id", std::to_string(number));
+    if (const auto id = !is_gexf_ && graph_.edge_id.value ? graph_.edge_id.value(row) : std::nullopt)
+      set(element, "id", *id);
     set(element, "source", graph_.source.value(row).value_or(""));
     set(element, "target", graph_.target.value(row).value_or(""));
     add_values(element, graph_.of_edges, row);

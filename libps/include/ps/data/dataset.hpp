@@ -22,6 +22,7 @@
 
 #include "core/mpi/communicator.hpp"
 #include "ps/data/examples.hpp"
+#include "tables/plan.hpp"
 
 namespace ps {
 
@@ -86,6 +87,8 @@ struct DataOptions {
   /// Instead of a refusal, an index above `features` is dropped, and a class beyond `classes` becomes the last one.
   bool clamp = false;
   Hashing hashing = Hashing::never; ///< unless `columns` lists the features
+  bool states_header = false;       ///< the user has said that the first line names the columns, whatever it holds
+  bool is_sample = false;           ///< with `max_rows`: classes too are those of the first rows
 };
 
 /// The rows of this rank's workers, with what is known of the whole data set.
@@ -103,6 +106,8 @@ struct Dataset {
   /// their own. A single row can change these, so differential privacy gives no epsilon while there is one.
   std::vector<std::string> inferred{};
   bool clamped = false; ///< DataOptions::clamp has changed a row on some rank
+  tables::Plan plan{};  ///< how a table was read, on all ranks; tables::report() warns of its guesses
+  std::optional<tables::RowCounts> rows{}; ///< of a table
 };
 
 /// Each rank reads the shares of `my_workers`, out of `workers` in all. Throws InputError on all ranks for a wrong file

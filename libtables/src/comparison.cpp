@@ -1,0 +1,163 @@
+#include "comparison.hpp"
+
+#include <cmath>
+#include <compare>
+#include <limits>
+
+#include <fmt/format.h>
+
+#include "core/run/option_name.hpp"
+#include "tables/fields.hpp"
+
+namespace tables {
+namespace {
+
+using Order = std::optional<std::weak_ordering>; // nothing if a cell is of another type
+
+std::optional<ExactNumber> exact_number_in(const Cell& cell) {
+  const std::optional<double> real = real_in(cell);
+  if (real) return ExactNumber{*real, std::abs(*real) < kFirstInexactInteger ? std::nullopt : integer_in(cell)};
+  if (cell.kind == Cell::Kind::boolean) return ExactNumber{static_cast<double>(cell.integer)};
+  if (is_nan(cell)) return ExactNumber{std::numeric_limits<double>::quiet_NaN()};
+  return std::nullopt;
+}
+
+/// NaN equals itself and is above all numbers, as in DuckDB, PostgreSQL, Spark and polars.
+std::weak_ordering order_of(const ExactNumber& a, const ExactNumber& b) {
+  if (a.whole && b.whole) return *a.whole <=> *b.whole;
+  if (std::isnan(a.real) || std::isnan(b.real)) return std::isnan(a.real) <=> std::isnan(b.real);
+  if (a.real == b.real) return std::weak_ordering::equivalent;
+  return a.real < b.real ? std::weak_ordering::less : std::weak_ordering::greater;
+}
+
+bool satisfies(std::weak_ordering order, Relation relation) {
+  if (std::is_eq(order)) return relation.if_equal;
+  return std::is_lt(order) ? relation.if_less : relation.if_greater;
+}
+
+Truth truth_of(bool holds) {
+  return holds ? Truth::yes : Truth::no;
+}
+
+/// `other` is null for the comparison's own value, here and below.
+Order order_numbers(const Comparison& with, const Cell& cell, const Cell* other, std::uint64_t& noticed) {
+  if (with.falls_back && (has_leading_zero(cell) || (other != nullptr && has_leading_zero(*other)))) return {};
+  const std::optional<ExactNumber> a = exact_number_in(cell);
+  std::optional<ExactNumber> b = other != nullptr ? exact_number_in(*other) : with.number;
+  if (!a || !b) return {};
+  // A float that was stored for 0.9 equals 0.9, as in DuckDB and NumPy.
+  if (cell.kind == Cell::Kind::single && other == nullptr) b->real = static_cast<double>(static_cast<float>(b->real));
+  const std::weak_ordering order = order_of(*a, *b);
+  const bool has_nan = std::isnan(a->real) || std::isnan(b->real);
+  if (has_nan && with.relation.is_ordering() && satisfies(order, with.relation)) ++noticed;
+  return order;
+}
+
+Order order_times(const Comparison& with, const Cell& cell, const Cell* other, std::uint64_t& noticed) {
+  const std::optional<Moment> a = moment_in(cell);
+  const std::optional<Ticks> b = other != nullptr ? instant_in(*other) : with.ticks;
+  if (!a || !b) return {};
+  if (!with.by_clock) return a->ticks <=> *b;
+  const std::weak_ordering by_clock = a->ticks + a->ahead.value_or(0) <=> *b;
+  if (satisfies(by_clock, with.relation) != satisfies(a->ticks <=> *b, with.relation)) ++noticed;
+  return by_clock;
+}
+
+std::optional<bool> flag_in(const Cell& cell) {
+  const std::optional<Integer> number = integer_in(cell);
+  if (number == 0 || number == 1) return number == 1;
+  return truth_in(cell);
+}
+
+Order order_truths(const Comparison& with, const Cell& cell, const Cell* other) {
+  const std::optional<bool> a = flag_in(cell), b = other != nullptr ? flag_in(*other) : with.truth;
+  if (!a || !b) return {};
+  return *a <=> *b;
+}
+
+std::weak_ordering order_texts(const Comparison& with, const Cell& cell, const Cell* other) {
+  std::string scratch, other_scratch;
+  return text_of(cell, scratch) <=> (other != nullptr ? text_of(*other, other_scratch) : with.text);
+}
+
+Order order_cells(const Comparison& with, const Cell& cell, const Cell* other, std::uint64_t& noticed) {
+  switch (with.as) {
+    case Comparison::As::number: return order_numbers(with, cell, other, noticed);
+    case Comparison::As::time: return order_times(with, cell, other, noticed);
+    case Comparison::As::truth: return order_truths(with, cell, other);
+    case Comparison::As::text: break;
+  }
+  if (with.notices_text && cell.is_text() && cell.text() == with.text) ++noticed;
+  return order_texts(with, cell, other);
+}
+
+Truth holds_with_null(Relation relation, bool both_are_null) {
+  return relation.compares_nulls ? truth_of(both_are_null) : Truth::unknown;
+}
+
+/// The bytes of the first character.
+std::size_t first_character(std::string_view text) noexcept {
+  std::size_t bytes = 1;
+  while (bytes < text.size() && (static_cast<unsigned char>(text[bytes]) & 0xc0U) == 0x80) ++bytes;
+  return bytes;
+}
+
+} // namespace
+
+bool Comparison::classify() {
+  const Cell value = Cell::of_text(text);
+  if (const std::optional<ExactNumber> found = real_in(value) ? exact_number_in(value) : std::nullopt) {
+    as = As::number;
+    number = *found;
+  } else if (const std::optional<Moment> moment = moment_in(value)) {
+    as = As::time;
+    ticks = moment->ticks;
+    by_clock = !moment->ahead;
+  } else if (const std::optional<bool> flag = truth_in(value)) {
+    as = As::truth;
+    truth = *flag;
+  }
+  return as != As::text;
+}
+
+Truth Comparison::holds(const Batch& batch, std::size_t row, std::uint64_t& noticed) const {
+  const Cell& cell = batch.at(row, left);
+  const Cell* const other = right ? &batch.at(row, *right) : nullptr;
+  const bool other_is_null = other != nullptr && other->is_null();
+  if (cell.is_null() || other_is_null) return holds_with_null(relation, cell.is_null() && other_is_null);
+  if (const Order order = order_cells(*this, cell, other, noticed)) return truth_of(satisfies(*order, relation));
+  if (falls_back && !relation.is_ordering()) return truth_of(satisfies(order_texts(*this, cell, other), relation));
+  const bool other_says_null = other != nullptr && is_word_for_null(*other);
+  if (is_word_for_null(cell) || other_says_null)
+    return holds_with_null(relation, is_word_for_null(cell) && other_says_null);
+  std::string scratch, other_scratch;
+  batch.refuse(
+      row, left,
+      fmt::format("{} cannot be compared with {} in {}; to compare text, write COLUMN::text",
+                  in_quotes(text_of(cell, scratch)),
+                  other != nullptr ? in_quotes(text_of(*other, other_scratch)) : text, core::option_name("where")));
+}
+
+bool is_like(std::string_view text, std::string_view pattern) noexcept {
+  std::optional<std::string_view> after_wildcard; // of the pattern, behind its last %
+  std::string_view retry;                         // the text that this % has left
+  while (!text.empty()) {
+    if (pattern.starts_with('%')) {
+      pattern.remove_prefix(1);
+      after_wildcard = pattern;
+      retry = text;
+    } else if (pattern.starts_with('_') || pattern.starts_with(text.front())) {
+      text.remove_prefix(pattern.starts_with('_') ? first_character(text) : 1);
+      pattern.remove_prefix(1);
+    } else if (after_wildcard) {
+      retry.remove_prefix(first_character(retry));
+      text = retry;
+      pattern = *after_wildcard;
+    } else {
+      return false;
+    }
+  }
+  return pattern.find_first_not_of('%') == std::string_view::npos;
+}
+
+} // namespace tables

@@ -1,0 +1,54 @@
+// One comparison of a filter, applied to a row. As in SQL, it is unknown for a null. All functions are local.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "tables/condition.hpp"
+#include "tables/table.hpp"
+
+namespace tables {
+
+/// In this order, `and` is the minimum and `or` the maximum.
+enum class Truth : std::uint8_t { no, unknown, yes };
+
+/// Exact for all integers of 64 bits.
+struct ExactNumber {
+  double real = 0;
+  std::optional<Integer> whole{}; ///< set where `real` may be rounded
+};
+
+struct Comparison {
+  enum class As { number, time, truth, text };
+
+  std::size_t left = 0;               ///< a position in a row of the batch
+  std::optional<std::size_t> right{}; ///< the same; nothing for a value
+  Relation relation{};
+  As as = As::text;
+  /// The type was inferred from the first rows of a text, and cells that do not have it are compared as text.
+  bool falls_back = false;
+  /// Rows in which the left cell is `text` are noticed, where that word could be a column or a value.
+  bool notices_text = false;
+  /// A time that names no zone is compared with the clock time of a cell that has one.
+  bool by_clock = false;
+
+  // The value.
+  std::string text{};
+  ExactNumber number{};
+  Ticks ticks = 0;
+  bool truth = false;
+
+  /// Reads `text` as a number, a time or a boolean, and sets `as`. False if it is none of these.
+  bool classify();
+  /// Adds 1 to `noticed` if another reading of the comparison makes a difference for this row. Throws a Fault for a cell
+  /// that cannot be compared.
+  [[nodiscard]] Truth holds(const Batch& batch, std::size_t row, std::uint64_t& noticed) const;
+};
+
+/// SQL's LIKE: % stands for any characters of UTF-8, and _ for one.
+[[nodiscard]] bool is_like(std::string_view text, std::string_view pattern) noexcept;
+
+} // namespace tables

@@ -1,0 +1,56 @@
+// A condition (tables/condition.hpp) on the rows of one table: its words are resolved to columns and typed values.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "comparison.hpp"
+#include "tables/condition.hpp"
+#include "tables/table.hpp"
+
+namespace tables {
+
+class Filter {
+ public:
+  /// Keeps all rows.
+  Filter() = default;
+  /// Adds the columns that it needs to `columns`, those of a batch. InputError on all ranks. Collective.
+  Filter(const Table& table, const Scan& scan, const Condition& condition, std::vector<std::size_t>& columns);
+
+  [[nodiscard]] bool empty() const noexcept { return comparisons_.empty(); } ///< Local, as all below.
+  /// The size of `noticed`, which has a count for each comparison.
+  [[nodiscard]] std::size_t counters() const noexcept { return comparisons_.size(); }
+  /// Throws a Fault for a cell that cannot be compared.
+  [[nodiscard]] bool keeps(const Batch& batch, std::size_t row, std::span<std::uint64_t> noticed) const {
+    return evaluate(root_, batch, row, noticed) == Truth::yes;
+  }
+  /// How the condition was understood, given the counts of all rows.
+  [[nodiscard]] Plan plan(std::span<const std::uint64_t> noticed) const;
+
+ private:
+  class Binder;
+
+  struct Node {
+    Condition::Kind kind = Condition::Kind::all;
+    std::vector<Node> terms{};
+    std::size_t comparison = 0;
+    bool is_unknown = false; ///< a comparison with the value null
+  };
+  /// How a comparison was understood, and the warnings if another reading matters.
+  struct Reading {
+    Choice choice;
+    std::string if_noticed{}, unless_noticed{};
+  };
+
+  [[nodiscard]] Truth evaluate(const Node& node, const Batch& batch, std::size_t row,
+                               std::span<std::uint64_t> noticed) const;
+
+  Node root_;
+  std::vector<Comparison> comparisons_;
+  std::vector<Reading> readings_; // of these
+};
+
+} // namespace tables

@@ -1,0 +1,108 @@
+#include "tables/plan.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/error.hpp"
+#include "core/run/log.hpp"
+#include "core/run/option_name.hpp"
+
+namespace tables {
+namespace {
+
+thread_local OnGuess policy_of_thread = OnGuess::warn;
+
+} // namespace
+
+std::string_view name_of(Basis basis) noexcept {
+  switch (basis) {
+    case Basis::stated: return "stated";
+    case Basis::only_sensible: return "only sensible";
+    case Basis::guess: return "guess";
+  }
+  return "";
+}
+
+void Plan::choose(std::string subject, std::string value, Basis basis, std::string evidence) {
+  choices.push_back({std::move(subject), std::move(value), basis, std::move(evidence)});
+}
+
+void Plan::guess(std::string subject, std::string value, std::string warning) {
+  Choice guessed{std::move(subject), std::move(value), Basis::guess, std::move(warning)};
+  const auto earlier = std::ranges::find(choices, guessed.subject, &Choice::subject);
+  if (earlier != choices.end() && earlier->basis == Basis::only_sensible)
+    *earlier = std::move(guessed);
+  else
+    choices.push_back(std::move(guessed));
+}
+
+void Plan::append(const Plan& later) {
+  choices.insert(choices.end(), later.choices.begin(), later.choices.end());
+  warnings.insert(warnings.end(), later.warnings.begin(), later.warnings.end());
+}
+
+std::vector<std::string> Plan::doubts() const {
+  std::vector<std::string> found;
+  for (const Choice& choice : choices) {
+    if (choice.basis == Basis::guess && std::ranges::count(found, choice.evidence) == 0)
+      found.push_back(choice.evidence);
+  }
+  return found;
+}
+
+std::vector<std::string> Plan::lines() const {
+  std::vector<std::string> all;
+  for (const Choice& choice : choices) {
+    std::string why(name_of(choice.basis));
+    if (choice.basis != Basis::guess && !choice.evidence.empty()) why += ": " + choice.evidence;
+    all.push_back(fmt::format("  {:<10} {} ({})", choice.subject, choice.value, why));
+  }
+  for (const std::string& doubt : doubts()) all.push_back("doubt: " + doubt);
+  for (const std::string& warning : warnings) all.push_back("warning: " + warning);
+  return all;
+}
+
+std::string RowCounts::text() const {
+  std::vector<std::string> reasons;
+  for (const auto& [count, reason] :
+       {std::pair{with_null, "with a null"}, std::pair{empty, "empty"}, std::pair{repeated_headers, "like the header"},
+        std::pair{comments, "commented out"}}) {
+    if (count != 0) reasons.push_back(fmt::format("{} {}", count, reason));
+  }
+  const std::string sum =
+      fmt::format("{} read = {} used + {} filtered + {} skipped", read, used(), filtered, skipped());
+  return reasons.empty() ? sum : fmt::format("{} ({})", sum, fmt::join(reasons, ", "));
+}
+
+GuessPolicy::GuessPolicy(OnGuess action) noexcept : before_(std::exchange(policy_of_thread, action)) {}
+
+GuessPolicy::GuessPolicy(bool is_strict) noexcept
+    : GuessPolicy(is_strict && current() == OnGuess::warn ? OnGuess::refuse : current()) {}
+
+GuessPolicy::~GuessPolicy() {
+  policy_of_thread = before_;
+}
+
+OnGuess GuessPolicy::current() noexcept {
+  return policy_of_thread;
+}
+
+void refuse_guesses(const std::string& file, const Plan& plan) {
+  const std::vector<std::string> doubts = plan.doubts();
+  if (doubts.empty() || GuessPolicy::current() != OnGuess::refuse) return;
+  core::InputError error(fmt::format("{}: {} allows no guess: {}", file, core::option_name("strict"), doubts.front()));
+  error.set_rank(0); // all ranks know
+  throw error;
+}
+
+void report(const core::Communicator& comm, const std::string& file, const Plan& plan) {
+  refuse_guesses(file, plan);
+  if (comm.rank() != 0 || GuessPolicy::current() == OnGuess::ignore) return;
+  for (const std::vector<std::string>& lines : {plan.doubts(), plan.warnings})
+    for (const std::string& line : lines) core::log_warning(fmt::format("warning: {}: {}", file, line));
+}
+
+} // namespace tables

@@ -1,0 +1,69 @@
+// The separator is one that divides all of the first lines into the same number of fields, two at least. Of several
+// such tabs win, since text hardly holds them; then the one that gives more fields, unless a blank always follows it,
+// as in prose. Blanks come last: names hold them.
+#include "separator.hpp"
+
+#include <fmt/format.h>
+
+#include "core/reading/table_record.hpp"
+
+namespace tables {
+
+std::size_t common_fields(const SampledLines& lines, char separator) {
+  const core::RecordGrammar grammar(separator);
+  std::size_t common = 0;
+  for (const SampledLine& line : lines) {
+    const auto fields = grammar.split(line.text);
+    if (!fields || (common != 0 && fields->size() != common)) return 0;
+    common = fields->size();
+  }
+  return common;
+}
+
+bool blank_follows_each(const SampledLines& lines, char separator) {
+  std::size_t found = 0;
+  for (const SampledLine& line : lines) {
+    bool quoted = false;
+    for (std::size_t i = 0; i < line.text.size(); ++i) {
+      if (line.text[i] == '"') quoted = !quoted;
+      if (quoted || line.text[i] != separator) continue;
+      ++found;
+      if (i + 1 == line.text.size() || line.text[i + 1] != ' ') return false;
+    }
+  }
+  return found > 0;
+}
+
+char guess_separator(const SampledLines& lines, std::string_view file) {
+  if (common_fields(lines, '\t') > 1) return '\t';
+  const std::size_t by_commas = common_fields(lines, ','), by_semicolons = common_fields(lines, ';');
+  if (by_commas > 1 && by_semicolons > 1) {
+    const bool prose = blank_follows_each(lines, ',') && !blank_follows_each(lines, ';');
+    return prose || by_semicolons > by_commas ? ';' : ',';
+  }
+  if (by_commas > 1) return ',';
+  if (by_semicolons > 1) return ';';
+  if (common_fields(lines, '|') > 1) return '|';
+  // One of them that the first line has is more likely than blanks: the reader names the line that differs.
+  char best = has_ending(file, ".tsv") ? '\t' : ',';
+  std::size_t most = 1;
+  for (const char separator : {'\t', ',', ';', ' '}) {
+    const auto fields = core::RecordGrammar(separator).split(lines.front().text);
+    if (!fields || fields->size() <= most || (separator == ' ' && most > 1)) continue;
+    most = fields->size();
+    best = separator;
+  }
+  return best;
+}
+
+std::string name_of_separator(char separator) {
+  switch (separator) {
+    case ',': return "comma-separated";
+    case ';': return "semicolon-separated";
+    case '\t': return "tab-separated";
+    case ' ': return "blank-separated";
+    default: return fmt::format("separated by {}", in_quotes({&separator, 1}));
+  }
+}
+
+} // namespace tables

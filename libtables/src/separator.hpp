@@ -1,0 +1,24 @@
+// Which character divides the lines of a sample into fields. All functions are local.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "sample.hpp"
+
+namespace tables {
+
+/// Those that are found without being named, beside blanks.
+inline constexpr std::string_view kUsualSeparators = ",;\t|";
+
+/// The name of the `file` decides where the lines do not.
+[[nodiscard]] char guess_separator(const SampledLines& lines, std::string_view file);
+/// Fields of each line, or 0 where lines differ or a quote is not closed.
+[[nodiscard]] std::size_t common_fields(const SampledLines& lines, char separator);
+/// Whether a blank stands behind each separator outside of quotes, and there is one.
+[[nodiscard]] bool blank_follows_each(const SampledLines& lines, char separator);
+/// "comma-separated" and so on.
+[[nodiscard]] std::string name_of_separator(char separator);
+
+} // namespace tables

@@ -1,0 +1,80 @@
+// The members of TextLayout.
+#include <algorithm>
+
+#include "dictionaries.hpp"
+#include "layout.hpp"
+#include "tables/column_names.hpp"
+
+namespace tables {
+namespace {
+
+/// #N/A, #REF!, #DIV/0!, #NAME? and the like.
+bool is_spreadsheet_error(std::string_view field) {
+  return field == "#N/A" ||
+         (field.size() > 4 && field.starts_with('#') && (field.ends_with('!') || field.ends_with('?')) &&
+          field.find_first_not_of("#ABCDEFGHIJKLMNOPQRSTUVWXYZ/0!?") == std::string_view::npos);
+}
+
+bool holds_no_words(const Column& column) {
+  return column.seen != Content::unknown && column.seen != Content::text;
+}
+
+} // namespace
+
+RecordShape TextLayout::shape_of(std::size_t part) const {
+  if (grammar.separator() == ' ') return {};
+  return {grammar.separator(), orders[head_of(part).order].size()};
+}
+
+Record TextLayout::split_list_line(std::string_view line) const {
+  line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
+  const bool has_tabs = by_tabs && line.find('\t') != std::string_view::npos;
+  if (has_quotes) {
+    if (auto fields = (has_tabs ? core::RecordGrammar('\t', true) : grammar).split(line)) return std::move(*fields);
+  }
+  Record fields;
+  for (std::size_t begin = 0, end = 0; has_tabs && begin <= line.size(); begin = end + 1) {
+    end = std::min(line.find('\t', begin), line.size());
+    fields.emplace_back(core::trimmed(line.substr(begin, end - begin)));
+  }
+  if (has_tabs) return fields;
+  for (const std::string_view field : split_columns(line)) fields.emplace_back(field);
+  return fields;
+}
+
+std::optional<Record> TextLayout::split(const Layout& layout, std::string_view line) const {
+  return layout.is_list ? split_list_line(line) : grammar.split(line);
+}
+
+SignedLine TextLayout::classify(const Layout& layout, std::size_t order, bool names, std::string_view line) const {
+  const std::vector<std::size_t>& columns = orders[order];
+  const bool is_prose = !is_name_with_sign(line);
+  if (layout.has_dictionaries)
+    return !is_prose && names && split_dictionary_line(line) ? SignedLine::doubtful_comment : SignedLine::comment;
+  const Record fields = split(layout, line).value_or(Record());
+  if (fields.size() != columns.size() || fields.empty()) return SignedLine::comment;
+  if (grammar.separator() == ' ') return names && !is_prose ? SignedLine::doubtful_comment : SignedLine::comment;
+  if (!is_comment_sign(line.front())) return SignedLine::record; // behind blanks, which belong to the field
+  if (is_spreadsheet_error(fields.front())) return SignedLine::record;
+
+  std::size_t typed = 0; // fields behind the first that must be no words
+  for (std::size_t i = 1; i < fields.size(); ++i) {
+    if (!holds_no_words(layout.columns[columns[i]])) continue;
+    const Cell cell = Cell::of_text(core::trimmed(fields[i]));
+    if (cell.size != 0 && !real_in(cell) && !instant_in(cell) && !truth_in(cell) && !is_word_for_null(cell))
+      return is_prose ? SignedLine::comment : SignedLine::record;
+    ++typed;
+  }
+  const bool begins_with_words = !holds_no_words(layout.columns[columns.front()]);
+  if (begins_with_words && !has_comments) {
+    if (!is_prose && (layout.has_header || !names)) return SignedLine::record;
+    const std::string& first = layout.columns[columns.front()].name;
+    const bool begins_with_remark = fields.size() > 2 && layout.has_header && !means(first, Meaning::source) &&
+                                    !means(first, Meaning::target) && !means(first, Meaning::vertex);
+    if (begins_with_remark && (names || typed != 0)) return SignedLine::doubtful_record;
+  }
+  if (names) return SignedLine::ambiguous;
+  return is_prose && (typed == 0 || !begins_with_words) ? SignedLine::comment : SignedLine::doubtful_comment;
+}
+
+} // namespace tables
