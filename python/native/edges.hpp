@@ -29,6 +29,7 @@ struct EdgeArrays {
   std::optional<std::vector<std::string>> names; ///< the arrays hold positions in this list instead of ids
   bool whole = false;                            ///< each rank has all edges, not its share
   bool is_signed = false;                        ///< the names are integers in decimal
+  bool unread_weights = false;                   ///< their table has weights that were not asked for
   std::string id_type;                           ///< as pregel::LoadedGraph::id_type
 };
 

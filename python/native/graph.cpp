@@ -94,6 +94,7 @@ Graph::Graph(const core::Communicator& comm, jobs::PregelOptions options, std::o
     weighted_ = arrays_->weight.has_value();
     description_ = "the graph";
     notes_.id_type = arrays_->id_type;
+    notes_.unread_weights = arrays_->unread_weights;
   } else if (const std::optional<pregel::PreparedGraph> prepared = pregel::find_prepared_graph(comm, from)) {
     build_.directed = prepared->size().directed.value_or(true);
     weighted_ = options_.weighted;

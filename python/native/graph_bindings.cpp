@@ -29,6 +29,7 @@ std::optional<EdgeArrays> edge_arrays_of(const py::object& arrays) {
   edges.whole = arrays.attr("whole").cast<bool>();
   edges.is_signed = arrays.attr("signed").cast<bool>();
   edges.id_type = arrays.attr("id_type").cast<std::string>();
+  edges.unread_weights = arrays.attr("unread_weights").cast<bool>();
   return edges;
 }
 

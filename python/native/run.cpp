@@ -72,6 +72,9 @@ class GraphJob final : public jobs::AlgorithmList {
  private:
   void warn(const std::string& line) override { warnings.push_back(line); }
   pregel::LoadedGraph graph_to_write() override { return graph_.in_ranges(world(), job_.team()); }
+  [[nodiscard]] pregel::GraphOrigin graph_origin() const override {
+    return jobs::graph_origin_of(graph_.options(), graph_.options().graph);
+  }
 
   void attempt() override {
     const pregel::LoadedGraph* loaded = nullptr;
@@ -84,6 +87,7 @@ class GraphJob final : public jobs::AlgorithmList {
       job_.keep_graph(*loaded);
     });
     facts_.graph = graph_.description();
+    facts_.notes = graph_.notes();
     facts_.read_seconds = graph_.read_seconds();
     facts_.load_seconds = graph_.read_seconds() + loaded->seconds;
     take_request(steps_.front(), *loaded);
@@ -204,8 +208,14 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
     options.vertices = graph.options().vertices;
     options.vertex_columns = graph.options().vertex_columns;
   }
-  if (request.with_weights && algorithm.reads_weights && graph.has_unread_weights())
-    warnings.push_back(graph.description() + " has weights, which count only if it is read with weighted=True");
+  if (request.with_weights && algorithm.reads_weights && graph.has_unread_weights()) {
+    const char* const remedy = graph.options().graph.empty() ? "weight= names them" : "it is read with weighted=True";
+    warnings.push_back(graph.description() + " has weights, which count only if " + remedy);
+    if (graph.options().strict)
+      throw core::InputError("strict allows no guess: " + warnings.back() +
+                             "; weighted=False in this call leaves them out");
+  }
+  options.strict = graph.options().strict;
   if (request.with_weights && algorithm.disregards_weights && graph.weighted())
     warnings.push_back(request.algorithm +
                        " does not read the graph's weights; weighted=False says that this is meant");
@@ -258,6 +268,7 @@ void write_with_results(Graph& graph, core::Session& session, const pregel::Resu
   options.output = path;
   jobs::check_pregel_files(session.world(), options);
   core::ThreadTeam team(options.threads);
+  const tables::GuessPolicy were_reported(tables::OnGuess::ignore);
   const pregel::LoadedGraph whole = graph.in_ranges(session.world(), team);
   std::optional<pregel::VertexColumns> carried;
   if (options.carries()) {
@@ -265,7 +276,7 @@ void write_with_results(Graph& graph, core::Session& session, const pregel::Resu
                                           jobs::split_at_commas(options.vertex_columns), whole.names.get());
   }
   pregel::write_graph_with_results(whole.graph, whole.names.get(), table, pregel::ResultKind::values, path,
-                                   carried ? &*carried : nullptr);
+                                   carried ? &*carried : nullptr, jobs::graph_origin_of(options, options.graph));
 }
 
 std::string describe_registries() {

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import dataclasses
+import itertools
+import re
 import uuid
 from typing import Any
 
 import numpy as np
 
-from ._edges import Edges, local_edges, numbered
-from ._runtime import InputError
+from . import _frames
+from ._edges import CALL, Edges, local_edges, numbered, shared
+from ._runtime import InputError, agree, gather_for, warn
 
 
 def _pyarrow() -> Any:
@@ -29,6 +32,7 @@ class EdgeColumns:
     weight: np.ndarray | None
     id_type: str
     skipped: int
+    undirected: int  # rows that are called so
 
     def is_negative(self) -> bool:
         pa = _pyarrow()
@@ -67,6 +71,13 @@ def _id_column(name: str, column: Any) -> tuple[Any, str]:
     column = _plain(column)
     if pa.types.is_integer(column.type):
         return column, str(column.type)
+    if pa.types.is_floating(column.type):
+        return pa.chunked_array([_frames.whole_numbers(name, column.to_numpy())]), "int64"
+    if pa.types.is_decimal(column.type) and column.type.scale == 0:
+        try:
+            return column.cast(pa.int64()), "int64"
+        except pa.ArrowInvalid:
+            raise InputError(f"column {name!r} has ids that need more than 64 bits; cast it to strings") from None
     if getattr(column.type, "extension_name", "") == "arrow.uuid":
         return pa.chunked_array([[str(id_).encode() for id_ in column.to_pylist()]], pa.large_binary()), "uuid"
     for kind in ("string", "binary"):
@@ -75,47 +86,149 @@ def _id_column(name: str, column: Any) -> tuple[Any, str]:
     raise InputError(f"column {name!r} has the type {column.type}, which cannot be an id")
 
 
-def edge_columns(data: Any, source: str, target: str, weight: str | None, vertices: Any, skip_nulls: bool) -> EdgeColumns:
-    """See Graph.from_arrow(). Local."""
-    if not hasattr(data, "__arrow_c_stream__"):
-        raise InputError(f"a table with the Arrow stream protocol is wanted, not {type(data).__name__}")
+def _content_of(kind: Any) -> str:
+    types = _pyarrow().types
+    if types.is_dictionary(kind):
+        return _content_of(kind.value_type)
+    if types.is_integer(kind) or (types.is_decimal(kind) and kind.scale == 0):
+        return "integer"
+    if "string" in str(kind).partition("<")[0] or "binary" in str(kind).partition("<")[0] or "uuid" in str(kind):
+        return "text"
+    tests = {"real": (types.is_floating, types.is_decimal), "time": (types.is_date, types.is_timestamp),
+             "boolean": (types.is_boolean,), "unknown": (types.is_null,)}
+    return next((content for content, checks in tests.items() if any(check(kind) for check in checks)), "unsupported")
+
+
+class Stream:
+    """A table whose first rows have been looked at."""
+
+    def __init__(self, data: Any) -> None:
+        if not hasattr(data, "__arrow_c_stream__"):
+            raise InputError(f"a table with the Arrow stream protocol is wanted, not {type(data).__name__}")
+        pa = _pyarrow()
+        self._rest = pa.RecordBatchReader.from_stream(data)
+        self.schema = self._rest.schema
+        self._first = next((batch for batch in self._rest if batch.num_rows), None)
+        self.first_rows = 0 if self._first is None else self._first.num_rows
+        levels = (self.schema.pandas_metadata or {}).get("index_columns", [])
+        # pandas stores an index of consecutive numbers in the metadata alone.
+        self._ranges = {level["name"]: range(level["start"], level["stop"], level["step"]) for level in levels
+                        if isinstance(level, dict) and level["name"] not in (None, *self.schema.names)}
+        self.columns = [_frames.Column(field.name, str(field.type), _content_of(field.type),
+                                       field.name in levels and not field.name.startswith("__index_level_"), self._first_values(i))
+                        for i, field in enumerate(self.schema)]
+        self.columns += [_frames.Column(name, "int64", "integer", is_index=True) for name in self._ranges]
+
+    def _first_values(self, position: int) -> list[str]:
+        if self._first is None or self.schema.names[position].lower() != "type":
+            return []
+        return list(map(str, self._first.column(position)[:_frames.FIRST_ROWS].to_pylist()))
+
+    def read(self, names: list[Any]) -> dict[Any, Any]:
+        """These columns; once."""
+        pa = _pyarrow()
+        known = [column.name for column in self.columns]
+        for name in names:
+            if known.count(name) != 1:
+                raise InputError(f"there is no single column {name!r}, but {', '.join(map(repr, known))}")
+        stored = [name for name in dict.fromkeys(names) if name not in self._ranges]
+        batches = [batch.select(stored) for batch in itertools.chain([] if self._first is None else [self._first], self._rest)]
+        table = pa.Table.from_batches(batches, pa.schema(map(self.schema.field, stored)))
+        columns = {name: _plain(table[name]) for name in stored}
+        for name in set(names) - set(stored):
+            numbers = self._ranges[name]
+            if len(numbers) != sum(batch.num_rows for batch in batches):
+                raise InputError(f"the index {name!r} is that of a table with other rows")
+            columns[name] = pa.chunked_array([np.arange(numbers.start, numbers.stop, numbers.step)])
+        return columns
+
+
+def _is_present(column: Any) -> np.ndarray:
+    """As in a file, NaN and an empty string are missing too."""
     pa = _pyarrow()
-    reader = pa.RecordBatchReader.from_stream(data)
+    missing = pa.compute.is_null(column, nan_is_null=True)
+    if str(column.type).removeprefix("large_") in ("string", "binary"):
+        missing = pa.compute.or_kleene(missing, pa.compute.equal(pa.compute.binary_length(column), 0))
+    return ~missing.to_numpy()
+
+
+def _edge_columns(stream: Stream, choice: _frames.Choice, weight: Any, vertices: Any, skip_nulls: bool) -> EdgeColumns:
+    pa = _pyarrow()
+    source, target = choice.source, choice.target
     wanted = [source, target] + ([] if weight is None else [weight])
+    plain = stream.read(wanted + ([] if choice.directions is None else [choice.directions]))
+    valid = np.ones(len(plain[source]), bool)
     for name in wanted:
-        if reader.schema.names.count(name) != 1:
-            raise InputError(f"there is no single column {name!r}, but {', '.join(map(repr, reader.schema.names))}")
-    distinct = list(dict.fromkeys(wanted))
-    table = pa.Table.from_batches((batch.select(distinct) for batch in reader), pa.schema(map(reader.schema.field, distinct)))
-    plain = {name: _plain(table[name]) for name in distinct}
-    valid = np.ones(table.num_rows, bool)
-    for name in distinct:
-        valid &= plain[name].is_valid().to_numpy()
+        valid &= _is_present(plain[name])
         if not skip_nulls and not valid.all():
             raise InputError(f"row {valid.argmin() + 1}: column {name!r} is null; skip_nulls=True leaves such rows out")
     kept = plain if valid.all() else {name: column.filter(pa.array(valid)) for name, column in plain.items()}
-    listed = _vertex_column(vertices, kept[source])
+    listed = vertices if vertices is not None and len(vertices) else kept[source].slice(0, 0)
     ids, types = zip(*(_id_column(name, column) for name, column in ((source, kept[source]), (target, kept[target]), ("vertices", listed))))
     if len({pa.types.is_integer(column.type) for column in ids}) != 1:
         raise InputError(f"the ids are integers in some columns and not in others: {', '.join(types)}")
     if weight is not None and not any(test(kept[weight].type) for test in (pa.types.is_integer, pa.types.is_floating, pa.types.is_decimal)):
         raise InputError(f"column {weight!r} has the type {kept[weight].type}, which cannot be a weight")
     weights = None if weight is None else np.array(kept[weight].to_numpy(), np.float64)
+    undirected = 0
+    if choice.directions is not None:
+        undirected = pa.compute.sum(pa.compute.equal(pa.compute.utf8_lower(kept[choice.directions]), "undirected")).as_py() or 0
     return EdgeColumns(dict(zip(("source", "target", "vertices"), ids)), weights, types[0] if len(set(types)) == 1 else "",
-                       int((~valid).sum()))
+                       int((~valid).sum()), undirected)
 
 
-def _vertex_column(vertices: Any, like: Any) -> Any:
+def listed_vertices(vertices: Any) -> Any:
+    """A column, or the ids of a table. Collective."""
+    def opened() -> Any:
+        pa = _pyarrow()
+        if not hasattr(vertices, "__arrow_c_stream__"):
+            return pa.chunked_array([pa.array(vertices)])
+        is_column = hasattr(vertices, "dtype") or isinstance(vertices, pa.ChunkedArray)
+        return pa.chunked_array(vertices) if is_column else Stream(vertices)
+
+    def checked(column: Any) -> Any:
+        if column.null_count:
+            raise InputError("vertices has nulls")
+        return column
+
+    given = agree(CALL, opened)
+    if not isinstance(given, Stream):
+        return agree(CALL, lambda: checked(given))
+    name = _frames.id_column(given.columns, given.first_rows)
+    return agree(CALL, lambda: checked(given.read([name])[name]))
+
+
+def arrow_edges(data: Any, source: str, target: str, weight: str | None, vertices: Any, skip_nulls: bool, whole: bool | None,
+                options: dict[str, Any]) -> Edges:
+    """See Graph.from_arrow(). `options` get the direction that the table states. Collective."""
+    stream = agree(CALL, lambda: Stream(data))
+    choice = _frames.choose(stream.columns, stream.first_rows, source, target, bool(options.get("strict")))
+    listed = listed_vertices([] if vertices is None else vertices) if any(gather_for(CALL, vertices is not None)) else None
+    columns = agree(CALL, lambda: _edge_columns(stream, choice, weight, listed, skip_nulls))
+    if columns.skipped:
+        warn(f"{columns.skipped} rows with a null were skipped")
+    if choice.directions is not None:
+        _frames.settle_direction(columns.undirected, len(columns.ids["source"]), options)
+    signed = any(gather_for(CALL, columns.is_negative()))
+    edges = agree(CALL, lambda: columns.edges(signed))
+    edges.unread_weights = choice.has_weights and weight is None
+    return shared(edges, whole, options)
+
+
+def carried_array(values: np.ndarray, type_name: str) -> Any:
+    """A carried column in the type that it came in, as the library names it."""
     pa = _pyarrow()
-    if vertices is None:
-        return like.slice(0, 0)
-    column = pa.chunked_array(vertices if hasattr(vertices, "__arrow_c_stream__") else [pa.array(vertices)])
-    if pa.types.is_struct(column.type):  # a table
-        names = [field.name for field in column.type]
-        column = column.flatten()[names.index("id") if "id" in names else 0]
-    if column.null_count:
-        raise InputError("vertices has nulls")
-    return column if len(column) else like.slice(0, 0)
+    if type_name in ("uuid", "binary"):
+        return id_array(values, type_name)
+    if timestamp := re.fullmatch(r"timestamp\[(\w+)(?:, tz=(.*))?\]", type_name):
+        kind = pa.timestamp(timestamp[1], timestamp[2])
+    elif decimal := re.fullmatch(r"decimal(\d+)\((\d+), (-?\d+)\)", type_name):
+        kind = (pa.decimal256 if decimal[1] == "256" else pa.decimal128)(int(decimal[2]), int(decimal[3]))
+    elif re.fullmatch(r"u?int\d+|float|double|bool", type_name):
+        return pa.array(values, type_name)
+    else:
+        kind = pa.date32() if type_name == "date32[day]" else None
+    return pa.array(values) if kind is None else pa.array(values, pa.string()).cast(kind)
 
 
 def id_array(values: np.ndarray, id_type: str, none: np.ndarray | None = None) -> Any:

@@ -5,11 +5,12 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import pickle
+import zlib
 from typing import Any
 
 import numpy as np
 
-from ._runtime import InputError, agree, gather_for, size
+from ._runtime import InputError, agree, gather_for, size, warn
 
 CALL = "making a graph"
 
@@ -27,16 +28,44 @@ class Edges:
     whole: bool = False
     signed: bool = False  # the names are integers in decimal
     id_type: str = ""  # as Arrow calls it, if the ids came from there
+    unread_weights: bool = False  # their table has weights that were not asked for
 
     def sizes(self) -> tuple[int, int]:
         return len(self.source), len(self.vertices)
 
-    def digest(self) -> bytes:
+    def digest(self, with_weights: bool = True) -> bytes:
         digest = hashlib.sha1(pickle.dumps(self.names))
-        for array in (self.source, self.target, self.vertices, self.weight):
+        for array in (self.source, self.target, self.vertices, self.weight if with_weights else None):
             if array is not None:
                 digest.update(np.ascontiguousarray(array).data)
         return digest.digest()
+
+    def outline(self) -> Any:
+        """The same for any order of the rows, and cheap: shares that differ here need no sorting."""
+        if self.names is not None:
+            return len(self.names), sum(map(zlib.crc32, self.names))
+        return sum(int(ids.sum(dtype=np.uint64)) for ids in (self.source, self.target, self.vertices)) % 2**64
+
+    def in_order(self, directed: bool) -> Edges:
+        """Sorted copies, which are equal for equal rows."""
+        source, target, vertices = (ids.astype(np.uint64) for ids in (self.source, self.target, self.vertices))
+        names = self.names
+        if names is not None:
+            order = sorted(range(len(names)), key=names.__getitem__)
+            place = np.argsort(np.array(order, np.int64)).astype(np.uint64)
+            source, target, vertices, names = place[source], place[target], place[vertices], [names[i] for i in order]
+        if not directed:
+            source, target = np.minimum(source, target), np.maximum(source, target)
+        rows = np.lexsort((target, source) if self.weight is None else (self.weight, target, source))
+        return dataclasses.replace(self, source=source[rows], target=target[rows], vertices=np.sort(vertices), names=names,
+                                   weight=None if self.weight is None else self.weight[rows])
+
+
+def doubt(line: str, strict: bool) -> None:
+    """Warns of a guess. Local, and alike on all ranks."""
+    if strict:
+        raise InputError(f"strict allows no guess: {line}")
+    warn(line)
 
 
 def encoded(name: str) -> bytes:
@@ -54,6 +83,8 @@ def _column(what: str, values: Any) -> np.ndarray:
         raise InputError(f"{what} is {values!r}; an array of vertices is wanted")
     if np.ma.is_masked(values):
         raise InputError(f"{what} has masked elements")
+    if hasattr(values, "columns"):
+        raise InputError(f"{what} is a table; one of its columns is wanted")
     if not hasattr(values, "dtype"):  # NumPy would make strings of [1, "a"], and reals of [0, 2**63]
         values = np.array(values if isinstance(values, (list, tuple)) else list(values), dtype=object)
     array = np.asarray(values)
@@ -63,7 +94,7 @@ def _column(what: str, values: Any) -> np.ndarray:
         return np.empty(0, np.int64)
     if array.dtype == object and not isinstance(array[0], str):
         for i, value in enumerate(array):
-            if not isinstance(value, (int, np.integer)) or not 0 <= value < 2**64:
+            if not isinstance(value, (int, np.integer)) or isinstance(value, bool) or not 0 <= value < 2**64:
                 raise InputError(f"{what}[{i}] is {value!r}: vertices are all strings, or all whole numbers from 0"
                                  + _hint_for(value))
         array = array.astype(np.uint64)
@@ -129,12 +160,41 @@ def numbered(columns: dict[str, np.ndarray], weight: Any) -> Edges:
     return dataclasses.replace(local_edges(source, target, weight, vertices), names=[b"%d" % id_ for id_ in ids.tolist()], signed=True)
 
 
-def edges_of(source: Any, target: Any, weight: Any, vertices: Any, whole: bool | None) -> Edges:
+def integer_edges(source: Any, target: Any, weight: Any, vertices: Any) -> Edges:
+    """numbered(), for columns that are not checked yet."""
+    listed = np.arange(vertices) if isinstance(vertices, (int, np.integer)) else [] if vertices is None else vertices
+    columns = {"source": np.asarray(source), "target": np.asarray(target), "vertices": np.asarray(listed)}
+    for what, column in columns.items():
+        if column.size and (column.dtype.kind not in "iu" or column.ndim != 1):
+            raise InputError(f"{what} holds {column.dtype}, while other vertices are negative integers")
+    return numbered(columns, weight)
+
+
+def edges_of(source: Any, target: Any, weight: Any, vertices: Any, whole: bool | None, options: dict[str, Any]) -> Edges:
     """See Graph.from_arrays(). Collective."""
-    return shared(agree(CALL, lambda: local_edges(source, target, weight, vertices)), whole)
+    return shared(agree(CALL, lambda: local_edges(source, target, weight, vertices)), whole, options)
 
 
-def shared(edges: Edges, whole: bool | None) -> Edges:
+def _is_same_everywhere(value: Any) -> bool:
+    return len(set(gather_for(CALL, value))) == 1
+
+
+def _as_whole(edges: Edges, whole: bool | None, options: dict[str, Any]) -> Edges:
+    """Marks the edges as whole if all ranks, which have equally many, have the same in any order. Collective."""
+    if _is_same_everywhere(edges.digest()):
+        return dataclasses.replace(edges, whole=True)
+    if not _is_same_everywhere(edges.outline()):
+        return edges
+    ordered = agree(CALL, lambda: edges.in_order(options.get("directed") is not False))  # ranks take slices of one order
+    if _is_same_everywhere(ordered.digest()):
+        return dataclasses.replace(ordered, whole=True)
+    if whole is None and _is_same_everywhere(ordered.digest(with_weights=False)):
+        doubt("all ranks have the same edges with other weights, which are taken as shares and add up; whole=False confirms that",
+              bool(options.get("strict")))
+    return edges
+
+
+def shared(edges: Edges, whole: bool | None, options: dict[str, Any]) -> Edges:
     """Settles with the other ranks what their edges are together. Collective."""
     if size() == 1:
         return edges
@@ -149,8 +209,8 @@ def shared(edges: Edges, whole: bool | None) -> Edges:
         edges.weight = np.empty(0) if bringing[0]["weights"] else None
     edges.contiguous = max(other["contiguous"] for other in ranks)
     if whole is not False:
-        edges.whole = (all(other["sizes"] == edges.sizes() for other in ranks)
-                       and len(set(gather_for(CALL, edges.digest()))) == 1)
+        if all(other["sizes"] == edges.sizes() for other in ranks):
+            edges = _as_whole(edges, whole, options)
         if whole and not edges.whole:
             raise InputError("the ranks have different edges, though each should have the whole graph")
     return edges

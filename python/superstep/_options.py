@@ -100,7 +100,7 @@ def _of_groups(*groups: str, without: Iterable[str] = ()) -> list[str]:
     return [keyword for keyword, option in OPTIONS.items() if option.group in groups and keyword not in without]
 
 
-ARRAY_KEYWORDS = ["directed", "self_loops", "multi_edges", "largest_component", "partition", "threads"]
+ARRAY_KEYWORDS = ["directed", "self_loops", "multi_edges", "largest_component", "strict", "partition", "threads"]
 FILE_KEYWORDS = [*_of_groups("Input", without=("graph", "generate", "save_graph", "undirected", "relabel", "old_ids",
                                                "layout")), "partition", "threads", "memory_limit"]
 JOB_KEYWORDS = ["max_supersteps", "threads", "progress", "metrics", "timeline", "straggler",

@@ -13,9 +13,9 @@ from typing import Any, Callable, Hashable, Iterable, Iterator, Mapping, Sequenc
 
 import numpy as np
 
-from . import _arrow, _display, _learning, _native, _options, _views
+from . import _arrow, _display, _frames, _learning, _native, _options, _views
 from ._algorithms import Algorithms, method_name
-from ._edges import CALL, Edges, edges_of, local_edges, numbered, shared
+from ._edges import CALL, Edges, doubt, edges_of, local_edges, numbered, shared
 from ._pairs import ends_of
 from ._runtime import InputError, agree, collective, gather_for, rank, size, warn
 from ._values import VertexValues
@@ -94,7 +94,8 @@ class Graph(Algorithms):
         """Reads a file in any format of the program pregel, each rank a part; or a directory that save() has made.
 
         An edge list or a table may be a folder of parts, a pattern or a list of files. Collective. InputError, with file
-        and line, for what cannot be read; a warning where a file has another likely reading.
+        and line, for what cannot be read; a warning where a file has another likely reading, or with
+        `strict=True` an InputError.
         """
         _options.require_known("read", options, _options.FILE_KEYWORDS)
         paths = [path] if isinstance(path, (str, bytes, os.PathLike)) else path
@@ -125,46 +126,43 @@ class Graph(Algorithms):
             Whole numbers from 0, or strings.
         weight : array of shape (edges,), optional
             Finite numbers.
-        vertices : array or int, optional
-            Vertices that exist even without an edge; a number n stands for 0 .. n-1.
+        vertices : array, table or int, optional
+            Vertices that exist even without an edge; a number n stands for 0 .. n-1. Of a table, the column called id
+            or the like, else its named index, else the first.
         whole : bool, optional
             True: every rank brings all edges, and each edge counts once. False: the ranks' edges add up. By default
-            it is true if all ranks bring the same arrays.
+            it is true if all ranks bring the same edges, in any order.
         """
         _options.require_known("from_arrays", options, _options.ARRAY_KEYWORDS)
-        return cls({"generate": "arrays", **options}, edges_of(source, target, weight, vertices, whole))
+        return cls({"generate": "arrays", **options}, edges_of(source, target, weight, _frames.vertices_in(vertices), whole, options))
 
     @classmethod
     def from_pandas(cls, frame: Any, source: Hashable = "source", target: Hashable = "target",
-                    weight: Hashable | None = None, **options: Any) -> Graph:
-        """The graph with an edge for each row of a DataFrame; `source`, `target` and `weight` name its columns.
+                    weight: Hashable | None = None, *, vertices: Any = None, skip_nulls: bool = False,
+                    whole: bool | None = None, **options: Any) -> Graph:
+        """The graph with an edge for each row of a DataFrame; `source`, `target` and `weight` name columns or index levels.
 
-        Options, and the shares of ranks, are those of from_arrays(). Collective. InputError for a missing column.
+        If the default names do not exist, the ends are found as in a file. Ids are integers, which may be negative, or
+        strings. Options, and the shares of ranks, are those of from_arrays(). Collective. InputError for a missing column,
+        and for a missing value unless `skip_nulls` leaves its row out with a warning.
         """
-        def column(name: Hashable) -> np.ndarray:
-            if name not in frame.columns:
-                raise InputError(f"there is no column {name!r}, but {', '.join(map(repr, frame.columns))}")
-            return frame[name].to_numpy(copy=True)  # the graph must not change with the frame
-
-        arrays = agree(CALL, lambda: [column(source), column(target), None if weight is None else column(weight)])
-        return cls.from_arrays(*arrays, **options)
+        _options.require_known("from_pandas", options, _options.ARRAY_KEYWORDS)
+        edges = _frames.pandas_edges(frame, source, target, weight, vertices, skip_nulls, whole, options)
+        return cls({"generate": "arrays", **options}, edges)
 
     @classmethod
     def from_arrow(cls, data: Any, source: str = "source", target: str = "target", weight: str | None = None, *,
                    vertices: Any = None, skip_nulls: bool = False, whole: bool | None = None, **options: Any) -> Graph:
         """The graph with an edge for each row of a table of polars, DuckDB, pyarrow or any other with the Arrow stream protocol.
 
-        `source`, `target` and `weight` name its columns. Ids are integers, which may be negative, strings or UUIDs, and
-        keep their type in Result.to_arrow(). `vertices` is a column, or a table whose column id, else its first, lists
-        vertices that exist even without an edge. Options, and the shares of ranks, are those of from_arrays(). Needs
+        `source`, `target` and `weight` name its columns; if the default names do not exist, the ends are found as in a
+        file. Ids are integers, which may be negative, strings or UUIDs, and keep their type in Result.to_arrow().
+        `vertices`, options, and the shares of ranks are those of from_arrays(). Needs
         pyarrow. Collective. InputError for a null, unless `skip_nulls` leaves its row out with a warning.
         """
         _options.require_known("from_arrow", options, _options.ARRAY_KEYWORDS)
-        columns = agree(CALL, lambda: _arrow.edge_columns(data, source, target, weight, vertices, skip_nulls))
-        if columns.skipped:
-            warn(f"{columns.skipped} rows with a null were skipped")
-        signed = any(gather_for(CALL, columns.is_negative()))
-        return cls({"generate": "arrays", **options}, shared(agree(CALL, lambda: columns.edges(signed)), whole))
+        edges = _arrow.arrow_edges(data, source, target, weight, vertices, skip_nulls, whole, options)
+        return cls({"generate": "arrays", **options}, edges)
 
     @classmethod
     def from_scipy(cls, matrix: Any, *, weighted: bool = True, **options: Any) -> Graph:
@@ -201,14 +199,26 @@ class Graph(Algorithms):
         ends = [[edge[side] for edge in edges] for side in (0, 1)]
         weights = None if weight is None else [edge[2] for edge in edges]
         options.setdefault("directed", graph.is_directed())
+        whole = options.pop("whole", None)
+        _options.require_known("from_networkx", options, _options.ARRAY_KEYWORDS)
+        attribute = "weight" if weight is None else weight
+        has_attribute = any(gather_for(CALL, any(attribute in data for *_, data in graph.edges(data=True))))
+        if weight is not None and not has_attribute and any(gather_for(CALL, bool(edges))):
+            doubt(f"no edge has the attribute {weight!r}, so all weights are 1; weight=None says that this is meant",
+                  bool(options.get("strict")))
+
+        def made_of(found: Edges) -> Graph:
+            found.unread_weights = weight is None and has_attribute
+            return cls({"generate": "arrays", **options}, found)
+
         if (all(isinstance(node, str) and node for node in nodes)
-                or all(isinstance(node, (int, np.integer)) and 0 <= node < 2**63 for node in nodes)):
-            return cls.from_arrays(*ends, weights, vertices=nodes, **options)
+                or all(isinstance(node, (int, np.integer)) and not isinstance(node, bool) and 0 <= node < 2**63 for node in nodes)):
+            return made_of(edges_of(ends[0], ends[1], weights, nodes, whole, options))
         if size() > 1 and not all(gather_for(CALL, gather_for(CALL, nodes if rank() == 0 else None)[0] == nodes)):
             raise InputError("nodes that are not strings or whole numbers must be the same, and in the same order, on all ranks")
         ids = {node: i for i, node in enumerate(nodes)}
         source, target = (np.array([ids[node] for node in side], np.int64) for side in ends)
-        made = cls.from_arrays(source, target, weights, vertices=len(nodes), **{**options, "whole": True})
+        made = made_of(edges_of(source, target, weights, len(nodes), True, options))
         made._labels = _objects([*nodes, None])  # -1 is no vertex
         return made
 
@@ -274,12 +284,13 @@ class Graph(Algorithms):
     def subgraph(self, vertices: Iterable[Hashable]) -> Graph:
         """The graph of these vertices and the edges between them. Each rank brings any of them, or all.
 
+        An array of booleans chooses among this rank's vertices(), as `result.values > 1` does.
         Collective. Each rank holds all of the chosen vertices meanwhile. InputError for one that does not exist.
         """
         call = f"a subgraph of {self._name}"
-        listed = agree(call, lambda: vertices.tolist() if hasattr(vertices, "tolist") else list(vertices))
-        wanted = {vertex for part in gather_for(call, listed) for vertex in part}
         own = self._own_vertices()
+        listed = agree(call, lambda: self._listed(vertices, own.vertices))
+        wanted = {vertex for part in gather_for(call, listed) for vertex in part}
         is_chosen = np.array([vertex in wanted for vertex in own.vertices.tolist()], bool)
         parts = gather_for(call, (own._ids[is_chosen], own.vertices[is_chosen].tolist()))
         if unknown := wanted.difference(*(part[1] for part in parts)):
@@ -295,7 +306,7 @@ class Graph(Algorithms):
         mine = agree(call, lambda: numbered(columns, weight) if signed else local_edges(**columns, weight=weight))
         mine.id_type = own._id_type
         made = type(self)({"generate": "arrays", "directed": self._directed, "threads": self._inherited["threads"]},
-                          shared(mine, False))
+                          shared(mine, False, {}))
         made._labels, made._read_from = self._labels, self._read_from
         made._native.inherit_inputs(self._native)
         return made
@@ -314,6 +325,22 @@ class Graph(Algorithms):
 
     def __reduce__(self) -> Any:
         raise TypeError("a Graph lies in the memory of all ranks and cannot be pickled or copied; save() writes it")
+
+    def _listed(self, vertices: Any, own: np.ndarray) -> list[Hashable]:
+        """The vertices that a list names, or that a mask chooses among this rank's `own`."""
+        if hasattr(vertices, "columns"):
+            raise InputError("vertices is a table; one of its columns is wanted")
+        listed = vertices.tolist() if hasattr(vertices, "tolist") else list(vertices)
+        is_mask = listed and all(isinstance(vertex, (bool, np.bool_)) for vertex in listed)
+        if not is_mask or (self._labels is not None and any(isinstance(label, bool) for label in self._labels)):
+            return listed
+        if hasattr(vertices, "iloc"):  # a Series of to_pandas(), which may have been sorted or gathered
+            if vertices.index.name != "vertex":
+                raise InputError("a Series of booleans must have the index of Result.to_pandas(); else list the vertices")
+            return vertices.index[np.array(listed)].tolist()
+        if len(listed) != len(own):
+            raise InputError(f"a mask of {len(listed)} booleans for the {len(own)} vertices of this rank; list the vertices instead")
+        return own[np.array(listed)].tolist()
 
     def _own_vertices(self) -> Result:
         with collective(f"the vertices of {self._name}") as runtime:
@@ -359,6 +386,7 @@ class Graph(Algorithms):
         result._id_type, result._has_names, result._graph_name = id_type, names is not None, self._name
         result._column_ids = {name: numbers for name, numbers, of_vertices, _ in columns if of_vertices}
         result.attributes = {name: _typed(kind, texts) for name, kind, texts in carried}
+        result._attribute_types = tuple({name: kind for name, kind, _ in carried}.values())
         return result
 
     def _run(self, algorithm: str, options: Mapping[str, Any], *, identity: Any, sources: Iterable[str] = (),

@@ -37,6 +37,8 @@ class Result:
         With `target=`: the vertices of a shortest path, on all ranks; empty if there is none.
     """
 
+    _attribute_types: tuple[str, ...] = ()  # as Arrow calls them; none in a pickle of release 0.3.0
+
     def __init__(self, ids: np.ndarray, vertices: np.ndarray, columns: dict[str, np.ndarray], metrics: str, *,
                  of_edges: bool = False, of_vertices: tuple[str, ...] = (), complete: bool = False) -> None:
         self.vertices = vertices
@@ -150,7 +152,9 @@ class Result:
                 table["target" if self._of_edges and name == "to" else name] = _arrow.id_array(column, self._id_type, none)
             else:
                 table[name] = _arrow.value_array(column, column == (np.inf if column.dtype.kind == "f" else UNREACHABLE))
-        table.update({name: _arrow.value_array(column) for name, column in self._carried(table).items()})
+        types = dict(enumerate(self._attribute_types))
+        for position, (name, column) in enumerate(self._carried(table).items()):
+            table[name] = _arrow.carried_array(column, types.get(position, ""))
         return _arrow.table_of(table)
 
     def __arrow_c_stream__(self, requested_schema: Any = None) -> Any:
@@ -193,5 +197,6 @@ class Result:
                        of_edges=self._of_edges, of_vertices=self._of_vertices, complete=True)
         whole.path, whole._id_type, whole._has_names = self.path, self._id_type, self._has_names
         whole._graph_name, whole._part = self._graph_name, self
+        whole._attribute_types = self._attribute_types
         whole.attributes = {name: np.concatenate([part[3][name] for part in parts])[order] for name in self.attributes}
         return whole

@@ -1,0 +1,116 @@
+"""Data frames and Arrow tables mean what their files mean."""
+
+import datetime
+import decimal
+
+import numpy as np
+import pytest
+from superstep import Graph, InputError
+
+pd = pytest.importorskip("pandas")
+pytestmark = pytest.mark.filterwarnings("error::UserWarning")
+
+PAIR = {"source": ["ann"], "target": ["bob"], "weight": [5.0]}
+
+
+@pytest.fixture(params=["pandas", "arrow", "parquet"])
+def graph_of(request, tmp_path):
+    """graph_of(frame, **options) in one of three ways."""
+    if request.param == "pandas":
+        return Graph.from_pandas
+    pa = pytest.importorskip("pyarrow")
+    if request.param == "arrow":
+        return lambda frame, **options: Graph.from_arrow(pa.table(frame), **options)
+
+    def read(frame, vertices=None, **options):
+        frame.to_parquet(tmp_path / "g.parquet")
+        if vertices is not None:
+            vertices.to_parquet(tmp_path / "v.parquet")
+            options["vertices"] = tmp_path / "v.parquet"
+        return Graph.read(tmp_path / "g.parquet", **options)
+
+    return read
+
+
+def edges_of(graph):
+    edges = graph.edges()
+    return sorted(zip(edges.vertices.tolist(), edges["to"].tolist()))
+
+
+def test_rows_in_any_order_are_one_graph(python):
+    assert "agreed" in python("row_orders.py", ranks=3).out
+
+
+def test_ends_in_the_index(graph_of):
+    streets = pd.DataFrame({"u": [1, 2], "v": [2, 3], "key": [0, 0], "osmid": [900, 901], "highway": ["primary", "path"]})
+    assert edges_of(graph_of(streets.set_index(["u", "v", "key"]), strict=True)) == [(1, 2), (2, 3)]
+    ranged = pd.DataFrame({"target": [7, 8], "n": [1, 1]}, index=pd.RangeIndex(3, 7, 2, name="source"))
+    assert edges_of(graph_of(ranged, strict=True)) == [(3, 7), (5, 8)]
+    vertices = pd.DataFrame({"age": [30] * 9}, index=pd.RangeIndex(9, name="id"))
+    assert graph_of(ranged, vertices=vertices).vertex_count() == 9
+
+
+def test_a_table_of_vertices(graph_of):
+    people = pd.DataFrame({"city": ["Rome", "Oslo", "Lima"], "Node ID": ["ann", "bob", "cy"]})
+    assert graph_of(pd.DataFrame(PAIR), vertices=people).vertices().tolist() == ["ann", "bob", "cy"]
+
+
+def test_ids_that_are_negative_or_have_become_reals(graph_of):
+    assert graph_of(pd.DataFrame({"source": [-5], "target": [2]})).vertices().tolist() == [-5, 2]
+    with pytest.warns(UserWarning, match="with a null"):
+        assert edges_of(graph_of(pd.DataFrame({"src": [1, 2], "dst": [2, None]}), skip_nulls=True)) == [(1, 2)]
+    for bad in 2.5, 2.0**53:
+        with pytest.raises(InputError):
+            graph_of(pd.DataFrame({"src": [1], "dst": [bad]}))
+
+
+def test_the_column_type_gives_the_direction(graph_of):
+    assert not graph_of(pd.DataFrame({"Source": [1], "Target": [2], "Type": ["Undirected"]})).directed
+    with pytest.warns(UserWarning, match="1 of 2 edges are called undirected"):
+        assert graph_of(pd.DataFrame({"Source": [1, 2], "Target": [2, 3], "Type": ["Undirected", "Directed"]})).directed
+
+
+def test_guesses_and_unused_weights_are_said(graph_of):
+    unclear = pd.DataFrame({"p": [1], "q": [2], "r": [3]})
+    with pytest.warns(UserWarning, match="lead from 'p' to 'q'"):
+        graph_of(unclear)
+    with pytest.raises(InputError, match="allows no guess"):
+        graph_of(unclear, strict=True)
+    with pytest.warns(UserWarning, match="has weights, which count only"):
+        graph_of(pd.DataFrame(PAIR)).sssp("ann")
+    strict = graph_of(pd.DataFrame(PAIR), strict=True)
+    with pytest.raises(InputError, match="allows no guess"):
+        strict.sssp("ann")
+    assert strict.sssp("ann", weighted=False).values.tolist() == [0, 1]
+
+
+def test_weights_of_networkx():
+    networkx = pytest.importorskip("networkx")
+    graph = networkx.DiGraph([(0, 1, {"weight": 5})])
+    with pytest.warns(UserWarning, match="no edge has the attribute 'length'"):
+        Graph.from_networkx(graph, "length")
+    with pytest.warns(UserWarning, match="has weights, which count only"):
+        Graph.from_networkx(graph).sssp(0)
+
+
+def test_a_mask_chooses_vertices():
+    graph = Graph.from_arrays(np.arange(4), np.arange(1, 5))
+    degree = graph.degree()
+    for mask in degree.values > 1, (degree.values > 1).tolist(), degree.to_pandas()["degree"].sort_values() > 1:
+        assert graph.subgraph(mask).vertices().tolist() == [1, 2, 3]
+    with pytest.raises(InputError, match="a mask of 2 booleans"):
+        graph.subgraph([True, False])
+
+
+def test_carried_columns_keep_their_types(tmp_path):
+    pa, pq = pytest.importorskip("pyarrow"), pytest.importorskip("pyarrow.parquet")
+    when = datetime.datetime(2000, 1, 2, 3, 4, 5, 6000)
+    vertices = pa.table({"id": [1, 2], "born": [when.date(), None], "naive": [when, None], "small": pa.array([None, 3], pa.int8()),
+                         "zoned": pa.array([when, when], pa.timestamp("ms", "Europe/Rome")), "f": pa.array([0.1, 2], pa.float32()),
+                         "owes": pa.array([decimal.Decimal("-0.05"), None], pa.decimal256(50, 2)), "raw": [b"\xff", None]})
+    pq.write_table(vertices, tmp_path / "v.parquet")
+    (tmp_path / "g.txt").write_text("1 2\n")
+    graph = Graph.read(tmp_path / "g.txt", vertices=tmp_path / "v.parquet", vertex_columns=vertices.column_names)
+    assert graph.wcc().to_arrow().drop_columns(["id", "component"]) == vertices.drop_columns("id")
+    ids = pa.array(map(decimal.Decimal, [-5, 2]), pa.decimal128(20, 0))
+    assert Graph.from_arrow(pa.table({"source": ids[:1], "target": ids[1:]})).vertices().tolist() == [-5, 2]
