@@ -52,6 +52,7 @@ dependencies:
   - polars
   - pyarrow
   - pytest
+  - python-igraph
   - pytorch-cpu
   - scikit-learn
   - scipy
