@@ -122,6 +122,13 @@ bool Comparison::classify() {
 
 Truth Comparison::holds(const Batch& batch, std::size_t row, std::uint64_t& noticed) const {
   const Cell& cell = batch.at(row, left);
+  if (as == As::number && !right && !falls_back && cell.kind != Cell::Kind::single) { // the usual case, in short
+    const std::optional<double> real = real_in(cell);
+    if (real && std::abs(*real) < kFirstInexactInteger)
+      return truth_of(*real == number.real  ? relation.if_equal
+                      : *real < number.real ? relation.if_less
+                                            : relation.if_greater);
+  }
   const Cell* const other = right ? &batch.at(row, *right) : nullptr;
   const bool other_is_null = other != nullptr && other->is_null();
   if (cell.is_null() || other_is_null) return holds_with_null(relation, cell.is_null() && other_is_null);

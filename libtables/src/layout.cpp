@@ -176,8 +176,9 @@ class LayoutFinder {
 
   /// Those from the byte `first` on that do not begin like comments.
   void add_records(const Sample& sample, std::uint64_t first, std::vector<Record>& records) const {
+    const std::size_t most = source_.names ? kSampledRows : kFirstRows; // a name may come again far below
     for (const SampledLine& line : sample.records) {
-      if (line.begin < first || begins_like_comment(line.text) || records.size() == kSampledRows) continue;
+      if (line.begin < first || begins_like_comment(line.text) || records.size() == most) continue;
       if (std::optional<Record> record = split(line.text)) records.push_back(std::move(*record));
     }
   }
@@ -239,9 +240,9 @@ class LayoutFinder {
         if (std::optional<Record> record = is_record ? split(line->text) : std::nullopt)
           rows.push_back(std::move(*record));
       }
-      if (takes_signs && rows.size() == layout_.sample.size()) return;
       layout_.sample = std::move(rows);
       note_contents();
+      if (layout_.sample.size() == lines.size()) return;
     }
   }
 

@@ -24,6 +24,22 @@ bool has_whole_reals(const tables::Layout& layout, std::size_t column, std::size
   });
 }
 
+/// An id that needs no further look: not negative, not above 2^63-1, and without leading zeros.
+[[gnu::always_inline]] inline bool is_plain_id(const tables::Cell& cell, std::uint64_t& id) noexcept {
+  constexpr std::size_t kMostDigits = 18;
+  if (!cell.is_text()) {
+    id = static_cast<std::uint64_t>(cell.integer);
+    return cell.kind == tables::Cell::Kind::integer && cell.integer >= 0;
+  }
+  if (cell.size == 0 || cell.size > kMostDigits || has_leading_zero(cell)) return false;
+  id = 0;
+  for (const char c : cell.text()) {
+    if (c < '0' || c > '9') return false;
+    id = 10 * id + static_cast<std::uint64_t>(c - '0');
+  }
+  return true;
+}
+
 } // namespace
 
 std::optional<IdSpaces> id_spaces_of(const EdgeTable& edges) {
@@ -58,12 +74,15 @@ void RowTaker::take_edges(const tables::Batch& batch, std::optional<std::size_t>
   const bool weighted = edges_.options.weighted;
   weights_.clear();
   for (std::size_t row = 0; row < batch.size(); ++row) {
-    if (skips(batch, row, weighted ? 3 : 2, null_edges)) continue;
-    for (std::size_t end = 0; end < 2; ++end) {
-      if (edges_.names)
-        names_.push_back(name_of_end(batch, row, end, scratch_for(batch.at(row, end))));
-      else
-        add_number(batch, row, end);
+    std::uint64_t source = 0, target = 0;
+    if (!edges_.names && is_plain_id(batch.at(row, 0), source) && is_plain_id(batch.at(row, 1), target) &&
+        !(weighted && is_missing_number(batch.at(row, 2)))) {
+      ids_.push_back(source);
+      ids_.push_back(target);
+    } else if (skips(batch, row, weighted ? 3 : 2, null_edges)) {
+      continue;
+    } else {
+      add_ends(batch, row);
     }
     weights_.push_back(weighted ? batch.real(row, 2, "weight") : 1);
     if (type) found[undirected] += is_undirected(batch.at(row, *type)) ? 1 : 0;
@@ -133,6 +152,15 @@ bool RowTaker::skips(const tables::Batch& batch, std::size_t row, std::size_t co
   }
   ++found[count];
   return true;
+}
+
+void RowTaker::add_ends(const tables::Batch& batch, std::size_t row) {
+  for (std::size_t end = 0; end < 2; ++end) {
+    if (edges_.names)
+      names_.push_back(name_of_end(batch, row, end, scratch_for(batch.at(row, end))));
+    else
+      add_number(batch, row, end);
+  }
 }
 
 void RowTaker::add_number(const tables::Batch& batch, std::size_t row, std::size_t column) {

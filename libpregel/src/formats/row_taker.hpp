@@ -59,6 +59,7 @@ class alignas(64) RowTaker {
 
  private:
   [[nodiscard]] bool skips(const tables::Batch& batch, std::size_t row, std::size_t columns, Count count);
+  void add_ends(const tables::Batch& batch, std::size_t row);
   void add_number(const tables::Batch& batch, std::size_t row, std::size_t column);
   [[nodiscard]] std::string& scratch_for(const tables::Cell& cell);
   void look_up_names();

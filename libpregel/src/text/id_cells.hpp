@@ -1,6 +1,7 @@
 // Cells of a table that stand for vertices. Those for cells are local, and throw a tables::Fault for other cells.
 #pragma once
 
+#include <cmath>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -17,8 +18,9 @@ namespace pregel {
 /// Also NaN, and the words that stand for a null in a column of numbers, such as NA.
 [[nodiscard]] inline bool is_missing_number(const tables::Cell& cell) noexcept {
   if (is_missing(cell)) return true;
-  const bool is_plain =
-      cell.is_text() ? cell.letters[0] >= '0' && cell.letters[0] <= '9' : cell.kind == tables::Cell::Kind::integer;
+  using Kind = tables::Cell::Kind;
+  if (cell.kind == Kind::real) return std::isnan(cell.real);
+  const bool is_plain = cell.is_text() ? cell.letters[0] >= '0' && cell.letters[0] <= '9' : cell.kind == Kind::integer;
   return !is_plain && is_word_for_null(cell);
 }
 
