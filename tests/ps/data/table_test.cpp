@@ -63,7 +63,9 @@ TEST_F(TableFile, WrongLinesAreNamed) {
   EXPECT_EQ(second("x,2,3"), "3: column 'a': 'x' is not a number; --ignore leaves a column out");
   EXPECT_EQ(second("1,2,"), "3: column 'b': the field is empty");
   EXPECT_EQ(second("1,,3"), "3: column 'label': the field is empty");
-  EXPECT_EQ(second("1,\"2,3"), "3: a quote is not closed on this line, or something follows it: a record is one line");
+  EXPECT_EQ(second("1,\"2,3"),
+            "3: a quote is not closed on this line, or something follows it, or the record that goes on below has "
+            "other fields");
   EXPECT_TRUE(second("1\r2,3").starts_with("3: a carriage return inside the line"));
   EXPECT_EQ(second("nan,1,3"), "3: column 'a': 'nan' is not finite");
   EXPECT_EQ(complaint(source("1,2,3\n4,5,6\n")),
