@@ -23,8 +23,7 @@ std::string overview_lists() {
     strategies.push_back({std::string(s.name), std::string(s.summary)});
   return help_list("Examples",
                    {HelpEntry{"mpirun -n 2 pstrain logistic --data train.csv --strategy allreduce --output model.h5"},
-                    HelpEntry{"pstrain --predict model.h5 --data test.csv --output predictions.txt"},
-                    HelpEntry{"pstrain inspect --data train.csv"}}) +
+                    HelpEntry{"pstrain --predict model.h5 --data test.csv --output predictions.txt"}}) +
          help_list("Models (default optimizer, learning rate, batch size, epochs)", kinds) +
          help_list("Strategies", strategies);
 }
@@ -67,7 +66,8 @@ std::string pstrain_help_page(const CLI::App& app, const std::string& model) {
   if (model == kInspect) return inspect_page(app);
   if (!model.empty()) return model_page(app, defaults_of(model));
   return help_header(kPstrainDescription, fmt::format("pstrain {}", kPstrainUsage)) + overview_lists() +
-         "\n`pstrain MODEL --help` shows a model's options, --help-all shows all.\n";
+         "\n`pstrain MODEL --help` shows a model's options, --help-all shows all.\n"
+         "`pstrain inspect --data SOURCE` shows how the data are read.\n";
 }
 
 } // namespace drivers

@@ -52,8 +52,8 @@ void BatchBuilder::begin_part(const std::string& path) {
     if (is_null_in_folder_name(value)) continue;
     for (std::size_t i = 0; i < plan_.columns.size(); ++i) {
       const std::size_t column = plan_.columns[i];
-      if (column < columns.size() && columns[column].from_folders && columns[column].name == key)
-        constants_.emplace_back(i, value);
+      if (column >= columns.size() || !columns[column].from_folders || columns[column].name != key) continue;
+      if (!value.empty() || columns[column].seen == Content::text) constants_.emplace_back(i, value);
     }
   }
 }

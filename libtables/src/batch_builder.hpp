@@ -24,7 +24,7 @@ struct ScanPlan {
 };
 
 [[nodiscard]] inline bool is_null_in_folder_name(std::string_view value) noexcept {
-  return value.empty() || value == "__HIVE_DEFAULT_PARTITION__" || value == "NULL";
+  return value == "__HIVE_DEFAULT_PARTITION__" || value == "NULL";
 }
 
 /// All members are local.

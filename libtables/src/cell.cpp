@@ -138,7 +138,10 @@ std::optional<Integer> whole_number_in(const Cell& cell) noexcept {
   if (const std::optional<Integer> integer = integer_in(cell)) return integer;
   if (cell.is_text()) {
     const std::string_view text = core::trimmed(cell.text());
-    if (!text.ends_with(".0") || !integer_in(Cell::of_text(text.substr(0, text.size() - 2)))) return std::nullopt;
+    const bool has_point = text.ends_with(".0") && integer_in(Cell::of_text(text.substr(0, text.size() - 2)));
+    // R writes round integers as 1e+05. More digits, or a capital E, are what is left of a rounded one.
+    const bool is_round = text.find("e+") <= std::string_view("1.25").size();
+    if (!has_point && !is_round) return std::nullopt;
   }
   const std::optional<double> real = real_in(cell);
   const double limit = cell.kind == Kind::single ? kFirstInexactInFloat : kFirstInexactInteger;
@@ -181,6 +184,14 @@ bool is_nan(const Cell& cell) noexcept {
   if (cell.kind == Kind::real || cell.kind == Kind::single) return std::isnan(cell.real);
   const std::string_view text = cell.is_text() ? core::trimmed(cell.text()) : "";
   return text == "nan" || text == "NaN" || text == "-nan";
+}
+
+bool is_long_code(const Cell& cell) noexcept {
+  constexpr std::size_t kExactHexDigits = 13;
+  const std::string_view text = cell.is_text() ? core::trimmed(cell.text()) : "";
+  if (text.starts_with("0x"))
+    return text.size() > 2 + kExactHexDigits && text.find_first_not_of("0123456789abcdefABCDEF", 2) == text.npos;
+  return !text.empty() && text.find_first_not_of("0123456789") == text.npos && !integer_in(cell);
 }
 
 bool is_word_for_null(const Cell& cell) noexcept {

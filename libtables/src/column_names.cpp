@@ -54,6 +54,22 @@ std::optional<std::size_t> only_column(std::span<const Column> columns, Meaning 
   return static_cast<std::size_t>(std::ranges::find_if(columns, is_called_so) - columns.begin());
 }
 
+bool begins_with_row_numbers(std::span<const std::vector<std::string>> rows) {
+  constexpr std::size_t kFewestWithGaps = 8;
+  std::size_t steps_of_path = 0, words = 0;
+  Integer before = -1;
+  for (const std::vector<std::string>& row : rows) {
+    const std::optional<Integer> first = row.size() < 3 ? std::nullopt : integer_in(Cell::of_text(row[0]));
+    if (!first || *first <= before) return false;
+    before = *first;
+    steps_of_path += integer_in(Cell::of_text(row[1])) == *first + 1 ? 1 : 0;
+    words += real_in(Cell::of_text(row[1])) ? 0 : 1;
+  }
+  const bool is_path = steps_of_path != 0 && steps_of_path + 1 >= rows.size();
+  const bool has_gaps = before > static_cast<Integer>(rows.size()); // they begin with 0 or 1
+  return rows.size() >= 2 && !is_path && (!has_gaps || rows.size() >= kFewestWithGaps || words != 0);
+}
+
 bool is_frame_index(std::string_view column) {
   return column.empty() || column.starts_with("Unnamed: ") || column.starts_with("__index_level_");
 }

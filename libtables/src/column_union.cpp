@@ -58,7 +58,7 @@ bool widen(Column& column, const Column& other) {
 }
 
 Content content_of(const Cell& cell) {
-  if (has_leading_zero(cell) && real_in(cell)) return Content::text;
+  if (is_long_code(cell) || (has_leading_zero(cell) && real_in(cell))) return Content::text;
   if (integer_in(cell)) return Content::integer;
   if (real_in(cell)) return Content::real;
   if (instant_in(cell)) return Content::time;

@@ -16,7 +16,11 @@ using Order = std::optional<std::weak_ordering>; // nothing if a cell is of anot
 
 std::optional<ExactNumber> exact_number_in(const Cell& cell) {
   const std::optional<double> real = real_in(cell);
-  if (real) return ExactNumber{*real, std::abs(*real) < kFirstInexactInteger ? std::nullopt : integer_in(cell)};
+  if (real && std::abs(*real) < kFirstInexactInteger) return ExactNumber{*real};
+  if (real) {
+    const bool has_point = cell.is_text() && cell.text().ends_with(".0");
+    return ExactNumber{*real, integer_in(has_point ? Cell::of_text(cell.text().substr(0, cell.size - 2)) : cell)};
+  }
   if (cell.kind == Cell::Kind::boolean) return ExactNumber{static_cast<double>(cell.integer)};
   if (is_nan(cell)) return ExactNumber{std::numeric_limits<double>::quiet_NaN()};
   return std::nullopt;
@@ -106,6 +110,7 @@ std::size_t first_character(std::string_view text) noexcept {
 
 bool Comparison::classify() {
   const Cell value = Cell::of_text(text);
+  if (text.starts_with("0x") && is_long_code(value)) return false;
   if (const std::optional<ExactNumber> found = real_in(value) ? exact_number_in(value) : std::nullopt) {
     as = As::number;
     number = *found;

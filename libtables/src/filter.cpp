@@ -225,7 +225,7 @@ class Filter::Binder {
     // A column whose times are not all of ISO 8601 has no order that its bytes would show.
     const bool needs_times = comparison_.as == As::time && comparison_.relation.is_ordering();
     if (!subject.is_inferred || is_code || !(has_its_type || needs_times)) comparison_.as = As::text;
-    comparison_.falls_back = true;
+    comparison_.falls_back = !subject.column.from_folders; // all of their values are known
   }
 
   void bind_text(const Subject& subject, const Operand& value, bool is_cast_to_text) {

@@ -12,6 +12,7 @@
 #include "core/run/option_name.hpp"
 #include "dictionaries.hpp"
 #include "separator.hpp"
+#include "tables/column_names.hpp"
 #include "tables/error.hpp"
 
 namespace tables {
@@ -71,6 +72,9 @@ class LayoutFinder {
     const bool is_plain = !samples_.front().comments.empty(); // as our own lists of names are
     if (!is_plain) look_for_commas();
     if (!layout_.is_list) return;
+    const bool is_quoted_header = lines_.front().text.starts_with('"') && source_.keys == 2 &&
+                                  has_usual_names(text_.split_list_line(lines_.front().text), source_.keys);
+    if (is_quoted_header) text_.has_quotes = true;
     if (source_.names && !is_plain && common_fields(lines_, ' ') != 0)
       text_.has_quotes |= any_field([](const std::string& field) { return field.starts_with('"'); });
     text_.by_tabs = true;
@@ -161,17 +165,37 @@ class LayoutFinder {
     const Record& names = is_comment && evidence.comment ? *evidence.comment : *fields;
     layout_.has_header = choice.place != HeaderPlace::none;
     layout_.line = is_comment ? comment->number : first.number;
+    describe(choice, is_comment ? *comment : first);
+    if (is_first && layout_.is_list && has_row_names(evidence.records)) layout_.columns.push_back({""});
     for (const std::string& name : names)
       layout_.columns.push_back(
           {layout_.has_header ? std::string(core::trimmed(name)) : std::to_string(layout_.columns.size() + 1)});
-    text_.orders.front().resize(names.size());
+    text_.orders.front().resize(layout_.columns.size());
     std::iota(text_.orders.front().begin(), text_.orders.front().end(), std::size_t{0});
     text_.first_record = Parts::place_of(samples_.front().part) + (is_first ? first.end : first.begin);
     text_.has_comments = std::ranges::count_if(before, begins_like_comment, &SampledLine::text) > (is_comment ? 1 : 0);
     if (layout_.has_header && !choice.is_doubtful) text_.header_line = is_first ? first.text : comment->text;
-    describe(choice, is_comment ? *comment : first);
     if (comment != before.rend() && !layout_.has_header) doubt_comment(*comment);
     return is_first ? names : Record();
+  }
+
+  /// R and pandas write no name above the numbers of the rows. Others leave out that of the last column.
+  bool has_row_names(std::span<const Record> records) {
+    const std::span<const Record> rows = records.subspan(1);
+    const auto is_longer = [&](const Record& row) { return row.size() == records.front().size() + 1; };
+    if (rows.empty() || !std::ranges::all_of(rows, is_longer)) return false;
+    const bool is_indented = is_blank(lines_.front().text.front()) && !is_blank(lines_.back().text.front());
+    const bool numbers_rows = begins_with_row_numbers(rows);
+    const char* const taken = numbers_rows || is_indented ? "first" : "last";
+    if (numbers_rows && is_indented) {
+      layout_.plan.choose("row names", "column 1", Basis::only_sensible, "the header begins above column 2");
+    } else {
+      layout_.plan.guess("row names", numbers_rows || is_indented ? "column 1" : "none",
+                         fmt::format("the header has one field less than the rows, and is taken to leave out the {} "
+                                     "column; a name for each column settles it",
+                                     taken));
+    }
+    return numbers_rows || is_indented;
   }
 
   /// Those from the byte `first` on that do not begin like comments.

@@ -88,7 +88,7 @@ void RecordParser::parse(int thread, Place place, std::string_view lines) {
   skip_before(std::max(text_.first_record, Parts::place_of(part) + head.first_record), place, lines);
   if (lines.empty()) return;
   if (head.order != order_) use_order(head.order);
-  if (plan_.scan.take_lines && plan_.layout.is_list && !(text_.by_tabs && has_empty_cell(lines)))
+  if (plan_.scan.take_lines && plan_.layout.is_list && !text_.has_quotes && !(text_.by_tabs && has_empty_cell(lines)))
     return throw_if_bad(place, plan_.scan.take_lines(thread, lines));
   rows_.begin_part(parts_.all()[part].path);
   const std::optional<BadLine> bad = for_each_raw_line(
@@ -235,6 +235,8 @@ std::string RecordParser::why_not(std::string_view line) const {
   if (!plan_.layout.is_list) {
     if (is_ambiguous_)
       return "this may be a comment or a record: quote the first name, or give a comment no separators";
+    if (!fields && line.find("\\\"") != std::string_view::npos)
+      return R"(a quote is escaped as \", and CSV doubles it: convert the file, as DuckDB can)";
     if (!fields) return open_quote + ", or the record that goes on below has other fields";
     return fmt::format("{} where the {} has {}", counted(fields->size(), "field"),
                        plan_.layout.has_header ? "header" : "first line", width_);

@@ -133,7 +133,7 @@ void Table::add_folder_columns() {
     for (const auto& [key, value] : core::folder_columns(source_.name, part.path)) {
       if (!columns.empty() && std::ranges::find(columns, key, &Column::name) == columns.end())
         columns.push_back({.name = key, .from_folders = true});
-      if (!is_null_in_folder_name(value)) values[key].push_back({value});
+      if (!value.empty() && !is_null_in_folder_name(value)) values[key].push_back({value});
     }
   }
   for (Column& column : columns) {

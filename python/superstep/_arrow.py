@@ -120,7 +120,7 @@ class Stream:
         self.columns += [_frames.Column(name, "int64", "integer", is_index=True) for name in self._ranges]
 
     def _first_values(self, position: int) -> list[str]:
-        if self._first is None or self.schema.names[position].lower() != "type":
+        if self._first is None or not _frames.shows_values(self.schema.names[position]):
             return []
         return list(map(str, self._first.column(position)[:_frames.FIRST_ROWS].to_pylist()))
 
@@ -172,7 +172,8 @@ def _edge_columns(stream: Stream, choice: _frames.Choice, weight: Any, vertices:
     weights = None if weight is None else np.array(kept[weight].to_numpy(), np.float64)
     undirected = 0
     if choice.directions is not None:
-        undirected = pa.compute.sum(pa.compute.equal(pa.compute.utf8_lower(kept[choice.directions]), "undirected")).as_py() or 0
+        words = pa.compute.utf8_lower(kept[choice.directions].cast(pa.string()))
+        undirected = pa.compute.sum(pa.compute.is_in(words, pa.array(_frames.words_for_undirected(choice.directions)))).as_py() or 0
     return EdgeColumns(dict(zip(("source", "target", "vertices"), ids)), weights, types[0] if len(set(types)) == 1 else "",
                        int((~valid).sum()), undirected)
 

@@ -24,7 +24,7 @@ class Column:
     type: str
     content: str  # integer, real, text, boolean, time, unknown or unsupported
     is_index: bool = False
-    first_values: Sequence[str] = ()  # of a column that may give directions
+    first_values: Sequence[str] = ()  # see shows_values()
 
 
 @dataclasses.dataclass
@@ -34,7 +34,16 @@ class Choice:
     source: Hashable
     target: Hashable
     has_weights: bool  # a further column is called so
-    directions: Hashable | None  # Gephi's column Type
+    directions: Hashable | None  # Gephi's column Type, or the column directed
+
+
+def shows_values(name: Hashable) -> bool:
+    """Whether the library looks at the first values of a column."""
+    return str(name).lower() in ("type", "directed") or "dataset" in str(name).lower()
+
+
+def words_for_undirected(column: Hashable) -> list[str]:
+    return ["false", "0"] if str(column).lower() == "directed" else ["undirected"]
 
 
 def _for_library(columns: Sequence[Column], rows: int) -> list[tuple[Any, ...]]:
@@ -68,7 +77,7 @@ def choose(columns: Sequence[Column], rows: int, source: Hashable, target: Hasha
         first, second, has_weights, directions, doubts = _native.choose_edge_columns(
             runtime, known, [] if searches else [str(source), str(target)])
     for line in doubts:
-        doubt(line.replace("--columns chooses", "source= and target= choose"), strict)
+        doubt(line.replace("--columns chooses", "source= and target= choose").replace("--columns", "source= and target="), strict)
     if searches:
         source, target = _own_name(columns, titles[first]), _own_name(columns, titles[second])
     return Choice(source, target, has_weights, None if directions is None else _own_name(columns, titles[directions]))
@@ -126,7 +135,7 @@ def _columns_of(frame: Any, levels: Sequence[Hashable]) -> list[Column]:
     columns = []
     for position, name in enumerate(frame.columns):
         series = frame.iloc[:, position]
-        first = list(map(str, series.head(FIRST_ROWS))) if str(name).lower() == "type" else []
+        first = list(map(str, series.head(FIRST_ROWS))) if shows_values(name) else []
         columns.append(Column(name, str(series.dtype), _content_of(series), name in levels, first))
     return columns
 
@@ -148,8 +157,9 @@ def whole_numbers(name: Hashable, reals: np.ndarray) -> np.ndarray:
     """Of ids that pandas has made reals, as it does once one of them is missing."""
     is_exact = (np.abs(reals) < 2.0 ** (np.finfo(reals.dtype).nmant + 1)) & (reals == np.trunc(reals))
     if not is_exact.all():
-        raise InputError(f"column {name!r} holds {reals[is_exact.argmin()]}: an id that is a real must be whole, and too small "
-                         "to have been rounded")
+        kind = "double" if reals.dtype == np.float64 else "float"
+        raise InputError(f"column {name!r} has the type {kind} and holds {reals[is_exact.argmin()]}: such an id must be whole, "
+                         "and too small to have been rounded")
     return reals.astype(np.int64)
 
 
@@ -193,7 +203,7 @@ def pandas_edges(frame: Any, source: Hashable, target: Hashable, weight: Hashabl
     if len(kept) != len(table):
         warn(f"{len(table) - len(kept)} rows with a null were skipped")
     if choice.directions is not None:
-        is_undirected = kept[choice.directions].astype(str).str.lower() == "undirected"
+        is_undirected = kept[choice.directions].astype(str).str.lower().isin(words_for_undirected(choice.directions))
         settle_direction(int(is_undirected.sum()), len(kept), options)
     ends = agree(CALL, lambda: {"source": _ids_of(kept[choice.source]), "target": _ids_of(kept[choice.target])})
     weights = None if weight is None else kept[weight].to_numpy(copy=True)

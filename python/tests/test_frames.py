@@ -66,6 +66,7 @@ def test_ids_that_are_negative_or_have_become_reals(graph_of):
 
 def test_the_column_type_gives_the_direction(graph_of):
     assert not graph_of(pd.DataFrame({"Source": [1], "Target": [2], "Type": ["Undirected"]})).directed
+    assert not graph_of(pd.DataFrame({"from_id": [1], "to_id": [2], "directed": [False]})).directed
     with pytest.warns(UserWarning, match="1 of 2 edges are called undirected"):
         assert graph_of(pd.DataFrame({"Source": [1, 2], "Target": [2, 3], "Type": ["Undirected", "Directed"]})).directed
 
@@ -76,6 +77,8 @@ def test_guesses_and_unused_weights_are_said(graph_of):
         graph_of(unclear)
     with pytest.raises(InputError, match="allows no guess"):
         graph_of(unclear, strict=True)
+    with pytest.warns(UserWarning, match="equal ids are taken as one vertex"):
+        graph_of(pd.DataFrame({"dataset_l": ["a"], "dataset_r": ["b"], "id_l": [1], "id_r": [1]}))
     with pytest.warns(UserWarning, match="has weights, which count only"):
         graph_of(pd.DataFrame(PAIR)).sssp("ann")
     strict = graph_of(pd.DataFrame(PAIR), strict=True)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -93,6 +94,21 @@ class ColumnChooser {
       ends.evidence = fmt::format("edges are taken to lead from {} to {}", title(ends.source), title(ends.target));
     note("source", ends.source, ends.basis, ends.evidence);
     note("target", ends.target, ends.basis, ends.evidence);
+    if (ends.basis != Basis::stated) doubt_data_sets();
+  }
+
+  /// In record linkage, as by Splink, an id may be unique only within its data set. Collective.
+  void doubt_data_sets() {
+    const std::vector<std::size_t> columns = stored_and([&](std::size_t i) { return names_data_set(name(i)); });
+    if (columns.size() != 2) return;
+    std::set<std::string> sets;
+    for (const std::size_t column : columns)
+      for (const std::string& value : table_.first_values(column)) sets.insert(value);
+    if (sets.size() < 2) return;
+    found_.plan.guess("id spaces", "one",
+                      fmt::format("equal ids are taken as one vertex, whatever {} and {} say; make the ids unique, or "
+                                  "confirm that they are with {}",
+                                  title(columns[0]), title(columns[1]), core::option_name("columns")));
   }
 
   void find_time(const std::string& chosen) {
@@ -169,6 +185,9 @@ class ColumnChooser {
   void require_columns() const {
     const std::size_t last =
         std::max({found_.source, found_.target, options_.weighted ? found_.weight : 0, found_.time.value_or(0)});
+    const auto unnamed = std::ranges::count(layout_.columns, "", &tables::Column::name);
+    if (!layout_.is_list && last >= layout_.columns.size() && unnamed > 1)
+      table_.refuse(fmt::format("{} columns have no name; if this line is a title, remove it", unnamed));
     if (!layout_.is_list && last >= layout_.columns.size()) {
       table_.refuse(fmt::format("expected {} columns or more{}; found {}", last + 1,
                                 layout_.is_columnar ? "" : ", separated by comma, semicolon, tab or blanks",

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "pregel/formats/readers.hpp"
@@ -39,6 +40,12 @@ struct ColumnHints {
 [[nodiscard]] std::vector<std::size_t> columns_called(const tables::Layout& layout,
                                                       const std::vector<std::size_t>& candidates,
                                                       tables::Meaning meaning);
+
+/// As source_dataset_l of record linkage.
+[[nodiscard]] inline bool names_data_set(std::string_view column) {
+  const std::string name = tables::lower_case(column);
+  return name.ends_with("dataset_l") || name.ends_with("dataset_r");
+}
 
 /// Two columns, and what speaks for them.
 struct Ends {

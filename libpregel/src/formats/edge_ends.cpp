@@ -46,8 +46,9 @@ class EndFinder {
   }
   [[nodiscard]] bool may_be_end(std::size_t i) const {
     const std::string& name = column(i).name;
-    return has_type_of_ids(i, false) && !tables::names_quantity(name) && !means(name, Meaning::time) &&
-           !means(name, Meaning::weight) && !means(name, Meaning::relation) && !means(name, Meaning::row);
+    return has_type_of_ids(i, false) && !tables::names_quantity(name) && !names_data_set(name) &&
+           !means(name, Meaning::time) && !means(name, Meaning::weight) && !means(name, Meaning::relation) &&
+           !means(name, Meaning::row);
   }
   [[nodiscard]] bool first_two_are_likely() const { return may_be_end(in_order_[0]) && may_be_end(in_order_[1]); }
 
@@ -79,7 +80,7 @@ class EndFinder {
     std::erase_if(pairs, [&](const ColumnPair& pair) {
       const bool is_strong = pair.strength == PairStrength::ids;
       return !has_type_of_ids(pair.source, is_strong) || !has_type_of_ids(pair.target, is_strong) ||
-             tables::names_quantity(column(pair.source).name) ||
+             tables::names_quantity(column(pair.source).name) || names_data_set(column(pair.source).name) ||
              (pair.strength == PairStrength::letters && !is_first_two(pair));
     });
     if (pairs.empty()) return std::nullopt;

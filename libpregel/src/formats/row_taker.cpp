@@ -70,7 +70,7 @@ RowTaker::RowTaker(const EdgeTable& edges, const IdSpaces& spaces, ThreadShare& 
                  has_whole_reals(edges.table.layout(), columns.target, columns.source)};
 }
 
-void RowTaker::take_edges(const tables::Batch& batch, std::optional<std::size_t> type) {
+void RowTaker::take_edges(const tables::Batch& batch, std::optional<Directions> directions) {
   const bool weighted = edges_.options.weighted;
   weights_.clear();
   for (std::size_t row = 0; row < batch.size(); ++row) {
@@ -85,7 +85,7 @@ void RowTaker::take_edges(const tables::Batch& batch, std::optional<std::size_t>
       add_ends(batch, row);
     }
     weights_.push_back(weighted ? batch.real(row, 2, "weight") : 1);
-    if (type) found[undirected] += is_undirected(batch.at(row, *type)) ? 1 : 0;
+    if (directions) found[undirected] += is_undirected(batch.at(row, directions->cell), directions->is_flag) ? 1 : 0;
   }
   look_up_names();
   for (std::size_t i = 0; i < weights_.size(); ++i)
@@ -164,7 +164,15 @@ void RowTaker::add_ends(const tables::Batch& batch, std::size_t row) {
 }
 
 void RowTaker::add_number(const tables::Batch& batch, std::size_t row, std::size_t column) {
-  const tables::Integer id = number_at(batch, row, column, edges_.may_be_negative);
+  tables::Integer id = 0;
+  try {
+    id = number_at(batch, row, column, edges_.may_be_negative);
+  } catch (tables::Fault& fault) {
+    const std::string remedy = core::option_name("ids") + " string";
+    if (edges_.options.ids_if_declared && batch.widths.empty() && fault.reason.find(remedy) == std::string::npos)
+      fault.reason += "; " + remedy + " reads ids as names";
+    throw;
+  }
   found[negative] += id < 0 ? 1 : 0;
   found[beyond_signed] += id > std::numeric_limits<std::int64_t>::max() ? 1 : 0;
   found[padded] += has_leading_zero(batch.at(row, column)) ? 1 : 0;

@@ -42,8 +42,13 @@ class alignas(64) RowTaker {
   /// All three must outlive it.
   RowTaker(const EdgeTable& edges, const IdSpaces& spaces, ThreadShare& share);
 
-  /// `type`: the position of Gephi's column of directions, if it is read.
-  void take_edges(const tables::Batch& batch, std::optional<std::size_t> type);
+  /// The column_of_directions() in a batch.
+  struct Directions {
+    std::size_t cell;
+    bool is_flag;
+  };
+
+  void take_edges(const tables::Batch& batch, std::optional<Directions> directions);
   void take_vertices(const tables::Batch& batch);
   [[nodiscard]] std::optional<BadLine> take_edge_lines(std::string_view lines);
   [[nodiscard]] std::optional<BadLine> take_vertex_lines(std::string_view lines);

@@ -9,6 +9,7 @@ namespace pregel {
 
 bool is_word(std::string_view field) {
   const tables::Cell cell = tables::Cell::of_text(field);
+  if (field.starts_with("0x") && is_long_code(cell)) return true;
   return field.find_first_not_of("0123456789., ") != std::string_view::npos && !real_in(cell) &&
          !is_word_for_null(cell);
 }

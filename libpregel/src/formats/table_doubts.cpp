@@ -69,26 +69,10 @@ void add_doubts_about_names(const core::Communicator& comm, const NameDirectory&
     doubt(word, fmt::format("{} and {} are different vertices", in_quotes(word), in_quotes(word + ".0")));
 }
 
-/// The first of three or more columns ascends as the index of a data frame does. The sources of a path do so too.
-bool begins_with_row_numbers(const tables::Layout& layout) {
-  constexpr std::size_t kFewestWithGaps = 8;
-  const std::vector<tables::Column>& columns = layout.columns;
-  if (columns.size() < 3 || layout.sample.size() < 2 || columns[0].seen != tables::Content::integer ||
-      columns[1].seen != columns[2].seen)
-    return false;
-  std::size_t row_number = 0, steps_of_path = 0;
-  bool has_gaps = false;
-  tables::Integer before = -1;
-  for (const std::vector<std::string>& row : layout.sample) {
-    const std::optional<tables::Integer> first = integer_in(tables::Cell::of_text(row.front()));
-    if (!first || *first <= before || row.size() < 3) return false;
-    before = *first;
-    has_gaps = has_gaps || *first != row_number;
-    steps_of_path += integer_in(tables::Cell::of_text(row[1])) == *first + 1 ? 1 : 0;
-    ++row_number;
-  }
-  const bool is_path = steps_of_path != 0 && steps_of_path + 1 >= row_number;
-  return !is_path && (!has_gaps || row_number >= kFewestWithGaps || columns[1].seen == tables::Content::text);
+/// The first of three or more columns, beside two of one type.
+bool has_unnamed_index(const tables::Layout& layout) {
+  return layout.columns.size() >= 3 && layout.columns[1].seen == layout.columns[2].seen &&
+         tables::begins_with_row_numbers(layout.sample);
 }
 
 /// Of a line of a list, before a comment.
@@ -108,7 +92,7 @@ void add_doubts_about_positions(const EdgeTable& edges, tables::Plan& plan) {
   const std::string choose = core::option_name("columns") + " chooses the columns";
   const auto has_fractions = [&](std::size_t i) { return layout.columns[i].seen == tables::Content::real; };
   const auto has_other_width = [&](const auto& row) { return fields_in(row) != fields_in(layout.sample.front()); };
-  if (begins_with_row_numbers(layout)) {
+  if (has_unnamed_index(layout)) {
     doubt("the first may number the rows", choose);
   } else if (edges.names && layout.columns.size() > 2 && (has_fractions(0) || has_fractions(1))) {
     doubt("one of them has fractions", choose);
@@ -153,18 +137,21 @@ void add_doubts_about_graph(const core::Communicator& comm, const EdgeTable& edg
 std::optional<std::size_t> column_of_directions(const tables::Table& table) {
   const std::vector<tables::Column>& columns = table.layout().columns;
   for (std::size_t i = 0; i < columns.size(); ++i) {
-    if (tables::lower_case(columns[i].name) != "type" || columns[i].likely_content() != tables::Content::text ||
-        !columns[i].conflict.empty())
-      continue;
-    const auto is_direction = [](const std::string& value) {
-      return tables::lower_case(value) == "directed" || tables::lower_case(value) == "undirected";
+    const std::string name = tables::lower_case(columns[i].name);
+    const bool may_be_type = name == "type" && columns[i].likely_content() == tables::Content::text;
+    if ((!may_be_type && name != "directed") || !columns[i].conflict.empty()) continue;
+    const auto is_direction = [&](const std::string& value) {
+      const std::string word = tables::lower_case(value);
+      return may_be_type ? word == "directed" || word == "undirected"
+                         : word == "true" || word == "false" || word == "0" || word == "1";
     };
     if (std::ranges::any_of(table.first_values(i), is_direction)) return i;
   }
   return std::nullopt;
 }
 
-bool is_undirected(const tables::Cell& cell) {
+bool is_undirected(const tables::Cell& cell, bool is_flag) {
+  if (is_flag) return truth_in(cell) == false || integer_in(cell) == 0;
   return cell.is_text() && tables::lower_case(cell.text()) == "undirected";
 }
 

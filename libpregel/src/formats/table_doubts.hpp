@@ -19,9 +19,9 @@ void add_doubts_about_graph(const core::Communicator& comm, const EdgeTable& edg
 /// For numbers such as 007. Local.
 void doubt_leading_zeros(tables::Plan& plan);
 
-/// Gephi's column "Type", whose cells say Directed or Undirected. Collective.
+/// Gephi's column "Type", whose cells say Directed or Undirected, or a column "directed" of booleans. Collective.
 [[nodiscard]] std::optional<std::size_t> column_of_directions(const tables::Table& table);
-/// Of a cell in it. Local.
-[[nodiscard]] bool is_undirected(const tables::Cell& cell);
+/// Of a cell in it; `is_flag` for the latter. Local.
+[[nodiscard]] bool is_undirected(const tables::Cell& cell, bool is_flag);
 
 } // namespace pregel

@@ -158,12 +158,12 @@ class TableReader {
     tables::Scan scan = edges_.scan();
     note_type(edges_.table, edges_.columns.source);
     note_type(edges_.table, edges_.columns.target);
-    std::optional<std::size_t> type;
+    std::optional<RowTaker::Directions> directions;
     if (const auto column = reading_.options.directed ? std::nullopt : column_of_directions(edges_.table)) {
-      type = scan.columns.size();
+      directions = {scan.columns.size(), lower_case(edges_.table.layout().columns[*column].name) == "directed"};
       scan.columns.push_back(*column);
     }
-    scan.take = [&](int thread, const tables::Batch& batch) { taker(thread).take_edges(batch, type); };
+    scan.take = [&](int thread, const tables::Batch& batch) { taker(thread).take_edges(batch, directions); };
     const bool is_plain = std::ranges::equal(scan.columns, std::views::iota(std::size_t{0}, scan.roles.size()));
     const bool reads_dictionaries = edges_.table.layout().has_dictionaries && reading_.options.weighted;
     if (is_plain && !edges_.names && scan.where.empty() && !reads_dictionaries && allows_plain_lines())

@@ -35,7 +35,17 @@ void doubt_header(const tables::Layout& layout, tables::Plan& plan) {
                          core::option_name("header")));
 }
 
-void doubt_features(const tables::Layout& layout, const TableColumns& taken, tables::Plan& plan) {
+/// Such as postal codes.
+bool has_codes(const tables::Layout& layout, const tables::Column& column) {
+  const auto position = static_cast<std::size_t>(&column - layout.columns.data());
+  return column.seen == tables::Content::text &&
+         std::ranges::any_of(layout.sample, [&](const std::vector<std::string>& row) {
+           return position < row.size() && row[position].size() > 2 && has_leading_zero(Cell::of_text(row[position]));
+         });
+}
+
+void doubt_features(const tables::Layout& layout, const std::vector<std::string>& asked_categories,
+                    const TableColumns& taken, tables::Plan& plan) {
   const std::set<std::string_view> features(taken.features.begin(), taken.features.end());
   const std::string ignore = core::option_name("ignore");
   for (const tables::Column& column : layout.columns) {
@@ -44,6 +54,11 @@ void doubt_features(const tables::Layout& layout, const TableColumns& taken, tab
     if (column.name.starts_with("Unnamed: ")) {
       plan.guess("feature", name,
                  fmt::format("{} is taken as a feature, but may number the rows; {} leaves it out", name, ignore));
+    } else if (asked_categories.empty() && std::ranges::count(taken.categories, column.name) == 0 &&
+               has_codes(layout, column)) {
+      plan.guess("feature", name,
+                 fmt::format("{} is taken as a number, though it has leading zeros; {} lists the columns of codes",
+                             name, core::option_name("categories")));
     } else if (!column.lacking.empty()) {
       plan.guess("feature", name,
                  fmt::format("{}; it is missing in those rows, and {} leaves it out", column.lacking, ignore));
@@ -67,7 +82,7 @@ tables::Plan plan_of_training_table(const tables::Layout& layout, const DataOpti
   if (!taken.categories.empty())
     plan.choose("categories", listed(taken.categories),
                 options.columns.categories.empty() ? Basis::only_sensible : Basis::stated);
-  if (!are_known) doubt_features(layout, taken, plan);
+  if (!are_known) doubt_features(layout, options.columns.categories, taken, plan);
   return plan;
 }
 

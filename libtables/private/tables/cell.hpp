@@ -73,7 +73,7 @@ struct Cell {
 // Each of these gives nothing for a cell that is no such thing. Blanks around text do not count.
 
 [[nodiscard]] std::optional<Integer> integer_in(const Cell& cell) noexcept;
-/// Also a real without a fraction, or text such as "7.0", if it cannot have been rounded. pandas makes these of
+/// Also a real without a fraction, or text such as "7.0" and "1e+05", if it cannot have been rounded. pandas makes these of
 /// integers once one of them is null.
 [[nodiscard]] std::optional<Integer> whole_number_in(const Cell& cell) noexcept;
 /// Infinities included, NaN not.
@@ -93,6 +93,8 @@ inline constexpr std::array<std::string_view, 12> kWordsForNull{"NA",  "N/A", "n
                                                                 "nan", "NaT", "NULL", "null", "None", "\\N"};
 /// One of these, or NaN. Among numbers it is a null.
 [[nodiscard]] bool is_word_for_null(const Cell& cell) noexcept;
+/// Text that is a number, but one that a double would round: a hexadecimal address, or a code of very many digits.
+[[nodiscard]] bool is_long_code(const Cell& cell) noexcept;
 /// Text such as "007", which as a number would lose its zeros.
 [[nodiscard]] inline bool has_leading_zero(const Cell& cell) noexcept {
   return cell.is_text() && cell.size > 1 && cell.letters[0] == '0' && cell.letters[1] >= '0' && cell.letters[1] <= '9';

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -29,6 +30,8 @@ enum class Meaning {
 [[nodiscard]] std::optional<std::size_t> only_column(std::span<const Column> columns, Meaning meaning);
 /// Whether a data frame has added this column for its row numbers.
 [[nodiscard]] bool is_frame_index(std::string_view column);
+/// Whether the first field of these rows ascends as the numbers of rows do, and not as the sources of a path.
+[[nodiscard]] bool begins_with_row_numbers(std::span<const std::vector<std::string>> rows);
 /// Whether the name ends with a word for an amount or a time, as "rating" and "start_year".
 [[nodiscard]] bool names_quantity(std::string_view column);
 

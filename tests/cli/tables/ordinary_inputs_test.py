@@ -49,6 +49,11 @@ class Readings(TableTest):
                 ("g.csv", "src,dst\n1,2.0\n2,3.0\n", "wcc --ids string", "1:1 2:1 3:1"),
                 ("g.csv", "src,dst\n007,7\n", "wcc", "007:007 7:007"),
                 ("g.csv", "src,dst\n1,2\n3,4\n5,6\nC1,7\nC2,C3\n", "wcc", "1:1 2:1 3:3 4:3 5:5 6:5 7:7 C1:7 C2:C2 C3:C2"),
+                ("g.csv", "from,to\n99999,1e+05\n100000,1.5e+07\n", "wcc", "99999:99999 100000:99999 15000000:99999"),
+                ("g.csv", f"from,to\n0x{'f' * 40},0x{'f' * 39}e\n", f"wcc --where \"to != '0x{'f' * 40}'\"",
+                 f"0x{'f' * 39}e:0x{'f' * 39}e 0x{'f' * 40}:0x{'f' * 39}e"),
+                ("g.csv", "from_id,to_id,directed\n2,1,false\n", "bfs --source 1", "1:0 2:1"),
+                ("g.txt", " from to\n0 5 6\n1 6 7\n", "wcc", "5:5 6:5 7:5"),
                 ("g.csv", "0,1\nann,bob\n", "wcc", "ann:ann bob:ann"),
                 ("g.csv", ",0,1\n0,5,6\n", "wcc", "5:5 6:5"),
                 ("g.txt", "source,target\n1,2\n", "wcc", "1:1 2:1"),
@@ -68,6 +73,10 @@ class Readings(TableTest):
                 ("g.csv", "src,dst\n01,02\n", "wcc", "1:1 2:1", "lose their leading zeros", "--ids number"),
                 ("g.txt", "1 2 3\n2 3\n", "wcc", "1:1 2:1 3:1", "differ in their number of fields", "--format edgelist"),
                 ("g.txt", "who whom\nann bob\n", "wcc", "ann:ann bob:ann who:who whom:who", "is taken to be data", "--header no"),
+                ("g.txt", "from to\n1 5 6\n2 6 7\n", "wcc", "5:5 6:5 7:5", "leave out the first column", None),
+                ("g.txt", '"from" "to"\n"1" "a" "b c"\n"2" "a" "d"\n', "wcc", "a:a b c:a d:a", "leave out the first column", None),
+                ("g.txt", "from to\n1 2 0.5\n2 3 0.5\n", "wcc", "1:1 2:1 3:1", "leave out the last column", None),
+                ("g.csv", "dataset_l,dataset_r,id_l,id_r\na,b,1,1\n", "wcc", "1:1", "equal ids are taken as one", "--columns id_l,id_r"),
                 ("g.csv", "src,dst\na,NA\n", "wcc", "NA:NA a:NA", "'NA' is taken as the name", None),
                 ("g.csv", "src,dst\n1,2\n#2,3\n", "wcc", "1:1 2:1", "1 line with the fields of a row", None),
                 ("g.csv", "a,b,weight\n1,2,3\n", "sssp --source 1", "1:0 2:1", "count only with --weighted", None)):
@@ -89,12 +98,14 @@ class Readings(TableTest):
         self.assertIn("line 1 has numbers", self.command("logistic --data t.csv --label 3", "pstrain").err)
         self.refused("logistic --data t.csv --label 3 --strict", "--strict allows no guess", "pstrain")
         self.command("logistic --data t.csv --label 3 --strict --header no", "pstrain")
+        self.write("t.csv", "zip,label\n02134,0\n10001,1\n")
+        self.refused("logistic --data t.csv --strict", "'zip' is taken as a number, though it has leading zeros", "pstrain")
 
     def test_words_for_null_among_numbers(self):
         self.write("g.csv", "src,dst,score\n1,2,0.9\n2,3,NA\n#N/A,4,1\n2,5,NaN\n")
         self.refused("sssp --graph g.csv --weighted --source 1", "g.csv:3: column 'score': 'NA' is no weight; --skip-nulls")
         self.expect("sssp --graph g.csv --weighted --source 1 --skip-nulls", "1:0 2:0.9", "3 rows with a null")
-        for bad in "2.5", "9007199254740994.0":
+        for bad in "2.5", "9007199254740994.0", "1.23457E+11", "1.23457e+11":
             self.write("g.csv", f"src,dst\n1,{bad}\n")
             self.refused("wcc --graph g.csv", f"'{bad}' is not a vertex id")
 
@@ -144,6 +155,10 @@ class Folders(TableTest):
         self.write("p/dst=4/weight=7/0.csv", "src,year\n3,2020\n")
         self.expect("wcc --graph p", "1:1 2:1 3:3 4:3")
         self.expect("sssp --graph p --weighted --source 3 --where \"weight < '10'\"", "1: 2: 3:0 4:7")
+        for folder, source in ("m=01/k=", 1), ("m=02/k=a", 2), ("m=10/k=__HIVE_DEFAULT_PARTITION__", 3):
+            self.write(f"q/{folder}/0.csv", f"src,dst\n{source},{source}\n")
+        for where, values in ("m >= '02'", "2:2 3:3"), ("k != 'a'", "1:1"), ("k is null", "3:3"):
+            self.expect(f'wcc --graph q --where "{where}"', values)
 
     def test_logs_at_any_depth(self):
         for log in "_delta_log/0.json", ".hoodie/x", "metadata/v1.metadata.json":
@@ -282,6 +297,14 @@ class Graphml(TableTest):
         self.command("--convert s.graphml c.graphml", "graphgen", ranks=2)
         self.assertEqual(self.written("c.graphml")[1:], (nodes, edges))
         self.assertIn("are not kept", self.command("wcc --graph s.graphml --relabel degree --output o.graphml").err)
+
+    def test_an_attribute_of_several_types_keeps_them(self):
+        keys = "".join(f'<key id="{kind}" for="node" attr.name="x" attr.type="{kind}"/>' for kind in ("long", "string"))
+        self.write("g.graphml", graphml('<node id="1"><data key="long">1</data></node><node id="2"><data key="string">1</data></node>', keys))
+        self.command("wcc --graph g.graphml --output o.graphml")
+        root = ET.parse(self.work / "o.graphml").getroot()
+        types = {key.get("id"): key.get("attr.type") for key in root.findall("{*}key") if key.get("attr.name") == "x"}
+        self.assertEqual([types[data.get("key")] for data in root.findall(".//{*}data") if data.get("key") in types], ["long", "string"])
 
     def test_a_name_has_a_limit(self):
         self.write("g.graphml.gz", gzip.compress(graphml(f'<node id="{"x" * (2**26 + 1)}"/>').encode(), 1))

@@ -148,7 +148,7 @@ std::optional<std::string> typed_value(const GraphmlRows& nodes, std::size_t row
     return std::to_string(number);
   if (double number = 0; type == "double" && is_whole(std::from_chars(first, last, number)))
     return fmt::format("{}", number);
-  nodes.refuse(row, fmt::format("{} is not of the type {}", in_quotes(cell.text()), type));
+  nodes.refuse_value(row, column, fmt::format("{} is not of the type {}", in_quotes(cell.text()), type));
 }
 
 } // namespace

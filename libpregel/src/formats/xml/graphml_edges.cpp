@@ -63,7 +63,8 @@ tables::ScanResult GraphmlEdges::scan(const std::function<void(const Row&)>& tak
       } else if (weighted) {
         const std::string_view text = without_space(batch.at(row, 2).text());
         std::string scratch;
-        if (!read_weight(text, edge.weight, scratch)) batch.refuse(row, 2, tables::why_not_a_real(text, "weight"));
+        if (!read_weight(text, edge.weight, scratch))
+          rows->refuse_value(edge.number, columns.weight, tables::why_not_a_real(text, "weight"));
       }
       take(edge);
     }

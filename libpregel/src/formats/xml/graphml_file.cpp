@@ -109,19 +109,31 @@ class GraphmlRows::Builder {
     return known->second;
   }
 
-  std::size_t declare(pugi::xml_node key) {
-    const char* const id = key.attribute("id").value();
-    const std::size_t column = column_for(key.attribute("attr.name").as_string(id), type_of(key));
-    const pugi::xml_node usual = key.find_child([](pugi::xml_node child) { return local_name(child) == "default"; });
-    if (usual && rows_.defaults_[column].is_null()) rows_.defaults_[column] = tables::Cell::of_text(text_of(usual));
-    return by_key_.emplace(id, column).first->second;
+  std::size_t key_for(const std::string& name, const std::string& type) {
+    const std::size_t column = column_for(name, type);
+    const auto [found, is_new] = by_type_.try_emplace({column, type}, rows_.keys_.size());
+    if (is_new) rows_.keys_.push_back({column, type});
+    return found->second;
+  }
+  [[nodiscard]] Value value_of(std::size_t key, std::string_view text, pugi::xml_node element) const {
+    return {rows_.keys_[key].column, key, rows_.keys_[key].type == "string" ? text : without_space(text), element};
+  }
+
+  std::size_t declare(pugi::xml_node element) {
+    const char* const id = element.attribute("id").value();
+    const std::size_t key = key_for(element.attribute("attr.name").as_string(id), type_of(element));
+    const pugi::xml_node usual =
+        element.find_child([](pugi::xml_node child) { return local_name(child) == "default"; });
+    std::optional<Value>& of_column = rows_.defaults_[rows_.keys_[key].column];
+    if (usual && !of_column) of_column = value_of(key, text_of(usual), usual);
+    return by_id_.emplace(id, key).first->second;
   }
 
   /// Older exports of Neo4j and Cytoscape declare keys for the wrong elements, or not at all.
-  std::size_t column_of_key(std::string_view id) {
-    if (const auto known = by_key_.find(id); known != by_key_.end()) return known->second;
+  std::size_t key_called(std::string_view id) {
+    if (const auto known = by_id_.find(id); known != by_id_.end()) return known->second;
     if (const auto other = other_keys_.find(id); other != other_keys_.end()) return declare(other->second);
-    return by_key_[id] = column_for(std::string(id), "string");
+    return by_id_[id] = key_for(std::string(id), "string");
   }
 
   std::string_view text_of(pugi::xml_node value) {
@@ -137,7 +149,7 @@ class GraphmlRows::Builder {
     if (data.find_child(is_element)) return take_drawing(data);
     const auto key = other_keys_.find(id);
     if (key == other_keys_.end() || !key->second.attribute("yfiles.type"))
-      rows_.values_.push_back({column_of_key(id), text_of(data)});
+      rows_.values_.push_back(value_of(key_called(id), text_of(data), data));
   }
 
   /// Of yEd, with the names that NetworkX gives.
@@ -147,10 +159,10 @@ class GraphmlRows::Builder {
       return data.find_node([name](pugi::xml_node node) { return local_name(node) == name; });
     };
     if (const pugi::xml_node label = first_called(kind_ == "node" ? "NodeLabel" : "EdgeLabel"))
-      rows_.values_.push_back({column_for("label", "string"), label.child_value()});
+      rows_.values_.push_back(value_of(key_for("label", "string"), label.child_value(), label));
     for (const char* const axis : {"x", "y"})
       if (const pugi::xml_attribute position = first_called("Geometry").attribute(axis))
-        rows_.values_.push_back({column_for(axis, "double"), position.value()});
+        rows_.values_.push_back(value_of(key_for(axis, "double"), position.value(), data));
   }
 
   /// OSMnx declares all attributes as strings.
@@ -169,8 +181,9 @@ class GraphmlRows::Builder {
   GraphmlRows& rows_;
   std::string_view kind_;
   std::map<std::string, std::size_t> by_name_;
-  std::map<std::string_view, std::size_t> by_key_;
-  std::map<std::string_view, pugi::xml_node> other_keys_; // all, by id
+  std::map<std::pair<std::size_t, std::string>, std::size_t> by_type_; // keys, by column and type
+  std::map<std::string_view, std::size_t> by_id_;                      // keys
+  std::map<std::string_view, pugi::xml_node> other_keys_;              // all, by id
 };
 
 GraphmlRows::GraphmlRows(const GraphmlFile& file, Of kind) : file_(file) {
@@ -188,19 +201,27 @@ GraphmlRows::GraphmlRows(const GraphmlFile& file, Of kind) : file_(file) {
   Builder(*this, name).build();
 }
 
-tables::Cell GraphmlRows::at(std::size_t row, std::size_t column) const {
-  if (column < ends_.size()) return tables::Cell::of_text(file_.id_at(elements_[row], ends_[column]));
+const GraphmlRows::Value* GraphmlRows::value_at(std::size_t row, std::size_t column) const {
   const std::span<const Value> own(values_.data() + first_value_[row], values_.data() + first_value_[row + 1]);
   const auto found = std::ranges::lower_bound(own, column, {}, &Value::column);
-  const tables::Cell cell =
-      found != own.end() && found->column == column ? tables::Cell::of_text(found->text) : defaults_[column];
-  if (cell.is_null() || columns_[column].type == "string") return cell;
-  const std::string_view text = without_space(cell.text());
-  return text.empty() ? tables::Cell() : tables::Cell::of_text(text);
+  const std::optional<Value>& usual = defaults_[column];
+  const Value* const value = found != own.end() && found->column == column ? &*found : usual ? &*usual : nullptr;
+  return value != nullptr && value->text.empty() && keys_[value->key].type != "string" ? nullptr : value;
+}
+
+tables::Cell GraphmlRows::at(std::size_t row, std::size_t column) const {
+  if (column < ends_.size()) return tables::Cell::of_text(file_.id_at(elements_[row], ends_[column]));
+  const Value* const value = value_at(row, column);
+  return value == nullptr ? tables::Cell() : tables::Cell::of_text(value->text);
 }
 
 void GraphmlRows::refuse(std::size_t row, const std::string& reason) const {
   file_.xml.refuse(elements_[row], reason);
+}
+
+void GraphmlRows::refuse_value(std::size_t row, std::size_t column, const std::string& reason) const {
+  const Value* const value = column < ends_.size() ? nullptr : value_at(row, column);
+  file_.xml.refuse(value != nullptr ? value->element : elements_[row], reason);
 }
 
 } // namespace pregel

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -39,16 +40,25 @@ struct GraphmlFile {
 class GraphmlRows final : public tables::HeldRows {
  public:
   enum class Of { nodes, edges, graph };
+  /// The values of a column that have one type. NetworkX declares a key for each type of an attribute.
+  struct Key {
+    std::size_t column;
+    std::string type;
+  };
   /// An attribute that an element has.
   struct Value {
-    std::size_t column;
+    std::size_t column, key;
     std::string_view text;
+    pugi::xml_node element;
   };
 
   GraphmlRows(const GraphmlFile& file, Of kind);
 
   /// Of the types bool, int64, double and string.
   [[nodiscard]] const std::vector<tables::Column>& columns() const noexcept { return columns_; }
+  [[nodiscard]] const std::vector<Key>& keys() const noexcept { return keys_; }
+  /// Of an attribute: the element's own, else the default, else null.
+  [[nodiscard]] const Value* value_at(std::size_t row, std::size_t column) const;
   [[nodiscard]] std::size_t first_attribute() const noexcept { return ends_.size(); }
   /// As the file calls it.
   [[nodiscard]] const std::string& attribute_name(std::size_t column) const { return names_[column]; }
@@ -60,6 +70,8 @@ class GraphmlRows final : public tables::HeldRows {
   /// The default of the attribute where the element has none.
   [[nodiscard]] tables::Cell at(std::size_t row, std::size_t column) const override;
   [[noreturn]] void refuse(std::size_t row, const std::string& reason) const override;
+  /// At the place of a value that exists.
+  [[noreturn]] void refuse_value(std::size_t row, std::size_t column, const std::string& reason) const;
 
  private:
   class Builder;
@@ -69,10 +81,11 @@ class GraphmlRows final : public tables::HeldRows {
   std::vector<const char*> ends_; // the names of the first columns
   std::vector<tables::Column> columns_;
   std::vector<std::string> names_;
-  std::vector<tables::Cell> defaults_;
-  std::vector<Value> values_;            // row by row, ascending by column
-  std::vector<std::size_t> first_value_; // of each row, and the end
-  std::deque<std::string> joined_;       // texts that comments or CDATA sections divide
+  std::vector<Key> keys_;
+  std::vector<std::optional<Value>> defaults_; // by column
+  std::vector<Value> values_;                  // row by row, ascending by column
+  std::vector<std::size_t> first_value_;       // of each row, and the end
+  std::deque<std::string> joined_;             // texts that comments or CDATA sections divide
   bool has_nested_data_ = false;
 };
 

@@ -8,6 +8,7 @@
 #include <limits>
 #include <map>
 #include <memory>
+#include <set>
 #include <tuple>
 
 #include "core/files/file_list.hpp"
@@ -21,8 +22,9 @@
 namespace pregel {
 namespace {
 
-/// The attributes of one element. The id of an edge stands in column 0.
+/// The attributes of one element, by their keys.
 using Values = std::map<std::size_t, std::string>;
+constexpr std::size_t kIdOfEdge = std::numeric_limits<std::size_t>::max();
 
 template <class T>
 void put(std::string& bytes, T value) {
@@ -39,7 +41,7 @@ T get(std::string_view& bytes) {
 Values values_of(const GraphmlRows& rows, std::size_t row) {
   Values values;
   for (std::size_t column = rows.first_attribute(); column < rows.columns().size(); ++column)
-    if (const tables::Cell cell = rows.at(row, column); !cell.is_null()) values.emplace(column, cell.text());
+    if (const GraphmlRows::Value* const value = rows.value_at(row, column)) values.emplace(value->key, value->text);
   return values;
 }
 
@@ -86,7 +88,7 @@ class InputEdges {
         continue;
       Group& group = found->second;
       Values values = group.members[group.taken++ % group.members.size()];
-      if (ends.source != edge.source) values.erase(0); // ids are unique
+      if (ends.source != edge.source) values.erase(kIdOfEdge); // ids are unique
       return values;
     }
     return {};
@@ -129,11 +131,12 @@ class AttributeKeeper {
       std::string_view rest = bytes;
       mine.push_back(rest.empty() ? Values() : get_values(rest));
     }
-    for (Attribute& attribute : attributes_of(rows.get(), std::move(mine))) {
-      const bool is_carried = carried != nullptr &&
-                              std::ranges::count(carried->columns(), attribute.name, &VertexColumns::Column::name) != 0;
-      if (!is_carried) add(std::move(attribute), "vertex_", graph_.of_nodes);
-    }
+    std::vector<Attribute> kept = attributes_of(rows.get(), std::move(mine));
+    std::erase_if(kept, [&](const Attribute& attribute) {
+      return carried != nullptr &&
+             std::ranges::count(carried->columns(), attribute.name, &VertexColumns::Column::name) != 0;
+    });
+    add(std::move(kept), "vertex_", graph_.of_nodes);
     if (rows && (rows->has_nested_data() || input_.rows->has_nested_data()))
       core::log_warning("warning: " + writing_.path + ": of the input's drawing, only labels and positions are kept");
   }
@@ -151,14 +154,14 @@ class AttributeKeeper {
       mine.push_back(known.take(edges[i], weights.empty() ? 1 : weights[i]));
 
     const auto shared = std::make_shared<const std::vector<Values>>(mine);
-    graph_.edge_id = attribute_in(shared, 0, "id", "");
+    graph_.edge_id = attribute_in(shared, kIdOfEdge, "id", "");
     const bool reads_weight = input_.weighted && input_.table.layout().columns[input_.columns.weight].name == "weight";
-    for (Attribute& attribute : attributes_of(input_.rows.get(), std::move(mine))) {
-      const bool is_weight = attribute.name == "weight";
-      if (is_weight && reads_weight && std::ranges::count(graph_.of_edges, "weight", &Attribute::name) != 0) continue;
-      if (is_weight && !are_results) graph_.of_edges.clear(); // the weights stand in their own attribute
-      add(std::move(attribute), "edge_", graph_.of_edges);
-    }
+    std::vector<Attribute> kept = attributes_of(input_.rows.get(), std::move(mine));
+    const auto is_weight = [](const Attribute& attribute) { return attribute.name == "weight"; };
+    if (reads_weight && std::ranges::any_of(graph_.of_edges, is_weight)) std::erase_if(kept, is_weight);
+    // Weights that come from another attribute stand in that one.
+    if (!are_results && std::ranges::any_of(kept, is_weight)) graph_.of_edges.clear();
+    add(std::move(kept), "edge_", graph_.of_edges);
   }
 
   /// Only the first rank writes them. Local.
@@ -166,9 +169,10 @@ class AttributeKeeper {
     if (!input_.file) return;
     const GraphmlRows rows(*input_.file, GraphmlRows::Of::graph);
     const auto values = std::make_shared<const std::vector<Values>>(1, values_of(rows, 0));
-    for (const auto& [column, text] : values->front())
-      graph_.of_graph.push_back(
-          attribute_in(values, column, rows.attribute_name(column), xml_type_of(rows.columns()[column].type)));
+    for (const auto& [key, text] : values->front()) {
+      const auto& [column, type] = rows.keys()[key];
+      graph_.of_graph.push_back(attribute_in(values, key, rows.attribute_name(column), xml_type_of(type)));
+    }
   }
 
  private:
@@ -195,7 +199,7 @@ class AttributeKeeper {
     for (std::size_t i = 0; i < rows.size(); ++i) {
       Values values = values_of(*input_.rows, rows[i].number);
       if (const pugi::xml_attribute id = input_.rows->element(rows[i].number).attribute("id"))
-        values.emplace(0, id.value());
+        values.emplace(kIdOfEdge, id.value());
       std::string& bytes = packed[std::min(ends[2 * i], ends[2 * i + 1])];
       put(bytes, Edge{ends[2 * i], ends[2 * i + 1]});
       put(bytes, rows[i].weight);
@@ -224,10 +228,10 @@ class AttributeKeeper {
     return strings;
   }
 
-  [[nodiscard]] static Attribute attribute_in(const std::shared_ptr<const std::vector<Values>>& rows,
-                                              std::size_t column, std::string name, std::string type) {
-    return {std::move(name), std::move(type), [rows, column](std::size_t row) {
-              const auto found = (*rows)[row].find(column);
+  [[nodiscard]] static Attribute attribute_in(const std::shared_ptr<const std::vector<Values>>& rows, std::size_t key,
+                                              std::string name, std::string type) {
+    return {std::move(name), std::move(type), [rows, key](std::size_t row) {
+              const auto found = (*rows)[row].find(key);
               return found == (*rows)[row].end() ? std::nullopt : std::optional(found->second);
             }};
   }
@@ -235,21 +239,28 @@ class AttributeKeeper {
   /// `rows` is null but on the first rank.
   [[nodiscard]] std::vector<Attribute> attributes_of(const GraphmlRows* rows, std::vector<Values> mine) const {
     const auto shared = std::make_shared<const std::vector<Values>>(std::move(mine));
-    const auto first = core::broadcast_value<std::uint64_t>(comm_, rows != nullptr ? rows->first_attribute() : 0, 0);
-    const auto end = core::broadcast_value<std::uint64_t>(comm_, rows != nullptr ? rows->columns().size() : 0, 0);
+    const auto count = core::broadcast_value<std::uint64_t>(comm_, rows != nullptr ? rows->keys().size() : 0, 0);
     std::vector<Attribute> attributes;
-    for (std::size_t column = first; column < end; ++column) {
-      const std::string name = core::broadcast_string(comm_, rows != nullptr ? rows->attribute_name(column) : "", 0);
-      const std::string type = core::broadcast_string(comm_, rows != nullptr ? rows->columns()[column].type : "", 0);
-      attributes.push_back(attribute_in(shared, column, name, xml_type_of(type)));
+    for (std::size_t key = 0; key < count; ++key) {
+      const std::string name =
+          core::broadcast_string(comm_, rows != nullptr ? rows->attribute_name(rows->keys()[key].column) : "", 0);
+      const std::string type = core::broadcast_string(comm_, rows != nullptr ? rows->keys()[key].type : "", 0);
+      attributes.push_back(attribute_in(shared, key, name, xml_type_of(type)));
     }
     return attributes;
   }
 
-  /// Local.
-  static void add(Attribute attribute, const std::string& prefix, std::vector<Attribute>& all) {
-    while (std::ranges::count(all, attribute.name, &Attribute::name) != 0) attribute.name.insert(0, prefix);
-    all.push_back(std::move(attribute));
+  /// Those that have the name of one of `all` get the prefix. Local.
+  static void add(std::vector<Attribute> kept, const std::string& prefix, std::vector<Attribute>& all) {
+    std::set<std::string> of_result, taken;
+    for (const Attribute& attribute : all) of_result.insert(attribute.name);
+    taken = of_result;
+    for (const Attribute& attribute : kept) taken.insert(attribute.name);
+    for (Attribute& attribute : kept) {
+      const bool is_renamed = of_result.contains(attribute.name);
+      while (is_renamed && taken.contains(attribute.name)) attribute.name.insert(0, prefix);
+      all.push_back(std::move(attribute));
+    }
   }
 
   const core::Communicator& comm_;
