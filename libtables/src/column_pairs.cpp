@@ -69,7 +69,7 @@ bool has_any(const Words& words, std::string_view listed) {
 
 PairStrength strength_of(const Words& words, const Opposites& opposites) {
   if (words.size() > 1)
-    return has_any(words, " id ids node vertex key ") ? PairStrength::ids : PairStrength::properties;
+    return has_any(words, " id ids index idx node vertex key ") ? PairStrength::ids : PairStrength::properties;
   return opposites.first.size() > 1 || opposites.first == "u" ? PairStrength::ids : PairStrength::letters;
 }
 

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/reading/table_record.hpp"
 #include "core/run/option_name.hpp"
 #include "tables/fields.hpp"
 
@@ -67,6 +68,12 @@ Order order_times(const Comparison& with, const Cell& cell, const Cell* other, s
   return by_clock;
 }
 
+Order order_clocks(const Comparison& with, const Cell& cell, const Cell* other) {
+  const std::optional<double> a = clock_in(cell), b = other != nullptr ? clock_in(*other) : with.number.real;
+  if (!a || !b) return {};
+  return order_of({*a}, {*b});
+}
+
 std::optional<bool> flag_in(const Cell& cell) {
   const std::optional<Integer> number = integer_in(cell);
   if (number == 0 || number == 1) return number == 1;
@@ -88,6 +95,7 @@ Order order_cells(const Comparison& with, const Cell& cell, const Cell* other, s
   switch (with.as) {
     case Comparison::As::number: return order_numbers(with, cell, other, noticed);
     case Comparison::As::time: return order_times(with, cell, other, noticed);
+    case Comparison::As::clock: return order_clocks(with, cell, other);
     case Comparison::As::truth: return order_truths(with, cell, other);
     case Comparison::As::text: break;
   }
@@ -148,6 +156,19 @@ Truth Comparison::holds(const Batch& batch, std::size_t row, std::uint64_t& noti
       fmt::format("{} cannot be compared with {} in {}; to compare text, write COLUMN::text",
                   in_quotes(text_of(cell, scratch)),
                   other != nullptr ? in_quotes(text_of(*other, other_scratch)) : text, core::option_name("where")));
+}
+
+std::optional<double> clock_in(const Cell& cell) {
+  std::string_view text = cell.is_text() ? core::trimmed(cell.text()) : "";
+  const std::size_t colon = text.find(':');
+  if (colon < 1 || colon > 2 || text.find_first_not_of("0123456789:.") != std::string_view::npos) return std::nullopt;
+  const std::optional<Integer> hours = integer_in(Cell::of_text(text.substr(0, colon)));
+  text.remove_prefix(colon + 1);
+  const std::optional<Integer> minutes = integer_in(Cell::of_text(text.substr(0, 2)));
+  if (!hours || !minutes || text.size() < 2 || (text.size() > 2 && text[2] != ':')) return std::nullopt;
+  const std::optional<double> seconds = text.size() == 2 ? 0 : real_in(Cell::of_text(text.substr(3)));
+  if (!seconds) return std::nullopt;
+  return static_cast<double>(60 * (60 * *hours + *minutes)) + *seconds;
 }
 
 bool is_like(std::string_view text, std::string_view pattern) noexcept {

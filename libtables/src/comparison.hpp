@@ -22,7 +22,7 @@ struct ExactNumber {
 };
 
 struct Comparison {
-  enum class As { number, time, truth, text };
+  enum class As { number, time, clock, truth, text };
 
   std::size_t left = 0;               ///< a position in a row of the batch
   std::optional<std::size_t> right{}; ///< the same; nothing for a value
@@ -47,6 +47,9 @@ struct Comparison {
   /// that cannot be compared.
   [[nodiscard]] Truth holds(const Batch& batch, std::size_t row, std::uint64_t& noticed) const;
 };
+
+/// The seconds since midnight of a text such as 8:15 or 25:10:00.5, as timetables have them.
+[[nodiscard]] std::optional<double> clock_in(const Cell& cell);
 
 /// SQL's LIKE: % stands for any characters of UTF-8, and _ for one.
 [[nodiscard]] bool is_like(std::string_view text, std::string_view pattern) noexcept;

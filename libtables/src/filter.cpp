@@ -4,6 +4,7 @@
 #include "filter.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -32,6 +33,7 @@ std::string_view plural_of(As as) {
   switch (as) {
     case As::number: return "numbers";
     case As::time: return "times";
+    case As::clock: return "times of day";
     case As::truth: return "booleans";
     case As::text: break;
   }
@@ -81,6 +83,18 @@ class Filter::Binder {
     return node;
   }
 
+  /// A part may have called the column otherwise.
+  void doubt_partial_columns() {
+    for (const std::size_t position : partial_) {
+      if (tested_for_null_.contains(position)) continue;
+      const Column& column = table_.layout().columns[position];
+      filter_.doubts_.guess(
+          "filter", in_quotes(column.name) + " is null in some parts",
+          fmt::format("{}, so {} takes it as null there; a test with `is null` or `is not null` settles it",
+                      column.lacking, where_));
+    }
+  }
+
  private:
   /// The column of the left operand.
   struct Subject {
@@ -95,6 +109,7 @@ class Filter::Binder {
     table_.require_content(position, {Content::text, Content::integer, Content::real, Content::boolean, Content::time},
                            "compared by " + where_);
     const Column& column = table_.layout().columns[position];
+    if (!column.lacking.empty()) partial_.insert(position);
     if (operand.cast == Operand::Cast::text) return {position, column, Content::text, false};
     if (column.content != Content::unknown) return {position, column, column.content, false};
     if (std::ranges::count(scan_.names, position) != 0) return {position, column, Content::text, false};
@@ -126,6 +141,7 @@ class Filter::Binder {
     comparison_.left = cell_of(subject.position);
     comparison_.as = subject.is_inferred ? as_for(subject.content) : As::text;
     const bool is_pattern = condition.kind == Condition::Kind::like;
+    if (!is_pattern) tested_for_null_.insert(subject.position);
     reading_.choice.value =
         in_quotes(subject.column.name) + (is_pattern ? " like " + in_quotes(comparison_.text) : " is null");
     reading_.choice.basis = Basis::stated;
@@ -192,6 +208,7 @@ class Filter::Binder {
                                 plural_of(of_left), in_quotes(left.column.name), plural_of(of_right),
                                 in_quotes(right.column.name)));
     }
+    if (comparison_.as == As::text && holds_clocks(left) && holds_clocks(right)) comparison_.as = As::clock;
     if (comparison_.as == As::number) note_nan(left);
   }
 
@@ -213,9 +230,23 @@ class Filter::Binder {
     } else if (!is_typed) {
       adapt_quoted_value(subject);
     }
+    const std::optional<double> clock = clock_in(Cell::of_text(value.text));
+    if (clock && value.cast != Operand::Cast::text && holds_clocks(subject)) {
+      comparison_.as = As::clock;
+      comparison_.number = {*clock};
+    }
     if (comparison_.as == As::text) bind_text(subject, value, is_cast_to_text);
     if (comparison_.as == As::time) bind_zone(subject);
     if (comparison_.as == As::number) note_nan(subject);
+  }
+
+  /// Of a text, by its first rows. Collective.
+  [[nodiscard]] bool holds_clocks(const Subject& subject) const {
+    const auto fits = [](const std::string& text) {
+      return text.empty() || is_word_for_null(Cell::of_text(text)) || clock_in(Cell::of_text(text));
+    };
+    return subject.is_inferred && subject.content == Content::text &&
+           std::ranges::all_of(table_.first_values(subject.position), fits);
   }
 
   /// For a column of strings or of a text.
@@ -283,13 +314,16 @@ class Filter::Binder {
   const Scan& scan_;
   std::vector<std::size_t>& columns_;
   std::string where_;
-  Comparison comparison_; // that is being bound, as the next
+  std::set<std::size_t> partial_, tested_for_null_; // columns
+  Comparison comparison_;                           // that is being bound, as the next
   Reading reading_;
 };
 
 Filter::Filter(const Table& table, const Scan& scan, const Condition& condition, std::vector<std::size_t>& columns) {
-  if (condition.kind != Condition::Kind::all || !condition.terms.empty())
-    root_ = Binder(*this, table, scan, columns).bind(condition);
+  if (condition.kind == Condition::Kind::all && condition.terms.empty()) return;
+  Binder binder(*this, table, scan, columns);
+  root_ = binder.bind(condition);
+  binder.doubt_partial_columns();
 }
 
 Truth Filter::evaluate(const Node& node, const Batch& batch, std::size_t row, std::span<std::uint64_t> noticed) const {
@@ -323,7 +357,7 @@ Truth Filter::evaluate(const Node& node, const Batch& batch, std::size_t row, st
 
 Plan Filter::plan(std::span<const std::uint64_t> noticed) const {
   constexpr std::size_t kMostShown = 20; // a list after `in` may be long
-  Plan plan;
+  Plan plan = doubts_;
   for (std::size_t i = 0; i < readings_.size(); ++i) {
     Choice choice = readings_[i].choice;
     const std::string& warning = noticed[i] != 0 ? readings_[i].if_noticed : readings_[i].unless_noticed;

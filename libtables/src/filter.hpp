@@ -51,6 +51,7 @@ class Filter {
   Node root_;
   std::vector<Comparison> comparisons_;
   std::vector<Reading> readings_; // of these
+  Plan doubts_;                   // about columns
 };
 
 } // namespace tables

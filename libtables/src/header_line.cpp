@@ -50,7 +50,9 @@ bool recurs(const Record& first, std::span<const Record> others, const Keys& key
   for (const Record& other : others)
     for (const std::size_t key : keys)
       for (const std::size_t own : keys)
-        if (key < other.size() && own < first.size() && other[key] == first[own] && other != first) return true;
+        if (key < other.size() && own < first.size() && !first[own].empty() && other[key] == first[own] &&
+            other != first)
+          return true;
   return false;
 }
 
@@ -145,6 +147,15 @@ HeaderChoice choose_for_numbers(const Record& first, std::span<const Record> oth
   return {HeaderPlace::none, true};
 }
 
+/// Such as subject and object, or id_l and id_r.
+bool has_pair_of_names(const Record& line) {
+  std::vector<Column> columns(line.size());
+  std::ranges::transform(line, columns.begin(), [](const std::string& name) { return Column{name}; });
+  std::vector<std::size_t> all(line.size());
+  std::iota(all.begin(), all.end(), std::size_t{0});
+  return std::ranges::count(pairs_of_columns(columns, all), PairStrength::ids, &ColumnPair::strength) != 0;
+}
+
 bool differ_in_case_at_most(const Record& a, const Record& b) {
   return std::ranges::equal(a, b, {}, lower_case, lower_case);
 }
@@ -192,15 +203,23 @@ HeaderChoice choose_header(const Source& source, const HeaderEvidence& evidence)
     // Lists name their columns in a comment, if at all. So whatever names stand below one are ids.
     const bool is_header =
         verdict == Verdict::usual_names || (verdict == Verdict::header && source.usually_headed && source.keys > 1);
-    if (is_given || (is_header && !(source.names && evidence.comment))) return {HeaderPlace::first_line};
+    const bool has_digits = verdict == Verdict::header && oddities_of(first.front()) != 0; // as an id may have
+    if (is_given || (is_header && !(source.names && evidence.comment)))
+      return {HeaderPlace::first_line, !is_given && has_digits};
     if (of_comment == Verdict::usual_names && source.keys > 1) return {HeaderPlace::comment};
     const bool may_be_header = source.names && source.keys == 2 && source.usually_headed && !evidence.comment &&
                                all.size() > 1 && verdict <= Verdict::unknown && !recurs(first, all.subspan(1), *keys);
     return {HeaderPlace::none, may_be_header};
   }
   if (verdict <= Verdict::header) return {HeaderPlace::first_line};
-  if (!source.names && verdict == Verdict::unknown) // a line alone may be an edge between names
-    return {HeaderPlace::first_line, !is_given && source.keys == 2 && all.size() == 1 && evidence.parts == 1};
+  if (verdict != Verdict::record && source.keys == 2 && has_pair_of_names(first)) return {HeaderPlace::first_line};
+  if (!source.names && verdict == Verdict::unknown) {
+    // Without numbers below it, the line may be an edge between names.
+    const auto has_number = [](const Record& record) { return std::ranges::any_of(record, is_number); };
+    const bool differs = std::ranges::count(records, first) != std::ssize(records);
+    const bool has_rows = differs || (evidence.first_of_next_part && has_number(*evidence.first_of_next_part));
+    return {HeaderPlace::first_line, !is_given && source.keys == 2 && !has_rows};
+  }
   // Prose has a blank behind the sign of a comment.
   if (of_comment <= Verdict::header || (of_comment <= Verdict::unknown && !comment.front().starts_with(' ')))
     return {HeaderPlace::comment, source.names && of_comment > Verdict::likely_header};

@@ -65,7 +65,7 @@ def _plain(column: Any) -> Any:
     return column.cast(f"large_{kind.removesuffix('_view')}") if kind in ("string_view", "binary_view") else column
 
 
-def _id_column(name: str, column: Any) -> tuple[Any, str]:
+def _id_column(name: Any, column: Any) -> tuple[Any, str]:
     """Integers or bytes, and what the library calls their type."""
     pa = _pyarrow()
     column = _plain(column)

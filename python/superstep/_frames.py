@@ -8,7 +8,7 @@ from typing import Any
 
 import numpy as np
 
-from . import _native
+from . import _native  # type: ignore[attr-defined]
 from ._edges import CALL, Edges, doubt, integer_edges, local_edges, shared
 from ._runtime import InputError, agree, collective, gather_for, warn
 

@@ -11,7 +11,8 @@ USUAL_ENDS = [("source", "target"), ("src", "dst"), ("from", "to"), ("Source", "
               ("node1", "node2"), ("from_id", "to_id"), ("unique_id_l", "unique_id_r"), ("sender", "receiver"), ("left", "right")]
 OTHER_ENDS = [("user", "item"), ("author", "paper"), ("a", "b"), ("protein_a", "protein_b"), ("who", "whom"), ("caller", "callee"),
               ("employee", "manager"), ("page", "link"), ("Von", "Nach"), ("word", "next word")]
-WORDS = "ann bob cy di ed fay gus hal ida jo kim lee max ned oz pam quin rex sue tom una vic wes xi yan zoe".split()
+WORDS = ["ann", "bob", "cy", "di", "ed", "fay", "gus", "hal", "ida", "jo", "kim", "lee", "max", "ned", "oz", "pam", "quin", "rex",
+         "sue", "tom", "una", "vic", "wes", "xi", "yan", "zoe"]
 AWKWARD = ["New York", "Paris, TX", 'The "Bean"', "#python", "50%", "Zoë", "東京", "O'Neil", "a;b", "x|y", "-", "3M", "e5", "a\\b"]
 NOTES = ["", "fine", "two\nlines", "1,2,3\n4,5,6\n", 'a "quote"', "# no comment", "tab\there", "semi;colon", "\r\n"]
 ID_KINDS = {

@@ -76,6 +76,8 @@ def test_guesses_and_unused_weights_are_said(graph_of):
     with pytest.warns(UserWarning, match="lead from 'p' to 'q'"):
         graph_of(unclear)
     with pytest.raises(InputError, match="allows no guess"):
+        graph_of(pd.DataFrame(np.eye(4, dtype=int), columns=list("0123")), strict=True)
+    with pytest.raises(InputError, match="allows no guess"):
         graph_of(unclear, strict=True)
     with pytest.warns(UserWarning, match="equal ids are taken as one vertex"):
         graph_of(pd.DataFrame({"dataset_l": ["a"], "dataset_r": ["b"], "id_l": [1], "id_r": [1]}))
@@ -107,7 +109,7 @@ def test_a_mask_chooses_vertices():
 
 def test_carried_columns_keep_their_types(tmp_path):
     pa, pq = pytest.importorskip("pyarrow"), pytest.importorskip("pyarrow.parquet")
-    when = datetime.datetime(2000, 1, 2, 3, 4, 5, 6000)
+    when = datetime.datetime.fromisoformat("2000-01-02T03:04:05.006")
     vertices = pa.table({"id": [1, 2], "born": [when.date(), None], "naive": [when, None], "small": pa.array([None, 3], pa.int8()),
                          "zoned": pa.array([when, when], pa.timestamp("ms", "Europe/Rome")), "f": pa.array([0.1, 2], pa.float32()),
                          "owes": pa.array([decimal.Decimal("-0.05"), None], pa.decimal256(50, 2)), "raw": [b"\xff", None]})

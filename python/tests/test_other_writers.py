@@ -3,6 +3,7 @@ test, and SUPERSTEP_SEED the first seed; `pytest -s` shows the outcomes."""
 
 import collections
 import datetime
+import functools
 import os
 import random
 import shutil
@@ -63,8 +64,8 @@ def test_the_writers_graph_or_a_warning_or_a_refusal(writer, tmp_path):
         folder = tmp_path / str(seed)
         folder.mkdir()
         other_writers.WRITERS[writer](case, draw, folder / "g")
-        outcome, why = outcome_of(case, lambda case=case, threads=draw.choice([1, 3]): Graph.read(case.path, weighted=case.weighted,
-                                                                                                  threads=threads))
+        read = functools.partial(Graph.read, case.path, weighted=case.weighted, threads=draw.choice([1, 3]))
+        outcome, why = outcome_of(case, read)
         outcomes.append((seed, case, outcome, why))
         if outcome == "right":
             shutil.rmtree(folder)
@@ -109,6 +110,7 @@ TYPES = [
     (["day", "due"], day, [in_quotes, lambda value: f"date '{value}'", lambda value: f"'{value}'::date"]),
     (["seen"], moment, [in_quotes, lambda value: in_quotes(value.isoformat()), lambda value: f"timestamp '{value}'",
                         lambda value: in_quotes(value.date())]),
+    (["leaves", "arrives"], lambda draw: moment(draw).time(), [in_quotes, lambda value: in_quotes(f"{value.hour}:{value.minute:02}")]),
     (["ok"], lambda draw: draw.random() < 0.5, [str, lambda value: in_quotes(str(value).lower())])]
 
 
@@ -118,11 +120,11 @@ def value_for(column, values, draw):
     return draw.randrange(-2, 12) if column in ("n", "m") else draw.choice([0.1, 0.9, 2.5, -1.0, 10.0, 1e-05])
 
 
-def random_condition(draw, depth=0):
+def random_condition(draw, types, depth=0):
     if depth < 3 and draw.random() < 0.5:
-        first, second = random_condition(draw, depth + 1), random_condition(draw, depth + 1)
+        first, second = random_condition(draw, types, depth + 1), random_condition(draw, types, depth + 1)
         return draw.choice([f"{first} and {second}", f"{first} OR {second}", f"not {first}", f"({first} or {second})", f"NOT ({first})"])
-    columns, values, spellings = draw.choice(TYPES)
+    columns, values, spellings = draw.choice(types)
     column = draw.choice(columns)
     a, b = (draw.choice(spellings)(value_for(column, values, draw)) for _ in range(2))
     sign, negation = draw.choice(["=", "==", "!=", "<>", "<", "<=", ">", ">="]), draw.choice(["", "not "])
@@ -140,6 +142,7 @@ def random_condition(draw, depth=0):
 @pytest.mark.parametrize("ending", ["csv", "parquet"])
 def test_filters_keep_the_rows_of_duckdb(ending, tmp_path):
     rows, conditions_a_table, path = 80, 30, tmp_path / f"g.{ending}"
+    types = [kind for kind in TYPES if ending == "csv" or "leaves" not in kind[0]]  # Arrow's times of day are refused
     for seed in SEEDS[::conditions_a_table]:
         draw = random.Random(f"{ending} {seed}")
         table = {"source": range(rows), "target": range(rows)}
@@ -147,7 +150,7 @@ def test_filters_keep_the_rows_of_duckdb(ending, tmp_path):
             for column in columns:
                 table[column.strip('"')] = [None if draw.random() < 0.15 else value_for(column, values, draw) for _ in range(rows)]
         pq.write_table(pa.table(table), tmp_path / "in.parquet")
-        conditions = [random_condition(draw) for _ in range(conditions_a_table)]
+        conditions = [random_condition(draw, types) for _ in range(conditions_a_table)]
         queries = "".join(f"select coalesce(list(source order by source), []) from '{path}' where {where};\n" for where in conditions)
         answers = other_writers.duckdb(f"copy (from '{tmp_path}/in.parquet') to '{path}';\n{queries}").splitlines()
         for where, answer in zip(conditions, answers, strict=True):

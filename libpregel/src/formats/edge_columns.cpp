@@ -152,7 +152,13 @@ class ColumnChooser {
     // Attributes come in no order, so the only number among them may be anything.
     const bool is_attribute = hints_.begins_with_ends || layout_.has_dictionaries;
     if (likely.empty() && is_attribute && options_.weighted) refuse_without_weights();
-    const bool is_doubtful = likely.size() > 1 || (!is_named && has_names_ && (likely.empty() || is_attribute));
+    // Beside a column that is called time, that may be the time of travel, and the other one a key.
+    const auto is_rival = [&](std::size_t i) { return has_numbers(i) && !means(name(i), Meaning::row); };
+    const bool has_rivals =
+        !is_named && !likely.empty() && !tables::names_quantity(name(likely.front())) &&
+        (stored_and(is_rival).size() > 1 || tables::lower_case(name(likely.front())).ends_with("id"));
+    const bool is_doubtful =
+        likely.size() > 1 || has_rivals || (!is_named && has_names_ && (likely.empty() || is_attribute));
     found_.weight = likely.empty() ? take_next() : take(likely.front());
     if (!options_.weighted) return;
     const std::string taken = "weights are taken from " + title(found_.weight);

@@ -87,7 +87,8 @@ class EndFinder {
     std::ranges::stable_partition(pairs, is_first_two);
     const ColumnPair& best = *std::ranges::max_element(pairs, {}, &ColumnPair::strength);
     const bool is_unique = std::ranges::count(pairs, best.strength, &ColumnPair::strength) == 1;
-    if (is_first_two(best)) return ends_of(best, is_unique);
+    const bool are_numbered = column(best.source).name == "0" && in_order_.size() > 2; // as in a matrix
+    if (is_first_two(best)) return ends_of(best, is_unique && !are_numbered);
     if (is_first_two(pairs.front())) return ends_of(pairs.front(), false);
     const bool overlaps = is_among_first_two(best.source) || is_among_first_two(best.target);
     const bool are_alike = column(in_order_[0]).likely_content() == column(in_order_[1]).likely_content();
@@ -122,15 +123,11 @@ class EndFinder {
     const bool begins_with_key = means(column(in_order_[0]).name, Meaning::row); // or with an end, as in id,friend
     if (likely.size() < 2 || begins_with_key || means(column(in_order_[1]).name, Meaning::row))
       return first_two(Basis::guess);
-    const auto is_rival = [&](std::size_t i) {
-      return column(i).is_index || column(i).likely_content() == column(likely[0]).likely_content() ||
-             column(i).likely_content() == column(likely[1]).likely_content();
-    };
     const auto hides_ids = [&](std::size_t i) {
       return i < likely[1] && column(i).likely_content() == Content::real && !tables::names_quantity(column(i).name);
     };
     if (std::ranges::any_of(in_order_, hides_ids)) return first_two(Basis::guess);
-    const bool has_rival = std::any_of(likely.begin() + 2, likely.end(), is_rival);
+    const bool has_rival = likely.size() > 2;
     if (column(likely[1]).is_index && !column(likely[0]).is_index) std::swap(likely[0], likely[1]);
     return {likely[0], likely[1], has_rival ? Basis::guess : Basis::only_sensible, "no other column looks like ids"};
   }

@@ -50,6 +50,15 @@ bool has_form_of_edge_list(const tables::Layout& layout) {
   return layout.has_dictionaries || std::ranges::all_of(layout.sample, fits);
 }
 
+/// As the triples of a knowledge graph, whose ends are the first and the third.
+bool has_three_words_in_each_line(const tables::Layout& layout) {
+  const auto fits = [](const std::vector<std::string>& row) {
+    return row.size() == 3 && std::ranges::all_of(row, is_word);
+  };
+  return layout.is_list && !layout.has_header && !layout.has_dictionaries && layout.sample.size() > 1 &&
+         std::ranges::all_of(layout.sample, fits);
+}
+
 /// Why the ends of edges can only be names; empty if they may be numbers.
 std::string evidence_of_names(const tables::Layout& layout, const EdgeColumns& columns) {
   const SampledIds ids = sampled_ids_of(layout, columns);
@@ -71,6 +80,9 @@ EdgeTable::EdgeTable(const core::Communicator& comm, const ReadOptions& read, ta
       columns(choose_edge_columns(table, read, {.konect = konect ? std::optional(konect->weighted) : std::nullopt})) {
   const bool is_open = read.ids != IdKind::text && read.ids_if_declared;
   const std::string evidence = is_open && !konect ? evidence_of_names(table.layout(), columns) : "";
+  if (is_open && has_three_words_in_each_line(table.layout()))
+    table.refuse(fmt::format("each line has three words; choose the ends with {0}, as {0} 1,3 for triples",
+                             core::option_name("columns")));
   names = read.ids == IdKind::text || !evidence.empty();
   if (names != table.source().names && !table.layout().is_columnar) { // the first line may be an edge after all
     table = tables::Table(comm, edge_source(read, dialect, names));

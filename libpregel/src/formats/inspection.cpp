@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/reading/input_file.hpp"
 #include "format.hpp"
 #include "pregel/formats/readers.hpp"

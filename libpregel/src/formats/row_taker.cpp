@@ -50,7 +50,7 @@ std::optional<IdSpaces> id_spaces_of(const EdgeTable& edges) {
     const bool has_space = name.find(':') < mark && mark != std::string::npos && end != std::string::npos && end > mark;
     return has_space ? name.substr(mark + 4, end - mark - 4) : "";
   };
-  const IdSpaces spaces{space_of(edges.columns.source), space_of(edges.columns.target)};
+  IdSpaces spaces{space_of(edges.columns.source), space_of(edges.columns.target)};
   if (spaces[0].empty() || spaces[1].empty() || spaces[0] == spaces[1]) return std::nullopt;
   return spaces;
 }

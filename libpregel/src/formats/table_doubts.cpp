@@ -102,7 +102,8 @@ void add_doubts_about_positions(const EdgeTable& edges, tables::Plan& plan) {
           fmt::format("{0} edgelist or {0} adjacency settles it{1}", core::option_name("format"),
                       edges.names ? ", and names with blanks need quotes or tabs" : ""));
   } else if (edges.names && layout.columns.size() > 2 && layout.columns[2].seen == tables::Content::text) {
-    doubt(layout.is_list ? "more words follow, as of names with blanks" : "the third has words too", choose);
+    doubt(layout.is_list ? "more words follow, as in triples or in names with blanks" : "the third has words too",
+          choose);
   }
 }
 

@@ -59,7 +59,7 @@ class TableReader {
 
   /// Those that the header declares, if both ends have one and an id occurs in both.
   [[nodiscard]] std::optional<IdSpaces> overlapping_spaces(const GraphInput& input) {
-    const std::optional<IdSpaces> spaces = id_spaces_of(edges_);
+    std::optional<IdSpaces> spaces = id_spaces_of(edges_);
     if (!spaces) return std::nullopt;
     std::vector<GlobalId> sources;
     input.edges.for_each([&](Edge edge, double) { sources.push_back(edge.source); });

@@ -53,6 +53,8 @@ class Readings(TableTest):
                 ("g.csv", f"from,to\n0x{'f' * 40},0x{'f' * 39}e\n", f"wcc --where \"to != '0x{'f' * 40}'\"",
                  f"0x{'f' * 39}e:0x{'f' * 39}e 0x{'f' * 40}:0x{'f' * 39}e"),
                 ("g.csv", "from_id,to_id,directed\n2,1,false\n", "bfs --source 1", "1:0 2:1"),
+                ("g.csv", "subject,predicate,object\nann,knows,bob\n", "bfs --source ann", "ann:0 bob:1"),
+                ("g.csv", "src,dst,at\n1,2,8:15:00\n3,4,09:30:00\n5,6,25:00:00\n", "wcc --where \"at <= '09:30'\"", "1:1 2:1 3:3 4:3"),
                 ("g.txt", " from to\n0 5 6\n1 6 7\n", "wcc", "5:5 6:5 7:5"),
                 ("g.csv", "0,1\nann,bob\n", "wcc", "ann:ann bob:ann"),
                 ("g.csv", ",0,1\n0,5,6\n", "wcc", "5:5 6:5"),
@@ -77,6 +79,9 @@ class Readings(TableTest):
                 ("g.txt", '"from" "to"\n"1" "a" "b c"\n"2" "a" "d"\n', "wcc", "a:a b c:a d:a", "leave out the first column", None),
                 ("g.txt", "from to\n1 2 0.5\n2 3 0.5\n", "wcc", "1:1 2:1 3:1", "leave out the last column", None),
                 ("g.csv", "dataset_l,dataset_r,id_l,id_r\na,b,1,1\n", "wcc", "1:1", "equal ids are taken as one", "--columns id_l,id_r"),
+                ("g.csv", "from,to,line,time\n1,2,7,3\n", "sssp --weighted --source 1", "1:0 2:7", "weights are taken from 'line'",
+                 "--columns from,to,line"),
+                ("g.csv", "x_index,x_id,y_index,y_id\n1,3,2,3\n", "wcc", "1:1 2:1", "from 'x_index' to 'y_index'", "--columns 1,3"),
                 ("g.csv", "src,dst\na,NA\n", "wcc", "NA:NA a:NA", "'NA' is taken as the name", None),
                 ("g.csv", "src,dst\n1,2\n#2,3\n", "wcc", "1:1 2:1", "1 line with the fields of a row", None),
                 ("g.csv", "a,b,weight\n1,2,3\n", "sssp --source 1", "1:0 2:1", "count only with --weighted", None)):
@@ -100,6 +105,11 @@ class Readings(TableTest):
         self.command("logistic --data t.csv --label 3 --strict --header no", "pstrain")
         self.write("t.csv", "zip,label\n02134,0\n10001,1\n")
         self.refused("logistic --data t.csv --strict", "'zip' is taken as a number, though it has leading zeros", "pstrain")
+
+    def test_triples_need_a_choice(self):
+        self.write("g.txt", "a\tr\tb\nb\tr\tc\n")
+        self.refused("wcc --graph g.txt", "--columns 1,3 for triples")
+        self.expect("wcc --graph g.txt --columns 1,3 --header no", "a:a b:a c:a")
 
     def test_words_for_null_among_numbers(self):
         self.write("g.csv", "src,dst,score\n1,2,0.9\n2,3,NA\n#N/A,4,1\n2,5,NaN\n")
@@ -140,11 +150,13 @@ class Folders(TableTest):
 
     def test_headers_that_differ(self):
         self.parts("caller,callee\nann,bob\n", "Caller,Callee\ncy,bob\n")
-        self.expect("wcc --graph p --header yes", "ann:ann bob:ann cy:ann")
+        self.expect("wcc --graph p", "ann:ann bob:ann cy:ann")
+        self.parts("who,whom\nann,bob\n", "Who,Whom\ncy,bob\n")
         self.expect("wcc --graph p", "ann:ann bob:ann cy:ann", "is taken to be a header")
         self.parts("src,dst\n1,2\n", "note,dst,src\nnew,3,2\n")
         self.expect("bfs --source 1 --graph p", "1:0 2:1 3:2", ranks=2)
         self.expect("wcc --graph p --where 'note is null'", "1:1 2:1")
+        self.expect("wcc --graph p --where \"note = 'new'\"", "2:2 3:2", "it has no column 'note', so --where takes it as null")
         self.parts("src,dst\nann,bob\n", "from,to\ncy,di\n")
         self.refused("wcc --graph p", "part-1.csv:1: this part begins with 'from,to'")
         self.parts("src,dst,score\n1,2,3\n", "src,to,score\n4,5,6\n")

@@ -4,7 +4,6 @@
 
 #ifdef SUPERSTEP_WITH_PUGIXML
 #include <algorithm>
-#include <cstring>
 #include <limits>
 #include <map>
 #include <memory>
@@ -33,7 +32,7 @@ void put(std::string& bytes, T value) {
 template <class T>
 T get(std::string_view& bytes) {
   T value;
-  std::memcpy(&value, bytes.data(), sizeof value);
+  bytes.copy(reinterpret_cast<char*>(&value), sizeof value);
   bytes.remove_prefix(sizeof value);
   return value;
 }
@@ -150,6 +149,7 @@ class AttributeKeeper {
     InputEdges known(graph_.directed);
     for (const std::string& bytes : fetch(packed_edges(), lower_ends)) known.add(bytes);
     std::vector<Values> mine;
+    mine.reserve(edges.size());
     for (std::size_t i = 0; i < edges.size(); ++i)
       mine.push_back(known.take(edges[i], weights.empty() ? 1 : weights[i]));
 
