@@ -31,7 +31,7 @@ void put(std::string& bytes, T value) {
 }
 template <class T>
 T get(std::string_view& bytes) {
-  T value;
+  T value{};
   bytes.copy(reinterpret_cast<char*>(&value), sizeof value);
   bytes.remove_prefix(sizeof value);
   return value;
