@@ -157,8 +157,7 @@ class ColumnChooser {
     const bool has_rivals =
         !is_named && !likely.empty() && !tables::names_quantity(name(likely.front())) &&
         (stored_and(is_rival).size() > 1 || tables::lower_case(name(likely.front())).ends_with("id"));
-    const bool is_doubtful =
-        likely.size() > 1 || has_rivals || (!is_named && has_names_ && (likely.empty() || is_attribute));
+    const bool is_doubtful = likely.size() > 1 || (!is_named && has_names_ && (likely.empty() || is_attribute));
     found_.weight = likely.empty() ? take_next() : take(likely.front());
     if (!options_.weighted) return;
     const std::string taken = "weights are taken from " + title(found_.weight);
@@ -166,6 +165,8 @@ class ColumnChooser {
       note("weight", found_.weight, Basis::guess, taken);
     else if (const std::optional<std::size_t> passed = numbers_passed_over())
       note("weight", found_.weight, Basis::guess, fmt::format("{}, not from {}", taken, title(*passed)));
+    else if (has_rivals)
+      note("weight", found_.weight, Basis::guess, taken);
     else
       note("weight", found_.weight, Basis::only_sensible, is_named ? "the usual name" : "");
   }
