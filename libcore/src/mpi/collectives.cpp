@@ -202,26 +202,33 @@ void ExchangeCounts::set_blocks(std::span<const std::size_t> counts_to_send) {
 }
 
 void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_t> counts_to_send) {
-  const std::size_t size = size_of(comm);
+  update(comm, counts_to_send, nullptr);
+}
+
+void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_t> counts_to_send,
+                            std::uint64_t* least) {
+  const std::size_t size = size_of(comm), words = least != nullptr ? 3 : 2;
   assert(counts_to_send.size() == size);
   set_blocks(counts_to_send);
   // Beside its count every peer learns this rank's total. So all ranks know the grand total, and an exchange that is
   // small needs no second collective call to rule out an overflow.
-  scratch_.resize(4 * size);
-  const std::span<std::uint64_t> outgoing(scratch_.data(), 2 * size);
-  const std::span<std::uint64_t> incoming(scratch_.data() + 2 * size, 2 * size);
+  scratch_.resize(2 * words * size);
+  const std::span<std::uint64_t> outgoing(scratch_.data(), words * size);
+  const std::span<std::uint64_t> incoming(scratch_.data() + words * size, words * size);
   for (std::size_t peer = 0; peer < size; ++peer) {
-    outgoing[2 * peer] = send_counts[peer];
-    outgoing[2 * peer + 1] = send_total;
+    outgoing[words * peer] = send_counts[peer];
+    outgoing[words * peer + 1] = send_total;
+    if (least != nullptr) outgoing[words * peer + 2] = *least;
   }
   all_to_all(comm, std::span<const std::uint64_t>(outgoing), incoming);
   receive_total = 0;
   grand_total = 0;
   for (std::size_t peer = 0; peer < size; ++peer) {
-    receive_counts[peer] = incoming[2 * peer];
+    receive_counts[peer] = incoming[words * peer];
     receive_offsets[peer] = receive_total;
     receive_total += receive_counts[peer];
-    grand_total += incoming[2 * peer + 1];
+    grand_total += incoming[words * peer + 1];
+    if (least != nullptr) *least = std::min(*least, incoming[words * peer + 2]);
   }
   fits_int = fits_on_all_ranks(comm, *this);
 }

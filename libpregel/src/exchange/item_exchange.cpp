@@ -17,7 +17,11 @@ namespace {
 
 using ItemWord = std::uint32_t;
 using ItemHeader = std::uint64_t; // of a block that is not empty: twice its items, plus 1 if it is compressed
-constexpr std::size_t kLeastCompressedBytes = 1024; // of all ranks
+
+/// Of all ranks. Few bytes are not worth the further collective call that their compressed sizes take.
+std::size_t least_compressed_bytes(const core::Communicator& comm, const Network& network) {
+  return network.compress == Use::on ? 1024 : 8192 * static_cast<std::size_t>(comm.size());
+}
 
 void transpose_words(const std::byte* from, std::size_t rows, std::size_t columns, std::byte* to) {
   for (std::size_t row = 0; row < rows; ++row) {
@@ -30,7 +34,8 @@ void transpose_words(const std::byte* from, std::size_t rows, std::size_t column
 
 class ItemExchange::Compressor {
  public:
-  Compressor(const core::Communicator& comm, const Network& network) : comm_(comm) {
+  Compressor(const core::Communicator& comm, const Network& network)
+      : least_bytes(least_compressed_bytes(comm, network)), comm_(comm) {
     for (int rank = 0; rank < comm.size(); ++rank) {
       choices_.emplace_back(rank == comm.rank() ? Use::off : network.compress,
                             network.is_remote[static_cast<std::size_t>(rank)] ? network.seconds_a_byte : 0.0);
@@ -50,6 +55,8 @@ class ItemExchange::Compressor {
     for (std::size_t p = 0; p < choices_.size(); ++p)
       if (counts.receive_counts[p] != 0) room = decode(&received_[blocks_.receive_offsets[p]], item_bytes, room);
   }
+
+  const std::size_t least_bytes;
 
  private:
   void encode(std::span<const std::byte> items, std::size_t item_bytes, CompressionChoice& choice);
@@ -109,8 +116,8 @@ void ItemExchange::exchange(const std::byte* items, std::size_t item_bytes, core
     if (!counts_are_known) counts.update(comm_, std::vector(counts.send_counts));
     if (item_bytes == 0) return;
     std::byte* const room = make_room(counts.receive_total);
-    // Few bytes are not worth the further collective call that their compressed sizes take.
-    if (compressor_ && item_bytes % sizeof(ItemWord) == 0 && counts.grand_total * item_bytes >= kLeastCompressedBytes)
+    if (compressor_ && item_bytes % sizeof(ItemWord) == 0 &&
+        counts.grand_total * item_bytes >= compressor_->least_bytes)
       compressor_->exchange(items, item_bytes, counts, room);
     else
       core::detail::all_to_all_varying(comm_, items, room, counts, core::bytes_datatype(item_bytes), item_bytes);

@@ -3,6 +3,17 @@
 #include "part_loop.hpp"
 
 namespace pregel {
+namespace {
+
+bool has_member_from(const VertexSet& set, std::uint32_t first) {
+  if (set.listed()) return std::ranges::any_of(set.members(), [&](std::uint32_t member) { return member >= first; });
+  const std::span<const std::uint64_t> words = set.words().subspan(first / VertexSet::kWordBits);
+  if (words.empty()) return false;
+  return words.front() >> first % VertexSet::kWordBits != 0 ||
+         std::ranges::any_of(words.subspan(1), [](std::uint64_t word) { return word != 0; });
+}
+
+} // namespace
 
 const DistributedGraph& GraphPart::graph() const noexcept {
   return loop_.graph_;
@@ -62,11 +73,8 @@ void GraphPart::update_mirror_bytes(std::span<std::byte> slots, std::size_t valu
   const std::size_t count = graph().slot_count();
   if (slots.size() < count * value_bytes || (frontier && frontier->words().size() * VertexSet::kWordBits < count))
     throw GraphError("update_mirrors() needs room for every slot");
-  if (frontier != nullptr) {
-    std::uint32_t end = 0;
-    frontier->for_each([&](std::uint32_t slot) { end = std::max(end, slot + 1); });
-    if (end > graph().local_count) throw GraphError("update_mirrors() needs a frontier without mirrors");
-  }
+  if (frontier != nullptr && has_member_from(*frontier, graph().local_count))
+    throw GraphError("update_mirrors() needs a frontier without mirrors");
   loop_.mode_ = superstep() == 0 ? FoldMode::none : FoldMode::pull;
   together([&] {
     BoundaryExchange& boundary = loop_.boundaries_.try_emplace(value_bytes, graph(), value_bytes).first->second;
@@ -77,14 +85,16 @@ void GraphPart::update_mirror_bytes(std::span<std::byte> slots, std::size_t valu
 }
 
 std::vector<std::size_t> GraphPart::exchange_bytes(std::span<const std::byte> items, std::size_t item_bytes,
-                                                   std::span<const std::size_t> counts,
+                                                   std::span<const std::size_t> counts, std::uint64_t* least,
                                                    ItemExchange::MakeRoom make_room) {
   const core::Communicator& comm = *graph().comm;
   const std::size_t total = std::reduce(counts.begin(), counts.end());
   if (std::ssize(counts) != comm.size() || total * item_bytes != items.size())
     throw GraphError("exchange() needs a count per rank, and as many items as their sum");
-  loop_.item_counts_.set_blocks(counts);
-  loop_.items_.exchange(items.data(), item_bytes, loop_.item_counts_, false, make_room);
+  run_operation([&] {
+    loop_.item_counts_.update(comm, counts, least);
+    loop_.items_.exchange(items.data(), item_bytes, loop_.item_counts_, true, make_room);
+  });
   return loop_.item_counts_.receive_counts;
 }
 

@@ -60,6 +60,8 @@ struct ExchangeCounts {
 
   /// Learns the receive counts from the peers (one MPI_Alltoall). Collective. Reuses this object's storage.
   void update(const Communicator& comm, std::span<const std::size_t> counts_to_send);
+  /// The same; in that call `least` becomes the smallest of the ranks' values. Null on all ranks or none. Collective.
+  void update(const Communicator& comm, std::span<const std::size_t> counts_to_send, std::uint64_t* least);
 
   /// What this rank sends, one block behind the other. Local.
   void set_blocks(std::span<const std::size_t> counts_to_send);

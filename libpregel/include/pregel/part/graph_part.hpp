@@ -109,11 +109,12 @@ class GraphPart {
   }
 
   /// Sends the first counts[0] items to rank 0, the next counts[1] to rank 1, and so on. `received` gets the items for
-  /// this rank in the same form; returns their counts. Collective.
+  /// this rank in the same form; returns their counts. A `least`, given on all ranks, becomes the smallest of the ranks' values without a
+  /// further collective call. Collective.
   template <core::Transferable Item, class Allocator>
   std::vector<std::size_t> exchange(const std::vector<Item, Allocator>& items, std::span<const std::size_t> counts,
-                                    std::vector<Item, Allocator>& received) {
-    return exchange_bytes(std::as_bytes(std::span(items)), sizeof(Item), counts, [&](std::size_t total) {
+                                    std::vector<Item, Allocator>& received, std::uint64_t* least = nullptr) {
+    return exchange_bytes(std::as_bytes(std::span(items)), sizeof(Item), counts, least, [&](std::size_t total) {
       received.resize(total);
       return reinterpret_cast<std::byte*>(received.data());
     });
@@ -137,7 +138,8 @@ class GraphPart {
   void in_rounds(std::size_t count, core::FunctionRef<void(std::size_t, std::size_t)> round);
   void update_mirror_bytes(std::span<std::byte> slots, std::size_t value_bytes, VertexSet* frontier);
   std::vector<std::size_t> exchange_bytes(std::span<const std::byte> items, std::size_t item_bytes,
-                                          std::span<const std::size_t> counts, ItemExchange::MakeRoom make_room);
+                                          std::span<const std::size_t> counts, std::uint64_t* least,
+                                          ItemExchange::MakeRoom make_room);
 
   PartLoop& loop_;
 };
