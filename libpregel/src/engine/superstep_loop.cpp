@@ -210,15 +210,31 @@ void SuperstepLoop::synchronise(const SuperstepCounts& mine) {
     maxima.last(kWaitWords)[kLowestBucket] = bucket ? -static_cast<std::int64_t>(*bucket) : kNoBucket;
     maxima.last(kWaitWords)[kAnyForSuperstep] = waiting_vertices_->any_for_superstep() ? 1 : 0;
   }
-  if (rank_times_)
-    rank_times_->all_reduce_with(sums);
-  else
-    core::all_reduce(*graph_.comm, sums, core::Reduce::sum);
+  reduce_words();
   if (sums_[kFailed] != 0) core::agree_on_failure(*graph_.comm, failure_);
-  if (!maxima.empty()) core::all_reduce(*graph_.comm, maxima, core::Reduce::max);
   if (replaying()) take_logged_words();
   take_reduced_words();
   row_.wait_seconds += end_phase(Phase::barrier);
+}
+
+/// Maxima travel with the sums while that is little: each rank adds its own to zeros, in a place of its own.
+void SuperstepLoop::reduce_words() {
+  constexpr std::size_t kMostCarriedWords = 512;
+  const core::Communicator& comm = *graph_.comm;
+  const std::size_t sums = sums_.size(), all_maxima = maxima_.size() * static_cast<std::size_t>(comm.size());
+  const bool carries_maxima = all_maxima <= kMostCarriedWords;
+  if (carries_maxima) {
+    sums_.resize(sums + all_maxima);
+    std::ranges::copy(maxima_, sums_.data() + sums + maxima_.size() * static_cast<std::size_t>(comm.rank()));
+  }
+  if (rank_times_)
+    rank_times_->all_reduce_with(sums_);
+  else
+    core::all_reduce(comm, std::span(sums_), core::Reduce::sum);
+  if (!carries_maxima) return core::all_reduce(comm, std::span(maxima_), core::Reduce::max);
+  for (std::size_t first = sums; first < sums_.size(); first += maxima_.size())
+    for (std::size_t i = 0; i < maxima_.size(); ++i) maxima_[i] = std::max(maxima_[i], sums_[first + i]);
+  sums_.resize(sums);
 }
 
 void SuperstepLoop::take_reduced_words() {
