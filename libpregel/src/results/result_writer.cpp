@@ -85,7 +85,9 @@ std::uint64_t write_results(const core::Communicator& comm, const ResultTable& t
     return write_columnar_results(comm, table, names, path, *format, options);
   if (names != nullptr) require_names_fit(comm, *names, path);
   const std::optional<TextLayout> layout = layout_of(path);
-  return layout ? write_text_results(comm, table, names, path, *layout, kRowsPerStretch, options)
+  // With names, a smaller stretch stays in the cache, and in memory that the heap uses again.
+  const std::size_t rows = names != nullptr ? kRowsPerStretch / 8 : kRowsPerStretch;
+  return layout ? write_text_results(comm, table, names, path, *layout, rows, options)
                 : write_hdf5_results(comm, table, names, path);
 }
 

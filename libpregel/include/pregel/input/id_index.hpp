@@ -55,7 +55,7 @@ class IdIndex {
   [[nodiscard]] std::uint32_t ordinal(std::uint64_t id) const noexcept {
     if (dense_) {
       const Word& word = words_[id / 64];
-      return word.before + static_cast<std::uint32_t>(std::popcount(word.bits & ((std::uint64_t{1} << (id % 64)) - 1)));
+      return word.before + count_bits(word.bits & ((std::uint64_t{1} << (id % 64)) - 1));
     }
     return table_[probe(id)].ordinal;
   }
@@ -102,6 +102,13 @@ class IdIndex {
     std::uint32_t used = 0;
   };
 
+  /// A portable build makes a call of std::popcount, which keeps the cache misses of a loop from overlapping. GCC and
+  /// Clang turn this form into the instruction where there is one.
+  [[nodiscard]] static std::uint32_t count_bits(std::uint64_t bits) noexcept {
+    bits -= bits >> 1 & 0x5555555555555555;
+    bits = (bits & 0x3333333333333333) + (bits >> 2 & 0x3333333333333333);
+    return static_cast<std::uint32_t>(((bits + (bits >> 4)) & 0x0f0f0f0f0f0f0f0f) * 0x0101010101010101 >> 56);
+  }
   void insert_sparse(std::uint64_t id);
   void grow();
   /// Position of `id` in the table, or of the free entry where it would go.

@@ -1,6 +1,8 @@
 // Many strings in two arrays.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -30,10 +32,11 @@ struct StringPack {
     offsets.push_back(bytes.size());
   }
 
-  /// The strings string_at(0 .. count-1). It is called twice for each, on any thread of the team.
+  /// The strings string_at(0 .. count-1). It is called twice for each, on any thread of the team, and returns views
+  /// that stay valid.
   template <class StringAt>
   [[nodiscard]] static StringPack of(std::size_t count, core::ThreadTeam& team, const StringAt& string_at) {
-    constexpr std::size_t kBlock = 8192, kAhead = 8;
+    constexpr std::size_t kBlock = 8192, kBatch = 64;
     StringPack pack;
     pack.offsets.resize(count + 1);
     team.for_blocks(count, kBlock, [&](int, std::size_t begin, std::size_t end) {
@@ -42,9 +45,19 @@ struct StringPack {
     std::partial_sum(pack.offsets.begin(), pack.offsets.end(), pack.offsets.begin());
     pack.bytes.resize(pack.offsets.back());
     team.for_blocks(count, kBlock, [&](int, std::size_t begin, std::size_t end) {
-      for (std::size_t i = begin; i < end; ++i) {
-        if (i + kAhead < end) __builtin_prefetch(std::string_view(string_at(i + kAhead)).data());
-        std::string_view(string_at(i)).copy(pack.bytes.data() + pack.offsets[i], std::string_view::npos);
+      std::array<const char*, kBatch> firsts; // a loop for each table, so that its cache misses overlap
+      for (; begin < end; begin += kBatch) {
+        const std::size_t batch = std::min(kBatch, end - begin);
+        for (std::size_t i = 0; i < batch; ++i) {
+          const std::string_view text = string_at(begin + i);
+          firsts[i] = text.data();
+          __builtin_prefetch(text.data());
+          __builtin_prefetch(text.data() + text.size());
+        }
+        for (std::size_t i = 0; i < batch; ++i) {
+          const std::uint64_t first = pack.offsets[begin + i];
+          std::copy_n(firsts[i], pack.offsets[begin + i + 1] - first, pack.bytes.data() + first);
+        }
       }
     });
     return pack;
@@ -54,7 +67,7 @@ struct StringPack {
   /// A vector with this allocator would move its bytes one by one.
   void grow(std::size_t needed) {
     core::UntouchedVector<char> larger;
-    larger.reserve(2 * needed);
+    larger.reserve((needed < core::kHugePage ? 2 : 4) * needed); // what is not written takes no memory
     larger.resize(bytes.size());
     if (!bytes.empty()) std::memcpy(larger.data(), bytes.data(), bytes.size());
     bytes.swap(larger);
