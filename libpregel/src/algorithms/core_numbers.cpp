@@ -92,7 +92,13 @@ Algorithm kcore_algorithm() {
                    .combines = true,
                    .state_version = 2,
                    .lacks = {"overlap-exchange"},
-                   .incremental_form = &kIncrementalKcore},
+                   .incremental_form = &kIncrementalKcore,
+                   .compact_needs =
+                       [](const AlgorithmOptions&) {
+                         GraphNeeds needs = KcoreOptions{}.needs();
+                         needs.compact = true;
+                         return needs;
+                       }},
                   kcore, no_options<KcoreOptions>);
 }
 

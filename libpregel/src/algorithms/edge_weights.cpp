@@ -33,10 +33,10 @@ std::optional<NegativeArc> find_negative_arc(const DistributedGraph& graph) {
   const double above_all = std::numeric_limits<double>::infinity(); // SignedWeight's sign for what is not allowed
   std::optional<NegativeArc> first;
   graph.for_each_row([&](GlobalId target, const Rows<Slot>& arcs, std::size_t row) {
-    for (std::uint64_t a = arcs.offsets[row]; a < arcs.offsets[row + 1]; ++a) {
+    for (std::uint64_t a = arcs.start(row); a < arcs.start(row + 1); ++a) {
       const double weight = arcs.weights[a];
       if (graph.signed_weights ? weight < above_all : weight >= 0) continue; // NaN is not, either
-      if (!first || target < first->target) first = NegativeArc{graph.slot_ids[index(arcs.entries[a])], target, weight};
+      if (!first || target < first->target) first = NegativeArc{graph.id_at(index(arcs.entries[a])), target, weight};
     }
   });
   return first;
@@ -62,7 +62,7 @@ void add_parts(const DistributedGraph& graph, const Rows<Slot>& arcs, std::span<
   }
   std::uint64_t begin = 0;
   for (std::size_t s = first; s < last; begin = end[s++ - first]) {
-    const std::uint64_t id = number(graph.slot_ids[s]);
+    const std::uint64_t id = number(graph.id_at(s));
     if (end[s - first] - begin == 1) {
       parts.push_back({id, weights[begin]});
       continue;

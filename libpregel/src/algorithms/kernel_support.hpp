@@ -49,8 +49,15 @@ template <class Item, class T>
 template <class P, class Result, class Column, class F = std::identity>
 [[nodiscard]] Result run_for(Column Result::*column, const DistributedGraph& graph, core::ThreadTeam& team, P program,
                              const RunOptions& options, F f = {}) {
-  const auto take = [&](Result& result, auto values) { result.*column = rows(graph, values, f); };
-  return run_program<Result>(graph, team, std::move(program), options, take);
+  Result result;
+  {
+    Engine<P> engine(graph, std::move(program), team, options);
+    result.report = engine.run();
+    result.*column = rows(graph, std::as_const(engine).values(), f);
+  } // its memory is free for the ids
+  result.report.reduce(*graph.comm);
+  result.ids = ids_ascending(graph);
+  return result;
 }
 
 /// To be called before row(i) is read in a loop over i below `count`, as the rows of a frontier lie far apart.

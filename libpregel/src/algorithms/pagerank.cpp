@@ -72,6 +72,13 @@ PprOptions ppr_options(const AlgorithmOptions& all) {
   return {all.source.value_or(kNoVertex), all.damping, all.iterations, all.tolerance, all.names, all.single_precision};
 }
 
+GraphNeeds compact_rank_needs(const AlgorithmOptions& all) {
+  GraphNeeds needs = pagerank_options(all).needs();
+  needs.weights = false; // a graph has them if its source does
+  needs.compact = true;
+  return needs;
+}
+
 std::vector<Parameter> rank_parameters() {
   return {with_member_default({"damping", &AlgorithmOptions::damping, "probability of following an edge", 0, 1}),
           {"tolerance", &AlgorithmOptions::tolerance,
@@ -138,7 +145,8 @@ Algorithm pagerank_algorithm() {
        .parameters = rank_parameters(),
        .variant_help = "textbook ignores dangling vertices, local-halt is a deliberately wrong counter-example",
        .async_form = pagerank_form,
-       .incremental_form = &kIncrementalPagerank},
+       .incremental_form = &kIncrementalPagerank,
+       .compact_needs = compact_rank_needs},
       pagerank, pagerank_options);
 }
 
@@ -150,7 +158,8 @@ Algorithm ppr_algorithm() {
                    .supersteps_an_iteration = 1,
                    .combines = true,
                    .parameters = rank_parameters(),
-                   .async_form = ppr_form},
+                   .async_form = ppr_form,
+                   .compact_needs = compact_rank_needs},
                   ppr, ppr_options);
 }
 

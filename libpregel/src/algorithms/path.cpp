@@ -25,8 +25,8 @@ const std::vector<GlobalId>& parents_in(const ResultTable& result) {
 double lightest(const DistributedGraph& graph, GlobalId source, LocalId target) {
   double least = std::numeric_limits<double>::infinity();
   const Rows<Slot>& arcs = graph.in_arcs;
-  for (std::uint64_t a = arcs.offsets[index(target)]; a < arcs.offsets[index(target) + std::size_t{1}]; ++a) {
-    if (graph.slot_ids[index(arcs.entries[a])] == source) least = std::min(least, arcs.weights[a]);
+  for (std::uint64_t a = arcs.start(index(target)); a < arcs.start(index(target) + std::size_t{1}); ++a) {
+    if (graph.id_at(index(arcs.entries[a])) == source) least = std::min(least, arcs.weights[a]);
   }
   return least;
 }

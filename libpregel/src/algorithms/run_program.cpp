@@ -3,7 +3,10 @@
 namespace pregel {
 
 std::vector<GlobalId> ids_ascending(const DistributedGraph& graph) {
-  return rows(graph, std::span<const GlobalId>(graph.slot_ids));
+  std::vector<GlobalId> ids;
+  ids.reserve(graph.local_count);
+  graph.for_each_ascending([&](LocalId v) { ids.push_back(graph.id_of(v)); });
+  return ids;
 }
 
 namespace detail {

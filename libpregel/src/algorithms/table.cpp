@@ -72,6 +72,7 @@ void add_algorithms(std::vector<Algorithm> more) {
       std::erase_if(table(), [&](const Algorithm& row) { return row.name == algorithm.name; });
     if (std::ranges::find(table(), algorithm.name, &Algorithm::name) != table().end())
       throw core::InputError("there is an algorithm '" + std::string(algorithm.name) + "' already");
+    algorithm.compact_needs = nullptr; // a copy of a built-in row may have been given another run()
     table().push_back(std::move(algorithm));
   }
 }

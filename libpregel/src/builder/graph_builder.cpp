@@ -193,6 +193,7 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options
   const core::Communicator& comm = *graph.comm;
   for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
   assign_slots(sorted, options.is_lost, team, ordinals, graph);
+  if (is_compact(options.needs)) graph.ascending = std::vector<LocalId>();
   std::vector<std::uint32_t> slot_of_id = slots_by_id(sorted, std::exchange(ordinals.ids, {}), graph);
   trim_heap(sorted.rows.entries.size()); // the next step takes most memory
   const ThreadRanges ranges = fill_in_arcs(std::move(sorted), std::move(slot_of_id), ordinals, team, graph);
@@ -201,7 +202,7 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options
     --ordinals.uses[index(sender)];
     sender = Slot{graph.slot_of_ordinal[index(sender)]};
   }
-  if (!options.needs.push) return;
+  if (!options.needs.has_push_arcs(graph.directed)) return;
   std::vector<std::uint32_t>& uses = ordinals.ordinal_of_slot;
   on_shares(team, uses.size(), [&](std::size_t begin, std::size_t end) {
     for (std::size_t slot = begin; slot < end; ++slot) uses[slot] = ordinals.uses[uses[slot]];
@@ -226,6 +227,7 @@ void complete(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& option
   graph.arc_count = totals[1];
   graph.fingerprint = totals[2];
   graph.network = explore_network(graph, options.distribution.exchange);
+  compact_if_asked(options.needs, graph);
 }
 
 template <class Routed>

@@ -30,7 +30,7 @@ void require(bool holds, const char* why) {
 /// Rows as lists.
 template <class Entry>
 Table table_of(const char* name, const Rows<Entry>& rows, SavedWeights saved) {
-  std::vector<std::uint64_t> counts(rows.offsets.size() - 1);
+  std::vector<std::uint64_t> counts(rows.row_count());
   for (std::size_t r = 0; r < counts.size(); ++r) counts[r] = rows.length(r);
   Table table(name, counts.size());
   table.add_list<Entry>("entry", counts, std::span<const Entry>(rows.entries));
@@ -216,8 +216,14 @@ void refuse_arrays(const std::string& why) {
   throw GraphError("the arrays of the prepared graph contradict each other: " + why);
 }
 
+std::vector<std::uint32_t> out_degrees_of(const DistributedGraph& graph) {
+  std::vector<std::uint32_t> degrees(graph.local_count);
+  for (std::size_t v = 0; v < degrees.size(); ++v) degrees[v] = graph.degree(v);
+  return degrees;
+}
+
 void add_slot_tables(const DistributedGraph& graph, Part& part) {
-  part.push_back(table_of("slots", "id", std::span<const GlobalId>(graph.slot_ids)));
+  part.push_back(table_of<GlobalId>("slots", "id", graph.first_ids(graph.slot_count())));
   const ExchangePlan& plan = graph.plan;
   part.push_back(table_of("sent", "vertex", std::span<const LocalId>(plan.send_vertices)));
   std::vector<std::uint64_t> sent, received;
@@ -234,7 +240,7 @@ void add_slot_tables(const DistributedGraph& graph, Part& part) {
 Part arrays_of(const DistributedGraph& graph, const NameDirectory* names, SavedWeights weights) {
   Part part;
   add_slot_tables(graph, part);
-  part.push_back(table_of("vertices", "out_degree", std::span<const std::uint32_t>(graph.out_degrees)));
+  part.push_back(table_of<std::uint32_t>("vertices", "out_degree", out_degrees_of(graph)));
   part.push_back(table_of("in_arcs", graph.in_arcs, weights));
   part.push_back(table_of("arcs_from_slot", graph.arcs_from_slot, weights));
   if (graph.segments.built()) {
@@ -261,10 +267,10 @@ bool has_loops_or_repeats(const DistributedGraph& graph) {
 std::uint64_t fingerprint_without_weights(const DistributedGraph& graph) {
   std::uint64_t sum = 0;
   for (std::uint32_t v = 0; v < graph.local_count; ++v) {
-    const std::uint64_t target = fingerprint_of_vertex(number(graph.slot_ids[v]));
+    const std::uint64_t target = fingerprint_of_vertex(number(graph.id_at(v)));
     sum += target;
     for (const Slot sender : graph.in_arcs.row(v))
-      sum += fingerprint_of_arc(target, number(graph.slot_ids[index(sender)]));
+      sum += fingerprint_of_arc(target, number(graph.id_at(index(sender))));
   }
   return sum;
 }
@@ -286,13 +292,14 @@ void read_arrays(const StoredPart& part, const GraphNeeds& needs, ArcLayout layo
              graph);
   graph.in_arcs = rows_from<Slot>(part, "in_arcs", graph.slot_count(), needs.weights, team, true);
   require(graph.in_arcs.offsets.size() == graph.local_count + std::size_t{1}, "a row for each vertex");
-  if (needs.push) {
+  if (needs.has_push_arcs(graph.directed)) {
     graph.arcs_from_slot = rows_from<LocalId>(part, "arcs_from_slot", graph.local_count, needs.weights, team);
     require(graph.arcs_from_slot.offsets.size() == graph.slot_count() + std::size_t{1}, "a row for each slot");
   }
   if (wants_segments(needs, layout, graph.slot_count()))
     graph.segments = segments_from(part, graph, needs, layout, team);
   if (needs.out_edges) fill_out_edges(graph, {}, true);
+  compact_if_asked(needs, graph);
 }
 
 std::vector<GlobalId> owned_vertices(const StoredPart& part) {

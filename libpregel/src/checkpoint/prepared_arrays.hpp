@@ -22,6 +22,8 @@ enum class SavedWeights { none, floats, doubles };
                                                SavedWeights weights);
 /// Adds the tables "slots", "sent" and "peers": the order of the slots, and the exchange plan. Local.
 void add_slot_tables(const DistributedGraph& graph, core::checkpoint::Part& part);
+/// DistributedGraph::degree() of all local vertices. Local.
+[[nodiscard]] std::vector<std::uint32_t> out_degrees_of(const DistributedGraph& graph);
 /// Whether this rank's vertices have loops or repeated arcs in. Local.
 [[nodiscard]] bool has_loops_or_repeats(const DistributedGraph& graph);
 /// What build_graph() makes of the same graph without weights. Local: this rank's share of the sum.

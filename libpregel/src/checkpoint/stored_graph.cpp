@@ -26,7 +26,7 @@ using core::checkpoint::Table;
 template <class Id>
 void add_sources(Table& vertices, const DistributedGraph& graph, std::vector<std::uint64_t> counts) {
   core::UntouchedVector<Id> ids(graph.slot_count()); // in four bytes, more of them are in the cache
-  std::ranges::transform(graph.slot_ids, ids.begin(), [](GlobalId id) { return static_cast<Id>(number(id)); });
+  for (std::size_t slot = 0; slot < ids.size(); ++slot) ids[slot] = static_cast<Id>(number(graph.id_at(slot)));
   core::checkpoint::Column sources{"sources", core::checkpoint::element_type<Id>(), true, {}, std::move(counts)};
   sources.data.resize(graph.held_arcs() * sizeof(Id));
   Id* next = reinterpret_cast<Id*>(sources.data.data());

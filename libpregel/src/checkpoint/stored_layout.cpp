@@ -29,7 +29,8 @@ using core::checkpoint::Table;
 
 std::uint64_t layout_checksum(const DistributedGraph& graph) {
   using core::checkpoint::checksum_of;
-  return std::uint64_t{checksum_of(std::as_bytes(std::span(graph.slot_ids)))} << 32U |
+  const std::vector<GlobalId> ids = graph.first_ids(graph.slot_count());
+  return std::uint64_t{checksum_of(std::as_bytes(std::span(ids)))} << 32U |
          checksum_of(std::as_bytes(std::span(graph.plan.send_vertices)));
 }
 
@@ -99,19 +100,21 @@ void restore_part(const Part& part, const GraphNeeds& needs, const Placement& pl
               column_copy<std::uint64_t>(part, "peers", "received")},
              graph);
   restore_arcs(require_table(part, "vertices"), team, graph);
-  if (needs.push) fill_arcs_from_slots(count_uses(graph, team), team, graph);
+  if (needs.has_push_arcs(graph.directed)) fill_arcs_from_slots(count_uses(graph, team), team, graph);
   if (wants_segments(needs, placement.layout, graph.slot_count()))
     graph.segments = divide_arcs(graph, needs, placement.layout, team);
   if (needs.out_edges) fill_out_edges(graph, {}, true);
+  compact_if_asked(needs, graph);
 }
 
 /// Listed vertices belong to the ranks that have them. Collective.
 Partitioner stored_partitioner(const core::Communicator& comm, const nlohmann::json& partition, const Part& part,
                                const DistributedGraph* kept) {
   if (std::optional<Partitioner> described = described_partitioner(partition, comm.size())) return *described;
-  const std::span<const GlobalId> ids = core::agree(comm, [&] {
-    return kept != nullptr ? std::span(kept->slot_ids).first(kept->local_count)
-                           : cells_of<GlobalId>(require_table(part, "vertices"), "id");
+  const std::vector<GlobalId> ids = core::agree(comm, [&] {
+    if (kept != nullptr) return kept->first_ids(kept->local_count);
+    const std::span<const GlobalId> cells = cells_of<GlobalId>(require_table(part, "vertices"), "id");
+    return std::vector<GlobalId>(cells.begin(), cells.end());
   });
   return Partitioner::listed(comm, parse_partition_kind(partition.at("kind").get<std::string>()), ids,
                              std::vector<int>(ids.size(), comm.rank()));
@@ -134,7 +137,7 @@ bool fits_here(int ranks, const nlohmann::json& description, const GraphNeeds& n
 void add_layout(const DistributedGraph& graph, Part& part, nlohmann::json& description) {
   if (graph.cut.any()) return;
   core::agree(*graph.comm, [&] {
-    part.front().add<std::uint32_t>("out_degree", graph.out_degrees);
+    part.front().add<std::uint32_t>("out_degree", out_degrees_of(graph));
     add_slot_tables(graph, part);
   });
   description["layout"] = {{"version", kStoredLayout.version},

@@ -36,8 +36,7 @@ void pull_untuned(UntypedRun& run, WorkerCore& worker, std::uint32_t begin, std:
   room.resize(1);
   void* const folded = room.element(0);
   for (std::uint32_t v = begin; v < end; ++v) {
-    bool any =
-        run.needs_messages(v) && run.fold_arcs(arcs, arcs.offsets[v], arcs.offsets[v + std::size_t{1}], all, folded);
+    bool any = run.needs_messages(v) && run.fold_arcs(arcs, arcs.start(v), arcs.start(v + std::size_t{1}), all, folded);
     any = any && !run.is_neutral(folded) && run.takes(v, folded);
     if (any || run.is_active(v)) run.compute(worker, v, folded, any ? 1 : 0);
   }
@@ -63,7 +62,7 @@ void finish_push(UntypedRun& run, std::size_t thread) {
 void list_by_sender(UntypedRun& run) {
   const Rows<LocalId>& arcs = run.core.graph.arcs_from_slot;
   const auto list_from = [&](std::uint32_t slot) {
-    for (std::uint64_t a = arcs.offsets[slot]; a < arcs.offsets[slot + std::size_t{1}]; ++a) {
+    for (std::uint64_t a = arcs.start(slot); a < arcs.start(slot + std::size_t{1}); ++a) {
       if (!run.core.skipped.contains(index(arcs.entries[a])))
         run.list_message(arcs.entries[a], Slot{slot}, arcs.weights[a]);
     }
@@ -80,7 +79,7 @@ void list_by_target(UntypedRun& run) {
   const Rows<Slot>& arcs = run.core.graph.in_arcs;
   for (std::uint32_t v = 0; v < run.core.graph.local_count; ++v) {
     if (run.core.skipped.contains(v)) continue;
-    for (std::uint64_t a = arcs.offsets[v]; a < arcs.offsets[v + std::size_t{1}]; ++a) {
+    for (std::uint64_t a = arcs.start(v); a < arcs.start(v + std::size_t{1}); ++a) {
       const Slot from = arcs.entries[a];
       if (run.incoming.all || run.incoming.set.contains(index(from)))
         run.list_message(LocalId{v}, from, arcs.weights[a]);
@@ -102,7 +101,7 @@ void compute_active(UntypedRun& run) {
     for (std::size_t i = 0; i < listed.size(); ++i) {
       const std::uint32_t later = listed[std::min(i + kAhead, listed.size() - 1)];
       __builtin_prefetch(run.values.element(later));
-      __builtin_prefetch(&core.graph.out_degrees[later]);
+      core.graph.prefetch_degree(later);
       if (run.has_content) __builtin_prefetch(run.outgoing_messages.element(later));
       compute_without_messages(run, *core.worker_cores.front(), listed[i]);
     }

@@ -17,20 +17,19 @@ constexpr std::uint64_t kArcsOfPiece = 32768; // their messages stay in the seco
 template <class Weights>
 void take_arcs(ArcPiece& piece, const Rows<LocalId>& arcs, [[maybe_unused]] const Weights* weights, ArcBatch& batch) {
   constexpr std::size_t kAhead = 8, kGroup = ArcBatch::kGroup;
-  const std::uint64_t* const offsets = arcs.offsets.data();
   const LocalId* const entries = arcs.entries.data();
   const std::span<const std::uint32_t> senders = piece.senders;
   const std::uint64_t room = std::min<std::uint64_t>(ArcBatch::kSize, piece.limit), total = arcs.entries.size();
   std::uint64_t count = 0, skipped = piece.skipped;
   std::size_t i = 0;
   for (; i < senders.size(); ++i, skipped = 0) {
-    __builtin_prefetch(offsets + senders[std::min(i + 2 * kAhead, senders.size() - 1)]);
-    const std::uint64_t ahead = offsets[senders[std::min(i + kAhead, senders.size() - 1)]];
+    arcs.prefetch_start(senders[std::min(i + 2 * kAhead, senders.size() - 1)]);
+    const std::uint64_t ahead = arcs.start(senders[std::min(i + kAhead, senders.size() - 1)]);
     __builtin_prefetch(entries + ahead);
     if constexpr (!std::is_void_v<Weights>) __builtin_prefetch(weights + ahead);
 
     const std::uint32_t sender = senders[i];
-    const std::uint64_t first = offsets[sender] + skipped, left = offsets[sender + std::size_t{1}] - first;
+    const std::uint64_t first = arcs.start(sender) + skipped, left = arcs.start(sender + std::size_t{1}) - first;
     const std::uint64_t taken = std::min(left, room - count);
     const auto copy = [&](std::uint64_t j, std::size_t length) {
       std::memcpy(&batch.targets[count + j], entries + first + j, length * sizeof(LocalId));
@@ -54,7 +53,7 @@ void take_arcs(ArcPiece& piece, const Rows<LocalId>& arcs, [[maybe_unused]] cons
 
 void sort_by_id(const DistributedGraph& graph, std::vector<std::uint32_t>& slots) {
   constexpr std::size_t kWorthRadixSort = 64;
-  const auto id_of = [&](std::uint32_t slot) { return number(graph.slot_ids[slot]); };
+  const auto id_of = [&](std::uint32_t slot) { return number(graph.id_at(slot)); };
   if (slots.size() < kWorthRadixSort || graph.largest_id >> 32 != 0) {
     std::ranges::sort(slots, {}, id_of);
     return;

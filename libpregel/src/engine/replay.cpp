@@ -85,7 +85,7 @@ Replay::Replay(const DistributedGraph& graph, LoggedSupersteps logged) : graph_(
     core::in_batches(0, survivors_.size(), survivor,
                      [marks = surviving_.data()](std::size_t, std::uint32_t v) { marks[v] = 1; });
     senders_ = numbers_where(static_cast<std::uint32_t>(survivors_.size()),
-                             [&](std::size_t i) { return graph.out_degrees[survivor(i)] != 0; });
+                             [&](std::size_t i) { return graph.degree(survivor(i)) != 0; });
     std::ranges::transform(senders_, senders_.begin(), survivor);
   });
   lost_ = core::all_reduce_value<std::uint64_t>(*graph.comm, graph.local_count - survivors_.size(), core::Reduce::sum);
@@ -134,7 +134,7 @@ std::vector<std::uint8_t> Replay::slots_read_by_lost_vertices() const {
         [=](std::size_t, std::uint32_t slot) { marks[slot] = 1; });
   };
   const auto mark_rows_from = [&](const Rows<Slot>& rows, std::size_t first) {
-    mark(std::span(rows.entries).subspan(rows.offsets[first]));
+    mark(std::span(rows.entries).subspan(rows.start(first)));
   };
   mark(graph_.cut.arcs.entries); // the holder of a piece does not know whether its hub is lost
   const std::optional<std::uint32_t> first_lost = start_of_lost_range(surviving_);

@@ -29,7 +29,7 @@ RunCore::RunCore(const DistributedGraph& on, const ProgramTraits& of_program, co
       team(threads),
       traits(of_program),
       use_combiner(combines),
-      ranges(on.in_arcs.offsets, threads.size()),
+      ranges(on.in_arcs, threads.size()),
       active(on.local_count),
       next_active(on.local_count),
       worker_cores(static_cast<std::size_t>(threads.size())),
@@ -125,9 +125,16 @@ UntypedVector& RunCore::merged_outbox() {
   return merged;
 }
 
+std::span<const std::uint32_t> RunCore::degrees_of(WorkerCore& worker, std::uint32_t first, std::uint32_t count) const {
+  if (graph.short_degrees.empty()) return std::span(graph.out_degrees).subspan(first, count);
+  const std::span<const std::uint8_t> degrees = std::span(graph.short_degrees).subspan(first, count);
+  worker.degrees.assign(degrees.begin(), degrees.end());
+  return worker.degrees;
+}
+
 void RunCore::refuse_second_message(std::uint32_t v) const {
   throw GraphError(
-      "vertex " + std::to_string(number(graph.slot_ids[v])) +
+      "vertex " + std::to_string(number(graph.id_at(v))) +
       " called send_to_neighbors() twice in a superstep, and its program has no combiner for what it sends");
 }
 

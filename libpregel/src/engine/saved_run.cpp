@@ -98,7 +98,7 @@ auto each_of(std::span<const std::uint32_t> positions) {
 
 Table table_of_ids(const char* name, const DistributedGraph& graph) {
   Table table(name, graph.local_count);
-  table.add<GlobalId>("id", std::span<const GlobalId>(graph.slot_ids.data(), graph.local_count));
+  table.add<GlobalId>("id", graph.first_ids(graph.local_count));
   return table;
 }
 
@@ -133,7 +133,7 @@ Table save_messages(const SavedParts& run, std::span<const std::uint32_t> sender
   Table messages("messages", senders.size());
   if (!dense) {
     std::vector<GlobalId> ids(senders.size());
-    std::ranges::transform(senders, ids.begin(), [&](std::uint32_t v) { return run.graph.slot_ids[v]; });
+    std::ranges::transform(senders, ids.begin(), [&](std::uint32_t v) { return run.graph.id_at(v); });
     messages.add<GlobalId>("sender", ids);
   }
   add_column(messages, "message", run.messages, senders.size(), each_of(senders));
@@ -242,7 +242,7 @@ void load_run(const core::checkpoint::Part& part, const SavedParts& run,
 
 Table logged_ids(const DistributedGraph& graph) {
   std::vector<std::uint8_t> has_arcs(graph.local_count);
-  std::ranges::transform(graph.out_degrees, has_arcs.begin(), [](std::uint32_t degree) { return degree != 0; });
+  for (std::size_t v = 0; v < has_arcs.size(); ++v) has_arcs[v] = graph.degree(v) != 0 ? 1 : 0;
   Table ids = table_of_ids("ids", graph);
   ids.add<std::uint8_t>("has_arcs", has_arcs);
   return ids;
@@ -251,9 +251,7 @@ Table logged_ids(const DistributedGraph& graph) {
 core::checkpoint::Part save_sent(const SavedParts& sent, bool dense) {
   core::checkpoint::Part part;
   part.push_back(with_state(Table("vertices", sent.graph.local_count), sent));
-  const auto is_logged = [&, degrees = sent.graph.out_degrees.data()](std::size_t v) {
-    return (degrees[v] != 0) & (dense || has_published(sent, v));
-  };
+  const auto is_logged = [&](std::size_t v) { return (sent.graph.degree(v) != 0) & (dense || has_published(sent, v)); };
   part.push_back(save_messages(sent, numbers_where(sent.graph.local_count, is_logged), dense));
   Table& direct = part.emplace_back("direct", sent.direct.count);
   for (const auto& [name, elements] : columns_of(sent.direct))
@@ -262,8 +260,10 @@ core::checkpoint::Part save_sent(const SavedParts& sent, bool dense) {
 }
 
 std::size_t ids_in_local_order(const DistributedGraph& graph, std::span<const GlobalId> ids) {
-  const std::span<const GlobalId> local(graph.slot_ids.data(), graph.local_count);
-  return static_cast<std::size_t>(std::ranges::mismatch(ids, local).in1 - ids.begin());
+  const std::size_t most = std::min<std::size_t>(ids.size(), graph.local_count);
+  std::size_t count = 0;
+  while (count < most && ids[count] == graph.id_at(count)) ++count;
+  return count;
 }
 
 std::vector<std::uint32_t> positions_of(const DistributedGraph& graph, std::span<const GlobalId> ids) {

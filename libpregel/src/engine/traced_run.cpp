@@ -21,7 +21,7 @@ void collect_deliveries(const detail::UntypedRun& run, std::uint32_t v, Deliveri
   found.senders.clear();
   const DistributedGraph& graph = run.core.graph;
   const Rows<Slot>& arcs = graph.in_arcs;
-  for (std::uint64_t a = arcs.offsets[v]; a < arcs.offsets[v + std::size_t{1}]; ++a) {
+  for (std::uint64_t a = arcs.start(v); a < arcs.start(v + std::size_t{1}); ++a) {
     const Slot from = arcs.entries[a];
     if (run.incoming.all || run.incoming.set.contains(index(from)))
       run.message_along(from, arcs.weights[a], found.add(graph.owner_of(from)));
@@ -56,7 +56,7 @@ TraceDetails trace_details(detail::UntypedRun& run, bool describe_vertices) {
   TraceDetails details;
   run.direct.sort();
   Deliveries found{detail::UntypedVector(run.inbox.traits()), {}};
-  for (const LocalId local : core.graph.ascending) {
+  core.graph.for_each_ascending([&](LocalId local) {
     const std::uint32_t v = index(local);
     collect_deliveries(run, v, found);
     const bool computed = core.traits.always_active || core.last_computed[v] == core.superstep;
@@ -64,11 +64,11 @@ TraceDetails trace_details(detail::UntypedRun& run, bool describe_vertices) {
     details.delivered += delivered;
     const bool woken = !computed && run.needs_messages(v) && takes_any(run, v, found.messages);
     details.wakeups += woken ? 1 : 0;
-    if (!describe_vertices) continue;
-    VertexTrace row{core.graph.slot_ids[v], computed, delivered, run.describe_value(v), ""};
+    if (!describe_vertices) return;
+    VertexTrace row{core.graph.id_at(v), computed, delivered, run.describe_value(v), ""};
     if (woken) row.woken_by = describe_all(run, found.messages);
     details.vertices.push_back(std::move(row));
-  }
+  });
   return details;
 }
 

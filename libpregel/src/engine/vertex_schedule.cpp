@@ -4,6 +4,7 @@
 #include <cstring>
 #include <limits>
 #include <map>
+#include <numeric>
 #include <string_view>
 #include <utility>
 
@@ -13,7 +14,7 @@ namespace pregel {
 namespace {
 
 std::uint64_t work_of(const DistributedGraph& graph, VertexRange range) {
-  return graph.in_arcs.offsets[range.end] - graph.in_arcs.offsets[range.begin] + 4ULL * (range.end - range.begin);
+  return graph.in_arcs.start(range.end) - graph.in_arcs.start(range.begin) + 4ULL * (range.end - range.begin);
 }
 
 /// Ranges that take some 100 microseconds each, so that MPI can make progress between them.
@@ -52,7 +53,7 @@ HubBlocks::HubBlocks(const DistributedGraph& graph, bool order_matters) {
     if (arcs.length(v) <= kBlockArcs) continue;
     const std::vector<std::size_t> starts = block_starts(arcs.row(v));
     for (std::size_t b = 0; b + 1 < starts.size(); ++b)
-      by_hub[v].push_back({v, arcs.offsets[v] + starts[b], arcs.offsets[v] + starts[b + 1]});
+      by_hub[v].push_back({v, arcs.start(v) + starts[b], arcs.start(v) + starts[b + 1]});
   }
   for (const auto& [hub, blocks] : by_hub) {
     end_ = hub + 1;
@@ -61,7 +62,7 @@ HubBlocks::HubBlocks(const DistributedGraph& graph, bool order_matters) {
     first_.push_back(blocks_.size());
   }
   for (const Block& block : blocks_)
-    first_senders_.push_back(block.begin == block.end ? kNoVertex : graph.slot_ids[index(arcs.entries[block.begin])]);
+    first_senders_.push_back(block.begin == block.end ? kNoVertex : graph.id_at(index(arcs.entries[block.begin])));
 }
 
 std::size_t HubBlocks::block_of(std::uint32_t hub, GlobalId sender) const noexcept {
@@ -115,9 +116,15 @@ void SkippedVertices::for_others(VertexRange range, core::FunctionRef<void(std::
 Stages::Stages(const DistributedGraph& graph, bool by_segments, int threads) {
   if (graph.local_count == 0) return;
   const std::vector<std::uint32_t> bounds = by_segments ? graph.segments.bounds : bounds_of_short_ranges(graph);
-  const auto& mirrors = graph.plan.mirrors_of.offsets;
+  std::vector<std::uint64_t> mirrors(bounds.size()); // of the vertices before each bound
+  const auto place_of = [&](std::uint32_t v) {
+    return static_cast<std::size_t>(std::ranges::upper_bound(bounds, v) - bounds.begin());
+  };
+  for (const LocalId v : graph.plan.send_vertices) ++mirrors[place_of(index(v))];
+  std::partial_sum(mirrors.begin(), mirrors.end(), mirrors.begin());
   const auto share_of_mirrors = [&](VertexRange range) {
-    return static_cast<double>(mirrors[range.end] - mirrors[range.begin]) / static_cast<double>(mirrors.back() + 1);
+    return static_cast<double>(mirrors[place_of(range.end) - 1] - mirrors[place_of(range.begin) - 1]) /
+           static_cast<double>(mirrors.back() + 1);
   };
   const auto share_of_work = [&](VertexRange range) {
     return static_cast<double>(work_of(graph, range)) / static_cast<double>(work_of(graph, {0, graph.local_count}));

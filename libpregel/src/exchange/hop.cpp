@@ -221,21 +221,41 @@ ExchangeVolume Hop::exchange_all(const std::byte* from, std::byte* to) {
   return volume;
 }
 
-void Hop::find_published(const VertexSet* published, core::ThreadTeam* team) {
+/// Looks up where each one is mirrored.
+void Hop::find_few_published(const VertexSet& published) {
+  constexpr std::size_t kAhead = 8;
   const ExchangePlan& plan = route_.plan;
-  if (published != nullptr && published->listed()) { // few: look up where each one is mirrored
-    for (auto& list : positions_) list.clear();
-    if (is_mirrored_.empty() && !published->empty()) {
-      is_mirrored_.resize(plan.mirrors_of.offsets.size());
-      for (const LocalId v : plan.send_vertices) is_mirrored_[index(v)] = true;
-    }
-    for (const std::uint32_t v : published->members()) {
-      if (!is_mirrored_[v]) continue;
-      for (const MirrorReference& mirror : plan.mirrors_of.row(v))
-        positions_[static_cast<std::size_t>(number(mirror.peer))].push_back(mirror.position);
-    }
-    for (auto& list : positions_) std::sort(list.begin(), list.end());
-    return;
+  for (auto& list : positions_) list.clear();
+  if (published.empty()) return;
+  if (is_mirrored_.empty()) {
+    is_mirrored_.resize(published.words().size());
+    for (const LocalId v : plan.send_vertices) is_mirrored_[index(v) / 64] |= std::uint64_t{1} << (index(v) % 64);
+  }
+  mirrored_.resize(published.count() + 1);
+  std::size_t count = 0;
+  published.for_each([&](std::uint32_t v) {
+    mirrored_[count] = v;
+    count += is_mirrored_[v / 64] >> (v % 64) & 1;
+  });
+  for (std::size_t i = 0; i < count; ++i) {
+    plan.mirrors_of.prefetch_start(mirrored_[std::min(i + 2 * kAhead, count - 1)]);
+    __builtin_prefetch(plan.mirrors_of.row(mirrored_[std::min(i + kAhead, count - 1)]).data());
+    for (const MirrorReference& mirror : plan.mirrors_of.row(mirrored_[i]))
+      positions_[static_cast<std::size_t>(number(mirror.peer))].push_back(mirror.position);
+  }
+  for (std::size_t p = 0; p < positions_.size(); ++p) { // a list of indices may be in any order
+    const BoundaryEncoding encoding = choose_encoding(positions_[p].size(), all_counts_.send_counts[p], message_bytes_);
+    if (encoding != BoundaryEncoding::indices || !encoders_.empty()) std::ranges::sort(positions_[p]);
+  }
+}
+
+void Hop::find_published(const VertexSet* published, core::ThreadTeam* team) {
+  constexpr std::size_t kCostOfLookup = 32; // in tests of a boundary vertex
+  const ExchangePlan& plan = route_.plan;
+  if (published != nullptr && plan.mirrors_of.built()) {
+    const std::size_t vertices = plan.mirrors_of.row_count();
+    if (published->listed() || published->count() * kCostOfLookup < std::min(vertices, all_counts_.send_total))
+      return find_few_published(*published);
   }
   for_each_peer(team, all_counts_.send_total, [&](std::size_t p, core::ThreadTeam*) { // many: look at every one
     const std::size_t begin = plan.send_offsets[p], boundary = plan.send_offsets[p + 1] - begin;
@@ -273,11 +293,14 @@ std::size_t Hop::encode_block(const std::byte* from, std::size_t peer, std::byte
   std::byte* const values = write_positions(header.encoding, positions, boundary, out + sizeof(header));
   const LocalId* const vertices = route_.plan.send_vertices.data() + route_.plan.send_offsets[peer];
   std::byte* const gathered = compressed ? at_least(values_, plain) : values;
-  if (header.encoding == BoundaryEncoding::all)
+  if (header.encoding == BoundaryEncoding::all) {
     gather(team, gathered, from, message_bytes_, boundary, [=](std::size_t i) { return index(vertices[i]); });
-  else
+  } else if (message_bytes_ != 0) {
+    for (const std::uint32_t position : positions.first(std::min(positions.size(), kMessagesOfAThread)))
+      __builtin_prefetch(vertices + position);
     gather(team, gathered, from, message_bytes_, positions.size(),
            [=](std::size_t i) { return index(vertices[positions[i]]); });
+  }
   const std::size_t bytes = compressed ? encoders_[peer].encode(positions, values_.data(), values) : plain;
   if (compressed) choices_[peer].learn(plain, bytes);
   return round_up_to_word(static_cast<std::size_t>(values - out) + bytes);
@@ -347,7 +370,8 @@ void Hop::decode(std::byte* to, VertexSet* arrived) {
       arrived->insert_range(static_cast<std::uint32_t>(route_.first_slot + route_.plan.receive_offsets[p]),
                             static_cast<std::uint32_t>(positions_[p].size()));
     } else {
-      for (const std::uint32_t slot : positions_[p]) arrived->insert_new(slot);
+      for (const std::uint32_t slot : positions_[p]) arrived->set_bit(slot);
+      arrived->account(positions_[p].size(), positions_[p], true);
     }
   }
 }

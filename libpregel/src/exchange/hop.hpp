@@ -53,6 +53,7 @@ class Hop {
   /// Calls body(peer, team) for each peer. The threads share the peers if there are enough, and `team` is null then.
   void for_each_peer(core::ThreadTeam* team, std::size_t messages,
                      const std::function<void(std::size_t, core::ThreadTeam*)>& body) const;
+  void find_few_published(const VertexSet& published);
   void find_published(const VertexSet* published, core::ThreadTeam* team);
   [[nodiscard]] std::size_t plain_block_bytes(std::size_t peer) const noexcept;
   [[nodiscard]] std::size_t encode_block(const std::byte* from, std::size_t peer, std::byte* out,
@@ -67,8 +68,9 @@ class Hop {
   core::ThreadTeam* team_ = nullptr;
   core::ExchangeCounts all_counts_;                   // of exchange_all, in messages
   core::ExchangeCounts counts_;                       // in bytes
-  std::vector<std::vector<std::uint32_t>> positions_; // per peer, ascending: which boundary vertices published
-  std::vector<bool> is_mirrored_; // by vertex; unlike ExchangePlan::mirrors_of it stays in the cache
+  std::vector<std::vector<std::uint32_t>> positions_; // per peer: which boundary vertices published
+  std::vector<std::uint64_t> is_mirrored_; // a bit per vertex; unlike ExchangePlan::mirrors_of it stays in the cache
+  std::vector<std::uint32_t> mirrored_;    // of those that have published
   std::vector<std::size_t> block_bytes_;
   std::vector<std::byte> send_, receive_, values_;
   std::vector<DifferenceCode> encoders_, decoders_; // per peer, if any rank may compress

@@ -113,7 +113,7 @@ std::vector<GlobalId> ask_gateways(const DistributedGraph& graph, const std::vec
   IdLists wanted(static_cast<std::size_t>(relay.host.size()));
   for (std::uint32_t slot = graph.local_count; slot < graph.slot_count(); ++slot) {
     const Location owner = locations[static_cast<std::size_t>(graph.owner_of(Slot{slot}))];
-    wanted[(owner.place + (owner.host == here ? 0 : owner.host)) % wanted.size()].push_back(graph.slot_ids[slot]);
+    wanted[(owner.place + (owner.host == here ? 0 : owner.host)) % wanted.size()].push_back(graph.id_at(slot));
   }
   for (const std::vector<GlobalId>& list : wanted)
     for (const GlobalId id : list) relay.mirror_slots.push_back(graph.slot_of_ordinal[graph.index.ordinal(number(id))]);

@@ -131,6 +131,15 @@ void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 [[nodiscard]] ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, ArcLayout layout,
                                       core::ThreadTeam& team, std::uint32_t tile_side = ArcSegments::kTileSide);
 
+// compact_graph.cpp: the last step.
+
+/// Whether a graph for these needs is compact. Local.
+[[nodiscard]] inline bool is_compact(const GraphNeeds& needs) noexcept {
+  return needs.compact && !needs.out_edges;
+}
+/// Makes the graph compact if is_compact(needs). Local.
+void compact_if_asked(const GraphNeeds& needs, DistributedGraph& graph);
+
 // out_edges.cpp: the edges that leave each vertex, for programs that read them.
 
 struct OutEdge {

@@ -15,6 +15,12 @@ int DistributedGraph::owner_of(Slot slot) const noexcept {
          1;
 }
 
+std::vector<GlobalId> DistributedGraph::first_ids(std::size_t count) const {
+  std::vector<GlobalId> ids(count);
+  for (std::size_t slot = 0; slot < count; ++slot) ids[slot] = id_at(slot);
+  return ids;
+}
+
 bool DistributedGraph::exists(GlobalId id) const {
   return core::all_reduce_value(*comm, std::uint32_t{find(id).has_value()}, core::Reduce::max) != 0;
 }
@@ -23,7 +29,7 @@ std::uint64_t DistributedGraph::bytes() const noexcept {
   const auto size = [](const auto& v) { return v.capacity() * sizeof(v[0]); };
   return size(slot_ids) + size(ascending) + size(out_degrees) + in_arcs.bytes() + arcs_from_slot.bytes() +
          out_edges.bytes() + segments.bytes() + cut.arcs.bytes() + size(plan.send_vertices) + plan.mirrors_of.bytes() +
-         index.bytes() + size(slot_of_ordinal);
+         index.bytes() + size(slot_of_ordinal) + size(short_ids) + size(short_degrees);
 }
 
 } // namespace pregel

@@ -174,6 +174,9 @@ struct Algorithm {
   std::string_view example = {};             ///< options that its help shows after --graph
   /// In place of `bytes_a_vertex`, where the size of the whole graph bounds what an option asks for. Local.
   double (*bounded_bytes_a_vertex)(const AlgorithmOptions&, std::uint64_t vertices, std::uint64_t edges) = nullptr;
+  /// Of a built-in algorithm that can run on a compact graph: what the program pregel builds in place of needs(). It is
+  /// dropped from one's own algorithms, whose needs() may set GraphNeeds::compact. Local.
+  std::function<GraphNeeds(const AlgorithmOptions&)> compact_needs = {};
 };
 
 /// All algorithms, in the order of --help.

@@ -21,8 +21,8 @@ namespace pregel {
 template <class Value, class F = std::identity>
 [[nodiscard]] auto rows(const DistributedGraph& graph, std::span<const Value> values, F f = {}) {
   std::vector<std::decay_t<std::invoke_result_t<F, const Value&>>> cells;
-  cells.reserve(graph.ascending.size());
-  for (const LocalId v : graph.ascending) cells.push_back(std::invoke(f, values[index(v)]));
+  cells.reserve(graph.local_count);
+  graph.for_each_ascending([&](LocalId v) { cells.push_back(std::invoke(f, values[index(v)])); });
   return cells;
 }
 

@@ -59,6 +59,12 @@ void prefetch_ahead(const RankRun<P>& run, const Slot* senders, std::uint64_t a,
     __builtin_prefetch(&run.incoming.messages[index(senders[std::min(a + kArcsAhead, last)])]);
 }
 
+/// Returns `a`, and keeps the compiler from vectorising the loop over it, which is too short for that.
+[[nodiscard]] inline std::uint64_t opaque(std::uint64_t a) noexcept {
+  asm("" : "+r"(a));
+  return a;
+}
+
 /// Gives every slot that did not publish the message that changes nothing.
 template <HasIdentityElement P>
 void fill_silent_slots(RankRun<P>& run) {
@@ -97,7 +103,7 @@ template <Senders kSenders, bool kFar, class P, class Weights>
 template <Senders kSenders, bool kFar, class P, class Weights>
 [[nodiscard]] bool fold(const RankRun<P>& run, std::uint32_t v, const Weights& weights, ReceivedOf<P>& folded) {
   const Rows<Slot>& arcs = run.graph.in_arcs;
-  return fold<kSenders, kFar>(run, arcs, arcs.offsets[v], arcs.offsets[v + std::size_t{1}], weights, folded);
+  return fold<kSenders, kFar>(run, arcs, arcs.start(v), arcs.start(v + std::size_t{1}), weights, folded);
 }
 
 /// Folds v .. v+kLanes-1 side by side; reports for each whether a sender published.
@@ -111,8 +117,8 @@ template <Senders kSenders, class P, class Weights>
   std::array<bool, kLanes> any;
   std::uint64_t common = std::numeric_limits<std::uint64_t>::max();
   for (std::uint32_t k = 0; k < kLanes; ++k) {
-    begin[k] = arcs.offsets[v + k];
-    common = std::min(common, arcs.offsets[v + k + std::size_t{1}] - begin[k]);
+    begin[k] = arcs.start(v + k);
+    common = std::min(common, arcs.start(v + k + std::size_t{1}) - begin[k]);
   }
   if (common == 0) {
 #pragma GCC unroll 1
@@ -126,7 +132,7 @@ template <Senders kSenders, class P, class Weights>
     }
   }
   for (std::uint32_t k = 0; k < kLanes; ++k) {
-    for (std::uint64_t a = begin[k] + common; a < arcs.offsets[v + k + std::size_t{1}]; ++a) {
+    for (std::uint64_t a = begin[k] + common; a < arcs.start(v + k + std::size_t{1}); ++a) {
       running[k] = run.program.combine(running[k], run.message_along(weights, a, senders[a]));
     }
     folded[k] = running[k];
@@ -172,9 +178,21 @@ inline constexpr Senders kUntestedSenders = HasIdentityElement<P> ? Senders::fil
 template <bool kFar, ComputesArrays P, class Weights>
 [[gnu::flatten, gnu::noinline]] void pull_arrays(RankRun<P>& run, WorkerState<P>& worker, Weights weights,
                                                  std::uint32_t begin, std::uint32_t end) {
+  constexpr std::uint64_t kShortRow = 8; // for which the start of an unrolled loop costs more than it saves
+  const Rows<Slot>& arcs = run.graph.in_arcs;
+  const Slot* const senders = arcs.entries.data();
   std::array<ReceivedOf<P>, kArrayVertices> folded;
   for (std::uint32_t v = begin; v < end;) {
     const std::uint32_t first = v, count = std::min(kArrayVertices, end - v);
+    const bool has_short_rows = arcs.start(first + count) - arcs.start(first) < kShortRow * count;
+    for (std::uint64_t a = arcs.start(v); has_short_rows && v < first + count; ++v) {
+      ReceivedOf<P> running = P::neutral();
+      for (const std::uint64_t row_end = arcs.start(v + std::size_t{1}); a < row_end; a = opaque(a + 1)) {
+        if constexpr (kFar) prefetch_ahead(run, senders, a, arcs.entries.size() - 1);
+        running = run.program.combine(running, run.message_along(weights, a, senders[a]));
+      }
+      folded[v - first] = running;
+    }
     for (; v < first + count; ++v) {
       if (!fold<Senders::filled, kFar>(run, v, weights, folded[v - first])) folded[v - first] = P::neutral();
     }
@@ -239,7 +257,7 @@ void pull_uncombined(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begi
   const Rows<Slot>& arcs = run.graph.in_arcs;
   const bool all = run.incoming.all;
   for (std::uint32_t v = begin; v < end; ++v) {
-    const std::uint64_t first = arcs.offsets[v];
+    const std::uint64_t first = arcs.start(v);
     const std::uint64_t length = run.needs_messages(v) ? arcs.length(v) : 0;
     if (worker.gathered.size() < length) worker.gathered.resize(length); // filling is twice as fast as appending
     ReceivedOf<P>* const gathered = worker.gathered.data();

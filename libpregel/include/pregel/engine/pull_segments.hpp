@@ -49,7 +49,7 @@ class SegmentFolder {
     worker_.cursors.clear();
     hubs_end_ = run_.hubs.end_before(first + count);
     for (std::uint32_t v = first; OrderDependent<P> && v < hubs_end_; ++v)
-      worker_.cursors.push_back({run_.hubs.first(v), run_.graph.in_arcs.offsets[v]});
+      worker_.cursors.push_back({run_.hubs.first(v), run_.graph.in_arcs.start(v)});
     for (std::size_t tile = segments_.first_tile[s]; tile < segments_.first_tile[s + 1]; ++tile) {
       if constexpr (kIsTuned || !HasEdgeFunction<P>)
         run_.with_weights(segments_.arcs, [&](auto weights) { fold_tile(tile, weights); });
@@ -161,12 +161,6 @@ class SegmentFolder {
       run_.partials[cursor.block] = partial;
       if (cursor.arc == blocks[cursor.block].end) ++cursor.block;
     }
-  }
-
-  /// Returns `a`, and keeps the compiler from vectorising the loop over it: runs are too short for that.
-  [[nodiscard]] static std::uint64_t opaque(std::uint64_t a) noexcept {
-    asm("" : "+r"(a));
-    return a;
   }
 
   [[gnu::flatten, gnu::noinline]] void compute(std::uint32_t begin, std::uint32_t end) {

@@ -74,7 +74,7 @@ template <class P>
     if (!OrderDependent<P> || !run.hubs.contains(v))
       receive(run, worker, v, message);
     else
-      run.partials[run.hubs.block_of(v, run.graph.slot_ids[sender])].add(run.program, message);
+      run.partials[run.hubs.block_of(v, run.graph.id_at(sender))].add(run.program, message);
   }
 }
 

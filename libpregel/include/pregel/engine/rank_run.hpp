@@ -115,7 +115,7 @@ struct RankRun : detail::RunCore {
   /// Asks for the memory that computing a vertex in PUSH touches.
   [[gnu::always_inline]] void prefetch_vertex(std::uint32_t v) const noexcept {
     __builtin_prefetch(&values[v], 1);
-    __builtin_prefetch(&graph.out_degrees[v]);
+    graph.prefetch_degree(v);
     if constexpr (!AlwaysActive<P>) __builtin_prefetch(&last_computed[v], 1);
     if constexpr (kHasContent) {
       __builtin_prefetch(&inbox[v]);
@@ -193,7 +193,7 @@ struct RankRun : detail::RunCore {
                                         std::span<const Received> folded) requires ComputesArrays<P> {
     const auto count = static_cast<std::uint32_t>(folded.size());
     const VertexArrays<P> vertices{
-        {&values[first], count}, {&graph.out_degrees[first], count}, folded, {&outgoing.messages[first], count}};
+        {&values[first], count}, degrees_of(worker, first, count), folded, {&outgoing.messages[first], count}};
     if (!program.compute_arrays(vertices, worker.context)) return false;
     outgoing.set.set_bits(first, count);
     worker.counts.computed += count;
@@ -205,7 +205,7 @@ struct RankRun : detail::RunCore {
 
   /// Takes a message of `v` to all its neighbours.
   void publish(WorkerState<P>& worker, std::uint32_t v, const Message& message) {
-    worker.counts.sent += graph.out_degrees[v];
+    worker.counts.sent += graph.degree(v);
     if (!outgoing.set.contains(v)) {
       if constexpr (kHasContent) outgoing.messages[v] = message;
       outgoing.set.set_bit(v);
@@ -283,11 +283,11 @@ struct RankRun : detail::RunCore {
 
 template <class P>
 GlobalId Vertex<P>::id() const noexcept {
-  return run_.graph.slot_ids[index(local_)];
+  return run_.graph.id_at(index(local_));
 }
 template <class P>
 std::uint32_t Vertex<P>::degree() const noexcept {
-  return run_.graph.out_degrees[index(local_)];
+  return run_.graph.degree(index(local_));
 }
 template <class P>
 typename P::Value& Vertex<P>::value() noexcept {

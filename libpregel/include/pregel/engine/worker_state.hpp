@@ -46,6 +46,7 @@ struct alignas(128) WorkerCore { // two cache lines: neighbours are prefetched i
       active;                           ///< local vertices that stay active, while listing
   TypedVector<std::uint32_t> touched;   ///< PUSH and LIST: vertices of this thread that got a message
   TypedVector<HubCursor> cursors;       ///< segments: by target, up to the last hub
+  std::vector<std::uint32_t> degrees;   ///< RunCore::degrees_of()
 };
 
 } // namespace detail

@@ -13,8 +13,13 @@
 //
 // Pages of what a vertex's thread reads (in_arcs, out_degrees) lie with that thread (thread_ranges.hpp).
 // arcs_from_slot, which every thread walks, lies with all of them in turn.
+//
+// In a COMPACT graph (GraphNeeds::compact), slot_ids, ascending, out_degrees and the offsets of rows may be empty. Read
+// them through id_at(), for_each_ascending(), degree() and Rows::start(), which work on any graph.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -76,15 +81,51 @@ struct DistributedGraph {
   Rows<GlobalId> out_edges;     ///< per local vertex: targets by ascending id (only when asked for)
   ArcSegments segments;         ///< in_arcs once more, for messages that outgrow the cache (only when asked for)
   VertexCut cut;                ///< arcs into hubs that are in none of the above (only when asked for)
-  std::shared_ptr<const Network> network;     ///< hosts and links; null if they do not matter
-  ExchangePlan plan;                          ///< which messages travel between ranks
-  IdIndex index;                              ///< ids that occur on this rank -> ordinal
-  std::vector<std::uint32_t> slot_of_ordinal; ///< the slot of each id in `index`
+  std::shared_ptr<const Network> network;            ///< hosts and links; null if they do not matter
+  ExchangePlan plan;                                 ///< which messages travel between ranks
+  IdIndex index;                                     ///< ids that occur on this rank -> ordinal
+  std::vector<std::uint32_t> slot_of_ordinal;        ///< the slot of each id in `index`
+  std::vector<std::uint32_t> short_ids;              ///< compact: in place of slot_ids, if all fit
+  core::UntouchedVector<std::uint8_t> short_degrees; ///< compact: in place of out_degrees, if all fit
 
   /// Local vertices and mirrors together. Local.
-  [[nodiscard]] std::uint32_t slot_count() const noexcept { return static_cast<std::uint32_t>(slot_ids.size()); }
+  [[nodiscard]] std::uint32_t slot_count() const noexcept {
+    return static_cast<std::uint32_t>(slot_ids.size() + short_ids.size());
+  }
+  /// The global id of a slot. Local.
+  [[nodiscard]] GlobalId id_at(std::size_t slot) const noexcept {
+    return short_ids.data() != nullptr ? GlobalId{short_ids[slot]} : slot_ids[slot];
+  }
+  /// The global ids of the first `count` slots. Local.
+  [[nodiscard]] std::vector<GlobalId> first_ids(std::size_t count) const;
   /// The global id of a local vertex. Local.
-  [[nodiscard]] GlobalId id_of(LocalId v) const noexcept { return slot_ids[pregel::index(v)]; }
+  [[nodiscard]] GlobalId id_of(LocalId v) const noexcept { return id_at(pregel::index(v)); }
+  /// The arcs along which the messages of a local vertex leave. Local.
+  [[nodiscard]] std::uint32_t degree(std::size_t v) const noexcept {
+    return short_degrees.data() != nullptr ? short_degrees[v] : out_degrees[v];
+  }
+  /// Asks for the memory that degree() reads. Local.
+  [[gnu::always_inline]] void prefetch_degree(std::size_t v) const noexcept {
+    const bool is_short = short_degrees.data() != nullptr;
+    __builtin_prefetch(is_short ? static_cast<const void*>(&short_degrees[v]) : &out_degrees[v]);
+  }
+  /// Calls visit(LocalId) for the local vertices in ascending order of global id. Local.
+  template <class Visit>
+  void for_each_ascending(Visit&& visit) const {
+    if (ascending.size() == local_count) {
+      for (const LocalId v : ascending) visit(v);
+      return;
+    }
+    std::array<std::uint32_t, 256> locals; // chosen without a branch, which could not be predicted
+    for (std::size_t next = 0; next < slot_of_ordinal.size();) {
+      std::size_t count = 0;
+      for (const std::size_t end = std::min(next + locals.size(), slot_of_ordinal.size()); next < end; ++next) {
+        locals[count] = slot_of_ordinal[next];
+        count += slot_of_ordinal[next] < local_count ? 1U : 0U;
+      }
+      for (std::size_t i = 0; i < count; ++i) visit(LocalId{locals[i]});
+    }
+  }
   /// The rank that owns `id`, or would if the graph had such a vertex. Local.
   [[nodiscard]] int owner(GlobalId id) const noexcept { return partitioner.owner(id); }
   /// The rank that owns a slot. Local.
@@ -102,7 +143,7 @@ struct DistributedGraph {
   /// Calls visit(target, rows, r) for the rows of in_arcs, then for the pieces of hubs that this rank holds. Local.
   template <class Visit>
   void for_each_row(Visit&& visit) const {
-    for (std::size_t v = 0; v < local_count; ++v) visit(slot_ids[v], in_arcs, v);
+    for (std::size_t v = 0; v < local_count; ++v) visit(id_at(v), in_arcs, v);
     for (std::size_t piece = 0; piece < cut.held.size(); ++piece) visit(cut.held[piece].hub, cut.arcs, piece);
   }
   /// Bytes held by the arrays above. Local.

@@ -35,6 +35,16 @@ struct GraphNeeds {
   bool any_order = false;          ///< with `dense`: the combiner needs no order, which makes segments faster
   HubSplit hubs = HubSplit::whole; ///< where the arcs into a hub may lie; whole with `out_edges`
   bool undirected_repeats = false; ///< `simple` does not hold for an undirected graph with MultiEdges::keep
+  bool undirected_push =
+      true; ///< false: `push` gives an undirected graph no arcs_from_slot, as its in_arcs lead both ways
+  /// About half the memory per vertex, for code that reads the graph through its member functions, as the engine does
+  /// for vertex programs (distributed_graph.hpp). Without `push`, plan.mirrors_of is left out. Ignored with `out_edges`.
+  bool compact = false;
+
+  /// Whether a graph gets arcs_from_slot. Local.
+  [[nodiscard]] constexpr bool has_push_arcs(bool directed) const noexcept {
+    return push && (directed || undirected_push);
+  }
 };
 
 /// How the arcs are kept that a superstep walks in which most vertices send.

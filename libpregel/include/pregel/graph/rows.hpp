@@ -117,20 +117,39 @@ class ArcWeights {
   bool narrow_kind_ = false;
 };
 
-/// Row r owns entries offsets[r] .. offsets[r+1]-1.
+/// Row r owns entries start(r) .. start(r+1)-1.
 template <class Entry>
 struct Rows {
-  core::UntouchedVector<std::uint64_t> offsets; ///< rows + 1, or empty when not built
-  core::UntouchedVector<Entry> entries;         ///< of all rows, one after the other
-  ArcWeights weights;                           ///< one an entry, or empty
+  core::UntouchedVector<std::uint64_t> offsets;         ///< rows + 1, or empty when not built or compact
+  core::UntouchedVector<Entry> entries;                 ///< of all rows, one after the other
+  ArcWeights weights;                                   ///< one an entry, or empty
+  core::UntouchedVector<std::uint32_t> short_offsets{}; ///< in place of `offsets` after compact()
 
   /// False for a table that the graph was built without.
-  [[nodiscard]] bool built() const noexcept { return !offsets.empty(); }
+  [[nodiscard]] bool built() const noexcept { return !offsets.empty() || !short_offsets.empty(); }
+  /// Number of rows of a table that is built.
+  [[nodiscard]] std::size_t row_count() const noexcept { return offsets.size() + short_offsets.size() - 1; }
+  /// The first entry of a row; of row_count(), the number of entries.
+  [[nodiscard]] std::uint64_t start(std::size_t row) const noexcept {
+    return short_offsets.data() != nullptr ? short_offsets[row] : offsets[row];
+  }
+  /// Asks for the memory that start() reads.
+  [[gnu::always_inline]] void prefetch_start(std::size_t row) const noexcept {
+    const bool is_short = short_offsets.data() != nullptr;
+    __builtin_prefetch(is_short ? static_cast<const void*>(&short_offsets[row]) : &offsets[row]);
+  }
   /// Number of entries of a row.
-  [[nodiscard]] std::uint64_t length(std::size_t row) const noexcept { return offsets[row + 1] - offsets[row]; }
+  [[nodiscard]] std::uint64_t length(std::size_t row) const noexcept { return start(row + 1) - start(row); }
   /// The entries of a row; valid while the table lives.
   [[nodiscard]] std::span<const Entry> row(std::size_t r) const noexcept {
-    return {entries.data() + offsets[r], static_cast<std::size_t>(length(r))};
+    return {entries.data() + start(r), static_cast<std::size_t>(length(r))};
+  }
+  /// Keeps the offsets in 32 bits if they fit. `offsets` is empty then.
+  void compact() {
+    if (offsets.empty() || offsets.back() > std::numeric_limits<std::uint32_t>::max()) return;
+    short_offsets.resize(offsets.size());
+    for (std::size_t r = 0; r < offsets.size(); ++r) short_offsets[r] = static_cast<std::uint32_t>(offsets[r]);
+    offsets = core::UntouchedVector<std::uint64_t>();
   }
   /// Makes room for the entries that `offsets` count, and for weights if `like` has some, kept as there. Writes none.
   void make_room(const ArcWeights& like) {
@@ -140,7 +159,8 @@ struct Rows {
   }
   /// Memory reserved for the rows.
   [[nodiscard]] std::uint64_t bytes() const noexcept {
-    return offsets.capacity() * sizeof(std::uint64_t) + entries.capacity() * sizeof(Entry) + weights.bytes();
+    return offsets.capacity() * sizeof(std::uint64_t) + short_offsets.capacity() * sizeof(std::uint32_t) +
+           entries.capacity() * sizeof(Entry) + weights.bytes();
   }
 };
 

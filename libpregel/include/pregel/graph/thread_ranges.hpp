@@ -14,6 +14,8 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
+#include "pregel/graph/rows.hpp"
+#include "pregel/input/types.hpp"
 
 namespace pregel {
 
@@ -22,6 +24,8 @@ class ThreadRanges {
  public:
   /// `offsets` of the arcs into local vertices 0 .. size-2. Local.
   ThreadRanges(std::span<const std::uint64_t> offsets, int threads);
+  /// The same for the rows themselves, which may be compact. Local.
+  ThreadRanges(const Rows<Slot>& arcs, int threads);
 
   /// threads + 1 vertices, ascending: the range of thread t is bounds()[t] .. bounds()[t+1]-1 and may be empty.
   [[nodiscard]] std::span<const std::uint32_t> bounds() const noexcept { return bounds_; }
@@ -50,6 +54,9 @@ class ThreadRanges {
   }
 
  private:
+  template <class Offset>
+  void divide(std::span<const Offset> offsets, int threads);
+
   /// The next piece of an owner; each in a cache line of its own.
   struct alignas(64) Cursor {
     std::atomic<std::size_t> next{0};

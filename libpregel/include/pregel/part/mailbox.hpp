@@ -2,18 +2,22 @@
 // up an id. Where GraphPart::update_mirrors() sends one value per vertex, a mailbox takes any number, in both directions.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <numeric>
+#include <optional>
 #include <span>
+#include <utility>
 #include <vector>
 
+#include "core/mpi/agreement.hpp"
 #include "pregel/part/graph_part.hpp"
 
 namespace pregel {
 
 /// Has a number of boxes; a message arrives in the box that it was put into. Different threads may use different boxes at
-/// a time. All members but exchange() are local.
+/// a time. Members are local unless marked.
 template <core::Transferable T>
 class Mailbox {
  public:
@@ -28,13 +32,22 @@ class Mailbox {
   using Letter = Message; ///< deprecated: its name in 0.3
 
   /// `graph` must outlive this. At most 65,536 `boxes`, as many on all ranks.
-  explicit Mailbox(const DistributedGraph& graph, std::size_t boxes = 1) : graph_(graph), boxes_(boxes) {}
+  explicit Mailbox(const DistributedGraph& graph, std::size_t boxes = 1)
+      : graph_(graph), boxes_(boxes), counts_(static_cast<std::size_t>(graph.comm->size())), next_(counts_.size()) {}
 
   /// From a local vertex to all of its mirrors.
   void to_mirrors(std::size_t box, std::uint32_t v, const T& value, std::uint8_t tag = 0) {
     if (graph_.plan.send_vertices.empty()) return;
     for (const MirrorReference& mirror : graph_.plan.mirrors_of.row(v))
       post(box, number(mirror.peer), {mirror.position, static_cast<std::uint16_t>(box), tag, false, value});
+  }
+  /// The same for each of `vertices`, with the value at its place in `values`; faster than one by one.
+  void to_mirrors(std::size_t box, std::span<const std::uint32_t> vertices, const T* values) {
+    if (graph_.plan.send_vertices.empty()) return;
+    const Rows<MirrorReference>& mirrors = graph_.plan.mirrors_of;
+    for (const std::uint32_t v : vertices) mirrors.prefetch_start(v);
+    for (const std::uint32_t v : vertices) __builtin_prefetch(mirrors.row(v).data());
+    for (const std::uint32_t v : vertices) to_mirrors(box, v, *values++);
   }
   /// The same for its mirror on one rank, if it has one.
   void to_mirror_on(int rank, std::size_t box, std::uint32_t v, const T& value, std::uint8_t tag = 0) {
@@ -44,55 +57,101 @@ class Mailbox {
   }
   /// From a mirror to its vertex.
   void to_owner(std::size_t box, std::uint32_t slot, const T& value, std::uint8_t tag = 0) {
-    const int owner = graph_.owner_of(Slot{slot});
-    const std::size_t place = slot - graph_.local_count - graph_.plan.receive_offsets[static_cast<std::size_t>(owner)];
-    post(box, owner, {static_cast<std::uint32_t>(place), static_cast<std::uint16_t>(box), tag, true, value});
+    const std::size_t* const offsets = graph_.plan.receive_offsets.data();
+    const std::size_t mirror = slot - graph_.local_count;
+    std::size_t owner = 0;
+    for (std::size_t left = counts_.size(); left > 1; left -= left / 2) // a binary search without a branch
+      owner += offsets[owner + left / 2] <= mirror ? left / 2 : 0;
+    post(box, static_cast<int>(owner),
+         {static_cast<std::uint32_t>(mirror - offsets[owner]), static_cast<std::uint16_t>(box), tag, true, value});
   }
   /// Whether the box has messages for the next exchange().
-  [[nodiscard]] bool has_posted(std::size_t box) const noexcept { return !boxes_[box].posted.empty(); }
+  [[nodiscard]] bool has_posted(std::size_t box) const noexcept { return boxes_[box].posted_count != 0; }
   /// What the last exchange() has brought, by ascending rank and then in the order of posting.
-  [[nodiscard]] std::span<const Message> arrived(std::size_t box = 0) const noexcept { return boxes_[box].arrived; }
+  [[nodiscard]] std::span<const Message> arrived(std::size_t box = 0) const noexcept {
+    return boxes_.size() == 1 ? std::span<const Message>(received_) : boxes_[box].arrived;
+  }
 
   /// Delivers the messages of all boxes. Collective.
   void exchange(GraphPart& part) {
     if (graph_.plan.mirrors_everywhere == 0) return;
-    std::vector<std::size_t> counts(static_cast<std::size_t>(graph_.comm->size())), next(counts.size());
-    for (const Box& box : boxes_)
-      for (const std::uint32_t peer : box.peers) ++counts[peer];
-    std::exclusive_scan(counts.begin(), counts.end(), next.begin(), std::size_t{0});
-    sent_.resize(next.back() + counts.back());
-    for (Box& box : boxes_) {
-      for (std::size_t i = 0; i < box.posted.size(); ++i) sent_[next[box.peers[i]]++] = box.posted[i];
-      box.posted.clear();
-      box.peers.clear();
-      box.arrived.clear();
+    group_by_rank();
+    deliver(part, nullptr);
+  }
+
+  /// Calls work(), which is local and returns a key, and then exchange(). Returns the smallest key of all ranks; the two
+  /// largest numbers count as one. What work() throws is thrown on all ranks. Key and failure travel with the counts, so
+  /// that inside GraphPart::together() a round takes two collective calls. Collective.
+  template <class Work>
+  std::uint64_t exchange_after(GraphPart& part, const Work& work) {
+    constexpr std::uint64_t kFailed = 0, kLargest = ~std::uint64_t{0};
+    if (graph_.comm->size() == 1) return work();
+    std::optional<core::LocalFailure> failure;
+    std::uint64_t least = kFailed;
+    try {
+      const std::uint64_t key = work();
+      group_by_rank();
+      least = std::min(key, kLargest - 1) + 1;
+    } catch (...) {
+      failure = core::describe_current_exception();
+      std::ranges::fill(counts_, 0);
+      sent_.clear();
     }
-    counts = part.exchange(sent_, counts, received_);
-    const ExchangePlan& plan = graph_.plan;
-    for (std::size_t peer = 0, i = 0; peer < counts.size(); ++peer) {
-      for (const std::size_t end = i + counts[peer]; i < end; ++i) {
-        Message& message = boxes_[received_[i].box].arrived.emplace_back(received_[i]);
-        message.slot = message.is_for_owner
-                           ? index(plan.send_vertices[plan.send_offsets[peer] + message.slot])
-                           : static_cast<std::uint32_t>(graph_.local_count + plan.receive_offsets[peer] + message.slot);
-      }
-    }
+    deliver(part, &least);
+    if (least == kFailed) part.together([&] { core::agree_on_failure(*graph_.comm, failure); });
+    return least == kLargest ? kLargest : least - 1;
   }
 
  private:
+  void deliver(GraphPart& part, std::uint64_t* least) {
+    const std::vector<std::size_t> counts = part.exchange(sent_, counts_, received_, least);
+    const ExchangePlan& plan = graph_.plan;
+    Message* message = received_.data();
+    for (std::size_t peer = 0; peer < counts.size(); ++peer) {
+      const LocalId* const vertices = plan.send_vertices.data() + plan.send_offsets[peer];
+      const auto first_mirror = static_cast<std::uint32_t>(graph_.local_count + plan.receive_offsets[peer]);
+      for (const Message* const end = message + counts[peer]; message != end; ++message)
+        message->slot = message->is_for_owner ? index(vertices[message->slot]) : first_mirror + message->slot;
+    }
+    if (boxes_.size() == 1) return;
+    for (Box& box : boxes_) box.arrived.clear();
+    for (const Message& arrived : received_) boxes_[arrived.box].arrived.push_back(arrived);
+  }
+
   /// On its way, the slot of a message is the position of the vertex among those that two ranks share.
+  struct Posted {
+    Message message;
+    std::uint32_t peer;
+  };
   struct alignas(64) Box {
-    std::vector<Message> posted, arrived;
-    std::vector<std::uint32_t> peers; // of `posted`
+    core::UntouchedVector<Posted> posted; // begins with `posted_count` messages
+    std::size_t posted_count = 0;
+    core::UntouchedVector<Message> arrived;
   };
 
   void post(std::size_t box, int peer, const Message& message) {
-    boxes_[box].posted.push_back(message);
-    boxes_[box].peers.push_back(static_cast<std::uint32_t>(peer));
+    Box& into = boxes_[box];
+    if (into.posted_count == into.posted.size()) [[unlikely]]
+      into.posted.resize(2 * into.posted_count + 16);
+    into.posted[into.posted_count++] = {message, static_cast<std::uint32_t>(peer)};
+  }
+
+  /// Moves the messages of all boxes to sent_.
+  void group_by_rank() {
+    std::ranges::fill(counts_, 0);
+    for (const Box& box : boxes_)
+      for (const Posted& posted : std::span(box.posted).first(box.posted_count)) ++counts_[posted.peer];
+    std::exclusive_scan(counts_.begin(), counts_.end(), next_.begin(), std::size_t{0});
+    sent_.resize(next_.back() + counts_.back());
+    for (Box& box : boxes_) {
+      for (const Posted& posted : std::span(box.posted).first(std::exchange(box.posted_count, 0)))
+        sent_[next_[posted.peer]++] = posted.message;
+    }
   }
 
   const DistributedGraph& graph_;
   std::vector<Box> boxes_;
+  std::vector<std::size_t> counts_, next_; // by rank
   core::UntouchedVector<Message> sent_, received_;
 };
 

@@ -93,8 +93,9 @@ ResultTable rows_for(const DistributedGraph& graph, const ResultTable& table) {
 }
 
 std::vector<GlobalId> node_ids(const DistributedGraph& graph) {
-  std::vector<GlobalId> ids(graph.local_count);
-  std::ranges::transform(graph.ascending, ids.begin(), [&](LocalId v) { return graph.id_of(v); });
+  std::vector<GlobalId> ids;
+  ids.reserve(graph.local_count);
+  graph.for_each_ascending([&](LocalId v) { ids.push_back(graph.id_of(v)); });
   return ids;
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "core/function_ref.hpp"
@@ -84,6 +85,9 @@ struct RunCore {
   SuperstepCounts end_compute(Publishers& incoming, Publishers& outgoing);
   /// Moves all threads' messages to given ids to the first thread's outbox, and returns that.
   UntypedVector& merged_outbox();
+  /// The degrees of `count` vertices from `first` on; valid until the next call for that worker.
+  [[nodiscard]] std::span<const std::uint32_t> degrees_of(WorkerCore& worker, std::uint32_t first,
+                                                          std::uint32_t count) const;
 
   /// GraphError for a second message of `v` to all neighbours that cannot be combined with the first.
   [[noreturn]] void refuse_second_message(std::uint32_t v) const;

@@ -103,7 +103,7 @@ class TypedRun final : public UntypedRun {
     if constexpr (HasCombiner<P>) detail::compute_touched(run_, typed(worker));
   }
   void list_message(LocalId target, Slot sender, double weight) override {
-    run_.direct.add({target, run_.graph.slot_ids[index(sender)], run_.message_along(&weight, 0, sender)});
+    run_.direct.add({target, run_.graph.id_at(index(sender)), run_.message_along(&weight, 0, sender)});
   }
   void compute_listed(WorkerCore& worker, std::size_t begin, std::size_t end) override {
     detail::compute_listed(run_, typed(worker), begin, end);
