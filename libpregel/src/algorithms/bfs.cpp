@@ -1,11 +1,13 @@
-// Breadth-first search: the number of edges on a shortest path from the source, level by level. A vertex is settled by
-// its first message, and the superstep is its depth, so depths travel as mere bits. Levels with many frontier arcs run
-// as PULL with early exit, which is the bottom-up step of Beamer, Asanovic, Patterson, "Direction-optimizing
-// breadth-first search", SC 2012.
+// Breadth-first search: the number of edges on a shortest path from the source. By default it is a search that looks
+// ahead (search/search_program.hpp).
+//
+// The vertex programs here go level by level. A vertex is settled by its first message, and the superstep is its depth,
+// so depths travel as mere bits. Levels with many frontier arcs run as PULL with early exit.
 //
 // With --parents the message is the sender's id; of all neighbours one level nearer the parent is the one with the
 // smallest id.
 #include "kernel_support.hpp"
+#include "search/search.hpp"
 
 namespace pregel {
 namespace {
@@ -59,6 +61,25 @@ struct BfsWithParents {
   }
 };
 
+BfsResult depths_from(const DistributedGraph& graph, core::ThreadTeam& team, GlobalId source,
+                      const RunOptions& options) {
+  BfsResult result;
+  const auto search = [&](const RunOptions& how) -> RunReport& {
+    SearchResult<std::uint32_t> found = search_by_hops(graph, team, source, how);
+    result.ids = ids_ascending(graph);
+    result.depth = rows(graph, std::span<const std::uint32_t>(found.distances), [](std::uint32_t hops) {
+      return hops == kUnreachedHops ? kUnreachableDepth : std::int64_t{hops};
+    });
+    return result.report = std::move(found.report);
+  };
+  const auto go_by_levels = [&](const RunOptions& how) -> RunReport& {
+    result = run_for(&BfsResult::depth, graph, team, Bfs{source}, how);
+    return result.report;
+  };
+  search_or_run_vertex_program(graph, options, search, go_by_levels);
+  return result;
+}
+
 } // namespace
 
 GraphNeeds BfsOptions::needs() const {
@@ -73,9 +94,7 @@ ResultTable BfsResult::table() && {
 
 BfsResult bfs(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOptions& options,
               const RunOptions& run_options) {
-  if (!options.parents) {
-    return run_for(&BfsResult::depth, graph, team, Bfs{options.source}, run_options);
-  }
+  if (!options.parents) return depths_from(graph, team, options.source, run_options);
   return run_program<BfsResult>(graph, team, BfsWithParents{options.source}, run_options,
                                 [&](BfsResult& result, std::span<const BfsWithParents::Value> values) {
                                   result.depth = rows(graph, values, &BfsWithParents::Value::depth);
@@ -84,18 +103,23 @@ BfsResult bfs(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOp
 }
 
 Algorithm bfs_algorithm() {
-  return entry_of({.name = "bfs",
-                   .summary = "breadth-first search: number of hops from the source",
-                   .options = {"target"},
-                   .needs_source = true,
-                   .combines = true,
-                   .parameters = {parents_parameter()},
-                   .lacks = {"compress-exchange", "overlap-exchange"},
-                   .async_form = bfs_form,
-                   .incremental_form = &kIncrementalBfs},
-                  bfs, [](const AlgorithmOptions& all) {
-                    return BfsOptions{all.source.value_or(kNoVertex), all.parents};
-                  });
+  return entry_of(
+      {.name = "bfs",
+       .summary = "breadth-first search: number of hops from the source",
+       .options = {"target"},
+       .needs_source = true,
+       .by_part = {"standard"},
+       .combines = true,
+       .state_version = 2,
+       .parameters = {parents_parameter()},
+       .lacks = {"compress-exchange", "overlap-exchange"},
+       .async_form = bfs_form,
+       .incremental_form = &kIncrementalBfs,
+       .compact_needs =
+           [](const AlgorithmOptions& all) { return GraphNeeds{.undirected_push = all.parents, .compact = true}; }},
+      bfs, [](const AlgorithmOptions& all) {
+        return BfsOptions{all.source.value_or(kNoVertex), all.parents};
+      });
 }
 
 } // namespace pregel

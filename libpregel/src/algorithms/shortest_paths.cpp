@@ -4,7 +4,8 @@
 // relaxations, because min ignores order and each path's sum is added from the source outwards.
 //
 // - standard: a vertex passes a distance on only when no smaller one is left, up to a step delta (Meyer, Sanders,
-//   "Delta-stepping: a parallelizable shortest path algorithm", J. Algorithms, 2003)
+//   "Delta-stepping: a parallelizable shortest path algorithm", J. Algorithms, 2003). By default this is a search that
+//   looks ahead (search/search_program.hpp), and not the vertex program.
 // - textbook: a vertex that improved stays active for one more superstep; aggregates how many vertices are reachable
 //
 // With parents a second phase follows when no distance improves any more. An arc is tight if the distance of its sender
@@ -23,6 +24,7 @@
 #include "kernel_support.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
+#include "search/search.hpp"
 #include "second_run.hpp"
 #include "spreading_programs.hpp"
 
@@ -105,9 +107,8 @@ DistanceBuckets choose_buckets(const DistributedGraph& graph) {
   const std::uint64_t threshold = ~std::uint64_t{0} / (graph.vertex_count / kSampledVertices + 1);
   std::vector<std::uint64_t> counts(std::size_t{1} << (63 - kFractionBits));
   for (std::uint32_t v = 0; v < graph.local_count; ++v) {
-    if (number(graph.slot_ids[v]) * 0xd1342543de82ef95ULL > threshold) continue;
-    const std::uint64_t first = graph.in_arcs.offsets[v],
-                        end = first + std::min(graph.in_arcs.length(v), kArcsOfSample);
+    if (number(graph.id_at(v)) * 0xd1342543de82ef95ULL > threshold) continue;
+    const std::uint64_t first = graph.in_arcs.start(v), end = first + std::min(graph.in_arcs.length(v), kArcsOfSample);
     for (std::uint64_t a = first; a < end; ++a)
       ++counts[std::bit_cast<std::uint64_t>(std::abs(graph.in_arcs.weights[a])) >> kFractionBits];
   }
@@ -134,14 +135,16 @@ void require_finite_sums(const DistributedGraph& graph, const NameDirectory* nam
   longest = core::all_reduce_value(*graph.comm, longest, core::Reduce::max);
   /// The smallest vertex without a path, for which an arc from a vertex with `distance_of` it is too long a way.
   const auto first_beyond = [&](const auto& distance_of) {
-    for (const LocalId v : graph.ascending) {
-      if (!std::isinf(distances[index(v)])) continue;
-      for (std::uint64_t a = arcs.offsets[index(v)]; a < arcs.offsets[index(v) + std::size_t{1}]; ++a) {
+    std::uint64_t first = number(kNoVertex);
+    for (std::size_t v = 0; v < graph.local_count; ++v) {
+      if (!std::isinf(distances[v])) continue;
+      for (std::uint64_t a = arcs.start(v); a < arcs.start(v + 1); ++a) {
         const double distance = distance_of(arcs.entries[a]);
-        if (!std::isinf(distance) && std::isinf(distance + arcs.weights[a])) return number(graph.id_of(v));
+        if (!std::isinf(distance) && std::isinf(distance + arcs.weights[a]))
+          first = std::min(first, number(graph.id_at(v)));
       }
     }
-    return number(kNoVertex);
+    return first;
   };
   // Nearly always this shows that there is none, and nothing need be exchanged.
   std::uint64_t first = first_beyond([longest](Slot) { return longest; });
@@ -164,9 +167,28 @@ ResultTable SsspResult::table() && {
   return table;
 }
 
-SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const SsspOptions& options,
-                const RunOptions& run_options) {
-  require_non_negative_weights(graph, options.names, "shortest paths need");
+static SsspResult sssp_by_search(const DistributedGraph& graph, core::ThreadTeam& team, const SsspOptions& options,
+                                 const RunOptions& run_options) {
+  SsspResult result;
+  if (graph.weighted) {
+    SearchResult<double> found = search_by_lengths(graph, team, options.source, run_options);
+    const std::span<const double> distances = std::span(found.distances).first(graph.local_count);
+    require_finite_sums(graph, options.names, distances);
+    result.distance = rows(graph, distances);
+    result.report = std::move(found.report);
+  } else {
+    SearchResult<std::uint32_t> found = search_by_hops(graph, team, options.source, run_options);
+    result.distance = rows(graph, std::span<const std::uint32_t>(found.distances), [](std::uint32_t hops) {
+      return hops == kUnreachedHops ? kInfinity : static_cast<double>(hops);
+    });
+    result.report = std::move(found.report);
+  }
+  result.ids = ids_ascending(graph);
+  return result;
+}
+
+static SsspResult sssp_by_vertex_program(const DistributedGraph& graph, core::ThreadTeam& team,
+                                         const SsspOptions& options, const RunOptions& run_options) {
   const auto take = [&](SsspResult& result, std::span<const double> distances) {
     require_finite_sums(graph, options.names, distances);
     result.distance = rows(graph, distances);
@@ -200,6 +222,23 @@ SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const Sss
   return complete;
 }
 
+SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const SsspOptions& options,
+                const RunOptions& run_options) {
+  require_non_negative_weights(graph, options.names, "shortest paths need");
+  if (options.textbook || options.parents) return sssp_by_vertex_program(graph, team, options, run_options);
+  SsspResult result;
+  const auto search = [&](const RunOptions& how) -> RunReport& {
+    result = sssp_by_search(graph, team, options, how);
+    return result.report;
+  };
+  const auto run_vertex_program = [&](const RunOptions& how) -> RunReport& {
+    result = sssp_by_vertex_program(graph, team, options, how);
+    return result.report;
+  };
+  search_or_run_vertex_program(graph, run_options, search, run_vertex_program);
+  return result;
+}
+
 Algorithm sssp_algorithm() {
   return entry_of({.name = "sssp",
                    .summary = "single-source shortest paths, weighted or unweighted",
@@ -207,13 +246,19 @@ Algorithm sssp_algorithm() {
                    .options = {"target"},
                    .needs_source = true,
                    .reads_weights = true,
+                   .by_part = {"standard"},
                    .combines = true,
-                   .state_version = 2,
+                   .state_version = 3,
                    .parameters = {parents_parameter()},
                    .variant_help = "textbook is plain Bellman-Ford",
                    .lacks = {"overlap-exchange"},
                    .async_form = sssp_form,
-                   .incremental_form = &kIncrementalSssp},
+                   .incremental_form = &kIncrementalSssp,
+                   .compact_needs =
+                       [](const AlgorithmOptions& all) {
+                         return GraphNeeds{.undirected_push = all.parents || all.variant == "textbook",
+                                           .compact = true};
+                       }},
                   sssp, sssp_options);
 }
 

@@ -1,0 +1,254 @@
+// The inner loop of a search: follows the arcs of pending slots, and lowers the distances at their ends.
+//
+// The time goes to cache misses and to branches that cannot be predicted. So a chunk passes in stages, each of which
+// prefetches for the next, rows are copied four arcs at a time whatever their length, and offers are compared without a
+// branch.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <bit>
+#include <cstdint>
+#include <cstring>
+#include <limits>
+#include <span>
+#include <type_traits>
+#include <utility>
+
+#include "pending_slots.hpp"
+#include "pregel/graph/distributed_graph.hpp"
+
+namespace pregel {
+
+/// Distances that count arcs. Each is a bucket of its own.
+struct Hops {
+  using Distance = std::uint32_t;
+  static constexpr Distance kUnreached = std::numeric_limits<Distance>::max();
+  struct Entry {
+    std::uint32_t slot;
+  };
+
+  [[nodiscard]] static Entry entry_for(std::uint32_t slot, Distance /*distance*/) { return {slot}; }
+  /// False if the slot has got a lower distance since the entry was made.
+  [[nodiscard]] static bool is_current(Entry /*entry*/, Distance distance, std::uint64_t bucket) {
+    return distance == bucket;
+  }
+  [[nodiscard]] static std::uint64_t bucket_of(Distance distance) { return distance; }
+};
+
+/// Distances that add weights, in the buckets of delta-stepping.
+struct Lengths {
+  using Distance = double;
+  static constexpr Distance kUnreached = std::numeric_limits<Distance>::infinity();
+  struct Entry {
+    std::uint32_t slot;
+    std::uint32_t hash; ///< of the distance; a collision only repeats work
+  };
+
+  [[nodiscard]] static Entry entry_for(std::uint32_t slot, Distance distance) {
+    const auto bits = std::bit_cast<std::uint64_t>(distance);
+    return {slot, static_cast<std::uint32_t>(bits ^ bits >> 32)};
+  }
+  [[nodiscard]] static bool is_current(Entry entry, Distance distance, std::uint64_t /*bucket*/) {
+    return entry.hash == entry_for(entry.slot, distance).hash;
+  }
+  [[nodiscard]] std::uint64_t bucket_of(Distance distance) const {
+    return static_cast<std::uint64_t>(static_cast<std::int64_t>(std::min(0x1p62, distance * per_distance)));
+  }
+
+  double per_distance = 0; ///< 1 / delta
+};
+
+/// Calls body(rows) with the arcs that leave each slot. In an undirected graph they are the rows of the local vertices,
+/// which also lead to mirrors; in a directed one, the rows of all slots, which lead to local vertices.
+template <class Body>
+void with_leaving_arcs(const DistributedGraph& graph, const Body& body) {
+  if (graph.directed)
+    body(graph.arcs_from_slot);
+  else
+    body(graph.in_arcs);
+}
+
+/// One thread's share of a search by `Measure`, which is Hops or Lengths. All members are local.
+template <class Measure>
+class alignas(128) Relaxer {
+ public:
+  using Distance = typename Measure::Distance;
+  using Pending = PendingSlots<typename Measure::Entry>;
+  using Chunk = typename Pending::Chunk;
+
+  /// `distances` are by slot. All three must outlive this.
+  Relaxer(const DistributedGraph& graph, const Measure& measure, Distance* distances)
+      : graph_(graph),
+        measure_(measure),
+        distances_(distances),
+        first_outgoing_(graph.directed ? graph.slot_count() : graph.local_count),
+        tells_mirrors_(graph.directed && !graph.plan.send_vertices.empty()) {}
+
+  /// Lowers the distance of a slot if `distance` is lower, and notes what follows from that.
+  void offer(std::uint32_t slot, Distance distance) {
+    if (!lower(slot, distance)) return;
+    const auto entry = Measure::entry_for(slot, distance);
+    pending.push(measure_.bucket_of(distance), entry, slot >= first_outgoing_);
+    if (tells_mirrors_ && slot < graph_.local_count) pending.push(0, entry, true);
+  }
+
+  /// Follows the arcs of a chunk of `bucket`. Their offers may wait for flush().
+  void relax(const Chunk& chunk, std::uint64_t bucket) {
+    const std::size_t count = chunk.count;
+    const auto follow = [&](const auto& arcs) {
+      for (std::size_t i = 0; i < count; ++i) {
+        arcs.prefetch_start(chunk.entries[i].slot);
+        __builtin_prefetch(distances_ + chunk.entries[i].slot);
+      }
+      for (std::size_t i = 0; i < count; ++i) {
+        const std::uint32_t slot = chunk.entries[i].slot;
+        const Distance distance = load(slot);
+        const std::uint64_t is_current = Measure::is_current(chunk.entries[i], distance, bucket) ? 1 : 0;
+        rows_[i] = {arcs.start(slot), arcs.length(slot) * is_current, distance};
+        vertices += is_current;
+      }
+      const auto* const targets = reinterpret_cast<const std::byte*>(arcs.entries.data());
+      if constexpr (kHasWeights) {
+        arcs.weights.visit([&](auto weights) {
+          if constexpr (std::is_pointer_v<decltype(weights)>) copy_rows(count, targets, arcs.entries.size(), weights);
+        });
+      } else {
+        copy_rows(count, targets, arcs.entries.size(), UnitWeights{});
+      }
+    };
+    with_leaving_arcs(graph_, follow);
+  }
+
+  /// The same for the slots of `bucket` in some words of a bitmap, the first of which is word `first`. Clears them.
+  void relax_marked(std::span<std::uint64_t> words, std::size_t first, std::uint64_t bucket) {
+    Chunk chunk;
+    chunk.count = 0;
+    for (std::size_t w = 0; w < words.size(); ++w) {
+      for (std::uint64_t bits = std::exchange(words[w], 0); bits != 0; bits &= bits - 1) {
+        const auto slot = static_cast<std::uint32_t>(64 * (first + w) + static_cast<unsigned>(std::countr_zero(bits)));
+        const Distance distance = load(slot);
+        chunk.entries[chunk.count] = Measure::entry_for(slot, distance);
+        chunk.count += measure_.bucket_of(distance) == bucket ? 1U : 0U;
+        if (chunk.count != Chunk::kEntries) continue;
+        relax(chunk, bucket);
+        chunk.count = 0;
+      }
+    }
+    relax(chunk, bucket);
+  }
+
+  /// offer() for the slot and value of each message.
+  void offer_all(const auto& messages) {
+    for (const auto& message : messages) {
+      targets_[waiting_] = message.slot;
+      offers_[waiting_] = message.value;
+      if (++waiting_ == kBatch) make_offers();
+    }
+    make_offers();
+  }
+
+  /// Makes the offers that wait.
+  void flush() {
+    arcs_followed += waiting_;
+    make_offers();
+  }
+
+  Pending pending;
+  bool is_concurrent = false;                    ///< other threads lower distances too
+  std::uint64_t vertices = 0, arcs_followed = 0; ///< for the metrics
+
+ private:
+  static constexpr bool kHasWeights = std::is_floating_point_v<Distance>;
+  static constexpr std::size_t kGroup = 4, kBatch = 256;
+
+  struct Row {
+    std::uint64_t first, length;
+    Distance distance;
+  };
+
+  [[nodiscard]] Distance load(std::uint32_t slot) const {
+    return std::atomic_ref(distances_[slot]).load(std::memory_order_relaxed);
+  }
+
+  [[nodiscard]] bool lower(std::uint32_t slot, Distance distance) {
+    const std::atomic_ref shared(distances_[slot]);
+    Distance seen = shared.load(std::memory_order_relaxed);
+    if (!is_concurrent || !kHasWeights) { // all threads offer the same number of hops
+      if (!(distance < seen)) return false;
+      shared.store(distance, std::memory_order_relaxed);
+      return true;
+    }
+    while (distance < seen)
+      if (shared.compare_exchange_weak(seen, distance, std::memory_order_relaxed)) return true;
+    return false;
+  }
+
+  void make_offers() {
+    const std::size_t count = std::exchange(waiting_, 0);
+    for (std::size_t first = 0; first < count; first += 64) {
+      std::uint64_t lower_ones = 0;
+      for (std::size_t i = std::min(count, first + 64); i-- > first;)
+        lower_ones = 2 * lower_ones + (offers_[i] < load(targets_[i]) ? 1U : 0U);
+      masks_[first / 64] = lower_ones;
+    }
+    for (std::size_t first = 0; first < count; first += 64) {
+      for (std::uint64_t bits = masks_[first / 64]; bits != 0; bits &= bits - 1) {
+        const std::size_t i = first + static_cast<unsigned>(std::countr_zero(bits));
+        offer(targets_[i], offers_[i]);
+      }
+    }
+  }
+
+  /// Turns the first `count` of rows_ into waiting offers. `targets` are the `total` entries of the table.
+  template <class Weights>
+  void copy_rows(std::size_t count, const std::byte* targets, std::uint64_t total, Weights weights) {
+    constexpr std::size_t kSlotBytes = sizeof(std::uint32_t);
+    constexpr std::size_t kAhead = 16;
+    const auto prefetch_row = [&](std::size_t i) __attribute__((always_inline)) {
+      for (const std::uint64_t a : {rows_[i].first, rows_[i].first + std::min<std::uint64_t>(rows_[i].length, 16)}) {
+        __builtin_prefetch(targets + a * kSlotBytes);
+        if constexpr (kHasWeights) __builtin_prefetch(weights + a);
+      }
+    };
+    for (std::size_t i = 0; i < std::min(count, kAhead); ++i) prefetch_row(i);
+    std::size_t waiting = waiting_;
+    const auto copy = [&](std::uint64_t a, std::size_t arcs, Distance distance) {
+      std::memcpy(&targets_[waiting], targets + a * kSlotBytes, arcs * kSlotBytes);
+      for (std::size_t k = 0; k < arcs; ++k) offers_[waiting + k] = distance + static_cast<Distance>(weights[a + k]);
+    };
+    for (std::size_t i = 0; i < count; ++i) {
+      if (i + kAhead < count) prefetch_row(i + kAhead);
+      const auto [first, length, distance] = rows_[i];
+      std::uint64_t a = first;
+      do {
+        const std::uint64_t taken = std::min<std::uint64_t>(kGroup, first + length - a);
+        if (a + kGroup <= total) [[likely]]
+          copy(a, kGroup, distance);
+        else if (taken != 0)
+          copy(a, taken, distance);
+        waiting += taken;
+        if (waiting >= kBatch) {
+          waiting_ = std::exchange(waiting, 0);
+          flush();
+        }
+        a += kGroup;
+      } while (a < first + length);
+    }
+    waiting_ = waiting;
+  }
+
+  const DistributedGraph& graph_;
+  const Measure& measure_;
+  Distance* distances_;
+  std::uint32_t first_outgoing_; // from this slot on, the owner follows the arcs
+  bool tells_mirrors_;           // they follow the arcs that lead to their ranks
+  std::array<Row, Chunk::kEntries> rows_;
+  std::size_t waiting_ = 0;
+  std::array<std::uint32_t, kBatch + kGroup> targets_;
+  std::array<Distance, kBatch + kGroup> offers_;
+  std::array<std::uint64_t, kBatch / 64 + 1> masks_; // of the offers that are lower
+};
+
+} // namespace pregel
