@@ -9,8 +9,9 @@
 // itself brings 1/2 instead of 1, because the pair comes up a second time from that end. Neighbours are a set: loops
 // and repeated edges do not count.
 //
-// This vertex program serves a single source without weights. All else runs in passes (betweenness_passes.cpp),
-// and so does a source that turns out to have more paths than doubles can count.
+// A single source without weights runs as a part program (single_source.cpp), or as this vertex program where the run
+// has checkpoints, a trace or a limit. All else runs in passes (betweenness_passes.cpp), and so does a source that turns
+// out to have more paths than doubles can count.
 //
 // A wave reads messages only where they matter: outwards who has no depth, backwards who is at the level at hand. On
 // the way back each vertex waits for the superstep of its level, so a superstep costs only the arcs of that level.
@@ -22,12 +23,14 @@
 #include <limits>
 
 #include "algorithms/kernel_support.hpp"
+#include "algorithms/search/search.hpp"
 #include "algorithms/second_run.hpp"
 #include "betweenness_passes.hpp"
 #include "dependencies.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
+#include "single_source.hpp"
 
 namespace pregel {
 namespace {
@@ -190,9 +193,12 @@ BcResult bc(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptio
             const RunOptions& run_options) {
   if (!is_single_wave(graph, options)) return bc_in_passes(graph, team, options, run_options);
   require_directions_alone(graph, "bc");
-  BcResult wave = run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &options.sources},
-                          run_options, &Betweenness::Value::centrality);
-  const bool has_overflowed = std::ranges::any_of(wave.centrality, [](double score) { return std::isinf(score); });
+  const bool by_vertex_program = needs_vertex_program(run_options) || run_options.checkpointer != nullptr;
+  BcResult wave = !by_vertex_program
+                      ? bc_from_one_source(graph, team, options.sources.front(), run_options)
+                      : run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &options.sources},
+                                run_options, &Betweenness::Value::centrality);
+  const bool has_overflowed = std::ranges::any_of(wave.centrality, [](double score) { return !std::isfinite(score); });
   if (core::all_reduce_value(*graph.comm, has_overflowed ? 1 : 0, core::Reduce::max) == 0) return wave;
   BcResult result = bc_in_passes(graph, team, options, without_checkpoints(run_options));
   result.report.run_seconds += wave.report.run_seconds;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <limits>
 #include <span>
@@ -83,18 +84,22 @@ template <class Mail, class Advance>
 void run_rounds(GraphPart& part, std::size_t groups, Mail& mail, const Advance& advance) {
   const bool is_alone = part.graph().plan.mirrors_everywhere == 0;
   std::vector<double> keys(groups);
-  for (double lowest = 0; lowest != kEndless;) {
+  const auto advance_all = [&](double lowest) {
     part.for_blocks(groups, 1, [&](int, std::size_t group, std::size_t) {
       double key = advance(group, lowest);
       while (is_alone && key != kEndless) key = advance(group, key);
       keys[group] = key;
     });
-    if (is_alone) return;
-    part.together([&] {
-      lowest = part.reduce(std::ranges::min(keys), core::Reduce::min);
-      mail.exchange(part);
-    });
+    return std::bit_cast<std::uint64_t>(std::ranges::min(keys) + 0.0); // in the order of keys, which are not negative
+  };
+  if (is_alone) {
+    (void)advance_all(0);
+    return;
   }
+  part.together([&] {
+    for (double lowest = 0; lowest != kEndless;)
+      lowest = std::bit_cast<double>(mail.exchange_after(part, [&] { return advance_all(lowest); }));
+  });
 }
 
 /// The arcs that searches follow. A directed graph that was built with GraphNeeds::directions is taken apart.
