@@ -11,6 +11,8 @@
 #include "pregel/engine/trace.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/cells.hpp"
+#include "pregel/part/mailbox.hpp"
+#include "short_rows.hpp"
 
 namespace pregel {
 
@@ -43,7 +45,10 @@ void TriangleProgram::step(GraphPart& part) {
     context.aggregate(edge_sum_, sent); // twice the number of edges, as their ends may be on two ranks
   } else if (superstep_ == 1) {
     choose_rounds(context);
-    prepare_lists(part.team());
+    if (has_short_rows_)
+      rounds_ = 1;
+    else
+      prepare_lists(part.team());
   }
   // The aggregate is a running total: rank 0 feeds what it was again.
   if (graph_.comm->rank() == 0) context.aggregate(triangle_sum_, context.aggregated(triangle_sum_).value_or(0));
@@ -51,7 +56,12 @@ void TriangleProgram::step(GraphPart& part) {
   if (lists_leave()) {
     sent = exchange_->exchange(part, superstep_ - 1, rounds_);
   } else if (counts_leave()) {
-    exchange_counts(part);
+    core::HugeVector<std::uint64_t> of_mirrors(graph_.slot_count() - graph_.local_count);
+    if (has_short_rows_)
+      context.aggregate(triangle_sum_, count_in_short_rows(part, counts_, of_mirrors));
+    else
+      collect_counts(part, of_mirrors);
+    exchange_counts(part, of_mirrors);
     sent = vertices_with_neighbours();
   }
   part.count(graph_.local_count, sent);
@@ -63,7 +73,9 @@ void TriangleProgram::step(GraphPart& part) {
 
 void TriangleProgram::exchange_degrees(GraphPart& part) {
   degrees_ = count_neighbours(graph_, part.team());
-  part.update_mirrors(degrees_);
+  // A checkpoint of several rounds has counted some of the triangles already.
+  has_short_rows_ = !triangles_.weigh_sides && rounds_ <= 1 && has_short_rows(part);
+  if (!has_short_rows_) part.update_mirrors(degrees_);
 }
 
 void TriangleProgram::choose_rounds(Context& context) {
@@ -110,25 +122,27 @@ void TriangleProgram::aggregate_results(Context& context) {
     context.aggregate(mean_clustering_, clustering(LocalId{v}) / n);
 }
 
-/// Counts of mirrors go the way back on which messages come.
-void TriangleProgram::exchange_counts(GraphPart& part) {
-  const ExchangePlan& plan = graph_.plan;
-  const auto ranks = static_cast<std::size_t>(graph_.comm->size());
-  core::HugeVector<std::uint64_t> send(graph_.slot_count() - graph_.local_count), received;
+/// Adds up what the threads have counted.
+void TriangleProgram::collect_counts(GraphPart& part, std::span<std::uint64_t> of_mirrors) {
   part.for_blocks(graph_.slot_count(), 65536, [&](int, std::size_t begin, std::size_t end) {
     for (const std::optional<Intersector>& worker : workers_) {
       if (!worker) continue;
       const std::size_t local_end = std::clamp<std::size_t>(graph_.local_count, begin, end);
       for (std::size_t v = begin; v < local_end; ++v) counts_[v] += worker->counts()[v];
-      for (std::size_t slot = local_end; slot < end; ++slot) send[slot - graph_.local_count] += worker->counts()[slot];
+      for (std::size_t slot = local_end; slot < end; ++slot)
+        of_mirrors[slot - graph_.local_count] += worker->counts()[slot];
     }
   });
   workers_.clear();
+}
 
-  std::vector<std::size_t> lengths(ranks);
-  for (std::size_t p = 0; p < ranks; ++p) lengths[p] = plan.receive_offsets[p + 1] - plan.receive_offsets[p];
-  part.exchange(send, lengths, received);
-  for (std::size_t i = 0; i < received.size(); ++i) counts_[index(plan.send_vertices[i])] += received[i];
+/// Counts of mirrors go the way back on which messages come. Those that are 0 stay, which are most.
+void TriangleProgram::exchange_counts(GraphPart& part, std::span<const std::uint64_t> of_mirrors) {
+  Mailbox<std::uint64_t> mail(graph_);
+  for (std::uint32_t mirror = 0; mirror < of_mirrors.size(); ++mirror)
+    if (of_mirrors[mirror] != 0) mail.to_owner(0, graph_.local_count + mirror, of_mirrors[mirror]);
+  mail.exchange(part);
+  for (const auto& message : mail.arrived()) counts_[message.slot] += message.value;
 }
 
 std::uint64_t TriangleProgram::counted(std::size_t slot) const noexcept {
@@ -213,7 +227,7 @@ void TriangleProgram::restore(GraphPart& part, const Part& tables) {
   // Degrees and lists again, and the lists that were under way.
   superstep_ = part.superstep();
   exchange_degrees(part);
-  if (superstep_ > 1) prepare_lists(part.team());
+  if (superstep_ > 1 && !has_short_rows_) prepare_lists(part.team());
   if (lists_arrived()) (void)exchange_->exchange(part, superstep_ - 2, rounds_);
 }
 

@@ -13,6 +13,8 @@
 //
 // R = ceil(E / P / entries_per_round) bounds the memory: a rank holds the lists of one round, and a vertex's list goes to a
 // rank once. Counts are integers: their sums do not depend on the order.
+//
+// A graph with short rows needs no lists (short_rows.hpp): R is 1, and superstep 2 does all the counting.
 #pragma once
 
 #include <cstdint>
@@ -64,11 +66,16 @@ class TriangleProgram final : public PartProgram {
   std::uint64_t intersect_round(GraphPart& part);
   std::uint64_t vertices_with_neighbours() const;
   void aggregate_results(Context& context);
-  void exchange_counts(GraphPart& part);
+  void collect_counts(GraphPart& part, std::span<std::uint64_t> of_mirrors);
+  void exchange_counts(GraphPart& part, std::span<const std::uint64_t> of_mirrors);
 
   /// In superstep k the lists of round k-1 leave and those of round k-2 are read.
-  [[nodiscard]] bool lists_leave() const noexcept { return superstep_ >= 1 && superstep_ - 1 < rounds_; }
-  [[nodiscard]] bool lists_arrived() const noexcept { return superstep_ >= 2 && superstep_ - 2 < rounds_; }
+  [[nodiscard]] bool lists_leave() const noexcept {
+    return !has_short_rows_ && superstep_ >= 1 && superstep_ - 1 < rounds_;
+  }
+  [[nodiscard]] bool lists_arrived() const noexcept {
+    return !has_short_rows_ && superstep_ >= 2 && superstep_ - 2 < rounds_;
+  }
   [[nodiscard]] bool counts_leave() const noexcept { return superstep_ == rounds_ + 1; }
   /// What this rank has counted for a slot and not sent yet.
   [[nodiscard]] std::uint64_t counted(std::size_t slot) const noexcept;
@@ -85,6 +92,7 @@ class TriangleProgram final : public PartProgram {
   std::unique_ptr<ListExchange> exchange_;
   std::vector<std::optional<Intersector>> workers_; // one a thread, made by it
   core::HugeVector<std::uint64_t> counts_;          // by LocalId: what is settled
+  bool has_short_rows_ = false;
   bool complete_ = false;
 };
 
