@@ -6,7 +6,6 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
-#include <limits>
 #include <span>
 #include <type_traits>
 #include <vector>
@@ -33,6 +32,9 @@ class ArcMarks {
       return static_cast<unsigned>(static_cast<int>(narrow_[a]));
     return wide_ != nullptr ? static_cast<unsigned>(wide_[a]) : kBoth;
   }
+  void prefetch(std::uint64_t a) const noexcept {
+    if (narrow_ != nullptr) __builtin_prefetch(narrow_ + a);
+  }
 
  private:
   const float* narrow_ = nullptr;
@@ -45,21 +47,25 @@ struct Remainder {
   static constexpr std::uint8_t kReached = 1, kReaches = 2, kFound = 3, kLive = 12;
   static constexpr std::size_t kBlock = 2048; ///< vertices that a thread takes at a time
 
+  /// What a sweep has done on all ranks.
+  struct Swept {
+    std::uint64_t changed = 0, arcs_of_changed = 0, arcs_seen = 0;
+  };
+
   /// `known` has the component of each local vertex, or kNoVertex, and must outlive this. Collective.
   Remainder(GraphPart& whole, std::span<GlobalId> known);
 
   /// Takes the vertices whose state is 0 out of `live`. Those without a component are their own.
   void drop_decided();
   /// Sets the state of each live vertex that lacks bits of `wanted` to next(state, heard), on all threads. `heard` has
-  /// those bits of `wanted` that the arcs bring. Returns the number of changes on all ranks. Collective.
+  /// those bits of `wanted` that the arcs bring. Collective.
   template <class Next>
-  std::uint64_t sweep(std::uint8_t wanted, Next next);
+  Swept sweep(std::uint8_t wanted, Next next);
   /// Calls relax(s, v, mark) for each arc from a slot s in `changed` to a live vertex v, if its `mark`, as v sees it,
   /// has a bit of `ways`. If that returns true, by_slot[v] has changed, and the same goes on from v and its mirrors.
-  /// Stops early and returns false once a rank has more than `limit` changed slots at a time. Collective.
+  /// Collective.
   template <class Relax>
-  bool spread(std::vector<std::uint32_t> changed, unsigned ways, auto& by_slot, Relax relax,
-              std::size_t limit = std::numeric_limits<std::size_t>::max());
+  void spread(std::vector<std::uint32_t> changed, unsigned ways, auto& by_slot, Relax relax);
 
   GraphPart& part;
   const DistributedGraph& graph;
@@ -69,19 +75,23 @@ struct Remainder {
   VertexSet queued, unsent;                  ///< of spread()
 };
 
+/// Adds kReached to the live slots that a live `pivot` reaches, and kReaches to those that reach it (pivot_search.cpp).
+/// Collective.
+void mark_from_pivot(Remainder& remainder, GlobalId pivot);
+
 /// Finds the components that cannot reach beyond this rank (tarjan.cpp), unless many arcs lead to other ranks. Local.
 void take_local_components(Remainder& remainder);
 
 template <class Next>
-std::uint64_t Remainder::sweep(std::uint8_t wanted, Next next) {
-  std::atomic<std::uint64_t> changes{0}, arcs{0};
+Remainder::Swept Remainder::sweep(std::uint8_t wanted, Next next) {
+  std::atomic<std::uint64_t> changes{0}, arcs_of_changes{0}, arcs{0};
   part.for_blocks(live.size(), kBlock, [&](int, std::size_t begin, std::size_t end) {
     constexpr std::uint64_t kShortRow = 8; // leaving such a row early would cost more than it saves
     const std::uint64_t* const offsets = graph.in_arcs.offsets.data();
     const Slot* const senders = graph.in_arcs.entries.data();
     const ArcMarks marks(graph.in_arcs.weights);
     const auto state_of = [first = states.data()](std::uint32_t slot) { return std::atomic_ref(first[slot]); };
-    std::uint64_t changed = 0, seen = 0;
+    std::uint64_t changed = 0, arcs_of_changed = 0, seen = 0;
     for (const std::uint32_t v : std::span(live).subspan(begin, end - begin)) {
       const std::uint8_t state = state_of(v).load(std::memory_order_relaxed);
       unsigned heard = state & kFound;
@@ -92,26 +102,29 @@ std::uint64_t Remainder::sweep(std::uint8_t wanted, Next next) {
       }
       const auto updated = static_cast<std::uint8_t>(next(state, heard & wanted));
       changed += updated != state ? 1 : 0;
+      arcs_of_changed += updated != state ? offsets[v + std::size_t{1}] - offsets[v] : 0;
       state_of(v).store(updated, std::memory_order_relaxed);
     }
     changes += changed;
+    arcs_of_changes += arcs_of_changed;
     arcs += seen;
   });
   part.count(live.size(), arcs);
   part.update_mirrors(states);
-  return part.reduce(changes.load(), core::Reduce::sum);
+  std::array<std::uint64_t, 3> totals{changes, arcs_of_changes, arcs};
+  part.together([&] { core::all_reduce(*graph.comm, std::span<std::uint64_t>(totals), core::Reduce::sum); });
+  return {totals[0], totals[1], totals[2]};
 }
 
 template <class Relax>
-bool Remainder::spread(std::vector<std::uint32_t> changed, unsigned ways, auto& by_slot, Relax relax,
-                       std::size_t limit) {
+void Remainder::spread(std::vector<std::uint32_t> changed, unsigned ways, auto& by_slot, Relax relax) {
   const bool has_marks = !graph.arcs_from_slot.weights.empty();
   detail::ArcBatch batch;
   const auto mark_of = [&](std::size_t i) {
     return has_marks ? static_cast<unsigned>(static_cast<int>(batch.weights[i])) : ArcMarks::kBoth;
   };
   for (;;) {
-    while (!changed.empty() && changed.size() <= limit) {
+    while (!changed.empty()) {
       std::uint64_t seen = 0;
       for (detail::ArcPiece piece{changed, 0, ~std::uint64_t{0}}; piece.take(graph.arcs_from_slot, has_marks, batch);) {
         std::array<std::uint16_t, detail::ArcBatch::kSize> wanted;
@@ -132,15 +145,12 @@ bool Remainder::spread(std::vector<std::uint32_t> changed, unsigned ways, auto& 
       queued.for_each([&](std::uint32_t v) { changed.push_back(v); });
       queued.clear();
     }
-    const int need = part.reduce(!changed.empty() ? 2 : !unsent.empty() ? 1 : 0, core::Reduce::max);
-    if (need == 1) {
-      part.update_mirrors(by_slot, &unsent);
-      unsent.for_each([&](std::uint32_t slot) {
-        if (slot >= graph.local_count) changed.push_back(slot);
-      });
-    }
+    if (part.reduce(unsent.count(), core::Reduce::max) == 0) return;
+    part.update_mirrors(by_slot, &unsent);
+    unsent.for_each([&](std::uint32_t slot) {
+      if (slot >= graph.local_count) changed.push_back(slot);
+    });
     unsent.clear();
-    if (need != 1) return need == 0;
   }
 }
 

@@ -3,7 +3,7 @@
 // parallel algorithms for strongly connected components", IPDPS 2014):
 //   0  trim    a vertex without an arc in, or without one out, is a component of its own
 //   1  pivot   what the vertex with most arcs reaches and what reaches it meet in its component, which in most graphs
-//              is the giant one (Fleischer, Hendrickson, Pinar, 2000)
+//              is the giant one (Fleischer, Hendrickson, Pinar, 2000); if it is not, random pivots get a few tries
 //   2  local   each rank runs Tarjan's algorithm on its part (tarjan.cpp); on one rank this ends the run
 //   3+ colour  after trimming to the end, every vertex learns the largest random key among those that reach it. One
 //              whose own key that is, a root, is a pivot among the vertices of its colour (Orzan, 2004)
@@ -46,7 +46,7 @@ class StrongComponents final : public PartProgram {
     const std::size_t before = rest_->live.size();
     switch (part.superstep()) {
       case 0: trim_while_it_pays(); break;
-      case 1: take_pivot(part); break;
+      case 1: take_pivots(part); break;
       case 2: search_while_it_pays(part); break;
       default: colour(part);
     }
@@ -97,7 +97,7 @@ class StrongComponents final : public PartProgram {
     constexpr std::uint64_t kWorthAnother = 6; // a sweep has removed one in so many vertices
     const auto next = [](std::uint8_t state, unsigned heard) { return heard == Remainder::kLive ? state : 0; };
     for (std::uint64_t left = graph_.vertex_count; left != 0;) {
-      const std::uint64_t removed = rest_->sweep(Remainder::kLive, next);
+      const std::uint64_t removed = rest_->sweep(Remainder::kLive, next).changed;
       rest_->drop_decided();
       if (removed * kWorthAnother < std::exchange(left, left - removed)) return;
     }
@@ -125,33 +125,36 @@ class StrongComponents final : public PartProgram {
     return GlobalId{part.reduce(smallest, core::Reduce::min)};
   }
 
-  /// Both searches at once. While their frontier is large, all threads sweep over the vertices instead.
-  void take_pivot(GraphPart& part) {
-    Remainder& rest = *rest_;
-    std::uint8_t* const states = rest.states.data();
-    std::vector<std::uint32_t> changed;
-    if (const std::optional<LocalId> pivot = graph_.find(choose_pivot(part))) {
-      states[index(*pivot)] |= Remainder::kFound;
-      changed.push_back(index(*pivot));
-    }
-    const auto relax = [=](std::uint32_t from, std::uint32_t v, unsigned mark) {
-      const unsigned state = states[v], more = states[from] & mark & ~state & state >> 2;
-      states[v] = static_cast<std::uint8_t>(state | more);
-      return more != 0;
+  /// A live vertex at the end of a random arc. Collective.
+  GlobalId draw_pivot(GraphPart& part, std::uint64_t draw) {
+    const auto key_of = [&](std::uint32_t v) { // the smallest is at each vertex about as often as that has arcs
+      return core::mix64(number(graph_.slot_ids[v]) + core::mix64(draw)) / (graph_.in_arcs.length(v) + 1);
     };
-    constexpr std::size_t kLargeShare = 64, kLeastLarge = 16;
-    if (!rest.spread(changed, ArcMarks::kBoth, rest.states, relax, graph_.local_count / kLargeShare + kLeastLarge)) {
-      part.update_mirrors(rest.states);
-      core::HugeVector<std::uint8_t> before;
-      do {
-        before = rest.states;
-      } while (rest.sweep(Remainder::kFound, std::bit_or<unsigned>()) * kLargeShare > graph_.vertex_count);
-      changed.clear();
-      for (std::uint32_t slot = 0; slot < before.size(); ++slot)
-        if (states[slot] != before[slot]) changed.push_back(slot);
-      rest.spread(changed, ArcMarks::kBoth, rest.states, relax);
-    }
+    std::pair<std::uint64_t, GlobalId> least{~std::uint64_t{0}, kNoVertex};
+    for (const std::uint32_t v : rest_->live) least = std::min(least, {key_of(v), graph_.slot_ids[v]});
+    const bool is_here = part.reduce(least.first, core::Reduce::min) == least.first;
+    return GlobalId{part.reduce(number(is_here ? least.second : kNoVertex), core::Reduce::min)};
+  }
 
+  /// Collective.
+  std::uint64_t live_arcs(GraphPart& part) {
+    std::uint64_t arcs = 0;
+    for (const std::uint32_t v : rest_->live) arcs += graph_.in_arcs.length(v);
+    return part.reduce(arcs, core::Reduce::sum);
+  }
+
+  /// While most arcs are left, a giant component may be.
+  void take_pivots(GraphPart& part) {
+    constexpr std::uint64_t kMostDraws = 2;
+    take_component_of(part, choose_pivot(part));
+    for (std::uint64_t draw = 0; draw < kMostDraws && 2 * live_arcs(part) > graph_.arc_count; ++draw)
+      take_component_of(part, draw_pivot(part, draw));
+  }
+
+  void take_component_of(GraphPart& part, GlobalId pivot) {
+    Remainder& rest = *rest_;
+    mark_from_pivot(rest, pivot);
+    const std::uint8_t* const states = rest.states.data();
     const auto is_found = [=](std::uint32_t slot) { return (states[slot] & Remainder::kFound) == Remainder::kFound; };
     GlobalId smallest = kNoVertex;
     for (const std::uint32_t v : rest.live)
