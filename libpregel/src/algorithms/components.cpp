@@ -31,13 +31,21 @@ namespace {
 class Components final : public PartProgram {
  public:
   Components(const DistributedGraph& graph, int threads)
-      : graph_(graph), sets_(graph.slot_count(), threads), labels_(graph.slot_ids.begin(), graph.slot_ids.end()) {}
+      : graph_(graph), sets_(graph.slot_count(), threads), labels_(graph.slot_count()) {
+    for (std::size_t slot = 0; slot < labels_.size(); ++slot) labels_[slot] = graph.id_at(slot);
+  }
 
   /// By local vertex.
   [[nodiscard]] std::span<const GlobalId> labels() const { return std::span(labels_).first(graph_.local_count); }
+  /// For a run that was cut short: gives each vertex what its set knows.
+  void spread_labels() {
+    for (std::size_t v = 0; v < graph_.local_count; ++v) labels_[v] = label_of(v);
+  }
 
  private:
-  static constexpr std::size_t kBlock = 4096, kAhead = 16;
+  static constexpr std::size_t kBlock = 4096, kAhead = 16, kPrefetched = 4;
+
+  [[nodiscard]] GlobalId label_of(std::size_t v) const { return sets_have_labels_ ? labels_[sets_.of(v)] : labels_[v]; }
 
   void declare(PartState& state) override {
     (void)state.aggregators.min<std::uint64_t>(""); // checkpoints have its words
@@ -59,8 +67,9 @@ class Components final : public PartProgram {
 
   void trace(TraceDetails& details, bool describe_vertices) const override {
     if (!describe_vertices) return;
-    for (const LocalId v : graph_.ascending)
-      details.vertices.push_back({graph_.id_of(v), true, 0, trace_text(labels_[index(v)]), ""});
+    graph_.for_each_ascending([&](LocalId v) {
+      details.vertices.push_back({graph_.id_of(v), true, 0, trace_text(label_of(index(v))), ""});
+    });
   }
 
   /// Hooking each vertex to the smallest slot among its first neighbours needs no search and no branch.
@@ -127,7 +136,10 @@ class Components final : public PartProgram {
       SlotSets::Joiner joiner(sets_);
       for (std::size_t i = 0; i < count; ++i) {
         __builtin_prefetch(arcs.row(unmarked[std::min(i + kAhead, count - 1)]).data());
-        for (const Slot other : arcs.row(unmarked[i])) joiner.add(unmarked[i], index(other));
+        const std::span<const Slot> next = arcs.row(unmarked[std::min(i + kAhead / 2, count - 1)]);
+        for (std::size_t k = 0; k < kPrefetched && !next.empty(); ++k)
+          __builtin_prefetch(&sets_.all()[index(next[std::min(k, next.size() - 1)])]);
+        joiner.add_row(unmarked[i], arcs.row(unmarked[i]));
       }
     });
     if (largest_ < graph_.slot_count()) join_marked_mirrors(marks);
@@ -140,7 +152,8 @@ class Components final : public PartProgram {
         sets_.lower(labels_[sets_.of(slot)], label);
       }
     });
-    take_labels_of_sets(part);
+    sets_have_labels_ = true;
+    for (const LocalId v : graph_.plan.send_vertices) labels_[index(v)] = labels_[sets_.of(index(v))];
     part.update_mirrors(labels_);
   }
 
@@ -153,8 +166,9 @@ class Components final : public PartProgram {
           of_mirrors.first(graph_.plan.receive_offsets[rank + 1]).subspan(graph_.plan.receive_offsets[rank]);
       left += std::ranges::find(some, 1) != some.end() ? 1U : 0U;
     }
-    for (std::uint32_t v = 0; v < graph_.local_count && left != 0; ++v) {
-      if (marks[v] == 0 || graph_.plan.mirrors_of.length(v) == 0) continue;
+    for (std::size_t i = 0; i < graph_.plan.send_vertices.size() && left != 0; ++i) {
+      const std::uint32_t v = index(graph_.plan.send_vertices[i]);
+      if (marks[v] == 0) continue;
       for (const Slot other : graph_.in_arcs.row(v)) {
         if (index(other) < graph_.local_count || marks[index(other)] == 0) continue;
         const auto rank = static_cast<std::size_t>(graph_.owner_of(other));
@@ -184,15 +198,16 @@ class Components final : public PartProgram {
       const bool is_ours = link.high > link.low || (link.high != link.low && marks_[mirror] != 0);
       if (is_ours && (links.empty() || links.back() != link)) links.push_back(link);
     }
-    if (part.reduce(links.size(), core::Reduce::max) == 0) return;
+    if (part.reduce(links.size(), core::Reduce::max) == 0) return take_labels_of_sets(part);
 
+    VertexSet with_mirrors(graph_.local_count); // no link names another set
+    for (const LocalId v : graph_.plan.send_vertices) with_mirrors.insert(sets_.of(index(v)));
     std::vector<std::uint32_t> roots;
     std::vector<GlobalId> labels;
-    for (std::uint32_t v = 0; v < graph_.local_count; ++v) {
-      if (sets_.of(v) != v) continue;
-      roots.push_back(v);
-      labels.push_back(labels_[v]);
-    }
+    with_mirrors.for_each([&](std::uint32_t root) {
+      roots.push_back(root);
+      labels.push_back(labels_[root]);
+    });
     labels = smallest_linked(part, std::move(links), labels);
     for (std::size_t i = 0; i < roots.size(); ++i) labels_[roots[i]] = labels[i];
     take_labels_of_sets(part);
@@ -200,9 +215,10 @@ class Components final : public PartProgram {
 
   const DistributedGraph& graph_;
   SlotSets sets_;
-  core::HugeVector<GlobalId> labels_;    // by slot: the smallest id that is known of its component
-  core::HugeVector<std::uint8_t> marks_; // by slot: mark_largest_sets()
-  std::uint32_t largest_ = 0;            // the marked set, or the number of slots
+  core::UntouchedVector<GlobalId> labels_; // by slot: the smallest id that is known of its component
+  core::HugeVector<std::uint8_t> marks_;   // by slot: mark_largest_sets()
+  bool sets_have_labels_ = false;          // at their roots
+  std::uint32_t largest_ = 0;              // the marked set, or the number of slots
 };
 
 } // namespace
@@ -221,6 +237,7 @@ ComponentsResult wcc(const DistributedGraph& graph, core::ThreadTeam& team, cons
   Components program(graph, team.size());
   ComponentsResult result;
   result.report = run_part_program(program, graph, team, run_options);
+  if (result.report.cut_short) program.spread_labels();
   result.ids = ids_ascending(graph);
   result.component = rows(graph, program.labels());
   return result;
@@ -235,7 +252,12 @@ Algorithm wcc_algorithm() {
                    .combines = true,
                    .variant_help = "textbook propagates the minimum label",
                    .async_form = wcc_form,
-                   .incremental_form = &kIncrementalWcc},
+                   .incremental_form = &kIncrementalWcc,
+                   .compact_needs =
+                       [](const AlgorithmOptions& all) {
+                         return GraphNeeds{
+                             .path = MessagePath::both_ways, .push = all.variant == "textbook", .compact = true};
+                       }},
                   wcc, [](const AlgorithmOptions& all) { return WccOptions{all.variant == "textbook"}; });
 }
 

@@ -7,14 +7,39 @@
 #include <iterator>
 #include <utility>
 
+#include "slot_sets.hpp"
+
 namespace pregel {
 namespace {
 
+void simplify(std::vector<LabelLink>& links) {
+  std::erase_if(links, [](const LabelLink& link) { return link.high == link.low; });
+  for (LabelLink& link : links) link = {std::max(link.high, link.low), std::min(link.high, link.low)};
+  std::sort(links.begin(), links.end());
+  links.erase(std::unique(links.begin(), links.end()), links.end());
+}
+
+/// smallest_linked() for the links of all ranks. Local.
+std::vector<GlobalId> smallest_linked_here(std::span<const LabelLink> links, std::span<const GlobalId> vertices,
+                                           std::uint64_t largest_id) {
+  IdIndex index(largest_id, 2 * links.size());
+  for (const LabelLink& link : links) {
+    index.insert(number(link.high));
+    index.insert(number(link.low));
+  }
+  const std::vector<std::uint64_t> ids = index.finish();
+  SlotSets sets(static_cast<std::uint32_t>(ids.size()), 1);
+  for (const LabelLink& link : links) sets.join(index.ordinal(number(link.high)), index.ordinal(number(link.low)));
+  std::vector<GlobalId> smallest(vertices.begin(), vertices.end());
+  for (GlobalId& vertex : smallest)
+    if (const std::optional<std::uint32_t> ordinal = index.find(number(vertex)))
+      vertex = GlobalId{ids[sets.root(*ordinal)]};
+  return smallest;
+}
+
 class LabelForest {
  public:
-  explicit LabelForest(GraphPart& part)
-      : part_(part),
-        parents_(part.graph().slot_ids.begin(), part.graph().slot_ids.begin() + part.graph().local_count) {}
+  explicit LabelForest(GraphPart& part) : part_(part), parents_(part.graph().first_ids(part.graph().local_count)) {}
 
   void join(std::vector<LabelLink> links) {
     std::vector<std::vector<std::uint32_t>> hooked; // by round
@@ -48,13 +73,6 @@ class LabelForest {
       if (distinct[at] != vertex) ++at;
       vertices[place] = parents[at];
     }
-  }
-
-  static void simplify(std::vector<LabelLink>& links) {
-    std::erase_if(links, [](const LabelLink& link) { return link.high == link.low; });
-    for (LabelLink& link : links) link = {std::max(link.high, link.low), std::min(link.high, link.low)};
-    std::sort(links.begin(), links.end());
-    links.erase(std::unique(links.begin(), links.end()), links.end());
   }
 
   /// `links` are sorted. Returns the local vertices that have ceased to be roots.
@@ -101,6 +119,12 @@ class LabelForest {
 
 std::vector<GlobalId> smallest_linked(GraphPart& part, std::vector<LabelLink> links,
                                       std::span<const GlobalId> vertices) {
+  constexpr std::size_t kFewLinks = 1 << 15; // each rank joins them all sooner than the ranks could do so together
+  if (part.reduce(links.size(), core::Reduce::sum) <= kFewLinks) {
+    std::vector<LabelLink> all;
+    part.together([&] { all = core::all_gather_varying(*part.graph().comm, std::span<const LabelLink>(links)); });
+    return smallest_linked_here(all, vertices, part.graph().largest_id);
+  }
   LabelForest forest(part);
   forest.join(std::move(links));
   return forest.parents_of(vertices);

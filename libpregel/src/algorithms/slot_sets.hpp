@@ -11,6 +11,7 @@
 
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
+#include "pregel/input/types.hpp"
 
 namespace pregel {
 
@@ -57,6 +58,20 @@ class SlotSets {
       firsts_[count_] = a;
       seconds_[count_] = b;
       if (++count_ == kBatch) flush();
+    }
+    /// add() for `a` and each of `others`. Most of a long row are in its set already, which their parents show.
+    void add_row(std::uint32_t a, std::span<const Slot> others) {
+      const std::uint32_t parent = sets_.parent(a);
+      std::size_t count = count_;
+      for (const Slot other : others) {
+        firsts_[count] = parent;
+        const std::uint32_t second = seconds_[count] = sets_.parent(index(other));
+        count += second != parent ? 1U : 0U;
+        if (count != kBatch) continue;
+        count_ = std::exchange(count, 0);
+        flush();
+      }
+      count_ = count;
     }
 
    private:
