@@ -1,5 +1,6 @@
 #include "forest_program.hpp"
 
+#include <cmath>
 #include <cstdint>
 #include <functional>
 #include <utility>
@@ -11,6 +12,16 @@ namespace {
 
 bool has_edge(const ForestEdge& edge) {
   return edge.u != edge.v;
+}
+
+/// Feeds a sum as the few doubles that add up to it.
+void aggregate_exactly(Context context, SumAggregator<double> aggregator, core::ExactSum sum) {
+  for (;;) {
+    const double part = sum.value();
+    context.aggregate(aggregator, part);
+    if (part == 0 || !std::isfinite(part)) return;
+    sum.add(-part);
+  }
 }
 
 [[noreturn]] void refuse_cycle() {
@@ -27,27 +38,40 @@ void ForestProgram::declare(PartState& state) {
 
 void ForestProgram::step(GraphPart& part) {
   if (part.superstep() == 0) {
-    for (std::uint32_t v = 0; v < graph_.local_count; ++v) values_[v] = {graph_.slot_ids[v], {}};
-    light_ = light_edges(graph_, part.team());
-  } else {
-    merge_trees(light_);
+    light_ = contract_light_edges(graph_, part.team(), values_);
+    light_.roots = parents_of(part, light_.roots);
+    add_all_edges();
   }
+  merge_trees(light_);
+  add_edges_of(hung_last_);
   propose(part.superstep() == 0);
-  Context context = part.context();
-  edges_.clear();
-  for (const Value& value : values_) { // in the last superstep these are all
-    if (!has_edge(value.edge)) continue;
-    edges_.push_back(value.edge);
-    context.aggregate(edge_count_, 1);
-    context.aggregate(weight_, value.edge.weight);
+  if (!edges_.empty()) { // in the last superstep these are all
+    part.context().aggregate(edge_count_, edges_.size());
+    aggregate_exactly(part.context(), weight_, weight_of_edges_);
   }
   part.count(graph_.local_count, proposals_.size());
   if (part.reduce(proposals_.size(), core::Reduce::sum) == 0) return;
-  point_to_roots(part, hang_roots(part));
+  hung_last_ = hang_roots(part);
+  point_to_roots(part, hung_last_);
   light_.roots = parents_of(part, light_.roots);
 }
 
-/// The first edge that touches a tree is the lightest. At first trees are vertices, and the rank of a vertex has all of
+void ForestProgram::add_edges_of(std::span<const std::uint32_t> vertices) {
+  for (const std::uint32_t v : vertices) {
+    edges_.push_back(values_[v].edge);
+    weight_of_edges_.add(values_[v].edge.weight);
+  }
+}
+
+void ForestProgram::add_all_edges() {
+  std::vector<std::uint32_t> hanging;
+  for (std::uint32_t v = 0; v < graph_.local_count; ++v)
+    if (has_edge(values_[v].edge)) hanging.push_back(v);
+  edges_.reserve(graph_.local_count);
+  add_edges_of(hanging);
+}
+
+/// The first edge that touches a tree is the lightest. At first each tree lies on one rank, which has all of
 /// its edges.
 void ForestProgram::propose(bool first) {
   proposals_.clear();
@@ -81,7 +105,7 @@ std::vector<std::uint32_t> ForestProgram::hang_roots(GraphPart& part) {
   for (std::size_t i = 0; i < chosen.size(); ++i) {
     const GlobalId id = graph_.slot_ids[chosen[i]];
     Value& value = values_[chosen[i]];
-    if (above[i] == id && id < value.parent)
+    if (above[i] == id && id < value.root)
       value = {id, {}};
     else
       hanging.push_back(chosen[i]);
@@ -99,7 +123,7 @@ void ForestProgram::point_to_roots(GraphPart& part, std::vector<std::uint32_t> h
     const std::vector<GlobalId> above = grandparents_of(part, hanging);
     std::vector<std::uint32_t> still;
     for (std::size_t i = 0; i < hanging.size(); ++i) {
-      GlobalId& parent = values_[hanging[i]].parent;
+      GlobalId& parent = values_[hanging[i]].root;
       if (above[i] == parent) continue;
       parent = above[i];
       still.push_back(hanging[i]);
@@ -112,19 +136,19 @@ void ForestProgram::point_to_roots(GraphPart& part, std::vector<std::uint32_t> h
 std::vector<GlobalId> ForestProgram::grandparents_of(GraphPart& part, std::span<const std::uint32_t> vertices) {
   std::vector<GlobalId> parents;
   parents.reserve(vertices.size());
-  for (const std::uint32_t v : vertices) parents.push_back(values_[v].parent);
+  for (const std::uint32_t v : vertices) parents.push_back(values_[v].root);
   return parents_of(part, parents);
 }
 
 /// Asks the owners of some vertices whom these name. Collective.
 std::vector<GlobalId> ForestProgram::parents_of(GraphPart& part, std::span<const GlobalId> vertices) {
-  return part.ask(vertices, [this](std::uint32_t v) { return values_[v].parent; });
+  return part.ask(vertices, [this](std::uint32_t v) { return values_[v].root; });
 }
 
 void ForestProgram::trace(TraceDetails& details, bool describe_vertices) const {
   for (const LocalId v : graph_.ascending) {
     if (!describe_vertices) break;
-    details.vertices.push_back({graph_.id_of(v), true, 0, trace_text(values_[index(v)].parent), ""});
+    details.vertices.push_back({graph_.id_of(v), true, 0, trace_text(values_[index(v)].root), ""});
   }
 }
 
@@ -134,7 +158,7 @@ void ForestProgram::restore(GraphPart& part, const core::checkpoint::Part& /*tab
   std::vector<std::uint32_t> hanging;
   const auto require_trees = [&] {
     for (std::uint32_t v = 0; v < graph_.local_count; ++v)
-      if (has_edge(values_[v].edge) == (values_[v].parent == graph_.slot_ids[v])) refuse_cycle();
+      if (has_edge(values_[v].edge) == (values_[v].root == graph_.slot_ids[v])) refuse_cycle();
   };
   require_trees();
   light_ = light_edges(graph_, part.team());
@@ -142,6 +166,7 @@ void ForestProgram::restore(GraphPart& part, const core::checkpoint::Part& /*tab
     if (has_edge(values_[v].edge)) hanging.push_back(v);
   point_to_roots(part, std::move(hanging));
   require_trees();
+  add_all_edges();
   light_.roots = parents_of(part, light_.roots);
 }
 

@@ -1,5 +1,6 @@
 // Borůvka's rounds (1926; on a distributed graph: Chung, Condon, "Parallel implementation of Boruvka's minimum spanning
-// tree algorithm", IPPS 1996), one per superstep. Trees are named by a root. In a round
+// tree algorithm", IPPS 1996), one per superstep, after each rank has grown the trees that it can grow alone. Trees are
+// named by a root. In a round
 //   - every rank proposes to each root the lightest of its edges that leave the tree;
 //   - a root hangs itself under the root at the other end of the lightest. If two choose each other, they have chosen
 //     the same edge, and the smaller one stays a root. At least half of the roots vanish;
@@ -11,6 +12,7 @@
 #include <span>
 #include <vector>
 
+#include "core/exact_sum.hpp"
 #include "light_edges.hpp"
 #include "pregel/part/part_program.hpp"
 
@@ -26,10 +28,7 @@ class ForestProgram final : public PartProgram {
   [[nodiscard]] const std::vector<ForestEdge>& edges() const noexcept { return edges_; }
 
  private:
-  struct Value {
-    GlobalId parent = kNoVertex; ///< the root when this vertex was hung; a root names itself
-    ForestEdge edge;             ///< by which it hangs
-  };
+  using Value = HungVertex; // whose root is the one that it had when it was hung
   struct Proposal {
     ForestEdge edge;
     GlobalId root, other; ///< who gets it; the root at the other end
@@ -40,6 +39,8 @@ class ForestProgram final : public PartProgram {
   void restore(GraphPart& part, const core::checkpoint::Part& tables) override;
   void trace(TraceDetails& details, bool describe_vertices) const override;
 
+  void add_edges_of(std::span<const std::uint32_t> vertices);
+  void add_all_edges();
   void propose(bool first);
   [[nodiscard]] std::vector<std::uint32_t> hang_roots(GraphPart& part);
   void point_to_roots(GraphPart& part, std::vector<std::uint32_t> hanging);
@@ -51,6 +52,8 @@ class ForestProgram final : public PartProgram {
   std::vector<Proposal> proposals_; // of this superstep
   std::vector<Value> values_;       // by LocalId
   std::vector<ForestEdge> edges_;   // by which local vertices hang
+  core::ExactSum weight_of_edges_;
+  std::vector<std::uint32_t> hung_last_; // in the superstep before, and not in edges_ yet
   CountAggregator edge_count_{};
   SumAggregator<double> weight_{};
 };

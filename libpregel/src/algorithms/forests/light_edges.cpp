@@ -152,6 +152,60 @@ LightEdges light_edges(const DistributedGraph& graph, core::ThreadTeam& team) {
   return light;
 }
 
+LightEdges contract_light_edges(const DistributedGraph& graph, core::ThreadTeam& team, std::span<HungVertex> hung) {
+  constexpr std::size_t kAhead = 16;
+  const std::span<const std::uint32_t> slots = graph.slot_of_ordinal;
+  const auto id_of = [&](std::uint32_t ordinal) { return graph.slot_ids[slots[ordinal]]; };
+  const auto edge_of = [&](const NumberedEdge& e) {
+    return ForestEdge{e.weight, number(id_of(e.a)), number(id_of(e.b))};
+  };
+  std::vector<NumberedEdge> edges = LocalForest(graph, team).edges();
+
+  SlotSets trees(graph.slot_count(), 1);
+  std::vector<std::uint32_t> roots(slots.size()); // by set: its vertex that does not hang
+  std::iota(roots.begin(), roots.end(), 0U);
+  std::vector<bool> has_edge_out(slots.size()); // by set
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < edges.size(); ++i) {
+    for (const std::uint32_t end :
+         {edges[std::min(i + kAhead, edges.size() - 1)].a, edges[std::min(i + kAhead, edges.size() - 1)].b}) {
+      __builtin_prefetch(&slots[end]);
+      __builtin_prefetch(&trees.all()[end]);
+    }
+    const NumberedEdge edge = edges[i];
+    std::uint32_t a = trees.root(edge.a), b = trees.root(edge.b);
+    if (std::max(slots[edge.a], slots[edge.b]) >= graph.local_count || (has_edge_out[a] && has_edge_out[b])) {
+      has_edge_out[a] = has_edge_out[b] = true;
+      edges[kept++] = edge;
+      continue;
+    }
+    if (has_edge_out[a]) std::swap(a, b);
+    hung[slots[roots[a]]].edge = edge_of(edge);
+    trees.join(a, b);
+    roots[std::min(a, b)] = roots[b];
+    has_edge_out[std::min(a, b)] = has_edge_out[b];
+  }
+  trees.compress(team);
+  for (std::uint32_t ordinal = 0; ordinal < slots.size(); ++ordinal)
+    if (slots[ordinal] < graph.local_count) hung[slots[ordinal]].root = id_of(roots[trees.of(ordinal)]);
+
+  LightEdges light;
+  constexpr std::uint32_t kNotListed = ~0U;
+  std::vector<std::uint32_t> places(kept == 0 ? 0 : slots.size(), kNotListed); // by set: in light.roots
+  const auto place_of = [&](std::uint32_t ordinal) {
+    const std::uint32_t tree = trees.of(ordinal);
+    if (places[tree] == kNotListed) {
+      places[tree] = static_cast<std::uint32_t>(light.roots.size());
+      light.roots.push_back(id_of(roots[tree]));
+    }
+    return places[tree];
+  };
+  light.edges.reserve(kept);
+  for (const NumberedEdge& edge : std::span(edges).first(kept))
+    light.edges.push_back({edge_of(edge), place_of(edge.a), place_of(edge.b)});
+  return light;
+}
+
 void merge_trees(LightEdges& light) {
   std::erase_if(light.edges, [&](const LightEdges::Edge& e) { return light.roots[e.a] == light.roots[e.b]; });
   std::uint64_t largest = 0;

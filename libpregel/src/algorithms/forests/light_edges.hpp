@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -33,6 +34,18 @@ struct LightEdges {
 /// the heaviest of a cycle in the graph, and so in no forest of it. `graph` must have its arcs both ways, no loops and
 /// no repeats. Local.
 [[nodiscard]] LightEdges light_edges(const DistributedGraph& graph, core::ThreadTeam& team);
+
+/// A local vertex that hangs in a tree.
+struct HungVertex {
+  GlobalId root;   ///< of the tree; a root names itself
+  ForestEdge edge; ///< by which it was hung; none for a root
+};
+
+/// light_edges() without those that are certain to be in the forest, by which it hangs local vertices instead. An edge
+/// between two local trees is certain if no lighter edge has left one of them. `roots` has the roots of these trees, and
+/// the mirrors. `hung` is by local vertex. Local.
+[[nodiscard]] LightEdges contract_light_edges(const DistributedGraph& graph, core::ThreadTeam& team,
+                                              std::span<HungVertex> hung);
 
 /// After trees have grown together, which then have equal roots: makes them one, and leaves out the edges inside trees
 /// and those that are the heaviest of a cycle. Local.
