@@ -71,13 +71,13 @@ double seconds_a_line(core::ThreadTeam& team, bool weighted) {
 /// The vertex with most edges: a search from it reaches as much as any. Collective.
 pregel::GlobalId largest_hub(const core::Communicator& comm, const pregel::DistributedGraph& graph) {
   std::uint64_t most = 0, hub = 0;
-  for (const pregel::LocalId v : graph.ascending) {
-    const std::uint64_t degree = graph.out_degrees[index(v)];
+  graph.for_each_ascending([&](pregel::LocalId v) {
+    const std::uint64_t degree = graph.degree(index(v));
     if (degree > most) {
       most = degree;
       hub = number(graph.id_of(v));
     }
-  }
+  });
   const std::uint64_t most_of_all = core::all_reduce_value(comm, most, core::Reduce::max);
   return pregel::GlobalId{core::all_reduce_value(comm, most == most_of_all ? hub : 0, core::Reduce::max)};
 }
@@ -85,8 +85,10 @@ pregel::GlobalId largest_hub(const core::Communicator& comm, const pregel::Distr
 /// Those with the smallest ids, which a Kronecker graph has in random order. Collective.
 std::vector<pregel::GlobalId> some_vertices(const core::Communicator& comm, const pregel::DistributedGraph& graph,
                                             std::size_t count) {
-  std::vector<pregel::GlobalId> ids(std::min<std::size_t>(count, graph.local_count));
-  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = graph.id_of(graph.ascending[i]);
+  std::vector<pregel::GlobalId> ids;
+  graph.for_each_ascending([&](pregel::LocalId v) {
+    if (ids.size() < count) ids.push_back(graph.id_of(v));
+  });
   ids = core::all_gather_varying(comm, std::span<const pregel::GlobalId>(ids));
   std::ranges::sort(ids);
   ids.resize(std::min(ids.size(), count));

@@ -30,6 +30,7 @@
 #include "graph/algorithm_list.hpp"
 #include "graph/forecast.hpp"
 #include "graph/partition_stats.hpp"
+#include "graph_options/default_threads.hpp"
 #include "graph_options/job_options.hpp"
 #include "inspect.hpp"
 #include "model_async.hpp"
@@ -56,7 +57,7 @@ class Program final : public drivers::AlgorithmList {
   void print_forecast() {
     if (o_.graph.empty() && o_.generate.empty())
       throw InputError("--dry-run looks at a graph: give --graph or --generate");
-    const std::vector<GraphUser> users = drivers::graph_users(o_);
+    const std::vector<GraphUser> users = drivers::graph_users(o_, drivers::GraphForm::compact_if_possible);
     std::vector<GraphUser> graphs = users;
     if (!o_.save_graph.empty()) graphs.push_back(saved_graph());
     const drivers::Forecast forecast = drivers::forecast(world(), o_, graphs, job_.placement());
@@ -128,7 +129,7 @@ class Program final : public drivers::AlgorithmList {
     LoadedGraphs before = std::exchange(loaded_, {});
     if (o_.spares == 0) before = {};
     std::string saved;
-    std::vector<GraphUser> users = drivers::graph_users(o_);
+    std::vector<GraphUser> users = drivers::graph_users(o_, drivers::GraphForm::compact_if_possible);
     if (o_.changes.any()) users.front().needs = pregel::kNeedsOfFollowing;
     const bool saves_graph = !o_.save_graph.empty() && !o_.changes.any() &&
                              !core::all_reduce_value(world(), graph_is_saved_, core::Reduce::max);
@@ -189,6 +190,7 @@ class Program final : public drivers::AlgorithmList {
                     drivers::tell_guesses(loaded_.guessed)));
     for (const std::string& line : drivers::tell_of_input(loaded_.notes)) say(line);
     say(core::describe(facts_.bindings, o_.threads));
+    if (!o_.advice_on_cores.empty()) say(o_.advice_on_cores);
     const pregel::Partitioner& owners = g.graph.partitioner;
     const auto ranks = static_cast<std::uint64_t>(world().size());
     if (owners.kind() == pregel::PartitionKind::blocks)
@@ -267,6 +269,11 @@ std::optional<PregelOptions> checked_options(const core::Communicator& living, i
   std::ranges::move(drivers::option_warnings(*options, ranks), std::back_inserter(warnings));
   for (const auto& [reason, consequence] : warnings)
     if (living.rank() == 0) core::log_warning(fmt::format("warning: {} ({})", reason, consequence));
+  if (!options->given_threads) {
+    drivers::DefaultThreads chosen = drivers::default_threads(living, *options);
+    options->threads = chosen.threads;
+    options->advice_on_cores = std::move(chosen.advice);
+  }
   return options;
 }
 

@@ -53,7 +53,8 @@ double graph_bytes(const Shares& s, const pregel::GraphNeeds& needs, bool direct
   const double arc = 4 + weight_bytes(needs, directed);
   double bytes = s.vertices * (8 + 8 + 4 + 4) + s.arcs * arc;        // rows and their offsets, order, degrees
   bytes += s.slots * (8 + 4 + 2) + (s.slots - s.vertices) * (4 + 8); // ids and their index, the exchange's lists
-  if (needs.push) bytes += s.slots * 8 + s.arcs * arc;
+  if (needs.has_push_arcs(directed)) bytes += s.slots * 8 + s.arcs * arc;
+  if (needs.compact) bytes -= s.vertices * (4 + 4 + 4) + s.slots * 4; // narrow offsets and ids, no order
   if (needs.out_edges) bytes += s.vertices * 8 + s.edges * 8;
   if (needs.dense && s.slots > pregel::ArcSegments::kFewSlots)
     bytes += s.arcs * (arc - 2 + 1); // a sender and a run for eight arcs

@@ -100,7 +100,9 @@ void parse_ids(const core::Communicator& comm, const PregelOptions& o, const Alg
 } // namespace
 
 static void add_needs(pregel::GraphNeeds& all, const pregel::GraphNeeds& needs) {
+  all.undirected_push = all.has_push_arcs(false) || needs.has_push_arcs(false);
   all.push = all.push || needs.push;
+  all.compact = all.compact && needs.compact;
   all.out_edges = all.out_edges || needs.out_edges;
   all.hubs = std::min(all.hubs, needs.hubs);
   if (needs.dense) all.any_order = needs.any_order && (all.any_order || !all.dense);

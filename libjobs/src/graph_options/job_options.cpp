@@ -193,15 +193,27 @@ pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& jo
   return run;
 }
 
-std::vector<GraphUser> graph_users(const PregelOptions& o) {
+static pregel::GraphNeeds needs_of(const PregelOptions& o, const AlgorithmChoice& choice, GraphForm form) {
+  const pregel::Algorithm& algorithm = choice.run().algorithm;
+  const pregel::AlgorithmOptions options = algorithm_options_of(choice);
+  if (form == GraphForm::full || !algorithm.compact_needs || o.changes.any()) return algorithm.needs(options);
+  pregel::GraphNeeds needs = algorithm.compact_needs(options);
+  // With any of these, bfs and sssp may run as vertex programs.
+  if (o.resume || o.log_messages || choice.combiner == "off" || !choice.trace.empty() ||
+      !choice.trace_vertices.empty() || choice.is_limited())
+    needs.undirected_push = true;
+  return needs;
+}
+
+std::vector<GraphUser> graph_users(const PregelOptions& o, GraphForm form) {
   std::vector<GraphUser> users;
   for (const AlgorithmChoice* choice : o.choices()) {
     const pregel::AskedRun run = choice->run();
-    pregel::GraphNeeds needs = run.algorithm.needs(algorithm_options_of(*choice));
+    pregel::GraphNeeds needs = needs_of(o, *choice, form);
     if (o.layout != "auto") needs.dense = has_feature(run, "layout") && o.layout == "segments";
     if (choice->combiner == "off") needs.dense = false;
     if (!has_feature(run, "hub-threshold")) needs.hubs = pregel::HubSplit::whole;
-    if (const pregel::AsyncForm* const form = possible_form(run)) needs = form->needs;
+    if (const pregel::AsyncForm* const async = possible_form(run)) needs = async->needs;
     users.push_back({&run.algorithm, needs});
   }
   return users;

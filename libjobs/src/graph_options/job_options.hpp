@@ -18,7 +18,10 @@ namespace jobs {
 /// For a run of `choice` in `job`; progress is not asked for. Local.
 [[nodiscard]] pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& job);
 
+/// A graph that is kept for algorithms which are not known yet must be full.
+enum class GraphForm { full, compact_if_possible };
+
 /// One for each algorithm of the list. Local.
-[[nodiscard]] std::vector<GraphUser> graph_users(const PregelOptions& options);
+[[nodiscard]] std::vector<GraphUser> graph_users(const PregelOptions& options, GraphForm form = GraphForm::full);
 
 } // namespace jobs

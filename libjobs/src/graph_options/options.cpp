@@ -74,7 +74,8 @@ void add_distribution_options(OptionTable& add, PregelOptions& o) {
 
 void add_job_options(OptionTable& add, PregelOptions& o) {
   add.group = "Run";
-  add("threads", o.threads, "threads per rank", {.least = 1, .most = 1024, .environment = "SLURM_CPUS_PER_TASK"});
+  add("threads", o.given_threads, "threads per rank (default: SLURM_CPUS_PER_TASK, else its share of the cores)",
+      {.least = 1, .most = 1024, .environment = "SLURM_CPUS_PER_TASK"});
   add("then", o.then_texts, "run another algorithm on the loaded graph afterwards; may be repeated",
       {"\"ALGORITHM OPTIONS\""});
   add("dry-run", o.dry_run, "estimate memory and run time without running the job");
@@ -191,6 +192,8 @@ OptionTable option_table(PregelOptions& o) {
 void set_options(const core::Communicator& comm, const OptionValues& values, PregelOptions& o) {
   const OptionTable table = option_table(o);
   o.asked = table.apply(values);
+  o.threads = o.given_threads.value_or(1);
+  if (o.threads == 1) o.asked.erase("threads");               // asks for nothing
   if (o.weighted) o.asked.try_emplace("weighted", "implied"); // by --columns
   if (o.compares_partitions) o.asked["partition-stats"] = "true";
   o.graph = pregel::prepared_graph_in(comm, o.graph);

@@ -26,7 +26,9 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   std::string hub_threshold = "auto", compress_exchange = "auto", overlap_exchange = "auto", relay_exchange = "auto";
   bool compares_partitions = false; ///< the first word was partition-stats
   bool inspects = false;            ///< the first word was inspect
-  int threads = 1;
+  std::optional<int> given_threads; ///< --threads
+  int threads = 1;                  ///< that, or what the front end has chosen
+  std::string advice_on_cores;      ///< DefaultThreads::advice
   bool progress = false, quiet = false;
   std::string metrics, timeline, joined;
   bool dry_run = false, raw_names = false;

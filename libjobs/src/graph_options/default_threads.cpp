@@ -1,0 +1,66 @@
+#include "default_threads.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <limits>
+#include <system_error>
+
+#include <fmt/format.h>
+
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/threads/core_share.hpp"
+#include "pregel/generators/generators.hpp"
+
+namespace jobs {
+namespace {
+
+constexpr double kUnknownEdges = std::numeric_limits<double>::infinity();
+
+/// By the size of the file, which is not opened. It errs upwards, as a file may be compressed.
+double edges_at_most(const PregelOptions& o) {
+  constexpr double kLeastBytesOfEdge = 4;
+  if (!o.generate.empty()) return static_cast<double>(pregel::size_of(pregel::parse_generator(o.generate)).edges);
+  std::error_code error; // of a directory, a pattern or a pipe; the reader reports a missing file
+  const std::uintmax_t bytes = std::filesystem::file_size(o.graph, error);
+  return error ? kUnknownEdges : static_cast<double>(bytes) / kLeastBytesOfEdge;
+}
+
+/// Searches from many sources, and models that are trained, do far more for an edge than a pass over the graph.
+double edges_of_a_thread(const PregelOptions& o) {
+  const bool is_heavy = std::ranges::any_of(o.choices(), [](const AlgorithmChoice* choice) {
+    const pregel::Algorithm& algorithm = choice->run().algorithm;
+    return algorithm.takes_sources || !algorithm.combines;
+  });
+  return is_heavy ? 2048 : 32768;
+}
+
+/// Empty unless a launcher has started this process.
+std::string flag_that_frees_cores() {
+  const auto is_set = [](const char* name) { return std::getenv(name) != nullptr; }; // NOLINT(concurrency-mt-unsafe)
+  if (is_set("OMPI_COMM_WORLD_SIZE")) return "mpirun --bind-to none";
+  if (is_set("HYDI_CONTROL_FD") || is_set("MPI_LOCALNRANKS")) return "mpiexec -bind-to none";
+  return is_set("SLURM_STEP_ID") ? "srun --cpus-per-task N" : "";
+}
+
+} // namespace
+
+DefaultThreads default_threads(const core::Communicator& comm, const PregelOptions& options) {
+  constexpr double kMostThreads = 1024;
+  const double edges = core::agree(comm, [&] { return comm.rank() == 0 ? edges_at_most(options) : 0; });
+  const double busy = core::broadcast_value(comm, edges, 0) / comm.size() / edges_of_a_thread(options);
+  const int useful = static_cast<int>(std::clamp(busy, 1.0, kMostThreads));
+  if (useful == 1) return {};
+
+  const core::CoreShare share = core::find_core_share(comm);
+  DefaultThreads chosen{std::min(useful, share.threads), {}};
+  const std::string flag = flag_that_frees_cores();
+  if (useful > share.threads && share.used != 0 && 2 * share.used <= share.available && !flag.empty()) {
+    chosen.advice = fmt::format("the launcher has bound the ranks to {} of {} cores; {} frees the others", share.used,
+                                share.available, flag);
+  }
+  return chosen;
+}
+
+} // namespace jobs

@@ -1,0 +1,19 @@
+// The threads of a rank where --threads is not given.
+#pragma once
+
+#include <string>
+
+#include "core/mpi/communicator.hpp"
+#include "options.hpp"
+
+namespace jobs {
+
+struct DefaultThreads {
+  int threads = 1;
+  std::string advice; ///< a line for the screen if the launcher keeps the job from cores that it could use; else empty
+};
+
+/// A rank's share of the cores, or fewer if the graph is too small to keep them busy. Collective.
+[[nodiscard]] DefaultThreads default_threads(const core::Communicator& comm, const PregelOptions& options);
+
+} // namespace jobs
