@@ -14,16 +14,6 @@ bool has_edge(const ForestEdge& edge) {
   return edge.u != edge.v;
 }
 
-/// Feeds a sum as the few doubles that add up to it.
-void aggregate_exactly(Context context, SumAggregator<double> aggregator, core::ExactSum sum) {
-  for (;;) {
-    const double part = sum.value();
-    context.aggregate(aggregator, part);
-    if (part == 0 || !std::isfinite(part)) return;
-    sum.add(-part);
-  }
-}
-
 [[noreturn]] void refuse_cycle() {
   throw GraphError("the checkpoint has a forest with a cycle");
 }
@@ -37,8 +27,11 @@ void ForestProgram::declare(PartState& state) {
 }
 
 void ForestProgram::step(GraphPart& part) {
-  if (part.superstep() == 0) {
-    light_ = contract_light_edges(graph_, part.team(), values_);
+  if (part.superstep() == 0 && !grows_alone_) {
+    for (std::uint32_t v = 0; v < graph_.local_count; ++v) values_[v] = {graph_.slot_ids[v], {}};
+    light_ = light_edges(graph_, part.team());
+  } else if (part.superstep() == 0) {
+    light_ = light_edges_after_contraction(graph_, part.team(), values_);
     light_.roots = parents_of(part, light_.roots);
     add_all_edges();
   }
@@ -47,13 +40,27 @@ void ForestProgram::step(GraphPart& part) {
   propose(part.superstep() == 0);
   if (!edges_.empty()) { // in the last superstep these are all
     part.context().aggregate(edge_count_, edges_.size());
-    aggregate_exactly(part.context(), weight_, weight_of_edges_);
+    aggregate_weight(part.context());
   }
   part.count(graph_.local_count, proposals_.size());
   if (part.reduce(proposals_.size(), core::Reduce::sum) == 0) return;
   hung_last_ = hang_roots(part);
   point_to_roots(part, hung_last_);
   light_.roots = parents_of(part, light_.roots);
+}
+
+/// Feeds the few doubles that add up to it. A sum that no double holds is for the aggregator to judge.
+void ForestProgram::aggregate_weight(Context context) const {
+  core::ExactSum rest = weight_of_edges_;
+  if (!std::isfinite(rest.value())) {
+    for (const ForestEdge& edge : edges_) context.aggregate(weight_, edge.weight);
+    return;
+  }
+  do {
+    const double part = rest.value();
+    context.aggregate(weight_, part);
+    rest.add(-part);
+  } while (rest.value() != 0);
 }
 
 void ForestProgram::add_edges_of(std::span<const std::uint32_t> vertices) {

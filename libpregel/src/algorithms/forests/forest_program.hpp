@@ -20,8 +20,9 @@ namespace pregel {
 
 class ForestProgram final : public PartProgram {
  public:
-  /// `graph` must have its arcs both ways, no loops and no repeats. Local.
-  explicit ForestProgram(const DistributedGraph& graph) : graph_(graph), values_(graph.local_count) {}
+  /// `graph` must have its arcs both ways, no loops and no repeats. Without `grows_alone`, every tree grows in rounds. Local.
+  ForestProgram(const DistributedGraph& graph, bool grows_alone)
+      : graph_(graph), grows_alone_(grows_alone), values_(graph.local_count) {}
 
   /// The edges that the forest had at the start of the last superstep, which finds no more unless the run was cut
   /// short; each on one rank. Local.
@@ -41,6 +42,7 @@ class ForestProgram final : public PartProgram {
 
   void add_edges_of(std::span<const std::uint32_t> vertices);
   void add_all_edges();
+  void aggregate_weight(Context context) const;
   void propose(bool first);
   [[nodiscard]] std::vector<std::uint32_t> hang_roots(GraphPart& part);
   void point_to_roots(GraphPart& part, std::vector<std::uint32_t> hanging);
@@ -48,6 +50,7 @@ class ForestProgram final : public PartProgram {
   [[nodiscard]] std::vector<GlobalId> parents_of(GraphPart& part, std::span<const GlobalId> vertices);
 
   const DistributedGraph& graph_;
+  bool grows_alone_;
   LightEdges light_;
   std::vector<Proposal> proposals_; // of this superstep
   std::vector<Value> values_;       // by LocalId

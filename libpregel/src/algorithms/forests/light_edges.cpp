@@ -152,7 +152,8 @@ LightEdges light_edges(const DistributedGraph& graph, core::ThreadTeam& team) {
   return light;
 }
 
-LightEdges contract_light_edges(const DistributedGraph& graph, core::ThreadTeam& team, std::span<HungVertex> hung) {
+LightEdges light_edges_after_contraction(const DistributedGraph& graph, core::ThreadTeam& team,
+                                         std::span<HungVertex> hung) {
   constexpr std::size_t kAhead = 16;
   const std::span<const std::uint32_t> slots = graph.slot_of_ordinal;
   const auto id_of = [&](std::uint32_t ordinal) { return graph.slot_ids[slots[ordinal]]; };

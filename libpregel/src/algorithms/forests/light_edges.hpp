@@ -44,8 +44,8 @@ struct HungVertex {
 /// light_edges() without those that are certain to be in the forest, by which it hangs local vertices instead. An edge
 /// between two local trees is certain if no lighter edge has left one of them. `roots` has the roots of these trees, and
 /// the mirrors. `hung` is by local vertex. Local.
-[[nodiscard]] LightEdges contract_light_edges(const DistributedGraph& graph, core::ThreadTeam& team,
-                                              std::span<HungVertex> hung);
+[[nodiscard]] LightEdges light_edges_after_contraction(const DistributedGraph& graph, core::ThreadTeam& team,
+                                                       std::span<HungVertex> hung);
 
 /// After trees have grown together, which then have equal roots: makes them one, and leaves out the edges inside trees
 /// and those that are the heaviest of a cycle. Local.

@@ -19,7 +19,7 @@ namespace pregel {
 namespace {
 
 Forest forest_by_rounds(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& options) {
-  ForestProgram program(graph);
+  ForestProgram program(graph, options.max_supersteps == RunOptions{}.max_supersteps); // a limit counts rounds
   return {run_part_program(program, graph, team, options), program.edges()};
 }
 
