@@ -108,11 +108,10 @@ Algorithm bfs_algorithm() {
        .summary = "breadth-first search: number of hops from the source",
        .options = {"target"},
        .needs_source = true,
-       .by_part = {"standard"},
        .combines = true,
        .state_version = 2,
        .parameters = {parents_parameter()},
-       .lacks = {"compress-exchange", "overlap-exchange"},
+       .lacks = {"overlap-exchange"},
        .async_form = bfs_form,
        .incremental_form = &kIncrementalBfs,
        .compact_needs =

@@ -136,7 +136,6 @@ void check_exclusions(const AskedRun& run) {
 bool has_feature(const AskedRun& run, std::string_view feature) {
   const Algorithm& row = run.algorithm;
   const AlgorithmOptions& o = run.options;
-  if (feature == "compress-exchange" && o.parents) return true; // without them, the messages of bfs are empty
   if (lists(row.lacks, feature) || lists(row.lacks, o.variant + ':' + std::string(feature))) return false;
   const bool has_barriers = !lists(row.lacks, "barriers");
   const bool by_vertex = has_barriers && !lists(row.by_part, o.variant), is_standard = o.variant == "standard";

@@ -246,7 +246,6 @@ Algorithm sssp_algorithm() {
                    .options = {"target"},
                    .needs_source = true,
                    .reads_weights = true,
-                   .by_part = {"standard"},
                    .combines = true,
                    .state_version = 3,
                    .parameters = {parents_parameter()},

@@ -193,7 +193,7 @@ BcResult bc(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptio
             const RunOptions& run_options) {
   if (!is_single_wave(graph, options)) return bc_in_passes(graph, team, options, run_options);
   require_directions_alone(graph, "bc");
-  const bool by_vertex_program = needs_vertex_program(run_options) || run_options.checkpointer != nullptr;
+  const bool by_vertex_program = needs_vertex_program(graph, run_options) || run_options.checkpointer != nullptr;
   BcResult wave = !by_vertex_program
                       ? bc_from_one_source(graph, team, options.sources.front(), run_options)
                       : run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &options.sources},

@@ -54,6 +54,7 @@ class SingleSource final : public PartProgram {
     const std::uint64_t levels = part.superstep() < kPlainSupersteps ? 1 : kLevelsOfSuperstep;
     if (part.superstep() == 0) {
       begin();
+      part.report("next_source", static_cast<double>(number(source_))); // as the vertex program does
     } else if (way_ == Way::out && !part.context().aggregated(goes_on_).value_or(false)) {
       way_ = Way::back;
       clear_numbers(part);

@@ -9,6 +9,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "pregel/engine/checkpointer.hpp"
+#include "pregel/part/part_program.hpp"
 #include "search.hpp"
 
 namespace pregel {
@@ -57,7 +58,9 @@ bool can_search(const DistributedGraph& graph) {
 
 } // namespace
 
-bool needs_vertex_program(const RunOptions& options) {
+bool needs_vertex_program(const DistributedGraph& graph, const RunOptions& options) {
+  const ExchangeOptions exchange = exchange_options_of(graph);
+  if (exchange.relay == Use::on || exchange.overlap == Use::on) return true;
   return options.max_supersteps != RunOptions{}.max_supersteps || !options.use_combiner ||
          !options.trace_file.empty() || !options.trace_vertices_file.empty() ||
          (options.checkpointer != nullptr && options.checkpointer->logs_messages());
@@ -65,7 +68,7 @@ bool needs_vertex_program(const RunOptions& options) {
 
 void search_or_run_vertex_program(const DistributedGraph& graph, const RunOptions& options, RunByMethod search,
                                   RunByMethod vertex_program) {
-  const bool may_search = can_search(graph) && !needs_vertex_program(options);
+  const bool may_search = can_search(graph) && !needs_vertex_program(graph, options);
   if (options.checkpointer == nullptr) {
     (may_search ? search : vertex_program)(options);
     return;

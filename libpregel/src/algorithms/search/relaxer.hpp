@@ -158,6 +158,7 @@ class alignas(128) Relaxer {
   Pending pending;
   bool is_concurrent = false;                    ///< other threads lower distances too
   std::uint64_t vertices = 0, arcs_followed = 0; ///< for the metrics
+  std::uint64_t reached = 0;                     ///< slots with arcs here that have got their first distance, about
 
  private:
   static constexpr bool kHasWeights = std::is_floating_point_v<Distance>;
@@ -175,6 +176,7 @@ class alignas(128) Relaxer {
   [[nodiscard]] bool lower(std::uint32_t slot, Distance distance) {
     const std::atomic_ref shared(distances_[slot]);
     Distance seen = shared.load(std::memory_order_relaxed);
+    reached += (seen == Measure::kUnreached ? 1U : 0U) & (slot < first_outgoing_ ? 1U : 0U);
     if (!is_concurrent || !kHasWeights) { // all threads offer the same number of hops
       if (!(distance < seen)) return false;
       shared.store(distance, std::memory_order_relaxed);

@@ -30,7 +30,7 @@ inline constexpr std::uint32_t kUnreachedHops = std::numeric_limits<std::uint32_
                                                      GlobalId source, const RunOptions& options);
 
 /// Whether a run is asked for something that is defined by the supersteps and messages of a vertex program. Local.
-[[nodiscard]] bool needs_vertex_program(const RunOptions& options);
+[[nodiscard]] bool needs_vertex_program(const DistributedGraph& graph, const RunOptions& options);
 
 using RunByMethod = core::FunctionRef<RunReport&(const RunOptions&)>;
 /// Calls one of the two, each of which runs with the options that it is given and returns its report: the vertex program

@@ -53,6 +53,7 @@ class SearchProgram : public PartProgram {
       advance(part, floor);
     }
     if (graph_.plan.mirrors_everywhere != 0) exchange_and_go_on(part);
+    visits_before_ += total(&Relaxer<Measure>::vertices);
     for (Relaxer<Measure>& relaxer : relaxers_)
       part.count(std::exchange(relaxer.vertices, 0), std::exchange(relaxer.arcs_followed, 0));
     if (const std::uint64_t bucket = lowest(); bucket != kNoPendingBucket) {
@@ -104,8 +105,10 @@ class SearchProgram : public PartProgram {
       if (distance == Measure::kUnreached) continue;
       if constexpr (std::is_floating_point_v<Distance>)
         if (!(distance >= 0)) throw GraphError("the checkpoint has a distance that no path has");
-      if (const std::uint64_t bucket = measure_.bucket_of(distance); bucket >= floor)
-        relaxers_.front().pending.push(bucket, Measure::entry_for(slot, distance));
+      const std::uint64_t bucket = measure_.bucket_of(distance);
+      if (bucket < floor) continue;
+      relaxers_.front().pending.push(bucket, Measure::entry_for(slot, distance));
+      ++relaxers_.front().reached;
     }
   }
 
@@ -134,7 +137,7 @@ class SearchProgram : public PartProgram {
     for (std::uint64_t bucket = lowest(); bucket != kNoPendingBucket; bucket = lowest()) {
       if (graph_.plan.mirrors_everywhere == 0) raise_floor(bucket);
       const std::uint64_t arcs = expected_arcs(bucket);
-      if (!std::exchange(is_due, false) && arcs_followed() + arcs >= allowed) return;
+      if (!std::exchange(is_due, false) && (arcs_followed() + arcs >= allowed || has_wasted_much())) return;
       relax(part, bucket, arcs);
     }
   }
@@ -163,10 +166,18 @@ class SearchProgram : public PartProgram {
     take_arrived();
   }
 
-  [[nodiscard]] std::uint64_t arcs_followed() const {
-    std::uint64_t arcs = 0;
-    for (const Relaxer<Measure>& relaxer : relaxers_) arcs += relaxer.arcs_followed;
-    return arcs;
+  [[nodiscard]] std::uint64_t total(std::uint64_t Relaxer<Measure>::*count) const {
+    std::uint64_t sum = 0;
+    for (const Relaxer<Measure>& relaxer : relaxers_) sum += relaxer.*count;
+    return sum;
+  }
+  [[nodiscard]] std::uint64_t arcs_followed() const { return total(&Relaxer<Measure>::arcs_followed); }
+
+  /// Where paths change ranks at every other step, nearly all that is found ahead is corrected. This bounds the waste.
+  [[nodiscard]] bool has_wasted_much() const {
+    constexpr std::uint64_t kMostVisits = 3; // of a vertex, in the mean
+    if (graph_.plan.mirrors_everywhere == 0) return false;
+    return visits_before_ + total(&Relaxer<Measure>::vertices) > kMostVisits * total(&Relaxer<Measure>::reached);
   }
 
   [[nodiscard]] std::uint64_t expected_arcs(std::uint64_t bucket) const {
@@ -246,6 +257,7 @@ class SearchProgram : public PartProgram {
   }
 
   GlobalId source_;
+  std::uint64_t visits_before_ = 0; // of vertices, in earlier supersteps
   std::uint64_t mark_ = kMarkOfSearch;
   MinAggregator<std::uint64_t> lowest_{};
   std::vector<Chunk*> chunks_;
