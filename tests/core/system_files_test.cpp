@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "core/threads/binding.hpp"
+#include "core/threads/core_share.hpp"
 #include "core/threads/memory_limits.hpp"
 
 namespace core {
@@ -65,6 +66,33 @@ TEST_F(SystemFiles, TheTightestOfNestedGroupsCounts) {
   EXPECT_EQ(control_group_bytes_left(root()), 300U);
   put_v2("", "1000", "1001", ""); // of a container
   EXPECT_EQ(control_group_bytes_left(root()), 0U);
+}
+
+TEST_F(SystemFiles, TheSmallestQuotaOfProcessorTimeCounts) {
+  put("/proc/self/cgroup", "0::/job/step");
+  put("/sys/fs/cgroup/job/step/cpu.max", "max 100000");
+  EXPECT_EQ(control_group_cores(root()), std::nullopt);
+  put("/sys/fs/cgroup/job/cpu.max", "650000 100000");
+  EXPECT_EQ(control_group_cores(root()), 6.5);
+  put("/sys/fs/cgroup/cpu.max", "100000 50000"); // of a container
+  EXPECT_EQ(control_group_cores(root()), 2);
+
+  put("/proc/self/cgroup", "9:cpuset:/other\n8:cpu,cpuacct:/job");
+  for (const auto& [group, quota] : {std::pair("other", "100000"), {"job", "300000"}, {".", "-1"}}) {
+    put(fmt::format("/sys/fs/cgroup/cpu/{}/cpu.cfs_quota_us", group), quota);
+    put(fmt::format("/sys/fs/cgroup/cpu/{}/cpu.cfs_period_us", group), "100000");
+  }
+  EXPECT_EQ(control_group_cores(root()), 3);
+}
+
+TEST(ShareOfCores, EachCoreIsDividedAmongItsRanks) {
+  const ProcessorLimits first_socket{parse_ranges("0-11"), {}}, second_socket{parse_ranges("12-23"), {}};
+  const std::vector<ProcessorLimits> ranks{first_socket, first_socket, first_socket, second_socket};
+  EXPECT_EQ(share_of_cores(ranks, 0), 4);
+  EXPECT_EQ(share_of_cores(ranks, 3), 12);
+  EXPECT_EQ(share_of_cores(std::vector<ProcessorLimits>(3, {{0, 1}, {}}), 0), 1);
+  EXPECT_EQ(share_of_cores(std::vector<ProcessorLimits>(2, {parse_ranges("0-63"), 7}), 0), 3);
+  EXPECT_EQ(share_of_cores(std::vector<ProcessorLimits>(1), 0), 1);
 }
 
 TEST_F(SystemFiles, HardwareThreadsAreNotCores) {

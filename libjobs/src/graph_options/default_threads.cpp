@@ -36,6 +36,14 @@ double edges_of_a_thread(const PregelOptions& o) {
   return is_heavy ? 2048 : 32768;
 }
 
+/// People set OMP_NUM_THREADS to keep any program from taking all cores. Of a list, the first is the outermost level.
+double most_threads() {
+  constexpr double kMostThreads = 1024;
+  const char* const text = std::getenv("OMP_NUM_THREADS"); // NOLINT(concurrency-mt-unsafe): nothing sets it
+  const double limit = text != nullptr ? std::strtod(text, nullptr) : 0;
+  return limit >= 1 ? std::min(limit, kMostThreads) : kMostThreads;
+}
+
 /// Empty unless a launcher has started this process.
 std::string flag_that_frees_cores() {
   const auto is_set = [](const char* name) { return std::getenv(name) != nullptr; }; // NOLINT(concurrency-mt-unsafe)
@@ -47,10 +55,9 @@ std::string flag_that_frees_cores() {
 } // namespace
 
 DefaultThreads default_threads(const core::Communicator& comm, const PregelOptions& options) {
-  constexpr double kMostThreads = 1024;
   const double edges = core::agree(comm, [&] { return comm.rank() == 0 ? edges_at_most(options) : 0; });
-  const double busy = core::broadcast_value(comm, edges, 0) / comm.size() / edges_of_a_thread(options);
-  const int useful = static_cast<int>(std::clamp(busy, 1.0, kMostThreads));
+  const double busy = std::clamp(edges / comm.size() / edges_of_a_thread(options), 1.0, most_threads());
+  const int useful = core::broadcast_value(comm, static_cast<int>(busy), 0);
   if (useful == 1) return {};
 
   const core::CoreShare share = core::find_core_share(comm);
