@@ -131,7 +131,10 @@ TEST_F(ConfinedRecoveries, KeepWhatVerticesWaitFor) {
     const Algorithm& algorithm = find_algorithm(name);
     build_.needs = algorithm.needs(options);
     build_.needs.weights = algorithm.name == "sssp"; // with weights bc is no vertex program
-    const Runner run = run_of(algorithm, options);
+    const Runner run = [&](const DistributedGraph& graph, core::ThreadTeam& team, RunOptions how) {
+      how.max_supersteps = std::min<std::uint64_t>(how.max_supersteps, 100'000); // a vertex program also without logs
+      return run_of(algorithm, options)(graph, team, how);
+    };
     checkpoint_ = run(build(graph_, build_), team_, {}).report.supersteps() * 3 / 5;
     logged_ = 2;
     expect_recovery(run);

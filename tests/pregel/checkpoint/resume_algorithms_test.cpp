@@ -18,6 +18,7 @@ struct Case {
   const Algorithm* algorithm;
   AlgorithmOptions options;
   bool use_combiner = true;
+  bool looks_ahead = false; ///< the other cases of bfs and sssp are vertex programs
 };
 
 /// Every algorithm and variant as it is run by default, so that one that is added later is tested too; and what differs
@@ -44,6 +45,8 @@ std::vector<Case> cases() {
   Case parents{"bfs_parents", &find_algorithm("bfs"), {}};
   parents.options.parents = true;
   all.push_back(std::move(parents));
+  all.push_back({"bfs_ahead", &find_algorithm("bfs"), {}, true, true});
+  all.push_back({"sssp_ahead", &find_algorithm("sssp"), {}, true, true});
   all.push_back({"bc_passes", &find_algorithm("bc"), {}});
   return all;
 }
@@ -72,6 +75,14 @@ oracle::Graph two_sided(const oracle::Graph& graph) {
   return sides;
 }
 
+/// The run with a limit on supersteps.
+Runner limited(const Runner& run, std::uint64_t supersteps) {
+  return [run, supersteps](const DistributedGraph& g, core::ThreadTeam& team, RunOptions options) {
+    options.max_supersteps = std::min(options.max_supersteps, supersteps);
+    return run(g, team, options);
+  };
+}
+
 /// A case on a graph.
 struct Job {
   oracle::Graph graph;
@@ -93,15 +104,9 @@ Job job_of(const Case& c, const oracle::Graph& listed) {
   job.needs = c.algorithm->needs(job.options);
   job.needs.weights = c.algorithm->reads_weights && (c.algorithm->name != "bc" || c.name == "bc_passes");
   job.run = run_of(*c.algorithm, job.options);
+  const bool has_two_methods = c.name == "bfs_standard" || c.name == "sssp_standard" || c.name == "bc_standard";
+  if (has_two_methods) job.run = limited(job.run, 100'000);
   return job;
-}
-
-/// For programs that never end.
-Runner limited(const Runner& run, std::uint64_t supersteps) {
-  return [run, supersteps](const DistributedGraph& g, core::ThreadTeam& team, RunOptions options) {
-    options.max_supersteps = supersteps;
-    return run(g, team, options);
-  };
 }
 
 class ResumedAlgorithms : public testing::TestWithParam<Case> {};
@@ -111,7 +116,8 @@ INSTANTIATE_TEST_SUITE_P(All, ResumedAlgorithms, testing::ValuesIn(cases()),
 
 TEST_P(ResumedAlgorithms, FromEverySuperstep) {
   const Case& c = GetParam();
-  const bool by_part = std::ranges::count(c.algorithm->by_part, c.options.variant) != 0 || c.name == "bc_passes";
+  const bool by_part =
+      std::ranges::count(c.algorithm->by_part, c.options.variant) != 0 || c.name == "bc_passes" || c.looks_ahead;
   std::size_t longest = 0;
   for (const auto& [name, listed] : graphs()) {
     if (listed.vertices.empty() && (c.algorithm->needs_source || c.name.starts_with("bc_standard"))) continue;
@@ -133,7 +139,7 @@ TEST_P(ResumedAlgorithms, FromForgedStates) {
   BuildOptions build_options;
   build_options.needs = job.needs;
   const DistributedGraph graph = build(job.graph, build_options, alone);
-  const Runner run = limited(job.run, kSupersteps);
+  const Runner run = GetParam().looks_ahead ? job.run : limited(job.run, kSupersteps);
   core::ThreadTeam team(1);
   RunOptions options;
   options.use_combiner = GetParam().use_combiner;
