@@ -98,7 +98,7 @@ class Versions(StoredTest):
     def test_an_older_state_is_computed_again_once(self):
         job = f"bfs --source 0 {SAVING} --log-messages --metrics m.json"
         self.pregel(f"{job} {GRAPH} --output wanted.txt")
-        self.edit_indexes("ck/superstep-*", '"state_version":1', '"state_version":0')
+        self.edit_indexes("ck/superstep-*", '"state_version":2', '"state_version":0')
         self.expect_untouched(f"bfs --source 1 {SAVING} --resume", "--source was 0, now it is 1")
         for again in True, False:
             finished = self.pregel(f"{job} --resume --output r.txt", ranks=2)
