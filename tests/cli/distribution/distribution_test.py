@@ -40,7 +40,7 @@ class Distribution(CliTest):
         job, road = ["sssp", "--source", 40100], ["--generate", "road:n=80000,weights=int"]
         wanted, hashed = self.pregel(*job, *road, "--partition", "hash")
         self.assertEqual(hashed["partition"], "hash")
-        for graph, line in (road, "partition: blocks of 2048 ids"), (["--generate", "records:n=20000"], "partition: hash\n"):
+        for graph, line in (road, "partition: blocks of 8192 ids"), (["--generate", "records:n=20000"], "partition: hash\n"):
             self.assertIn(line, self.run_well("pregel", "wcc", *graph, ranks=2).out)
         saving = ["--checkpoint-dir", "ck", "--checkpoint-every", 20, "--log-messages"]
         self.run_well("pregel", *job, *road, *saving, "--max-supersteps", 30, ranks=3, code=3, cwd=self.work)
