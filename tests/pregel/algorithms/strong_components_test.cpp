@@ -63,6 +63,19 @@ oracle::Graph triangles_in_a_row(oracle::Id count, bool ascending) {
   return graph;
 }
 
+TEST_P(StrongComponentsTest, TheGiantOneIsFoundByAPivotBesideALargerHub) {
+  constexpr oracle::Id kGiant = 1000, kLeaves = 60;
+  oracle::Graph graph;
+  for (oracle::Id v = 0; v < kGiant; ++v)
+    for (const oracle::Id step : {1U, 7U, 131U}) graph.edges.push_back({v, (v + step) % kGiant});
+  for (oracle::Id leaf = kGiant + 1; leaf <= kGiant + kLeaves; ++leaf)
+    graph.edges.insert(graph.edges.end(), {{kGiant, leaf}, {leaf, kGiant}});
+  oracle::normalise(graph);
+  const AlgorithmOutcome outcome = run_algorithm("scc", graph, GetParam(), {});
+  EXPECT_EQ(column_of<GlobalId>(outcome), strong_components(graph));
+  EXPECT_EQ(outcome.report.supersteps(), 2U);
+}
+
 TEST_P(StrongComponentsTest, TakeFewRoundsInARow) {
   for (const bool ascending : {true, false}) {
     const oracle::Graph graph = triangles_in_a_row(40, ascending);

@@ -33,6 +33,23 @@ TEST_P(TrianglesTest, ThroughEachVertexAndInAll) {
   }
 }
 
+/// Short rows are compared as they are, with their loops and repeats, and triangles lie on one, two and three ranks.
+TEST_P(TrianglesTest, InShortRows) {
+  oracle::Graph graph;
+  graph.directed = false;
+  for (oracle::Id v = 0; v < 6000; ++v) {
+    graph.edges.push_back({v, v + 1});
+    if (v % 2 == 0) graph.edges.push_back({v + 2, v});
+    if (v % 5 == 0) graph.edges.push_back({v + 1, v});
+    if (v % 7 == 0) graph.edges.push_back({v, v});
+    for (oracle::Id spoke = 3; v % 100 == 0 && spoke < 14; ++spoke) graph.edges.push_back({v, v + spoke});
+  }
+  oracle::normalise(graph);
+  const AlgorithmOutcome outcome = run_algorithm("triangles", graph, GetParam(), {});
+  EXPECT_EQ(column_of<std::uint64_t>(outcome), by_id(graph, oracle::triangles(graph)));
+  EXPECT_EQ(outcome.report.per_superstep.at(1).sent, 0U) << "no lists";
+}
+
 TEST_P(TrianglesTest, Clustering) {
   for (const auto& [name, graph] : graphs_for(GetParam())) {
     SCOPED_TRACE(name);

@@ -8,6 +8,7 @@ superstep_mpi_test(NAME resume_programs SOURCES resume_programs_test.cpp LIBRARI
 superstep_mpi_test(NAME resume_algorithms SOURCES resume_algorithms_test.cpp
   LIBRARIES superstep_resumption superstep_reader_testing
   RANKS 1 2 3 LABELS checkpoint TIMEOUT 180)
+superstep_mpi_test(NAME search SOURCES search_test.cpp LIBRARIES superstep_resumption RANKS 1 2 3 LABELS checkpoint TIMEOUT 120)
 superstep_mpi_test(NAME checkpoint_interval SOURCES interval_test.cpp LIBRARIES superstep_pregel_testing RANKS 1 2 3
   LABELS checkpoint)
 superstep_mpi_test(NAME stored_graph SOURCES stored_graph_test.cpp

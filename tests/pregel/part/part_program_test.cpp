@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "pregel/part/mailbox.hpp"
 #include "pregel/support/pregel_testing.hpp"
 #include "support/awkward_graphs.hpp"
 
@@ -52,6 +53,35 @@ TEST_P(PartOperations, MirrorsGetTheValuesOfTheFrontierAlone) {
     part.update_mirrors(values);
     EXPECT_EQ(values, graph.slot_ids);
   });
+}
+
+TEST_P(PartOperations, AMailboxRoundCarriesTheSmallestKey) {
+  run([](GraphPart& part) {
+    const DistributedGraph& graph = part.graph();
+    Mailbox<GlobalId> mail(graph);
+    const auto post = [&] {
+      for (std::uint32_t slot = graph.local_count; slot < graph.slot_count(); ++slot)
+        mail.to_owner(0, slot, graph.id_at(slot));
+      return static_cast<std::uint64_t>(world().size() - 1 - world().rank());
+    };
+    EXPECT_EQ(mail.exchange_after(part, post), 0U);
+    EXPECT_EQ(mail.arrived().size(), graph.plan.send_vertices.size());
+    for (const auto& message : mail.arrived()) EXPECT_EQ(message.value, graph.id_at(message.slot));
+    EXPECT_EQ(mail.exchange_after(part, [] { return ~std::uint64_t{0}; }), ~std::uint64_t{0});
+    EXPECT_TRUE(mail.arrived().empty());
+  });
+}
+
+TEST_P(PartOperations, AFailureInAMailboxRoundEndsAllRanks) {
+  const auto fail_on_last_rank = []() -> std::uint64_t {
+    if (world().rank() + 1 == world().size()) throw core::InputError("no key");
+    return 5;
+  };
+  const auto step = [&](GraphPart& part) {
+    Mailbox<int> mail(part.graph());
+    part.together([&] { (void)mail.exchange_after(part, fail_on_last_rank); });
+  };
+  EXPECT_THROW(run(step), core::InputError);
 }
 
 TEST_P(PartOperations, OneRankDeliversAndAsksInManyRounds) {
