@@ -18,6 +18,87 @@ bool has_digits_and_commas(const tables::Cell& cell) {
   return text.find(',') != text.npos && text.find_first_not_of("0123456789,.+-") == text.npos;
 }
 
+/// Counts the kinds of values in some columns.
+struct Census {
+  explicit Census(std::size_t columns) : more_numbers(columns), present(columns), first(columns, kNoNumber) {}
+
+  void add(std::size_t column, const tables::Cell& cell) {
+    const std::optional<double> number = number_in(cell);
+    if (!number && is_missing(cell)) return;
+    ++present[column];
+    more_numbers[column] += number || has_digits_and_commas(cell) ? 2 : -1;
+    if (number && std::isfinite(*number) && first[column] == kNoNumber) first[column] = *number;
+  }
+
+  /// Each column is taken from the rank whose count of it begins at the lowest place. Collective.
+  void agree(const core::Communicator& comm, const std::vector<tables::Place>& places) {
+    std::vector<tables::Place> lowest = places;
+    core::all_reduce(comm, std::span(lowest), core::Reduce::min);
+    for (std::size_t c = 0; c < places.size(); ++c) {
+      if (places[c] == lowest[c]) continue;
+      more_numbers[c] = present[c] = 0;
+      first[c] = kNoNumber;
+    }
+    core::all_reduce(comm, std::span(more_numbers), core::Reduce::sum);
+    core::all_reduce(comm, std::span(present), core::Reduce::sum);
+    core::all_reduce(comm, std::span(first), core::Reduce::max);
+  }
+
+  static constexpr double kNoNumber = std::numeric_limits<double>::lowest();
+  std::vector<std::int64_t> more_numbers; ///< than words
+  std::vector<std::int64_t> present;
+  std::vector<double> first;
+};
+
+constexpr tables::Place kNoPlace = std::numeric_limits<tables::Place>::max();
+
+Census census_of_first_rows(const core::Communicator& comm, const tables::Table& table,
+                            const std::vector<std::size_t>& columns) {
+  constexpr std::size_t kRows = 1000;
+  Census census(columns.size());
+  std::size_t rows = 0;
+  tables::Place first = kNoPlace;
+  const auto take = [&](int, const tables::Batch& batch) {
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      first = std::min(first, batch.places[row]);
+      for (std::size_t c = 0; c < columns.size(); ++c) census.add(c, batch.at(row, c));
+      if (++rows == kRows) throw tables::Enough();
+    }
+  };
+  const auto has_no_rows = [&] { return core::all_reduce_value(comm, rows, core::Reduce::max) == 0; };
+  core::ThreadTeam team(1);
+  if (!columns.empty()) table.scan(team, {.columns = columns, .take = take, .after_round = has_no_rows});
+  census.agree(comm, std::vector(columns.size(), first));
+  return census;
+}
+
+Census census_of_first_values(const core::Communicator& comm, const tables::Table& table,
+                              const std::vector<std::size_t>& columns) {
+  Census census(columns.size());
+  std::vector<tables::Place> places(columns.size(), kNoPlace);
+  const auto take = [&](int, const tables::Batch& batch) {
+    for (std::size_t c = 0; c < columns.size(); ++c) {
+      for (std::size_t row = 0; row < batch.size() && census.present[c] == 0; ++row) {
+        census.add(c, batch.at(row, c));
+        if (census.present[c] != 0) places[c] = batch.places[row];
+      }
+    }
+  };
+  const auto lacks_some = [&] {
+    std::vector<std::int64_t> present = census.present;
+    core::all_reduce(comm, std::span(present), core::Reduce::max);
+    return std::ranges::count(present, 0) != 0;
+  };
+  core::ThreadTeam team(1);
+  if (!columns.empty()) table.scan(team, {.columns = columns, .take = take, .after_round = lacks_some});
+  census.agree(comm, places);
+  return census;
+}
+
+double factor_for(double mean, double variance, double penalty) {
+  return variance > 1e-15 * mean * mean ? 1 / std::sqrt(variance + penalty) : 0;
+}
+
 } // namespace
 
 std::optional<double> number_in(const tables::Cell& cell) {
@@ -27,43 +108,54 @@ std::optional<double> number_in(const tables::Cell& cell) {
 }
 
 bool is_missing(const tables::Cell& cell) {
-  constexpr std::array<std::string_view, 7> kWords{"", "na", "n/a", "nan", "null", "none", "?"};
-  std::string scratch;
-  const std::string_view text = core::trimmed(text_of(cell, scratch));
-  return text.size() <= 4 && std::ranges::count(kWords, tables::lower_case(text)) != 0;
+  constexpr std::array<std::string_view, 6> kWords{"na", "n/a", "nan", "null", "none", "?"};
+  if (!cell.is_text()) return cell.is_null() || is_nan(cell);
+  const std::string_view text = core::trimmed(cell.text());
+  if (text.empty()) return true;
+  if (text.size() > 4 || std::string_view("nN?#<\\").find(text.front()) == text.npos) return false;
+  return std::ranges::count(kWords, tables::lower_case(text)) != 0 || is_word_for_null(cell);
 }
 
-std::vector<char> find_categories(const core::Communicator& comm, const tables::Table& table,
-                                  const std::vector<std::size_t>& columns) {
-  constexpr std::size_t kRows = 1000;
-  std::vector<std::int64_t> more_numbers(columns.size()); // than words
-  std::size_t rows = 0;
-  tables::Place first = std::numeric_limits<tables::Place>::max();
-  const auto take = [&](int, const tables::Batch& batch) {
-    for (std::size_t row = 0; row < batch.size(); ++row) {
-      first = std::min(first, batch.places[row]);
-      for (std::size_t c = 0; c < columns.size(); ++c) {
-        const tables::Cell& cell = batch.at(row, c);
-        more_numbers[c] += number_in(cell) || has_digits_and_commas(cell) ? 2 : is_missing(cell) ? 0 : -1;
-      }
-      if (++rows == kRows) throw tables::Enough();
-    }
-  };
-  const auto has_no_rows = [&] { return core::all_reduce_value(comm, rows, core::Reduce::max) == 0; };
-  core::ThreadTeam team(1);
-  if (!columns.empty()) table.scan(team, {.columns = columns, .take = take, .after_round = has_no_rows});
-  if (first != core::all_reduce_value(comm, first, core::Reduce::min)) std::ranges::fill(more_numbers, 0);
-  core::all_reduce(comm, std::span(more_numbers), core::Reduce::sum);
-  std::vector<char> categories(columns.size());
-  for (std::size_t c = 0; c < columns.size(); ++c) {
+std::string_view category_text(const tables::Cell& cell, std::string& scratch) {
+  if (is_missing(cell)) return "";
+  const std::string_view text = core::trimmed(text_of(cell, scratch));
+  const bool ends_with_digit = text.back() >= '0' && text.back() <= '9';
+  if (!ends_with_digit || (text.front() != '-' && (text.front() < '0' || text.front() > '9'))) return text;
+  if (const std::size_t point = text.find_last_not_of('0'); point != text.npos && text[point] == '.') {
+    const std::string_view digits = text.substr(0, point);
+    if (integer_in(tables::Cell::of_text(digits))) return digits == "-0" ? "0" : digits;
+  }
+  const std::optional<tables::Integer> round = text.find("e+") != text.npos ? whole_number_in(cell) : std::nullopt;
+  return round ? scratch = std::to_string(static_cast<std::int64_t>(*round)) : text;
+}
+
+FirstValues look_at_first_values(const core::Communicator& comm, const tables::Table& table,
+                                 const std::vector<std::size_t>& columns, bool looks_further) {
+  const Census early = census_of_first_rows(comm, table, columns);
+  std::vector<std::size_t> empty;
+  for (std::size_t c = 0; looks_further && c < columns.size(); ++c)
+    if (early.present[c] == 0) empty.push_back(columns[c]);
+  const Census late = census_of_first_values(comm, table, empty);
+  FirstValues found;
+  for (std::size_t c = 0, next_late = 0; c < columns.size(); ++c) {
+    const bool is_late = looks_further && early.present[c] == 0;
+    const Census& census = is_late ? late : early;
+    const std::size_t i = is_late ? next_late++ : c;
     const tables::Content content = table.layout().columns[columns[c]].content;
     const bool may_be_text = content == tables::Content::text || content == tables::Content::unknown;
-    categories[c] = static_cast<char>(may_be_text && more_numbers[c] <= 0);
+    found.is_category.push_back(static_cast<char>(may_be_text && census.more_numbers[i] <= 0));
+    found.numbers.push_back(census.first[i] == Census::kNoNumber ? 0 : census.first[i]);
   }
-  return categories;
+  return found;
 }
 
-void ColumnMoments::finish(const core::Communicator& comm, std::vector<double>& means, std::vector<double>& factors) {
+void ColumnMoments::grow(std::size_t columns) {
+  if (columns <= counts_.size()) return;
+  sums_.resize(2 * columns);
+  counts_.resize(columns);
+}
+
+void ColumnMoments::sum_over_ranks(const core::Communicator& comm) {
   constexpr std::size_t kWords = core::ExactSum::kWords;
   std::vector<std::int64_t> words(sums_.size() * kWords);
   const auto words_of = [&](std::size_t sum) { return std::span(words).subspan(sum * kWords).first<kWords>(); };
@@ -71,13 +163,32 @@ void ColumnMoments::finish(const core::Communicator& comm, std::vector<double>& 
   core::all_reduce(comm, std::span(words), core::Reduce::sum);
   core::all_reduce(comm, std::span(counts_), core::Reduce::sum);
   for (std::size_t s = 0; s < sums_.size(); ++s) sums_[s].load(words_of(s));
+}
+
+void ColumnMoments::finish(const core::Communicator& comm, std::vector<double>& means, std::vector<double>& factors,
+                           double penalty) {
+  sum_over_ranks(comm);
   means.clear();
   factors.clear();
   for (std::size_t c = 0; c < counts_.size(); ++c) {
     const auto count = static_cast<double>(std::max<std::uint64_t>(1, counts_[c]));
     const double mean = sums_[2 * c].value() / count, variance = sums_[2 * c + 1].value() / count - mean * mean;
     means.push_back(mean);
-    factors.push_back(variance > 1e-15 * mean * mean ? 1 / std::sqrt(variance) : 0);
+    factors.push_back(factor_for(mean, variance, penalty));
+  }
+}
+
+void ColumnMoments::finish_sparse(const core::Communicator& comm, std::uint64_t rows, std::vector<double>& centres,
+                                  std::vector<double>& factors, double penalty) {
+  sum_over_ranks(comm);
+  centres.clear();
+  factors.clear();
+  for (std::size_t c = 0; c < counts_.size(); ++c) {
+    const bool is_dense = 2 * counts_[c] > rows;
+    const auto count = static_cast<double>(std::max<std::uint64_t>(1, is_dense ? rows : counts_[c]));
+    const double centre = is_dense ? sums_[2 * c].value() / count : 0;
+    centres.push_back(centre);
+    factors.push_back(factor_for(centre, sums_[2 * c + 1].value() / count - centre * centre, penalty));
   }
 }
 

@@ -16,11 +16,16 @@
 
 namespace ps {
 
-/// Booleans count as 0 and 1. Local, as the next two.
+/// Booleans count as 0 and 1. Local, as the next three.
 [[nodiscard]] std::optional<double> number_in(const tables::Cell& cell);
 
-/// Null, or NA, N/A, NaN, null, None or ? in any case.
+/// Null; NA, N/A, NaN, null, None or ? in any case; or another of tables::kWordsForNull.
 [[nodiscard]] bool is_missing(const tables::Cell& cell);
+
+/// The text that stands for the cell's category: "" if it is missing, "7" for 7.0. It may lie in `scratch`.
+[[nodiscard]] std::string_view category_text(const tables::Cell& cell, std::string& scratch);
+
+inline constexpr std::uint64_t kLeastHashedKey = std::uint64_t{1} << 62U;
 
 /// From 2^62 to 2^63 - 1. `seed`: 0 for a column's name, and the result of that for its texts.
 [[nodiscard]] inline std::uint64_t hashed_key(std::uint64_t seed, std::string_view text) noexcept {
@@ -29,13 +34,18 @@ namespace ps {
     word = word << 8U | static_cast<unsigned char>(text[i]);
     if (i % 8 == 7) hash = core::mix64(hash ^ word);
   }
-  return core::mix64(core::mix64(hash) ^ word) >> 2U | std::uint64_t{1} << 62U;
+  return core::mix64(core::mix64(hash) ^ word) >> 2U | kLeastHashedKey;
 }
 
-/// For each of these columns, whether it holds categories: whether at most a third of the values in its first
-/// rows are numbers. Collective.
-[[nodiscard]] std::vector<char> find_categories(const core::Communicator& comm, const tables::Table& table,
-                                                const std::vector<std::size_t>& columns);
+/// What the first values of some columns show.
+struct FirstValues {
+  std::vector<char> is_category; ///< at most a third of them are numbers
+  std::vector<double> numbers;   ///< the first one; 0 if there is none
+};
+
+/// Of the first 1,000 rows. With `looks_further`, a column that has no value there is judged by its first one. Collective.
+[[nodiscard]] FirstValues look_at_first_values(const core::Communicator& comm, const tables::Table& table,
+                                               const std::vector<std::size_t>& columns, bool looks_further);
 
 /// Means and deviations of columns, with the same bits on any number of ranks.
 class ColumnMoments {
@@ -47,10 +57,21 @@ class ColumnMoments {
     sums_[2 * column + 1].add(value * value);
     ++counts_[column];
   }
-  /// The means over all ranks, and the factors that make the deviations 1; a constant column has the factor 0. Collective.
-  void finish(const core::Communicator& comm, std::vector<double>& means, std::vector<double>& factors);
+  /// Adds columns without values, up to so many.
+  void grow(std::size_t columns);
+
+  /// The means over all ranks, and the factors that make the deviations 1, after `penalty` has been added to each
+  /// variance. A constant column has the factor 0. Collective.
+  void finish(const core::Communicator& comm, std::vector<double>& means, std::vector<double>& factors,
+              double penalty = 0);
+  /// The same for so many sparse rows, whose zeros were not added. A column that is zero in at least half of them keeps
+  /// its zeros, and its other values get a mean square of 1. Collective.
+  void finish_sparse(const core::Communicator& comm, std::uint64_t rows, std::vector<double>& centres,
+                     std::vector<double>& factors, double penalty);
 
  private:
+  void sum_over_ranks(const core::Communicator& comm);
+
   std::vector<core::ExactSum> sums_; // of the values and of their squares
   std::vector<std::uint64_t> counts_;
 };

@@ -6,6 +6,7 @@
 
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
+#include "data/hashed_columns.hpp"
 #include "data/number_field.hpp"
 #include "data/readers.hpp"
 #include "data/row_dealer.hpp"
@@ -13,6 +14,9 @@
 
 namespace ps {
 namespace {
+
+/// Wider rows are taken to be counts or indicators, which share a unit.
+constexpr std::size_t kMostScaledFeatures = 4096;
 
 constexpr bool is_blank(char c) noexcept {
   return c == ' ' || c == '\t';
@@ -33,7 +37,10 @@ class RowParser {
  public:
   /// Where `first_index` is open, it is taken to be 1.
   RowParser(const DataOptions& options, std::optional<unsigned> first_index)
-      : options_(options), may_be_zero_(!first_index), shift_(first_index == 0 ? 1 : 0) {}
+      : options_(options),
+        classes_(options.columns.classes),
+        may_be_zero_(!first_index),
+        shift_(first_index == 0 ? 1 : 0) {}
 
   /// Appends the row to `share`. `text` is stripped and not empty.
   [[gnu::flatten]] void parse(std::string_view text, unsigned long long line, Examples<T>& share) {
@@ -49,15 +56,22 @@ class RowParser {
     share.row_begin.push_back(share.keys.size());
     ++share.rows;
     if (before > features) features = before;
+    if (options_.standardise && features <= kMostScaledFeatures) measure_last_row(share);
   }
 
   std::size_t features = 0; ///< greatest index so far
-  bool dropped_features = false;
+  std::uint64_t dropped_entries = 0;
+  ColumnMoments moments{0};
   bool has_met_zero = false; ///< where the first index was open; then parse() has thrown tables::Enough
   LabelRange labels;
 
  private:
   [[noreturn, gnu::noinline]] void fail(const std::string& reason) const { throw tables::Fault{line_, reason}; }
+  [[gnu::noinline]] void measure_last_row(const Examples<T>& share) {
+    moments.grow(features);
+    for (std::size_t e = share.row_begin[share.rows - 1]; e < share.keys.size(); ++e)
+      if (share.values[e] != 0) moments.add(share.keys[e], share.values[e]);
+  }
   /// The text from `from` to the next blank.
   [[nodiscard]] std::string_view field(const char* from) const {
     const char* to = from;
@@ -88,10 +102,19 @@ class RowParser {
     const std::string_view text = field(p_);
     if (text.find(':') != std::string_view::npos)
       fail(fmt::format("starts with {} instead of a label", in_quotes(text)));
+    if (!classes_.empty()) return named_class(text);
     const auto value = static_cast<T>(clamp_label(static_cast<double>(real("label ")), options_, labels));
     const std::string reason = check_label(static_cast<double>(value), options_, line_, labels);
     if (!reason.empty()) fail(reason);
     return value;
+  }
+
+  [[gnu::noinline]] T named_class(std::string_view text) {
+    (void)real("label ");
+    const std::optional<double> known = classes_.class_of(real_in(tables::Cell::of_text(text)).value_or(0));
+    if (!known && !options_.unknown_labels) fail(fmt::format("label {} is no class of the training data", text));
+    labels.unknown |= !known;
+    return static_cast<T>(known.value_or(0));
   }
 
   /// One `index:value`; returns the index, counted from 1.
@@ -111,12 +134,12 @@ class RowParser {
     }
     index += shift_;
     const bool is_beyond = options_.features != 0 && index > options_.features;
-    if (is_beyond && !options_.clamp)
+    if (is_beyond && !options_.clamp && !options_.skips_new_features)
       fail(fmt::format("index {}: the model has {} features", index - shift_, options_.features));
     p_ = colon + 1;
     const T value = real("value ");
     if (is_beyond) {
-      dropped_features = true;
+      ++dropped_entries;
       return index;
     }
     share.values.push_back(value);
@@ -135,6 +158,7 @@ class RowParser {
   }
 
   const DataOptions& options_;
+  NumberedClasses classes_;
   bool may_be_zero_;
   std::uint64_t shift_; // from the file's indices to those from 1
   unsigned long long line_ = 0;
@@ -171,9 +195,19 @@ void read_libsvm(const core::Communicator& comm, const std::string& path, const 
     return read_libsvm(comm, path, again, rows, part);
   }
   part.features = parser.features;
-  part.dropped_features = parser.dropped_features;
   part.labels = parser.labels;
   part.columns.first_index = options.columns.first_index.value_or(1);
+  const std::uint64_t dropped = core::all_reduce_value(comm, parser.dropped_entries, core::Reduce::sum);
+  part.dropped_features = dropped != 0 && options.clamp;
+  if (dropped != 0 && !options.clamp) {
+    part.plan.warnings.push_back(fmt::format("{} value{} skipped, of features beyond the {} that the model has",
+                                             dropped, dropped == 1 ? " is" : "s are", options.features));
+  }
+  const std::size_t features =
+      std::max(options.features, core::all_reduce_value(comm, parser.features, core::Reduce::max));
+  if (!options.standardise || features > kMostScaledFeatures) return;
+  parser.moments.grow(features);
+  parser.moments.finish_sparse(comm, part.rows, part.columns.centres, part.columns.factors, options.penalty);
 }
 
 template void read_libsvm(const core::Communicator&, const std::string&, const DataOptions&, const WorkerRows&,

@@ -72,12 +72,17 @@ Part<T> read_part(const core::Communicator& comm, const DataOptions& options, co
   };
   const auto kind = static_cast<SourceKind>(core::broadcast_value(comm, core::agree(comm, look), first));
   if (kind == SourceKind::generator)
-    return core::agree(comm, [&] { return make_synthetic<T>(parse_synthetic(path), options, rows); });
+    part = core::agree(comm, [&] { return make_synthetic<T>(parse_synthetic(path), options, rows); });
   if (kind == SourceKind::idx) {
     part = core::agree(comm, [&] { return reads ? read_idx<T>(path, options, rows) : Part<T>(); });
     require_same_images(comm, path, reads);
-    return part;
   }
+  part.columns.origins = options.columns.origins;
+  part.columns.centres = options.columns.centres;
+  part.columns.factors = options.columns.factors;
+  if (kind < SourceKind::table) return part;
+  part.can_be_prepared = true;
+  if (kind == SourceKind::libsvm) part.columns.classes = options.columns.classes;
   part.reads = options.max_rows != 0 ? comm.rank() == first : reads;
   part.name = name_of(path);
   (kind == SourceKind::table ? read_table<T> : read_libsvm<T>)(comm, path, options, rows, part);
@@ -119,11 +124,15 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
   const std::string path = resolve(comm, options.source);
   Part<T> part = read_part<T>(comm, options, path, core::agree(comm, [&] { return WorkerRows(my_workers, workers); }));
   core::agree(comm, [&] { part.spiller.finish(part.shares); });
-  for (Examples<T>& share : part.shares) {
-    if (share.file) share.file->rescale_by(part.rescaling);
-    part.rescaling.apply(share, 0);
-  }
+  core::agree(comm, [&] {
+    const Rescaling rescaling(part.columns, part.lacks_origins, part.weight_factor);
+    for (Examples<T>& share : part.shares) {
+      if (share.file) share.file->rescale_by(rescaling);
+      rescaling.apply(share, 0);
+    }
+  });
   Dataset<T> data;
+  data.prepared = options.standardise && part.can_be_prepared;
   data.shape.rows = agreed(comm, part.rows);
   if (data.shape.rows == 0) throw core::InputError(fmt::format("{}: no rows", path));
   if (data.shape.rows < workers && !options.empty_shares) {
@@ -131,6 +140,7 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
         fmt::format("{}: {} rows for {} workers; each needs at least one", path, data.shape.rows, workers));
   }
   data.shape.features = options.features != 0 ? options.features : agreed(comm, part.features);
+  if (part.columns.one_hot) data.shape.features = one_hot_width(part.columns);
   data.shape.image_rows = agreed(comm, part.image_rows);
   data.shape.image_columns = agreed(comm, part.image_columns);
   data.shape.channels = agreed(comm, part.channels);
@@ -151,7 +161,8 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
   data.clamped = agreed(comm, part.labels.clamped || part.dropped_features ? 1 : 0) != 0;
   // Some rank has read something and knows what it was; the others learn it.
   const int reader = core::all_reduce_value(comm, part.name.empty() ? 0 : comm.rank(), core::Reduce::max);
-  data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse, part.columns.hashed);
+  data.description = describe(core::broadcast_string(comm, part.name, reader), data.shape, sparse,
+                              part.columns.hashed && !part.columns.one_hot);
   data.columns = part.columns;
   data.plan = std::move(part.plan);
   data.rows = part.counts;

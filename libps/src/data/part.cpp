@@ -41,7 +41,72 @@ std::string why_no_class(double label, const DataOptions& options) {
   return {};
 }
 
+bool takes_any_two_labels(const DataOptions& options) {
+  return options.tolerant && options.labels == LabelKind::binary && options.classes == 0 && !options.unknown_labels;
+}
+
+void note_label(double label, unsigned long long line, LabelRange& range) {
+  range.greatest = std::max(range.greatest, label);
+  if (label == 0) range.zero = true;
+  if (label == -1) range.minus_one_line = std::min(range.minus_one_line, line);
+}
+
+/// The different labels of all ranks, ascending. InputError at the first row of a third one. Collective.
+template <class T>
+std::vector<double> agree_on_two_labels(const core::Communicator& comm, const std::string& path, const Part<T>& part) {
+  struct Met {
+    double label;
+    unsigned long long line;
+  };
+  std::vector<Met> all;
+  for (const auto& [label, line] : part.labels.met) all.push_back({label, line});
+  all = core::all_gather_varying<Met>(comm, all);
+  std::ranges::sort(all, {}, &Met::line);
+  std::vector<double> labels;
+  for (const auto& [label, line] : all) {
+    if (std::ranges::count(labels, label) != 0) continue;
+    if (labels.size() == 2) {
+      const tables::Fault fault{
+          line, fmt::format("label {}: a third class, after {} and {}; softmax takes more than two",
+                            static_cast<T>(label), static_cast<T>(labels[0]), static_cast<T>(labels[1]))};
+      tables::refuse_first(comm, path, part.reads ? std::optional(fault) : std::nullopt, part.reads);
+    }
+    labels.push_back(label);
+  }
+  std::ranges::sort(labels);
+  return labels;
+}
+
+/// Names the classes, and numbers the rows' labels, unless these are 0 and 1 or -1 and +1. True if it has. Collective.
+template <class T>
+bool name_two_classes(const core::Communicator& comm, const std::string& path, Part<T>& part) {
+  const std::vector<double> labels = agree_on_two_labels(comm, path, part);
+  const auto are_among = [&](double first, double second) {
+    return std::ranges::all_of(labels, [&](double label) { return label == first || label == second; });
+  };
+  if (are_among(0, 1) || are_among(-1, 1)) return false;
+  if (labels.size() < 2)
+    throw core::InputError(fmt::format("{}: all labels are {}; two classes are needed", path, labels[0]));
+  for (const double label : labels) part.columns.classes.push_back(fmt::to_string(static_cast<T>(label)));
+  const auto second = static_cast<T>(labels.back());
+  for (Examples<T>& share : part.shares) {
+    if (share.file) share.file->take_as_second_class(second);
+    for (T& label : share.labels) label = label == second ? 1 : 0;
+  }
+  return true;
+}
+
 } // namespace
+
+NumberedClasses::NumberedClasses(const std::vector<std::string>& names) {
+  for (const std::string& name : names) labels_.push_back(real_in(tables::Cell::of_text(name)).value_or(std::nan("")));
+  if (std::ranges::any_of(labels_, [](double label) { return std::isnan(label); })) labels_.clear();
+}
+
+std::optional<double> NumberedClasses::class_of(double label) const {
+  const auto found = std::ranges::find(labels_, label);
+  return found != labels_.end() ? std::optional(static_cast<double>(found - labels_.begin())) : std::nullopt;
+}
 
 double clamp_label(double label, const DataOptions& options, LabelRange& range) {
   const auto classes = static_cast<double>(options.classes);
@@ -52,14 +117,15 @@ double clamp_label(double label, const DataOptions& options, LabelRange& range) 
 
 std::string check_label(double label, const DataOptions& options, unsigned long long line, LabelRange& range) {
   if (options.labels == LabelKind::real) return {};
-  if (std::string reason = why_no_class(label, options); !reason.empty()) {
+  if (takes_any_two_labels(options)) {
+    const auto is_it = [&](const auto& met) { return met.first == label; };
+    if (range.met.size() < 3 && std::ranges::none_of(range.met, is_it)) range.met.emplace_back(label, line);
+  } else if (std::string reason = why_no_class(label, options); !reason.empty()) {
     if (!options.unknown_labels) return reason;
     range.unknown = true;
     return {};
   }
-  range.greatest = std::max(range.greatest, label);
-  if (label == 0) range.zero = true;
-  if (label == -1) range.minus_one_line = std::min(range.minus_one_line, line);
+  note_label(label, line, range);
   return {};
 }
 
@@ -67,6 +133,7 @@ template <class T>
 std::size_t settle_labels(const core::Communicator& comm, const DataOptions& options, const std::string& path,
                           Part<T>& part) {
   if (options.labels == LabelKind::real) return 0;
+  if (takes_any_two_labels(options) && name_two_classes(comm, path, part)) return 2;
   const double greatest = core::all_reduce_value(comm, part.labels.greatest, core::Reduce::max);
   const int zero = core::all_reduce_value(comm, part.labels.zero ? 1 : 0, core::Reduce::max);
   const auto minus_one = core::all_reduce_value(comm, part.labels.minus_one_line, core::Reduce::min);
@@ -80,6 +147,7 @@ std::size_t settle_labels(const core::Communicator& comm, const DataOptions& opt
                                                        zero != 0 ? 0 : static_cast<long long>(greatest))};
       tables::refuse_first(comm, path, part.reads ? std::optional(fault) : std::nullopt, part.reads);
     }
+    part.columns.signed_labels = options.tolerant;
     for (Examples<T>& share : part.shares) {
       if (share.file) share.file->raise_labels_to(T{0});
       for (T& label : share.labels) label = std::max(label, T{0});

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
@@ -24,6 +25,20 @@ struct LabelRange {
   bool zero = false;                          ///< some label is 0
   bool unknown = false;                       ///< some label is missing, or none of the model's
   bool clamped = false;                       ///< by clamp_label()
+  /// Where any two numbers may be the classes: the first ones, each with the place of its first row.
+  std::vector<std::pair<double, unsigned long long>> met;
+};
+
+/// The classes whose names are numbers, such as 2 and 4. Functions are local.
+class NumberedClasses {
+ public:
+  explicit NumberedClasses(const std::vector<std::string>& names = {});
+  [[nodiscard]] bool empty() const noexcept { return labels_.empty(); }
+  /// Nothing if no class has this label.
+  [[nodiscard]] std::optional<double> class_of(double label) const;
+
+ private:
+  std::vector<double> labels_;
 };
 
 template <class T>
@@ -39,8 +54,10 @@ struct Part {
   TableColumns columns;
   std::vector<T> optimum;
   std::string name;
-  RowSpiller<T> spiller; ///< readers tell it of each row that they add
-  Rescaling rescaling;   ///< that the rows still need
+  RowSpiller<T> spiller;      ///< readers tell it of each row that they add
+  bool lacks_origins = false; ///< TableColumns::origins have been subtracted
+  double weight_factor = 1;   ///< that the rows still need
+  bool can_be_prepared = false;
   tables::Plan plan;
   std::optional<tables::RowCounts> counts;
 };

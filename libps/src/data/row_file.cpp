@@ -78,6 +78,7 @@ void RowFile<T>::read(std::size_t first, std::size_t count, Examples<T>& into) {
     rows_.read(std::exchange(begin, end), bytes);
     const std::byte* const rest = take_numbers(take_numbers(bytes.data(), 1, into.labels), head_ - 1, into.weights);
     into.labels.back() = std::max(into.labels.back(), least_label_);
+    if (second_class_) into.labels.back() = into.labels.back() == *second_class_ ? 1 : 0;
     if (sparse_) {
       const std::size_t entries = (bytes.size() - head_ * sizeof(T)) / kEntryBytes;
       (void)take_numbers(take_numbers(rest, entries, into.keys), entries, into.values);

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -32,6 +33,7 @@ class RowFile {
   // What is known only when the whole source has been read is applied when rows are read.
   void divide_features_by(T divisor) noexcept { divisor_ = divisor; }
   void raise_labels_to(T least) noexcept { least_label_ = least; }
+  void take_as_second_class(T label) noexcept { second_class_ = label; }
   void rescale_by(const Rescaling& rescaling) { rescaling_ = rescaling; }
 
  private:
@@ -46,6 +48,7 @@ class RowFile {
   std::size_t features_ = 0;  // of a dense row
   std::uint64_t entries_ = 0; // of all sparse rows
   T divisor_ = 1, least_label_ = std::numeric_limits<T>::lowest();
+  std::optional<T> second_class_;
   Rescaling rescaling_;
 };
 

@@ -51,7 +51,9 @@ void doubt_features(const tables::Layout& layout, const std::vector<std::string>
   for (const tables::Column& column : layout.columns) {
     if (!features.contains(column.name)) continue;
     const std::string name = in_quotes(column.name);
-    if (column.name.starts_with("Unnamed: ")) {
+    if (tables::lower_case(column.name) == "id" && asked_categories.empty()) {
+      plan.warnings.push_back(fmt::format("{} is taken as a feature; {} leaves it out", name, ignore));
+    } else if (column.name.starts_with("Unnamed: ")) {
       plan.guess("feature", name,
                  fmt::format("{} is taken as a feature, but may number the rows; {} leaves it out", name, ignore));
     } else if (asked_categories.empty() && std::ranges::count(taken.categories, column.name) == 0 &&

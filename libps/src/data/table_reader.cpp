@@ -21,6 +21,7 @@
 #include "data/number_field.hpp"
 #include "data/readers.hpp"
 #include "data/row_dealer.hpp"
+#include "data/row_encoder.hpp"
 #include "data/table_plan.hpp"
 #include "tables/table.hpp"
 
@@ -72,23 +73,28 @@ class TrainingTable {
     if (label_ && options.labels != LabelKind::real && options.columns.features.empty() &&
         options.columns.classes.empty())
       find_classes();
+    numbered_ = NumberedClasses(part.columns.classes);
     for (const std::string& name : part.columns.classes) classes_.emplace(name, classes_.size());
     part.plan = plan_of_training_table(table_.layout(), options, part.columns, label_.has_value());
   }
 
   void read(const WorkerRows& rows) {
-    const bool hashed = part_.columns.hashed;
-    RowDealer<T> dealer(comm_, options_, rows, hashed, part_);
-    ColumnMoments moments(hashed && !knows_columns() ? features_.size() : 0);
+    RowDealer<T> dealer(comm_, options_, rows, part_.columns.hashed, part_);
+    RowEncoder<T> encoder(part_.columns, knows_columns() ? nullptr : &options_);
     core::ExactSum weights;
+    std::uint64_t unlabelled = 0;
+    bool needs_hashing = false;
     tables::Scan scan{.columns = features_};
     if (label_) scan.columns.push_back(*label_);
     if (weight_) scan.columns.push_back(*weight_);
     scan.take = [&](int, const tables::Batch& batch) {
       for (std::size_t row = 0; row < batch.size(); ++row) {
         Examples<T>& parsed = dealer.next_row();
-        if (hashed) hash_row(batch, row, parsed, knows_columns() ? nullptr : &moments);
-        for (std::size_t c = 0; !hashed && c < features_.size(); ++c) parsed.dense.push_back(number_at(batch, row, c));
+        if (label_ && lacks_label(batch.at(row, features_.size()))) {
+          ++unlabelled;
+          continue;
+        }
+        encoder.encode(batch, row, parsed);
         parsed.labels.push_back(label_ ? label_at(batch, row) : T{0});
         if (weight_) weights.add(parsed.weights.emplace_back(weight_at(batch, row, scan.columns.size() - 1)));
         ++parsed.rows;
@@ -96,12 +102,12 @@ class TrainingTable {
       (void)dealer.next_row(); // what follows enough rows may be wrong
     };
     scan.after_round = [&] {
-      needs_hashing_ = core::all_reduce_value(comm_, needs_hashing_ ? 1 : 0, core::Reduce::max) != 0;
-      return !needs_hashing_ && dealer.end_round();
+      needs_hashing = core::all_reduce_value(comm_, encoder.needs_hashing() ? 1 : 0, core::Reduce::max) != 0;
+      return !needs_hashing && dealer.end_round();
     };
     core::ThreadTeam team(1);
     const tables::ScanResult found = table_.scan(team, scan);
-    if (std::exchange(needs_hashing_, false)) {
+    if (needs_hashing) {
       part_.columns.hashed = true;
       part_.rows = 0;
       part_.spiller = {};
@@ -109,17 +115,42 @@ class TrainingTable {
     }
     part_.plan.append(found.plan);
     part_.counts = found.rows;
-    if (hashed && !knows_columns()) moments.finish(comm_, part_.columns.centres, part_.columns.factors);
+    part_.lacks_origins = true;
+    report_unlabelled(core::all_reduce_value(comm_, unlabelled, core::Reduce::sum));
+    knows_columns() ? report_unseen(encoder.unseen()) : finish_columns(encoder);
     const double total = weight_ ? core::sum_over_ranks(comm_, weights) : static_cast<double>(part_.rows);
     if (total == 0 && part_.rows != 0 && options_.max_rows == 0)
       table_.refuse(fmt::format("all weights in column {} are 0", in_quotes(part_.columns.weight)));
-    if (total != 0) part_.rescaling.weight_factor = static_cast<double>(part_.rows) / total;
-    if (std::ranges::count(is_category_, 0) == 0) return;
-    part_.rescaling.centres = part_.columns.centres;
-    part_.rescaling.factors = part_.columns.factors;
+    if (total != 0) part_.weight_factor = static_cast<double>(part_.rows) / total;
   }
 
  private:
+  void report_unlabelled(std::uint64_t rows) {
+    if (rows == 0) return;
+    part_.counts.value().with_null += rows;
+    part_.plan.warnings.push_back(
+        fmt::format("{} row{} skipped, as the label {} is missing (empty, NA, NaN, null, None or ?)", rows,
+                    rows == 1 ? " is" : "s are", in_quotes(part_.columns.label)));
+  }
+
+  void report_unseen(std::vector<std::uint64_t> unseen) {
+    core::all_reduce(comm_, std::span(unseen), core::Reduce::sum);
+    for (std::string& warning : warnings_of_unseen(part_.columns, unseen, part_.rows))
+      part_.plan.warnings.push_back(std::move(warning));
+  }
+
+  void finish_columns(RowEncoder<T>& encoder) {
+    TableColumns& columns = part_.columns;
+    encoder.finish(comm_, columns);
+    columns.one_hot = columns.hashed && options_.one_hot;
+    for (std::size_t c = 0; columns.one_hot && part_.rows != 0 && c < columns.features.size(); ++c) {
+      if (!columns.values.at(c).empty() || std::ranges::count(columns.categories, columns.features[c]) == 0) continue;
+      table_.refuse(
+          fmt::format("column {} has more than {} categories, which only a sparse table can hold; {} leaves it out",
+                      in_quotes(columns.features[c]), options_.most_categories, core::option_name("ignore")));
+    }
+  }
+
   /// They are those of a model, or of the training data. Local, as the next four.
   [[nodiscard]] bool knows_columns() const noexcept { return !options_.columns.features.empty(); }
 
@@ -172,7 +203,7 @@ class TrainingTable {
       const bool is_index = all_[i].name.empty() || all_[i].is_range || all_[i].name.starts_with("__index_level_");
       if (i != label_ && i != weight_ && !is_index && !ignored.contains(i)) names.push_back(all_[i].name);
     }
-    if (options_.features != 0 && names.size() != options_.features)
+    if (options_.features != 0 && !options_.columns.one_hot && names.size() != options_.features)
       table_.refuse(fmt::format("{} columns of features, the model has {}", names.size(), options_.features));
     for (const std::string& name : names) {
       const std::optional<std::size_t> column = find(name);
@@ -187,17 +218,21 @@ class TrainingTable {
   void choose_hashing() {
     TableColumns& columns = part_.columns;
     const bool may_hash = !knows_columns() && options_.hashing != Hashing::never;
-    is_category_ = may_hash ? find_categories(comm_, table_, features_) : std::vector<char>(features_.size());
+    std::vector<char> is_category(features_.size());
+    if (!knows_columns() && (may_hash || options_.standardise)) {
+      FirstValues first = look_at_first_values(comm_, table_, features_, options_.tolerant);
+      if (may_hash) is_category = std::move(first.is_category);
+      if (options_.standardise) columns.origins = std::move(first.numbers);
+      columns.unifies = options_.tolerant;
+    }
     for (const std::string& name : std::exchange(columns.categories, {})) {
       const auto feature = std::ranges::find(features_, table_.position_of(name));
       if (feature == features_.end() || !(may_hash || columns.hashed))
         table_.refuse(fmt::format("column {} is no feature that can hold categories", in_quotes(name)));
-      is_category_[static_cast<std::size_t>(feature - features_.begin())] = 1;
+      is_category[static_cast<std::size_t>(feature - features_.begin())] = 1;
     }
-    for (std::size_t c = 0; c < features_.size(); ++c) {
-      if (is_category_[c] != 0) columns.categories.push_back(columns.features[c]);
-      seeds_.push_back(hashed_key(0, columns.features[c]));
-    }
+    for (std::size_t c = 0; c < features_.size(); ++c)
+      if (is_category[c] != 0) columns.categories.push_back(columns.features[c]);
     if (may_hash) columns.hashed = options_.hashing == Hashing::always || !columns.categories.empty();
   }
 
@@ -216,6 +251,7 @@ class TrainingTable {
       for (std::size_t row = 0; row < batch.size() && words.size() <= kMostClasses; ++row) {
         const Cell& cell = batch.at(row, 0);
         if (!cell.is_text() || cell.size == 0 || words.contains(cell.text())) continue;
+        if (options_.tolerant && is_missing(cell)) continue;
         if (cell.text().find_first_of(std::string_view("\0\n", 2)) != std::string_view::npos)
           batch.refuse(row, 0, "a label holds a line break or a zero byte");
         words.emplace(cell.text());
@@ -241,50 +277,14 @@ class TrainingTable {
                                     table_.source().name, in_quotes(*word)));
   }
 
-  /// Local, as the next three. Numbers are added to `moments`, unless that is null.
-  void hash_row(const tables::Batch& batch, std::size_t row, Examples<T>& parsed, ColumnMoments* moments) {
-    std::string scratch;
-    for (std::size_t c = 0; c < features_.size(); ++c) {
-      const Cell& cell = batch.at(row, c);
-      if (is_category_[c] != 0 || (!number_in(cell) && is_missing(cell))) {
-        const std::string_view text = is_category_[c] == 0 ? "" : cell.is_text() ? cell.text() : text_of(cell, scratch);
-        parsed.keys.push_back(hashed_key(seeds_[c], text));
-        parsed.values.push_back(T{1});
-        continue;
-      }
-      parsed.keys.push_back(c);
-      parsed.values.push_back(number_at(batch, row, c));
-      if (moments != nullptr) moments->add(c, parsed.values.back());
-    }
-    parsed.row_begin.push_back(parsed.keys.size());
-  }
-
-  [[nodiscard]] T number_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
-    const Cell& cell = batch.at(row, column);
-    const std::optional<double> value = number_in(cell);
-    if (value && std::abs(*value) <= static_cast<double>(std::numeric_limits<T>::max())) [[likely]]
-      return static_cast<T>(*value);
-    const bool is_feature = column < features_.size();
-    const bool may_hash = is_feature && !knows_columns() && options_.hashing != Hashing::never;
-    if (may_hash && is_missing(cell)) {
-      needs_hashing_ = true;
-      throw tables::Enough();
-    }
-    std::string scratch;
-    const std::string_view text = core::trimmed(text_of(cell, scratch));
-    if (text.empty()) batch.refuse(row, column, "the field is empty");
-    if (value && std::isfinite(*value))
-      batch.refuse(row, column, in_quotes(text) + " is too large for single precision");
-    std::string reason = why_not_a_number(text);
-    if (is_feature && reason.ends_with("not a number")) {
-      reason += "; " + core::option_name("ignore") + " leaves a column out";
-      if (may_hash) reason += ", " + core::option_name("categories") + " takes its values as categories";
-    }
-    batch.refuse(row, column, reason);
+  /// Whether a row is to be skipped for it. Local, as the next two.
+  [[nodiscard]] bool lacks_label(const Cell& cell) const {
+    if (!options_.tolerant || options_.unknown_labels || !is_missing(cell)) return false;
+    return !cell.is_text() || !classes_.contains(cell.text());
   }
 
   [[nodiscard]] T weight_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
-    const T weight = number_at(batch, row, column);
+    const auto weight = static_cast<T>(checked_number<T>(batch, row, column));
     if (weight < 0) batch.refuse(row, column, fmt::format("the weight {} is negative", weight));
     return weight;
   }
@@ -293,14 +293,16 @@ class TrainingTable {
     const std::size_t column = features_.size();
     std::string scratch;
     const Cell& cell = batch.at(row, column);
-    const auto named = classes_.empty() ? classes_.end() : classes_.find(text_of(cell, scratch));
-    const bool is_known = classes_.empty() ? number_in(cell).has_value() : named != classes_.end();
-    part_.labels.unknown |= !is_known && options_.unknown_labels;
-    if (!is_known && options_.unknown_labels) return T{0};
-    if (!is_known && !classes_.empty() && !cell.is_null())
+    std::optional<double> known = number_in(cell);
+    if (!classes_.empty()) {
+      const auto named = classes_.find(text_of(cell, scratch));
+      known = named != classes_.end() ? static_cast<double>(named->second) : known ? numbered_.class_of(*known) : known;
+    }
+    part_.labels.unknown |= !known && options_.unknown_labels;
+    if (!known && options_.unknown_labels) return T{0};
+    if (!known && !classes_.empty() && !cell.is_null())
       batch.refuse(row, column, in_quotes(text_of(cell, scratch)) + " is no class of the training data");
-    const double value = named != classes_.end() ? static_cast<double>(named->second)
-                                                 : static_cast<double>(number_at(batch, row, column));
+    const double value = known && !classes_.empty() ? *known : static_cast<T>(checked_number<T>(batch, row, column));
     const auto label = static_cast<T>(clamp_label(value, options_, part_.labels));
     const std::string reason = check_label(static_cast<double>(label), options_, batch.places[row], part_.labels);
     if (!reason.empty()) throw tables::Fault{batch.places[row], reason};
@@ -315,9 +317,7 @@ class TrainingTable {
   std::unordered_multimap<std::string_view, std::size_t> positions_;
   std::optional<std::size_t> label_, weight_;
   std::vector<std::size_t> features_;
-  std::vector<char> is_category_;    // by feature
-  std::vector<std::uint64_t> seeds_; // of their hashes
-  bool needs_hashing_ = false;       // a value is missing in what was taken for a table of numbers
+  NumberedClasses numbered_;
   std::unordered_map<std::string_view, std::size_t> classes_;
 };
 

@@ -53,8 +53,15 @@ struct TableColumns {
   /// Rows are sparse, for a SparseModel. A number has its position in `features` as its key, and is standardised; each
   /// category and each column's missing value has a hashed key and the value 1.
   bool hashed = false;
-  std::vector<double> centres = {}, ///< subtracted from the numbers of each feature, if `hashed`
+  std::vector<double> centres = {}, ///< subtracted from the numbers of each feature; empty: they stay as they are
       factors = {};                 ///< and then applied
+  std::vector<double> origins = {}; ///< subtracted before `centres`, and before a number is rounded to a float
+  std::vector<double> means = {}; ///< of each feature; they stand for missing numbers where rows have no key for these
+  /// By feature: its categories, ascending, and "" if values are missing. None beyond DataOptions::most_categories.
+  std::vector<std::vector<std::string>> values = {};
+  bool one_hot = false; ///< `hashed` rows are for a dense model: the keys of `values` follow those of the features
+  bool unifies = false; ///< 7 and 7.0 are one category, and so are all words for a missing value
+  bool signed_labels = false; ///< the classes 0 and 1 stand for the labels -1 and +1
 };
 
 /// When the rows of a table become TableColumns::hashed.
@@ -89,6 +96,14 @@ struct DataOptions {
   Hashing hashing = Hashing::never; ///< unless `columns` lists the features
   bool states_header = false;       ///< the user has said that the first line names the columns, whatever it holds
   bool is_sample = false;           ///< with `max_rows`: classes too are those of the first rows
+  /// Scales the features of a table, and those of libsvm text if there are at most 4096. Dataset::columns tell how.
+  bool standardise = false;
+  double penalty = 0;              ///< added to each variance by that, unless rows are hashed
+  bool one_hot = false;            ///< hashed rows become TableColumns::one_hot; needs `most_categories`
+  std::size_t most_categories = 0; ///< of a column that TableColumns::values lists
+  /// Rows of a table without a label are skipped, any two numbers are two classes, and TableColumns::unifies is set.
+  bool tolerant = false;
+  bool skips_new_features = false; ///< an index of libsvm text above `features` gives a warning instead of a refusal
 };
 
 /// The rows of this rank's workers, with what is known of the whole data set.
@@ -108,6 +123,7 @@ struct Dataset {
   bool clamped = false; ///< DataOptions::clamp has changed a row on some rank
   tables::Plan plan{};  ///< how a table was read, on all ranks; tables::report() warns of its guesses
   std::optional<tables::RowCounts> rows{}; ///< of a table
+  bool prepared = false;                   ///< DataOptions::standardise was given, and applies to this kind of source
 };
 
 /// Each rank reads the shares of `my_workers`, out of `workers` in all. Throws InputError on all ranks for a wrong file

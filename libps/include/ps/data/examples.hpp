@@ -75,6 +75,8 @@ class BatchBuilder {
   [[nodiscard]] Batch<T> gather(const Examples<T>& examples, std::span<const std::size_t> which);
   /// Rows [first, first + count); those in memory are not copied. The same error. Local.
   [[nodiscard]] Batch<T> range(const Examples<T>& examples, std::size_t first, std::size_t count);
+  /// The rows of the last gather(). Local.
+  [[nodiscard]] const Examples<T>& gathered() const noexcept { return rows_; }
 
  private:
   void begin(const Examples<T>& examples, std::size_t rows);

@@ -1,0 +1,134 @@
+#include "data/row_encoder.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "core/reading/table_record.hpp"
+#include "core/run/option_name.hpp"
+#include "data/number_field.hpp"
+
+namespace ps {
+
+template <class T>
+double checked_number(const tables::Batch& batch, std::size_t row, std::size_t column, const std::string& advice) {
+  const tables::Cell& cell = batch.at(row, column);
+  const std::optional<double> value = number_in(cell);
+  if (value && std::abs(*value) <= static_cast<double>(std::numeric_limits<T>::max())) return *value;
+  std::string scratch;
+  const std::string_view text = core::trimmed(text_of(cell, scratch));
+  if (text.empty()) batch.refuse(row, column, "the field is empty");
+  if (value && std::isfinite(*value)) batch.refuse(row, column, in_quotes(text) + " is too large for single precision");
+  const std::string reason = why_not_a_number(text);
+  batch.refuse(row, column, reason.ends_with("not a number") ? reason + advice : reason);
+}
+
+template <class T>
+RowEncoder<T>::RowEncoder(const TableColumns& columns, const DataOptions* training)
+    : columns_(columns),
+      training_(training),
+      origins_(columns.origins),
+      unseen_(columns.features.size()),
+      measures_(training != nullptr && (columns.hashed || training->standardise)),
+      moments_(measures_ ? columns.features.size() : 0) {
+  const std::set<std::string_view> categories(columns.categories.begin(), columns.categories.end());
+  for (const std::string& name : columns.features) {
+    is_category_.push_back(static_cast<char>(categories.contains(name)));
+    seeds_.push_back(hashed_key(0, name));
+  }
+  origins_.resize(columns.features.size());
+  for (std::size_t c = 0; c < columns.values.size(); ++c)
+    for (const std::string& text : columns.values[c]) known_.insert(hashed_key(seeds_[c], text));
+  if (training != nullptr && columns.hashed && training->most_categories != 0)
+    vocabularies_.assign(columns.features.size(), Vocabulary(training->most_categories));
+}
+
+template <class T>
+void RowEncoder<T>::encode(const tables::Batch& batch, std::size_t row, Examples<T>& rows) {
+  const std::size_t count = seeds_.size();
+  if (!columns_.hashed) {
+    for (std::size_t c = 0; c < count; ++c) rows.dense.push_back(number_at(batch, row, c));
+    return;
+  }
+  for (std::size_t c = 0; c < count; ++c) {
+    const tables::Cell& cell = batch.at(row, c);
+    // A dense model that has no input for a gap takes the mean.
+    const auto has_key_for_gaps = [&] {
+      return training_ != nullptr || !columns_.one_hot || !columns_.values[c].empty();
+    };
+    if (is_category_[c] != 0) {
+      add_category(c, columns_.unifies ? category_text(cell, scratch_) : text_of(cell, scratch_), rows);
+    } else if (!number_in(cell) && is_missing(cell) && has_key_for_gaps()) {
+      add_category(c, "", rows);
+    } else {
+      rows.keys.push_back(c);
+      rows.values.push_back(number_at(batch, row, c));
+    }
+  }
+  rows.row_begin.push_back(rows.keys.size());
+}
+
+template <class T>
+void RowEncoder<T>::add_category(std::size_t column, std::string_view text, Examples<T>& rows) {
+  const std::uint64_t key = hashed_key(seeds_[column], text);
+  rows.keys.push_back(key);
+  rows.values.push_back(T{1});
+  if (!vocabularies_.empty()) vocabularies_[column].add(key, text);
+  const bool is_listed = !known_.empty() && is_category_[column] != 0 && !columns_.values[column].empty();
+  if (is_listed && !known_.contains(key)) ++unseen_[column];
+}
+
+template <class T>
+T RowEncoder<T>::number_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
+  const tables::Cell& cell = batch.at(row, column);
+  std::optional<double> value = number_in(cell);
+  if (!value || !(std::abs(*value) <= static_cast<double>(std::numeric_limits<T>::max()))) [[unlikely]] {
+    const bool may_hash = training_ != nullptr && training_->hashing != Hashing::never;
+    if (may_hash && is_missing(cell)) {
+      needs_hashing_ = true;
+      throw tables::Enough();
+    }
+    if (is_missing(cell) && !columns_.means.empty()) {
+      value = columns_.means[column];
+    } else {
+      std::string advice = "; " + core::option_name("ignore") + " leaves a column out";
+      if (may_hash) advice += ", " + core::option_name("categories") + " takes its values as categories";
+      value = checked_number<T>(batch, row, column, advice);
+    }
+  }
+  const auto number = static_cast<T>(*value - origins_[column]);
+  if (measures_) moments_.add(column, number);
+  return number;
+}
+
+template <class T>
+void RowEncoder<T>::finish(const core::Communicator& comm, TableColumns& columns) {
+  if (!measures_) return;
+  moments_.finish(comm, columns.centres, columns.factors, columns.hashed ? 0 : training_->penalty);
+  columns.values = Vocabulary::unite(comm, vocabularies_);
+  columns.means = columns.centres;
+  for (std::size_t c = 0; c < origins_.size(); ++c) columns.means[c] += origins_[c];
+}
+
+std::vector<std::string> warnings_of_unseen(const TableColumns& columns, const std::vector<std::uint64_t>& unseen,
+                                            std::size_t rows) {
+  std::vector<std::string> warnings;
+  for (std::size_t c = 0; c < unseen.size(); ++c) {
+    if (2 * unseen[c] <= rows) continue;
+    warnings.push_back(
+        fmt::format("column {}: {} of {} rows have a category that training has not seen; it has seen {}{}",
+                    in_quotes(columns.features[c]), unseen[c], rows, in_quotes(columns.values[c].back()),
+                    columns.values[c].size() > 1 ? " and others" : ""));
+  }
+  return warnings;
+}
+
+template class RowEncoder<float>;
+template class RowEncoder<double>;
+template double checked_number<float>(const tables::Batch&, std::size_t, std::size_t, const std::string&);
+template double checked_number<double>(const tables::Batch&, std::size_t, std::size_t, const std::string&);
+
+} // namespace ps
