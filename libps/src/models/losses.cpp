@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -94,7 +96,48 @@ class SoftmaxLoss final : public Loss<T> {
   }
 };
 
+template <class T>
+class ScaledLoss final : public Loss<T> {
+ public:
+  ScaledLoss(std::unique_ptr<Loss<T>> inner, const ModelScaling& scaling)
+      : inner_(std::move(inner)), offsets_(scaling.offsets), scale_(scaling.scale), scores_(offsets_.size()) {}
+
+  void check_labels(std::span<const T> labels, std::size_t outputs) const override {
+    if (outputs != offsets_.size()) throw PsError(fmt::format("{} offsets for {} outputs", offsets_.size(), outputs));
+    inner_->check_labels(labels, outputs);
+  }
+  [[nodiscard]] double of_row(std::span<const T> scores, T label, std::span<T> gradient) const override {
+    const double loss = inner_->of_row(in_units_of_labels(scores), label, gradient);
+    for (std::size_t c = 0; scale_ != 1 && c < gradient.size(); ++c) gradient[c] = static_cast<T>(gradient[c] / scale_);
+    return loss;
+  }
+  [[nodiscard]] bool is_correct(std::span<const T> scores, T label) const override {
+    return inner_->is_correct(in_units_of_labels(scores), label);
+  }
+  void predict_row(std::span<T> scores) const override {
+    std::ranges::copy(in_units_of_labels(scores), scores.begin());
+    inner_->predict_row(scores);
+  }
+
+ private:
+  [[nodiscard]] std::span<const T> in_units_of_labels(std::span<const T> scores) const {
+    for (std::size_t c = 0; c < scores_.size(); ++c) scores_[c] = static_cast<T>(offsets_[c] + scale_ * scores[c]);
+    return scores_;
+  }
+
+  std::unique_ptr<Loss<T>> inner_;
+  std::vector<double> offsets_;
+  double scale_;
+  mutable std::vector<T> scores_;
+};
+
 } // namespace
+
+template <class T>
+std::unique_ptr<Loss<T>> scaled(std::unique_ptr<Loss<T>> loss, const ModelScaling& scaling) {
+  if (scaling.offsets.empty()) return loss;
+  return std::make_unique<ScaledLoss<T>>(std::move(loss), scaling);
+}
 
 template <class T>
 std::unique_ptr<Loss<T>> make_squared_loss() {
@@ -111,9 +154,10 @@ std::unique_ptr<Loss<T>> make_softmax_loss() {
   return std::make_unique<SoftmaxLoss<T>>();
 }
 
-#define SUPERSTEP_INSTANTIATE(T)                          \
-  template std::unique_ptr<Loss<T>> make_squared_loss();  \
-  template std::unique_ptr<Loss<T>> make_logistic_loss(); \
+#define SUPERSTEP_INSTANTIATE(T)                                                           \
+  template std::unique_ptr<Loss<T>> scaled(std::unique_ptr<Loss<T>>, const ModelScaling&); \
+  template std::unique_ptr<Loss<T>> make_squared_loss();                                   \
+  template std::unique_ptr<Loss<T>> make_logistic_loss();                                  \
   template std::unique_ptr<Loss<T>> make_softmax_loss()
 SUPERSTEP_INSTANTIATE(float);
 SUPERSTEP_INSTANTIATE(double);

@@ -38,5 +38,8 @@ template <class T>
 [[nodiscard]] std::unique_ptr<Loss<T>> make_logistic_loss();
 template <class T>
 [[nodiscard]] std::unique_ptr<Loss<T>> make_softmax_loss();
+/// `loss` on scores that are shifted and scaled first.
+template <class T>
+[[nodiscard]] std::unique_ptr<Loss<T>> scaled(std::unique_ptr<Loss<T>> loss, const ModelScaling& scaling);
 
 } // namespace ps

@@ -67,7 +67,8 @@ template <class T>
 std::unique_ptr<Model<T>> make_linear(const ModelOptions& options, std::size_t outputs, std::unique_ptr<Loss<T>> loss) {
   std::vector<NamedLayer<T>> layers;
   add_dense(options, layers, "", options.shape.features, outputs);
-  return std::make_unique<Network<T>>(options.kind, std::move(layers), std::move(loss), options.l2, Start::zero);
+  return std::make_unique<Network<T>>(options.kind, std::move(layers), std::move(loss), options.l2, Start::zero,
+                                      options.scaling);
 }
 
 template <class T>
@@ -85,7 +86,7 @@ std::unique_ptr<Model<T>> make_mlp(const ModelOptions& options) {
   add_dense(options, layers, fmt::format("dense{}", number), width, options.shape.classes);
   if (number % 2 == 0) cut_last(layers, 3);
   return std::make_unique<Network<T>>(options.kind, std::move(layers), make_softmax_loss<T>(), options.l2,
-                                      Start::he_normal);
+                                      Start::he_normal, options.scaling);
 }
 
 /// Appends a convolution, rectified and pooled; returns the shape of what comes out.

@@ -26,8 +26,12 @@ std::span<T> grown(core::HugeVector<T>& memory, std::size_t count) {
 
 template <class T>
 Network<T>::Network(std::string kind, std::vector<NamedLayer<T>> layers, std::unique_ptr<Loss<T>> loss, double l2,
-                    Start start)
-    : kind_(std::move(kind)), loss_(std::move(loss)), l2_(l2), start_(start) {
+                    Start start, ModelScaling scaling)
+    : kind_(std::move(kind)),
+      loss_(scaled(std::move(loss), scaling)),
+      l2_(l2),
+      start_(start),
+      scaling_(std::move(scaling)) {
   for (NamedLayer<T>& named : layers) {
     Stage stage{std::move(named)};
     stage.first = parameter_count_;
@@ -205,13 +209,20 @@ void Network<T>::predict(std::span<const T> parameters, const Batch<T>& batch, s
 }
 
 template <class T>
+double Network<T>::penalty_of(std::size_t t, std::size_t parameter) const {
+  if (t != 0 || scaling_.input_factors.empty()) return 1;
+  const double factor = scaling_.input_factors[parameter / tensors_.front().shape.back()];
+  return factor * factor;
+}
+
+template <class T>
 double Network<T>::regularisation(std::span<const T> parameters) const {
   if (l2_ == 0) return 0;
   double squares = 0;
   for (std::size_t t = 0; t < tensors_.size(); ++t) {
     if (fan_in_[t] == 0) continue;
-    for (const T w : parameters.subspan(tensors_[t].first, tensors_[t].count)) {
-      squares += static_cast<double>(w) * static_cast<double>(w);
+    for (std::size_t i = tensors_[t].first; i < tensors_[t].first + tensors_[t].count; ++i) {
+      squares += penalty_of(t, i) * static_cast<double>(parameters[i]) * static_cast<double>(parameters[i]);
     }
   }
   return l2_ / 2 * squares;
@@ -224,7 +235,7 @@ void Network<T>::add_regularisation(const Stage& stage, std::span<const T> param
     const Tensor& tensor = tensors_[t];
     if (fan_in_[t] == 0 || tensor.first < stage.first || tensor.first >= stage.first + stage.count) continue;
     for (std::size_t i = tensor.first; i < tensor.first + tensor.count; ++i) {
-      gradient[i] += static_cast<T>(l2_) * parameters[i];
+      gradient[i] += static_cast<T>(l2_ * penalty_of(t, i)) * parameters[i];
     }
   }
 }

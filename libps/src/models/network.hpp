@@ -31,13 +31,15 @@ struct NamedLayer {
 template <class T>
 class Network final : public Model<T> {
  public:
-  Network(std::string kind, std::vector<NamedLayer<T>> layers, std::unique_ptr<Loss<T>> loss, double l2, Start start);
+  Network(std::string kind, std::vector<NamedLayer<T>> layers, std::unique_ptr<Loss<T>> loss, double l2, Start start,
+          ModelScaling scaling = {});
 
   [[nodiscard]] const std::string& kind() const noexcept override { return kind_; }
   [[nodiscard]] std::span<const Tensor> tensors() const noexcept override { return tensors_; }
   [[nodiscard]] std::size_t parameter_count() const noexcept override { return parameter_count_; }
   [[nodiscard]] std::size_t outputs() const noexcept override { return stages_.back().layer->outputs(); }
   [[nodiscard]] double l2() const noexcept override { return l2_; }
+  [[nodiscard]] ModelScaling scaling() const override { return scaling_; }
   [[nodiscard]] double flops_per_row() const noexcept override;
 
   void initialise(std::span<T> parameters, std::uint64_t seed) const override;
@@ -63,6 +65,8 @@ class Network final : public Model<T> {
                 const GradientReady& ready);
   /// What stage `s` reads.
   [[nodiscard]] Batch<T> input_of(std::size_t s, const Batch<T>& batch) const;
+  /// The factor of the penalty on a parameter of tensor `t`.
+  [[nodiscard]] double penalty_of(std::size_t t, std::size_t parameter) const;
   [[nodiscard]] double regularisation(std::span<const T> parameters) const;
   void add_regularisation(const Stage& stage, std::span<const T> parameters, std::span<T> gradient) const;
 
@@ -71,6 +75,7 @@ class Network final : public Model<T> {
   std::unique_ptr<Loss<T>> loss_;
   double l2_;
   Start start_;
+  ModelScaling scaling_;
   std::vector<Tensor> tensors_;
   std::vector<std::size_t> fan_in_; ///< of each tensor; 0 for biases
   std::size_t parameter_count_ = 0;

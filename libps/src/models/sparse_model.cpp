@@ -23,12 +23,14 @@ class FactorModel final : public SparseModel<T> {
         outputs_(outputs),
         width_(outputs + factors),
         l2_(options.l2),
-        loss_(std::move(loss)),
+        scaling_(options.scaling),
+        loss_(scaled(std::move(loss), scaling_)),
         derivatives_(outputs) {}
 
   [[nodiscard]] const std::string& kind() const noexcept override { return kind_; }
   [[nodiscard]] std::size_t outputs() const noexcept override { return outputs_; }
   [[nodiscard]] double l2() const noexcept override { return l2_; }
+  [[nodiscard]] ModelScaling scaling() const override { return scaling_; }
   [[nodiscard]] double flops_per_row() const noexcept override { return 0; } // depends on the row
   [[nodiscard]] std::size_t width() const noexcept override { return width_; }
   [[nodiscard]] double start_scale() const noexcept override { return width_ == outputs_ ? 0 : 0.02; }
@@ -129,6 +131,7 @@ class FactorModel final : public SparseModel<T> {
   std::string kind_;
   std::size_t outputs_, width_;
   double l2_;
+  ModelScaling scaling_;
   std::unique_ptr<Loss<T>> loss_;
   std::vector<T> sums_, derivatives_;
 };

@@ -35,7 +35,9 @@ template <class T>
 std::unique_ptr<SparseModel<T>> sparse_form_of(const TrainingSite<T>& site) {
   if (dynamic_cast<SparseModel<T>*>(&site.model) != nullptr) return nullptr;
   const std::size_t outputs = site.model.outputs();
-  return make_sparse_model<T>({site.model.kind(), {.features = 1, .classes = outputs == 1 ? 0 : outputs}});
+  return make_sparse_model<T>({.kind = site.model.kind(),
+                               .shape = {.features = 1, .classes = outputs == 1 ? 0 : outputs},
+                               .scaling = site.model.scaling()});
 }
 
 template <class T>
@@ -45,13 +47,14 @@ SparseTableOptions table_options(const TrainingSite<T>& site, const SparseModel<
                            .update = options.update,
                            .hashed = true,
                            .start = {model.start_scale(), options.seed, model.outputs()},
-                           .l1 = options.l1,
+                           .l1 = options.l1 / model.scaling().scale,
                            .l2 = site.model.l2(),
                            .unpenalised_key = kBiasKey,
                            .workers = site.roles.workers(),
                            .synchronous = synchronous,
                            .keeps_last_round = options.replicas > 0 || core::survives_failures(),
-                           .replicas = options.replicas};
+                           .replicas = options.replicas,
+                           .penalty_factors = model.scaling().input_factors};
   // FTRL's beta is 1 for the gradients of single rows, and ours are means.
   if (options.update.rule == "ftrl")
     table.update.epsilon = 1 / static_cast<double>(options.batch * (synchronous ? table.workers : 1));

@@ -164,14 +164,16 @@ void SparseRows<T>::current_values(std::byte* row, T* values) const noexcept {
   const T* const squares = stored + width_;
   const auto updates = static_cast<double>(updates_);
   const auto missed = static_cast<double>(static_cast<Stamp>(updates_ - stamp_of(row)));
+  const double factor = key_of(row) < options_.penalty_factors.size() ? options_.penalty_factors[key_of(row)] : 1;
+  const double l1 = options_.l1 * factor, l2 = options_.l2 * factor * factor;
   for (std::size_t c = 0; c < width_; ++c) {
     const double size = rule_ == Rule::sgd ? rate_ : rate_ / (std::sqrt(squares[c]) + epsilon_);
     if (rule_ != Rule::ftrl) {
-      values[c] = static_cast<T>(shrunk(stored[c], size, missed, options_.l1, options_.l2));
+      values[c] = static_cast<T>(shrunk(stored[c], size, missed, l1, l2));
       continue;
     }
-    const double sum = stored[2 * width_ + c], excess = std::max(0.0, std::abs(sum) - updates * options_.l1);
-    values[c] = static_cast<T>(std::copysign(excess, -sum) / (1 / size + updates * options_.l2));
+    const double sum = stored[2 * width_ + c], excess = std::max(0.0, std::abs(sum) - updates * l1);
+    values[c] = static_cast<T>(std::copysign(excess, -sum) / (1 / size + updates * l2));
   }
 }
 

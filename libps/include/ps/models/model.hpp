@@ -35,6 +35,15 @@ struct Evaluation {
 /// again. Ranges come from the last layer to the first and cover the vector once.
 using GradientReady = std::function<void(std::size_t first, std::size_t count)>;
 
+/// Lets a model learn in units of about 1, whatever those of the data. A score s of the parameters counts as
+/// offset + scale · s, and gradients are those of the loss divided by scale².
+struct ModelScaling {
+  std::vector<double> offsets = {}; ///< of each output; empty: scores count as they are
+  double scale = 1;                 ///< 1 for a classifier
+  /// Penalties apply to a weight times the factor of its feature: to what it would be without scaled features. Empty: 1.
+  std::vector<double> input_factors = {};
+};
+
 /// A loss as a function of parameters and a batch. Not thread-safe: a model keeps the memory of its layers from batch
 /// to batch. All functions are local, and give the same bits for the same arguments.
 template <class T>
@@ -52,6 +61,8 @@ class Model {
   [[nodiscard]] virtual std::size_t outputs() const noexcept = 0;
   /// The factor of the regularisation, ModelOptions::l2.
   [[nodiscard]] virtual double l2() const noexcept = 0;
+  /// ModelOptions::scaling.
+  [[nodiscard]] virtual ModelScaling scaling() const { return {}; }
   /// Multiplications and additions of one row's forward and backward pass.
   [[nodiscard]] virtual double flops_per_row() const noexcept = 0;
 
@@ -105,6 +116,7 @@ struct ModelOptions {
   EncoderOptions encoder{};             ///< of transformer
   std::size_t factors = 8;              ///< of fm (sparse_model.hpp)
   bool squared_loss = false;            ///< fm has the loss of ridge instead of that of logistic
+  ModelScaling scaling{};               ///< of the linear models, fm and mlp
 
   /// The labels are targets, not classes. Local.
   [[nodiscard]] bool is_regression() const noexcept { return kind == "ridge" || (kind == "fm" && squared_loss); }

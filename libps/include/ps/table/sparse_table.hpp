@@ -53,6 +53,8 @@ struct SparseTableOptions {
   bool averages_by_key = false;  ///< that mean is over the workers that have pushed the key
   bool keeps_last_round = false; ///< copies() also offers a synchronous shard as it was one round earlier
   std::size_t replicas = 0;      ///< further copies of each shard, on other nodes if there are any
+
+  std::vector<double> penalty_factors{}; ///< by key, from 0: its penalties apply to w times this
 };
 
 /// How to pull.
