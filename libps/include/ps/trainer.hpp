@@ -23,6 +23,8 @@
 namespace ps {
 
 struct StartingPoint;
+template <class T>
+class EarlyStopping;
 
 /// Gradients of each worker for so many epochs over all rows. Local.
 [[nodiscard]] std::uint64_t gradients_for(double epochs, std::size_t rows, std::size_t workers, std::size_t batch);
@@ -39,7 +41,7 @@ struct TrainingReport {
   bool diverged = false;                              ///< as has_diverged() decides: on the way, or by `train`
   std::optional<std::uint64_t> resumed_from;          ///< step of the checkpoint that was restored, if any
   std::vector<std::string> corruptions;               ///< what checks have found; each has made the run go back
-  nlohmann::json findings = nlohmann::json::object(); ///< of Strategy::add_findings()
+  nlohmann::json findings = nlohmann::json::object(); ///< of Strategy::add_findings(), and "stopping"
 
   /// Without what the trainer does not know (model, losses). Local.
   [[nodiscard]] nlohmann::json to_json(std::size_t batch) const;
@@ -70,7 +72,7 @@ class Trainer {
   Trainer(const Trainer&) = delete;
   Trainer& operator=(const Trainer&) = delete;
 
-  /// Trains to the end, to the target, or until it has diverged; with checkpoints, SIGTERM and SIGUSR1 that come
+  /// Trains to the end, to the target, or until it has converged or diverged; with checkpoints, SIGTERM and SIGUSR1 that come
   /// before end it by an Error with ExitCode::requeue after a last one. Once. Collective.
   [[nodiscard]] TrainingReport run(TrainingCheckpoints* checkpoints = nullptr);
 
@@ -99,6 +101,8 @@ class Trainer {
   // Both return false when a check has found a corruption.
   [[nodiscard]] bool train(StopAsked stop_asked);
   [[nodiscard]] bool train_until(std::uint64_t rounds, StopAsked stop_asked);
+  /// Judges the model if that is due. True if the run ends with it. Collective.
+  [[nodiscard]] bool stops_early(std::uint64_t last_round);
   void save(bool last);
   [[nodiscard]] TrainingReport make_report();
   /// The target has been met, or the run has diverged: there is nothing to go on with. Collective.
@@ -121,6 +125,8 @@ class Trainer {
   Measurements measured_;
   std::unique_ptr<ProgressBoard> board_; // with a observer
   std::unique_ptr<Strategy<T>> strategy_;
+  std::unique_ptr<EarlyStopping<T>> stopping_; // with that option
+  std::unique_ptr<SparseTable<T>> best_table_; // what has been learnt, if the strategy has gone beyond it
   std::vector<T> parameters_;
   std::optional<std::vector<TrainerState>> start_;
   std::uint64_t rounds_ = 0;           // that the furthest worker has done

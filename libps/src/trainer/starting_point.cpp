@@ -37,6 +37,8 @@ StartingPoint described_by(const nlohmann::json& meta, bool sparse_table, std::s
   point.curve = curve_of(meta.at("curve"));
   const std::size_t workers_before = point.measured.wait_seconds.size();
   if (workers_before != workers && !elastic) throw PsError(fmt::format("{} workers have waited", workers_before));
+  if (workers_before == workers)
+    point.stopping = meta.value("stopping", nlohmann::json()); // else other rows are held out
   std::ranges::fill(point.rounds, count_in(meta, "rounds") * workers_before / workers);
   point.in_all_shards = point.rounds;
   return point;

@@ -21,6 +21,7 @@ struct StartingPoint {
   std::vector<std::uint64_t> rounds, in_all_shards; ///< as in AssembledState
   std::vector<core::checkpoint::Part> parts;
   nlohmann::json strategy; ///< as from Strategy::describe()
+  nlohmann::json stopping; ///< of a checkpoint, for EarlyStopping::restore()
   Measurements measured;
   double seconds = 0;
   std::vector<LossPoint> curve;

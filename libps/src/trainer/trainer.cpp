@@ -15,6 +15,7 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/stop_request.hpp"
+#include "early_stopping.hpp"
 #include "ps/error.hpp"
 #include "starting_point.hpp"
 #include "training/checkpoint_timer.hpp"
@@ -102,6 +103,7 @@ Trainer<T>::Trainer(const core::Communicator& comm, const Roles& roles, const Tr
       measured_(roles.workers()) {
   if (options_.observer != nullptr)
     board_ = std::make_unique<ProgressBoard>(comm, roles, measured_, monitor_.curve(), *options_.observer);
+  if (options_.stopping.every != 0) stopping_ = std::make_unique<EarlyStopping<T>>(comm, roles, options_, model, data);
   make_strategy_anew();
 }
 
@@ -120,7 +122,8 @@ Trainer<T>::~Trainer() {
   if (job_ == nullptr || !has_state_ || !core::survives_failures()) return;
   SurvivingState state = strategy_->surviving_state();
   state.usable = state.usable && !checks_.has_finding();
-  job_->keep({std::move(state), measured_, monitor_.seconds(), monitor_.curve(), corruptions_, resumed_from_});
+  job_->keep({std::move(state), measured_, monitor_.seconds(), monitor_.curve(), corruptions_, resumed_from_,
+              stopping_ ? stopping_->state() : nullptr});
 }
 
 template <class T>
@@ -140,7 +143,8 @@ TrainingReport Trainer<T>::run(TrainingCheckpoints* checkpoints) {
 
 template <class T>
 TrainedModel<T> Trainer<T>::trained() const {
-  if (auto* const sparse = dynamic_cast<SparseModel<T>*>(model_)) return {*sparse, *strategy_->sparse_table()};
+  if (auto* const sparse = dynamic_cast<SparseModel<T>*>(model_))
+    return {*sparse, best_table_ ? *best_table_ : *strategy_->sparse_table()};
   return {*model_, parameters_};
 }
 
@@ -184,6 +188,7 @@ void Trainer<T>::recover() {
   std::optional<StartingPoint> point;
   if (interrupted != nullptr) {
     point = from_survivors(*comm_, *interrupted, options_, roles_->workers());
+    if (point && stopping_ && !stopping_->recover(*strategy_, interrupted->stopping.get())) point.reset();
     corruptions_ = interrupted->corruptions;
     resumed_from_ = interrupted->resumed_from;
   }
@@ -218,6 +223,8 @@ void Trainer<T>::roll_back() {
 template <class T>
 void Trainer<T>::begin_at(StartingPoint point) {
   rounds_ = std::ranges::max(point.rounds);
+  if (stopping_ && point.source != StateSource::survivors)
+    stopping_->restore(*strategy_, point.stopping, point.parts, rounds_);
   if (point.source != StateSource::start) {
     if (job_ != nullptr) job_->restoring();
     strategy_->restore(point.rounds, std::move(point.parts), point.strategy);
@@ -248,6 +255,10 @@ TrainingReport Trainer<T>::make_report() {
   strategy_->add_findings(report.findings);
   parameters_.resize(model_->parameter_count()); // not before: a rank may train only a part of the model
   strategy_->read_parameters(parameters_);
+  if (stopping_ && !is_decided()) {
+    best_table_ = stopping_->take_best(parameters_);
+    report.findings["stopping"] = stopping_->findings();
+  }
   const bool seen_already = monitor_.curve().empty() || monitor_.curve().back().gradients == report.measured.gradients;
   if (monitor_.watches() && !monitor_.wants_stop() && !seen_already) // the last point: what has been learnt
     monitor_.record(report.measured.gradients, report.measured.gradients, trained().evaluate(monitor_.sample()), 0);
@@ -285,17 +296,25 @@ bool Trainer<T>::train(StopAsked stop_asked) {
   const auto is_signalled = [this] {
     return core::all_reduce_value(*comm_, core::StopRequest::made() ? 1 : 0, core::Reduce::max) != 0;
   };
-  do { // at least once: after a death, some workers may be behind one that has finished
+  const auto start_timer = [&] {
     if (stop_asked != nullptr)
       CheckpointTimer::start(seconds_until_checkpoint(checkpoints_->options(), checkpoints_->written()));
-    const std::uint64_t next = std::min(total, rounds_ + 1);
-    if (!train_until(rounds_ + std::min(total - rounds_, every - rounds_ % every), stop_asked)) return false;
-    if (strategy_->stopped()) {
+  };
+  if (stopping_ && stopping_->has_converged()) return true; // a rank has died while the results were written
+  start_timer();
+  do { // at least once: after a death, some workers may be behind one that has finished
+    const std::uint64_t end_of_stretch = rounds_ + std::min(total - rounds_, every - rounds_ % every);
+    const std::uint64_t end =
+        stopping_ ? std::clamp(stopping_->next_judgement(), rounds_, end_of_stretch) : end_of_stretch;
+    const std::uint64_t next = std::min(end, rounds_ + 1);
+    if (!train_until(end, stop_asked)) return false;
+    const bool is_interrupted = strategy_->stopped();
+    if (is_interrupted) {
       // A run that is complete is not stopped, whatever signal comes at the same time.
       if (is_decided()) return true;
       // Who is behind catches up: a checkpoint is a meeting. However short the timer, it lets a round pass.
       if (!train_until(is_signalled() ? rounds_ : std::max(rounds_, next), nullptr)) return false;
-      if (is_decided() || rounds_ == total) return true;
+      if (is_decided() || stops_early(total) || rounds_ == total) return true;
       if (is_signalled()) {
         save(true);
         core::Error stop(fmt::format("stopped on request; to go on from step {}, run again with {}",
@@ -305,9 +324,21 @@ bool Trainer<T>::train(StopAsked stop_asked) {
         throw stop;
       }
     }
-    if (rounds_ < total && checkpoints_ != nullptr) save(false);
+    if (stops_early(total)) return true;
+    if (rounds_ < total && checkpoints_ != nullptr && (is_interrupted || rounds_ == end_of_stretch)) {
+      save(false);
+      start_timer();
+    }
   } while (rounds_ < total);
   return true;
+}
+
+template <class T>
+bool Trainer<T>::stops_early(std::uint64_t last_round) {
+  if (!stopping_ || rounds_ < std::min(stopping_->next_judgement(), last_round)) return false;
+  if (is_decided()) return true;
+  stopping_->judge(*strategy_, rounds_);
+  return stopping_->has_converged();
 }
 
 template <class T>
@@ -356,7 +387,9 @@ void Trainer<T>::save(bool last) {
                          {"seconds", core::all_reduce_value(*comm_, monitor_.seconds(), core::Reduce::max)},
                          {"curve", curve_of_monitor().at("curve")}};
   const std::size_t written_before = checkpoints_->written().size();
-  const bool on_disk = checkpoints_->save(*comm_, rounds_ * steps_per_round_, strategy_->save(), std::move(meta), last);
+  core::checkpoint::Part part = strategy_->save();
+  if (stopping_) stopping_->save(part, meta);
+  const bool on_disk = checkpoints_->save(*comm_, rounds_ * steps_per_round_, part, std::move(meta), last);
   if (on_disk || checkpoints_->options().memory) rollbacks_ = 0;
   if (checkpoints_->written().size() == written_before || options_.observer == nullptr) return;
   const nlohmann::json& written = checkpoints_->written().back();

@@ -29,6 +29,13 @@ void shuffle(std::span<std::size_t> items, core::CounterRandom random) {
   for (std::size_t left = items.size(); left > 1; --left) std::swap(items[left - 1], items[random.below(left)]);
 }
 
+TrainingOptions options_of_batches(std::size_t batch, std::uint64_t seed) {
+  TrainingOptions options;
+  options.batch = batch;
+  options.seed = seed;
+  return options;
+}
+
 } // namespace
 
 void check_pace(const PaceOptions& options, std::size_t workers) {
@@ -75,24 +82,56 @@ void Pace::wait_until(Time time) {
   while (std::chrono::steady_clock::now() < time) std::this_thread::yield();
 }
 
+HeldOutRows::HeldOutRows(std::size_t rows, const TrainingOptions& options, std::size_t worker)
+    : group_rows_(options.hold_out_one_in),
+      groups_(group_rows_ < 2 ? 0 : rows / group_rows_),
+      salt_(core::mix64(core::mix64(options.seed) + worker)) {}
+
+std::size_t HeldOutRows::place_in(std::size_t group) const noexcept {
+  return core::mix64(salt_ + group) % group_rows_;
+}
+
+std::vector<std::size_t> HeldOutRows::rows() const {
+  std::vector<std::size_t> rows(groups_);
+  for (std::size_t group = 0; group < groups_; ++group) rows[group] = group * group_rows_ + place_in(group);
+  return rows;
+}
+
+std::size_t HeldOutRows::other_row(std::size_t index) const noexcept {
+  if (groups_ == 0) return index;
+  const std::size_t group = index / (group_rows_ - 1), place = index % (group_rows_ - 1);
+  if (group >= groups_) return index + groups_;
+  return index + group + (place >= place_in(group) ? 1 : 0);
+}
+
 BatchSchedule::BatchSchedule(std::size_t rows, std::size_t batch, std::uint64_t seed, std::size_t worker)
-    : seed_(seed), worker_(worker), rows_(rows), blocks_((rows + kBlockRows - 1) / kBlockRows), batch_(batch) {}
+    : BatchSchedule(rows, options_of_batches(batch, seed), worker) {}
+
+BatchSchedule::BatchSchedule(std::size_t rows, const TrainingOptions& options, std::size_t worker)
+    : seed_(options.seed),
+      worker_(worker),
+      held_out_(rows, options, worker),
+      rows_(rows - held_out_.size()),
+      window_rows_(std::max<std::size_t>(1, options.shuffled_blocks) * kBlockRows),
+      blocks_((rows_ + kBlockRows - 1) / kBlockRows),
+      batch_(options.batch) {}
 
 void BatchSchedule::shuffle_blocks(std::uint64_t epoch) {
   std::iota(blocks_.begin(), blocks_.end(), std::size_t{0});
-  if (rows_ > kWindowRows) shuffle(blocks_, core::CounterRandom(seed_, worker_ | kStreamOfBlocks, epoch));
+  if (rows_ > window_rows_) shuffle(blocks_, core::CounterRandom(seed_, worker_ | kStreamOfBlocks, epoch));
   short_block_at_ = static_cast<std::size_t>(std::ranges::max_element(blocks_) - blocks_.begin());
   epoch_ = epoch;
 }
 
 void BatchSchedule::shuffle_window(std::size_t window) {
   const std::size_t missing = blocks_.size() * kBlockRows - rows_; // of the short block
-  const std::size_t gap = (short_block_at_ + 1) * kBlockRows - missing, first = window * kWindowRows;
+  const std::size_t gap = (short_block_at_ + 1) * kBlockRows - missing, first = window * window_rows_;
   order_.clear();
   entered_.clear();
-  for (std::size_t i = first; i < std::min(rows_, first + kWindowRows); ++i) {
-    const std::size_t place = i < gap ? i : i + missing, block = blocks_[place / kBlockRows];
-    order_.push_back(block * kBlockRows + place % kBlockRows);
+  for (std::size_t i = first; i < std::min(rows_, first + window_rows_); ++i) {
+    const std::size_t place = i < gap ? i : i + missing;
+    order_.push_back(held_out_.other_row(blocks_[place / kBlockRows] * kBlockRows + place % kBlockRows));
+    const std::size_t block = order_.back() / kBlockRows;
     if (entered_.empty() || entered_.back() != block) entered_.push_back(block);
   }
   shuffle(order_, core::CounterRandom(seed_, worker_ | std::uint64_t{window} << kBitsOfWorker, epoch_));
@@ -104,11 +143,11 @@ std::span<const std::size_t> BatchSchedule::rows_of(std::uint64_t step) {
   std::uint64_t position = step * batch_.size();
   for (std::size_t& row : batch_) {
     const std::uint64_t epoch = position / rows_;
-    const std::size_t in_epoch = position % rows_, window = in_epoch / kWindowRows;
+    const std::size_t in_epoch = position % rows_, window = in_epoch / window_rows_;
     const bool is_new_epoch = epoch != epoch_;
     if (is_new_epoch) shuffle_blocks(epoch);
     if (is_new_epoch || window != window_) shuffle_window(window);
-    row = order_[in_epoch % kWindowRows];
+    row = order_[in_epoch % window_rows_];
     ++position;
   }
   return batch_;

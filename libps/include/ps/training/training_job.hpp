@@ -73,14 +73,17 @@ struct Recovery {
   std::vector<int> spares{};               ///< that took the places of the lost, by the launcher's numbers
 };
 
+struct StoppingState;
+
 /// What one rank had when an attempt ended.
 struct InterruptedRun {
-  SurvivingState state;                        ///< of the strategy
-  Measurements measured{0};                    ///< this rank's
-  double seconds = 0;                          ///< of training
-  std::vector<LossPoint> curve;                ///< as far as this rank knows it
-  std::vector<std::string> corruptions{};      ///< as in TrainingReport
-  std::optional<std::uint64_t> resumed_from{}; ///< as in TrainingReport
+  SurvivingState state;                            ///< of the strategy
+  Measurements measured{0};                        ///< this rank's
+  double seconds = 0;                              ///< of training
+  std::vector<LossPoint> curve;                    ///< as far as this rank knows it
+  std::vector<std::string> corruptions{};          ///< as in TrainingReport
+  std::optional<std::uint64_t> resumed_from{};     ///< as in TrainingReport
+  std::shared_ptr<const StoppingState> stopping{}; ///< with TrainingOptions::stopping
 };
 
 /// Runs one training. Functions are local unless said otherwise.

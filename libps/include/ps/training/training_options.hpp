@@ -44,6 +44,15 @@ struct BitFlip {
   std::optional<std::size_t> bit{};     ///< 0 is the lowest of the mantissa; nothing: the highest of the exponent
 };
 
+/// Ends a run before its last gradient when the loss has stopped falling, and keeps the model that had the least. The
+/// loss is that of the held-out rows or, without any, of all rows.
+struct StoppingOptions {
+  std::uint64_t every = 0;    ///< gradients of each worker between two judgements; 0: there are none
+  std::size_t patience = 3;   ///< the run ends when so many judgements, and the last third of all,
+  double tolerance = 1e-3;    ///< have lowered the least loss by no more than this fraction
+  double negligible_loss = 0; ///< of it, or of this loss if that is greater
+};
+
 /// Options of a training run, the same on all ranks.
 struct TrainingOptions {
   std::string strategy = "sync"; ///< one of strategies()
@@ -84,6 +93,10 @@ struct TrainingOptions {
   TrainingObserver* spectator = nullptr; ///< deprecated: use `observer`
 
   double l1 = 0; ///< with a sparse table: the loss gets l1 · |weights|
+
+  StoppingOptions stopping{};       ///< early stopping
+  std::size_t hold_out_one_in = 0;  ///< of so many rows, at least 2, one is not trained on; 0: all are
+  std::size_t shuffled_blocks = 64; ///< of 256 rows, that are shuffled together (BatchSchedule)
 
   /// True if gradients lose information on their way. Local.
   [[nodiscard]] bool compresses() const noexcept { return compression != "none"; }

@@ -31,14 +31,37 @@ namespace ps {
 // blocks of kBlockRows consecutive rows in a random order, and shuffles the rows of each window of that sequence (Xu et
 // al., "In-database machine learning with CorgiPile", SIGMOD 2022). The order is the same for rows in memory.
 
+/// The rows of a share that are not trained on: a random one of each TrainingOptions::hold_out_one_in consecutive ones.
+/// All functions are local.
+class HeldOutRows {
+ public:
+  /// Of a worker's share of so many `rows`.
+  HeldOutRows(std::size_t rows, const TrainingOptions& options, std::size_t worker);
+
+  /// How many they are.
+  [[nodiscard]] std::size_t size() const noexcept { return groups_; }
+  /// Ascending.
+  [[nodiscard]] std::vector<std::size_t> rows() const;
+  /// The row that is number `index` among the others.
+  [[nodiscard]] std::size_t other_row(std::size_t index) const noexcept;
+
+ private:
+  [[nodiscard]] std::size_t place_in(std::size_t group) const noexcept;
+
+  std::size_t group_rows_, groups_;
+  std::uint64_t salt_;
+};
+
 /// All functions are local.
 class BatchSchedule {
  public:
   static constexpr std::size_t kBlockRows = 256;              ///< rows that are read from disk together
-  static constexpr std::size_t kWindowRows = 64 * kBlockRows; ///< rows that are shuffled together
+  static constexpr std::size_t kWindowRows = 64 * kBlockRows; ///< rows that are shuffled together by default
 
   /// `rows` of the worker's share, at least 1; `batch` of a gradient.
   BatchSchedule(std::size_t rows, std::size_t batch, std::uint64_t seed, std::size_t worker);
+  /// With the batch, seed, window and held-out rows of `options`.
+  BatchSchedule(std::size_t rows, const TrainingOptions& options, std::size_t worker);
 
   /// The rows of the share for gradient `step`, valid until the next call.
   [[nodiscard]] std::span<const std::size_t> rows_of(std::uint64_t step);
@@ -50,7 +73,8 @@ class BatchSchedule {
   void shuffle_window(std::size_t window);
 
   std::uint64_t seed_, worker_;
-  std::size_t rows_;
+  HeldOutRows held_out_;
+  std::size_t rows_, window_rows_;                                  // without those
   std::vector<std::size_t> blocks_, order_, batch_, entered_;       // order_: the rows of one window
   std::size_t window_ = 0, short_block_at_ = 0;                     // the place in blocks_ of the share's last block
   std::uint64_t epoch_ = std::numeric_limits<std::uint64_t>::max(); // that blocks_ and order_ are of
@@ -104,7 +128,7 @@ class Worker {
       : number_(number),
         share_(&share),
         weight_(static_cast<T>(weight)),
-        schedule_(share.rows, options.batch, options.seed, number),
+        schedule_(share.rows, options, number),
         pace_(options.pace, number),
         checks_(checks) {}
 
