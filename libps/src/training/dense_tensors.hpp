@@ -10,20 +10,18 @@
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "ps/table/sparse_table.hpp"
 #include "training/model_parts.hpp"
 
 namespace ps {
 
-/// Writes the rows 0 to `features` - 1 of `table` at `offset`. `keys` are this server's whose rows are not zero. Blocks
+/// Writes the rows 0 to `features` - 1 at `offset`; read(keys, values) gives them. `keys` are this server's whose rows are not zero. Blocks
 /// of zeros stay holes in the file. Returns this rank's pieces. Collective.
 template <class T>
 [[nodiscard]] std::vector<FilePiece> write_dense_weights(const core::Communicator& comm, core::SharedAtomicFile& file,
-                                                         std::uint64_t offset, const SparseTable<T>& table,
+                                                         std::uint64_t offset, const auto& read, std::size_t width,
                                                          std::vector<std::uint64_t> keys, std::uint64_t features) {
   constexpr std::size_t kNumbersInBlock = std::size_t{1} << 19;
   const auto ranks = static_cast<std::size_t>(comm.size());
-  const std::size_t width = table.options().width;
   const std::size_t block_rows = std::max<std::size_t>(1, kNumbersInBlock / width);
   std::ranges::sort(keys);
   std::vector<FilePiece> pieces;
@@ -45,7 +43,7 @@ template <class T>
     };
     const std::span<const std::uint64_t> own_keys(first_key(0), first_key(ranks));
     std::vector<T> own_values(own_keys.size() * width);
-    table.read(own_keys, own_values);
+    read(own_keys, own_values);
     const std::vector<std::uint64_t> rows = exchange(own_keys, 1);
     const std::vector<T> values = exchange(std::span<const T>(own_values), width);
 

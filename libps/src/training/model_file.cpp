@@ -27,6 +27,7 @@
 #include "core/threads/memory_limits.hpp"
 #include "ps/table/shard_map.hpp"
 #include "training/model_parts.hpp"
+#include "training/stored_columns.hpp"
 #include "training/stored_versions.hpp"
 
 namespace ps {
@@ -35,10 +36,6 @@ namespace {
 namespace hdf5 = core::hdf5;
 
 constexpr std::string_view kFormat = "superstep model "; // the version follows
-constexpr const char* kLabelColumn = "label_column";
-constexpr const char* kFeatureColumns = "feature_columns";   // a line each
-constexpr const char* kClassNames = "class_names";           // likewise
-constexpr const char* kCategoryColumns = "category_columns"; // likewise; only hashed tables have it
 
 /// The numbers of a shape and where they are, once for writing and reading.
 constexpr std::array<std::pair<const char*, std::size_t DataShape::*>, 5> kShape{
@@ -129,7 +126,8 @@ void require_room(const std::string& path, const hdf5::File& file, const Model<T
                                        model.parameter_count(), core::bytes_text(bytes), core::bytes_text(available)));
 }
 
-void require_known_format(const std::string& path, const hdf5::File& file) {
+/// Returns its version.
+std::uint64_t require_known_format(const std::string& path, const hdf5::File& file) {
   const std::string format =
       hdf5::has_attribute(file, "/", "format") ? hdf5::read_string_attribute(file, "/", "format") : "";
   const char* const end = format.data() + format.size();
@@ -138,29 +136,14 @@ void require_known_format(const std::string& path, const hdf5::File& file) {
       version == 0)
     throw core::InputError(path + ": not a model that pstrain has written");
   core::require_known_version(path, "model", version, kModelVersion);
-}
-
-void read_sparse_options(const std::string& path, const hdf5::File& file, StoredModel& stored) {
-  stored.is_sparse = true;
-  stored.options.factors = hdf5::read_attribute<std::size_t>(file, "/", "factors");
-  stored.options.squared_loss = hdf5::read_attribute<unsigned>(file, "/", "squared_loss") != 0;
-  TableColumns& columns = stored.columns;
-  columns.hashed = hdf5::has_attribute(file, "/", kCategoryColumns);
-  if (!columns.hashed) return;
-  std::istringstream names(hdf5::read_string_attribute(file, "/", kCategoryColumns));
-  for (std::string name; std::getline(names, name);) columns.categories.push_back(name);
-  for (const char* const name : {"centre", "factor"})
-    if (hdf5::dataset_length(file, name) != columns.features.size() || columns.features.empty())
-      throw core::InputError(fmt::format("{}: a damaged model: its columns lack their {}", path, name));
-  columns.centres = hdf5::read_dataset<double>(file, "centre");
-  columns.factors = hdf5::read_dataset<double>(file, "factor");
+  return version;
 }
 
 StoredModel options_in(const std::string& path) {
   const hdf5::File file = open(path);
   StoredModel stored;
   try {
-    require_known_format(path, file);
+    const std::uint64_t version = require_known_format(path, file);
     stored.options.kind = hdf5::read_string_attribute(file, "/", "model");
     stored.options.hidden = numbers_in(hdf5::read_string_attribute(file, "/", "hidden"));
     stored.options.l2 = hdf5::read_attribute<double>(file, "/", "l2");
@@ -172,21 +155,12 @@ StoredModel options_in(const std::string& path) {
         stored.options.encoder.*member = hdf5::read_attribute<std::size_t>(file, "/", name);
     }
     stored.single_precision = hdf5::read_string_attribute(file, "/", "precision") == "float";
-    if (hdf5::has_attribute(file, "/", kFeatureColumns)) {
-      stored.columns.label = hdf5::read_string_attribute(file, "/", kLabelColumn);
-      std::istringstream names(hdf5::read_string_attribute(file, "/", kFeatureColumns));
-      for (std::string name; std::getline(names, name);) stored.columns.features.push_back(name);
-      if (stored.columns.features.size() != stored.options.shape.features)
-        throw core::InputError(fmt::format("{}: a damaged model: {} names for {} features", path,
-                                           stored.columns.features.size(), stored.options.shape.features));
+    stored.is_sparse = hdf5::has_object(file, "key");
+    if (stored.is_sparse) {
+      stored.options.factors = hdf5::read_attribute<std::size_t>(file, "/", "factors");
+      stored.options.squared_loss = hdf5::read_attribute<unsigned>(file, "/", "squared_loss") != 0;
     }
-    stored.columns.first_index =
-        hdf5::has_attribute(file, "/", "first_index") ? hdf5::read_attribute<unsigned>(file, "/", "first_index") : 1;
-    stored.columns.has_header = !hdf5::has_attribute(file, "/", "header");
-    if (hdf5::has_object(file, "key")) read_sparse_options(path, file, stored);
-    std::istringstream classes(
-        hdf5::has_attribute(file, "/", kClassNames) ? hdf5::read_string_attribute(file, "/", kClassNames) : "");
-    for (std::string name; std::getline(classes, name);) stored.columns.classes.push_back(name);
+    read_columns(path, file, version, stored);
   } catch (const hdf5::Hdf5Error& error) {
     throw core::InputError(fmt::format("{}: a damaged model: {}", path, error.reason()));
   }
@@ -233,19 +207,18 @@ std::string head_of(std::vector<FilePiece> pieces) {
 bool has_dense_tensors(const StoredModel& model) {
   const DataShape& shape = model.options.shape;
   const std::size_t outputs = model.options.kind == "softmax" ? std::max<std::size_t>(1, shape.classes) : 1;
-  return is_linear_model(model.options.kind) && !model.columns.hashed && shape.features <= kLargestModel / outputs;
+  return is_linear_model(model.options.kind) && model.columns.centres.empty() &&
+         shape.features <= kLargestModel / outputs;
 }
 
 void describe_model(const hdf5::File& file, const StoredModel& model, const std::map<std::string, std::string>& notes) {
   const auto& [options, single_precision, columns, is_sparse] = model;
   const bool is_of_first_version = columns.classes.empty() && columns.has_header && columns.first_index != 0;
   std::uint64_t version = is_of_first_version ? 1 : 2;
-  if (is_sparse) version = has_dense_tensors(model) ? kModelVersion : 3;
+  if (is_sparse) version = has_dense_tensors(model) ? 4 : 3;
+  if (needs_fifth_version(model)) version = 5;
   hdf5::write_string_attribute(file, "/", "format", fmt::format("{}{}", kFormat, version));
-  if (!columns.classes.empty())
-    hdf5::write_string_attribute(file, "/", kClassNames, fmt::format("{}", fmt::join(columns.classes, "\n")));
-  if (!columns.has_header) hdf5::write_attribute(file, "/", "header", 0U);
-  if (columns.first_index == 0) hdf5::write_attribute(file, "/", "first_index", 0U);
+  write_columns(file, model);
   hdf5::write_string_attribute(file, "/", "model", options.kind);
   hdf5::write_string_attribute(file, "/", "precision", single_precision ? "float" : "double");
   hdf5::write_string_attribute(file, "/", "hidden", fmt::format("{}", fmt::join(options.hidden, " ")));
@@ -255,18 +228,10 @@ void describe_model(const hdf5::File& file, const StoredModel& model, const std:
     hdf5::write_attribute(file, "/", "tokens", options.shape.tokens);
     for (const auto& [name, member] : kEncoder) hdf5::write_attribute(file, "/", name, options.encoder.*member);
   }
-  if (!columns.features.empty()) {
-    hdf5::write_string_attribute(file, "/", kLabelColumn, columns.label);
-    hdf5::write_string_attribute(file, "/", kFeatureColumns, fmt::format("{}", fmt::join(columns.features, "\n")));
-  }
   for (const auto& [name, text] : notes) hdf5::write_string_attribute(file, "/", name, text);
   if (!is_sparse) return;
   hdf5::write_attribute(file, "/", "factors", options.factors);
   hdf5::write_attribute(file, "/", "squared_loss", options.squared_loss ? 1U : 0U);
-  if (!columns.hashed) return;
-  hdf5::write_string_attribute(file, "/", kCategoryColumns, fmt::format("{}", fmt::join(columns.categories, "\n")));
-  hdf5::write_dataset<double>(file, "centre", columns.centres);
-  hdf5::write_dataset<double>(file, "factor", columns.factors);
 }
 
 template <class T>
@@ -274,9 +239,15 @@ void write_model(const std::string& path, const ModelOptions& options, const Mod
                  std::span<const T> parameters, const std::map<std::string, std::string>& notes,
                  const TableColumns& columns) {
   const hdf5::File file = hdf5::File::create_in_memory(path, kHeadBytes);
-  for (const Tensor& tensor : model.tensors())
-    hdf5::write_array<T>(file, tensor.name, parameters.subspan(tensor.first, tensor.count), tensor.shape);
-  describe_model(file, {options, sizeof(T) == sizeof(float), columns}, notes);
+  const auto write = [&]<class Number>(std::span<const Number> numbers) {
+    for (const Tensor& tensor : model.tensors())
+      hdf5::write_array<Number>(file, tensor.name, numbers.subspan(tensor.first, tensor.count), tensor.shape);
+    describe_model(file, {options, sizeof(Number) == sizeof(float), columns}, notes);
+  };
+  if (columns.centres.empty() && model.scaling().offsets.empty())
+    write(parameters);
+  else
+    write(std::span<const double>(unscaled_parameters(model, parameters, columns)));
   const std::vector<std::byte> image = file.image();
   const std::span<const std::byte> rest = std::span(image).subspan(kHeadBytes);
   FilePiece all{kHeadBytes};

@@ -16,6 +16,7 @@
 #include "ps/models/sparse_model.hpp"
 #include "training/dense_tensors.hpp"
 #include "training/model_parts.hpp"
+#include "training/stored_columns.hpp"
 
 namespace ps {
 namespace {
@@ -67,20 +68,28 @@ void write_sparse_model(const core::Communicator& comm, const std::string& path,
                         const SparseTable<T>& table, const std::map<std::string, std::string>& notes,
                         const TableColumns& columns) {
   const std::size_t width = table.options().width, at_a_time = std::max<std::size_t>(1, kNumbersAtATime / width);
+  const auto read = [&](std::span<const std::uint64_t> keys, std::span<T> values) {
+    table.read(keys, values);
+    for (std::size_t i = 0; i < keys.size(); ++i)
+      unscale_row(options.scaling, keys[i], values.subspan(i * width, width));
+  };
   std::vector<std::uint64_t> keys;
   core::agree(comm, [&] {
     keys.reserve(table.shard().keys);
     table.for_each_row([&](std::uint64_t key, std::span<const T> row) {
       if (std::ranges::any_of(row, [](T value) { return value != 0; })) keys.push_back(core::mix64(key));
     });
+    if (!options.scaling.offsets.empty() && table.owner_of(kBiasKey) == comm.rank())
+      keys.push_back(core::mix64(kBiasKey));
     std::ranges::sort(keys);
+    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
     std::ranges::transform(keys, keys.begin(), core::unmix64);
   });
   const auto before = core::exclusive_scan_sum<std::uint64_t>(comm, keys.size());
   const auto rows = core::all_reduce_value<std::uint64_t>(comm, keys.size(), core::Reduce::sum);
   const StoredModel model{options, sizeof(T) == sizeof(float), columns, true};
   std::vector<T> bias(width);
-  if (std::ranges::count(keys, kBiasKey) != 0) table.read(std::span(&kBiasKey, 1), bias);
+  if (std::ranges::count(keys, kBiasKey) != 0) read(std::span(&kBiasKey, 1), bias);
   core::all_reduce(comm, std::span(bias), core::Reduce::sum);
   core::SharedAtomicFile file(comm, path);
   Frame frame = core::agree(comm, [&] {
@@ -103,15 +112,15 @@ void write_sparse_model(const core::Communicator& comm, const std::string& path,
     rest = rest.subspan(now.size());
     core::agree(comm, [&] {
       values.resize(now.size() * width);
-      table.read(now, values);
+      read(now, values);
       append(pieces[0], std::as_bytes(now));
       append(pieces[1], std::as_bytes(std::span(values)));
     });
     file.flush();
   }
   if (has_dense_tensors(model)) {
-    const std::vector<FilePiece> weights =
-        write_dense_weights(comm, file, kHeadBytes + frame.offsets[2], table, std::move(keys), options.shape.features);
+    const std::vector<FilePiece> weights = write_dense_weights<T>(comm, file, kHeadBytes + frame.offsets[2], read,
+                                                                  width, std::move(keys), options.shape.features);
     pieces.insert(pieces.end(), weights.begin(), weights.end());
   }
   core::agree(comm, [&] {

@@ -12,12 +12,13 @@
 namespace ps {
 
 /// Of model files, whose attribute `format` ends with it. 2 adds classes that are words, tables without a header and
-/// indices from 0, 3 sparse models, and 4 their dense tensors. A model is written in the lowest version that can hold it.
-inline constexpr std::uint64_t kModelVersion = 4;
+/// indices from 0, 3 sparse models, 4 their dense tensors, and 5 prepared columns. A model is written in the lowest version that can hold it.
+inline constexpr std::uint64_t kModelVersion = 5;
 
 /// Of the tables and metadata in a checkpoint. Releases 0.1.0 and 0.2.0 stated none, which counts as 1. In 3 the
-/// bias of a sparse table has a key of its own, to which the strategy moves an older one.
-inline constexpr std::uint64_t kStateVersion = 3;
+/// bias of a sparse table has a key of its own, to which the strategy moves an older one. 4 adds the best model
+/// of early stopping, and the preparation of the data to the identity.
+inline constexpr std::uint64_t kStateVersion = 4;
 /// Its key in the metadata.
 inline constexpr const char* kStateVersionKey = "state_version";
 

@@ -18,7 +18,8 @@
 namespace ps {
 
 /// Writes the whole file or nothing (core/files/atomic_file.hpp). `notes` become attributes: strategy, data, …
-/// `columns`: of the table that it was trained on, if it was one. Local.
+/// `columns`: of the table that it was trained on, if it was one. If they or the model are scaled, the file gets the
+/// parameters for unscaled data, in double precision. Local.
 template <class T>
 void write_model(const std::string& path, const ModelOptions& options, const Model<T>& model,
                  std::span<const T> parameters, const std::map<std::string, std::string>& notes,
