@@ -17,6 +17,7 @@
 #include "core/run/metrics.hpp"
 #include "core/run/status.hpp"
 #include "data.hpp"
+#include "prediction_table.hpp"
 #include "ps/training/model_file.hpp"
 #include "report.hpp"
 
@@ -40,10 +41,7 @@ std::string prediction_lines(const std::vector<T>& predictions, std::size_t outp
   std::string text;
   for (std::size_t begin = 0; begin < predictions.size(); begin += outputs) {
     const std::span<const T> row(predictions.data() + begin, outputs);
-    if (!regression) {
-      const auto best = std::max_element(row.begin(), row.end()) - row.begin();
-      text += class_text(outputs == 1 ? (row[0] > T(0.5) ? 1 : 0) : static_cast<std::size_t>(best), classes) + ' ';
-    }
+    if (!regression) text += class_text(most_probable(row), classes) + ' ';
     text += fmt::format("{}\n", fmt::join(row, " "));
   }
   return text;
@@ -100,7 +98,7 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
   source.labels = labels_of(options);
   source.features = stored.is_sparse ? 0 : options.shape.features;
   source.classes = options.shape.classes;
-  source.unknown_labels = source.empty_shares = true;
+  source.unknown_labels = source.empty_shares = source.skips_new_features = true;
   source.columns = stored.columns;
   source.memory_limit = std::max<std::uint64_t>(1, memory_for_rows(comm, o));
   const ps::Roles roles = ps::Roles::colocated(comm.size(), 0);
@@ -120,7 +118,10 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
   });
   const auto table = sparse ? ps::read_sparse_model<T>(comm, o.predict, sparse->width()) : nullptr;
   const auto model = sparse ? ps::TrainedModel<T>(*sparse, *table) : ps::TrainedModel<T>(*dense, parameters);
-  write_predictions(comm, o.output, stored, model, data);
+  if (names_table(o.output))
+    write_prediction_table(comm, o, stored, model, data);
+  else
+    write_predictions(comm, o.output, stored, model, data);
 
   const Quality quality = data.labels_known ? assess(comm, roles, model, options, data) : Quality();
   core::agree(comm, [&] {
@@ -130,6 +131,7 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
                                  {"loss", quality.loss},
                                  {"accuracy", quality.accuracy},
                                  {"auc", quality.auc},
+                                 {"rmse", quality.rmse},
                                  {"stamp", core::build_stamp()}});
   });
   say(comm, o,
