@@ -19,6 +19,24 @@
 namespace drivers {
 namespace {
 
+ps::DataOptions source_of(const PstrainOptions& o) {
+  ps::DataOptions options = columns_asked_for(o);
+  options.labels = labels_of(o.model_options());
+  options.clamp = o.adds_noise(); // a refusal would let one row decide whether there is a model
+  options.seed = o.training.seed;
+  options.tolerant = o.tolerant;
+  options.standardise = o.prepares;
+  options.penalty = o.states_penalty() ? o.l2 : 0;
+  options.one_hot = !why_not_sparse(o).empty();
+  // Without a file to name them in, few categories are enough to notice unseen ones.
+  options.most_categories = options.one_hot || !o.output.empty() ? 65536 : 1024;
+  // The list of categories would tell of single rows.
+  if (!o.adds_noise()) options.hashing = o.model == "fm" ? ps::Hashing::always : ps::Hashing::if_needed;
+  return options;
+}
+
+} // namespace
+
 std::vector<std::string> names_of_columns(const std::string& list) {
   std::vector<std::string> names;
   std::istringstream items(list);
@@ -26,16 +44,10 @@ std::vector<std::string> names_of_columns(const std::string& list) {
   return names;
 }
 
-ps::DataOptions source_of(const PstrainOptions& o) {
-  ps::DataOptions options = columns_asked_for(o);
-  options.labels = labels_of(o.model_options());
-  options.clamp = o.adds_noise(); // a refusal would let one row decide whether there is a model
-  options.seed = o.training.seed;
-  if (why_not_sparse(o).empty()) options.hashing = o.model == "fm" ? ps::Hashing::always : ps::Hashing::if_needed;
-  return options;
+std::string class_name(const ps::TableColumns& columns, std::size_t number) {
+  if (number < columns.classes.size()) return columns.classes[number];
+  return number == 0 && columns.signed_labels ? "-1" : std::to_string(number);
 }
-
-} // namespace
 
 ps::DataOptions columns_asked_for(const PstrainOptions& o) {
   ps::DataOptions options;
@@ -81,7 +93,7 @@ DataTraits look_at_first_rows(const core::Communicator& comm, const PstrainOptio
   } catch (const core::InputError&) { // on all ranks, and again when all rows are read
     return {};
   }
-  DataTraits traits{data.shape, data.columns.hashed};
+  DataTraits traits{data.shape, data.columns.hashed, !data.columns.centres.empty()};
   traits.shape.classes = std::max<std::size_t>(2, o.classes);
   if (comm.rank() == reader) {
     const ps::Examples<double>& rows = data.shares.front();
@@ -123,8 +135,8 @@ void load_test(const core::Communicator& comm, const PstrainOptions& o, const ps
   ps::DataOptions options = data.options;
   if (!o.sparse_model) options.features = data.train.shape.features; // else keys may be new
   options.classes = data.train.shape.classes;
-  if (!data.train.columns.features.empty()) options.columns = data.train.columns;
-  options.columns.first_index = data.train.columns.first_index;
+  options.columns = data.train.columns;
+  options.standardise = false;          // as the columns say
   options.hashing = ps::Hashing::never; // unless the columns say so
   ps::load_coded_shares(comm, options, o.training, roles, data.train);
   options.alpha = 0;
@@ -140,6 +152,7 @@ void load_test(const core::Communicator& comm, const PstrainOptions& o, const ps
   options.test_part = o.test.empty();
   options.empty_shares = true;
   options.clamp = false;
+  options.skips_new_features = true;
   if (!o.test.empty()) options.source = o.test;
   data.test = ps::load_dataset<T>(comm, options, mine, roles.workers());
   if (o.model == "transformer" && data.test->shape.tokens != data.train.shape.tokens)
@@ -163,7 +176,8 @@ std::string describe(const ps::TableColumns& columns) {
   std::string text = fmt::format("label '{}'", columns.label);
   if (!columns.classes.empty()) text += " with the classes " + first_of(columns.classes);
   if (!columns.weight.empty()) text += fmt::format("; weight '{}'", columns.weight);
-  if (!columns.hashed) return text + "; features " + first_of(numbers);
+  if (!columns.hashed)
+    return text + (columns.centres.empty() ? "; features " : "; features, standardised: ") + first_of(numbers);
   if (!numbers.empty()) text += "; numbers, standardised and possibly missing: " + first_of(numbers);
   if (!columns.categories.empty()) text += "; categories: " + first_of(columns.categories);
   return text;

@@ -1,13 +1,17 @@
 // The data of a training, as its options ask for them.
 #pragma once
 
+#include <algorithm>
 #include <optional>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "core/mpi/communicator.hpp"
 #include "defaults.hpp"
 #include "options.hpp"
 #include "ps/data/dataset.hpp"
+#include "ps/data/summary.hpp"
 
 namespace drivers {
 
@@ -19,6 +23,7 @@ struct Data {
   ps::Examples<T> sample;  ///< on the monitor's rank
   bool streamed = false;   ///< some rank has its training rows on disk
   ps::DataOptions options; ///< that `train` was read with
+  ps::DataSummary summary; ///< of `train`
 };
 
 /// The source and its columns, whatever the model. Local, as the next three.
@@ -27,6 +32,17 @@ struct Data {
 [[nodiscard]] bool has_test_part(const std::string& source);
 /// Which columns were taken; empty where there was no choice.
 [[nodiscard]] std::string describe(const ps::TableColumns& columns);
+
+/// Of a list with commas. Local, as the next two.
+[[nodiscard]] std::vector<std::string> names_of_columns(const std::string& list);
+/// The label that the data have for a class.
+[[nodiscard]] std::string class_name(const ps::TableColumns& columns, std::size_t number);
+/// The class that a row of Model::predict() names.
+template <class T>
+[[nodiscard]] std::size_t most_probable(std::span<const T> probabilities) {
+  if (probabilities.size() == 1) return probabilities[0] > T(0.5) ? 1 : 0;
+  return static_cast<std::size_t>(std::ranges::max_element(probabilities) - probabilities.begin());
+}
 
 /// Bytes that this rank's rows may take. Collective.
 [[nodiscard]] std::uint64_t memory_for_rows(const core::Communicator& comm, const PstrainOptions& options);

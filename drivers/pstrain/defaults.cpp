@@ -1,13 +1,11 @@
 #include "defaults.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <cmath>
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "core/error.hpp"
+#include "fitted_steps.hpp"
 #include "models.hpp"
 #include "ps/trainer.hpp"
 
@@ -55,22 +53,24 @@ bool is_wide(const PstrainOptions& o, const DataTraits& data) {
 }
 
 ps::Roles choose_table(PstrainOptions& o, const DataTraits& data, int ranks) {
-  o.sparse_model = why_not_sparse(o).empty() && (o.model == "fm" || data.hashed || is_wide(o, data));
-  o.training.sparse_table = o.sparse_model || o.table == "sparse";
-  o.training.update.rule = !o.rule.empty() ? o.rule : o.sparse_model ? "ftrl" : defaults_of(o.model).rule;
+  const bool suits_sparse = why_not_sparse(o).empty() && (o.model == "fm" || data.hashed || is_wide(o, data));
+  // Scaled rows are narrow enough for a dense model, whose file has the weights of the unscaled features.
+  o.sparse_model = suits_sparse && (o.model == "fm" || data.hashed || !data.scaled);
+  o.training.sparse_table = suits_sparse || o.table == "sparse";
+  const std::string usual_rule = suits_sparse ? "ftrl" : o.prepares ? fitted_rule(o) : defaults_of(o.model).rule;
+  o.training.update.rule = o.rule.empty() ? usual_rule : o.rule;
   const bool has_shrunk = o.workers == 0 && o.first_ranks > ranks;
   return default_roles(o, data, has_shrunk ? default_roles(o, data, 0, o.first_ranks).workers() : o.workers, ranks);
 }
 
 void choose_steps(PstrainOptions& o, const DataTraits& data, std::size_t workers) {
-  constexpr std::size_t kUpdatesAnEpoch = 400, kLeastBatch = 8, kMostBatch = 1024;
   constexpr double kRowsToSee = 100'000, kMostEpochs = 10;
   ModelDefaults usual = defaults_of(o.model);
   if (o.sparse_model && o.training.update.rule != "sgd") {
     // An adaptive rule moves each weight by up to the rate, so the rate follows the scale of rows and targets.
     const double rate = (o.model_options().is_regression() ? data.label_size : 1) / (2 * data.row_length);
-    usual.learning_rate = std::stod(fmt::format("{:.2g}", rate));
-    usual.batch = std::bit_floor(std::clamp(data.shape.rows / workers / kUpdatesAnEpoch, kLeastBatch, kMostBatch));
+    usual.learning_rate = rounded(rate);
+    usual.batch = batch_for(data.shape.rows, workers);
     // Rare features are learnt by heart after a few passes.
     usual.epochs = std::min(kMostEpochs, std::ceil(kRowsToSee / static_cast<double>(data.shape.rows)));
   }

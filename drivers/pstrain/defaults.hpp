@@ -13,7 +13,7 @@ namespace drivers {
 /// What the defaults depend on.
 struct DataTraits {
   ps::DataShape shape{}; ///< without features: nothing is known
-  bool hashed = false;
+  bool hashed = false, scaled = false;
   std::size_t entries = 0;               ///< of a row, on average
   double row_length = 1, label_size = 1; ///< root mean squares
 };
@@ -27,7 +27,7 @@ struct DataTraits {
 /// Chooses table and optimizer, and returns the roles on so many ranks. May be called again. InputError.
 [[nodiscard]] ps::Roles choose_table(PstrainOptions& options, const DataTraits& data, int ranks);
 
-/// After that, chooses batch, rate and gradients.
+/// After that, chooses batch, rate and gradients for data that are not prepared.
 void choose_steps(PstrainOptions& options, const DataTraits& data, std::size_t workers);
 
 } // namespace drivers

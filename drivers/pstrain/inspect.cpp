@@ -20,7 +20,7 @@ constexpr std::size_t kInspectedRows = 1000, kShownRows = 5, kShownFeatures = 8;
 ps::Dataset<double> load_first_rows(const core::Communicator& comm, const PstrainOptions& o) {
   ps::DataOptions options = columns_asked_for(o);
   options.max_rows = kInspectedRows;
-  options.is_sample = true;
+  options.is_sample = options.tolerant = true;
   options.hashing = ps::Hashing::if_needed;
   const std::vector<std::size_t> workers(comm.rank() == 0 ? 1 : 0);
   try {

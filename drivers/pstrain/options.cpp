@@ -25,8 +25,10 @@
 #include "defaults.hpp"
 #include "help_pages.hpp"
 #include "models.hpp"
+#include "prediction_table.hpp"
 #include "ps/consistency/strategy.hpp"
 #include "rank_reports.hpp"
+#include "tables/output.hpp"
 
 namespace drivers {
 namespace {
@@ -51,6 +53,10 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
       "table columns whose numbers are categories, such as ids; columns of words always are", {"NAME[,NAME...]"});
   add("weight", o.weight, "table column with a weight for each row's loss", {"NAME"});
   add("header", o.header, "whether the first line of a CSV file holds column names", {.choices = {"yes", "no"}});
+  add("prepare", o.prepare,
+      "scale the features and targets of a table or LIBSVM file, and fit the settings to them; auto does unless "
+      "--learning-rate is given",
+      {.choices = {"auto", "on", "off"}});
   add("strict", o.strict, "reject data that need a guess, instead of warning");
   add("first-index", o.first_index, "first feature index of LIBSVM data; auto is 0 if that index occurs, else 1",
       {.choices = {"auto", "0", "1"}});
@@ -58,9 +64,12 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
   add("classes", o.classes, "number of classes (default: the largest label + 1)", {.least = 2, .most = 65536});
   add("pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the largest value)",
       {.choices = {"1", "16", "255"}});
-  add("precision", o.precision, "floating-point type of the parameters (default: double for linear models, else float)",
+  add("precision", o.precision,
+      "floating-point type of the parameters (default: double for linear models and regressions, else float)",
       {.choices = {"float", "double"}});
-  add("l2", o.l2, "L2 penalty: adds X/2 times the squared weights to the loss");
+  add("l2", o.l2,
+      "L2 penalty: adds X/2 times the squared weights to the loss (default: up to 1 / rows for prepared data, else 0)");
+  add.at("l2").usual.clear();
   add("l1", o.training.l1, "L1 penalty: adds X times the absolute weights to the loss; implies --table sparse");
   add("factors", o.factors, "fm: length of each feature's vector", {.least = 1, .most = 4096});
   add("loss", o.loss, "fm: classify into two classes, or predict a number", {.choices = {"logistic", "squared"}});
@@ -125,7 +134,8 @@ void add_strategy_options(OptionTable& add, PstrainOptions& o) {
 
 void add_training_options(OptionTable& add, PstrainOptions& o) {
   add.group = "Training";
-  add("epochs", o.epochs, "passes over the training data", {.least = 1e-9, .most = 1e9});
+  add("epochs", o.epochs, "passes over the training data (default for prepared data: until the model stops improving)",
+      {.least = 1e-9, .most = 1e9});
   add("gradients", o.gradients, "gradient steps per worker, instead of --epochs", {.least = 1});
   add("target-loss", o.training.target_loss, "stop when the monitored loss reaches this value", {.least = -kLargest});
   add("batch", o.batch, "mini-batch size per worker", {.least = 1});
@@ -157,13 +167,15 @@ void add_drill_options(OptionTable& add, PstrainOptions& o) {
 
 void add_output_options(OptionTable& add, PstrainOptions& o) {
   add.group = "Output";
-  add("output", o.output, "write the model as HDF5, or with --predict one line of text per row",
+  add("output", o.output,
+      "write the model as HDF5; with --predict, a table (.csv, .tsv, .parquet, .arrow) or else a line of text per row",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
   add("metrics", o.metrics, "write the loss curve, timings and counters as JSON",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
   add("predict", o.predict,
       "apply this model to --data instead of training; digits and synthetic data supply their test set; needs --output",
       {"FILE"});
+  add("carry", o.carry, "with --predict: columns of --data to copy into the table, besides id", {"NAME[,NAME...]"});
   add("progress", o.progress, "print progress even if standard error is not a terminal");
   add("quiet", o.quiet, "print errors only", {.excludes = {"progress"}});
 }
@@ -202,7 +214,6 @@ void complete_table(PstrainOptions& o) {
   const std::string reason = o.model == "fm"                    ? "fm"
                              : o.training.update.rule == "ftrl" ? "--optimizer ftrl"
                              : o.training.l1 != 0               ? "--l1"
-                             : !o.categories.empty()            ? "--categories"
                                                                 : "";
   if (!reason.empty() && o.table == "dense") throw InputError(reason + " does not go with --table dense");
   if (reason.empty() && o.table != "sparse") return;
@@ -211,14 +222,31 @@ void complete_table(PstrainOptions& o) {
   o.table = "sparse";
 }
 
+/// Noise must not depend on single rows. The stages of a parallel model know no penalty by feature.
+void complete_preparation(PstrainOptions& o) {
+  const char* const obstacle = !o.reads_a_file() || o.model == "cnn" || o.model == "transformer" ? "these data"
+                               : o.adds_noise()                                                  ? "--noise-multiplier"
+                               : o.training.parallel && o.l2 != 0                                ? "--parallel and --l2"
+                                                                                                 : nullptr;
+  if (o.prepare == "on" && obstacle != nullptr)
+    throw InputError(fmt::format("--prepare on does not go with {}", obstacle));
+  o.prepares = obstacle == nullptr && (o.prepare == "on" || (o.prepare == "auto" && !o.learning_rate));
+  o.tolerant = !o.adds_noise();
+  if (o.prepares && o.model_options().is_regression() && !o.given.contains("--precision")) o.precision = "double";
+}
+
 void complete_prediction(const PstrainOptions& o) {
-  constexpr std::array<std::string_view, 7> kUsed{"--config",  "--predict",  "--data", "--output",
-                                                  "--metrics", "--progress", "--quiet"};
+  constexpr std::array<std::string_view, 8> kUsed{"--carry",  "--config",  "--predict",  "--data",
+                                                  "--output", "--metrics", "--progress", "--quiet"};
   if (!o.model.empty()) throw InputError("--predict knows its model from its file: leave '" + o.model + "' out");
   for (const std::string& option : o.given)
     if (std::ranges::find(kUsed, option) == kUsed.end())
-      throw InputError(fmt::format("--predict goes with --data, --output and --metrics: leave {} out", option));
+      throw InputError(
+          fmt::format("--predict goes with --data, --output, --carry and --metrics: leave {} out", option));
   if (o.output.empty()) throw InputError("--predict needs --output FILE for its predictions");
+  if (!o.carry.empty() && !names_table(o.output))
+    throw InputError("--carry needs a table as --output: .csv, .tsv, .parquet or .arrow");
+  if (tables::columnar_format_of(o.output)) tables::require_arrow("write " + o.output);
 }
 
 void check_files(const PstrainOptions& o) {
@@ -233,8 +261,9 @@ void check_files(const PstrainOptions& o) {
   if (!o.predicts()) core::require_plain_name(o.output);
   for (const std::optional<std::string>& reason :
        {misleading_ending(o.metrics, "metrics", {".json"}),
-        o.predicts() ? misleading_ending(o.output, "predictions", {".txt"})
-                     : misleading_ending(o.output, "models", {".h5", ".hdf5"})}) {
+        !o.predicts()           ? misleading_ending(o.output, "models", {".h5", ".hdf5"})
+        : names_table(o.output) ? std::nullopt
+                                : misleading_ending(o.output, "predictions", {".txt", ".csv"})}) {
     if (reason) core::log_warning("warning: " + *reason);
   }
 }
@@ -288,6 +317,7 @@ void complete_pstrain_options(PstrainOptions& o) {
   if (o.data.empty()) throw InputError("give --data FILE, digits or synthetic:...");
   if (o.predicts()) return complete_prediction(o);
   if (o.model.empty()) throw InputError("give a model: ridge, logistic, softmax, fm, mlp, cnn or transformer");
+  if (!o.carry.empty()) throw InputError("--carry is for --predict");
   const ModelDefaults& defaults = defaults_of(o.model);
   choose_strategy(o);
   suggest_known("strategy", o.training.strategy, names_in(ps::strategies(), &ps::StrategyInfo::name));
@@ -314,6 +344,7 @@ void complete_pstrain_options(PstrainOptions& o) {
   if (o.training.update.rule != "ftrl")
     (void)ps::make_update_rule<double>(o.training.update, 0); // refuses unknown ones
   complete_table(o);
+  complete_preparation(o);
   o.training.staleness = o.staleness == "inf" ? ps::TrainingOptions::kUnbounded : std::stoull(o.staleness);
   o.training.progress = !o.quiet;
 }
@@ -338,7 +369,13 @@ void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& o
   const nlohmann::json run = nlohmann::json::parse(core::broadcast_string(comm, before.dump(), 0));
   const auto stored = [&](const char* option) { return run.contains(option) ? run.at(option) : nlohmann::json(); };
   if (o.table == "auto" && stored("--table") == "dense") o.table = "dense";
-  if (stored("--table") != "sparse" || stored("model") != o.model) return;
+  if (stored("model") != o.model) return;
+  o.tolerant = o.tolerant && stored("--prepare").is_string();
+  if (o.prepare == "auto") o.prepares = stored("--prepare") == "on";
+  if (!o.given.contains("--precision") && o.model == "fm" && stored("--precision").is_string())
+    o.precision = stored("--precision");
+  if (o.prepares && stored("held-out rows, one in").is_number_unsigned()) o.held_out = stored("held-out rows, one in");
+  if (stored("--table") != "sparse" && !o.prepares) return;
   if (o.rule.empty() && stored("--optimizer").is_string()) o.rule = stored("--optimizer");
   if (!o.batch && stored("--batch").is_number_unsigned()) o.batch = stored("--batch").get<std::size_t>();
   if (!o.learning_rate && stored("--learning-rate").is_number())
@@ -396,6 +433,8 @@ nlohmann::json identity_of(const PstrainOptions& o, const ps::Roles& roles, cons
   identity["--tolerate"] = if_used(!t.coding.empty(), t.tolerated);
   identity["--l1"] = if_used(t.l1 != 0, t.l1);
   identity["--alpha"] = if_used(o.alpha != 0, o.alpha);
+  if (o.prepares || (o.tolerant && o.reads_a_file())) identity["--prepare"] = o.prepares ? "on" : "off";
+  if (o.prepares) identity["held-out rows, one in"] = t.hold_out_one_in;
   add_modes_to_identity(o, identity);
   return identity;
 }

@@ -31,6 +31,11 @@ struct PstrainOptions {
   bool strict = false;
   std::size_t features = 0, classes = 0; ///< 0: from the data
   unsigned pixel_max = 0;                ///< 0: from the data
+  std::string prepare = "auto", carry;
+  bool prepares = false; ///< the data are scaled, and the settings fitted to them
+  bool tolerant = true;  ///< as in ps::DataOptions; not for a job that an earlier release has begun
+  ps::ModelScaling scaling;
+  std::optional<std::size_t> held_out; ///< one row in so many, in the run that is gone on from
   double l2 = 0;
   std::vector<std::size_t> hidden{128};
   ps::EncoderOptions encoder;
@@ -77,9 +82,11 @@ struct PstrainOptions {
 
   [[nodiscard]] bool predicts() const noexcept { return !predict.empty(); }
   [[nodiscard]] bool adds_noise() const noexcept { return training.federated.privacy.noise_multiplier > 0; }
+  [[nodiscard]] bool reads_a_file() const noexcept { return data != "digits" && !data.starts_with("synthetic:"); }
+  [[nodiscard]] bool states_penalty() const { return given.contains("--l2") || given.contains("--l1"); }
   [[nodiscard]] const char* table_name() const noexcept { return training.sparse_table ? "sparse" : "dense"; }
   [[nodiscard]] ps::ModelOptions model_options(const ps::DataShape& shape = {}) const {
-    return {model, shape, l2, hidden, encoder, factors, loss == "squared"};
+    return {model, shape, l2, hidden, encoder, factors, loss == "squared", scaling};
   }
 };
 

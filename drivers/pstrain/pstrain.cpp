@@ -29,7 +29,9 @@
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
 #include "data.hpp"
+#include "fitted_steps.hpp"
 #include "inspect.hpp"
+#include "judgement.hpp"
 #include "predict.hpp"
 #include "ps/error.hpp"
 #include "ps/trainer.hpp"
@@ -87,7 +89,7 @@ class Training {
       if (o_.sparse_model) return ps::make_sparse_model<T>(o_.model_options(data.train.shape));
       return ps::make_model<T>(o_.model_options(data.train.shape));
     });
-    plan(comm, roles, data.train, model->parameter_count());
+    plan(comm, roles, data.train, data.summary, model->parameter_count());
     if (data.streamed && !job_.is_recovering())
       say(comm, o_, "the rows do not fit into memory, and are streamed from disk");
     prepare_for_failures(comm, roles, data.train);
@@ -120,12 +122,19 @@ class Training {
       Data<T> data = drivers::load<T>(comm, o_, roles);
       traits.shape = data.train.shape;
       traits.hashed = data.train.columns.hashed;
+      traits.scaled = !data.train.columns.centres.empty();
+      o_.prepares = data.train.prepared;
       if (const auto before = std::exchange(choice, choose()); before != choice) continue;
       drivers::load_test<T>(comm, o_, roles, data);
       if (!job_.is_recovering()) tables::report(comm, o_.data, data.train.plan);
       if (!job_.is_recovering() && data.test) tables::report(comm, o_.test, data.test->plan);
-      drivers::choose_steps(o_, traits, roles.workers());
-      if (!o_.sparse_model && o_.table != "dense" && is_wide(o_, traits) && comm.rank() == 0 && !job_.is_recovering())
+      if (!o_.adds_noise()) data.summary = ps::summarise(comm, data.train);
+      if (o_.prepares)
+        drivers::fit_steps(o_, data.train.shape, data.train.columns, data.summary, roles.workers());
+      else
+        drivers::choose_steps(o_, traits, roles.workers());
+      if (!o_.training.sparse_table && o_.table != "dense" && is_wide(o_, traits) && comm.rank() == 0 &&
+          !job_.is_recovering())
         core::log_warning("warning: a sparse table would be much faster on these rows, but " + why_not_sparse(o_));
       return data;
     }
@@ -148,7 +157,7 @@ class Training {
   }
 
   void plan(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data,
-            std::size_t parameters) {
+            const ps::DataSummary& summary, std::size_t parameters) {
     // The least that there is of it: what has been learnt, and parameters and gradient of each worker.
     const bool has_copies = !o_.training.sparse_table && !o_.training.parallel && !o_.federated;
     const std::size_t copies = 1 + (has_copies ? 2 * roles.workers_of(comm.rank()).size() : 0);
@@ -164,13 +173,10 @@ class Training {
     if (const std::string columns = drivers::describe(data.columns); !columns.empty())
       say(comm, o_, "columns: " + columns);
     if (data.rows) say(comm, o_, "rows: " + data.rows->text());
-    if (!o_.sparse_model) return;
-    const ps::TrainingOptions& t = o_.training;
-    const double epochs =
-        static_cast<double>(t.gradients * t.batch * roles.workers()) / static_cast<double>(data.shape.rows);
-    say(comm, o_,
-        fmt::format("settings: --optimizer {} --learning-rate {:g} --batch {} --epochs {:.2g}", t.update.rule,
-                    t.update.learning_rate, t.batch, epochs));
+    if (const std::string classes = drivers::describe_classes(data.columns, summary); !classes.empty())
+      say(comm, o_, "classes: " + classes);
+    if (o_.sparse_model || o_.prepares)
+      say(comm, o_, "settings: " + drivers::describe_settings(o_, data.shape.rows, roles.workers()));
   }
 
   void prepare_for_failures(const core::Communicator& comm, const ps::Roles& roles, const ps::Dataset<T>& data) {
@@ -200,6 +206,16 @@ class Training {
     const drivers::Quality train = drivers::quality_of(report.train, options);
     const auto test = data.test ? drivers::assess(comm, roles, model, options, *data.test) : drivers::Quality();
     print_result(comm, o_, report, train, test);
+    drivers::Judgement judgement{train, test, {}, {}};
+    if (!o_.adds_noise()) {
+      judgement.constant_train = drivers::quality_of_constant(data.summary, data.summary);
+      if (data.test)
+        judgement.constant_test = drivers::quality_of_constant(data.summary, ps::summarise(comm, *data.test));
+    }
+    for (const std::string& line : judgement.lines(o_, report, data.train.shape.rows, roles.workers()))
+      say(comm, o_, line);
+    for (const std::string& warning : judgement.warnings(o_, report))
+      if (comm.rank() == 0) core::log_warning("warning: " + warning);
     const bool writes = !o_.output.empty() && !report.diverged;
     const std::string& source = o_.adds_noise() ? o_.data : data.train.description; // which counts the rows
     const std::map<std::string, std::string> notes{
@@ -217,6 +233,7 @@ class Training {
       document["stamp"]["data"] = data.train.description;
       document["checkpoints"] = checkpoints_ ? checkpoints_->written() : nlohmann::json::array();
       if (data.train.rows) document["input"] = jobs::input_report(data.train.plan, data.train.rows);
+      judgement.add_to(document);
       document["streamed"] = data.streamed;
       document["recoveries"] = job_.recoveries();
       core::write_json(o_.metrics, document);

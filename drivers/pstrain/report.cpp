@@ -24,12 +24,15 @@ std::string Quality::text() const {
   std::string line = fmt::format("loss {:.6g}", loss);
   if (!std::isnan(accuracy)) line += fmt::format(", accuracy {:.4f}", accuracy);
   if (!std::isnan(auc)) line += fmt::format(", AUC {:.4f}", auc);
+  if (!std::isnan(rmse)) line += fmt::format(", RMSE {:.6g}", rmse);
   return line;
 }
 
 Quality quality_of(const ps::Evaluation& evaluation, const ps::ModelOptions& model) {
   const auto rows = static_cast<double>(evaluation.rows);
-  return {evaluation.loss_sum / rows, model.is_regression() ? NAN : static_cast<double>(evaluation.correct) / rows};
+  const double loss = evaluation.loss_sum / rows;
+  if (model.is_regression()) return {.loss = loss, .rmse = std::sqrt(2 * loss)};
+  return {.loss = loss, .accuracy = static_cast<double>(evaluation.correct) / rows};
 }
 
 void print_result(const core::Communicator& comm, const PstrainOptions& o, const ps::TrainingReport& report,
@@ -55,7 +58,14 @@ void print_result(const core::Communicator& comm, const PstrainOptions& o, const
                     report.reached->gradients));
   else if (o.training.target_loss)
     say(comm, o, fmt::format("  target loss {:g} not reached", *o.training.target_loss));
-  say(comm, o, "  train " + train.text() + (std::isnan(test.loss) ? "" : "; test " + test.text()));
+  const auto text_of = [](const Quality& quality) {
+    return Quality{quality.loss, quality.accuracy, quality.auc}.text();
+  };
+  say(comm, o, "  train " + text_of(train) + (std::isnan(test.loss) ? "" : "; test " + text_of(test)));
+  if (std::isnan(train.rmse)) return;
+  say(comm, o,
+      fmt::format("  train RMSE {:.6g}", train.rmse) +
+          (std::isnan(test.loss) ? "" : fmt::format("; test RMSE {:.6g}", test.rmse)));
 }
 
 template <class T>
@@ -77,6 +87,8 @@ nlohmann::json metrics_of(const core::Communicator& comm, const PstrainOptions& 
   document["precision"] = o.precision;
   document["optimizer"] = o.training.update.rule;
   document["learning_rate"] = o.training.update.learning_rate;
+  document["l2"] = o.l2;
+  document["prepared"] = o.prepares;
   document["batch"] = o.training.batch;
   document["ranks"] = comm.size();
   document["workers"] = roles.workers();

@@ -17,7 +17,7 @@ void say(const core::Communicator& comm, const PstrainOptions& options, const st
 /// How well a model does on some rows; not a number where that is unknown or has no meaning.
 struct Quality {
   double loss = NAN; ///< mean over the rows, without regularisation
-  double accuracy = NAN, auc = NAN;
+  double accuracy = NAN, auc = NAN, rmse = NAN;
 
   /// "loss 0.5, accuracy 0.7500".
   [[nodiscard]] std::string text() const;

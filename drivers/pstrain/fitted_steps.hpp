@@ -1,0 +1,28 @@
+// The settings of a training on prepared data, from what has been measured of them. Local, and the same on all ranks.
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "options.hpp"
+#include "ps/data/dataset.hpp"
+#include "ps/data/summary.hpp"
+
+namespace drivers {
+
+/// The optimizer of a dense table.
+[[nodiscard]] std::string fitted_rule(const PstrainOptions& options);
+
+/// Chooses scaling, penalty, batch, rate, held-out rows and length, as far as the user has not.
+void fit_steps(PstrainOptions& options, const ps::DataShape& shape, const ps::TableColumns& columns,
+               const ps::DataSummary& summary, std::size_t workers);
+
+/// As options: "--optimizer ftrl --learning-rate 0.1 …".
+[[nodiscard]] std::string describe_settings(const PstrainOptions& options, std::size_t rows, std::size_t workers);
+
+/// A batch that gives an epoch about 400 updates.
+[[nodiscard]] std::size_t batch_for(std::size_t rows, std::size_t workers);
+/// To two digits, so that the job can print it.
+[[nodiscard]] double rounded(double setting);
+
+} // namespace drivers

@@ -1,0 +1,84 @@
+#include "judgement.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include "data.hpp"
+
+namespace drivers {
+
+std::string describe_classes(const ps::TableColumns& columns, const ps::DataSummary& summary) {
+  constexpr std::size_t kShown = 20;
+  std::vector<std::string> counts;
+  for (std::size_t c = 0; c < summary.class_rows.size(); ++c)
+    if (summary.class_rows[c] != 0)
+      counts.push_back(fmt::format("'{}' {}", class_name(columns, c), summary.class_rows[c]));
+  const std::string shown =
+      fmt::format("{}", fmt::join(std::span(counts).first(std::min(counts.size(), kShown)), ", "));
+  return counts.size() > kShown ? fmt::format("{} and {} more", shown, counts.size() - kShown) : shown;
+}
+
+Quality quality_of_constant(const ps::DataSummary& training, const ps::DataSummary& rows) {
+  Quality quality{training.constant_loss(rows)};
+  if (training.class_rows.empty()) {
+    quality.rmse = std::sqrt(2 * quality.loss);
+    return quality;
+  }
+  const auto commonest = std::ranges::max_element(training.class_weights) - training.class_weights.begin();
+  const std::uint64_t all = std::accumulate(rows.class_rows.begin(), rows.class_rows.end(), std::uint64_t{0});
+  quality.accuracy =
+      static_cast<double>(rows.class_rows.at(static_cast<std::size_t>(commonest))) / static_cast<double>(all);
+  return quality;
+}
+
+std::vector<std::string> Judgement::lines(const PstrainOptions& o, const ps::TrainingReport& report, std::size_t rows,
+                                          std::size_t workers) const {
+  std::vector<std::string> lines;
+  if (!std::isnan(constant_train.loss))
+    lines.push_back("  a constant: " + constant_train.text() +
+                    (std::isnan(test.loss) ? "" : "; on the test rows " + constant_test.text()));
+  if (!report.findings.contains("stopping")) return lines;
+  const nlohmann::json& stopping = report.findings.at("stopping");
+  const std::size_t one_in = o.training.hold_out_one_in;
+  const auto epochs_of = [&](const char* step) {
+    const std::size_t used = one_in == 0 ? rows : rows - rows / one_in;
+    return stopping.at(step).get<double>() * static_cast<double>(o.training.batch * workers) /
+           static_cast<double>(used);
+  };
+  lines.push_back(fmt::format("  stopped after epoch {:.0f}; kept the model of epoch {:.0f}, the best on the {} rows",
+                              epochs_of("steps"), epochs_of("best_step"), one_in != 0 ? "held-out" : "training"));
+  return lines;
+}
+
+std::vector<std::string> Judgement::warnings(const PstrainOptions& o, const ps::TrainingReport& report) const {
+  std::vector<std::string> warnings;
+  if (report.diverged) return warnings;
+  const auto no_better = [](const char* rows, const Quality& model, const Quality& constant) {
+    return fmt::format("the model is no better than a constant: its loss on the {} rows is {:.4g}, against {:.4g}",
+                       rows, model.loss, constant.loss);
+  };
+  if (train.loss >= constant_train.loss) {
+    const bool could_prepare = !o.prepares && o.reads_a_file();
+    warnings.push_back(no_better("training", train, constant_train) +
+                       (could_prepare ? "; leave --learning-rate out, or scale the data with --prepare on" : ""));
+  } else if (test.loss >= constant_test.loss) {
+    warnings.push_back(no_better("test", test, constant_test));
+  }
+  if (report.findings.contains("stopping") && !report.findings.at("stopping").at("converged").get<bool>())
+    warnings.emplace_back("the training had not converged when it ended; --epochs sets its length");
+  return warnings;
+}
+
+void Judgement::add_to(nlohmann::json& metrics) const {
+  metrics["train_rmse"] = train.rmse;
+  metrics["test_rmse"] = test.rmse;
+  metrics["constant_train_loss"] = constant_train.loss;
+  metrics["constant_test_loss"] = constant_test.loss;
+}
+
+} // namespace drivers
