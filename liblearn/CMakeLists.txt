@@ -7,5 +7,5 @@ target_include_directories(superstep_learn PUBLIC
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
   PRIVATE ${PROJECT_SOURCE_DIR}/libcore/private ${PROJECT_SOURCE_DIR}/libpregel/src ${PROJECT_SOURCE_DIR}/libps/src)
 target_link_libraries(superstep_learn PUBLIC superstep_pregel superstep_ps
-  PRIVATE superstep_tables $<BUILD_INTERFACE:superstep_warnings>)
+  PRIVATE superstep_tables hdf5::hdf5 $<BUILD_INTERFACE:superstep_warnings>)
 superstep_unity(superstep_learn)

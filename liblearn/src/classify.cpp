@@ -3,16 +3,23 @@
 // An epoch is a pass forward and one back, and, if there are vertices to validate on, a pass forward without dropout. The
 // parameters with the least validation loss, or else the last ones, predict in a final pass. Every rank makes the same
 // update. A checkpoint has the parameters only: a run that resumes repeats the layers of the pass that it is in.
+// A network that was saved only makes the final pass.
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <limits>
 
+#include <fmt/format.h>
+
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/random.hpp"
+#include "core/run/log.hpp"
+#include "core/run/option_name.hpp"
 #include "core/run/status.hpp"
 #include "graph_network.hpp"
 #include "learn/algorithms.hpp"
+#include "network_file.hpp"
 #include "pregel/error.hpp"
 #include "pregel/part/part_program.hpp"
 #include "ps/update/update_rule.hpp"
@@ -21,7 +28,11 @@ namespace learn {
 namespace {
 
 constexpr pregel::KernelOption<std::uint64_t> kEpochs{
-    .name = "epochs", .default_value = 200, .help = "updates of the parameters", .least = 1, .most = 1e9};
+    .name = "epochs",
+    .default_value = 200,
+    .help = "updates of the parameters (default: until the validation loss stops falling, else 200)",
+    .least = 1,
+    .most = 1e9};
 constexpr pregel::KernelOption<double> kAdamRate{
     .name = "learning-rate", .default_value = 0.01, .help = "step size of Adam", .least = 1e-9, .most = 10};
 constexpr pregel::KernelOption<double> kDropout{.name = "dropout",
@@ -30,45 +41,117 @@ constexpr pregel::KernelOption<double> kDropout{.name = "dropout",
                                                 .least = 0,
                                                 .most = 0.99};
 constexpr pregel::KernelOption<double> kL2{
-    .name = "l2", .default_value = 5e-4, .help = "L2 penalty on the first layer's weights", .least = 0, .most = 1e6};
+    .name = "l2",
+    .default_value = 5e-4,
+    .help = "L2 penalty on the first layer's weights (default: 0.07 / training vertices, at most 0.0005)",
+    .least = 0,
+    .most = 1e6};
+constexpr pregel::KernelOption<std::string_view> kSaveModel{
+    .name = "save-model", .default_value = "", .help = "HDF5 file to write the trained network to"};
+constexpr pregel::KernelOption<std::string_view> kModel{
+    .name = "model",
+    .default_value = "",
+    .help = "apply the network that --save-model has written, instead of training"};
+
+constexpr std::uint64_t kMostEpochs = 1000, kPatience = 50;
+
+/// For an option whose help describes its default.
+pregel::Parameter without_default(pregel::Parameter parameter) {
+  parameter.default_text.clear();
+  return parameter;
+}
+
+/// Collective.
+std::optional<StoredNetwork> given_network(const core::Communicator& comm, const pregel::AlgorithmOptions& options) {
+  if (options[kModel].empty()) return std::nullopt;
+  const pregel::AlgorithmOptions usual;
+  const auto refuse_if = [](bool is_given, std::string_view name) {
+    if (is_given)
+      throw core::InputError(fmt::format("{} is for training, and does not go with {}", core::option_name(name),
+                                         core::option_name("model")));
+  };
+  for (const auto& entry : options.numbers) refuse_if(true, entry.first);
+  for (const std::string_view name : {kSaveModel.name, kIgnoredColumns.name})
+    refuse_if(options.texts.contains(std::string(name)), name);
+  refuse_if(options.layers != usual.layers, "layers");
+  refuse_if(options.width != usual.width, "width");
+  StoredNetwork network = read_network(comm, std::string(options[kModel]));
+  refuse_if(options.variant == "sage" && !network.shape.is_sage, "variant");
+  return network;
+}
 
 class ClassifyProgram final : public pregel::PartProgram {
  public:
   /// Collective.
-  ClassifyProgram(const pregel::DistributedGraph& graph, const pregel::AlgorithmOptions& options, std::uint64_t seed)
+  ClassifyProgram(const pregel::DistributedGraph& graph, const pregel::AlgorithmOptions& options,
+                  const pregel::RunOptions& run)
       : graph_(graph),
-        vertices_(read_labelled_vertices(graph, options)),
+        options_(options),
+        max_supersteps_(run.max_supersteps),
+        given_(given_network(*graph.comm, options)),
+        vertices_(read_labelled_vertices(graph, options, given_ ? &*given_ : nullptr)),
         shape_{options.variant == "sage", std::vector<std::size_t>(options.layers + 1, options.width),
-               options[kDropout], seed},
-        epochs_(options[kEpochs]),
-        l2_(options[kL2]) {
-    shape_.widths.front() = vertices_.width;
+               options[kDropout], run.seed} {
+    shape_.widths.front() = vertices_.preparation.inputs();
     shape_.widths.back() = vertices_.classes.size();
-    for (const Split split : vertices_.splits) ++counts_.at(static_cast<std::size_t>(split));
-    core::all_reduce(*graph.comm, std::span<std::uint64_t>(counts_), core::Reduce::sum);
+    if (given_) shape_ = given_->shape;
+    count_splits();
     core::agree(*graph.comm, [&] {
-      best_ = parameters_ = shape_.start_parameters();
+      best_ = parameters_ = given_ ? given_->parameters : shape_.start_parameters();
       gradient_.resize(parameters_.size());
       rule_ = ps::make_update_rule<float>({.rule = "adam", .learning_rate = options[kAdamRate]}, parameters_.size());
     });
   }
 
-  [[nodiscard]] std::uint64_t steps() const noexcept { return epochs_ * steps_an_epoch() + shape_.layers(); }
+  /// With the given epochs, or with the usual ones. Local, as the next three.
+  [[nodiscard]] std::uint64_t usual_steps() const {
+    return (given_ ? 0 : options_[kEpochs] * steps_an_epoch()) + shape_.layers();
+  }
 
-  /// Local.
+  [[nodiscard]] StoredNetwork trained() const { return {shape_, best_, vertices_.preparation, vertices_.classes}; }
+
+  [[nodiscard]] std::vector<std::string> warnings() const {
+    std::vector<std::string> warnings = vertices_.warnings;
+    if (!given_ && count_of(Split::validation) > 0 && best_epoch_ == epochs())
+      warnings.push_back(fmt::format("the training has not converged: its last epoch, {}, was the best; raise {}",
+                                     best_epoch_, core::option_name("epochs")));
+    if (!no_better_on_.empty())
+      warnings.push_back(fmt::format("on the {} vertices, the network is no better than predicting the commonest class",
+                                     no_better_on_));
+    return warnings;
+  }
+
   [[nodiscard]] pregel::ResultTable predictions() const {
+    constexpr std::size_t kMostListedClasses = 256;
+    const std::size_t listed = vertices_.classes.size() <= kMostListedClasses ? vertices_.classes.size() : 0;
+    const auto rounded = [](float probability) { return std::round(probability * 1e6) / 1e6; };
     std::vector<std::int64_t> labels;
-    std::vector<double> probabilities;
+    std::vector<double> largest;
+    std::vector<std::vector<double>> by_class(listed);
     for (const pregel::LocalId v : graph_.ascending) {
       const std::span<const float> row = network_->probabilities(index(v));
       labels.push_back(std::ranges::max_element(row) - row.begin());
-      probabilities.push_back(std::round(std::ranges::max(row) * 1e6) / 1e6);
+      largest.push_back(rounded(std::ranges::max(row)));
+      for (std::size_t c = 0; c < listed; ++c) by_class[c].push_back(rounded(row[c]));
     }
     pregel::ResultTable result{pregel::ids_ascending(graph_), {}};
     result.columns.push_back({"predicted", std::move(labels)});
     result.labels["predicted"] = vertices_.classes;
-    result.columns.push_back({"probability", std::move(probabilities)});
+    result.columns.push_back({"probability", std::move(largest)});
+    result.main_columns = result.columns.size();
+    for (std::size_t c = 0; c < listed; ++c)
+      result.columns.push_back({"probability_" + vertices_.classes[c], std::move(by_class[c])});
     return result;
+  }
+
+  /// "'a' 20, 'b' 20": the classes with their training vertices. Collective.
+  [[nodiscard]] std::string describe_classes() const {
+    constexpr std::size_t kShown = 20;
+    const std::vector<std::uint64_t> counts = class_counts(Split::train);
+    std::string text;
+    for (std::size_t c = 0; c < std::min(counts.size(), kShown); ++c)
+      text += fmt::format("{}'{}' {}", c == 0 ? "" : ", ", vertices_.classes[c], counts[c]);
+    return counts.size() > kShown ? fmt::format("{} and {} more", text, counts.size() - kShown) : text;
   }
 
  private:
@@ -80,6 +163,51 @@ class ClassifyProgram final : public pregel::PartProgram {
   [[nodiscard]] std::uint64_t steps_an_epoch() const {
     return shape_.layers() * (count_of(Split::validation) > 0 ? 3 : 2);
   }
+  [[nodiscard]] bool fits(std::string_view option) const {
+    return !defaults_.empty() && !options_.numbers.contains(std::string(option));
+  }
+
+  /// It grows while the validation loss falls.
+  [[nodiscard]] std::uint64_t epochs() const {
+    if (given_) return 0;
+    if (!fits(kEpochs.name) || count_of(Split::validation) == 0) return options_[kEpochs];
+    return std::min({best_epoch_ + kPatience, kMostEpochs, (max_supersteps_ - shape_.layers()) / steps_an_epoch()});
+  }
+
+  /// The same prior for the weights, whatever the number of labels.
+  [[nodiscard]] double penalty() const {
+    constexpr double kOnSummedLoss = 0.07;
+    return fits(kL2.name) ? std::min(options_[kL2], kOnSummedLoss / static_cast<double>(count_of(Split::train)))
+                          : options_[kL2];
+  }
+
+  /// Collective, as the next two.
+  void count_splits() {
+    counts_ = {};
+    for (const Split split : vertices_.splits) ++counts_.at(static_cast<std::size_t>(split));
+    core::all_reduce(*graph_.comm, std::span<std::uint64_t>(counts_), core::Reduce::sum);
+  }
+
+  [[nodiscard]] std::vector<std::uint64_t> class_counts(Split split) const {
+    std::vector<std::uint64_t> counts(vertices_.classes.size());
+    for (std::size_t v = 0; v < graph_.local_count; ++v)
+      if (vertices_.splits[v] == split) ++counts[static_cast<std::size_t>(vertices_.labels[v])];
+    core::all_reduce(*graph_.comm, std::span(counts), core::Reduce::sum);
+    return counts;
+  }
+
+  /// Without vertices to validate on, some are held out if there are enough.
+  void begin(pregel::GraphPart& part) {
+    constexpr std::uint64_t kLeastLabels = 1000, kOneIn = 10;
+    if (!given_ && fits(kEpochs.name) && count_of(Split::validation) == 0 && count_of(Split::train) >= kLeastLabels) {
+      for (std::size_t v = 0; v < graph_.local_count; ++v) {
+        const bool is_drawn = core::mix64(core::mix64(shape_.seed) + number(graph_.slot_ids[v])) % kOneIn == 0;
+        if (is_drawn && vertices_.splits[v] == Split::train) vertices_.splits[v] = Split::validation;
+      }
+      part.together([&] { count_splits(); });
+    }
+    network_ = std::make_unique<GraphNetwork>(part, shape_, vertices_);
+  }
 
   void declare(pregel::PartState& state) override {
     state.keep(best_epoch_);
@@ -87,31 +215,41 @@ class ClassifyProgram final : public pregel::PartProgram {
     state.keep(std::span(parameters_));
     state.keep(std::span(best_));
     for (const auto& moments : rule_->state()) state.keep(moments.values);
+    state.keep(defaults_);
   }
 
   void step(pregel::GraphPart& part) override {
-    if (!network_) network_ = std::make_unique<GraphNetwork>(part, shape_, vertices_);
+    if (!network_) begin(part);
     const std::uint64_t epoch = part.superstep() / steps_an_epoch(), phase = part.superstep() % steps_an_epoch();
     const std::size_t layers = shape_.layers();
     compute_layer(part, epoch, phase);
     part.count(graph_.local_count, 0);
     if (phase + 1 == 2 * layers) update(epoch);
     if (phase + 1 == 3 * layers) validate(part, epoch);
-    if (part.superstep() + 1 < steps()) return part.stay_active();
+    if (part.superstep() + 1 < epochs() * steps_an_epoch() + layers) return part.stay_active();
+    report_scores(part);
+    part.halt();
+  }
+
+  void report_scores(pregel::GraphPart& part) {
     for (const auto& [name, split] :
          {std::pair{"train", Split::train}, {"validation", Split::validation}, {"test", Split::test}}) {
       if (count_of(split) == 0) continue;
       const Score found = score(part, split);
       part.report(name + std::string("_loss"), found.loss);
       part.report(name + std::string("_accuracy"), found.accuracy);
+      std::uint64_t commonest = 0;
+      part.together([&, of = split] { commonest = std::ranges::max(class_counts(of)); });
+      const bool has_classes = commonest < count_of(split);
+      if (has_classes && found.accuracy <= static_cast<double>(commonest) / static_cast<double>(count_of(split)))
+        no_better_on_ = name;
     }
     part.report("best_epoch", static_cast<double>(best_epoch_));
-    part.halt();
   }
 
   void compute_layer(pregel::GraphPart& part, std::uint64_t epoch, std::uint64_t phase) {
     const std::size_t layers = shape_.layers(), layer = phase % layers;
-    if (epoch == epochs_)
+    if (epoch == epochs())
       network_->forward(part, layer, best_, std::nullopt);
     else if (phase / layers == 1)
       network_->backward(part, layers - 1 - layer, parameters_, gradient_);
@@ -122,10 +260,11 @@ class ClassifyProgram final : public pregel::PartProgram {
   /// As Kipf and Welling do, only the weights of the first layer are penalised.
   void update(std::uint64_t epoch) {
     const std::size_t penalised = shape_.widths.front() * shape_.columns(0);
+    const double l2 = penalty();
     std::vector<float> mean(gradient_.size());
     for (std::size_t i = 0; i < mean.size(); ++i) {
       mean[i] = static_cast<float>(gradient_[i] / static_cast<double>(count_of(Split::train)) +
-                                   (i < penalised ? l2_ * parameters_[i] : 0));
+                                   (i < penalised ? l2 * parameters_[i] : 0));
       if (!std::isfinite(mean[i])) throw core::Error("the training has diverged; try a smaller learning rate");
     }
     rule_->set_steps(epoch);
@@ -162,17 +301,20 @@ class ClassifyProgram final : public pregel::PartProgram {
   }
 
   void restore(pregel::GraphPart& part, const core::checkpoint::Part& /*tables*/) override {
-    network_ = std::make_unique<GraphNetwork>(part, shape_, vertices_);
+    begin(part);
     const std::uint64_t epoch = part.superstep() / steps_an_epoch(), phase = part.superstep() % steps_an_epoch();
     for (std::uint64_t done = phase < 2 * shape_.layers() ? 0 : 2 * shape_.layers(); done < phase; ++done)
       compute_layer(part, epoch, done);
   }
 
   const pregel::DistributedGraph& graph_;
+  const pregel::AlgorithmOptions& options_;
+  std::uint64_t max_supersteps_;
+  std::optional<StoredNetwork> given_;
   LabelledVertices vertices_;
   NetworkShape shape_;
-  std::uint64_t epochs_;
-  double l2_;
+  std::string defaults_ = "fitted";       // a state of version 1 ends before it, and goes on with the fixed ones
+  std::string no_better_on_;              // a split
   std::array<std::uint64_t, 4> counts_{}; // of the vertices of all ranks, by Split
   std::vector<float> parameters_, best_;
   std::vector<double> gradient_;
@@ -193,12 +335,13 @@ pregel::Algorithm classify_algorithm() {
       .reads_weights = true,
       .reads_rows = true,
       .by_part = {"standard", "sage"},
+      .state_version = 2,
       .parameters = {kLabelColumn, kSplitColumn, kIgnoredColumns,
                      pregel::with_member_default(
                          {"layers", &pregel::AlgorithmOptions::layers, "number of layers", 1, 64}),
                      pregel::with_member_default(
                          {"width", &pregel::AlgorithmOptions::width, "units in each hidden layer", 1, 4096}),
-                     kEpochs, kAdamRate, kDropout, kL2},
+                     without_default(kEpochs), kAdamRate, kDropout, without_default(kL2), kSaveModel, kModel},
       .variant_help = "standard is a graph convolutional network, sage is GraphSAGE with the mean of all neighbours",
       .lacks = {"trace-vertices", "relay-exchange"},
       .bytes_a_vertex = [](const pregel::AlgorithmOptions& all) { return 4 * all.width * (all.layers + 4); },
@@ -210,12 +353,17 @@ pregel::Algorithm classify_algorithm() {
   };
   entry.run = [](const pregel::DistributedGraph& graph, core::ThreadTeam& team, const pregel::AlgorithmOptions& options,
                  const pregel::RunOptions& run_options) {
-    ClassifyProgram program(graph, options, run_options.seed);
-    if (run_options.max_supersteps < program.steps())
+    ClassifyProgram program(graph, options, run_options);
+    if (run_options.max_supersteps < program.usual_steps())
       throw core::InputError("classify predicts at its end only: limit its epochs instead of its supersteps");
-    core::begin_status("classify", {.steps = program.steps()});
-    pregel::AlgorithmRun run{pregel::run_part_program(program, graph, team, run_options), {}};
-    run.result = program.predictions();
+    if (options[kModel].empty()) core::log_info("classes, with their training vertices: " + program.describe_classes());
+    core::begin_status("classify", {.steps = options.numbers.contains("epochs") ? program.usual_steps() : 0});
+    pregel::AlgorithmRun run{pregel::run_part_program(program, graph, team, run_options), program.predictions(),
+                             program.warnings()};
+    core::agree(*graph.comm, [&] {
+      if (graph.comm->rank() == 0 && !options[kSaveModel].empty())
+        write_network(std::string(options[kSaveModel]), program.trained());
+    });
     return run;
   };
   return entry;

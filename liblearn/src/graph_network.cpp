@@ -52,8 +52,9 @@ void GraphNetwork::for_each_input(std::size_t layer, std::size_t v, const Visit&
   const std::size_t width = shape_.widths[layer];
   for (std::size_t column = 0; layer > 0 && column < width; ++column)
     offer(column, outputs_[layer - 1][v * width + column]);
-  for (std::size_t e = vertices_.row_begin[v]; layer == 0 && e < vertices_.row_begin[v + 1]; ++e)
-    offer(vertices_.entries[e].column, vertices_.entries[e].value);
+  const VertexRows<float>& inputs = vertices_.inputs;
+  for (std::size_t e = inputs.row_begin[v]; layer == 0 && e < inputs.row_begin[v + 1]; ++e)
+    offer(inputs.entries[e].column, inputs.entries[e].value);
 }
 
 void GraphNetwork::propagate(pregel::GraphPart& part, std::size_t width, std::span<const float> factors) {

@@ -7,11 +7,12 @@
 #include <vector>
 
 #include "pregel/algorithms/algorithm.hpp"
+#include "vertex_features.hpp"
 
 namespace learn {
 
 inline constexpr pregel::KernelOption<std::string_view> kLabelColumn{
-    .name = "label", .default_value = "label", .help = "column with the classes, empty where unknown"};
+    .name = "label", .default_value = "label", .help = "column with the classes, empty or NA where unknown"};
 inline constexpr pregel::KernelOption<std::string_view> kSplitColumn{
     .name = "split",
     .default_value = "split",
@@ -21,25 +22,22 @@ inline constexpr pregel::KernelOption<std::string_view> kIgnoredColumns{
 
 enum class Split : std::uint8_t { none, train, validation, test };
 
-/// By local vertex, but for the first two members, which are the same on all ranks.
-struct LabelledVertices {
-  struct Entry {
-    std::uint32_t column;
-    float value;
-  };
+struct StoredNetwork;
 
-  std::size_t width = 0;
+/// The first three members are the same on all ranks, and the others by local vertex.
+struct LabelledVertices {
+  FeaturePreparation preparation;
   std::vector<std::string> classes;
+  std::vector<std::string> warnings;
   std::vector<std::int32_t> labels; ///< -1: unknown
   std::vector<Split> splits;        ///< none without a label
-  std::vector<std::size_t> row_begin;
-  std::vector<Entry> entries; ///< ascending by column in each row
+  VertexRows<float> inputs;
 };
 
-/// From the options' start rows, or else from their table. Features are scaled. If at least a quarter of them are not
-/// zero, each column is standardised; else each is divided by its largest magnitude, and then each row by the sum of its
-/// magnitudes. A missing value then counts as 0. InputError on all ranks. Collective.
+/// From the options' start rows, or else from their table. Preparation and classes are those of the `network`, or
+/// without one those of these vertices. InputError on all ranks. Collective.
 [[nodiscard]] LabelledVertices read_labelled_vertices(const pregel::DistributedGraph& graph,
-                                                      const pregel::AlgorithmOptions& options);
+                                                      const pregel::AlgorithmOptions& options,
+                                                      const StoredNetwork* network);
 
 } // namespace learn

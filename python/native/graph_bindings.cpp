@@ -158,7 +158,8 @@ py::tuple rows_of(Graph& graph, Runtime& runtime) {
 
 py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, jobs::OptionValues options,
                         std::vector<std::string> sources, const py::object& values, bool with_weights,
-                        std::string identity, const py::object& program, const py::object& pairs) {
+                        std::string identity, const py::object& program, const py::object& pairs,
+                        std::string meaning_of_rows) {
   NativeCall call;
   RunRequest request{std::move(algorithm), std::move(options), std::move(sources), {},
                      with_weights,         std::move(identity)};
@@ -167,6 +168,7 @@ py::tuple run_algorithm(Graph& graph, Runtime& runtime, std::string algorithm, j
     request.values = {rows.attr("shape")[py::int_(1)].cast<std::size_t>(),
                       vector_of<pregel::GlobalId>(values[py::int_(0)]), vector_of<double>(rows)};
   }
+  request.meaning_of_rows = std::move(meaning_of_rows);
   if (py::isinstance<py::list>(pairs))
     request.pairs = pairs.cast<std::vector<std::string>>();
   else if (!pairs.is_none())

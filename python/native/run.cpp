@@ -15,6 +15,7 @@
 #include "core/threads/memory.hpp"
 #include "graph/algorithm_list.hpp"
 #include "graph_options/job_options.hpp"
+#include "learn/algorithms.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/graph_writer.hpp"
@@ -138,6 +139,7 @@ class GraphJob final : public jobs::AlgorithmList {
       };
     }
     if (graph_.has_exact_ties()) step.options.texts["exact ties"] = "yes";
+    if (!request_.meaning_of_rows.empty()) step.options.texts[learn::kMeaningOfRows] = request_.meaning_of_rows;
     if (request_.pairs)
       step.options.pairs = std::visit([&](const auto& ends) { return share_of_pairs(ends, loaded); }, *request_.pairs);
     if (!request_.values) return;

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 from typing import Any
 
 import numpy as np
 
+from ._columns import category_codes, holds_numbers, text_of
 from ._runtime import InputError, agree, gather_for
 from ._values import VertexValues, _by_vertex
 from .result import Result
 
 CALL = "taking the input of a training"
+MISSING = np.finfo(np.float64).min  # learn::kMissingFeature
 SPLITS = {"train": 1, "training": 1, "validation": 2, "valid": 2, "val": 2, "dev": 2, "test": 3, "testing": 3,
           **dict.fromkeys(("", "none", "nan", "<na>"), 0)}
 
@@ -32,9 +35,15 @@ def earlier_vectors(graph: Any, values: Any) -> VertexValues:
     return start
 
 
-def labelled_rows(graph: Any, frame: Any, options: dict[str, Any]) -> tuple[VertexValues, np.ndarray]:
-    """The rows that liblearn takes, and the classes. Removes the options that name columns. Collective."""
+def labelled_rows(graph: Any, frame: Any, options: dict[str, Any]) -> tuple[VertexValues, dict[str, Any], str]:
+    """The rows that liblearn takes, the labels by their texts, and what the rows mean.
+
+    Removes the options that name columns. Collective.
+    """
     label, split, ignore = (options.pop(keyword, None) for keyword in ("label", "split", "ignore"))
+    trains = options.get("model") is None
+    if label is None and not trains and "label" not in getattr(frame, "columns", ["label"]):
+        frame = frame.assign(label=None)
     label = label or "label"
 
     def check() -> tuple[str | None, list[Any]]:
@@ -48,33 +57,43 @@ def labelled_rows(graph: Any, frame: Any, options: dict[str, Any]) -> tuple[Vert
         return chosen, others
 
     split, others = agree(CALL, check)
-    classes = np.array(sorted({each for part in gather_for(CALL, set(frame[label].dropna())) for each in part}))
+    features = frame.drop(columns=others)
+
+    def texts_of(column: Any) -> tuple[np.ndarray, list[str]]:
+        """The column as places in the texts of all ranks; -1 where it is missing."""
+        codes, own = category_codes(column)
+        texts = sorted({text for part in gather_for(CALL, own) for text in part})
+        return np.append(np.searchsorted(np.array(texts, object), np.array(own, object)), -1)[codes], texts
+
+    labels, classes = texts_of(frame[label])
+    has_words = np.any(gather_for(CALL, [not holds_numbers(column) for _, column in features.items()]), axis=0)
+    coded = {place: texts_of(features.iloc[:, place]) for place in np.flatnonzero(has_words).tolist()}
 
     def numbered() -> Any:
-        rows = frame.drop(columns=others)
-        for name, kind in rows.dtypes.items():
-            if kind.kind not in "biuf":
-                raise InputError(f"the column {name!r} holds no numbers; ignore leaves it out")
-        rows = rows.astype(np.float64)
-        rows = rows.fillna(rows.mean()).fillna(0)
-        labels = frame[label].astype(object).map({each: i for i, each in enumerate(classes.tolist())}).astype(float).fillna(-1)
+        columns = {place: np.where(coded[place][0] < 0, MISSING, coded[place][0]) if place in coded else
+                   column.astype(np.float64).fillna(MISSING).to_numpy() for place, (_, column) in enumerate(features.items())}
         words = frame[split].map(lambda word: str(word).strip().lower()).astype(object).fillna("") if split else None
-        roles = (labels >= 0).astype(float) if words is None else words.map(SPLITS)
+        roles = np.where(labels < 0, 0, SPLITS["train" if trains else "test"]) if words is None else words.map(SPLITS)
         if words is not None and roles.isna().any():
             raise InputError(f"{words[roles.isna()].iloc[0]!r} in the column {split!r} is not train, validation, test or none")
-        if ((labels < 0) & roles.isin((1, 2))).any():
+        if trains and ((labels < 0) & np.isin(roles, (1, 2))).any():
             raise InputError("a vertex to train or validate on has no label")
-        return rows.set_axis(range(rows.shape[1]), axis=1).assign(label=labels, split=roles.astype(float))
+        return type(frame)({**columns, "label": labels, "split": np.asarray(roles, np.float64)}, index=frame.index)
 
-    return VertexValues(graph, agree(CALL, numbered)), classes
+    meaning = {"names": [str(name) for name in features.columns], "classes": classes,
+               "categories": [coded[place][1] if place in coded else [] for place in range(features.shape[1])]}
+    by_text = {text_of(each).strip(): each for part in gather_for(CALL, frame[label].dropna().unique().tolist()) for each in part}
+    return VertexValues(graph, agree(CALL, numbered)), by_text, json.dumps(meaning)
 
 
-def complete(algorithm: Mapping[str, Any], result: Result, classes: np.ndarray | None) -> None:
+def complete(algorithm: Mapping[str, Any], result: Result, labels: Mapping[str, Any] | None) -> None:
     """Joins the columns of vectors, and replaces the numbers of classes by their labels. Local."""
     if algorithm["reads_earlier_rows"]:
         result.columns = {"vector": np.column_stack(list(result.columns.values()))}
     if algorithm["reads_vertex_table"]:
-        if classes is None:
-            words = result.report["labels"]["predicted"]
+        words = result.report["labels"]["predicted"]
+        if labels and all(word in labels for word in words):
+            classes = np.array([labels[word] for word in words])
+        else:
             classes = np.array(words, np.int64 if all(word.removeprefix("-").isdecimal() for word in words) else object)
         result.columns["predicted"] = classes[result.columns["predicted"]]

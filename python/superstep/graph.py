@@ -390,7 +390,8 @@ class Graph(Algorithms):
         return result
 
     def _run(self, algorithm: str, options: Mapping[str, Any], *, identity: Any, sources: Iterable[str] = (),
-             values: tuple | None = None, program: Any = None, pairs: Any = None, of_edges: bool = False) -> Result:
+             values: tuple | None = None, program: Any = None, pairs: Any = None, of_edges: bool = False,
+             meaning: str = "") -> Result:
         """`identity`: what options do not say of the run; equal on all ranks, and for a run that is resumed."""
         options = {**self._inherited, **{keyword: value for keyword, value in options.items() if value is not None}}
         if program is not None:
@@ -405,7 +406,7 @@ class Graph(Algorithms):
         digest = hashlib.sha1(json.dumps([identity, with_weights]).encode()).hexdigest()[:8]
         with collective(f"{method_name(algorithm)} of {self._name} (arguments {digest})") as runtime:
             returned = self._native.run(runtime, algorithm, asked, [os.fsencode(word) for word in sources], values,
-                                        with_weights, digest, program, pairs)
+                                        with_weights, digest, program, pairs, meaning)
         result = self._result_of(returned, of_edges)
         if '"cut_short":true' in result._metrics:
             warnings.warn(f"{method_name(algorithm)} was stopped after {result.report['supersteps']} supersteps, before "
@@ -442,8 +443,9 @@ class Graph(Algorithms):
         if sources is not None and (not words or isinstance(sources, str) or options.get("source") is not None):
             raise InputError("sources is a list of at least one vertex, and does not go with source")
         start = classes = None
+        meaning = ""
         if options.get("vertices") is not None:
-            start, classes = _learning.labelled_rows(self, options.pop("vertices"), options)
+            start, classes, meaning = _learning.labelled_rows(self, options.pop("vertices"), options)
         elif values is not None:
             start = (_learning.earlier_vectors if algorithm["reads_earlier_rows"] else VertexValues)(self, values)
         if start is not None:
@@ -456,7 +458,7 @@ class Graph(Algorithms):
             pairs = ends_of(self, options.pop("pairs"))
             fingerprint = hashlib.sha1(b"\0".join(pairs) if isinstance(pairs, list) else pairs.tobytes()).hexdigest()
         result = self._run(algorithm["name"], options, identity=[words, fingerprint], sources=words, values=values, pairs=pairs,
-                           of_edges=algorithm["gives_edges"])
+                           of_edges=algorithm["gives_edges"], meaning=meaning)
         _learning.complete(algorithm, result, classes)
         if options.get("target") is not None and "path" in result.report:
             path = result.report["path"]["vertices"]

@@ -38,6 +38,7 @@ JobFiles files_of(const PregelOptions& o) {
     }
     files.outputs.push_back({option_of(o, *choice, "--trace"), choice->trace});
     files.outputs.push_back({option_of(o, *choice, "--trace-vertices"), choice->trace_vertices});
+    files.outputs.push_back({option_of(o, *choice, "--save-model"), choice->parameters.text("save-model")});
   }
   files.directories = {
       {"--checkpoint-dir", o.checkpoint_dir}, {"--log-dir", o.log_dir}, {"--save-graph", o.save_graph}};
@@ -90,6 +91,7 @@ std::vector<NamedFile> inputs_of(const PregelOptions& o) {
   for (const AlgorithmChoice* choice : o.choices()) {
     inputs.push_back({option_of(o, *choice, "--values"), choice->values_file});
     inputs.push_back({option_of(o, *choice, "--sources"), choice->sources_file});
+    inputs.push_back({option_of(o, *choice, "--model"), choice->parameters.text("model")});
     if (choice->parameters.texts.contains("pairs")) inputs.push_back({"--pairs", choice->parameters.texts.at("pairs")});
   }
   inputs.insert(inputs.end(), o.other_inputs.begin(), o.other_inputs.end());

@@ -55,7 +55,7 @@ HelpEntry entry_of(const CLI::Option& option, const std::string& description) {
   entry.name += ' ' + placeholder_of(option);
   std::string value = option.get_default_str();
   if (value.starts_with('[')) value = value.substr(1, value.size() - 2); // a vector
-  const bool is_implied = option.get_items_expected_min() == 0; // CLI11 uses the default for the bare option
+  const bool is_implied = option.get_items_expected_min() == 0;          // CLI11 uses the default for the bare option
   if (!value.empty()) entry.text += fmt::format(" ({}: {})", is_implied ? "without a value" : "default", value);
   return entry;
 }

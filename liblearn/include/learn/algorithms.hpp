@@ -3,6 +3,7 @@
 //   pregel::add_algorithms(learn::algorithms());
 #pragma once
 
+#include <limits>
 #include <vector>
 
 #include "pregel/algorithms/algorithm.hpp"
@@ -17,7 +18,13 @@ namespace learn {
 /// class or -1, and last 1, 2 or 3 for a vertex to train, validate or test on, or 0. Local.
 [[nodiscard]] pregel::Algorithm classify_algorithm();
 
-/// Both. Local.
+/// The key in AlgorithmOptions::texts of a JSON object that describes such rows: the `names` of the features, the
+/// `classes`, and for each feature its `categories`, whose numbers from 0 the rows then have, or an empty list.
+inline constexpr const char* kMeaningOfRows = "meaning of rows";
+/// A feature that is missing in such a row.
+inline constexpr double kMissingFeature = std::numeric_limits<double>::lowest();
+
+/// Both algorithms. Local.
 [[nodiscard]] inline std::vector<pregel::Algorithm> algorithms() {
   return {embed_algorithm(), classify_algorithm()};
 }

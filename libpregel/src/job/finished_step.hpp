@@ -17,6 +17,7 @@ inline void save_finished_step(Checkpointer& store, const DistributedGraph& grap
   core::agree(*graph.comm, [&] {
     state.shared["notes"] = notes;
     if (run.result.has_vectors) state.shared["has_vectors"] = true;
+    if (run.result.main_columns != 0) state.shared["main_columns"] = run.result.main_columns;
     if (!run.result.labels.empty()) state.shared["labels"] = run.result.labels;
     core::checkpoint::Table& rows = state.tables.emplace_back("vertices", run.result.ids.size());
     rows.add<GlobalId>("id", run.result.ids);
@@ -43,6 +44,7 @@ inline void save_finished_step(Checkpointer& store, const DistributedGraph& grap
     state->shared.at("origin").get_to(run.result.origin);
     notes = state->shared.at("notes");
     run.result.has_vectors = state->shared.contains("has_vectors");
+    run.result.main_columns = state->shared.value("main_columns", std::size_t{0});
     if (state->shared.contains("labels")) state->shared.at("labels").get_to(run.result.labels);
     const core::checkpoint::Table& rows = core::checkpoint::require_table(state->tables, "vertices");
     std::vector<std::size_t> order(rows.rows());

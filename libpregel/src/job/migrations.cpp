@@ -113,6 +113,8 @@ constexpr StateChange kStateChanges[] = {
     {"biconnected", "standard", 1, keep_as_it_is},
     {"articulation", "standard", 1, keep_as_it_is},
     {"scc", "standard", 1, keep_as_it_is},
+    {"classify", "standard", 1, keep_as_it_is},
+    {"classify", "sage", 1, keep_as_it_is},
     {"louvain", "standard", 1, widen_community_labels},
     {"leiden", "standard", 1, widen_community_labels},
 };

@@ -85,6 +85,11 @@ std::uint64_t write_results(const core::Communicator& comm, const ResultTable& t
     return write_columnar_results(comm, table, names, path, *format, options);
   if (names != nullptr) require_names_fit(comm, *names, path);
   const std::optional<TextLayout> layout = layout_of(path);
+  if (table.main_columns != 0 && layout.value_or(TextLayout::plain) == TextLayout::plain) {
+    ResultTable narrow = table;
+    narrow.columns.resize(std::exchange(narrow.main_columns, 0));
+    return write_results(comm, narrow, names, path, options);
+  }
   // With names, a smaller stretch stays in the cache, and in memory that the heap uses again.
   const std::size_t rows = names != nullptr ? kRowsPerStretch / 8 : kRowsPerStretch;
   return layout ? write_text_results(comm, table, names, path, *layout, rows, options)

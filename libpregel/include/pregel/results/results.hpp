@@ -39,6 +39,7 @@ struct ResultTable {
   /// By the name of a column of signed numbers: the texts that they stand for, from 0 on; the same on every rank.
   std::map<std::string, std::vector<std::string>> labels{};
   bool has_directed_rows = false; ///< where rows are edges: they lead from `ids` to the first column
+  std::size_t main_columns = 0;   ///< if not 0, plain text and HDF5 have only so many; tables have all
 };
 
 /// Writes `path` as HDF5 (.h5, .hdf5: datasets `id` and one a column), as a table (.csv, .tsv: a header, empty fields

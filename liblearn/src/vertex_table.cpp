@@ -1,0 +1,340 @@
+#include "vertex_table.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <map>
+#include <optional>
+#include <set>
+#include <sstream>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/error.hpp"
+#include "core/mpi/agreement.hpp"
+#include "core/run/option_name.hpp"
+#include "data/row_encoder.hpp"
+#include "formats/reading.hpp"
+#include "learn/algorithms.hpp"
+#include "network_file.hpp"
+#include "tables/column_names.hpp"
+#include "values/vertex_ids.hpp"
+
+namespace learn {
+namespace {
+
+using pregel::GlobalId, tables::Cell;
+
+constexpr std::size_t kMostTexts = 65536; // classes, or categories of a column
+
+/// Numbers texts as they come, and later as all ranks agree.
+class TextNumbers {
+ public:
+  /// From 0. Local.
+  std::int32_t number_of(std::string_view text) {
+    const auto found = numbers_.find(text);
+    return found != numbers_.end() ? found->second : numbers_.emplace(text, numbers_.size()).first->second;
+  }
+  [[nodiscard]] std::size_t size() const noexcept { return numbers_.size(); }
+
+  /// Those of all ranks, bytewise. Collective.
+  [[nodiscard]] std::vector<std::string> all_texts(const core::Communicator& comm) const {
+    std::vector<std::string> mine;
+    for (const auto& entry : numbers_) mine.push_back(entry.first);
+    const auto all = ps::unpack_texts(core::all_gather_varying<std::uint8_t>(comm, ps::pack_texts(mine)));
+    const std::set<std::string> distinct(all.begin(), all.end());
+    return {distinct.begin(), distinct.end()};
+  }
+
+  /// By number: the text's place in `agreed`, or -1. Local.
+  [[nodiscard]] std::vector<std::int32_t> places_in(const std::vector<std::string>& agreed) const {
+    std::vector<std::int32_t> places(numbers_.size(), -1);
+    for (std::size_t i = 0; i < agreed.size(); ++i)
+      if (const auto own = numbers_.find(agreed[i]); own != numbers_.end())
+        places[static_cast<std::size_t>(own->second)] = static_cast<std::int32_t>(i);
+    return places;
+  }
+
+ private:
+  std::map<std::string, std::int32_t, std::less<>> numbers_;
+};
+
+/// Takes rows cell by cell. Functions are local unless marked.
+class RowCollector {
+ public:
+  RowCollector(std::vector<std::string> names, std::vector<char> is_category, const StoredNetwork* network)
+      : network_(network), is_category_(std::move(is_category)), categories_(names.size()) {
+    rows.preparation.names = std::move(names);
+  }
+
+  /// Without a split, a vertex with a label is trained on, or a given network tested on.
+  void add_vertex(GlobalId vertex, const Cell& label, std::optional<Split> split) {
+    const std::string_view text = ps::category_text(label, scratch_);
+    const Split usual = network_ != nullptr ? Split::test : Split::train;
+    rows.heads.push_back(text.empty() ? ReadRows::Head{vertex, -1, Split::none}
+                                      : ReadRows::Head{vertex, classes_.number_of(text), split.value_or(usual)});
+  }
+
+  /// Of the last vertex. Returns why it cannot be; empty if it can.
+  [[nodiscard]] std::string add_feature(std::uint32_t column, const Cell& cell) {
+    std::optional<double> value;
+    if (is_category_[column] != 0) {
+      value = 1 + categories_[column].number_of(ps::category_text(cell, scratch_));
+      if (categories_[column].size() > kMostTexts) return fmt::format("more than {} categories", kMostTexts);
+    } else if (value = ps::number_in(cell);
+               value ? !(std::abs(*value) <= std::numeric_limits<float>::max()) : !ps::is_missing(cell)) {
+      return tables::in_quotes(text_of(cell, scratch_)) + " is not a finite number";
+    }
+    if (value != 0) rows.features.push_back({rows.heads.back().vertex, {column, value.value_or(NAN)}});
+    return {};
+  }
+
+  [[nodiscard]] bool has_too_many_classes() const noexcept { return classes_.size() > kMostTexts; }
+
+  /// The classes 0 to `count` - 1, even if no vertex has them.
+  void add_classes(std::int64_t count) {
+    for (std::int64_t label = 0; label < count; ++label) (void)classes_.number_of(std::to_string(label));
+  }
+
+  /// Collective.
+  void finish(const core::Communicator& comm) {
+    settle_classes(comm);
+    settle_categories(comm);
+  }
+
+  ReadRows rows;
+
+ private:
+  /// They are numbered by value if all are whole numbers, else bytewise. -1 means unknown, unless the only other is 1.
+  void settle_classes(const core::Communicator& comm) {
+    std::vector<std::string>& classes = rows.classes = classes_.all_texts(comm);
+    const auto value_of = [](const std::string& word) { return integer_in(Cell::of_text(word)); };
+    const auto is_negative = [&](const std::string& word) { return value_of(word).value_or(0) < 0; };
+    const bool is_a_sign =
+        classes.size() == 2 && value_of(classes.front()).value_or(0) * value_of(classes.back()).value_or(0) == -1;
+    if (!is_a_sign && std::ranges::count_if(classes, is_negative) == 1 && std::erase(classes, "-1") != 0)
+      rows.warnings.emplace_back("the label -1 is taken to mean that the class is unknown");
+    if (std::ranges::all_of(classes, [&](const std::string& word) { return value_of(word).has_value(); }))
+      std::ranges::stable_sort(classes, {}, value_of);
+    if (network_ != nullptr) {
+      for (const std::string& name : std::exchange(classes, network_->classes)) {
+        if (std::ranges::count(classes, name) == 0)
+          rows.warnings.push_back(
+              fmt::format("the network has no class {}; such vertices are not scored", tables::in_quotes(name)));
+      }
+    }
+    const std::vector<std::int32_t> places = classes_.places_in(classes);
+    for (ReadRows::Head& head : rows.heads) {
+      if (head.label >= 0) head.label = places[static_cast<std::size_t>(head.label)];
+      if (head.label < 0) head.split = Split::none;
+    }
+  }
+
+  void settle_categories(const core::Communicator& comm) {
+    FeaturePreparation& preparation = rows.preparation;
+    if (network_ != nullptr) preparation = network_->preparation;
+    preparation.categories.resize(is_category_.size());
+    std::vector<std::vector<std::int32_t>> places(is_category_.size());
+    for (std::size_t c = 0; c < is_category_.size(); ++c) {
+      if (is_category_[c] != 0 && network_ == nullptr) preparation.categories[c] = categories_[c].all_texts(comm);
+      places[c] = categories_[c].places_in(preparation.categories[c]);
+    }
+    std::vector<std::uint64_t> unseen(is_category_.size());
+    for (ReadRows::Feature& feature : rows.features) {
+      auto& [column, value] = feature.entry;
+      if (is_category_[column] == 0) continue;
+      value = 1 + places[column][static_cast<std::size_t>(value) - 1];
+      unseen[column] += value == 0 ? 1 : 0;
+    }
+    std::erase_if(rows.features, [](const ReadRows::Feature& feature) { return feature.entry.value == 0; });
+    core::all_reduce(comm, std::span(unseen), core::Reduce::sum);
+    const std::size_t count = core::all_reduce_value(comm, rows.heads.size(), core::Reduce::sum);
+    ps::TableColumns columns;
+    columns.features = preparation.names;
+    columns.values = preparation.categories;
+    for (std::string& warning : ps::warnings_of_unseen(columns, unseen, count))
+      rows.warnings.push_back(std::move(warning));
+  }
+
+  const StoredNetwork* network_;
+  std::vector<char> is_category_;
+  std::vector<TextNumbers> categories_;
+  TextNumbers classes_;
+  std::string scratch_;
+};
+
+std::vector<char> categories_of(const StoredNetwork& network) {
+  std::vector<char> is_category;
+  for (const auto& texts : network.preparation.categories) is_category.push_back(texts.empty() ? 0 : 1);
+  return is_category;
+}
+
+Split split_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
+  static const std::map<std::string, Split> splits{
+      {"train", Split::train},      {"training", Split::train}, {"validation", Split::validation},
+      {"valid", Split::validation}, {"val", Split::validation}, {"dev", Split::validation},
+      {"test", Split::test},        {"testing", Split::test}};
+  if (ps::is_missing(batch.at(row, column))) return Split::none;
+  std::string scratch;
+  const std::string word = tables::lower_case(ps::category_text(batch.at(row, column), scratch));
+  if (!splits.contains(word))
+    batch.refuse(row, column, tables::in_quotes(word) + " is not train, validation, test or none");
+  return splits.at(word);
+}
+
+std::vector<std::size_t> feature_columns(const tables::Table& table, const pregel::AlgorithmOptions& options,
+                                         std::set<std::size_t> taken, const StoredNetwork* network) {
+  const std::vector<tables::Column>& all = table.layout().columns;
+  std::vector<std::size_t> columns;
+  if (network != nullptr) {
+    std::map<std::string_view, std::size_t> positions;
+    for (std::size_t c = 0; c < all.size(); ++c) positions.emplace(all[c].name, c);
+    for (const std::string& name : network->preparation.names) {
+      if (!positions.contains(name))
+        table.refuse(fmt::format("no column {}, which the network needs", tables::in_quotes(name)));
+      columns.push_back(positions.at(name));
+    }
+  } else {
+    std::istringstream ignored{std::string(options[kIgnoredColumns])};
+    for (std::string name; std::getline(ignored, name, ',');) taken.insert(table.position_of(name));
+    for (std::size_t c = 0; c < all.size(); ++c)
+      if (!taken.contains(c) && !all[c].is_range && !tables::is_frame_index(all[c].name)) columns.push_back(c);
+  }
+  using tables::Content;
+  for (const std::size_t c : columns) {
+    table.require_content(c, {Content::integer, Content::real, Content::boolean, Content::text},
+                          "a feature; " + core::option_name("ignore") + " leaves it out");
+  }
+  if (columns.empty()) table.refuse("no column has features; the vectors of embed can serve as such");
+  return columns;
+}
+
+ReadRows read_table(const core::Communicator& comm, const pregel::AlgorithmOptions& options,
+                    const StoredNetwork* network) {
+  if (options.vertex_table.empty()) throw core::InputError("classify needs a table of vertices");
+  const std::vector<std::string> chosen(options.id_column.empty() ? 0 : 1, options.id_column);
+  const tables::Table table =
+      pregel::open_vertex_table(comm, options.vertex_table, chosen, pregel::has_text_ids(options.names));
+  const auto position_of = [&](const pregel::KernelOption<std::string_view>& option, bool is_needed) {
+    const std::string name(options[option]);
+    return is_needed || options.texts.contains(std::string(option.name)) ? table.position_of(name) : table.find(name);
+  };
+  const std::size_t id = pregel::id_column_of(table);
+  const std::optional<std::size_t> label = position_of(kLabelColumn, network == nullptr),
+                                   split = position_of(kSplitColumn, false);
+  tables::Scan scan{.columns = {id, label.value_or(id), split.value_or(id)}, .roles = {"vertex"}};
+  const std::vector<std::size_t> features =
+      feature_columns(table, options, {scan.columns.begin(), scan.columns.end()}, network);
+  std::vector<std::string> names;
+  for (const std::size_t column : features) {
+    scan.columns.push_back(column);
+    names.push_back(table.layout().columns[column].name);
+  }
+  RowCollector collector(
+      names,
+      network != nullptr ? categories_of(*network) : ps::look_at_first_values(comm, table, features, true).is_category,
+      network);
+  pregel::VertexIds vertices(options.names);
+  scan.take = [&](int, const tables::Batch& batch) {
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      if (pregel::is_missing(batch.at(row, 0))) continue; // the graph's reader has refused or counted it
+      vertices.add(batch, row, 0);
+      const std::optional<Split> role = split ? std::optional(split_at(batch, row, 2)) : std::nullopt;
+      const Cell given = label ? batch.at(row, 1) : Cell();
+      if (network == nullptr && ps::is_missing(given) && (role == Split::train || role == Split::validation))
+        batch.refuse(row, 1, "the label is missing");
+      collector.add_vertex(GlobalId{collector.rows.heads.size()}, given, role); // until the ids are resolved
+      if (collector.has_too_many_classes() || (given.is_text() && given.text().find('\n') != std::string::npos))
+        batch.refuse(row, 1, fmt::format("labels are at most {} classes, each named in one line", kMostTexts));
+      for (std::uint32_t c = 0; c < features.size(); ++c) {
+        if (const std::string reason = collector.add_feature(c, batch.at(row, c + 3)); !reason.empty())
+          batch.refuse(row, c + 3, fmt::format("{}; {} leaves a column out", reason, core::option_name("ignore")));
+      }
+    }
+  };
+  core::ThreadTeam team(1);
+  table.scan(team, scan);
+  const std::vector<GlobalId> ids = vertices.resolve(comm);
+  for (ReadRows::Head& head : collector.rows.heads) head.vertex = ids[number(head.vertex)];
+  for (ReadRows::Feature& feature : collector.rows.features) feature.vertex = ids[number(feature.vertex)];
+  collector.finish(comm);
+  return std::move(collector.rows);
+}
+
+/// What the numbers of start rows stand for (learn/algorithms.hpp).
+struct RowMeaning {
+  std::vector<std::string> names, classes;
+  std::vector<std::vector<std::string>> categories;
+
+  RowMeaning(const pregel::AlgorithmOptions& options, std::size_t width) : categories(width) {
+    for (std::size_t c = 0; c < width; ++c) names.push_back(std::to_string(c + 1));
+    if (!options.texts.contains(kMeaningOfRows)) return;
+    const nlohmann::json given = nlohmann::json::parse(options.text(kMeaningOfRows));
+    given.at("names").get_to(names);
+    given.at("classes").get_to(classes);
+    given.at("categories").get_to(categories);
+    if (names.size() != width || categories.size() != width)
+      throw core::InputError("the rows have other columns than named");
+  }
+
+  [[nodiscard]] Cell cell_of(std::size_t column, double value) const {
+    if (value == kMissingFeature || std::isnan(value)) return {};
+    return categories[column].empty() ? Cell::of_real(value)
+                                      : Cell::of_text(categories[column].at(static_cast<std::size_t>(value)));
+  }
+};
+
+ReadRows take_rows(const core::Communicator& comm, const pregel::AlgorithmOptions& options,
+                   const StoredNetwork* network) {
+  const pregel::ValueRows& given = options.start_rows;
+  std::optional<RowCollector> collector;
+  double largest = -1;
+  core::agree(comm, [&] {
+    if (given.width < 3) throw core::InputError("a vertex needs features, a label and a split");
+    const RowMeaning meaning(options, given.width - 2);
+    const std::vector<std::string>& names = network != nullptr ? network->preparation.names : meaning.names;
+    std::vector<std::size_t> columns;
+    std::vector<char> has_texts;
+    for (const std::string& name : names) {
+      const auto found =
+          network != nullptr ? std::ranges::find(meaning.names, name) : meaning.names.begin() + std::ssize(columns);
+      if (found == meaning.names.end())
+        throw core::InputError(fmt::format("no column {}, which the network needs", tables::in_quotes(name)));
+      has_texts.push_back(meaning.categories[columns.emplace_back(found - meaning.names.begin())].empty() ? 0 : 1);
+    }
+    collector.emplace(names, network != nullptr ? categories_of(*network) : has_texts, network);
+    for (std::size_t i = 0; i < given.ids.size(); ++i) {
+      const std::span<const double> row = given.row(i);
+      const double label = row[given.width - 2], split = row.back();
+      if (!(label >= -1 && label < kMostTexts && split >= 0 && split <= 3))
+        throw core::InputError(fmt::format("{} is no label, or {} no split", label, split));
+      largest = std::max(largest, label);
+      const auto number = static_cast<std::int64_t>(label);
+      const Cell named = label < 0 ? Cell()
+                         : meaning.classes.empty()
+                             ? Cell::of_integer(number)
+                             : Cell::of_text(meaning.classes.at(static_cast<std::size_t>(number)));
+      collector->add_vertex(given.ids[i], named, static_cast<Split>(split));
+      for (std::uint32_t c = 0; c < columns.size(); ++c) {
+        if (const std::string reason = collector->add_feature(c, meaning.cell_of(columns[c], row[columns[c]]));
+            !reason.empty())
+          throw core::InputError(fmt::format("column {}: {}", tables::in_quotes(names[c]), reason));
+      }
+    }
+  });
+  // Classes without names are all numbers up to the largest, so that a class is its own label.
+  largest = core::all_reduce_value(comm, largest, core::Reduce::max);
+  if (!options.texts.contains(kMeaningOfRows)) collector.value().add_classes(static_cast<std::int64_t>(largest) + 1);
+  collector.value().finish(comm);
+  return std::move(collector.value().rows);
+}
+
+} // namespace
+
+ReadRows read_vertex_rows(const core::Communicator& comm, const pregel::AlgorithmOptions& options,
+                          const StoredNetwork* network) {
+  return options.start_rows.width != 0 ? take_rows(comm, options, network) : read_table(comm, options, network);
+}
+
+} // namespace learn
