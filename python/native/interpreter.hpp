@@ -158,6 +158,7 @@ void bind_jobs(py::module_& module);
 void bind_files(py::module_& module);
 /// Adds graphs and their runs to the module.
 void bind_frames(py::module_& module);
+void bind_models(py::module_& module);
 void bind_graphs(py::module_& module);
 
 } // namespace python

@@ -15,9 +15,11 @@ from ._options import VERSION as __version__
 from ._runtime import Error, InputError, StopRequested, all_gather, barrier, mpi4py_communicator, rank, size
 from .exchange import GradientExchange
 from .graph import Graph
+from .model import Model, load_model
 from .program import Vertices, pregel
 from .result import Result, UnfinishedWarning
 from .table import Table, all_reduce
 
-__all__ = ["Error", "GradientExchange", "Graph", "InputError", "Result", "StopRequested", "Table", "UnfinishedWarning",
-           "Vertices", "__version__", "all_gather", "all_reduce", "barrier", "mpi4py_communicator", "pregel", "rank", "size"]
+__all__ = ["Error", "GradientExchange", "Graph", "InputError", "Model", "Result", "StopRequested", "Table",
+           "UnfinishedWarning", "Vertices", "__version__", "all_gather", "all_reduce", "barrier", "load_model",
+           "mpi4py_communicator", "pregel", "rank", "size"]

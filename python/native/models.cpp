@@ -1,0 +1,124 @@
+// Models of pstrain for superstep.load_model(). Nothing here uses MPI.
+#include <cmath>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "data/hashed_columns.hpp"
+#include "data/row_encoder.hpp"
+#include "interpreter.hpp"
+#include "training/local_model.hpp"
+
+namespace python {
+namespace {
+
+/// Numbers, in which NaN is missing; or places in `texts`, in which -1 is.
+struct GivenColumn {
+  std::span<const double> numbers;
+  std::span<const std::int64_t> codes;
+  std::vector<std::string> texts;
+
+  [[nodiscard]] tables::Cell at(std::size_t row) const {
+    if (!numbers.empty()) return std::isnan(numbers[row]) ? tables::Cell() : tables::Cell::of_real(numbers[row]);
+    return codes[row] < 0 ? tables::Cell() : tables::Cell::of_text(texts.at(static_cast<std::size_t>(codes[row])));
+  }
+};
+
+/// `columns` are the model's: arrays of doubles, or pairs of codes and texts. Returns the predictions and warnings.
+py::tuple predict_columns(ps::LocalModel& model, const py::list& columns, std::size_t rows) {
+  constexpr std::size_t kCellsAtATime = 1 << 18;
+  const ps::TableColumns& known = model.stored().columns;
+  std::vector<GivenColumn> given;
+  std::vector<std::string> labels;
+  for (const py::handle column : columns) {
+    labels.push_back(fmt::format("column '{}': ", known.features.at(given.size())));
+    if (!py::isinstance<py::tuple>(column)) {
+      given.push_back({elements_of<const double>(column), {}, {}});
+      continue;
+    }
+    const auto pair = column.cast<py::tuple>();
+    given.push_back({{}, elements_of<const std::int64_t>(pair[0]), pair[1].cast<std::vector<std::string>>()});
+  }
+  std::vector<double> predictions;
+  std::vector<std::uint64_t> unseen;
+  try {
+    for (std::size_t row = 0; row < rows;) {
+      tables::Batch batch(labels);
+      for (; row < rows && batch.cells.size() < kCellsAtATime; ++row) {
+        batch.places.push_back(row);
+        for (const GivenColumn& column : given) batch.cells.push_back(column.at(row));
+      }
+      const std::vector<double> more = model.predict(batch, unseen);
+      predictions.insert(predictions.end(), more.begin(), more.end());
+    }
+  } catch (const tables::Fault& fault) {
+    throw core::InputError(fmt::format("row {}: {}", fault.place, fault.reason));
+  }
+  return py::make_tuple(array_of(predictions, "float64"), strings_of(ps::warnings_of_unseen(known, unseen, rows)));
+}
+
+py::dict description_of(const ps::LocalModel& model) {
+  const auto& [options, single_precision, columns, is_sparse] = model.stored();
+  py::list values;
+  for (const std::vector<std::string>& texts : columns.values) values.append(strings_of(texts));
+  std::vector<double> centres = columns.centres;
+  for (std::size_t c = 0; c < columns.origins.size(); ++c) centres[c] += columns.origins[c];
+  py::dict facts;
+  facts["kind"] = options.kind;
+  facts["is_regression"] = options.is_regression();
+  facts["is_sparse"] = is_sparse;
+  facts["inputs"] = options.shape.features;
+  facts["outputs"] = model.outputs();
+  facts["features"] = strings_of(columns.features);
+  facts["categories"] = strings_of(columns.categories);
+  facts["values"] = values;
+  facts["classes"] = strings_of(columns.classes);
+  facts["signed_labels"] = columns.signed_labels;
+  facts["hashed"] = columns.hashed;
+  facts["first_index"] = columns.first_index.value_or(1);
+  facts["centres"] = centres;
+  facts["factors"] = columns.factors;
+  return facts;
+}
+
+std::uint64_t key_of_category(const ps::LocalModel& model, const std::string& column, const std::string& text) {
+  std::string scratch;
+  const bool unifies = model.stored().columns.unifies;
+  return ps::hashed_key(ps::hashed_key(0, column),
+                        unifies ? ps::category_text(tables::Cell::of_text(text), scratch) : text);
+}
+
+} // namespace
+
+void bind_models(py::module_& module) {
+  py::class_<ps::LocalModel>(module, "LocalModel")
+      .def(py::init(&ps::LocalModel::read))
+      .def("description", &description_of)
+      .def("key_of_category", &key_of_category)
+      .def("keys", [](const ps::LocalModel& model) { return array_of(model.keys(), "uint64"); })
+      .def("weights",
+           [](const ps::LocalModel& model, const py::object& keys) {
+             return array_of(model.weights(elements_of<const std::uint64_t>(keys)), "float64");
+           })
+      .def("predict_columns", &predict_columns)
+      .def("predict_dense",
+           [](ps::LocalModel& model, const py::object& numbers, std::size_t rows) {
+             ps::Batch<double> batch;
+             batch.rows = rows;
+             batch.dense = elements_of<const double>(numbers);
+             return array_of(model.predict(batch), "float64");
+           })
+      .def("predict_sparse",
+           [](ps::LocalModel& model, const py::object& row_begin, const py::object& keys, const py::object& values) {
+             ps::Batch<double> batch;
+             batch.row_begin = elements_of<const std::size_t>(row_begin);
+             batch.rows = batch.row_begin.size() - 1;
+             batch.keys = elements_of<const std::uint64_t>(keys);
+             batch.values = elements_of<const double>(values);
+             return array_of(model.predict(batch), "float64");
+           });
+}
+
+} // namespace python
