@@ -77,8 +77,8 @@ class OutputsTest(CliTest):
         wide = self.work / "wide.svm"
         wide.write_text("1 1:2 9:1\n")
         finished = run("pstrain", "--predict", model, "--data", wide, "--output", self.work / "p.txt")
-        self.assertEqual(finished.code, 2, str(finished))
-        self.assertIn("wide.svm:1", finished.err)
+        self.assertEqual(finished.code, 0, str(finished))
+        self.assertIn("wide.svm: 1 value is skipped, of features beyond the 4 that the model has", finished.err)
         text = self.work / "text.h5"
         text.write_text("not a model")
         finished = run("pstrain", "--predict", text, "--data", wide, "--output", self.work / "p.txt", ranks=2)
@@ -135,7 +135,8 @@ class OutputsTest(CliTest):
         finished = run("pstrain", "ridge", "--data", train, ranks=2)
         self.assertEqual(finished.code, 2, str(finished))
         self.assertIn("train.csv:1: no column 'label' for the labels; there are 'size', 'price', 'rooms'", finished.err)
-        self.run_well("pstrain", "ridge", "--data", train, "--label", "price", "--epochs", "3000", "--output", model, ranks=2)
+        self.run_well("pstrain", "ridge", "--data", train, "--label", "price", "--epochs", "3000", "--l2", "0", "--output", model,
+                      ranks=2)
         self.run_well("pstrain", "--predict", model, "--data", houses, "--output", text)
         for predicted, price in zip(map(float, text.read_text().split()), (5, 6), strict=True):
             self.assertAlmostEqual(predicted, price, places=3)

@@ -46,7 +46,7 @@ class Sparse(CliTest):
         job = "logistic --data a.svm --test t.svm --workers 3 --epochs 3 --output m.h5"
         metrics = self.train(job, ranks=2)
         self.assertEqual([metrics[key] for key in ("table", "optimizer", "servers")], ["sparse", "ftrl", 2])
-        self.assertIn("settings: --optimizer ftrl --learning-rate 0.22 --batch 8 --epochs 3", self.said.out)
+        self.assertIn("settings: --prepare on --optimizer ftrl --learning-rate 0.45 --batch 8 --epochs 3", self.said.out)
         self.assertEqual(sum(shard["keys"] for shard in metrics["shards"]), 200)
         self.assertGreater(metrics["test_accuracy"], 0.95)
         model = (self.work / "m.h5").read_bytes()

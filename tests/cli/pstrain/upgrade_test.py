@@ -33,7 +33,8 @@ class Upgrade(CliTest):
         err = self.pstrain(
             f"--predict m.pkl {DATA} --output p.csv --metrics p.json"
         ).err
-        self.assertIn("warning: p.csv: predictions are not", err)
+        self.assertEqual(err, "")
+        self.assertTrue((self.work / "p.csv").read_text().startswith("predicted"))
         self.assertLessEqual(
             {"model", "rows", "loss", "accuracy", "stamp"},
             set(read_json(self.work / "p.json")),
