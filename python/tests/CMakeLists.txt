@@ -17,7 +17,7 @@ function(superstep_python_test name)
   set_tests_properties(python_${name} PROPERTIES SKIP_REGULAR_EXPRESSION "(^|\n)[0-9]+ skipped in ")
 endfunction()
 
-foreach(name exchange graph graph_files graph_learning program ranks released tables
+foreach(name exchange graph graph_files graph_learning model program ranks released tables
     analysis endings failures features learn networkx guide install frames other_writers)
   superstep_python_test(${name})
 endforeach()

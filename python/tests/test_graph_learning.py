@@ -36,3 +36,16 @@ def test_classes_from_a_frame_and_from_a_file(tmp_path):
         club().classify(vertices=frame)
     with pytest.raises(superstep.InputError, match="needs a table of vertices"):
         club().classify()
+
+
+def test_words_gaps_and_a_saved_network(tmp_path):
+    frame = pd.DataFrame({"age": np.where(np.arange(34) % 6, 1e9 + np.arange(34), np.nan), "side": SIDES,
+                          "town": [side[0] if v % 4 else None for v, side in enumerate(SIDES)]})
+    frame.loc[1::2, "side"] = "NA"
+    result = club().classify(vertices=frame, label="side", save_model=tmp_path / "net.h5")
+    assert np.mean(result["predicted"] == np.array(SIDES)) > 0.9
+    assert club().classify(vertices=frame[["town", "age"]], model=tmp_path / "net.h5").to_pandas().equals(result.to_pandas())
+    frame.to_csv(tmp_path / "vertices.csv", index_label="id")
+    np.savetxt(tmp_path / "edges.txt", CLUB.edges, "%d")
+    graph = superstep.Graph.read(tmp_path / "edges.txt", vertices=tmp_path / "vertices.csv", directed=False)
+    assert graph.classify(label="side").to_pandas().equals(result.to_pandas())

@@ -69,9 +69,49 @@ class GraphLearn(CliTest):
             self.assertAlmostEqual(accuracy, statistics.mean(right[v] for v in range(SIZE) if v % 5 in (2, 3)))
             self.assertGreater(accuracy, 0.8, variant)
 
+    def rewrite_vertices(self, name, change):
+        rows = [change(int(row["id"][1:]), row) for row in read_csv(self.work / "vertices.csv")]
+        (self.work / name).write_text("".join(",".join(line) + "\n" for line in [rows[0], *(row.values() for row in rows)]))
+
+    def test_words_are_features_and_missing_labels_no_class(self):
+        results = set()
+        for unknown, labels in ("", "012"), ("NA", "012"), ("-1", "012"), ("?", ("0.0", "1.0", "2.0")):
+            self.rewrite_vertices("words.csv", lambda v, row, unknown=unknown, labels=labels: {
+                "id": row["id"], "word": GROUPS[(v + (v % 4 == 0)) % 3], "label": labels[v % 3] if v % 5 == 0 else unknown})
+            results.add(self.learn("classify --graph edges.csv --vertices words.csv"))
+            self.assertIn("'0' 10, '1' 10, '2' 10", self.said.err)
+        self.assertEqual(len(results), 1)
+        rows = read_csv(self.work / "out.csv")
+        self.assertGreater(statistics.mean(int(row["predicted"]) == int(row["id"][1:]) % 3 for row in rows), 0.9)
+        self.assertTrue(all(row["probability_" + row["predicted"]] == row["probability"] for row in rows))
+        self.assertEqual(len(self.learn("classify --graph edges.csv --vertices words.csv", "out.txt").splitlines()[0].split()), 3)
+
+    def test_a_saved_network_applies_to_another_graph(self):
+        self.learn("classify --graph edges.csv --vertices vertices.csv --label kind --split part --variant sage --save-model net.h5")
+        wanted = {row.pop("id")[1:]: row for row in read_csv(self.work / "out.csv")}
+        # The graph under other names, beside a component whose features would change a scaling that was fitted again.
+        (self.work / "more.csv").write_text((self.work / "edges.csv").read_text().replace("v", "w") + "x1,x2\n")
+        self.rewrite_vertices("new.csv", lambda _, row: {"id": "w" + row["id"][1:], **{name: row[name] for name in ("note", "c", "b", "a")}})
+        with open(self.work / "new.csv", "a", encoding="ascii") as file:
+            file.write("x1,new,9e9,0,0\nx2,new,0,0,0\n")
+        self.learn("classify --graph more.csv --vertices new.csv --model net.h5", ranks=2)
+        found = {row.pop("id"): row for row in read_csv(self.work / "out.csv")}
+        for v, row in wanted.items():
+            self.assertAlmostEqual(float(found["w" + v]["probability_ash"]), float(row["probability_ash"]), delta=1e-5)
+        (self.work / "damaged.h5").write_bytes((self.work / "net.h5").read_bytes()[:-1] + b"?")
+        for words, reason in (("--model damaged.h5", "its checksum does not match"), ("--model new.csv", "not a network"),
+                              ("--model net.h5 --epochs 3", "--epochs is for training"), ("--save-model new.csv", "--save-model")):
+            self.learn("classify --graph more.csv --vertices new.csv " + words, code=2)
+            self.assertIn(reason, self.said.err)
+
+    def test_a_training_that_is_cut_short_says_so(self):
+        self.learn("classify --graph edges.csv --vertices vertices.csv --label kind --split part --epochs 5")
+        self.assertIn("has not converged: its last epoch, 5, was the best", self.said.err)
+
     def test_the_same_bits_on_other_ranks_and_after_a_death(self):
         jobs = (("embed --generate er:n=8200,degree=3 --dimensions 4 --walks 4 --walk-length 40 --context 2 --q 2", 1, 2),
-                ("classify --graph edges.csv --vertices vertices.csv --label kind --split part --ignore note --epochs 9 --layers 3", 13, 30))
+                ("classify --graph edges.csv --vertices vertices.csv --label kind --split part --ignore note --epochs 9 --layers 3", 13, 30),
+                ("classify --graph edges.csv --vertices vertices.csv --label kind --split part", 170, 200))
         for job, every, step in jobs:
             wanted = self.learn(job)
             self.assertEqual(self.learn(job + " --threads 2", ranks=3), wanted)
@@ -85,8 +125,10 @@ class GraphLearn(CliTest):
 
     def test_refusals(self):
         classify = "classify --graph edges.csv --vertices vertices.csv --label kind "
+        self.rewrite_vertices("word.csv", lambda v, row: {**row, "a": "many"} if v == 7 else row)
         for words, reason in (("classify --graph edges.csv", "classify needs --vertices"),
-                              (classify + "--split part", "vertices.csv:2: column 'note': 'text' is not a finite number; --ignore"),
+                              (classify.replace("vertices.csv", "word.csv") + "--split part",
+                               "word.csv:9: column 'a': 'many' is not a finite number; --ignore"),
                               (classify + "--split note", "'text' is not train, validation, test or none"),
                               ("embed --graph edges.csv --p 1e-4", "may differ by a factor of at most 256"),
                               ("embed --graph edges.csv --label kind", "--label does not go with embed"),
@@ -102,6 +144,9 @@ class GraphLearn(CliTest):
             self.learn(f"classify --graph {cora}-edges.csv.gz --vertices {cora}-vertices.csv.gz --seed {seed}")
             accuracies.append(read_json(self.work / "m.json")["test_accuracy"])
         self.assertGreater(statistics.mean(accuracies), 0.8)
+        chameleon = cora.with_name("chameleon")
+        self.learn(f"classify --graph {chameleon}-edges.csv.gz --vertices {chameleon}-vertices.csv.gz")
+        self.assertGreater(read_json(self.work / "m.json")["test_accuracy"], 0.6)
 
 
 if __name__ == "__main__":

@@ -57,6 +57,27 @@ class RealDataTest(CliTest):
                                   files / "agaricus.txt.test", "--strategy", strategy, "--table", "sparse", "--workers",
                                   "4", ranks=ranks), 0.99)
 
+    def test_tables_beside_scikit_learn(self):
+        """The figures are those of LogisticRegression and Ridge 1.9 on standardised numbers and one-hot words."""
+        if not (DATA / "learning").is_dir():
+            self.skipTest("no data/learning")
+        regressions = ("ridge", "fm --loss squared")
+        for name, columns, models, key, wanted in (
+                ("adult", "income", ("logistic", "fm"), "test_loss", 0.318),
+                ("adult", "income --categories fnlwgt", ("fm",), "test_loss", 0.318),
+                ("wine", "good --ignore quality", ("logistic", "fm"), "test_loss", 0.504),
+                ("wine", "quality --ignore good", ("softmax", "mlp"), "test_accuracy", 0.534),
+                ("wine", "quality --ignore good", regressions, "test_rmse", 0.769),
+                ("beijing", "cbwd", ("softmax",), "test_accuracy", 0.606),
+                ("beijing", "pm2.5", regressions, "test_rmse", 78.6),
+                ("beijing", "PRES", regressions, "test_rmse", 5.34)):
+            for model in models:
+                with self.subTest(f"{model} {name} {columns}"):
+                    self.accuracy(*model.split(), "--data", DATA / f"learning/{name}-train.csv.gz", "--test",
+                                  DATA / f"learning/{name}-test.csv.gz", "--label", *columns.split(), ranks=1)
+                    found = read_json(self.work / "metrics.json")[key]
+                    self.assertTrue(found >= wanted - 0.01 if key == "test_accuracy" else found <= 1.02 * wanted, found)
+
     def test_softmax_on_digits(self):
         digits = {"SUPERSTEP_DIGITS": str(DATA / "digits")}
         for strategy, ranks in ("sync", 5), ("ssp", 5):
