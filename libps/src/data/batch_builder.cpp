@@ -4,6 +4,30 @@
 #include "ps/data/examples.hpp"
 
 namespace ps {
+namespace {
+
+template <class Number>
+void prefetch(const Number* first, std::size_t count) {
+  constexpr std::size_t kLine = 64 / sizeof(Number), kMostLines = 8; // the processor fetches the rest of a longer row
+  for (std::size_t i = 0; i < std::min(count, kMostLines * kLine); i += kLine) __builtin_prefetch(first + i);
+  if (count != 0) __builtin_prefetch(first + count - 1);
+}
+
+/// Shuffled rows miss the cache: first where a row begins, and then the row.
+template <class T>
+void prefetch_rows_behind(const Examples<T>& examples, std::span<const std::size_t> which) {
+  constexpr std::size_t kAhead = 3;
+  if (which.size() <= 2 * kAhead) return;
+  const std::size_t near = which[kAhead], far = which[2 * kAhead];
+  __builtin_prefetch(&examples.labels[far]);
+  if (!examples.is_sparse()) return prefetch(examples.dense.data() + near * examples.features, examples.features);
+  __builtin_prefetch(&examples.row_begin[far]);
+  const std::size_t first = examples.row_begin[near], count = examples.row_begin[near + 1] - first;
+  prefetch(examples.keys.data() + first, count);
+  prefetch(examples.values.data() + first, count);
+}
+
+} // namespace
 
 template <class T>
 void BatchBuilder<T>::begin(const Examples<T>& examples, std::size_t rows) {
@@ -31,11 +55,13 @@ Batch<T> BatchBuilder<T>::range(const Examples<T>& examples, std::size_t first, 
 template <class T>
 Batch<T> BatchBuilder<T>::gather(const Examples<T>& examples, std::span<const std::size_t> which) {
   begin(examples, which.size());
-  for (const std::size_t row : which) {
+  for (std::size_t i = 0; i < which.size(); ++i) {
+    const std::size_t row = which[i];
     if (examples.file) {
       examples.file->read(row, 1, rows_);
       continue;
     }
+    prefetch_rows_behind(examples, which.subspan(i));
     rows_.labels.push_back(examples.labels[row]);
     if (!examples.weights.empty()) rows_.weights.push_back(examples.weights[row]);
     if (examples.is_sparse()) {

@@ -15,11 +15,11 @@ namespace ps {
 namespace {
 
 /// Appends `count` numbers, and returns what follows them. Page faults would take longer than parsing, so a large share
-/// grows on huge pages.
+/// grows on huge pages, and in large steps: what is reserved costs no memory until it is written.
 template <class Number>
 const Number* get_numbers(const Number* from, std::size_t count, std::vector<Number>& numbers) {
   if (numbers.size() + count > numbers.capacity()) {
-    std::vector<Number> grown = core::reserved_on_huge_pages<Number>(2 * numbers.size() + count);
+    std::vector<Number> grown = core::reserved_on_huge_pages<Number>(4 * numbers.size() + count);
     grown.assign(numbers.begin(), numbers.end());
     numbers.swap(grown);
   }

@@ -60,7 +60,9 @@ std::vector<Tie> spread_by_probability(const core::Communicator& comm, const std
 template <class T>
 void TrainedModel<T>::for_each_batch(const Examples<T>& rows, std::size_t first, std::size_t count,
                                      const Visit& visit) const {
-  const std::size_t at_a_time = table_ != nullptr ? 1024 : 256, end = first + count;
+  // The more rows, the more of their keys are pulled only once.
+  const bool is_narrow = table_ != nullptr && table_->options().width == 1 && !rows.file;
+  const std::size_t at_a_time = is_narrow ? 4096 : table_ != nullptr ? 1024 : 256, end = first + count;
   BatchBuilder<T> builder;
   const auto rows_from = [&](std::size_t row) { return builder.range(rows, row, std::min(at_a_time, end - row)); };
   if (table_ == nullptr) {
