@@ -39,10 +39,12 @@ class RealDataTest(CliTest):
                           "--compress", *scheme, ranks=1)
             return read_json(self.work / "metrics.json")
 
-        whole = trained("none")
+        fixed = ("--prepare", "off")  # bytes and losses are compared after equally many steps
+        whole = trained("none", *fixed)
         for scheme, fewer in ("sign", 16), ("topk", 30):
             with self.subTest(scheme):
-                found, without = trained(scheme), trained(scheme, "--error-feedback", "off")
+                self.assertAlmostEqual(trained(scheme)["test_accuracy"], whole["test_accuracy"], delta=0.01)
+                found, without = trained(scheme, *fixed), trained(scheme, *fixed, "--error-feedback", "off")
                 self.assertAlmostEqual(found["test_accuracy"], whole["test_accuracy"], delta=0.01)
                 self.assertLess(fewer * found["bytes_pushed"], whole["bytes_pushed"])
                 self.assertGreater(without["train_loss"] - whole["train_loss"],
