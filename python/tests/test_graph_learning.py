@@ -1,8 +1,12 @@
 """embed() and classify() on Zachary's karate club."""
 
+import os
+import re
+
 import numpy as np
 import pytest
 import superstep
+import superstep_cli
 
 nx, pd = pytest.importorskip("networkx"), pytest.importorskip("pandas")
 CLUB = nx.karate_club_graph()
@@ -49,3 +53,17 @@ def test_words_gaps_and_a_saved_network(tmp_path):
     np.savetxt(tmp_path / "edges.txt", CLUB.edges, "%d")
     graph = superstep.Graph.read(tmp_path / "edges.txt", vertices=tmp_path / "vertices.csv", directed=False)
     assert graph.classify(label="side").to_pandas().equals(result.to_pandas())
+
+
+def test_the_guide_from_a_graph_to_classes_neighbours_and_links(python, tmp_path):
+    page = (superstep_cli.REPOSITORY / "docs/guides/graph_learning.md").read_text(encoding="utf-8")
+
+    def code(language):
+        return "".join(re.findall(rf"^```{language}\n(.*?)^```", page, re.DOTALL | re.MULTILINE))
+
+    ended = superstep_cli.run("/bin/bash", "-ec", code("bash"), cwd=tmp_path, environment={"PATH": f"{superstep_cli.BIN}:{os.environ['PATH']}"})
+    assert ended.code == 0, str(ended)
+    clubs = pd.read_csv(tmp_path / "results/again.csv")
+    assert (clubs["predicted"] == [("chess", "rowing", "choir")[int(name[1:]) % 3] for name in clubs["id"]]).mean() > 0.9
+    checks = "assert all(int(name[1:]) % 3 == 0 for name in nearest.index) and links.score[0] > links.score[1]"
+    python("-c", code("python") + checks)

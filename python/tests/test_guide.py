@@ -35,18 +35,6 @@ def test_the_python_of_the_guide_on_two_ranks(python):
     python("-c", code, ranks=2)
 
 
-def test_from_a_graph_to_classes_neighbours_and_links(python, tmp_path):
-    import pandas
-
-    page = "docs/guides/graph_learning.md"
-    ended = superstep_cli.run("/bin/bash", "-ec", "".join(blocks(page, "bash")), cwd=tmp_path, environment={"PATH": f"{BIN}:{os.environ['PATH']}"})
-    assert ended.code == 0, str(ended)
-    clubs = pandas.read_csv(tmp_path / "results/again.csv")
-    assert (clubs["predicted"] == [("chess", "rowing", "choir")[int(name[1:]) % 3] for name in clubs["id"]]).mean() > 0.9
-    checks = "assert all(int(name[1:]) % 3 == 0 for name in nearest.index) and links.score[0] > links.score[1]"
-    python("-c", "".join(blocks(page, "python")) + checks)
-
-
 def test_the_drill_of_the_guide(tmp_path):
     (drill,) = [block for block in blocks("docs/guides/python.md", "bash") if "supervise" in block]
     (tmp_path / "results").mkdir()

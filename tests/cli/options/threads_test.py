@@ -29,8 +29,8 @@ os.environ.pop("OMP_NUM_THREADS", None)
 
 @unittest.skipIf(not CORES or has_quota() or "SLURM_JOB_ID" in os.environ, "needs two cores of its own")
 class Threads(CliTest):
-    def threads(self, *arguments, cores=",".join(CORES), **options):
-        self.run_well("pregel", *arguments, "--metrics", self.work / "m.json", before=("taskset", "-c", cores), **options)
+    def threads(self, *arguments, cores=None, **options):
+        self.run_well("pregel", *arguments, "--metrics", self.work / "m.json", before=("taskset", "-c", cores or ",".join(CORES)), **options)
         return read_json(self.work / "m.json")["threads"]
 
     def test_a_rank_takes_the_cores_that_it_may_use(self):
