@@ -71,7 +71,7 @@ std::optional<StoredNetwork> given_network(const core::Communicator& comm, const
                                          core::option_name("model")));
   };
   for (const auto& entry : options.numbers) refuse_if(true, entry.first);
-  for (const std::string_view name : {kSaveModel.name, kIgnoredColumns.name})
+  for (const std::string_view name : {kSaveModel.name, kIgnoredColumns.name, kCategoryColumns.name})
     refuse_if(options.texts.contains(std::string(name)), name);
   refuse_if(options.layers != usual.layers, "layers");
   refuse_if(options.width != usual.width, "width");
@@ -196,7 +196,8 @@ class ClassifyProgram final : public pregel::PartProgram {
     return counts;
   }
 
-  /// Without vertices to validate on, some are held out if there are enough.
+  /// What depends on `defaults_`, which a checkpoint may have changed. Without vertices to validate on, some are held out
+  /// if there are enough.
   void begin(pregel::GraphPart& part) {
     constexpr std::uint64_t kLeastLabels = 1000, kOneIn = 10;
     if (!given_ && fits(kEpochs.name) && count_of(Split::validation) == 0 && count_of(Split::train) >= kLeastLabels) {
@@ -206,6 +207,9 @@ class ClassifyProgram final : public pregel::PartProgram {
       }
       part.together([&] { count_splits(); });
     }
+    if (!given_)
+      part.together([&] { vertices_.preparation.fit(*graph_.comm, vertices_.features, !defaults_.empty()); });
+    vertices_.inputs = vertices_.preparation.apply(std::exchange(vertices_.features, {}));
     network_ = std::make_unique<GraphNetwork>(part, shape_, vertices_);
   }
 
@@ -336,7 +340,7 @@ pregel::Algorithm classify_algorithm() {
       .reads_rows = true,
       .by_part = {"standard", "sage"},
       .state_version = 2,
-      .parameters = {kLabelColumn, kSplitColumn, kIgnoredColumns,
+      .parameters = {kLabelColumn, kSplitColumn, kIgnoredColumns, kCategoryColumns,
                      pregel::with_member_default(
                          {"layers", &pregel::AlgorithmOptions::layers, "number of layers", 1, 64}),
                      pregel::with_member_default(

@@ -32,7 +32,8 @@ void deliver_heads(const pregel::DistributedGraph& graph, const std::vector<Read
 
 VertexRows<double> delivered_features(const pregel::DistributedGraph& graph, std::vector<ReadRows::Feature> read) {
   const auto owner_of = [&](const ReadRows::Feature& feature) { return graph.owner(feature.vertex); };
-  std::vector<ReadRows::Feature> features = pregel::delivered(*graph.comm, std::move(read), owner_of);
+  std::vector<ReadRows::Feature> features = pregel::delivered(*graph.comm, read, owner_of);
+  read = std::vector<ReadRows::Feature>();
   for (ReadRows::Feature& feature : features)
     feature.vertex = pregel::GlobalId{pregel::LocalLookup(graph, feature.vertex).result(graph)};
   std::ranges::sort(features, {}, [](const ReadRows::Feature& f) { return std::pair(f.vertex, f.entry.column); });
@@ -51,16 +52,15 @@ LabelledVertices read_labelled_vertices(const pregel::DistributedGraph& graph, c
                                         const StoredNetwork* network) {
   const core::Communicator& comm = *graph.comm;
   ReadRows rows = read_vertex_rows(comm, options, network);
-  LabelledVertices vertices{std::move(rows.preparation), std::move(rows.classes), std::move(rows.warnings), {}, {}, {}};
+  LabelledVertices vertices{
+      std::move(rows.preparation), std::move(rows.classes), std::move(rows.warnings), {}, {}, {}, {}};
   deliver_heads(graph, rows.heads, vertices);
   const auto to_train =
       core::all_reduce_value(comm, std::ranges::count(vertices.splits, Split::train), core::Reduce::sum);
   if (network == nullptr && (to_train == 0 || vertices.classes.size() < 2))
     throw core::InputError(fmt::format("classify needs two classes and a vertex to train on; there are {} and {}",
                                        vertices.classes.size(), to_train));
-  const VertexRows<double> features = delivered_features(graph, std::move(rows.features));
-  if (network == nullptr) vertices.preparation.fit(comm, features);
-  vertices.inputs = vertices.preparation.apply(features);
+  vertices.features = delivered_features(graph, std::move(rows.features));
   return vertices;
 }
 

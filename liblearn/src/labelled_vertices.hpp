@@ -19,6 +19,8 @@ inline constexpr pregel::KernelOption<std::string_view> kSplitColumn{
     .help = "column with train, validation, test or none, without which all labels train"};
 inline constexpr pregel::KernelOption<std::string_view> kIgnoredColumns{
     .name = "ignore", .default_value = "", .help = "columns that are not features, separated by commas"};
+inline constexpr pregel::KernelOption<std::string_view> kCategoryColumns{
+    .name = "categories", .default_value = "", .help = "columns whose numbers are categories, separated by commas"};
 
 enum class Split : std::uint8_t { none, train, validation, test };
 
@@ -31,11 +33,12 @@ struct LabelledVertices {
   std::vector<std::string> warnings;
   std::vector<std::int32_t> labels; ///< -1: unknown
   std::vector<Split> splits;        ///< none without a label
+  VertexRows<double> features;      ///< until they are prepared
   VertexRows<float> inputs;
 };
 
-/// From the options' start rows, or else from their table. Preparation and classes are those of the `network`, or
-/// without one those of these vertices. InputError on all ranks. Collective.
+/// From the options' start rows, or else from their table. Preparation and classes are those of the `network`;
+/// without one, the preparation is still to be fitted. InputError on all ranks. Collective.
 [[nodiscard]] LabelledVertices read_labelled_vertices(const pregel::DistributedGraph& graph,
                                                       const pregel::AlgorithmOptions& options,
                                                       const StoredNetwork* network);

@@ -64,15 +64,15 @@ StoredNetwork network_in(const std::string& path, const hdf5::File& file) {
   preparation.names = read_texts(file, "columns");
   for (std::size_t c = 0; c < preparation.names.size(); ++c)
     preparation.categories.push_back(read_texts(file, name_of_categories(c)));
-  preparation.standardises = hdf5::has_object(file, "factor");
-  preparation.centres = hdf5::read_dataset<double>(file, preparation.standardises ? "centre" : "largest");
-  if (preparation.standardises) preparation.factors = hdf5::read_dataset<double>(file, "factor");
+  preparation.is_count = hdf5::read_dataset<std::uint8_t>(file, "is_count");
+  preparation.centres = hdf5::read_dataset<double>(file, "centre");
+  preparation.factors = hdf5::read_dataset<double>(file, "factor");
   const NetworkShape& shape = network.shape;
-  const bool fits = shape.widths.size() >= 2 && shape.widths.front() == preparation.inputs() &&
-                    shape.widths.back() == network.classes.size() &&
-                    network.parameters.size() == shape.offset(shape.layers()) &&
-                    preparation.centres.size() == preparation.names.size() &&
-                    (!preparation.standardises || preparation.factors.size() == preparation.names.size());
+  const bool fits =
+      shape.widths.size() >= 2 && shape.widths.front() == preparation.inputs() &&
+      shape.widths.back() == network.classes.size() && network.parameters.size() == shape.offset(shape.layers()) &&
+      preparation.centres.size() == preparation.names.size() &&
+      preparation.factors.size() == preparation.names.size() && preparation.is_count.size() == preparation.names.size();
   if (!fits) throw core::InputError(path + ": a damaged network: its parts do not fit together");
   return network;
 }
@@ -90,8 +90,9 @@ void write_network(const std::string& path, const StoredNetwork& network) {
   write_texts(file, "columns", preparation.names);
   for (std::size_t c = 0; c < preparation.names.size(); ++c)
     if (!preparation.categories[c].empty()) write_texts(file, name_of_categories(c), preparation.categories[c]);
-  hdf5::write_dataset<double>(file, preparation.standardises ? "centre" : "largest", preparation.centres);
-  if (preparation.standardises) hdf5::write_dataset<double>(file, "factor", preparation.factors);
+  hdf5::write_dataset<std::uint8_t>(file, "is_count", preparation.is_count);
+  hdf5::write_dataset<double>(file, "centre", preparation.centres);
+  hdf5::write_dataset<double>(file, "factor", preparation.factors);
   const std::vector<std::byte> image = file.image();
   const std::span<const std::byte> rest = std::span(image).subspan(kHeadBytes);
   core::AtomicFile target(path);

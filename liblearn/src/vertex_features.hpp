@@ -1,9 +1,9 @@
 // How the columns of a table of vertices become the inputs of a graph network. It is fitted over all ranks when a network
 // is trained, and stored with it.
 //
-// Input c is column c. Each category is an input behind these, with the value 1. If at least a quarter of all numbers are
-// not zero, each column is standardised. Else, as for word counts, each is divided by its largest magnitude, and then the
-// numbers of each row by the sum of their magnitudes. A missing number then counts as 0.
+// Input c is column c. Each category is an input behind these, with the value 1. Numbers are standardised, unless they
+// are counts: less than a quarter of the table's numbers are not zero, and at most half of their column. Each such column
+// is divided by its largest magnitude, and then the counts of each row by the sum of their magnitudes.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@
 
 namespace learn {
 
-/// Rows by local vertex, each ascending by column.
+/// Rows by local vertex. Those of doubles ascend by column.
 template <class Value>
 struct VertexRows {
   struct Entry {
@@ -30,15 +30,15 @@ struct VertexRows {
 struct FeaturePreparation {
   std::vector<std::string> names;                   ///< of the columns
   std::vector<std::vector<std::string>> categories; ///< by column, ascending; none for numbers
-  bool standardises = false;
-  std::vector<double> centres{},
-      factors{}; ///< by column; without `standardises`, the largest magnitudes and no factors
+  std::vector<std::uint8_t> is_count{};             ///< by column, as the next two
+  std::vector<double> centres{},                    ///< of a count: its largest magnitude
+      factors{};
 
   /// Local.
   [[nodiscard]] std::size_t inputs() const noexcept;
   /// Sets the last three members. `rows` have what is not zero: NaN for a missing number, and for a category its place
-  /// from 1. Collective.
-  void fit(const core::Communicator& comm, const VertexRows<double>& rows);
+  /// from 1. Without `by_column`, all columns of a sparse table are counts. Collective.
+  void fit(const core::Communicator& comm, const VertexRows<double>& rows, bool by_column);
   /// The inputs for such rows. Local.
   [[nodiscard]] VertexRows<float> apply(const VertexRows<double>& rows) const;
 };

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <sstream>
@@ -13,6 +14,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/reading/table_record.hpp"
 #include "core/run/option_name.hpp"
 #include "data/row_encoder.hpp"
 #include "formats/reading.hpp"
@@ -41,6 +43,7 @@ class TextNumbers {
   /// Those of all ranks, bytewise. Collective.
   [[nodiscard]] std::vector<std::string> all_texts(const core::Communicator& comm) const {
     std::vector<std::string> mine;
+    mine.reserve(numbers_.size());
     for (const auto& entry : numbers_) mine.push_back(entry.first);
     const auto all = ps::unpack_texts(core::all_gather_varying<std::uint8_t>(comm, ps::pack_texts(mine)));
     const std::set<std::string> distinct(all.begin(), all.end());
@@ -65,12 +68,15 @@ class RowCollector {
  public:
   RowCollector(std::vector<std::string> names, std::vector<char> is_category, const StoredNetwork* network)
       : network_(network), is_category_(std::move(is_category)), categories_(names.size()) {
+    gaps_.resize(names.size());
+    for (std::size_t c = 0; network != nullptr && c < names.size(); ++c)
+      gaps_[c] = ps::category_of_gap(network->preparation.categories[c]);
     rows.preparation.names = std::move(names);
   }
 
   /// Without a split, a vertex with a label is trained on, or a given network tested on.
   void add_vertex(GlobalId vertex, const Cell& label, std::optional<Split> split) {
-    const std::string_view text = ps::category_text(label, scratch_);
+    const std::string_view text = ps::is_missing(label) ? "" : core::trimmed(ps::category_text(label, scratch_));
     const Split usual = network_ != nullptr ? Split::test : Split::train;
     rows.heads.push_back(text.empty() ? ReadRows::Head{vertex, -1, Split::none}
                                       : ReadRows::Head{vertex, classes_.number_of(text), split.value_or(usual)});
@@ -80,7 +86,8 @@ class RowCollector {
   [[nodiscard]] std::string add_feature(std::uint32_t column, const Cell& cell) {
     std::optional<double> value;
     if (is_category_[column] != 0) {
-      value = 1 + categories_[column].number_of(ps::category_text(cell, scratch_));
+      const std::string_view text = ps::category_text(cell, scratch_);
+      value = 1 + categories_[column].number_of(text.empty() ? std::string_view(gaps_[column]) : text);
       if (categories_[column].size() > kMostTexts) return fmt::format("more than {} categories", kMostTexts);
     } else if (value = ps::number_in(cell);
                value ? !(std::abs(*value) <= std::numeric_limits<float>::max()) : !ps::is_missing(cell)) {
@@ -160,14 +167,30 @@ class RowCollector {
   const StoredNetwork* network_;
   std::vector<char> is_category_;
   std::vector<TextNumbers> categories_;
+  std::vector<std::string> gaps_; // by column: the category of an empty cell
   TextNumbers classes_;
   std::string scratch_;
 };
 
 std::vector<char> categories_of(const StoredNetwork& network) {
   std::vector<char> is_category;
+  is_category.reserve(network.preparation.categories.size());
   for (const auto& texts : network.preparation.categories) is_category.push_back(texts.empty() ? 0 : 1);
   return is_category;
+}
+
+/// `found` by column, with those that the user names.
+std::vector<char> with_named_categories(std::vector<char> found, const std::vector<std::string>& columns,
+                                        const pregel::AlgorithmOptions& options) {
+  std::istringstream named{std::string(options[kCategoryColumns])};
+  for (std::string name; std::getline(named, name, ',');) {
+    const auto column = std::ranges::find(columns, name);
+    if (column == columns.end())
+      throw core::InputError(
+          fmt::format("{}: {} is no feature", core::option_name("categories"), tables::in_quotes(name)));
+    found[static_cast<std::size_t>(column - columns.begin())] = 1;
+  }
+  return found;
 }
 
 Split split_at(const tables::Batch& batch, std::size_t row, std::size_t column) {
@@ -177,7 +200,7 @@ Split split_at(const tables::Batch& batch, std::size_t row, std::size_t column) 
       {"test", Split::test},        {"testing", Split::test}};
   if (ps::is_missing(batch.at(row, column))) return Split::none;
   std::string scratch;
-  const std::string word = tables::lower_case(ps::category_text(batch.at(row, column), scratch));
+  const std::string word = tables::lower_case(core::trimmed(text_of(batch.at(row, column), scratch)));
   if (!splits.contains(word))
     batch.refuse(row, column, tables::in_quotes(word) + " is not train, validation, test or none");
   return splits.at(word);
@@ -231,10 +254,10 @@ ReadRows read_table(const core::Communicator& comm, const pregel::AlgorithmOptio
     scan.columns.push_back(column);
     names.push_back(table.layout().columns[column].name);
   }
-  RowCollector collector(
-      names,
-      network != nullptr ? categories_of(*network) : ps::look_at_first_values(comm, table, features, true).is_category,
-      network);
+  const std::vector<char> found =
+      network != nullptr ? categories_of(*network) : ps::look_at_first_values(comm, table, features, true).is_category;
+  RowCollector collector(names, core::agree(comm, [&] { return with_named_categories(found, names, options); }),
+                         network);
   pregel::VertexIds vertices(options.names);
   scan.take = [&](int, const tables::Batch& batch) {
     for (std::size_t row = 0; row < batch.size(); ++row) {
@@ -249,7 +272,9 @@ ReadRows read_table(const core::Communicator& comm, const pregel::AlgorithmOptio
         batch.refuse(row, 1, fmt::format("labels are at most {} classes, each named in one line", kMostTexts));
       for (std::uint32_t c = 0; c < features.size(); ++c) {
         if (const std::string reason = collector.add_feature(c, batch.at(row, c + 3)); !reason.empty())
-          batch.refuse(row, c + 3, fmt::format("{}; {} leaves a column out", reason, core::option_name("ignore")));
+          batch.refuse(row, c + 3,
+                       fmt::format("{}; {} leaves a column out, {} takes its values as categories", reason,
+                                   core::option_name("ignore"), core::option_name("categories")));
       }
     }
   };
@@ -288,7 +313,7 @@ struct RowMeaning {
 ReadRows take_rows(const core::Communicator& comm, const pregel::AlgorithmOptions& options,
                    const StoredNetwork* network) {
   const pregel::ValueRows& given = options.start_rows;
-  std::optional<RowCollector> collector;
+  std::unique_ptr<RowCollector> collector;
   double largest = -1;
   core::agree(comm, [&] {
     if (given.width < 3) throw core::InputError("a vertex needs features, a label and a split");
@@ -303,7 +328,9 @@ ReadRows take_rows(const core::Communicator& comm, const pregel::AlgorithmOption
         throw core::InputError(fmt::format("no column {}, which the network needs", tables::in_quotes(name)));
       has_texts.push_back(meaning.categories[columns.emplace_back(found - meaning.names.begin())].empty() ? 0 : 1);
     }
-    collector.emplace(names, network != nullptr ? categories_of(*network) : has_texts, network);
+    collector = std::make_unique<RowCollector>(
+        names, network != nullptr ? categories_of(*network) : with_named_categories(has_texts, names, options),
+        network);
     for (std::size_t i = 0; i < given.ids.size(); ++i) {
       const std::span<const double> row = given.row(i);
       const double label = row[given.width - 2], split = row.back();
@@ -325,9 +352,9 @@ ReadRows take_rows(const core::Communicator& comm, const pregel::AlgorithmOption
   });
   // Classes without names are all numbers up to the largest, so that a class is its own label.
   largest = core::all_reduce_value(comm, largest, core::Reduce::max);
-  if (!options.texts.contains(kMeaningOfRows)) collector.value().add_classes(static_cast<std::int64_t>(largest) + 1);
-  collector.value().finish(comm);
-  return std::move(collector.value().rows);
+  if (!options.texts.contains(kMeaningOfRows)) collector->add_classes(static_cast<std::int64_t>(largest) + 1);
+  collector->finish(comm);
+  return std::move(collector->rows);
 }
 
 } // namespace

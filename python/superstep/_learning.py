@@ -78,7 +78,7 @@ def labelled_rows(graph: Any, frame: Any, options: dict[str, Any]) -> tuple[Vert
             raise InputError(f"{words[roles.isna()].iloc[0]!r} in the column {split!r} is not train, validation, test or none")
         if trains and ((labels < 0) & np.isin(roles, (1, 2))).any():
             raise InputError("a vertex to train or validate on has no label")
-        return type(frame)({**columns, "label": labels, "split": np.asarray(roles, np.float64)}, index=frame.index)
+        return type(frame)(columns, index=frame.index).assign(label=labels, split=np.asarray(roles, np.float64))
 
     meaning = {"names": [str(name) for name in features.columns], "classes": classes,
                "categories": [coded[place][1] if place in coded else [] for place in range(features.shape[1])]}

@@ -104,6 +104,16 @@ class GraphLearn(CliTest):
             self.learn("classify --graph more.csv --vertices new.csv " + words, code=2)
             self.assertIn(reason, self.said.err)
 
+    def test_a_number_keeps_its_signal_beside_rare_flags(self):
+        results = set()
+        for offset in 0, 1e9:
+            self.rewrite_vertices("flags.csv", lambda v, row, offset=offset: {
+                "id": row["id"], "amount": str(offset + 100 + v % 3), "code": str(v % 2), "kind": row["kind"], "part": row["part"],
+                **{f"flag{i}": str(int(v % 47 == i)) for i in range(9)}})
+            results.add(self.learn("classify --graph edges.csv --vertices flags.csv --label kind --split part --categories code"))
+            self.assertGreater(read_json(self.work / "m.json")["test_accuracy"], 0.8)
+        self.assertEqual(len(results), 1)
+
     def test_a_training_that_is_cut_short_says_so(self):
         self.learn("classify --graph edges.csv --vertices vertices.csv --label kind --split part --epochs 5")
         self.assertIn("has not converged: its last epoch, 5, was the best", self.said.err)
