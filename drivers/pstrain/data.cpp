@@ -46,7 +46,7 @@ std::vector<std::string> names_of_columns(const std::string& list) {
 
 std::string class_name(const ps::TableColumns& columns, std::size_t number) {
   if (number < columns.classes.size()) return columns.classes[number];
-  return number == 0 && columns.signed_labels ? "-1" : std::to_string(number);
+  return number < columns.two_labels.size() ? columns.two_labels[number] : std::to_string(number);
 }
 
 ps::DataOptions columns_asked_for(const PstrainOptions& o) {

@@ -24,7 +24,8 @@ std::string overview_lists() {
   return help_list("Examples",
                    {HelpEntry{"mpirun -n 2 pstrain logistic --data train.csv --strategy allreduce --output model.h5"},
                     HelpEntry{"pstrain --predict model.h5 --data test.csv --output predictions.txt"}}) +
-         help_list("Models (default optimizer, learning rate, batch size, epochs)", kinds) +
+         help_list("Models (optimizer, learning rate, batch size and epochs, where these are not fitted to the data)",
+                   kinds) +
          help_list("Strategies", strategies);
 }
 
@@ -35,9 +36,11 @@ std::string model_page(const CLI::App& app, const ModelDefaults& m) {
   };
   const HelpEntry example{
       fmt::format("mpirun -n 2 pstrain {} --data synthetic:{},rows=256 --output model.h5", m.model, m.example_data)};
-  return help_header(fmt::format("{}: {}\nDefaults: --optimizer {} --learning-rate {:g} --batch {} --epochs {:g}",
-                                 m.model, m.summary, m.rule, m.learning_rate, m.batch, m.epochs),
-                     fmt::format("pstrain {} --data SOURCE [OPTIONS]", m.model)) +
+  return help_header(
+             fmt::format(
+                 "{}: {}\nUnless fitted to the data: --optimizer {} --learning-rate {:g} --batch {} --epochs {:g}",
+                 m.model, m.summary, m.rule, m.learning_rate, m.batch, m.epochs),
+             fmt::format("pstrain {} --data SOURCE [OPTIONS]", m.model)) +
          help_list("Example", {example}) + list(fmt::format("Options of {}", m.model), m.options) +
          list("Input and output", {"data", "test", "label", "ignore", "weight", "output", "metrics"}) +
          list("Training", {"epochs", "batch", "learning-rate", "optimizer", "l2", "seed", "strategy", "workers"}) +

@@ -67,8 +67,7 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
   add("precision", o.precision,
       "floating-point type of the parameters (default: double for linear models and regressions, else float)",
       {.choices = {"float", "double"}});
-  add("l2", o.l2,
-      "L2 penalty: adds X/2 times the squared weights to the loss (default: up to 1 / rows for prepared data, else 0)");
+  add("l2", o.l2, "L2 penalty: adds X/2 times the squared weights to the loss");
   add.at("l2").usual.clear();
   add("l1", o.training.l1, "L1 penalty: adds X times the absolute weights to the loss; implies --table sparse");
   add("factors", o.factors, "fm: length of each feature's vector", {.least = 1, .most = 4096});
@@ -134,8 +133,7 @@ void add_strategy_options(OptionTable& add, PstrainOptions& o) {
 
 void add_training_options(OptionTable& add, PstrainOptions& o) {
   add.group = "Training";
-  add("epochs", o.epochs, "passes over the training data (default for prepared data: until the model stops improving)",
-      {.least = 1e-9, .most = 1e9});
+  add("epochs", o.epochs, "passes over the training data", {.least = 1e-9, .most = 1e9});
   add("gradients", o.gradients, "gradient steps per worker, instead of --epochs", {.least = 1});
   add("target-loss", o.training.target_loss, "stop when the monitored loss reaches this value", {.least = -kLargest});
   add("batch", o.batch, "mini-batch size per worker", {.least = 1});

@@ -95,7 +95,7 @@ class PredictionTable {
       }
       return tables::make_encoder_for(path, columns);
     });
-    output_.emplace(comm, path, *encoder_);
+    output_ = std::make_unique<tables::Output>(comm, path, *encoder_);
   }
 
   /// The next `rows` rows, after those of the lower ranks, with their carried cells.
@@ -110,11 +110,11 @@ class PredictionTable {
       }
       if (rows != 0) pieces.push_back(encoder_->encode(cells));
     });
-    output_.value().append(pieces);
+    output_->append(pieces);
   }
 
   [[nodiscard]] std::size_t rows() const noexcept { return done_; }
-  void commit() { output_.value().commit(); }
+  void commit() { output_->commit(); }
 
  private:
   std::vector<T> fetch_predictions(std::size_t rows) {
@@ -156,7 +156,7 @@ class PredictionTable {
   std::size_t carried_, outputs_;
   std::vector<std::string> classes_; // none for a regression
   std::unique_ptr<tables::ColumnarEncoder> encoder_;
-  std::optional<tables::Output> output_;
+  std::unique_ptr<tables::Output> output_;
   std::size_t done_ = 0; // rows of all ranks
 };
 
@@ -170,11 +170,11 @@ bool names_table(const std::string& path) {
 template <class T>
 void write_prediction_table(const core::Communicator& comm, const PstrainOptions& o, const ps::StoredModel& stored,
                             const ps::TrainedModel<T>& model, const ps::Dataset<T>& data) {
-  std::optional<tables::Table> input;
+  std::unique_ptr<tables::Table> input;
   const tables::TableHeader header =
       stored.columns.has_header ? tables::TableHeader::automatic : tables::TableHeader::no;
   if (data.rows)
-    input.emplace(
+    input = std::make_unique<tables::Table>(
         comm,
         tables::Source{
             .name = o.data, .dialect = tables::Dialect::delimited, .header = header, .names = true, .trims = true});

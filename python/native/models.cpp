@@ -61,8 +61,11 @@ py::tuple predict_columns(ps::LocalModel& model, const py::list& columns, std::s
 
 py::dict description_of(const ps::LocalModel& model) {
   const auto& [options, single_precision, columns, is_sparse] = model.stored();
-  py::list values;
-  for (const std::vector<std::string>& texts : columns.values) values.append(strings_of(texts));
+  py::list values, words_for_gaps;
+  for (const std::vector<std::string>& texts : columns.values) {
+    values.append(strings_of(texts));
+    words_for_gaps.append(strings_of(ps::words_for_gaps(texts)));
+  }
   std::vector<double> centres = columns.centres;
   for (std::size_t c = 0; c < columns.origins.size(); ++c) centres[c] += columns.origins[c];
   py::dict facts;
@@ -75,7 +78,8 @@ py::dict description_of(const ps::LocalModel& model) {
   facts["categories"] = strings_of(columns.categories);
   facts["values"] = values;
   facts["classes"] = strings_of(columns.classes);
-  facts["signed_labels"] = columns.signed_labels;
+  facts["two_labels"] = strings_of(columns.two_labels);
+  facts["words_for_gaps"] = words_for_gaps;
   facts["hashed"] = columns.hashed;
   facts["first_index"] = columns.first_index.value_or(1);
   facts["centres"] = centres;

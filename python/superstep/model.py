@@ -11,7 +11,7 @@ from typing import Any
 
 import numpy as np
 
-from . import _native
+from . import _native  # type: ignore[attr-defined]
 from ._columns import category_codes, holds_numbers, text_of
 from ._runtime import InputError, warn
 
@@ -21,7 +21,9 @@ LINEAR_MODELS = ("ridge", "logistic", "softmax")
 
 
 def _labels_of(names: list[str]) -> np.ndarray:
-    """Numbers, if that is what all names are."""
+    """Numbers or booleans, if that is what all names are."""
+    if [name.lower() for name in names] == ["false", "true"]:
+        return np.array([False, True])
     for kind in (int, float):
         try:
             if all(str(kind(name)) == name or (kind is float and text_of(float(name)) == name) for name in names):
@@ -29,6 +31,14 @@ def _labels_of(names: list[str]) -> np.ndarray:
         except ValueError:
             continue
     return np.array(names, object)
+
+
+def _value_of(text: str) -> Any:
+    """What a text is once it has been read as a number or a boolean."""
+    try:
+        return float(text)
+    except ValueError:
+        return text.lower() if text.lower() in ("false", "true") else text
 
 
 def _named_columns(rows: Any) -> dict[str, Any] | None:
@@ -76,7 +86,7 @@ class Model:
         self.classes: np.ndarray | None = None
         if not facts["is_regression"]:
             count = max(2, facts["outputs"])
-            names = facts["classes"] or (["-1", "1"] if facts["signed_labels"] else [])
+            names = facts["classes"] or facts["two_labels"]
             self.classes = _labels_of(names + [str(number) for number in range(len(names), count)])
 
     def __repr__(self) -> str:
@@ -184,7 +194,9 @@ class Model:
             raise InputError("the columns differ in length, or have several dimensions")
         given: list[Any] = []
         for name, column in zip(self.features, columns):
-            if name in self._facts["categories"] or not holds_numbers(column):
+            if name in self._facts["categories"]:
+                given.append(self._categories(name, column))
+            elif not holds_numbers(column):
                 given.append(category_codes(column))
             else:
                 numbers = column.to_numpy(np.float64, na_value=np.nan) if hasattr(column, "factorize") else column
@@ -193,6 +205,29 @@ class Model:
         for line in warnings:
             warn(line)
         return np.asarray(outputs)
+
+    def _categories(self, name: str, column: Any) -> tuple[np.ndarray, list[str]]:
+        """A reader of CSV files may have made 2134 of 02134, and NaN of several words."""
+        codes, texts = category_codes(column)
+        if not self._facts["values"]:
+            return codes, texts
+        place = self.features.index(name)
+        remedy = "read the column as text, in pandas with dtype=str and keep_default_na=False"
+        gaps = self._facts["words_for_gaps"][place]
+        if len(gaps) > 1 and (codes < 0).any():
+            warn(f"column {name!r} has missing values, and the model tells {gaps} apart; {remedy}")
+        if not texts or isinstance(np.asarray(column, object)[np.argmax(codes >= 0)], (str, bytes)):
+            return codes, texts
+        spellings: dict[Any, list[str]] = {}
+        for text in self._facts["values"][place]:
+            spellings.setdefault(_value_of(text), []).append(text)
+        is_exact = getattr(column.dtype, "kind", "O") in "iu"
+        for i, text in enumerate(texts):
+            found = [each for each in spellings.get(_value_of(text), []) if not is_exact or each.lstrip("+0") == text.lstrip("0")]
+            if len(found) > 1:
+                raise InputError(f"column {name!r}: {text} may be any of the categories {found}; {remedy}")
+            texts[i] = found[0] if found else text
+        return codes, texts
 
     def _of_array(self, rows: np.ndarray) -> np.ndarray:
         width = len(self.features) or self._facts["inputs"]

@@ -123,6 +123,22 @@ def test_refusals_and_warnings(pstrain, tmp_path):
         model.predict(frame.assign(town="Wien"))
 
 
+def test_categories_that_pandas_has_converted(pstrain, tmp_path):
+    for texts, outcome in ((["02134", "10115", "7"], None), (["TRUE", "FALSE", ""], None), (["a", "b", "NA"], None),
+                           (["1.1", "1.10", "2"], pytest.raises(superstep.InputError, match="dtype=str")),
+                           (["a", "NA", "None"], pytest.warns(UserWarning, match="dtype=str"))):
+        (tmp_path / "rows.csv").write_text("c,label\n" + "".join(f"{text},{10 * i}\n" for i, text in enumerate(texts)) * 20)
+        pstrain("ridge --data rows.csv --categories c --output m.h5")
+        pstrain("--predict m.h5 --data rows.csv --output p.csv")
+        model = superstep.load_model(tmp_path / "m.h5")
+        assert_equal_to_table(model, pd.read_csv(tmp_path / "rows.csv", dtype=str, keep_default_na=False), tmp_path / "p.csv")
+        if outcome is None:
+            assert_equal_to_table(model, pd.read_csv(tmp_path / "rows.csv"), tmp_path / "p.csv")
+        else:
+            with outcome:
+                model.predict(pd.read_csv(tmp_path / "rows.csv"))
+
+
 def test_parquet(pstrain, tmp_path):
     pytest.importorskip("pyarrow")
     frame = make_frame().drop(columns=["target", "kind"])

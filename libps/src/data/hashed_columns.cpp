@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <iterator>
 #include <limits>
 
 #include "core/mpi/collectives.hpp"
@@ -20,13 +21,17 @@ bool has_digits_and_commas(const tables::Cell& cell) {
 
 /// Counts the kinds of values in some columns.
 struct Census {
-  explicit Census(std::size_t columns) : more_numbers(columns), present(columns), first(columns, kNoNumber) {}
+  explicit Census(std::size_t columns)
+      : more_numbers(columns), present(columns), plain_numbers(columns), words(columns), first(columns, kNoNumber) {}
 
   void add(std::size_t column, const tables::Cell& cell) {
     const std::optional<double> number = number_in(cell);
     if (!number && is_missing(cell)) return;
     ++present[column];
-    more_numbers[column] += number || has_digits_and_commas(cell) ? 2 : -1;
+    const bool is_numeric = number || has_digits_and_commas(cell);
+    more_numbers[column] += is_numeric ? 2 : -1;
+    if (is_numeric && !truth_in(cell)) ++plain_numbers[column];
+    if (!is_numeric) ++words[column];
     if (number && std::isfinite(*number) && first[column] == kNoNumber) first[column] = *number;
   }
 
@@ -36,17 +41,17 @@ struct Census {
     core::all_reduce(comm, std::span(lowest), core::Reduce::min);
     for (std::size_t c = 0; c < places.size(); ++c) {
       if (places[c] == lowest[c]) continue;
-      more_numbers[c] = present[c] = 0;
+      more_numbers[c] = present[c] = plain_numbers[c] = words[c] = 0;
       first[c] = kNoNumber;
     }
-    core::all_reduce(comm, std::span(more_numbers), core::Reduce::sum);
-    core::all_reduce(comm, std::span(present), core::Reduce::sum);
+    for (std::vector<std::int64_t>* const counts : {&more_numbers, &present, &plain_numbers, &words})
+      core::all_reduce(comm, std::span(*counts), core::Reduce::sum);
     core::all_reduce(comm, std::span(first), core::Reduce::max);
   }
 
   static constexpr double kNoNumber = std::numeric_limits<double>::lowest();
-  std::vector<std::int64_t> more_numbers; ///< than words
-  std::vector<std::int64_t> present;
+  std::vector<std::int64_t> more_numbers;                  ///< than words
+  std::vector<std::int64_t> present, plain_numbers, words; ///< booleans are neither of the last two
   std::vector<double> first;
 };
 
@@ -108,18 +113,30 @@ std::optional<double> number_in(const tables::Cell& cell) {
 }
 
 bool is_missing(const tables::Cell& cell) {
-  constexpr std::array<std::string_view, 6> kWords{"na", "n/a", "nan", "null", "none", "?"};
+  constexpr std::array<std::string_view, 8> kWords{"na", "n/a", "nan", "null", "none", "?", "#na", "-nan"};
   if (!cell.is_text()) return cell.is_null() || is_nan(cell);
   const std::string_view text = core::trimmed(cell.text());
   if (text.empty()) return true;
-  if (text.size() > 4 || std::string_view("nN?#<\\").find(text.front()) == text.npos) return false;
+  if (text.size() > 4 || std::string_view("nN?#<-\\").find(text.front()) == text.npos) return false;
   return std::ranges::count(kWords, tables::lower_case(text)) != 0 || is_word_for_null(cell);
 }
 
+std::vector<std::string> words_for_gaps(const std::vector<std::string>& categories) {
+  std::vector<std::string> words;
+  std::ranges::copy_if(categories, std::back_inserter(words),
+                       [](const std::string& text) { return is_missing(tables::Cell::of_text(text)); });
+  return words;
+}
+
+std::string category_of_gap(const std::vector<std::string>& categories) {
+  const std::vector<std::string> words = words_for_gaps(categories);
+  return words.size() == 1 ? words.front() : "";
+}
+
 std::string_view category_text(const tables::Cell& cell, std::string& scratch) {
-  if (is_missing(cell)) return "";
-  const std::string_view text = core::trimmed(text_of(cell, scratch));
-  const bool ends_with_digit = text.back() >= '0' && text.back() <= '9';
+  if (!cell.is_text() && is_missing(cell)) return "";
+  const std::string_view text = text_of(cell, scratch);
+  const bool ends_with_digit = !text.empty() && text.back() >= '0' && text.back() <= '9';
   if (!ends_with_digit || (text.front() != '-' && (text.front() < '0' || text.front() > '9'))) return text;
   if (const std::size_t point = text.find_last_not_of('0'); point != text.npos && text[point] == '.') {
     const std::string_view digits = text.substr(0, point);
@@ -143,7 +160,8 @@ FirstValues look_at_first_values(const core::Communicator& comm, const tables::T
     const std::size_t i = is_late ? next_late++ : c;
     const tables::Content content = table.layout().columns[columns[c]].content;
     const bool may_be_text = content == tables::Content::text || content == tables::Content::unknown;
-    found.is_category.push_back(static_cast<char>(may_be_text && census.more_numbers[i] <= 0));
+    const bool has_only_words = census.words[i] != 0 && census.plain_numbers[i] == 0; // such as true, false, unknown
+    found.is_category.push_back(static_cast<char>(may_be_text && (census.more_numbers[i] <= 0 || has_only_words)));
     found.numbers.push_back(census.first[i] == Census::kNoNumber ? 0 : census.first[i]);
   }
   return found;

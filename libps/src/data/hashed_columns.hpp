@@ -3,6 +3,7 @@
 // hashing for large scale multitask learning", ICML 2009). Models store these keys, so the hash must never change.
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -16,13 +17,18 @@
 
 namespace ps {
 
-/// Booleans count as 0 and 1. Local, as the next three.
+/// Booleans count as 0 and 1. Local, as the next five.
 [[nodiscard]] std::optional<double> number_in(const tables::Cell& cell);
 
 /// Null; NA, N/A, NaN, null, None or ? in any case; or another of tables::kWordsForNull.
 [[nodiscard]] bool is_missing(const tables::Cell& cell);
 
-/// The text that stands for the cell's category: "" if it is missing, "7" for 7.0. It may lie in `scratch`.
+/// Those of some categories that would be missing among numbers. They stay apart: NA may be North America.
+[[nodiscard]] std::vector<std::string> words_for_gaps(const std::vector<std::string>& categories);
+/// What an empty cell stands for, if training has seen these categories: their only word for a gap, or else "".
+[[nodiscard]] std::string category_of_gap(const std::vector<std::string>& categories);
+
+/// The text that stands for the cell's category: "" for null and NaN, "7" for 7.0. It may lie in `scratch`.
 [[nodiscard]] std::string_view category_text(const tables::Cell& cell, std::string& scratch);
 
 inline constexpr std::uint64_t kLeastHashedKey = std::uint64_t{1} << 62U;
@@ -46,6 +52,11 @@ struct FirstValues {
 /// Of the first 1,000 rows. With `looks_further`, a column that has no value there is judged by its first one. Collective.
 [[nodiscard]] FirstValues look_at_first_values(const core::Communicator& comm, const tables::Table& table,
                                                const std::vector<std::size_t>& columns, bool looks_further);
+
+/// Whether a column with this centre and factor varies by no more than the rounding of its numbers. Local.
+[[nodiscard]] inline bool is_rounding_noise(double centre, double factor) noexcept {
+  return std::abs(centre) * factor > 1e14;
+}
 
 /// Means and deviations of columns, with the same bits on any number of ranks.
 class ColumnMoments {

@@ -147,7 +147,7 @@ std::size_t settle_labels(const core::Communicator& comm, const DataOptions& opt
                                                        zero != 0 ? 0 : static_cast<long long>(greatest))};
       tables::refuse_first(comm, path, part.reads ? std::optional(fault) : std::nullopt, part.reads);
     }
-    part.columns.signed_labels = options.tolerant;
+    if (options.tolerant) part.columns.two_labels = {"-1", "1"};
     for (Examples<T>& share : part.shares) {
       if (share.file) share.file->raise_labels_to(T{0});
       for (T& label : share.labels) label = std::max(label, T{0});

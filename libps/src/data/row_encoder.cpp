@@ -40,8 +40,11 @@ RowEncoder<T>::RowEncoder(const TableColumns& columns, const DataOptions* traini
     seeds_.push_back(hashed_key(0, name));
   }
   origins_.resize(columns.features.size());
-  for (std::size_t c = 0; c < columns.values.size(); ++c)
+  gaps_.resize(columns.features.size());
+  for (std::size_t c = 0; c < columns.values.size(); ++c) {
     for (const std::string& text : columns.values[c]) known_.insert(hashed_key(seeds_[c], text));
+    gaps_[c] = category_of_gap(columns.values[c]);
+  }
   if (training != nullptr && columns.hashed && training->most_categories != 0)
     vocabularies_.assign(columns.features.size(), Vocabulary(training->most_categories));
 }
@@ -60,7 +63,8 @@ void RowEncoder<T>::encode(const tables::Batch& batch, std::size_t row, Examples
       return training_ != nullptr || !columns_.one_hot || !columns_.values[c].empty();
     };
     if (is_category_[c] != 0) {
-      add_category(c, columns_.unifies ? category_text(cell, scratch_) : text_of(cell, scratch_), rows);
+      const std::string_view text = columns_.unifies ? category_text(cell, scratch_) : text_of(cell, scratch_);
+      add_category(c, text.empty() ? std::string_view(gaps_[c]) : text, rows);
     } else if (!number_in(cell) && is_missing(cell) && has_key_for_gaps()) {
       add_category(c, "", rows);
     } else {
@@ -110,7 +114,10 @@ void RowEncoder<T>::finish(const core::Communicator& comm, TableColumns& columns
   moments_.finish(comm, columns.centres, columns.factors, columns.hashed ? 0 : training_->penalty);
   columns.values = Vocabulary::unite(comm, vocabularies_);
   columns.means = columns.centres;
-  for (std::size_t c = 0; c < origins_.size(); ++c) columns.means[c] += origins_[c];
+  for (std::size_t c = 0; c < origins_.size(); ++c) {
+    columns.means[c] += origins_[c];
+    if (is_rounding_noise(columns.means[c], columns.factors[c])) columns.factors[c] = 0;
+  }
 }
 
 std::vector<std::string> warnings_of_unseen(const TableColumns& columns, const std::vector<std::uint64_t>& unseen,

@@ -37,8 +37,9 @@ class RowEncoder {
 
   const TableColumns& columns_;
   const DataOptions* training_;
-  std::vector<char> is_category_;    // by column, as the next three
+  std::vector<char> is_category_;    // by column, as the next four
   std::vector<std::uint64_t> seeds_; // of the hashes
+  std::vector<std::string> gaps_;    // the category of an empty cell
   std::vector<double> origins_;
   std::vector<std::uint64_t> unseen_;
   std::unordered_set<std::uint64_t> known_; // the keys of TableColumns::values

@@ -70,11 +70,9 @@ class TrainingTable {
     find_weight();
     find_features();
     choose_hashing();
-    if (label_ && options.labels != LabelKind::real && options.columns.features.empty() &&
-        options.columns.classes.empty())
-      find_classes();
-    numbered_ = NumberedClasses(part.columns.classes);
-    for (const std::string& name : part.columns.classes) classes_.emplace(name, classes_.size());
+    if (finds_classes()) find_classes();
+    if (finds_classes() && options.tolerant) find_truth_values();
+    index_classes();
     part.plan = plan_of_training_table(table_.layout(), options, part.columns, label_.has_value());
   }
 
@@ -113,6 +111,12 @@ class TrainingTable {
       part_.spiller = {};
       return read(rows);
     }
+    if (core::all_reduce_value(comm_, has_negative_label_ ? 1 : 0, core::Reduce::max) != 0 && name_negative_classes()) {
+      part_.rows = 0;
+      part_.spiller = {};
+      part_.labels = {};
+      return read(rows);
+    }
     part_.plan.append(found.plan);
     part_.counts = found.rows;
     part_.lacks_origins = true;
@@ -148,6 +152,19 @@ class TrainingTable {
       table_.refuse(
           fmt::format("column {} has more than {} categories, which only a sparse table can hold; {} leaves it out",
                       in_quotes(columns.features[c]), options_.most_categories, core::option_name("ignore")));
+    }
+    report_names_of_rows();
+  }
+
+  /// Names, dates and amounts with a unit look like categories, but no other row has the same.
+  void report_names_of_rows() {
+    constexpr std::size_t kFewestRows = 50;
+    const TableColumns& columns = part_.columns;
+    for (std::size_t c = 0; part_.rows >= kFewestRows && c < columns.values.size(); ++c) {
+      if (10 * columns.values[c].size() <= 9 * part_.rows) continue;
+      part_.plan.warnings.push_back(fmt::format(
+          "column {} has {} categories in {} rows, which says little of other rows; {} leaves it out",
+          in_quotes(columns.features[c]), columns.values[c].size(), part_.rows, core::option_name("ignore")));
     }
   }
 
@@ -236,6 +253,53 @@ class TrainingTable {
     if (may_hash) columns.hashed = options_.hashing == Hashing::always || !columns.categories.empty();
   }
 
+  [[nodiscard]] bool finds_classes() const noexcept {
+    return label_ && options_.labels != LabelKind::real && !knows_columns() && options_.columns.classes.empty();
+  }
+
+  void index_classes() {
+    numbered_ = NumberedClasses(part_.columns.classes);
+    for (const std::string& name : part_.columns.classes) classes_.emplace(name, classes_.size());
+  }
+
+  /// Booleans count as 0 and 1, and are predicted as the table spells them.
+  void find_truth_values() {
+    if (!part_.columns.classes.empty()) return;
+    for (const std::string& text : table_.first_values(label_.value())) {
+      if (!truth_in(Cell::of_text(text))) continue;
+      const bool shouts = text.back() == 'E', has_capital = text.front() == 'T' || text.front() == 'F';
+      part_.columns.two_labels = {shouts        ? "FALSE"
+                                  : has_capital ? "False"
+                                                : "false",
+                                  shouts        ? "TRUE"
+                                  : has_capital ? "True"
+                                                : "true"};
+      return;
+    }
+  }
+
+  /// Whole numbers that cannot number their own classes become names, unless they are -1 and +1. True if they have.
+  bool name_negative_classes() {
+    has_negative_label_ = false;
+    std::set<double> mine;
+    const auto take = [&](int, const tables::Batch& batch) {
+      for (const Cell& cell : batch.cells)
+        if (const std::optional<double> label = number_in(cell); label && mine.size() <= kMostClasses)
+          mine.insert(*label);
+    };
+    core::ThreadTeam team(1);
+    table_.scan(team, {.columns = {label_.value()}, .take = take});
+    const std::vector<double> all = core::all_gather_varying<double>(comm_, std::vector(mine.begin(), mine.end()));
+    const std::set<double> labels(all.begin(), all.end());
+    if (std::ranges::all_of(labels, [](double label) { return std::abs(label) == 1; })) return false;
+    if (labels.size() > kMostClasses)
+      table_.refuse(
+          fmt::format("column {} has more than {} different labels", in_quotes(part_.columns.label), kMostClasses));
+    for (const double label : labels) part_.columns.classes.push_back(fmt::to_string(label));
+    index_classes();
+    return true;
+  }
+
   /// Labels that are words are numbered in their bytewise order.
   void find_classes() {
     const std::size_t label = label_.value();
@@ -303,6 +367,11 @@ class TrainingTable {
     if (!known && !classes_.empty() && !cell.is_null())
       batch.refuse(row, column, in_quotes(text_of(cell, scratch)) + " is no class of the training data");
     const double value = known && !classes_.empty() ? *known : static_cast<T>(checked_number<T>(batch, row, column));
+    const bool may_be_negative = options_.tolerant && options_.labels == LabelKind::classes && options_.classes == 0;
+    if (value < 0 && value == std::floor(value) && may_be_negative && finds_classes()) {
+      has_negative_label_ = true;
+      if (value != -1) return T{0}; // all rows are read again
+    }
     const auto label = static_cast<T>(clamp_label(value, options_, part_.labels));
     const std::string reason = check_label(static_cast<double>(label), options_, batch.places[row], part_.labels);
     if (!reason.empty()) throw tables::Fault{batch.places[row], reason};
@@ -318,6 +387,7 @@ class TrainingTable {
   std::optional<std::size_t> label_, weight_;
   std::vector<std::size_t> features_;
   NumberedClasses numbered_;
+  bool has_negative_label_ = false;
   std::unordered_map<std::string_view, std::size_t> classes_;
 };
 

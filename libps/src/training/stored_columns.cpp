@@ -94,7 +94,7 @@ class ColumnReader {
 
 bool needs_fifth_version(const StoredModel& model) {
   const TableColumns& columns = model.columns;
-  if (!columns.hashed) return !columns.centres.empty() || columns.signed_labels;
+  if (!columns.hashed) return !columns.centres.empty() || !columns.two_labels.empty();
   return columns.unifies || columns.one_hot || !columns.origins.empty();
 }
 
@@ -114,7 +114,7 @@ void write_columns(const hdf5::File& file, const StoredModel& model) {
   }
   if (!needs_fifth_version(model)) return;
   if (!model.is_sparse && !columns.means.empty()) hdf5::write_dataset<double>(file, "mean", columns.means);
-  if (columns.signed_labels) hdf5::write_attribute(file, "/", "signed_labels", 1U);
+  if (!columns.two_labels.empty()) write_lines(file, "two_labels", columns.two_labels);
   if (columns.unifies) hdf5::write_attribute(file, "/", "unified_categories", 1U);
   write_values(file, columns);
 }
@@ -126,7 +126,7 @@ void read_columns(const std::string& path, const hdf5::File& file, std::uint64_t
   columns.has_header = !hdf5::has_attribute(file, "/", "header");
   columns.first_index =
       hdf5::has_attribute(file, "/", "first_index") ? hdf5::read_attribute<unsigned>(file, "/", "first_index") : 1;
-  columns.signed_labels = hdf5::has_attribute(file, "/", "signed_labels");
+  columns.two_labels = read_lines(file, "two_labels");
   columns.unifies = hdf5::has_attribute(file, "/", "unified_categories");
   columns.hashed = hdf5::has_attribute(file, "/", kCategoryColumns);
   columns.one_hot = columns.hashed && !stored.is_sparse;

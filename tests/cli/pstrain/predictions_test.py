@@ -25,12 +25,28 @@ class Predictions(TableTest):
         self.assertEqual([list(row.values()) for row in self.predict(TEST, ranks=2)], [list(row.values())[3:] for row in table[:500]])
 
     def test_two_classes_keep_their_labels(self):
-        for no, yes in (0, 1), (-1, 1), (1, 2), ("no", "yes"):
+        for no, yes in (0, 1), (-1, 1), (1, 2), ("no", "yes"), ("FALSE", "TRUE"):
             self.train("logistic", [{**row, "flag": (no, yes)[row["flag"]]} for row in TRAIN], [{**TEST[0], "flag": no}], more="--output m.h5")
             table = self.predict(TEST)
             self.assertEqual(list(table[0]), ["predicted", f"probability_{no}", f"probability_{yes}"])
             self.assertGreater(statistics.mean(found["predicted"] == str((no, yes)[row["flag"]]) for found, row in zip(table, TEST)), 0.65)
             self.assertEqual([row["predicted"] == str(yes) for row in table], [float(row[f"probability_{yes}"]) > 0.5 for row in table])
+
+    def test_negative_labels_are_classes(self):
+        labels = {"low": -1, "middle": 0, "high": -10}
+        self.train("softmax", TRAIN, TEST, more="--output m.h5")
+        wanted = [str(labels[row["predicted"]]) for row in self.predict(TEST)]
+        train, test = ([{**row, "kind": labels[row["kind"]]} for row in rows] for rows in (TRAIN, TEST))
+        self.train("softmax", train, test, more="--output m.h5 --workers 1", ranks=2)
+        self.assertEqual([row["predicted"] for row in self.predict(TEST)], wanted)
+
+    def test_words_for_gaps_stay_apart_and_rounding_is_no_feature(self):
+        wanted = self.train("ridge", TRAIN, TEST)["test_loss"]
+        for words in ("NA", "None", ""), ("true", "false", "unknown"):
+            names = dict(zip(("red", "green", "blue"), words))
+            train = [{**row, "colour": names[row["colour"]], "k": 0.3 if i % 3 else 0.1 + 0.2} for i, row in enumerate(TRAIN)]
+            test = [{**row, "colour": names[row["colour"]], "k": 0.31} for row in TEST]
+            self.assertAlmostEqual(self.train("ridge", train, test, (*NUMBERS, "colour", "k"))["test_loss"], wanted)
 
     def test_refusals(self):
         self.train("ridge", TRAIN, TEST, more="--output m.h5")

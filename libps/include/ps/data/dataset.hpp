@@ -60,8 +60,9 @@ struct TableColumns {
   /// By feature: its categories, ascending, and "" if values are missing. None beyond DataOptions::most_categories.
   std::vector<std::vector<std::string>> values = {};
   bool one_hot = false; ///< `hashed` rows are for a dense model: the keys of `values` follow those of the features
-  bool unifies = false; ///< 7 and 7.0 are one category, and so are all words for a missing value
-  bool signed_labels = false; ///< the classes 0 and 1 stand for the labels -1 and +1
+  bool unifies = false; ///< 7 and 7.0 are one category
+  /// Without `classes`: what the labels 0 and 1 were in the data, such as -1 and 1, or False and True.
+  std::vector<std::string> two_labels = {};
 };
 
 /// When the rows of a table become TableColumns::hashed.
