@@ -218,7 +218,7 @@ class Training(TableTest):
             self.write(f"p/part-{part}.csv.gz", gzip.compress(("a,b,note,label\n" + "".join(rows[part * 45:][:45])).encode()))
         self.write("plain.csv", "".join(f"{int(i % 7 > 3)},{i % 7},{int(i % 3 == 0)}\n" for i in range(500)))
         job = "logistic --strategy allreduce --workers 3 --epochs 30"
-        self.refused(f"{job} --data all.csv", "all.csv:2: column 'note': 'x0' is not a number; --ignore", "pstrain")
+        self.assertIn("warning: all.csv: column 'note' has 500 categories in 500 rows", self.command(f"{job} --data all.csv", "pstrain").err)
         self.assertEqual({self.train(f"{job} --data all.csv --ignore note --output m.h5"), self.train(f"{job} --data p --ignore 3", ranks=3)},
                          {self.train(f"{job} --data plain.csv --header no --label 1", ranks=2)})
         self.write("new.csv", "b,a\nFalse,0\nTrue,6\n")
