@@ -198,17 +198,26 @@ int conclude(const Session& session, const char* program, const Leaving& leaving
   return first_failed != outcomes->end() ? first_failed->exit_code : static_cast<int>(leaving.code);
 }
 
-/// Open MPI 5 sleeps for a second when it finds no device for its transport `ofi`, which a job on one host never needs.
-/// True if the variable for its transports was set here.
-bool leave_out_fabrics() {
-#if defined(OMPI_MAJOR_VERSION) && OMPI_MAJOR_VERSION >= 5
+/// Open MPI sleeps when it finds no device for a fabric, which a job on one host never needs: version 5 for a second
+/// in its transport `ofi`, version 4 for 0.2 s in `psm` and `psm2`. Returns the variables that were set here.
+std::vector<const char*> leave_out_fabrics() {
+#if defined(OMPI_MAJOR_VERSION)
   const char *const ranks = std::getenv("OMPI_COMM_WORLD_SIZE"), *const here =
                                                                      std::getenv("OMPI_COMM_WORLD_LOCAL_SIZE");
   const bool is_one_host = ranks == nullptr ? std::getenv("PMIX_RANK") == nullptr && std::getenv("PMI_RANK") == nullptr
                                             : here != nullptr && std::string_view(ranks) == here;
-  return is_one_host && std::getenv("OMPI_MCA_btl") == nullptr && setenv("OMPI_MCA_btl", "self,sm,tcp", 0) == 0;
+  if (!is_one_host || std::getenv("OMPI_MCA_btl") != nullptr) return {};
+#if OMPI_MAJOR_VERSION >= 5
+  setenv("OMPI_MCA_btl", "self,sm,tcp", 0);
+  return {"OMPI_MCA_btl"};
 #else
-  return false;
+  if (std::getenv("OMPI_MCA_pml") != nullptr || std::getenv("OMPI_MCA_mtl") != nullptr) return {};
+  setenv("OMPI_MCA_pml", "ob1", 0);
+  setenv("OMPI_MCA_btl", "self,vader,tcp", 0);
+  return {"OMPI_MCA_pml", "OMPI_MCA_btl"};
+#endif
+#else
+  return {};
 #endif
 }
 
@@ -222,9 +231,9 @@ std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int t
   if (survives_failures()) setenv("OMPI_MCA_coll_han_priority", "-1", 0);
   int provided = MPI_THREAD_SINGLE;
   std::unique_ptr<CallDeadline> start_deadline = deadline_of_start(program);
-  const bool has_chosen_transports = leave_out_fabrics();
+  const std::vector<const char*> chosen_transports = leave_out_fabrics();
   const bool has_started = MPI_Init_thread(argc, argv, thread_level, &provided) == MPI_SUCCESS;
-  if (has_chosen_transports) unsetenv("OMPI_MCA_btl"); // a child process may span hosts
+  for (const char* const variable : chosen_transports) unsetenv(variable); // a child process may span hosts
   start_deadline.reset();
   if (!has_started) return std::nullopt;
   prepare_for_deaths();
