@@ -1,6 +1,8 @@
 #include <cmath>
+#include <filesystem>
 #include <limits>
 #include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -166,6 +168,15 @@ class RowParser {
   const char* end_ = nullptr;
 };
 
+/// Rounds like the first, of which this rank has parsed `bytes`, with a margin. Too few for a compressed file, and 0
+/// for a source of no known size. Collective.
+double rounds_expected(const core::Communicator& comm, const std::string& path, std::uint64_t bytes) {
+  const std::uint64_t of_all = core::all_reduce_value(comm, bytes, core::Reduce::sum);
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  return error || of_all == 0 ? 0 : 1.1 * static_cast<double>(size) / static_cast<double>(of_all);
+}
+
 } // namespace
 
 template <class T>
@@ -174,18 +185,22 @@ void read_libsvm(const core::Communicator& comm, const std::string& path, const 
   // With noise, no single row may decide what all others mean.
   RowParser<T> parser(options, options.clamp ? options.columns.first_index.value_or(1) : options.columns.first_index);
   RowDealer<T> dealer(comm, options, rows, true, part);
+  std::uint64_t parsed_bytes = 0;
   const auto parse = [&](int, tables::Place place, std::string_view lines) {
+    parsed_bytes += lines.size();
     for (std::size_t begin = 0, end = 0; begin < lines.size(); begin = end + 1) {
       end = lines.find('\n', begin);
       const std::string_view text = strip(lines.substr(begin, end - begin));
       if (!text.empty()) parser.parse(text, place + begin, dealer.next_row());
     }
   };
-  bool begins_at_zero = false;
+  bool begins_at_zero = false, is_first_round = true;
   core::ThreadTeam team(1);
   tables::read_text_parts(comm, path, part.reads, team, parse, [&] {
     begins_at_zero = core::all_reduce_value(comm, parser.has_met_zero ? 1 : 0, core::Reduce::max) != 0;
-    return !begins_at_zero && dealer.end_round();
+    if (begins_at_zero || !dealer.end_round()) return false;
+    if (std::exchange(is_first_round, false)) dealer.expect(rounds_expected(comm, path, parsed_bytes));
+    return true;
   });
   if (begins_at_zero) { // the first rows show it, as a rule, so little is read twice
     DataOptions again = options;

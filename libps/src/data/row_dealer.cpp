@@ -14,15 +14,19 @@
 namespace ps {
 namespace {
 
+template <class Number>
+void make_room(std::vector<Number>& numbers, std::size_t count) {
+  if (count <= numbers.capacity()) return;
+  std::vector<Number> grown = core::reserved_on_huge_pages<Number>(count);
+  grown.assign(numbers.begin(), numbers.end());
+  numbers.swap(grown);
+}
+
 /// Appends `count` numbers, and returns what follows them. Page faults would take longer than parsing, so a large share
 /// grows on huge pages, and in large steps: what is reserved costs no memory until it is written.
 template <class Number>
 const Number* get_numbers(const Number* from, std::size_t count, std::vector<Number>& numbers) {
-  if (numbers.size() + count > numbers.capacity()) {
-    std::vector<Number> grown = core::reserved_on_huge_pages<Number>(4 * numbers.size() + count);
-    grown.assign(numbers.begin(), numbers.end());
-    numbers.swap(grown);
-  }
+  if (numbers.size() + count > numbers.capacity()) make_room(numbers, 4 * numbers.size() + count);
   numbers.insert(numbers.end(), from, from + count);
   return from + count;
 }
@@ -123,6 +127,18 @@ bool RowDealer<T>::end_round() {
     for (std::size_t at = 0; at < received_.size(); at += words_of(received_[at + 1])) unpack_row(&received_[at]);
   });
   return options_.max_rows == 0 || part_.rows < options_.max_rows;
+}
+
+template <class T>
+void RowDealer<T>::expect(double times) {
+  if (options_.max_rows != 0) return;
+  for (Examples<T>& share : part_.shares) {
+    const auto entries = static_cast<std::size_t>(times * static_cast<double>(share.keys.size()));
+    const std::size_t bytes = entries * part_.shares.size() * (sizeof(std::uint64_t) + sizeof(T));
+    if (bytes > options_.memory_limit / 2) return; // they will go to a file, or no bound is known
+    make_room(share.keys, entries);
+    make_room(share.values, entries);
+  }
 }
 
 template class RowDealer<float>;

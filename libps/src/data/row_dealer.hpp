@@ -22,6 +22,8 @@ class RowDealer {
   [[nodiscard]] Examples<T>& next_row();
   /// Deals them. Returns whether more rows are wanted. Collective.
   [[nodiscard]] bool end_round();
+  /// Makes room for `times` the sparse rows that have been dealt, so that they are not copied again. Local.
+  void expect(double times);
 
  private:
   [[nodiscard]] std::size_t words_of(std::size_t values) const noexcept;
