@@ -114,6 +114,7 @@ Data<T> load(const core::Communicator& comm, const PstrainOptions& o, const ps::
   const std::vector<std::size_t> mine = roles.workers_of(comm.rank());
   ps::DataOptions options = source_of(o);
   options.alpha = o.alpha;
+  options.omits_ones = o.sparse_model;
   // Three quarters for training, an eighth each for the sample and the test.
   const std::uint64_t eighth = std::max<std::uint64_t>(1, memory_for_rows(comm, o) / 8);
   options.memory_limit = (o.training.coding.empty() ? 6 : 3) * eighth;

@@ -24,7 +24,7 @@ void prefetch_rows_behind(const Examples<T>& examples, std::span<const std::size
   __builtin_prefetch(&examples.row_begin[far]);
   const std::size_t first = examples.row_begin[near], count = examples.row_begin[near + 1] - first;
   prefetch(examples.keys.data() + first, count);
-  prefetch(examples.values.data() + first, count);
+  if (!examples.omits_ones()) prefetch(examples.values.data() + first, count);
 }
 
 } // namespace
@@ -49,7 +49,17 @@ Batch<T> BatchBuilder<T>::range(const Examples<T>& examples, std::size_t first, 
     examples.file->read(first, count, rows_);
     return rows_.view();
   }
-  return examples.view().slice(first, count);
+  if (!examples.omits_ones()) return examples.view().slice(first, count);
+  begin(examples, count);
+  const std::size_t first_entry = examples.row_begin[first];
+  for (std::size_t row = first; row < first + count; ++row)
+    rows_.row_begin.push_back(examples.row_begin[row + 1] - first_entry);
+  rows_.values.resize(rows_.row_begin.back(), T{1});
+  Batch<T> rows = examples.view().slice(first, count);
+  rows.row_begin = rows_.row_begin;
+  rows.keys = rows.keys.subspan(first_entry, rows_.values.size());
+  rows.values = rows_.values;
+  return rows;
 }
 
 template <class T>
@@ -68,13 +78,15 @@ Batch<T> BatchBuilder<T>::gather(const Examples<T>& examples, std::span<const st
       const auto first = static_cast<std::ptrdiff_t>(examples.row_begin[row]);
       const auto last = static_cast<std::ptrdiff_t>(examples.row_begin[row + 1]);
       rows_.keys.insert(rows_.keys.end(), examples.keys.begin() + first, examples.keys.begin() + last);
-      rows_.values.insert(rows_.values.end(), examples.values.begin() + first, examples.values.begin() + last);
+      if (!examples.omits_ones())
+        rows_.values.insert(rows_.values.end(), examples.values.begin() + first, examples.values.begin() + last);
       rows_.row_begin.push_back(rows_.keys.size());
     } else {
       const auto first = examples.dense.begin() + static_cast<std::ptrdiff_t>(row * examples.features);
       rows_.dense.insert(rows_.dense.end(), first, first + static_cast<std::ptrdiff_t>(examples.features));
     }
   }
+  rows_.store_ones();
   return rows_.view();
 }
 

@@ -66,6 +66,7 @@ void Rescaling::apply(Examples<T>& rows, std::size_t first) const {
       for (std::size_t c = 0; c < columns; ++c) standardise(rows.dense[begin + c], c);
     return;
   }
+  rows.store_ones();
   if (!centred_.empty()) store_zeros_of_centred(rows, first);
   for (std::size_t e = rows.row_begin[first]; e < rows.keys.size(); ++e) {
     std::uint64_t& key = rows.keys[e];

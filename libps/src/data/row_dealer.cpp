@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <span>
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -29,6 +30,11 @@ const Number* get_numbers(const Number* from, std::size_t count, std::vector<Num
   if (numbers.size() + count > numbers.capacity()) make_room(numbers, 4 * numbers.size() + count);
   numbers.insert(numbers.end(), from, from + count);
   return from + count;
+}
+
+template <class T>
+bool are_ones(std::span<const T> values) {
+  return std::ranges::all_of(values, [](T value) { return value == 1; });
 }
 
 } // namespace
@@ -84,10 +90,16 @@ template <class T>
 void RowDealer<T>::unpack_row(const std::uint64_t* words) {
   const std::size_t index = rows_.share_of(words[0]), values = words[1];
   Examples<T>& share = part_.shares[index];
-  words = get_numbers(words + 2, share.is_sparse() ? values : 0, share.keys);
-  const T* numbers = get_numbers(reinterpret_cast<const T*>(words), 1, share.labels);
+  const std::size_t keys = share.is_sparse() ? values : 0;
+  const T* numbers = get_numbers(reinterpret_cast<const T*>(words + 2 + keys), 1, share.labels);
   numbers = get_numbers(numbers, weights_, share.weights);
-  (void)get_numbers(numbers, values, share.is_sparse() ? share.values : share.dense);
+  if (!share.is_sparse()) {
+    (void)get_numbers(numbers, values, share.dense);
+  } else if (!options_.omits_ones || !share.values.empty() || !are_ones(std::span(numbers, values))) {
+    share.store_ones();
+    (void)get_numbers(numbers, values, share.values);
+  }
+  (void)get_numbers(words + 2, keys, share.keys);
   if (share.is_sparse()) share.row_begin.push_back(share.keys.size());
   ++share.rows;
   part_.spiller.added(part_.shares, index, options_.memory_limit);
@@ -137,7 +149,7 @@ void RowDealer<T>::expect(double times) {
     const std::size_t bytes = entries * part_.shares.size() * (sizeof(std::uint64_t) + sizeof(T));
     if (bytes > options_.memory_limit / 2) return; // they will go to a file, or no bound is known
     make_room(share.keys, entries);
-    make_room(share.values, entries);
+    if (!share.omits_ones()) make_room(share.values, entries);
   }
 }
 

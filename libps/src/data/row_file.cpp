@@ -31,6 +31,7 @@ template <class T>
 void RowFile<T>::take(Examples<T>& examples) {
   const std::size_t rows = examples.labels.size();
   if (rows == 0) return;
+  examples.store_ones();
   sparse_ = examples.is_sparse();
   head_ = examples.weights.empty() ? 1 : 2;
   features_ = examples.dense.size() / rows;

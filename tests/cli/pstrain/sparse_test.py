@@ -63,6 +63,18 @@ class Sparse(CliTest):
         refused = self.run_well("pstrain", "--predict", "m.h5", "--data", "t.svm", "--output", "q.txt", cwd=self.work, code=2)
         self.assertIn("checksum does not match", refused.err)
 
+    def test_other_values_among_ones(self):
+        """Training does not store values while all are 1; --predict does."""
+        ones = wide_rows(1500, 1)
+        other = ones.splitlines()[0].replace(":1", ":25") + "\n"
+        for name, text in {"none": ones, "first": other + ones, "late": ones + other + ones[:ones.index("\n", 9000)]}.items():
+            self.write(a_svm=text)
+            for memory in "", "--memory-limit 100K":
+                with self.subTest(name, memory=memory):
+                    trained = self.train(f"logistic --data a.svm --workers 3 --epochs 1 --output m.h5 {memory}")
+                    self.assertEqual(trained["streamed"], bool(memory))
+                    self.assertAlmostEqual(self.train("--predict m.h5 --data a.svm --output p.txt")["loss"], trained["train_loss"], 12)
+
     def test_categories_and_missing_values(self):
         self.write(a_csv=table(3000, 1), t_csv=table(500, 2), new_csv="shop,colour,income\n1,pink,5e4\n1,teal,5e4\n1,red,5e4\n")
         job = "logistic --data a.csv --test t.csv --categories shop --workers 2 --output m.h5"

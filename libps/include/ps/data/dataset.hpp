@@ -105,6 +105,8 @@ struct DataOptions {
   /// Rows of a table without a label are skipped, any two numbers are two classes, and TableColumns::unifies is set.
   bool tolerant = false;
   bool skips_new_features = false; ///< an index of libsvm text above `features` gives a warning instead of a refusal
+  /// Sparse rows whose values are all 1 may come without them, in half the memory. BatchBuilder reads such rows.
+  bool omits_ones = false;
 };
 
 /// The rows of this rank's workers, with what is known of the whole data set.

@@ -53,14 +53,18 @@ struct Examples {
   std::vector<T> dense;               ///< rows x features, row by row
   std::vector<std::size_t> row_begin; ///< rows + 1 entries when sparse, else empty
   std::vector<std::uint64_t> keys;    ///< feature of each entry, from 0; ascending within a row, unless hashed
-  std::vector<T> values;              ///< value of each entry
+  std::vector<T> values;              ///< value of each entry; with DataOptions::omits_ones none, if all are 1
   std::vector<T> labels;              ///< one per row
   std::shared_ptr<RowFile<T>> file{}; ///< if not null it has all rows, and the vectors have none
   std::vector<T> weights{};           ///< factor of each row's loss; empty: 1
 
   /// True for compressed sparse rows. Local.
   [[nodiscard]] bool is_sparse() const noexcept { return !row_begin.empty(); }
-  /// All rows, which must be in memory. Local.
+  /// True if all values are 1, and are not stored. Local.
+  [[nodiscard]] bool omits_ones() const noexcept { return values.size() < keys.size(); }
+  /// Stores them. Local.
+  void store_ones() { values.resize(keys.size(), T{1}); }
+  /// All rows, which must be in memory with their values. Local.
   [[nodiscard]] Batch<T> view() const noexcept {
     return {rows, features, dense, row_begin, keys, values, labels, weights};
   }
@@ -73,7 +77,7 @@ class BatchBuilder {
   /// The rows `which` of `examples`, in that order; a row may occur several times. PsError if rows on disk cannot be
   /// read. Local.
   [[nodiscard]] Batch<T> gather(const Examples<T>& examples, std::span<const std::size_t> which);
-  /// Rows [first, first + count); those in memory are not copied. The same error. Local.
+  /// Rows [first, first + count); those in memory with their values are not copied. The same error. Local.
   [[nodiscard]] Batch<T> range(const Examples<T>& examples, std::size_t first, std::size_t count);
   /// The rows of the last gather(). Local.
   [[nodiscard]] const Examples<T>& gathered() const noexcept { return rows_; }
