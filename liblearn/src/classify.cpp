@@ -95,6 +95,10 @@ class ClassifyProgram final : public pregel::PartProgram {
     shape_.widths.front() = vertices_.preparation.inputs();
     shape_.widths.back() = vertices_.classes.size();
     if (given_) shape_ = given_->shape;
+    if (given_ && given_->weighted != graph.weighted) {
+      throw core::InputError(fmt::format("the network was trained {} weights of edges, and this graph has {}",
+                                         given_->weighted ? "with" : "without", graph.weighted ? "some" : "none"));
+    }
     count_splits();
     core::agree(*graph.comm, [&] {
       best_ = parameters_ = given_ ? given_->parameters : shape_.start_parameters();
@@ -108,7 +112,9 @@ class ClassifyProgram final : public pregel::PartProgram {
     return (given_ ? 0 : options_[kEpochs] * steps_an_epoch()) + shape_.layers();
   }
 
-  [[nodiscard]] StoredNetwork trained() const { return {shape_, best_, vertices_.preparation, vertices_.classes}; }
+  [[nodiscard]] StoredNetwork trained() const {
+    return {shape_, best_, vertices_.preparation, vertices_.classes, graph_.weighted};
+  }
 
   [[nodiscard]] std::vector<std::string> warnings() const {
     std::vector<std::string> warnings = vertices_.warnings;

@@ -22,8 +22,9 @@ void deliver_heads(const pregel::DistributedGraph& graph, const std::vector<Read
   pregel::deliver(*graph.comm, read, owner_of, [&](std::span<const ReadRows::Head> heads) {
     for (const ReadRows::Head& head : heads) {
       const std::optional<pregel::LocalId> v = graph.find(head.vertex);
-      if (!v || std::exchange(has_row[index(*v)], 1) != 0)
-        throw core::InputError("the table of vertices has several rows for a vertex, or one that the graph lacks");
+      if (!v) throw core::InputError("the table of vertices has a row for a vertex that the graph lacks");
+      if (std::exchange(has_row[index(*v)], 1) != 0)
+        throw core::InputError("the table of vertices has several rows for a vertex");
       mine.labels[index(*v)] = head.label;
       mine.splits[index(*v)] = head.split;
     }

@@ -60,6 +60,7 @@ StoredNetwork network_in(const std::string& path, const hdf5::File& file) {
   network.shape.widths = hdf5::read_dataset<std::size_t>(file, "widths");
   network.parameters = hdf5::read_dataset<float>(file, "parameters");
   network.classes = read_texts(file, "classes");
+  network.weighted = hdf5::read_attribute<std::uint64_t>(file, "/", "weighted") != 0;
   FeaturePreparation& preparation = network.preparation;
   preparation.names = read_texts(file, "columns");
   for (std::size_t c = 0; c < preparation.names.size(); ++c)
@@ -84,6 +85,7 @@ void write_network(const std::string& path, const StoredNetwork& network) {
   const FeaturePreparation& preparation = network.preparation;
   hdf5::write_attribute(file, "/", "version", kVersion);
   hdf5::write_string_attribute(file, "/", "variant", network.shape.is_sage ? "sage" : "standard");
+  hdf5::write_attribute(file, "/", "weighted", std::uint64_t{network.weighted ? 1U : 0U});
   hdf5::write_dataset<std::size_t>(file, "widths", network.shape.widths);
   hdf5::write_dataset<float>(file, "parameters", network.parameters);
   write_texts(file, "classes", network.classes);

@@ -14,6 +14,7 @@ struct StoredNetwork {
   std::vector<float> parameters;
   FeaturePreparation preparation;
   std::vector<std::string> classes;
+  bool weighted = false; ///< the graph that it was trained on
 };
 
 /// The whole file or nothing. Local.

@@ -14,6 +14,8 @@ namespace {
 
 using RawEntry = VertexRows<double>::Entry;
 
+constexpr std::uint64_t kFewestCounts = 100;
+
 std::span<const RawEntry> row_of(const VertexRows<double>& rows, std::size_t v) {
   return std::span(rows.entries).subspan(rows.row_begin[v], rows.row_begin[v + 1] - rows.row_begin[v]);
 }
@@ -54,6 +56,18 @@ void fit_moments(const core::Communicator& comm, const VertexRows<double>& rows,
   }
 }
 
+/// Collective.
+void fit_counts(const core::Communicator& comm, const VertexRows<double>& rows, FeaturePreparation& preparation) {
+  if (std::ranges::count(preparation.is_count, FeaturePreparation::kCount) == 0) return;
+  ps::ColumnMoments moments(preparation.names.size());
+  for (const auto& [column, value] : rows.entries)
+    if (!std::isnan(value)) moments.add(column, value);
+  std::vector<double> zeros, factors;
+  moments.finish_sparse(comm, std::numeric_limits<std::uint64_t>::max(), zeros, factors, 0);
+  for (std::size_t c = 0; c < factors.size(); ++c)
+    if (preparation.is_count[c] != 0) preparation.centres[c] = factors[c] == 0 ? 0 : 1 / factors[c];
+}
+
 } // namespace
 
 std::size_t FeaturePreparation::inputs() const noexcept {
@@ -76,9 +90,13 @@ void FeaturePreparation::fit(const core::Communicator& comm, const VertexRows<do
   const auto columns =
       static_cast<std::uint64_t>(std::ranges::count_if(categories, [](const auto& texts) { return texts.empty(); }));
   const bool is_sparse = 4 * std::accumulate(nonzeros.begin(), nonzeros.end(), std::uint64_t{0}) < columns * vertices;
-  is_count.clear();
-  for (std::size_t c = 0; c < names.size(); ++c)
-    is_count.push_back(is_sparse && categories[c].empty() && !(by_column && 2 * nonzeros[c] > vertices) ? 1 : 0);
+  is_count.assign(names.size(), 0);
+  for (std::size_t c = 0; is_sparse && c < names.size(); ++c) {
+    if (!categories[c].empty()) continue;
+    if (!by_column) is_count[c] = kShare;
+    if (by_column && columns >= kFewestCounts && 2 * nonzeros[c] <= vertices) is_count[c] = kCount;
+  }
+  fit_counts(comm, rows, *this);
   fit_moments(comm, rows, *this);
 }
 
@@ -95,7 +113,7 @@ VertexRows<float> FeaturePreparation::apply(const VertexRows<double>& rows) cons
       // A column that training has seen only zeros in has no scale.
       if (is_count[c] == 0 || std::isnan(number) || centres[c] == 0) continue;
       inputs.entries.push_back({c, static_cast<float>(number / centres[c])});
-      sum += std::abs(inputs.entries.back().value);
+      sum += is_count[c] == kShare ? std::abs(inputs.entries.back().value) : 1;
     }
     for (auto& entry : std::span(inputs.entries).subspan(inputs.row_begin.back())) entry.value /= sum;
     for_each_number(standardised, row, [&](std::size_t i, double number) {

@@ -2,8 +2,9 @@
 // is trained, and stored with it.
 //
 // Input c is column c. Each category is an input behind these, with the value 1. Numbers are standardised, unless they
-// are counts: less than a quarter of the table's numbers are not zero, and at most half of their column. Each such column
-// is divided by its largest magnitude, and then the counts of each row by the sum of their magnitudes.
+// are counts, as of words: the table has 100 columns of numbers or more, less than a quarter of these numbers are not
+// zero, and at most half of their column. Each such column is divided by the root mean square of what is not zero in
+// it, and then the counts of each row by their number.
 #pragma once
 
 #include <cstddef>
@@ -28,16 +29,19 @@ struct VertexRows {
 
 /// The same on all ranks.
 struct FeaturePreparation {
+  /// The latter is the rule of 0.3.0: a column is divided by its largest magnitude, and a row by its sum.
+  static constexpr std::uint8_t kCount = 2, kShare = 1;
+
   std::vector<std::string> names;                   ///< of the columns
   std::vector<std::vector<std::string>> categories; ///< by column, ascending; none for numbers
-  std::vector<std::uint8_t> is_count{};             ///< by column, as the next two
-  std::vector<double> centres{},                    ///< of a count: its largest magnitude
+  std::vector<std::uint8_t> is_count{};             ///< 0, kCount or kShare; by column, as the next two
+  std::vector<double> centres{},                    ///< of a count: what it is divided by
       factors{};
 
   /// Local.
   [[nodiscard]] std::size_t inputs() const noexcept;
   /// Sets the last three members. `rows` have what is not zero: NaN for a missing number, and for a category its place
-  /// from 1. Without `by_column`, all columns of a sparse table are counts. Collective.
+  /// from 1. Without `by_column`, all columns of a sparse table are kShare. Collective.
   void fit(const core::Communicator& comm, const VertexRows<double>& rows, bool by_column);
   /// The inputs for such rows. Local.
   [[nodiscard]] VertexRows<float> apply(const VertexRows<double>& rows) const;

@@ -104,6 +104,14 @@ class GraphLearn(CliTest):
             self.learn("classify --graph more.csv --vertices new.csv " + words, code=2)
             self.assertIn(reason, self.said.err)
 
+    def test_a_network_for_weighted_edges_needs_weights(self):
+        lines = (self.work / "edges.csv").read_text().splitlines()
+        (self.work / "weighted.csv").write_text("source,target,weight\n" + "".join(line + ",2\n" for line in lines[1:]))
+        self.learn("classify --graph weighted.csv --weighted --vertices vertices.csv --label kind --split part --save-model net.h5")
+        self.learn("classify --graph weighted.csv --weighted --vertices vertices.csv --model net.h5")
+        self.learn("classify --graph edges.csv --vertices vertices.csv --model net.h5", code=2)
+        self.assertIn("trained with weights of edges, and this graph has none", self.said.err)
+
     def test_a_number_keeps_its_signal_beside_rare_flags(self):
         results = set()
         for offset in 0, 1e9:
@@ -113,6 +121,17 @@ class GraphLearn(CliTest):
             results.add(self.learn("classify --graph edges.csv --vertices flags.csv --label kind --split part --categories code"))
             self.assertGreater(read_json(self.work / "m.json")["test_accuracy"], 0.8)
         self.assertEqual(len(results), 1)
+
+    def test_a_number_that_is_mostly_zero_keeps_its_size(self):
+        (self.work / "chains.csv").write_text("source,target\n" + "".join(f"{v},{v + 10}\n" for v in range(990)))
+        for unused in 0, 120:
+            lines = ["id,amount,label,split" + "".join(f",c{i}" for i in range(unused))]
+            for v in range(1000):
+                amount, label = {0: (2000, "small"), 1: (5000, "large")}.get(v % 10, (0, "zero"))
+                lines.append(f"{v},{amount},{label},{'train' if v < 500 else 'test'}" + ",0" * unused)
+            (self.work / "amounts.csv").write_text("\n".join(lines) + "\n")
+            self.learn("classify --graph chains.csv --vertices amounts.csv")
+            self.assertEqual(read_json(self.work / "m.json")["test_accuracy"], 1)
 
     def test_a_training_that_is_cut_short_says_so(self):
         self.learn("classify --graph edges.csv --vertices vertices.csv --label kind --split part --epochs 5")
