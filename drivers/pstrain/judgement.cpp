@@ -62,11 +62,12 @@ std::vector<std::string> Judgement::warnings(const PstrainOptions& o, const ps::
     return fmt::format("the model is no better than a constant: its loss on the {} rows is {:.4g}, against {:.4g}",
                        rows, model.loss, constant.loss);
   };
-  if (train.loss >= constant_train.loss) {
+  constexpr double kAsGood = 0.999;
+  if (train.loss >= kAsGood * constant_train.loss) {
     const bool could_prepare = !o.prepares && o.reads_a_file();
     warnings.push_back(no_better("training", train, constant_train) +
                        (could_prepare ? "; leave --learning-rate out, or scale the data with --prepare on" : ""));
-  } else if (test.loss >= constant_test.loss) {
+  } else if (test.loss >= kAsGood * constant_test.loss) {
     warnings.push_back(no_better("test", test, constant_test));
   }
   if (report.findings.contains("stopping") && !report.findings.at("stopping").at("converged").get<bool>())

@@ -245,7 +245,8 @@ class Model:
         rows.sum_duplicates()
         if not self._facts["is_sparse"] and rows.shape[1] > width:
             if skipped := rows[:, width:].nnz:
-                warn(f"{skipped} values are skipped, of features beyond the {width} that the model has")
+                warn(f"{skipped} values are skipped, of features beyond the {width} that the model has; if its LIBSVM file "
+                     "counted from 0, train with --first-index 0")
             rows = rows[:, :width]
         return np.asarray(self._native.predict_sparse(rows.indptr.astype(np.uint64), rows.indices.astype(np.uint64),
                                                       self._finite(rows.data)))

@@ -57,14 +57,21 @@ struct Census {
 
 constexpr tables::Place kNoPlace = std::numeric_limits<tables::Place>::max();
 
+/// The columns to scan: that of the weights comes last.
+std::vector<std::size_t> with_weight(std::vector<std::size_t> columns, std::optional<std::size_t> weight) {
+  if (weight) columns.push_back(*weight);
+  return columns;
+}
+
 Census census_of_first_rows(const core::Communicator& comm, const tables::Table& table,
-                            const std::vector<std::size_t>& columns) {
+                            const std::vector<std::size_t>& columns, std::optional<std::size_t> weight) {
   constexpr std::size_t kRows = 1000;
   Census census(columns.size());
   std::size_t rows = 0;
   tables::Place first = kNoPlace;
   const auto take = [&](int, const tables::Batch& batch) {
     for (std::size_t row = 0; row < batch.size(); ++row) {
+      if (weight && number_in(batch.at(row, columns.size())) == 0) continue;
       first = std::min(first, batch.places[row]);
       for (std::size_t c = 0; c < columns.size(); ++c) census.add(c, batch.at(row, c));
       if (++rows == kRows) throw tables::Enough();
@@ -72,18 +79,20 @@ Census census_of_first_rows(const core::Communicator& comm, const tables::Table&
   };
   const auto has_no_rows = [&] { return core::all_reduce_value(comm, rows, core::Reduce::max) == 0; };
   core::ThreadTeam team(1);
-  if (!columns.empty()) table.scan(team, {.columns = columns, .take = take, .after_round = has_no_rows});
+  if (!columns.empty())
+    table.scan(team, {.columns = with_weight(columns, weight), .take = take, .after_round = has_no_rows});
   census.agree(comm, std::vector(columns.size(), first));
   return census;
 }
 
 Census census_of_first_values(const core::Communicator& comm, const tables::Table& table,
-                              const std::vector<std::size_t>& columns) {
+                              const std::vector<std::size_t>& columns, std::optional<std::size_t> weight) {
   Census census(columns.size());
   std::vector<tables::Place> places(columns.size(), kNoPlace);
   const auto take = [&](int, const tables::Batch& batch) {
     for (std::size_t c = 0; c < columns.size(); ++c) {
       for (std::size_t row = 0; row < batch.size() && census.present[c] == 0; ++row) {
+        if (weight && number_in(batch.at(row, columns.size())) == 0) continue;
         census.add(c, batch.at(row, c));
         if (census.present[c] != 0) places[c] = batch.places[row];
       }
@@ -95,9 +104,19 @@ Census census_of_first_values(const core::Communicator& comm, const tables::Tabl
     return std::ranges::count(present, 0) != 0;
   };
   core::ThreadTeam team(1);
-  if (!columns.empty()) table.scan(team, {.columns = columns, .take = take, .after_round = lacks_some});
+  if (!columns.empty())
+    table.scan(team, {.columns = with_weight(columns, weight), .take = take, .after_round = lacks_some});
   census.agree(comm, places);
   return census;
+}
+
+void add_those_of_all_ranks(const core::Communicator& comm, std::vector<core::ExactSum>& sums) {
+  constexpr std::size_t kWords = core::ExactSum::kWords;
+  std::vector<std::int64_t> words(sums.size() * kWords);
+  const auto words_of = [&](std::size_t sum) { return std::span(words).subspan(sum * kWords).first<kWords>(); };
+  for (std::size_t s = 0; s < sums.size(); ++s) sums[s].store(words_of(s));
+  core::all_reduce(comm, std::span(words), core::Reduce::sum);
+  for (std::size_t s = 0; s < sums.size(); ++s) sums[s].load(words_of(s));
 }
 
 double factor_for(double mean, double variance, double penalty) {
@@ -147,12 +166,13 @@ std::string_view category_text(const tables::Cell& cell, std::string& scratch) {
 }
 
 FirstValues look_at_first_values(const core::Communicator& comm, const tables::Table& table,
-                                 const std::vector<std::size_t>& columns, bool looks_further) {
-  const Census early = census_of_first_rows(comm, table, columns);
+                                 const std::vector<std::size_t>& columns, bool looks_further,
+                                 std::optional<std::size_t> weight) {
+  const Census early = census_of_first_rows(comm, table, columns, weight);
   std::vector<std::size_t> empty;
   for (std::size_t c = 0; looks_further && c < columns.size(); ++c)
     if (early.present[c] == 0) empty.push_back(columns[c]);
-  const Census late = census_of_first_values(comm, table, empty);
+  const Census late = census_of_first_values(comm, table, empty, weight);
   FirstValues found;
   for (std::size_t c = 0, next_late = 0; c < columns.size(); ++c) {
     const bool is_late = looks_further && early.present[c] == 0;
@@ -167,6 +187,12 @@ FirstValues look_at_first_values(const core::Communicator& comm, const tables::T
   return found;
 }
 
+void ColumnMoments::add(std::size_t column, double value, double weight) {
+  sums_[2 * column].add(weight * value);
+  sums_[2 * column + 1].add(weight * value * value);
+  weights_[column].add(weight);
+}
+
 void ColumnMoments::grow(std::size_t columns) {
   if (columns <= counts_.size()) return;
   sums_.resize(2 * columns);
@@ -174,13 +200,9 @@ void ColumnMoments::grow(std::size_t columns) {
 }
 
 void ColumnMoments::sum_over_ranks(const core::Communicator& comm) {
-  constexpr std::size_t kWords = core::ExactSum::kWords;
-  std::vector<std::int64_t> words(sums_.size() * kWords);
-  const auto words_of = [&](std::size_t sum) { return std::span(words).subspan(sum * kWords).first<kWords>(); };
-  for (std::size_t s = 0; s < sums_.size(); ++s) sums_[s].store(words_of(s));
-  core::all_reduce(comm, std::span(words), core::Reduce::sum);
+  add_those_of_all_ranks(comm, sums_);
+  if (!weights_.empty()) add_those_of_all_ranks(comm, weights_);
   core::all_reduce(comm, std::span(counts_), core::Reduce::sum);
-  for (std::size_t s = 0; s < sums_.size(); ++s) sums_[s].load(words_of(s));
 }
 
 void ColumnMoments::finish(const core::Communicator& comm, std::vector<double>& means, std::vector<double>& factors,
@@ -189,7 +211,8 @@ void ColumnMoments::finish(const core::Communicator& comm, std::vector<double>& 
   means.clear();
   factors.clear();
   for (std::size_t c = 0; c < counts_.size(); ++c) {
-    const auto count = static_cast<double>(std::max<std::uint64_t>(1, counts_[c]));
+    const double total = weights_.empty() ? static_cast<double>(counts_[c]) : weights_[c].value();
+    const double count = total > 0 ? total : 1;
     const double mean = sums_[2 * c].value() / count, variance = sums_[2 * c + 1].value() / count - mean * mean;
     means.push_back(mean);
     factors.push_back(factor_for(mean, variance, penalty));

@@ -49,9 +49,11 @@ struct FirstValues {
   std::vector<double> numbers;   ///< the first one; 0 if there is none
 };
 
-/// Of the first 1,000 rows. With `looks_further`, a column that has no value there is judged by its first one. Collective.
+/// Of the first 1,000 rows. With `looks_further`, a column that has no value there is judged by its first one.
+/// Rows with a 0 in the column `weight` do not count. Collective.
 [[nodiscard]] FirstValues look_at_first_values(const core::Communicator& comm, const tables::Table& table,
-                                               const std::vector<std::size_t>& columns, bool looks_further);
+                                               const std::vector<std::size_t>& columns, bool looks_further,
+                                               std::optional<std::size_t> weight = {});
 
 /// Whether a column with this centre and factor varies by no more than the rounding of its numbers. Local.
 [[nodiscard]] inline bool is_rounding_noise(double centre, double factor) noexcept {
@@ -62,12 +64,15 @@ struct FirstValues {
 class ColumnMoments {
  public:
   /// Local, as add().
-  explicit ColumnMoments(std::size_t columns) : sums_(2 * columns), counts_(columns) {}
+  explicit ColumnMoments(std::size_t columns, bool weighted = false)
+      : sums_(2 * columns), counts_(columns), weights_(weighted ? columns : 0) {}
   void add(std::size_t column, double value) noexcept {
     sums_[2 * column].add(value);
     sums_[2 * column + 1].add(value * value);
     ++counts_[column];
   }
+  /// Instead of that, for moments that are `weighted`.
+  void add(std::size_t column, double value, double weight);
   /// Adds columns without values, up to so many.
   void grow(std::size_t columns);
 
@@ -85,6 +90,7 @@ class ColumnMoments {
 
   std::vector<core::ExactSum> sums_; // of the values and of their squares
   std::vector<std::uint64_t> counts_;
+  std::vector<core::ExactSum> weights_; // none without weights
 };
 
 } // namespace ps

@@ -33,7 +33,7 @@ RowEncoder<T>::RowEncoder(const TableColumns& columns, const DataOptions* traini
       origins_(columns.origins),
       unseen_(columns.features.size()),
       measures_(training != nullptr && (columns.hashed || training->standardise)),
-      moments_(measures_ ? columns.features.size() : 0) {
+      moments_(measures_ ? columns.features.size() : 0, weighs_moments()) {
   const std::set<std::string_view> categories(columns.categories.begin(), columns.categories.end());
   for (const std::string& name : columns.features) {
     is_category_.push_back(static_cast<char>(categories.contains(name)));
@@ -50,7 +50,8 @@ RowEncoder<T>::RowEncoder(const TableColumns& columns, const DataOptions* traini
 }
 
 template <class T>
-void RowEncoder<T>::encode(const tables::Batch& batch, std::size_t row, Examples<T>& rows) {
+void RowEncoder<T>::encode(const tables::Batch& batch, std::size_t row, double weight, Examples<T>& rows) {
+  weight_ = weight;
   const std::size_t count = seeds_.size();
   if (!columns_.hashed) {
     for (std::size_t c = 0; c < count; ++c) rows.dense.push_back(number_at(batch, row, c));
@@ -104,7 +105,10 @@ T RowEncoder<T>::number_at(const tables::Batch& batch, std::size_t row, std::siz
     }
   }
   const auto number = static_cast<T>(*value - origins_[column]);
-  if (measures_) moments_.add(column, number);
+  if (weighs_moments())
+    moments_.add(column, number, weight_);
+  else if (measures_)
+    moments_.add(column, number);
   return number;
 }
 

@@ -22,7 +22,7 @@ class RowEncoder {
   explicit RowEncoder(const TableColumns& columns, const DataOptions* training = nullptr);
 
   /// Appends the features to `rows`. Throws a tables::Fault, or tables::Enough if then needs_hashing().
-  void encode(const tables::Batch& batch, std::size_t row, Examples<T>& rows);
+  void encode(const tables::Batch& batch, std::size_t row, double weight, Examples<T>& rows);
   /// A value is missing in what was taken for a table of numbers.
   [[nodiscard]] bool needs_hashing() const noexcept { return needs_hashing_; }
 
@@ -32,6 +32,9 @@ class RowEncoder {
   [[nodiscard]] const std::vector<std::uint64_t>& unseen() const noexcept { return unseen_; }
 
  private:
+  [[nodiscard]] bool weighs_moments() const noexcept {
+    return training_ != nullptr && training_->standardise && !columns_.weight.empty();
+  }
   void add_category(std::size_t column, std::string_view text, Examples<T>& rows);
   [[nodiscard]] T number_at(const tables::Batch& batch, std::size_t row, std::size_t column);
 
@@ -46,6 +49,7 @@ class RowEncoder {
   bool measures_;
   ColumnMoments moments_;
   std::vector<Vocabulary> vocabularies_;
+  double weight_ = 1; // of the current row
   bool needs_hashing_ = false;
   std::string scratch_;
 };

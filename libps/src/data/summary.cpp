@@ -24,14 +24,25 @@ double sum_of_squares(const Batch<T>& rows) {
   return sums[0] + sums[1] + sums[2] + sums[3];
 }
 
+template <class T>
+double weighted_sum_of_squares(const Batch<T>& rows) {
+  if (rows.weights.empty()) return sum_of_squares(rows);
+  double sum = 0;
+  for (std::size_t r = 0; r < rows.rows; ++r) sum += rows.weights[r] * sum_of_squares(rows.slice(r, 1));
+  return sum;
+}
+
 /// Squares are taken around one of the targets, so that a large offset costs no precision. Collective.
 template <class T>
 double any_target(const core::Communicator& comm, const Dataset<T>& data) {
   const double mine = core::agree(comm, [&] {
     BatchBuilder<T> builder;
     double largest = std::numeric_limits<double>::lowest();
-    for (const Examples<T>& share : data.shares)
-      if (share.rows != 0) largest = std::max<double>(largest, builder.range(share, 0, 1).labels[0]);
+    for (const Examples<T>& share : data.shares) {
+      std::size_t row = 0; // the first that weighs much; weights have a mean of 1
+      while (row < share.rows && builder.range(share, row, 1).weight(0) < T{0.5}) ++row;
+      if (row < share.rows) largest = std::max<double>(largest, builder.range(share, row, 1).labels[0]);
+    }
     return largest;
   });
   return core::all_reduce_value(comm, mine, core::Reduce::max);
@@ -81,7 +92,7 @@ DataSummary summarise(const core::Communicator& comm, const Dataset<T>& data) {
     for (const Examples<T>& share : data.shares) {
       for (std::size_t first = 0; first < share.rows; first += kAtATime) {
         const Batch<T> rows = builder.range(share, first, std::min(kAtATime, share.rows - first));
-        row_squares.add(sum_of_squares(rows));
+        row_squares.add(weighted_sum_of_squares(rows));
         for (std::size_t r = 0; r < rows.rows; ++r) add(rows.labels[r], rows.weight(r));
       }
     }

@@ -92,9 +92,10 @@ class TrainingTable {
           ++unlabelled;
           continue;
         }
-        encoder.encode(batch, row, parsed);
+        const T weight = weight_ ? weight_at(batch, row, scan.columns.size() - 1) : T{1};
+        encoder.encode(batch, row, weight, parsed);
         parsed.labels.push_back(label_ ? label_at(batch, row) : T{0});
-        if (weight_) weights.add(parsed.weights.emplace_back(weight_at(batch, row, scan.columns.size() - 1)));
+        if (weight_) weights.add(parsed.weights.emplace_back(weight));
         ++parsed.rows;
       }
       (void)dealer.next_row(); // what follows enough rows may be wrong
@@ -237,7 +238,8 @@ class TrainingTable {
     const bool may_hash = !knows_columns() && options_.hashing != Hashing::never;
     std::vector<char> is_category(features_.size());
     if (!knows_columns() && (may_hash || options_.standardise)) {
-      FirstValues first = look_at_first_values(comm_, table_, features_, options_.tolerant);
+      FirstValues first = look_at_first_values(comm_, table_, features_, options_.tolerant,
+                                               options_.standardise ? weight_ : std::nullopt);
       if (may_hash) is_category = std::move(first.is_category);
       if (options_.standardise) columns.origins = std::move(first.numbers);
       columns.unifies = options_.tolerant;

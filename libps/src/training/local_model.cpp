@@ -47,7 +47,7 @@ class LocalModelOf final : public LocalModel {
     const std::vector<std::uint64_t> before = encoder_.unseen();
     Examples<T> encoded;
     encoded.row_begin.resize(stored_.columns.hashed ? 1 : 0);
-    for (; encoded.rows < rows.size(); ++encoded.rows) encoder_.encode(rows, encoded.rows, encoded);
+    for (; encoded.rows < rows.size(); ++encoded.rows) encoder_.encode(rows, encoded.rows, 1, encoded);
     unseen.resize(before.size());
     for (std::size_t c = 0; c < before.size(); ++c) unseen[c] += encoder_.unseen()[c] - before[c];
     return predict(encoded, of_cells_);

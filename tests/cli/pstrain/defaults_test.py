@@ -59,6 +59,15 @@ class Defaults(TableTest):
         self.assertAlmostEqual(found["constant_test_loss"], sum((row["target"] + mean) ** 2 for row in TEST) / len(TEST) / 2)
         self.assertIn(f"RMSE {(2 * found['test_loss']) ** 0.5:.6g}", self.said.out)
 
+    def test_rows_count_by_their_weight(self):
+        rows = "".join(f"{i % 10},1,{2 * (i % 10)}\n" for i in range(200))
+        for first, last in ("", "99999,0,0\n"), ("", "99999,1e-12,0\n"), ("-9999999999,0,-9999999999\n", ""):
+            with self.subTest(first + last):
+                (self.work / "w.csv").write_text("x,w,label\n" + first + rows + last)
+                found = self.pstrain("ridge --data w.csv --weight w")
+                self.assertAlmostEqual(found["constant_train_loss"], 16.5, 3)
+                self.assertLess(found["train_rmse"], 0.1)
+
     def test_missing_labels_are_skipped(self):
         for model in "ridge", "logistic", "softmax":
             unlabelled = [{**row, MODELS[model]: word} for row, word in zip(TEST, ("", "NA", "?", "nan"))]
