@@ -137,17 +137,6 @@ StoreLayout::Listing list_on_all(const Communicator& comm, const StoreLayout& la
   return listing;
 }
 
-/// What the commit of `number` has made superfluous: greater numbers, and older ones beyond `keep`. Local.
-std::vector<std::uint64_t> superfluous_after(const StoreLayout& layout, std::uint64_t number, int keep) {
-  std::vector<std::uint64_t> kept = layout.list().committed;
-  const auto greater = std::ranges::upper_bound(kept, number);
-  std::vector<std::uint64_t> superfluous(greater, kept.end());
-  kept.erase(greater, kept.end());
-  if (keep > 0 && kept.size() > static_cast<std::size_t>(keep))
-    superfluous.insert(superfluous.end(), kept.begin(), kept.end() - keep);
-  return superfluous;
-}
-
 /// Removes what is superfluous. Rank 0 takes the indexes away; then each rank deletes some of the parts, because
 /// deleting large files takes time too (3 ms for 12 MB here, a quarter of what writing them takes). Rank 0 finally
 /// deletes what is left. A failure costs disk space only. Collective.
@@ -162,7 +151,7 @@ void prune(const Communicator& comm, const StoreLayout& layout, std::uint64_t nu
       }
     };
     std::vector<std::uint64_t> candidates;
-    or_warn([&] { candidates = superfluous_after(layout, number, keep); });
+    or_warn([&] { candidates = layout.superfluous_after(number, keep); });
     for (const std::uint64_t old : candidates) {
       or_warn([&] {
         if (layout.remove_index(old)) superfluous.push_back(old);

@@ -52,7 +52,7 @@ std::string StoreLayout::directory_of(std::uint64_t number) const {
 }
 
 std::string StoreLayout::index_of(std::uint64_t number) const {
-  return directory_of(number) + '/' + kIndexName;
+  return directory_of(number) + '/' + (other_ != nullptr ? other_->index_name : kIndexName);
 }
 
 StoreLayout::Listing StoreLayout::list() const {
@@ -70,12 +70,22 @@ StoreLayout::Listing StoreLayout::list() const {
   return listing;
 }
 
+std::vector<std::uint64_t> StoreLayout::superfluous_after(std::uint64_t number, int keep) const {
+  std::vector<std::uint64_t> kept = list().committed;
+  const auto greater = std::ranges::upper_bound(kept, number);
+  std::vector<std::uint64_t> superfluous(greater, kept.end());
+  kept.erase(greater, kept.end());
+  if (keep > 0 && kept.size() > static_cast<std::size_t>(keep))
+    superfluous.insert(superfluous.end(), kept.begin(), kept.end() - keep);
+  return superfluous;
+}
+
 void StoreLayout::prepare(std::uint64_t number) const {
   const std::string path = directory_of(number);
   about_to_write(directory_);
   if (const std::error_code error = make_directories(directory_)) throw_system("create", directory_, error.value());
   for (const std::uint64_t left : list().incomplete) (void)remove(left); // of no use, and no harm if it stays
-  require_known_index(path);
+  if (other_ == nullptr) require_known_index(path);
   if (const std::string reason = remove(number); !reason.empty())
     throw Error(fmt::format("cannot replace {}: {}", path, reason));
   about_to_write(path);
@@ -88,6 +98,8 @@ void StoreLayout::prepare(std::uint64_t number) const {
 bool StoreLayout::take_ownership(std::uint64_t number) const {
   const std::string folder = directory_of(number);
   const FolderContent content = folder_content(folder);
+  if (other_ != nullptr)
+    return std::ranges::count(content.foreign, other_->index_name) == 0 ? content.has_own() : other_->adopt(number);
   if (std::ranges::count(content.foreign, kIndexName) == 0) return content.has_own();
   Index index;
   try {
@@ -109,12 +121,15 @@ std::string StoreLayout::remove(std::uint64_t number) const {
   } catch (const Error& error) {
     return error.what();
   }
+  for (const std::string& name : other_ != nullptr ? other_->subfolders : std::vector<std::string>()) {
+    if (const std::error_code error = remove_own_files(directory_of(number) + '/' + name)) return error.message();
+  }
   const std::error_code error = remove_own_files(directory_of(number));
   return error ? error.message() : std::string();
 }
 
 bool StoreLayout::remove_index(std::uint64_t number) const {
-  require_known_index(directory_of(number));
+  if (other_ == nullptr) require_known_index(directory_of(number));
   if (!take_ownership(number)) return false;
   const std::error_code error = remove_own_file(index_of(number));
   if (error && error != std::errc::no_such_file_or_directory) throw_system("remove", index_of(number), error.value());

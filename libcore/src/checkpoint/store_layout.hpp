@@ -2,14 +2,25 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
 namespace core::checkpoint {
 
+/// Checkpoints whose files are not those of core::checkpoint::Store.
+struct OtherFormat {
+  std::string index_name;              ///< of the file that is written last
+  std::vector<std::string> subfolders; ///< that belong to a checkpoint
+  /// Marks the files of a checkpoint whose index has no marker, if their content proves them ours; else false.
+  std::function<bool(std::uint64_t number)> adopt;
+};
+
 class StoreLayout {
  public:
-  StoreLayout(const std::string& directory, const std::string& prefix) : directory_(directory), prefix_(prefix) {}
+  /// The arguments must outlive it.
+  StoreLayout(const std::string& directory, const std::string& prefix, const OtherFormat* other = nullptr)
+      : directory_(directory), prefix_(prefix), other_(other) {}
 
   /// DIRECTORY/PREFIX-000000000004
   [[nodiscard]] std::string directory_of(std::uint64_t number) const;
@@ -21,6 +32,9 @@ class StoreLayout {
   };
   /// Empty when the store's directory does not exist; throws core::Error when it cannot be read.
   [[nodiscard]] Listing list() const;
+
+  /// What the commit of `number` has made superfluous: greater numbers, and older ones beyond `keep`.
+  [[nodiscard]] std::vector<std::uint64_t> superfluous_after(std::uint64_t number, int keep) const;
 
   /// Makes a directory for `number`, and the store's own. Our checkpoint of that number, and incomplete
   /// ones, are removed first. Throws core::Error.
@@ -42,6 +56,7 @@ class StoreLayout {
 
   const std::string& directory_;
   const std::string& prefix_;
+  const OtherFormat* other_;
 };
 
 } // namespace core::checkpoint
