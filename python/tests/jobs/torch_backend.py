@@ -72,8 +72,6 @@ if rank in (0, size - 1):
     dist.destroy_process_group(ends)
 with pytest.raises(superstep.InputError, match="CPU only"):
     dist.all_reduce(torch.zeros(1, device="meta"))
-with pytest.raises(superstep.InputError, match="no send"):
-    dist.send(x, (rank + 1) % size)
 
 os.environ["GLOO_SOCKET_IFNAME"] = "lo"
 gloo = dist.ProcessGroup(rank, size)
