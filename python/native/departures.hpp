@@ -22,6 +22,9 @@ class Departures {
   /// Throws core::Error if a member has left before the group's current call.
   void require_members(const core::Communicator& world, const std::string& group);
 
+  /// Whether that rank of the world has, as far as receive() has shown.
+  [[nodiscard]] bool has_left(int rank) const { return departed_.contains(rank); }
+
   /// This rank leaves.
   void announce(const core::Communicator& world);
   /// Takes the announcements that have arrived.

@@ -1,13 +1,20 @@
-// The collectives behind a process group of torch.distributed. Tensors come as addresses, so that nothing here depends
+// The collectives and messages behind a process group of torch.distributed. Tensors come as addresses, so that nothing here depends
 // on PyTorch.
 #include <bit>
 #include <cstdint>
 
+#include <fmt/format.h>
+
+#include "call_lock.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "core/mpi/waiting.hpp"
 #include "interpreter.hpp"
+#include "transfers.hpp"
 
 namespace python {
 namespace {
+
+using collectives::AllReducer;
 
 /// Collective over `ranks` of `world` alone.
 core::Communicator communicator_of(const core::Communicator& world, const std::vector<int>& ranks) {
@@ -36,34 +43,84 @@ collectives::AllReduceOptions group_options(double timeout_seconds, bool reprodu
   return options;
 }
 
+/// While a function waits, other threads use MPI. They must not start a collective of the same group.
 class Group final : public Shared {
  public:
   Group(Runtime& runtime, const std::vector<int>& ranks, double timeout_seconds, bool reproducible)
       : runtime_(runtime),
+        ranks_(ranks),
         name_(runtime.departures().add_group(ranks)),
         comm_(communicator_of(runtime.world(), ranks)),
-        reducer_(comm_, group_options(timeout_seconds, reproducible, [this] { require_members(); })) {}
+        reducer_(comm_, group_options(timeout_seconds, reproducible, [this] { look_around(); })),
+        transfers_(comm_) {}
 
-  /// For one call.
-  [[nodiscard]] collectives::AllReducer& reducer() {
+  /// Makes one collective call.
+  void call(const std::function<void(AllReducer&)>& collective) {
+    constexpr const char* kTimeout = "; that is the timeout of its group";
+    if (is_out_of_step_) throw core::Error("an earlier call of this group has failed");
     runtime_.departures().count_call(name_);
-    runtime_.serve_until_all_come(comm_, [this] { require_members(); });
-    return reducer_;
+    const double timeout = reducer_.options().timeout_seconds;
+    const core::Stopwatch waited;
+    is_out_of_step_ = true;
+    runtime_.serve_until_all_come(comm_, [&] {
+      look_around();
+      if (timeout > 0 && waited.seconds() > timeout)
+        throw core::Error(fmt::format("rank {} has waited {} s for the others{}", comm_.rank(), timeout, kTimeout));
+    });
+    is_out_of_step_ = false;
+    try {
+      collective(reducer_);
+    } catch (const collectives::SilentRankError& error) {
+      throw core::Error(error.what() + std::string(kTimeout));
+    }
+  }
+
+  [[nodiscard]] Transfers& transfers() noexcept { return transfers_; }
+
+  /// The other rank of a transfer; nothing if that has not ended within `seconds`.
+  [[nodiscard]] std::optional<int> wait_for_transfer(std::uint64_t number, double seconds) {
+    constexpr double kSecondsForLastMessages = 2;
+    const core::Stopwatch waited;
+    core::Stopwatch since_departure;
+    for (core::Backoff backoff(std::chrono::microseconds{100});; backoff.pause()) {
+      if (const std::optional<int> peer = transfers_.test(number)) return peer;
+      if (waited.seconds() >= seconds) return std::nullopt;
+      runtime_.departures().receive(runtime_.world());
+      if (!has_left(transfers_.peer_of(number))) since_departure.lap();
+      if (since_departure.seconds() > kSecondsForLastMessages)
+        throw core::Error("the script of another rank has ended, and this rank waits for it in a send or recv");
+      runtime_.serve();
+      CallLock::of_mpi().pass_on();
+    }
   }
 
  private:
-  void require_members() {
+  void look_around() {
     constexpr double kSecondsBetweenChecks = 0.2;
+    CallLock::of_mpi().pass_on();
     if (since_check_.seconds() < kSecondsBetweenChecks) return;
     since_check_.lap();
     runtime_.departures().require_members(runtime_.world(), name_);
   }
 
+  /// That member, or for -1 all others.
+  [[nodiscard]] bool has_left(int member) const {
+    for (int other = 0; other < comm_.size(); ++other) {
+      const int in_world = ranks_.empty() ? other : ranks_[static_cast<std::size_t>(other)];
+      const bool counts = member < 0 ? other != comm_.rank() : other == member;
+      if (counts && !runtime_.departures().has_left(in_world)) return false;
+    }
+    return true;
+  }
+
   Runtime& runtime_;
+  std::vector<int> ranks_;
   std::string name_;
   core::Stopwatch since_check_;
+  bool is_out_of_step_ = false;
   core::Communicator comm_;
-  collectives::AllReducer reducer_;
+  AllReducer reducer_;
+  Transfers transfers_;
 };
 
 void* at(std::uintptr_t address) {
@@ -79,12 +136,32 @@ std::pair<collectives::ElementType, collectives::Operation> reduction_named(cons
   return found;
 }
 
+void exclusive_or(void* into, const void* from, std::size_t bytes) {
+  for (std::size_t i = 0; i < bytes; ++i) static_cast<std::byte*>(into)[i] ^= static_cast<const std::byte*>(from)[i];
+}
+
+void bind_call_lock(py::module_& module) {
+  const auto acquire = [](CallLock& lock) {
+    if (lock.acquire({})) return;
+    while (!NativeCall().run([&] { return lock.acquire(std::chrono::milliseconds{100}); })) {
+      if (PyErr_CheckSignals() != 0) throw py::error_already_set();
+    }
+  };
+  py::class_<CallLock, std::unique_ptr<CallLock, py::nodelete>>(module, "CallLock")
+      .def(py::init([] { return &CallLock::of_mpi(); }))
+      .def("acquire", acquire)
+      .def("release", &CallLock::release)
+      .def("__enter__", acquire)
+      .def("__exit__", [](CallLock& lock, const py::args& /*exception*/) { lock.release(); });
+}
+
 } // namespace
 
 void bind_groups(py::module_& module) {
   using Address = std::uintptr_t;
   using Name = const std::string&;
   const py::call_guard<py::gil_scoped_release> unlocked;
+  bind_call_lock(module);
   bind_handle<Group>(module, "Group")
       .def(py::init([](Runtime& runtime, const std::vector<int>& ranks, double timeout, bool reproducible) {
         const py::gil_scoped_release released;
@@ -95,34 +172,56 @@ void bind_groups(py::module_& module) {
           "all_reduce",
           [](const Handle<Group>& group, Address data, std::size_t count, Name type, Name operation) {
             const auto [element, how] = reduction_named(type, operation);
-            group.get().reducer().all_reduce_erased(at(data), at(data), count, element, how);
+            group.held()->call(
+                [&](AllReducer& reducer) { reducer.all_reduce_erased(at(data), at(data), count, element, how); });
           },
           unlocked)
       .def(
           "reduce_scatter",
           [](const Handle<Group>& group, Address input, Address chunk, std::size_t count, Name type, Name operation) {
             const auto [element, how] = reduction_named(type, operation);
-            group.get().reducer().reduce_scatter_erased(at(input), at(chunk), count, element, how);
+            group.held()->call(
+                [&](AllReducer& reducer) { reducer.reduce_scatter_erased(at(input), at(chunk), count, element, how); });
           },
           unlocked)
       .def(
           "all_gather",
           [](const Handle<Group>& group, Address chunk, Address all, std::size_t bytes) {
-            group.get().reducer().all_gather_erased(at(chunk), at(all), bytes, 1);
+            group.held()->call([&](AllReducer& reducer) { reducer.all_gather_erased(at(chunk), at(all), bytes, 1); });
           },
           unlocked)
       .def(
           "broadcast",
           [](const Handle<Group>& group, Address data, std::size_t bytes, int root) {
-            group.get().reducer().broadcast_erased(at(data), bytes, 1, root);
+            group.held()->call([&](AllReducer& reducer) { reducer.broadcast_erased(at(data), bytes, 1, root); });
           },
           unlocked)
       .def(
           "all_to_all",
           [](const Handle<Group>& group, Address input, Address output, std::size_t bytes) {
-            group.get().reducer().all_to_all_erased(at(input), at(output), bytes, 1);
+            group.held()->call(
+                [&](AllReducer& reducer) { reducer.all_to_all_erased(at(input), at(output), bytes, 1); });
           },
-          unlocked);
+          unlocked)
+      .def(
+          "exclusive_or",
+          [](const Handle<Group>& group, Address data, std::size_t bytes) {
+            group.held()->call(
+                [&](AllReducer& reducer) { reducer.all_reduce_erased(at(data), at(data), bytes, 1, exclusive_or); });
+          },
+          unlocked)
+      .def("start_transfer",
+           [](const Handle<Group>& group, bool sends, Address data, std::size_t bytes, int peer, std::int64_t tag) {
+             return group.get().transfers().start(sends, at(data), bytes, peer, tag);
+           })
+      .def(
+          "wait_for_transfer",
+          [](const Handle<Group>& group, std::uint64_t number, double seconds) {
+            return group.held()->wait_for_transfer(number, seconds);
+          },
+          unlocked)
+      .def("cancel_transfer",
+           [](const Handle<Group>& group, std::uint64_t number) { group.get().transfers().cancel(number); });
 }
 
 } // namespace python

@@ -126,9 +126,11 @@ class Handle {
     runtime.open(shared);
   }
 
-  [[nodiscard]] S& get() const {
+  [[nodiscard]] S& get() const { return *held(); }
+  /// For a call during which another thread may close it.
+  [[nodiscard]] std::shared_ptr<S> held() const {
     if (is_closed()) throw core::InputError("this was closed, or was made before a rank died");
-    return *shared_.lock();
+    return shared_.lock();
   }
   [[nodiscard]] bool is_closed() const noexcept { return shared_.expired(); }
   void close() const {

@@ -11,7 +11,6 @@ import pickle
 import signal
 import sys
 import tempfile
-import threading
 import warnings
 from typing import Any, Callable, TypeVar
 
@@ -47,10 +46,11 @@ def error_of(line: str, exit_code: int) -> BaseException:
     return kind(with_keywords(line))
 
 
-_lock = threading.RLock()  # MPI is called by one thread at a time
+_lock = _native.CallLock()  # MPI is called by one thread at a time
 _running: str | None = None  # the collective call that the thread with the lock is in
 _native_runtime: Any = None
 _process = os.getpid()  # that has started MPI; until then, that has imported the package
+_first_size = 1  # ranks, before any have died
 _has_left = False  # the script has ended
 _exit_code = 0  # of an exception that nobody caught
 open_tables: list[Any] = []  # in the order in which all ranks have made them
@@ -60,11 +60,12 @@ unreported_errors: list[Exception] = []  # of background threads, until the scri
 
 def runtime() -> Any:
     """The session of MPI; collective the first time."""
-    global _native_runtime, _process
+    global _native_runtime, _process, _first_size
     if _native_runtime is None:
         with _lock:
             if _native_runtime is None:
                 _native_runtime, _process = _start(), os.getpid()
+                _first_size = _native_runtime.size()
     if _process != os.getpid():
         raise Error("MPI does not work in a forked process: start it with the method 'spawn' of multiprocessing")
     return _native_runtime
@@ -163,10 +164,19 @@ def _leave() -> None:
         _native_runtime.end_at_exit(exit_code)
 
 
+def require_one_job(call: str) -> None:
+    """InputError if PyTorch's launcher has started several processes, which MPI takes for separate jobs. Local."""
+    processes = os.environ.get("WORLD_SIZE", "")
+    if processes.isdigit() and int(processes) > 1 and size() == 1 and _first_size == 1:
+        raise InputError(f"{call}: WORLD_SIZE is {processes}, but MPI knows of one rank, so each process would train alone; "
+                         "start the script with mpirun or srun instead of torchrun")
+
+
 def warn(line: str) -> None:
     """Issues a warning of the libraries, for the line of the user's code that has called the package."""
     frame, level = sys._getframe(), 1
-    while frame.f_back is not None and frame.f_globals.get("__package__", "") in (__package__, f"{__package__}.networkx"):
+    packages = (__package__, f"{__package__}.networkx", f"{__package__}.torch")
+    while frame.f_back is not None and frame.f_globals.get("__package__", "") in packages:
         frame, level = frame.f_back, level + 1
     warnings.warn(with_keywords(line), stacklevel=level)
 
@@ -192,7 +202,7 @@ class collective:
         _running = self.call
         return native
 
-    def __exit__(self, *exception: Any) -> None:
+    def __exit__(self, *exception: object) -> None:
         global _running
         _running = None
         lines = _native.take_warnings()

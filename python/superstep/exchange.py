@@ -79,6 +79,7 @@ class GradientExchange:
 
     def __init__(self, parameters: Any, *, strategy: str = "allreduce", optimizer: str = "sgd", learning_rate: float = 0.1,
                  shapes: Sequence[Sequence[int]] | None = None, **options: Any) -> None:
+        _runtime.require_one_job("GradientExchange")
         start = np.asarray(parameters, order="C")
         tensors = [start.shape] if shapes is None else shapes
 
