@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import datetime
-import importlib
-import os
-from collections.abc import Iterator
-from typing import Any, Callable, NoReturn
+import functools
+from typing import Any, Callable
 
 import torch
 import torch.distributed as dist
@@ -14,12 +12,13 @@ from torch import Tensor
 
 from .. import _runtime
 from .._runtime import InputError
-from . import _background
-from ._collectives import Collectives, require_cpu
+from . import _background, _transfers
+from ._collectives import Collectives
+from ._tensors import require_cpu
 
 NAME = "superstep"
 _OPERATIONS = {"SUM": "sum", "AVG": "average", "PRODUCT": "product", "MIN": "min", "MAX": "max", "BAND": "bit_and",
-               "BOR": "bit_or"}
+               "BOR": "bit_or", "BXOR": "bit_xor"}
 _KEEPS_WORK_ALIVE = torch.__version__ >= "2.7"  # the C++ of earlier versions may drop a Work of Python while it uses it
 reproducible = False  # new groups add in the order of the ranks, whatever the buckets
 
@@ -31,19 +30,13 @@ def _operation_of(options: Any) -> str:
     return _OPERATIONS[name]
 
 
-def _refusal(name: str) -> Callable[..., NoReturn]:
-    def refuse(*_: Any, **__: Any) -> NoReturn:
-        raise InputError(f"the backend superstep has collectives only, and no {name}")
-
-    return refuse
-
-
 class ProcessGroup(dist.ProcessGroup):
     """Names and arguments are those of torch.distributed.ProcessGroup."""
 
     def __init__(self, rank: int, collectives: Collectives, name: str) -> None:
         super().__init__(rank, collectives.size)
         self._collectives, self._name = collectives, name
+        self._calls = _background.CallQueue()
 
     def getBackendName(self) -> str:
         return NAME
@@ -52,8 +45,12 @@ class ProcessGroup(dist.ProcessGroup):
     def group_name(self) -> str:
         return self._name
 
+    @property
+    def _device_types(self) -> list[torch.device]:
+        return [torch.device("cpu")]
+
     def shutdown(self) -> None:
-        _background.wait()
+        self._calls.close()
         self._collectives.close()
 
     def _run(self, options: Any, call: Callable[[], Any], result: list[Tensor], inputs: Any = ()) -> Any:
@@ -65,19 +62,12 @@ class ProcessGroup(dist.ProcessGroup):
             return result
 
         if getattr(options, "asyncOp", True) and _KEEPS_WORK_ALIVE:
-            return _background.start(work)
-        return _background.now(work)
+            return self._calls.start(work)
+        return self._calls.now(work)
 
     def allreduce(self, tensors: list[Tensor], opts: Any = None) -> Any:
         operation = _operation_of(opts)
-
-        def reduce() -> None:
-            for tensor in tensors:
-                dense = self._collectives.all_reduce(tensor.to_dense(), operation)
-                if tensor.is_sparse:
-                    tensor.copy_(dense.to_sparse(tensor.sparse_dim()))
-
-        return self._run(opts, reduce, tensors)
+        return self._run(opts, lambda: [self._collectives.all_reduce(tensor, operation) for tensor in tensors], tensors)
 
     allreduce_coalesced = allreduce
 
@@ -103,7 +93,12 @@ class ProcessGroup(dist.ProcessGroup):
                 for part, row in zip(parts, whole):
                     part.copy_(row.view(part.shape))
 
-        return self._run(opts, gather, outputs[0], inputs)
+        return self._run(opts, gather, [part for parts in outputs for part in parts], inputs)
+
+    def allgather_coalesced(self, outputs: list[list[Tensor]], inputs: list[Tensor], opts: Any = None) -> Any:
+        if len(outputs) != self.size() or any(len(parts) != len(inputs) for parts in outputs):
+            raise InputError(f"invalid output size: each of {self.size()} ranks brings {len(inputs)} tensors")
+        return self.allgather([list(parts) for parts in zip(*outputs)], inputs, opts)
 
     def allgather_into_tensor_coalesced(self, outputs: list[Tensor], inputs: list[Tensor], opts: Any = None) -> Any:
         return self._run(opts, lambda: list(map(self._collectives.all_gather, outputs, inputs)), outputs, inputs)
@@ -119,9 +114,16 @@ class ProcessGroup(dist.ProcessGroup):
         return self.reduce_scatter_tensor_coalesced([output], [given], opts)
 
     def reduce_scatter(self, outputs: list[Tensor], inputs: list[list[Tensor]], opts: Any = None) -> Any:
-        if any(len({part.numel() for part in parts}) > 1 for parts in inputs):
-            raise InputError("reduce_scatter takes parts of one size")
-        return self.reduce_scatter_tensor_coalesced(outputs, [torch.stack(parts) for parts in inputs], opts)
+        if all(len({part.shape for part in parts}) == 1 for parts in inputs):
+            return self.reduce_scatter_tensor_coalesced(outputs, [torch.stack(parts) for parts in inputs], opts)
+        operation = _operation_of(opts)
+
+        def reduce_each() -> None:
+            for output, parts in zip(outputs, inputs):
+                sums = [self._collectives.all_reduce(part.clone(), operation) for part in parts]
+                output.copy_(sums[self.rank()].view(output.shape))
+
+        return self._run(opts, reduce_each, outputs)
 
     def alltoall(self, outputs: list[Tensor], inputs: list[Tensor], opts: Any = None) -> Any:
         return self._run(opts, lambda: self._collectives.exchange(outputs, inputs), outputs, inputs)
@@ -145,7 +147,29 @@ class ProcessGroup(dist.ProcessGroup):
         parts = inputs[0] if self.rank() == opts.rootRank else self._only_at(-1, outputs[0])
         return self.alltoall(self._only_at(opts.rootRank, outputs[0]), parts, opts)
 
-    send, recv, recv_anysource = _refusal("send"), _refusal("recv"), _refusal("recv")
+    def _transfer(self, sends: bool, tensors: list[Tensor], peer: int, tag: int) -> _transfers.Transfer:
+        if len(tensors) != 1 or tag < 0:
+            raise InputError("send and recv take a single tensor, and a tag that is not negative")
+        return self._collectives.start_transfer(sends, tensors[0], peer, _transfers.FIRST_TAG_OF_USERS + tag)
+
+    def send(self, tensors: list[Tensor], dstRank: int, tag: int) -> Any:
+        return self._transfer(True, tensors, dstRank, tag)
+
+    def recv(self, tensors: list[Tensor], srcRank: int, tag: int) -> Any:
+        if srcRank < 0:
+            raise InputError(f"there is no rank {srcRank}")
+        return self._transfer(False, tensors, srcRank, tag)
+
+    def recv_anysource(self, tensors: list[Tensor], tag: int) -> Any:
+        return self._transfer(False, tensors, -1, tag)
+
+    def monitored_barrier(self, timeout: datetime.timedelta | float | None = None, wait_all_ranks: bool = False) -> None:
+        seconds = self._collectives.timeout if timeout is None else _seconds_of(timeout)
+        _transfers.monitored_barrier(self._collectives.start_transfer, self.rank(), self.size(), seconds, wait_all_ranks)
+
+
+def _seconds_of(timeout: datetime.timedelta | float) -> float:
+    return timeout.total_seconds() if isinstance(timeout, datetime.timedelta) else float(timeout)
 
 
 def _create(given: Any, _: Any) -> ProcessGroup:
@@ -155,34 +179,19 @@ def _create(given: Any, _: Any) -> ProcessGroup:
     if not ranks and (given.group_rank, given.group_size) != (_runtime.rank(), _runtime.size()):
         raise InputError(f"PyTorch takes this process for rank {given.group_rank} of {given.group_size}, and MPI for rank "
                          f"{_runtime.rank()} of {_runtime.size()}: start it by mpirun or srun, and name no rank")
-    timeout = given.timeout.total_seconds() if isinstance(given.timeout, datetime.timedelta) else float(given.timeout)
-    return ProcessGroup(given.group_rank, Collectives(ranks, timeout, reproducible), given.group_id)
-
-
-class LocalStore(dist.Store):
-    """Ranks meet by MPI. Another backend would wait here for ever."""
-
-    def _refuse(self, *_: Any) -> NoReturn:
-        raise InputError("only the backend superstep starts without an address; set MASTER_ADDR and MASTER_PORT for others")
-
-    set = get = add = wait = check = compare_set = delete_key = num_keys = _refuse
-
-
-STORE = LocalStore()  # C++ does not keep it alive
+    return ProcessGroup(given.group_rank, Collectives(ranks, _seconds_of(given.timeout), reproducible), given.group_id)
 
 
 def register() -> None:
-    """Adds the backend, and lets env:// take rank and size from MPI where the environment has none."""
-    handlers = importlib.import_module("torch.distributed.rendezvous")._rendezvous_handlers
-    of_pytorch = handlers["env"]
-
-    def meet(url: str, **options: Any) -> Iterator[tuple[Any, int, int]]:
-        has_rank = "RANK" in os.environ or "rank=" in url
-        if has_rank and "MASTER_ADDR" in os.environ:
-            yield from of_pytorch(url, **options)
-            return
-        named = dict(pair.split("=") for pair in url.partition("?")[2].split("&") if pair)
-        yield STORE, int(named.get("rank", _runtime.rank())), int(named.get("world_size", _runtime.size()))
-
-    handlers["env"] = meet
+    """Adds the backend. dist.monitored_barrier() refuses all but Gloo by their names, so it is wrapped."""
     dist.Backend.register_backend(NAME, _create, extended_api=True, devices=["cpu"])
+    of_pytorch = dist.monitored_barrier
+
+    @functools.wraps(of_pytorch)
+    def monitored_barrier(group: Any = None, timeout: Any = None, wait_all_ranks: bool = False) -> Any:
+        chosen = dist.group.WORLD if group is None else group
+        if isinstance(chosen, ProcessGroup):
+            return chosen.monitored_barrier(timeout, wait_all_ranks)
+        return of_pytorch(group, timeout, wait_all_ranks)
+
+    dist.monitored_barrier = dist.distributed_c10d.monitored_barrier = monitored_barrier

@@ -1,10 +1,12 @@
-"""The thread that communicates while the backward pass goes on. Calls run in the order in which they were made."""
+"""Threads that communicate while the backward pass goes on. A group's calls run in the order in which they were made."""
 
 from __future__ import annotations
 
 import datetime
 import queue
 import threading
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
 from typing import Any, Callable
 
 import torch
@@ -13,8 +15,8 @@ from torch._C._distributed_c10d import _create_work_from_future
 
 from .. import _runtime
 
-_calls: queue.Queue[tuple[Callable[[], Any], Work]] = queue.Queue()
-_thread: threading.Thread | None = None
+_open_queues: list[CallQueue] = []
+_this_thread = threading.local()  # has `queue` in the background
 _first_failure: Exception | None = None
 
 
@@ -29,13 +31,13 @@ class Work(dist.Work):
         self._promise: torch.futures.Future = torch.futures.Future()
         self._future = self._promise.then(lambda done: done.value())  # C++ sees an exception only if a callback raises it
 
-    def run(self, call: Callable[[], Any]) -> None:
+    def run(self, call: Callable[[], Any], turn: AbstractContextManager[Any]) -> None:
         """Makes the call, in the mode of the thread that has started it."""
         try:
-            with torch.inference_mode(self._is_inference), torch.no_grad():
+            with turn, torch.inference_mode(self._is_inference), torch.no_grad():
                 result = call()
         except Exception as error:  # noqa: BLE001 - wait() and the future raise it
-            _note_failure(error)
+            note_failure(error)
             _runtime.unreported_errors.append(error)
             self._error = error
             self._ended.set()
@@ -73,25 +75,78 @@ class Work(dist.Work):
         return list(self._promise.wait())
 
 
-def _note_failure(error: Exception) -> None:
+class CallQueue:
+    """The collectives of one group. Its thread starts with the first call in the background."""
+
+    def __init__(self) -> None:
+        self._calls: queue.Queue[tuple[Callable[[], Any], Work] | None] = queue.Queue()
+        self._turn = threading.RLock()
+
+    def start(self, call: Callable[[], Any]) -> dist.Work:
+        """Makes `call` in the background."""
+        if getattr(_this_thread, "queue", None) is self:  # from a callback, which may wait for it
+            return self.now(call)
+        if self not in _open_queues:
+            _open_queues.append(self)
+            threading.Thread(target=self._work, name="superstep communication", daemon=True).start()
+        work = Work()
+        self._calls.put((call, work))
+        return work
+
+    def now(self, call: Callable[[], Any]) -> dist.Work:
+        """The same on this thread, which gets the exceptions. Returns a Work that has ended."""
+        self.wait()
+        future: torch.futures.Future = torch.futures.Future()
+        with self._turn, torch.no_grad(), noting_failures():
+            future.set_result(call())
+        return _create_work_from_future(future)
+
+    def wait(self) -> bool:
+        """Returns when the calls that were started have ended, and tells whether there were any."""
+        if not self._calls.unfinished_tasks or getattr(_this_thread, "queue", None) is self:
+            return False
+        self._calls.join()
+        return True
+
+    def close(self) -> None:
+        """wait(), and ends the thread."""
+        self.wait()
+        if self in _open_queues:
+            _open_queues.remove(self)
+            self._calls.put(None)
+
+    def _work(self) -> None:
+        _this_thread.queue = self
+        while (task := self._calls.get()) is not None:
+            try:
+                task[1].run(task[0], self._turn)
+            finally:
+                del task  # it holds tensors
+                self._calls.task_done()
+        self._calls.task_done()
+
+
+def note_failure(error: Exception) -> None:
+    """For require_success()."""
     global _first_failure
     _first_failure = _first_failure or error
 
 
-def _work() -> None:
-    while True:
-        call, work = _calls.get()
-        try:
-            work.run(call)
-        finally:
-            del call, work  # they hold tensors
-            _calls.task_done()
+@contextmanager
+def noting_failures() -> Iterator[None]:
+    """Around communication on the script's own thread."""
+    try:
+        yield
+    except _runtime.Error as error:
+        if not isinstance(error, _runtime.InputError):  # a refusal has changed nothing
+            note_failure(error)
+        raise
 
 
 def wait() -> None:
-    """Returns when the calls that were started have ended."""
-    if _calls.unfinished_tasks and threading.current_thread() is not _thread:
-        _calls.join()
+    """Returns when the calls that were started in all groups have ended, also those that their callbacks start."""
+    while not hasattr(_this_thread, "queue") and any(each.wait() for each in list(_open_queues)):
+        pass
 
 
 def require_success() -> None:
@@ -107,29 +162,4 @@ def forget_failures() -> None:
     _first_failure = None
 
 
-def start(call: Callable[[], Any]) -> dist.Work:
-    """Makes `call` in the background."""
-    global _thread
-    if threading.current_thread() is _thread:  # from a callback, which may wait for it
-        return now(call)
-    if _thread is None:
-        _thread = threading.Thread(target=_work, name="superstep communication", daemon=True)
-        _thread.start()
-        _runtime.before_calls.append(wait)
-    work = Work()
-    _calls.put((call, work))
-    return work
-
-
-def now(call: Callable[[], Any]) -> dist.Work:
-    """The same on this thread, which gets the exceptions. Returns a Work that has ended."""
-    wait()
-    future: torch.futures.Future = torch.futures.Future()
-    try:
-        with torch.no_grad():
-            future.set_result(call())
-    except _runtime.Error as error:
-        if not isinstance(error, _runtime.InputError):  # a refusal has changed nothing
-            _note_failure(error)
-        raise
-    return _create_work_from_future(future)
+_runtime.before_calls.append(wait)

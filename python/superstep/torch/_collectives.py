@@ -2,43 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 
 import torch
 
 from .. import _native, _runtime  # type: ignore[attr-defined]
 from .._runtime import InputError
+from ._tensors import contiguous, written
+from ._transfers import TAG_OF_EXCHANGES, Transfer
 
 _TYPES = {torch.float16: "f16", torch.bfloat16: "bf16", torch.float32: "f32", torch.float64: "f64", torch.int8: "i8",
           torch.int16: "i16", torch.int32: "i32", torch.int64: "i64", torch.uint8: "u8", torch.bool: "u8"}
 _OF_TRUTHS = {"sum": "max", "product": "min"}
-
-
-def require_cpu(tensor: torch.Tensor, what: str = "a tensor") -> None:
-    """InputError for any other device."""
-    if tensor.device.type != "cpu":
-        raise InputError(f"superstep works on the CPU only, and {what} is on {tensor.device}")
-
-
-def require_plain(tensor: torch.Tensor, what: str = "a tensor") -> None:
-    """InputError unless it is dense and on the CPU."""
-    require_cpu(tensor, what)
-    if tensor.layout != torch.strided:
-        raise InputError(f"{what} is sparse, and must be dense here")
-
-
-def _plain(tensor: torch.Tensor) -> torch.Tensor:
-    require_plain(tensor)
-    return tensor.resolve_conj().resolve_neg().contiguous()
-
-
-@contextmanager
-def _written(tensor: torch.Tensor) -> Iterator[torch.Tensor]:
-    plain = _plain(tensor)
-    yield plain
-    if plain is not tensor:
-        tensor.copy_(plain)
 
 
 def _reduction(tensor: torch.Tensor, operation: str) -> tuple[int, str, str]:
@@ -55,8 +30,10 @@ def _reduction(tensor: torch.Tensor, operation: str) -> tuple[int, str, str]:
 class Collectives:
     """Of some ranks, or all. Every function is collective over these."""
 
-    def __init__(self, ranks: Sequence[int] = (), timeout: float = 600, reproducible: bool = False) -> None:
-        self.size = len(ranks) or _runtime.size()
+    def __init__(self, ranks: Sequence[int] = (), timeout: float = 1800, reproducible: bool = False) -> None:
+        self.size, self.timeout = len(ranks) or _runtime.size(), timeout
+        self.rank = list(ranks).index(_runtime.rank()) if ranks else _runtime.rank()
+        self._has_failed = False
         _runtime.wait_for_earlier_calls()
         with _runtime._lock:
             self._native = _native.Group(_runtime.runtime(), list(ranks), timeout, reproducible)
@@ -70,28 +47,56 @@ class Collectives:
             raise InputError(f"{whole.numel()} elements of {whole.dtype} are not {parts} times {part.numel()} of {part.dtype}")
 
     def all_reduce(self, tensor: torch.Tensor, operation: str = "sum") -> torch.Tensor:
-        with _written(tensor) as data, _runtime._lock:
-            self._native.all_reduce(data.data_ptr(), *_reduction(data, operation))
+        if tensor.is_sparse:
+            return self._add_sparse(tensor, operation)
+        if operation == "bit_xor" and (tensor.is_floating_point() or tensor.is_complex()):
+            raise InputError(f"Cannot use ReduceOp.BXOR with non-integral dtype {tensor.dtype}")
+        with written(tensor) as data, _runtime._lock:
+            if operation == "bit_xor":
+                self._native.exclusive_or(data.data_ptr(), data.nbytes)
+            else:
+                self._native.all_reduce(data.data_ptr(), *_reduction(data, operation))
         return tensor
+
+    def _add_sparse(self, tensor: torch.Tensor, operation: str) -> torch.Tensor:
+        """The result has the entries of all ranks, also those whose sum is zero."""
+        if operation not in ("sum", "average"):
+            raise InputError("unsupported reduction operation: sparse tensors have only SUM and AVG")
+        mine = tensor.coalesce()
+        indices, values = mine.indices(), mine.values()
+        facts = torch.empty(self.size, 2, dtype=torch.int64)
+        self.all_gather(facts, torch.tensor([len(values), hash((tensor.sparse_dim(), *tensor.shape))]))
+        if len(facts[:, 1].unique()) > 1:
+            raise InputError("the sparse tensors of the ranks differ in their dimensions")
+        counts = facts[:, 0].tolist()
+        all_indices = indices.new_empty(sum(counts), len(indices))
+        all_values = values.new_empty(sum(counts), *values.shape[1:])
+        self.exchange(all_indices.split(counts), [indices.t().contiguous()] * self.size)
+        self.exchange(all_values.split(counts), [values] * self.size)
+        total = torch.sparse_coo_tensor(all_indices.t(), all_values, tensor.shape, check_invariants=False).coalesce()
+        return tensor.copy_(total / self.size if operation == "average" else total)
 
     def reduce_scatter(self, part: torch.Tensor, whole: torch.Tensor, operation: str) -> None:
         self._require_parts(whole, part, self.size)
-        given = _plain(whole)
+        if operation == "bit_xor":
+            part.copy_(self.all_reduce(whole.clone(), operation).reshape(self.size, *part.shape)[self.rank])
+            return
+        given = contiguous(whole)
         if given.untyped_storage().data_ptr() == part.untyped_storage().data_ptr():
             given = given.clone()
-        with _written(part) as data, _runtime._lock:
+        with written(part) as data, _runtime._lock:
             self._native.reduce_scatter(given.data_ptr(), data.data_ptr(), *_reduction(given, operation))
 
     def all_gather(self, whole: torch.Tensor, part: torch.Tensor) -> None:
         self._require_parts(whole, part, self.size)
-        given = _plain(part)
+        given = contiguous(part)
         if given.untyped_storage().data_ptr() == whole.untyped_storage().data_ptr():
             given = given.clone()
-        with _written(whole) as data, _runtime._lock:
+        with written(whole) as data, _runtime._lock:
             self._native.all_gather(given.data_ptr(), data.data_ptr(), data.nbytes)
 
     def broadcast(self, tensor: torch.Tensor, root: int = 0) -> torch.Tensor:
-        with _written(tensor) as data, _runtime._lock:
+        with written(tensor) as data, _runtime._lock:
             self._native.broadcast(data.data_ptr(), data.nbytes, root)
         return tensor
 
@@ -99,39 +104,52 @@ class Collectives:
         self._require_parts(output, given, 1)
         if len(given) % self.size != 0:
             raise InputError(f"{len(given)} rows cannot be split evenly among {self.size} ranks")
-        given = _plain(given)
+        given = contiguous(given)
         if given.untyped_storage().data_ptr() == output.untyped_storage().data_ptr():
             given = given.clone()
-        with _written(output) as data, _runtime._lock:
+        with written(output) as data, _runtime._lock:
             self._native.all_to_all(given.data_ptr(), data.data_ptr(), data.nbytes)
 
     def exchange(self, outputs: Sequence[torch.Tensor], inputs: Sequence[torch.Tensor]) -> None:
-        """An all-to-all of a tensor of any size for each rank, padded to the largest."""
+        """An all-to-all of a tensor of any size for each rank."""
         if len(outputs) != self.size or len(inputs) != self.size:
             raise InputError(f"{len(inputs)} inputs and {len(outputs)} outputs for {self.size} ranks")
         sizes, coming = torch.tensor([part.nbytes for part in inputs]), torch.empty(self.size, dtype=torch.int64)
         self.all_to_all(coming, sizes)
         is_wrong = coming.tolist() != [part.nbytes for part in outputs]
-        longest, any_is_wrong = self.all_reduce(torch.tensor([int(sizes.max()), is_wrong]), "max").tolist()
-        if any_is_wrong:
+        if self.all_reduce(torch.tensor(is_wrong), "max"):
             raise InputError("the ranks do not agree on the sizes of what they send to each other")
-        sent, received = (torch.zeros(self.size, (longest + 15) // 16 * 16, dtype=torch.uint8) for _ in range(2))
-        for row, part in zip(sent, inputs):
-            row[:part.nbytes].view(part.dtype).copy_(_plain(part).view(-1))
-        self.all_to_all(received, sent)
-        for row, part in zip(received, outputs):
-            part.copy_(row[:part.nbytes].view(part.dtype).view(part.shape))
+        overwritten = {part.untyped_storage().data_ptr() for part in outputs}
+        inputs = [part.clone() if part.untyped_storage().data_ptr() in overwritten else part for part in inputs]
+        self.send_and_receive(list(enumerate(inputs)), list(enumerate(outputs)))
 
-    def broadcast_all(self, tensors: Sequence[torch.Tensor]) -> None:
-        """Those of rank 0; small ones travel together."""
+    def start_transfer(self, sends: bool, tensor: torch.Tensor, peer: int, tag: int) -> Transfer:
+        """Local. `peer` -1 receives from any rank."""
+        return Transfer(self._native, self.timeout, sends, tensor, peer, tag)
+
+    def send_and_receive(self, sent: Sequence[tuple[int, torch.Tensor]], received: Sequence[tuple[int, torch.Tensor]]) -> None:
+        """Pairs of a rank and a tensor, whose size both sides know."""
+        if self._has_failed:  # its messages may still come
+            raise _runtime.Error("an earlier call of this group has failed")
+        transfers = [self.start_transfer(sends, tensor, peer, TAG_OF_EXCHANGES)
+                     for sends, pairs in ((False, received), (True, sent)) for peer, tensor in pairs if tensor.nbytes]
+        try:
+            for transfer in transfers:
+                transfer.wait()
+        except _runtime.Error:
+            self._has_failed = True
+            raise
+
+    def broadcast_all(self, tensors: Sequence[torch.Tensor], root: int = 0) -> None:
+        """Small ones travel together."""
         for dtype in dict.fromkeys(tensor.dtype for tensor in tensors):
             alike = [tensor.detach() for tensor in tensors if tensor.dtype == dtype]
             small = [tensor for tensor in alike if tensor.nbytes < 2**16]
             for tensor in alike:
                 if tensor.nbytes >= 2**16:
-                    self.broadcast(tensor)
+                    self.broadcast(tensor, root)
             if small:
-                flat = self.broadcast(torch.cat([tensor.reshape(-1) for tensor in small]))
+                flat = self.broadcast(torch.cat([tensor.reshape(-1) for tensor in small]), root)
                 for tensor, values in zip(small, flat.split([tensor.numel() for tensor in small])):
                     tensor.copy_(values.view(tensor.shape))
 
