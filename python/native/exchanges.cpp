@@ -1,6 +1,8 @@
 // ps::GradientExchange and ps::SparseTable for training loops in Python. Every rank is a server of both, so each serves
 // the other while it waits.
+#include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <numeric>
 
 #include <nlohmann/json.hpp>
@@ -137,6 +139,14 @@ void bind_rows(py::module_& module) {
              const std::span<const std::uint64_t> keys = elements_of<const std::uint64_t>(asked);
              const std::span<const float> gradients = elements_of<const float>(given);
              NativeCall().run([&] { rows.get().table.push(keys, gradients); });
+           })
+      .def("owners",
+           [](const Handle<Rows>& rows, const py::object& asked) {
+             const ps::SparseTable<float>& table = rows.get().table;
+             std::vector<std::int32_t> owners;
+             std::ranges::transform(elements_of<const std::uint64_t>(asked), std::back_inserter(owners),
+                                    [&](std::uint64_t key) { return table.owner_of(key); });
+             return array_of(owners, "int32");
            })
       .def("count", [](const Handle<Rows>& rows) { return rows.get().table.shard().keys; })
       .def("content", [](const Handle<Rows>& rows) { return arrays_of(rows.get().table.content()); })

@@ -1,15 +1,59 @@
-// libcore's atomic writes and its proof of which files are Superstep's, for the files of superstep.torch.
+// libcore's reads with retries, atomic writes and folders of checkpoints, for the files of superstep.torch.
 #include <string>
 #include <string_view>
 
+#include <pybind11/functional.h>
+
+#include "checkpoint/store_layout.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/files/file_system.hpp"
 #include "core/files/own_files.hpp"
+#include "core/reading/input_file.hpp"
 #include "core/run/supervision.hpp"
 #include "interpreter.hpp"
 
 namespace python {
 
+namespace {
+
+using core::checkpoint::StoreLayout;
+
+struct CheckpointFolders {
+  [[nodiscard]] StoreLayout layout() const { return {directory, prefix, &format}; }
+
+  std::string directory, prefix;
+  core::checkpoint::OtherFormat format;
+};
+
+void bind_checkpoint_folders(py::module_& module) {
+  using Folders = const CheckpointFolders&;
+  py::class_<CheckpointFolders>(module, "CheckpointFolders")
+      .def(py::init([](const std::string& directory, const std::string& prefix, const std::string& index,
+                       const std::vector<std::string>& subfolders, const std::function<bool(std::uint64_t)>& adopt) {
+        return CheckpointFolders{directory, prefix, {index, subfolders, adopt}};
+      }))
+      .def("directory_of",
+           [](Folders all, std::uint64_t number) { return string_of(all.layout().directory_of(number)); })
+      .def("committed", [](Folders all) { return all.layout().list().committed; })
+      .def("prepare", [](Folders all, std::uint64_t number) { all.layout().prepare(number); })
+      .def("sync", [](Folders all, std::uint64_t number) { all.layout().sync(number); })
+      .def("superfluous_after",
+           [](Folders all, std::uint64_t number, int keep) { return all.layout().superfluous_after(number, keep); })
+      .def("remove", [](Folders all, std::uint64_t number) { return string_of(all.layout().remove(number)); });
+}
+
+} // namespace
+
 void bind_files(py::module_& module) {
+  bind_checkpoint_folders(module);
+  py::class_<core::InputFile>(module, "InputFile")
+      .def(py::init<std::string>())
+      .def("size", &core::InputFile::size)
+      .def("read_at", [](const core::InputFile& file, const py::object& into, std::uint64_t offset) {
+        const std::span<char> bytes = elements_of<char>(into);
+        const py::gil_scoped_release unlocked;
+        file.read_at(bytes.data(), bytes.size(), offset);
+      });
   py::class_<core::AtomicFile>(module, "AtomicFile")
       .def(py::init<const std::string&>())
       .def("write",
@@ -27,9 +71,11 @@ void bind_files(py::module_& module) {
   module.def("write_completion_file", &core::write_completion_file);
   module.def("claim_file", &core::claim_file);
   module.def("adopt_file", &core::adopt_file);
-  module.def("has_own_files", [](const std::string& folder) { return core::folder_content(folder).has_own(); });
-  module.def("remove_own_file", [](const std::string& path) { return core::remove_own_file(path).value(); });
-  module.def("remove_own_files", [](const std::string& folder) { return core::remove_own_files(folder).value(); });
+  module.def("path_exists", &core::path_exists);
+  module.def("make_directories", [](const std::string& path) { return core::make_directories(path).value(); });
+  module.def("require_shared_directory", [](Runtime& runtime, const std::string& path) {
+    NativeCall().run([&] { runtime.guarded([&] { core::require_shared_directory(runtime.world(), path); }); });
+  });
 }
 
 } // namespace python

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import pathlib
 import warnings
@@ -14,8 +15,10 @@ from torch import Tensor
 
 from .. import _native, _runtime, _serving  # type: ignore[attr-defined]
 from .._runtime import InputError, agree, collective
-from ._collectives import require_plain
-from ._files import replacing
+from ._collectives import of_all_ranks
+from ._files import reading, replacing
+from ._surroundings import instances_of
+from ._tensors import require_plain
 
 FORMAT_VERSION = 1
 _ABOUT = ("version", "ranks", "stamp", "optimizer", "embedding_dim")
@@ -34,6 +37,26 @@ def ranks_that_saved(path: pathlib.Path) -> int | None:
         return int(file["ranks"]) if all(name in file for name in _ABOUT) else None
 
 
+def _sent_to_owners(arrays: dict[str, np.ndarray], rows: Any) -> dict[str, np.ndarray]:
+    """This rank's rows among those of all ranks. Collective."""
+    ranks = of_all_ranks()
+    with _runtime._lock:
+        owners = rows.owners(np.ascontiguousarray(arrays["keys"]))
+    order, counts = np.argsort(owners, kind="stable"), torch.from_numpy(np.bincount(owners, minlength=ranks.size))
+    coming = torch.empty_like(counts)
+    ranks.all_to_all(coming, counts)
+    mine = {name: np.empty((int(coming.sum()), array.shape[1]), array.dtype) for name, array in arrays.items()}
+    for name, array in arrays.items():
+        given, wanted = (torch.from_numpy(each.view(np.uint8)) for each in (array[order], mine[name]))
+        ranks.exchange(wanted.split(coming.tolist()), given.split(counts.tolist()))
+    return mine
+
+
+def _restore(rows: Any, arrays: dict[str, np.ndarray]) -> None:
+    with _runtime._lock:
+        rows.restore({name: array.reshape(-1) for name, array in arrays.items()})
+
+
 class Embedding(torch.nn.Module):
     """As torch.nn.Embedding, for any 64-bit ids. A row exists only on its server, from its first gradient on.
 
@@ -41,19 +64,45 @@ class Embedding(torch.nn.Module):
     number of ranks, and the servers apply `optimizer` (sgd, momentum, adagrad, rmsprop, adam) to each as it comes. So
     the rows are no parameters of the module, and not in its state_dict: save() and load() keep them. New rows are uniform
     in [-scale, scale), a function of `seed` and the id. Construction is collective.
+
+    Under mixed precision, `scaler` is the GradScaler of the loss. Gradients that are not finite change no row. Rows stay
+    as they are in eval() and after this module's own requires_grad_(False).
     """
 
     def __init__(self, embedding_dim: int, *, optimizer: str = "adagrad", learning_rate: float = 0.1, scale: float = 0.05,
-                 seed: int = 1) -> None:
+                 seed: int = 1, scaler: Any = None) -> None:
         super().__init__()
         if not isinstance(embedding_dim, int) or embedding_dim < 1:
             raise InputError(f"embedding_dim: {embedding_dim!r} is not a whole number of at least 1")
         self.embedding_dim, self.optimizer = embedding_dim, optimizer
         self.is_kept = False  # by a Job, which saves the rows
-        settings = (embedding_dim, optimizer, learning_rate, scale, seed)
-        with collective(f"an Embedding{settings}") as native:
-            self._rows = _native.Rows(native, *settings)
+        self.scaler = scaler
+        self._is_trained = True
+        self._has_looked_for_scalers = False
+        self._settings = (embedding_dim, optimizer, learning_rate, scale, seed)
+        _runtime.require_one_job("Embedding")
+        self._rows = self._new_rows()
+
+    def _new_rows(self) -> Any:
+        with collective(f"an Embedding{self._settings}") as native:
+            rows = _native.Rows(native, *self._settings)
         _serving.start()
+        return rows
+
+    def requires_grad_(self, requires_grad: bool = True) -> Embedding:
+        """Freezes the rows, or lets them learn again. Local."""
+        self._is_trained = requires_grad
+        return self
+
+    def _loss_scale(self) -> float:
+        if self.scaler is not None:
+            return float(self.scaler.get_scale())
+        if not self._has_looked_for_scalers:
+            if any(scaler.is_enabled() and scaler._scale is not None for scaler in instances_of(torch.amp.GradScaler)):
+                raise InputError("a GradScaler scales the loss, and the rows of an Embedding learn in backward(): give it that "
+                                 "as `scaler`, or a GradScaler(enabled=False) if its own loss is not scaled")
+            self._has_looked_for_scalers = True
+        return 1
 
     def forward(self, ids: Tensor) -> Tensor:
         """The row of each id, in one more dimension. Local."""
@@ -66,11 +115,15 @@ class Embedding(torch.nn.Module):
             self._rows.pull(keys, rows.numpy().reshape(-1))
 
         def push(gradient: Tensor) -> None:
-            values = (gradient.detach() / _runtime.size()).contiguous().numpy().reshape(-1)
+            values = (gradient.detach() / (_runtime.size() * self._loss_scale())).contiguous().numpy().reshape(-1)
+            if not np.isfinite(values).all():
+                if self.scaler is None:
+                    warnings.warn("a gradient of an Embedding is not finite, and changes no row", stacklevel=1)
+                return
             with _runtime._lock:
                 self._rows.push(keys, values)
 
-        if self.training and torch.is_grad_enabled():
+        if self.training and self._is_trained and torch.is_grad_enabled():
             rows.requires_grad_().register_hook(push)
         return torch.nn.functional.embedding(places, rows)
 
@@ -101,31 +154,45 @@ class Embedding(torch.nn.Module):
         agree("Embedding.save", write)
 
     def load(self, directory: str | os.PathLike[str]) -> None:
-        """Takes over the rows that any number of ranks have saved. Collective."""
-        def read() -> None:
-            first: dict[str, Any] = {}
-            rank = 0
-            while rank < first.get("ranks", 1):
-                path = rows_file(directory, rank)
-                try:
-                    with np.load(path) as file:
-                        about = {name: file[name].item() for name in _ABOUT}
-                        arrays = {name: file[name].reshape(-1) for name in file if name not in _ABOUT}
-                except Exception as error:
-                    raise InputError(f"cannot read {path}: {error}") from error
-                first = first or about
-                if about != first:
-                    raise InputError(f"{path} is not of the same save() as rows-0.npz")
-                for name, value in (("version", FORMAT_VERSION), ("optimizer", self.optimizer),
-                                    ("embedding_dim", self.embedding_dim)):
-                    if about[name] != value:
-                        raise InputError(f"{path} has the {name} {about[name]}, not {value}")
-                with _runtime._lock:
-                    self._rows.restore(arrays)
-                rank += 1
+        """Replaces all rows by those that any number of ranks have saved. Each file is read by one rank. Collective."""
+        call, rank, size = "Embedding.load", _runtime.rank(), _runtime.size()
+        first_file = agree(call, lambda: self._read(directory, 0, None) if rank == 0 else None)
+        outline: Any = first_file and (first_file[0], {name: array[:0] for name, array in first_file[1].items()})
+        about, no_rows = _runtime.gather_for(call, outline)[0]
 
-        _runtime.barrier()
-        agree("Embedding.load", read)
+        def read(number: int) -> dict[str, np.ndarray]:
+            if first_file is not None and number == 0:
+                return first_file[1]
+            return self._read(directory, number, about)[1] if number < about["ranks"] else no_rows
+
+        rows = self._new_rows()  # the present ones stay if a file cannot be read
+        try:
+            for first in range(0, about["ranks"], size):
+                arrays = _sent_to_owners(agree(call, functools.partial(read, first + rank)), rows)
+                agree(call, functools.partial(_restore, rows, arrays))
+            self._rows, rows = rows, self._rows
+        finally:
+            with collective(call):
+                rows.close()
+
+    def _read(self, directory: str | os.PathLike[str], rank: int, first: Any) -> tuple[dict[str, Any], dict[str, np.ndarray]]:
+        """What the file says of itself, and its arrays with a row for each key."""
+        path = rows_file(directory, rank)
+        try:
+            with reading(path) as stream, np.load(stream) as file:
+                about = {name: file[name].item() for name in _ABOUT}
+                arrays = {name: file[name].reshape(-1, 1 if name in ("keys", "steps") else about["embedding_dim"])
+                          for name in sorted(file) if name not in _ABOUT}
+        except Exception as error:
+            raise InputError(f"cannot read {path}: {error}") from error
+        if first not in (None, about):
+            raise InputError(f"{path} is not of the same save() as rows-0.npz")
+        for name, value in (("version", FORMAT_VERSION), ("optimizer", self.optimizer), ("embedding_dim", self.embedding_dim)):
+            if about[name] != value:
+                raise InputError(f"{path} has the {name} {about[name]}, not {value}")
+        if not {"keys", "values", "steps"} <= set(arrays) or len({len(array) for array in arrays.values()}) > 1:
+            raise InputError(f"the arrays of {path} do not fit together")
+        return about, arrays
 
     def close(self) -> None:
         """Frees the rows. Collective."""

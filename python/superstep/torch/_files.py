@@ -1,7 +1,8 @@
-"""Files that are complete or absent."""
+"""Files by libcore: they are complete or absent, and a call that fails for a moment is repeated."""
 
 from __future__ import annotations
 
+import errno
 import io
 import os
 import pathlib
@@ -10,6 +11,39 @@ from contextlib import contextmanager
 from typing import Any
 
 from .. import _native  # type: ignore[attr-defined]
+from .._runtime import InputError
+
+
+class _InputFile(io.RawIOBase):
+    """core::InputFile as a stream."""
+
+    def __init__(self, path: pathlib.Path) -> None:
+        super().__init__()
+        self._native, self._offset = _native.InputFile(os.fsencode(path)), 0
+
+    def readable(self) -> bool:
+        return True
+
+    def seekable(self) -> bool:
+        return True
+
+    def seek(self, offset: int, whence: int = os.SEEK_SET) -> int:
+        offset += (0, self._offset, self._native.size())[whence]
+        if offset < 0:
+            raise OSError(errno.EINVAL, "an offset before the start of the file")
+        self._offset = offset
+        return offset
+
+    def readinto(self, buffer: Any) -> int:
+        wanted = memoryview(buffer).cast("B")[:max(0, self._native.size() - self._offset)]
+        if wanted:
+            self._native.read_at(wanted, self._offset)
+        self._offset += len(wanted)
+        return len(wanted)
+
+    def close(self) -> None:
+        self._native = None
+        super().close()
 
 
 class _AtomicFile(io.RawIOBase):
@@ -30,10 +64,26 @@ class _AtomicFile(io.RawIOBase):
         super().close()
 
 
+def exists(path: pathlib.Path) -> bool:
+    """Error if the file system does not say."""
+    return bool(_native.path_exists(os.fsencode(path)))
+
+
+def make_directories(path: pathlib.Path) -> None:
+    """As far as they are missing."""
+    if reason := _native.make_directories(os.fsencode(path)):
+        raise InputError(f"cannot make {path}: {os.strerror(reason)}")
+
+
+def reading(path: pathlib.Path) -> Any:
+    """A file that is open for reading."""
+    return io.BufferedReader(_InputFile(path))
+
+
 @contextmanager
 def replacing(path: pathlib.Path) -> Iterator[Any]:
     """A file that gets the name `path` when it is on the disk."""
-    path.parent.mkdir(parents=True, exist_ok=True)
+    make_directories(path.parent)
     with _AtomicFile(path) as file:
         yield file
         file.native.commit()
@@ -41,5 +91,5 @@ def replacing(path: pathlib.Path) -> Iterator[Any]:
 
 def claim(path: pathlib.Path) -> None:
     """Marks a file that is about to be written as ours to remove. Error if the name is taken by the user's."""
-    path.parent.mkdir(parents=True, exist_ok=True)
+    make_directories(path.parent)
     _native.claim_file(os.fsencode(path))

@@ -5,9 +5,14 @@ from typing import Any
 import torch
 import torch.distributed as dist
 
+from .. import _runtime
 from .._runtime import InputError
 from ..exchange import GradientExchange
 from . import _background
+from ._collectives import Collectives
+from ._surroundings import instances_of
+
+_calls = _background.CallQueue()  # of all hooks
 
 
 class _Compression:
@@ -16,12 +21,15 @@ class _Compression:
     def __init__(self, scheme: str) -> None:
         self.scheme = scheme
         self.exchanges: dict[int, tuple[list[int], GradientExchange]] = {}
+        self._uncompressed = Collectives(reproducible=True)
 
     def start(self, bucket: dist.GradBucket) -> torch.futures.Future:
         buffer, index = bucket.buffer(), bucket.index()
         if buffer.dtype not in (torch.float32, torch.float64) or buffer.is_sparse:
             raise InputError(f"compression is for dense gradients of float32 or float64, not {buffer.dtype}")
         values, members = buffer.detach().numpy(), [id(parameter) for parameter in bucket.parameters()]
+        if not self.exchanges:
+            _require_all_ranks(members[0])
         if index not in self.exchanges or self.exchanges[index][0] != members:  # buckets are rebuilt after the first step
             if index in self.exchanges:
                 self.exchanges.pop(index)[1].finish()
@@ -30,10 +38,23 @@ class _Compression:
         exchange = self.exchanges[index][1]
 
         def average() -> torch.Tensor:
+            # An infinite gradient must reach every rank's GradScaler, and must not stay in the error feedback.
+            if self._uncompressed.all_reduce(~buffer.sum().isfinite(), "max"):
+                return self._uncompressed.all_reduce(buffer, "average")
             exchange.step(values, values)
+            if not buffer.sum().isfinite():  # compression itself has overflowed: the next step makes a new exchange
+                self.exchanges[index] = [], exchange
             return buffer
 
-        return _background.start(average).get_future()
+        return _calls.start(average).get_future()
+
+
+def _require_all_ranks(parameter_id: int) -> None:
+    for model in instances_of(torch.nn.parallel.DistributedDataParallel):
+        has_hook = any(hook is _hook for hook, _ in getattr(model, "_comm_hooks", ()))
+        if has_hook and parameter_id in map(id, model.parameters()) and model.process_group.size() != _runtime.size():
+            raise InputError(f"compression_hook averages over all {_runtime.size()} ranks, and this model is on a group of "
+                             f"{model.process_group.size()}")
 
 
 def matrix_of(tensor: torch.Tensor) -> tuple[int, ...]:
@@ -48,7 +69,7 @@ def _hook(state: _Compression, bucket: dist.GradBucket) -> torch.futures.Future[
 def compression_hook(scheme: str) -> tuple[Any, Any]:
     """For `model.register_comm_hook(*compression_hook("topk:0.01"))`: gradients travel compressed, with error feedback.
 
-    `scheme` is a value of pstrain's --compress. The mean is over all ranks, not over a subgroup. Collective.
+    `scheme` is a value of pstrain's --compress. A model on a subgroup is refused. Collective.
     """
     GradientExchange(torch.zeros(1).numpy(), compress=scheme).finish()  # refuses a wrong one now
     return _Compression(scheme), _hook

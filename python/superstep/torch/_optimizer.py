@@ -11,8 +11,11 @@ from torch import Tensor
 from .. import _runtime
 from .._runtime import InputError
 from ..exchange import GradientExchange, settings_of
-from ._collectives import of_all_ranks, require_plain
+from . import _replicas, _values
+from ._collectives import of_all_ranks
+from ._gradients import Marks
 from ._hooks import matrix_of
+from ._tensors import require_plain
 
 CALL = "DistributedOptimizer"
 
@@ -33,7 +36,8 @@ class DistributedOptimizer(torch.optim.Optimizer):
 
     With allreduce, and sync without backup workers, every rank's optimizer gets the mean gradient. With all others it
     takes a step on the rank's own gradient, and the strategy treats that step as a gradient with the learning rate 1.
-    The ranks' models then differ until synchronize(). Construction is collective, and copies rank 0's model to all.
+    The ranks' models then differ until synchronize(). Construction is collective, and copies rank 0's model to all,
+    and with averaged gradients its optimizer's state too.
 
     Parameters
     ----------
@@ -51,9 +55,15 @@ class DistributedOptimizer(torch.optim.Optimizer):
         self._exchange: GradientExchange | None = None
         self._steps = 0
         self.measured: list[dict[str, Any]] = []
+        self._applied = Marks()
+        self._step_supports_amp_scaling = self.averages_gradients  # GradScaler calls step() even after an overflow
+        _runtime.require_one_job(CALL)
         _runtime.agree(CALL, self._check)
         require_same_model(model, CALL)
         of_all_ranks().broadcast_all([*model.parameters(), *model.buffers()])
+        if self.averages_gradients and len(set(_runtime.gather_for(CALL, _values.checksum(optimizer.state_dict())))) > 1:
+            state = _values.broadcast(optimizer.state_dict(), 0)
+            _runtime.agree(CALL, lambda: optimizer.load_state_dict(state))
         # The base class gets its hooks; groups and state are those of `optimizer`.
         self.__dict__["_groups"] = None
         torch.optim.Optimizer.__init__(self, [torch.empty(0)], {})
@@ -118,11 +128,29 @@ class DistributedOptimizer(torch.optim.Optimizer):
             names = [name for name, parameter in self.model.named_parameters() if id(parameter) in changed]
             raise InputError(f"{', '.join(names) or 'a parameter'} was added, frozen or unfrozen; call synchronize() before that")
         with torch.no_grad():
-            (self._step_on_mean if self.averages_gradients else self._step_alone)(exchange)
+            if not self.averages_gradients:
+                self._step_alone(exchange)
+            elif self._unscale():
+                self._average_gradients(exchange)
+                self.optimizer.step()
+        self._applied.set(self._parameters)
         self._steps += 1
         return loss
 
-    def _step_on_mean(self, exchange: GradientExchange) -> None:
+    def _unscale(self) -> bool:
+        """Under a GradScaler. False on all ranks if a gradient has overflowed on one."""
+        if not hasattr(self, "found_inf"):
+            return True
+        _runtime.wait_for_earlier_calls()
+        if of_all_ranks().all_reduce(torch.as_tensor(self.found_inf).sum() > 0, "max"):
+            return False
+        if (scale := getattr(self, "grad_scale", None)) is not None:
+            for parameter in self._parameters:
+                if parameter.grad is not None:
+                    parameter.grad.mul_(scale.double().reciprocal().float().reshape(()))
+        return True
+
+    def _average_gradients(self, exchange: GradientExchange) -> None:
         for view, parameter in zip(self._views, self._parameters):
             if parameter.grad is None:
                 view.zero_()
@@ -141,11 +169,13 @@ class DistributedOptimizer(torch.optim.Optimizer):
             if parameter.grad is None or parameter.grad.is_sparse:
                 parameter.grad = torch.empty_like(parameter)
             parameter.grad.copy_(view)
-        self.optimizer.step()
 
-    def _step_alone(self, exchange: GradientExchange) -> None:
-        torch._foreach_copy_(self._views, self._parameters)
-        self.optimizer.step()
+    def _step_alone(self, exchange: GradientExchange, applies_gradients: bool = True) -> None:
+        """The views have the parameters as they were handed out, so what the script has changed since is part of the step."""
+        if self.strategy in ("async", "ssp"):  # their steps add up, and every rank makes the same change, such as a clamp
+            torch._foreach_lerp_(self._views, self._parameters, 1 - 1 / _runtime.size())
+        if applies_gradients:
+            self.optimizer.step()
         torch._foreach_sub_(self._views, self._parameters)
         exchange.step(self._flat.numpy(), self._flat.numpy())
         torch._foreach_copy_(self._parameters, self._views)
@@ -154,14 +184,22 @@ class DistributedOptimizer(torch.optim.Optimizer):
         """Gives every rank the model that has been learnt, with the mean of the ranks' buffers. Collective.
 
         Call it before evaluating, saving, loading or changing the model by hand. Training may go on afterwards.
+        With averaged gradients it raises InputError if the ranks' parameters differ, and between backward() and step() it
+        averages the gradients, so that they can be clipped.
         """
         exchange = self._open()
+        with torch.no_grad():
+            if not self.averages_gradients and not all(map(torch.equal, self._views, self._parameters)):
+                self._step_alone(exchange, applies_gradients=False)
         learnt = exchange.finish()
         self.measured.append(exchange.measured)
         self._exchange, steps, self._steps = None, _runtime.gather_for(CALL, self._steps), 0
         if self.averages_gradients and len(set(steps)) > 1:
             raise InputError(f"with {self.strategy} all ranks take the same number of steps, but they took {steps}")
         with torch.no_grad():
+            if self.averages_gradients:
+                _replicas.require_equal(self.model.named_parameters(), "in synchronize()")
+                self._average_new_gradients()
             if not self.averages_gradients:
                 self._flat.copy_(torch.from_numpy(learnt))
                 torch._foreach_copy_(self._parameters, self._views)
@@ -171,6 +209,14 @@ class DistributedOptimizer(torch.optim.Optimizer):
                     difference = torch.where(buffer == first, 0, buffer - first)
                     first += of_all_ranks().all_reduce(difference, "average")
                 buffer.copy_(first)
+
+    def _average_new_gradients(self) -> None:
+        """Without compression; the next step averages them again, which changes nothing."""
+        mine = [self._applied.has_changed(parameter) for parameter in self._parameters]
+        for parameter, is_new in zip(self._parameters, of_all_ranks().all_reduce(torch.tensor(mine), "max").tolist()):
+            if is_new:
+                gradient = torch.zeros_like(parameter) if parameter.grad is None else parameter.grad.to_dense()
+                parameter.grad = of_all_ranks().all_reduce(gradient, "average")
 
     @property
     def is_synchronized(self) -> bool:
