@@ -1,145 +1,172 @@
-"""The checkpoints of a Job: DIRECTORY/step-N/state.pt, written last, and a folder of rows for each Embedding."""
+"""The checkpoints of a Job. libcore names, makes, lists and removes their folders.
+
+DIRECTORY/step-N has state.pt, which is written last, with the state of rank 0; rank-R.pt for each rank whose own part is
+another; and a folder of rows for each Embedding.
+"""
 
 from __future__ import annotations
 
-import errno
-import io
-import itertools
 import os
 import pathlib
-import re
 import warnings
 import zipfile
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from typing import Any
 
 import torch
 
 from .. import _native, _runtime  # type: ignore[attr-defined]
-from .._runtime import InputError, agree
-from ._embedding import Embedding, ranks_that_saved, rows_file
-from ._files import claim, replacing
+from .._runtime import InputError, agree, gather_for
+from ._embedding import ranks_that_saved, rows_file
+from ._files import claim, exists, reading, replacing
+from ._snapshots import Saved
+from ._state import Kept
+from ._tensors import is_distributed
+from ._values import checksum, tensors_in
 
-FORMAT_VERSION = 1
+FORMAT_VERSION = 2
 _KEPT = 2
+_STATE = "state.pt"
 CALL = "a checkpoint"
 
 
-def _folders(directory: pathlib.Path) -> list[pathlib.Path]:
-    """Newest first, complete or not."""
-    found = directory.iterdir() if directory.exists() else ()
-    return sorted((path for path in found if re.fullmatch(r"step-\d{12}", path.name)), reverse=True)
+def _own_file(folder: pathlib.Path, rank: int) -> pathlib.Path:
+    return folder / f"rank-{rank}.pt"
 
 
-def complete_ones(directory: pathlib.Path) -> list[pathlib.Path]:
-    """Newest first. Local."""
-    return [folder for folder in _folders(directory) if (folder / "state.pt").exists()]
+def _read(path: pathlib.Path) -> Any:
+    with reading(path) as file:
+        return torch.load(file, weights_only=True)
 
 
-def require_loadable(state: Mapping[str, Any]) -> None:
-    """InputError for an object whose state torch.load() would refuse. Local."""
-    def emptied(value: Any) -> Any:
-        if isinstance(value, dict):
-            return {key: emptied(item) for key, item in value.items()}
-        return None if isinstance(value, torch.Tensor) else value
+def _mapped(path: pathlib.Path) -> Any:
+    """Tensors are read as far as they are used."""
+    return torch.load(path, weights_only=True, mmap=True)
 
-    for name, value in state.items():
-        file = io.BytesIO()
+
+def _is_whole(path: pathlib.Path) -> bool:
+    if exists(path):
         try:
-            torch.save(emptied(value), file)
-            torch.load(io.BytesIO(file.getvalue()), weights_only=True)
-        except Exception as error:
-            raise InputError(f"the state of {name} cannot be kept: it must consist of tensors and plain values") from error
-
-
-def _adopt_unmarked(folder: pathlib.Path, names: Iterable[str]) -> None:
-    """Release 0.3.0 marked no files. Their content is the proof that a Job wrote them."""
-    try:
-        state = torch.load(folder / "state.pt", weights_only=True, mmap=True)
-        is_ours = state["version"] == FORMAT_VERSION and "plan" in state and folder.name == f"step-{state['step']:012d}"
-    except Exception:  # noqa: BLE001 - whatever else it is, it stays
-        return
-    if not is_ours:
-        return
-    for name in names:
-        for rank in range(ranks_that_saved(rows_file(folder / name, 0)) or 0):
-            _native.adopt_file(os.fsencode(rows_file(folder / name, rank)))
-    _native.adopt_file(os.fsencode(folder / "state.pt"))
-
-
-def _remove(folder: pathlib.Path, embeddings: Mapping[str, Embedding]) -> None:
-    """Removes the files that a Job wrote, state.pt first. Local."""
-    if folder.is_symlink() or not folder.is_dir():
-        return
-    if not _native.has_own_files(os.fsencode(folder)):
-        _adopt_unmarked(folder, embeddings)
-    if not _native.has_own_files(os.fsencode(folder)):
-        return
-    reason = _native.remove_own_file(os.fsencode(folder / "state.pt"))
-    for part in (*(folder / name for name in embeddings), folder):
-        if reason in (0, errno.ENOENT):
-            reason = _native.remove_own_files(os.fsencode(part))
-    if reason != 0:
-        raise OSError(reason, os.strerror(reason), str(folder))
-
-
-def save(directory: pathlib.Path, state: Mapping[str, Any], embeddings: Mapping[str, Embedding]) -> int:
-    """Returns the bytes of the checkpoint on rank 0. Collective."""
-    folder = directory / f"step-{state['step']:012d}"
-
-    def prepare() -> None:
-        if _runtime.rank() == 0:
-            _remove(folder, embeddings)
-            claim(folder / "state.pt")
-            for name, rank in itertools.product(embeddings, range(_runtime.size())):
-                claim(rows_file(folder / name, rank))
-
-    agree(CALL, prepare)
-    for name, embedding in embeddings.items():
-        embedding.save(folder / name)
-
-    def write() -> int:
-        if _runtime.rank() != 0:
-            return 0
-        with replacing(folder / "state.pt") as file:
-            torch.save({"version": FORMAT_VERSION, **state}, file)
-        kept = [other for other in complete_ones(directory) if other <= folder][:_KEPT]
-        for other in _folders(directory):
-            if other < folder and other not in kept:
-                _remove(other, embeddings)
-        return sum(path.stat().st_size for path in folder.rglob("*") if path.is_file())
-
-    return agree(CALL, write)
-
-
-def _is_whole(folder: pathlib.Path) -> bool:
-    for path in (folder / "state.pt", *folder.glob("*/rows-*.npz")):
-        try:
-            with zipfile.ZipFile(path) as archive:
+            with reading(path) as file, zipfile.ZipFile(file) as archive:
                 if archive.testzip() is None:
-                    continue
-        except zipfile.BadZipFile:
-            pass
-        warnings.warn(f"{path} is damaged; trying the checkpoint before", stacklevel=2)
-        return False
-    return True
+                    return True
+        except (zipfile.BadZipFile, EOFError, NotImplementedError, ValueError) as error:
+            if isinstance(error, _runtime.Error):  # it could not be read, which says nothing about it
+                raise
+    warnings.warn(f"{path} is damaged or missing; trying the checkpoint before", stacklevel=2)
+    return False
 
 
-def load(directory: pathlib.Path, embeddings: Mapping[str, Embedding]) -> dict[str, Any] | None:
-    """The state of the newest checkpoint that is whole, whose rows go into `embeddings`; None without any. Collective."""
-    def choose() -> pathlib.Path | None:
-        folders = complete_ones(directory) if _runtime.rank() == 0 else []
-        chosen = next(filter(_is_whole, folders), None)
-        if folders and chosen is None:
-            raise InputError(f"all checkpoints in {directory} are damaged")
-        return chosen
+class Checkpoints:
+    """Functions are collective, unless they say otherwise."""
 
-    folder = _runtime.gather_for(CALL, agree(CALL, choose))[0]
-    if folder is None:
+    def __init__(self, directory: pathlib.Path, embeddings: Iterable[str] = ()) -> None:
+        """Local."""
+        self._directory, self._embeddings = directory, list(embeddings)
+        self._folders = _native.CheckpointFolders(os.fsencode(directory), "step", _STATE, self._embeddings, self._adopt)
+        self._passed_over: list[int] = []
+
+    def steps(self) -> list[int]:
+        """Of the complete ones, ascending. Local."""
+        return list(self._folders.committed())
+
+    def _folder(self, step: int) -> pathlib.Path:
+        return pathlib.Path(self._folders.directory_of(step))
+
+    def _adopt(self, step: int) -> bool:
+        """Release 0.3.0 marked no files. Their content is the proof that a Job wrote them. Local."""
+        folder = self._folder(step)
+        try:
+            state = _mapped(folder / _STATE)
+            if state["version"] > FORMAT_VERSION or "plan" not in state or state["step"] != step:
+                return False
+        except Exception:  # noqa: BLE001 - whatever else it is, it stays
+            return False
+        rows = [rows_file(folder / name, rank) for name in self._embeddings
+                for rank in range(ranks_that_saved(rows_file(folder / name, 0)) or 0)]
+        for path in (*rows, *(_own_file(folder, rank) for rank in state.get("ranks_with_files", ())), folder / _STATE):
+            _native.adopt_file(os.fsencode(path))
+        return True
+
+    def save(self, progress: dict[str, Any], state: dict[str, Any], kept: Kept) -> int:
+        """Returns the bytes of the checkpoint on rank 0."""
+        step, rank, own = progress["step"], _runtime.rank(), kept.split(state)[1]
+        folder = self._folder(step)
+        checksums = gather_for(CALL, checksum(own))
+        writers = [other for other, found in enumerate(checksums) if found != checksums[0]]
+
+        def prepare() -> None:
+            self._folders.prepare(step)
+            for path in (*(_own_file(folder, writer) for writer in writers),
+                         *(rows_file(folder / name, other) for name in kept.embeddings for other in range(_runtime.size()))):
+                claim(path)
+
+        def write_own() -> None:
+            if rank in writers:
+                with replacing(_own_file(folder, rank)) as file:
+                    torch.save(own, file)
+
+        def commit() -> int:
+            with replacing(folder / _STATE) as file:
+                torch.save({"version": FORMAT_VERSION, **progress, **state, "ranks": _runtime.size(), "ranks_with_files": writers}, file)
+            self._folders.sync(step)
+            self._remove(other for other in self._passed_over if other != step)
+            self._passed_over = []
+            self._remove(self._folders.superfluous_after(step, _KEPT))
+            return sum(path.stat().st_size for path in folder.rglob("*") if path.is_file())
+
+        agree(CALL, lambda: prepare() if rank == 0 else None)
+        for name, embedding in kept.embeddings.items():
+            embedding.save(folder / name)
+        agree(CALL, write_own)
+        return agree(CALL, lambda: commit() if rank == 0 else 0)
+
+    def _remove(self, steps: Iterable[int]) -> None:
+        for step in steps:
+            if reason := self._folders.remove(step):
+                warnings.warn(f"cannot remove {self._folder(step)}: {reason}", stacklevel=2)
+
+    def load(self, kept: Kept) -> Saved | None:
+        """The newest that is whole and was written between two steps, whose rows go into the embeddings."""
+        has_damaged = False
+        for step in reversed(gather_for(CALL, agree(CALL, lambda: self.steps() if _runtime.rank() == 0 else []))[0]):
+            folder = self._folder(step)
+            state = self._whole_state(folder)
+            has_damaged |= state is None
+            if state is not None and not state.get("left_early"):
+                for name, embedding in kept.embeddings.items():
+                    embedding.load(folder / name)
+                return agree(CALL, lambda folder=folder, state=state: _saved(folder, state, kept))  # type: ignore[misc]
+            self._passed_over.append(step)
+        if has_damaged:
+            raise InputError(f"all checkpoints in {self._directory} are damaged")
         return None
-    state = dict(agree(CALL, lambda: torch.load(folder / "state.pt", weights_only=True)))
-    if state.get("version") != FORMAT_VERSION:
-        raise InputError(f"{folder} has the version {state.get('version')}, and this release reads {FORMAT_VERSION}")
-    for name, embedding in embeddings.items():
-        embedding.load(folder / name)
-    return state
+
+    def _whole_state(self, folder: pathlib.Path) -> dict[str, Any] | None:
+        def are_whole(paths: list[pathlib.Path]) -> bool:
+            mine = paths[_runtime.rank()::_runtime.size()]
+            return all(gather_for(CALL, agree(CALL, lambda: all(map(_is_whole, mine)))))
+
+        if not are_whole([folder / _STATE]):
+            return None
+        state = dict(agree(CALL, lambda: _read(folder / _STATE)))
+        if state.get("version") not in range(1, FORMAT_VERSION + 1):
+            raise InputError(f"{folder} has the version {state.get('version')}, and this release reads up to {FORMAT_VERSION}")
+        rows = [rows_file(folder / name, rank) for name in self._embeddings for rank in range(state.get("ranks", 0))]
+        if state["version"] == 1 or not all(exists(folder / name) for name in self._embeddings):
+            rows = sorted(folder.glob("*/rows-*.npz"))
+        return state if are_whole([*(_own_file(folder, rank) for rank in state.get("ranks_with_files", ())), *rows]) else None
+
+
+def _saved(folder: pathlib.Path, state: dict[str, Any], kept: Kept) -> Saved:
+    if _runtime.size() > 1 and any(is_distributed(tensor) for _, tensor in tensors_in(state["objects"])):
+        raise InputError(f"{folder} is of release 0.3.0, which saved only the shards of rank 0")
+    replicated, first = kept.split(state)
+    ranks, rank = state.get("ranks", _runtime.size()), _runtime.rank()
+    owns = [first] * ranks
+    for writer in state.get("ranks_with_files", ()):
+        if ranks != _runtime.size():
+            owns[writer] = _mapped(_own_file(folder, writer))
+        elif writer == rank:
+            owns[writer] = _read(_own_file(folder, writer))
+    return Saved(state, replicated, owns, rank if rank < ranks else 0)

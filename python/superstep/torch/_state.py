@@ -1,96 +1,196 @@
-"""The objects that a Job keeps, and copies of their state."""
+"""All that a Job keeps. A rank's state has two parts: what all ranks have alike, and its own."""
 
 from __future__ import annotations
 
-import copy
-import io
-import random
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-import numpy as np
 import torch
+from torch.nn.parallel import DistributedDataParallel
 
 from .. import _runtime
-from .._runtime import InputError
+from .._runtime import InputError, agree, gather_for
+from . import _shards
 from ._collectives import of_all_ranks
 from ._embedding import Embedding
+from ._gradients import PendingGradients
+from ._kept_objects import (
+    KeptDictionary,
+    KeptModule,
+    KeptObject,
+    KeptOptimizer,
+    KeptZeroOptimizer,
+    is_a,
+    parameters_of,
+)
 from ._optimizer import DistributedOptimizer
+from ._surroundings import instances_of
+from ._tensors import is_distributed
+from ._values import checksum, plain, restored, tensors_in
+
+CALL = "Job"
 
 
-def copied(value: Any, spare: Any = None) -> Any:
-    """A deep copy, in the tensors of the earlier copy `spare` where these fit."""
-    if isinstance(value, torch.Tensor):
-        fits = isinstance(spare, torch.Tensor) and (spare.shape, spare.dtype) == (value.shape, value.dtype)
-        return spare.copy_(value.detach()) if fits and not value.is_sparse else value.detach().clone()
-    if isinstance(value, dict):
-        result = copy.copy(value)  # a module's state has attributes
-        for key, item in value.items():
-            result[key] = copied(item, spare.get(key) if isinstance(spare, dict) else None)
-        return result
-    return copy.deepcopy(value)
+def _tensors_of(module: torch.nn.Module) -> list[tuple[str, torch.Tensor]]:
+    return [*module.named_parameters(), *module.named_buffers()]
 
 
-def broadcast_state(state: Any, root: int) -> Any:
-    """That of rank `root`, as a copy. Collective."""
-    file = io.BytesIO()
-    if _runtime.rank() == root:
-        torch.save(state, file)
-    size = int(of_all_ranks().broadcast(torch.tensor([file.tell()]), root))
-    data = torch.empty(size, dtype=torch.uint8)
-    if _runtime.rank() == root:
-        data = torch.frombuffer(file.getbuffer(), dtype=torch.uint8)
-    return torch.load(io.BytesIO(of_all_ranks().broadcast(data, root).numpy().data), weights_only=True)
-
-
-def seed_generators(*numbers: int) -> None:
-    """Seeds those of PyTorch, NumPy and Python by a hash of the numbers."""
-    seed = int(np.random.SeedSequence(numbers).generate_state(1, np.uint64)[0])
-    torch.default_generator.manual_seed(seed)
-    np.random.seed(seed % 2**32)
-    random.seed(seed)
+def _require_states(objects: Mapping[str, Any]) -> None:
+    for name, item in objects.items():
+        if not isinstance(item, dict) and not (hasattr(item, "state_dict") and hasattr(item, "load_state_dict")):
+            raise InputError(f"{name} cannot be kept: it is no dict, and lacks state_dict() or load_state_dict()")
 
 
 class Kept:
-    """Objects with state_dict() and load_state_dict(), and plain dictionaries, by name."""
+    """Objects with state_dict() and load_state_dict(), and plain dictionaries, by name. Functions are local, unless they say so."""
 
     def __init__(self, objects: Mapping[str, Any]) -> None:
-        for name, item in objects.items():
-            if not isinstance(item, dict) and not (hasattr(item, "state_dict") and hasattr(item, "load_state_dict")):
-                raise InputError(f"{name} cannot be kept: it is no dict, and lacks state_dict() or load_state_dict()")
-        parallel = torch.nn.parallel.DistributedDataParallel
-        self.objects = {name: item.module if isinstance(item, parallel) else item for name, item in objects.items()}
-        self.modules = {name: item for name, item in self.objects.items() if isinstance(item, torch.nn.Module)}
-        self.optimizers = [item for item in objects.values() if isinstance(item, torch.optim.Optimizer)]
+        """Collective."""
+        agree(CALL, lambda: _require_states(objects))
+        items = {name: item.module if isinstance(item, DistributedDataParallel) else item for name, item in objects.items()}
+        self.modules = {name: item for name, item in items.items() if isinstance(item, torch.nn.Module)}
+        self.optimizers = [item for item in items.values() if isinstance(item, torch.optim.Optimizer)]
         self.distributed = [item for item in self.optimizers if isinstance(item, DistributedOptimizer)]
         self.embeddings = {name: part for prefix, module in self.modules.items()
                            for name, part in module.named_modules(prefix=prefix) if isinstance(part, Embedding)}
         for embedding in self.embeddings.values():
             embedding.is_kept = True
         self.is_synchronous = all(optimizer.averages_gradients for optimizer in self.distributed)
+        self._parts = [part for module in self.modules.values() for part in module.modules()]
+        self._hides_gradients = any(is_a(part, "FSDPModule") for part in self._parts)
+        tensors = [tensor for module in self.modules.values() for _, tensor in _tensors_of(module)]
+        self._meshes = list(dict.fromkeys(tensor.device_mesh for tensor in tensors if is_distributed(tensor)))  # type: ignore[attr-defined]
+        replicated = self._replicated_tensors(sorted(items))
+        self._buffers = [(part, name) for part in self._parts for name, buffer in part.named_buffers(recurse=False) if id(buffer) in replicated]
+        self._objects = agree(CALL, lambda: {name: self._keeper(item, replicated) for name, item in items.items()})
+        trained = [*(p for module in self.modules.values() for p in module.parameters()),
+                   *(p for optimizer in self.optimizers for p in parameters_of(optimizer))]
+        self._parameters = list({id(parameter): parameter for parameter in trained}.values())
+        self._first_modes = self._modes()
+        # A wrapper such as Accelerate's has no hooks of its own.
+        self.gradients = PendingGradients(self._parameters, [each for each in self.optimizers if hasattr(each, "_optimizer_step_post_hooks")])
 
-    def make_equal(self) -> None:
-        """All ranks get the same models. Collective."""
+    def _replicated_tensors(self, names: Sequence[str]) -> set[int]:
+        """Their ids. Not so are shards, the stages of a pipeline, and what DistributedDataParallel leaves alone. Collective."""
+        shapes = {name: [(key, tuple(t.shape)) for key, t in _tensors_of(module)] for name, module in self.modules.items()}
+        ranks = gather_for(CALL, (names, {name: checksum(each) for name, each in shapes.items()}))
+        if any(other != names for other, _ in ranks):
+            raise InputError(f"all ranks keep objects of the same names, not {' and '.join(sorted({str(other) for other, _ in ranks}))}")
+        found = {id(tensor) for name, module in self.modules.items() if len({other.get(name) for _, other in ranks}) == 1
+                 for _, tensor in _tensors_of(module) if not is_distributed(tensor)}
+        for wrapper in instances_of(DistributedDataParallel):  # keep() may have been given the model inside
+            if hasattr(wrapper, "reducer"):
+                is_of_all = wrapper.process_group.size() == _runtime.size()
+                found -= {id(t) for key, t in _tensors_of(wrapper.module) if not is_of_all or key in wrapper.parameters_to_ignore}
+                found -= set() if wrapper.broadcast_buffers else set(map(id, wrapper.module.buffers()))
+        for optimizer in self.optimizers:
+            if is_a(optimizer, "PostLocalSGDOptimizer"):
+                found -= set(map(id, parameters_of(optimizer)))
+        if self._meshes:  # these wrappers leave each rank its buffers
+            found -= {id(buffer) for module in self.modules.values() for buffer in module.buffers()}
+        return found
+
+    @staticmethod
+    def _keeper(item: Any, replicated: set[int]) -> KeptObject:
+        if isinstance(item, dict):
+            return KeptDictionary(item)
+        if isinstance(item, torch.nn.Module):
+            return KeptModule(item, replicated)
+        if is_a(item, "ZeroRedundancyOptimizer"):
+            return KeptZeroOptimizer(item)
+        if isinstance(item, torch.optim.Optimizer) and getattr(item, "averages_gradients", True):
+            return KeptOptimizer(item, replicated)
+        return KeptObject(item)
+
+    def require_complete(self) -> None:
+        """InputError if an optimizer trains what is not kept."""
+        held = {id(p) for module in self.modules.values() for p in module.parameters()}
+        memory = {tensor.data_ptr() for keeper in self._objects.values() if not isinstance(keeper, KeptModule)
+                  for _, tensor in tensors_in(keeper.state()) if not is_distributed(tensor) and not tensor.is_sparse}
+        for parameter in self._parameters:
+            if id(parameter) not in held and (is_distributed(parameter) or parameter.data_ptr() not in memory):
+                raise InputError(f"an optimizer trains a parameter of the shape {tuple(parameter.shape)} that is not kept; give its model to keep()")
+
+    def warn_of_forgotten_objects(self) -> None:
+        """Optimizers and schedulers of the kept models."""
+        held = {id(p) for module in self.modules.values() for p in module.parameters()}
+        kept = [keeper.item for keeper in self._objects.values()]
+        for item in kept:  # the list grows by what these wrap
+            wrapped = [getattr(item, name, None) for name in ("optimizer", "optim", "base_optimizer") if isinstance(item, torch.optim.Optimizer)]
+            wrapped += [getattr(item, "scheduler", None), *getattr(item, "_schedulers", [])]
+            kept += [inner for inner in wrapped if not any(inner is other for other in kept)]
+        for other in instances_of(torch.optim.Optimizer, torch.optim.lr_scheduler.LRScheduler):
+            optimizer = getattr(other, "optimizer", other)
+            trains_kept = isinstance(optimizer, torch.optim.Optimizer) and any(id(p) in held for p in parameters_of(optimizer))
+            if trains_kept and not any(other is item for item in kept):
+                _runtime.warn(f"a {type(other).__name__} is not given to keep(), so after a failure it starts anew")
+
+    def close(self) -> None:
+        self.gradients.close()
+
+    def meet(self) -> None:
+        """Where the ranks have different models, all get the one that has been learnt. Collective."""
         for optimizer in self.distributed:
             if not optimizer.averages_gradients:
                 optimizer.synchronize()
-        of_all_ranks().broadcast_all([buffer for module in self.modules.values() for buffer in module.buffers()])
+
+    def share_buffers(self) -> None:
+        """All ranks get those of rank 0, as DistributedDataParallel would give them. Collective."""
+        buffers = [getattr(part, name) for part, name in self._buffers]
+        of_all_ranks().broadcast_all([buffer for buffer in buffers if buffer is not None and not buffer.is_sparse])
+
+    def is_within_accumulation(self) -> bool:
+        """Whether FSDP2 may hold gradients of this step that it shows nobody. Once a step."""
+        return self._hides_gradients and not self.gradients.step_has_left_traces()
+
+    def _modes(self) -> list[bool]:
+        return [*(part.training for part in self._parts), *(parameter.requires_grad for parameter in self._parameters)]
 
     def state(self) -> dict[str, Any]:
-        return {name: item if isinstance(item, dict) else item.state_dict() for name, item in self.objects.items()}
+        """As plain values, which share the memory of tensors. InputError for what could not be restored."""
+        return {"objects": {name: plain(keeper.state(), name, self._meshes) for name, keeper in self._objects.items()},
+                "gradients": plain(self.gradients.state(), "a gradient", self._meshes),
+                "modes": {place: mode for place, mode in enumerate(self._modes()) if mode != self._first_modes[place]}}
 
-    def load(self, state: Mapping[str, Any]) -> None:
-        if set(state) != set(self.objects):
-            raise InputError(f"the saved state has {', '.join(state)}, and the job keeps {', '.join(self.objects)}")
-        for name, item in self.objects.items():
+    def split(self, state: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
+        """The replicated part, and the rank's own."""
+        if set(state["objects"]) != set(self._objects):
+            raise InputError(f"the saved state has {', '.join(state['objects'])}, and the job keeps {', '.join(self._objects)}")
+        parts = {name: keeper.split(state["objects"][name]) for name, keeper in self._objects.items()}
+        own = {"objects": {name: part[1] for name, part in parts.items()}, "gradients": state.get("gradients", {}), "modes": state.get("modes", {})}
+        return {name: part[0] for name, part in parts.items()}, own
+
+    def load(self, replicated: Mapping[str, Any], own: Mapping[str, Any]) -> None:
+        for name, keeper in self._objects.items():
             try:
-                if isinstance(item, dict):
-                    item.clear()
-                    item.update(state[name])
-                else:
-                    item.load_state_dict(state[name])
+                keeper.load(restored(keeper.joined(replicated[name], own["objects"][name]), self._meshes))
             except (RuntimeError, ValueError, KeyError) as error:
                 raise InputError(f"the saved state does not fit {name}: {' '.join(str(error).split())}") from error
+        for place, mode in own["modes"].items():
+            if place < len(self._parts):
+                self._parts[place].training = mode
+            else:
+                self._parameters[place - len(self._parts)].requires_grad_(mode)
+        self.gradients.load(restored(own["gradients"], self._meshes))
+
+    def own_among(self, owns: Sequence[Mapping[str, Any]], former_rank: int) -> dict[str, Any]:
+        """This rank's own part, from those of another number of ranks."""
+        objects, differing = {}, []
+        for name, keeper in self._objects.items():
+            states = [own["objects"][name] for own in owns]
+            if isinstance(keeper, KeptZeroOptimizer):
+                objects[name] = {**states[0], "state": {place: item for state in states for place, item in state["state"].items()}}
+                continue
+            lost: list[str] = []
+            objects[name] = _redistributed(states, former_rank, name, lost)
+            if not isinstance(keeper.item, DistributedOptimizer):  # whose ranks may well differ
+                differing += lost
+        if differing and _runtime.rank() == 0:
+            _runtime.warn(f"{len(owns)} ranks had their own values of {', '.join(differing[:3])}{', ...' if differing[3:] else ''}; "
+                          f"each of the {_runtime.size()} ranks goes on with the values of one of them")
+        places = sorted({place for own in owns for place in own["gradients"]})
+        gradients = {place: _mean_gradient([own["gradients"].get(place) for own in owns]) for place in places}
+        return {"objects": objects, "gradients": gradients, "modes": owns[former_rank]["modes"]}
 
     def facts(self) -> dict[str, Any]:
         """For the live view and the metrics."""
@@ -100,3 +200,24 @@ class Kept:
                 "strategy": self.distributed[0].strategy if self.distributed else "DistributedDataParallel",
                 "optimizer": type(inner[0]).__name__ if inner else "",
                 "learning_rate": float(inner[0].param_groups[0].get("lr", 0)) if inner else 0}
+
+
+def _redistributed(values: Sequence[Any], former_rank: int, where: str, differing: list[str]) -> Any:
+    first = values[0]
+    if all(_shards.is_shard(value) for value in values):
+        return _shards.resharded(values)
+    if all(isinstance(value, dict) and _shards.KIND not in value and value.keys() == first.keys() for value in values):
+        return {key: _redistributed([value[key] for value in values], former_rank, f"{where}[{key!r}]", differing) for key in first}
+    if len({checksum(value) for value in values}) > 1:
+        differing.append(where)
+    return values[former_rank]
+
+
+def _mean_gradient(gradients: Sequence[Any]) -> Any:
+    """Ranks that average what they have accumulated then get the same mean."""
+    present = [gradient for gradient in gradients if gradient is not None]
+    if _shards.is_shard(present[0]):
+        return _shards.resharded(present)
+    if len({checksum(gradient) for gradient in gradients}) == 1:
+        return present[0]
+    return sum(present[1:], present[0]) / len(gradients)

@@ -1,0 +1,126 @@
+"""The state of each kind of object that a Job keeps, and which part of it is the same on all ranks."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Collection
+from typing import Any
+
+import torch
+
+from .._runtime import InputError
+
+
+def is_a(item: Any, name: str) -> bool:
+    """isinstance() for classes whose modules take long to import."""
+    return any(kind.__name__ == name for kind in type(item).__mro__)
+
+
+class KeptObject:
+    """Anything with state_dict() and load_state_dict(). Its state is the rank's own."""
+
+    def __init__(self, item: Any) -> None:
+        self.item = item
+
+    def state(self) -> Any:
+        return self.item.state_dict()
+
+    def load(self, state: Any) -> None:
+        self.item.load_state_dict(state)
+
+    def split(self, state: Any) -> tuple[Any, Any]:
+        """What all ranks have alike, and what this rank has for itself."""
+        return None, state
+
+    def joined(self, replicated: Any, own: Any) -> Any:
+        return own
+
+
+class KeptDictionary(KeptObject):
+    """Tensors that are being trained stay the same objects."""
+
+    def state(self) -> Any:
+        return dict(self.item)
+
+    def load(self, state: Any) -> None:
+        values = _with_trained_tensors(self.item, dict(state))
+        self.item.clear()
+        for key, value in values.items():
+            self.item[key] = value
+
+
+def _with_trained_tensors(present: Any, saved: Any) -> Any:
+    if isinstance(present, torch.Tensor) and present.requires_grad and present.is_leaf and isinstance(saved, torch.Tensor):
+        present.detach().copy_(saved)
+        return present
+    if isinstance(present, dict) and isinstance(saved, dict):
+        for key in saved.keys() & present.keys():
+            saved[key] = _with_trained_tensors(present[key], saved[key])
+    elif type(present) in (list, tuple) and type(saved) is type(present) and len(saved) == len(present):
+        return type(saved)(map(_with_trained_tensors, present, saved))
+    return saved
+
+
+def _split_by_keys(state: Any, shared: Collection[Any]) -> tuple[Any, Any]:
+    replicated, own = copy.copy(state), {}
+    for key in list(state):
+        if key not in shared:
+            own[key] = replicated.pop(key)
+    return replicated, own
+
+
+class KeptModule(KeptObject):
+    """`replicated` are the ids of the parameters and buffers that all ranks have alike."""
+
+    def __init__(self, item: torch.nn.Module, replicated: Collection[int]) -> None:
+        super().__init__(item)
+        self._keys = {key for key, tensor in item.state_dict(keep_vars=True).items() if id(tensor) in replicated}
+
+    def split(self, state: Any) -> tuple[Any, Any]:
+        return _split_by_keys(state, self._keys)
+
+    def joined(self, replicated: Any, own: Any) -> Any:
+        state = copy.copy(replicated)
+        state.update(own)
+        return state
+
+
+def parameters_of(optimizer: Any) -> list[torch.Tensor]:
+    """In the order in which its state numbers them."""
+    return [parameter for group in optimizer.param_groups for parameter in group["params"]]
+
+
+class KeptOptimizer(KeptObject):
+    """Its state for a parameter in `replicated` is the same on all ranks."""
+
+    def __init__(self, item: Any, replicated: Collection[int]) -> None:
+        super().__init__(item)
+        self._replicated = replicated
+
+    def split(self, state: Any) -> tuple[Any, Any]:
+        if not isinstance(state.get("state"), dict):
+            return {}, state
+        places = {place for place, parameter in enumerate(parameters_of(self.item)) if id(parameter) in self._replicated}
+        replicated, own = _split_by_keys(state["state"], places)
+        return replicated, {**state, "state": own}
+
+    def joined(self, replicated: Any, own: Any) -> Any:
+        return {**own, "state": {**replicated, **own["state"]}} if replicated else own
+
+
+class KeptZeroOptimizer(KeptObject):
+    """A ZeroRedundancyOptimizer: each rank has the state of some parameters, which needs no consolidation."""
+
+    def __init__(self, item: Any) -> None:
+        super().__init__(item)
+        if item._overlap_with_ddp:
+            raise InputError("a ZeroRedundancyOptimizer with overlap_with_ddp cannot be kept")
+
+    def state(self) -> Any:
+        mine = self.item.optim.state
+        return {**torch.optim.Optimizer.state_dict(self.item),
+                "state": {place: mine[parameter] for place, parameter in enumerate(parameters_of(self.item)) if parameter in mine}}
+
+    def load(self, state: Any) -> None:
+        self.item.load_state_dict(state)
+        self.item.state.clear()  # a second copy, which no step changes
