@@ -1,5 +1,6 @@
 """superstep.torch without failures. The scripts hold the assertions, as a rank needs seconds to import PyTorch."""
 
+import json
 import pathlib
 
 import pytest
@@ -11,6 +12,33 @@ EXAMPLE = pathlib.Path(__file__).parents[2] / "examples/python/digits_cnn.py"
 @pytest.mark.parametrize("ranks", [2, 3])
 def test_collectives_and_data_parallel_beside_gloo(python, ranks):
     assert python("torch_backend.py", ranks=ranks, timeout=150).out.count("done") == ranks
+
+
+@pytest.mark.skipif(torch.__version__ < "2.10", reason="the exceptions are those of PyTorch 2.10")
+def test_the_backend_tests_of_pytorch(python, tmp_path):
+    python("torch_conformance.py", "superstep", ranks=4, timeout=300)
+    outcomes = json.loads((tmp_path / "superstep.json").read_text())
+    failures = {name: outcome for name, outcome in outcomes.items() if outcome not in ("passed", "skipped")}
+    assert "'superstep' != 'gloo'" in failures.pop("test_get_backend")
+    assert {name: outcome for name, outcome in failures.items() if "Can't pickle local object" not in outcome} == {}  # also on Gloo
+    assert list(outcomes.values()).count("passed") > 100
+
+
+@pytest.mark.parametrize(("script", "ranks"), [("torch_like_gloo.py", 3), ("torch_replicas.py", 3), ("torch_kept_state.py", 2)])
+def test_habits_are_right_or_refused(python, script, ranks):
+    assert python(script, ranks=ranks, timeout=150).out.count("done") == ranks
+
+
+def test_the_processes_of_torchrun_are_refused(python):
+    script = """
+import pytest, superstep.torch as st, torch
+model = torch.nn.Linear(2, 2)
+for call in (lambda: st.Job().run(print), lambda: st.DistributedOptimizer(torch.optim.SGD(model.parameters()), model),
+             lambda: st.Embedding(2), lambda: st.compression_hook("f16")):
+    with pytest.raises(ValueError, match="instead of torchrun"):
+        call()
+"""
+    python("-c", script, environment={"WORLD_SIZE": "2", "RANK": "0"}, timeout=150)
 
 
 def test_strategies_and_embeddings(python):

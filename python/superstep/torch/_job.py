@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import argparse
 import dataclasses
-import math
 import os
 import pathlib
 import random
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from typing import Any, Callable, TypeVar
 
 import numpy as np
@@ -19,15 +18,21 @@ import torch.distributed as dist
 
 from .. import _native, _runtime  # type: ignore[attr-defined]
 from .._runtime import InputError, StopRequested, agree, gather_for
-from . import _backend, _background, _checkpoints
+from . import _backend, _background, _loaders, _rendezvous, _replicas
+from ._batches import Batch, Rows, Source, steps_for
+from ._checkpoints import Checkpoints
 from ._collectives import of_all_ranks
+from ._files import make_directories
 from ._record import Record
-from ._state import Kept, broadcast_state, copied, seed_generators
+from ._snapshots import Saved, Snapshots
+from ._state import Kept
+from ._values import copied, tensors_in
 
 T = TypeVar("T")
 CALL = "Job"
 _CHECKPOINT_SECONDS = 600
 _PROGRESS_SECONDS = 0.25
+_MOST_UNWEIGHTED_DIFFERENCE = 0.05  # of a part of a batch from the mean part
 _OPTIONS: dict[str, tuple[Any, str]] = {
     "checkpoint_dir": (str, "directory for checkpoints, shared by all ranks"),
     "checkpoint_every": (int, "steps between two checkpoints (default: ten minutes)"),
@@ -59,7 +64,8 @@ class Job:
             model = DistributedDataParallel(Net())
             optimizer = torch.optim.Adam(model.parameters())
             job.keep(model=model, optimizer=optimizer)
-            for x, y in job.batches(dataset, batch_size=64, epochs=10):
+            loader = DataLoader(dataset, batch_size=32, sampler=DistributedSampler(dataset))
+            for x, y in job.batches(loader, epochs=10):
                 ...
             return model.module.state_dict()
 
@@ -103,7 +109,20 @@ class Job:
         self.epoch = 0
         """Of the current step, from 0."""
         self.steps_per_epoch = 0
+        """Of the current epoch; 0 for a stream without a length."""
+        self.ends_epoch = False
+        """Whether the current step is the last of its epoch."""
+        self._weight, self._needs_weight = 1.0, True
         self._is_running = False
+
+    @property
+    def weight(self) -> float:
+        """The size of this rank's part of the current batch, divided by the mean size of the parts.
+
+        With `(loss * job.weight).backward()` for a mean loss, all rows count alike on any number of ranks.
+        """
+        self._needs_weight = False
+        return self._weight
 
     def run(self, train: Callable[[Job], T]) -> T:
         """Calls `train` until it has completed on all living ranks, and returns its result. Collective.
@@ -111,12 +130,16 @@ class Job:
         Each call has a new process group "superstep" of the living. An unused spare ends the script here. SIGTERM and
         SIGUSR1 raise StopRequested after a checkpoint, if there is a checkpoint_dir.
         """
+        _runtime.require_one_job(CALL)
         with _runtime.collective(repr(self)):
             pass
         agree(CALL, self._prepare_files)
+        if self._directory is not None:
+            with _runtime.collective(CALL) as native:
+                _native.require_shared_directory(native, os.fsencode(self._directory))
         self._seed = gather_for(CALL, torch.initial_seed())[0]
         self._record = Record(self.monitor, max(1, _runtime.size() - self.spares))
-        self._snapshot: dict[str, Any] | None = None
+        self._snapshots = Snapshots()
         self._failure: _Failure | None = None
         self._has_stopped = False
         generators = torch.get_rng_state(), np.random.get_state(), random.getstate()
@@ -131,6 +154,7 @@ class Job:
                 results[:] = [self._attempt(train)]
             finally:
                 _background.wait()
+                self._end_attempt()
                 _runtime._lock.acquire()
 
         self._is_running = _backend.reproducible = True
@@ -140,7 +164,7 @@ class Job:
                                            attempt, self._note_failure)
         finally:
             self._is_running = _backend.reproducible = False
-            self._snapshot = None
+            self._snapshots = Snapshots()
         self._record.end("stopped" if self._has_stopped else "finished")
         if is_spare:
             sys.exit(0)
@@ -155,11 +179,8 @@ class Job:
             _native.require_writable_target(os.fsencode(self.metrics))
         if self._directory is None:
             return
-        try:
-            self._directory.mkdir(parents=True, exist_ok=True)
-        except OSError as error:
-            raise InputError(f"cannot make {self._directory}: {error.strerror}") from error
-        if not self.resume and _checkpoints.complete_ones(self._directory):
+        make_directories(self._directory)
+        if not self.resume and Checkpoints(self._directory).steps():
             raise InputError(f"{self._directory} has checkpoints: resume from them, or choose another directory")
         if not os.access(self._directory, os.W_OK | os.X_OK):
             raise InputError(f"cannot write to {self._directory}")
@@ -175,13 +196,13 @@ class Job:
 
     def _attempt(self, train: Callable[[Job], T]) -> Any:
         self._kept: Kept | None = None
-        self._plan: list[int] | None = None
-        self._has_begun = self._has_stopped = False
+        self._batches: Generator[Batch, None, None] | None = None
+        self._has_ended_loop = self._has_stopped = False
         _background.forget_failures()
         if dist.is_initialized():
             dist.destroy_process_group()
         hook = sys.excepthook
-        dist.init_process_group(_backend.NAME, store=_backend.STORE, rank=_runtime.rank(), world_size=_runtime.size())
+        dist.init_process_group(_backend.NAME, store=_rendezvous.OF_JOBS, rank=_runtime.rank(), world_size=_runtime.size())
         sys.excepthook = hook  # each attempt would add its rank to the lines of an exception
         if self._failure:
             self._record.lose_ranks()
@@ -191,48 +212,62 @@ class Job:
             if not self._has_stopped:
                 raise
             return None
+        self._conclude()
+        return result
+
+    def _conclude(self) -> None:
         _background.require_success()
-        if not self._has_begun:
+        if self._kept is None or self._batches is None:
             raise InputError("the training function must call job.keep() and take its data from job.batches()")
-        optimizers: list[Any] = self._kept.distributed if self._kept else []
-        for optimizer in optimizers:
-            if not optimizer.is_synchronized:  # also after a loop that was left early
+        if not self._has_ended_loop:
+            self._leave_early(self._kept)
+        for optimizer in self._kept.distributed:
+            if not optimizer.is_synchronized:
                 optimizer.synchronize()
         if self.metrics is not None:
-            measured = [part for optimizer in optimizers for part in optimizer.measured]
+            measured = [part for optimizer in self._kept.distributed for part in optimizer.measured]
             self._record.write_metrics(pathlib.Path(self.metrics), self.step, measured)
         _runtime.barrier()
         if self._directory is not None and _runtime.rank() == 0:
             _native.write_completion_file(os.fsencode(self._directory))
-        return result
+
+    def _end_attempt(self) -> None:
+        """An exception may still refer to the loop, whose workers must end now."""
+        if self._batches is not None:
+            self._batches.close()
+        if self._kept is not None:
+            self._kept.close()
+        self._kept = None
 
     def keep(self, **objects: Any) -> None:
         """Names all that changes in training, and restores it after a failure or on resuming. Once. Collective.
 
         Objects are models, optimizers, schedulers, anything else with state_dict() and load_state_dict(), and plain
-        dictionaries. Their state is taken to be the same on all ranks.
+        dictionaries. Each rank gets its own state back, with its shards and the gradients that it has accumulated. A model
+        that is not sharded must be the same on all ranks.
         """
         if not self._is_running or self._kept is not None:
             raise InputError("keep() is called once, in the function that is given to run()")
-        kept = self._kept = agree(CALL, lambda: Kept(objects))
-        agree(CALL, lambda: _checkpoints.require_loadable(kept.state()))
-        ranks = gather_for(CALL, (self._snapshot["step"] if self._snapshot else -1, self._failure))
-        steps = [step for step, _ in ranks]
-        state, source = None, "start"
-        if max(steps) >= 0:
-            state, source = broadcast_state(self._snapshot, steps.index(max(steps))), "survivors"
-            self._snapshot = copied(state, self._snapshot)
-        elif self._directory is not None:
-            state = _checkpoints.load(self._directory, kept.embeddings)
-            source = "checkpoint" if state else "start"
-        failures = [failure for _, failure in ranks if failure]
-        self.step, self._plan = 0, None
-        if state is not None:
-            agree(CALL, lambda: kept.load(state["objects"]))
-            self.step, self._seed, self._plan = state["step"], state["seed"], state["plan"]
-            self._record.resumed_from = state["resumed_from"] if failures else self.step
+        kept = self._kept = Kept(objects)
+        agree(CALL, kept.state)
+        self._checkpoints = None if self._directory is None else Checkpoints(self._directory, kept.embeddings)
+        if self._checkpoints is not None or _native.survives_failures():
+            agree(CALL, kept.require_complete)
+            if _runtime.rank() == 0 and not self._failure:
+                kept.warn_of_forgotten_objects()
+        failures = [failure for failure in gather_for(CALL, self._failure) if failure]
+        saved, source = self._snapshots.recover(), "survivors"
+        if saved is None:
+            saved = None if self._checkpoints is None else self._checkpoints.load(kept)
+            source = "start" if saved is None else "checkpoint"
+        self.step = self.epoch = 0
+        self._plan: list[Any] | None = None
+        self._position: dict[str, Any] | None = None
+        if saved is not None:
+            agree(CALL, lambda: self._restore(kept, saved))
+            self._record.resumed_from = saved.progress["resumed_from"] if failures else self.step
             if not (failures and source == "checkpoint"):
-                self._record.history = state["history"]
+                self._record.history = saved.progress["history"]
             if not failures and _runtime.rank() == 0:
                 print(f"resumed from the checkpoint of step {self.step}", file=sys.stderr, flush=True)
         if self._failure:
@@ -241,82 +276,152 @@ class Job:
             self._record.add_recovery({"lost": failure.lost, "spares": failure.spares,
                                        "ranks_before": failure.ranks_before, "step": step,
                                        "ranks_after": _runtime.size(), "source": source, "recomputed_steps": step - self.step,
-                                       "restored_from": None if state is None else self.step,
+                                       "restored_from": None if saved is None else self.step,
                                        "restore_seconds": time.monotonic() - self._failure.began})
         self._failure = None
 
-    def batches(self, dataset: Any, batch_size: int, epochs: int = 1, *, shuffle: bool = True,
-                collate_fn: Callable[[list[Any]], Any] = torch.utils.data.default_collate) -> Iterator[Any]:
-        """This rank's part of each batch of all epochs, from the step that keep() has restored. Once. Collective.
+    def _restore(self, kept: Kept, saved: Saved) -> None:
+        if len(saved.owns) == _runtime.size():
+            kept.load(saved.replicated, saved.owns[_runtime.rank()])
+        else:
+            kept.load(saved.replicated, copied(kept.own_among(saved.owns, saved.former_rank)))
+        self.step, self._seed, self._plan = (saved.progress[key] for key in ("step", "seed", "plan"))
+        self._position = saved.progress.get("position")
+        if self._position is not None:
+            self.epoch = self._position["epoch"]
+        elif self.step > 0:  # version 1
+            self.epoch = self.step // steps_for(*saved.progress["plan"][:2])
 
-        `batch_size` is that of all ranks together, so the batches stay the same when ranks become fewer. The last one of an
-        epoch takes what is left, from half to one and a half times that size. Each step seeds the random generators of
-        PyTorch, NumPy and Python by the step and the rank.
+    def batches(self, dataset: Any, batch_size: int | None = None, epochs: int = 1, *, shuffle: bool = True,
+                collate_fn: Callable[[list[Any]], Any] = torch.utils.data.default_collate) -> Iterator[Any]:
+        """This rank's batches of all epochs, from the step that keep() has restored. Once. Collective.
+
+        Without `batch_size`, `dataset` is a DataLoader, or anything else that can be iterated in each epoch. It keeps its
+        sampler, collate function and workers, and set_epoch() is called for it.
+
+        With `batch_size` it is a data set. That size is of all ranks together, so the batches stay the same when ranks become
+        fewer. The last one of an epoch takes what is left, from half to one and a half times that size.
+
+        Each step seeds the random generators of PyTorch, NumPy and Python by the step and the rank.
         """
-        if not self._is_running or self._kept is None or self._has_begun:
+        if not self._is_running or self._kept is None or self._batches is not None:
             raise InputError("batches() is called once, after keep(); it goes through all epochs")
-        self._has_begun, kept, rows = True, self._kept, len(dataset)
-        with _runtime.collective(f"{epochs} epochs of {rows} rows in batches of {batch_size}, shuffle={shuffle}"):
-            pass
-        if min(rows, batch_size) < _runtime.size() or epochs < 1:
-            raise InputError(f"{epochs} epochs of {rows} rows in batches of {batch_size} leave one of {_runtime.size()} ranks idle")
-        plan = [rows, batch_size, int(shuffle)]
-        if self._plan not in (None, plan):
-            raise InputError(f"the checkpoint is of {self._plan} for rows, batch_size and shuffle, and this job has {plan}")
-        self._plan = plan
-        self.steps_per_epoch = max(1, math.floor(rows / batch_size + 0.5))
-        if rows - (self.steps_per_epoch - 1) * batch_size < _runtime.size():
-            raise InputError(f"the last batch of an epoch has fewer rows than the {_runtime.size()} ranks; raise batch_size")
-        total = epochs * self.steps_per_epoch
-        if self.step > total:
-            raise InputError(f"the checkpoint is of step {self.step}, and this job has only {total}: ask for more epochs")
-        self._record.begin({**kept.facts(), "data": type(dataset).__name__, "batch": batch_size / _runtime.size()}, total)
+        kept, source = self._kept, self._source_of(dataset, batch_size, epochs, shuffle, collate_fn)
+        if self._plan not in (None, source.plan):
+            raise InputError(f"the checkpoint is of {self._plan} for rows, batch_size and shuffle, and this job has {source.plan}")
+        self._plan = source.plan
+        if self.epoch > epochs or self.step > source.steps or (self.epoch == epochs and (self._position or {}).get("place")):
+            raise InputError(f"the checkpoint is of step {self.step}, and this job has only {epochs} epochs: ask for more epochs")
+        self._needs_weight &= isinstance(source, Rows)
+        self._batches = source.batches()
+        self._record.begin({**kept.facts(), **source.facts}, source.steps)
         self._saved_at, self._saved_step, self._told_at = time.monotonic(), self.step, 0.0
+        self._has_checked_a_step = False
         _background.require_success()
-        self._take_snapshot(kept)
-        order = None
-        while self.step < total:
-            self.epoch, place = divmod(self.step, self.steps_per_epoch)
-            if order is None or place == 0:
-                order = np.random.default_rng([self._seed, self.epoch]).permutation(rows) if shuffle else np.arange(rows)
-            batch = order[place * batch_size:rows if place == self.steps_per_epoch - 1 else (place + 1) * batch_size]
-            seed_generators(self._seed, self.step, _runtime.rank())
-            yield collate_fn([dataset[row] for row in batch[_runtime.rank()::_runtime.size()].tolist()])
-            self.step += 1
+        kept.share_buffers()
+        self._take_snapshot(kept, self._checked_state(kept, "before training"))
+        for batch in self._batches:
+            self.epoch, self.steps_per_epoch, self.ends_epoch = batch.epoch, batch.steps_per_epoch, batch.ends_epoch
+            self._weight, self._updates_before = batch.weight, kept.gradients.steps
+            yield batch.data
+            self.step, self._position = self.step + 1, batch.position_after
             self._record.count(_runtime.size())
-            if kept.is_synchronous or self.step % self.synchronize_every == 0 or self.step == total:
-                self._synchronise(kept, self.step == total)
+            self._warn_of_unequal_parts(kept)
+            is_last = batch.position_after["epoch"] == epochs
+            if kept.is_synchronous or self.step % self.synchronize_every == 0 or is_last:
+                self._synchronise(kept, is_last)
+        self._has_ended_loop = True
+
+    def _source_of(self, dataset: Any, batch_size: int | None, epochs: int, shuffle: bool, collate: Any) -> Source:
+        is_loader = isinstance(dataset, torch.utils.data.DataLoader)
+        if batch_size is not None and not is_loader:
+            return Rows(dataset, batch_size, epochs, shuffle, collate, self._seed, self.step)
+        if batch_size is not None or not shuffle or collate is not torch.utils.data.default_collate:
+            raise InputError("batch_size, shuffle and collate_fn are for a data set; a DataLoader has its own: batches(loader, epochs=N)")
+        if not hasattr(dataset, "__iter__") or isinstance(dataset, (torch.Tensor, np.ndarray)):
+            raise InputError(f"a {type(dataset).__name__} needs batch_size, or a DataLoader around it")
+        if isinstance(dataset, Iterator):
+            raise InputError(f"a {type(dataset).__name__} can be read only once; give batches() what it comes from, such as the DataLoader")
+        position = self._position if self._position and "place" in self._position else None
+        kind = _loaders.Indexed if _loaders.has_indices(dataset) else _loaders.Streamed
+        return kind(dataset, epochs, self._seed, self.step, position)
 
     def report(self, loss: Any) -> None:
         """Adds this step's loss to the curve of the live view and the metrics. Local."""
         self._record.add_loss(float(loss.detach() if isinstance(loss, torch.Tensor) else loss))
 
-    def _state(self, kept: Kept) -> dict[str, Any]:
-        return {"step": self.step, "seed": self._seed, "plan": self._plan, "objects": kept.state(),
-                "resumed_from": self._record.resumed_from}
+    def _warn_of_unequal_parts(self, kept: Kept) -> None:
+        if self._needs_weight and abs(self._weight - 1) > _MOST_UNWEIGHTED_DIFFERENCE and kept.optimizers and _runtime.rank() == 0:
+            self._needs_weight = False
+            _runtime.warn(f"the ranks have unequal parts of the batch of step {self.step}, so its rows count unequally in a mean "
+                          "loss; multiply that by job.weight")
 
-    def _take_snapshot(self, kept: Kept) -> None:
+    def _progress(self) -> dict[str, Any]:
+        return {"step": self.step, "seed": self._seed, "plan": self._plan, "position": self._position,
+                "resumed_from": self._record.resumed_from, "history": self._record.history}
+
+    def _checked_state(self, kept: Kept, when: str) -> dict[str, Any]:
+        """InputError on all ranks if it could not be restored, or if its replicas differ. Collective."""
+        state = agree(CALL, kept.state)
+        _replicas.require_equal(tensors_in(kept.split(state)[0]), when)
+        return state
+
+    def _take_snapshot(self, kept: Kept, state: dict[str, Any] | None) -> None:
         if _native.survives_failures() and not kept.embeddings:  # the rows of a dead server are in checkpoints only
-            self._snapshot = {**copied(self._state(kept), self._snapshot), "history": self._record.history}
+            self._snapshots.take(self._progress(), *kept.split(state or kept.state()))
+
+    def _vote(self, leaves: bool, *wishes: bool) -> list[bool]:
+        """Whether any rank has each wish. Collective."""
+        some_leave, some_stay, *results = of_all_ranks().all_reduce(torch.tensor([leaves, not leaves, *wishes]), "max").tolist()
+        if some_leave and some_stay:
+            raise InputError(f"some ranks have left the loop in step {self.step}, and others go on; decide by a value that all ranks have")
+        return results
 
     def _synchronise(self, kept: Kept, is_last: bool) -> None:
         """Between two steps. Collective."""
         _background.require_success()  # or the snapshot would keep a step with unreduced data
-        kept.make_equal()
-        self._take_snapshot(kept)
+        kept.meet()
         now = time.monotonic()
         is_late = (self.step - self._saved_step >= self.checkpoint_every if self.checkpoint_every
                    else now - self._saved_at >= _CHECKPOINT_SECONDS)
-        wishes = [is_late, _native.stop_was_requested(), is_last or now - self._told_at >= _PROGRESS_SECONDS]
-        saves, stops, tells = of_all_ranks().all_reduce(torch.tensor(wishes), "max").tolist()
+        is_first_update = not self._has_checked_a_step and (kept.gradients.steps > 0 or not kept.optimizers)
+        saves, stops, tells, checks, must_wait = self._vote(False, is_late, _native.stop_was_requested(),
+                                                            is_last or now - self._told_at >= _PROGRESS_SECONDS, is_first_update,
+                                                            kept.is_within_accumulation())
+        kept.share_buffers()
         if tells:
             self._record.exchange(self.step, kept.distributed[0].latest_measurements() if kept.distributed else None)
             self._told_at = now
-        if self._directory is None or not (saves or stops or is_last):
+        if must_wait and not is_last:
             return
-        size = _checkpoints.save(self._directory, {**self._state(kept), "history": self._record.history}, kept.embeddings)
-        self._saved_at, self._saved_step = time.monotonic(), self.step
-        self._record.add_checkpoint(self.step, size, self._saved_at - now)
-        if stops and not is_last:
+        saves = self._checkpoints is not None and (saves or stops or is_last)
+        state = self._checked_state(kept, f"after step {self.step}") if saves or checks or is_last else None
+        self._has_checked_a_step |= checks
+        if not must_wait:
+            self._take_snapshot(kept, state)
+        if saves and state is not None:
+            self._save(kept, state, {"left_early": must_wait})
+        if saves and stops and not is_last:
             self._has_stopped = True
             raise StopRequested
+
+    def _leave_early(self, kept: Kept) -> None:
+        """After `break`, which comes within a step. So the checkpoint has the result, but a resumed job starts before it."""
+        kept.meet()
+        has_updated, *_ = self._vote(True, kept.gradients.steps > self._updates_before, False, False, False, False)
+        kept.share_buffers()
+        state = agree(CALL, kept.state)
+        try:
+            _replicas.require_equal(tensors_in(kept.split(state)[0]), "after the loop")
+        except InputError as error:  # rank 0 alone may have loaded the best weights
+            if _runtime.rank() == 0:
+                _runtime.warn(str(error))
+        if self._checkpoints is not None:
+            self._save(kept, state, {"left_early": True, "step": self.step + (has_updated or self._saved_step == self.step)})
+
+    def _save(self, kept: Kept, state: dict[str, Any], more: dict[str, Any]) -> None:
+        assert self._checkpoints is not None
+        began, progress = time.monotonic(), {**self._progress(), **more}
+        size = self._checkpoints.save(progress, state, kept)
+        self._saved_at, self._saved_step = time.monotonic(), self.step
+        self._record.add_checkpoint(progress["step"], size, self._saved_at - began)
