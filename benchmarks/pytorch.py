@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The figures of docs/guides/pytorch.md: Superstep in turns with Gloo, in the same processes. Medians of --turns.
 
-    run_ranks 2 benchmarks/pytorch.py allreduce|step
+    run_ranks 2 benchmarks/pytorch.py allreduce|step|job
     run_ranks 4 benchmarks/pytorch.py straggler
     scripts/drills/virtual_cluster.sh run benchmarks/pytorch.py network --interface eth0     after `up 2 200mbit`
 """
@@ -56,9 +56,11 @@ def under(strategy: str, **options: Any) -> Wrap:
     return lambda network, optimizer: (network, superstep.torch.DistributedOptimizer(optimizer, network, strategy, **options))
 
 
-def training_step(wrap: Wrap) -> Callable[[], None]:
+def training_step(wrap: Wrap, job: Any = None) -> Callable[[], None]:
     network = nn.Sequential(*(part for _ in range(6) for part in (nn.Linear(2048, 2048), nn.ReLU())))
     model, optimizer = wrap(network, torch.optim.SGD(network.parameters(), 0.01))
+    if job is not None:
+        job.keep(model=model, optimizer=optimizer)
     x = torch.randn(32, 2048)
 
     def step() -> None:
@@ -67,6 +69,25 @@ def training_step(wrap: Wrap) -> Callable[[], None]:
         optimizer.step()
 
     return step
+
+
+def step_of_a_loop(in_job: bool) -> Callable[[int], float]:
+    """The median step of a loop over a DataLoader, after the first steps."""
+    loader = torch.utils.data.DataLoader(range(20))
+
+    def loop(job: Any) -> float:
+        step, ends = training_step(parallel(None), job), []
+        for _ in loader if job is None else job.batches(loader):
+            step()
+            ends.append(time.perf_counter())
+        return statistics.median(end - start for start, end in zip(ends[4:], ends[5:]))
+
+    def run(_: int) -> float:
+        dist.destroy_process_group()
+        dist.init_process_group("superstep")
+        return max(superstep.all_gather(superstep.torch.Job().run(loop) if in_job else loop(None)))
+
+    return run
 
 
 def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden: int = 256) -> Callable[[int], float]:
@@ -112,7 +133,7 @@ def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("study", choices=["allreduce", "step", "straggler", "network"])
+    parser.add_argument("study", choices=["allreduce", "step", "job", "straggler", "network"])
     parser.add_argument("--turns", type=int, default=5)
     parser.add_argument("--interface", default="lo", help="for Gloo")
     parser.add_argument("--hidden", type=int, default=256, help="network: width of the dense layer")
@@ -133,6 +154,8 @@ def main() -> None:
                      for name, g in groups.items()})
     elif options.study == "step":
         compare("25 million parameters", options.turns, {name: timed(training_step(parallel(g)), 4) for name, g in groups.items()})
+    elif options.study == "job":
+        compare("25 million parameters", options.turns, {"a plain loop": step_of_a_loop(False), "a Job": step_of_a_loop(True)})
     elif options.study == "straggler":
         wraps = {"Gloo": parallel(gloo), "async": under("async"), "backup": under("sync", backup=1)}
         compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 4, 0.02) for name, wrap in wraps.items()})
