@@ -40,11 +40,13 @@ dependencies:
   - python >=3.14
   - scikit-build-core
   # Tests
+  - accelerate
   - duckdb-cli
   - gmock
   - gtest
   - ipykernel
   - ipyparallel
+  - lightning
   - mpi4py
   - nbclient
   - networkx

@@ -22,6 +22,6 @@ foreach(name exchange graph graph_files graph_learning model program ranks relea
   superstep_python_test(${name})
 endforeach()
 set(seconds 600) # every rank imports PyTorch
-foreach(name torch torch_errors torch_recovery)
+foreach(name torch torch_errors torch_guide torch_habits torch_recovery)
   superstep_python_test(${name})
 endforeach()
