@@ -202,7 +202,7 @@ class collective:
         _running = self.call
         return native
 
-    def __exit__(self, *exception: object) -> None:
+    def __exit__(self, *exception: Any) -> None:
         global _running
         _running = None
         lines = _native.take_warnings()

@@ -19,6 +19,7 @@ from ._tensors import require_cpu
 NAME = "superstep"
 _OPERATIONS = {"SUM": "sum", "AVG": "average", "PRODUCT": "product", "MIN": "min", "MAX": "max", "BAND": "bit_and",
                "BOR": "bit_or", "BXOR": "bit_xor"}
+_OF_SHORT_FORMS = (Tensor, dist.ReduceOp, dist.ReduceOp.RedOpType, datetime.timedelta)
 _KEEPS_WORK_ALIVE = torch.__version__ >= "2.7"  # the C++ of earlier versions may drop a Work of Python while it uses it
 reproducible = False  # new groups add in the order of the ranks, whatever the buckets
 
@@ -28,6 +29,22 @@ def _operation_of(options: Any) -> str:
     if name not in _OPERATIONS:
         raise InputError(f"superstep has no ReduceOp.{name}; it has {', '.join(_OPERATIONS)}")
     return _OPERATIONS[name]
+
+
+def _options_for(options: Any, root: int) -> Any:
+    options.rootRank = root
+    return options
+
+
+def _with_short_forms(method: Callable[..., Any]) -> Callable[..., Any]:
+    """Such as allreduce(tensor, ReduceOp.MAX). The base class turns them into lists and options, and calls the method again."""
+    @functools.wraps(method)
+    def call(group: Any, *arguments: Any, **keywords: Any) -> Any:
+        if set(keywords) - {"opts"} or any(isinstance(each, _OF_SHORT_FORMS) for each in arguments):
+            return getattr(dist.ProcessGroup, method.__name__)(group, *arguments, **keywords)
+        return method(group, *arguments, **keywords)
+
+    return call
 
 
 class ProcessGroup(dist.ProcessGroup):
@@ -65,23 +82,30 @@ class ProcessGroup(dist.ProcessGroup):
             return self._calls.start(work)
         return self._calls.now(work)
 
+    @_with_short_forms
     def allreduce(self, tensors: list[Tensor], opts: Any = None) -> Any:
         operation = _operation_of(opts)
         return self._run(opts, lambda: [self._collectives.all_reduce(tensor, operation) for tensor in tensors], tensors)
 
     allreduce_coalesced = allreduce
 
-    def reduce(self, tensors: list[Tensor], opts: Any = None) -> Any:
+    def reduce(self, tensors: Any, opts: Any = None, op: Any = dist.ReduceOp.SUM, *, root: int = 0) -> Any:
+        if isinstance(tensors, Tensor):  # the base class does not pass on the short forms of reduce, gather and scatter
+            tensors, opts = [tensors], _options_for(dist.ReduceOptions(), opts or root)
+            opts.reduceOp = op
         is_root = self.rank() == (opts.rootRank if opts else 0)
         return self.allreduce(tensors if is_root else [tensor.clone() for tensor in tensors], opts)
 
+    @_with_short_forms
     def broadcast(self, tensors: list[Tensor], opts: Any = None) -> Any:
         root = opts.rootRank if opts else 0
         return self._run(opts, lambda: [self._collectives.broadcast(tensor, root) for tensor in tensors], tensors)
 
+    @_with_short_forms
     def barrier(self, opts: Any = None) -> Any:
         return self._run(opts, lambda: self._collectives.all_reduce(torch.zeros(1, dtype=torch.int8)), [])
 
+    @_with_short_forms
     def allgather(self, outputs: list[list[Tensor]], inputs: list[Tensor], opts: Any = None) -> Any:
         def gather() -> None:
             for parts, mine in zip(outputs, inputs):
@@ -113,6 +137,7 @@ class ProcessGroup(dist.ProcessGroup):
     def _reduce_scatter_base(self, output: Tensor, given: Tensor, opts: Any = None) -> Any:
         return self.reduce_scatter_tensor_coalesced([output], [given], opts)
 
+    @_with_short_forms
     def reduce_scatter(self, outputs: list[Tensor], inputs: list[list[Tensor]], opts: Any = None) -> Any:
         if all(len({part.shape for part in parts}) == 1 for parts in inputs):
             return self.reduce_scatter_tensor_coalesced(outputs, [torch.stack(parts) for parts in inputs], opts)
@@ -139,11 +164,17 @@ class ProcessGroup(dist.ProcessGroup):
     def _only_at(self, root: int, tensor: Tensor) -> list[Tensor]:
         return [tensor if rank == root else tensor.new_empty(0) for rank in range(self.size())]
 
-    def gather(self, outputs: list[list[Tensor]], inputs: list[Tensor], opts: Any) -> Any:
+    def gather(self, outputs: Any, inputs: Any, opts: Any = None, *, root: int = 0) -> Any:
+        if isinstance(inputs, Tensor):
+            outputs, inputs, opts = [outputs], [inputs], _options_for(dist.GatherOptions(), opts or root)
+        opts = opts or dist.GatherOptions()
         parts = outputs[0] if self.rank() == opts.rootRank else self._only_at(-1, inputs[0])
         return self.alltoall(parts, self._only_at(opts.rootRank, inputs[0]), opts)
 
-    def scatter(self, outputs: list[Tensor], inputs: list[list[Tensor]], opts: Any) -> Any:
+    def scatter(self, outputs: Any, inputs: Any, opts: Any = None, *, root: int = 0) -> Any:
+        if isinstance(outputs, Tensor):
+            outputs, inputs, opts = [outputs], [inputs], _options_for(dist.ScatterOptions(), opts or root)
+        opts = opts or dist.ScatterOptions()
         parts = inputs[0] if self.rank() == opts.rootRank else self._only_at(-1, outputs[0])
         return self.alltoall(self._only_at(opts.rootRank, outputs[0]), parts, opts)
 

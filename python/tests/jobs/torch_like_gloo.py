@@ -10,6 +10,7 @@ import pytest
 import superstep.torch
 import torch
 import torch.distributed as dist
+import torch.distributed._functional_collectives as functional
 import torch.distributed.checkpoint as dcp
 from torch import nn
 from torch.distributed.checkpoint.state_dict import (
@@ -124,7 +125,40 @@ def parts_of_any_size():
         assert bits.tolist() == [7, 5]
 
 
-for check in messages, timeouts, groups_in_any_order, distributed_checkpoints, sparse_tensors, parts_of_any_size:
+def results_of_other_forms(group):
+    mine = torch.arange(3.0) + 10 * rank
+    tensors, parts = [mine.clone() for _ in range(6)], [[torch.zeros(3) for _ in range(size)] for _ in range(2)]
+    group.allreduce(tensors[0]).wait()
+    group.allreduce([tensors[1]], dist.ReduceOp.MAX).wait()
+    group.allreduce(tensors[2], op=dist.ReduceOp.MIN).wait()
+    group.broadcast(tensors[3], 1).wait()
+    group.reduce(tensors[4], 1, dist.ReduceOp.MAX).wait()
+    group.scatter(tensors[5], [mine + other for other in range(size)] if rank == 2 else [], 2).wait()
+    group.allgather(parts[0], mine).wait()
+    group.gather(parts[1] if rank == 1 else [], mine, 1).wait()
+    tensors[4] *= rank == 1
+    tensors += [functional.all_reduce(mine, "sum", group), functional.broadcast(mine, 2, group), functional.all_gather_tensor(mine, 0, group),
+                functional.reduce_scatter_tensor(mine, "max", 0, group), functional.all_to_all_single(mine, None, None, group)]
+    return [tensor.tolist() for tensor in (*tensors, *parts[0], *parts[1])]
+
+
+def with_uneven_inputs(group):
+    torch.manual_seed(1)
+    model = DistributedDataParallel(nn.Linear(2, 2), process_group=group, find_unused_parameters=True)
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    with model.join():
+        for _ in range(rank + 1):
+            model(torch.ones(2) * rank).sum().backward()
+            optimizer.step()
+    return model.module.weight
+
+
+def other_forms_of_calls():
+    assert results_of_other_forms(dist.group.WORLD) == results_of_other_forms(gloo)
+    torch.testing.assert_close(with_uneven_inputs(None), with_uneven_inputs(gloo))
+
+
+for check in messages, timeouts, groups_in_any_order, distributed_checkpoints, sparse_tensors, parts_of_any_size, other_forms_of_calls:
     check()
 if rank == 0:
     with pytest.raises(RuntimeError, match="the script of another rank has ended"):
