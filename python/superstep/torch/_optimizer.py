@@ -15,6 +15,7 @@ from . import _replicas, _values
 from ._collectives import of_all_ranks
 from ._gradients import Marks
 from ._hooks import matrix_of
+from ._surroundings import instances_of
 from ._tensors import require_plain
 
 CALL = "DistributedOptimizer"
@@ -143,6 +144,9 @@ class DistributedOptimizer(torch.optim.Optimizer):
             return True
         _runtime.wait_for_earlier_calls()
         if of_all_ranks().all_reduce(torch.as_tensor(self.found_inf).sum() > 0, "max"):
+            for scaler in instances_of(torch.amp.GradScaler):  # so that all ranks lower their scale
+                for found in scaler._per_optimizer_states.get(id(self), {}).get("found_inf_per_device", {}).values():
+                    found.fill_(1)
             return False
         if (scale := getattr(self, "grad_scale", None)) is not None:
             for parameter in self._parameters:

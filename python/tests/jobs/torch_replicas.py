@@ -69,7 +69,7 @@ def scaled(model, optimizer, steps=12):
         scaler.update()
         dist.all_reduce(loss.detach())
         changes += not torch.equal(before, next(model.parameters()))
-    assert next(model.parameters()).isfinite().all()
+    assert next(model.parameters()).isfinite().all() and scaler.get_scale() == 2**15
     return changes
 
 
