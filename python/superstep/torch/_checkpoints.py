@@ -161,6 +161,7 @@ class Checkpoints:
 def _saved(folder: pathlib.Path, state: dict[str, Any], kept: Kept) -> Saved:
     if _runtime.size() > 1 and any(is_distributed(tensor) for _, tensor in tensors_in(state["objects"])):
         raise InputError(f"{folder} is of release 0.3.0, which saved only the shards of rank 0")
+    kept.add_groups(state)
     replicated, first = kept.split(state)
     ranks, rank = state.get("ranks", _runtime.size()), _runtime.rank()
     owns = [first] * ranks

@@ -26,6 +26,7 @@ from ._files import make_directories
 from ._record import Record
 from ._snapshots import Saved, Snapshots
 from ._state import Kept
+from ._surroundings import generators_in
 from ._values import copied, tensors_in
 
 T = TypeVar("T")
@@ -54,6 +55,14 @@ class _Failure:
     began: float
     lost: list[int] = dataclasses.field(default_factory=list)
     spares: list[int] = dataclasses.field(default_factory=list)
+
+
+def _warn_of_generators(data: Any, kept: Kept) -> None:
+    dataset = data.dataset if isinstance(data, torch.utils.data.DataLoader) else data
+    is_here = getattr(data, "num_workers", 0) == 0
+    if any(not (is_here and (kept.holds(generator) or kept.holds(dataset))) for generator in generators_in(dataset)):
+        _runtime.warn("the data set has a random generator of its own, which after a failure draws other numbers; use the global "
+                      "ones of torch, numpy or random, or without workers give it to keep()")
 
 
 @dataclasses.dataclass
@@ -242,7 +251,7 @@ class Job:
     def keep(self, **objects: Any) -> None:
         """Names all that changes in training, and restores it after a failure or on resuming. Once. Collective.
 
-        Objects are models, optimizers, schedulers, anything else with state_dict() and load_state_dict(), and plain
+        Objects are models, optimizers, schedulers, anything else with state_dict() and load_state_dict(), random generators and plain
         dictionaries. Each rank gets its own state back, with its shards and the gradients that it has accumulated. A model
         that is not sharded must be the same on all ranks.
         """
@@ -306,7 +315,10 @@ class Job:
         """
         if not self._is_running or self._kept is None or self._batches is not None:
             raise InputError("batches() is called once, after keep(); it goes through all epochs")
-        kept, source = self._kept, self._source_of(dataset, batch_size, epochs, shuffle, collate_fn)
+        kept = self._kept
+        source = self._source_of(kept, dataset, batch_size, epochs, shuffle, collate_fn)
+        if (self._checkpoints is not None or _native.survives_failures()) and _runtime.rank() == 0:
+            _warn_of_generators(dataset, kept)
         if self._plan not in (None, source.plan):
             raise InputError(f"the checkpoint is of {self._plan} for rows, batch_size and shuffle, and this job has {source.plan}")
         self._plan = source.plan
@@ -332,7 +344,7 @@ class Job:
                 self._synchronise(kept, is_last)
         self._has_ended_loop = True
 
-    def _source_of(self, dataset: Any, batch_size: int | None, epochs: int, shuffle: bool, collate: Any) -> Source:
+    def _source_of(self, kept: Kept, dataset: Any, batch_size: int | None, epochs: int, shuffle: bool, collate: Any) -> Source:
         is_loader = isinstance(dataset, torch.utils.data.DataLoader)
         if batch_size is not None and not is_loader:
             return Rows(dataset, batch_size, epochs, shuffle, collate, self._seed, self.step)
@@ -344,7 +356,7 @@ class Job:
             raise InputError(f"a {type(dataset).__name__} can be read only once; give batches() what it comes from, such as the DataLoader")
         position = self._position if self._position and "place" in self._position else None
         kind = _loaders.Indexed if _loaders.has_indices(dataset) else _loaders.Streamed
-        return kind(dataset, epochs, self._seed, self.step, position)
+        return kind(dataset, epochs, self._seed, self.step, position, kept)
 
     def report(self, loss: Any) -> None:
         """Adds this step's loss to the curve of the live view and the metrics. Local."""

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import copy
+import random
 from collections.abc import Collection
 from typing import Any
 
+import numpy as np
 import torch
 
 from .._runtime import InputError
@@ -59,6 +61,33 @@ def _with_trained_tensors(present: Any, saved: Any) -> Any:
     elif type(present) in (list, tuple) and type(saved) is type(present) and len(saved) == len(present):
         return type(saved)(map(_with_trained_tensors, present, saved))
     return saved
+
+
+class KeptGenerator(KeptObject):
+    """Of random numbers, from PyTorch, NumPy or Python."""
+
+    def state(self) -> Any:
+        if isinstance(self.item, np.random.Generator):
+            return self.item.bit_generator.state
+        return self.item.getstate() if isinstance(self.item, random.Random) else self.item.get_state()
+
+    def load(self, state: Any) -> None:
+        if isinstance(self.item, np.random.Generator):
+            self.item.bit_generator.state = state
+        elif isinstance(self.item, random.Random):
+            self.item.setstate(state)
+        else:
+            self.item.set_state(state)
+
+
+class KeptAccelerator(KeptObject):
+    """It counts the batches of an accumulation."""
+
+    def state(self) -> Any:
+        return {"step": self.item.step}
+
+    def load(self, state: Any) -> None:
+        self.item.step = state["step"]
 
 
 def _split_by_keys(state: Any, shared: Collection[Any]) -> tuple[Any, Any]:

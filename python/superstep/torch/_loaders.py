@@ -14,6 +14,7 @@ from typing import Any
 import numpy as np
 import torch
 from torch.utils.data import (
+    BatchSampler,
     DataLoader,
     DistributedSampler,
     IterableDataset,
@@ -25,6 +26,7 @@ from .. import _runtime
 from .._runtime import InputError, agree, gather_for
 from ._batches import Batch, seed_generators
 from ._collectives import of_all_ranks
+from ._state import Kept
 from ._values import checksum, plain, restored
 
 CALL = "the batches of a Job"
@@ -83,17 +85,19 @@ class _Task:
 class _Loader:
     """What both kinds share. The user's DataLoader stays as it is."""
 
-    def __init__(self, loader: Any, epochs: int, seed: int, step: int, position: dict[str, Any] | None) -> None:
+    def __init__(self, loader: Any, epochs: int, seed: int, step: int, position: dict[str, Any] | None, kept: Kept) -> None:
         with _runtime.collective(f"{epochs} epochs of a {type(loader).__name__}"):
             pass
         if epochs < 1:
             raise InputError(f"epochs: {epochs} is below 1")
         self._given = self._loader = loader
-        self._epochs, self._seed, self._step = epochs, seed, step
+        self._epochs, self._seed, self._step, self._kept = epochs, seed, step, kept
         self._position = position or {"epoch": 0, "place": 0}
         if isinstance(loader, DataLoader) and type(loader).__iter__ is DataLoader.__iter__:
             self._loader = copy.copy(loader)
             vars(self._loader).update(worker_init_fn=_WorkerStart(loader.worker_init_fn), in_order=True, _iterator=None)
+            if hasattr(loader.dataset, "set_epoch"):  # the copies of lasting workers would not hear of it
+                vars(self._loader).update(persistent_workers=False)
         # A sampler may rely on all ranks drawing the same numbers, or different ones: that stays as the script has it.
         generators = gather_for(CALL, (torch.initial_seed(), checksum(np.random.get_state()), hash(random.getstate()[1])))
         self._by_rank = [len(set(states)) > 1 for states in zip(*generators)]
@@ -124,8 +128,8 @@ class _Loader:
 class Indexed(_Loader):
     """The position has the indices of all ranks for the current epoch, so other ranks can take over the rest of it."""
 
-    def __init__(self, loader: Any, epochs: int, seed: int, step: int, position: dict[str, Any] | None) -> None:
-        super().__init__(loader, epochs, seed, step, position)
+    def __init__(self, loader: Any, epochs: int, seed: int, step: int, position: dict[str, Any] | None, kept: Kept) -> None:
+        super().__init__(loader, epochs, seed, step, position, kept)
         self.plan: list[Any] = ["DataLoader"]
         self._is_batched = loader.batch_sampler is not None
         self._tasks: list[Any] = []
@@ -142,11 +146,18 @@ class Indexed(_Loader):
             raise InputError(f"the sampler has the length {len(self._given)}, but gives {'no end of' if drawn else 'no'} batches")
         return drawn
 
+    def _catch_up(self) -> None:
+        """A sampler with a generator of its own must have drawn the epochs that have begun."""
+        batch_sampler = self._given.batch_sampler
+        has_generator = type(batch_sampler) is not BatchSampler or type(batch_sampler.sampler) is not DistributedSampler
+        with self._kept.unchanged():
+            for epoch in range(self._position["epoch"] + (self._position["place"] > 0)):
+                (self._draw if has_generator else self._begin_epoch)(epoch)
+
     def batches(self) -> Generator[Batch, None, None]:
         first_epoch, place = self._position["epoch"], self._position["place"]
-        if type(getattr(self._given.batch_sampler, "sampler", None)) is not DistributedSampler:
-            for epoch in range(first_epoch + (place > 0)):  # a sampler with a generator of its own must have drawn these
-                agree(CALL, lambda epoch=epoch: self._draw(epoch))  # type: ignore[misc]
+        if self._step > 0:
+            agree(CALL, self._catch_up)
         try:
             for epoch in range(first_epoch, self._epochs):
                 yield from self._epoch(epoch, place)
@@ -216,11 +227,15 @@ def _unpacked(order: dict[str, Any]) -> list[list[Any]]:
 class Streamed(_Loader):
     """Batches without indices. To go on within an epoch, it is read again up to the position."""
 
-    def __init__(self, loader: Any, epochs: int, seed: int, step: int, position: dict[str, Any] | None) -> None:
-        super().__init__(loader, epochs, seed, step, position)
+    def __init__(self, loader: Any, epochs: int, seed: int, step: int, position: dict[str, Any] | None, kept: Kept) -> None:
+        super().__init__(loader, epochs, seed, step, position, kept)
         self.plan: list[Any] = ["stream"]
         if self._loader is not loader:
             vars(self._loader).update(persistent_workers=False, generator=None)
+        if kept.holds(loader) or kept.holds(getattr(loader, "dataset", loader)):
+            raise InputError("a Job keeps the position in a stream itself; do not give keep() the loader or its data set")
+        # Reading ahead finds the end of an epoch. But a wrapper such as Accelerate's tells the loop what it has just given out.
+        self._trusts_length = self._loader is loader and _length_of(loader) > 0
 
     def _read(self, epoch: int) -> Iterator[Any]:
         self._begin_epoch(epoch)
@@ -250,14 +265,22 @@ class Streamed(_Loader):
                 data = next(itertools.islice(loaded, place - 1, None), _END)
             if self._have_ended(data):
                 raise InputError(f"epoch {epoch} has no batch {place + 1}")
-            while data is not _END:
-                following, place = next(loaded, _END), place + 1
-                ends = self._have_ended(following)
-                after = {"epoch": epoch + 1, "place": 0} if ends else {"epoch": epoch, "place": place, "first": first}
-                seed_generators(self._seed, self._step, _runtime.rank())
-                yield Batch(data, epoch, _length_of(self._given), ends, 1, after)
-                data, self._step = following, self._step + 1
+            yield from self._epoch(epoch, place, itertools.chain([data], loaded), first)
             place = 0
+
+    def _epoch(self, epoch: int, place: int, loaded: Iterator[Any], first: list[int]) -> Iterator[Batch]:
+        data, ends, length = next(loaded), False, _length_of(self._given)
+        while not ends:
+            place += 1
+            following = None if self._trusts_length else next(loaded, _END)
+            ends = self._have_ended(_END if self._trusts_length and place == length else following)
+            after = {"epoch": epoch + 1, "place": 0} if ends else {"epoch": epoch, "place": place, "first": first}
+            seed_generators(self._seed, self._step, _runtime.rank())
+            yield Batch(data, epoch, length, ends, 1, after)
+            self._step += 1
+            data = next(loaded, _END) if self._trusts_length else following
+            if self._trusts_length and self._have_ended(data) != ends:
+                raise InputError(f"a {type(self._given).__name__} has the length {length}, and gives another number of batches")
 
     @staticmethod
     def _have_ended(data: Any) -> bool:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from typing import Any
 
 import torch
@@ -15,7 +17,9 @@ from ._collectives import of_all_ranks
 from ._embedding import Embedding
 from ._gradients import PendingGradients
 from ._kept_objects import (
+    KeptAccelerator,
     KeptDictionary,
+    KeptGenerator,
     KeptModule,
     KeptObject,
     KeptOptimizer,
@@ -24,9 +28,9 @@ from ._kept_objects import (
     parameters_of,
 )
 from ._optimizer import DistributedOptimizer
-from ._surroundings import instances_of
+from ._surroundings import GENERATORS, instances_of
 from ._tensors import is_distributed
-from ._values import checksum, plain, restored, tensors_in
+from ._values import checksum, copied, plain, restored, tensors_in
 
 CALL = "Job"
 
@@ -37,7 +41,8 @@ def _tensors_of(module: torch.nn.Module) -> list[tuple[str, torch.Tensor]]:
 
 def _require_states(objects: Mapping[str, Any]) -> None:
     for name, item in objects.items():
-        if not isinstance(item, dict) and not (hasattr(item, "state_dict") and hasattr(item, "load_state_dict")):
+        has_state = hasattr(item, "state_dict") and hasattr(item, "load_state_dict")
+        if not has_state and not isinstance(item, (dict, *GENERATORS)) and not is_a(item, "Accelerator"):
             raise InputError(f"{name} cannot be kept: it is no dict, and lacks state_dict() or load_state_dict()")
 
 
@@ -67,6 +72,7 @@ class Kept:
                    *(p for optimizer in self.optimizers for p in parameters_of(optimizer))]
         self._parameters = list({id(parameter): parameter for parameter in trained}.values())
         self._first_modes = self._modes()
+        self._first_groups = {name: len(item.param_groups) for name, item in items.items() if isinstance(item, torch.optim.Optimizer)}
         # A wrapper such as Accelerate's has no hooks of its own.
         self.gradients = PendingGradients(self._parameters, [each for each in self.optimizers if hasattr(each, "_optimizer_step_post_hooks")])
 
@@ -94,6 +100,10 @@ class Kept:
     def _keeper(item: Any, replicated: set[int]) -> KeptObject:
         if isinstance(item, dict):
             return KeptDictionary(item)
+        if isinstance(item, GENERATORS):
+            return KeptGenerator(item)
+        if is_a(item, "Accelerator"):
+            return KeptAccelerator(item)
         if isinstance(item, torch.nn.Module):
             return KeptModule(item, replicated)
         if is_a(item, "ZeroRedundancyOptimizer"):
@@ -124,6 +134,22 @@ class Kept:
             trains_kept = isinstance(optimizer, torch.optim.Optimizer) and any(id(p) in held for p in parameters_of(optimizer))
             if trains_kept and not any(other is item for item in kept):
                 _runtime.warn(f"a {type(other).__name__} is not given to keep(), so after a failure it starts anew")
+        for accelerator in instances_of(sys.modules["accelerate"].Accelerator) if "accelerate" in sys.modules else ():
+            if accelerator.gradient_accumulation_steps > 1 and not self.holds(accelerator):
+                _runtime.warn("an Accelerator is not given to keep(), so after a failure its accumulation starts anew")
+
+    def holds(self, item: Any) -> bool:
+        return any(keeper.item is item for keeper in self._objects.values())
+
+    @contextmanager
+    def unchanged(self) -> Iterator[None]:
+        """Around the replay of a sampler, which may be kept or have a kept generator."""
+        keepers = [keeper for keeper in self._objects.values() if not isinstance(keeper.item, (torch.nn.Module, torch.optim.Optimizer))]
+        states = [copied(plain(keeper.state(), "a state", self._meshes)) for keeper in keepers]
+        yield
+        for keeper, state in zip(keepers, states):
+            if checksum(plain(keeper.state(), "a state", self._meshes)) != checksum(state):
+                keeper.load(restored(state, self._meshes))
 
     def close(self) -> None:
         self.gradients.close()
@@ -146,10 +172,29 @@ class Kept:
     def _modes(self) -> list[bool]:
         return [*(part.training for part in self._parts), *(parameter.requires_grad for parameter in self._parameters)]
 
+    def _added_groups(self) -> dict[str, list[list[int]]]:
+        """What add_param_group() has given each optimizer since keep(), as places of parameters."""
+        added = {name: self._objects[name].item.param_groups[first:] for name, first in self._first_groups.items()}
+        if not any(added.values()):
+            return {}
+        places = {id(parameter): place for place, parameter in enumerate(self._parameters)}
+        if any(id(p) not in places for groups in added.values() for group in groups for p in group["params"]):
+            raise InputError("an optimizer has got a parameter that no model had in keep(), and that cannot be restored")
+        return {name: [[places[id(p)] for p in group["params"]] for group in groups] for name, groups in added.items()}
+
+    def add_groups(self, state: Mapping[str, Any]) -> None:
+        """Gives the optimizers those of a saved state, as far as they lack them."""
+        for name, groups in state.get("groups", {}).items():
+            if name in self._first_groups:
+                optimizer = self._objects[name].item
+                for places in groups[len(optimizer.param_groups) - self._first_groups[name]:]:
+                    optimizer.add_param_group({"params": [self._parameters[place] for place in places]})
+
     def state(self) -> dict[str, Any]:
         """As plain values, which share the memory of tensors. InputError for what could not be restored."""
         return {"objects": {name: plain(keeper.state(), name, self._meshes) for name, keeper in self._objects.items()},
                 "gradients": plain(self.gradients.state(), "a gradient", self._meshes),
+                "groups": self._added_groups(),
                 "modes": {place: mode for place, mode in enumerate(self._modes()) if mode != self._first_modes[place]}}
 
     def split(self, state: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
@@ -157,10 +202,12 @@ class Kept:
         if set(state["objects"]) != set(self._objects):
             raise InputError(f"the saved state has {', '.join(state['objects'])}, and the job keeps {', '.join(self._objects)}")
         parts = {name: keeper.split(state["objects"][name]) for name, keeper in self._objects.items()}
-        own = {"objects": {name: part[1] for name, part in parts.items()}, "gradients": state.get("gradients", {}), "modes": state.get("modes", {})}
+        own = {"objects": {name: part[1] for name, part in parts.items()},
+               **{key: state.get(key, {}) for key in ("gradients", "groups", "modes")}}
         return {name: part[0] for name, part in parts.items()}, own
 
     def load(self, replicated: Mapping[str, Any], own: Mapping[str, Any]) -> None:
+        self.add_groups(own)
         for name, keeper in self._objects.items():
             try:
                 keeper.load(restored(keeper.joined(replicated[name], own["objects"][name]), self._meshes))
@@ -190,7 +237,7 @@ class Kept:
                           f"each of the {_runtime.size()} ranks goes on with the values of one of them")
         places = sorted({place for own in owns for place in own["gradients"]})
         gradients = {place: _mean_gradient([own["gradients"].get(place) for own in owns]) for place in places}
-        return {"objects": objects, "gradients": gradients, "modes": owns[former_rank]["modes"]}
+        return {**owns[former_rank], "objects": objects, "gradients": gradients}
 
     def facts(self) -> dict[str, Any]:
         """For the live view and the metrics."""

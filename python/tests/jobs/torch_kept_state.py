@@ -1,6 +1,7 @@
 """What a Job keeps, and what it refuses. A Job is ended by an exception on all ranks, and another one resumes. For 2 ranks."""
 
 import collections
+import importlib.util
 import itertools
 import os
 import pathlib
@@ -120,6 +121,70 @@ def loaders():
             assert sorted(itertools.chain(*superstep.all_gather(rows))) == data
 
 
+class Shifted:
+    """A data set that depends on the epoch, and on a generator of its own."""
+
+    def __init__(self, generator=None):
+        self.epoch, self.generator = 0, generator
+
+    def set_epoch(self, epoch):
+        self.epoch = epoch
+
+    def __len__(self):
+        return 12
+
+    def __getitem__(self, row):
+        return row + 100 * self.epoch + (self.generator.random() if self.generator else 0)
+
+
+def data_with_a_state():
+    for workers in {}, {"num_workers": 1, "multiprocessing_context": "fork", "persistent_workers": True}:
+        def train(job, steps, workers=workers):
+            seen, shuffling, noise = {"rows": []}, torch.Generator().manual_seed(rank), np.random.default_rng(rank)
+            job.keep(seen=seen, shuffling=shuffling, noise=noise)
+            for rows in steps(job.batches(DataLoader(Shifted(None if workers else noise), 3, True, generator=shuffling, **workers), epochs=3)):
+                assert rows.min() // 100 == job.epoch
+                seen["rows"] += rows.tolist()
+            return seen
+
+        assert_resumes(train, 6)
+
+
+def layers_that_are_unfrozen():
+    def train(job, steps):
+        model = nn.Sequential(nn.Linear(1, 2).requires_grad_(False), nn.Linear(2, 1))
+        optimizer = superstep.torch.DistributedOptimizer(torch.optim.Adam(model[1].parameters()), model)
+        own = {"rank": rank}
+        job.keep(model=model, optimizer=optimizer, own=own)
+        for rows in steps(job.batches(ROWS, 4)):
+            if job.step == 2:
+                optimizer.synchronize()
+                optimizer.add_param_group({"params": model[0].requires_grad_().parameters(), "lr": 0.1})
+            optimizer.zero_grad()
+            model(rows).square().mean().backward()
+            optimizer.step()
+        return [tensor.tolist() for tensor in model.state_dict().values()]
+
+    assert_resumes(train, 4)
+
+
+def accumulation_by_accelerate():
+    if importlib.util.find_spec("accelerate") is None:
+        return
+    accelerate = importlib.import_module("accelerate")
+
+    def train(job, steps):
+        accelerator, updates = accelerate.Accelerator(cpu=True, gradient_accumulation_steps=4), {"steps": []}
+        loader = accelerator.prepare(DataLoader(ROWS, 2))
+        job.keep(accelerator=accelerator, updates=updates)
+        for _ in steps(job.batches(loader, epochs=2)):
+            with accelerator.accumulate():
+                updates["steps"] += [job.step] * accelerator.sync_gradients
+        return updates["steps"]
+
+    assert assert_resumes(train, 8) == [3, 5, 9, 11]
+
+
 def refused(words, make_batches=lambda job: job.batches(ROWS, 4), step=lambda job, kept: None, **makers):
     def train(job):
         kept = {name: make() for name, make in makers.items()}
@@ -166,6 +231,7 @@ def early_stopping():
     wanted = run(train, checkpoint_dir=folder, checkpoint_every=3)
     assert torch.load(pathlib.Path(folder, "step-000000000007/state.pt"))["objects"]["model"]["weight"].item() == wanted
     assert run(train, checkpoint_dir=folder, resume=True) == wanted
+    superstep.barrier()
     assert sorted(os.listdir(folder)) == ["completed", "step-000000000006", "step-000000000007"]
 
 
@@ -186,7 +252,8 @@ def unequal_parts_and_a_forgotten_scheduler():
         assert rank != 0 or (len(given) == len(words) and all(part in str(each.message) for part, each in zip(words, given)))
 
 
-for check in values_of_each_rank, modes_that_the_loop_has_changed, loaders, refusals, early_stopping, unequal_parts_and_a_forgotten_scheduler:
+for check in (values_of_each_rank, modes_that_the_loop_has_changed, loaders, data_with_a_state, layers_that_are_unfrozen, refusals,
+              early_stopping, unequal_parts_and_a_forgotten_scheduler, accumulation_by_accelerate):
     check()
 dist.destroy_process_group()
 print("done")
