@@ -27,7 +27,9 @@ class Marks:
 
     def has_changed(self, parameter: torch.Tensor) -> bool:
         """Whether it has a gradient, other than the marked one with the same values."""
-        return parameter.grad is not None and not (self.is_same_tensor(parameter) and self._marks[id(parameter)][1] == parameter.grad._version)
+        if parameter.grad is None:
+            return False
+        return not self.is_same_tensor(parameter) or self._marks[id(parameter)][1] != parameter.grad._version
 
     def is_same_tensor(self, parameter: torch.Tensor) -> bool:
         return parameter.grad is not None and self.has(parameter) and self._marks[id(parameter)][0]() is parameter.grad

@@ -36,9 +36,11 @@ _END = object()
 
 def has_indices(loader: Any) -> bool:
     """Whether it is a DataLoader whose batches can be listed without loading them."""
-    if not isinstance(loader, DataLoader) or type(loader).__iter__ is not DataLoader.__iter__ or isinstance(loader.dataset, IterableDataset):
-        return False
-    return _length_of(loader) > 0
+    return _is_usual(loader) and not isinstance(loader.dataset, IterableDataset) and _length_of(loader) > 0
+
+
+def _is_usual(loader: Any) -> bool:
+    return isinstance(loader, DataLoader) and type(loader).__iter__ is DataLoader.__iter__
 
 
 def _length_of(loader: Any) -> int:
@@ -93,7 +95,7 @@ class _Loader:
         self._given = self._loader = loader
         self._epochs, self._seed, self._step, self._kept = epochs, seed, step, kept
         self._position = position or {"epoch": 0, "place": 0}
-        if isinstance(loader, DataLoader) and type(loader).__iter__ is DataLoader.__iter__:
+        if _is_usual(loader):
             self._loader = copy.copy(loader)
             vars(self._loader).update(worker_init_fn=_WorkerStart(loader.worker_init_fn), in_order=True, _iterator=None)
             if hasattr(loader.dataset, "set_epoch"):  # the copies of lasting workers would not hear of it
@@ -186,9 +188,10 @@ class Indexed(_Loader):
         for step in range(self._step, first_step + len(mine)):
             seed_generators(self._seed, step, rank, _FOR_LOADING)
             data, done = next(loaded), step - first_step + 1
-            after = {"epoch": epoch, "place": done, "orders": orders, "rows": rows} if done < len(mine) else {"epoch": epoch + 1, "place": 0}
+            ends = done == len(mine)
+            after = {"epoch": epoch + 1, "place": 0} if ends else {"epoch": epoch, "place": done, "orders": orders, "rows": rows}
             seed_generators(self._seed, step, rank)
-            yield Batch(data, epoch, len(mine), done == len(mine), len(mine[done - 1]) * len(orders) / max(1, totals[done - 1]), after)
+            yield Batch(data, epoch, len(mine), ends, len(mine[done - 1]) * len(orders) / max(1, totals[done - 1]), after)
         self._step = first_step + len(mine)
         next(loaded, None)  # workers that do not persist end
 

@@ -66,7 +66,8 @@ class Kept:
         tensors = [tensor for module in self.modules.values() for _, tensor in _tensors_of(module)]
         self._meshes = list(dict.fromkeys(tensor.device_mesh for tensor in tensors if is_distributed(tensor)))  # type: ignore[attr-defined]
         replicated = self._replicated_tensors(sorted(items))
-        self._buffers = [(part, name) for part in self._parts for name, buffer in part.named_buffers(recurse=False) if id(buffer) in replicated]
+        self._buffers = [(part, name) for part in self._parts for name, buffer in part.named_buffers(recurse=False)
+                         if id(buffer) in replicated]
         self._objects = agree(CALL, lambda: {name: self._keeper(item, replicated) for name, item in items.items()})
         trained = [*(p for module in self.modules.values() for p in module.parameters()),
                    *(p for optimizer in self.optimizers for p in parameters_of(optimizer))]
@@ -74,7 +75,8 @@ class Kept:
         self._first_modes = self._modes()
         self._first_groups = {name: len(item.param_groups) for name, item in items.items() if isinstance(item, torch.optim.Optimizer)}
         # A wrapper such as Accelerate's has no hooks of its own.
-        self.gradients = PendingGradients(self._parameters, [each for each in self.optimizers if hasattr(each, "_optimizer_step_post_hooks")])
+        inner = [each if hasattr(each, "_optimizer_step_post_hooks") else getattr(each, "optimizer", None) for each in self.optimizers]
+        self.gradients = PendingGradients(self._parameters, [each for each in inner if hasattr(each, "_optimizer_step_post_hooks")])
 
     def _replicated_tensors(self, names: Sequence[str]) -> set[int]:
         """Their ids. Not so are shards, the stages of a pipeline, and what DistributedDataParallel leaves alone. Collective."""
@@ -119,15 +121,16 @@ class Kept:
                   for _, tensor in tensors_in(keeper.state()) if not is_distributed(tensor) and not tensor.is_sparse}
         for parameter in self._parameters:
             if id(parameter) not in held and (is_distributed(parameter) or parameter.data_ptr() not in memory):
-                raise InputError(f"an optimizer trains a parameter of the shape {tuple(parameter.shape)} that is not kept; give its model to keep()")
+                raise InputError(f"an optimizer trains a parameter of the shape {tuple(parameter.shape)} that is not kept; "
+                                 "give its model to keep()")
 
     def warn_of_forgotten_objects(self) -> None:
         """Optimizers and schedulers of the kept models."""
         held = {id(p) for module in self.modules.values() for p in module.parameters()}
         kept = [keeper.item for keeper in self._objects.values()]
         for item in kept:  # the list grows by what these wrap
-            wrapped = [getattr(item, name, None) for name in ("optimizer", "optim", "base_optimizer") if isinstance(item, torch.optim.Optimizer)]
-            wrapped += [getattr(item, "scheduler", None), *getattr(item, "_schedulers", [])]
+            names = ("optimizer", "optim", "base_optimizer") if isinstance(item, torch.optim.Optimizer) else ("scheduler",)
+            wrapped = [*(getattr(item, name, None) for name in names), *getattr(item, "_schedulers", [])]
             kept += [inner for inner in wrapped if not any(inner is other for other in kept)]
         for other in instances_of(torch.optim.Optimizer, torch.optim.lr_scheduler.LRScheduler):
             optimizer = getattr(other, "optimizer", other)

@@ -110,8 +110,8 @@ def monitored_barrier(start: Callable[[bool, torch.Tensor, int, int], Transfer],
     """Rank 0 names the first rank that has not come in time, or all of them. The others learn of that from it."""
     if rank != 0:
         has_passed = torch.zeros(1, dtype=torch.bool)
-        for transfer in [start(sends, torch.zeros_like(has_passed) if sends else has_passed, 0, _TAG_OF_BARRIERS) for sends in (True, False)]:
-            transfer.wait()
+        start(True, torch.zeros_like(has_passed), 0, _TAG_OF_BARRIERS).wait()
+        start(False, has_passed, 0, _TAG_OF_BARRIERS).wait()
         if not has_passed:
             raise _runtime.Error(f"Rank {rank} successfully reached monitoredBarrier, but received errors while waiting for "
                                  "send/recv from rank 0, which has not seen all ranks in time")

@@ -130,7 +130,8 @@ def checksum(value: Any, before: int = 0) -> int:
         return checksum(sorted(map(checksum, value)), before)
     if isinstance(value, (*_SIMPLE, complex, bytes, bytearray, np.generic, torch.dtype)):
         return zlib.crc32(f"{value!r},".encode(), before)
-    attributes = {name: item for name, item in getattr(value, "__dict__", {}).items() if isinstance(item, (*_SIMPLE, torch.Tensor, dict, list))}
+    kinds = (*_SIMPLE, torch.Tensor, dict, list)
+    attributes = {name: item for name, item in getattr(value, "__dict__", {}).items() if isinstance(item, kinds)}
     return checksum((type(value).__name__, attributes), before)
 
 
