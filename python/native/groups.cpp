@@ -2,6 +2,7 @@
 // on PyTorch.
 #include <bit>
 #include <cstdint>
+#include <deque>
 
 #include <fmt/format.h>
 
@@ -32,6 +33,12 @@ core::Communicator communicator_of(const core::Communicator& world, const std::v
   return made;
 }
 
+/// MPI gives the number of a freed communicator to a later one, which would get the messages that nobody has received.
+const core::Communicator* kept_for_ever(core::Communicator comm) {
+  static auto* const all = new std::deque<core::Communicator>();
+  return &all->emplace_back(std::move(comm));
+}
+
 collectives::AllReduceOptions group_options(double timeout_seconds, bool reproducible,
                                             std::function<void()> while_waiting) {
   collectives::AllReduceOptions options;
@@ -50,7 +57,7 @@ class Group final : public Shared {
       : runtime_(runtime),
         ranks_(ranks),
         name_(runtime.departures().add_group(ranks)),
-        comm_(communicator_of(runtime.world(), ranks)),
+        comm_(*kept_for_ever(communicator_of(runtime.world(), ranks))),
         reducer_(comm_, group_options(timeout_seconds, reproducible, [this] { look_around(); })),
         transfers_(comm_) {}
 
@@ -118,7 +125,7 @@ class Group final : public Shared {
   std::string name_;
   core::Stopwatch since_check_;
   bool is_out_of_step_ = false;
-  core::Communicator comm_;
+  const core::Communicator& comm_;
   AllReducer reducer_;
   Transfers transfers_;
 };
