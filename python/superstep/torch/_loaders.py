@@ -95,11 +95,10 @@ class _Loader:
         self._given = self._loader = loader
         self._epochs, self._seed, self._step, self._kept = epochs, seed, step, kept
         self._position = position or {"epoch": 0, "place": 0}
-        if _is_usual(loader):
-            self._loader = copy.copy(loader)
-            vars(self._loader).update(worker_init_fn=_WorkerStart(loader.worker_init_fn), in_order=True, _iterator=None)
-            if hasattr(loader.dataset, "set_epoch"):  # the copies of lasting workers would not hear of it
-                vars(self._loader).update(persistent_workers=False)
+        self._overrides: dict[str, Any] = {"in_order": True}
+        if hasattr(getattr(loader, "dataset", None), "set_epoch") or kept.holds(getattr(loader, "dataset", loader)):
+            self._overrides["persistent_workers"] = False  # their copies of the data set would not change with it
+        self._copied: dict[str, Any] = {}
         # A sampler may rely on all ranks drawing the same numbers, or different ones: that stays as the script has it.
         generators = gather_for(CALL, (torch.initial_seed(), checksum(np.random.get_state()), hash(random.getstate()[1])))
         self._by_rank = [len(set(states)) > 1 for states in zip(*generators)]
@@ -107,6 +106,15 @@ class _Loader:
         length = max(gather_for(CALL, _length_of(loader)))
         self.steps = step + max(0, (epochs - self._position["epoch"]) * length - self._position["place"])
         self.facts = {"data": type(getattr(loader, "dataset", loader)).__name__, "batch": getattr(loader, "batch_size", None) or 0}
+
+    def _iterator(self) -> Iterator[Any]:
+        """Of a copy of the DataLoader, which follows what the script has assigned since the last epoch."""
+        if _is_usual(self._given):
+            present = {name: value for name, value in vars(self._given).items() if name != "_iterator"}
+            if any(value is not self._copied.get(name) for name, value in present.items()):
+                self._loader, self._copied = copy.copy(self._given), present
+                vars(self._loader).update(self._overrides, worker_init_fn=_WorkerStart(self._given.worker_init_fn), _iterator=None)
+        return iter(self._loader)
 
     def _samplers(self) -> list[Any]:
         batch_sampler = getattr(self._given, "batch_sampler", None)
@@ -135,7 +143,8 @@ class Indexed(_Loader):
         self.plan: list[Any] = ["DataLoader"]
         self._is_batched = loader.batch_sampler is not None
         self._tasks: list[Any] = []
-        vars(self._loader).update({"batch_sampler" if self._is_batched else "sampler": self._tasks, "generator": torch.Generator()})
+        self._generator = torch.Generator()
+        self._overrides.update({"batch_sampler" if self._is_batched else "sampler": self._tasks, "generator": self._generator})
 
     def _draw(self, epoch: int) -> list[list[Any]]:
         self._begin_epoch(epoch)
@@ -165,7 +174,7 @@ class Indexed(_Loader):
                 yield from self._epoch(epoch, place)
                 place = 0
         finally:
-            self._loader._iterator = None  # persistent workers end
+            self._loader = self._given  # persistent workers end
 
     def _epoch(self, epoch: int, place: int) -> Iterator[Batch]:
         rank = _runtime.rank()
@@ -181,10 +190,10 @@ class Indexed(_Loader):
         totals = torch.stack([order["sizes"] for order in orders]).sum(0).tolist()
         mine, first_step = _unpacked(orders[rank]), self._step - place
         self._tasks[:] = [indices if self._is_batched else indices[0] for indices in mine[place:]]
-        if self._loader.num_workers > 0:
+        if self._given.num_workers > 0:
             self._tasks[:] = [_Task((self._seed, step, rank, _FOR_LOADING), task) for step, task in enumerate(self._tasks, self._step)]
-        self._loader.generator.manual_seed(checksum((self._seed, epoch, rank)))
-        loaded = iter(self._loader)
+        self._generator.manual_seed(checksum((self._seed, epoch, rank)))
+        loaded = self._iterator()
         for step in range(self._step, first_step + len(mine)):
             seed_generators(self._seed, step, rank, _FOR_LOADING)
             data, done = next(loaded), step - first_step + 1
@@ -233,16 +242,17 @@ class Streamed(_Loader):
     def __init__(self, loader: Any, epochs: int, seed: int, step: int, position: dict[str, Any] | None, kept: Kept) -> None:
         super().__init__(loader, epochs, seed, step, position, kept)
         self.plan: list[Any] = ["stream"]
-        if self._loader is not loader:
-            vars(self._loader).update(persistent_workers=False, generator=None)
+        self._overrides.update(persistent_workers=False, generator=None)
         if kept.holds(loader) or kept.holds(getattr(loader, "dataset", loader)):
             raise InputError("a Job keeps the position in a stream itself; do not give keep() the loader or its data set")
         # Reading ahead finds the end of an epoch. But a wrapper such as Accelerate's tells the loop what it has just given out.
-        self._trusts_length = self._loader is loader and _length_of(loader) > 0
+        self._trusts_length = not _is_usual(loader) and _length_of(loader) > 0
 
     def _read(self, epoch: int) -> Iterator[Any]:
         self._begin_epoch(epoch)
-        loaded = iter(self._loader)
+        if (generator := getattr(self._given, "synchronized_generator", None)) is not None:  # Accelerate shuffles by it
+            generator.manual_seed(checksum((self._seed, epoch)))
+        loaded = self._iterator()
         for place in itertools.count():
             seed_generators(self._seed, epoch, place, _FOR_LOADING, by_rank=self._by_rank)
             if (data := next(loaded, _END)) is _END:

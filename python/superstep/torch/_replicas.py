@@ -13,7 +13,8 @@ from ._collectives import of_all_ranks
 from ._values import checksum
 
 _CAUSES = ("Ranks must change a model alike: average the gradients by DistributedDataParallel or DistributedOptimizer, give a "
-           "scheduler the loss of all ranks, and do not use max_norm or load a state on one rank alone")
+           "scheduler the loss of all ranks, and do not use max_norm or load a state on one rank alone. "
+           "A Job keeps a model of one rank as dict(model.named_parameters())")
 
 
 def require_equal(named: Iterable[tuple[str, torch.Tensor]], when: str) -> None:

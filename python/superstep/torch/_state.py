@@ -39,6 +39,11 @@ def _tensors_of(module: torch.nn.Module) -> list[tuple[str, torch.Tensor]]:
     return [*module.named_parameters(), *module.named_buffers()]
 
 
+def _wrappers() -> list[Any]:
+    """keep() may have been given the model inside of one."""
+    return [wrapper for wrapper in instances_of(DistributedDataParallel) if hasattr(wrapper, "reducer")]
+
+
 def _require_states(objects: Mapping[str, Any]) -> None:
     for name, item in objects.items():
         has_state = hasattr(item, "state_dict") and hasattr(item, "load_state_dict")
@@ -86,17 +91,17 @@ class Kept:
             raise InputError(f"all ranks keep objects of the same names, not {' and '.join(sorted({str(other) for other, _ in ranks}))}")
         found = {id(tensor) for name, module in self.modules.items() if len({other.get(name) for _, other in ranks}) == 1
                  for _, tensor in _tensors_of(module) if not is_distributed(tensor)}
-        for wrapper in instances_of(DistributedDataParallel):  # keep() may have been given the model inside
-            if hasattr(wrapper, "reducer"):
-                is_of_all = wrapper.process_group.size() == _runtime.size()
-                found -= {id(t) for key, t in _tensors_of(wrapper.module) if not is_of_all or key in wrapper.parameters_to_ignore}
-                found -= set() if wrapper.broadcast_buffers else set(map(id, wrapper.module.buffers()))
+        shared_buffers = {id(buffer) for optimizer in self.distributed for buffer in optimizer.model.buffers()}
+        for wrapper in _wrappers():
+            is_of_all = wrapper.process_group.size() == _runtime.size()
+            found -= {id(t) for key, t in _tensors_of(wrapper.module) if not is_of_all or key in wrapper.parameters_to_ignore}
+            shared_buffers |= set(map(id, wrapper.module.buffers())) if wrapper.broadcast_buffers else set()
         for optimizer in self.optimizers:
             if is_a(optimizer, "PostLocalSGDOptimizer"):
                 found -= set(map(id, parameters_of(optimizer)))
-        if self._meshes:  # these wrappers leave each rank its buffers
-            found -= {id(buffer) for module in self.modules.values() for buffer in module.buffers()}
-        return found
+        if pipelining := sys.modules.get("torch.distributed.pipelining"):
+            found -= {id(t) for stage in instances_of(pipelining.PipelineStage) for _, t in _tensors_of(stage.submod)}
+        return found - ({id(buffer) for module in self.modules.values() for buffer in module.buffers()} - shared_buffers)
 
     @staticmethod
     def _keeper(item: Any, replicated: set[int]) -> KeptObject:
@@ -125,7 +130,7 @@ class Kept:
                                  "give its model to keep()")
 
     def warn_of_forgotten_objects(self) -> None:
-        """Optimizers and schedulers of the kept models."""
+        """Those that train the kept models."""
         held = {id(p) for module in self.modules.values() for p in module.parameters()}
         kept = [keeper.item for keeper in self._objects.values()]
         for item in kept:  # the list grows by what these wrap
@@ -137,6 +142,10 @@ class Kept:
             trains_kept = isinstance(optimizer, torch.optim.Optimizer) and any(id(p) in held for p in parameters_of(optimizer))
             if trains_kept and not any(other is item for item in kept):
                 _runtime.warn(f"a {type(other).__name__} is not given to keep(), so after a failure it starts anew")
+        for wrapper in _wrappers():
+            for _, state in getattr(wrapper, "_comm_hooks", ()):
+                if hasattr(state, "iter") and any(id(p) in held for p in wrapper.parameters()):
+                    _runtime.warn(f"the {type(state).__name__} of a communication hook cannot be kept, so after a failure it starts anew")
         for accelerator in instances_of(sys.modules["accelerate"].Accelerator) if "accelerate" in sys.modules else ():
             if accelerator.gradient_accumulation_steps > 1 and not self.holds(accelerator):
                 _runtime.warn("an Accelerator is not given to keep(), so after a failure its accumulation starts anew")

@@ -16,6 +16,8 @@ import torch.distributed as dist
 from superstep import InputError
 from superstep.torch import Job
 from torch import nn
+from torch.distributed.algorithms.ddp_comm_hooks import post_localSGD_hook
+from torch.distributed.pipelining import PipelineStage
 from torch.nn.parallel import DistributedDataParallel
 from torch.utils.data import (
     DataLoader,
@@ -150,6 +152,37 @@ def data_with_a_state():
         assert_resumes(train, 6)
 
 
+def a_loader_that_the_loop_changes():
+    def train(job, steps):
+        state = {"sums": []}
+        job.keep(state=state)
+        loader = DataLoader(range(4), 2, num_workers=1, multiprocessing_context="fork", persistent_workers=True, collate_fn=max if job.epoch else sum)
+        for value in steps(job.batches(loader, epochs=3)):
+            state["sums"].append(value)
+            if job.ends_epoch:
+                loader.collate_fn = max
+        return state["sums"]
+
+    assert assert_resumes(train, 3) == [1, 5, 1, 3, 1, 3]
+
+
+def models_of_one_rank():
+    def train(job, steps):
+        torch.manual_seed(rank)
+        stage, other, norm = nn.Linear(1, 1), nn.Linear(1, 1), nn.BatchNorm1d(1, momentum=None)
+        pipeline = PipelineStage(stage, rank, 2, torch.device("cpu"))
+        optimizer = torch.optim.Adam([*stage.parameters(), *other.parameters()])
+        job.keep(stage=pipeline.submod, other=dict(other.named_parameters()), norm=norm, optimizer=optimizer)
+        for rows in steps(job.batches(ROWS, 4, shuffle=False)):
+            optimizer.zero_grad()
+            stage(other(norm(rows))).sum().backward()
+            optimizer.step()
+        assert norm.running_mean.item() == pytest.approx(11 + rank)
+        return stage.weight.item(), other.bias.item()
+
+    assert_resumes(train, 4)
+
+
 def layers_that_are_unfrozen():
     def train(job, steps):
         model = nn.Sequential(nn.Linear(1, 2).requires_grad_(False), nn.Linear(2, 1))
@@ -174,15 +207,18 @@ def accumulation_by_accelerate():
     accelerate = importlib.import_module("accelerate")
 
     def train(job, steps):
-        accelerator, updates = accelerate.Accelerator(cpu=True, gradient_accumulation_steps=4), {"steps": []}
-        loader = accelerator.prepare(DataLoader(ROWS, 2))
+        accelerator, updates = accelerate.Accelerator(cpu=True, gradient_accumulation_steps=4), {"steps": [], "rows": []}
+        loader = accelerator.prepare(DataLoader(ROWS, 2, shuffle=True))
         job.keep(accelerator=accelerator, updates=updates)
-        for _ in steps(job.batches(loader, epochs=2)):
+        for rows in steps(job.batches(loader, epochs=2)):
+            updates["rows"] += rows.flatten().tolist()
             with accelerator.accumulate():
                 updates["steps"] += [job.step] * accelerator.sync_gradients
-        return updates["steps"]
+        return updates
 
-    assert assert_resumes(train, 8) == [3, 5, 9, 11]
+    found = assert_resumes(train, 8)
+    assert found["steps"] == [3, 5, 9, 11] and found["rows"][:12] != found["rows"][12:]
+    assert sorted(itertools.chain(*superstep.all_gather(found["rows"][12:]))) == list(range(24))
 
 
 def refused(words, make_batches=lambda job: job.batches(ROWS, 4), step=lambda job, kept: None, **makers):
@@ -240,20 +276,24 @@ def unequal_parts_and_a_forgotten_scheduler():
         model = nn.Linear(1, 1, bias=False)
         parallel, optimizer = DistributedDataParallel(model), torch.optim.SGD(model.parameters())
         scheduler = torch.optim.lr_scheduler.StepLR(optimizer, 1)
+        if not weighs:
+            parallel.register_comm_hook(post_localSGD_hook.PostLocalSGDState(None, None, 10), post_localSGD_hook.post_localSGD_hook)
         job.keep(model=parallel, optimizer=optimizer, **{"scheduler": scheduler} if weighs else {})
         for rows in job.batches(torch.tensor([[0.0], [3], [0]]), 3, shuffle=False):
             (parallel(rows).mean() * (job.weight if weighs else 1)).backward()
         return model.weight.grad.item()
 
-    for weighs, mean, words in (True, 1, []), (False, 1.5, ["StepLR is not given to keep()", "multiply that by job.weight"]):
+    expected = ["StepLR is not given to keep()", "PostLocalSGDState of a communication hook", "multiply that by job.weight"]
+    for weighs, mean, words in (True, 1, []), (False, 1.5, expected):
         with warnings.catch_warnings(record=True) as given:
             warnings.simplefilter("always")
             assert run(lambda job, weighs=weighs: train(job, weighs), checkpoint_dir=next(folders)) == mean
         assert rank != 0 or (len(given) == len(words) and all(part in str(each.message) for part, each in zip(words, given)))
 
 
-for check in (values_of_each_rank, modes_that_the_loop_has_changed, loaders, data_with_a_state, layers_that_are_unfrozen, refusals,
-              early_stopping, unequal_parts_and_a_forgotten_scheduler, accumulation_by_accelerate):
+for check in (values_of_each_rank, modes_that_the_loop_has_changed, loaders, data_with_a_state, a_loader_that_the_loop_changes,
+              models_of_one_rank, layers_that_are_unfrozen, refusals, early_stopping, unequal_parts_and_a_forgotten_scheduler,
+              accumulation_by_accelerate):
     check()
 dist.destroy_process_group()
 print("done")
