@@ -375,6 +375,7 @@ void take_over_from_checkpoint(const core::Communicator& comm, PstrainOptions& o
   if (o.prepares && stored("held-out rows, one in").is_number_unsigned()) o.held_out = stored("held-out rows, one in");
   if (stored("--table") != "sparse" && !o.prepares) return;
   if (o.rule.empty() && stored("--optimizer").is_string()) o.rule = stored("--optimizer");
+  if (o.rule == "ftrl" && o.table == "auto") o.table = "sparse"; // also before the data have been looked at
   if (!o.batch && stored("--batch").is_number_unsigned()) o.batch = stored("--batch").get<std::size_t>();
   if (!o.learning_rate && stored("--learning-rate").is_number())
     o.learning_rate = stored("--learning-rate").get<double>();

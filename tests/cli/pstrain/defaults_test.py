@@ -1,5 +1,6 @@
 """Default options on tables: units and order do not matter, the best model is kept, and a useless one is called so."""
 
+import itertools
 import random
 
 from superstep_cli import ULFM, has_ulfm, main, read_json
@@ -98,6 +99,15 @@ class Defaults(TableTest):
             resumed = self.pstrain(job + "--resume", ranks=3)
             self.assertGreater(resumed["resumed_from"], stopping["best_step"])
             self.assertEqual((resumed["parameters_crc32"], resumed["stopping"]), (wanted["parameters_crc32"], stopping))
+
+    def test_each_model_resumes_with_the_settings_that_it_has_chosen(self):
+        for number, (model, features) in enumerate(itertools.product(MODELS, (NUMBERS, (*NUMBERS, "colour")))):
+            with self.subTest(model=model, features=features):
+                more = f"--checkpoint-dir ck{number} --checkpoint-every 20 "
+                wanted = self.train(model, TRAIN[:300], TEST[:50], features, "--gradients 60")
+                self.train(model, TRAIN[:300], TEST[:50], features, more + "--gradients 40")
+                resumed = self.train(model, TRAIN[:300], TEST[:50], features, more + "--gradients 60 --resume")
+                self.assertEqual((resumed["resumed_from"], resumed["parameters_crc32"]), (20, wanted["parameters_crc32"]))
 
     def test_the_best_model_survives_in_place(self):
         if not has_ulfm():
