@@ -61,3 +61,10 @@ add_executable(superstep-report report/page.cpp report/report.cpp report/run.cpp
 target_link_libraries(superstep-report PRIVATE superstep_parser superstep_warnings
   superstep_cold_code)
 superstep_unity(superstep-report)
+
+# `superstep check` and `superstep drill`. It starts itself as the ranks of a check, and the other programs from its own directory.
+file(GLOB command_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/superstep/*.cpp)
+add_executable(superstep ${command_parts})
+target_include_directories(superstep PRIVATE ${CMAKE_SOURCE_DIR}/libcore/src)
+target_link_libraries(superstep PRIVATE superstep_supervise Superstep::core superstep_warnings superstep_cold_code)
+superstep_unity(superstep)

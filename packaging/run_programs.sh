@@ -25,13 +25,15 @@ expect() {
   fi
 }
 
-for program in pregel pstrain graphlearn ringbench graphgen supervise; do
+for program in pregel pstrain graphlearn ringbench graphgen supervise superstep; do
   [ "$(realpath "$(command -v "$program")")" = "$prefix/bin/$program" ] || { echo "$program is not that of $prefix"; exit 1; }
 done
 
 expect graphgen '^8 9$' sh -c "${mpirun[*]} graphgen chain:n=10 --output chain.txt && cat chain.txt"
 expect "pregel and supervise" '^9 9$' sh -c "supervise -- ${mpirun[*]} pregel bfs --graph chain.txt --source 0 \
   --checkpoint-dir checkpoints --checkpoint-every 5 --output distances.txt && cat distances.txt"
+expect "superstep check" '^ok +relaunch' superstep check --dir . -- "${mpirun[@]}"
+expect "superstep drill" '^passed' superstep drill -- "${mpirun[@]}" pregel pagerank --graph chain.txt
 expect pstrain '"train_loss"' sh -c "${mpirun[*]} pstrain ridge --data synthetic:ridge,rows=200,features=4 --strategy allreduce \
   --epochs 1 --metrics training.json && cat training.json"
 expect "ringbench and the drop-in" 'MPI_Allreduce .*: [1-9][0-9]* of' "${mpirun[@]}" \

@@ -11,7 +11,8 @@ from help_to_man import Block, help_of, parse_help
 
 PAGE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/commands.md"
 MARKER = "<!-- The rest is generated: python3 packaging/man/help_to_markdown.py build/release/bin -->\n"
-COMMANDS = ("pregel", "pregel model-async", "pstrain", "graphlearn", "graphgen", "ringbench", "supervise", "superstep-report")
+COMMANDS = ("pregel", "pregel model-async", "pstrain", "graphlearn", "graphgen", "ringbench", "supervise", "superstep",
+            "superstep-report")
 
 
 def code(text: str) -> str:

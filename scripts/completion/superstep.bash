@@ -48,4 +48,4 @@ _superstep() {
   mapfile -t COMPREPLY < <(compgen -W "$candidates" -- "$current") # nothing found: files, by -o default
 }
 
-complete -o default -F _superstep pregel pstrain graphlearn ringbench graphgen supervise superstep-report
+complete -o default -F _superstep pregel pstrain graphlearn ringbench graphgen supervise superstep superstep-report

@@ -54,6 +54,14 @@ std::string windows_text() {
 
 } // namespace
 
+std::string describe_transport() {
+  return transport_text();
+}
+
+std::string describe_windows() {
+  return windows_text();
+}
+
 void show_transport_if_asked() {
   const std::string_view asked = environment_value("SUPERSTEP_SHOW_TRANSPORT");
   if (asked.empty() || asked == "0") return;

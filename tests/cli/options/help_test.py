@@ -64,7 +64,7 @@ class Help(CliTest):
         self.assertIn("did you mean ridge?", self.run_well("pstrain", "ridg", "--help", code=2).err)
 
     def test_full_help_is_wrapped(self):
-        for command in "pregel bfs", "pregel model-async", "pstrain", "graphgen", "ringbench", "supervise", "superstep-report":
+        for command in "pregel bfs", "pregel model-async", "pstrain", "graphgen", "ringbench", "supervise", "superstep", "superstep-report":
             self.assertIn("--help-all", names(self.page(*command.split(), "--help-all"), "Options:"))
 
     def test_the_command_reference_is_current(self):

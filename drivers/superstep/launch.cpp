@@ -1,0 +1,123 @@
+#include "launch.hpp"
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "core/clock.hpp"
+#include "core/error.hpp"
+
+namespace command {
+namespace {
+
+volatile std::sig_atomic_t stop_signal = 0;
+
+void note_stop_signals() {
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
+    if (std::signal(number, [](int given) { stop_signal = given; }) == SIG_IGN) (void)std::signal(number, SIG_IGN);
+  }
+}
+
+long number_in_environment(const char* name) {
+  const char* const text = std::getenv(name);
+  return text == nullptr ? 0 : std::strtol(text, nullptr, 10);
+}
+
+/// Returns the process; `output` gets both of its streams.
+pid_t spawn(Words words, int output) {
+  std::vector<char*> pointers;
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) posix_spawn_file_actions_adddup2(&actions, output, stream);
+  pid_t process = 0;
+  const int reason = posix_spawn(&process, pointers.front(), &actions, nullptr, pointers.data(), environ);
+  posix_spawn_file_actions_destroy(&actions);
+  if (reason != 0) throw core::Error(fmt::format("cannot start {}: {}", words.front(), std::strerror(reason)));
+  return process;
+}
+
+} // namespace
+
+std::string Outcome::reason() const {
+  if (has_timed_out) return fmt::format("it had not ended after {:.0f} s", seconds);
+  std::istringstream lines(output);
+  std::string last = "it said nothing";
+  for (std::string line; std::getline(lines, line);) {
+    if (line.find(": error: ") != std::string::npos) return line;
+    if (line.find_first_not_of("- ") != std::string::npos) last = line;
+  }
+  return fmt::format("exit code {}: {}", exit_code, last);
+}
+
+bool is_a_rank() {
+  return std::getenv("OMPI_COMM_WORLD_RANK") != nullptr || std::getenv("PMI_RANK") != nullptr ||
+         number_in_environment("SLURM_STEP_NUM_TASKS") > 1;
+}
+
+Words default_launcher() {
+  const long tasks = number_in_environment("SLURM_NTASKS");
+  return {"mpirun", "-n", std::to_string(tasks > 0 ? tasks : 2)};
+}
+
+std::string program_path(const std::string& name) {
+  return std::filesystem::read_symlink("/proc/self/exe").parent_path() / name;
+}
+
+Outcome run_supervised(const Words& options, const Words& job, double seconds,
+                       const std::function<void(const std::string&)>& take_line) {
+  Words words{program_path("supervise"), "--grace", "5"};
+  words.insert(words.end(), options.begin(), options.end());
+  words.emplace_back("--");
+  words.insert(words.end(), job.begin(), job.end());
+  std::array<int, 2> ends{};
+  if (pipe2(ends.data(), O_CLOEXEC) != 0)
+    throw core::Error(fmt::format("cannot make a pipe: {}", std::strerror(errno)));
+  note_stop_signals();
+  const pid_t process = spawn(words, ends[1]);
+  close(ends[1]);
+  Outcome outcome;
+  const core::Stopwatch watch;
+  std::size_t taken = 0;
+  bool is_asked_to_end = false, has_ended = false;
+  int status = 0;
+  for (;;) {
+    constexpr int kPollMilliseconds = 100;
+    pollfd wanted{ends[0], POLLIN, 0};
+    std::array<char, 4096> buffer{};
+    const ssize_t count =
+        poll(&wanted, 1, has_ended ? 0 : kPollMilliseconds) > 0 ? read(ends[0], buffer.data(), buffer.size()) : 0;
+    if (count <= 0 && has_ended) break;
+    if (count > 0) outcome.output.append(buffer.data(), static_cast<std::size_t>(count));
+    for (std::size_t end = outcome.output.find('\n', taken); end != std::string::npos;
+         end = outcome.output.find('\n', taken)) {
+      if (take_line) take_line(outcome.output.substr(taken, end - taken));
+      taken = end + 1;
+    }
+    has_ended = has_ended || waitpid(process, &status, WNOHANG) == process;
+    if (!has_ended && !is_asked_to_end && (stop_signal != 0 || watch.seconds() > seconds)) {
+      outcome.has_timed_out = stop_signal == 0;
+      is_asked_to_end = kill(process, SIGTERM) == 0;
+    }
+  }
+  close(ends[0]);
+  if (stop_signal != 0) throw Interrupted{stop_signal};
+  outcome.exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  outcome.seconds = watch.seconds();
+  return outcome;
+}
+
+} // namespace command

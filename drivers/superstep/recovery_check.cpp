@@ -1,0 +1,115 @@
+#include "recovery_check.hpp"
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "probes.hpp"
+
+namespace command {
+namespace {
+
+std::string content_of(const std::string& path) {
+  std::ostringstream content;
+  content << std::ifstream(path).rdbuf();
+  return content.str();
+}
+
+Words without_ulfm(const Words& launcher) {
+  Words words;
+  for (std::size_t i = 0; i < launcher.size(); ++i) {
+    if (launcher[i] == "--with-ft")
+      ++i;
+    else if (!launcher[i].starts_with("--with-ft="))
+      words.push_back(launcher[i]);
+  }
+  return words;
+}
+
+class Trials {
+ public:
+  Trials(std::string folder, double seconds) : folder_(std::move(folder)), seconds_(seconds) {}
+
+  /// Returns why the job has failed, or nothing. Its files begin with `name`.
+  [[nodiscard]] std::string run(const std::string& name, const Words& options, Words job, int victim = -1) {
+    const std::string files = folder_ + '/' + name;
+    job.insert(job.end(), {program_path("pregel"), "pagerank", "--generate", "kron:scale=10", "--iterations", "12",
+                           "--threads", "1", "--checkpoint-every", "4", "--checkpoint-dir", files, "--output",
+                           files + ".txt", "--metrics", files + ".json"});
+    if (victim >= 0) job.insert(job.end(), {"--inject", fmt::format("rank={},superstep=6", victim)});
+    last_ = run_supervised(options, job, seconds_);
+    if (last_.exit_code != 0 || last_.has_timed_out) return last_.reason();
+    const std::string result = content_of(files + ".txt");
+    const auto metrics = nlohmann::json::parse(content_of(files + ".json"), nullptr, false);
+    if (result.empty() || metrics.is_discarded()) return "it has ended without its files";
+    if (victim < 0) {
+      wanted_ = result;
+      undisturbed_seconds_ = last_.seconds;
+    } else if (metrics.at("recoveries").empty() && metrics.at("resumed_from").is_null()) {
+      return "it has not gone on from a checkpoint";
+    }
+    return result == wanted_ ? "" : "its result is not that of an undisturbed job";
+  }
+
+  /// Of the last run.
+  [[nodiscard]] Finding finding(const std::string& subject, Verdict verdict, const std::string& text,
+                                const std::string& remedy = {}) const {
+    constexpr std::size_t kMostOutput = 8000;
+    nlohmann::json details{{"seconds", last_.seconds}, {"undisturbed_seconds", undisturbed_seconds_}};
+    if (verdict != Verdict::ok) details["output"] = last_.output.substr(0, kMostOutput);
+    const std::string times = fmt::format(" ({:.1f} s, undisturbed {:.1f} s)", last_.seconds, undisturbed_seconds_);
+    return {subject, verdict, verdict == Verdict::ok ? text + times : text, remedy, details};
+  }
+
+ private:
+  std::string folder_, wanted_;
+  double seconds_, undisturbed_seconds_ = 0;
+  Outcome last_;
+};
+
+Finding try_in_place(Trials& trials, const supervise::LaunchCommand& parts, Words launcher) {
+  constexpr const char* kRemedy =
+      "jobs are relaunched instead; for recovery in place, build with Open MPI 5.0.7 to 5.0.9, as conda-forge's "
+      "environment does, and start with mpirun --with-ft ulfm";
+  const std::string name = mpi_name();
+  if (!name.starts_with("Open MPI v") || std::stoi(name.substr(name.find('v') + 1)) < 5)
+    return {"in place", Verdict::warning, name + " has no ULFM", kRemedy};
+  if (std::filesystem::path(launcher[parts.launcher]).filename() == "srun")
+    return {"in place", Verdict::warning, "srun has no ULFM", kRemedy};
+  launcher.insert(launcher.begin() + static_cast<std::ptrdiff_t>(parts.launcher) + 1, {"--with-ft", "ulfm"});
+  const std::string reason = trials.run("in-place", {"--max-restarts", "0"}, launcher, parts.ranks - 1);
+  return reason.empty()
+             ? trials.finding("in place", Verdict::ok, "with ULFM the survivors of a killed rank give the same result")
+             : trials.finding("in place", Verdict::warning, "ULFM does not work here: " + reason, kRemedy);
+}
+
+} // namespace
+
+void check_recovery(const Words& launcher, const std::string& folder, double seconds, Findings& findings) {
+  const Words plain = without_ulfm(launcher);
+  Words with_program = plain;
+  with_program.push_back(program_path("pregel"));
+  const supervise::LaunchCommand parts = supervise::parse_launch_command(with_program);
+  Trials trials(folder, seconds);
+  if (const std::string reason = trials.run("undisturbed", {"--max-restarts", "0"}, plain); !reason.empty()) {
+    findings.add(trials.finding("relaunch", Verdict::failed, "pregel fails even without a kill: " + reason,
+                                "see that all nodes can run " + program_path("pregel")));
+    findings.add({"in place", Verdict::skipped, "pregel does not run"});
+    return;
+  }
+  const std::string reason =
+      trials.run("relaunch", {"--replace", "--max-restarts", "1", "--delay", "0"}, plain, parts.ranks - 1);
+  findings.add(
+      reason.empty()
+          ? trials.finding("relaunch", Verdict::ok,
+                           "after a killed rank, supervise resumes the job with the same result")
+          : trials.finding(
+                "relaunch", Verdict::failed, "a job with a killed rank fails: " + reason,
+                "the launcher must end when a rank dies: give srun --kill-on-bad-exit=1, and sbatch --no-kill"));
+  findings.add(parts.ranks < 2 ? Finding{"in place", Verdict::skipped, "there is one rank"}
+                               : try_in_place(trials, parts, plain));
+}
+
+} // namespace command
