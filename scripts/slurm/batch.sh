@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # What the batch scripts here share. Sourced inside a Slurm job, with `set -euo pipefail`. Sets
-#   repository   the checkout
+#   repository   the checkout, or share/superstep of an installation
 #   results      this job's directory, made: ${SUPERSTEP_RESULTS:-SUBMIT_DIR/results}/JOBNAME-JOBID
 #   programs     the directory of pregel, pstrain, ringbench, supervise
 #   threads      of each rank: SLURM_CPUS_PER_TASK, else 1
@@ -10,7 +10,7 @@
 #
 # Environment, for all scripts:
 #   SUPERSTEP_RESULTS    where the results directories go (must be seen by all nodes)
-#   SUPERSTEP_BIN_DIR    the programs (default: build/release/bin of the checkout)
+#   SUPERSTEP_BIN_DIR    the programs (default: those of the installation, or build/release/bin of the checkout)
 #   SUPERSTEP_MODULES    modules to load first: "gcc openmpi hdf5"
 #   SUPERSTEP_SETUP      a shell file to source first, for anything else (spack, conda, a container's wrapper)
 #   SUPERSTEP_LAUNCH   mpirun (default) or srun; srun needs Slurm and MPI built with a common PMI (srun --mpi=list)
@@ -45,7 +45,9 @@ fi
 # shellcheck disable=SC1090 # the user's own
 if [ -n "${SUPERSTEP_SETUP:-}" ]; then source "$SUPERSTEP_SETUP"; fi
 
-programs=${SUPERSTEP_BIN_DIR:-$repository/build/release/bin}
+programs=$repository/build/release/bin
+if [ -f "$repository/programs_directory.txt" ]; then programs=$(cd "$repository/$(<"$repository/programs_directory.txt")" && pwd); fi
+programs=${SUPERSTEP_BIN_DIR:-$programs}
 [ -x "$programs/pregel" ] || [ -n "${SUPERSTEP_PREFIX:-}" ] ||
   fail "no programs in $programs: build them (docs/start/installing.md) or set SUPERSTEP_BIN_DIR"
 export SUPERSTEP_BIN_DIR=$programs

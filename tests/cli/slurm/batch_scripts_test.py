@@ -113,6 +113,17 @@ class BatchScripts(SlurmTest):
         self.assertEqual((metrics["workers"], metrics["strategy"]), (4, "allreduce"))
         self.assertTrue((results / "model.h5").exists())
 
+    def test_check_from_an_installation(self):
+        prefix = self.directory / "prefix"
+        self.assertEqual(call("cmake", "--install", BIN.parent, "--prefix", prefix).returncode, 0)
+        script = prefix / "share/superstep/scripts/slurm/check.sbatch"
+        job = self.submit(script, options=["--export=ALL,SUPERSTEP_BIN_DIR="])
+        ended = call(LOCAL, "wait", job, 100)
+        self.assertEqual(ended.stdout.strip(), "COMPLETED", (self.directory / f"check-{job}.out").read_text())
+        findings = json.loads((self.directory / f"results/check-{job}/check.json").read_text())["findings"]
+        self.assertEqual(findings[0]["details"]["ranks"], 4)
+        self.assertEqual({each["verdict"] for each in findings if each["subject"] in ("windows", "relaunch")}, {"ok"})
+
     def test_allreduce(self):
         results = self.completed("allreduce.sbatch", "--min", "64K", "--max", "64K", "--seconds", "0.1")
         rows = json.loads((results / "job-2.json").read_text())["results"]
