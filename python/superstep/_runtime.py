@@ -55,6 +55,7 @@ _has_left = False  # the script has ended
 _exit_code = 0  # of an exception that nobody caught
 open_tables: list[Any] = []  # in the order in which all ranks have made them
 before_calls: list[Callable[[], None]] = []  # wait for calls that were started earlier, in the background
+after_leaving: list[Callable[[], None]] = []  # wait for threads that end then
 unreported_errors: list[Exception] = []  # of background threads, until the script has been given them
 
 
@@ -162,6 +163,8 @@ def _leave() -> None:
     with _lock:
         _has_left = True
         _native_runtime.end_at_exit(exit_code)
+    for wait in after_leaving:
+        wait()
 
 
 def require_one_job(call: str) -> None:

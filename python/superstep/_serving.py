@@ -17,7 +17,14 @@ def _raise_failure() -> None:
         raise _runtime.Error(f"serving other ranks has failed: {_failure}") from _failure
 
 
+def _wait_for_end() -> None:
+    """An interpreter that ends would abort the process if the thread were still waiting for the lock."""
+    if (thread := _thread) is not None:
+        thread.join()
+
+
 _runtime.before_calls.append(_raise_failure)
+_runtime.after_leaving.append(_wait_for_end)
 
 
 def _serve() -> None:
