@@ -112,4 +112,4 @@ def one_round(seed, forms):
 FORMS = ["csv", "tsv", "txt"] + ["parquet", "arrow", "arrows"] * (pa is not None and build_has_arrow())
 for round_ in range(int(sys.argv[1])):
     one_round(round_, FORMS)
-print(*FORMS)
+print(" ".join(FORMS))
