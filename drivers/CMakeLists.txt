@@ -57,14 +57,17 @@ foreach(program pregel graphlearn supervise)
   superstep_precompile(${program})
 endforeach()
 
-add_executable(superstep-report report/page.cpp report/report.cpp report/run.cpp)
-target_link_libraries(superstep-report PRIVATE superstep_parser superstep_warnings
+add_library(superstep_report_parts STATIC report/html.cpp report/run.cpp)
+target_link_libraries(superstep_report_parts PUBLIC superstep_parser PRIVATE superstep_warnings superstep_cold_code)
+superstep_unity(superstep_report_parts)
+add_executable(superstep-report report/page.cpp report/report.cpp)
+target_link_libraries(superstep-report PRIVATE superstep_report_parts superstep_warnings
   superstep_cold_code)
 superstep_unity(superstep-report)
 
-# `superstep check` and `superstep drill`. It starts itself as the ranks of a check, and the other programs from its own directory.
+# `superstep check`, `drill` and `scale`. It starts itself as the ranks of a check, and the other programs from its own directory.
 file(GLOB command_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/superstep/*.cpp)
 add_executable(superstep ${command_parts})
 target_include_directories(superstep PRIVATE ${CMAKE_SOURCE_DIR}/libcore/src)
-target_link_libraries(superstep PRIVATE superstep_supervise Superstep::core superstep_warnings superstep_cold_code)
+target_link_libraries(superstep PRIVATE superstep_supervise superstep_report_parts Superstep::core superstep_warnings superstep_cold_code)
 superstep_unity(superstep)

@@ -34,6 +34,7 @@ expect "pregel and supervise" '^9 9$' sh -c "supervise -- ${mpirun[*]} pregel bf
   --checkpoint-dir checkpoints --checkpoint-every 5 --output distances.txt && cat distances.txt"
 expect "superstep check" '^ok +relaunch' superstep check --dir . -- "${mpirun[@]}"
 expect "superstep drill" '^passed' superstep drill -- "${mpirun[@]}" pregel pagerank --graph chain.txt
+expect "superstep scale" 'the same result' superstep scale strong --ranks 1,2 --runs 1 -- "${mpirun[@]}" pregel wcc --graph chain.txt
 expect pstrain '"train_loss"' sh -c "${mpirun[*]} pstrain ridge --data synthetic:ridge,rows=200,features=4 --strategy allreduce \
   --epochs 1 --metrics training.json && cat training.json"
 expect "ringbench and the drop-in" 'MPI_Allreduce .*: [1-9][0-9]* of' "${mpirun[@]}" \

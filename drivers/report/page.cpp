@@ -1,7 +1,6 @@
 #include "page.hpp"
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <span>
 #include <string_view>
@@ -9,54 +8,10 @@
 
 #include <fmt/format.h>
 
+#include "html.hpp"
+
 namespace report {
 namespace {
-
-using Row = std::vector<std::string>; // of HTML
-
-constexpr std::string_view kHead = R"(<!doctype html>
-<html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>Superstep report</title>
-<style>
-:root { color-scheme: light dark; font: 15px/1.4 system-ui, sans-serif }
-body { max-width: 70rem; margin: 2rem auto; padding: 0 1rem }
-table { border-collapse: collapse; font-variant-numeric: tabular-nums }
-th, td { padding: .25rem .8rem .25rem 0; border-bottom: 1px solid #8884; text-align: left; overflow-wrap: anywhere }
-.bar { display: flex; width: 20rem; height: 1rem }
-.key { display: inline-block; width: .8rem; height: .8rem; margin: 0 .3rem 0 .8rem }
-</style>
-<h1>Superstep report</h1>
-)";
-
-constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kColours{{{"load", "#999999"},
-                                                                                 {"compute", "#0072b2"},
-                                                                                 {"exchange", "#e69f00"},
-                                                                                 {"wait and other", "#d55e00"},
-                                                                                 {"checkpoints", "#cc79a7"},
-                                                                                 {"output", "#009e73"}}};
-
-std::string escaped(std::string_view text) {
-  std::string html;
-  for (const char c : text) {
-    if (std::string_view("<>&\"'").find(c) == std::string_view::npos)
-      html += c;
-    else
-      html += fmt::format("&#{};", static_cast<int>(c));
-  }
-  return html;
-}
-
-std::string table(std::string_view title, const Row& header, const std::vector<Row>& rows) {
-  if (rows.empty()) return "";
-  std::string html = fmt::format("<h3>{}</h3>\n<table><tr>", title);
-  for (const std::string& cell : header) html += fmt::format("<th>{}</th>", cell);
-  for (const Row& row : rows) {
-    html += "</tr>\n<tr>";
-    for (const std::string& cell : row) html += fmt::format("<td>{}</td>", cell);
-  }
-  return html + "</tr></table>\n";
-}
 
 std::string differing_options(std::span<const Run> runs) {
   const auto value = [](const Run& run, const std::string& name) {

@@ -101,25 +101,28 @@ void describe_training(const json& job, Run& run) {
 
 } // namespace
 
+std::vector<Run> runs_of(const json& job) {
+  if (!job.contains("algorithm") && !job.contains("model")) throw std::runtime_error("it names no algorithm or model");
+  Run run;
+  run.cores = number(job, "ranks", 1) * number(job, "threads", 1);
+  run.options = options_of(job);
+  run.failures = failures_of(job);
+  if (job.contains("algorithm"))
+    describe_graph_run(job, job, run);
+  else
+    describe_training(job, run);
+  std::vector<Run> runs{run};
+  run.failures.clear();
+  for (const json& step : job.value("then", json::array())) describe_graph_run(job, step, runs.emplace_back(run));
+  return runs;
+}
+
 std::vector<Run> read_runs(const std::string& file) {
   std::ifstream stream(file);
   if (!stream) throw std::system_error(errno, std::generic_category(), "cannot open " + file);
   try {
-    const json job = json::parse(stream);
-    if (!job.contains("algorithm") && !job.contains("model"))
-      throw std::runtime_error("it names no algorithm or model");
-    Run run;
-    run.file = file;
-    run.cores = number(job, "ranks", 1) * number(job, "threads", 1);
-    run.options = options_of(job);
-    run.failures = failures_of(job);
-    if (job.contains("algorithm"))
-      describe_graph_run(job, job, run);
-    else
-      describe_training(job, run);
-    std::vector<Run> runs{run};
-    run.failures.clear();
-    for (const json& step : job.value("then", json::array())) describe_graph_run(job, step, runs.emplace_back(run));
+    std::vector<Run> runs = runs_of(json::parse(stream));
+    for (Run& run : runs) run.file = file;
     return runs;
   } catch (const std::exception& error) {
     throw std::runtime_error(fmt::format("{}: this is no metrics file of pregel or pstrain: {}", file, error.what()));

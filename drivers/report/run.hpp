@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include <nlohmann/json_fwd.hpp>
+
 namespace report {
 
 struct Run {
@@ -22,7 +24,9 @@ struct Run {
   std::vector<std::string> failures;
 };
 
-/// The runs in a metrics file of pregel or pstrain: several with --then. Throws std::runtime_error that names the file.
+/// The runs in the metrics of pregel or pstrain: several with --then. Throws for other JSON.
+[[nodiscard]] std::vector<Run> runs_of(const nlohmann::json& job);
+/// Those of a file. Throws std::runtime_error that names the file.
 [[nodiscard]] std::vector<Run> read_runs(const std::string& file);
 
 } // namespace report

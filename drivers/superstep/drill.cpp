@@ -25,7 +25,8 @@ struct Blow {
 
 class Drill {
  public:
-  Drill(const DrillOptions& options, const UserJob& job) : options_(options), job_(job) {}
+  Drill(const DrillOptions& options, const UserJob& job)
+      : options_(options), job_(job), folder_(std::filesystem::absolute(options.directory), "superstep-drill") {}
 
   [[nodiscard]] int run() {
     run_undisturbed();
@@ -52,18 +53,14 @@ class Drill {
     constexpr std::uint64_t kCheckpoints = 8;
     const double limit = options_.timeout > 0 ? options_.timeout : std::numeric_limits<double>::infinity();
     const auto succeeded = [](JobRun run) {
-      if (!run.metrics.is_null()) return run;
-      const bool has_ended_well = run.outcome.exit_code == 0 && !run.outcome.has_timed_out;
-      throw core::InputError(has_ended_well
-                                 ? "the job has written no result and metrics; a drill is for pregel, pstrain, "
-                                   "graphlearn and programs with pregel's command line"
-                                 : "the job fails undisturbed: " + run.outcome.reason());
+      if (run.metrics.is_null()) throw core::InputError("the job fails undisturbed: " + run.reason());
+      return run;
     };
-    const JobRun first = succeeded(job_.run(0, {}, 0, limit));
+    const JobRun first = succeeded(job_.run({.folder = folder_.path(), .seconds = limit}));
     steps_ = job_.steps_of(first);
     every_ = std::strtoull(job_.option("--checkpoint-every").c_str(), nullptr, 10);
     if (every_ == 0) every_ = std::max<std::uint64_t>(1, steps_ / kCheckpoints);
-    undisturbed_ = succeeded(job_.run(every_, {}, 0, limit));
+    undisturbed_ = succeeded(job_.run({.folder = folder_.path(), .checkpoint_every = every_, .seconds = limit}));
     if (undisturbed_.checksum != first.checksum)
       throw core::InputError(
           "two undisturbed runs give different results, as asynchronous jobs do, so a drill can compare nothing");
@@ -96,8 +93,9 @@ class Drill {
       more.insert(more.end(), {"--timeout", fmt::to_string(silence)});
     }
     say(fmt::format("\nrank {} is {} in {} {}", blow.rank, blow.freezes ? "frozen" : "killed", unit(), blow.step));
+    const double limit = options_.timeout > 0 ? options_.timeout : 10 * seconds + silence + kSlack;
     const JobRun run =
-        job_.run(every_, more, 1, options_.timeout > 0 ? options_.timeout : 10 * seconds + silence + kSlack);
+        job_.run({.folder = folder_.path(), .checkpoint_every = every_, .seconds = limit, .more = more, .restarts = 1});
     const std::string fault = fault_of(run);
     const double lost = run.outcome.seconds - seconds;
     for (const auto& [time, line] : run.events) say(fmt::format("{:8.2f} s  {}", time, line));
@@ -118,7 +116,7 @@ class Drill {
   }
 
   [[nodiscard]] std::string fault_of(const JobRun& run) const {
-    if (run.metrics.is_null()) return "the job has not recovered: " + run.outcome.reason();
+    if (run.metrics.is_null()) return "the job has not recovered: " + run.reason();
     const bool was_relaunched = std::ranges::any_of(
         run.events, [](const auto& event) { return event.second.starts_with("supervise: restart"); });
     if (!was_relaunched && run.metrics.value("recoveries", nlohmann::json::array()).empty())
@@ -143,6 +141,7 @@ class Drill {
 
   const DrillOptions& options_;
   const UserJob& job_;
+  OwnFolder folder_;
   JobRun undisturbed_;
   std::uint64_t steps_ = 0, every_ = 0;
   nlohmann::json runs_ = nlohmann::json::array();
@@ -152,8 +151,9 @@ class Drill {
 
 int drill(const DrillOptions& options, Words job) {
   if (options.kills + options.freezes == 0) throw core::InputError("--kills and --freezes are both 0");
-  const OwnFolder folder(std::filesystem::absolute(options.directory), "superstep-drill");
-  const UserJob user_job(std::move(job), folder.path());
+  const UserJob user_job(std::move(job));
+  if (user_job.kind() == UserJob::Kind::collectives)
+    throw core::InputError("ringbench does not survive the death of a rank");
   return Drill(options, user_job).run();
 }
 

@@ -1,7 +1,10 @@
 // superstep: the command line.
 #include <algorithm>
+#include <charconv>
 #include <cstdio>
 #include <cstdlib>
+#include <set>
+#include <sstream>
 
 #include <fmt/format.h>
 
@@ -10,6 +13,7 @@
 #include "core/files/atomic_file.hpp"
 #include "drill.hpp"
 #include "options/arguments.hpp"
+#include "scale.hpp"
 
 namespace {
 
@@ -21,40 +25,81 @@ constexpr const char* kDescription =
     "for each kill or freeze of a seeded rank in a seeded step. It compares the results, and prints a timeline with "
     "the "
     "time lost. The job's --output, --metrics and --checkpoint-dir are not touched.\n\n"
-    "Behind -- stands the launcher with its flags and the number of ranks, and for a drill the job. Without a "
-    "launcher, "
+    "`superstep scale strong` or `weak` runs your own job of pregel, pstrain or ringbench alternately on each of "
+    "--ranks, "
+    "and writes scaling.csv and scaling.html with speed-up and efficiency. The same command continues an interrupted "
+    "study. For weak scaling, a generated input grows with the ranks, or {ranks} stands in the name of yours.\n\n"
+    "Behind -- stands the launcher with its flags and the number of ranks, and then the job. Without a launcher, "
     "mpirun starts the tasks of the Slurm job, or else two ranks. A check that a launcher has started tries no "
     "kill.\n\n"
-    "Both write to a new folder in --dir, which they remove. The exit code is 1 if something has failed, and 2 for a "
-    "wrong command.";
+    "Temporary files go to a new folder in --dir. The exit code is 1 if something has failed, and 2 for a wrong "
+    "command.";
 
 struct Options {
-  std::string name, directory, json;
+  std::string name, kind, directory, json, ranks;
   std::optional<double> timeout;
-  std::optional<int> kills, freezes;
+  std::optional<int> kills, freezes, runs;
   std::optional<std::uint64_t> seed;
 };
 
 void add_options(jobs::OptionTable& add, Options& o) {
-  add("COMMAND", o.name, "check or drill", {.is_positional = true});
+  add("COMMAND", o.name, "check, drill or scale", {.is_positional = true});
+  add("KIND", o.kind, "of scaling: strong or weak", {.is_positional = true});
   add("dir", o.directory,
-      "a folder that all nodes share, as for your checkpoints (default for a drill: the current one)", {"DIR"});
-  add("json", o.json, "write all findings and measurements as JSON, as for a bug report; - for standard output",
+      "a folder that all nodes share, as for your checkpoints (default for a drill: the current one; for a study: "
+      "strong-scaling or weak-scaling)",
+      {"DIR"});
+  add("json", o.json,
+      "check, drill: write all findings and measurements as JSON, as for a bug report; - for standard output",
       {"FILE"});
   add("timeout", o.timeout,
-      "give up a step of the check, or a run of the drill, after this time (default: 120; for a disturbed run, also "
-      "ten "
-      "times the undisturbed one)",
+      "give up a step of the check, or a run of the job, after this time (default: 120 for a check; for a disturbed "
+      "run "
+      "120 and ten times the undisturbed one; else none)",
       {.placeholder = "SECONDS", .least = 1, .most = 1e6});
   add("kills", o.kills, "drill: runs in which a rank is killed (default: 1, or 0 with --freezes)",
       {.least = 0, .most = 1e6});
   add("freezes", o.freezes, "drill: runs in which a rank is stopped, until the job's own --timeout ends it",
       {.least = 0, .most = 1e6});
   add("seed", o.seed, "drill: of the ranks and steps (default: 1)");
+  add("ranks", o.ranks, "scale: the numbers of ranks", {"N,N,..."});
+  add("runs", o.runs, "scale: runs on each of them (default: 3)", {.least = 1, .most = 1e6});
+}
+
+void refuse_options_of_others(const Options& o) {
+  if (o.name != "drill" && (o.kills || o.freezes || o.seed))
+    throw core::InputError("--kills, --freezes and --seed are for a drill");
+  if (o.name != "scale" && (!o.ranks.empty() || o.runs))
+    throw core::InputError("--ranks and --runs are for a scaling study");
+  if (o.name != "scale" && !o.kind.empty())
+    throw core::InputError("not expected: " + o.kind + "; a launcher or job stands behind --");
+  if (o.name == "scale" && !o.json.empty())
+    throw core::InputError("--json is not for a study, which writes study.json");
+  if (o.name != "check" && o.name != "probe" && std::getenv("OMPI_COMM_WORLD_RANK") != nullptr)
+    throw core::InputError(fmt::format("`superstep {}` launches the job itself: give mpirun behind --", o.name));
+}
+
+int scale(const Options& o, const command::Words& job) {
+  if (o.kind != "strong" && o.kind != "weak") throw core::InputError("a study is `superstep scale strong` or `weak`");
+  std::set<int> ranks;
+  std::istringstream items(o.ranks);
+  for (std::string item; std::getline(items, item, ',');) {
+    int number = 0;
+    const char* const end = item.data() + item.size();
+    if (std::from_chars(item.data(), end, number).ptr != end || number < 1)
+      throw core::InputError(fmt::format("--ranks: '{}' is no number of ranks", item));
+    ranks.insert(number);
+  }
+  if (ranks.size() < 2) throw core::InputError("--ranks needs two numbers at least, such as 1,2,4");
+  return command::scale({.is_weak = o.kind == "weak",
+                         .ranks = {ranks.begin(), ranks.end()},
+                         .runs = o.runs.value_or(3),
+                         .directory = o.directory.empty() ? o.kind + "-scaling" : o.directory,
+                         .timeout = o.timeout.value_or(0)},
+                        job);
 }
 
 int check(const Options& o, const command::Words& launcher) {
-  if (o.kills || o.freezes || o.seed) throw core::InputError("--kills, --freezes and --seed are for a drill");
   if (o.directory.empty()) throw core::InputError("--dir is required: a folder that all nodes share");
   command::CheckOptions options{.directory = o.directory, .json = o.json, .is_probe = o.name == "probe"};
   options.timeout = o.timeout.value_or(options.timeout);
@@ -64,8 +109,6 @@ int check(const Options& o, const command::Words& launcher) {
 }
 
 int drill(const Options& o, const command::Words& job) {
-  if (std::getenv("OMPI_COMM_WORLD_RANK") != nullptr)
-    throw core::InputError("a drill launches the job itself: superstep drill -- mpirun -n P PROGRAM ...");
   if (!o.json.empty() && o.json != "-") core::require_writable_target(o.json);
   return command::drill({.directory = o.directory.empty() ? "." : o.directory,
                          .json = o.json,
@@ -85,15 +128,17 @@ int run(int argc, char** argv) {
   add_options(add, options);
   jobs::Parser parser({.name = "superstep",
                        .description = kDescription,
-                       .syntax = {"check|drill [OPTIONS] [-- mpirun -n P [PROGRAM ARGS...]]"}},
+                       .syntax = {"check|drill|scale [strong|weak] [OPTIONS] [-- mpirun -n P [PROGRAM ARGS...]]"}},
                       add);
   if (const std::optional<std::string> help = parser.parse({parser.app(), {argv, separator}})) {
     fmt::print("{}", *help);
     return 0;
   }
+  refuse_options_of_others(options);
+  if (options.name == "scale") return scale(options, behind);
   if (options.name == "drill") return drill(options, behind);
   if (options.name == "check" || options.name == "probe") return check(options, behind);
-  throw core::InputError("the command is `superstep check --dir DIR` or `superstep drill -- JOB` (see --help)");
+  throw core::InputError("the command is check, drill or scale (see --help)");
 }
 
 int fail(const char* message, int exit_code) {

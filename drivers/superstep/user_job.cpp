@@ -14,18 +14,6 @@
 namespace command {
 namespace {
 
-/// The program's arguments without those options, which take one value, and without --resume.
-Words without(const supervise::LaunchCommand& command, const std::vector<std::string>& options) {
-  Words words;
-  for (std::size_t i = 0; i < command.words.size(); ++i) {
-    const std::string& word = command.words[i];
-    const bool is_ours = i > command.program && std::ranges::count(options, word.substr(0, word.find('='))) != 0;
-    if (is_ours && word.find('=') == std::string::npos) ++i;
-    if (!is_ours && (i <= command.program || word != "--resume")) words.push_back(word);
-  }
-  return words;
-}
-
 std::string checksum_of_file(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   std::vector<char> buffer(std::size_t{1} << 20);
@@ -45,54 +33,81 @@ bool tells_of_a_failure(const std::string& line) {
 
 } // namespace
 
-UserJob::UserJob(Words words, std::string folder) : folder_(std::move(folder)) {
-  if (words.empty()) throw core::InputError("the job stands behind --: superstep drill -- mpirun -n 4 pregel ...");
+Words without_options(const supervise::LaunchCommand& command, const std::vector<std::string>& options) {
+  Words words;
+  for (std::size_t i = 0; i < command.words.size(); ++i) {
+    const std::string& word = command.words[i];
+    const bool is_ours = i > command.program && std::ranges::count(options, word.substr(0, word.find('='))) != 0;
+    if (is_ours && word.find('=') == std::string::npos) ++i;
+    if (!is_ours && (i <= command.program || word != "--resume")) words.push_back(word);
+  }
+  return words;
+}
+
+std::string JobRun::reason() const {
+  if (outcome.exit_code != 0 || outcome.has_timed_out) return outcome.reason();
+  return "it has written no result or metrics, as Superstep's programs do";
+}
+
+UserJob::UserJob(Words words, int ranks) {
+  if (words.empty()) throw core::InputError("the job stands behind --, as in: -- mpirun -n 4 pregel pagerank ...");
   if (std::ranges::none_of(words, supervise::is_launcher)) {
     const Words launcher = default_launcher();
     words.insert(words.begin(), launcher.begin(), launcher.end());
   }
-  command_ = supervise::parse_launch_command(std::move(words));
+  try {
+    command_ = supervise::parse_launch_command(words);
+  } catch (const supervise::CommandError&) {
+    if (ranks == 0) throw;
+    const auto launcher = std::ranges::find_if(words, supervise::is_launcher);
+    words.insert(launcher + 1, {"-n", std::to_string(ranks)});
+    command_ = supervise::parse_launch_command(words);
+  }
   if (const std::string file = option("--config"); !file.empty())
     command_.config = jobs::parse_config(jobs::read_config_text(file), file);
   for (const char* const name : {"--then", "--watch", "--window", "--inject", "--predict"}) {
     if (supervise::program_has_option(command_, name))
-      throw core::InputError(
-          fmt::format("a drill compares the one result of a job that it disturbs itself: leave {} out", name));
+      throw core::InputError(fmt::format("the job must be one run with one result: leave {} out", name));
   }
   // The program may stand behind a wrapper, such as that of a container.
-  trains_ = std::ranges::any_of(std::span(command_.words).subspan(command_.program), [](const std::string& word) {
-    return std::filesystem::path(word).filename() == "pstrain";
-  });
+  for (const std::string& word : std::span(command_.words).subspan(command_.program)) {
+    if (std::filesystem::path(word).filename() == "pstrain") kind_ = Kind::training;
+    if (std::filesystem::path(word).filename() == "ringbench") kind_ = Kind::collectives;
+  }
 }
 
 std::uint64_t UserJob::steps_of(const JobRun& run) const {
-  if (!trains_) return run.metrics.at("supersteps");
+  if (!trains()) return run.metrics.at("supersteps");
   return run.metrics.at("gradients").get<std::uint64_t>() / run.metrics.at("workers").get<std::uint64_t>();
 }
 
-JobRun UserJob::run(std::uint64_t checkpoint_every, const Words& more, int restarts, double seconds) const {
-  const OwnFolder files(folder_, "run");
-  const std::string result = files.path() + (trains_ ? "/model.h5" : "/result.csv"),
-                    metrics = files.path() + "/metrics.json";
+JobRun UserJob::run(const RunPlan& plan) const {
+  const OwnFolder files(plan.folder, "run");
+  const std::string result = files.path() + (trains() ? "/model.h5" : "/result.csv");
+  const std::string metrics = files.path() + "/metrics.json";
   Words words =
-      without(command_, {"--output", "--metrics", "--checkpoint-dir", "--checkpoint-every", "--checkpoint-seconds"});
-  words.insert(words.end(),
-               {"--output", result, "--metrics", metrics, "--checkpoint-dir", files.path() + "/checkpoints"});
-  if (checkpoint_every != 0) words.insert(words.end(), {"--checkpoint-every", std::to_string(checkpoint_every)});
-  words.insert(words.end(), more.begin(), more.end());
+      without_options(command_, {"--output", "--metrics", "--json", "--checkpoint-dir", "--checkpoint-every"});
+  words.insert(words.end(), {kind_ == Kind::collectives ? "--json" : "--metrics", metrics});
+  // A result that the job asks for is part of its time.
+  if (plan.compares || !option("--output").empty()) words.insert(words.end(), {"--output", result});
+  if (plan.saves) words.insert(words.end(), {"--checkpoint-dir", files.path() + "/checkpoints"});
+  if (plan.checkpoint_every != 0)
+    words.insert(words.end(), {"--checkpoint-every", std::to_string(plan.checkpoint_every)});
+  words.insert(words.end(), plan.more.begin(), plan.more.end());
   JobRun run;
   const core::Stopwatch watch;
   const auto take = [&](const std::string& line) {
     if (tells_of_a_failure(line)) run.events.emplace_back(watch.seconds(), line);
   };
-  run.outcome =
-      run_supervised({"--replace", "--delay", "0", "--max-restarts", std::to_string(restarts)}, words, seconds, take);
+  Words supervision{"--replace", "--delay", "0", "--max-restarts", std::to_string(plan.restarts)};
+  if (!plan.saves) supervision.emplace_back("--from-scratch");
+  run.outcome = run_supervised(supervision, words, plan.seconds, take);
   if (run.outcome.exit_code != 0 || run.outcome.has_timed_out) return run;
   const auto written = nlohmann::json::parse(std::ifstream(metrics), nullptr, false);
   if (!written.is_object()) return run;
   // A model's file has the command line too.
-  run.checksum = trains_ ? written.value("parameters_crc32", "") : checksum_of_file(result);
-  if (!run.checksum.empty()) run.metrics = written;
+  if (plan.compares) run.checksum = trains() ? written.value("parameters_crc32", "") : checksum_of_file(result);
+  if (!plan.compares || !run.checksum.empty()) run.metrics = written;
   return run;
 }
 

@@ -1,0 +1,97 @@
+"""`superstep scale` on the user's own command."""
+
+import os
+import re
+import shutil
+import signal
+import statistics
+import subprocess
+import unittest
+
+from superstep_cli import (
+    BIN,
+    LAUNCHER,
+    CliTest,
+    main,
+    read_csv,
+    read_json,
+    wait_for_end,
+)
+
+PAGERANK = [BIN / "pregel", "pagerank", "--generate", "kron:scale=8"]
+
+
+class Scale(CliTest):
+    def words(self, kind, job, ranks="1,2", runs=1, directory="study"):
+        return ["scale", kind, "--ranks", ranks, "--runs", runs, "--dir", directory, "--", *LAUNCHER[:-1], *job]
+
+    def scale(self, *arguments, code=0, directory="study", **options):
+        self.said = self.run_well("superstep", *self.words(*arguments, directory=directory, **options), cwd=self.work, code=code, timeout=200)
+        return read_json(self.work / directory / "study.json")["runs"] if code != 2 else None
+
+    def test_strong_scaling_alternates_and_its_figures_are_those_of_the_runs(self):
+        runs = self.scale("strong", [*PAGERANK, "--output", "mine.txt"], runs=3)
+        self.assertEqual([run["ranks"] for run in runs], [1, 2] * 3)
+        self.assertEqual((os.listdir(self.work), sorted(os.listdir(self.work / "study"))), (["study"], ["scaling.csv", "scaling.html", "study.json"]))
+        self.assertIn("All numbers of ranks gave the same result", self.said.out)
+        one, two = ([run["samples"][0]["seconds"] for run in runs[first::2]] for first in (0, 1))
+        row = read_csv(self.work / "study/scaling.csv")[1]
+        for column, value in (("speed_up", statistics.median(one) / statistics.median(two)), ("seconds_least", min(two)),
+                              ("efficiency_least", statistics.median(one) / max(two) / 2)):
+            self.assertAlmostEqual(float(row[column]) / value, 1, 4)
+        self.assertIn(f"up to {2 if float(row['efficiency']) >= 0.7 else 1} rank", self.said.out)
+
+    def test_an_interrupted_study_goes_on(self):
+        words = [BIN / "superstep", *map(str, self.words("strong", PAGERANK, runs=50))]
+        with subprocess.Popen(words, cwd=self.work, stderr=subprocess.PIPE, text=True) as process:
+            self.assertIn("run 1 of 50 on 1 rank", process.stderr.readline())
+            process.send_signal(signal.SIGTERM)
+            wait_for_end(process, 60)
+        self.assertEqual((process.returncode, os.listdir(self.work / "study")), (143, ["study.json"]))
+        before = read_json(self.work / "study/study.json")["runs"]
+        runs = self.scale("strong", PAGERANK, runs=len(before) // 2 + 1)
+        self.assertEqual((runs[:len(before)], len(runs)), (before, len(before) // 2 * 2 + 2))
+        self.scale("weak", PAGERANK, code=2)
+        self.assertIn("has another study", self.said.err)
+
+    def test_weak_scaling_grows_the_input(self):
+        for ranks in 1, 2:
+            (self.work / f"g{ranks}.txt").write_text("".join(f"{v} {v + 1}\n" for v in range(9 * ranks)))
+        for number, (job, word) in enumerate(((PAGERANK, "kron:scale=9"), ([BIN / "pregel", "wcc", "--graph", "g{ranks}.txt"], "g2.txt"),
+                                              ([BIN / "pstrain", "ridge", "--data=synthetic:ridge,rows=300,features=4"], "synthetic:ridge,rows=600,features=4"))):
+            self.assertIn(word, self.scale("weak", job, directory=str(number))[1]["command"])
+
+    def test_a_training_and_a_collective(self):
+        self.scale("strong", [BIN / "pstrain", "ridge", "--data", "synthetic:ridge,rows=300"], ranks="1,3")
+        self.assertIn("the same result", self.said.out)
+        self.scale("strong", [BIN / "ringbench", "--algorithms", "chunked_ring", "--min", "4K", "--max", "4K", "--iterations", 3], ranks="2,3", directory="ring")
+        rows = read_csv(self.work / "ring/scaling.csv")
+        self.assertEqual([(row["series"], row["speed_up"]) for row in rows], [("chunked_ring with 4096 bytes of f32", row["efficiency"]) for row in rows])
+
+    def test_a_result_that_depends_on_the_ranks_fails(self):
+        self.scale("strong", [BIN / "forgetful", "count", "--generate", "chain:n=50"], code=1)
+        self.assertIn("FAILED: the result depends on the number of ranks", (self.work / "study/scaling.html").read_text())
+
+    def test_refusals(self):
+        (self.work / "study").mkdir()
+        (self.work / "study/scaling.csv").write_text("mine")
+        for kind, job, ranks, reason in (("strong", PAGERANK, "1,2", "is not of this study"), ("weak", PAGERANK, "1,3", "a power of two"),
+                                         ("weak", [BIN / "pregel", "wcc", "--graph", "g.txt"], "1,2", "an input that grows"),
+                                         ("strong", PAGERANK, "1,x", "no number of ranks"), ("wide", PAGERANK, "1,2", "`weak`")):
+            self.scale(kind, job, ranks=ranks, code=2)
+            self.assertIn(reason, self.said.err)
+        self.assertEqual((self.work / "study/scaling.csv").read_text(), "mine")
+
+    @unittest.skipUnless(shutil.which("chromium"), "no Chromium here")
+    def test_the_page_in_a_browser(self):
+        (self.work / "<b>.txt").write_text("0 1\n")
+        self.scale("strong", [BIN / "pregel", "wcc", "--graph", "<b>.txt"])
+        shown = subprocess.run(["chromium", "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--dump-dom",
+                                f"--user-data-dir={self.work / 'profile'}", (self.work / "study/scaling.html").as_uri()],
+                               capture_output=True, text=True, check=True, timeout=200).stdout
+        self.assertIn("&lt;b&gt;.txt", shown)
+        self.assertEqual([len(re.findall(tag, shown)) for tag in ("<circle ", "<table>", 'class="bar"')], [2, 2, 2])
+
+
+if __name__ == "__main__":
+    main()
