@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 import pathlib
+import sys
 import warnings
 import zipfile
 from collections.abc import Iterable
@@ -137,6 +138,8 @@ class Checkpoints:
                 for name, embedding in kept.embeddings.items():
                     embedding.load(folder / name)
                 return agree(CALL, lambda folder=folder, state=state: _saved(folder, state, kept))  # type: ignore[misc]
+            if state is not None and _runtime.rank() == 0:
+                print(f"{folder} was written within a step, so the job goes on from before it", file=sys.stderr, flush=True)
             self._passed_over.append(step)
         if has_damaged:
             raise InputError(f"all checkpoints in {self._directory} are damaged")
