@@ -2,7 +2,7 @@
 """Tables and verdicts from ringbench's JSON: node-RANKS.json and cluster-HOSTS.json in one directory.
 
 Writes table.md there and prints it. Exit code 1 when a budget is missed or a result was wrong. Only the standard library
-is used; benchmarks/run_allreduce.sh makes the files and calls this.
+is used; `benchmarks/run.py allreduce` makes the files and calls this.
 """
 
 import argparse
@@ -10,8 +10,10 @@ import json
 import re
 import sys
 from pathlib import Path
+from statistics import median
 
-from engine_runs import markdown_table, median, write_atomically
+from runner.benchmark import Benchmark, Option
+from runner.tables import markdown_table, size_text, write_atomically
 
 MIB = 1 << 20
 UNITS = {"k": 1e3, "m": 1e6, "g": 1e9}
@@ -50,13 +52,6 @@ def of(document, algorithm):
 def algorithms_of(document):
     """In the order of the run."""
     return list(dict.fromkeys(row["algorithm"] for row in document["results"]))
-
-
-def size_text(size):
-    for unit, name in ((MIB, "MiB"), (1 << 10, "KiB")):
-        if size >= unit:
-            return f"{size / unit:g} {name}"
-    return f"{size} B"
 
 
 def time_text(seconds):
@@ -193,11 +188,7 @@ def conditions(document):
     return f"{stamp['mpi']}; load at the start {stamp['load_average']:.1f}; {stamp['started']}"
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--results", type=Path, required=True, help="directory with the JSON files")
-    parser.add_argument("--rate", type=bytes_per_second, default="200mbit", help="of the cluster's links (200mbit)")
-    options = parser.parse_args()
+def print_tables(options):
     nodes, clusters = load(options.results, "node"), load(options.results, "cluster")
     if not nodes and not clusters:
         sys.exit(f"{options.results}: no node-*.json and no cluster-*.json")
@@ -219,8 +210,13 @@ def main():
     text = "\n\n".join(parts) + "\n"
     write_atomically(options.results / "table.md", text)
     print(text)
-    sys.exit(1 if verdicts.missed else 0)
+    return 1 if verdicts.missed else 0
 
+
+BENCHMARK = Benchmark(__doc__, print_tables, "", [
+    Option("--results", None, "directory with the JSON files", type=Path, required=True),
+    Option("--rate", "200mbit", "of the cluster's links", type=bytes_per_second),
+])
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

@@ -10,21 +10,22 @@ from __future__ import annotations
 
 import argparse
 import functools
-import json
-import subprocess
 import sys
 import tempfile
-import time
 import warnings
 from collections.abc import Callable
 from pathlib import Path
-from statistics import geometric_mean, median
+from statistics import geometric_mean
 from typing import Any
 
 import igraph  # type: ignore[import-not-found]
 import networkit as nk  # type: ignore[import-not-found]
 import numpy as np
 import pandas as pd  # type: ignore[import-untyped]
+from runner.benchmark import ROUNDS, Benchmark, Option
+from runner.launch import metrics_of, on_ranks, program
+from runner.rounds import medians, seconds_of
+from runner.tables import print_head, print_row
 
 SAMPLES, PAIRS = 64, 1_000_000
 
@@ -85,37 +86,28 @@ KERNELS: dict[str, tuple[bool, str, Peer | None, Peer | None]] = {
 }
 
 
-def ours(pregel: Path, kernel: str, shape: Shape, ranks: int) -> float:
+def ours(options: argparse.Namespace, kernel: str, shape: Shape, ranks: int) -> float:
     words = [*kernel.split(), *([shape.file_of("pairs")] if kernel.endswith("pairs") else [])]
     words += ["--graph", shape.file_of("dag")] if kernel == "toposort" else ["--graph", shape.path, "--undirected"]
-    command = ["mpirun", "--bind-to", "none", "-n", ranks, pregel, *words, "--threads", 2 // ranks, "--quiet", "--metrics", "-"]
-    return float(json.loads(subprocess.check_output(list(map(str, command))))["run_seconds"])
-
-
-def seconds(work: Callable[[], Any]) -> float:
-    start = time.perf_counter()
-    work()
-    return time.perf_counter() - start
+    command = [*on_ranks(options, ranks), options.pregel or program(options, "pregel"), *words, "--threads", 2 // ranks, "--quiet"]
+    return float(metrics_of(options, command)["run_seconds"])
 
 
 def ratios(options: argparse.Namespace, kernel: str, shape: Shape, peers: dict[str, Callable[[], Any]]) -> tuple[float, float]:
-    first = {name: seconds(work) for name, work in peers.items()}
+    first = {name: seconds_of(work) for name, work in peers.items()}
     faster = min(first, key=first.__getitem__)
-    turns = [(seconds(peers[faster]) if turn else first[faster], *(ours(options.pregel, kernel, shape, ranks) for ranks in (2, 1)))
-             for turn in range(options.turns)]
-    theirs, on_ranks, on_threads = map(median, zip(*turns, strict=True))
-    print(f"{shape.path.stem}, {kernel}: {faster} {theirs:.3f} s of {first}, ours {on_ranks:.3f} s and {on_threads:.3f} s", file=sys.stderr)
-    return on_ranks / theirs, on_threads / theirs
+    measured = [first[faster]]
+
+    def peer() -> float:
+        return measured.pop() if measured else seconds_of(peers[faster])
+
+    runs = [functools.partial(ours, options, kernel, shape, ranks) for ranks in (2, 1)]
+    theirs, by_ranks, by_threads = medians(options.rounds, [peer, *runs])
+    print(f"{shape.path.stem}, {kernel}: {faster} {theirs:.3f} s of {first}, ours {by_ranks:.3f} s and {by_threads:.3f} s", file=sys.stderr)
+    return by_ranks / theirs, by_threads / theirs
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("large", type=Path, help="a folder of .wel files")
-    parser.add_argument("small", type=Path, help="the same shapes, for the kernels whose work is quadratic")
-    parser.add_argument("--pregel", type=Path, default=Path("build/release/bin/pregel"))
-    parser.add_argument("--turns", type=int, default=3)
-    parser.add_argument("--only", nargs="+", choices=KERNELS, default=list(KERNELS))
-    options = parser.parse_args()
+def print_table(options: argparse.Namespace) -> int:
     nk.setNumberOfThreads(2)
     warnings.simplefilter("ignore")  # igraph's, of graphs that are not connected
     names = sorted(path.name for path in options.large.glob("*.wel"))
@@ -131,12 +123,20 @@ def main() -> int:
                         peer: functools.partial(call, build(form), shape)
                         for (peer, build), call in zip(builders.items(), calls, strict=True) if call}
                     cells[kernel].append(ratios(options, kernel, shape, peers))
-    print("| kernel |", " | ".join(Path(name).stem for name in names), "| mean |\n" + "|---" * (len(names) + 2) + "|")
+    print_head("kernel", *(Path(name).stem for name in names), "mean")
     means = {kernel: tuple(map(geometric_mean, zip(*row, strict=True))) for kernel, row in cells.items()}
     for kernel, row in cells.items():
-        print(f"| `{kernel}` |", " | ".join(f"{a:.2g} / {b:.2g}" for a, b in [*row, means[kernel]]), "|")
+        print_row(f"`{kernel}`", *(f"{a:.2g} / {b:.2g}" for a, b in [*row, means[kernel]]))
     return int(max(map(max, means.values())) > 0.7 or max(max(cell) for row in cells.values() for cell in row) > 2)
 
 
+BENCHMARK = Benchmark(__doc__, print_table, "pregel", [
+    Option("large", None, "a folder of .wel files", type=Path),
+    Option("small", None, "the same shapes, for the kernels whose work is quadratic", type=Path),
+    Option("--pregel", None, "the program, instead of that in --bin", type=Path),
+    Option("--only", list(KERNELS), "these kernels only", nargs="+", choices=KERNELS, metavar="KERNEL"),
+    ROUNDS,
+], defaults={"launcher": "mpirun --bind-to none"})
+
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

@@ -1,11 +1,13 @@
-"""Compares supersteps with the modes without barriers; started by run_async.sh."""
+"""Compares supersteps with the modes without barriers."""
 
 import pathlib
 import shlex
 import shutil
 
 from distribution_table import in_turns, pregel
-from tables import parser_of, print_chosen, print_head, print_row, virtual_hosts
+from runner.benchmark import ROUNDS, Benchmark, Option
+from runner.launch import virtual_hosts
+from runner.tables import print_head, print_row
 
 SIXTY = pathlib.Path(__file__).resolve().parents[1] / "tests/data/smallworld60.el"
 GRAPHS = {"kron": "--generate kron:scale=17{weights}",
@@ -78,14 +80,17 @@ def snapshots(options):
                       f"{m['seconds'] / measured[0]['seconds']:.2f}")
 
 
-def main():
-    parser = parser_of(__doc__, modes, hosts, schedules, snapshots)
-    parser.add_argument("--ranks", type=int, default=2, help="of modes and snapshots; at least 2")
-    parser.add_argument("--only", default="", help="the rows whose `graph algorithm` contains this")
-    parser.add_argument("--rate", default="1gbit", help="of the links of the virtual cluster")
-    parser.add_argument("--rounds", type=int, default=3, help="of what is measured")
-    print_chosen(parser.parse_args())
-
+BENCHMARK = Benchmark(__doc__, {
+    modes: "sync, block, async and adaptive on this host",
+    hosts: "the same on four virtual hosts (root)",
+    schedules: "vertex computations of PageRank on small worlds, by schedule",
+    snapshots: "what a snapshot costs beside a checkpoint at a barrier",
+}, "pregel", [
+    Option("--ranks", 2, "of modes and snapshots; at least 2"),
+    Option("--only", "", "the rows whose `graph algorithm` contains this"),
+    Option("--rate", "1gbit", "of the links of the virtual cluster"),
+    ROUNDS,
+], in_scratch=True)
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

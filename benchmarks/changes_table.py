@@ -1,4 +1,4 @@
-"""Measures incremental results, trusses and communities on 2 ranks; started by run_changes.sh."""
+"""Measures incremental results, trusses and communities on 2 ranks."""
 
 import concurrent.futures
 import ctypes
@@ -8,19 +8,22 @@ import pathlib
 import random
 import shlex
 import shutil
-import subprocess
 import sys
 import time
+from functools import partial
 from statistics import median
 
 from distribution_table import pregel
-from tables import absolute, parser_of, print_chosen, print_head, print_row
+from runner.benchmark import ROUNDS, Benchmark, Option, absolute
+from runner.launch import generate
+from runner.rounds import medians, seconds_of
+from runner.tables import print_head, print_row
 
 BATCHES = 20
 
 
 def kronecker_edges(options, spec):
-    subprocess.run([options.bin / "graphgen", spec, "--output", "kron.txt", "--quiet"], check=True)
+    generate(options, spec, "kron.txt")
     with open("kron.txt", encoding="ascii") as file:
         ends = (map(int, line.split()[:2]) for line in file if line[0].isdigit())
         return list({(min(u, v), max(u, v)) for u, v in ends if u != v})
@@ -113,14 +116,11 @@ def kernels(options):
     print_head("algorithm", "seconds", "igraph, one thread", "times that", "result", "igraph's")
     for algorithm, aggregate, peer in (("louvain", "modularity", leiden), ("leiden", "modularity", leiden),
                                        ("ktruss", "largest_truss", lambda: largest_truss_by_igraph(graph))):
-        ours, theirs = [], []
-        for _ in range(options.rounds):
-            metrics, begin = pregel(options, f"{algorithm} --generate {spec}", 2), time.monotonic()
-            found = peer()
-            theirs.append(time.monotonic() - begin)
-            ours.append(metrics["run_seconds"])
-        print_row(f"`{algorithm}`", f"{median(ours):.2f}", f"{median(theirs):.2f}", f"{median(ours) / median(theirs):.2f}",
-                  f"{aggregate} {metrics['aggregates'][aggregate]:.4g}", f"{found:.4g}")
+        found = []
+        metrics, theirs = medians(options.rounds, [partial(pregel, options, f"{algorithm} --generate {spec}", 2),
+                                                   partial(seconds_of, lambda: found.append(peer()))])
+        print_row(f"`{algorithm}`", f"{metrics['run_seconds']:.2f}", f"{theirs:.2f}", f"{metrics['run_seconds'] / theirs:.2f}",
+                  f"{aggregate} {metrics['aggregates'][aggregate]:.4g}", f"{found[-1]:.4g}")
 
 
 def modularity(options):
@@ -135,15 +135,18 @@ def modularity(options):
         print_row(path.stem, *(f"{median(values):.4f} ({min(values):.4f})" for values in found))
 
 
-def main():
-    parser = parser_of(__doc__, batches, tolerances, kernels, modularity)
-    parser.add_argument("--scale", type=int, default=18, help="of the Kronecker graph")
-    parser.add_argument("--only", nargs="+", default=["wcc", "bfs", "sssp", "kcore", "triangles", "pagerank"], help="for batches")
-    parser.add_argument("--shares", type=float, nargs="+", default=[1e-3, 1e-5], help="of the edges that a batch changes")
-    parser.add_argument("--graph", type=absolute, action="append", default=[], help="one more edge list for modularity")
-    parser.add_argument("--rounds", type=int, default=1, help="of kernels; igraph's trusses take minutes")
-    print_chosen(parser.parse_args())
-
+BENCHMARK = Benchmark(__doc__, {
+    batches: "results that follow batches, beside recomputed ones",
+    tolerances: "time and error of PageRank that follows small batches",
+    kernels: "ktruss, louvain, leiden beside igraph (python3-igraph, libigraph3), whose trusses take minutes",
+    modularity: "beside NetworkX (python3-networkx)",
+}, "pregel graphgen", [
+    Option("--scale", 18, "of the Kronecker graph"),
+    Option("--only", ["wcc", "bfs", "sssp", "kcore", "triangles", "pagerank"], "for batches", nargs="+"),
+    Option("--shares", [1e-3, 1e-5], "of the edges that a batch changes", type=float, nargs="+"),
+    Option("--graph", [], "one more edge list for modularity", type=absolute, action="append"),
+    ROUNDS,
+], defaults={"rounds": 1}, in_scratch=True)
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

@@ -1,14 +1,8 @@
-"""The collectives other than all-reduce beside MPI's; started by run_collectives.sh."""
+"""The collectives other than all-reduce beside MPI's, on this machine and (root, Open MPI 4) on 4 virtual hosts."""
 
-import argparse
-import json
-import pathlib
-import shlex
-import subprocess
-import tempfile
-
-from drop_in_table import name_of_size
-from tables import print_head, print_row, virtual_hosts
+from runner.benchmark import Benchmark
+from runner.launch import metrics_of, on_ranks, program, virtual_hosts
+from runner.tables import print_head, print_row, size_text
 
 COLLECTIVES = ["reducescatter", "allgather", "broadcast", "alltoall"]
 LINK = 200e6 / 8  # bytes a second
@@ -16,21 +10,19 @@ LINK = 200e6 / 8  # bytes a second
 
 def measured(options, launcher, words):
     """ringbench's rows by size and algorithm."""
-    with tempfile.TemporaryDirectory() as work:
-        file = pathlib.Path(work, "times.json")
-        subprocess.run([*launcher, options.bin / "ringbench", *words.split(), "--quiet", "--json", file], check=True, timeout=600)
-        sizes = {}
-        for row in json.loads(file.read_text())["results"]:
-            sizes.setdefault(row["bytes"], {})[row["algorithm"]] = row
-        return sizes
+    command = [*launcher, program(options, "ringbench"), *words.split(), "--quiet"]
+    sizes = {}
+    for row in metrics_of(options, command, option="--json")["results"]:
+        sizes.setdefault(row["bytes"], {})[row["algorithm"]] = row
+    return sizes
 
 
 def on_one_node(options):
     words = "--algorithms automatic,mpi --min 256 --max 16M --factor 16 --seconds 0.2"
-    columns = {op: measured(options, [*options.launcher, "-n", "2"], f"--op {op} {words}") for op in COLLECTIVES}
+    columns = {op: measured(options, on_ranks(options, 2), f"--op {op} {words}") for op in COLLECTIVES}
     print_head("bytes", *columns)
     for size in columns[COLLECTIVES[0]]:
-        print_row(name_of_size(size), *(f"{column[size]['automatic']['times_mpi']:.2f}" for column in columns.values()))
+        print_row(size_text(size), *(f"{column[size]['automatic']['times_mpi']:.2f}" for column in columns.values()))
 
 
 def on_hosts(options):
@@ -42,15 +34,13 @@ def on_hosts(options):
             print_row(op, *(f"{rows[name]['seconds_median']:.3f} s, {100 * rows[name]['busbw'] / LINK:.0f} %" for name in algorithms))
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", type=pathlib.Path, required=True)
-    parser.add_argument("--launcher", type=shlex.split, required=True)
-    options = parser.parse_args()
+def print_tables(options):
     on_one_node(options)
     print()
     on_hosts(options)
 
 
+BENCHMARK = Benchmark(__doc__, print_tables, "ringbench", defaults={"limit": 600})
+
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

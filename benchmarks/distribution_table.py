@@ -1,43 +1,37 @@
-"""Measures partitioners, the vertex cut, the exchange between hosts and confined recovery; started by run_distribution.sh."""
+"""Measures partitioners, the vertex cut, the exchange between hosts and confined recovery."""
 
 import json
 import pathlib
 import random
 import shlex
 import shutil
-import statistics
-import subprocess
 import sys
+from functools import partial
 
-from tables import absolute, parser_of, print_chosen, print_head, print_row, virtual_hosts
+from runner.benchmark import ROUNDS, Benchmark, Option, absolute
+from runner.launch import ANY_CODE, NoMetrics, generate, run_job, virtual_hosts
+from runner.rounds import medians
+from runner.tables import print_head, print_row
 
 PAGERANK = "pagerank --iterations 20"
 DENSE = "kron:scale=18,degree=64"
 AGE = 10  # of the checkpoint when a rank is lost, in supersteps
 
 
-def pregel(options, words, ranks, may_fail=False):
+def pregel(options, words, ranks):
     """The metrics of a run in the working directory."""
-    metrics = pathlib.Path("metrics.json").resolve()
-    metrics.unlink(missing_ok=True)
-    command = [*options.launcher, "-n", str(ranks), options.bin / "pregel", *shlex.split(words), "--quiet", "--metrics", metrics]
-    ended = subprocess.run(command, capture_output=True, text=True, check=False, timeout=3600)
-    if not metrics.exists() and not may_fail:
-        sys.exit(f"pregel {words} failed:\n{ended.stderr}")
-    return json.loads(metrics.read_text()) if metrics.exists() else None
+    return run_job(options, ranks, "pregel", *shlex.split(words), codes=ANY_CODE)
 
 
 def in_turns(options, runs, ranks, run=pregel):
     """For each command its metrics, with the medians of the numbers."""
-    rounds = [[run(options, words, ranks) for words in runs] for _ in range(options.rounds)]
-    return [same[0] | {key: statistics.median(m[key] for m in same) for key, value in same[0].items() if type(value) in (int, float)}
-            for same in zip(*rounds)]
+    return medians(options.rounds, [partial(run, options, words, ranks) for words in runs])
 
 
 def shuffled(options, spec):
     """An edge list whose ids say nothing about the graph."""
     file = pathlib.Path(spec.split(":")[0] + ".txt")
-    subprocess.run([options.bin / "graphgen", spec, "--output", file, "--quiet"], check=True)
+    generate(options, spec, file)
     edges = [tuple(map(int, line.split())) for line in file.read_text().splitlines() if line[0].isdigit()]
     ids = list(range(max(map(max, edges)) + 1))
     random.Random(1).shuffle(ids)
@@ -108,7 +102,9 @@ def lose_a_host(options, words, ranks):
     undisturbed = pregel(options, words, ranks)
     shutil.rmtree("ck")
     failed, timeline = options.checkpoint + AGE, pathlib.Path("timeline.json")
-    if not (m := pregel(options, f"{words} --timeline {timeline} --inject rank=1,superstep={failed}", ranks, may_fail=True)):
+    try:
+        m = pregel(options, f"{words} --timeline {timeline} --inject rank=1,superstep={failed}", ranks)
+    except NoMetrics:
         for log in pathlib.Path("ck").glob("log-*-1"):
             shutil.rmtree(log)
         m = pregel(options, f"{words} --timeline {timeline} --resume", ranks - 1)
@@ -134,14 +130,17 @@ def recovery(options):
                   f"{confined['undisturbed_seconds'] / full['undisturbed_seconds']:.2f}")
 
 
-def main():
-    parser = parser_of(__doc__, partitions, hubs, network, recovery)
-    parser.add_argument("--graph", type=absolute, action="append", default=[], help="one more edge list to partition")
-    parser.add_argument("--rate", default="200mbit", help="of the links of the virtual cluster")
-    parser.add_argument("--checkpoint", type=int, default=0, help="the superstep that a recovery goes on from")
-    parser.add_argument("--rounds", type=int, default=3, help="of what is timed")
-    print_chosen(parser.parse_args())
-
+BENCHMARK = Benchmark(__doc__, {
+    partitions: "edges cut, and the pay-back checked by running",
+    hubs: "balance and time with and without the vertex cut",
+    network: "the exchange on four virtual hosts (root)",
+    recovery: "confined recovery beside a full rollback",
+}, "pregel graphgen", [
+    Option("--graph", [], "one more edge list to partition", type=absolute, action="append"),
+    Option("--rate", "200mbit", "of the links of the virtual cluster"),
+    Option("--checkpoint", 0, "the superstep that a recovery goes on from"),
+    ROUNDS,
+], in_scratch=True)
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

@@ -1,17 +1,19 @@
-"""How many times faster MPI's collectives are with the drop-in; started by run_drop_in.sh, which lists the tables."""
+"""How many times faster MPI's collectives are with the drop-in.
 
-import argparse
+For another MPI, --preset NAME builds in build/NAME-mpich or build/NAME-openmpi. Open MPI has xhc from version 6 on. Debian 12's
+MPICH leaves shared memory to UCX and ignores release_gather; conda-forge's has it.
+"""
+
 import contextlib
 import os
-import pathlib
-import shlex
-import subprocess
 import sys
 from statistics import median
 
-from tables import print_head, print_row, virtual_hosts
+from runner.benchmark import ROUNDS, Benchmark, Option, UsageError, absolute
+from runner.launch import RunFailed, on_ranks, program, run, shell, started, virtual_hosts
+from runner.tables import print_head, print_row, size_text
+from scaling.jobs import REPOSITORY
 
-REPOSITORY = pathlib.Path(__file__).resolve().parents[1]
 K, M = 1 << 10, 1 << 20
 SIZES = [16, 64, 256, K, 4 * K, 16 * K, 64 * K, 256 * K, 512 * K, M, 2 * M, 4 * M, 16 * M, 64 * M]
 FEWER_SIZES = [16, K, 16 * K, 64 * K, 256 * K, M, 4 * M, 16 * M]
@@ -21,24 +23,15 @@ FUNCTIONS = {"allreduce": "all-reduce", "reducescatter": "reduce-scatter", "allg
 def speedups(options, launcher, sizes, op="allreduce", seconds=0.25, turn=0.0005, variables=()):
     """For each size the median over the runs of drop_in_turns, whose arguments these are."""
     command = [*launcher, "env", f"LD_PRELOAD={options.build}/lib/libsuperstep_allreduce.so", *variables,
-               options.build / "bin/drop_in_turns", op, *map(str, (seconds, turn, *sizes))]
-    runs = [subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, timeout=600).stdout.splitlines()
-            for _ in range(options.runs)]
+               program(options, "drop_in_turns"), op, seconds, turn, *sizes]
+    runs = [run(options, command).stdout.splitlines() for _ in range(options.rounds)]
     return [median(float(line.split()[3]) for line in lines) for lines in zip(*runs)]
-
-
-def name_of_size(size):
-    return f"{size // M} MiB" if size >= M else f"{size // K} KiB" if size >= K else f"{size} B"
 
 
 def print_table(sizes, columns):
     print_head("bytes", *columns)
     for size, *figures in zip(sizes, *columns.values()):
-        print_row(name_of_size(size), *(f"{figure:.2f}" for figure in figures))
-
-
-def on_ranks(options, ranks):
-    return [*options.launcher, "-n", str(ranks)]
+        print_row(size_text(size), *(f"{figure:.2f}" for figure in figures))
 
 
 def layouts(options):
@@ -51,19 +44,10 @@ def node(options):
     print_table(SIZES, {name: speedups(options, launcher, SIZES) for name, launcher in layouts(options).items()})
 
 
-@contextlib.contextmanager
-def busy_job():
-    loops = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in os.sched_getaffinity(0)]
-    try:
-        yield
-    finally:
-        for loop in loops:
-            loop.kill()
-            loop.wait()
-
-
 def busy(options):
-    with busy_job():
+    with contextlib.ExitStack() as loops:
+        for _ in os.sched_getaffinity(0):
+            loops.enter_context(started(["sh", "-c", "while :; do :; done"]))
         print_table(FEWER_SIZES, {name: speedups(options, launcher, FEWER_SIZES, seconds=0.6, turn=0.015)
                                   for name, launcher in layouts(options).items()})
 
@@ -85,7 +69,7 @@ def hosts(options):
 
 def openmpi(options):
     ompi_info = options.openmpi / "bin/ompi_info" if options.openmpi else "ompi_info"
-    known = subprocess.run([ompi_info], check=True, capture_output=True, text=True).stdout
+    known = run(options, [ompi_info]).stdout
     settings = {}
     for component in "tuned", "han", "sm", "xhc":
         if f"MCA coll: {component} " in known:
@@ -108,40 +92,44 @@ def mpich(options):
     print_table(FEWER_SIZES, {name: speedups(options, launcher, FEWER_SIZES, variables=words) for name, words in settings.items()})
 
 
-TABLES = {table.__name__: table for table in (node, busy, others, hosts, openmpi, mpich)}
-
-
 def build(options):
     of_mpi = [f"-DMPI_CXX_COMPILER={options.openmpi}/bin/mpicxx"] if options.openmpi else []
-    if options.table == "mpich":
+    if options.study == "mpich":
         os.environ.setdefault("MPICH_CXX", "c++")
         of_mpi = [f"-DMPI_CXX_COMPILER={options.mpich}/bin/mpicxx", f"-DMPIEXEC_EXECUTABLE={options.mpich}/bin/mpiexec"]
-    for words in (["--preset", "native", "-B", options.build, *of_mpi],
-                  ["--build", options.build, "--target", "superstep_allreduce", "drop_in_turns"]):
-        subprocess.run(["cmake", *words], cwd=REPOSITORY, check=True, stdout=sys.stderr)
+    shell("cmake", "--preset", options.preset, "-B", options.build, *of_mpi)
+    shell("cmake", "--build", options.build, "--target", "superstep_allreduce", "drop_in_turns")
 
 
-def main():
-    parser = argparse.ArgumentParser(prog="run_drop_in.sh", description=__doc__)
-    parser.add_argument("table", choices=TABLES)
-    parser.add_argument("--launcher", type=shlex.split, required=True)
-    parser.add_argument("--build", type=pathlib.Path)
-    parser.add_argument("--skip-build", action="store_true")
-    parser.add_argument("--runs", type=int, default=3)
-    parser.add_argument("--mpich", type=pathlib.Path, default=os.environ.get("MPICH_ROOT"))
-    parser.add_argument("--openmpi", type=pathlib.Path)
-    options = parser.parse_args()
-    if options.table == "mpich" and not (options.mpich and (options.mpich / "bin/mpichversion").exists()):
-        parser.error("mpich: name the prefix of an MPICH by --mpich or MPICH_ROOT")
-    if options.openmpi and not (options.table == "openmpi" and (options.openmpi / "bin/ompi_info").exists()):
-        parser.error("--openmpi is the prefix of an Open MPI, for the table openmpi")
-    directory = "native-mpich" if options.table == "mpich" else "native-openmpi" if options.openmpi else "native"
-    options.build = (options.build or REPOSITORY / "build" / directory).resolve()
-    if not options.skip_build:
+def prepare(options):
+    if options.study == "mpich" and not (options.mpich and (options.mpich / "bin/mpichversion").exists()):
+        raise UsageError("mpich: name the prefix of an MPICH by --mpich or MPICH_ROOT")
+    if options.openmpi and not (options.study == "openmpi" and (options.openmpi / "bin/ompi_info").exists()):
+        raise UsageError("--openmpi is the prefix of an Open MPI, for the table openmpi")
+    if options.preset and not options.build and (options.study == "mpich" or options.openmpi):
+        options.build = REPOSITORY / f"build/{options.preset}-{options.study}"
+    options.build = options.build or options.bin.parent
+    options.bin = options.build / "bin"
+    if options.builds:
         build(options)
+    if not (options.build / "lib/libsuperstep_allreduce.so").exists():  # the loader would only warn
+        raise RunFailed(f"libsuperstep_allreduce.so is not built in {options.build}/lib")
     os.environ.setdefault("OMPI_MCA_pml", "ob1")
-    TABLES[options.table](options)
 
+
+BENCHMARK = Benchmark(__doc__, {
+    node: "MPI_Allreduce on 2 and 4 ranks of this machine",
+    busy: "the same beside a job that keeps all cores busy",
+    others: "MPI_Reduce_scatter_block, MPI_Allgather and MPI_Bcast",
+    hosts: "all four on 4 virtual hosts (root, Open MPI 4)",
+    openmpi: "MPI_Allreduce against each component for one node that Open MPI has",
+    mpich: "MPI_Allreduce against release_gather of MPICH",
+}, "", [
+    Option("--build", None, "the build directory, instead of that of --bin or --preset", type=absolute),
+    Option("--mpich", os.environ.get("MPICH_ROOT"), "prefix of an MPICH, or $MPICH_ROOT", type=absolute),
+    Option("--openmpi", None, "prefix of another Open MPI", type=absolute),
+    ROUNDS,
+], defaults={"limit": 600}, prepare=prepare)
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

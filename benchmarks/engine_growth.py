@@ -7,9 +7,10 @@ depend on the number of vertices. growth.json has the times for loading, too.
 
 import json
 import sys
-from pathlib import Path
 
-from engine_runs import RunFailed, markdown_table, write_atomically
+from engine_runs import graphgen, pregel, random_sources
+from runner.launch import RunFailed
+from runner.tables import markdown_table, write_atomically
 
 CHAIN_VERTICES = (10_000, 1_000_000)
 CHAIN_SUPERSTEPS = 100_000  # of the long chain only the first so many are run
@@ -18,16 +19,16 @@ CHAIN_LIMIT_RATIO = 1.3
 ALGORITHMS = {"pagerank": ["--iterations", 20], "bfs": [], "wcc": []}
 
 
-def measure_scale(tools, scale, repeat):
+def measure_scale(options, scale):
     """Seconds and bytes per edge of one Kronecker graph; its file is removed afterwards."""
-    graph = tools.graphgen(f"kron:scale={scale},degree=16", tools.work / f"growth{scale}.el")
+    graph = graphgen(options, f"kron:scale={scale},degree=16", options.work / f"growth{scale}.el")
     row = {"scale": scale}
     try:
-        source = tools.random_sources(graph, 1)[0]
+        source = random_sources(options, graph, 1)[0]
         for algorithm, arguments in ALGORITHMS.items():
             from_source = ["--source", source] if algorithm == "bfs" else []
-            metrics = tools.pregel(
-                algorithm, ["--graph", graph, "--undirected", "--repeat", repeat, *arguments, *from_source])
+            metrics = pregel(
+                options, algorithm, ["--graph", graph, "--undirected", "--repeat", options.repeat, *arguments, *from_source])
             edges = metrics["edges"]
             row[f"{algorithm}_ns_per_edge"] = metrics["run_seconds"] / edges * 1e9
             if algorithm == "pagerank":
@@ -39,10 +40,10 @@ def measure_scale(tools, scale, repeat):
     return row
 
 
-def measure_chain(tools, vertices, repeat):
+def measure_chain(options, vertices):
     """Microseconds a superstep of a search along a chain."""
-    metrics = tools.pregel("bfs", ["--generate", f"chain:n={vertices}", "--source", 0, "--max-supersteps",
-                                   CHAIN_SUPERSTEPS, "--repeat", repeat])
+    metrics = pregel(options, "bfs", ["--generate", f"chain:n={vertices}", "--source", 0, "--max-supersteps",
+                                      CHAIN_SUPERSTEPS, "--repeat", options.repeat])
     return {"vertices": vertices, "supersteps": metrics["supersteps"],
             "microseconds_per_superstep": metrics["run_seconds"] / metrics["supersteps"] * 1e6}
 
@@ -64,17 +65,16 @@ def render_chains(rows):
     return f"{table}\n\n{verdict}", ok
 
 
-def growth_tables(tools, options):
+def growth_tables(options):
     """Measures, prints and writes the tables; true when the chains keep their limits. RunFailed passes through."""
-    tools.work.mkdir(parents=True, exist_ok=True)
     scales, chains = [], []
     try:
         for scale in options.scales:
             print(f"measuring scale {scale} ...", file=sys.stderr, flush=True)
-            scales.append(measure_scale(tools, scale, options.repeat))
+            scales.append(measure_scale(options, scale))
         for vertices in CHAIN_VERTICES:
             print(f"measuring a chain of {vertices} ...", file=sys.stderr, flush=True)
-            chains.append(measure_chain(tools, vertices, options.repeat))
+            chains.append(measure_chain(options, vertices))
     except KeyError as error:
         raise RunFailed(f"metrics lack {error}") from error
     chain_text, ok = render_chains(chains)
@@ -82,7 +82,6 @@ def growth_tables(tools, options):
             f"undirected edge\n\n{render_scales(scales)}\n\nBFS along a chain, at most {CHAIN_SUPERSTEPS:,} supersteps"
             f"\n\n{chain_text}\n")
     print(text)
-    results = Path(options.results)
-    write_atomically(results / "growth.md", text)
-    write_atomically(results / "growth.json", json.dumps({"scales": scales, "chains": chains}, indent=2) + "\n")
+    write_atomically(options.results / "growth.md", text)
+    write_atomically(options.results / "growth.json", json.dumps({"scales": scales, "chains": chains}, indent=2) + "\n")
     return ok

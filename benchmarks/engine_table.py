@@ -5,7 +5,7 @@ Engine and reference take turns, round by round, on the same graph file. A ratio
 two runs of a round share the state of the machine; the table shows medians over the rounds. Every result is also checked
 against the reference's: sum of ranks, sum of depths, number of components, sum of distances.
 
-Only the standard library is used. benchmarks/run_engine.sh builds everything and calls this.
+Exit code 1 when a budget is missed, a result is wrong or a run fails.
 """
 
 import argparse
@@ -15,9 +15,14 @@ import math
 import os
 import sys
 from pathlib import Path
+from statistics import median
 
 import engine_growth
-from engine_runs import RunFailed, Tools, markdown_table, median, table_options, write_atomically
+from engine_runs import engine_benchmark, graphgen, pregel, probe, random_sources, run_reference
+from runner.benchmark import Option
+from runner.launch import RunFailed
+from runner.rounds import alternate
+from runner.tables import markdown_table, write_atomically
 
 PAGERANK_ROUNDS = 20
 MIB = 1 << 20
@@ -64,21 +69,20 @@ WORKS = [
 class Graphs:
     """The files of one scale: text for the engine, the same edges in binary for the yardsticks."""
 
-    def __init__(self, tools, scale, source_count, threads, spec=None):
+    def __init__(self, options, scale, source_count, spec=None):
         spec = spec or f"kron:scale={scale},degree=16"
-        stem = tools.work / f"{spec.partition(':')[0]}{scale}"
-        tools.work.mkdir(parents=True, exist_ok=True)
-        self.text = tools.graphgen(spec, stem.with_suffix(".el"))
-        self.weighted_text = tools.graphgen(spec + ",weights=int", stem.with_suffix(".wel"))
+        stem = options.work / f"{spec.partition(':')[0]}{scale}"
+        self.text = graphgen(options, spec, stem.with_suffix(".el"))
+        self.weighted_text = graphgen(options, spec + ",weights=int", stem.with_suffix(".wel"))
         self.pairs = stem.with_suffix(".el32")
         self.triples = stem.with_suffix(".wel32")
         for text, binary, flags in ((self.text, self.pairs, []), (self.weighted_text, self.triples, ["--weighted"])):
             if not binary.exists():
                 part = binary.with_name("part-" + binary.name)
-                tools.reference("load", ["--graph", text, "--repeat", 1, "--write", part, *flags], threads)
+                run_reference(options, "load", ["--graph", text, "--repeat", 1, "--write", part, *flags])
                 part.replace(binary)
         self.sources = stem.with_suffix(".sources")
-        self.source_list = tools.random_sources(self.pairs, source_count)
+        self.source_list = random_sources(options, self.pairs, source_count)
         write_atomically(self.sources, "".join(f"{v}\n" for v in self.source_list))
 
     def remove(self):
@@ -89,8 +93,7 @@ class Graphs:
 class Measurement:
     """Collects the rounds of the table for one scale."""
 
-    def __init__(self, tools, graphs, options):
-        self.tools = tools
+    def __init__(self, graphs, options):
         self.graphs = graphs
         self.options = options
         self.rows = []
@@ -101,7 +104,7 @@ class Measurement:
         arguments = ["--graph", graph, "--undirected", *work.engine, *extra]
         if work.weighted:
             arguments.append("--weighted")
-        return self.tools.pregel(work.name, arguments)
+        return pregel(self.options, work.name, arguments)
 
     def reference(self, work, extra=()):
         graph = self.graphs.triples if work.weighted else self.graphs.pairs
@@ -109,7 +112,7 @@ class Measurement:
         arguments = ["--graph", graph, "--repeat", repeat, *work.reference, *extra]
         if work.sources:
             arguments += ["--sources", self.graphs.sources]
-        return self.tools.reference(work.kernel, arguments, self.options.ranks)
+        return run_reference(self.options, work.kernel, arguments)
 
     def repetition(self, work):
         """A source a run, or the same run again."""
@@ -117,7 +120,7 @@ class Measurement:
 
     def result_check(self, work, expected):
         """Runs the work once more with output; returns an empty text or what differs."""
-        output = self.tools.work / "result.txt"
+        output = self.options.work / "result.txt"
         source = ["--source", self.graphs.source_list[0]] if work.sources else []
         self.engine(work, [*source, "--output", output])
         with open(output, encoding="ascii") as lines:
@@ -130,23 +133,20 @@ class Measurement:
 
     def measure(self, work):
         """The rounds of one work, and for PageRank those of the probe. Appends one or two rows."""
-        ours, theirs, probes = [], [], []
+        runs = [lambda: self.engine(work, self.repetition(work)), lambda: self.reference(work)]
+        if work.name == "pagerank":
+            runs.append(lambda: probe(self.options, self.graphs.pairs)["seconds_median"])
         try:
-            for _ in range(self.options.rounds):
-                metrics = self.engine(work, self.repetition(work))
-                reference = self.reference(work)
-                ours.append(metrics["run_seconds"])
-                theirs.append(reference["seconds_median"])
-                if work.name == "pagerank":
-                    self.first_metrics = self.first_metrics or metrics
-                    probes.append(self.tools.probe(self.graphs.pairs, self.options.repeat)["seconds_median"])
-            remark = self.result_check(work, reference["check"])
+            metrics, references, *probes = alternate(self.options.rounds, runs)
+            ours, theirs = [m["run_seconds"] for m in metrics], [m["seconds_median"] for m in references]
+            remark = self.result_check(work, references[-1]["check"])
         except (RunFailed, KeyError, OSError, ValueError) as error:
             self.rows.append(failed_row(work.name, f"<= {work.budget:.2f} x", error))
             return
         self.rows.append(seconds_row(work, work.method, ours, theirs, work.budget, remark))
         if probes:
-            self.rows.append(seconds_row(work, "bare MPI probe, double precision", ours, probes, 1.15, remark))
+            self.first_metrics = metrics[0]
+            self.rows.append(seconds_row(work, "bare MPI probe, double precision", ours, probes[0], 1.15, remark))
         if work.name == "wcc":
             self.measure_afforest(work, ours)
 
@@ -160,7 +160,7 @@ class Measurement:
         if self.first_metrics is None:
             return
         try:
-            reference = self.tools.reference("load", ["--graph", self.graphs.text], self.options.ranks)
+            reference = run_reference(self.options, "load", ["--graph", self.graphs.text])
             self.append_load_rows(self.first_metrics, reference)
         except (RunFailed, KeyError) as error:
             self.rows.append(failed_row("load text", ">= 7", error))
@@ -242,13 +242,13 @@ def circumstances(options):
     }
 
 
-def main_table(tools, options):
+def main_table(options):
     """Measures one scale, prints and writes the table; true when all is well."""
     if os.getloadavg()[0] > os.cpu_count() / 2:
         print("warning: other programs are running; barriers of both sides will wait for them", file=sys.stderr)
     about = {"graph": f"kron:scale={options.scale},degree=16", **circumstances(options)}
-    graphs = Graphs(tools, options.scale, options.sources, options.ranks)
-    measurement = Measurement(tools, graphs, options)
+    graphs = Graphs(options, options.scale, options.sources)
+    measurement = Measurement(graphs, options)
     for work in WORKS:
         if options.only and work.name not in options.only:
             continue
@@ -262,9 +262,8 @@ def main_table(tools, options):
              f"start {about['load_average']:.1f}")
     table = f"{title}\n\n{render_times(measurement.rows)}\n\n{render_verdicts(measurement.rows)}\n"
     print(table)
-    results = Path(options.results)
-    write_atomically(results / "table.md", table)
-    write_atomically(results / "table.json", json.dumps({"about": about, "rows": measurement.rows}, indent=2) + "\n")
+    write_atomically(options.results / "table.md", table)
+    write_atomically(options.results / "table.json", json.dumps({"about": about, "rows": measurement.rows}, indent=2) + "\n")
     if not options.keep:
         graphs.remove()
     return all(row["ok"] for row in measurement.rows if row["budget"] != AIM)
@@ -278,27 +277,18 @@ def scale_range(text):
     return scales
 
 
-def parse_options():
-    parser = table_options(__doc__.splitlines()[0])
-    parser.add_argument("--scale", type=int, default=20, help="scale of the table")
-    parser.add_argument("--scales", type=scale_range, help="print the growth over these scales instead: 16-22")
-    parser.add_argument("--repeat", type=int, default=3, help="runs within a round, for works without sources")
-    parser.add_argument("--sources", type=int, default=16, help="sources of bfs and sssp")
-    parser.add_argument("--only", nargs="+", choices=[work.name for work in WORKS], help="measure these works only")
-    return parser.parse_args()
+def print_tables(options):
+    tables = engine_growth.growth_tables if options.scales else main_table
+    return 0 if tables(options) else 1
 
 
-def main():
-    options = parse_options()
-    tools = Tools(options.bin, options.launcher, options.ranks, options.work, options.limit)
-    try:
-        if options.scales:
-            return 0 if engine_growth.growth_tables(tools, options) else 1
-        return 0 if main_table(tools, options) else 1
-    except RunFailed as error:
-        print(f"engine_table: error: {error}", file=sys.stderr)
-        return 1
-
+BENCHMARK = engine_benchmark(__doc__, print_tables, "engine", [
+    Option("--scale", 20, "scale of the table"),
+    Option("--scales", None, "print the growth over these scales instead: 16-22", type=scale_range),
+    Option("--repeat", 3, "runs within a round, for works without sources"),
+    Option("--sources", 16, "sources of bfs and sssp"),
+    Option("--only", None, "measure these works only", nargs="+", choices=[work.name for work in WORKS]),
+])
 
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

@@ -2,16 +2,18 @@
 """Every algorithm of pregel beside a shared-memory program on five shapes of graph: the tables of benchmarks/results/graph_kernels.md.
 
 The two take turns on the same graph; the tables show medians. What a reference does otherwise than pregel stands beside it.
-Only the standard library is used. benchmarks/run_kernels.sh builds everything and calls this.
 """
 
 import dataclasses
 import sys
 import time
-from pathlib import Path
 
-from engine_runs import RunFailed, Tools, markdown_table, median, table_options, write_atomically
+from engine_runs import engine_benchmark, pregel, run_reference
 from engine_table import Graphs, circumstances
+from runner.benchmark import Option
+from runner.launch import RunFailed
+from runner.rounds import medians
+from runner.tables import markdown_table, write_atomically
 
 
 @dataclasses.dataclass
@@ -62,59 +64,49 @@ def specs_of(scale):
             "records": f"records:n={4 * n}", "road": f"road:n={n}"}
 
 
-def measure(tools, graphs, kernel, options):
+def measure(graphs, kernel, options):
     """Medians over the rounds: seconds of pregel's kernel, of its process from file to result, and of the reference or None."""
     text, pairs = (graphs.weighted_text, graphs.triples) if kernel.weighted else (graphs.text, graphs.pairs)
-    result = tools.work / "result.txt"
-    ours, whole, theirs = [], [], []
-    for _ in range(options.rounds):
-        source = ["--source", graphs.source_list[0]] if kernel.sources or kernel.one_source else []
-        direction = "--directed" if kernel.algorithm == "scc" else "--undirected"
+    result = options.work / "result.txt"
+    source = ["--source", graphs.source_list[0]] if kernel.sources or kernel.one_source else []
+    direction = "--directed" if kernel.algorithm == "scc" else "--undirected"
+    weighted = ["--weighted"] if kernel.weighted else []
+
+    def ours():
         start = time.perf_counter()
-        ours.append(tools.pregel(kernel.algorithm, ["--graph", text, direction, *kernel.options, *source, "--output", result,
-                                                    *(["--weighted"] if kernel.weighted else [])])["run_seconds"])
-        whole.append(time.perf_counter() - start)
+        metrics = pregel(options, kernel.algorithm, ["--graph", text, direction, *kernel.options, *source, "--output", result, *weighted])
+        metrics["whole_seconds"] = time.perf_counter() - start
         result.unlink()
-        if kernel.reference:
-            sources = ["--sources", graphs.sources] if kernel.sources else []
-            theirs.append(tools.reference(kernel.reference[0], ["--graph", pairs, *kernel.reference[1:], *sources, "--repeat", 1],
-                                          options.ranks)["seconds_median"])
-    return median(ours), median(whole), median(theirs) if theirs else None
+        return metrics
+
+    def theirs():
+        name, *words = kernel.reference
+        sources = ["--sources", graphs.sources] if kernel.sources else []
+        return run_reference(options, name, ["--graph", pairs, *words, *sources, "--repeat", 1])["seconds_median"]
+
+    metrics, reference = medians(options.rounds, [ours, theirs if kernel.reference else lambda: None])
+    return metrics["run_seconds"], metrics["whole_seconds"], reference
 
 
-def cells_of(tools, graphs, kernel, options):
+def cells_of(graphs, kernel, options):
     """Those of the table of ratios and of the table of times."""
     try:
-        ours, whole, theirs = measure(tools, graphs, kernel, options)
+        ours, whole, theirs = measure(graphs, kernel, options)
     except RunFailed as error:
         print(f"kernel_table: error: {error}", file=sys.stderr)
         return "failed", "failed"
     return f"{ours / theirs:.2f}" if theirs else "", f"{ours:.3f} / {whole:.2f}"
 
 
-def parse_options():
-    parser = table_options(__doc__.splitlines()[0])
-    parser.add_argument("--scale", type=int, default=20, help="the graphs have about 2^scale vertices")
-    parser.add_argument("--shapes", nargs="+", choices=specs_of(1), default=list(specs_of(1)))
-    parser.add_argument("--only", nargs="+", choices=sorted({kernel.algorithm for kernel in KERNELS}), help="these only")
-    return parser.parse_args()
-
-
-def main():
-    options = parse_options()
-    tools = Tools(options.bin, options.launcher, options.ranks, options.work, options.limit)
+def print_tables(options):
     about = circumstances(options)
     kernels = [kernel for kernel in KERNELS if not options.only or kernel.algorithm in options.only]
     columns = []
     for shape in options.shapes:
         print(f"measuring {shape} ...", file=sys.stderr, flush=True)
-        try:
-            graphs = Graphs(tools, options.scale, 1, options.ranks, specs_of(options.scale)[shape])
-        except RunFailed as error:
-            print(f"kernel_table: error: {error}", file=sys.stderr)
-            return 1
+        graphs = Graphs(options, options.scale, 1, specs_of(options.scale)[shape])
         searches = shape != "records"  # its components are tiny
-        columns.append([cells_of(tools, graphs, kernel, options) if searches or not kernel.sources else ("", "") for kernel in kernels])
+        columns.append([cells_of(graphs, kernel, options) if searches or not kernel.sources else ("", "") for kernel in kernels])
         if not options.keep:
             graphs.remove()
     names = [f"`{kernel.algorithm}`" + (f", {kernel.work}" if kernel.work else "") for kernel in kernels]
@@ -126,9 +118,15 @@ def main():
              + markdown_table(["kernel time over that of", "shared-memory program", *options.shapes], ratios) + "\n\n"
              + markdown_table(["seconds: kernel / file to result", *options.shapes], times) + "\n")
     print(table)
-    write_atomically(Path(options.results) / "table.md", table)
+    write_atomically(options.results / "table.md", table)
     return 1 if "failed" in table else 0
 
 
+BENCHMARK = engine_benchmark(__doc__, print_tables, "kernels", [
+    Option("--scale", 20, "the graphs have about 2^scale vertices"),
+    Option("--shapes", list(specs_of(1)), "these graphs only", nargs="+", choices=specs_of(1)),
+    Option("--only", None, "these algorithms only", nargs="+", choices=sorted({kernel.algorithm for kernel in KERNELS})),
+])
+
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

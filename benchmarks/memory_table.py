@@ -2,15 +2,15 @@
 """The memory hierarchy: layouts of arcs beside a partition-centric program, loading, and edges on disk.
 
 The three tables of benchmarks/results/graph_memory.md on these. The rows of a table take turns on the same graph; it shows medians.
-Only the standard library is used. benchmarks/run_memory.sh builds everything and calls this.
 """
 
 import shutil
-import sys
-from pathlib import Path
 
-from engine_runs import RunFailed, Tools, markdown_table, median, table_options, write_atomically
+from engine_runs import engine_benchmark, graphgen, pregel, run_reference
 from engine_table import circumstances, seconds_text
+from runner.benchmark import Option
+from runner.rounds import medians
+from runner.tables import markdown_table, write_atomically
 
 PAGERANK = ("pagerank", "--iterations", 20)
 HITS = ("hits", "--iterations", 5)
@@ -19,12 +19,11 @@ HITS = ("hits", "--iterations", 5)
 class Bench:
     """The files of one Kronecker graph, and jobs on them."""
 
-    def __init__(self, tools, options):
-        self.tools, self.options = tools, options
-        tools.work.mkdir(parents=True, exist_ok=True)
-        spec, stem = f"kron:scale={options.scale},degree=16", tools.work / f"kron{options.scale}"
-        self.text = tools.graphgen(spec, stem.with_suffix(".el"))
-        self.weighted_text = tools.graphgen(spec + ",weights=int", stem.with_suffix(".wel"))
+    def __init__(self, options):
+        self.options = options
+        spec, stem = f"kron:scale={options.scale},degree=16", options.work / f"kron{options.scale}"
+        self.text = graphgen(options, spec, stem.with_suffix(".el"))
+        self.weighted_text = graphgen(options, spec + ",weights=int", stem.with_suffix(".wel"))
         self.prepared = stem.with_suffix(".prepared")
         self.job(self.text, "degree", "--save-graph", self.prepared)()
         with open(self.text, encoding="ascii") as lines:
@@ -32,13 +31,11 @@ class Bench:
 
     def job(self, graph, algorithm, *arguments):
         """A function that runs it and returns its metrics."""
-        return lambda: self.tools.pregel(algorithm, ["--graph", graph, "--undirected", *arguments])
+        return lambda: pregel(self.options, algorithm, ["--graph", graph, "--undirected", *arguments])
 
     def in_turns(self, jobs):
         """By the name of a job: the medians of the numbers among its metrics."""
-        rounds = [{name: job() for name, job in jobs.items()} for _ in range(self.options.rounds)]
-        return {name: {key: median(one[name][key] for one in rounds) for key, value in metrics.items()
-                       if isinstance(value, (int, float))} for name, metrics in rounds[0].items()}
+        return dict(zip(jobs, medians(self.options.rounds, list(jobs.values()))))
 
     def remove(self):
         self.text.unlink()
@@ -56,8 +53,8 @@ def layouts(bench):
              "`hits`, 5 rounds": HITS}
     jobs = {(name, layout): bench.job(bench.prepared, *work, "--layout", layout)
             for name, work in works.items() for layout in ("rows", "segments")}
-    jobs["reference"] = lambda: bench.tools.reference(
-        "pagerank", ["--graph", bench.text, "--bins", "--rounds", 20, "--repeat", 1], bench.options.ranks)
+    jobs["reference"] = lambda: run_reference(
+        bench.options, "pagerank", ["--graph", bench.text, "--bins", "--rounds", 20, "--repeat", 1])
     found = bench.in_turns(jobs)
     theirs = found["reference"]["seconds_median"]
     rows = []
@@ -90,27 +87,23 @@ def on_disk(bench):
                  for limit in limits)] for name in works])
 
 
-def main():
-    parser = table_options(__doc__.splitlines()[0])
-    parser.add_argument("--scale", type=int, default=22, help="of the Kronecker graph")
-    parser.add_argument("--memory-limit", default="500M", help="of all ranks together, for the table of edges on disk")
-    options = parser.parse_args()
+def print_tables(options):
     parts = [f"kron:scale={options.scale},degree=16; {options.ranks} ranks; medians of {options.rounds} rounds; "
              f"{circumstances(options)['processor']}"]
     print(parts[0], end="\n\n", flush=True)
-    try:
-        bench = Bench(Tools(options.bin, options.launcher, options.ranks, options.work, options.limit), options)
-        for table in (layouts, loading, on_disk):
-            parts.append(table(bench))
-            print(parts[-1], end="\n\n", flush=True)
-    except RunFailed as error:
-        print(f"memory_table: error: {error}", file=sys.stderr)
-        return 1
-    write_atomically(Path(options.results) / "table.md", "\n\n".join(parts) + "\n")
+    bench = Bench(options)
+    for table in (layouts, loading, on_disk):
+        parts.append(table(bench))
+        print(parts[-1], end="\n\n", flush=True)
+    write_atomically(options.results / "table.md", "\n\n".join(parts) + "\n")
     if not options.keep:
         bench.remove()
-    return 0
 
+
+BENCHMARK = engine_benchmark(__doc__, print_tables, "memory", [
+    Option("--scale", 22, "of the Kronecker graph; 22 needs 4 GB of files and some minutes"),
+    Option("--memory-limit", "500M", "of all ranks together, for the table of edges on disk"),
+])
 
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

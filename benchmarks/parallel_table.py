@@ -1,41 +1,27 @@
-"""Measures spread models and federated training, and pstrain beside PyTorch; started by run_parallel.sh."""
+"""Measures spread models and federated training, and pstrain beside PyTorch."""
 
-import argparse
 import json
 import pathlib
 import re
 import shlex
-import statistics
-import subprocess
-import sys
-import tempfile
+from functools import partial
 
-from tables import print_head, print_row
+from runner.benchmark import DATA, ROUNDS, Benchmark, Option, data_file
+from runner.launch import run, run_job
+from runner.rounds import medians
+from runner.tables import print_head, print_row
 
 TORCH = pathlib.Path(__file__).parent / "reference/torch_reference.py"
 ENCODER = "transformer --data synthetic:sequences,rows=512,test=8,length=64"
 STEPS = {"cnn": 100, "mlp": 1000, "transformer": 30}  # of each process: a second or more
 
 
-def output_of(command):
-    ended = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False, timeout=3600)
-    if ended.returncode != 0:
-        sys.exit(f"{shlex.join(ended.args)} failed:\n{ended.stderr}")
-    return ended.stdout
-
-
 def train(options, ranks, words):
-    with tempfile.TemporaryDirectory() as work:
-        metrics = pathlib.Path(work, "metrics.json")
-        output_of([*shlex.split(options.launcher), "-n", ranks, options.bin / "pstrain", *shlex.split(words),
-                   "--loss-sample", 0, "--quiet", "--metrics", metrics])
-        return json.loads(metrics.read_text())
+    return run_job(options, ranks, "pstrain", *shlex.split(words), "--loss-sample", 0)
 
 
 def digits(options):
-    if not (options.data / "digits").is_dir():
-        sys.exit(f"{options.data} has no digits/: give --data DIRECTORY")
-    files = [shlex.quote(str(next((options.data / "digits").glob(f"{part}-images*")))) for part in ("train", "t10k")]
+    files = [shlex.quote(str(data_file(options, f"digits/{part}-images*"))) for part in ("train", "t10k")]
     return f"--data {files[0]} --test {files[1]}"
 
 
@@ -44,9 +30,8 @@ def bubble(options):
     print_head("stages", "schedule", "bubble", "(p-1)/(m+p-1)", "ratio")
     for stages in (2, 4):
         for schedule in ("gpipe", "1f1b"):
-            runs = [train(options, stages, f"{job} --parallel pipeline={stages} --schedule {schedule}")["parallel"]
-                    for _ in range(options.rounds)]
-            measured, formula = statistics.median(run["bubble"] for run in runs), runs[0]["bubble_predicted"]
+            [metrics] = medians(options.rounds, [partial(train, options, stages, f"{job} --parallel pipeline={stages} --schedule {schedule}")])
+            measured, formula = metrics["parallel"]["bubble"], metrics["parallel"]["bubble_predicted"]
             print_row(stages, f"`{schedule}`", f"{measured:.3f}", f"{formula:.3f}", f"{measured / formula:.2f}")
 
 
@@ -78,33 +63,40 @@ def federated(options):
                                    for seed in seeds))
 
 
+def beside_pytorch(options, model):
+    job = ENCODER if model == "transformer" else f"{model} {digits(options)}"
+    side = []
+
+    def ours():
+        metrics = train(options, 2, f"{job} --strategy allreduce --gradients {STEPS[model]}")
+        side[:] = [f"--side={pixels}" for pixels in re.findall(r"(\d+) pixels", metrics["stamp"]["data"])]
+        return metrics
+
+    def theirs():
+        return json.loads(run(options, [options.python, TORCH, model, "--steps", STEPS[model], *side]).stdout)
+
+    return medians(options.rounds, [ours, theirs])
+
+
 def pytorch(options):
     print_head("model", "pstrain", "PyTorch", "ratio", "BLAS of PyTorch")
     for model in options.models.split(","):
-        job = ENCODER if model == "transformer" else f"{model} {digits(options)}"
-        ours, theirs = [], []
-        for _ in range(options.rounds):
-            ours.append(train(options, 2, f"{job} --strategy allreduce --gradients {STEPS[model]}"))
-            side = [f"--side={pixels}" for pixels in re.findall(r"(\d+) pixels", ours[0]["stamp"]["data"])]
-            theirs.append(json.loads(output_of([options.python, TORCH, model, "--steps", STEPS[model], *side])))
-        a, b = (statistics.median(run["samples_per_second"] for run in runs) for runs in (ours, theirs))
-        print_row(f"`{model}`", f"{a:,.0f}", f"{b:,.0f}", f"{a / b:.2f}", theirs[0]["blas"])
+        ours, theirs = beside_pytorch(options, model)
+        a, b = ours["samples_per_second"], theirs["samples_per_second"]
+        print_row(f"`{model}`", f"{a:,.0f}", f"{b:,.0f}", f"{a / b:.2f}", theirs["blas"])
 
 
-def main():
-    tables = {table.__name__: table for table in (bubble, memory, federated, pytorch)}
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("table", choices=tables)
-    parser.add_argument("--bin", type=pathlib.Path, required=True)
-    parser.add_argument("--launcher", required=True)
-    parser.add_argument("--data", type=pathlib.Path, default=pathlib.Path(__file__).resolve().parents[2] / "shared/data",
-                        help="the directory that has digits/")
-    parser.add_argument("--rounds", type=int, default=3, help="runs of each case, or seeds")
-    parser.add_argument("--models", default=",".join(STEPS), help="pytorch: which of them")
-    parser.add_argument("--python", default="/usr/bin/python3", help="pytorch: an interpreter that has torch")
-    options = parser.parse_args()
-    tables[options.table](options)
-
+BENCHMARK = Benchmark(__doc__, {
+    bubble: "pipelines against (p-1)/(m+p-1)",
+    memory: "bytes per rank under each kind of parallelism",
+    federated: "accuracy of the methods, with --rounds seeds; needs --data",
+    pytorch: "samples per second beside PyTorch (Debian: python3-torch); needs --data",
+}, "pstrain", [
+    Option("--models", ",".join(STEPS), "pytorch: which of them"),
+    Option("--python", "/usr/bin/python3", "pytorch: an interpreter that has torch"),
+    DATA,
+    ROUNDS,
+])
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

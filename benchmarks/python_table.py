@@ -1,24 +1,21 @@
-"""The tables of benchmarks/results/python.md. Competitors take turns, and figures are medians. See run_python.sh."""
+"""The tables of benchmarks/results/python.md. Competitors take turns, and figures are medians."""
 
-import argparse
 import json
 import os
-import pathlib
 import runpy
-import shlex
-import statistics
-import subprocess
 import sys
-import tempfile
 import time
 import warnings
+from functools import partial
 
 import numpy as np
 
-import superstep
-from tables import print_head, print_row
+from runner.benchmark import ROUNDS, Benchmark, Option
+from runner.launch import generate, on_ranks, run
+from runner.rounds import alternate, median_of, seconds_of
+from runner.tables import print_head, print_row
+from scaling.jobs import REPOSITORY
 
-ROOT = pathlib.Path(__file__).resolve().parents[1]
 SLOW = 2  # seconds; what takes longer is measured once
 QUICK_START = {"OMPI_MCA_ess_singleton_isolated": "1", "OMPI_MCA_pml": "ob1"}  # no daemon, no look at networks
 QUICK_START["OPENBLAS_NUM_THREADS"] = "1"  # else its threads spin for a while after the import of NumPy, beside ours
@@ -29,37 +26,34 @@ superstep.Graph.generate(sys.argv[1], threads=int(sys.argv[2])).pagerank(metrics
 """
 
 
-def seconds_of(work, clock=time.perf_counter):
-    began = clock()
+def complete(work):
     answer = work()
-    if hasattr(answer, "__next__"):
-        list(answer)
-    return clock() - began
+    return list(answer) if hasattr(answer, "__next__") else answer
 
 
-def medians(works, rounds, first_clock=time.perf_counter):
-    """Seconds of functions without arguments; None stays None."""
-    times = [[] for _ in works]
-    for _ in range(rounds):
-        for work, taken in zip(works, times):
-            if work is not None and not (taken and taken[0] > SLOW):
-                taken.append(seconds_of(work, first_clock if work is works[0] else time.perf_counter))
-    return [statistics.median(taken) if taken else None for taken in times]
+def times_of(works, rounds, first_clock=time.perf_counter):
+    """Median seconds of functions without arguments; None stays None."""
+    runs = [partial(seconds_of, partial(complete, work), first_clock if work is works[0] else time.perf_counter)
+            for work in works if work]
+    times = map(median_of, alternate(rounds, runs, once_if=lambda seconds: seconds > SLOW))
+    return [next(times) if work else None for work in works]
 
 
 def short(number):
     return "-" if number is None else f"{number:.0f}" if number >= 9.95 else f"{number:#.2g}"
 
 
-def generated(options, scale, directory):
+def generated(options, scale):
     """A text file of a Kronecker graph with weights, and its columns."""
-    path = f"{directory}/edges.txt"
-    subprocess.run([options.bin / "graphgen", f"kron:scale={scale},weights=int", "--output", path, "--quiet"], check=True)
+    path = f"{options.work}/edges.txt"
+    generate(options, f"kron:scale={scale},weights=int", path)
     source, target, weight = np.loadtxt(path, np.int64).T
     return np.ascontiguousarray(source), np.ascontiguousarray(target), weight.astype(float)
 
 
-def program(options, directory):
+def program(options):
+    import superstep
+
     spec, missed = f"kron:scale={options.scale or 18}", False
 
     def compare(what, ours, theirs, budget=None):
@@ -69,42 +63,42 @@ def program(options, directory):
 
     def process(launcher, threads, graph, in_python):
         """Seconds from the start of the process to its end, and of its supersteps."""
-        metrics = pathlib.Path(directory, "metrics.json")
+        metrics = options.work / "metrics.json"
         words = ([sys.executable, "-c", SCRIPT, graph, threads, metrics] if in_python else
                  [options.bin / "pregel", "pagerank", "--generate", graph, "--threads", threads, "--quiet", "--metrics", metrics])
-        seconds = seconds_of(lambda: subprocess.run([*launcher, *words], check=True, env={**os.environ, **QUICK_START}))
+        seconds = seconds_of(lambda: run(options, [*launcher, *words], env={**os.environ, **QUICK_START}))
         return seconds, json.loads(metrics.read_text(encoding="utf-8"))["run_seconds"]
 
     print_head("work", "seconds", "compared with, seconds", "ratio", "at most")
-    for how, launcher, threads in (("2 threads", [], "2"), ("2 ranks", [*shlex.split(options.launcher), "-n", "2"], "1")):
-        start, whole = np.median([[[process(launcher, threads, graph, in_python) for in_python in (True, False)]
-                                   for graph in ("chain:n=2", spec)] for _ in range(options.rounds)], axis=0)
+    for how, launcher, threads in (("2 threads", [], "2"), ("2 ranks", on_ranks(options, 2), "1")):
+        runs = [partial(process, launcher, threads, graph, in_python) for graph in ("chain:n=2", spec) for in_python in (True, False)]
+        start, whole = np.split(np.median(alternate(options.rounds, runs), axis=1), 2)
         compare(f"start of a script against that of `pregel` (a graph of one edge), {how}", *start[:, 0])
         compare(f"the rest of the process: generating, building, PageRank, {how}", *(whole - start)[:, 0], 1.05)
         compare(f"of that the supersteps, {how}", *whole[:, 1], 1.05)
 
     graph = superstep.Graph.generate(spec, threads=2)
     graph.vertex_count()  # builds it
-    on_arrays = runpy.run_path(str(ROOT / "examples/python/pagerank.py"))["pagerank"]
+    on_arrays = runpy.run_path(str(REPOSITORY / "examples/python/pagerank.py"))["pagerank"]
     compare("PageRank as a vertex program in Python against `pagerank()`, 2 threads",
-            *medians([lambda: on_arrays(graph), graph.pagerank], options.rounds), 4)
+            *times_of([lambda: on_arrays(graph), graph.pagerank], options.rounds), 4)
 
-    path = f"{directory}/plain.txt"
-    subprocess.run([options.bin / "graphgen", spec, "--output", path, "--quiet"], check=True)
+    path = f"{options.work}/plain.txt"
+    generate(options, spec, path)
     source, target = map(np.ascontiguousarray, np.loadtxt(path, np.int64).T)
     same = {"directed": False, "threads": 2}
     compare("`from_arrays()` against `read()` of a text file, each until the graph is built, 2 threads",
-            *medians([lambda: superstep.Graph.from_arrays(source, target, **same).edge_count(),
-                      lambda: superstep.Graph.read(path, **same).edge_count()], options.rounds), 1)
+            *times_of([lambda: superstep.Graph.from_arrays(source, target, **same).edge_count(),
+                       lambda: superstep.Graph.read(path, **same).edge_count()], options.rounds), 1)
     return int(missed)
 
 
-def networkx(options, directory):
+def networkx(options):
     import networkx as nx
 
     import superstep.networkx as backend
 
-    source, target, weight = generated(options, options.scale or 14, directory)
+    source, target, weight = generated(options, options.scale or 14)
     edges = list(zip(source.tolist(), target.tolist(), weight.astype(int).tolist()))
     undirected, plain, directed = nx.Graph(), nx.Graph(edge[:2] for edge in edges), nx.DiGraph()
     undirected.add_weighted_edges_from(edges)
@@ -127,20 +121,21 @@ def networkx(options, directory):
         converted = backend.Graph(graph)
         ours(converted, **given)
         # NetworkX computes on one thread. Its processor time does not grow with other load, which would flatter us.
-        their_time, cold, warm = medians([lambda: theirs(graph, **given), lambda: ours(graph, **given),
-                                          lambda: ours(converted, **given)], options.rounds, time.thread_time)
+        their_time, cold, warm = times_of([lambda: theirs(graph, **given), lambda: ours(graph, **given),
+                                           lambda: ours(converted, **given)], options.rounds, time.thread_time)
         print_row(f"`{name}`", short(their_time * 1e3), short(their_time / cold), short(their_time / warm))
-    return 0
 
 
-def libraries(options, directory):
+def libraries(options):
     import igraph
     from scipy import sparse
     from scipy.sparse import csgraph, linalg
 
+    import superstep
+
     print_head("scale", "method", "ms", "speed-up over igraph", "speed-up over SciPy")
     for scale in [options.scale] if options.scale else [14, 17]:
-        source, target, weight = generated(options, scale, directory)
+        source, target, weight = generated(options, scale)
         n, hub = 2**scale, int(np.bincount(source).argmax())
         tail, head_ = np.where(weight % 2, source, target), np.where(weight % 2, target, source)
 
@@ -184,25 +179,26 @@ def libraries(options, directory):
             if name not in (options.only or [name]):
                 continue
             works[0]()  # builds the form that it needs
-            mine, *others = medians(works, options.rounds)
+            mine, *others = times_of(works, options.rounds)
             print_row(str(scale), f"`{name}`", short(mine * 1e3), *(short(other and other / mine) for other in others))
-    return 0
 
 
-def main():
-    tables = {table.__name__: table for table in (program, networkx, libraries)}
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("table", choices=tables)
-    parser.add_argument("--scale", type=int, help="of the Kronecker graph (program: 18, networkx: 14, libraries: 14 and 17)")
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--only", nargs="+", metavar="NAME", help="networkx, libraries: these rows alone")
-    parser.add_argument("--bin", type=pathlib.Path, required=True, help="directory of pregel and graphgen")
-    parser.add_argument("--launcher", default="mpirun")
-    options = parser.parse_args()
+def prepare(options):
+    """This process and its children import the package that was built with the programs."""
+    sys.path.insert(0, str(options.bin.parent / "python"))
+    os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [sys.path[0], os.environ.get("PYTHONPATH")]))
     warnings.simplefilter("ignore")  # of the competitors
-    with tempfile.TemporaryDirectory() as directory:
-        return tables[options.table](options, directory)
 
+
+BENCHMARK = Benchmark(__doc__, {
+    program: "the package beside the program pregel; fails where a budget is missed",
+    networkx: "each function of the backend beside NetworkX (python3-networkx)",
+    libraries: "the methods beside igraph and SciPy (python3-igraph, python3-scipy)",
+}, "pregel graphgen superstep_python", [
+    Option("--scale", None, "of the Kronecker graph (program: 18, networkx: 14, libraries: 14 and 17)", type=int),
+    Option("--only", None, "networkx, libraries: these rows alone", nargs="+", metavar="NAME"),
+    ROUNDS,
+], prepare=prepare)
 
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

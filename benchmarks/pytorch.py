@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The figures of docs/guides/pytorch.md: Superstep in turns with Gloo, in the same processes. Medians of --turns.
+"""The figures of docs/guides/pytorch.md: Superstep in turns with Gloo, in the same processes. Medians of --rounds.
 
     run_ranks 2 benchmarks/pytorch.py allreduce|step|job
     run_ranks 4 benchmarks/pytorch.py straggler
@@ -7,6 +7,7 @@
 """
 
 import argparse
+import itertools
 import os
 import statistics
 import tempfile
@@ -17,21 +18,23 @@ from typing import Any
 import superstep.torch
 import torch
 import torch.distributed as dist
+from runner.benchmark import ROUNDS, Benchmark, Option
+from runner.rounds import medians
 from torch import nn
 
 Wrap = Callable[[nn.Module, torch.optim.Optimizer], tuple[nn.Module, Any]]
 TARGET = 0.97
 
 
-def compare(title: str, turns: int, runs: dict[str, Callable[[int], float]]) -> None:
+def compare(title: str, rounds: int, runs: dict[str, Callable[[], float]]) -> None:
     """The first run is the peer."""
-    times = [statistics.median(all_turns) for all_turns in zip(*([run(turn) for run in runs.values()] for turn in range(turns)))]
+    times = medians(rounds, list(runs.values()))
     if superstep.rank() == 0:
         print(title, *(f"{name} {t * 1e3:.2f} ms ({t / times[0]:.2f})" for name, t in zip(runs, times)), sep="; ", flush=True)
 
 
-def timed(call: Callable[[], Any], repeats: int) -> Callable[[int], float]:
-    def run(_: int) -> float:
+def timed(call: Callable[[], Any], repeats: int) -> Callable[[], float]:
+    def run() -> float:
         call()
         superstep.barrier()
         start = time.perf_counter()
@@ -71,7 +74,7 @@ def training_step(wrap: Wrap, job: Any = None) -> Callable[[], None]:
     return step
 
 
-def step_of_a_loop(in_job: bool) -> Callable[[int], float]:
+def step_of_a_loop(in_job: bool) -> Callable[[], float]:
     """The median step of a loop over a DataLoader, after the first steps."""
     loader = torch.utils.data.DataLoader(range(20))
 
@@ -82,7 +85,7 @@ def step_of_a_loop(in_job: bool) -> Callable[[int], float]:
             ends.append(time.perf_counter())
         return statistics.median(end - start for start, end in zip(ends[4:], ends[5:]))
 
-    def run(_: int) -> float:
+    def run() -> float:
         dist.destroy_process_group()
         dist.init_process_group("superstep")
         return max(superstep.all_gather(superstep.torch.Job().run(loop) if in_job else loop(None)))
@@ -90,7 +93,7 @@ def step_of_a_loop(in_job: bool) -> Callable[[int], float]:
     return run
 
 
-def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden: int = 256) -> Callable[[int], float]:
+def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden: int = 256) -> Callable[[], float]:
     """Trains for `seconds`; rank 0 keeps a copy of its model at each step, and evaluates these afterwards."""
     from sklearn.datasets import load_digits
 
@@ -98,9 +101,10 @@ def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden
     images, labels = torch.tensor(digits.images / 16, dtype=torch.float32).unsqueeze(1), torch.tensor(digits.target)
     is_test = torch.arange(len(labels)) % 5 == 0
     x, y = images[~is_test], labels[~is_test]
+    rounds = itertools.count()
 
-    def run(turn: int) -> float:
-        torch.manual_seed(turn * 100 + superstep.rank())
+    def run() -> float:
+        torch.manual_seed(next(rounds) * 100 + superstep.rank())
         network = nn.Sequential(nn.Conv2d(1, 32, 3, padding=1), nn.ReLU(), nn.MaxPool2d(2), nn.Conv2d(32, 64, 3, padding=1),
                                 nn.ReLU(), nn.MaxPool2d(2), nn.Flatten(), nn.Linear(256, hidden), nn.ReLU(),
                                 nn.Linear(hidden, 10))
@@ -131,13 +135,7 @@ def time_to_accuracy(wrap: Wrap, seconds: float, step_seconds: float = 0, hidden
     return run
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("study", choices=["allreduce", "step", "job", "straggler", "network"])
-    parser.add_argument("--turns", type=int, default=5)
-    parser.add_argument("--interface", default="lo", help="for Gloo")
-    parser.add_argument("--hidden", type=int, default=256, help="network: width of the dense layer")
-    options = parser.parse_args()
+def measure(options: argparse.Namespace) -> None:
     torch.set_num_threads(1)
     os.environ["GLOO_SOCKET_IFNAME"] = options.interface
     with tempfile.TemporaryDirectory() as work:
@@ -149,20 +147,27 @@ def main() -> None:
     if options.study == "allreduce":
         for mebibytes in (1, 4, 16, 64):
             data = torch.zeros(mebibytes << 18)
-            compare(f"{mebibytes} MiB", options.turns,
+            compare(f"{mebibytes} MiB", options.rounds,
                     {name: timed(lambda g=g, d=data: dist.all_reduce(d, group=g), 256 // mebibytes)  # type: ignore[misc]
                      for name, g in groups.items()})
     elif options.study == "step":
-        compare("25 million parameters", options.turns, {name: timed(training_step(parallel(g)), 4) for name, g in groups.items()})
+        compare("25 million parameters", options.rounds, {name: timed(training_step(parallel(g)), 4) for name, g in groups.items()})
     elif options.study == "job":
-        compare("25 million parameters", options.turns, {"a plain loop": step_of_a_loop(False), "a Job": step_of_a_loop(True)})
+        compare("25 million parameters", options.rounds, {"a plain loop": step_of_a_loop(False), "a Job": step_of_a_loop(True)})
     elif options.study == "straggler":
         wraps = {"Gloo": parallel(gloo), "async": under("async"), "backup": under("sync", backup=1)}
-        compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 4, 0.02) for name, wrap in wraps.items()})
+        compare(f"to {TARGET}", options.rounds, {name: time_to_accuracy(wrap, 4, 0.02) for name, wrap in wraps.items()})
     else:
         wraps = {"Gloo": parallel(gloo), "qsgd:8": parallel(None, "qsgd:8"), "powersgd:4": parallel(None, "powersgd:4")}
-        compare(f"to {TARGET}", options.turns, {name: time_to_accuracy(wrap, 0, 0, options.hidden) for name, wrap in wraps.items()})
+        compare(f"to {TARGET}", options.rounds, {name: time_to_accuracy(wrap, 0, 0, options.hidden) for name, wrap in wraps.items()})
 
+
+BENCHMARK = Benchmark(__doc__, measure, "", [
+    Option("study", None, "what to compare", choices=["allreduce", "step", "job", "straggler", "network"]),
+    Option("--interface", "lo", "for Gloo"),
+    Option("--hidden", 256, "network: width of the dense layer"),
+    ROUNDS,
+], defaults={"rounds": 5, "launcher": []})
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

@@ -1,119 +1,89 @@
 #!/usr/bin/env python3
 """What a checkpoint costs beside a plain write to the same disk, and how long survivors need to go on.
 
-Only the standard library is used. benchmarks/run_recovery.sh builds everything and calls this.
+Exit code 1 when a budget is missed or a run fails.
 """
 
-import argparse
-import shutil
-import subprocess
-import sys
-import time
+import tempfile
+from functools import partial
 from pathlib import Path
 
-from engine_runs import RunFailed, Tools, markdown_table, median
+from runner.benchmark import ROUNDS, Benchmark, Option, absolute
+from runner.launch import RunFailed, run, run_job
+from runner.rounds import median_of, medians, seconds_of
+from runner.tables import print_head, print_row
 
 CHECKPOINT_BUDGET = 0.5  # of what dd writes
 RECOVERY_BUDGETS = {"disk": 2.0, "memory": 0.5, "disk, with a spare": 0.5}  # seconds from the kill to the next superstep
-LIMIT_SECONDS = 300
 ITERATIONS = 8  # a checkpoint before each
 
 
-def write_by_dd(directory, count):
-    """Seconds that dd needs to bring `count` bytes to the disk."""
+def write_by_dd(options, directory, count):
+    """Bytes a second at which dd brings `count` bytes to the disk."""
     target = directory / "dd"
     blocks = max(1, count >> 20)
-    begin = time.monotonic()
-    subprocess.run(["dd", "if=/dev/zero", f"of={target}", "bs=1M", f"count={blocks}", "conv=fsync"], check=True,
-                   capture_output=True)
-    seconds = time.monotonic() - begin
+    seconds = seconds_of(lambda: run(options, ["dd", "if=/dev/zero", f"of={target}", "bs=1M", f"count={blocks}", "conv=fsync"]))
     target.unlink()
     return (blocks << 20) / seconds
 
 
-def fresh(directory):
-    """An empty place for the checkpoints of one job."""
-    shutil.rmtree(directory, ignore_errors=True)
-    return directory
+def pagerank(options, ranks, scale, *words):
+    return run_job(options, ranks, "pregel", "pagerank", "--generate", f"kron:scale={scale}", "--iterations", ITERATIONS, *words)
 
 
-def measure_checkpoints(tools, arguments):
-    """Bytes a second of the engine's checkpoints and of dd, round by round."""
-    rows = []
-    for _ in range(arguments.rounds):
-        store = fresh(Path(arguments.disk) / "job")
-        metrics = tools.pregel("pagerank", ["--generate", f"kron:scale={arguments.scale}", "--iterations", ITERATIONS,
-                                            "--checkpoint-dir", store, "--checkpoint-every", 1])
-        saved = metrics["checkpoints"][1:]  # the first, of superstep 0, has no messages
-        size = median([c["bytes"] for c in saved])
-        # What the run lost: tables made, written and agreed on, old ones removed.
-        seconds = metrics["checkpoint_seconds"] / len(metrics["checkpoints"])
-        dd = median([write_by_dd(Path(arguments.disk), int(size)) for _ in range(5)])
-        rows.append({"bytes": size, "written": median([c["seconds"] for c in saved]), "seconds": seconds, "dd": dd})
-        shutil.rmtree(store)
-    return rows
+def measure_checkpoints(options):
+    """One round of the engine's checkpoints and of dd."""
+    with tempfile.TemporaryDirectory(prefix="checkpoints.", dir=options.directory or options.disk or options.bin.parent) as disk:
+        metrics = pagerank(options, 2, options.scale, "--checkpoint-dir", f"{disk}/job", "--checkpoint-every", 1)
+        saved = median_of(metrics["checkpoints"][1:])  # the first, of superstep 0, has no messages
+        dd = median_of([write_by_dd(options, Path(disk), int(saved["bytes"])) for _ in range(5)])
+    # What the run lost: tables made, written and agreed on, old ones removed.
+    waited = metrics["checkpoint_seconds"] / len(metrics["checkpoints"])
+    return saved | {"waited": waited, "dd": dd, "ratio": saved["bytes"] / saved["seconds"] / dd}
 
 
-def print_checkpoints(tools, arguments):
-    rows = measure_checkpoints(tools, arguments)
-    size = median([row["bytes"] for row in rows])
-    written = median([row["written"] for row in rows])
-    dd = median([row["dd"] for row in rows])
-    ratio = median([row["bytes"] / row["written"] / row["dd"] for row in rows])
-    print(f"\nCheckpoints of PageRank on kron:scale={arguments.scale}, {tools.ranks} ranks, medians of "
-          f"{arguments.rounds} rounds\n")
-    print(markdown_table(
-        ["size", "written in (s)", "MB/s", "dd, MB/s", "checkpoint / dd, speed", "must", "the job waits (s)"],
-        [[f"{size / 1e6:.1f} MB", f"{written:.4f}", f"{size / written / 1e6:.0f}", f"{dd / 1e6:.0f}", f"{ratio:.2f}",
-          f">= {CHECKPOINT_BUDGET}", f"{median([row['seconds'] for row in rows]):.4f}"]]))
-    return ratio >= CHECKPOINT_BUDGET
+def checkpoints(options):
+    [m] = medians(options.rounds, [partial(measure_checkpoints, options)])
+    print(f"\nCheckpoints of PageRank on kron:scale={options.scale}, 2 ranks, medians of {options.rounds} rounds\n")
+    print_head("size", "written in (s)", "MB/s", "dd, MB/s", "checkpoint / dd, speed", "must", "the job waits (s)")
+    print_row(f"{m['bytes'] / 1e6:.1f} MB", f"{m['seconds']:.4f}", f"{m['bytes'] / m['seconds'] / 1e6:.0f}", f"{m['dd'] / 1e6:.0f}",
+              f"{m['ratio']:.2f}", f">= {CHECKPOINT_BUDGET}", f"{m['waited']:.4f}")
+    return int(m["ratio"] < CHECKPOINT_BUDGET)
 
 
-def print_recovery(tools, arguments):
+def measure_recovery(options, scale, where):
     """Kills rank 1 of 4 in superstep 6, two supersteps after a checkpoint."""
-    table, good = [], True
+    with tempfile.TemporaryDirectory(dir=options.disk) as disk:
+        keep = ["--checkpoint-memory"] if where == "memory" else ["--checkpoint-dir", f"{disk}/job"]
+        ranks, spares = (5, ["--spares", 1]) if "spare" in where else (4, [])
+        found = pagerank(options, ranks, scale, "--checkpoint-every", 4, "--inject", "rank=1,superstep=6", *keep, *spares)["recoveries"]
+    if len(found) != 1:
+        raise RunFailed(f"{len(found)} recoveries in one run")
+    return found[0] | {"seconds": found[0]["detect_seconds"] + found[0]["restore_seconds"]}
+
+
+def recovery(options):
+    scale, missed = options.recovery_scale or options.scale, False
+    print(f"\nRecovery in place of PageRank on kron:scale={scale}, 4 ranks, one killed, medians of {options.rounds} rounds\n")
+    print_head("from", "noticed (s)", "restored (s)", "from the kill to the next superstep (s)", "must")
     for where, budget in RECOVERY_BUDGETS.items():
-        runs = []
-        for _ in range(arguments.rounds):
-            store = fresh(Path(arguments.disk) / "job")
-            keep = ["--checkpoint-memory"] if where == "memory" else ["--checkpoint-dir", store]
-            tools.ranks = 5 if "spare" in where else 4
-            keep += ["--spares", 1] if "spare" in where else []
-            metrics = tools.pregel("pagerank", ["--generate", f"kron:scale={arguments.scale}", "--iterations", ITERATIONS,
-                                                "--checkpoint-every", 4, "--inject", "rank=1,superstep=6", *keep])
-            runs += metrics["recoveries"]
-        if len(runs) != arguments.rounds:
-            raise RunFailed(f"{len(runs)} recoveries in {arguments.rounds} runs")
-        detect = median([run["detect_seconds"] for run in runs])
-        restore = median([run["restore_seconds"] for run in runs])
-        total = median([run["detect_seconds"] + run["restore_seconds"] for run in runs])
-        good = good and total <= budget
-        table.append([where, f"{detect:.3f}", f"{restore:.3f}", f"{total:.3f}", f"<= {budget}"])
-    print(f"\nRecovery in place of PageRank on kron:scale={arguments.scale}, 4 ranks, one killed, medians of "
-          f"{arguments.rounds} rounds\n")
-    print(markdown_table(["from", "noticed (s)", "restored (s)", "from the kill to the next superstep (s)", "must"], table))
-    return good
+        [m] = medians(options.rounds, [partial(measure_recovery, options, scale, where)])
+        missed |= m["seconds"] > budget
+        print_row(where, *(f"{m[key]:.3f}" for key in ("detect_seconds", "restore_seconds", "seconds")), f"<= {budget}")
+    return int(missed)
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("what", choices=["checkpoints", "recovery"])
-    parser.add_argument("--bin", required=True)
-    parser.add_argument("--launcher", required=True)
-    parser.add_argument("--disk", required=True, help="directory on the disk to be measured")
-    parser.add_argument("--work", required=True)
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--scale", type=int, default=20)
-    arguments = parser.parse_args()
-    tools = Tools(arguments.bin, arguments.launcher, 2 if arguments.what == "checkpoints" else 4, arguments.work,
-                  LIMIT_SECONDS)
-    measure = print_checkpoints if arguments.what == "checkpoints" else print_recovery
-    try:
-        return 0 if measure(tools, arguments) else 1
-    except RunFailed as failed:
-        print(f"recovery_table.py: {failed}", file=sys.stderr)
-        return 1
-
+BENCHMARK = Benchmark(__doc__, {
+    checkpoints: "PageRank on 2 ranks, beside a `dd conv=fsync` of as many bytes",
+    recovery: "from the disk and from a partner's memory; needs ULFM (scripts/drills/with_openmpi5.sh)",
+}, "pregel", [
+    Option("--scale", 20, "of the Kronecker graph"),
+    Option("--recovery-scale", None, "replaces --scale for recovery, whose budgets are for 18", type=int),
+    Option("--disk", None, "where checkpoints go (the build directory; for recovery a temporary one)", type=absolute),
+    Option("--directory", None, "replaces --disk for checkpoints", type=absolute),
+    Option("--work", None, "directory for metrics", type=absolute),
+    ROUNDS,
+], defaults={"rounds": 5, "limit": 300})
 
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

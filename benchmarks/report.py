@@ -25,7 +25,7 @@ import sys
 import time
 from pathlib import Path
 
-from engine_runs import write_atomically
+from runner.tables import write_atomically
 
 ROOT = Path(__file__).resolve().parents[1]
 FOLDERS = ("docs", "benchmarks/results")

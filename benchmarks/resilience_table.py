@@ -1,15 +1,13 @@
-"""Measures pstrain against stragglers, slow networks and corruption; started by run_resilience.sh. All runs have 4 workers."""
+"""Measures pstrain against stragglers, slow networks and corruption. All runs have 4 workers."""
 
-import argparse
-import json
-import pathlib
-import shlex
-import statistics
-import subprocess
 import sys
 import tempfile
+from functools import partial
 
-from tables import print_head, print_row, virtual_hosts
+from runner.benchmark import DATA, ROUNDS, Benchmark, Option, data_file
+from runner.launch import ANY_CODE, metrics_of, on_ranks, program, virtual_hosts
+from runner.rounds import alternate, median_of
+from runner.tables import print_head, print_row
 
 TARGET_ACCURACY = 0.97
 MOST_EPOCHS = 16
@@ -18,24 +16,18 @@ CHECKS = ("checksum", "norm", "recompute --verify-every 10", "all --verify-every
 
 def train(options, words, ranks=2, launcher=None):
     """The metrics of a run, also of one that has diverged."""
-    with tempfile.TemporaryDirectory() as work:
-        metrics = pathlib.Path(work, "metrics.json")
-        command = [*(launcher or [*shlex.split(options.launcher), "-n", ranks]), options.bin / "pstrain", *words,
-                   "--workers", 4, "--loss-sample", 0, "--quiet", "--metrics", metrics]
-        ended = subprocess.run(list(map(str, command)), capture_output=True, text=True, check=False, timeout=3600)
-        if not metrics.exists():
-            sys.exit(f"{shlex.join(ended.args)} failed:\n{ended.stderr}")
-        return json.loads(metrics.read_text())
+    start = launcher or on_ranks(options, ranks)
+    return metrics_of(options, [*start, program(options, "pstrain"), *words, "--workers", 4, "--loss-sample", 0, "--quiet"], ANY_CODE)
 
 
 def in_turns(options, runs, **where):
     """For each list of words, its metrics with the median time."""
-    rounds = [[train(options, words, **where) for words in runs] for _ in range(options.rounds)]
-    return [{**same[0], "train_seconds": statistics.median(m["train_seconds"] for m in same)} for same in zip(*rounds)]
+    found = alternate(options.rounds, [partial(train, options, words, **where) for words in runs])
+    return [same[0] | {"train_seconds": median_of(same)["train_seconds"]} for same in found]
 
 
 def digits_network(options):
-    files = [next((options.data / "digits").glob(f"{part}-images*")) for part in ("train", "t10k")]
+    files = [data_file(options, f"digits/{part}-images*") for part in ("train", "t10k")]
     return ["cnn", "--data", files[0], "--test", files[1], "--strategy", options.strategy, "--batch", options.batch]
 
 
@@ -52,7 +44,7 @@ def stragglers(options):
 
 
 def compression(options):
-    a9a = ["logistic", "--data", options.data / "libsvm/a9a", "--test", options.data / "libsvm/a9a.t", "--strategy",
+    a9a = ["logistic", "--data", data_file(options, "libsvm/a9a"), "--test", data_file(options, "libsvm/a9a.t"), "--strategy",
            options.strategy]
     print_head("`--compress`", "a9a: accuracy", "compression ratio", "cnn: accuracy", "compression ratio")
     whole = None
@@ -101,24 +93,20 @@ def corruption(options):
                   f"{cost['train_seconds'] / plain['train_seconds']:.2f}")
 
 
-def main():
-    tables = {table.__name__: table for table in (stragglers, compression, network, corruption)}
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("table", choices=tables)
-    parser.add_argument("--bin", type=pathlib.Path, required=True)
-    parser.add_argument("--launcher", required=True)
-    parser.add_argument("--data", type=lambda text: pathlib.Path(text).resolve(), help="with libsvm/ and digits/")
-    parser.add_argument("--schemes", type=lambda text: text.split(","), help="values of --compress, separated by commas",
-                        default="f16,bf16,sign,terngrad,qsgd,topk,randomk,powersgd,topk --error-feedback off")
-    parser.add_argument("--strategy", default="allreduce")
-    parser.add_argument("--batch", type=int, default=32, help="of the digits network")
-    parser.add_argument("--rate", default="200mbit", help="of the links of the virtual cluster")
-    parser.add_argument("--rounds", type=int, default=3, help="of what is timed")
-    options = parser.parse_args()
-    if options.table in ("compression", "network") and not options.data:
-        parser.error(f"{options.table} needs --data")
-    tables[options.table](options)
-
+BENCHMARK = Benchmark(__doc__, {
+    stragglers: "backup workers and gradient coding",
+    compression: "accuracy and bytes; needs --data",
+    network: "time to an accuracy on virtual hosts (root); needs --data",
+    corruption: "what each check finds, and what it costs",
+}, "pstrain", [
+    Option("--schemes", "f16,bf16,sign,terngrad,qsgd,topk,randomk,powersgd,topk --error-feedback off",
+           "values of --compress, separated by commas", type=lambda text: text.split(",")),
+    Option("--strategy", "allreduce", "of training"),
+    Option("--batch", 32, "of the digits network"),
+    Option("--rate", "200mbit", "of the links of the virtual cluster"),
+    DATA,
+    ROUNDS,
+])
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

@@ -1,75 +1,62 @@
 #!/usr/bin/env python3
 """The figures of docs/reference/training_performance.md on sparse models and of graph_learning.md.
 
-    benchmarks/sparse_learning.py clicks DIRECTORY      train and test as .svm, .csv and .vw; needs vowpalwabbit
-    benchmarks/sparse_learning.py keys KEYS             memory by rank on rows of 100 random keys below 2^63
-    benchmarks/sparse_learning.py embed EDGES GROUPS    CSV files of numbers; needs gensim and scikit-learn
-
-Times are medians of --turns runs, in turns with the peer, on two cores.
+Times are medians of --rounds runs, alternating with the peer, on two cores.
 """
 
 import argparse
-import json
 import os
 import shlex
 import statistics
-import subprocess
 import sys
-import tempfile
 import time
-from collections.abc import Callable
-from pathlib import Path
+from functools import partial
 from typing import Any
 
 os.environ["OPENBLAS_NUM_THREADS"] = "1"  # gensim has threads of its own
 import numpy as np
+from runner.benchmark import ROUNDS, Benchmark, Option
+from runner.launch import metrics_of, on_ranks, program, run
+from runner.rounds import medians, seconds_of
 
-BIN = Path(__file__).resolve().parents[1] / "build/release/bin"
 VOWPAL = """import sys, vowpalwabbit
 for words in sys.argv[1:]: vowpalwabbit.Workspace(words + " --loss_function logistic --quiet").finish()"""
 
 
-def seconds_of(*command: object) -> float:
-    start = time.perf_counter()
-    subprocess.run([str(word) for word in command], check=True, stdout=subprocess.DEVNULL)
-    return time.perf_counter() - start
-
-
-def ours(work: Path, ranks: int, line: str) -> float:
-    program, *words = shlex.split(line)
+def ours(options: argparse.Namespace, ranks: int, line: str) -> Any:
+    """The metrics of a job, with the seconds of its whole process."""
+    name, *words = shlex.split(line)
     more = ["--oversubscribe", "--mca", "mpi_yield_when_idle", "1"] if ranks > 2 else []
-    return seconds_of("mpirun", *more, "-n", ranks, BIN / program, *words, "--quiet", "--metrics", work / "m.json")
+    start = time.perf_counter()
+    metrics = metrics_of(options, [*on_ranks(options, ranks), *more, program(options, name), *words, "--quiet"])
+    return metrics | {"seconds": time.perf_counter() - start}
 
 
-def metrics(work: Path) -> Any:
-    return json.loads((work / "m.json").read_text())
-
-
-def medians(turns: int, *runs: Callable[[], float]) -> list[float]:
-    return [statistics.median(times) for times in zip(*([run() for run in runs] for _ in range(turns)))]
-
-
-def clicks(work: Path, turns: int, directory: str) -> None:
+def clicks(options: argparse.Namespace) -> None:
+    work, [directory] = options.work, options.arguments
     passes = (f"-d {directory}/train.vw -b 22 -l 0.2 -f {work}/m.vw", f"-d {directory}/test.vw -t -i {work}/m.vw -p {work}/p.txt")
     job = f"pstrain logistic --data {directory}/train.svm --test {directory}/test.svm --epochs 1"
-    peer, own = medians(turns, lambda: seconds_of(sys.executable, "-c", VOWPAL, *passes), lambda: ours(work, 2, job))
+    vowpal = partial(run, options, [sys.executable, "-c", VOWPAL, *passes])
+    peer, own = medians(options.rounds, [partial(seconds_of, vowpal), partial(ours, options, 2, job)])
     labels = np.loadtxt(f"{directory}/test.vw", usecols=0)
     print(f"Vowpal Wabbit: {peer:.2f} s, test loss {np.logaddexp(0, -labels * np.loadtxt(work / 'p.txt')).mean():.4f}")
-    print(f"libsvm: {own:.2f} s, {own / peer:.2f} of that, test loss {metrics(work)['test_loss']:.4f}")
-    print(f"CSV: {ours(work, 2, job.replace('.svm', '.csv')):.2f} s, test loss {metrics(work)['test_loss']:.4f}")
+    print(f"libsvm: {own['seconds']:.2f} s, {own['seconds'] / peer:.2f} of that, test loss {own['test_loss']:.4f}")
+    own = ours(options, 2, job.replace(".svm", ".csv"))
+    print(f"CSV: {own['seconds']:.2f} s, test loss {own['test_loss']:.4f}")
 
 
-def keys(work: Path, _: int, count: str) -> None:
+def keys(options: argparse.Namespace) -> None:
+    work, [count] = options.work, options.arguments
     random = np.random.default_rng(1)
     for total in (int(float(count)) // 10, int(float(count))):
         with open(work / "rows.svm", "w", encoding="ascii") as file:
             for _ in range(total // 100_000):
                 rows = np.sort(random.integers(1, 2**63, (1000, 100))).tolist()
                 file.writelines(f"{row[0] % 2} " + "%d:1 " * 100 % tuple(row) + "\n" for row in rows)
-        ours(work, 6, f"pstrain logistic --data {work}/rows.svm --servers 4 --epochs 1 --batch 1024 --memory-limit 200M")
-        shards = [shard["keys"] for shard in metrics(work)["shards"]]
+        metrics = ours(options, 6, f"pstrain logistic --data {work}/rows.svm --servers 4 --epochs 1 --batch 1024 --memory-limit 200M")
+        shards = [shard["keys"] for shard in metrics["shards"]]
         print(f"{sum(shards)} keys, at most {max(shards) / sum(shards):.4f} on a server; peak MB of 2 workers and 4 servers:",
-              [round(peak / 1e6) for peak in metrics(work)["peak_rss_bytes_by_rank"]])
+              [round(peak / 1e6) for peak in metrics["peak_rss_bytes_by_rank"]])
 
 
 def macro_f1(vectors: np.ndarray, groups: np.ndarray) -> float:
@@ -86,9 +73,10 @@ def macro_f1(vectors: np.ndarray, groups: np.ndarray) -> float:
     return statistics.mean(scores)
 
 
-def embed(work: Path, turns: int, edges_file: str, groups_file: str) -> None:
+def embed(options: argparse.Namespace) -> None:
     from gensim.models import Word2Vec
 
+    work, [edges_file, groups_file] = options.work, options.arguments
     edges, members = (np.loadtxt(file, int, delimiter=",", skiprows=1) for file in (edges_file, groups_file))
     groups = np.zeros(members.max(axis=0) + 1, bool)
     groups[members[:, 0], members[:, 1]] = True
@@ -103,26 +91,20 @@ def embed(work: Path, turns: int, edges_file: str, groups_file: str) -> None:
     def peer() -> float:
         models.append(Word2Vec(vector_size=128, window=10, sg=1, negative=5, min_count=0, workers=2))
         models[-1].build_vocab(walks)
-        start = time.perf_counter()
-        models[-1].train(walks, total_examples=len(walks), epochs=1)
-        return time.perf_counter() - start
+        return seconds_of(lambda: models[-1].train(walks, total_examples=len(walks), epochs=1))
 
-    theirs, own = medians(turns, peer, lambda: ours(work, 2, f"graphlearn embed --graph {edges_file} --output {work}/v.csv"))
+    job = f"graphlearn embed --graph {edges_file} --output {work}/v.csv"
+    theirs, own = medians(options.rounds, [peer, lambda: ours(options, 2, job)["seconds"]])
     print(f"gensim: {theirs:.1f} s, Macro-F1 {macro_f1(models[-1].wv[list(range(len(groups)))], groups):.3f}")
     score = macro_f1(np.loadtxt(work / "v.csv", delimiter=",", skiprows=1)[:, 1:], groups)
     print(f"graphlearn: {own:.1f} s, {own / theirs:.2f} of that, Macro-F1 {score:.3f}")
 
 
-def main() -> None:
-    studies: dict[str, Callable[..., None]] = {"clicks": clicks, "keys": keys, "embed": embed}
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("study", choices=studies)
-    parser.add_argument("arguments", nargs="+")
-    parser.add_argument("--turns", type=int, default=5)
-    options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as work:
-        studies[options.study](Path(work), options.turns, *options.arguments)
-
+BENCHMARK = Benchmark(__doc__, {
+    clicks: "DIRECTORY: train and test as .svm, .csv and .vw; needs vowpalwabbit",
+    keys: "KEYS: memory by rank on rows of 100 random keys below 2^63",
+    embed: "EDGES GROUPS: CSV files of numbers; needs gensim and scikit-learn",
+}, "pstrain graphlearn", [Option("arguments", None, "of the study", nargs="+"), ROUNDS], defaults={"rounds": 5, "launcher": "mpirun"})
 
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

@@ -12,8 +12,9 @@ import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-import engine_runs
-from engine_runs import RunFailed, Tools
+from engine_runs import engine_benchmark, pregel
+from runner.benchmark import Option
+from runner.tables import markdown_table, write_atomically
 
 Edges = Iterator[tuple[int, int]]
 LIMIT = 20
@@ -73,12 +74,12 @@ def write_graph(file: Path, edges: Edges, n: int, shuffled: bool) -> int:
     return ids[0]
 
 
-def seconds_of(tools: Tools, file: Path, source: int, algorithms: list[str], rounds: int) -> list[float]:
+def seconds_of(options: argparse.Namespace, file: Path, source: int, algorithms: list[str]) -> list[float]:
     """Medians, from one job that runs them all."""
     first, *others = (algorithm.format(source) for algorithm in algorithms)
     name, *words = first.split()
     then = [word for other in others for word in ("--then", other)]
-    metrics = tools.pregel(name, [*words, "--graph", file, "--weighted", "--threads", 1, "--repeat", rounds, *then])
+    metrics = pregel(options, name, [*words, "--graph", file, "--weighted", "--threads", 1, "--repeat", options.rounds, *then])
     return [run["run_seconds"] for run in (metrics, *metrics.get("then", []))]
 
 
@@ -87,12 +88,11 @@ def worst_factors(options: argparse.Namespace, shape: str, algorithms: list[str]
     worst = [0.0] * len(algorithms)
     for shuffled in (False, True):
         sizes = (options.vertices, 10 * options.vertices)
-        files = [Path(options.work) / f"{shape}{n}.el" for n in sizes]
+        files = [options.work / f"{shape}{n}.el" for n in sizes]
         sources = [write_graph(file, SHAPES[shape](n), n, shuffled) for file, n in zip(files, sizes, strict=True)]
         for ranks in options.on_ranks:
-            tools = Tools(options.bin, options.launcher, ranks, options.work, options.limit)
-            small, large = (seconds_of(tools, file, source, algorithms, options.rounds)
-                            for file, source in zip(files, sources, strict=True))
+            options.ranks = ranks
+            small, large = (seconds_of(options, file, source, algorithms) for file, source in zip(files, sources, strict=True))
             for i, algorithm in enumerate(algorithms):
                 factor = large[i] / small[i] if large[i] > NOISE_SECONDS else 0
                 worst[i] = max(worst[i], factor)
@@ -104,27 +104,23 @@ def worst_factors(options: argparse.Namespace, shape: str, algorithms: list[str]
     return worst
 
 
-def main() -> int:
-    parser = engine_runs.table_options(__doc__.splitlines()[0])
-    parser.add_argument("--vertices", type=int, default=10_000, help="of the smaller graph")
-    parser.add_argument("--on-ranks", type=int, nargs="+", default=[1, 2, 4])
-    parser.add_argument("--shapes", nargs="+", choices=SHAPES, default=list(SHAPES))
-    parser.add_argument("--only", nargs="+", choices=[algorithm.split()[0] for algorithm in ALGORITHMS], help="these algorithms only")
-    options = parser.parse_args()
+def print_table(options: argparse.Namespace) -> int:
     algorithms = [algorithm for algorithm in ALGORITHMS if not options.only or algorithm.split()[0] in options.only]
-    Path(options.work).mkdir(parents=True, exist_ok=True)
-    try:
-        columns = [worst_factors(options, shape, algorithms) for shape in options.shapes]
-    except RunFailed as error:
-        print(f"thin_graphs: error: {error}", file=sys.stderr)
-        return 1
+    columns = [worst_factors(options, shape, algorithms) for shape in options.shapes]
     rows = [[f"`{algorithm.split()[0]}`", *(f"{factor:.0f}" if factor else "-" for factor in factors)]
             for algorithm, *factors in zip(algorithms, *columns, strict=True)]
-    table = engine_runs.markdown_table(["algorithm", *options.shapes], rows) + "\n"
+    table = markdown_table(["algorithm", *options.shapes], rows) + "\n"
     print(table)
-    engine_runs.write_atomically(Path(options.results) / "table.md", table)
+    write_atomically(options.results / "table.md", table)
     return int(max(map(max, columns)) > LIMIT)
 
 
+BENCHMARK = engine_benchmark(__doc__, print_table, "thin_graphs", [
+    Option("--vertices", 10_000, "of the smaller graph"),
+    Option("--on-ranks", [1, 2, 4], "the numbers of ranks", type=int, nargs="+"),
+    Option("--shapes", list(SHAPES), "these graphs only", nargs="+", choices=SHAPES),
+    Option("--only", None, "these algorithms only", nargs="+", choices=[algorithm.split()[0] for algorithm in ALGORITHMS]),
+])
+
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

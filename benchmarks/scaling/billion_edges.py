@@ -5,19 +5,21 @@ Needs ULFM, Arrow and pyarrow, as in the conda-forge environment, and about 20 G
 """
 
 import argparse
-import json
 import os
 import pathlib
 import sys
-import tempfile
 from collections.abc import Iterator
 from typing import Any
 
 import numpy as np
 import pyarrow as pa
-from jobs import BIN, default_launch, run
 from pyarrow import feather
 from scipy.sparse import coo_matrix, csgraph
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from runner.benchmark import Benchmark, Option
+from runner.launch import metrics_of, on_ranks, program
+from runner.tables import print_head, print_row
 
 PARTS, DAMPING = 100, 0.85
 
@@ -80,35 +82,31 @@ def check(vertices: int) -> dict[str, bool]:
             "components are those of BFS and SciPy": np.array_equal(labels[exists], wanted_labels[exists])}
 
 
-def pregel(ranks: int, *words: str) -> dict[str, Any]:
-    run([*default_launch().format(ranks=ranks).split(), "--with-ft", "ulfm", BIN / "pregel", *words, "--graph", "edges",
-         "--metrics", "metrics.json"], limit=3600)
-    metrics: dict[str, Any] = json.loads(pathlib.Path("metrics.json").read_text(encoding="utf-8"))
-    return metrics
+def pregel(options: argparse.Namespace, ranks: int, *words: str) -> Any:
+    return metrics_of(options, [*on_ranks(options, ranks), "--with-ft", "ulfm", program(options, "pregel"), *words, "--graph", "edges"])
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--vertices", type=int, default=2**24)
-    parser.add_argument("--edges", type=int, default=10**9)
-    options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as directory:
-        os.chdir(directory)
-        write_edges(options.vertices, options.edges)
-        ranked = pregel(3, "pagerank", "--iterations", "10", "--output", "killed.arrow", "--spares", "1",
-                        "--checkpoint-dir", "saved", "--checkpoint-every", "4", "--inject", "rank=1,superstep=7",
-                        "--then", "pagerank --iterations 10 --output whole.arrow",
-                        "--then", "pagerank --iterations 11 --output next.arrow", "--then", "bfs --source 0 --output bfs.arrow")
-        joined = pregel(2, "wcc", "--output", "wcc.arrow")
-        print(f"{joined['vertices']} vertices, {joined['edges']} edges\n\nrecoveries: {ranked['recoveries']}\n")
-        print("| job | loading (s) | running (s) | supersteps | graph (GB) | largest rank (GB) | sent (MB) |\n" + "|---" * 7 + "|")
-        for job, step in (ranked, ranked["then"][0]), (ranked, ranked["then"][2]), (joined, joined):
-            print(f"| `{step['algorithm']}` | {job['load_seconds']:.0f} | {step['run_seconds']:.2f} | {step['supersteps']} | "
-                  f"{job['graph_bytes'] / 1e9:.1f} | {job['peak_rss_bytes'] / 1e9:.1f} | {step['bytes_sent'] / 1e6:.0f} |", flush=True)
-        checks = check(options.vertices)
+def measure(options: argparse.Namespace) -> int:
+    write_edges(options.vertices, options.edges)
+    ranked = pregel(options, 3, "pagerank", "--iterations", "10", "--output", "killed.arrow", "--spares", "1",
+                    "--checkpoint-dir", "saved", "--checkpoint-every", "4", "--inject", "rank=1,superstep=7",
+                    "--then", "pagerank --iterations 10 --output whole.arrow",
+                    "--then", "pagerank --iterations 11 --output next.arrow", "--then", "bfs --source 0 --output bfs.arrow")
+    joined = pregel(options, 2, "wcc", "--output", "wcc.arrow")
+    print(f"{joined['vertices']} vertices, {joined['edges']} edges\n\nrecoveries: {ranked['recoveries']}\n")
+    print_head("job", "loading (s)", "running (s)", "supersteps", "graph (GB)", "largest rank (GB)", "sent (MB)")
+    for job, step in (ranked, ranked["then"][0]), (ranked, ranked["then"][2]), (joined, joined):
+        print_row(f"`{step['algorithm']}`", f"{job['load_seconds']:.0f}", f"{step['run_seconds']:.2f}", step["supersteps"],
+                  f"{job['graph_bytes'] / 1e9:.1f}", f"{job['peak_rss_bytes'] / 1e9:.1f}", f"{step['bytes_sent'] / 1e6:.0f}")
+    checks = check(options.vertices)
     print("", *(f"{'yes' if holds else 'NO '}  {claim}" for claim, holds in checks.items()), sep="\n")
     return 0 if all(checks.values()) and len(ranked["recoveries"]) == 1 else 1
 
 
+BENCHMARK = Benchmark(__doc__, measure, "pregel", [
+    Option("--vertices", 2**24, "of the skewed part of the graph"),
+    Option("--edges", 10**9, "of the graph"),
+], in_scratch=True)
+
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

@@ -1,47 +1,32 @@
 #!/usr/bin/env python3
 """What keeping a graph in memory is worth: PageRank by pregel and as a chain of MapReduce jobs, in turns.
 
-  benchmarks/scaling/mapreduce_baseline.py [--scale 16] [--ranks 2] [--iterations 10] [--rounds 3]
-
 Medians; the ranks of both must agree within 1e-9 of each other. The files of the chain go to a temporary directory (TMPDIR).
 """
 
-import argparse
-import json
 import pathlib
 import statistics
 import sys
-import tempfile
 
-from jobs import BIN, default_launch, run
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from runner.benchmark import ROUNDS, Benchmark, Option
+from runner.launch import metrics_of, on_ranks, program, run_job
+from runner.rounds import alternate
 
 
 def ranks_in(paths):
     return {vertex: float(rank) for path in paths for vertex, rank in map(str.split, path.read_text().splitlines())}
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--scale", type=int, default=16)
-    parser.add_argument("--ranks", type=int, default=2)
-    parser.add_argument("--iterations", type=int, default=10)
-    parser.add_argument("--rounds", type=int, default=3)
-    options = parser.parse_args()
-    ranked = default_launch().format(ranks=options.ranks).split()
-    common = ("--generate", f"kron:scale={options.scale}", "--iterations", options.iterations)
-    told = {"pregel": [], "mapreduce": []}
-    with tempfile.TemporaryDirectory() as directory:
-        work = pathlib.Path(directory)
-        metrics = work / "metrics.json"
-        for _ in range(options.rounds):
-            run([*ranked, BIN / "pregel", "pagerank", *common, "--output", work / "pregel.txt", "--metrics", metrics,
-                 "--quiet"])
-            told["pregel"].append(json.loads(metrics.read_text()))
-            run([*ranked, BIN / "mapreduce_pagerank", *common, "--directory", work / "rounds", "--output",
-                 work / "chain.txt", "--metrics", metrics])
-            told["mapreduce"].append(json.loads(metrics.read_text()))
-        ours = ranks_in([work / "pregel.txt"])
-        theirs = ranks_in([work / f"chain.txt.{rank}" for rank in range(options.ranks)])
+def measure(options):
+    work, common = options.work, ("--generate", f"kron:scale={options.scale}", "--iterations", options.iterations)
+    chain = [*on_ranks(options, options.ranks), program(options, "mapreduce_pagerank"), *common, "--directory", work / "rounds"]
+    told = {}
+    told["pregel"], told["mapreduce"] = alternate(options.rounds, [
+        lambda: run_job(options, options.ranks, "pregel", "pagerank", *common, "--output", work / "pregel.txt"),
+        lambda: metrics_of(options, [*chain, "--output", work / "chain.txt"])])
+    ours = ranks_in([work / "pregel.txt"])
+    theirs = ranks_in([work / f"chain.txt.{rank}" for rank in range(options.ranks)])
     apart = max((abs(theirs[vertex] / rank - 1) for vertex, rank in ours.items()), default=0)
     if ours.keys() != theirs.keys() or apart > 1e-9:
         sys.exit(f"mapreduce_baseline.py: the two disagree, by {apart:.1e} of a rank")
@@ -51,5 +36,12 @@ def main():
           f"{told['mapreduce'][0]['bytes'] / options.iterations / 1e6:.1f} MB a round; largest difference {apart:.0e}")
 
 
+BENCHMARK = Benchmark(__doc__, measure, "pregel mapreduce_pagerank", [
+    Option("--scale", 16, "of the Kronecker graph"),
+    Option("--ranks", 2, "of both"),
+    Option("--iterations", 10, "of PageRank"),
+    ROUNDS,
+], defaults={"limit": 600})
+
 if __name__ == "__main__":
-    main()
+    BENCHMARK.main()

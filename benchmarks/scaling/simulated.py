@@ -1,21 +1,21 @@
-"""Studies on simulated clusters; benchmarks/scaling/simulated.sh builds the programs, starts this, and lists the studies."""
+"""The studies of benchmarks/results/simulation.md. They need SimGrid (libsimgrid-dev) and the preset `simulated`."""
 
-import argparse
 import contextlib
 import csv
-import functools
-import json
 import math
 import os
 import pathlib
 import random
+import shutil
 import statistics
 import sys
-import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from jobs import BIN, REPOSITORY, default_launch, numbers, run  # pylint: disable=wrong-import-position
-from tables import print_head, print_row, virtual_hosts  # pylint: disable=wrong-import-position
+from runner.benchmark import ROUNDS, Benchmark, Option, UsageError, absolute
+from runner.launch import metrics_of, on_ranks, program, run, shell, virtual_hosts
+from runner.rounds import medians
+from runner.tables import print_head, print_row, size_text
+from scaling.jobs import REPOSITORY, numbers
 
 SIMULATE = REPOSITORY / "scripts/simulate.sh"
 KIB, MIB = 1 << 10, 1 << 20
@@ -47,51 +47,46 @@ def simulated(hosts, *settings):
     return [SIMULATE, "--hosts", hosts, *settings]
 
 
-def metrics_of(start, program, *words):
-    """Runs a program after the words `start`, of a simulation or of a launcher."""
-    option = "--json" if program == "ringbench" else "--metrics"
-    pathlib.Path("metrics.json").unlink(missing_ok=True)
-    run([*start, program if start[:1] == [SIMULATE] else BIN / program, *words, "--quiet", option, "metrics.json"], limit=7200)
-    return json.loads(pathlib.Path("metrics.json").read_text(encoding="utf-8"))
+def job_after(options, start, name, *words):
+    """The metrics of a program that runs after the words `start`, of a simulation or of a launcher."""
+    path = name if start[:1] == [SIMULATE] else program(options, name)
+    return metrics_of(options, [*start, path, *words, "--quiet"], option="--json" if name == "ringbench" else "--metrics")
 
 
-def all_reduces(start, algorithms, size, rounds=1, options=()):
+def all_reduces(options, start, algorithms, size, rounds=1, words=()):
     """Seconds by algorithm."""
-    found = metrics_of(start, "ringbench", "--algorithms", ",".join(algorithms), "--min", size, "--max", size,
-                       "--iterations", rounds, "--warmup", 0, *options)
+    found = job_after(options, start, "ringbench", "--algorithms", ",".join(algorithms), "--min", size, "--max", size,
+                      "--iterations", rounds, "--warmup", 0, *words)
     return {row["algorithm"]: row["seconds_median"] for row in found["results"]}
 
 
-@functools.cache
-def hub_of(graph):
+def hub_of(options, graph):
     """The vertex with most edges: many others of a Kronecker graph have none."""
-    metrics_of([], "pregel", "degree", "--generate", graph, "--output", "degrees.txt")
-    rows = (line.split() for line in pathlib.Path("degrees.txt").read_text(encoding="ascii").splitlines())
-    return max(rows, key=lambda row: int(row[1]))[0]
+    if graph not in options.hubs:
+        job_after(options, [], "pregel", "degree", "--generate", graph, "--output", "degrees.txt")
+        rows = (line.split() for line in pathlib.Path("degrees.txt").read_text(encoding="ascii").splitlines())
+        options.hubs[graph] = max(rows, key=lambda row: int(row[1]))[0]
+    return options.hubs[graph]
 
 
-def graph_jobs(start, graph, *options):
+def graph_jobs(options, start, graph, *words):
     """The metrics of GRAPH_JOBS on one loaded graph, and the bytes of their results."""
-    hub = hub_of(graph)
+    hub = hub_of(options, graph)
     first, *others = (f"{job.format(hub=hub)} --output {number}.txt" for number, job in enumerate(GRAPH_JOBS))
-    found = metrics_of(start, "pregel", *first.split(), "--generate", graph, *options,
-                       *(word for job in others for word in ("--then", job)))
+    found = job_after(options, start, "pregel", *first.split(), "--generate", graph, *words,
+                      *(word for job in others for word in ("--then", job)))
     return [found, *found["then"]], [pathlib.Path(f"{number}.txt").read_bytes() for number in range(len(GRAPH_JOBS))]
-
-
-def size_text(size):
-    return f"{size // MIB} MiB" if size >= MIB else f"{size // KIB} KiB"
 
 
 def milliseconds(seconds):
     return f"{seconds * 1e3:.3g}" if seconds < 1 else f"{seconds * 1e3:.0f}"
 
 
-def all_reduces_in_small(hosts, algorithms, size):
+def all_reduces_in_small(options, hosts, algorithms, size):
     """Seconds for a vector that is too long to simulate: those of 1 MiB, uncut, on links that are as much slower."""
     shrink = size // MIB
     start = simulated(hosts, "--rate", f"{LINK * 8e-6 / shrink}mbit", "--free-computing")
-    return all_reduces(start, algorithms, MIB, options=["--segment", MIB, "--channels", 1])
+    return all_reduces(options, start, algorithms, MIB, words=["--segment", MIB, "--channels", 1])
 
 
 def messages_of(algorithm, ranks, size):
@@ -107,9 +102,9 @@ def least_seconds(hosts, ranks, size):
     return max(2 * (min(ranks, size // 4) - 1) * 1e-6, 2 * (hosts - 1) / hosts * size / LINK)
 
 
-def choices_of_automatic(start):
+def choices_of_automatic(options, start):
     """The sizes of the study, each with the algorithm that `automatic` takes."""
-    printed = run([*start, "ringbench", "--dry-run", "--min", "1K", "--max", "256M", "--factor", 4], limit=7200)
+    printed = run(options, [*start, "ringbench", "--dry-run", "--min", "1K", "--max", "256M", "--factor", 4]).stdout
     return [(int(size), algorithm) for size, algorithm in map(str.split, printed.splitlines())]
 
 
@@ -121,14 +116,14 @@ def allreduce(options):
         for hosts in options.hosts or (4, 16, 24, 64, 256, 1024):
             ranks = hosts * options.ranks_per_host
             start = simulated(hosts, "--ranks-per-host", options.ranks_per_host, "--free-computing")
-            for size, chosen in choices_of_automatic(start):
+            for size, chosen in choices_of_automatic(options, start):
                 fits = ranks * size <= options.bytes
                 if not fits and not flat:  # ranks of a host would be too fast beside the slower links
                     break
                 true_size = fits or size <= MIB
                 affordable = [name for name in names
                               if name == chosen or messages_of(name, ranks, size if true_size else 0) <= options.messages]
-                seconds = all_reduces(start, affordable, size) if true_size else all_reduces_in_small(hosts, affordable, size)
+                seconds = all_reduces(options, start, affordable, size) if true_size else all_reduces_in_small(options, hosts, affordable, size)
                 bound = least_seconds(hosts, ranks, size)
                 add(hosts, size_text(size) + "*" * (not true_size),
                     *(milliseconds(seconds[name]) if name in seconds else f"> {milliseconds(bound)}" for name in names),
@@ -140,23 +135,25 @@ def textbook(options):
     with table(options, "textbook", "hosts", "bytes", "naive (s)", "m d/b", "chunked (s)", "2(m-1)/m d/b", "times faster") as add:
         for hosts in options.hosts or (4, 16, 64, 256, 1024):
             size = min(8 * MIB, (2 << 30) // hosts)  # all ranks are in one process
-            found = all_reduces(simulated(hosts, "--rate", "1gbit", "--free-computing"), ["naive_ring", "chunked_ring"], size)
+            found = all_reduces(options, simulated(hosts, "--rate", "1gbit", "--free-computing"), ["naive_ring", "chunked_ring"], size)
             naive, chunked = found["naive_ring"], found["chunked_ring"]
             add(hosts, size_text(size), f"{naive:.3g}", f"{hosts * size / link:.3g}", f"{chunked:.3g}",
                 f"{2 * (hosts - 1) / hosts * size / link:.3g}", f"{naive / chunked:.1f}")
 
 
 def graphs(options):
+    failed = False
     with table(options, "graphs", "scaling", "hosts", "scale", *GRAPH_HEADINGS, "bits of one real rank") as add:
         for scaling in ("strong", "weak"):
             for hosts in options.hosts or (8, 32, 256):
                 scale = 16 if scaling == "strong" else 12 + round(math.log2(hosts))
                 if scaling == "weak" and scale > options.largest_scale:
                     break
-                found, results = graph_jobs(simulated(hosts), f"kron:scale={scale}")
-                same = results == graph_jobs([], f"kron:scale={scale}")[1]
+                found, results = graph_jobs(options, simulated(hosts), f"kron:scale={scale}")
+                same = results == graph_jobs(options, [], f"kron:scale={scale}")[1]
                 add(scaling, hosts, scale, *(milliseconds(job["run_seconds"]) for job in found), "yes" if same else "NO")
-                options.failed |= not same
+                failed |= not same
+    return int(failed)
 
 
 def techniques(options):
@@ -167,21 +164,21 @@ def techniques(options):
             for hosts in options.hosts or (8, 64):
                 for change in changes:
                     words = [word for option in (plain | change).items() for word in option]
-                    found, _ = graph_jobs(simulated(hosts, "--rate", "1gbit"), graph, *words)
+                    found, _ = graph_jobs(options, simulated(hosts, "--rate", "1gbit"), graph, *words)
                     add(graph.split(":", maxsplit=1)[0], hosts, "".join(f"`{name} {value}`" for name, value in change.items()),
                         *(milliseconds(job["run_seconds"]) for job in found), f"{sum(job['bytes_sent'] for job in found) / 1e6:.1f}")
 
 
 def tree(options):
     # A tree of 2^30 vertices does not fit. One of 2^24 takes its place, on links that are as much slower.
-    jobs = [("tree of 2^30", f"tree:n={1 << 24}", 0, 64), ("kron:scale=18", "kron:scale=18", hub_of("kron:scale=18"), 1)]
+    jobs = [("tree of 2^30", f"tree:n={1 << 24}", 0, 64), ("kron:scale=18", "kron:scale=18", hub_of(options, "kron:scale=18"), 1)]
     with table(options, "tree", "graph", "hosts", "supersteps", "shortest paths (ms)", "computing", "network") as add:
         for name, graph, source, shrink in jobs:
             job = ["sssp", "--source", source, "--generate", graph, "--compress-exchange", "off", "--overlap-exchange", "off"]
-            one_rank = metrics_of([], "pregel", *job, "--threads", 1, "--repeat", 3)["run_seconds"]
+            one_rank = job_after(options, [], "pregel", *job, "--threads", 1, "--repeat", 3)["run_seconds"]
             for hosts in options.hosts or (50, 200, 800):
                 start = simulated(hosts, "--rate", f"{1000 / shrink}mbit", "--latency", "50us", "--free-computing")
-                found = metrics_of(start, "pregel", *job)
+                found = job_after(options, start, "pregel", *job)
                 computing, network = one_rank * shrink / hosts, found["run_seconds"]
                 add(name, hosts, found["supersteps"], *map(milliseconds, (computing + network, computing, network)))
 
@@ -195,8 +192,8 @@ def training(options):
             slow = [word for worker, factor in enumerate(factors) for word in ("--straggler", f"{worker}:{factor:.3f}")]
             for strategy in ("sync", "ssp --staleness 3", f"sync --backup {workers // 16}", "gossip"):
                 hosts = workers + (strategy != "gossip")  # a server
-                found = metrics_of(simulated(hosts, "--free-computing"), "pstrain", *job, "--strategy", *strategy.split(),
-                                   "--gradient-seconds", 0.001, *slow)
+                found = job_after(options, simulated(hosts, "--free-computing"), "pstrain", *job, "--strategy", *strategy.split(),
+                                  "--gradient-seconds", 0.001, *slow)
                 add(workers, f"`{strategy}`", f"{max(factors) / statistics.median(factors):.1f}",
                     f"{found['gradients'] / found['train_seconds']:.0f}", f"{found['test_loss']:.3f}")
 
@@ -205,12 +202,13 @@ def bits_of_training(options):
     job = ["softmax", "--data", "synthetic:softmax,classes=4,rows=4096,features=16", "--strategy", "sync", "--workers", 64,
            "--gradients", 5, "--loss-sample", 0, "--output", "model.h5"]
     predictions = []
-    for start in (simulated(65), [*options.launcher, "-n", 2]):
-        metrics_of(start, "pstrain", *job)
-        run([BIN / "pstrain", "--predict", "model.h5", "--data", job[2], "--output", "predicted.txt"])
+    for start in (simulated(65), on_ranks(options, 2)):
+        job_after(options, start, "pstrain", *job)
+        run(options, [program(options, "pstrain"), "--predict", "model.h5", "--data", job[2], "--output", "predicted.txt"])
         predictions.append(pathlib.Path("predicted.txt").read_bytes())  # probabilities with all their digits
-    options.failed = predictions[0] != predictions[1]
-    print(f"64 simulated workers give the bits of 2 real ranks: {'NO' if options.failed else 'yes'}")
+    failed = predictions[0] != predictions[1]
+    print(f"64 simulated workers give the bits of 2 real ranks: {'NO' if failed else 'yes'}")
+    return int(failed)
 
 
 def time_with_failures(work, interval, checkpoint, restart, mtbf, draw):
@@ -246,18 +244,18 @@ def plain_virtual_hosts(rate, hosts, burst):
         yield [*launcher, "--mca", "btl_tcp_eager_limit", 4 * MIB, "--mca", "btl_tcp_max_send_size", 4 * MIB]
 
 
-def ping_pong(launcher, hosts, size, rounds=200):
+def ping_pong(options, launcher, hosts, size, rounds=200):
     """Seconds in which pairs of hosts exchange a message, all pairs at once: a step of recursive doubling."""
-    return all_reduces([*launcher, "--hosts", hosts], ["recursive_doubling"], size, rounds)["recursive_doubling"] / math.log2(hosts)
+    return all_reduces(options, [*launcher, "--hosts", hosts], ["recursive_doubling"], size, rounds)["recursive_doubling"] / math.log2(hosts)
 
 
-def simulation_of(launcher, hosts, rate, unlimited):
+def simulation_of(options, launcher, hosts, rate, unlimited):
     """The words that start a simulation of these virtual hosts, which share this machine's cores. `rate`: bytes a second.
     `unlimited` launches on two hosts whose links take no time: what remains is the processor's."""
-    short, long = (ping_pong(unlimited, 2, size) for size in (8, 128 * KIB))
+    short, long = (ping_pong(options, unlimited, 2, size) for size in (8, 128 * KIB))
     cores = min(hosts, len(os.sched_getaffinity(0)))
     per_message, per_byte = (cost * hosts / cores for cost in (short, max(0, long - short) / (128 * KIB)))
-    latency = max(1e-6, ping_pong(launcher, hosts, 8) - per_message)  # mostly the wait for a core
+    latency = max(1e-6, ping_pong(options, launcher, hosts, 8) - per_message)  # mostly the wait for a core
     print(f"{hosts} hosts: {rate * 8e-6:.0f} Mbit/s, latency {latency * 1e6:.0f} us, "
           f"{per_message * 1e6:.0f} us a message and {per_byte * 1e9:.2f} ns a byte", file=sys.stderr)
     return simulated(hosts, "--rate", f"{rate * 8e-6:.1f}mbit", "--latency", f"{latency * 1e6:.1f}us", "--shared-cores", cores,
@@ -271,45 +269,55 @@ def validation(options):
         sys.exit("simulated.py: error: validation needs 2 hosts or more")
 
     def seconds_of(start):
-        works = {"all-reduce, 4 MiB": all_reduces(start, ["chunked_ring"], 4 * MIB, 3)["chunked_ring"]}
-        found, _ = graph_jobs(start, options.graph, *plain, "--repeat", 3)
+        works = {"all-reduce, 4 MiB": all_reduces(options, start, ["chunked_ring"], 4 * MIB, 3)["chunked_ring"]}
+        found, _ = graph_jobs(options, start, options.graph, *plain, "--repeat", 3)
         return works | {job["algorithm"]: job["run_seconds"] for job in found}
 
     with table(options, "validation", "links", "hosts", "work", "simulated (ms)", "virtual hosts (ms)", "error") as add:
         for megabits in options.rates:
             links, burst = f"{megabits}mbit", max(16, megabits * 16 // 200)  # KiB: what a link carries in 0.65 ms
             with plain_virtual_hosts(links, max(sizes), burst) as launcher, plain_virtual_hosts("100gbit", 2, burst) as unlimited:
-                rate = 4 * MIB / ping_pong(launcher, 2, 4 * MIB, 5)
+                rate = 4 * MIB / ping_pong(options, launcher, 2, 4 * MIB, 5)
                 for hosts in sizes:
                     # The machine's speed varies, so each round measures the processor's costs anew, before its jobs.
-                    rounds = [(seconds_of(simulation_of(launcher, hosts, rate, unlimited)), seconds_of([*launcher, "--hosts", hosts]))
-                              for _ in range(options.rounds)]
-                    for work in rounds[0][0]:
-                        predicted, real = (statistics.median(turn[work] for turn in turns) for turns in zip(*rounds))
+                    simulation, measured = medians(options.rounds, [
+                        lambda: seconds_of(simulation_of(options, launcher, hosts, rate, unlimited)),
+                        lambda: seconds_of([*launcher, "--hosts", hosts])])
+                    for work, predicted, real in zip(measured, simulation.values(), measured.values()):
                         add(links, hosts, work, milliseconds(predicted), milliseconds(real), f"{predicted / real - 1:+.0%}")
 
 
-def main():
-    studies = {study.__name__: study for study in
-               (allreduce, textbook, graphs, techniques, tree, training, bits_of_training, intervals, validation)}
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("study", choices=studies)
-    parser.add_argument("--hosts", type=numbers, help="instead of the study's own")
-    parser.add_argument("--results", type=lambda text: pathlib.Path(text).resolve(), help="directory for the tables as CSV")
-    parser.add_argument("--ranks-per-host", type=int, default=1, help="of allreduce")
-    parser.add_argument("--messages", type=int, default=150000, help="allreduce gives a lower bound for calls with more")
-    parser.add_argument("--bytes", type=int, default=256 * MIB, help="allreduce shrinks vectors that have more on all ranks together")
-    parser.add_argument("--largest-scale", type=int, default=20, help="of the weak scaling of graphs")
-    parser.add_argument("--rates", type=numbers, default=[200, 1000], help="of validation, in Mbit/s")
-    parser.add_argument("--graph", default="kron:scale=20", help="of validation")
-    parser.add_argument("--rounds", type=int, default=9, help="of validation, in turns")
-    options = parser.parse_args()
-    options.launcher, options.failed = default_launch().split()[:-2], False
-    with tempfile.TemporaryDirectory() as work:
-        os.chdir(work)
-        studies[options.study](options)
-    return int(options.failed)
+def build(options):
+    if options.builds and options.study != "intervals":
+        if not shutil.which("smpicxx"):
+            raise UsageError("SimGrid is not installed (Debian: libsimgrid-dev)")
+        shell("build_preset", "simulated")
+        shell("build_preset", options.preset, "pregel", "pstrain", "ringbench")
+    if "SUPERSTEP_BIN_DIR" in os.environ and options.preset:  # simulated.sh builds the preset, but measures these
+        options.bin = absolute(os.environ["SUPERSTEP_BIN_DIR"])
 
+
+BENCHMARK = Benchmark(__doc__, {
+    allreduce: "every algorithm on many hosts and sizes; --ranks-per-host 4 for the node-aware one",
+    textbook: "the naive and the chunked ring beside their formulas",
+    graphs: "PageRank, BFS and components: strong and weak scaling, compared bit by bit with one real rank",
+    techniques: "partitions, vertex cut, overlapped and compressed exchange",
+    tree: "shortest paths on a binary tree, as in the Pregel paper, and on a Kronecker graph (half an hour, 11 GB)",
+    training: "strategies with workers whose speeds have a long tail",
+    bits_of_training: "64 simulated workers against the same on 2 real ranks",
+    intervals: "checkpoint intervals against simulated failures; needs no SimGrid",
+    validation: "simulated against virtual hosts; needs root",
+}, "", [
+    Option("--hosts", None, "instead of the study's own: 4,16,64", type=numbers),
+    Option("--results", None, "directory for the tables as CSV, for scripts/plots/simulated.py", type=absolute),
+    Option("--ranks-per-host", 1, "of allreduce"),
+    Option("--messages", 150000, "allreduce gives a lower bound for calls with more"),
+    Option("--bytes", 256 * MIB, "allreduce shrinks vectors that have more on all ranks together"),
+    Option("--largest-scale", 20, "of the weak scaling of graphs"),
+    Option("--rates", "200,1000", "of validation, in Mbit/s", type=numbers),
+    Option("--graph", "kron:scale=20", "of validation"),
+    ROUNDS,
+], defaults={"rounds": 9, "limit": 7200, "hubs": {}}, prepare=build, in_scratch=True)
 
 if __name__ == "__main__":
-    sys.exit(main())
+    BENCHMARK.main()

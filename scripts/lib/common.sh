@@ -15,47 +15,6 @@ say() { printf '== %s\n' "$*"; }
 # Prints the comment at the head of a script as its --help.
 print_usage() { awk 'NR > 1 { if (!/^#/) exit; sub(/^# ?/, ""); print }' "$1"; }
 
-# take_table_arguments ARGUMENT...: of a benchmark that passes them on to the program behind it. Sets skip_build (--skip-build)
-# and arguments (all others); --help prints the script's.
-take_table_arguments() {
-  skip_build=no
-  arguments=()
-  local argument
-  for argument in "$@"; do
-    case "$argument" in
-      -h | --help)
-        print_usage "$0"
-        exit 0
-        ;;
-      --skip-build) skip_build=yes ;;
-      *) arguments+=("$argument") ;;
-    esac
-  done
-}
-
-# run_table PYTHON SCRIPT TARGET...: after take_table_arguments. Builds the targets of $table_preset (native), then runs
-# benchmarks/SCRIPT.
-run_table() {
-  local python=$1 script=$2
-  shift 2
-  source "$repository/scripts/lib/mpi_env.sh"
-  if [ "$skip_build" = no ]; then
-    build_preset "${table_preset:-native}" "$@"
-  fi
-  exec "$python" "$repository/benchmarks/$script" --bin "$repository/build/${table_preset:-native}/bin" \
-    --launcher "mpirun ${mpi_flags[*]}" ${arguments[@]+"${arguments[@]}"}
-}
-
-# run_graph_table SCRIPT NAME [TARGET...]: run_table with the programs for graphs and further targets. The tables go to
-# results/NAME.
-run_graph_table() {
-  local script=$1 name=$2
-  shift 2
-  arguments=(--work "$repository/build/benchmark-graphs" --results "$repository/results/$name"
-    ${arguments[@]+"${arguments[@]}"})
-  run_table python3 "$script" pregel graphgen engine_reference "$@"
-}
-
 # run_logged LOG COMMAND...: silent when the command succeeds, else the end of its output and its exit code.
 run_logged() {
   local log=$1
