@@ -37,12 +37,26 @@ assert np.allclose(train(20, strategy="gossip")[0], expected)
 assert np.allclose(train(20, strategy="pushsum", topology="exponential")[0], expected)
 assert np.array_equal(train(9, strategy="sync", optimizer="adam")[0], train(9, optimizer="adam")[0])
 
+# The centre of easgd depends on the order of the exchanges, so the ranks go one after the other.
+w, copies, centre = np.zeros((4, 5)), np.zeros_like(targets), np.zeros((4, 5))
+exchange = GradientExchange(w, strategy="easgd", local_steps=2, rho=4, learning_rate=0.125)
+for worker in list(range(size)) * 10:
+    for _ in range(2):
+        copies[worker] -= 0.125 * (copies[worker] - targets[worker])
+        if worker == rank:
+            w = exchange.step(w - targets[rank])
+    move = 0.125 * 4 * (copies[worker] - centre)
+    copies[worker] -= move
+    centre += move
+    superstep.barrier()
+assert np.allclose(w, copies[rank]) and np.allclose(exchange.finish(), centre)
+assert exchange.measured["gradients"] == 20
+
 best = targets.mean(axis=0)
-for options in ({"strategy": "ssp", "staleness": 1}, {"strategy": "easgd", "local_steps": 2, "rho": 4},
-                {"compress": "topk:0.25"}, {"strategy": "sync", "compress": "f16"}):
-    learnt, measured = train(150, 0.001, learning_rate=0.02 if "rho" not in options else 0.125, **options)
+for options in ({"strategy": "ssp", "staleness": 1}, {"compress": "topk:0.25"}, {"strategy": "sync", "compress": "f16"}):
+    learnt, measured = train(150, 0.001, learning_rate=0.02, **options)
     assert measured["gradients"] == 150
-    assert np.abs(learnt - best).max() < (1.5 if "rho" in options else 0.4), (options, learnt - best)
+    assert np.abs(learnt - best).max() < 0.4, (options, learnt - best)
     assert options.get("strategy") != "ssp" or measured["clock_lead"]["max"] <= 1
 
 # Ranks take 0, 7 and 14 steps: nobody waits for ever, and every gradient counts once.
