@@ -39,6 +39,7 @@
 #include "core/run/status.hpp"
 #include "core/run/supervision.hpp"
 #include "core/run/watchdog.hpp"
+#include "drill_faults.hpp"
 #include "run/early_stop.hpp"
 #include "run/start_deadline.hpp"
 #include "run/ulfm_setup.hpp"
@@ -241,6 +242,7 @@ std::optional<int> start_mpi(const char* program, int* argc, char*** argv, int t
 }
 
 void end_mpi(int exit_code, bool has_lost_ranks) {
+  finish_drill(); // of a spare
   std::fflush(nullptr);
   if (kSimulated) return static_cast<void>(MPI_Finalize()); // the other ranks may take any time of the system
   keep_libraries_loaded();

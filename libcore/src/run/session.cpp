@@ -12,6 +12,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/waiting.hpp"
+#include "drill_faults.hpp"
 #include "mpi/rank_deaths.hpp"
 #include "run/early_stop.hpp"
 #include "run/transport.hpp"
@@ -77,6 +78,7 @@ Session::Session() {
   members_ = living_;
   if (first_rank() == 0) show_transport_if_asked();
   if (survives_failures()) detail::revoke_on_failure(worlds_.back());
+  start_drill(first_rank());
 }
 
 Session::Session(Communicator world, Communicator closing) : living_(static_cast<std::size_t>(world.size())) {

@@ -10,6 +10,7 @@
 
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "drill_faults.hpp"
 #include "files/retries.hpp"
 #include "rank_reports.hpp"
 
@@ -32,6 +33,7 @@ void report_rank_started() noexcept {
 }
 
 void report_rank_ended(int exit_code) noexcept {
+  finish_drill();
   if (exit_code == 0) {
     if (survives_failures()) tell_supervisor(kRankSucceeded);
     return;

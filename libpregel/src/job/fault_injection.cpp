@@ -5,6 +5,7 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/run/fault_spec.hpp"
+#include "drill_faults.hpp"
 
 namespace pregel {
 
@@ -42,7 +43,7 @@ void FaultInjector::pass(FaultPlace place, std::uint64_t superstep) {
   if (due == pending_.end()) return;
   const int signal = due->signal;
   pending_.erase(due);
-  (void)std::raise(signal);
+  core::raise_fault(signal);
 }
 
 } // namespace pregel

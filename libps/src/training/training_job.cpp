@@ -13,6 +13,7 @@
 #include "core/run/fault_spec.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "drill_faults.hpp"
 #include "ps/error.hpp"
 
 namespace ps {
@@ -161,7 +162,7 @@ void TrainingJob::strike(bool in_recovery) {
   if (due == options_.faults.end()) return;
   const int signal = due->signal;
   options_.faults.erase(due);
-  (void)std::raise(signal);
+  core::raise_fault(signal);
 }
 
 /// A death during a recovery may leave some ranks with the new state. Then none has gone on, and all have the old one.
