@@ -168,7 +168,11 @@ bool launch_probes(const CheckOptions& options, const Words& launcher, const std
 } // namespace
 
 int check_by_launching(const CheckOptions& options, Words launcher) {
-  if (launcher.empty()) launcher = default_launcher();
+  if (!launcher.empty() && std::ranges::none_of(launcher, supervise::is_launcher))
+    throw core::InputError("behind -- stands mpirun, mpiexec or srun; put any other launcher before `superstep check`");
+  launcher.emplace_back("PROGRAM");
+  launcher = launch_command_of(launcher).words;
+  launcher.pop_back();
   const OwnFolder folder(std::filesystem::absolute(options.directory), "superstep-check");
   Findings findings(options.json);
   if (launch_probes(options, launcher, folder.path(), findings) && findings.has_passed("build") &&

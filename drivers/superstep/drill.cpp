@@ -4,39 +4,80 @@
 #include <cmath>
 #include <cstdio>
 #include <filesystem>
-#include <limits>
 
 #include <fmt/format.h>
 
-#include "core/files/atomic_file.hpp"
-#include "core/random.hpp"
 #include "core/run/metrics.hpp"
+#include "documents.hpp"
+#include "drill_faults.hpp"
+#include "faults.hpp"
 #include "own_folder.hpp"
-#include "user_job.hpp"
+#include "results.hpp"
 
 namespace command {
 namespace {
 
-struct Blow {
-  bool freezes;
-  int rank;
-  std::uint64_t step;
-};
+using Kind = UserJob::Kind;
+using nlohmann::json;
+
+bool was_relaunched(const JobRun& run) {
+  return run.time_of("supervise: restart").has_value();
+}
+
+json recoveries_of(const JobRun& run) {
+  return run.metrics.value("recoveries", json::array());
+}
+
+/// Whether the job went on from saved state, and did not just start again.
+bool has_restored_state(const JobRun& run) {
+  if (!run.metrics.value("resumed_from", json()).is_null() || run.time_of("resumed from")) return true;
+  return std::ranges::any_of(run.events, [](const Event& each) {
+    return each.event.starts_with("recovery: ") && each.event.find("on from the start") == std::string::npos;
+  });
+}
+
+/// A timer strikes without a word.
+void add_timed_faults(const Fault& fault, JobRun& run) {
+  const double start = run.time_of(core::kDrillStarted).value_or(0);
+  for (const double seconds : fault.seconds) run.events.push_back({start + seconds, std::string(core::kDrillFault)});
+  std::ranges::stable_sort(run.events, {}, &Event::seconds);
+}
+
+/// As if the victims' hosts had died: the message logs belong on a local disk.
+void remove_message_logs(const Fault& fault, const std::string& folder) {
+  std::error_code no_such_folder;
+  for (const char* const place : {"/checkpoints", "/log-dir"}) {
+    for (const auto& entry : std::filesystem::directory_iterator(folder + place, no_such_folder)) {
+      const std::string name = entry.path().filename();
+      const auto owns_it = [&](int rank) { return name.ends_with(fmt::format("-{}", rank)); };
+      if (name.starts_with("log-") && std::ranges::any_of(fault.ranks, owns_it)) std::filesystem::remove_all(entry);
+    }
+  }
+}
 
 class Drill {
  public:
-  Drill(const DrillOptions& options, const UserJob& job)
-      : options_(options), job_(job), folder_(std::filesystem::absolute(options.directory), "superstep-drill") {}
+  Drill(const DrillOptions& options, UserJob job)
+      : options_(options),
+        job_(std::move(job)),
+        folder_(std::filesystem::absolute(options.directory), "superstep-drill") {}
 
   [[nodiscard]] int run() {
-    run_undisturbed();
+    if (options_.keeps_files) {
+      folder_.keep();
+      say("the files of the runs are kept in " + folder_.path());
+    }
+    measure();
     int failures = 0;
-    for (int number = 0; number < options_.kills + options_.freezes; ++number)
-      failures += disturb(draw(number)) ? 0 : 1;
+    for (int number = 0; number < options_.kills + options_.freezes; ++number) failures += disturb(number) ? 0 : 1;
+    say("");
+    if (failures == 0 && !has_restored_)
+      warn(
+          "every run started again from the beginning, so no checkpoint was tested; try more --kills, or a longer job");
     say(failures == 0
-            ? fmt::format("passed: all {} disturbed runs gave the result of the undisturbed one", runs_.size())
+            ? fmt::format("passed: {0} of {0} disturbed runs gave the result of the undisturbed one", runs_.size())
             : fmt::format("FAILED: {} of {} disturbed runs", failures, runs_.size()));
-    if (!options_.json.empty()) write_json(failures == 0);
+    if (!options_.json.empty()) write_json(options_.json, document(failures == 0));
     return failures == 0 ? 0 : 1;
   }
 
@@ -46,115 +87,213 @@ class Drill {
     fmt::print(stream, "{}\n", line);
     (void)std::fflush(stream);
   }
-  [[nodiscard]] const char* unit() const noexcept { return job_.trains() ? "step" : "superstep"; }
+
+  void warn(const std::string& text) {
+    warnings_.push_back(text);
+    say("warning: " + text);
+  }
+
+  [[nodiscard]] JobRun run_undisturbed(const std::string& name) const {
+    UserJob job = job_;
+    job.remove("--inject");
+    arm({}, job);
+    JobRun run = run_job(job, {.folder = folder_.path() + '/' + name, .seconds = options_.timeout});
+    if (!run.failure.empty()) throw core::InputError("the job fails undisturbed: " + run.failure);
+    if (run.time_of("resumed from"))
+      throw core::InputError("the undisturbed job has resumed an earlier one; let it take --checkpoint-dir");
+    const auto is_start = [](const Event& each) { return each.event == core::kDrillStarted; };
+    if (std::ranges::count_if(run.events, is_start) > 1)
+      throw core::InputError("the command starts several MPI jobs, not one; see `superstep check`");
+    std::filesystem::remove_all(folder_.path() + '/' + name + "/checkpoints");
+    return run;
+  }
 
   /// Twice: for the number of steps, and then with the drill's checkpoints for the time.
-  void run_undisturbed() {
+  void measure() {
+    if (job_.kind() != Kind::script) job_.remove_flag("--quiet");
+    const JobRun first = run_undisturbed("first");
+    if (job_.kind() != Kind::script) plan_checkpoints(first.metrics);
+    undisturbed_ = run_undisturbed("undisturbed");
+    if (const std::string difference = difference_from_undisturbed(first); !difference.empty()) {
+      throw core::InputError(fmt::format(
+          "between two undisturbed runs {}; an asynchronous job needs a --tolerance above that", difference));
+    }
+    if (options_.between) measure_seconds(undisturbed_);
+    const std::string steps = fmt::format("{} {}s with a checkpoint every {}, in ", length_.steps, name_of_step(job_),
+                                          length_.checkpoint_every);
+    say(fmt::format("undisturbed: {}{:.2f} s; seed {}", job_.kind() == Kind::script ? "" : steps,
+                    undisturbed_.outcome.seconds, options_.seed));
+  }
+
+  void plan_checkpoints(const json& metrics) {
     constexpr std::uint64_t kCheckpoints = 8;
-    const double limit = options_.timeout > 0 ? options_.timeout : std::numeric_limits<double>::infinity();
-    const auto succeeded = [](JobRun run) {
-      if (run.metrics.is_null()) throw core::InputError("the job fails undisturbed: " + run.reason());
-      return run;
-    };
-    const JobRun first = succeeded(job_.run({.folder = folder_.path(), .seconds = limit}));
-    steps_ = job_.steps_of(first);
-    every_ = std::strtoull(job_.option("--checkpoint-every").c_str(), nullptr, 10);
-    if (every_ == 0) every_ = std::max<std::uint64_t>(1, steps_ / kCheckpoints);
-    undisturbed_ = succeeded(job_.run({.folder = folder_.path(), .checkpoint_every = every_, .seconds = limit}));
-    if (undisturbed_.checksum != first.checksum)
+    length_.steps = job_.kind() == Kind::graph
+                        ? metrics.at("supersteps").get<std::uint64_t>()
+                        : metrics.at("gradients").get<std::uint64_t>() / metrics.at("workers").get<std::uint64_t>();
+    length_.checkpoint_every = std::strtoull(job_.option("--checkpoint-every").c_str(), nullptr, 10);
+    if (length_.checkpoint_every == 0)
+      length_.checkpoint_every = std::max<std::uint64_t>(1, length_.steps / kCheckpoints);
+    job_.set("--checkpoint-every", std::to_string(length_.checkpoint_every));
+    if (job_.has("--checkpoint-dir") || job_.has("--checkpoint-memory")) return;
+    job_.set("--checkpoint-dir", "checkpoints");
+    warn("the drill adds --checkpoint-dir; without it your own job would start again from the beginning");
+  }
+
+  void measure_seconds(const JobRun& run) {
+    const std::optional<double> start = run.time_of(core::kDrillStarted);
+    if (!start) {
       throw core::InputError(
-          "two undisturbed runs give different results, as asynchronous jobs do, so a drill can compare nothing");
-    say(fmt::format("undisturbed: {} {}s in {:.2f} s, with a checkpoint every {}; seed {}", steps_, unit(),
-                    undisturbed_.outcome.seconds, every_, options_.seed));
-    if (steps_ <= 2 * every_ + 1)
-      say("warning: the job is so short that the drill may test only a new start, and no checkpoint");
+          "the ranks have not reported their start: they must use this release of Superstep, and keep their "
+          "environment and standard error");
+    }
+    const double seconds = run.time_of(core::kDrillFinished).value_or(run.outcome.seconds) - *start;
+    const json& metrics = run.metrics;
+    const double end = std::max(0.0, seconds - metrics.value("output_seconds", 0.0));
+    const double of_steps = metrics.value("run_seconds", metrics.value("train_seconds", seconds));
+    length_.whole = {0, seconds};
+    length_.of_steps = {std::max(0.0, end - of_steps), end};
   }
 
-  /// After the second checkpoint has begun, by when the first is complete; in a short job earlier.
-  [[nodiscard]] Blow draw(int number) const {
-    core::CounterRandom random(options_.seed, static_cast<std::uint64_t>(number));
-    const auto below = [&](std::uint64_t end) {
-      return static_cast<std::uint64_t>(random.uniform() * static_cast<double>(end));
-    };
-    const std::uint64_t first = std::min(2 * every_ + 1, std::max<std::uint64_t>(steps_, 1) - 1);
-    const auto rank = static_cast<int>(below(static_cast<std::uint64_t>(job_.working_ranks())));
-    return {number >= options_.kills, rank, first + below(steps_ - first)};
+  /// Empty if there is none, or none above the tolerance.
+  [[nodiscard]] std::string difference_from_undisturbed(const JobRun& run) const {
+    if (run.checksum == undisturbed_.checksum) return "";
+    const bool trains = job_.kind() == Kind::training;
+    const auto loss = [](const JobRun& of) { return of.metrics.at("train_loss").get<double>(); };
+    const double difference =
+        trains ? std::abs(loss(run) - loss(undisturbed_)) : largest_difference(run.result, undisturbed_.result);
+    if (options_.tolerance > 0 && difference <= options_.tolerance) return "";
+    if (std::isinf(difference)) return "the result differs";
+    return fmt::format("the result differs by {:.3g}{}", difference, trains ? " in the training loss" : "");
   }
 
-  /// Returns whether the job has survived it with the right result.
-  bool disturb(const Blow& blow) {
+  [[nodiscard]] JobRun run_with(const Fault& fault, const std::string& folder) const {
     constexpr double kLeastSilence = 2, kSlack = 120;
     const double seconds = undisturbed_.outcome.seconds;
-    Words more{"--inject",
-               fmt::format("rank={},{}={},signal={}", blow.rank, unit(), blow.step, blow.freezes ? "STOP" : "KILL")};
-    double silence = std::strtod(job_.option("--timeout").c_str(), nullptr);
-    if (blow.freezes && silence == 0) {
+    UserJob job = job_;
+    arm(fault, job);
+    double silence = std::strtod(job.option("--timeout").c_str(), nullptr);
+    if (fault.freezes && silence == 0 && job.kind() != Kind::script) {
       silence = std::ceil(std::max(kLeastSilence, seconds));
-      more.insert(more.end(), {"--timeout", fmt::to_string(silence)});
+      job.set("--timeout", fmt::to_string(silence));
     }
-    say(fmt::format("\nrank {} is {} in {} {}", blow.rank, blow.freezes ? "frozen" : "killed", unit(), blow.step));
-    const double limit = options_.timeout > 0 ? options_.timeout : 10 * seconds + silence + kSlack;
-    const JobRun run =
-        job_.run({.folder = folder_.path(), .checkpoint_every = every_, .seconds = limit, .more = more, .restarts = 1});
-    const std::string fault = fault_of(run);
-    const double lost = run.outcome.seconds - seconds;
-    for (const auto& [time, line] : run.events) say(fmt::format("{:8.2f} s  {}", time, line));
-    say(fmt::format("{:8.2f} s  {}", run.outcome.seconds,
-                    fault.empty() ? fmt::format("the same result; {:.2f} s lost", lost) : "FAILED: " + fault));
-    nlohmann::json entry{{"fault", blow.freezes ? "freeze" : "kill"},
-                         {"rank", blow.rank},
-                         {"step", blow.step},
-                         {"passed", fault.empty()},
-                         {"reason", fault},
-                         {"seconds", run.outcome.seconds},
-                         {"lost_seconds", lost},
-                         {"timeline", nlohmann::json::array()}};
-    for (const auto& [time, line] : run.events) entry["timeline"].push_back({{"seconds", time}, {"event", line}});
-    if (!fault.empty()) entry["output"] = run.outcome.output;
+    const auto take = [&](const Event& each) {
+      if (each.event.starts_with("supervise: restart 1 ")) remove_message_logs(fault, folder);
+    };
+    std::filesystem::remove_all(folder);
+    JobRun run = run_job(
+        job, {.folder = folder,
+              .seconds = options_.timeout > 0 ? options_.timeout : 10 * seconds + silence + kSlack,
+              .supervision = job.supervision().value_or(Words{"--replace", "--delay", "0", "--max-restarts", "2"}),
+              .take_event = take});
+    add_timed_faults(fault, run);
+    return run;
+  }
+
+  /// Whether the fault came in time.
+  [[nodiscard]] bool has_struck(const Fault& fault, const JobRun& run) const {
+    if (was_relaunched(run)) return true;
+    const auto working = std::ranges::count_if(fault.ranks, [&](int rank) { return rank < job_.working_ranks(); });
+    if (working == 0 && !fault.ranks.empty()) return run.time_of(core::kDrillFault) < run.time_of(core::kDrillFinished);
+    if (job_.kind() == Kind::script) return run.time_of("recovery: ").has_value();
+    std::ptrdiff_t lost = 0;
+    for (const json& recovery : recoveries_of(run)) lost += std::ssize(recovery.at("lost"));
+    return lost >= std::max<std::ptrdiff_t>(working, 1);
+  }
+
+  [[nodiscard]] std::string failure_of(const JobRun& run) const {
+    if (!run.failure.empty()) return "the job has not recovered: " + run.failure;
+    const std::string difference = difference_from_undisturbed(run);
+    return difference.empty() ? "" : difference + "; does the program keep state outside of its checkpoints?";
+  }
+
+  /// Returns whether the job has survived with the right result. A fault that comes too late is drawn again.
+  bool disturb(int number) {
+    constexpr int kMostAttempts = 30;
+    const std::string folder = fmt::format("{}/{}", folder_.path(), number + 1);
+    if (number == options_.kills && job_.kind() != Kind::script && !job_.has("--timeout"))
+      warn("the drill adds --timeout; without it your own job would wait for a frozen rank");
+    for (int attempt = 1;; ++attempt) {
+      const Fault fault = draw_fault(options_, job_, length_, number, attempt);
+      say('\n' + description_of(fault, job_));
+      const JobRun run = run_with(fault, folder);
+      std::string failure = failure_of(run);
+      if (failure.empty()) std::filesystem::remove_all(folder + "/checkpoints");
+      if (!options_.keeps_files) std::filesystem::remove_all(folder);
+      if (failure.empty() && !has_struck(fault, run)) {
+        if (attempt < kMostAttempts && !fault.ranks.empty()) {
+          say("the job was done before that");
+          if (options_.between && recoveries_of(run).empty()) measure_seconds(run); // it may have become faster
+          continue;
+        }
+        failure = "no rank was lost, so this run shows nothing; is the job too short?";
+      }
+      record(fault, run, failure);
+      return failure.empty();
+    }
+  }
+
+  void record(const Fault& fault, const JobRun& run, const std::string& failure) {
+    const double lost = run.outcome.seconds - undisturbed_.outcome.seconds;
+    const char* const recovery = was_relaunched(run) ? "by relaunch" : "in place";
+    const char* const result =
+        run.checksum == undisturbed_.checksum ? "the same result" : "a result within the tolerance";
+    for (const auto& [seconds, event] : run.events) say(fmt::format("{:8.2f} s  {}", seconds, event));
+    say(fmt::format(
+        "{:8.2f} s  {}", run.outcome.seconds,
+        failure.empty() ? fmt::format("{}, {}; {:.2f} s lost", recovery, result, lost) : "FAILED: " + failure));
+    has_restored_ = has_restored_ || has_restored_state(run);
+    json entry{{"fault", fault.freezes ? "freeze" : "kill"},
+               {"ranks", fault.ranks},
+               {"step", fault.seconds.empty() && !fault.ranks.empty() ? json(fault.step) : json()},
+               {"after_seconds", fault.seconds},
+               {"passed", failure.empty()},
+               {"reason", failure},
+               {"relaunched", was_relaunched(run)},
+               {"seconds", run.outcome.seconds},
+               {"lost_seconds", lost},
+               {"timeline", run.events}};
+    if (!failure.empty()) entry["output"] = run.outcome.output;
     runs_.push_back(std::move(entry));
-    return fault.empty();
   }
 
-  [[nodiscard]] std::string fault_of(const JobRun& run) const {
-    if (run.metrics.is_null()) return "the job has not recovered: " + run.reason();
-    const bool was_relaunched = std::ranges::any_of(
-        run.events, [](const auto& event) { return event.second.starts_with("supervise: restart"); });
-    if (!was_relaunched && run.metrics.value("recoveries", nlohmann::json::array()).empty())
-      return "no rank was lost, so this run shows nothing; try another --seed";
-    if (run.checksum != undisturbed_.checksum)
-      return "the result differs from the undisturbed one; does the program keep state outside of its checkpoints?";
-    return "";
-  }
-
-  void write_json(bool passed) const {
-    const nlohmann::json document{{"passed", passed},
-                                  {"seed", options_.seed},
-                                  {"steps", steps_},
-                                  {"checkpoint_every", every_},
-                                  {"undisturbed_seconds", undisturbed_.outcome.seconds},
-                                  {"runs", runs_},
-                                  {"stamp", core::build_stamp()}};
-    core::AtomicFile file(options_.json == "-" ? "/dev/stdout" : options_.json);
-    file.write(document.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + '\n');
-    file.commit();
+  [[nodiscard]] json document(bool passed) const {
+    return {{"passed", passed},
+            {"seed", options_.seed},
+            {"steps", length_.steps},
+            {"checkpoint_every", length_.checkpoint_every},
+            {"undisturbed_seconds", undisturbed_.outcome.seconds},
+            {"runs", runs_},
+            {"warnings", warnings_},
+            {"kept", options_.keeps_files ? json(folder_.path()) : json()},
+            {"stamp", core::build_stamp()}};
   }
 
   const DrillOptions& options_;
-  const UserJob& job_;
+  UserJob job_;
   OwnFolder folder_;
   JobRun undisturbed_;
-  std::uint64_t steps_ = 0, every_ = 0;
-  nlohmann::json runs_ = nlohmann::json::array();
+  JobLength length_;
+  bool has_restored_ = false;
+  json runs_ = json::array();
+  std::vector<std::string> warnings_;
 };
 
 } // namespace
 
-int drill(const DrillOptions& options, Words job) {
+int drill(DrillOptions options, Words words) {
   if (options.kills + options.freezes == 0) throw core::InputError("--kills and --freezes are both 0");
-  const UserJob user_job(std::move(job));
-  if (user_job.kind() == UserJob::Kind::collectives)
-    throw core::InputError("ringbench does not survive the death of a rank");
-  return Drill(options, user_job).run();
+  const UserJob job(std::move(words));
+  if (job.kind() == Kind::collectives) throw core::InputError("ringbench does not survive the death of a rank");
+  if (job.has("--inject") && (options.freezes > 0 || options.victims > 1 || options.between))
+    throw core::InputError("the job's --inject names the fault, so it excludes --freezes, --victims and --between");
+  if (job.kind() == Kind::script) {
+    if (!job.has("--output") && replaced(job.words(), kOutputPlaceholder, "") == job.words())
+      throw core::InputError("a script's result is compared too: write {output} where it takes the name of that file");
+    if (!options.between) options.between = Interval{};
+  }
+  if (options.victims > (options.between ? job.ranks() : job.working_ranks()))
+    throw core::InputError(fmt::format("--victims {}: the job has fewer ranks", options.victims));
+  return Drill(options, job).run();
 }
 
 } // namespace command

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "core/files/atomic_file.hpp"
 #include "core/run/metrics.hpp"
+#include "documents.hpp"
 
 namespace command {
 namespace {
@@ -53,9 +53,7 @@ int Findings::conclude() const {
   if (!json_path_.empty()) {
     nlohmann::json document{{"passed", count(Verdict::failed) == 0}, {"stamp", core::build_stamp()}};
     for (const Finding& finding : all_) document["findings"].push_back(json_of(finding));
-    core::AtomicFile file(json_path_ == "-" ? "/dev/stdout" : json_path_);
-    file.write(document.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + '\n');
-    file.commit();
+    write_json(json_path_, document);
   }
   (void)std::fflush(nullptr);
   return count(Verdict::failed) == 0 ? 0 : 1;

@@ -1,5 +1,6 @@
 #include "launch.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -11,7 +12,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -34,20 +35,21 @@ long number_in_environment(const char* name) {
   return text == nullptr ? 0 : std::strtol(text, nullptr, 10);
 }
 
-/// Returns the process; `output` gets both of its streams.
+/// Returns the process, which leads a process group and gets SIGTERM if we die. `output` gets both of its streams.
 pid_t spawn(Words words, int output) {
   std::vector<char*> pointers;
   for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) posix_spawn_file_actions_adddup2(&actions, output, stream);
-  pid_t process = 0;
-  const int reason = posix_spawn(&process, pointers.front(), &actions, nullptr, pointers.data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  if (reason != 0) throw core::Error(fmt::format("cannot start {}: {}", words.front(), std::strerror(reason)));
-  return process;
+  const pid_t process = fork();
+  if (process < 0) throw core::Error(fmt::format("cannot start {}: {}", words.front(), std::strerror(errno)));
+  setpgid(process, process); // in both processes, which may come in any order
+  if (process > 0) return process;
+  prctl(PR_SET_PDEATHSIG, SIGTERM);
+  dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) dup2(output, stream);
+  execvp(words.front().c_str(), pointers.data());
+  fmt::print(stderr, "cannot start {}: {}\n", words.front(), std::strerror(errno));
+  _exit(127);
 }
 
 } // namespace
@@ -68,9 +70,23 @@ bool is_a_rank() {
          number_in_environment("SLURM_STEP_NUM_TASKS") > 1;
 }
 
-Words default_launcher() {
-  const long tasks = number_in_environment("SLURM_NTASKS");
-  return {"mpirun", "-n", std::to_string(tasks > 0 ? tasks : 2)};
+supervise::LaunchCommand launch_command_of(Words job, int ranks) {
+  const long tasks = ranks > 0 ? ranks : number_in_environment("SLURM_NTASKS");
+  if (std::ranges::none_of(job, supervise::is_launcher))
+    job.insert(job.begin(), {"mpirun", "-n", std::to_string(tasks > 0 ? tasks : 2)});
+  supervise::LaunchCommand command;
+  try {
+    command = supervise::parse_launch_command(job);
+  } catch (const supervise::CommandError&) { // any other reason than a missing number is thrown again
+    if (tasks == 0) throw;
+    job.insert(std::ranges::find_if(job, supervise::is_launcher) + 1, {"-n", std::to_string(tasks)});
+    command = supervise::parse_launch_command(job);
+  }
+  if (ranks > 0) {
+    command.words[command.rank_word].replace(command.rank_begin, std::string::npos, std::to_string(ranks));
+    command.ranks = ranks;
+  }
+  return command;
 }
 
 std::string program_path(const std::string& name) {
@@ -79,10 +95,16 @@ std::string program_path(const std::string& name) {
 
 Outcome run_supervised(const Words& options, const Words& job, double seconds,
                        const std::function<void(const std::string&)>& take_line) {
-  Words words{program_path("supervise"), "--grace", "5"};
+  Words words{program_path("supervise")};
+  if (std::ranges::none_of(options, [](const std::string& word) { return word.starts_with("--grace"); }))
+    words.insert(words.end(), {"--grace", "5"});
   words.insert(words.end(), options.begin(), options.end());
   words.emplace_back("--");
   words.insert(words.end(), job.begin(), job.end());
+  return run_command(words, seconds, take_line);
+}
+
+Outcome run_command(const Words& words, double seconds, const std::function<void(const std::string&)>& take_line) {
   std::array<int, 2> ends{};
   if (pipe2(ends.data(), O_CLOEXEC) != 0)
     throw core::Error(fmt::format("cannot make a pipe: {}", std::strerror(errno)));
@@ -110,7 +132,7 @@ Outcome run_supervised(const Words& options, const Words& job, double seconds,
     has_ended = has_ended || waitpid(process, &status, WNOHANG) == process;
     if (!has_ended && !is_asked_to_end && (stop_signal != 0 || watch.seconds() > seconds)) {
       outcome.has_timed_out = stop_signal == 0;
-      is_asked_to_end = kill(process, SIGTERM) == 0;
+      is_asked_to_end = kill(-process, SIGTERM) == 0;
     }
   }
   close(ends[0]);

@@ -1,4 +1,4 @@
-// Jobs that this command starts. They run under supervise, which leaves no process of them behind.
+// Jobs that this command starts.
 #pragma once
 
 #include <functional>
@@ -27,12 +27,16 @@ struct Interrupted {
 
 /// Whether a launcher has started this process.
 [[nodiscard]] bool is_a_rank();
-/// mpirun on the tasks of the Slurm job, or else on two ranks.
-[[nodiscard]] Words default_launcher();
+/// The job with mpirun before it unless it has a launcher. It gets `ranks`; if that is 0, the launcher's own number,
+/// or else the tasks of the Slurm job. With neither a launcher nor Slurm it gets two ranks.
+[[nodiscard]] supervise::LaunchCommand launch_command_of(Words job, int ranks = 0);
 /// The path of one of Superstep's programs, which lie beside this one.
 [[nodiscard]] std::string program_path(const std::string& name);
 
-/// Runs `supervise OPTIONS -- JOB` for at most `seconds`. `take_line` gets each line of its output as it comes.
+/// Runs a command for at most `seconds`. `take_line` gets each line of its output as it comes.
+[[nodiscard]] Outcome run_command(const Words& words, double seconds,
+                                  const std::function<void(const std::string&)>& take_line);
+/// The same for `supervise OPTIONS -- JOB`, which leaves no process behind.
 [[nodiscard]] Outcome run_supervised(const Words& options, const Words& job, double seconds,
                                      const std::function<void(const std::string&)>& take_line = {});
 

@@ -22,8 +22,11 @@ class OwnFolder {
   }
   OwnFolder(const OwnFolder&) = delete;
   OwnFolder& operator=(const OwnFolder&) = delete;
-  ~OwnFolder() { remove(); }
+  ~OwnFolder() {
+    if (!is_kept_) remove();
+  }
 
+  void keep() noexcept { is_kept_ = true; }
   void remove() const {
     if (core::remove_tree(path_)) (void)std::fprintf(stderr, "superstep: warning: cannot remove %s\n", path_.c_str());
   }
@@ -31,6 +34,7 @@ class OwnFolder {
 
  private:
   std::string path_;
+  bool is_kept_ = false;
 };
 
 } // namespace command

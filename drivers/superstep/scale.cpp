@@ -4,15 +4,16 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <limits>
 #include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <sys/stat.h>
 
-#include "core/files/atomic_file.hpp"
 #include "core/run/metrics.hpp"
 #include "core/threads/binding.hpp"
+#include "documents.hpp"
+#include "job_run.hpp"
 #include "own_folder.hpp"
 #include "report/run.hpp"
 #include "scaled_job.hpp"
@@ -25,18 +26,14 @@ using nlohmann::json;
 
 constexpr int kStudyVersion = 1;
 
-void write_text(const std::string& path, const std::string& text) {
-  core::AtomicFile file(path);
-  file.write(text);
-  file.commit();
-}
-
 std::vector<Sample> samples_of(const UserJob& job, const json& metrics, bool is_weak, int ranks) {
   std::vector<Sample> samples;
   if (job.kind() == UserJob::Kind::collectives) {
     for (const json& row : metrics.at("results")) {
-      const std::string name = fmt::format("{} with {} bytes of {}", row.at("algorithm").get<std::string>(),
-                                           row.at("bytes").get<std::uint64_t>(), row.at("type").get<std::string>());
+      const auto bytes = row.at("bytes").get<std::int64_t>();
+      const std::string name =
+          fmt::format("{} with {} bytes of {}{}", row.at("algorithm").get<std::string>(),
+                      is_weak ? bytes / ranks : bytes, row.at("type").get<std::string>(), is_weak ? " per rank" : "");
       samples.push_back({name, ranks, static_cast<double>(ranks), row.at("seconds_median"), row.at("busbw"), {}});
     }
     return samples;
@@ -47,8 +44,10 @@ std::vector<Sample> samples_of(const UserJob& job, const json& metrics, bool is_
   return {{run.task, ranks, run.cores, run.seconds, rate, {run.phases.begin(), run.phases.end()}}};
 }
 
-/// "4 ranks ran on 1 host with 2 cores", if there are fewer cores than threads.
-std::string sharing_of_cores(const json& metrics, int ranks) {
+/// A sentence if the ranks were simulated, or had fewer processors than threads.
+std::string caveat_of(const json& metrics, int ranks) {
+  if (metrics.value("stamp", json::object()).value("mpi", "").find("SMPI") != std::string::npos)
+    return "The hosts and their times are simulated.";
   if (!metrics.contains("bindings")) return "";
   std::set<std::pair<std::string, int>> processors;
   for (const json& binding : metrics.at("bindings"))
@@ -60,19 +59,33 @@ std::string sharing_of_cores(const json& metrics, int ranks) {
                      threads, processors.size());
 }
 
+/// So that a study does not go on with other data.
+json sizes_and_times_of_inputs(const std::vector<UserJob>& jobs) {
+  json inputs = json::object();
+  for (const UserJob& job : jobs) {
+    for (const char* const name : {"--graph", "--data", "--config"}) {
+      struct stat status {};
+      if (stat(job.option(name).c_str(), &status) == 0)
+        inputs[job.option(name)] = {status.st_size, status.st_mtim.tv_sec, status.st_mtim.tv_nsec};
+    }
+  }
+  return inputs;
+}
+
 /// The runs so far, which study.json has after each of them.
 class Study {
  public:
-  Study(const ScaleOptions& options, const Words& job) : directory_(options.directory) {
+  Study(const ScaleOptions& options, const Words& job, const json& inputs) : directory_(options.directory) {
     const json subject{{"kind", options.is_weak ? "weak" : "strong"},
                        {"command", job},
+                       {"inputs", inputs},
                        {"ranks", options.ranks},
                        {"directory", std::filesystem::current_path().string()},
                        {"commit", core::build_stamp().at("commit")}};
     if (const std::error_code error = core::make_directories(directory_))
       throw core::InputError(fmt::format("--dir: cannot make {}: {}", directory_, error.message()));
     if (!core::path_exists(path_of("study.json"))) {
-      for (const char* const name : {"scaling.csv", "scaling.html"})
+      for (const char* const name : {"scaling.csv", "scaling.html", "metrics"})
         if (core::path_exists(path_of(name)))
           throw core::InputError(path_of(name) + " is not of this study; give another --dir");
       document_ = {{"study_version", kStudyVersion}, {"subject", subject}, {"runs", json::array()}};
@@ -80,7 +93,7 @@ class Study {
     }
     document_ = json::parse(std::ifstream(path_of("study.json")), nullptr, false);
     if (!document_.is_object() || document_["study_version"] != kStudyVersion || document_["subject"] != subject)
-      throw core::InputError(directory_ + " has another study, or one of another build; give another --dir");
+      throw core::InputError(directory_ + " has another study, or one of another build or input; give another --dir");
   }
 
   [[nodiscard]] std::string path_of(const char* name) const { return directory_ + '/' + name; }
@@ -89,9 +102,13 @@ class Study {
     return std::any_of(runs().begin(), runs().end(),
                        [&](const json& run) { return run.at("round") == round && run.at("ranks") == ranks; });
   }
-  void add(json run) {
-    document_["runs"].push_back(std::move(run));
-    write_text(path_of("study.json"), document_.dump(1) + '\n');
+  void add(const json& run, const json& metrics) {
+    document_["runs"].push_back(run);
+    write_json(path_of("study.json"), document_);
+    std::filesystem::create_directories(path_of("metrics"));
+    write_json(fmt::format("{}/ranks{}-run{}.json", path_of("metrics"), run.at("ranks").get<int>(),
+                           run.at("round").get<int>()),
+               metrics);
   }
 
  private:
@@ -103,18 +120,25 @@ class Study {
 int conclude(const ScaleOptions& options, const UserJob& job, const Study& study) {
   std::vector<Sample> samples;
   std::set<std::string> checksums, warnings;
+  std::set<int> supersteps;
   for (const json& run : study.runs()) {
     for (const json& sample : run.at("samples")) samples.push_back(sample);
     checksums.insert(run.at("checksum").get<std::string>());
     warnings.insert(run.at("warning").get<std::string>());
+    supersteps.insert(run.at("supersteps").get<int>());
+  }
+  if (options.is_weak && *supersteps.rbegin() > *supersteps.begin() * 5 / 4) {
+    warnings.insert(
+        fmt::format("The runs took {} to {} supersteps, so their work may not be in proportion to their edges.",
+                    *supersteps.begin(), *supersteps.rbegin()));
   }
   checksums.erase("");
   warnings.erase("");
   const bool is_bandwidth = job.kind() == UserJob::Kind::collectives;
   std::vector<std::string> notes{fmt::format("{}", fmt::join(study.runs().back().at("command").get<Words>(), " "))};
   notes.emplace_back(is_bandwidth ? "Speed-up and efficiency are the ratio of bus bandwidths."
-                     : job.kind() == UserJob::Kind::training ? "Speed-up is the ratio of samples a second."
-                     : options.is_weak ? "Speed-up is the ratio of edges a second, without loading and output."
+                     : job.kind() == UserJob::Kind::training ? "Speed-up is the ratio of samples per second."
+                     : options.is_weak ? "Speed-up is the ratio of edges per second, without loading and output."
                                        : "Speed-up is the ratio of times, without loading and output.");
   if (!checksums.empty())
     notes.emplace_back(checksums.size() == 1 ? "All numbers of ranks gave the same result."
@@ -136,45 +160,42 @@ int conclude(const ScaleOptions& options, const UserJob& job, const Study& study
   return checksums.size() > 1 ? 1 : 0;
 }
 
+void measure(const ScaleOptions& options, const UserJob& job, int round, bool compares, Study& study) {
+  const OwnFolder folder(std::filesystem::absolute(options.directory), "run");
+  const JobRun run = run_job(job, {.folder = folder.path(), .compares = compares, .seconds = options.timeout});
+  const std::string ranks = fmt::format("{} rank{}", job.ranks(), job.ranks() == 1 ? "" : "s");
+  if (!run.failure.empty()) throw core::Error(fmt::format("the job fails on {}: {}", ranks, run.failure));
+  const int ranks_found =
+      (job.kind() == UserJob::Kind::collectives ? run.metrics.at("topology") : run.metrics).at("ranks");
+  if (!run.metrics.value("recoveries", json::array()).empty())
+    throw core::Error(fmt::format("the job on {} has lost a rank, so its time does not count", ranks));
+  if (ranks_found != job.working_ranks())
+    throw core::Error(
+        fmt::format("the job was started on {}, but MPI knows of {}; see `superstep check`", ranks, ranks_found));
+  study.add({{"round", round},
+             {"ranks", job.ranks()},
+             {"command", job.words()},
+             {"checksum", run.checksum},
+             {"supersteps", run.metrics.value("supersteps", 0)},
+             {"warning", caveat_of(run.metrics, job.ranks())},
+             {"samples", samples_of(job, run.metrics, options.is_weak, job.ranks())}},
+            run.metrics);
+  fmt::print(stderr, "run {} of {} on {}: {:.2f} s\n", round, options.runs, ranks, run.outcome.seconds);
+}
+
 } // namespace
 
 int scale(const ScaleOptions& options, const Words& words) {
-  const UserJob job(words, options.ranks.front());
-  if (job.kind() == UserJob::Kind::collectives && options.ranks.front() < 2)
-    throw core::InputError("--ranks: a collective needs two ranks at least");
-  std::map<int, UserJob> jobs;
-  for (const int ranks : options.ranks)
-    jobs.emplace(ranks, UserJob(scaled_job(job, options.is_weak, ranks, options.ranks)));
-  Study study(options, words);
+  const std::vector<UserJob> jobs = scaled_jobs(words, options.is_weak, options.ranks);
+  Study study(options, words, sizes_and_times_of_inputs(jobs));
   if (!study.runs().empty())
     fmt::print(stderr, "going on with the {} runs in {}\n", study.runs().size(), options.directory);
-  const bool compares = !options.is_weak && promises_equal_results(job);
+  const bool compares = !options.is_weak && promise_equal_results(jobs);
   for (int round = 1; round <= options.runs; ++round) { // so that a slow minute meets all sizes
-    for (const auto& [ranks, sized] : jobs) {
-      if (study.has(round, ranks)) continue;
-      const JobRun run =
-          sized.run({.folder = std::filesystem::absolute(options.directory),
-                     .compares = compares && round == 1,
-                     .checkpoint_every = std::strtoull(job.option("--checkpoint-every").c_str(), nullptr, 10),
-                     .saves = !job.option("--checkpoint-dir").empty(),
-                     .seconds = options.timeout > 0 ? options.timeout : std::numeric_limits<double>::infinity()});
-      if (run.metrics.is_null())
-        throw core::Error(fmt::format("the job fails on {} rank{}: {}", ranks, ranks == 1 ? "" : "s", run.reason()));
-      const auto lost = run.metrics.value("recoveries", json::array());
-      if (!lost.empty() || run.metrics.value("ranks", ranks) != sized.working_ranks())
-        throw core::Error(fmt::format(
-            "the job on {} ranks has lost some, or MPI does not know of all; see `superstep check`", ranks));
-      study.add({{"round", round},
-                 {"ranks", ranks},
-                 {"command", sized.command().words},
-                 {"checksum", run.checksum},
-                 {"warning", sharing_of_cores(run.metrics, ranks)},
-                 {"samples", samples_of(sized, run.metrics, options.is_weak, ranks)}});
-      fmt::print(stderr, "run {} of {} on {} rank{}: {:.2f} s\n", round, options.runs, ranks, ranks == 1 ? "" : "s",
-                 run.outcome.seconds);
-    }
+    for (const UserJob& job : jobs)
+      if (!study.has(round, job.ranks())) measure(options, job, round, compares, study);
   }
-  return conclude(options, job, study);
+  return conclude(options, jobs.front(), study);
 }
 
 } // namespace command

@@ -7,16 +7,16 @@
 #include <fmt/format.h>
 
 #include "core/error.hpp"
+#include "job_run.hpp"
 
 namespace command {
 namespace {
 
-constexpr std::string_view kPlaceholder = "{ranks}";
+using Kind = UserJob::Kind;
 
-bool has_placeholder(const UserJob& job) {
-  const auto arguments = std::span(job.command().words).subspan(job.command().program);
-  return std::ranges::any_of(arguments,
-                             [](const std::string& word) { return word.find(kPlaceholder) != std::string::npos; });
+Words inputs_of(const UserJob& job) {
+  return {job.option("--graph"), job.option("--generate"), job.option("--data"), job.option("--min"),
+          job.option("--max")};
 }
 
 /// A generator's specification for `ranks`, if it is that for `first`.
@@ -36,43 +36,73 @@ std::string grown(const std::string& generator, int ranks, int first) {
   return generator.substr(0, static_cast<std::size_t>(size.position(2))) + std::to_string(wanted) + size.suffix().str();
 }
 
-} // namespace
-
-Words scaled_job(const UserJob& job, bool is_weak, int ranks, const std::vector<int>& all_ranks) {
-  const supervise::LaunchCommand& command = job.command();
-  supervise::LaunchCommand resized = command;
-  resized.words[command.rank_word] =
-      command.words[command.rank_word].substr(0, command.rank_begin) + std::to_string(ranks);
-  Words words = resized.words;
-  if (is_weak && job.kind() != UserJob::Kind::collectives && !has_placeholder(job)) {
-    const char* const option = job.kind() == UserJob::Kind::training ? "--data" : "--generate";
-    const std::string input = job.option(option);
-    const bool is_generator = job.kind() == UserJob::Kind::graph || input.starts_with("synthetic:");
-    words = without_options(resized, {option});
-    words.insert(words.end(), {option, grown(is_generator ? input : "", ranks, all_ranks.front())});
+/// A size of ringbench, such as 64K, for `ranks`, if it is that for `first`.
+std::string grown_size(const std::string& size, int ranks, int first) {
+  std::smatch parts;
+  if (!std::regex_match(size, parts, std::regex("([0-9]{1,12})([A-Za-z]*)")) || ranks % first != 0) {
+    throw core::InputError(
+        "in weak scaling the vectors grow with the ranks: give --min and --max for the fewest ranks, and multiples of "
+        "those as --ranks");
   }
-  for (std::string& word : words) {
-    for (std::size_t at = word.find(kPlaceholder); at != std::string::npos; at = word.find(kPlaceholder))
-      word.replace(at, kPlaceholder.size(), std::to_string(ranks));
-  }
-  // By default one rank would take all cores, and a training would have other batches on each number of ranks.
-  if (job.kind() == UserJob::Kind::graph && job.option("--threads").empty())
-    words.insert(words.end(), {"--threads", "1"});
-  if (job.kind() == UserJob::Kind::training && !is_weak && job.option("--workers").empty())
-    words.insert(words.end(), {"--workers", std::to_string(all_ranks.back())});
-  // A rank that only serves would count as one that works.
-  if (const std::string strategy = job.option("--strategy");
-      job.kind() == UserJob::Kind::training && job.option("--servers").empty() &&
-      (strategy.empty() || strategy == "sync" || strategy == "async" || strategy == "ssp") &&
-      !supervise::program_has_option(command, "--federated"))
-    words.insert(words.end(), {"--servers", "all"});
-  return words;
+  return std::to_string(std::stoll(parts[1]) * (ranks / first)) + parts[2].str();
 }
 
-bool promises_equal_results(const UserJob& job) {
-  if (job.kind() == UserJob::Kind::collectives || has_placeholder(job)) return false;
-  const std::string how = job.option(job.kind() == UserJob::Kind::training ? "--strategy" : "--mode");
-  return (how.empty() || how == "sync" || how == "allreduce") && job.option("--backup").empty();
+void grow_input(UserJob& job, int first) {
+  if (job.kind() == Kind::collectives) {
+    for (const char* const name : {"--min", "--max"}) job.set(name, grown_size(job.option(name), job.ranks(), first));
+    return;
+  }
+  const char* const option = job.kind() == Kind::training ? "--data" : "--generate";
+  const std::string input = job.option(option);
+  const bool is_generator = job.kind() == Kind::graph || input.starts_with("synthetic:");
+  job.set(option, grown(is_generator ? input : "", job.working_ranks(), first));
+}
+
+void fix_defaults_that_follow_ranks(UserJob& job, bool is_weak, int most_ranks) {
+  // By default one rank would take all cores, and a training would have other batches on each number of ranks.
+  if (job.kind() == Kind::graph && !job.has("--threads")) job.set("--threads", "1");
+  if (job.kind() != Kind::training) return;
+  if (!is_weak && !job.has("--workers")) job.set("--workers", std::to_string(most_ranks));
+  // A rank that only serves would count as one that works.
+  const std::string strategy = job.option("--strategy");
+  const bool has_servers = strategy.empty() || strategy == "sync" || strategy == "async" || strategy == "ssp";
+  if (has_servers && !job.has("--servers") && !job.has("--federated")) job.set("--servers", "all");
+}
+
+/// Without those that do not change the result.
+Words deciding_arguments(const UserJob& job) {
+  UserJob plain = writing_into(job, "");
+  for (const char* const name : {"--output", "--threads", "--partition"}) plain.remove(name);
+  return plain.arguments();
+}
+
+} // namespace
+
+std::vector<UserJob> scaled_jobs(const Words& words, bool is_weak, const std::vector<int>& ranks) {
+  std::vector<UserJob> jobs;
+  jobs.reserve(ranks.size());
+  for (const int count : ranks) jobs.emplace_back(words, count);
+  const UserJob first = jobs.front();
+  if (first.kind() == Kind::script)
+    throw core::InputError("a study needs the metrics of pregel, graphlearn, pstrain, ringbench or a vertex program");
+  if (first.has("--inject")) throw core::InputError("a study measures undisturbed runs: leave --inject out");
+  if (first.working_ranks() < 1) throw core::InputError("--ranks: the fewest are all --spares");
+  if (first.kind() == Kind::collectives && first.ranks() < 2)
+    throw core::InputError("--ranks: a collective needs two ranks at least");
+  const bool input_differs = inputs_of(first) != inputs_of(jobs.back());
+  if (input_differs && !is_weak) throw core::InputError("strong scaling has one input for all numbers of ranks");
+  for (UserJob& job : jobs) {
+    if (is_weak && !input_differs) grow_input(job, first.working_ranks());
+    fix_defaults_that_follow_ranks(job, is_weak, ranks.back());
+  }
+  return jobs;
+}
+
+bool promise_equal_results(const std::vector<UserJob>& jobs) {
+  const UserJob& job = jobs.front();
+  if (job.kind() == Kind::collectives || deciding_arguments(job) != deciding_arguments(jobs.back())) return false;
+  const std::string how = job.option(job.kind() == Kind::training ? "--strategy" : "--mode");
+  return (how.empty() || how == "sync" || how == "allreduce") && !job.has("--backup");
 }
 
 } // namespace command

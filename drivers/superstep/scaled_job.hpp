@@ -7,11 +7,11 @@
 
 namespace command {
 
-/// The job on `ranks`, one of `all_ranks`, which ascend. Strong scaling keeps its work, and weak scaling lets it grow
-/// with the ranks. InputError if that cannot be done.
-[[nodiscard]] Words scaled_job(const UserJob& job, bool is_weak, int ranks, const std::vector<int>& all_ranks);
+/// The job on each of `ranks`, which ascend. Strong scaling keeps its work, and weak scaling lets it grow with the
+/// ranks. InputError if that cannot be done.
+[[nodiscard]] std::vector<UserJob> scaled_jobs(const Words& words, bool is_weak, const std::vector<int>& ranks);
 
-/// Whether its result does not depend on the ranks.
-[[nodiscard]] bool promises_equal_results(const UserJob& job);
+/// Whether they must all give one result.
+[[nodiscard]] bool promise_equal_results(const std::vector<UserJob>& jobs);
 
 } // namespace command

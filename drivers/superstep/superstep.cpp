@@ -21,14 +21,12 @@ constexpr const char* kDescription =
     "`superstep check` is a short test of an allocation: the same build on all nodes, binding and idle cores, latency "
     "and bandwidth, a file that all ranks write, checkpoint speed, one-sided windows, and whether a killed rank is "
     "survived by relaunch and in place. Each warning or failure names its remedy.\n\n"
-    "`superstep drill` runs your own job of pregel, pstrain, graphlearn or a vertex program undisturbed, and then once "
-    "for each kill or freeze of a seeded rank in a seeded step. It compares the results, and prints a timeline with "
-    "the "
-    "time lost. The job's --output, --metrics and --checkpoint-dir are not touched.\n\n"
+    "`superstep drill` runs your own job undisturbed, and then once for each kill or freeze of a seeded rank at a "
+    "seeded moment. It compares the results, and prints a timeline with the time lost. A script has {output} in the "
+    "place of its result file.\n\n"
     "`superstep scale strong` or `weak` runs your own job of pregel, pstrain or ringbench alternately on each of "
-    "--ranks, "
-    "and writes scaling.csv and scaling.html with speed-up and efficiency. The same command continues an interrupted "
-    "study. For weak scaling, a generated input grows with the ranks, or {ranks} stands in the name of yours.\n\n"
+    "--ranks, and writes scaling.csv and scaling.html. The same command continues an interrupted study. In the job, "
+    "{ranks} stands for their number.\n\n"
     "Behind -- stands the launcher with its flags and the number of ranks, and then the job. Without a launcher, "
     "mpirun starts the tasks of the Slurm job, or else two ranks. A check that a launcher has started tries no "
     "kill.\n\n"
@@ -36,9 +34,10 @@ constexpr const char* kDescription =
     "command.";
 
 struct Options {
-  std::string name, kind, directory, json, ranks;
-  std::optional<double> timeout;
-  std::optional<int> kills, freezes, runs;
+  std::string name, kind, directory, json, ranks, between;
+  std::optional<double> timeout, tolerance;
+  std::optional<int> kills, freezes, victims, runs;
+  bool keep = false;
   std::optional<std::uint64_t> seed;
 };
 
@@ -54,21 +53,27 @@ void add_options(jobs::OptionTable& add, Options& o) {
       {"FILE"});
   add("timeout", o.timeout,
       "give up a step of the check, or a run of the job, after this time (default: 120 for a check; for a disturbed "
-      "run "
-      "120 and ten times the undisturbed one; else none)",
+      "run 120 and ten times the undisturbed one; else none)",
       {.placeholder = "SECONDS", .least = 1, .most = 1e6});
   add("kills", o.kills, "drill: runs in which a rank is killed (default: 1, or 0 with --freezes)",
       {.least = 0, .most = 1e6});
   add("freezes", o.freezes, "drill: runs in which a rank is stopped, until the job's own --timeout ends it",
       {.least = 0, .most = 1e6});
-  add("seed", o.seed, "drill: of the ranks and steps (default: 1)");
+  add("victims", o.victims, "drill: ranks that are struck in each run (default: 1)", {.least = 1, .most = 1e6});
+  add("between", o.between,
+      "drill: strike by the clock instead of in a step, between these fractions of the job's time (for a script: 0,1)",
+      {"A,B"});
+  add("seed", o.seed, "drill: of the ranks and moments (default: 1)");
+  add("tolerance", o.tolerance, "drill: by how much the numbers of a result, or a training loss, may differ",
+      {.least = 0});
+  add("keep", o.keep, "drill: keep the results and metrics of the runs");
   add("ranks", o.ranks, "scale: the numbers of ranks", {"N,N,..."});
   add("runs", o.runs, "scale: runs on each of them (default: 3)", {.least = 1, .most = 1e6});
 }
 
 void refuse_options_of_others(const Options& o) {
-  if (o.name != "drill" && (o.kills || o.freezes || o.seed))
-    throw core::InputError("--kills, --freezes and --seed are for a drill");
+  if (o.name != "drill" && (o.kills || o.freezes || o.seed || o.victims || o.tolerance || o.keep || !o.between.empty()))
+    throw core::InputError("--kills, --freezes, --victims, --between, --seed, --tolerance and --keep are for a drill");
   if (o.name != "scale" && (!o.ranks.empty() || o.runs))
     throw core::InputError("--ranks and --runs are for a scaling study");
   if (o.name != "scale" && !o.kind.empty())
@@ -90,7 +95,7 @@ int scale(const Options& o, const command::Words& job) {
       throw core::InputError(fmt::format("--ranks: '{}' is no number of ranks", item));
     ranks.insert(number);
   }
-  if (ranks.size() < 2) throw core::InputError("--ranks needs two numbers at least, such as 1,2,4");
+  if (ranks.empty()) throw core::InputError("--ranks is required, such as 1,2,4");
   return command::scale({.is_weak = o.kind == "weak",
                          .ranks = {ranks.begin(), ranks.end()},
                          .runs = o.runs.value_or(3),
@@ -108,14 +113,30 @@ int check(const Options& o, const command::Words& launcher) {
   return command::check_by_launching(options, launcher);
 }
 
+std::optional<command::Interval> fractions_of(const std::string& text) {
+  if (text.empty()) return std::nullopt;
+  command::Interval interval;
+  char comma = 0;
+  std::istringstream stream(text);
+  stream >> interval.begin >> comma >> interval.end;
+  if (stream.fail() || !stream.eof() || comma != ',' || interval.begin < 0 || interval.begin > interval.end ||
+      interval.end > 1)
+    throw core::InputError(fmt::format("--between: '{}' is not two ascending fractions, such as 0,1", text));
+  return interval;
+}
+
 int drill(const Options& o, const command::Words& job) {
   if (!o.json.empty() && o.json != "-") core::require_writable_target(o.json);
   return command::drill({.directory = o.directory.empty() ? "." : o.directory,
                          .json = o.json,
                          .kills = o.kills.value_or(o.freezes ? 0 : 1),
                          .freezes = o.freezes.value_or(0),
+                         .victims = o.victims.value_or(1),
                          .seed = o.seed.value_or(1),
-                         .timeout = o.timeout.value_or(0)},
+                         .between = fractions_of(o.between),
+                         .tolerance = o.tolerance.value_or(0),
+                         .timeout = o.timeout.value_or(0),
+                         .keeps_files = o.keep},
                         job);
 }
 

@@ -1,114 +1,133 @@
 #include "user_job.hpp"
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
-#include <fstream>
 
 #include <fmt/format.h>
 
-#include "core/clock.hpp"
-#include "core/files/checksum.hpp"
-#include "own_folder.hpp"
+#include "core/error.hpp"
 
 namespace command {
 namespace {
 
-std::string checksum_of_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  std::vector<char> buffer(std::size_t{1} << 20);
-  std::uint64_t sum = 0, bytes = 0;
-  while (file.read(buffer.data(), std::ssize(buffer)) || file.gcount() > 0) {
-    const auto piece = std::span(buffer).first(static_cast<std::size_t>(file.gcount()));
-    sum = sum * 0x9e3779b97f4a7c15ULL + core::checkpoint::checksum_of(std::as_bytes(piece));
-    bytes += piece.size();
-  }
-  return bytes == 0 ? "" : fmt::format("{:016x} of {} bytes", sum, bytes);
+constexpr std::string_view kRanksPlaceholder = "{ranks}";
+
+std::string name_of_program(const std::string& word) {
+  return std::filesystem::path(word).filename();
 }
 
-bool tells_of_a_failure(const std::string& line) {
-  constexpr std::array<std::string_view, 4> kBeginnings{"supervise: ", "recovery", "resumed from", "rank "};
-  return std::ranges::any_of(kBeginnings, [&](std::string_view beginning) { return line.starts_with(beginning); });
+std::optional<UserJob::Kind> kind_of(const std::string& word) {
+  if (word.find('=') != std::string::npos) return std::nullopt;
+  const std::string name = name_of_program(word);
+  if (name == "pregel" || name == "graphlearn") return UserJob::Kind::graph;
+  if (name == "pstrain") return UserJob::Kind::training;
+  if (name == "ringbench") return UserJob::Kind::collectives;
+  if (name == "python" || name.starts_with("python3") || name.ends_with(".py")) return UserJob::Kind::script;
+  return std::nullopt;
+}
+
+bool any_has(Words::const_iterator begin, Words::const_iterator end, std::string_view text) {
+  return std::any_of(begin, end, [&](const std::string& word) { return word.find(text) != std::string::npos; });
+}
+
+/// Where the program stands behind a launcher such as `jsrun -n {ranks}`; 0 for any other command.
+std::size_t program_behind_other_launcher(const Words& words) {
+  if (std::ranges::any_of(words, supervise::is_launcher)) return 0;
+  const auto program = std::ranges::find_if(words, [](const std::string& word) {
+    return kind_of(word).value_or(UserJob::Kind::script) != UserJob::Kind::script;
+  });
+  if (program == words.end() || !any_has(words.begin(), program, kRanksPlaceholder)) return 0;
+  return static_cast<std::size_t>(program - words.begin());
 }
 
 } // namespace
 
-Words without_options(const supervise::LaunchCommand& command, const std::vector<std::string>& options) {
-  Words words;
-  for (std::size_t i = 0; i < command.words.size(); ++i) {
-    const std::string& word = command.words[i];
-    const bool is_ours = i > command.program && std::ranges::count(options, word.substr(0, word.find('='))) != 0;
-    if (is_ours && word.find('=') == std::string::npos) ++i;
-    if (!is_ours && (i <= command.program || word != "--resume")) words.push_back(word);
+Words replaced(Words words, std::string_view placeholder, const std::string& value) {
+  for (std::string& word : words) {
+    for (std::size_t at = word.find(placeholder); at != std::string::npos;
+         at = word.find(placeholder, at + value.size()))
+      word.replace(at, placeholder.size(), value);
   }
   return words;
 }
 
-std::string JobRun::reason() const {
-  if (outcome.exit_code != 0 || outcome.has_timed_out) return outcome.reason();
-  return "it has written no result or metrics, as Superstep's programs do";
-}
-
 UserJob::UserJob(Words words, int ranks) {
+  take_supervision(words);
   if (words.empty()) throw core::InputError("the job stands behind --, as in: -- mpirun -n 4 pregel pagerank ...");
-  if (std::ranges::none_of(words, supervise::is_launcher)) {
-    const Words launcher = default_launcher();
-    words.insert(words.begin(), launcher.begin(), launcher.end());
-  }
-  try {
-    command_ = supervise::parse_launch_command(words);
-  } catch (const supervise::CommandError&) {
-    if (ranks == 0) throw;
-    const auto launcher = std::ranges::find_if(words, supervise::is_launcher);
-    words.insert(launcher + 1, {"-n", std::to_string(ranks)});
-    command_ = supervise::parse_launch_command(words);
-  }
-  if (const std::string file = option("--config"); !file.empty())
-    command_.config = jobs::parse_config(jobs::read_config_text(file), file);
-  for (const char* const name : {"--then", "--watch", "--window", "--inject", "--predict"}) {
-    if (supervise::program_has_option(command_, name))
-      throw core::InputError(fmt::format("the job must be one run with one result: leave {} out", name));
+  const std::size_t program = ranks == 0 ? 0 : program_behind_other_launcher(words);
+  if (ranks != 0) words = replaced(std::move(words), kRanksPlaceholder, std::to_string(ranks));
+  can_be_supervised_ = program == 0;
+  if (can_be_supervised_) {
+    command_ = launch_command_of(std::move(words), ranks);
+  } else {
+    command_.words = std::move(words);
+    command_.program = program;
+    command_.ranks = ranks;
   }
   // The program may stand behind a wrapper, such as that of a container.
-  for (const std::string& word : std::span(command_.words).subspan(command_.program)) {
-    if (std::filesystem::path(word).filename() == "pstrain") kind_ = Kind::training;
-    if (std::filesystem::path(word).filename() == "ringbench") kind_ = Kind::collectives;
+  for (std::size_t i = command_.program; i < command_.words.size(); ++i) {
+    if (const std::optional<Kind> kind = kind_of(command_.words[i])) {
+      kind_ = *kind;
+      command_.program = i;
+      break;
+    }
+  }
+  if (!kind_of(command_.words[command_.program]) &&
+      any_has(command_.words.begin(), command_.words.end(), kOutputPlaceholder))
+    kind_ = Kind::script;
+  if (kind_ == Kind::script) return;
+  if (const std::string file = option("--config"); !file.empty())
+    command_.config = jobs::parse_config(jobs::read_config_text(file), file);
+  for (const char* const name : {"--then", "--watch", "--window", "--predict"}) {
+    if (has(name)) throw core::InputError(fmt::format("the job must be one run with one result: leave {} out", name));
+  }
+  for (const char* const name : {"--graph", "--data"}) {
+    const std::string input = option(name);
+    std::error_code no_such_file;
+    if (input == "-" || input == "/dev/stdin" || std::filesystem::is_fifo(input, no_such_file))
+      throw core::InputError(fmt::format("{} {} can be read only once; put it into a file first", name, input));
   }
 }
 
-std::uint64_t UserJob::steps_of(const JobRun& run) const {
-  if (!trains()) return run.metrics.at("supersteps");
-  return run.metrics.at("gradients").get<std::uint64_t>() / run.metrics.at("workers").get<std::uint64_t>();
+void UserJob::take_supervision(Words& words) {
+  const auto launcher = std::ranges::find_if(words, supervise::is_launcher);
+  const auto first = std::find_if(words.begin(), launcher,
+                                  [](const std::string& word) { return name_of_program(word) == "supervise"; });
+  const auto separator = std::find(first, launcher, "--");
+  if (separator == launcher) return;
+  supervision_.emplace(first + 1, separator);
+  std::erase(*supervision_, "--quiet");
+  words.erase(first, separator + 1);
 }
 
-JobRun UserJob::run(const RunPlan& plan) const {
-  const OwnFolder files(plan.folder, "run");
-  const std::string result = files.path() + (trains() ? "/model.h5" : "/result.csv");
-  const std::string metrics = files.path() + "/metrics.json";
-  Words words =
-      without_options(command_, {"--output", "--metrics", "--json", "--checkpoint-dir", "--checkpoint-every"});
-  words.insert(words.end(), {kind_ == Kind::collectives ? "--json" : "--metrics", metrics});
-  // A result that the job asks for is part of its time.
-  if (plan.compares || !option("--output").empty()) words.insert(words.end(), {"--output", result});
-  if (plan.saves) words.insert(words.end(), {"--checkpoint-dir", files.path() + "/checkpoints"});
-  if (plan.checkpoint_every != 0)
-    words.insert(words.end(), {"--checkpoint-every", std::to_string(plan.checkpoint_every)});
-  words.insert(words.end(), plan.more.begin(), plan.more.end());
-  JobRun run;
-  const core::Stopwatch watch;
-  const auto take = [&](const std::string& line) {
-    if (tells_of_a_failure(line)) run.events.emplace_back(watch.seconds(), line);
-  };
-  Words supervision{"--replace", "--delay", "0", "--max-restarts", std::to_string(plan.restarts)};
-  if (!plan.saves) supervision.emplace_back("--from-scratch");
-  run.outcome = run_supervised(supervision, words, plan.seconds, take);
-  if (run.outcome.exit_code != 0 || run.outcome.has_timed_out) return run;
-  const auto written = nlohmann::json::parse(std::ifstream(metrics), nullptr, false);
-  if (!written.is_object()) return run;
-  // A model's file has the command line too.
-  if (plan.compares) run.checksum = trains() ? written.value("parameters_crc32", "") : checksum_of_file(result);
-  if (!plan.compares || !run.checksum.empty()) run.metrics = written;
-  return run;
+Words UserJob::arguments() const {
+  return {command_.words.begin() + static_cast<std::ptrdiff_t>(command_.program) + 1, command_.words.end()};
+}
+
+void UserJob::add(const std::string& name, const std::string& value) {
+  command_.words.insert(command_.words.end(), {name, value});
+}
+
+void UserJob::set(const std::string& name, const std::string& value) {
+  remove(name);
+  add(name, value);
+}
+
+void UserJob::remove(std::string_view name) {
+  const Words given = arguments();
+  command_.words.resize(command_.program + 1);
+  for (std::size_t i = 0; i < given.size(); ++i) {
+    if (given[i] == name)
+      ++i;
+    else if (given[i].substr(0, given[i].find('=')) != name)
+      command_.words.push_back(given[i]);
+  }
+}
+
+void UserJob::remove_flag(const std::string& name) {
+  Words& words = command_.words;
+  words.erase(std::remove(words.begin() + static_cast<std::ptrdiff_t>(command_.program), words.end(), name),
+              words.end());
 }
 
 } // namespace command

@@ -1,61 +1,58 @@
-// The user's command, run with its result, metrics and checkpoints in a folder of ours.
+// The user's command, taken apart.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
-
-#include <nlohmann/json.hpp>
 
 #include "launch.hpp"
 
 namespace command {
 
-struct JobRun {
-  Outcome outcome;
-  std::vector<std::pair<double, std::string>> events; ///< what it has said of failures and recoveries, and when
-  nlohmann::json metrics;                             ///< null if it has failed
-  std::string checksum;                               ///< of its result or model, if that was asked for
+/// In a script's command it stands for the file of the result.
+inline constexpr std::string_view kOutputPlaceholder = "{output}";
 
-  /// Why it has failed, in one line.
-  [[nodiscard]] std::string reason() const;
-};
-
-struct RunPlan {
-  std::string folder;                 ///< shared; the run's files are removed from it afterwards
-  bool compares = true;               ///< the result is written, for its checksum
-  std::uint64_t checkpoint_every = 0; ///< 0: the program's default
-  bool saves = true;                  ///< checkpoints
-  double seconds = 0;                 ///< until it is ended
-  Words more{};                       ///< arguments
-  int restarts = 0;
-};
-
-/// The words without these options of the program, which take one value, and without --resume.
-[[nodiscard]] Words without_options(const supervise::LaunchCommand& command, const std::vector<std::string>& options);
+/// The words with `value` for each `placeholder` in them.
+[[nodiscard]] Words replaced(Words words, std::string_view placeholder, const std::string& value);
 
 class UserJob {
  public:
-  enum class Kind : std::uint8_t { graph, training, collectives };
+  /// A program of an unknown name is taken for a vertex program, which has the options of pregel.
+  enum class Kind : std::uint8_t { graph, training, collectives, script };
 
-  /// Without a launcher it gets the default one; a launcher without a number gets `ranks`, if that is not 0. InputError
-  /// for a command that cannot be run again and compared.
+  /// Without a launcher it gets the default one. Unless `ranks` is 0, it replaces the launcher's number and {ranks}.
+  /// InputError for a command that cannot be run again and compared.
   explicit UserJob(Words words, int ranks = 0);
 
-  [[nodiscard]] const supervise::LaunchCommand& command() const noexcept { return command_; }
+  /// Without a supervise before it.
+  [[nodiscard]] const Words& words() const noexcept { return command_.words; }
+  /// The options of the user's own supervise, if the command begins with that.
+  [[nodiscard]] const std::optional<Words>& supervision() const noexcept { return supervision_; }
+  /// Whether supervise knows the launcher.
+  [[nodiscard]] bool can_be_supervised() const noexcept { return can_be_supervised_; }
   [[nodiscard]] Kind kind() const noexcept { return kind_; }
+  [[nodiscard]] int ranks() const noexcept { return command_.ranks; }
   /// The ranks that are no spares.
   [[nodiscard]] int working_ranks() const { return command_.ranks - supervise::spares_of(command_); }
-  [[nodiscard]] bool trains() const noexcept { return kind_ == Kind::training; }
-  [[nodiscard]] std::string option(const char* name) const { return supervise::program_option(command_, name); }
-  /// Supersteps, or gradient steps of a worker.
-  [[nodiscard]] std::uint64_t steps_of(const JobRun& run) const;
 
-  [[nodiscard]] JobRun run(const RunPlan& plan) const;
+  // Options of the program. Those of its --config are read too; they can be overridden, but not removed.
+  [[nodiscard]] bool has(std::string_view name) const { return supervise::program_has_option(command_, name); }
+  [[nodiscard]] std::string option(std::string_view name) const { return supervise::program_option(command_, name); }
+  [[nodiscard]] Words arguments() const;
+  void add(const std::string& name, const std::string& value);
+  void set(const std::string& name, const std::string& value);
+  /// Of an option that takes one value.
+  void remove(std::string_view name);
+  void remove_flag(const std::string& name);
 
  private:
+  void take_supervision(Words& words);
+
   supervise::LaunchCommand command_;
+  std::optional<Words> supervision_;
+  bool can_be_supervised_ = true;
   Kind kind_ = Kind::graph;
 };
 

@@ -1,11 +1,12 @@
 """Ranks that die, raise, or end before the others: the same bits, or an error; never a hang."""
 
 import runpy
+import shlex
 import subprocess
 
 import numpy as np
 import pytest
-from superstep_cli import BIN, REPOSITORY
+from superstep_cli import BIN, REPOSITORY, read_json
 
 import superstep
 
@@ -44,6 +45,17 @@ def test_a_killed_rank_with_its_share_of_a_table(python, launch, tmp_path):
     ended = python(EXAMPLES / "surviving_job.py", "edges.csv", "ranks.csv", *KILL, **launch)
     assert "superstep 5" in ended.err, str(ended)
     assert (tmp_path / "ranks.csv").read_text() == superstep.Graph.from_pandas(frame).pagerank().to_pandas().to_csv()
+
+
+def test_a_drill_of_a_script(python, launch, tmp_path):
+    drill = [BIN / "superstep", "drill", "--between", "0.1,0.3", "--json", "drill.json", "--"]
+    before = drill if launch["before"][0] != "sh" else ["sh", "-c", 'launcher=$1; shift; exec ' + shlex.join(map(str, drill)) +
+                                                        ' "$launcher" --with-ft ulfm "$@"', "sh"]
+    python("drilled.py", "{output}.npy", "--checkpoint-dir", "saved", ranks=3, before=before, timeout=150)
+    assert [run["passed"] for run in read_json(tmp_path / "drill.json")["runs"]] == [True]
+    assert [path.name for path in tmp_path.iterdir()] == ["drill.json"]
+    ended = python("drilled.py", "{output}", "--checkpoint-dir", "saved", "--shows-failures", ranks=3, before=before, timeout=150, code=1)
+    assert "FAILED: the result differs" in ended.out, str(ended)
 
 
 def test_a_killed_rank_in_a_vertex_program(python, launch):

@@ -1,6 +1,7 @@
 """`superstep drill` on the user's own command."""
 
 import os
+import pathlib
 
 from superstep_cli import BIN, LAUNCHER, CliTest, has_ulfm, main, read_json
 
@@ -17,12 +18,14 @@ class Drill(CliTest):
     def test_kills_and_freezes_leave_the_files_of_the_job_alone(self):
         (self.work / "mine.txt").write_text("mine")
         (self.work / "job.ini").write_text("checkpoint-dir = ck\ncheckpoint-every = 3\n")
-        found = self.drill(["--kills", 1, "--freezes", 1], [*PAGERANK, "--output=mine.txt", "--metrics", "m.json", "--resume", "--config", "job.ini"])
+        found = self.drill(["--kills", 1, "--freezes", 1], [*PAGERANK, "--output=mine.txt", "--metrics", "m.json", "--trace", "mine.txt", "--timeline=t.json",
+                                                            "--save-graph", "saved", "--quiet", "--resume", "--config", "job.ini"])
         self.assertEqual((self.work / "mine.txt").read_text(), "mine")
         self.assertEqual(([run["fault"] for run in found["runs"]], found["checkpoint_every"]), (["kill", "freeze"], 3))
         for run in found["runs"]:
             (resumed,) = [int(entry["event"].split()[-1]) for entry in run["timeline"] if entry["event"].startswith("resumed")]
             self.assertIn(resumed, range(3, run["step"] + 1, 3))
+            self.assertIn("drill: the fault strikes", [entry["event"] for entry in run["timeline"]])
             self.assertIn(f"the same result; {run['lost_seconds']:.2f} s lost", self.said.out)
 
     def test_a_training(self):
@@ -40,9 +43,34 @@ class Drill(CliTest):
         found = self.drill([], [BIN / "forgetful", "count", "--generate", "chain:n=50", "--threads", 1], code=1)
         self.assertIn("the result differs", found["runs"][0]["reason"])
 
+    def test_faults_by_the_clock(self):
+        job = [BIN / "pregel", "pagerank", "--generate", "kron:scale=12", "--iterations", 400]
+        found = self.drill(["--kills", 1, "--freezes", 1, "--between", "0.2,0.6"], job)
+        self.assertEqual([(run["relaunched"], len(run["after_seconds"])) for run in found["runs"]], [(True, 1)] * 2)
+        self.assertRegex(self.said.out, r"rank 0 \(process \d+\): silent for")
+        self.assertIn("the drill adds --checkpoint-dir", found["warnings"][0])
+
+    def test_the_own_supervise_and_fault_of_the_job(self):
+        (self.work / "runs").mkdir()
+        found = self.drill(["--keep", "--dir", "runs"], [*PAGERANK, "--checkpoint-dir", "ck", "--checkpoint-every", 5, "--inject", "rank=2,superstep=12"],
+                           launcher=["supervise", "--delay", 0, "--", *LAUNCHER], ranks=3)
+        metrics = read_json(pathlib.Path(found["kept"], "1/metrics.json"))
+        self.assertEqual((metrics["ranks"], metrics["resumed_from"]), (2, 10))
+
+    def test_a_fault_that_never_strikes_fails(self):
+        found = self.drill([], [*PAGERANK, "--inject", "rank=1,superstep=99"], code=1)
+        self.assertIn("no rank was lost", found["runs"][0]["reason"])
+
+    def test_a_tolerance(self):
+        job = [BIN / "forgetful", "count", "--generate", "chain:n=50", "--threads", 1]
+        self.drill(["--tolerance", 0.5], job, code=1)
+        self.drill(["--tolerance", 1e9], job)
+        self.assertIn("a result within the tolerance", self.said.out)
+
     def test_what_cannot_be_drilled(self):
         for job, reason in (([*PAGERANK, "--then", "wcc"], "leave --then out"), ([*PAGERANK, "--damping", 7], "fails undisturbed: pregel: error: --damping"),
-                            (["true"], "has written no result")):
+                            (["true"], "has written no result"), (["python3", "job.py"], "write {output}"),
+                            ([BIN / "pregel", "wcc", "--graph", "-"], "read only once")):
             self.drill([], job, code=2)
             self.assertIn(reason, self.said.err)
 

@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import shutil
 import signal
 import statistics
@@ -32,7 +33,7 @@ class Scale(CliTest):
     def test_strong_scaling_alternates_and_its_figures_are_those_of_the_runs(self):
         runs = self.scale("strong", [*PAGERANK, "--output", "mine.txt"], runs=3)
         self.assertEqual([run["ranks"] for run in runs], [1, 2] * 3)
-        self.assertEqual((os.listdir(self.work), sorted(os.listdir(self.work / "study"))), (["study"], ["scaling.csv", "scaling.html", "study.json"]))
+        self.assertEqual((os.listdir(self.work), sorted(os.listdir(self.work / "study"))), (["study"], ["metrics", "scaling.csv", "scaling.html", "study.json"]))
         self.assertIn("All numbers of ranks gave the same result", self.said.out)
         one, two = ([run["samples"][0]["seconds"] for run in runs[first::2]] for first in (0, 1))
         row = read_csv(self.work / "study/scaling.csv")[1]
@@ -47,7 +48,7 @@ class Scale(CliTest):
             self.assertIn("run 1 of 50 on 1 rank", process.stderr.readline())
             process.send_signal(signal.SIGTERM)
             wait_for_end(process, 60)
-        self.assertEqual((process.returncode, os.listdir(self.work / "study")), (143, ["study.json"]))
+        self.assertEqual((process.returncode, sorted(os.listdir(self.work / "study"))), (143, ["metrics", "study.json"]))
         before = read_json(self.work / "study/study.json")["runs"]
         runs = self.scale("strong", PAGERANK, runs=len(before) // 2 + 1)
         self.assertEqual((runs[:len(before)], len(runs)), (before, len(before) // 2 * 2 + 2))
@@ -57,7 +58,7 @@ class Scale(CliTest):
     def test_weak_scaling_grows_the_input(self):
         for ranks in 1, 2:
             (self.work / f"g{ranks}.txt").write_text("".join(f"{v} {v + 1}\n" for v in range(9 * ranks)))
-        for number, (job, word) in enumerate(((PAGERANK, "kron:scale=9"), ([BIN / "pregel", "wcc", "--graph", "g{ranks}.txt"], "g2.txt"),
+        for number, (job, word) in enumerate((([*PAGERANK, "--output", "r{ranks}.txt"], "kron:scale=9"), ([BIN / "pregel", "wcc", "--graph", "g{ranks}.txt"], "g2.txt"),
                                               ([BIN / "pstrain", "ridge", "--data=synthetic:ridge,rows=300,features=4"], "synthetic:ridge,rows=600,features=4"))):
             self.assertIn(word, self.scale("weak", job, directory=str(number))[1]["command"])
 
@@ -67,6 +68,24 @@ class Scale(CliTest):
         self.scale("strong", [BIN / "ringbench", "--algorithms", "chunked_ring", "--min", "4K", "--max", "4K", "--iterations", 3], ranks="2,3", directory="ring")
         rows = read_csv(self.work / "ring/scaling.csv")
         self.assertEqual([(row["series"], row["speed_up"]) for row in rows], [("chunked_ring with 4096 bytes of f32", row["efficiency"]) for row in rows])
+
+    def test_weak_scaling_grows_the_vector_of_a_collective(self):
+        self.scale("weak", [BIN / "ringbench", "--algorithms", "chunked_ring", "--min", "4K", "--max", "4K", "--iterations", 3], ranks="2,4")
+        self.assertEqual(read_json(self.work / "study/metrics/ranks4-run1.json")["results"][0]["bytes"], 8192)
+        self.assertEqual([row["series"] for row in read_csv(self.work / "study/scaling.csv")], ["chunked_ring with 2048 bytes of f32 per rank"] * 2)
+
+    def test_any_launcher_that_takes_the_ranks(self):
+        (self.work / "launch.sh").write_text(f'exec {shlex.join(map(str, LAUNCHER))} "$@"\n')
+        for directory, launcher in ("known", LAUNCHER), ("other", ["sh", "launch.sh"]):
+            self.run_well("superstep", "scale", "strong", "--ranks", "1,3", "--runs", 1, "--dir", directory, "--", *launcher, "{ranks}", *PAGERANK,
+                          cwd=self.work)
+            self.assertEqual(read_json(self.work / directory / "metrics/ranks3-run1.json")["ranks"], 3)
+
+    def test_a_study_does_not_go_on_with_another_input(self):
+        for edges, code in ("0 1\n", 0), ("0 1\n1 2\n", 2):
+            (self.work / "g.txt").write_text(edges)
+            self.scale("strong", [BIN / "pregel", "wcc", "--graph", "g.txt"], code=code)
+        self.assertIn("another build or input", self.said.err)
 
     def test_a_result_that_depends_on_the_ranks_fails(self):
         self.scale("strong", [BIN / "forgetful", "count", "--generate", "chain:n=50"], code=1)

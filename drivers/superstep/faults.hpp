@@ -1,0 +1,38 @@
+// Which ranks a drill strikes, and when.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "drill.hpp"
+#include "job_run.hpp"
+
+namespace command {
+
+/// What the undisturbed run has shown of the job.
+struct JobLength {
+  std::uint64_t steps = 0, checkpoint_every = 0; ///< 0 for a script
+  Interval whole, of_steps;                      ///< seconds since the ranks started
+};
+
+struct Fault {
+  bool freezes = false;
+  std::vector<int> ranks;      ///< none if the job has its own --inject
+  std::vector<double> seconds; ///< for each of them, since the ranks started; none if it strikes in a step
+  std::uint64_t step = 0;
+};
+
+/// That of run `number`. The same arguments give the same fault.
+[[nodiscard]] Fault draw_fault(const DrillOptions& options, const UserJob& job, const JobLength& length, int number,
+                               int attempt);
+
+/// Puts the fault into the job's options or into the environment of the next launch.
+void arm(const Fault& fault, UserJob& job);
+
+/// "rank 2 is killed in superstep 7"
+[[nodiscard]] std::string description_of(const Fault& fault, const UserJob& job);
+
+[[nodiscard]] const char* name_of_step(const UserJob& job) noexcept;
+
+} // namespace command

@@ -1,0 +1,113 @@
+#include "job_run.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <limits>
+#include <regex>
+
+#include <fmt/format.h>
+
+#include "core/clock.hpp"
+#include "results.hpp"
+
+namespace command {
+namespace {
+
+using Kind = UserJob::Kind;
+
+/// The line without a launcher's label, if it tells of a failure or a recovery.
+std::optional<std::string> event_in(const std::string& line) {
+  constexpr std::size_t kLongestLabel = 200;
+  static const std::regex kBeginning(R"(supervise: |drill: the |recovery: |resumed from the |rank \d+ \(process )");
+  const std::string head = line.substr(0, kLongestLabel);
+  std::smatch found;
+  if (!std::regex_search(head, found, kBeginning)) return std::nullopt;
+  return line.substr(static_cast<std::size_t>(found.position()));
+}
+
+/// A result that is compared is text: other formats may have the command line in them, or depend on the ranks.
+std::string result_name(const UserJob& job, bool compares) {
+  if (job.kind() == Kind::training) return "model.h5";
+  const std::string name = std::filesystem::path(job.option("--output")).filename();
+  const std::string ending = name.substr(std::min(name.find('.'), name.size()));
+  return job.kind() == Kind::script || !compares || ending == ".txt" ? "result" + ending : "result.csv";
+}
+
+/// A script may have `{output}.npy`, or add an ending itself.
+std::string result_of_script(const std::string& folder) {
+  std::vector<std::string> found;
+  for (const auto& entry : std::filesystem::directory_iterator(folder)) found.push_back(entry.path());
+  return found.size() == 1 ? found.front() : folder;
+}
+
+/// Returns why the files are not those of a successful run, or nothing.
+std::string read_files(const UserJob& job, const RunPlan& plan, JobRun& run) {
+  if (job.kind() == Kind::script) {
+    run.result = result_of_script(std::filesystem::path(run.result).parent_path());
+    run.checksum = checksum_of_result(run.result);
+    return run.checksum.empty() ? "it has written no result" : "";
+  }
+  const auto metrics = nlohmann::json::parse(std::ifstream(plan.folder + "/metrics.json"), nullptr, false);
+  if (!metrics.is_object()) return "it has written no result or metrics, as Superstep's programs do";
+  run.metrics = metrics;
+  if (!plan.compares) return "";
+  // A model's file has the command line too.
+  run.checksum = job.kind() == Kind::training ? metrics.value("parameters_crc32", "") : checksum_of_result(run.result);
+  return run.checksum.empty() ? "it has written no result" : "";
+}
+
+} // namespace
+
+std::optional<double> JobRun::time_of(std::string_view beginning) const {
+  const auto found = std::ranges::find_if(events, [&](const Event& each) { return each.event.starts_with(beginning); });
+  return found == events.end() ? std::nullopt : std::optional(found->seconds);
+}
+
+UserJob writing_into(UserJob job, const std::string& folder) {
+  job.remove_flag("--resume");
+  if (job.has("--checkpoint-dir")) job.set("--checkpoint-dir", folder + "/checkpoints");
+  if (job.kind() == Kind::script) {
+    if (job.option("--metrics").ends_with(".json")) job.set("--metrics", folder + "/metrics.json");
+    return job;
+  }
+  job.set(job.kind() == Kind::collectives ? "--json" : "--metrics", folder + "/metrics.json");
+  for (const std::string name : {"--trace", "--trace-vertices", "--timeline", "--joined", "--old-ids", "--save-graph",
+                                 "--save-model", "--log-dir", "--csv"}) {
+    if (job.has(name))
+      job.set(name, fmt::format("{}/{}{}", folder, name.substr(2),
+                                std::filesystem::path(job.option(name)).extension().string()));
+  }
+  return job;
+}
+
+JobRun run_job(const UserJob& job, const RunPlan& plan) {
+  const bool is_script = job.kind() == Kind::script;
+  const std::string results = is_script ? plan.folder + "/output" : plan.folder;
+  std::filesystem::create_directories(results);
+  JobRun run;
+  run.result = results + '/' + result_name(job, plan.compares);
+  UserJob moved = writing_into(job, plan.folder);
+  // A result that the job asks for is part of its time.
+  if (job.has("--output") || (plan.compares && !is_script)) moved.set("--output", run.result);
+  const Words words = replaced(moved.words(), kOutputPlaceholder, run.result);
+
+  const core::Stopwatch watch;
+  const auto take = [&](const std::string& line) {
+    const std::optional<std::string> event = event_in(line);
+    if (!event) return;
+    run.events.push_back({watch.seconds(), *event});
+    if (plan.take_event) plan.take_event(run.events.back());
+  };
+  Words supervision = plan.supervision;
+  if (!job.has("--checkpoint-dir") && std::ranges::count(supervision, "--from-scratch") == 0)
+    supervision.emplace_back("--from-scratch");
+  const double seconds = plan.seconds > 0 ? plan.seconds : std::numeric_limits<double>::infinity();
+  run.outcome =
+      job.can_be_supervised() ? run_supervised(supervision, words, seconds, take) : run_command(words, seconds, take);
+  const bool has_ended_well = run.outcome.exit_code == 0 && !run.outcome.has_timed_out;
+  run.failure = has_ended_well ? read_files(job, plan, run) : run.outcome.reason();
+  return run;
+}
+
+} // namespace command
