@@ -4,8 +4,8 @@
   benchmarks/scaling/scaling_study.py strong|weak --results DIR [--workloads "pagerank bfs wcc sssp cnn allreduce"]
       [--ranks 1,2,4] [--threads 1] [--scale 18] [--rounds 3] [--launch "mpirun -n {ranks}"] [--cluster 200mbit]
 
-Every point (ranks x threads) of a workload is run `rounds` times, all points in turn, so that a slow minute of the
-machine meets all of them; medians are reported. A unit is a rank's thread. Graphs are Kronecker graphs: strong scaling
+These are fixed workloads for `superstep scale`, which runs every point (ranks x threads) `rounds` times; medians are
+reported. A unit is a rank's thread. Graphs are Kronecker graphs: strong scaling
 has one of --scale for all, weak scaling one that is twice as large for twice the units (so units must be powers of two).
 Columns (threads and scale only where they differ):
 
@@ -33,6 +33,9 @@ import tempfile
 
 from jobs import BIN, CLUSTER, default_launch, numbers, run
 
+WORKLOADS = ("pagerank", "bfs", "wcc", "sssp", "cnn", "allreduce")
+ITERATIONS = 20  # of PageRank
+
 
 @functools.cache
 def source_of(scale):
@@ -46,68 +49,40 @@ def source_of(scale):
         return next(run["source"] for run in json.loads(metrics.read_text())["runs"] if run["supersteps"] > 3)
 
 
-class Graph:
-    """A vertex program on a Kronecker graph. `rounds`: how often it looks at all edges, if that is given."""
-
-    def __init__(self, algorithm, rounds=None):
-        self.algorithm, self.rounds = algorithm, rounds
-
-    def options(self, point):
-        if self.rounds:
-            return ["--iterations", self.rounds]
-        return ["--source", source_of(point.scale)] if self.algorithm in ("bfs", "sssp") else []
-
-    def words(self, point, metrics):
-        weights = ",weights=int" if self.algorithm == "sssp" else ""
-        return [BIN / "pregel", self.algorithm, *self.options(point), "--generate", f"kron:scale={point.scale}{weights}",
-                "--threads", point.threads, "--quiet", "--metrics", metrics,
-                # the model of the time is of whole hubs and a plain exchange
-                "--hub-threshold=off", *(f"--{name}-exchange=off" for name in ("compress", "overlap", "relay"))]
-
-    def read(self, metrics):
-        steps = metrics["per_superstep"]
-        parts = {name: sum(step[f"{name}_seconds"] for step in steps) for name in ("compute", "exchange", "wait")}
-        return {"seconds": metrics["run_seconds"], "rate": metrics["edges"] * (self.rounds or 1) / metrics["run_seconds"],
-                "io": metrics["load_seconds"] + metrics["output_seconds"] + metrics["checkpoint_seconds"], **parts}
+def command_of(name, threads):
+    """What all points of a workload share."""
+    if name == "allreduce":
+        return [BIN / "ringbench", "--algorithms", "automatic", "--min", "8M", "--max", "8M"]
+    if name == "cnn":
+        return [BIN / "pstrain", "cnn", "--strategy", "allreduce", "--workers", "{ranks}", "--epochs", 1, "--quiet"]
+    return [BIN / "pregel", name, *(["--iterations", ITERATIONS] if name == "pagerank" else []), "--threads", threads, "--quiet",
+            # the model of the time is of whole hubs and a plain exchange
+            "--hub-threshold=off", *(f"--{part}-exchange=off" for part in ("compress", "overlap", "relay"))]
 
 
-class Training:
-    """The convolutional network, data parallel: 64 samples a round in strong scaling, 32 a rank in weak."""
-
-    def __init__(self, kind):
-        self.kind = kind
-
-    def words(self, point, metrics):
-        workers, batch = point.ranks, 32 if self.kind == "weak" else 64 // point.ranks
-        rows = 1024 * (point.ranks if self.kind == "weak" else 1)
-        return [BIN / "pstrain", "cnn", "--data", f"synthetic:images,size=28,classes=10,rows={rows}", "--strategy",
-                "allreduce", "--workers", workers, "--batch", batch, "--epochs", 1, "--quiet", "--metrics", metrics]
-
-    def read(self, metrics):
-        wait = metrics["wait_seconds"] / metrics["workers"]
-        return {"seconds": metrics["train_seconds"], "rate": metrics["samples_per_second"], "io": 0, "exchange": 0,
-                "compute": metrics["train_seconds"] - wait, "wait": wait}
+def configuration_of(point, kind):
+    """The input of one point. The network has 64 samples a round in strong scaling, and 32 a rank in weak."""
+    if point.name == "cnn":
+        rows, batch = (1024 * point.ranks, 32) if kind == "weak" else (1024, 64 // point.ranks)
+        return f'data = "synthetic:images,size=28,classes=10,rows={rows}"\nbatch = {batch}\n'
+    weights = ",weights=int" if point.name == "sssp" else ""
+    source = f"source = {source_of(point.scale)}\n" if point.name in ("bfs", "sssp") else ""
+    return f'generate = "kron:scale={point.scale}{weights}"\n{source}'
 
 
-class AllReduce:
-    """8 MiB of float32 from every rank."""
-
-    def words(self, point, metrics):
-        return [BIN / "ringbench", "--algorithms", "automatic", "--min", "8M", "--max", "8M", "--json", metrics]
-
-    def read(self, metrics):
+def columns_of(name, metrics):
+    if name == "allreduce":
         row = metrics["results"][0]
         return {"seconds": row["seconds_median"], "rate": row["busbw"], "compute": 0, "exchange": row["seconds_median"],
                 "wait": 0, "io": 0}
-
-
-def workload(name, kind):
-    made = {"pagerank": lambda: Graph("pagerank", rounds=20), "bfs": lambda: Graph("bfs"),
-            "wcc": lambda: Graph("wcc"), "sssp": lambda: Graph("sssp"), "cnn": lambda: Training(kind),
-            "allreduce": AllReduce}
-    if name not in made:
-        sys.exit(f"scaling_study.py: no workload '{name}'; known: {' '.join(made)}")
-    return made[name]()
+    if name == "cnn":
+        wait = metrics["wait_seconds"] / metrics["workers"]
+        return {"seconds": metrics["train_seconds"], "rate": metrics["samples_per_second"], "io": 0, "exchange": 0,
+                "compute": metrics["train_seconds"] - wait, "wait": wait}
+    parts = {part: sum(step[f"{part}_seconds"] for step in metrics["per_superstep"]) for part in ("compute", "exchange", "wait")}
+    edges = metrics["edges"] * (ITERATIONS if name == "pagerank" else 1)
+    return {"seconds": metrics["run_seconds"], "rate": edges / metrics["run_seconds"],
+            "io": metrics["load_seconds"] + metrics["output_seconds"] + metrics["checkpoint_seconds"], **parts}
 
 
 class Point:
@@ -115,10 +90,6 @@ class Point:
         self.metrics = []
         self.name, self.ranks, self.threads, self.scale = name, ranks, threads, scale
         self.runs = []
-
-    @property
-    def units(self):
-        return self.ranks * self.threads
 
     def result(self):
         medians = {key: statistics.median(run[key] for run in self.runs) for key in self.runs[0]}
@@ -145,16 +116,23 @@ def points_of(name, options):
     return points
 
 
-def run_point(point, work, options):
-    with tempfile.TemporaryDirectory() as directory:
-        metrics = pathlib.Path(directory) / "metrics.json"
-        launch = [word.format(ranks=point.ranks, threads=point.threads) for word in shlex.split(options.launch)]
-        words = [*launch, *work.words(point, metrics)]
-        run(words, options.limit)
-        if not metrics.exists():
-            sys.exit(f"scaling_study.py: no metrics were left by: {' '.join(map(str, words))}")
-        point.runs.append(work.read(json.loads(metrics.read_text())))
-        point.metrics.append(metrics.read_text())
+def add_round(number, points, directory, options):
+    """Continues the study of points that differ only in their ranks."""
+    name, threads = points[0].name, points[0].threads
+    study = directory / f"{name}-{threads}"
+    job = [*(word.format(ranks="{ranks}", threads=threads) for word in shlex.split(options.launch)), *command_of(name, threads)]
+    if name != "allreduce":
+        is_one_job = options.kind == "strong" and name != "cnn"  # then the results are compared
+        job += ["--config", f"{study}-{points[0].ranks if is_one_job else '{ranks}'}.toml"]
+        for point in points if number == 1 else []:
+            pathlib.Path(f"{study}-{point.ranks}.toml").write_text(configuration_of(point, options.kind))
+    run([BIN / "superstep", "scale", "strong" if name == "allreduce" else options.kind, "--dir", study, "--runs", number,
+         "--ranks", ",".join(str(point.ranks) for point in points), "--timeout", max(options.limit, 1), "--", *job], limit=None)
+    for point in points:
+        point.metrics.append((study / f"metrics/ranks{point.ranks}-run{number}.json").read_text())
+        point.runs.append(columns_of(name, json.loads(point.metrics[-1])))
+        print(f"round {number} of {options.rounds}: {name} on {point.ranks} x {threads}: {point.runs[-1]['seconds']:.4f} s",
+              file=sys.stderr, flush=True)
 
 
 def write_report(points, options):
@@ -210,7 +188,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("kind", choices=("strong", "weak"))
     parser.add_argument("--results", type=pathlib.Path, required=True, help="directory for STUDY.json and STUDY.csv")
-    parser.add_argument("--workloads", default="pagerank bfs wcc sssp cnn allreduce")
+    parser.add_argument("--workloads", default=" ".join(WORKLOADS))
     parser.add_argument("--ranks", type=numbers, default=[1, 2, 4])
     parser.add_argument("--threads", type=numbers, default=[1])
     parser.add_argument("--scale", type=int, default=18, help="of the graph; in weak scaling of one unit's graph (18)")
@@ -222,17 +200,22 @@ def main():
     if options.cluster and options.launch:
         parser.error("--cluster and --launch exclude each other")
     options.launch = options.launch or (f"{CLUSTER} run -n {{ranks}} --hosts {{ranks}}" if options.cluster else default_launch())
-    works = {name: workload(name, options.kind) for name in options.workloads.split()}
-    points = [point for name in works for point in points_of(name, options)]
+    names = dict.fromkeys(options.workloads.split())
+    for name in names:
+        if name not in WORKLOADS:
+            sys.exit(f"scaling_study.py: no workload '{name}'; known: {' '.join(WORKLOADS)}")
+    points = [point for name in names for point in points_of(name, options)]
+    studies = {}
+    for point in points:
+        studies.setdefault((point.name, point.threads), []).append(point)
     options.results.mkdir(parents=True, exist_ok=True)
     if options.cluster:
         subprocess.run([CLUSTER, "up", str(max(options.ranks)), options.cluster], check=True)
     try:
-        for number in range(options.rounds):
-            for point in points:
-                run_point(point, works[point.name], options)
-                print(f"round {number + 1} of {options.rounds}: {point.name} on {point.ranks} x {point.threads}: "
-                      f"{point.runs[-1]['seconds']:.4f} s", file=sys.stderr, flush=True)
+        with tempfile.TemporaryDirectory(dir=options.results.resolve()) as directory:
+            for number in range(1, options.rounds + 1):
+                for study in studies.values():
+                    add_round(number, study, pathlib.Path(directory), options)
     finally:
         if options.cluster:
             subprocess.run([CLUSTER, "down"], check=False)

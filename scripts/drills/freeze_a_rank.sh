@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Freezes a random rank at a random moment (kill -STOP): it is alive, and silent. Each time it must be named and killed
+# Freezes a random rank at a random moment by `superstep drill`: it is alive, and silent. Each time it must be named and killed
 # within --timeout + 2 seconds, the job must recover and give the same bytes as the undisturbed run, and no process,
 # stopped or not, is left behind.
 #
@@ -11,4 +11,4 @@
 #   --ranks, --algorithm, --graph, --iterations (100), --checkpoint-every, --seed, --limit, --keep: as for kill_a_rank.sh
 set -euo pipefail
 source "$(dirname "$0")/lib/drill.sh"
-run_drill freeze_a_rank "in-place memory relaunch" "$@"
+run_drill strike_a_rank "in-place memory relaunch" --fault freezes --times 3 --timeout 2 "$@"

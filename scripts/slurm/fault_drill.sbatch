@@ -5,7 +5,7 @@
 #SBATCH --time=00:30:00
 #SBATCH --output=%x-%j.out
 #SBATCH --no-kill
-# A drill: the last rank, which is on the last node, is killed in the middle of a job; the job recovers inside the
+# `superstep drill`: the last rank, which is on the last node, is killed in the middle of a job; the job recovers inside the
 # allocation and must give the same bytes as without a fault.
 #
 #   sbatch [SBATCH OPTIONS] scripts/slurm/fault_drill.sbatch [ALGORITHM AND GRAPH]
@@ -22,26 +22,19 @@ source "$here/batch.sh"
 
 [ $# -gt 0 ] || set -- pagerank --generate kron:scale=14 --iterations 30
 [ "$tasks" -ge 2 ] || fail "needs two ranks at least, one to lose"
-job=(-n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" --checkpoint-every 5)
+status=0
+run "$programs/superstep" drill --dir "$results" --json "$results/drill.json" --keep -- \
+  supervise --max-restarts 3 -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" \
+  --checkpoint-dir checkpoints --checkpoint-every 5 --output result.txt --inject "rank=$((tasks - 1)),superstep=12" || status=$?
+[ "$status" -eq 0 ] || fail "the drill failed" "$status"
 
-say "undisturbed"
-run "${launch_once[@]}" "${job[@]}" --output "$results/undisturbed.txt" --metrics "$results/undisturbed.json" \
-  --checkpoint-dir "$results/checkpoints-undisturbed"
-say "rank $((tasks - 1)) is killed in superstep 12"
-run "$programs/supervise" --max-restarts 3 -- "${launcher[@]}" "${job[@]}" --output "$results/disturbed.txt" \
-  --metrics "$results/disturbed.json" --checkpoint-dir "$results/checkpoints" \
-  --inject "rank=$((tasks - 1)),superstep=12"
-
-# The fault must have happened, or the drill has shown nothing.
-/usr/bin/env python3 - "$results/disturbed.json" <<'PYTHON'
-import json, sys
-metrics = json.load(open(sys.argv[1]))
-back = [r["restored_from"] for r in metrics["recoveries"]] or [metrics["resumed_from"]]
-if back == [None]:
-    sys.exit("the drill failed: nothing was recovered")
-print(f"== recovered on {metrics['ranks']} ranks from superstep {back[-1]}")
-PYTHON
-"$programs/superstep-report" "$results/undisturbed.json" "$results/disturbed.json" --output "$results/report.html" ||
-  say "no report was written"
-cmp "$results/undisturbed.txt" "$results/disturbed.txt" || fail "the drill failed: the results differ" 1
+kept=$(sed -n 's/^  "kept": ".*\/\(superstep-drill-[[:alnum:]]*\)",$/\1/p' "$results/drill.json")
+cd "$results"
+rm -r "${kept:?}/first"
+mv "$kept/1" "$kept/disturbed"
+for name in undisturbed disturbed; do
+  mv "$kept/$name/result.txt" "$name.txt"
+  mv "$kept/$name/metrics.json" "$name.json"
+done
+"$programs/superstep-report" undisturbed.json disturbed.json --output report.html || say "no report was written"
 say "same bytes"

@@ -76,6 +76,7 @@ class Reference:
 
 class Drill:
     executable = "pregel"
+    page_name = pathlib.Path(sys.argv[0]).stem
     pause = 0.002  # between two searches for the ranks
 
     def __init__(self, title, options, columns):
@@ -234,7 +235,7 @@ class Drill:
 
     def write_report(self):
         """The undisturbed run and the first disturbed ones on one page."""
-        page = REPOSITORY / "results" / "drills" / f"{pathlib.Path(sys.argv[0]).stem}-{self.options.recovery}.html"
+        page = REPOSITORY / "results" / "drills" / f"{self.page_name}-{self.options.recovery}.html"
         try:
             page.parent.mkdir(parents=True, exist_ok=True)
             subprocess.run([programs() / "superstep-report", *(path.name for path in self.reported), "--output", page],

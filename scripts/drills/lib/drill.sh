@@ -3,7 +3,7 @@
 #
 # A drill in place, or with copies in memory, needs an MPI whose jobs survive a death: it runs itself through
 # with_openmpi5.sh. Relaunching works with the machine's own MPI and the release build (or SUPERSTEP_BIN_DIR). What a
-# drill does once it is there is the Python script of the same name in this directory.
+# drill does once it is there is a Python script in this directory.
 drills=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 source "$drills/../lib/common.sh"
 
@@ -17,7 +17,7 @@ run_python() {
 # run_natively SCRIPT WAY ARGUMENT...: with this machine's MPI and its release build.
 run_natively() {
   if [ -z "${SUPERSTEP_BIN_DIR:-}" ]; then
-    reconfigure=no build_preset release "${drilled_program:-pregel}" supervise superstep-report >&2
+    reconfigure=no build_preset release "${drilled_program:-pregel}" supervise superstep superstep-report >&2
     export SUPERSTEP_BIN_DIR=$repository/build/release/bin
   fi
   source "$repository/scripts/lib/mpi_env.sh"
