@@ -26,8 +26,8 @@ def prose(text: str) -> str:
     return "".join(code(part.strip("`")) if index % 2 else part for index, part in enumerate(parts))
 
 
-def markdown_of(command: str, block: Block) -> Iterator[str]:
-    """The lines of a usage line, a paragraph, a list of examples or a table."""
+def markdown_of(command: str, block: Block, of_pregel: set[tuple[str, str]]) -> Iterator[str]:
+    """The lines of a usage line, a paragraph, a list of examples or a table. Options in `of_pregel` are only named."""
     if block.text.startswith("Usage: "):
         yield from ("```text", block.text.removeprefix("Usage: "), "```")
     elif not block.entries:
@@ -37,7 +37,9 @@ def markdown_of(command: str, block: Block) -> Iterator[str]:
         first_name, first_text = block.entries[0]
         if first_text:
             yield from (f"| {'Option' if first_name.startswith('-') else 'Name'} | Description |", "|---|---|")
-            yield from (f"| {code(name)} | {prose(text)} |" for name, text in block.entries)
+            yield from (f"| {code(name)} | {prose(text)} |" for name, text in block.entries if (name, text) not in of_pregel)
+            if repeated := [code(name.split()[0]) for name, text in block.entries if (name, text) in of_pregel]:
+                yield f"| {', '.join(repeated)} | as for [pregel](#pregel) |"
         else:
             yield from ("```text", *(name for name, _ in block.entries), "```")
 
@@ -45,13 +47,16 @@ def markdown_of(command: str, block: Block) -> Iterator[str]:
 def reference(programs: pathlib.Path) -> str:
     """The sections of all commands."""
     lines = []
+    of_pregel: set[tuple[str, str]] = set()
     for command in COMMANDS:
         program, *words = command.split()
         # The page also lists the optional partitioner if this build lacks it.
         text = help_of(str(programs / program), *words).replace("|fennel|FILE", "|fennel|scotch|FILE")
         lines += ["", f"## {command}"]
         for block in parse_help(text):
-            lines += ["", *markdown_of(command, block)]
+            lines += ["", *markdown_of(command, block, set() if command == "pregel" else of_pregel)]
+            if command == "pregel":
+                of_pregel.update((name, text) for name, text in block.entries if name.startswith("-"))
     return "\n".join(lines) + "\n"
 
 
