@@ -59,16 +59,18 @@ write_basic_package_version_file(${CMAKE_BINARY_DIR}/SuperstepConfigVersion.cmak
 install(FILES ${CMAKE_BINARY_DIR}/SuperstepConfig.cmake ${CMAKE_BINARY_DIR}/SuperstepConfigVersion.cmake
   cmake/SuperstepHdf5.cmake cmake/SuperstepHttplib.cmake cmake/SuperstepZstd.cmake
   DESTINATION ${superstep_package_dir})
-# The batch scripts, with what they call, in the layout of the repository.
-set(superstep_scripts ${CMAKE_INSTALL_DATADIR}/superstep)
-install(DIRECTORY scripts/slurm scripts/plots DESTINATION ${superstep_scripts}/scripts USE_SOURCE_PERMISSIONS
-  PATTERN __pycache__ EXCLUDE PATTERN README.md EXCLUDE PATTERN local_slurm.sh EXCLUDE)
-install(FILES scripts/lib/common.sh scripts/lib/conda.sh scripts/lib/mpi_env.sh DESTINATION ${superstep_scripts}/scripts/lib)
-install(FILES benchmarks/scaling/jobs.py DESTINATION ${superstep_scripts}/benchmarks/scaling)
-install(PROGRAMS benchmarks/scaling/scaling_study.py DESTINATION ${superstep_scripts}/benchmarks/scaling)
+# The batch scripts, with what they call, in the layout of the repository. Further arguments are those of install().
+function(superstep_install_batch_scripts destination)
+  install(DIRECTORY scripts/slurm scripts/plots DESTINATION ${destination}/scripts USE_SOURCE_PERMISSIONS ${ARGN}
+    PATTERN __pycache__ EXCLUDE PATTERN README.md EXCLUDE PATTERN local_slurm.sh EXCLUDE)
+  install(FILES scripts/lib/common.sh scripts/lib/conda.sh scripts/lib/mpi_env.sh DESTINATION ${destination}/scripts/lib ${ARGN})
+  install(FILES benchmarks/scaling/jobs.py DESTINATION ${destination}/benchmarks/scaling ${ARGN})
+  install(PROGRAMS benchmarks/scaling/scaling_study.py DESTINATION ${destination}/benchmarks/scaling ${ARGN})
+  install(FILES ${CMAKE_BINARY_DIR}/programs_directory.txt DESTINATION ${destination} ${ARGN})
+endfunction()
 file(RELATIVE_PATH superstep_way_to_programs ${CMAKE_INSTALL_FULL_DATADIR}/superstep ${CMAKE_INSTALL_FULL_BINDIR})
 file(GENERATE OUTPUT ${CMAKE_BINARY_DIR}/programs_directory.txt CONTENT "${superstep_way_to_programs}\n")
-install(FILES ${CMAKE_BINARY_DIR}/programs_directory.txt DESTINATION ${superstep_scripts})
+superstep_install_batch_scripts(${CMAKE_INSTALL_DATADIR}/superstep)
 # The guide as it is in the repository, with the examples that it links to.
 install(FILES LICENSE README.md ARCHITECTURE.md CHANGELOG.md SECURITY.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES libmonitor/page/uplot/LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME LICENSE.uPlot)

@@ -8,7 +8,7 @@
 #   NAME.deb                      goes into the system, by apt-get; needs root
 #
 # The program and the Python package must agree, and a job that loses a rank must write the same bytes: after a relaunch by
-# supervise and, with Open MPI 5, after recovery in place.
+# supervise and, with Open MPI 5, after recovery in place. Then `superstep check`, `scale` and `drill` run.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "$0")/../scripts/lib/common.sh"
@@ -79,7 +79,7 @@ esac
 PATH=$prefix/bin:$PATH
 # shellcheck source=scripts/lib/mpi_env.sh
 source "$repository/scripts/lib/mpi_env.sh"
-for program in pregel pstrain graphlearn ringbench graphgen supervise; do
+for program in pregel pstrain graphlearn ringbench graphgen supervise superstep-report; do
   run_logged help.log "$prefix/bin/$program" --help
 done
 
@@ -97,3 +97,11 @@ survive relaunched "supervise -- mpirun" 'checkpoint of superstep'
 if [ "$mpi_flavour" = openmpi5 ]; then
   survive in_place "mpirun --with-ft ulfm" 'rank 1 of 2 died'
 fi
+
+job=(pregel pagerank --graph "$graph" --iterations 30)
+superstep check --dir . -- mpirun "${mpi_flags[@]}" -n 2
+superstep scale strong --ranks 1,2 --runs 1 -- mpirun "${mpi_flags[@]}" "${job[@]}"
+superstep drill -- mpirun "${mpi_flags[@]}" -n 2 "${job[@]}" --checkpoint-dir checkpoints
+scripts=$prefix/share/superstep
+[ -f "$scripts/scripts/slurm/check.sbatch" ] && [ -x "$scripts/$(<"$scripts/programs_directory.txt")/superstep" ] ||
+  fail "the batch scripts are missing, or do not find the programs"

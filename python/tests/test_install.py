@@ -51,7 +51,9 @@ def site(tmp_path_factory):
 
 def test_pip(python, site):
     require_usable(python, site)
-    assert {path.name.partition("-")[0] for path in site.iterdir()} == {"bin", "superstep", "superstep_mpi", "_superstep_programs"}
+    assert {path.name.partition("-")[0] for path in site.iterdir()} == {"bin", "share", "superstep", "superstep_mpi", "_superstep_programs"}
+    assert (site / "share/superstep/scripts/slurm/check.sbatch").exists()
+    assert os.access(site / "share/superstep/benchmarks/scaling/scaling_study.py", os.X_OK)
 
 
 def test_every_program_is_an_entry_point(site):
