@@ -101,7 +101,8 @@ def tolerances(options):
 
 def largest_truss_by_igraph(graph):
     """By its C library: the Python module of 0.10 lacks the function."""
-    library = ctypes.CDLL(ctypes.util.find_library("igraph") or sys.exit("igraph's C library is missing (libigraph3)"))
+    # PyDLL keeps the interpreter lock, which igraph needs when it checks for signals.
+    library = ctypes.PyDLL(ctypes.util.find_library("igraph") or sys.exit("igraph's C library is missing (libigraph3)"))
     trusses = ctypes.byref((ctypes.c_void_p * 3)())
     if library.igraph_vector_int_init(trusses, ctypes.c_int64(0)) or library.igraph_trussness(ctypes.c_void_p(graph._raw_pointer()), trusses):
         sys.exit("igraph_trussness failed")

@@ -73,7 +73,8 @@ def beside_pytorch(options, model):
         return metrics
 
     def theirs():
-        return json.loads(run(options, [options.python, TORCH, model, "--steps", STEPS[model], *side]).stdout)
+        output = run(options, [options.python, TORCH, model, "--steps", STEPS[model], *side]).stdout
+        return json.loads(output.splitlines()[-1])  # Gloo prints lines of its own before
 
     return medians(options.rounds, [ours, theirs])
 

@@ -107,15 +107,24 @@ def networkx(options):
     hub, far = int(np.bincount(source).argmax()), list(connected)[-1]
     arguments = {"betweenness_centrality": {"k": 8, "seed": 1}, "k_truss": {"k": 3}, "node_connected_component": {"n": hub},
                  "descendants_at_distance": {"source": hub, "distance": 2}, "greedy_color": {"strategy": "random_sequential"}}
+    # With their defaults these take quadratic time, or diverge.
+    pairs = {"ebunch": list(plain.edges)[::100]}
+    arguments |= {"edge_betweenness_centrality": {"k": 8, "seed": 1}, "closeness_centrality": {"u": hub},
+                  "harmonic_centrality": {"sources": [hub]}, "jaccard_coefficient": pairs, "adamic_adar_index": pairs,
+                  "katz_centrality": {"alpha": 0.9 / max(degree for _, degree in plain.degree)}}
+    acyclic = nx.DiGraph(sorted(edge) for edge in plain.edges)
     print_head("function", "NetworkX, ms", "speed-up with conversion", "speed-up on a converted graph")
     for name, ours in backend.FUNCTIONS.items():
         theirs = (nx.approximation.diameter if name == "approximate_diameter" else
                   getattr(nx, name, None) or getattr(nx.community, name, None))
         if name == "leiden_communities" or name not in (options.only or [name]):  # NetworkX has no Leiden of its own
             continue
+        if name == "edge_betweenness_centrality" and nx.__version__.startswith("2."):  # its sampling fails from Python 3.11 on
+            continue
         has = ours.__wrapped__.__code__.co_varnames[:ours.__wrapped__.__code__.co_argcount]
         given = arguments.get(name) or {key: value for key, value in (("source", hub), ("target", far)) if key in has}
         graph = (connected if name == "approximate_diameter" else
+                 acyclic if "topological" in name or "acyclic" in name else
                  directed if any(word in name for word in ("in_degree", "out_degree", "weakly", "strongly", "hits")) else
                  undirected if any(word in name for word in ("dijkstra", "bellman", "spanning", "pagerank")) else plain)
         converted = backend.Graph(graph)
