@@ -78,7 +78,7 @@ def network(options):
             plain, *others = in_turns(options, [*(f"{job} {only(name)}" for name in (None, *alone)), job], ranks)
             for name, m in zip((*alone, "default"), others):
                 print_row(m["algorithm"], ranks, name, f"{m['run_seconds']:.3f}",
-                          *(f"{m[key] / plain[key]:.2f}" for key in ("run_seconds", "bytes_between_hosts")))
+                          *(f"{m[key] / plain[key]:.2f}" if plain[key] else "-" for key in ("run_seconds", "bytes_between_hosts")))
 
 
 def recovery_times(timeline, failed):
