@@ -30,6 +30,12 @@ void transpose_words(const std::byte* from, std::size_t rows, std::size_t column
   }
 }
 
+std::size_t sum_of_remote(const std::vector<std::size_t>& by_rank, const std::vector<bool>& is_remote) {
+  std::size_t sum = 0;
+  for (std::size_t rank = 0; rank < is_remote.size(); ++rank) sum += is_remote[rank] ? by_rank[rank] : 0;
+  return sum;
+}
+
 } // namespace
 
 class ItemExchange::Compressor {
@@ -42,7 +48,9 @@ class ItemExchange::Compressor {
     }
   }
 
-  void exchange(const std::byte* items, std::size_t item_bytes, const core::ExchangeCounts& counts, std::byte* room) {
+  /// Returns the bytes for each rank.
+  std::vector<std::size_t> exchange(const std::byte* items, std::size_t item_bytes, const core::ExchangeCounts& counts,
+                                    std::byte* room) {
     sent_.clear();
     std::vector<std::size_t> block_bytes(choices_.size());
     for (std::size_t p = 0; p < choices_.size(); ++p) {
@@ -54,6 +62,7 @@ class ItemExchange::Compressor {
     core::exchange_blocks(comm_, sent_.data(), block_bytes, received_, blocks_);
     for (std::size_t p = 0; p < choices_.size(); ++p)
       if (counts.receive_counts[p] != 0) room = decode(&received_[blocks_.receive_offsets[p]], item_bytes, room);
+    return block_bytes;
   }
 
   const std::size_t least_bytes;
@@ -103,6 +112,7 @@ ItemExchange::ItemExchange(const core::Communicator& comm)
     : comm_(comm), guard_([](core::FunctionRef<void()> operation) { operation(); }) {}
 
 ItemExchange::ItemExchange(const DistributedGraph& graph, Guard guard) : comm_(*graph.comm), guard_(std::move(guard)) {
+  if (graph.network) is_remote_ = graph.network->is_remote;
   if (graph.network && graph.network->compress != Use::off)
     compressor_ = std::make_unique<Compressor>(comm_, *graph.network);
 }
@@ -117,10 +127,12 @@ void ItemExchange::exchange(const std::byte* items, std::size_t item_bytes, core
     if (item_bytes == 0) return;
     std::byte* const room = make_room(counts.receive_total);
     if (compressor_ && item_bytes % sizeof(ItemWord) == 0 &&
-        counts.grand_total * item_bytes >= compressor_->least_bytes)
-      compressor_->exchange(items, item_bytes, counts, room);
-    else
+        counts.grand_total * item_bytes >= compressor_->least_bytes) {
+      bytes_between_hosts_ += sum_of_remote(compressor_->exchange(items, item_bytes, counts, room), is_remote_);
+    } else {
       core::detail::all_to_all_varying(comm_, items, room, counts, core::bytes_datatype(item_bytes), item_bytes);
+      bytes_between_hosts_ += sum_of_remote(counts.send_counts, is_remote_) * item_bytes;
+    }
   });
 }
 

@@ -62,13 +62,14 @@ SuperstepCounts PartLoop::compute() {
   mode_ = superstep_ == 0 ? FoldMode::none : FoldMode::list;
   counts_ = {};
   volume_ = {};
-  const std::uint64_t items_before = items_.items_sent();
+  const std::uint64_t items_before = items_.items_sent(), bytes_before = items_.bytes_between_hosts();
   Meter meter(*this);
   run_guarded([this] {
     begin_phase(Phase::compute);
     program_.step(part_);
   });
   volume_.values += items_.items_sent() - items_before;
+  volume_.bytes_between_hosts += items_.bytes_between_hosts() - bytes_before;
   count_sent(volume_);
   return counts_;
 }

@@ -60,7 +60,7 @@ namespace {
 /// Of all ranks, between the start and the end of a run.
 struct Traffic : RunObserver {
   std::array<std::uint64_t, 3> counted{};
-  std::uint64_t reported = 0;
+  std::uint64_t reported = 0, between_hosts = 0;
   void run_begins(const RunReport& /*report*/) override { mpi_bytes = early_exchanges = exchanges_within_hosts = 0; }
   void run_ends(const RunReport& /*report*/) override {
     counted = {mpi_bytes, early_exchanges, exchanges_within_hosts};
@@ -83,9 +83,22 @@ Traffic traffic_of(const AskedRun& run, const ExchangeOptions& exchange) {
   const DistributedGraph graph = testing_support::build(input, build, comm);
   core::ThreadTeam team(1);
   Traffic traffic;
-  traffic.reported = run.algorithm.run(graph, team, options, {.observers = {&traffic}}).report.bytes_sent;
+  const RunReport report = run.algorithm.run(graph, team, options, {.observers = {&traffic}}).report;
+  traffic.reported = report.bytes_sent;
+  traffic.between_hosts = report.bytes_between_hosts;
   core::all_reduce(comm, std::span<std::uint64_t>(traffic.counted), core::Reduce::sum);
   return traffic;
+}
+
+TEST(PartProgram, MostBytesOfShortestPathsCrossHostsIfEachRankHasOne) {
+  const AlgorithmOptions options;
+  const AskedRun run{*std::ranges::find(algorithms(), std::string_view("sssp"), &Algorithm::name), options};
+  for (const Use compress : {Use::off, Use::on}) {
+    EXPECT_EQ(traffic_of(run, {.compress = compress}).between_hosts, 0U);
+    const Traffic apart = traffic_of(run, {compress, Use::off, Use::off, 1});
+    EXPECT_GT(apart.between_hosts, apart.reported / 2);
+    EXPECT_LE(apart.between_hosts, apart.reported);
+  }
 }
 
 TEST(EveryKernel, ReportsItsBytesAndExchangesAsItsRowSays) {

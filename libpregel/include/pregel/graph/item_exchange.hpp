@@ -39,6 +39,8 @@ class ItemExchange {
   [[nodiscard]] const core::Communicator& comm() const noexcept { return comm_; }
   /// Items that this rank has sent to others so far. Local.
   [[nodiscard]] std::uint64_t items_sent() const noexcept { return items_sent_; }
+  /// Bytes that it has sent to other hosts so far, after compression. Local.
+  [[nodiscard]] std::uint64_t bytes_between_hosts() const noexcept { return bytes_between_hosts_; }
 
   /// Sends the first send_counts[0] items to rank 0, and so on, and sets the rest of `counts`. With `counts_are_known`,
   /// that is set already, which spares a collective call. Collective.
@@ -51,7 +53,8 @@ class ItemExchange {
   const core::Communicator& comm_;
   Guard guard_;
   std::unique_ptr<Compressor> compressor_; // null if nothing is compressed
-  std::uint64_t items_sent_ = 0;
+  std::vector<bool> is_remote_;            // by rank; empty on one host
+  std::uint64_t items_sent_ = 0, bytes_between_hosts_ = 0;
 };
 
 /// Requests that each go to some rank. Those for one rank keep their order.
