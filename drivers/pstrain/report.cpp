@@ -11,6 +11,7 @@
 #include "core/run/metrics.hpp"
 #include "core/run/runtime.hpp"
 #include "core/run/status.hpp"
+#include "core/threads/binding.hpp"
 
 namespace drivers {
 
@@ -103,6 +104,7 @@ nlohmann::json metrics_of(const core::Communicator& comm, const PstrainOptions& 
   const std::vector<std::uint64_t> peaks = core::all_gather<std::uint64_t>(comm, core::peak_resident_bytes());
   document["peak_rss_bytes"] = std::ranges::max(peaks);
   document["peak_rss_bytes_by_rank"] = peaks;
+  document["bindings"] = core::to_json(core::all_bindings(comm));
   document["stamp"] = core::build_stamp();
   document["stamp"]["seed"] = o.training.seed;
   std::uint64_t checksum = core::checkpoint::checksum_of(std::as_bytes(model.parameters()));

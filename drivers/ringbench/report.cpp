@@ -77,6 +77,7 @@ void write_json_report(const Options& options, const Circumstances& where, std::
   document["place"] = place_of(options);
   document["topology"] = {
       {"ranks", node_layout.ranks}, {"nodes", node_layout.nodes}, {"shared_memory", node_layout.shared_memory}};
+  document["bindings"] = core::to_json(where.bindings);
   document["results"] = nlohmann::json::array();
   for (const Measurement& m : measurements) {
     const double bandwidth = m.algorithm_bandwidth();

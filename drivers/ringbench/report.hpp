@@ -8,6 +8,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "collectives/algorithm.hpp"
+#include "core/threads/binding.hpp"
 #include "measurement.hpp"
 #include "options.hpp"
 
@@ -18,6 +19,7 @@ struct Circumstances {
   collectives::NodeLayout node_layout;
   double load = 0; ///< processes that wanted a processor in the minute before; a reader of times must know
   std::string command_line;
+  std::vector<core::Binding> bindings;
 };
 
 /// The load average of this moment, 0 where there is none. All functions are local; rank 0 calls them.

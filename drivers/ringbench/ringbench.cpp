@@ -52,7 +52,7 @@ core::ExitCode run(const core::Communicator& world, const Options& options, cons
   if (options.tuning) core::require_same_file(world, *options.tuning);
   std::vector<std::string> remarks;
   const ringbench::Circumstances where{ringbench::node_layout_of(world, options), ringbench::load_average(),
-                                       command_line};
+                                       command_line, core::all_bindings(world)};
   const auto candidates = ringbench::candidates_of(world, options, remarks);
   if (options.dry_run) {
     if (speaks) print_choices(options, *candidates.front());

@@ -159,8 +159,11 @@ bool launch_probes(const CheckOptions& options, const Words& launcher, const std
                   fmt::format("the launcher starts {} processes, but MPI knows of {}", ranks, ranks_found),
                   "use the mpirun of " + mpi_name() + ", with which Superstep was built, or srun --mpi=pmix", details});
   } else if (!have_ended) {
-    findings.add({"launch", Verdict::failed, fmt::format("{}: {}", fmt::join(launcher, " "), outcome.reason()),
-                  "see that this launcher can start `hostname`, and give its flags behind --", details});
+    fmt::print(stderr, "{}", outcome.last_lines());
+    findings.add(
+        {"launch", Verdict::failed, fmt::format("{}: {}", fmt::join(launcher, " "), outcome.reason()),
+         "give the flags of your jobs behind --; srun needs an --mpi= of `srun --mpi=list` that MPI supports too",
+         details});
   }
   return ranks_found == ranks && have_ended;
 }

@@ -71,9 +71,12 @@ class Drill {
     int failures = 0;
     for (int number = 0; number < options_.kills + options_.freezes; ++number) failures += disturb(number) ? 0 : 1;
     say("");
-    if (failures == 0 && !has_restored_)
-      warn(
-          "every run started again from the beginning, so no checkpoint was tested; try more --kills, or a longer job");
+    if (failures == 0 && !has_restored_) {
+      warn(job_.kind() == Kind::script ? "no run used a checkpoint of Superstep; the drill cannot tell whether the "
+                                         "script resumed from one of its own"
+                                       : "every run started again from the beginning, so no checkpoint was tested; try "
+                                         "more --kills, or a longer job");
+    }
     say(failures == 0
             ? fmt::format("passed: {0} of {0} disturbed runs gave the result of the undisturbed one", runs_.size())
             : fmt::format("FAILED: {} of {} disturbed runs", failures, runs_.size()));
@@ -98,7 +101,10 @@ class Drill {
     job.remove("--inject");
     arm({}, job);
     JobRun run = run_job(job, {.folder = folder_.path() + '/' + name, .seconds = options_.timeout});
-    if (!run.failure.empty()) throw core::InputError("the job fails undisturbed: " + run.failure);
+    if (!run.failure.empty()) {
+      fmt::print(stderr, "{}", run.outcome.last_lines());
+      throw core::InputError("the job fails undisturbed: " + run.failure);
+    }
     if (run.time_of("resumed from"))
       throw core::InputError("the undisturbed job has resumed an earlier one; let it take --checkpoint-dir");
     const auto is_start = [](const Event& each) { return each.event == core::kDrillStarted; };
@@ -233,7 +239,7 @@ class Drill {
   }
 
   void record(const Fault& fault, const JobRun& run, const std::string& failure) {
-    const double lost = run.outcome.seconds - undisturbed_.outcome.seconds;
+    const double lost = std::max(0.0, run.outcome.seconds - undisturbed_.outcome.seconds);
     const char* const recovery = was_relaunched(run) ? "by relaunch" : "in place";
     const char* const result =
         run.checksum == undisturbed_.checksum ? "the same result" : "a result within the tolerance";
@@ -241,6 +247,7 @@ class Drill {
     say(fmt::format(
         "{:8.2f} s  {}", run.outcome.seconds,
         failure.empty() ? fmt::format("{}, {}; {:.2f} s lost", recovery, result, lost) : "FAILED: " + failure));
+    if (!run.failure.empty()) say(run.outcome.last_lines());
     has_restored_ = has_restored_ || has_restored_state(run);
     json entry{{"fault", fault.freezes ? "freeze" : "kill"},
                {"ranks", fault.ranks},

@@ -65,6 +65,17 @@ std::string Outcome::reason() const {
   return fmt::format("exit code {}: {}", exit_code, last);
 }
 
+std::string Outcome::last_lines() const {
+  constexpr std::size_t kMostLines = 40;
+  std::istringstream stream(output);
+  Words lines;
+  for (std::string line; std::getline(stream, line);) lines.push_back(line);
+  std::string text;
+  for (std::size_t i = lines.size() - std::min(lines.size(), kMostLines); i < lines.size(); ++i)
+    text += fmt::format("  | {}\n", lines[i]);
+  return text;
+}
+
 bool is_a_rank() {
   return std::getenv("OMPI_COMM_WORLD_RANK") != nullptr || std::getenv("PMI_RANK") != nullptr ||
          number_in_environment("SLURM_STEP_NUM_TASKS") > 1;

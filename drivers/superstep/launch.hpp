@@ -18,6 +18,8 @@ struct Outcome {
 
   /// Why it has failed, in one line.
   [[nodiscard]] std::string reason() const;
+  /// The end of the output, indented.
+  [[nodiscard]] std::string last_lines() const;
 };
 
 /// Thrown when a launch has ended after SIGINT, SIGTERM or SIGHUP.

@@ -4,11 +4,13 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <regex>
 #include <set>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "core/run/metrics.hpp"
 #include "core/threads/binding.hpp"
@@ -72,13 +74,57 @@ json sizes_and_times_of_inputs(const std::vector<UserJob>& jobs) {
   return inputs;
 }
 
+/// The variables by which users choose transports, binding and threads.
+std::set<std::string> settings_in_environment() {
+  // Not those of directories, which may be new for each job.
+  static const std::regex kName(
+      "(?![^=]*(dir|DIR)(ectory)?=)((OMPI|PRTE)_MCA_(btl|pml|mtl|osc|coll|mpi|hwloc|rmaps)|UCX|FI|MPICH|MPIR_CVAR|I_"
+      "MPI|"
+      "OMP|SUPERSTEP_ALLREDUCE|SUPERSTEP_WINDOWS|LD_PRELOAD)[_=]");
+  std::set<std::string> settings;
+  for (char** entry = environ; *entry != nullptr; ++entry)
+    if (std::regex_search(*entry, kName, std::regex_constants::match_continuous)) settings.insert(*entry);
+  return settings;
+}
+
+std::set<std::string> hosts_of(const json& metrics) {
+  std::set<std::string> hosts;
+  for (const json& binding : metrics.value("bindings", json::array()))
+    hosts.insert(binding.at("host").get<std::string>());
+  return hosts;
+}
+
+/// Sentences on what makes the runs hard to compare.
+std::set<std::string> warnings_of(const json& runs, bool is_weak) {
+  constexpr double kNotableRatio = 1.25;
+  std::set<std::string> warnings;
+  std::set<double> supersteps, edges_per_rank;
+  std::map<int, json> hosts;
+  for (const json& run : runs) {
+    const int ranks = run.at("ranks");
+    warnings.insert(run.at("warning").get<std::string>());
+    supersteps.insert(run.at("supersteps").get<double>());
+    edges_per_rank.insert(run.at("edges").get<double>() / ranks);
+    hosts.emplace(ranks, run.at("hosts"));
+    if (hosts.at(ranks) != run.at("hosts")) warnings.insert("Runs on the same number of ranks had different hosts.");
+  }
+  for (const auto& [name, values] : {std::pair{"supersteps", supersteps}, {"edges per rank", edges_per_rank}}) {
+    if (is_weak && *values.rbegin() > kNotableRatio * *values.begin())
+      warnings.insert(fmt::format("The runs had {:.0f} to {:.0f} {}, so the work per rank may differ.", *values.begin(),
+                                  *values.rbegin(), name));
+  }
+  warnings.erase("");
+  return warnings;
+}
+
 /// The runs so far, which study.json has after each of them.
 class Study {
  public:
   Study(const ScaleOptions& options, const Words& job, const json& inputs) : directory_(options.directory) {
     const json subject{{"kind", options.is_weak ? "weak" : "strong"},
                        {"command", job},
-                       {"inputs", inputs},
+                       {"input", inputs},
+                       {"environment", settings_in_environment()},
                        {"ranks", options.ranks},
                        {"directory", std::filesystem::current_path().string()},
                        {"commit", core::build_stamp().at("commit")}};
@@ -92,8 +138,14 @@ class Study {
       return;
     }
     document_ = json::parse(std::ifstream(path_of("study.json")), nullptr, false);
-    if (!document_.is_object() || document_["study_version"] != kStudyVersion || document_["subject"] != subject)
-      throw core::InputError(directory_ + " has another study, or one of another build or input; give another --dir");
+    if (!document_.is_object() || document_["study_version"] != kStudyVersion || !document_["subject"].is_object())
+      throw core::InputError(path_of("study.json") + " is no study of this release; give another --dir");
+    for (const auto& [key, value] : subject.items()) {
+      const json& before = document_["subject"][key];
+      if (before != value)
+        throw core::InputError(fmt::format("{} has another study, with the {} {} instead of {}; give another --dir",
+                                           directory_, key, before.dump(), value.dump()));
+    }
   }
 
   [[nodiscard]] std::string path_of(const char* name) const { return directory_ + '/' + name; }
@@ -119,21 +171,13 @@ class Study {
 /// Returns the exit code.
 int conclude(const ScaleOptions& options, const UserJob& job, const Study& study) {
   std::vector<Sample> samples;
-  std::set<std::string> checksums, warnings;
-  std::set<int> supersteps;
+  std::set<std::string> checksums;
   for (const json& run : study.runs()) {
     for (const json& sample : run.at("samples")) samples.push_back(sample);
     checksums.insert(run.at("checksum").get<std::string>());
-    warnings.insert(run.at("warning").get<std::string>());
-    supersteps.insert(run.at("supersteps").get<int>());
-  }
-  if (options.is_weak && *supersteps.rbegin() > *supersteps.begin() * 5 / 4) {
-    warnings.insert(
-        fmt::format("The runs took {} to {} supersteps, so their work may not be in proportion to their edges.",
-                    *supersteps.begin(), *supersteps.rbegin()));
   }
   checksums.erase("");
-  warnings.erase("");
+  const std::set<std::string> warnings = warnings_of(study.runs(), options.is_weak);
   const bool is_bandwidth = job.kind() == UserJob::Kind::collectives;
   std::vector<std::string> notes{fmt::format("{}", fmt::join(study.runs().back().at("command").get<Words>(), " "))};
   notes.emplace_back(is_bandwidth ? "Speed-up and efficiency are the ratio of bus bandwidths."
@@ -164,7 +208,10 @@ void measure(const ScaleOptions& options, const UserJob& job, int round, bool co
   const OwnFolder folder(std::filesystem::absolute(options.directory), "run");
   const JobRun run = run_job(job, {.folder = folder.path(), .compares = compares, .seconds = options.timeout});
   const std::string ranks = fmt::format("{} rank{}", job.ranks(), job.ranks() == 1 ? "" : "s");
-  if (!run.failure.empty()) throw core::Error(fmt::format("the job fails on {}: {}", ranks, run.failure));
+  if (!run.failure.empty()) {
+    fmt::print(stderr, "{}", run.outcome.last_lines());
+    throw core::Error(fmt::format("the job fails on {}: {}", ranks, run.failure));
+  }
   const int ranks_found =
       (job.kind() == UserJob::Kind::collectives ? run.metrics.at("topology") : run.metrics).at("ranks");
   if (!run.metrics.value("recoveries", json::array()).empty())
@@ -176,6 +223,8 @@ void measure(const ScaleOptions& options, const UserJob& job, int round, bool co
              {"ranks", job.ranks()},
              {"command", job.words()},
              {"checksum", run.checksum},
+             {"hosts", hosts_of(run.metrics)},
+             {"edges", run.metrics.value("edges", 0.0)},
              {"supersteps", run.metrics.value("supersteps", 0)},
              {"warning", caveat_of(run.metrics, job.ranks())},
              {"samples", samples_of(job, run.metrics, options.is_weak, job.ranks())}},

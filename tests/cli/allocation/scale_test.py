@@ -85,7 +85,25 @@ class Scale(CliTest):
         for edges, code in ("0 1\n", 0), ("0 1\n1 2\n", 2):
             (self.work / "g.txt").write_text(edges)
             self.scale("strong", [BIN / "pregel", "wcc", "--graph", "g.txt"], code=code)
-        self.assertIn("another build or input", self.said.err)
+        self.assertIn("another study, with the input", self.said.err)
+
+    def test_a_study_does_not_go_on_with_another_transport(self):
+        self.scale("strong", PAGERANK)
+        said = self.run_well("superstep", *self.words("strong", PAGERANK, runs=2), cwd=self.work, code=2, environment={"UCX_TLS": "tcp"})
+        self.assertIn("UCX_TLS=tcp", said.err)
+
+    def test_every_program_says_when_ranks_share_a_processor(self):
+        one_processor = ["taskset", "-c", min(os.sched_getaffinity(0))]
+        for job in (PAGERANK, [BIN / "pstrain", "ridge", "--data", "synthetic:ridge,rows=50", "--epochs", 1],
+                    [BIN / "ringbench", "--algorithms", "chunked_ring", "--min", "4K", "--max", "4K", "--iterations", 1]):
+            self.scale("strong", [*one_processor, *job], ranks="2", directory=job[0].name)
+            self.assertIn("2 threads shared 1 processors", self.said.out)
+
+    def test_weak_scaling_says_when_the_input_has_not_grown(self):
+        for ranks in 1, 2:
+            (self.work / f"g{ranks}.txt").write_text("0 1\n1 2\n")
+        self.scale("weak", [BIN / "pregel", "degree", "--graph", "g{ranks}.txt"])
+        self.assertIn("1 to 2 edges per rank", self.said.out)
 
     def test_a_result_that_depends_on_the_ranks_fails(self):
         self.scale("strong", [BIN / "forgetful", "count", "--generate", "chain:n=50"], code=1)
