@@ -13,6 +13,7 @@
 set -euo pipefail
 # Slurm runs a copy of this file; scontrol knows where the original is.
 here=$(dirname "$(scontrol show job "$SLURM_JOB_ID" | sed -n 's/^ *Command=\([^ ]*\).*/\1/p' | head -n 1)")
+[ -f "$here/batch.sh" ] || here=$(dirname "$(command -v superstep)")/../share/superstep/scripts/slurm # your own copy
 # shellcheck source=scripts/slurm/batch.sh
 source "$here/batch.sh"
 

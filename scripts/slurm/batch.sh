@@ -199,6 +199,9 @@ run_supervised() {
   local status=0 key
   for key in checkpoint-dir output metrics trace threads; do
     if config_sets "$key" '' "$@"; then say "warning: this script sets --$key, which overrides the file of --config"; fi
+    if [ "$(printf '%s\n' "$@" --checkpoint-dir | grep -cE -- "^--$key(=|\$)")" -gt 1 ]; then
+      fail "this script sets --$key itself; SUPERSTEP_RESULTS moves its files, and sbatch --cpus-per-task gives the threads"
+    fi
   done
   # --resume without a checkpoint is a start.
   run "$programs/supervise" --grace "${SUPERSTEP_GRACE:-120}" -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" \

@@ -17,15 +17,23 @@
 set -euo pipefail
 # Slurm runs a copy of this file; scontrol knows where the original is.
 here=$(dirname "$(scontrol show job "$SLURM_JOB_ID" | sed -n 's/^ *Command=\([^ ]*\).*/\1/p' | head -n 1)")
+[ -f "$here/batch.sh" ] || here=$(dirname "$(command -v superstep)")/../share/superstep/scripts/slurm # your own copy
 # shellcheck source=scripts/slurm/batch.sh
 source "$here/batch.sh"
 
 [ $# -gt 0 ] || set -- pagerank --generate kron:scale=14 --iterations 30
 [ "$tasks" -ge 2 ] || fail "needs two ranks at least, one to lose"
-status=0
-run "$programs/superstep" drill --dir "$results" --json "$results/drill.json" --keep -- \
-  supervise --max-restarts 3 -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" \
-  --checkpoint-dir checkpoints --checkpoint-every 5 --output result.txt --inject "rank=$((tasks - 1)),superstep=12" || status=$?
+drill() {
+  status=0
+  run "$programs/superstep" drill --dir "$results" --json "$results/drill.json" --keep -- \
+    supervise --max-restarts 3 -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" \
+    --checkpoint-dir checkpoints --output result.txt || status=$?
+}
+drill "$@" --checkpoint-every 5 --inject "rank=$((tasks - 1)),superstep=12"
+if [ "$status" -eq 1 ] && grep -qs '"reason": "no rank was lost' "$results/drill.json"; then
+  say "this job ends before superstep 12; once more, with a seeded rank and superstep"
+  drill "$@"
+fi
 [ "$status" -eq 0 ] || fail "the drill failed" "$status"
 
 kept=$(sed -n 's/^  "kept": ".*\/\(superstep-drill-[[:alnum:]]*\)",$/\1/p' "$results/drill.json")

@@ -135,6 +135,11 @@ class BatchScripts(SlurmTest):
         self.assertEqual((results / "undisturbed.txt").read_bytes(), (results / "disturbed.txt").read_bytes())
         self.assertIn("== same bytes", (results / "log.txt").read_text())
 
+    def test_fault_drill_of_a_short_job(self):
+        results = self.completed("fault_drill.sbatch", "wcc", "--generate", "kron:scale=10")
+        self.assertEqual((results / "undisturbed.txt").read_bytes(), (results / "disturbed.txt").read_bytes())
+        self.assertTrue(json.loads((results / "drill.json").read_text())["runs"][0]["relaunched"])
+
     def test_scaling(self):
         for kind, workloads, counts in (("strong", "pagerank allreduce", [1, 2, 4, 2, 4]), ("weak", "pagerank", [1, 2, 4])):
             results = self.completed(f"{kind}_scaling.sbatch", "--scale", 10, "--rounds", 1, "--workloads", workloads)
