@@ -28,6 +28,7 @@ REGISTRY = {
     "mapreduce": ("scaling.mapreduce_baseline", "PageRank against a chain of MapReduce jobs"),
     "billion": ("scaling.billion_edges", "a billion edges, with a rank failure"),
     "scaling": ("scaling/scaling_study.py", "strong and weak scaling"),
+    "platforms": ("scaling.platforms", "scaling of PageRank, BFS and the ring on real ranks, virtual and simulated hosts"),
     "simulated": ("scaling.simulated", "studies on simulated clusters"),
     "allreduce": ("allreduce", "all-reduce algorithms, against MPI's"),
     "allreduce-table": ("allreduce_table", "the tables of an earlier run of allreduce"),
