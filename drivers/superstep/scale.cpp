@@ -61,14 +61,22 @@ std::string caveat_of(const json& metrics, int ranks) {
                      threads, processors.size());
 }
 
-/// So that a study does not go on with other data.
+bool is_program(const std::string& word) {
+  std::error_code no_such_file;
+  return std::filesystem::is_regular_file(word, no_such_file) &&
+         (word.ends_with(".sh") || access(word.c_str(), X_OK) == 0);
+}
+
+/// So that a study does not go on with other data, or another program or wrapper script.
 json sizes_and_times_of_inputs(const std::vector<UserJob>& jobs) {
   json inputs = json::object();
   for (const UserJob& job : jobs) {
-    for (const char* const name : {"--graph", "--data", "--config"}) {
+    Words files{job.option("--graph"), job.option("--data"), job.option("--config")};
+    std::ranges::copy_if(job.words(), std::back_inserter(files), is_program);
+    for (const std::string& file : files) {
       struct stat status {};
-      if (stat(job.option(name).c_str(), &status) == 0)
-        inputs[job.option(name)] = {status.st_size, status.st_mtim.tv_sec, status.st_mtim.tv_nsec};
+      if (stat(file.c_str(), &status) == 0)
+        inputs[file] = {status.st_size, status.st_mtim.tv_sec, status.st_mtim.tv_nsec};
     }
   }
   return inputs;
@@ -98,13 +106,14 @@ std::set<std::string> hosts_of(const json& metrics) {
 std::set<std::string> warnings_of(const json& runs, bool is_weak) {
   constexpr double kNotableRatio = 1.25;
   std::set<std::string> warnings;
-  std::set<double> supersteps, edges_per_rank;
+  std::set<double> supersteps, edges_per_rank, threads;
   std::map<int, json> hosts;
   for (const json& run : runs) {
     const int ranks = run.at("ranks");
     warnings.insert(run.at("warning").get<std::string>());
     supersteps.insert(run.at("supersteps").get<double>());
     edges_per_rank.insert(run.at("edges").get<double>() / ranks);
+    threads.insert(run.at("samples").at(0).at("cores").get<double>() / run.at("working_ranks").get<int>());
     hosts.emplace(ranks, run.at("hosts"));
     if (hosts.at(ranks) != run.at("hosts")) warnings.insert("Runs on the same number of ranks had different hosts.");
   }
@@ -113,6 +122,10 @@ std::set<std::string> warnings_of(const json& runs, bool is_weak) {
       warnings.insert(fmt::format("The runs had {:.0f} to {:.0f} {}, so the work per rank may differ.", *values.begin(),
                                   *values.rbegin(), name));
   }
+  if (threads.size() > 1)
+    warnings.insert(
+        fmt::format("Both the ranks and their threads grew, these from {} to {}; the efficiency is per thread.",
+                    *threads.begin(), *threads.rbegin()));
   warnings.erase("");
   return warnings;
 }
@@ -221,6 +234,7 @@ void measure(const ScaleOptions& options, const UserJob& job, int round, bool co
         fmt::format("the job was started on {}, but MPI knows of {}; see `superstep check`", ranks, ranks_found));
   study.add({{"round", round},
              {"ranks", job.ranks()},
+             {"working_ranks", job.working_ranks()},
              {"command", job.words()},
              {"checksum", run.checksum},
              {"hosts", hosts_of(run.metrics)},
@@ -239,6 +253,8 @@ int scale(const ScaleOptions& options, const Words& words) {
   Study study(options, words, sizes_and_times_of_inputs(jobs));
   if (!study.runs().empty())
     fmt::print(stderr, "going on with the {} runs in {}\n", study.runs().size(), options.directory);
+  for (const UserJob& job : jobs) fmt::print("{}\n", fmt::join(job.words(), " "));
+  (void)std::fflush(stdout);
   const bool compares = !options.is_weak && promise_equal_results(jobs);
   for (int round = 1; round <= options.runs; ++round) { // so that a slow minute meets all sizes
     for (const UserJob& job : jobs)

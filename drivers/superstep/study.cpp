@@ -31,10 +31,11 @@ std::vector<Series> series_of(const std::vector<Sample>& samples, bool rate_shou
     double first_rate = 0, first_cores = 0;
     for (auto& [ranks, runs] : grouped[name]) {
       std::ranges::sort(runs, {}, &Sample::seconds);
-      std::vector<double> seconds, rates;
+      std::vector<double> seconds, costs; // the median of rates would not be the rate of the median time
       std::ranges::transform(runs, std::back_inserter(seconds), &Sample::seconds);
-      std::ranges::transform(runs, std::back_inserter(rates), &Sample::rate);
-      const Spread rate = spread_of(rates);
+      std::ranges::transform(runs, std::back_inserter(costs), [](const Sample& run) { return 1 / run.rate; });
+      const Spread cost = spread_of(costs);
+      const Spread rate{1 / cost.most, 1 / cost.median, 1 / cost.least};
       if (series.points.empty()) {
         first_rate = rate.median;
         first_cores = runs.front().cores;
@@ -59,6 +60,7 @@ std::string Series::verdict() const {
 }
 
 std::string text_of(const Spread& spread) {
+  if (spread.least == spread.most) return fmt::format("{:.3g}", spread.median);
   return fmt::format("{:.3g} ({:.3g} to {:.3g})", spread.median, spread.least, spread.most);
 }
 

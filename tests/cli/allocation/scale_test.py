@@ -31,8 +31,8 @@ class Scale(CliTest):
         return read_json(self.work / directory / "study.json")["runs"] if code != 2 else None
 
     def test_strong_scaling_alternates_and_its_figures_are_those_of_the_runs(self):
-        runs = self.scale("strong", [*PAGERANK, "--output", "mine.txt"], runs=3)
-        self.assertEqual([run["ranks"] for run in runs], [1, 2] * 3)
+        runs = self.scale("strong", [*PAGERANK, "--output", "mine.txt"], runs=4)
+        self.assertEqual([run["ranks"] for run in runs], [1, 2] * 4)
         self.assertEqual((os.listdir(self.work), sorted(os.listdir(self.work / "study"))), (["study"], ["metrics", "scaling.csv", "scaling.html", "study.json"]))
         self.assertIn("All numbers of ranks gave the same result", self.said.out)
         one, two = ([run["samples"][0]["seconds"] for run in runs[first::2]] for first in (0, 1))
@@ -80,6 +80,14 @@ class Scale(CliTest):
             self.run_well("superstep", "scale", "strong", "--ranks", "1,3", "--runs", 1, "--dir", directory, "--", *launcher, "{ranks}", *PAGERANK,
                           cwd=self.work)
             self.assertEqual(read_json(self.work / directory / "metrics/ranks3-run1.json")["ranks"], 3)
+        (self.work / "launch.sh").write_text("edited")
+        said = self.run_well("superstep", "scale", "strong", "--ranks", "1,3", "--dir", "other", "--", "sh", "launch.sh", "{ranks}", *PAGERANK,
+                             cwd=self.work, code=2)
+        self.assertIn("another study, with the input", said.err)
+
+    def test_threads_that_grow_too_are_named(self):
+        self.scale("strong", [*PAGERANK, "--threads", "{ranks}"])
+        self.assertIn("their threads grew, these from 1 to 2", self.said.out)
 
     def test_a_study_does_not_go_on_with_another_input(self):
         for edges, code in ("0 1\n", 0), ("0 1\n1 2\n", 2):
