@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "core/run/metrics.hpp"
 #include "documents.hpp"
@@ -19,6 +20,14 @@ namespace {
 
 using Kind = UserJob::Kind;
 using nlohmann::json;
+
+// Lines of a PyTorch Job.
+constexpr std::string_view kStepsBegin = "drill: the steps begin", kStepsEnd = "drill: the steps end";
+
+/// Then the last checkpoint has the result, and no step depends on what it lacks.
+bool was_struck_after_its_steps(const JobRun& run) {
+  return run.time_of(kStepsEnd) && run.time_of(kStepsEnd) < run.time_of(core::kDrillFault);
+}
 
 bool was_relaunched(const JobRun& run) {
   return run.time_of("supervise: restart").has_value();
@@ -55,6 +64,24 @@ void remove_message_logs(const Fault& fault, const std::string& folder) {
   }
 }
 
+bool has_files(const std::string& folder) {
+  std::error_code no_such_folder;
+  const std::filesystem::recursive_directory_iterator entries(folder, no_such_folder);
+  return std::any_of(begin(entries), end(entries), [](const auto& entry) { return entry.is_regular_file(); });
+}
+
+/// Where the job itself would write checkpoints, or make their folder. InputError if it could not write there.
+std::string place_of_checkpoints(const UserJob& job) {
+  const std::string given = job.option("--checkpoint-dir");
+  if (given.empty()) return ".";
+  std::filesystem::path place = std::filesystem::absolute(given);
+  std::error_code no_such_file;
+  while (!std::filesystem::exists(place, no_such_file)) place = place.parent_path();
+  if (!std::filesystem::is_directory(place) || access(place.c_str(), W_OK | X_OK) != 0)
+    throw core::InputError(fmt::format("the job's --checkpoint-dir {}: cannot write in {}", given, place.string()));
+  return place;
+}
+
 class Drill {
  public:
   Drill(const DrillOptions& options, UserJob job)
@@ -70,21 +97,42 @@ class Drill {
     measure();
     int failures = 0;
     for (int number = 0; number < options_.kills + options_.freezes; ++number) failures += disturb(number) ? 0 : 1;
-    say("");
-    if (failures == 0 && !has_restored_) {
-      warn(job_.kind() == Kind::script ? "no run used a checkpoint of Superstep; the drill cannot tell whether the "
-                                         "script resumed from one of its own"
-                                       : "every run started again from the beginning, so no checkpoint was tested; try "
-                                         "more --kills, or a longer job");
+    for (int extra = 0; extra < kMostExtraKills && failures == 0 && lacks_a_checkpoint(); ++extra) {
+      say("\nthat has tested no checkpoint; once more");
+      const double middle = options_.between.value_or(Interval{}).at(0.5);
+      options_.between = came_late_ ? Interval{0, middle} : Interval{middle, 1};
+      failures += disturb(0) ? 0 : 1;
     }
-    say(failures == 0
-            ? fmt::format("passed: {0} of {0} disturbed runs gave the result of the undisturbed one", runs_.size())
-            : fmt::format("FAILED: {} of {} disturbed runs", failures, runs_.size()));
-    if (!options_.json.empty()) write_json(options_.json, document(failures == 0));
-    return failures == 0 ? 0 : 1;
+    return conclude(failures);
   }
 
  private:
+  static constexpr int kMostExtraKills = 3;
+
+  /// The drill cannot set the interval of a script's checkpoints, so all faults may have come before the first.
+  [[nodiscard]] bool lacks_a_checkpoint() const {
+    return job_.kind() == Kind::script && job_.has("--checkpoint-dir") && !has_restored_ && !had_checkpoint_files_;
+  }
+
+  /// Returns the exit code.
+  [[nodiscard]] int conclude(int failures) {
+    say("");
+    const bool passed = failures == 0 && !lacks_a_checkpoint();
+    if (passed && !has_restored_) {
+      warn(job_.kind() == Kind::script
+               ? "no run used a checkpoint of Superstep; the drill cannot tell whether the script resumed from its own"
+               : "every run started again from the beginning, so no checkpoint was tested; try a longer job");
+    }
+    if (passed)
+      say(fmt::format("passed: {0} of {0} disturbed runs gave the result of the undisturbed one", runs_.size()));
+    else if (failures > 0)
+      say(fmt::format("FAILED: {} of {} disturbed runs", failures, runs_.size()));
+    else
+      say("FAILED: no run had a checkpoint to resume from; let the script write more of them, or run longer");
+    if (!options_.json.empty()) write_json(options_.json, document(passed));
+    return passed ? 0 : 1;
+  }
+
   void say(const std::string& line) const {
     std::FILE* const stream = options_.json == "-" ? stderr : stdout;
     fmt::print(stream, "{}\n", line);
@@ -158,6 +206,8 @@ class Drill {
     const double of_steps = metrics.value("run_seconds", metrics.value("train_seconds", seconds));
     length_.whole = {0, seconds};
     length_.of_steps = {std::max(0.0, end - of_steps), end};
+    if (const std::optional<double> begin = run.time_of(kStepsBegin))
+      length_.of_steps = {*begin - *start, run.time_of(kStepsEnd).value_or(*start + seconds) - *start};
   }
 
   /// Empty if there is none, or none above the tolerance.
@@ -172,7 +222,7 @@ class Drill {
     return fmt::format("the result differs by {:.3g}{}", difference, trains ? " in the training loss" : "");
   }
 
-  [[nodiscard]] JobRun run_with(const Fault& fault, const std::string& folder) const {
+  [[nodiscard]] JobRun run_with(const Fault& fault, const std::string& folder) {
     constexpr double kLeastSilence = 2, kSlack = 120;
     const double seconds = undisturbed_.outcome.seconds;
     UserJob job = job_;
@@ -182,8 +232,11 @@ class Drill {
       silence = std::ceil(std::max(kLeastSilence, seconds));
       job.set("--timeout", fmt::to_string(silence));
     }
+    bool had_files = false;
     const auto take = [&](const Event& each) {
-      if (each.event.starts_with("supervise: restart 1 ")) remove_message_logs(fault, folder);
+      if (!each.event.starts_with("supervise: restart 1 ")) return;
+      had_files = has_files(folder + "/checkpoints");
+      remove_message_logs(fault, folder);
     };
     std::filesystem::remove_all(folder);
     JobRun run = run_job(
@@ -192,6 +245,9 @@ class Drill {
               .supervision = job.supervision().value_or(Words{"--replace", "--delay", "0", "--max-restarts", "2"}),
               .take_event = take});
     add_timed_faults(fault, run);
+    came_late_ = was_struck_after_its_steps(run);
+    if (!came_late_ && has_restored_state(run)) has_restored_ = true;
+    if (had_files && !run.time_of(kStepsBegin)) had_checkpoint_files_ = true;
     return run;
   }
 
@@ -215,7 +271,7 @@ class Drill {
   /// Returns whether the job has survived with the right result. A fault that comes too late is drawn again.
   bool disturb(int number) {
     constexpr int kMostAttempts = 30;
-    const std::string folder = fmt::format("{}/{}", folder_.path(), number + 1);
+    const std::string folder = fmt::format("{}/{}", folder_.path(), runs_.size() + 1);
     if (number == options_.kills && job_.kind() != Kind::script && !job_.has("--timeout"))
       warn("the drill adds --timeout; without it your own job would wait for a frozen rank");
     for (int attempt = 1;; ++attempt) {
@@ -248,7 +304,6 @@ class Drill {
         "{:8.2f} s  {}", run.outcome.seconds,
         failure.empty() ? fmt::format("{}, {}; {:.2f} s lost", recovery, result, lost) : "FAILED: " + failure));
     if (!run.failure.empty()) say(run.outcome.last_lines());
-    has_restored_ = has_restored_ || has_restored_state(run);
     json entry{{"fault", fault.freezes ? "freeze" : "kill"},
                {"ranks", fault.ranks},
                {"step", fault.seconds.empty() && !fault.ranks.empty() ? json(fault.step) : json()},
@@ -275,12 +330,14 @@ class Drill {
             {"stamp", core::build_stamp()}};
   }
 
-  const DrillOptions& options_;
+  DrillOptions options_;
   UserJob job_;
   OwnFolder folder_;
   JobRun undisturbed_;
   JobLength length_;
   bool has_restored_ = false;
+  bool had_checkpoint_files_ = false; // which may be the script's own
+  bool came_late_ = false;            // the last fault
   json runs_ = json::array();
   std::vector<std::string> warnings_;
 };
@@ -300,6 +357,9 @@ int drill(DrillOptions options, Words words) {
   }
   if (options.victims > (options.between ? job.ranks() : job.working_ranks()))
     throw core::InputError(fmt::format("--victims {}: the job has fewer ranks", options.victims));
+  const std::string place = place_of_checkpoints(job);
+  if (options.directory.empty()) options.directory = place;
+  if (job.kind() != Kind::script && job.has("--output")) core::require_writable_target(job.option("--output"));
   return Drill(options, job).run();
 }
 

@@ -16,7 +16,8 @@ struct Interval {
 };
 
 struct DrillOptions {
-  std::string directory = ".", json;
+  std::string directory; ///< empty: where the job would write its checkpoints
+  std::string json;
   int kills = 1, freezes = 0;
   int victims = 1; ///< of each run
   std::uint64_t seed = 1;

@@ -45,7 +45,8 @@ void add_options(jobs::OptionTable& add, Options& o) {
   add("COMMAND", o.name, "check, drill or scale", {.is_positional = true});
   add("KIND", o.kind, "of scaling: strong or weak", {.is_positional = true});
   add("dir", o.directory,
-      "a folder that all nodes share, as for your checkpoints (default for a drill: the current one; for a study: "
+      "a folder that all nodes share, as for your checkpoints (default for a drill: that of the job's checkpoints; for "
+      "a study: "
       "strong-scaling or weak-scaling)",
       {"DIR"});
   add("json", o.json,
@@ -127,7 +128,7 @@ std::optional<command::Interval> fractions_of(const std::string& text) {
 
 int drill(const Options& o, const command::Words& job) {
   if (!o.json.empty() && o.json != "-") core::require_writable_target(o.json);
-  return command::drill({.directory = o.directory.empty() ? "." : o.directory,
+  return command::drill({.directory = o.directory,
                          .json = o.json,
                          .kills = o.kills.value_or(o.freezes ? 0 : 1),
                          .freezes = o.freezes.value_or(0),

@@ -52,10 +52,16 @@ def test_a_drill_of_a_script(python, launch, tmp_path):
     before = drill if launch["before"][0] != "sh" else ["sh", "-c", 'launcher=$1; shift; exec ' + shlex.join(map(str, drill)) +
                                                         ' "$launcher" --with-ft ulfm "$@"', "sh"]
     python("drilled.py", "{output}.npy", "--checkpoint-dir", "saved", ranks=3, before=before, timeout=150)
-    assert [run["passed"] for run in read_json(tmp_path / "drill.json")["runs"]] == [True]
+    assert {run["passed"] for run in read_json(tmp_path / "drill.json")["runs"]} == {True}
     assert [path.name for path in tmp_path.iterdir()] == ["drill.json"]
     ended = python("drilled.py", "{output}", "--checkpoint-dir", "saved", "--shows-failures", ranks=3, before=before, timeout=150, code=1)
     assert "FAILED: the result differs" in ended.out, str(ended)
+
+
+def test_a_drill_that_has_met_no_checkpoint_fails(python):
+    ended = python("drilled.py", "{output}", "--checkpoint-dir", "saved", "--never-saves", ranks=2, timeout=150, code=1,
+                   before=[BIN / "superstep", "drill", "--between", "0,0.1", "--"])
+    assert "no run had a checkpoint" in ended.out, str(ended)
 
 
 def test_a_killed_rank_in_a_vertex_program(python, launch):

@@ -90,3 +90,9 @@ def test_a_warning_saves_a_checkpoint_and_a_damaged_one_is_passed_over(python, u
     assert "is damaged" in err and "checkpoint of step 12" in err
     assert torch.load(tmp_path / "result.pt") == undisturbed
     assert superstep_cli.run("superstep-report", "m.json", "--output", "report.html", cwd=tmp_path).code == 0
+
+
+def test_a_drill_finds_an_optimizer_that_is_not_kept(python):
+    ended = python("torch_forgetful.py", "--output", "model.pt", "--checkpoint-dir", "saved", ranks=2, timeout=300, code=1,
+                   before=[superstep_cli.BIN / "superstep", "drill", "--"])
+    assert "FAILED: the result differs" in ended.out, str(ended)

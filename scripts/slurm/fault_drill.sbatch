@@ -27,7 +27,7 @@ drill() {
   status=0
   run "$programs/superstep" drill --dir "$results" --json "$results/drill.json" --keep -- \
     supervise --max-restarts 3 -- "${launcher[@]}" -n "$tasks" "${prefix[@]}" "$programs/pregel" "$@" --threads "$threads" \
-    --checkpoint-dir checkpoints --output result.txt || status=$?
+    --checkpoint-dir "$results/checkpoints" --output "$results/result.txt" || status=$?
 }
 drill "$@" --checkpoint-every 5 --inject "rank=$((tasks - 1)),superstep=12"
 if [ "$status" -eq 1 ] && grep -qs '"reason": "no rank was lost' "$results/drill.json"; then

@@ -18,7 +18,7 @@ import torch.distributed as dist
 
 from .. import _native, _runtime  # type: ignore[attr-defined]
 from .._runtime import InputError, StopRequested, agree, gather_for
-from . import _backend, _background, _loaders, _rendezvous, _replicas
+from . import _backend, _background, _drill, _loaders, _rendezvous, _replicas
 from ._batches import Batch, Rows, Source, steps_for
 from ._checkpoints import Checkpoints
 from ._collectives import of_all_ranks
@@ -288,6 +288,7 @@ class Job:
                                        "restored_from": None if saved is None else self.step,
                                        "restore_seconds": time.monotonic() - self._failure.began})
         self._failure = None
+        _drill.report_steps("begin")
 
     def _restore(self, kept: Kept, saved: Saved) -> None:
         if len(saved.owns) == _runtime.size():
@@ -395,7 +396,7 @@ class Job:
         kept.meet()
         now = time.monotonic()
         is_late = (self.step - self._saved_step >= self.checkpoint_every if self.checkpoint_every
-                   else now - self._saved_at >= _CHECKPOINT_SECONDS)
+                   else now - self._saved_at >= _CHECKPOINT_SECONDS or _drill.wants_checkpoint(self.step, self._saved_step))
         is_first_update = not self._has_checked_a_step and (kept.gradients.steps > 0 or not kept.optimizers)
         saves, stops, tells, checks, must_wait = self._vote(False, is_late, _native.stop_was_requested(),
                                                             is_last or now - self._told_at >= _PROGRESS_SECONDS, is_first_update,
@@ -406,6 +407,8 @@ class Job:
             self._told_at = now
         if must_wait and not is_last:
             return
+        if is_last:
+            _drill.report_steps("end")
         saves = self._checkpoints is not None and (saves or stops or is_last)
         state = self._checked_state(kept, f"after step {self.step}") if saves or checks or is_last else None
         self._has_checked_a_step |= checks

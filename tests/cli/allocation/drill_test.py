@@ -70,7 +70,9 @@ class Drill(CliTest):
     def test_what_cannot_be_drilled(self):
         for job, reason in (([*PAGERANK, "--then", "wcc"], "leave --then out"), ([*PAGERANK, "--damping", 7], "fails undisturbed: pregel: error: --damping"),
                             (["true"], "has written no result"), (["python3", "job.py"], "write {output}"),
-                            ([BIN / "pregel", "wcc", "--graph", "-"], "read only once"), (["sh", "-c", "echo why >&2; exit 1", "{output}"], "  | why")):
+                            ([BIN / "pregel", "wcc", "--graph", "-"], "read only once"), (["sh", "-c", "echo why >&2; exit 1", "{output}"], "  | why"),
+                            ([*PAGERANK, "--checkpoint-dir", "/dev/null/ck"], "cannot write in /dev/null"),
+                            ([*PAGERANK, "--output", "/dev/null/r.txt"], "/dev/null")):
             self.drill([], job, code=2)
             self.assertIn(reason, self.said.err)
 
