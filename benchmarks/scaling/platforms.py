@@ -12,7 +12,6 @@ from dataclasses import dataclass
 from runner.benchmark import ROUNDS, Benchmark, Option, absolute
 from runner.launch import program, run, virtual_hosts
 from runner.tables import print_head, print_row
-
 from scaling.jobs import REPOSITORY
 
 KERNELS = {"PageRank": ["pagerank", "--iterations", "10"], "BFS": ["bfs", "--source", "0"]}
