@@ -6,7 +6,7 @@
 #
 # SECONDS (20) are for each fuzzer: edge lists, gzip, vertex files, Matrix Market, METIS, DIMACS, adjacency lists, CSV,
 # tables in parts with conditions and times, batches of changes,
-# HDF5, rows of start values, stored graphs, graphs written and read again, models, tuning tables; a third of it for the
+# HDF5, rows of start values, stored graphs, graphs written and read again, models, sparse models, graph networks, tuning tables; a third of it for the
 # checkpoints of each of three strategies of training, a twentieth for the state of each algorithm. A failure names the
 # round; the same round makes the same file each time. --coverage builds with counters instead of sanitizers and prints
 # which lines and branches of the readers the fuzzers reached (gcovr); the whole table is left in build/coverage/fuzz.txt.
@@ -63,6 +63,8 @@ for fuzzer in "1 pregel_formats_tests reader_fuzz *" "1 pregel_formats_tests hdf
   export SUPERSTEP_FUZZ_SECONDS=$(((seconds + fraction - 1) / fraction))
   run_ranks 3 "$directory/tests/bin/$program" --gtest_filter="$filter"
 done
+build_preset "$preset" graphlearn pstrain
+SUPERSTEP_FUZZ_SECONDS=$seconds ctest --test-dir "$directory" --output-on-failure -R '^damaged_models$'
 if [ "$preset" = coverage ]; then
   gcovr --root "$repository" --filter libpregel/src/text/ --filter libpregel/src/formats/ \
     --filter libpregel/src/values/ --filter libcore/src/reading/ --filter libtables/ \

@@ -11,6 +11,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/reading/input_file.hpp"
 #include "data/vocabulary.hpp"
+#include "limited_trial.hpp"
 
 namespace learn {
 namespace {
@@ -106,9 +107,14 @@ void write_network(const std::string& path, const StoredNetwork& network) {
 StoredNetwork read_network(const core::Communicator& comm, const std::string& path) {
   const std::string bytes = core::broadcast_string(
       comm, core::agree(comm, [&] { return comm.rank() == 0 ? read_whole(path) : std::string(); }), 0);
+  const auto read = [&] { return network_in(path, hdf5::File::open_image(path, std::as_bytes(std::span(bytes)))); };
+  core::agree(comm, [&] {
+    if (comm.rank() == 0 && !core::survives_reading(bytes.size(), [&] { (void)read(); }))
+      throw core::InputError(path + ": a damaged network: HDF5 does not survive reading it");
+  });
   return core::agree(comm, [&] {
     try {
-      return network_in(path, hdf5::File::open_image(path, std::as_bytes(std::span(bytes))));
+      return read();
     } catch (const hdf5::Hdf5Error& error) {
       throw core::InputError(fmt::format("{}: a damaged network: {}", path, error.reason()));
     }

@@ -17,8 +17,8 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
-#include "core/run/runtime.hpp"
 #include "index_file.hpp"
+#include "limited_trial.hpp"
 #include "part_file.hpp"
 #include "store_layout.hpp"
 
@@ -340,7 +340,7 @@ nlohmann::json Store::read_meta(std::uint64_t number) const {
 void Store::require_harmless() const {
   for (const std::uint64_t number : committed()) {
     require_known_index(path_of(number));
-    if (!survives([&] { (void)read_meta(number); }))
+    if (!survives_reading(0, [&] { (void)read_meta(number); }))
       throw InputError(index_path_of(number) + ": damaged: HDF5 does not survive reading it");
   }
 }

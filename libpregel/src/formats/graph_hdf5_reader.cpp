@@ -18,10 +18,10 @@
 #include "core/mpi/collectives.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "core/run/option_name.hpp"
-#include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
 #include "format.hpp"
 #include "graph_hdf5.hpp"
+#include "limited_trial.hpp"
 #include "pregel/text/fields.hpp"
 #include "stored_versions.hpp"
 
@@ -310,7 +310,7 @@ GraphInput read_hdf5_graph(const Reading& reading) {
   GraphHeader header;
   std::vector<std::string> names;
   core::agree(reading.comm, [&] { // HDF5 crashes on some damaged attributes
-    if (reading.comm.rank() == 0 && !core::survives([&] { (void)read_graph_header(open_graph(path)); }))
+    if (reading.comm.rank() == 0 && !core::survives_reading(0, [&] { (void)read_graph_header(open_graph(path)); }))
       refuse(path, "a damaged HDF5 file: HDF5 does not survive reading it");
   });
   core::agree(reading.comm, [&] {

@@ -22,9 +22,9 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/reading/input_file.hpp"
-#include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
+#include "limited_trial.hpp"
 #include "ps/table/shard_map.hpp"
 #include "training/model_parts.hpp"
 #include "training/stored_columns.hpp"
@@ -189,7 +189,10 @@ std::vector<T> parameters_in(const std::string& path, const Model<T>& model) {
 
 /// HDF5 itself crashes on some files: a string with a wrong length is enough.
 void require_harmless(const std::string& path, const std::function<void()>& read) {
-  if (!core::survives(read)) throw core::InputError(path + ": damaged: HDF5 does not survive reading it");
+  std::error_code unreadable; // the reading reports it
+  const std::uintmax_t bytes = std::filesystem::file_size(path, unreadable);
+  if (!core::survives_reading(unreadable ? 0 : bytes, read))
+    throw core::InputError(path + ": damaged: HDF5 does not survive reading it");
 }
 
 } // namespace
