@@ -62,7 +62,7 @@ install(FILES ${CMAKE_BINARY_DIR}/SuperstepConfig.cmake ${CMAKE_BINARY_DIR}/Supe
 # The batch scripts, with what they call, in the layout of the repository. Further arguments are those of install().
 function(superstep_install_batch_scripts destination)
   install(DIRECTORY scripts/slurm scripts/plots DESTINATION ${destination}/scripts USE_SOURCE_PERMISSIONS ${ARGN}
-    PATTERN __pycache__ EXCLUDE PATTERN README.md EXCLUDE PATTERN local_slurm.sh EXCLUDE)
+    PATTERN __pycache__ EXCLUDE PATTERN README.md EXCLUDE PATTERN local_slurm.sh EXCLUDE PATTERN peers.py EXCLUDE)
   install(FILES scripts/lib/common.sh scripts/lib/conda.sh scripts/lib/mpi_env.sh DESTINATION ${destination}/scripts/lib ${ARGN})
   install(FILES benchmarks/scaling/jobs.py DESTINATION ${destination}/benchmarks/scaling ${ARGN})
   install(PROGRAMS benchmarks/scaling/scaling_study.py DESTINATION ${destination}/benchmarks/scaling ${ARGN})
