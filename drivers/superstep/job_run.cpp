@@ -19,10 +19,10 @@ using Kind = UserJob::Kind;
 /// The line without a launcher's label, if it tells of a failure or a recovery.
 std::optional<std::string> event_in(const std::string& line) {
   constexpr std::size_t kLongestLabel = 200;
-  static const std::regex kBeginning(R"(supervise: |drill: the |recovery: |resumed from the |rank \d+ \(process )");
+  static const std::regex beginning(R"(supervise: |drill: the |recovery: |resumed from the |rank \d+ \(process )");
   const std::string head = line.substr(0, kLongestLabel);
   std::smatch found;
-  if (!std::regex_search(head, found, kBeginning)) return std::nullopt;
+  if (!std::regex_search(head, found, beginning)) return std::nullopt;
   return line.substr(static_cast<std::size_t>(found.position()));
 }
 

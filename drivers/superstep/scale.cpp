@@ -85,13 +85,12 @@ json sizes_and_times_of_inputs(const std::vector<UserJob>& jobs) {
 /// The variables by which users choose transports, binding and threads.
 std::set<std::string> settings_in_environment() {
   // Not those of directories, which may be new for each job.
-  static const std::regex kName(
-      "(?![^=]*(dir|DIR)(ectory)?=)((OMPI|PRTE)_MCA_(btl|pml|mtl|osc|coll|mpi|hwloc|rmaps)|UCX|FI|MPICH|MPIR_CVAR|I_"
-      "MPI|"
-      "OMP|SUPERSTEP_ALLREDUCE|SUPERSTEP_WINDOWS|LD_PRELOAD)[_=]");
+  static const std::regex setting(
+      "(?![^=]*(dir|DIR)(ectory)?=)((OMPI|PRTE)_MCA_(btl|pml|mtl|osc|coll|mpi|hwloc|rmaps)|UCX|FI|MPICH|"
+      "MPIR_CVAR|I_MPI|OMP|SUPERSTEP_ALLREDUCE|SUPERSTEP_WINDOWS|LD_PRELOAD)[_=]");
   std::set<std::string> settings;
   for (char** entry = environ; *entry != nullptr; ++entry)
-    if (std::regex_search(*entry, kName, std::regex_constants::match_continuous)) settings.insert(*entry);
+    if (std::regex_search(*entry, setting, std::regex_constants::match_continuous)) settings.insert(*entry);
   return settings;
 }
 

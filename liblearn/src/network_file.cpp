@@ -11,7 +11,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/reading/input_file.hpp"
 #include "data/vocabulary.hpp"
-#include "limited_trial.hpp"
+#include "run/limited_trial.hpp"
 
 namespace learn {
 namespace {

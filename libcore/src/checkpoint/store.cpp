@@ -18,8 +18,8 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "index_file.hpp"
-#include "limited_trial.hpp"
 #include "part_file.hpp"
+#include "run/limited_trial.hpp"
 #include "store_layout.hpp"
 
 namespace core::checkpoint {

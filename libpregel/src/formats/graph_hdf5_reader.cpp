@@ -21,8 +21,8 @@
 #include "core/threads/memory.hpp"
 #include "format.hpp"
 #include "graph_hdf5.hpp"
-#include "limited_trial.hpp"
 #include "pregel/text/fields.hpp"
+#include "run/limited_trial.hpp"
 #include "stored_versions.hpp"
 
 namespace pregel {
