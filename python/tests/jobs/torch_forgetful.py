@@ -10,10 +10,10 @@ parser = argparse.ArgumentParser()
 parser.add_argument("--output")
 superstep.torch.Job.add_arguments(parser)
 arguments = parser.parse_args()
+torch.manual_seed(1)
 
 
 def train(job):
-    torch.manual_seed(1)
     rows = torch.utils.data.TensorDataset(torch.randn(200, 4))
     model = torch.nn.parallel.DistributedDataParallel(torch.nn.Linear(4, 1))
     optimizer = torch.optim.Adam(model.parameters())
