@@ -20,7 +20,7 @@ if(TARGET superstep_python) # its extension module fits one minor version of Pyt
   execute_process(OUTPUT_VARIABLE superstep_python_versions COMMAND_ERROR_IS_FATAL ANY COMMAND ${Python_EXECUTABLE} -c
     "import sys; m = sys.version_info.minor; print(f'python3 (>= 3.{m}), python3 (<< 3.{m + 1})', end='')")
   string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", ${superstep_python_versions}, python3-numpy")
-  set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3-mpi4py, python3-pandas, python3-scipy, python3-networkx, python3-sklearn")
+  set(CPACK_DEBIAN_PACKAGE_SUGGESTS "python3-mpi4py, python3-numba, python3-pandas, python3-scipy, python3-networkx, python3-sklearn")
 endif()
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/compress_pages.cmake)
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_RECOMMENDS g++ cmake libopenmpi-dev libboost-serialization-dev libhdf5-dev zlib1g-dev

@@ -21,7 +21,7 @@ from .graph import Graph
 from .result import Result
 from .vertex import Vertex
 
-OLDEST_NUMBA = (0, 65)
+OLDEST_NUMBA = (0, 56)
 KEYWORDS = ["seed", "unknown_target", "weighted", *(keyword for keyword in _options.JOB_KEYWORDS if keyword != "hub_threshold")]
 
 

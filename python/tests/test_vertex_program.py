@@ -232,6 +232,21 @@ def test_objects_are_copies_and_get_names(capsys):
 
 
 @both_modes
+def test_exceptions_keep_computed_arguments(compiled):
+    if compiled:
+        pytest.importorskip("numba", minversion="0.57")
+
+    @vertex_program(value=int, compiled=compiled)
+    def faulty(vertex, messages, context):
+        if vertex.degree == 2:
+            raise ValueError("degree", vertex.degree)
+        vertex.vote_to_halt()
+
+    with pytest.raises(superstep.Error, match=r"vertex 'a', superstep 0: ValueError: \('degree', 2\)"):
+        faulty(towns())
+
+
+@both_modes
 @pytest.mark.filterwarnings("ignore:.*will not end")
 def test_mistakes_are_errors(compiled):
     @vertex_program(value=int, compiled=compiled)
@@ -243,7 +258,7 @@ def test_mistakes_are_errors(compiled):
         if fault == 1:
             vertex.value = numbers[vertex.degree]
         if fault == 2:
-            raise ValueError("degree", vertex.degree)
+            raise ValueError("degree", 2)
         if fault == 3:
             vertex.send(-1, 1)
         if fault == 4:

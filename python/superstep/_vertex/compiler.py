@@ -109,6 +109,8 @@ def _priority_entry(function: Any, kind: Kind) -> Any:
 def _reason_in(report: str) -> str:
     if ours := re.findall("«(.*?)»", report):
         return str(min(ours, key=lambda reason: "must be written" in reason))  # Numba also tries without the literal
+    if "Constant inference not possible" in report and numba.version_info.short < (0, 57):
+        return f"with Numba {numba.__version__}, the arguments of an exception must be constants"
     if "DictType[undefined" in report:
         return "Numba learns the types of a dictionary from an assignment such as counts[key] = 0, which must not read it"
     lines = [line.strip() for line in report.splitlines() if line.strip() and not line.startswith(("Failed in ", "- Resolution"))] or [report]
