@@ -8,7 +8,8 @@
 #   NAME.deb                      goes into the system, by apt-get; needs root
 #
 # The program and the Python package must agree, and a job that loses a rank must write the same bytes: after a relaunch by
-# supervise and, with Open MPI 5, after recovery in place. Then `superstep check`, `scale` and `drill` run.
+# supervise and, with Open MPI 5, after recovery in place. A vertex program in Python must agree with the built-in search; it is
+# compiled if Numba is installed, for example as an INSTALLER_ARGUMENT. Then `superstep check`, `scale` and `drill` run.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "$0")/../scripts/lib/common.sh"
@@ -93,6 +94,15 @@ computed = superstep.Graph.read(sys.argv[1]).pagerank(iterations=30).top(len(wri
 assert {str(vertex): value for vertex, value in computed} == written
 assert abs(sum(written.values()) - 1) < 1e-6' "$graph" "$prefix" </dev/null
 say "Python: the same values"
+cp "$repository/examples/python/gallery.py" .
+run_logged program.log timeout 300 mpirun "${mpi_flags[@]}" -n 2 python3 -c '
+import importlib.util, sys, gallery, superstep
+compiled = importlib.util.find_spec("numba") is not None
+graph = superstep.Graph.read(sys.argv[1])
+[(source, _)] = graph.pagerank().top(1)
+assert gallery.paths(graph, source, compiled=compiled).values.tolist() == graph.sssp(source).values.tolist()
+print("compiled" if compiled else "not compiled, as Numba is not installed")' "$graph" </dev/null
+say "a vertex program in Python: the distances of sssp; $(tail -n 1 program.log)"
 survive relaunched "supervise -- mpirun" 'checkpoint of superstep'
 if [ "$mpi_flavour" = openmpi5 ]; then
   survive in_place "mpirun --with-ft ulfm" 'rank 1 of 2 died'
