@@ -1,7 +1,12 @@
-"""Checks every #include against the layers in ARCHITECTURE.md. Usage: check_layers.py [REPOSITORY]"""
+"""Checks every #include against the layers in ARCHITECTURE.md, and the Python package for import cycles.
+
+Usage: check_layers.py [REPOSITORY]
+"""
 
 from __future__ import annotations
 
+import ast
+import graphlib
 import re
 import sys
 from collections.abc import Iterator
@@ -64,6 +69,27 @@ def faults(root: Path) -> Iterator[str]:
                 yield f"{path}:{number}: includes {included}, but {fault}"
 
 
+def imported_modules(file: Path, node: ast.AST) -> Iterator[Path]:
+    """The files of the relative imports below a node, also within functions, except those for type checkers."""
+    if isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING":
+        return
+    if isinstance(node, ast.ImportFrom) and node.level > 0:
+        base = file.parents[node.level - 1].joinpath(*(node.module or "").split("."))
+        candidates = [base.with_suffix(".py"), *(base / f"{alias.name}.py" for alias in node.names)]
+        yield from filter(Path.exists, candidates)
+    for child in ast.iter_child_nodes(node):
+        yield from imported_modules(file, child)
+
+
+def import_cycles(root: Path) -> Iterator[str]:
+    files = sorted(root.glob("python/superstep/**/*.py"))
+    imports = {file: list(imported_modules(file, ast.parse(file.read_bytes()))) for file in files}
+    try:
+        graphlib.TopologicalSorter(imports).prepare()
+    except graphlib.CycleError as error:
+        yield " imports ".join(str(file.relative_to(root)) for file in reversed(error.args[1])) + ": an import cycle"
+
+
 if __name__ == "__main__":
     repository = Path(sys.argv[1]) if len(sys.argv) > 1 else Path(__file__).resolve().parents[2]
-    sys.exit("\n".join(faults(repository.resolve())) or None)
+    sys.exit("\n".join([*faults(repository.resolve()), *import_cycles(repository.resolve())]) or None)

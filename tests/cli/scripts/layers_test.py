@@ -14,6 +14,7 @@ PLANTED = {
     "libps/src/table/a.cpp": ("#include <pregel/error.hpp>", "libps may not use libpregel"),
     "libps/src/new/a.cpp": ("", "does not list its directory"),
     "python/native/a.cpp": ('#include "command_line.hpp"', "python may not use drivers"),
+    "python/superstep/_runtime.py": ("def late():\n    from .graph import Graph", "an import cycle"),
 }
 
 
