@@ -36,7 +36,7 @@ def counted(name, function, fallback=None):
         try:
             result = function(*arguments, **keywords)
         except NotImplementedError as reason:
-            refused[str(reason).partition("no kernel for ")[2]] += 1
+            refused[str(reason).partition("backend does not support ")[2]] += 1
             if fallback is None:
                 raise
             return fallback(*arguments, **keywords)

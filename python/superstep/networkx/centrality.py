@@ -53,11 +53,11 @@ def pagerank(G, alpha=0.85, personalization=None, max_iter=100, tol=1e-06, nstar
 @offered()
 def hits(G, max_iter=100, tol=1e-08, nstart=None, normalized=True, *, method="svd"):
     """As networkx.hits. Each of max_iter stands for 100 updates here; `method` decides the scale unless `normalized`."""
-    refuse_if(method not in ("svd", "power_iteration"), "hits by another method than svd or power_iteration")
+    refuse_if(method not in ("svd", "power_iteration"), "hits with a method other than svd or power_iteration")
     if len(G) == 0:
         return {}, {}
     refuse_if(G.is_weighted("weight"), "hits with weights")
-    refuse_if(nstart is not None and len(set(nstart.values())) > 1, "hits from start values that differ")
+    refuse_if(nstart is not None and len(set(nstart.values())) > 1, "hits with unequal nstart values")
     if nstart is not None and method == "power_iteration" and not all(nstart.get(node) for node in G):
         raise nx.NetworkXError("nstart must have a value for every node, and its values must not sum to zero")
     refuse_if(len(G.arcs[0]) == 0, "hits without edges")
@@ -87,7 +87,7 @@ def _dependencies(kernel: Any, sources: list[int] | None) -> Result:
     try:
         return kernel(sources=sources).gather()
     except InputError:
-        refuse_if(True, "betweenness with weights whose sums overflow or lose them")
+        refuse_if(True, "betweenness with weights that overflow or are lost to rounding when summed")
         raise
 
 
@@ -95,7 +95,7 @@ def _dependencies(kernel: Any, sources: list[int] | None) -> Result:
 def betweenness_centrality(G, k=None, normalized=True, weight=None, endpoints=False, seed=None):
     """As networkx.betweenness_centrality, with the same sample of k sources for a seed."""
     form = _form_of_lengths(G, weight)
-    refuse_if(endpoints and G.is_directed(), "betweenness with the endpoints of a directed graph")
+    refuse_if(endpoints and G.is_directed(), "betweenness with endpoints=True on a directed graph")
     n = len(G)
     if n == 0:
         return {}
@@ -148,7 +148,7 @@ def edge_betweenness_centrality(G: Graph, k: int | None = None, normalized: bool
 @offered()
 def closeness_centrality(G: Graph, u: Any = None, distance: Any = None, wf_improved: bool = True, *, sp: Any = None) -> Any:
     """As networkx.closeness_centrality."""
-    refuse_if(sp is not None, "closeness of distances that are given")
+    refuse_if(sp is not None, "closeness with precomputed shortest paths (sp)")
     if u is not None:
         if u not in G:
             raise nx.NodeNotFound(f"Source {u} is not in G")

@@ -40,7 +40,7 @@ def _node_sets(G: Graph) -> Iterator[set[Any]]:
 
 def _require_no_loops(G: Graph) -> None:
     """NetworkX puts a loop into whichever component its search is in."""
-    refuse_if(G.loops().any(), "biconnected components of a graph with loops")
+    refuse_if(G.loops().any(), "biconnected components of a graph with self-loops")
 
 
 @offered(not_for=["directed"])

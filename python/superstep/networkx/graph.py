@@ -29,7 +29,7 @@ def obstacle(name: str, arguments: tuple[Any, ...], keywords: dict[str, Any]) ->
     if name == "louvain_communities" and NETWORKX_VERSION >= (3, 3):
         by_position += 1  # its *more stands for two
     unknown += [f"number {number + 1}" for number in range(by_position, len(arguments))]
-    return f"arguments that it does not know: {', '.join(unknown)}" if unknown else None
+    return f"these arguments: {', '.join(unknown)}" if unknown else None
 
 
 def offered(*, not_for: Iterable[str] = ()) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
@@ -55,7 +55,7 @@ def offered(*, not_for: Iterable[str] = ()) -> Callable[[Callable[..., Any]], Ca
 
 def refuse_if(condition: Any, what: str) -> None:
     if condition:
-        raise NotImplementedError(f"the backend superstep has no kernel for {what}")
+        raise NotImplementedError(f"the superstep backend does not support {what}")
 
 
 def random_state(seed: Any) -> Any:
@@ -73,7 +73,7 @@ def as_reals(values: list[Any]) -> tuple[np.ndarray, bool]:
     refuse_if(not all(issubclass(kind, (int, float, np.integer, np.floating)) for kind in kinds),
               "weights that are neither int nor float")
     whole = all(issubclass(kind, (int, np.integer)) for kind in kinds)
-    refuse_if(whole and sum(map(abs, map(int, values))) > 2**53, "integers that a float cannot hold")
+    refuse_if(whole and sum(map(abs, map(int, values))) > 2**53, "integer weights whose sum exceeds 2**53")
     return np.array(values, np.float64), whole
 
 

@@ -128,7 +128,7 @@ def shortest_path_length(G, source=None, target=None, weight=None, method="dijks
     """As networkx.shortest_path_length, with a source or a target."""
     if method not in ("dijkstra", "bellman-ford"):
         raise ValueError(f"method not supported: {method}")
-    refuse_if(source is None and target is None, "the distances of all pairs")
+    refuse_if(source is None and target is None, "all-pairs shortest paths")
     if source is None or target is None:
         return _lengths(G, target if source is None else source, weight, reverse=source is None)
     if weight is None:
@@ -141,7 +141,7 @@ def shortest_path(G: Graph, source: Any = None, target: Any = None, weight: Any 
     """As networkx.shortest_path, with a source or a target; of several shortest paths it may be another one."""
     if method not in ("dijkstra", "bellman-ford"):
         raise ValueError(f"method not supported: {method}")
-    refuse_if(source is None and target is None, "the distances of all pairs")
+    refuse_if(source is None and target is None, "all-pairs shortest paths")
     if target is None:
         return _paths(G, source, weight, None)
     if source is None:
@@ -200,7 +200,7 @@ def _forest(G: Graph, algorithm, weight, ignore_nan, sign: int) -> Iterator[tupl
     """The edges that Kruskal's method takes, in its order, as G.edges() has them with keys and data."""
     if algorithm not in ("kruskal", "prim", "boruvka", "borůvka"):
         raise ValueError(f"{algorithm} is not a valid choice for an algorithm.")
-    refuse_if(algorithm != "kruskal", "spanning trees by another algorithm than kruskal")
+    refuse_if(algorithm != "kruskal", "spanning trees with an algorithm other than kruskal")
     return _lightest_edges(G, sign * G.weights(weight)[0], ignore_nan)
 
 

@@ -12,7 +12,7 @@ from .graph import NETWORKX_VERSION, Graph, drawn, offered, refuse_if
 
 
 def _scores(G: Graph, ebunch: Any, measure: str) -> Iterator[tuple[Any, Any, float]]:
-    refuse_if(G.loops().any(), "similarity in a graph with loops")
+    refuse_if(G.loops().any(), "similarity in a graph with self-loops")
     pairs = drawn(list(nx.non_edges(G.graph))) if ebunch is None else list(ebunch)  # their order is that of a set
     for node in (node for pair in pairs for node in pair if node not in G):
         raise (nx.NodeNotFound if NETWORKX_VERSION >= (3, 3) else nx.NetworkXError)(f"Node {node} not in G.")

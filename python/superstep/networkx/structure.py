@@ -99,7 +99,7 @@ def core_number(G):
     _require_no_loops(G)
     if G.is_directed():  # NetworkX counts such a neighbour twice, the kernel once
         source, target = G.arcs
-        refuse_if(np.isin(source * len(G) + target, target * len(G) + source).any(), "cores with edges in both directions")
+        refuse_if(np.isin(source * len(G) + target, target * len(G) + source).any(), "k-cores of a directed graph with edges in both directions")
     return G.by_node(G.form().kcore().gather().values)
 
 
@@ -159,7 +159,7 @@ def triangles(G, nodes=None):
 @offered(not_for=["multigraph"])
 def clustering(G, nodes=None, weight=None):
     """As networkx.clustering, for undirected graphs without weights."""
-    refuse_if(G.is_directed() or G.is_weighted(weight), "clustering with directions or weights")
+    refuse_if(G.is_directed() or G.is_weighted(weight), "clustering of a directed or weighted graph")
     return _of_nodes(G, G.form().lcc().gather().values, nodes)
 
 
@@ -173,7 +173,7 @@ def average_clustering(G, nodes=None, weight=None, count_zeros=True):
 @offered(not_for=["multigraph"])
 def transitivity(G):
     """As networkx.transitivity, for undirected graphs."""
-    refuse_if(G.is_directed(), "clustering with directions or weights")
+    refuse_if(G.is_directed(), "clustering of a directed or weighted graph")
     closed = 2 * int(G.form().triangles().gather().values.sum())
     neighbours = np.bincount(G.arcs[0], minlength=len(G)) - G.loops()
     return closed and closed / int((neighbours * (neighbours - 1)).sum())
@@ -201,7 +201,7 @@ def louvain_communities(G, weight="weight", resolution=1, threshold=1e-07, *more
 @offered(not_for=["directed"] if NETWORKX_VERSION < (3, 7) else [])
 def leiden_communities(G, weight="weight", resolution=1, max_level=None, seed=None, *, metric="modularity", theta=0.01):
     """As networkx.community.leiden_communities with metric="modularity"."""
-    refuse_if(metric != "modularity" or theta != 0.01, "Leiden with theta or another metric than modularity")
+    refuse_if(metric != "modularity" or theta != 0.01, "Leiden with a non-default theta or a metric other than modularity")
     return _communities(G, "leiden", weight, resolution, max_level, seed)
 
 
@@ -236,5 +236,5 @@ def maximal_independent_set(G, nodes=None, seed=None):
 def greedy_color(G, strategy="largest_first", interchange=False):
     """As networkx.greedy_color with the strategy "random_sequential", for undirected graphs."""
     refuse_if(strategy != "random_sequential" or interchange or G.is_directed(),
-              "colouring by another strategy than random_sequential, with interchange, or with directions")
+              "colouring with a strategy other than random_sequential, with interchange, or of a directed graph")
     return G.by_node(G.form().coloring(seed=_seed(None)).gather().values)

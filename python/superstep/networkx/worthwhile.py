@@ -32,7 +32,7 @@ def reason_to_decline(name: str, arguments: Mapping[str, Any]) -> str | None:
     if name not in LEAST_EDGES or arguments.get("core_number") is not None:
         return "converting the graph would cost about as much as the call"
     if name != "maximal_independent_set" and any(arguments.get(some) is not None for some in ("nodes", "nbunch", "u", "sources")):
-        return "the kernel would compute all nodes"
+        return "the backend would compute all nodes, not just the requested ones"
     graph, least = arguments["G"], LEAST_EDGES[name]
     if name.endswith("betweenness_centrality"):
         sources = arguments.get("k") or len(graph)
