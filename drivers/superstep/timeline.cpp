@@ -10,7 +10,7 @@ namespace {
 /// Empty for an event that the timeline leaves out.
 std::string words_of_event(const std::string& kind, const nlohmann::json& event) {
   if (kind == "ready") return "drill: the ranks have started";
-  if (kind == "fault") return "drill: the fault strikes";
+  if (kind == "fault") return "drill: the fault is injected";
   if (kind == "steps_begin") return "drill: the steps begin";
   if (kind == "steps_end") return "drill: the steps end";
   if (kind == "finish") return "drill: the ranks have finished";

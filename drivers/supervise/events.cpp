@@ -60,10 +60,11 @@ std::optional<Event> parse_event(std::string_view text) {
 }
 
 std::optional<Event> event_of_earlier_release(std::string_view line) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 7> kSentences{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kSentences{
       {{"drill: the ranks have started", "ready"},
        {"drill: the ranks have finished", "finish"},
        {"drill: the fault strikes", "fault"},
+       {"drill: the fault is injected", "fault"},
        {"drill: the steps begin", "steps_begin"},
        {"drill: the steps end", "steps_end"},
        {"resumed from the checkpoint of ", "resume"},

@@ -54,7 +54,7 @@ def row_of(drill: Drill, reference: Reference, folder: pathlib.Path, trial: dict
     working = options.ranks - options.spares
     require(min(working, options.ranks - options.victims) <= metrics["ranks"] <= min(working, options.ranks - 1),
             f"{metrics['ranks']} ranks are left")
-    struck = timeline.times_of("the fault strikes")[0]
+    struck = (timeline.times_of("the fault is injected") or timeline.times_of("the fault strikes"))[0]
     if options.fault == "freezes":
         named = timeline.times_of(f"rank {trial['ranks'][0]} (process ")
         require(named and named[0] - struck <= options.timeout + 2, "the frozen rank was not named in time")

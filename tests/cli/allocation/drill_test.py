@@ -25,7 +25,7 @@ class Drill(CliTest):
         for run in found["runs"]:
             (resumed,) = [int(entry["event"].split()[-1]) for entry in run["timeline"] if entry["event"].startswith("resumed")]
             self.assertIn(resumed, range(3, run["step"] + 1, 3))
-            self.assertIn("drill: the fault strikes", [entry["event"] for entry in run["timeline"]])
+            self.assertIn("drill: the fault is injected", [entry["event"] for entry in run["timeline"]])
             self.assertIn(f"the same result; {run['lost_seconds']:.2f} s lost", self.said.out)
 
     def test_each_algorithm_of_then_is_struck_and_compared(self):
