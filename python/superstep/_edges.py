@@ -125,7 +125,7 @@ def _weights(values: Any, count: int) -> np.ndarray:
             raise ValueError("some are missing")
         weight = np.asarray(values, dtype=np.float64)
     except (TypeError, ValueError) as error:
-        raise InputError(f"weights are real numbers: {error}") from None
+        raise InputError(f"weights must be real numbers: {error}") from None
     if weight.shape != (count,):
         raise InputError(f"weight has the shape {weight.shape}, for {count} edges")
     if not np.isfinite(weight).all():
@@ -205,7 +205,8 @@ def _as_whole(edges: Edges, whole: bool | None, options: dict[str, Any]) -> Edge
     if _is_same_everywhere(ordered.digest()):
         return dataclasses.replace(ordered, whole=True)
     if whole is None and _is_same_everywhere(ordered.digest(with_weights=False)):
-        doubt("all ranks have the same edges with other weights, which are taken as shares and add up; whole=False confirms that",
+        doubt("all ranks have the same edges with different weights, so the edges of every rank are added to the graph; "
+              "whole=False confirms that",
               bool(options.get("strict")))
     return edges
 

@@ -110,8 +110,8 @@ def settle_direction(undirected: int, rows: int, options: dict[str, Any]) -> Non
     if undirected == rows != 0:
         options["directed"] = False
     elif undirected:
-        doubt(f"{undirected} of {rows} edges are called undirected, and all are taken as directed; directed=True or False "
-              "settles it", bool(options.get("strict")))
+        doubt(f"{undirected} of {rows} edges are marked undirected, but all are taken as directed; choose with "
+              "directed=True or False", bool(options.get("strict")))
 
 
 def is_data_frame(data: Any) -> bool:
@@ -162,8 +162,8 @@ def whole_numbers(name: Hashable, reals: np.ndarray) -> np.ndarray:
     is_exact = (np.abs(reals) < 2.0 ** (np.finfo(reals.dtype).nmant + 1)) & (reals == np.trunc(reals))
     if not is_exact.all():
         kind = "double" if reals.dtype == np.float64 else "float"
-        raise InputError(f"column {name!r} has the type {kind} and holds {reals[is_exact.argmin()]}: such an id must be whole, "
-                         "and too small to have been rounded")
+        raise InputError(f"column {name!r} has the type {kind} and holds {reals[is_exact.argmin()]}: a float id must be "
+                         "a whole number small enough to be exact")
     return reals.astype(np.int64)
 
 

@@ -77,7 +77,7 @@ class VertexValues:
         def matrix() -> np.ndarray:
             made = np.ascontiguousarray(self.rows[:, None] if self.rows.ndim == 1 else self.rows, np.float64)
             if not np.isfinite(made).all() or made.shape[1] == 0 or (made.shape[1] > 1 and not rows):
-                raise InputError(f"values are {'rows of finite numbers' if rows else 'one finite number a vertex'}")
+                raise InputError(f"values are {'rows of finite numbers' if rows else 'one finite number per vertex'}")
             return made
 
         return self.ids, agree(CALL, matrix)

@@ -446,7 +446,8 @@ class Graph(Algorithms):
                 raise
             warn(f"{refusal}; bc ignores all weights and counts hops")
             return self._run_algorithm(algorithm, {**options, "weighted": False})
-        warn("bc has taken the graph's weights as lengths, where release 0.2.0 counted hops; weighted=True or False settles it")
+        warn("bc used the edge weights as lengths (release 0.2.0 ignored them and counted hops); "
+             "choose with weighted=True or False")
         return result
 
     def _run_algorithm(self, algorithm: Mapping[str, Any], options: dict[str, Any], texts: Mapping[str, str] | None = None) -> Result:

@@ -215,7 +215,7 @@ class Model:
         remedy = "read the column as text, in pandas with dtype=str and keep_default_na=False"
         gaps = self._facts["words_for_gaps"][place]
         if len(gaps) > 1 and (codes < 0).any():
-            warn(f"column {name!r} has missing values, and the model tells {gaps} apart; {remedy}")
+            warn(f"column {name!r} has missing values, but the model treats {gaps} as different categories; {remedy}")
         if not texts or isinstance(np.asarray(column, object)[np.argmax(codes >= 0)], (str, bytes)):
             return codes, texts
         spellings: dict[Any, list[str]] = {}

@@ -126,7 +126,7 @@ class _Program:
             sent = self.rows("send()", self.send(self.values, vertices))
             are_real = self.along or sent.dtype.kind == "f"
             if not are_real and sent.dtype == np.uint64 and (sent >= np.uint64(2**63)).any():
-                raise InputError(f"send() has returned {sent.max()}: whole messages are signed numbers of 64 bits")
+                raise InputError(f"send() has returned {sent.max()}: integer messages must fit into int64")
             self.messages = np.ascontiguousarray(sent, np.float64 if are_real else np.int64)
         layout = json.dumps([(array.dtype.str, array.shape[1:]) for array in self.saved_arrays()])
         ends_by_itself = self.iterations is None and self.until is None and superstep > 0

@@ -67,7 +67,7 @@ def test_ids_that_are_negative_or_have_become_reals(graph_of):
 def test_the_column_type_gives_the_direction(graph_of):
     assert not graph_of(pd.DataFrame({"Source": [1], "Target": [2], "Type": ["Undirected"]})).directed
     assert not graph_of(pd.DataFrame({"from_id": [1], "to_id": [2], "directed": [False]})).directed
-    with pytest.warns(UserWarning, match="1 of 2 edges are called undirected"):
+    with pytest.warns(UserWarning, match="1 of 2 edges are marked undirected"):
         assert graph_of(pd.DataFrame({"Source": [1, 2], "Target": [2, 3], "Type": ["Undirected", "Directed"]})).directed
 
 

@@ -167,7 +167,7 @@ def test_start_values(tmp_path):
     (lambda g: g.wcc().top(), InputError, "top() compares numbers, and the column component holds vertices"),
     (lambda g: g.aggregate(values={0: 1}), InputError, "values has nothing for the vertex 1"),
     (lambda g: g.aggregate(values=dict.fromkeys(range(4), 1)), InputError, "values name a vertex twice, or one that"),
-    (lambda g: g.aggregate(values=np.ones((3, 2))), InputError, "values are one finite number a vertex"),
+    (lambda g: g.aggregate(values=np.ones((3, 2))), InputError, "values are one finite number per vertex"),
     (lambda g: g.bfs("1\0"), ValueError, "holds a null character"),
     (lambda g: g.save(""), InputError, "cannot save the graph in '': that is no directory"),
     (lambda g: Graph.from_arrays("source", "target"), InputError, "source is 'source'; an array of vertices is wanted"),

@@ -119,5 +119,5 @@ def test_errors_leave_the_graph_usable(graph, change, error, line):
 
 
 def test_messages_that_no_signed_number_holds(graph):
-    with pytest.raises(InputError, match="signed numbers of 64 bits"):
+    with pytest.raises(InputError, match="must fit into int64"):
         pregel(graph, np.uint64(2**63 + 1), **SMALLEST, iterations=1)

@@ -25,5 +25,5 @@ assert Graph.from_arrays(ends, np.roll(ends, superstep.rank() + 1)).edge_count()
 with warnings.catch_warnings(record=True) as caught:
     warnings.simplefilter("always")
     Graph.from_arrays(ends, ends + 1, ends + 1e-12 * superstep.rank())
-assert "the same edges with other weights" in str(caught[0].message)
+assert "the same edges with different weights" in str(caught[0].message)
 print("agreed")
