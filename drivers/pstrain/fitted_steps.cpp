@@ -145,7 +145,7 @@ bool has_known_length(const PstrainOptions& o) {
 std::string describe_settings(const PstrainOptions& o, std::size_t rows, std::size_t workers) {
   const ps::TrainingOptions& t = o.training;
   if (t.makes_whole_passes())
-    return fmt::format("{}--optimizer {}; whole passes until the loss has settled, at most {}",
+    return fmt::format("{}--optimizer {}; full-batch passes until the loss converges, at most {}",
                        o.prepares ? "--prepare on " : "", t.update.rule, t.gradients);
   std::string text = fmt::format("{}--optimizer {} --learning-rate {:g} --batch {}", o.prepares ? "--prepare on " : "",
                                  t.update.rule, t.update.learning_rate, t.batch);

@@ -94,8 +94,8 @@ void warn_of_many_categories(const core::Communicator& comm, const PstrainOption
           fmt::format("warning: {}: column '{}': most rows have a category that training has not seen", o.test, name));
     else
       core::log_warning(
-          fmt::format("warning: {}: column '{}' has nearly as many categories as rows, which says little of other "
-                      "rows; --ignore leaves it out",
+          fmt::format("warning: {}: column '{}' has nearly as many categories as rows, so it is unlikely to "
+                      "generalise; --ignore leaves it out",
                       o.data, name));
   }
 }

@@ -117,9 +117,9 @@ void complete_federated_options(PstrainOptions& o) {
     throw core::InputError(fmt::format("{} needs --noise-multiplier", option));
   if (adds_noise && o.checkpoints.elastic)
     throw core::InputError(
-        "--elastic does not go with --noise-multiplier: other workers would void the account of privacy");
+        "--elastic does not go with --noise-multiplier: changing the workers would invalidate the privacy accounting");
   if (adds_noise && o.training.target_loss)
-    throw core::InputError("--target-loss does not go with --noise-multiplier: it looks at rows without noise");
+    throw core::InputError("--target-loss does not go with --noise-multiplier: the loss is computed without noise");
 }
 
 void describe_parallel(const PstrainOptions& o, const nlohmann::json& found, std::vector<std::string>& lines) {
@@ -138,14 +138,14 @@ void describe_parallel(const PstrainOptions& o, const nlohmann::json& found, std
     return bytes / 1e6;
   };
   lines.push_back(
-      fmt::format("most MB a rank: parameters {:.3f}, gradients {:.3f}, optimizer {:.3f}, activations {:.3f}",
+      fmt::format("peak MB per rank: parameters {:.3f}, gradients {:.3f}, optimizer {:.3f}, activations {:.3f}",
                   most("parameter_bytes"), most("gradient_bytes"), most("optimizer_bytes"), most("activation_bytes")));
 }
 
 void describe_federated(const PstrainOptions& o, const nlohmann::json& found, std::vector<std::string>& lines) {
   const auto count = [&](const char* key) { return found.at(key).get<std::uint64_t>(); };
   const ps::FederatedOptions& f = o.training.federated;
-  std::string line = fmt::format("{}: {} rounds, {} updates asked for, {} vanished", o.method, count("rounds"),
+  std::string line = fmt::format("{}: {} rounds, {} updates requested, {} dropped out", o.method, count("rounds"),
                                  count("asked"), count("vanished"));
   if (f.secure) line += fmt::format("; masked, {} rounds had too few to unmask", count("abandoned_rounds"));
   lines.push_back(line);
@@ -159,7 +159,7 @@ void describe_federated(const PstrainOptions& o, const nlohmann::json& found, st
   lines.push_back(fmt::format("privacy of a worker's rows: epsilon {:.4g} at delta {:g}{}",
                               found.at("epsilon").get<double>(), found.at("delta").get<double>(),
                               f.privacy.noise_seed ? ", against those who do not know --noise-seed" : ""));
-  lines.emplace_back("  it covers the model file, for the shares as they were dealt to the workers");
+  lines.emplace_back("  it covers the model file, for this assignment of rows to workers");
   lines.emplace_back("  it does not cover this output, metrics, the live view and checkpoints, which have no noise");
 }
 

@@ -241,7 +241,7 @@ void complete_preparation(PstrainOptions& o) {
 void complete_prediction(const PstrainOptions& o) {
   constexpr std::array<std::string_view, 8> kUsed{"--carry",  "--config",  "--predict",  "--data",
                                                   "--output", "--metrics", "--progress", "--quiet"};
-  if (!o.model.empty()) throw InputError("--predict knows its model from its file: leave '" + o.model + "' out");
+  if (!o.model.empty()) throw InputError("--predict reads the model from its file: leave '" + o.model + "' out");
   for (const std::string& option : o.given)
     if (std::ranges::find(kUsed, option) == kUsed.end())
       throw InputError(
@@ -319,8 +319,9 @@ std::optional<PstrainOptions> parse_pstrain_options(const core::Communicator& co
 void check_whole_passes(const PstrainOptions& o) {
   ps::require_passes_fit(o.training, o.model);
   if (o.batch || o.learning_rate)
-    throw InputError(fmt::format("{} does not go with --optimizer lbfgs, which takes all rows and finds its own steps",
-                                 o.batch ? "--batch" : "--learning-rate"));
+    throw InputError(
+        fmt::format("{} does not go with --optimizer lbfgs, which uses all rows and chooses its own step sizes",
+                    o.batch ? "--batch" : "--learning-rate"));
 }
 
 void complete_pstrain_options(PstrainOptions& o) {

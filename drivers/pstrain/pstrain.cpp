@@ -161,7 +161,7 @@ class Training {
       core::log_warning("warning: --first-index is for LIBSVM text, and has no effect on a table");
     if (o_.given.contains("--seed") && o_.training.makes_whole_passes() && o_.training.hold_out_one_in == 0 &&
         o_.alpha == 0)
-      core::log_warning("warning: --seed has no effect, as whole passes over all rows draw no random numbers");
+      core::log_warning("warning: --seed has no effect, as full-batch passes draw no random numbers");
   }
 
   void serve_view(const core::Communicator& comm, const ps::Roles& roles, int ranks) {

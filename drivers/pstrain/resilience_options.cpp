@@ -88,7 +88,7 @@ void check_dependent_options(const PstrainOptions& o) {
   needs("--inject", on_disk || std::ranges::none_of(o.job.faults, &ps::RankFault::failing_write),
         "--checkpoint-dir for write=N");
   needs("--on-failure", o.on_failure != "shrink" || core::survives_failures(),
-        "an MPI that survives deaths to shrink: Open MPI 5, started with mpirun --with-ft ulfm");
+        "an MPI that survives rank failures to shrink: Open MPI 5, started with mpirun --with-ft ulfm");
 }
 
 } // namespace

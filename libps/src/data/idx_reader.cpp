@@ -167,7 +167,7 @@ unsigned scale_of(unsigned char greatest) {
 void check_sizes(const IdxFile& images, const DataOptions& options) {
   if (images.sizes().size() == 1) images.fail(3, "one dimension; these are labels, data have 2 to 4");
   if (options.features != 0 && images.row_bytes() != options.features) {
-    images.fail(8, fmt::format("{} features a row, the model has {}", images.row_bytes(), options.features));
+    images.fail(8, fmt::format("{} features per row, the model has {}", images.row_bytes(), options.features));
   }
 }
 

@@ -162,7 +162,7 @@ class RowParser {
   [[noreturn, gnu::noinline]] void refuse_index(const char* begin, const char* digits_end) const {
     const std::string_view text = field(begin);
     const std::size_t colon = text.find(':');
-    if (colon == std::string_view::npos) fail(fmt::format("{} has no colon: index:value is meant", in_quotes(text)));
+    if (colon == std::string_view::npos) fail(fmt::format("{} has no colon: expected index:value", in_quotes(text)));
     const std::string_view index = text.substr(0, colon);
     const bool digits = !index.empty() && index.find_first_not_of("0123456789") == std::string_view::npos;
     if (digits && digits_end == nullptr) fail(fmt::format("index {} does not fit into 64 bits", in_quotes(index)));

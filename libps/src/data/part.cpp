@@ -143,8 +143,9 @@ std::size_t settle_labels(const core::Communicator& comm, const DataOptions& opt
         part.labels.unknown = true;
         return options.classes;
       }
-      const tables::Fault fault{minus_one, fmt::format("label -1, but other lines have label {}; with -1 goes only +1",
-                                                       zero != 0 ? 0 : static_cast<long long>(greatest))};
+      const tables::Fault fault{
+          minus_one, fmt::format("label -1, but other lines have label {}; if one label is -1, the other must be +1",
+                                 zero != 0 ? 0 : static_cast<long long>(greatest))};
       tables::refuse_first(comm, path, part.reads ? std::optional(fault) : std::nullopt, part.reads);
     }
     if (options.tolerant) part.columns.two_labels = {"-1", "1"};

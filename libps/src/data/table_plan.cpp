@@ -31,8 +31,8 @@ void doubt_header(const tables::Layout& layout, tables::Plan& plan) {
   }
   if (numeric == 0) return;
   plan.guess("header", fmt::format("line {}", layout.line),
-             fmt::format("line {0} has numbers, and is taken to be a header; {1} yes or {1} no settles it", layout.line,
-                         core::option_name("header")));
+             fmt::format("line {0} has numbers, and is taken to be a header; choose with {1} yes or {1} no",
+                         layout.line, core::option_name("header")));
 }
 
 /// Such as postal codes.
@@ -78,7 +78,7 @@ tables::Plan plan_of_training_table(const tables::Layout& layout, const DataOpti
   if (has_label)
     plan.choose("label", in_quotes(taken.label), options.columns.label.empty() ? Basis::only_sensible : Basis::stated);
   if (!taken.classes.empty())
-    plan.choose("classes", listed(taken.classes), Basis::only_sensible, "the labels are words");
+    plan.choose("classes", listed(taken.classes), Basis::only_sensible, "the labels are text");
   if (!taken.weight.empty()) plan.choose("weight", in_quotes(taken.weight), Basis::stated);
   plan.choose("features", listed(taken.features), are_known ? Basis::stated : Basis::only_sensible);
   if (!taken.categories.empty())

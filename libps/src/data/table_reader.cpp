@@ -139,7 +139,7 @@ class TrainingTable {
     if (rows == 0) return;
     part_.counts.value().with_null += rows;
     const std::string remedy =
-        finds_classes() ? "; " + core::option_name("keep-labels") + " makes such a word a class" : "";
+        finds_classes() ? "; " + core::option_name("keep-labels") + " keeps such a label as a class" : "";
     part_.plan.warnings.push_back(
         fmt::format("{} row{} skipped, as the label {} is missing (empty, NA, NaN, null, None or ?){}", rows,
                     rows == 1 ? " is" : "s are", in_quotes(part_.columns.label), remedy));
@@ -171,7 +171,7 @@ class TrainingTable {
     for (std::size_t c = 0; part_.rows >= kFewestRows && c < columns.values.size(); ++c) {
       if (10 * columns.values[c].size() <= 9 * part_.rows) continue;
       part_.plan.warnings.push_back(fmt::format(
-          "column {} has {} categories in {} rows, which says little of other rows; {} leaves it out",
+          "column {} has {} categories in {} rows, so it is unlikely to generalise; {} leaves it out",
           in_quotes(columns.features[c]), columns.values[c].size(), part_.rows, core::option_name("ignore")));
     }
   }

@@ -133,8 +133,7 @@ Gossip<T>::Gossip(const TrainingSite<T>& site, bool pushes)
   plan_links();
   if (encodes_gradients(site.options)) codec_.emplace(site);
   if (comm_.rank() == 0 && !graph().keeps_sum())
-    core::log_warning(
-        "warning: on this directed graph gossip gives some workers more say than others; pushsum does not");
+    core::log_warning("warning: on this directed graph gossip weights some workers more than others; pushsum does not");
   if (comm_.rank() == 0 && pushes) warn_of_small_masses(mixing_, masses_);
 }
 

@@ -157,7 +157,7 @@ Topology Topology::parse(const std::string& text, const std::string& name, std::
     const std::size_t a = read_worker(words, where, workers);
     const std::size_t b = read_worker(words, where, workers);
     if (std::string more; words >> more)
-      throw core::InputError(fmt::format("{}: '{}' is too much: a line has two workers", where, more));
+      throw core::InputError(fmt::format("{}: '{}' is an extra field: a line has two workers", where, more));
     if (is_arc && (line.find_first_not_of(" \t") > arrow || line.find_last_not_of(" \t\r") < arrow))
       throw core::InputError(where + ": an arrow stands between two workers");
     adjacent[b].push_back(a);

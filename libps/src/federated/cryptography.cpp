@@ -47,14 +47,14 @@ std::uint32_t random_below(std::uint32_t bound) {
 Key public_key_of(const Key& secret) {
   start_library();
   Key key{};
-  require_success(crypto_scalarmult_base(key.data(), secret.data()), "a secret key is none");
+  require_success(crypto_scalarmult_base(key.data(), secret.data()), "a secret key is invalid");
   return key;
 }
 
 Key agree_on_seed(const Key& my_secret, const Key& their_public) {
   start_library();
   Key point{}, seed{};
-  require_success(crypto_scalarmult(point.data(), my_secret.data(), their_public.data()), "a public key is none");
+  require_success(crypto_scalarmult(point.data(), my_secret.data(), their_public.data()), "a public key is invalid");
   require_success(crypto_generichash(seed.data(), seed.size(), point.data(), point.size(), nullptr, 0), "no hash");
   return seed;
 }

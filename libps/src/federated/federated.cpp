@@ -313,8 +313,8 @@ template <class T>
 std::string Federated<T>::why_no_epsilon() const {
   std::vector<std::string> open;
   for (const std::string& option : site_.data.inferred) open.push_back(core::option_name(option));
-  if (!open.empty()) return fmt::format("single rows decide what is not given: {}", fmt::join(open, ", "));
-  if (site_.options.target_loss) return "a loss without noise ends the run";
+  if (!open.empty()) return fmt::format("these options were inferred from the private data: {}", fmt::join(open, ", "));
+  if (site_.options.target_loss) return "the stopping rule uses a loss without noise";
   // Whether a round is abandoned may depend on one worker, which then changes the sum by more than the clip.
   if (has_withheld_) return "the accountant does not cover rounds that could not be unmasked";
   if (had_public_drop_outs_ && options_.drop_out_rate > 0 && options_.participation < 1)

@@ -59,8 +59,9 @@ void check_privacy(const FederatedOptions& options) {
   require_option(privacy.clip > 0, "noise-multiplier", "needs " + core::option_name("clip"));
   require_option(has_secure_aggregation(), "noise-multiplier", kNoLibrary);
   require_option(privacy.delta > 0 && privacy.delta < 1, "delta", "above 0 and below 1");
-  require_option(options.drop_outs == 0, "drop-outs",
-                 "the accountant needs workers that vanish independently: give " + core::option_name("drop-out-rate"));
+  require_option(
+      options.drop_outs == 0, "drop-outs",
+      "the accountant needs workers that drop out independently: give " + core::option_name("drop-out-rate"));
 }
 
 } // namespace
@@ -77,7 +78,7 @@ void check_federated(const FederatedOptions& options, std::size_t workers) {
   if (!options.secure) return;
   require_option(has_secure_aggregation(), "secure-aggregation", kNoLibrary);
   require_option(members <= kMostSecureMembers, "secure-aggregation",
-                 fmt::format("at most {} workers a round, not {}", kMostSecureMembers, members));
+                 fmt::format("at most {} workers per round, not {}", kMostSecureMembers, members));
   require_option(members - options.drop_outs >= secure_threshold(members), "secure-aggregation",
                  fmt::format("a round needs {} updates, and would have {}", secure_threshold(members),
                              members - options.drop_outs));

@@ -19,7 +19,7 @@ void require_equal_parts(const Network<T>& network, std::size_t parts) {
   };
   if (parts == 1) return;
   if (std::ranges::all_of(network.layers(), [](const auto& layer) { return layer.cut == Cut::none; }))
-    refuse(network.kind() + " has one layer, and layers are cut in pairs");
+    refuse(network.kind() + " has one layer, and tensor parallelism splits layers in pairs");
   for (const auto& layer : network.layers()) {
     if (!layer.layer->part(layer.cut, parts))
       refuse(fmt::format("the units, filters or heads of {} cannot be cut into {} equal parts", layer.name, parts));

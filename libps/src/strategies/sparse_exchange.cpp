@@ -247,9 +247,10 @@ void require_sparse_table_fits(const TrainingOptions& options, std::string_view 
     throw core::InputError(
         fmt::format("{} sparse does not go with {}; it is for ridge, logistic, softmax, fm", table, model));
   if (rule != "sgd" && rule != "adagrad" && rule != "ftrl" && rule != kWholePassRule)
-    throw core::InputError(fmt::format(
-        "{} sparse does not go with {} {}, which moves weights without a gradient too; it is for sgd, adagrad, ftrl",
-        table, core::option_name("optimizer"), rule));
+    throw core::InputError(
+        fmt::format("{} sparse does not go with {} {}, which also changes weights whose gradient is zero; it is for "
+                    "sgd, adagrad, ftrl, lbfgs",
+                    table, core::option_name("optimizer"), rule));
   const VerifyOptions& verify = options.verify;
   const std::pair<const char*, bool> dense_only[] = {
       {"backup", options.backups > 0},

@@ -296,8 +296,8 @@ void SparseRows<T>::restore(const SparseContent<T>& content, const std::function
     fits = content.states[s].name == states_[s].name && content.states[s].values.size() == elements;
   if (!fits)
     throw PsError(
-        fmt::format("the stored rows of a sparse table are not those of {} values a key and this update "
-                    "rule: use the options of the run that stored them",
+        fmt::format("the stored rows of a sparse table are not those of {} values per key and this update rule: use "
+                    "the options of the run that stored them",
                     width_));
   has_undo_ = false;
   for_each_key(content.keys, [&](std::size_t i, std::uint64_t hash, std::size_t found) {

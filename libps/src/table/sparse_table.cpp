@@ -35,7 +35,7 @@ constexpr std::chrono::microseconds kLongestPause{100};
 SparseTableOptions checked(const core::Communicator& comm, SparseTableOptions options) {
   core::agree(comm, [&] {
     if (options.width == 0 || options.width > kMostWidth)
-      throw PsError(fmt::format("{} has 1 to {} values a key, not {}", kSparseTable, kMostWidth, options.width));
+      throw PsError(fmt::format("{} has 1 to {} values per key, not {}", kSparseTable, kMostWidth, options.width));
     if (options.synchronous && options.workers == 0) throw PsError("a synchronous table must know its workers");
     if (options.sends_bfloat16 && !options.synchronous) throw PsError("only a synchronous table sends bfloat16");
   });
@@ -200,7 +200,8 @@ class SparseTable<T>::Impl {
       throw PsError(fmt::format("key {} is above {}, the largest key of the sparse table", key, options_.largest_key));
     if (!options_.shard_of) return map_.server_of(key);
     const std::size_t shard = options_.shard_of(key);
-    if (shard >= holders_.size()) throw PsError(fmt::format("key {} belongs to shard {}, which is none", key, shard));
+    if (shard >= holders_.size())
+      throw PsError(fmt::format("key {} belongs to shard {}, which does not exist", key, shard));
     return shard;
   }
 

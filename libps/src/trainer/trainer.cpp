@@ -37,7 +37,7 @@ std::vector<Worker<T>> make_workers(const core::Communicator& comm, const Roles&
       throw core::InputError("a batch, the gradients of a worker and its local steps are at least 1");
     require_strategy_fits(options, roles);
     for (const std::size_t share : coded_shares_of(options, roles, comm.rank()))
-      if (!data.coded_shares.contains(share)) throw PsError(fmt::format("gradient coding needs share {} too", share));
+      if (!data.coded_shares.contains(share)) throw PsError(fmt::format("gradient coding needs shard {} too", share));
     check_pace(options.pace, roles.workers());
     if (!options.sparse_table && !options.makes_whole_passes())
       (void)make_update_rule<T>(options.update, 0); // refused here, by all ranks, if at all

@@ -218,7 +218,7 @@ void require_harmless(const core::ReadingTrial& trial, const core::ReadingTrial:
   std::error_code unreadable; // the reading reports it
   const std::uintmax_t bytes = std::filesystem::file_size(path, unreadable);
   if (!trial.survives(arguments, unreadable ? 0 : bytes))
-    throw core::InputError(path + ": damaged: HDF5 does not survive reading it");
+    throw core::InputError(path + ": damaged: reading it crashes or hangs the HDF5 library");
 }
 
 } // namespace

@@ -50,7 +50,7 @@ void check_pace(const PaceOptions& options, std::size_t workers) {
     if (straggler >= workers)
       refuse(workers == 1 ? fmt::format("there is no worker {}: the only one is 0", straggler)
                           : fmt::format("there is no worker {}: they are 0 to {}", straggler, workers - 1));
-    if (!seen.insert(straggler).second) refuse(fmt::format("worker {} has a factor already", straggler));
+    if (!seen.insert(straggler).second) refuse(fmt::format("worker {} already has a slowdown factor", straggler));
     if (!(factor >= 1 && factor <= kSlowest)) refuse(fmt::format("the factor is a number from 1 to {:g}", kSlowest));
     if (options.by_computing && factor != std::floor(factor)) refuse("a gradient is computed a whole number of times");
     if (!options.by_computing && options.gradient_seconds * factor > kLongestSeconds)

@@ -79,7 +79,7 @@ class Privacy(CliTest):
                 self.assertIsNone(metrics["federated"]["epsilon"])
                 for text in ended.err, ended.out:
                     self.assertIn(
-                        f"no epsilon, as single rows decide what is not given: {missing}\n",
+                        f"no epsilon, as these options were inferred from the private data: {missing}\n",
                         text,
                     )
                 self.assertGreater(

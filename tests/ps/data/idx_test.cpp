@@ -142,7 +142,7 @@ TEST_F(Idx, BrokenLabelsAreRefused) {
   options.labels = LabelKind::real;
   EXPECT_EQ(load(options, 3).shape.classes, 0u) << "as regression";
   options.features = 5;
-  EXPECT_EQ(complaint(options), "x-images-idx3-ubyte: byte 8: 4 features a row, the model has 5");
+  EXPECT_EQ(complaint(options), "x-images-idx3-ubyte: byte 8: 4 features per row, the model has 5");
 }
 
 TEST_F(Idx, FilesThatAreNotThere) {

@@ -104,8 +104,8 @@ TEST_F(Libsvm, WrongLinesAreNamed) {
   EXPECT_EQ(second("1 2:1x"), "2: value '1x' is not a number");
   EXPECT_EQ(second("1 2:"), "2: value is missing");
   EXPECT_EQ(second("1 2: 3"), "2: value is missing");
-  EXPECT_EQ(second("1 2"), "2: '2' has no colon: index:value is meant");
-  EXPECT_EQ(second("1 1:1 abc"), "2: 'abc' has no colon: index:value is meant");
+  EXPECT_EQ(second("1 2"), "2: '2' has no colon: expected index:value");
+  EXPECT_EQ(second("1 1:1 abc"), "2: 'abc' has no colon: expected index:value");
   EXPECT_EQ(second("1 qid:3 1:1"), "2: index 'qid' is not a whole number");
   EXPECT_EQ(second("1 -1:3"), "2: index '-1' is not a whole number");
   EXPECT_EQ(second("1 :3"), "2: index '' is not a whole number");
@@ -137,7 +137,7 @@ TEST_F(Libsvm, LabelsOfTwoClasses) {
   EXPECT_EQ(complaint("1\n0\n2\n", LabelKind::binary), "3: label 2: two classes are +1 and -1, or 1 and 0");
   EXPECT_EQ(complaint("1\n0.5\n1\n", LabelKind::binary), "2: label 0.5: two classes are +1 and -1, or 1 and 0");
   EXPECT_EQ(complaint("1\n0\n-1\n", LabelKind::binary),
-            "3: label -1, but other lines have label 0; with -1 goes only +1");
+            "3: label -1, but other lines have label 0; if one label is -1, the other must be +1");
 }
 
 TEST_F(Libsvm, LabelsOfSeveralClasses) {
@@ -151,7 +151,7 @@ TEST_F(Libsvm, LabelsOfSeveralClasses) {
   EXPECT_EQ(complaint("1\n1\n0.5\n", LabelKind::classes), "3: label 0.5: classes are 0, 1, 2, …, or +1 and -1");
   EXPECT_EQ(complaint("1\n70000\n1\n", LabelKind::classes), "2: label 70000: more than 65536 classes");
   EXPECT_EQ(complaint("5\n1\n-1\n", LabelKind::classes),
-            "3: label -1, but other lines have label 5; with -1 goes only +1");
+            "3: label -1, but other lines have label 5; if one label is -1, the other must be +1");
   DataOptions options = source("0\n2\n1\n", LabelKind::classes);
   options.classes = 2;
   EXPECT_EQ(complaint(options), "2: label 2: the model has the classes 0 to 1");

@@ -327,7 +327,7 @@ TYPED_TEST(SparseTables, MisuseIsRefused) {
     return error_of([&] { const SparseTable<T> table(world(), std::move(servers), options); });
   };
   EXPECT_NE(refusal({}, summing(1)).find("a sparse table needs at least one server"), std::string::npos);
-  EXPECT_NE(refusal({0}, summing(0)).find("1 to 16777216 values a key, not 0"), std::string::npos);
+  EXPECT_NE(refusal({0}, summing(0)).find("1 to 16777216 values per key, not 0"), std::string::npos);
   SparseTableOptions unknown;
   unknown.update.rule = "sdg";
   EXPECT_NE(refusal({0}, unknown).find("no update rule is called 'sdg'"), std::string::npos);

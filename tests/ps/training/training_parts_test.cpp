@@ -177,7 +177,7 @@ TEST(Pace, RefusesWhatCannotBe) {
   EXPECT_NE(refusal(1e6).find("a gradient would take 1e+07 s"), std::string::npos);
   PaceOptions twice;
   twice.stragglers = {{1, 2}, {1, 3}};
-  EXPECT_EQ(error_of([&] { check_pace(twice, 2); }), "--straggler 1:3: worker 1 has a factor already");
+  EXPECT_EQ(error_of([&] { check_pace(twice, 2); }), "--straggler 1:3: worker 1 already has a slowdown factor");
 }
 
 TEST(GradientsFor, CoverTheRows) {
