@@ -137,7 +137,7 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
   const std::string nanoseconds = an_edge < 10 ? fmt::format("{:.2g}", an_edge) : fmt::format("{:.0f}", an_edge);
   AlgorithmTime time{
       choice.algorithm, seconds * std::pow(ratio, 1 + algorithm.cost_growth),
-      fmt::format("{} ns an edge in {} superstep{}", nanoseconds, supersteps, supersteps == 1 ? "" : "s")};
+      fmt::format("{} ns per edge in {} superstep{}", nanoseconds, supersteps, supersteps == 1 ? "" : "s")};
   if (report.cut_short && run_options.max_supersteps < choice.max_supersteps) time.basis += " and more";
   struct Part {
     std::uint64_t wanted, measured;

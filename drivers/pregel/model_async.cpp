@@ -36,7 +36,7 @@ pregel::ModelEdges read_model_edges(const core::Communicator& comm, const std::s
       };
       auto& edge = edges.emplace_back();
       if (!(fields >> target) || fields >> more || !is_id(source, edge.first) || !is_id(target, edge.second))
-        throw pregel::FileError(file, number, "the model reads two vertex numbers a line");
+        throw pregel::FileError(file, number, "the model reads two vertex numbers per line");
     }
     return edges;
   });

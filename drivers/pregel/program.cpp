@@ -196,14 +196,14 @@ class Program final : public drivers::AlgorithmList {
     const pregel::Partitioner& owners = g.graph.partitioner;
     const auto ranks = static_cast<std::uint64_t>(world().size());
     if (owners.kind() == pregel::PartitionKind::blocks)
-      say(fmt::format("partition: blocks of {} ids, as near ids are neighbours",
+      say(fmt::format("partition: blocks of {} ids, as vertices with close ids tend to be neighbours",
                       std::uint64_t{1} << owners.block_bits()));
     else if (o_.partition.empty() && owners.kind() == pregel::PartitionKind::range)
       say("partition: a range of ids for each rank");
     else if (o_.partition.empty() && ranks > 1 && g.graph.vertex_count >= 1024 * ranks) // else there was no choice
       say(fmt::format("partition: {}", pregel::partition_name(owners.kind())));
     if (const std::uint64_t hubs = g.graph.cut.hub_count; hubs != 0)
-      say(fmt::format("vertex cut: {} hub{} folded in pieces", hubs, hubs == 1 ? " is" : "s are"));
+      say(fmt::format("vertex cut: {} hub{} split across ranks", hubs, hubs == 1 ? " is" : "s are"));
     if (loaded_.graphs.size() == 1) return;
     std::vector<std::string> users(loaded_.graphs.size());
     for (std::size_t i = 0; i < steps_.size(); ++i) {

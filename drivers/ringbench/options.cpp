@@ -162,7 +162,7 @@ void require_sense(const Options& o) {
   }
   const auto is_ours = [](const std::string& name) { return name != kMpi; };
   if (o.tune && !o.algorithms.empty() && std::ranges::none_of(o.algorithms, is_ours))
-    throw core::InputError("--tune: none of --algorithms is ours to choose");
+    throw core::InputError("--tune: --algorithms must include an algorithm other than mpi");
   const drivers::NamedFile json{"--json", o.json.value_or("")}, csv{"--csv", o.csv.value_or("")};
   drivers::require_separate_files({.outputs = {json, csv, {"--tune", o.tune.value_or("")}}});
   // --tune may renew the table that the run has used.

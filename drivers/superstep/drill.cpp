@@ -95,7 +95,8 @@ class Drill {
     for (int number = 0; number < options_.kills + options_.freezes + options_.lost_nodes; ++number)
       failures += disturb(number) ? 0 : 1;
     for (int extra = 0; extra < kMostExtraKills && failures == 0 && lacks_a_checkpoint(); ++extra) {
-      say("\nthat has tested no checkpoint; once more");
+      say("\n"
+          "that run used no checkpoint; trying again");
       const double middle = options_.between.value_or(Interval{}).at(0.5);
       options_.between = came_late_ ? Interval{0, middle} : Interval{middle, 1};
       failures += disturb(0) ? 0 : 1;

@@ -102,7 +102,7 @@ std::vector<UserJob> scaled_jobs(const Words& words, bool is_weak, const std::ve
     throw core::InputError("a study needs the metrics of pregel, graphlearn, pstrain, ringbench or a vertex program");
   if (first.has("--then")) throw core::InputError("the job must be one run with one result: leave --then out");
   if (first.has("--inject")) throw core::InputError("a study measures undisturbed runs: leave --inject out");
-  if (first.working_ranks() < 1) throw core::InputError("--ranks: the fewest are all --spares");
+  if (first.working_ranks() < 1) throw core::InputError("--ranks: the smallest number must be larger than --spares");
   if (first.kind() == Kind::collectives && first.ranks() < 2)
     throw core::InputError("--ranks: a collective needs two ranks at least");
   const bool input_differs = inputs_of(first) != inputs_of(jobs.back());

@@ -132,7 +132,7 @@ LaunchCommand understand(const supervise::Words& words, const Options& options) 
     throw supervise::CommandError("no command: supervise [OPTIONS] -- mpirun -n P PROGRAM (see --help)");
   LaunchCommand command = parse_command(words, options);
   if (options.ranks && *options.ranks != command.ranks)
-    throw supervise::CommandError("--ranks: the launcher has a number of its own; write {ranks} in its place");
+    throw supervise::CommandError("--ranks: the launcher already has a number of ranks; replace it with {ranks}");
   read_config(command, options);
   if (options.min_ranks > command.ranks)
     throw supervise::CommandError(

@@ -165,7 +165,7 @@ class Supervisor {
       return kBadInput;
     }
     if (ending.failure.obstacle == Obstacle::program) {
-      give_up(fmt::format("gave up: {}; another launch would end alike", ending.failure.how));
+      give_up(fmt::format("gave up: {}; another launch would fail the same way", ending.failure.how));
       return kFailure;
     }
     if (code == kBadInput) {

@@ -36,7 +36,7 @@ Reduction Reduction::of(ElementType type, Operation operation, std::size_t adden
 }
 
 Reduction Reduction::of_user(std::size_t element_bytes, const UserFunction& function) {
-  if (!function) throw core::Error("all-reduce by a function of the user: the function is empty");
+  if (!function) throw core::Error("all-reduce with a user-defined function: the function is empty");
   Reduction reduction;
   reduction.element_bytes_ = element_bytes;
   reduction.user_ = &function;

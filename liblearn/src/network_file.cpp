@@ -119,7 +119,7 @@ StoredNetwork read_network(const core::Communicator& comm, const std::string& pa
       comm, core::agree(comm, [&] { return comm.rank() == 0 ? read_whole(path) : std::string(); }), 0);
   core::agree(comm, [&] {
     if (comm.rank() == 0 && !kNetworkTrial.survives({path, bytes}, bytes.size()))
-      throw core::InputError(path + ": a damaged network: HDF5 does not survive reading it");
+      throw core::InputError(path + ": a damaged network: reading it crashes or hangs the HDF5 library");
   });
   return core::agree(comm, [&] {
     try {

@@ -136,7 +136,7 @@ class ConditionParser {
       refuse(fmt::format("expected one of = != < <= > >= after {}", in_quotes(left.text)));
     Operand right = operand(kWordEnds);
     if (right.quotes == Operand::Quotes::none && lower_case(right.text) == "null")
-      refuse("no comparison with null holds: write `is null`, or quote the word if it is text");
+      refuse("a comparison with null is never true: write `is null`, or quote the word if it is text");
     return compared(left, relation, std::move(right));
   }
 

@@ -90,7 +90,7 @@ class Filter::Binder {
       const Column& column = table_.layout().columns[position];
       filter_.doubts_.guess(
           "filter", in_quotes(column.name) + " is null in some parts",
-          fmt::format("{}, so {} takes it as null there; a test with `is null` or `is not null` settles it",
+          fmt::format("{}, so {} takes it as null there; add `is null` or `is not null` to make this explicit",
                       column.lacking, where_));
     }
   }

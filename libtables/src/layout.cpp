@@ -219,7 +219,7 @@ class LayoutFinder {
     } else {
       layout_.plan.guess("row names", numbers_rows || is_indented ? "column 1" : "none",
                          fmt::format("the header has one field less than the rows, and is taken to leave out the {} "
-                                     "column; a name for each column settles it",
+                                     "column; give each column a name",
                                      taken));
     }
     return numbers_rows || is_indented;
@@ -248,8 +248,8 @@ class LayoutFinder {
     }
     if (!choice.is_doubtful) return;
     const std::string remedy = source_.keys == 2
-                                   ? fmt::format("{0} yes or {0} no settles it", core::option_name("header"))
-                                   : "a header that calls the first column id settles it";
+                                   ? fmt::format("choose with {0} yes or {0} no", core::option_name("header"))
+                                   : "add a header that names the first column id";
     layout_.plan.guess("header", header,
                        fmt::format("line {}, {}, is taken to be {}; {}", line.number, in_quotes(line.text),
                                    layout_.has_header ? "a header" : "data", remedy));

@@ -10,7 +10,7 @@ namespace tables {
 namespace {
 
 constexpr char kLostInQuotes[] =
-    "the records cannot be told from the lines inside of quotes here: read the file on one rank and thread";
+    "line breaks inside quotes make the record boundaries ambiguous here: read the file on one rank and thread";
 
 /// Zeroed memory for `bytes` bytes of lines, a line end and the padding.
 [[nodiscard]] std::unique_ptr<char[]> make_line_buffer(std::size_t bytes) {

@@ -38,10 +38,9 @@ class LaterParts {
     // A header in a file of its own is the only one.
     if (verdict == FirstLine::record || header_.empty() || !has_own_rows() || has_guessed_) return;
     has_guessed_ = true;
-    layout_.plan.guess(
-        "parts", "only the first has a header",
-        fmt::format("{} begins with {}, which is taken to be data; the header of {} in each part settles it", path,
-                    in_quotes(text), text_.file));
+    layout_.plan.guess("parts", "only the first has a header",
+                       fmt::format("{} begins with {}, which is taken to be data; put the header of {} in each part",
+                                   path, in_quotes(text), text_.file));
   }
 
  private:

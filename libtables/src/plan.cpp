@@ -60,7 +60,7 @@ std::vector<std::string> Plan::lines() const {
     if (choice.basis != Basis::guess && !choice.evidence.empty()) why += ": " + choice.evidence;
     all.push_back(fmt::format("  {:<10} {} ({})", choice.subject, choice.value, why));
   }
-  for (const std::string& doubt : doubts()) all.push_back("doubt: " + doubt);
+  for (const std::string& doubt : doubts()) all.push_back("warning: " + doubt);
   for (const std::string& warning : warnings) all.push_back("warning: " + warning);
   return all;
 }

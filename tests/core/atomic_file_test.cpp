@@ -422,7 +422,7 @@ TEST(FileEnding, PromisesAreKept) {
     EXPECT_NO_THROW(require_supported_ending(name, "results", {".csv", ".h5"})) << name;
   EXPECT_EQ(refusal("r.parquet"),
             "cannot write r.parquet: results are not written as .parquet; the endings for them are .csv .h5, and text "
-            "may have .gz or .zst behind it");
+            "formats may add .gz or .zst");
   for (const char* name : {"r.json.gz", "r.GraphML", "r.csv.xz", "r.txt.bz2"})
     EXPECT_TRUE(contains(refusal(name), "results are not written as")) << name;
   EXPECT_EQ(refusal("r.h5.gz"), "cannot write r.h5.gz: only text is compressed; leave .gz out");

@@ -35,9 +35,9 @@ TEST(Binding, described) {
   const std::vector<Binding> bound{{"a", {0, 1}, {0}}, {"a", {2, 3}, {1}}, {"b", {0, 1}, {0}}, {"b", {2, 3}, {1}}};
   EXPECT_EQ(describe(bound, 2), "4 ranks on 2 hosts, 2 cores each, bound, 2 NUMA nodes a host");
   EXPECT_EQ(describe(bound, 3),
-            "4 ranks on 2 hosts, 2 cores each, bound, 2 NUMA nodes a host; more than one thread a core");
+            "4 ranks on 2 hosts, 2 cores each, bound, 2 NUMA nodes a host; more than one thread per core");
   const std::vector<Binding> shared{{"a", {0, 1}, {0}}, {"a", {0, 1}, {0}}, {"a", {0, 1}, {0}}};
-  EXPECT_EQ(describe(shared, 1), "3 ranks on 1 host, 2 cores each, shared, 1 NUMA node; more than one thread a core");
+  EXPECT_EQ(describe(shared, 1), "3 ranks on 1 host, 2 cores each, shared, 1 NUMA node; more than one thread per core");
   const std::vector<Binding> uneven{{"a", {0}, {0}}, {"a", {1, 2, 3}, {0}}};
   EXPECT_EQ(describe(uneven, 2),
             "2 ranks on 1 host, 1 to 3 cores each, bound, 1 NUMA node; a rank has fewer cores than its 2 threads");

@@ -131,7 +131,7 @@ TEST_F(Hdf5, RealsOfAnyWidth) {
   for (const char* name : {"half", "single", "double", "long"})
     EXPECT_EQ(read_dataset<double>(file, name), (std::vector<double>{0.25, -3})) << name;
   EXPECT_EQ(message_of([&] { (void)read_dataset<float>(file, "double"); }),
-            "cannot read dataset double in " + path_ + ": it holds reals of 8 bytes, expected reals of 4 bytes");
+            "cannot read dataset double in " + path_ + ": it holds floats of 8 bytes, expected floats of 4 bytes");
 }
 
 TEST_F(Hdf5, AFileThatAnotherProcessWritesIsLocked) {
@@ -155,7 +155,7 @@ TEST_F(Hdf5, NumbersAreWidenedButNeverCut) {
                 ": it holds unsigned integers of 4 bytes, and one does not fit into signed integers of 4 bytes");
   EXPECT_EQ(
       message_of([&] { (void)read_dataset<int>(file, "real"); }),
-      "cannot read dataset real in " + path_ + ": it holds reals of 4 bytes, expected signed integers of 4 bytes");
+      "cannot read dataset real in " + path_ + ": it holds floats of 4 bytes, expected signed integers of 4 bytes");
   EXPECT_NE(message_of([&] { (void)read_dataset<std::uint16_t>(file, "narrow"); }).find("fit"), std::string::npos);
 }
 

@@ -140,7 +140,7 @@ TEST_F(SystemFiles, HardwareThreadsAreNotCores) {
         thread % 2 == 0 ? "0,2" : "1,3");
   EXPECT_EQ(physical_cores_of(std::vector<int>{3}, root()), std::vector<int>{1});
   const std::vector<Binding> alone{{"a", threads, {}, physical_cores_of(threads, root())}};
-  EXPECT_EQ(describe(alone, 4), "1 rank on 1 host, 2 cores; more than one thread a core");
+  EXPECT_EQ(describe(alone, 4), "1 rank on 1 host, 2 cores; more than one thread per core");
 }
 
 } // namespace

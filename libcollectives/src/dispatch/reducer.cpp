@@ -23,7 +23,7 @@ AllReduceOptions agreed(const core::Communicator& comm, AllReduceOptions options
   if (options.simulated_node_size == 0) options.simulated_node_size = options.pretended_node_size;
   require_equal_options(comm, options);
   if (options.operation == Operation::user)
-    throw core::InputError("all-reduce: a function of the user is given with the call, not in the options");
+    throw core::InputError("all-reduce: a user-defined function is given with the call, not in the options");
   if (options.channels < 0 || options.channels > kMostChannels)
     throw core::InputError(
         fmt::format("all-reduce: {} channels, but 1 to {} are possible", options.channels, kMostChannels));

@@ -113,7 +113,7 @@ Index index_from_text(const std::string& text) {
 }
 
 void require_storable(const nlohmann::json& meta) {
-  if (!all_finite(meta)) throw Error("the metadata of a checkpoint has a real number that is not finite");
+  if (!all_finite(meta)) throw Error("the metadata of a checkpoint has a float that is not finite");
   try {
     (void)meta.dump();
   } catch (const nlohmann::json::exception& error) {

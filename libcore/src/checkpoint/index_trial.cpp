@@ -33,7 +33,8 @@ void Store::require_harmless() const {
   if (directories.size() > 1 && kIndexTrial.survives(directories)) return; // one process instead of one for each
   for (const std::string& directory : directories) {
     if (!kIndexTrial.survives({directory}))
-      throw InputError(fmt::format("{}/{}: damaged: HDF5 does not survive reading it", directory, kIndexName));
+      throw InputError(
+          fmt::format("{}/{}: damaged: reading it crashes or hangs the HDF5 library", directory, kIndexName));
   }
 }
 

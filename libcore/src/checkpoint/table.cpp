@@ -98,7 +98,7 @@ const Column& Table::find(std::string_view name, const ElementType& wanted) cons
 
 std::span<const std::uint64_t> Table::counts(std::string_view name) const {
   const Column& found = find(name);
-  if (!found.is_list) throw Error(fmt::format("column {} of table {} has one element a row, not lists", name, name_));
+  if (!found.is_list) throw Error(fmt::format("column {} of table {} has one element per row, not lists", name, name_));
   return found.counts;
 }
 

@@ -109,10 +109,9 @@ void require_supported_ending(const std::string& path, std::string_view what,
   const std::string_view ending = promised_ending(path);
   if (ending.empty()) return;
   if (std::ranges::none_of(written, [ending](std::string_view known) { return equals_in_lower_case(ending, known); }))
-    throw InputError(
-        fmt::format("cannot write {}: {} are not written as {}; the endings for them are {}, and text may "
-                    "have .gz or .zst behind it",
-                    path, what, ending, fmt::join(written, " ")));
+    throw InputError(fmt::format(
+        "cannot write {}: {} are not written as {}; the endings for them are {}, and text formats may add .gz or .zst",
+        path, what, ending, fmt::join(written, " ")));
   constexpr std::array kBinary{".h5", ".hdf5", ".parquet", ".pq", ".arrow", ".feather"};
   if (std::ranges::any_of(kBinary, [ending](const char* binary) { return equals_in_lower_case(ending, binary); }))
     require_plain_name(path);

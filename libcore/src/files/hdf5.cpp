@@ -164,7 +164,7 @@ std::string describe(hid_t type) {
   const char* kind = "values that are no numbers";
   switch (H5Tget_class(type)) {
     case H5T_INTEGER: kind = H5Tget_sign(type) == H5T_SGN_NONE ? "unsigned integers" : "signed integers"; break;
-    case H5T_FLOAT: kind = "reals"; break;
+    case H5T_FLOAT: kind = "floats"; break;
     case H5T_STRING: return "strings";
     case H5T_COMPOUND: return "compound values";
     default: return kind;

@@ -107,7 +107,7 @@ bool is_compressed(const InputFile& file) {
   const Format* const format = format_of(file);
   if (format == nullptr) return false;
   if (format->open != nullptr) return true;
-  const char* const why = format->ending.empty() ? "which is not read" : "whose library this build has not";
+  const char* const why = format->ending.empty() ? "which is not read" : "whose library is missing from this build";
   throw OrderedInputError(
       fmt::format("{}:1: this is a file of {}, {}: unpack it first", file.path(), format->name, why), 1);
 }

@@ -251,8 +251,8 @@ bool ReadingTrial::survives(const Arguments& arguments, std::uintmax_t bytes) co
     if (verdict == TrialVerdict::crashed) verdict = attempt(); // a crash that the file has caused comes again
     return verdict == TrialVerdict::survived;
   } catch (const Error& error) {
-    log_warning(
-        fmt::format("warning: {} is read without a check that HDF5 survives it: {}", arguments.at(0), error.what()));
+    log_warning(fmt::format("warning: {} is read without first checking whether it crashes the HDF5 library: {}",
+                            arguments.at(0), error.what()));
     return true;
   }
 }

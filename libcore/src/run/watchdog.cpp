@@ -103,7 +103,7 @@ Watchdog::Watchdog(double limit_seconds, const std::string& who, std::string uni
   if (memory == MAP_FAILED) {
     const int reason = errno;
     if (descriptor >= 0) close(descriptor);
-    throw Error("cannot make the memory of the guard: " + std::generic_category().message(reason));
+    throw Error("cannot allocate memory for the watchdog: " + std::generic_category().message(reason));
   }
   shared_ = new (memory) Shared;
 
@@ -121,7 +121,7 @@ Watchdog::Watchdog(double limit_seconds, const std::string& who, std::string uni
   close(descriptor);
   if (failed != 0) {
     munmap(shared_, sizeof(Shared));
-    throw Error("cannot start the guard of a silent rank: " + std::generic_category().message(failed));
+    throw Error("cannot start the watchdog process: " + std::generic_category().message(failed));
   }
   end_guard(std::exchange(start_up_guard, -1));
 }

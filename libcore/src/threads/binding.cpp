@@ -166,7 +166,7 @@ std::string describe(std::span<const Binding> bindings, int threads) {
   line += shared && bindings.size() > 1 ? " each, shared" : bindings.size() > 1 ? " each, bound" : "";
   if (nodes > 0) line += fmt::format(", {}", plural(nodes, "NUMA node")) + (hosts.size() > 1 ? " a host" : "");
   if (crowded)
-    line += fmt::format("; more than one thread a core");
+    line += fmt::format("; more than one thread per core");
   else if (fewest < static_cast<std::size_t>(threads))
     line += fmt::format("; a rank has fewer cores than its {} threads", threads);
   return line;

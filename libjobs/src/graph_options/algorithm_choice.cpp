@@ -238,7 +238,7 @@ void check_choice(const AlgorithmChoice& o) {
   if (given("iterations") && given("tolerance"))
     refuse("give either --iterations or --tolerance: one of them ends the run");
   if (o.parameters.tolerance == 0 && !o.is_limited())
-    refuse("--tolerance 0 is never reached, as roundings go on for ever; give --max-supersteps too");
+    refuse("--tolerance 0 is never reached, as rounding errors keep changing the values; give --max-supersteps too");
   if (given("target") && (given("sources") || given("sources-as")))
     refuse("--target wants the path of one run: give --source instead of --sources");
   if (algorithm.takes_sources) {

@@ -51,7 +51,8 @@ void check_change_options(const PregelOptions& o) {
   if (!c.watch.empty() && !c.batches &&
       (o.summary || o.top != 0 || !(o.save_graph + o.joined + o.trace + o.timeline).empty()))
     throw core::InputError(
-        "--watch has no end for --save-graph, --summary, --top, --joined, --trace or --timeline: give --batches");
+        "--watch runs indefinitely, but --save-graph, --summary, --top, --joined, --trace and --timeline need the job "
+        "to end: give --batches");
   const bool cleans = o.self_loops != "auto" || o.multi_edges != "auto" || o.largest_component || o.symmetrise;
   if (c.window && (o.graph.empty() || pregel::is_prepared_graph(o.graph) || cleans))
     throw core::InputError("--window takes a --graph of edges with times as it is, without options for its clean-up");

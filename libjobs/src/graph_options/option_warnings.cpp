@@ -16,8 +16,9 @@ using Warnings = std::vector<pregel::OptionWarning>;
 void add_algorithm_warnings(const AlgorithmChoice& o, Warnings& warnings) {
   const pregel::AlgorithmOptions& a = o.parameters;
   if (a.damping == 1.0 && !a.iterations && !o.is_limited()) {
-    warnings.push_back({"with --damping 1 the ranks may swing for ever; give --iterations or --max-supersteps too",
-                        "the run ends after 100,000 updates at most"});
+    warnings.push_back(
+        {"with --damping 1 the PageRank values may oscillate for ever; give --iterations or --max-supersteps too",
+         "the run ends after 100,000 updates at most"});
   }
   for (const auto& [option, bias] : {std::pair{"--p", a.walk_p}, {"--q", a.walk_q}}) {
     if (bias >= 1e-3 && bias <= 1e3) continue;

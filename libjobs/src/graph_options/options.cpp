@@ -277,7 +277,7 @@ double slowness_of(const PregelOptions& o, int rank, int ranks) {
     if (straggler >= static_cast<std::size_t>(ranks))
       refuse(ranks == 1 ? fmt::format("there is no rank {}: the only one is 0", straggler)
                         : fmt::format("there is no rank {}: they are 0 to {}", straggler, ranks - 1));
-    if (!seen.insert(straggler).second) refuse(fmt::format("rank {} has a factor already", straggler));
+    if (!seen.insert(straggler).second) refuse(fmt::format("rank {} already has a slowdown factor", straggler));
     if (!(factor >= 1 && factor <= kSlowest)) refuse("the factor has to be a number from 1 to 1e6");
     if (straggler == static_cast<std::size_t>(rank)) slowness = factor;
   }

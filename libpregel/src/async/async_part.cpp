@@ -48,7 +48,7 @@ void AsyncPart::require_fitting_options() const {
             " takes 1 to 1048576 messages, and an age that is not negative");
   if (const char* const reason = why_refused()) refuse_on_all_ranks(reason);
   if (!graph_.arcs_from_slot.built() || graph_.cut.any())
-    refuse_on_all_ranks("a run without barriers needs a graph with GraphNeeds::push and whole hubs");
+    refuse_on_all_ranks("a run without barriers needs a graph with GraphNeeds::push and no vertex cut");
 }
 
 AsyncPart::Counts AsyncPart::counts() const noexcept {

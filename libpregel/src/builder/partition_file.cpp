@@ -48,8 +48,9 @@ std::vector<int> read_part_column(const core::Communicator& comm, const std::str
   };
   core::ThreadTeam alone(1);
   read_lines(comm, path, alone, {.in_order = true}, [&](int, std::string_view lines) {
-    return for_each_line(lines, parse_line,
-                         [](std::string_view) { return fmt::format("one part a line is expected; {}", kWhatAPartIs); });
+    return for_each_line(lines, parse_line, [](std::string_view) {
+      return fmt::format("one part per line is expected; {}", kWhatAPartIs);
+    });
   });
   return parts;
 }
@@ -60,9 +61,9 @@ void fit_to_ranks(const core::Communicator& comm, const std::string& path, std::
   const int last = core::all_reduce_value(comm, parts.empty() ? -1 : std::ranges::max(parts), core::Reduce::max);
   if (last < 0 || last == comm.size() - 1) return;
   if (comm.rank() == 0) {
-    core::log_warning(
-        fmt::format("warning: {} has parts 0 to {}, and ranks are 0 to {}: {}", path, last, comm.size() - 1,
-                    last < comm.size() ? "the other ranks own no vertex" : "the parts are dealt out evenly"));
+    core::log_warning(fmt::format(
+        "warning: {} has parts 0 to {}, and ranks are 0 to {}: {}", path, last, comm.size() - 1,
+        last < comm.size() ? "the other ranks own no vertex" : "the parts are distributed evenly over the ranks"));
   }
   if (last < comm.size()) return;
   const auto ranks = static_cast<std::size_t>(comm.size());

@@ -164,7 +164,7 @@ GraphNeeds needs_of_prepared_graphs() {
 std::uint64_t save_prepared_graph(const LoadedGraph& loaded, const std::string& directory) {
   const DistributedGraph& graph = loaded.graph;
   const core::Communicator& comm = *graph.comm;
-  if (graph.cut.any()) throw core::InputError("a graph is saved with whole hubs: build it without a vertex cut");
+  if (graph.cut.any()) throw core::InputError("a graph with split hubs cannot be saved: build it without a vertex cut");
   const bool narrow = core::all_reduce_value(comm, graph.in_arcs.weights.narrow() ? 1 : 0, core::Reduce::min) != 0;
   const SavedWeights weights = !graph.weighted ? SavedWeights::none
                                : narrow        ? SavedWeights::floats

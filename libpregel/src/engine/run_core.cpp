@@ -144,7 +144,7 @@ void RunCore::refuse_out_edges() {
 }
 
 void RunCore::refuse_in_edges() {
-  throw GraphError("vertex.in_edges() needs a graph that is not compact, has whole hubs and does not mutate");
+  throw GraphError("vertex.in_edges() needs a graph that is not compact, has no vertex cut and does not mutate");
 }
 
 std::uint32_t RunCore::address_of(GlobalId id) const noexcept {

@@ -36,7 +36,7 @@ std::optional<EngineState> RunServices::resume() {
   std::optional<EngineState> state = options.checkpointer->restore(graph, options.max_supersteps);
   if (!state) return state;
   if (state->superstep >= options.max_supersteps) {
-    refuse_on_all_ranks(fmt::format("the checkpoint is of superstep {}, behind the end of a run of {} supersteps",
+    refuse_on_all_ranks(fmt::format("the checkpoint is of superstep {}, after the end of a run of {} supersteps",
                                     state->superstep, options.max_supersteps));
   }
   core::agree(*graph.comm, [&] {

@@ -73,12 +73,12 @@ struct DimacsHeader {
     const Problem problem = find_problem(words.size() < 2 ? "" : words[1]);
     if (problem.expected == nullptr)
       refuse(
-          fmt::format("this is no graph alone, but a problem of the kind {}: 'p sp', 'p edge', 'p col', 'p tw' and "
+          fmt::format("this is not a plain graph, but a problem of the kind {}: 'p sp', 'p edge', 'p col', 'p tw' and "
                       "'p td' are read",
                       in_quotes(problem.name)));
     const std::string expected =
         fmt::format("expected 'p {} vertices {}'", problem.name, problem.letter == 'a' ? "arcs" : "edges");
-    if (words.size() != 4) refuse(fmt::format("{}, found {} words", expected, words.size()));
+    if (words.size() != 4) refuse(fmt::format("{}, found {} fields", expected, words.size()));
     const auto vertices = parse_count(words[2]), edges = parse_count(words[3]);
     if (!vertices || !edges) refuse(in_quotes(words[vertices ? 3 : 2]) + " is no size: " + expected);
     const DimacsHeader header{{line->number, line->end}, problem, *vertices, *edges};
@@ -96,7 +96,7 @@ struct DimacsHeader {
   if (fields[0] == "p") return "a second problem line: a file holds one graph";
   if (header.problem.letter != 0) {
     if (fields[0] != std::string_view(&header.problem.letter, 1))
-      return in_quotes(fields[0]) + " begins no line of this format: " + expected;
+      return in_quotes(fields[0]) + " is not a line type of this format: " + expected;
     fields.erase(fields.begin());
   }
   for (std::size_t i = 0; i < std::min<std::size_t>(2, fields.size()); ++i) {

@@ -68,7 +68,7 @@ std::string evidence_of_names(const tables::Layout& layout, const EdgeColumns& c
   for (const std::size_t end : {columns.source, columns.target}) {
     const tables::Column& column = layout.columns[end];
     if (column.content == Content::text) return fmt::format("{} has the type {}", in_quotes(column.name), column.type);
-    if (column.from_folders && column.seen == Content::text) return "the names of folders have words";
+    if (column.from_folders && column.seen == Content::text) return "the folder names have non-numeric ids";
   }
   return ids.evidence_of_names();
 }
@@ -96,8 +96,9 @@ EdgeTable::EdgeTable(const core::Communicator& comm, const ReadOptions& read, ta
   const bool is_open = read.ids != IdKind::text && read.ids_if_declared;
   const std::string evidence = is_open && !konect ? evidence_of_names(table.layout(), columns) : "";
   if (is_open && has_three_words_in_each_line(table.layout()))
-    table.refuse(fmt::format("each line has three words; choose the ends with {0}, as {0} 1,3 for triples",
-                             core::option_name("columns")));
+    table.refuse(fmt::format(
+        "each line has three text fields; choose the source and target with {0}, such as {0} 1,3 for triples",
+        core::option_name("columns")));
   names = read.ids == IdKind::text || !evidence.empty();
   if (names != table.source().names && !table.layout().is_columnar) { // the first line may be an edge after all
     table = tables::Table(comm, edge_source(read, dialect, names));
@@ -112,7 +113,7 @@ EdgeTable::EdgeTable(const core::Communicator& comm, const ReadOptions& read, ta
   if (read.weighted && !read.decimal_comma && !table.layout().is_list &&
       decimal_commas_in(table.layout(), columns.weight) == tables::DecimalCommas::certain) {
     table.use_decimal_commas(columns.weight);
-    plan.choose("decimals", "behind a comma", Basis::only_sensible);
+    plan.choose("decimals", "after a comma", Basis::only_sensible);
   }
   if (is_open && !names && !konect && ids.are_padded()) doubt_leading_zeros(plan);
   add_doubts_about_sample(*this, plan);

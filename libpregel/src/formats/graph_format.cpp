@@ -128,7 +128,7 @@ void require_choices(const ReadOptions& options, const Format& format) {
     throw core::InputError(file + ": this is no delimited text, so it has no header or separator to choose");
   if (refused)
     throw core::InputError(file +
-                           ": this is read as no table (csv), so it has no columns, header or separator to choose");
+                           ": this is not read as a table (csv), so it has no columns, header or separator to choose");
   if (format.dialect) return;
   if (options.bipartite || options.decimal_comma)
     throw core::InputError(fmt::format("{}: {} is for edge lists and tables, not for the format {}", file,

@@ -317,7 +317,7 @@ GraphInput read_hdf5_graph(const Reading& reading) {
   std::vector<std::string> names;
   core::agree(reading.comm, [&] { // HDF5 crashes on some damaged attributes
     if (reading.comm.rank() == 0 && !kGraphTrial.survives({path}))
-      refuse(path, "a damaged HDF5 file: HDF5 does not survive reading it");
+      refuse(path, "a damaged HDF5 file: reading it crashes or hangs the HDF5 library");
   });
   core::agree(reading.comm, [&] {
     return reading_hdf5([&] {

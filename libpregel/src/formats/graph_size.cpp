@@ -112,10 +112,10 @@ GraphSize estimate(const ReadOptions& options, const Format& format) {
     else
       size = text.size();
     count_lines(text, samples);
-    graph.source = "the beginning of the file, taken to be packed 4 to 1";
+    graph.source = "the beginning of the file, assuming 4:1 compression";
   } else {
     samples = sample_plain(path, size, parts.size() == 1 ? 16384 : 512);
-    graph.source = "a look at some pieces of the file";
+    graph.source = "samples of the file";
   }
   const double all =
       samples.bytes == 0 ? 0 : times_first * static_cast<double>(size) / static_cast<double>(samples.bytes);

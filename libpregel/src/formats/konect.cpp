@@ -49,8 +49,9 @@ std::uint64_t offset_of_second_side(const core::Communicator& comm, const std::s
                       fmt::format("the header promises {} vertices on the first side, and {} is one", header.first_side,
                                   first_side));
     if (second > kLargestId - first_side)
-      throw FileError(file, 1,
-                      fmt::format("vertex {} of the second side has no number behind those of the first", second));
+      throw FileError(
+          file, 1,
+          fmt::format("vertex {} of the second side is too large to be numbered after those of the first", second));
   });
   return first_side;
 }

@@ -47,11 +47,11 @@ struct MatrixHeader {
            "so (" +
            core::option_name("format") + ")";
   if (words.size() != 5)
-    return fmt::format("expected '%%MatrixMarket object format values symmetry', found {} words", words.size());
+    return fmt::format("expected '%%MatrixMarket object format values symmetry', found {} fields", words.size());
   if (words[1] != "matrix") return in_quotes(words[1]) + " is no graph: the object must be 'matrix'";
   if (words[2] == "array") return "this is a dense matrix (array): a graph is a sparse one (coordinate)";
   if (words[2] != "coordinate") return in_quotes(words[2]) + ": the format must be 'coordinate'";
-  if (words[3] == "complex") return "the values are complex: weights are real";
+  if (words[3] == "complex") return "the values are complex: weights must be real numbers";
   if (words[3] == "pattern")
     header.values = Values::pattern;
   else if (words[3] == "integer")

@@ -252,7 +252,7 @@ struct Listed {
 void refuse_unmatched(const Reading& reading, const MetisHeader& header, const RowNumbers& rows) {
   const Listed edge = find_unmatched(reading, header, rows);
   const std::string reason =
-      fmt::format("vertex {} lists {}, which does not list it{}: an edge stands in the lines of both its ends",
+      fmt::format("vertex {} lists {}, which does not list it{}: an edge must be listed under both of its vertices",
                   edge.lister, edge.other(), header.weighted ? " with the same weight" : "");
   read_placed_lines(reading.comm, reading.options.graph_file, reading.team, reading.options.limits, header.line.end,
                     [&](int, std::uint64_t position, std::string_view lines) {

@@ -34,7 +34,7 @@ void SampledIds::add_row(const std::vector<std::string_view>& ids) {
 
 std::string SampledIds::evidence_of_names() const {
   if (words_ != 0 && (rows_of_numbers_ == 0 || 2 * words_ >= all_ || different_words_.size() >= kFewestOddIds))
-    return "the first rows have words";
+    return "the first rows have non-numeric ids";
   return longest_padded_ > shortest_ ? "leading zeros tell ids apart" : "";
 }
 

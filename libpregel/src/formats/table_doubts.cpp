@@ -133,10 +133,10 @@ void add_doubts_about_positions(const EdgeTable& edges, tables::Plan& plan) {
   } else if (layout.is_list && edges.options.format == GraphFormat() &&
              std::ranges::any_of(layout.sample, has_other_width)) {
     doubt("lines differ in their number of fields",
-          fmt::format("{0} edgelist or {0} adjacency settles it{1}", core::option_name("format"),
+          fmt::format("choose with {0} edgelist or {0} adjacency{1}", core::option_name("format"),
                       edges.names ? ", and names with blanks need quotes or tabs" : ""));
   } else if (edges.names && layout.columns.size() > 2 && layout.columns[2].seen == tables::Content::text) {
-    doubt(layout.is_list ? "more words follow, as in triples or in names with blanks" : "the third has words too",
+    doubt(layout.is_list ? "more text follows, as in triples or in names with spaces" : "the third has text too",
           choose);
   }
 }
@@ -145,7 +145,7 @@ void add_doubts_about_positions(const EdgeTable& edges, tables::Plan& plan) {
 
 void doubt_leading_zeros(tables::Plan& plan) {
   plan.guess("ids", "numbers",
-             fmt::format("ids are taken as numbers, and lose their leading zeros; {0} number or {0} string settles it",
+             fmt::format("ids are taken as numbers, and lose their leading zeros; choose with {0} number or {0} string",
                          core::option_name("ids")));
 }
 

@@ -115,8 +115,8 @@ class TableReader {
     if (const std::uint64_t count = found[RowTaker::undirected]; count != 0 && count != rows_.used()) {
       edges_.plan.guess(
           "direction", "directed",
-          fmt::format("{} of {} edges are called undirected, and all are taken as directed; {} or {} settles it", count,
-                      rows_.used(), core::option_name("directed"), core::option_name("undirected")));
+          fmt::format("{} of {} edges are marked undirected, but all are taken as directed; choose with {} or {}",
+                      count, rows_.used(), core::option_name("directed"), core::option_name("undirected")));
     }
     if (found[RowTaker::further_words] != 0 && takes_first_words_) {
       notes.vertex_plan.guess(

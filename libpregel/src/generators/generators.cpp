@@ -220,8 +220,7 @@ void require_room_for(const core::Communicator& comm, const GeneratorSpec& spec)
     const std::uint64_t edges = spec.edges / ranks; // of a rank
     if (edges <= available / edge_bytes) return;
     throw core::InputError(
-        fmt::format("generator '{}': listing {} edges takes {:.0f} GB a rank on {} rank{}; the "
-                    "machine has {:.0f} GB",
+        fmt::format("generator '{}': listing {} edges takes {:.0f} GB per rank on {} rank{}; the machine has {:.0f} GB",
                     spec.text, spec.edges, static_cast<double>(edges) * static_cast<double>(edge_bytes) / 1e9, ranks,
                     ranks == 1 ? "" : "s", static_cast<double>(available) / 1e9));
   });

@@ -25,7 +25,7 @@ class IncrementalCores final : public IncrementalAlgorithm {
   void begin(Words result) override {
     if (graph_.on_any_rank(
             std::ranges::any_of(result, [&](std::uint64_t core) { return core >= graph_.vertex_count(); })))
-      refuse_on_all_ranks("the values to go on from are no core numbers");
+      refuse_on_all_ranks("the earlier result does not hold core numbers");
     cores_.assign(result.begin(), result.end());
     positions_.clear();
     for (std::uint32_t v = graph_.size(); v-- > 0;) note_core(v);

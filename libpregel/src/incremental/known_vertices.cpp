@@ -101,7 +101,7 @@ std::vector<std::uint64_t> KnownVertices::by_number(std::span<const GlobalId> id
     all[v] = value;
   }
   if (core::all_reduce_value(comm_, fits ? 1 : 0, core::Reduce::min) == 0)
-    refuse_on_all_ranks("the values to go on from are not those of the graph's vertices");
+    refuse_on_all_ranks("the earlier result does not match the graph's vertices");
   fill_mirrors(
       0, [&](std::uint32_t v) { return all[v]; }, [&](std::uint32_t v, std::uint64_t value) { all[v] = value; });
   return all;

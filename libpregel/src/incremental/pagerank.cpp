@@ -118,7 +118,8 @@ class IncrementalRanks final : public IncrementalAlgorithm {
     double total = 0;
     for (const std::uint32_t v : graph_.owned()) total += senders_[v].share >= 0 ? senders_[v].rank() : HUGE_VAL;
     total = core::all_reduce_value(graph_.comm(), total, core::Reduce::sum);
-    if (has_vertices_ && !(total > 0.01 && total < 2)) refuse_on_all_ranks("the values to go on from are no ranks");
+    if (has_vertices_ && !(total > 0.01 && total < 2))
+      refuse_on_all_ranks("the earlier result does not hold PageRank values");
     pull();
     sum_masses();
   }

@@ -56,7 +56,7 @@ class IncrementalPaths final : public IncrementalAlgorithm {
       if (labels_[v].length == kUnknown && is_reason(from, v, weight)) set(v, {labels_[v].value, from.length + 1});
     });
     if (graph_.on_any_rank(std::ranges::count(labels_, kUnknown, &Label::length) != 0))
-      refuse_on_all_ranks("the values to go on from are no result on this graph");
+      refuse_on_all_ranks("the earlier result is not valid for this graph");
   }
 
   void update(std::span<const ArcChange> changes) override {

@@ -152,7 +152,7 @@ ResultTable read_result(const std::string& path, const DynamicGraph& graph, cons
                          names != nullptr ? std::optional(names->order()) : std::nullopt};
   core::agree(comm, [&] {
     if (!kResultTrial.survives(trial_arguments(path, origin, share), share.count * 2 * sizeof(std::uint64_t)))
-      throw core::InputError(refusal + "damaged: HDF5 does not survive reading it");
+      throw core::InputError(refusal + "damaged: reading it crashes or hangs the HDF5 library");
   });
   const auto with_file = [&](auto read) {
     return core::agree(comm, [&] {

@@ -210,8 +210,8 @@ class WatchedBatches final : public BatchSource {
     for (const std::string& name : finished_names_in(options_.directory)) {
       if (name >= next || taken_.contains(name) || !is_batch_file(path_of(name))) continue;
       core::log_warning(
-          fmt::format("warning: {} is taken before {}, as numbers in names count by their value; padding them with "
-                      "zeros settles the order",
+          fmt::format("warning: {} is taken before {}, as numbers in names count by their value; pad them with zeros "
+                      "to make the order unambiguous",
                       path_of(next), name));
       has_warned_of_order_ = true;
       return;

@@ -164,7 +164,8 @@ void PartLoop::refill_mirrors(bool /*all_published*/) {
 
 void PartProgram::trace(TraceDetails& /*details*/, bool describe_vertices) const {
   if (describe_vertices)
-    throw core::InputError(core::option_name("trace-vertices") + " is for vertex programs, and this work is none");
+    throw core::InputError(core::option_name("trace-vertices") +
+                           " is for vertex programs, and this algorithm is not one");
 }
 
 RunReport detail::run_part_loop(PartProgram& program, const DistributedGraph& graph, core::ThreadTeam& team,

@@ -18,7 +18,7 @@ bool is_real(const tables::Cell& cell) {
   batch.refuse(
       row, column,
       in_quotes(text_of(batch.at(row, column), scratch)) +
-          " is not a vertex id: a real must be whole, and too small to have been rounded; store ids as integers");
+          " is not a vertex id: a float id must be a whole number small enough to be exact; store ids as integers");
 }
 
 } // namespace

@@ -85,7 +85,7 @@ void warn_of_other_id_columns(const tables::Table& table, tables::Plan& plan) {
   };
   if (std::ranges::any_of(layout.columns, may_have_ids))
     plan.warnings.push_back("the vertices are taken from " + in_quotes(taken.name) +
-                            "; a single column called id, vertex or node settles it");
+                            "; to choose, name exactly one column id, vertex or node");
   if (!layout.has_header && layout.sample.size() == 1)
     plan.warnings.emplace_back("only the first field of its one row is a vertex; give each vertex a row");
 }

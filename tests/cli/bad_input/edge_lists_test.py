@@ -63,7 +63,7 @@ class EdgeLists(RefusalTest):
             b'{"nodes": [1, 2]}\n': "1: this is a JSON file, which is not read: write the graph as an edge list or CSV "
                                     "first",
             b"%%MatrixMarket matrix coordinate\n2 2 1\n1 2\n":
-                "1: expected '%%MatrixMarket object format values symmetry', found 3 words",
+                "1: expected '%%MatrixMarket object format values symmetry', found 3 fields",
         }
         for content, expected in cases.items():
             with self.subTest(content):

@@ -105,7 +105,7 @@ class Pregel(OptionTest):
         self.expect(["pagerank", *CHAIN, "--iterations", "3", "--tolerance", "0.1"],
                     "give either --iterations or --tolerance: one of them ends the run")
         self.expect(["pagerank", *CHAIN, "--tolerance", "0"],
-                    "--tolerance 0 is never reached, as roundings go on for ever; give --max-supersteps too")
+                    "--tolerance 0 is never reached, as rounding errors keep changing the values; give --max-supersteps too")
 
     def test_source_outside_a_generated_graph(self):
         self.expect(["bfs", *CHAIN, "--source", "10"], "source vertex 10 does not exist in chain:n=10")

@@ -126,7 +126,7 @@ class Resume(CheckpointTest):
         finished = self.pregel(*job, *self.EVERY_TWO, "--max-supersteps", "7")
         self.assertEqual(finished.code, UNFINISHED, str(finished))
         finished = self.pregel(*job, *self.RESUME, "--max-supersteps", "5", "--output", "result.txt")
-        self.expect_line(finished, "the checkpoint is of superstep 6, behind the end of a run of 5 supersteps", code=2)
+        self.expect_line(finished, "the checkpoint is of superstep 6, after the end of a run of 5 supersteps", code=2)
         finished = self.pregel(*job, *self.RESUME, "--max-supersteps", "12", "--output", "result.txt", ranks=3)
         self.expect_bytes(finished, wanted, code=UNFINISHED)
 

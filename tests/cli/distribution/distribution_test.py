@@ -130,7 +130,7 @@ class Distribution(CliTest):
                        ["--graph", "saved", "--checkpoint-dir", "ck"], ["--graph", "saved", "--checkpoint-dir", "ck", "--resume"]):
             _, metrics = self.pregel(*job, *source, ranks=2)
             self.assertEqual((metrics["partition"], metrics["values_sent"]), ("file", 2))
-        self.assertIn("dealt out evenly", self.run_well("pregel", *job, *CHAIN, "--partition", "g.part.2", cwd=self.work).err)
+        self.assertIn("distributed evenly", self.run_well("pregel", *job, *CHAIN, "--partition", "g.part.2", cwd=self.work).err)
 
     def test_more_parts_than_ranks_keep_their_locality(self):
         (self.work / "strips").write_text("".join(f"{v // 20}\n" for v in range(100)))

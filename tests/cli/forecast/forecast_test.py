@@ -36,10 +36,10 @@ class DryRun(RefusalTest):
                       text)
         self.assertGreater(bytes_of(text, "at most"), 10 * 2**40 / 3)
         self.assertRegex(text, r"\n  load +\d+ s\n")
-        self.assertRegex(text, r"\n  pagerank +\d+ s  \([\d.]+ ns an edge in 11 supersteps, 10 of 20 iterations\)\n")
-        self.assertEqual(len(re.findall(r"\n  wcc +\d+ s  \([\d.]+ ns an edge in \d+ supersteps\)", text)), 2)
-        self.assertRegex(text, r"\n  bc +\d+ s  \([\d.]+ ns an edge in \d+ supersteps\)\n")
-        self.assertRegex(text, r"\n  triangles +\d+ s  \([\d.]+ ns an edge in \d+ supersteps\)\n")
+        self.assertRegex(text, r"\n  pagerank +\d+ s  \([\d.]+ ns per edge in 11 supersteps, 10 of 20 iterations\)\n")
+        self.assertEqual(len(re.findall(r"\n  wcc +\d+ s  \([\d.]+ ns per edge in \d+ supersteps\)", text)), 2)
+        self.assertRegex(text, r"\n  bc +\d+ s  \([\d.]+ ns per edge in \d+ supersteps\)\n")
+        self.assertRegex(text, r"\n  triangles +\d+ s  \([\d.]+ ns per edge in \d+ supersteps\)\n")
 
     def test_every_algorithm_has_a_time(self):
         known = run("pregel", "nonsense", "--generate", "chain:n=3").err

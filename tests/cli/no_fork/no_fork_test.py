@@ -12,7 +12,7 @@ from releases import HAS_PACKAGE, PACKAGE, interpreter
 
 TOOLS = BIN.parent / "tests/bin"
 WCC = "pregel wcc --generate chain:n=9"
-UNCHECKED = "is read without a check"
+UNCHECKED = "is read without first checking"
 
 
 class NoFork(CliTest):

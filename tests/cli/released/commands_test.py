@@ -39,7 +39,7 @@ class Commands(CliTest):
 
     def test_runs_that_may_take_long(self):
         for job in "pagerank", "ppr --source 1", "pagerank --variant textbook":
-            self.expect_warning(f"pregel {job} {GRAPH} --damping 1", "with --damping 1 the ranks may swing for ever")
+            self.expect_warning(f"pregel {job} {GRAPH} --damping 1", "with --damping 1 the PageRank values may oscillate for ever")
         self.expect_warning(f"pregel random-walk {GRAPH} --p 1e6", "--p: 1000000", ranks=2)
         self.expect_warning(f"pregel random-walk {GRAPH} --iterations 2 --q 1e-4", "--q: 0.0001")
 

@@ -27,7 +27,7 @@ class Meanings(CliTest):
 
     def test_bc_after_a_weighted_algorithm(self):
         job = "pregel sssp --source 1 --graph g.txt --undirected --weighted --then 'bc --output bc.txt'"
-        for weight, warning, wanted in ((1, "has taken the graph's weights", [0, 2, 1, 0]), (0, "counts hops", [0, 0, 1, 0])):
+        for weight, warning, wanted in ((1, "used the edge weights", [0, 2, 1, 0]), (0, "counts hops", [0, 0, 1, 0])):
             (self.work / "g.txt").write_text(f"1 2 {weight}\n2 3 1\n1 3 9\n3 4 1\n")
             self.assertEqual(self.start(job, ranks=2).count(warning), 1)
             self.assertEqual(self.values("bc.txt"), wanted)

@@ -31,7 +31,7 @@ REFUSED = (
     (["--seconds", "nan"], "--seconds: nan is not a number"),
     (["--timeout", "nan"], "--timeout: nan is not a number"),
     (["--json", "r", "--csv", "r"], "--json and --csv name the same file, r"),
-    (["--tune=t.json", "--algorithms", "mpi"], "--tune: none of --algorithms"),
+    (["--tune=t.json", "--algorithms", "mpi"], "--tune: --algorithms must include"),
     (["--algorithms", "shared_memory", "--messages", "--type", "f64"], "works inside one node", 2),
     (["--tuning", "/"], "/: cannot be read"),
     (["--op", "broadcast", "--exact"], "--exact does not go with --op broadcast, which reduces nothing"),

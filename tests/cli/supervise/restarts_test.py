@@ -96,7 +96,7 @@ class Restarts(SuperviseTest):
         finished = self.supervise("mpirun", "-n", "4", *PROGRAM)
         self.assertEqual((finished.code, len(self.launches())), (1, 1), str(finished))
         self.assertEqual(self.ours(finished)[-1],
-                         "gave up: exit code 1: the training has diverged; another launch would end alike")
+                         "gave up: exit code 1: the training has diverged; another launch would fail the same way")
 
     def test_the_same_failure_twice(self):
         self.plan(*[{"err": "own: error: no such column\n", "code": 1}] * 9)

@@ -248,7 +248,7 @@ class Accounts(TableTest):
         for part in "comma-separated (only sensible)", "source     'who'", "weight     'cost'", "'u0' -> 'u1', weight 2.5":
             self.assertEqual(out.count(part), 1, out)
         self.write("g.csv", "p,q,r\n1,2,3\n")
-        self.assertIn("doubt: edges are taken to lead from 'p' to 'q'", self.command("inspect --graph g.csv").out)
+        self.assertIn("warning: edges are taken to lead from 'p' to 'q'", self.command("inspect --graph g.csv").out)
         self.refused("inspect --graph g.csv --strict", "allows no guess")
         self.refused("inspect --graph g.csv --output o.csv", "takes no --output")
         self.write("t.csv", "x,city,label\n" + "1.5,Rome,oak\n2.5,Oslo,elm\n" * 100_000 + "broken\n")

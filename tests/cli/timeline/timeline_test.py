@@ -109,7 +109,7 @@ class Stragglers(RefusalTest):
             self.expect_refusal([*job, f"0:{factor}"], f"--straggler 0:{factor}: {number}")
         for text in "0", "0:", ":2", "a:2", "0:x", "-1:2":
             self.expect_refusal([*job, text], re.compile(r"--straggler.*(RANK:FACTOR is wanted, as in 3:4|requires)"))
-        self.expect_refusal([*job, "0:2", "--straggler", "0:3"], "--straggler 0:3: rank 0 has a factor already")
+        self.expect_refusal([*job, "0:2", "--straggler", "0:3"], "--straggler 0:3: rank 0 already has a slowdown factor")
 
 
 if __name__ == "__main__":

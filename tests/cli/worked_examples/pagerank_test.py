@@ -129,7 +129,7 @@ class WithoutEnd(ExampleTest):
         for words in ("pagerank",), ("ppr", "--source", 1), ("pagerank", "--variant", "textbook"):
             finished = run("pregel", *words, "--graph", "graph.txt", "--damping", 1, cwd=self.work)
             self.assertEqual(finished.code, 3, str(finished))
-            self.assertIn("with --damping 1 the ranks may swing for ever", finished.err)
+            self.assertIn("with --damping 1 the PageRank values may oscillate for ever", finished.err)
         self.run_well("pregel", "pagerank", "--graph", "graph.txt", "--damping", 1, "--iterations", 4, cwd=self.work)
 
 

@@ -68,7 +68,7 @@ TEST(CheckpointTable, AnotherTypeIsRefused) {
             "column value of table vertices is real of 8 bytes, not unsigned integer of 8 bytes");
   EXPECT_EQ(message_of([&] { (void)table.column<double>("rank"); }), "table vertices has no column rank");
   EXPECT_EQ(message_of([&] { (void)table.counts("value"); }),
-            "column value of table vertices has one element a row, not lists");
+            "column value of table vertices has one element per row, not lists");
 }
 
 TEST(CheckpointTable, WhatDoesNotFitIsRefused) {

@@ -45,7 +45,7 @@ TEST_F(Compressed, text_of_every_format) {
     EXPECT_EQ(error("a.h5.gz", pack("\x89HDF\r\n\x1a\n")),
               "FILE: an HDF5 file is not read compressed: decompress it first");
     EXPECT_EQ(error("a.graph.gz", pack("4 2\n2\n1\n% x\n4\n\n")),
-              "FILE:5: vertex 3 lists 4, which does not list it: an edge stands in the lines of both its ends");
+              "FILE:5: vertex 3 lists 4, which does not list it: an edge must be listed under both of its vertices");
   }
 }
 
@@ -89,7 +89,8 @@ TEST_F(Compressed, xz_streams) {
 #ifdef SUPERSTEP_HAS_XZ
   expect_streams("xz", packed);
 #else
-  EXPECT_EQ(error("a.xz", packed), "FILE:1: this is a file of xz, whose library this build has not: unpack it first");
+  EXPECT_EQ(error("a.xz", packed),
+            "FILE:1: this is a file of xz, whose library is missing from this build: unpack it first");
 #endif
 }
 
@@ -99,7 +100,7 @@ TEST_F(Compressed, bzip2_streams) {
   expect_streams("bzip2", packed);
 #else
   EXPECT_EQ(error("a.bz2", packed),
-            "FILE:1: this is a file of bzip2, whose library this build has not: unpack it first");
+            "FILE:1: this is a file of bzip2, whose library is missing from this build: unpack it first");
 #endif
 }
 

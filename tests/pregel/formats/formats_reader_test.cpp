@@ -112,12 +112,12 @@ TEST_F(FormatsReader, matrix_market_headers_that_are_refused) {
             "FILE:1: a Matrix Market file begins with '%%MatrixMarket matrix coordinate ...': if this is another "
             "format, say so (--format)");
   EXPECT_EQ(with("matrix coordinate real"),
-            "FILE:1: expected '%%MatrixMarket object format values symmetry', found 4 words");
+            "FILE:1: expected '%%MatrixMarket object format values symmetry', found 4 fields");
   EXPECT_EQ(with("vector coordinate real general"), "FILE:1: 'vector' is no graph: the object must be 'matrix'");
   EXPECT_EQ(with("matrix array real general"),
             "FILE:1: this is a dense matrix (array): a graph is a sparse one (coordinate)");
   EXPECT_EQ(with("matrix dense real general"), "FILE:1: 'dense': the format must be 'coordinate'");
-  EXPECT_EQ(with("matrix coordinate complex general"), "FILE:1: the values are complex: weights are real");
+  EXPECT_EQ(with("matrix coordinate complex general"), "FILE:1: the values are complex: weights must be real numbers");
   EXPECT_EQ(with("matrix coordinate quaternion general"),
             "FILE:1: 'quaternion': values must be 'pattern', 'integer' or 'real'");
   EXPECT_EQ(with("matrix coordinate real hermitian"),
@@ -210,13 +210,12 @@ TEST_F(FormatsReader, metis_files_that_are_refused) {
   EXPECT_EQ(refused("2 1\n2\n1\n", weighted()),
             "FILE:1: this file has no edge weights: leave --weighted out, and every weight is 1");
   EXPECT_EQ(refused("4 2\n2\n1\n% x\n4\n\n"),
-            "FILE:5: vertex 3 lists 4, which does not list it: an edge stands in the lines of both its ends");
+            "FILE:5: vertex 3 lists 4, which does not list it: an edge must be listed under both of its vertices");
   EXPECT_EQ(refused("6 2\n\n\n6 5 4 2\n\n\n\n"), // the smallest of several, on any number of ranks
-            "FILE:4: vertex 3 lists 2, which does not list it: an edge stands in the lines of both its ends");
-  EXPECT_EQ(
-      refused("3 2 1\n2 5 3 1\n1 5\n1 2\n"),
-      "FILE:2: vertex 1 lists 3, which does not list it with the same weight: an edge stands in the lines of both "
-      "its ends");
+            "FILE:4: vertex 3 lists 2, which does not list it: an edge must be listed under both of its vertices");
+  EXPECT_EQ(refused("3 2 1\n2 5 3 1\n1 5\n1 2\n"),
+            "FILE:2: vertex 1 lists 3, which does not list it with the same weight: an edge must be listed under both "
+            "of its vertices");
   EXPECT_EQ(refused("999999999999999 0\n").starts_with("FILE:1: the header promises 999999999999999 vertices: "), true);
 }
 
@@ -248,11 +247,11 @@ TEST_F(FormatsReader, dimacs_files_that_are_refused) {
   EXPECT_EQ(refused("c\nc\n"), "FILE:2: the file ends before the line 'p sp vertices arcs'");
   EXPECT_EQ(refused("a 1 2 3\n"), "FILE:1: expected 'p sp vertices arcs' before anything but comments (c)");
   EXPECT_EQ(refused("p max 3 2\n"),
-            "FILE:1: this is no graph alone, but a problem of the kind 'max': 'p sp', 'p edge', 'p col', 'p tw' and 'p "
-            "td' are read");
-  EXPECT_EQ(refused("p edge 3 1\na 1 2\n"), "FILE:2: 'a' begins no line of this format: expected 'e u v'");
+            "FILE:1: this is not a plain graph, but a problem of the kind 'max': 'p sp', 'p edge', 'p col', 'p tw' and "
+            "'p td' are read");
+  EXPECT_EQ(refused("p edge 3 1\na 1 2\n"), "FILE:2: 'a' is not a line type of this format: expected 'e u v'");
   EXPECT_EQ(refused("p edge 3 1\ne 1 2 3\n"), "FILE:2: expected 'e u v', found 4 columns");
-  EXPECT_EQ(refused("p sp 3\n"), "FILE:1: expected 'p sp vertices arcs', found 3 words");
+  EXPECT_EQ(refused("p sp 3\n"), "FILE:1: expected 'p sp vertices arcs', found 3 fields");
   EXPECT_EQ(refused("p sp 3 1.5\n"), "FILE:1: '1.5' is no size: expected 'p sp vertices arcs'");
   EXPECT_EQ(refused("p sp 3 2\na 1 2 3\n"), "FILE:1: the header promises 2 arcs, and 1 follow");
   EXPECT_EQ(refused("p sp 3 0\na 1 2 3\n"), "FILE:1: the header promises 0 arcs, and 1 follow");
@@ -263,7 +262,7 @@ TEST_F(FormatsReader, dimacs_files_that_are_refused) {
   EXPECT_EQ(refused("p sp 3 1\na 1 2 inf\n"), "FILE:2: 'inf' is not finite: no weight can be that");
   EXPECT_EQ(refused("p sp 3 1\na x 2 1\n").starts_with("FILE:2: 'x' is not a number"), true);
   EXPECT_EQ(refused("p sp 3 1\ne 1 2\n"),
-            "FILE:2: 'e' begins no line of this format: expected 'a source target weight'");
+            "FILE:2: 'e' is not a line type of this format: expected 'a source target weight'");
   EXPECT_EQ(refused("p sp 3 1\na 1 2 3\np sp 3 1\n"), "FILE:3: a second problem line: a file holds one graph");
 }
 

@@ -110,7 +110,7 @@ TEST_F(Tables, are_divided_by_what_divides_all_lines_alike) {
   EXPECT_EQ(names("a.csv", "\"New York\" \"a \"\"b\"\"\"\nx\t  y\n", with(TableHeader::no, ' ')).edges,
             (Names{{"New York", "a \"b\"", 1}, {"x", "y", 1}}));
   EXPECT_EQ(error("a.mtx", "%%MatrixMarket matrix coordinate pattern general\n1 1 0\n", columns({"1", "2"})),
-            "FILE: this is read as no table (csv), so it has no columns, header or separator to choose");
+            "FILE: this is not read as a table (csv), so it has no columns, header or separator to choose");
 }
 
 TEST_F(Tables, carry_names_byte_for_byte) {

@@ -237,7 +237,7 @@ Algorithm bc_algorithm() {
       return done;
     }
     if (weights_are_optional && uses_weights(graph, bc_options(all)))
-      done.warnings.emplace_back("bc has taken the graph's weights as lengths, where release 0.2.0 counted hops");
+      done.warnings.emplace_back("bc used the edge weights as lengths (release 0.2.0 ignored them and counted hops)");
     if (is_single_wave(graph, bc_options(all))) return done;
     const std::string reason = " has no effect on bc with weights or several sources";
     if (!options.use_combiner) done.warnings.push_back(core::option_name("combiner off") + reason);
