@@ -57,9 +57,9 @@ def test_a_copy_of_a_graph_with_a_cached_conversion(copied):
 
 def test_unknown_arguments_are_left_to_networkx():
     for function in backend.FUNCTIONS.values():
-        with pytest.raises(NotImplementedError, match="does not support these arguments: novelty"):
+        with pytest.raises(NotImplementedError, match="does not support unknown arguments: novelty"):
             function(nx.path_graph(3), novelty=1)
-        with pytest.raises(NotImplementedError, match="does not support these arguments: number"):
+        with pytest.raises(NotImplementedError, match="does not support unknown arguments: number"):
             function(nx.path_graph(3), *[None] * len(inspect.signature(function).parameters))
 
 

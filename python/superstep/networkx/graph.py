@@ -29,7 +29,7 @@ def obstacle(name: str, arguments: tuple[Any, ...], keywords: dict[str, Any]) ->
     if name == "louvain_communities" and NETWORKX_VERSION >= (3, 3):
         by_position += 1  # its *more stands for two
     unknown += [f"number {number + 1}" for number in range(by_position, len(arguments))]
-    return f"these arguments: {', '.join(unknown)}" if unknown else None
+    return f"unknown arguments: {', '.join(unknown)}" if unknown else None
 
 
 def offered(*, not_for: Iterable[str] = ()) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
