@@ -19,30 +19,29 @@ struct HelpPage {
 constexpr const char* kOverallUsage = "check|drill|scale [strong|weak] [OPTIONS] [-- mpirun -n P [PROGRAM ARGS...]]";
 constexpr const char* kCommonHelp =
     "After --, give the launcher with its flags, and then the job. For a launcher other than mpirun and srun, write "
-    "{ranks} in place of the number of ranks, and give --ranks. Without a launcher, mpirun starts the tasks of the "
-    "Slurm job, or two ranks outside Slurm.\n\n"
+    "{ranks} in place of the number of ranks, and give --ranks. Without a launcher, mpirun starts one rank per task of "
+    "the Slurm job, or two ranks outside Slurm.\n\n"
     "The exit code is 1 if something has failed, and 2 for a wrong command.";
 
 std::vector<HelpPage> help_pages() {
-  const HelpPage check{
-      .name = "check",
-      .summary = "test whether an allocation is ready for jobs",
-      .description =
-          "`superstep check` is a short test of an allocation. It checks that all nodes have the same build, how ranks "
-          "are bound to cores, latency and bandwidth, a file that all ranks write, checkpoint speed, one-sided "
-          "windows, "
-          "and whether a job survives a killed rank and a lost node. Each warning or failure names its remedy. If you "
-          "start the check itself with mpirun, it leaves out the kills.",
-      .usage = "check --dir DIR [OPTIONS] [-- mpirun -n P]",
-      .example = "superstep check --dir . -- mpirun -n 2",
-      .options = {"dir", "json", "timeout", "ranks"}};
+  const HelpPage check{.name = "check",
+                       .summary = "test whether an allocation is ready for jobs",
+                       .description =
+                           "`superstep check` is a short test of an allocation (the nodes given to a job). It checks "
+                           "that all nodes have the same build, how ranks are bound to cores, latency and bandwidth, a "
+                           "file that all ranks write, checkpoint speed, one-sided communication, and whether a job "
+                           "survives a killed rank and a lost node. Each warning or failure names its remedy. If you "
+                           "start the check itself with mpirun, it skips the tests that kill ranks.",
+                       .usage = "check --dir DIR [OPTIONS] [-- mpirun -n P]",
+                       .example = "superstep check --dir . -- mpirun -n 2",
+                       .options = {"dir", "json", "timeout", "ranks"}};
   const HelpPage drill{
       .name = "drill",
       .summary = "kill ranks of your own job, and compare the results",
       .description =
-          "`superstep drill` runs your own job undisturbed, and then once for each fault: a killed rank, a frozen rank "
-          "or a lost node. It compares the results, and prints a timeline with the time lost. If the job is a script, "
-          "write {output} in place of its result file.",
+          "`superstep drill` runs your own job without faults, and then once for each fault: a killed rank, a frozen "
+          "rank or a lost node. It compares the results, and prints a timeline with the time lost. If the job is a "
+          "script, write {output} in place of its result file.",
       .usage = "drill [OPTIONS] -- mpirun -n P PROGRAM ARGS...",
       .example = "superstep drill -- mpirun -n 2 pregel pagerank --generate kron:scale=14 --checkpoint-dir ck",
       .options = {"kills", "freezes", "lost-nodes", "victims", "between", "seed", "tolerance", "keep", "dir", "json",

@@ -50,8 +50,8 @@ void add_options(jobs::OptionTable& add, Options& o) {
       {.least = 0, .most = 1e6});
   add("victims", o.victims, "drill: the number of ranks that fail in each run (default: 1)", {.least = 1, .most = 1e6});
   add("between", o.between,
-      "drill: inject the fault by a timer instead of in a step, between the fractions A and B of the time of the "
-      "steps, or in every second run of the whole job (default for a script: 0,1)",
+      "drill: inject the fault at a random time instead of in a chosen step, between the fractions A and B of the time "
+      "spent in steps or, in every second run, of the job's total time (default for a script: 0,1)",
       {"A,B"});
   add("seed", o.seed, "drill: the seed that chooses which ranks fail, and when (default: 1)");
   add("tolerance", o.tolerance, "drill: by how much the numbers of a result, or a training loss, may differ",

@@ -33,26 +33,24 @@ using supervise::say;
 
 constexpr const char* kDescription =
     "Restarts a failed MPI job from its last checkpoint. It appends --resume to the program's arguments. The restart "
-    "has as many ranks as before, unless a host is lost: supervise asks Slurm, tries the job's hosts, and uses all "
-    "that are left.\n\n"
-    "The launcher is mpirun or mpiexec (with -n, -np, --np or -c), srun (with -n or --ntasks), or any other with "
-    "{ranks} in place of the number, as in `aprun -n {ranks}`. It may have other "
+    "has as many ranks as before, unless a host is lost: supervise finds lost hosts by asking Slurm and by starting a "
+    "test command on each host, and restarts on the others.\n\n"
+    "The launcher is mpirun or mpiexec (with -n, -np, --np or -c), srun (with -n or --ntasks), or any other launcher "
+    "if you write {ranks} where it expects the number of ranks, as in `aprun -n {ranks}`. The launcher may have other "
     "options and follow a wrapper such as `timeout 60` or `env A=B`. The program cannot read standard input (`--graph "
     "-`), because a restart would find it empty.\n\n"
     "SIGINT, SIGTERM, SIGHUP and SIGUSR1 ask a program with --checkpoint-dir to write a checkpoint and stop: it "
-    "receives SIGUSR1 and is not restarted. After the first three, the job is killed if it does not end within "
-    "--grace. If the program has no --checkpoint-dir, these signals are forwarded to the launcher instead. SIGUSR2 and "
-    "a second SIGINT are always forwarded. All "
-    "processes of a launch end before the next one starts.\n\n"
-    "Permanent errors are not retried: a program that cannot be run, unknown launcher options, too few slots, and a "
-    "failure that reaches --max-repeats.\n\n"
+    "receives SIGUSR1 and is not restarted. After SIGINT, SIGTERM or SIGHUP, the job is killed if it does not end "
+    "within --grace. If the program has no --checkpoint-dir, these signals are forwarded to the launcher instead. "
+    "SIGUSR2 and a second SIGINT are always forwarded. All processes of a launch end before the next one starts.\n\n"
+    "Permanent errors are not retried: a program that cannot be run, unknown launcher options, too few launcher slots "
+    "for the ranks, and a failure that reaches --max-repeats.\n\n"
     "Injected faults (--inject) apply to the first launch. The first restart keeps only those with where=recovery, and "
     "later restarts keep none.\n\n"
-    "A launcher may return 0 after the loss of a node, and `mpirun --with-ft` even if all ranks have died. So a "
-    "program "
-    "of Superstep has succeeded only if its ranks report that. Under --with-ft, a program that is not built on "
-    "Superstep must show its success by writing the file DIR/completed. A restart on fewer ranks gives up --spares "
-    "first.";
+    "A launcher may exit with 0 after losing a node, and `mpirun --with-ft` may do so even if all ranks have died. A "
+    "Superstep program therefore counts as successful only if its ranks report success. Under --with-ft, a program "
+    "that is not built on Superstep must show its success by writing the file DIR/completed, where DIR is its "
+    "--checkpoint-dir. A restart on fewer ranks drops spare ranks (--spares) before working ones.";
 
 std::string list_exit_codes() {
   return jobs::help_list(
@@ -74,10 +72,11 @@ jobs::OptionTable option_table(Options& options) {
   add("min-ranks", options.min_ranks, "never restart on fewer ranks", {.least = 1, .most = 1 << 30});
   add("replace", options.replace, "restart on the same number of ranks even if a host is lost");
   add("shrink", options.shrink, "restart with one rank fewer for each rank that has failed");
-  add("ranks", options.ranks, "the number for {ranks} (default: the tasks of the Slurm job)",
+  add("ranks", options.ranks,
+      "the number of ranks that replaces {ranks} (default: the number of tasks of the Slurm job)",
       {.least = 1, .most = 1 << 30});
   add("probe-timeout", options.probe_timeout,
-      "a host is lost if the launcher cannot start a command there within this time; 0 tries no hosts",
+      "a host is lost if the launcher cannot start a command there within this time; 0 disables this test",
       {.placeholder = "SECONDS", .most = 1e6});
   add("requeue", options.requeue,
       "requeue the Slurm job when it has stopped on request; if no job follows --, requeue at once");
@@ -90,7 +89,7 @@ jobs::OptionTable option_table(Options& options) {
       "delay before the first restart; it doubles up to 60 and is reset after a run of 10 minutes",
       {.placeholder = "SECONDS", .most = 60.0});
   add("grace", options.grace,
-      "time until a job is killed after SIGINT, SIGTERM or SIGHUP, or after its launcher has lost the ranks",
+      "time until a job is killed after SIGINT, SIGTERM or SIGHUP, or when its launcher keeps running without ranks",
       {.placeholder = "SECONDS", .most = 1e6});
   add("from-scratch", options.from_scratch, "restart without --resume, for programs without --checkpoint-dir");
   add("quiet", options.quiet, "print only why supervise gave up");
