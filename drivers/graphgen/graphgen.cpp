@@ -68,8 +68,8 @@ std::string list_generators() {
                "Graph500 Kronecker graph with 2^S vertices and degree * 2^S edges"},
               {"er:vertices=N,edges=M", "Erdos-Renyi graph of M random pairs; degree=D instead gives N * D"},
               {"smallworld:n=N,k=K,p=P", "Watts-Strogatz ring with K neighbours, rewired with probability P"},
-              {"road:n=N,degree=2", "planar, with a large diameter; near vertices have near ids"},
-              {"web:n=N,degree=8", "sites of consecutive ids, and links to popular pages"},
+              {"road:n=N,degree=2", "planar, with a large diameter; nearby vertices have similar ids"},
+              {"web:n=N,degree=8", "web sites (runs of consecutive ids) with links to popular pages"},
               {"records:n=N,degree=2", "many small components with scattered ids"},
               {"grid:rows=R,cols=C", "two-dimensional grid"},
               {"chain:n=N", "path"},
@@ -88,7 +88,7 @@ std::string list_endings() {
       if (written.format == pregel::format_named(format)) endings += fmt::format(" {}", written.ending);
     if (!endings.empty()) entries.push_back({format, endings.substr(1)});
   }
-  return drivers::help_list("Endings of the files written (add .gz or .zst to compress text)", entries);
+  return drivers::help_list("Extensions of output files (add .gz or .zst to compress text)", entries);
 }
 
 jobs::OptionTable option_table(Options& options) {
@@ -98,7 +98,8 @@ jobs::OptionTable option_table(Options& options) {
   add("SPEC", options.spec, "what to generate", {.excludes = {"convert"}, .is_positional = true});
   add("output", options.output, "file for the generated graph", {.placeholder = "FILE", .excludes = {"convert"}});
   add("to", options.to,
-      fmt::format("one of {}; auto selects the output's format by its name, and prepared is not written",
+      fmt::format("one of {}; auto selects the format by the output file's extension; only `pregel --save-graph` "
+                  "writes prepared",
                   fmt::join(pregel::graph_format_names(), ", ")),
       {"NAME", pregel::graph_format_names()});
   jobs::add_graph_file_options(add, options);

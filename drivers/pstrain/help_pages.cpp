@@ -47,7 +47,7 @@ std::string model_page(const CLI::App& app, const ModelDefaults& m) {
 }
 
 std::string inspect_page(const CLI::App& app) {
-  return help_header("inspect: show how data are read: the plan, its guesses and the first rows",
+  return help_header("inspect: show how data are read: the format, columns, guesses and first rows",
                      "pstrain inspect --data SOURCE [OPTIONS]") +
          help_list("Options", option_entries(app, {kOptionsOfInspect.begin(), kOptionsOfInspect.end()}, kInspect, {}));
 }

@@ -51,8 +51,8 @@ void add_federated_options(OptionTable& add, PstrainOptions& o) {
       {.choices = {"fedavg", "fedprox", "fedadam"}});
   add("participation", f.participation, "fraction of the workers selected in each round", {.least = 1e-9, .most = 1});
   add("drop-outs", f.drop_outs, "number of selected workers that drop out in each round (default: 0)");
-  add("drop-out-rate", f.drop_out_rate, "probability that each other selected worker drops out (default: 0)",
-      {.most = 1});
+  add("drop-out-rate", f.drop_out_rate,
+      "probability that a selected worker drops out, in addition to --drop-outs (default: 0)", {.most = 1});
   add("proximal", f.proximal, "weight mu of FedProx's proximal term", {.most = 1e9});
   add("server-learning-rate", f.server_learning_rate, "step size of the server (default: 1; fedadam: 0.01)",
       {.least = 1e-300, .most = 1e9});

@@ -16,7 +16,7 @@ std::span<const ModelDefaults> models() {
       {"ridge", "linear regression with squared loss", "double", "sgd", 0.05, 32, 5, "ridge"},
       {"logistic", "binary logistic regression", "double", "sgd", 0.5, 64, 20, "logistic"},
       {"softmax", "multinomial logistic regression", "double", "sgd", 0.05, 32, 40, "softmax", {"classes"}},
-      {"fm", "factorisation machine; fits its settings to the data", "float", "ftrl", 0.1, 64, 5, "logistic",
+      {"fm", "factorisation machine; chooses settings from the data", "float", "ftrl", 0.1, 64, 5, "logistic",
        {"factors", "loss"}},
       {"mlp", "multilayer perceptron with ReLU and softmax", "float", "sgd", 0.1, 32, 10, "images",
        {"classes", "hidden"}},

@@ -48,7 +48,7 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
   add("test", o.test, "test set (digits and synthetic data include one)", {"FILE"});
   add("label", o.label, "table column with the labels, which may be text, by name or by number from 1 (default: label)",
       {"NAME"});
-  add("keep-labels", o.kept_labels, "labels such as NA or None that are classes instead of missing",
+  add("keep-labels", o.kept_labels, "labels such as NA or None to treat as classes instead of missing values",
       {"WORD[,WORD...]"});
   add("ignore", o.ignore, "table columns that are not features, by name or by number from 1", {"NAME[,NAME...]"});
   add("categories", o.categories, "table columns whose numbers are categories, such as ids; text columns always are",
@@ -56,10 +56,10 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
   add("weight", o.weight, "table column with a weight for each row's loss", {"NAME"});
   add("header", o.header, "whether the first line of a CSV file holds column names", {.choices = {"yes", "no"}});
   add("prepare", o.prepare,
-      "scale the features and targets of a table or LIBSVM file, and fit the settings to them; auto does unless "
-      "--learning-rate is given",
+      "scale the features and targets of a table or LIBSVM file, and choose the training settings from the data; auto "
+      "is on unless --learning-rate is given",
       {.choices = {"auto", "on", "off"}});
-  add("strict", o.strict, "reject data that need a guess, instead of warning");
+  add("strict", o.strict, "reject ambiguous data instead of guessing with a warning");
   add("first-index", o.first_index, "first feature index of LIBSVM data; auto is 0 if that index occurs, else 1",
       {.choices = {"auto", "0", "1"}});
   add("features", o.features, "number of input features (default: from the data)", {.least = 1});
@@ -107,8 +107,8 @@ void add_strategy_options(OptionTable& add, PstrainOptions& o) {
   add.group = "Strategy";
   add("strategy", o.training.strategy, "how workers synchronise; `pstrain --help` lists the strategies", {"NAME"});
   add("workers", o.workers,
-      "number of logical workers, on which the result depends instead of the ranks (default: one per rank that is not "
-      "a dedicated server, or fewer for small data; with --resume, as before)",
+      "number of workers; the result depends on this, not on the number of ranks (default: one per rank that is not a "
+      "dedicated server, or fewer for small data; with --resume, as before)",
       {.least = 1});
   add("servers", o.servers,
       "use the last N ranks as dedicated parameter servers; all makes every rank both worker and server (default with "
@@ -143,7 +143,7 @@ void add_training_options(OptionTable& add, PstrainOptions& o) {
   add("learning-rate", o.learning_rate, "step size", {.least = 1e-300});
   add("optimizer", o.rule,
       "sgd, momentum, adagrad, rmsprop, adam; ftrl, which implies --table sparse; or lbfgs, which trains a linear "
-      "model in whole passes",
+      "model in full-batch passes",
       {.placeholder = "NAME", .quirk = OptionQuirk::may_be_empty});
   add("momentum", o.training.update.momentum, "coefficient of the momentum optimizer", {.least = -kLargest});
   add("seed", o.training.seed, "random seed for initialisation and shuffling");

@@ -36,14 +36,15 @@ constexpr pregel::KernelOption<std::uint64_t> kWalks{
     .name = "walks", .default_value = 20, .help = "walks from each vertex", .least = 1, .most = 1e6};
 constexpr pregel::KernelOption<std::uint64_t> kWalkLength{
     .name = "walk-length", .default_value = 80, .help = "vertices in a walk", .least = 2, .most = 4096};
-constexpr pregel::KernelOption<std::uint64_t> kContext{.name = "context",
-                                                       .default_value = 10,
-                                                       .help = "most steps between two vertices that count as near",
-                                                       .least = 1,
-                                                       .most = 4096};
+constexpr pregel::KernelOption<std::uint64_t> kContext{
+    .name = "context",
+    .default_value = 10,
+    .help = "window size: vertices up to N steps apart in a walk form a training pair",
+    .least = 1,
+    .most = 4096};
 constexpr pregel::KernelOption<double> kFirstRate{.name = "learning-rate",
                                                   .default_value = 0.04,
-                                                  .help = "first step size, which falls to 0",
+                                                  .help = "initial step size, which decays to 0",
                                                   .least = 1e-9,
                                                   .most = 10};
 

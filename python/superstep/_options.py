@@ -93,9 +93,9 @@ OPTIONS["values"] = Option("values", "Run", "start values of all vertices, in an
 OPTIONS["progress"] = Option("progress", "Output", "show a progress line on standard error", "bool")
 OPTIONS["threads"] = Option("threads", "Run", "threads of each rank (default: the graph's; for a new graph "
                             "SLURM_CPUS_PER_TASK within the affinity mask, else its share of the cores)", "int")
-OPTIONS["max_supersteps"] = Option("max-supersteps", "Run", "stop after so many supersteps; a run that had not ended "
+OPTIONS["max_supersteps"] = Option("max-supersteps", "Run", "stop after this many supersteps; a run that had not ended "
                                    "gives an UnfinishedWarning", "int")
-OPTIONS["resume"] = Option("resume", "Faults", "go on from the newest whole checkpoint in checkpoint_dir, on any number "
+OPTIONS["resume"] = Option("resume", "Faults", "continue from the latest complete checkpoint in checkpoint_dir, on any number "
                            "of ranks; from the start if there is none", "bool")
 
 

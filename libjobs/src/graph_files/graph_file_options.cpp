@@ -77,13 +77,12 @@ void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
   add("bipartite", o.bipartite,
       "sources and targets are different kinds of ids, such as users and films; vertices are then named COLUMN:ID");
   add("ids", o.ids,
-      "vertex ids: 64-bit integers or strings; auto takes strings where a table or a stored graph shows that it has "
-      "them",
+      "vertex ids: 64-bit integers or strings; auto uses strings if it finds string ids in a table or a stored graph",
       {.choices = {"auto", "number", "string"}});
-  add("where", o.where, "read only the rows that meet a condition of SQL, such as \"score >= 0.9 and kind != 'spam'\"",
+  add("where", o.where, "read only the rows that meet an SQL condition, such as \"score >= 0.9 and kind != 'spam'\"",
       {"CONDITION"});
   add("skip-nulls", o.skip_nulls, "skip and count rows whose id or weight is null or empty, instead of rejecting them");
-  add("strict", o.strict, "reject an input that needs a guess, instead of warning");
+  add("strict", o.strict, "reject ambiguous input instead of guessing with a warning");
   add("directed", o.directed, "treat edges as directed (the default unless the file says otherwise)");
   add("undirected", o.undirected, "treat edges as undirected", {.excludes = {"directed"}});
   add("symmetrise", o.symmetrise,
@@ -91,12 +90,11 @@ void add_graph_file_options(OptionTable& add, GraphFileOptions& o) {
       {.excludes = {"directed"}});
   add("weighted", o.weighted, "read edge weights (an edge list's third column); otherwise all are 1");
   add("self-loops", o.self_loops,
-      "keep or drop self-loops; auto, or no option, keeps those of a file and follows the generator otherwise",
+      "keep or drop self-loops; auto, the default, keeps those read from a file and drops those of a random generator",
       {.choices = {"auto", "keep", "drop"}});
   add("multi-edges", o.multi_edges,
-      "keep duplicate edges, or merge them with the smallest weight (drop), the first weight or the sum, which without "
-      "weights is their number; auto works as "
-      "for --self-loops",
+      "keep duplicate edges, or merge them with the smallest weight (drop), the first weight (first) or the total "
+      "weight (sum, which counts the duplicates if there are no weights); auto works as for --self-loops",
       {.choices = {"auto", "keep", "drop", "first", "sum"}});
   add("largest-component", o.largest_component, "keep only the largest weakly connected component");
   add("relabel", o.relabel, "renumber the vertices from 0 by descending degree", {.choices = {"none", "degree"}});

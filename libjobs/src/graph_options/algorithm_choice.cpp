@@ -175,7 +175,7 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
   add("values", o.values_file,
       own_description().empty()
           ? "initial vertex values; aggregate: `id value` per line; gcn: `id value value ...` per line"
-          : "start from an earlier result; vertices that are new or gone do no harm",
+          : "start from an earlier result; vertices may have been added or removed since",
       {"FILE"});
   add("unknown-target", o.unknown_target, "how a custom program treats a message or new edge to a missing vertex",
       {.choices = {"error", "drop", "create"}});
@@ -185,9 +185,8 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
   add.group = "Output";
   add("output", o.output,
       "write the result of the last run: .csv or .tsv with a header, .parquet, .arrow, .h5, .graphml or .gexf with the "
-      "graph, or else `id value` lines; "
-      "add .gz or .zst to "
-      "compress text, and a slash for a folder with a part per rank",
+      "graph, or else `id value` lines; add .gz or .zst to compress text, and a trailing slash to write a folder with "
+      "one file per rank",
       {"FILE"});
   add("trace", o.trace, "write a CSV row per superstep, with exact counts of delivered messages",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});

@@ -66,7 +66,8 @@ void add_mode_options(OptionTable& add, ModeOptions& o) {
   add("not-serialisable", o.not_serialisable, "let neighbours run concurrently, and count the violations",
       {.excludes = {"serialisable"}});
   add("fixed-threshold", o.fixed_threshold,
-      "pagerank, ppr: activate a vertex for every change above --tolerance from the start");
+      "pagerank, ppr: activate a vertex for every change above --tolerance, instead of lowering the threshold "
+      "gradually");
   add("temperature", o.temperature, "ising: temperature in units of the coupling constant (default: 2)",
       {.least = 1e-9, .most = 1e9});
   add("inject-delay", o.delay, "for testing: delay each packet by a random time up to this limit",

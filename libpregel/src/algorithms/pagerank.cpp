@@ -200,7 +200,9 @@ Algorithm ppr_algorithm() {
     run.result = std::move(result).table();
     return run;
   };
-  return with_source_columns(std::move(entry), "a run for each source, one set of weighted seeds, or a column for each",
+  return with_source_columns(std::move(entry),
+                             "one run per source (runs), one run from all sources with optional weights (set), or one "
+                             "result column per source (columns)",
                              {"rank", std::vector<double>()});
 }
 

@@ -91,7 +91,7 @@ std::unique_ptr<Compressor<T>> make_low_rank(const CompressorOptions& options) {
 
 CompressorInfo powersgd_compressor() {
   return {.name = "powersgd",
-          .summary = "matrices as products of two thin factors",
+          .summary = "low-rank approximation of each matrix by two factors",
           .amount = "the rank of the factors, 1 to 64",
           .usual_amount = 2,
           .accepts = [](double rank) { return rank >= 1 && rank <= 64 && rank == std::floor(rank); },

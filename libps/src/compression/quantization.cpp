@@ -95,7 +95,7 @@ using Qsgd = Quantized<T, GroupNorm::euclidean>;
 
 CompressorInfo terngrad_compressor() {
   return {.name = "terngrad",
-          .summary = "minus, zero or plus the largest magnitude, at random: two bits an element",
+          .summary = "random rounding to zero or to plus or minus the largest magnitude: two bits per element",
           .usual_amount = 2,
           .make_float = make_scheme<TernGrad, float>,
           .make_double = make_scheme<TernGrad, double>};
@@ -103,8 +103,8 @@ CompressorInfo terngrad_compressor() {
 
 CompressorInfo qsgd_compressor() {
   return {.name = "qsgd",
-          .summary = "a few levels of the norm, rounded at random",
-          .amount = "the bits of an element: 2, 4 or 8",
+          .summary = "random rounding to a few fractions of the norm",
+          .amount = "the bits per element: 2, 4 or 8",
           .usual_amount = 4,
           .accepts = [](double bits) { return bits == 2 || bits == 4 || bits == 8; },
           .make_float = make_scheme<Qsgd, float>,

@@ -41,7 +41,7 @@ using AsBFloat16 = Rounded<T, collectives::BFloat16>;
 
 CompressorInfo none_compressor() {
   return {.name = "none",
-          .summary = "gradients travel whole",
+          .summary = "no compression",
           .make_float = make_scheme<Unchanged, float>,
           .make_double = make_scheme<Unchanged, double>};
 }
@@ -55,7 +55,7 @@ CompressorInfo f16_compressor() {
 
 CompressorInfo bf16_compressor() {
   return {.name = "bf16",
-          .summary = "the upper half of a float",
+          .summary = "bfloat16: the upper 16 bits of a float",
           .make_float = make_scheme<AsBFloat16, float>,
           .make_double = make_scheme<AsBFloat16, double>};
 }

@@ -62,7 +62,7 @@ class OneBit final : public Compressor<T> {
 
 CompressorInfo sign_compressor() {
   return {.name = "sign",
-          .summary = "one bit an element, and two means for 512 of them",
+          .summary = "one sign bit per element, plus the positive and negative mean of each block of 512",
           .make_float = make_scheme<OneBit, float>,
           .make_double = make_scheme<OneBit, double>};
 }

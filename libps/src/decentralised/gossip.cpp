@@ -294,7 +294,7 @@ StrategyInfo gossip_strategy() {
 
 StrategyInfo pushsum_strategy() {
   return {.name = "pushsum",
-          .summary = "gossip that is also right on a directed graph (stochastic gradient push)",
+          .summary = "gossip that is unbiased on directed graphs too (stochastic gradient push)",
           .needs_servers = false,
           .options = {"topology"},
           .make_float = make_gossip<float, true>,

@@ -355,7 +355,7 @@ std::unique_ptr<Strategy<T>> make_federated(const TrainingSite<T>& site) {
 
 StrategyInfo federated_strategy() {
   return {.name = "federated",
-          .summary = "a server averages the local steps of a random part of the workers; it may see only their sum",
+          .summary = "a server averages the local steps of a random subset of workers; it may see only their sum",
           .needs_servers = true,
           .options = {"local-steps", "federated"},
           .make_float = make_federated<float>,

@@ -245,7 +245,7 @@ std::unique_ptr<Strategy<T>> make_allreduce(const TrainingSite<T>& site) {
 
 StrategyInfo allreduce_strategy() {
   return {.name = "allreduce",
-          .summary = "no server: gradients are averaged by all-reduce; the same bits as sync",
+          .summary = "no server: gradients are averaged by all-reduce; bit-identical to sync",
           .needs_servers = false,
           .options = {"compress", "parallel"},
           .make_float = make_allreduce<float>,

@@ -21,7 +21,7 @@ std::unique_ptr<Strategy<T>> make_bounded(const TrainingSite<T>& site) {
 
 StrategyInfo ssp_strategy() {
   return {.name = "ssp",
-          .summary = "as async, but no worker is more than a bound of rounds ahead of the slowest",
+          .summary = "as async, but no worker is more than `staleness` rounds ahead of the slowest",
           .needs_servers = true,
           .options = {"staleness", "racy", "table", "evict", "compress"},
           .make_float = make_bounded<float>,

@@ -22,7 +22,7 @@ class Guide(CliTest):
 
     def test_formats(self):
         """Each format of the table has its row."""
-        endings = self.run_well("graphgen", "--help").out.partition("Endings of the files written")[2]
+        endings = self.run_well("graphgen", "--help").out.partition("Extensions of output files")[2]
         names = re.findall(r"^ +(\w+) +\.\w", endings, re.MULTILINE)
         self.assertIn("edgelist", names)
         page = (REPOSITORY / "docs/reference/formats.md").read_text(encoding="utf-8")

@@ -98,7 +98,7 @@ AsyncForm ising_form() {
 
 Algorithm ising_algorithm() {
   return {.name = "ising",
-          .summary = "spins of an Ising model after sweeps of Gibbs sampling, serialisable",
+          .summary = "Gibbs sampling of an Ising model; neighbours never update at the same time",
           .options = {"iterations", "seed"},
           .needs = [](const AlgorithmOptions&) { return kNeedsOfNeighborhoods; },
           .run =

@@ -227,8 +227,12 @@ BcOptions bc_options(const AlgorithmOptions& all) {
 }
 
 std::vector<Parameter> bc_parameters() {
-  return {{"samples", {}, "estimate from so many random sources", 1, 1e15, {}, {}, Parameter::Type::whole},
-          {"error", {}, "sample enough sources that the error is below this share of all pairs", 1e-4, 1}};
+  return {{"samples", {}, "estimate from N random sources", 1, 1e15, {}, {}, Parameter::Type::whole},
+          {"error",
+           {},
+           "sample enough sources that the error is below this fraction of the number of vertex pairs",
+           1e-4,
+           1}};
 }
 
 Algorithm edge_bc_algorithm() {

@@ -82,19 +82,20 @@ AlgorithmRun run_katz(const DistributedGraph& graph, core::ThreadTeam& team, con
 } // namespace
 
 Algorithm katz_algorithm() {
-  return {
-      .name = "katz",
-      .summary = "Katz centrality",
-      .reads_weights = true,
-      .supersteps_an_iteration = 1,
-      .combines = true,
-      .needs = [](const AlgorithmOptions&) { return GraphNeeds{.push = false, .dense = true}; },
-      .run = run_katz,
-      .parameters = {
-          {"alpha", {}, "what each edge of a walk counts (default: 0.1, or less so that the sum is sure to converge)"},
-          with_member_default(
-              {"tolerance", &AlgorithmOptions::tolerance, "stop when every vertex grows by less than this share"}),
-          iterations_parameter("number of iterations, instead of --tolerance")}};
+  return {.name = "katz",
+          .summary = "Katz centrality",
+          .reads_weights = true,
+          .supersteps_an_iteration = 1,
+          .combines = true,
+          .needs = [](const AlgorithmOptions&) { return GraphNeeds{.push = false, .dense = true}; },
+          .run = run_katz,
+          .parameters = {
+              {"alpha",
+               {},
+               "attenuation factor per edge of a walk (default: 0.1, or less if needed to guarantee convergence)"},
+              with_member_default({"tolerance", &AlgorithmOptions::tolerance,
+                                   "stop when every vertex grows by less than this fraction of its value"}),
+              iterations_parameter("number of iterations, instead of --tolerance")}};
 }
 
 } // namespace pregel

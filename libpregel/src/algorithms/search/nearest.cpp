@@ -131,7 +131,9 @@ Algorithm with_many_sources(Algorithm entry, bool hops) {
   };
   const NamedColumn first_column =
       hops ? NamedColumn{"depth", std::vector<std::int64_t>()} : NamedColumn{"distance", std::vector<double>()};
-  return with_source_columns(std::move(entry), "a run for each source, the nearest of the set, or a column for each",
+  return with_source_columns(std::move(entry),
+                             "one run per source (runs), the distance from the nearest source (set), or one result "
+                             "column per source (columns)",
                              first_column);
 }
 

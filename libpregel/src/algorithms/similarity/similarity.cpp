@@ -47,8 +47,11 @@ void SimilarityProgram::restore(GraphPart& /*part*/, const core::checkpoint::Par
 
 namespace {
 
-constexpr KernelOption<std::uint64_t> kBestMatches{
-    .name = "best", .default_value = 10, .help = "matches of each vertex", .least = 1, .most = 1e9};
+constexpr KernelOption<std::uint64_t> kBestMatches{.name = "best",
+                                                   .default_value = 10,
+                                                   .help = "number of most similar vertices to list per vertex",
+                                                   .least = 1,
+                                                   .most = 1e9};
 
 const std::vector<std::string>& measure_names() {
   static const std::vector<std::string> names{"jaccard", "cosine", "overlap", "adamic-adar"};
@@ -98,7 +101,7 @@ Algorithm similarity_algorithm() {
           .needs = similarity_needs,
           .run = run_similarity,
           .parameters =
-              {{"measure", {}, "how common neighbours count", 0, 1, {}, measure_names(), Type::text},
+              {{"measure", {}, "score to compute from the common neighbours", 0, 1, {}, measure_names(), Type::text},
                kBestMatches,
                {"pairs", {}, "list or table of the pairs to compare, instead of --best", 0, 1, {}, {}, Type::text}},
           .lacks = {"trace-vertices"},
