@@ -16,11 +16,11 @@ inline constexpr pregel::KernelOption<std::string_view> kLabelColumn{
 inline constexpr pregel::KernelOption<std::string_view> kKeptLabels{
     .name = "keep-labels",
     .default_value = "",
-    .help = "labels such as NA, None or -1 that are classes instead of unknown, separated by commas"};
+    .help = "treat these labels, such as NA, None or -1, as classes instead of unknown; separate them by commas"};
 inline constexpr pregel::KernelOption<std::string_view> kSplitColumn{
     .name = "split",
     .default_value = "split",
-    .help = "column with train, validation, test or none, without which all labels train"};
+    .help = "column that says train, validation, test or none; without it, all labelled vertices are training data"};
 inline constexpr pregel::KernelOption<std::string_view> kIgnoredColumns{
     .name = "ignore", .default_value = "", .help = "columns that are not features, separated by commas"};
 inline constexpr pregel::KernelOption<std::string_view> kCategoryColumns{

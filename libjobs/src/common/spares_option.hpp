@@ -21,7 +21,7 @@ inline void check_spares(int spares, int ranks, const std::string& on_failure) {
   if (on_failure == "abort") throw core::InputError("--spares does not go with --on-failure abort");
   if (!core::survives_failures())
     throw core::InputError(
-        "--spares needs an MPI that survives deaths: Open MPI 5, started with mpirun --with-ft ulfm");
+        "--spares needs an MPI that survives rank failures: Open MPI 5, started with mpirun --with-ft ulfm");
 }
 
 } // namespace jobs
