@@ -41,7 +41,8 @@ std::map<std::string, std::string> options_of(const json& job) {
       options[name] = options[name] == "yes" ? word : fmt::format("{} {}", options[name], word);
     }
   }
-  for (const char* const output : {"--metrics", "--output", "--trace", "--timeline", "--quiet", "--threads"})
+  for (const char* const output :
+       {"--metrics", "--output", "--trace", "--light-trace", "--timeline", "--quiet", "--threads"})
     options.erase(output);
   for (const char* const key : {"ranks", "threads"}) options[key] = text(job, key);
   for (const char* const key : {"version", "commit", "hostname", "mpi", "native", "ulfm"})

@@ -61,8 +61,8 @@ UserJob writing_into(UserJob job, const std::string& folder) {
   }
   job.set(job.kind() == Kind::collectives ? "--json" : "--metrics", folder + "/metrics.json");
   if (job.has("--joined")) job.set("--joined", folder + "/joined-" + result_name_like(job.option("--joined")));
-  for (const std::string name : {"--trace", "--trace-vertices", "--timeline", "--old-ids", "--save-graph",
-                                 "--save-model", "--log-dir", "--csv"}) {
+  for (const std::string name : {"--trace", "--light-trace", "--trace-vertices", "--timeline", "--old-ids",
+                                 "--save-graph", "--save-model", "--log-dir", "--csv"}) {
     if (job.has(name))
       job.set(name, fmt::format("{}/{}{}", folder, name.substr(2),
                                 std::filesystem::path(job.option(name)).extension().string()));

@@ -221,7 +221,7 @@ run_supervised() {
   reports_progress=yes
   [ -z "${stop_signal:-}" ] || return 75
   local program=$1 status=0 arguments=() key
-  local -A times=([checkpoint-dir]=0 [output]=0 [metrics]=0 [trace]=0 [threads]=0)
+  local -A times=([checkpoint-dir]=0 [output]=0 [metrics]=0 [trace]=0 [light-trace]=0 [threads]=0)
   set -- "${@:2}" --checkpoint-dir "$results/checkpoints"
   while [ $# -gt 0 ]; do
     key=${1%%=*}

@@ -26,7 +26,11 @@ here=$(dirname "$(scontrol show job "$SLURM_JOB_ID" | sed -n 's/^ *Command=\([^ 
 source "$here/batch.sh"
 
 [ $# -gt 0 ] || set -- pagerank --generate kron:scale=18
+trace=(--light-trace "$results/trace.csv")
+for word in "$@"; do
+  if [[ $word == --trace || $word == --trace=* ]]; then trace=(); fi
+done
 status=0
 run_supervised pregel "$@" --threads "$threads" --output "$results/result.txt" --metrics "$results/metrics.json" \
-  --trace "$results/trace.csv" || status=$?
+  "${trace[@]}" || status=$?
 finish "$status"

@@ -5,6 +5,7 @@
 #include "core/threads/memory.hpp"
 #include "forecast.hpp"
 #include "graph_options/job_options.hpp"
+#include "light_trace.hpp"
 #include "pregel/algorithms/detail/program_fields.hpp"
 #include "pregel/algorithms/detail/source_options.hpp"
 #include "pregel/formats/graph_writer.hpp"
@@ -233,12 +234,21 @@ pregel::AlgorithmRun AlgorithmList::run_once(const Step& step, const LoadedGraph
   run_options.progress = !o_.quiet || view_;
   run_options.timeline = timeline_.get();
   run_options.rank_times = view_.get();
+  LightTrace trace(world(), &step == steps_.data() ? o_.light_trace : "");
+  trace.observe(run_options);
   try {
-    if (o_.changes.any()) return changes_.run(job_, loaded, step.options, run_options, write_options(loaded));
+    if (o_.changes.any()) {
+      pregel::AlgorithmRun run = changes_.run(job_, loaded, step.options, run_options, write_options(loaded));
+      trace.write(run.report);
+      return run;
+    }
   } catch (const core::Error& error) { // a request to stop is the usual end of --watch, so it has metrics too
     entries_.assign(1, changes_.to_json());
     entries_.front()["checkpoints"] = job_.checkpoints().written();
-    if (error.exit_code() == core::ExitCode::requeue) write_reports(false);
+    if (error.exit_code() == core::ExitCode::requeue) {
+      write_reports(false);
+      trace.write({});
+    }
     throw;
   }
   const pregel::DistributedGraph& graph = loaded.graph;
@@ -252,6 +262,7 @@ pregel::AlgorithmRun AlgorithmList::run_once(const Step& step, const LoadedGraph
   } else {
     run = step.algorithm.run(graph, job_.team(), step.options, run_options);
   }
+  trace.write(run.report);
   if (!run.report.cut_short) run.result.origin = pregel::origin_of(step.algorithm, step.options, graph.fingerprint);
   return run;
 }

@@ -188,7 +188,7 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
       "graph, or else `id value` lines; add .gz or .zst to compress text, and a trailing slash to write a folder with "
       "one file per rank",
       {"FILE"});
-  add("trace", o.trace, "write a CSV row per superstep, with exact counts of delivered messages",
+  add("trace", o.trace, "write a CSV row per superstep, with exact counts of delivered messages (slow)",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
   add("trace-vertices", o.trace_vertices, "write a CSV row per vertex and superstep (for small graphs)",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});

@@ -101,7 +101,7 @@ bool check_watched_directory(const PregelOptions& o) {
   std::error_code error;
   if (!core::path_exists(watched + "/")) throw core::InputError("--watch " + watched + ": no such directory");
   for (const std::string& file :
-       {o.graph, o.changes.from, o.output, o.metrics, o.trace, o.timeline, o.joined, journal_of(o)}) {
+       {o.graph, o.changes.from, o.output, o.metrics, o.trace, o.light_trace, o.timeline, o.joined, journal_of(o)}) {
     if (!file.empty() && fs::equivalent(directory_above(file), watched, error))
       throw core::InputError(fmt::format("--watch {}: the directory is for batches alone, not for {}", watched, file));
   }

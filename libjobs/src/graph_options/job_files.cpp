@@ -34,6 +34,7 @@ JobFiles files_of(const PregelOptions& o) {
     if (choice == &o) {
       files.outputs.insert(files.outputs.end(),
                            {{"--old-ids", o.old_ids}, {"--metrics", o.metrics}, {"--timeline", o.timeline}});
+      files.outputs.push_back({"--light-trace", o.light_trace});
       add_result("--joined", o.joined);
     }
     files.outputs.push_back({option_of(o, *choice, "--trace"), choice->trace});

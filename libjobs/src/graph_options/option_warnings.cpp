@@ -42,6 +42,7 @@ void add_file_name_warnings(const PregelOptions& o, Warnings& warnings) {
   };
   check(o.metrics, "metrics", {".json"});
   check(o.timeline, "timelines", {".json"});
+  check(o.light_trace, "traces", {".csv"});
   check(o.old_ids, "results", kResultEndings);
   for (const AlgorithmChoice* choice : o.choices()) {
     if (!pregel::holds_graph_and_results(choice->output)) check(choice->output, "results", kResultEndings);

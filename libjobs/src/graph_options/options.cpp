@@ -96,6 +96,9 @@ void add_job_options(OptionTable& add, PregelOptions& o) {
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
   add("timeline", o.timeline, "write a JSON trace of all ranks and threads for ui.perfetto.dev",
       {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
+  add("light-trace", o.light_trace,
+      "like --trace for the first algorithm, but at full speed: deliveries are not always counted",
+      {.placeholder = "FILE", .quirk = OptionQuirk::dash_is_output});
   add("progress", o.progress, "print a progress line every second, even if standard error is not a terminal");
   add("quiet", o.quiet, "print errors only", {.excludes = {"progress"}});
 }

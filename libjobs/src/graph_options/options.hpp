@@ -30,7 +30,7 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   int threads = 1;                  ///< that, or what the front end has chosen
   std::string advice_on_cores;      ///< DefaultThreads::advice
   bool progress = false, quiet = false;
-  std::string metrics, timeline, joined;
+  std::string metrics, timeline, light_trace, joined;
   bool dry_run = false, raw_names = false;
   std::string memory = "auto";               ///< --memory-limit as typed
   std::optional<std::uint64_t> memory_limit; ///< bytes; nothing: what the machine has

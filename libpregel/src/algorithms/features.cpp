@@ -52,7 +52,7 @@ const std::vector<Exclusion>& exclusions() {
         "log-messages", "trace-vertices", "partition-stats"}},
       {{"partition-stats"},
        {"output", "joined", "trace", "trace-vertices", "timeline", "save-graph", "old-ids", "top", "summary", "target",
-        "monitor", "dry-run", "checkpoint-dir", "checkpoint-memory", "memory-limit", "then"}},
+        "monitor", "dry-run", "checkpoint-dir", "checkpoint-memory", "memory-limit", "then", "light-trace"}},
       {{"repeat", "sources"}, {"trace", "trace-vertices", "checkpoint-dir", "checkpoint-memory"}},
       {{"sources-as columns"},
        {"parents", "top", "max-supersteps", "combiner off", "trace", "trace-vertices", "log-messages"}},

@@ -18,6 +18,7 @@
 #include "core/threads/disk_memory.hpp"
 #include "mpi/combined_reduction.hpp"
 #include "pregel/engine/checkpointer.hpp"
+#include "pregel/engine/detail/aggregates_observer.hpp"
 #include "pregel/engine/rank_times.hpp"
 #include "pregel/engine/saved_run.hpp"
 #include "pregel/engine/trace.hpp"
@@ -326,6 +327,10 @@ void SuperstepLoop::count_exactly() {
 
 void SuperstepLoop::remember_aggregates() {
   for (const auto& [name, value] : board_.named_values()) reported(name) = value;
+  for (RunObserver* const observer : options_.observers) {
+    auto* const reader = dynamic_cast<detail::AggregatesObserver*>(observer);
+    if (reader != nullptr) reader->aggregates_reduced(board_);
+  }
 }
 
 double& SuperstepLoop::reported(const std::string& name) {

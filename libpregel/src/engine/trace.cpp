@@ -9,6 +9,7 @@
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "pregel/engine/detail/trace_rows.hpp"
 
 namespace pregel {
 namespace {
@@ -48,6 +49,21 @@ std::uint64_t count_distinct(std::vector<int>& senders) {
   return static_cast<std::uint64_t>(std::ranges::unique(senders).begin() - senders.begin());
 }
 
+std::string detail::trace_header(const std::vector<std::string>& aggregators) {
+  std::string header = "superstep,active,sent,delivered,wakeups,mode,compute_seconds,exchange_seconds,wait_seconds";
+  for (const std::string& name : aggregators) header += "," + name;
+  return header + "\n";
+}
+
+std::string detail::trace_line(const SuperstepReport& row, const std::vector<std::string>& aggregates) {
+  const std::string delivered = row.delivered ? std::to_string(*row.delivered) : "";
+  std::string line =
+      fmt::format("{},{},{},{},{},{},{:.6f},{:.6f},{:.6f}", row.superstep, row.active, row.sent, delivered, row.wakeups,
+                  fold_mode_name(row.mode), row.compute_seconds, row.exchange_seconds, row.wait_seconds);
+  for (const std::string& cell : aggregates) line += "," + cell;
+  return line + "\n";
+}
+
 TraceWriter::TraceWriter(const core::Communicator& comm, const RunOptions& options, const AggregatorBoard& board,
                          const TraceDetails& traced)
     : comm_(comm), board_(board), traced_(traced), wants_vertices_(!options.trace_vertices_file.empty()) {
@@ -77,16 +93,10 @@ void TraceWriter::superstep_done(const SuperstepReport& row, const RunReport& /*
     }
     if (!supersteps_) return;
     if (!header_written_) {
-      std::string header = "superstep,active,sent,delivered,wakeups,mode,compute_seconds,exchange_seconds,wait_seconds";
-      for (const std::string& name : board_.names()) header += "," + name;
-      supersteps_->write(header + "\n");
+      supersteps_->write(detail::trace_header(board_.names()));
       header_written_ = true;
     }
-    std::string line = fmt::format("{},{},{},{},{},{},{:.6f},{:.6f},{:.6f}", row.superstep, row.active, row.sent,
-                                   row.delivered.value_or(0), row.wakeups, fold_mode_name(row.mode),
-                                   row.compute_seconds, row.exchange_seconds, row.wait_seconds);
-    for (const std::string& cell : board_.texts()) line += "," + cell;
-    supersteps_->write(line + "\n");
+    supersteps_->write(detail::trace_line(row, board_.texts()));
   });
 }
 

@@ -11,7 +11,7 @@ import superstep_cli
 from refusals import RefusalTest, our_lines
 from superstep_cli import BIN, main, run
 
-TARGETS = ("--output", "--metrics", "--trace", "--trace-vertices")
+TARGETS = ("--output", "--metrics", "--trace", "--trace-vertices", "--light-trace")
 SMALL = ["wcc", "--generate", "chain:n=20"]
 LONG = ["pagerank", "--generate", "kron:scale=10", "--iterations", "20", "--repeat", "500"]  # tenths of a second
 FULL = 60_000  # vertices whose results do not fit into the file system below, as text or as HDF5

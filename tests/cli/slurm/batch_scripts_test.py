@@ -77,6 +77,12 @@ class BatchScripts(SlurmTest):
         for name in ("trace.csv", "log.txt", "checkpoints/completed"):
             self.assertTrue((results / name).exists(), name)
 
+    def test_the_trace_leaves_a_search_its_fast_method(self):
+        results = self.completed("pregel.sbatch", "bfs", "--source", "0", "--generate", "path:n=2000")
+        self.assertNotIn("plain supersteps", (results / "log.txt").read_text())
+        supersteps = json.loads((results / "metrics.json").read_text())["supersteps"]
+        self.assertEqual(len((results / "trace.csv").read_text().splitlines()), 1 + supersteps)
+
     def test_an_unknown_option_fails_the_job_and_is_in_its_output(self):
         job = self.submit("pregel.sbatch", "wcc", "--no-such-option")
         ended = call(LOCAL, "wait", job, 60)

@@ -1,0 +1,47 @@
+#include "light_trace.hpp"
+
+#include "core/files/atomic_file.hpp"
+#include "core/mpi/agreement.hpp"
+#include "pregel/engine/detail/trace_rows.hpp"
+
+namespace jobs {
+
+void LightTrace::observe(pregel::RunOptions& options) {
+  if (!path_.empty() && comm_.rank() == 0) options.observers.push_back(this);
+}
+
+void LightTrace::run_begins(const pregel::RunReport& /*report*/) {
+  aggregators_.clear();
+  rows_.clear();
+}
+
+void LightTrace::aggregates_reduced(const pregel::AggregatorBoard& board) {
+  if (rows_.empty()) aggregators_ = board.names();
+  latest_aggregates_ = board.texts();
+}
+
+void LightTrace::superstep_done(const pregel::SuperstepReport& row, const pregel::RunReport& /*report*/) {
+  rows_.push_back({row, std::exchange(latest_aggregates_, {})});
+}
+
+void LightTrace::write(const pregel::RunReport& report) {
+  if (path_.empty()) return;
+  core::agree(comm_, [&] {
+    if (comm_.rank() != 0) return;
+    core::AtomicFile file(path_);
+    file.write(pregel::detail::trace_header(aggregators_));
+    for (auto& [counts, aggregates] : rows_) {
+      if (counts.superstep < report.supersteps()) {
+        const pregel::SuperstepReport& complete = report.per_superstep[counts.superstep];
+        counts.active = complete.active;
+        counts.sent = complete.sent;
+        counts.delivered = complete.delivered;
+        counts.wakeups = complete.wakeups;
+      }
+      file.write(pregel::detail::trace_line(counts, aggregates));
+    }
+    file.commit();
+  });
+}
+
+} // namespace jobs
