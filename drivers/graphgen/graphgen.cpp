@@ -165,6 +165,8 @@ pregel::GraphEdges read_edges(const core::Communicator& world, const Options& op
   source.file.weights_if_declared = true;
   pregel::GraphEdges edges = pregel::read_edges(world, source, team);
   drivers::require_old_ids(options, edges);
+  if (edges.notes.unread_weights && world.rank() == 0)
+    core::log_warning("warning: " + file + " has weights, which are left out; --weighted keeps them");
   edges.build.partition = pregel::PartitionKind::range; // what a rank has is one piece of the file
   edges.build.needs.weights = edges.weighted;
   edges.build.needs.push = false;

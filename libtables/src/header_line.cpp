@@ -223,8 +223,9 @@ HeaderChoice choose_header(const Source& source, const HeaderEvidence& evidence)
     if (is_given || (is_header && !(source.names && evidence.comment)))
       return {HeaderPlace::first_line, !is_given && has_digits};
     if (of_comment == Verdict::usual_names && source.keys > 1) return {HeaderPlace::comment};
-    const bool may_be_header = source.names && source.keys == 2 && source.usually_headed && !evidence.comment &&
-                               all.size() > 1 && verdict <= Verdict::unknown && !recurs(first, all.subspan(1), *keys);
+    const bool looks_like_header = evidence.comment ? verdict == Verdict::usual_names : verdict <= Verdict::unknown;
+    const bool may_be_header = source.names && source.keys == 2 && source.usually_headed && looks_like_header &&
+                               all.size() > 1 && !recurs(first, all.subspan(1), *keys);
     return {HeaderPlace::none, may_be_header};
   }
   if (verdict <= Verdict::header) return {HeaderPlace::first_line};

@@ -58,7 +58,8 @@ std::vector<std::string> Plan::lines() const {
   for (const Choice& choice : choices) {
     std::string why(name_of(choice.basis));
     if (choice.basis != Basis::guess && !choice.evidence.empty()) why += ": " + choice.evidence;
-    all.push_back(fmt::format("  {:<10} {} ({})", choice.subject, choice.value, why));
+    const std::string line = fmt::format("  {:<10} {} ({})", choice.subject, choice.value, why);
+    if (all.empty() || all.back() != line) all.push_back(line);
   }
   for (const std::string& doubt : doubts()) all.push_back("warning: " + doubt);
   for (const std::string& warning : warnings) all.push_back("warning: " + warning);

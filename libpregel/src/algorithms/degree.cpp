@@ -5,6 +5,7 @@
 // The histogram is kept in aggregators whose bounds double, the usual way to look at degrees that follow a power law:
 // degree_0, degree_1, degree_2_to_3, degree_4_to_7, and so on.
 #include <bit>
+#include <cmath>
 
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
@@ -100,7 +101,7 @@ DegreeResult degree(const DistributedGraph& graph, core::ThreadTeam& team, const
 }
 
 /// Collective.
-static void add_weighted_degrees(const DistributedGraph& graph, bool loops_twice, ResultTable& table) {
+static void add_weighted_degrees(const DistributedGraph& graph, bool loops_twice, AlgorithmRun& run) {
   const Rows<Slot>& arcs = graph.in_arcs;
   std::vector<double> entering(graph.local_count);
   for (std::uint32_t v = 0; v < graph.local_count; ++v) {
@@ -110,6 +111,10 @@ static void add_weighted_degrees(const DistributedGraph& graph, bool loops_twice
   const std::vector<double> leaving = graph.directed ? sums_of_leaving_weights(graph) : entering;
   std::vector<double> total = entering;
   if (graph.directed) std::ranges::transform(entering, leaving, total.begin(), std::plus());
+  const bool overflows = std::ranges::any_of(total, [](double sum) { return !std::isfinite(sum); });
+  if (core::all_reduce_value(*graph.comm, overflows ? 1 : 0, core::Reduce::max) != 0)
+    run.warnings.emplace_back("degree: the weights of a vertex sum to more than a double can hold; scale them down");
+  ResultTable& table = run.result;
   table.columns.push_back({"weighted_degree", rows<double>(graph, total)});
   table.columns.push_back({"weighted_in_degree", rows<double>(graph, entering)});
   table.columns.push_back({"weighted_out_degree", rows<double>(graph, leaving)});
@@ -121,7 +126,7 @@ static AlgorithmRun run_degrees(const DistributedGraph& graph, core::ThreadTeam&
   DegreeResult result = count_degrees(graph, team, {graph.directed, loops_twice ? &graph : nullptr}, run_options);
   AlgorithmRun run{std::move(result.report), {}};
   run.result = std::move(result).table();
-  if (graph.weighted) add_weighted_degrees(graph, loops_twice, run.result);
+  if (graph.weighted) add_weighted_degrees(graph, loops_twice, run);
   return run;
 }
 

@@ -75,6 +75,7 @@ class Readings(TableTest):
                 ("g.csv", "src,dst\n01,02\n", "wcc", "1:1 2:1", "lose their leading zeros", "--ids number"),
                 ("g.txt", "1 2 3\n2 3\n", "wcc", "1:1 2:1 3:1", "differ in their number of fields", "--format edgelist"),
                 ("g.txt", "who whom\nann bob\n", "wcc", "ann:ann bob:ann who:who whom:who", "is taken to be data", "--header no"),
+                ("g.txt", "# hi\nsrc dst\na b\n", "wcc", "a:a b:a dst:dst src:dst", "is taken to be data", "--header no"),
                 ("g.txt", "from to\n1 5 6\n2 6 7\n", "wcc", "5:5 6:5 7:5", "leave out the first column", None),
                 ("g.txt", '"from" "to"\n"1" "a" "b c"\n"2" "a" "d"\n', "wcc", "a:a b c:a d:a", "leave out the first column", None),
                 ("g.txt", "from to\n1 2 0.5\n2 3 0.5\n", "wcc", "1:1 2:1 3:1", "leave out the last column", None),
@@ -92,6 +93,16 @@ class Readings(TableTest):
                 self.refused(line + " --strict", "--strict allows no guess")
                 if remedy:
                     self.expect(f"{line} --strict {remedy}", values)
+
+    def test_a_conversion_says_that_it_leaves_weights_out(self):
+        self.write("g.csv", "source,target,weight\n1,2,3.5\n")
+        self.assertIn("--weighted keeps them", self.command("--convert g.csv o.txt", "graphgen").err)
+        self.assertEqual(self.command("--convert g.csv o.txt --weighted", "graphgen").err, "")
+        self.assertIn("1 2 3.5", (self.work / "o.txt").read_text())
+
+    def test_a_weighted_degree_that_overflows(self):
+        self.write("g.txt", "1 2 1e308\n2 3 1e308\n")
+        self.assertIn("more than a double can hold", self.command("degree --graph g.txt --weighted", ranks=2).err)
 
     def test_strict_covers_the_other_inputs(self):
         self.write("g.csv", "source,target\nann,bob\n")
