@@ -32,6 +32,10 @@ if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   # a capture may repeat the name of a structured binding, and `#pragma GCC ivdep` is only a hint.
   target_compile_options(superstep_warnings INTERFACE -Wno-deprecated-declarations -Wno-missing-field-initializers -Wno-shadow
     -Wno-unknown-pragmas)
+  # Hot loops join conditions with & to avoid a branch, Clang misses the use of `this` in a generic lambda, the live view's page is
+  # one long literal, and sanitizers keep loops from being vectorised.
+  target_compile_options(superstep_warnings INTERFACE -Wno-bitwise-instead-of-logical -Wno-unused-lambda-capture
+    -Wno-overlength-strings $<$<NOT:$<CONFIG:Release>>:-Wno-pass-failed>)
 endif()
 # Files of strangers are read and a port is served: overruns end a released program instead of being used. The compilers of
 # some distributions do this by themselves, with a level that may not be defined twice.
