@@ -311,6 +311,10 @@ void Federated<T>::restore(std::span<const std::uint64_t> rounds, std::vector<co
 
 template <class T>
 std::string Federated<T>::why_no_epsilon() const {
+  if (!site_.data.columns.classes.empty() && site_.data.inferred == std::vector<std::string>{"classes"})
+    return fmt::format(
+        "the names of the classes were inferred from the private data; use the labels 0 and 1, or numbers with {}",
+        core::option_name("classes"));
   std::vector<std::string> open;
   for (const std::string& option : site_.data.inferred) open.push_back(core::option_name(option));
   if (!open.empty()) return fmt::format("these options were inferred from the private data: {}", fmt::join(open, ", "));
