@@ -4,6 +4,7 @@
 #include <climits>
 #include <cmath>
 
+#include "../../../libcore/private/sanitized.hpp"
 #include "core/mpi/collectives.hpp"
 #include "ps/error.hpp"
 #include "table_testing.hpp"
@@ -255,7 +256,7 @@ TEST(DenseTablesRefused, OnAllRanks) {
   EXPECT_NE(refusal(10, {-1}).find("cannot have rank -1"), std::string::npos);
   EXPECT_NE(refusal(10, {0, 0}).find("names rank 0 twice"), std::string::npos);
   EXPECT_NE(refusal(~std::size_t{0} / 2, {0}).find("fits into no memory"), std::string::npos);
-#ifndef __SANITIZE_ADDRESS__ // its operator new ends the process instead of throwing
+#ifndef SUPERSTEP_SANITIZED // its operator new ends the process instead of throwing
   EXPECT_NE(refusal(std::size_t{1} << 45, {0})
                 .find(std::getenv("SUPERSTEP_WINDOWS") != nullptr ? "out of memory" : "/dev/shm has "),
             std::string::npos);
