@@ -48,8 +48,9 @@ void NodeSlots::meet() {
 
 /// Another rank may wait for a message that this rank has promised.
 void NodeSlots::let_mpi_progress() const {
+  constexpr int kNeverSentTag = 31'003; // a probe that finds a message makes no progress
   int arrived = 0;
-  check_mpi(MPI_Iprobe(MPI_ANY_SOURCE, MPI_ANY_TAG, comm_, &arrived, MPI_STATUS_IGNORE), "MPI_Iprobe");
+  check_mpi(MPI_Iprobe(MPI_ANY_SOURCE, kNeverSentTag, comm_, &arrived, MPI_STATUS_IGNORE), "MPI_Iprobe");
 }
 
 } // namespace core

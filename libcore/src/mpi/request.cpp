@@ -93,9 +93,15 @@ void wait_all(std::span<Request> requests) {
 
 void progress() {
   if (detail::serve_windows()) return;
-  // A probe drives all of MPI, not only the communicator it asks about.
+    // A probe that finds nothing drives all of MPI, not only the communicator it asks about.
+#ifdef OPEN_MPI
+  MPI_Comm probed = MPI_COMM_SELF; // under ULFM, the world may have been revoked
+#else
+  MPI_Comm probed = MPI_COMM_WORLD; // MPICH answers for MPI_COMM_SELF without a look at the network
+#endif
+  constexpr int kNeverSentTag = 31'003;
   int found = 0;
-  check_mpi(MPI_Iprobe(MPI_ANY_SOURCE, MPI_ANY_TAG, MPI_COMM_SELF, &found, MPI_STATUS_IGNORE), "MPI_Iprobe");
+  check_mpi(MPI_Iprobe(MPI_ANY_SOURCE, kNeverSentTag, probed, &found, MPI_STATUS_IGNORE), "MPI_Iprobe");
 }
 
 std::optional<Arrival> detail::probe(const Communicator& comm, int tag, MPI_Datatype type) {
