@@ -5,13 +5,14 @@ Each GRAPH is a weighted edge list and a source, as FILE:VERTEX. Edges are taken
 """
 
 import argparse
+import json
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 from runner.benchmark import ROUNDS, Benchmark, Option
-from runner.launch import metrics_of, on_ranks, program, virtual_hosts
+from runner.launch import RunFailed, metrics_of, on_ranks, program, run, virtual_hosts
 from runner.rounds import medians
 from runner.tables import print_head, print_row
 
@@ -40,8 +41,25 @@ def virtual(options: argparse.Namespace) -> None:
         compare(options, BY_PRIORITY, {"4 hosts": (launcher, 1)})
 
 
-def seconds_of(run: Callable[..., Any], *arguments: object, threads: int = 1) -> dict[str, float]:
-    return {"run_seconds": run(*arguments, threads=threads).report["run_seconds"]}
+def plain_loop(options: argparse.Namespace, file: str, source: str) -> Any:
+    return json.loads(run(options, [program(options, "plain_supersteps"), file, source]).stdout)
+
+
+def plain(options: argparse.Namespace) -> None:
+    names = ("paper", "any-order")
+    print_head("graph", "plain loop", *names)
+    for graph in options.graphs:
+        file, _, source = graph.rpartition(":")
+        job = ["--graph", file, "--undirected", "--weighted", "--source", source, "--quiet", "--threads", 1]
+        runs = [partial(metrics_of, options, [program(options, "own_programs"), name, *job]) for name in names]
+        results = medians(options.rounds, [partial(plain_loop, options, file, source), *runs])
+        if len({found["messages_sent"] for found in results}) != 1:
+            raise RunFailed(f"the programs do not send the same number of messages on {file}")
+        print_row(Path(file).stem, *(f"{1000 * found['run_seconds']:.0f} ms" for found in results))
+
+
+def seconds_of(algorithm: Callable[..., Any], *arguments: object, threads: int = 1) -> dict[str, float]:
+    return {"run_seconds": algorithm(*arguments, threads=threads).report["run_seconds"]}
 
 
 def python(options: argparse.Namespace) -> None:
@@ -63,9 +81,10 @@ def python(options: argparse.Namespace) -> None:
 
 BENCHMARK = Benchmark(__doc__, {
     local: "threads and ranks of this machine",
+    plain: "one thread, against a sequential loop with the same messages; needs integer ids and weights",
     virtual: "four virtual hosts at 10 Gbit/s; needs root",
     python: "the same programs in Python, on one thread; needs Numba",
-}, "own_programs", [Option("graphs", None, "what to search", nargs="+", metavar="GRAPH"), ROUNDS])
+}, "own_programs plain_supersteps", [Option("graphs", None, "what to search", nargs="+", metavar="GRAPH"), ROUNDS])
 
 if __name__ == "__main__":
     BENCHMARK.main()

@@ -20,6 +20,8 @@ if(OpenMP_CXX_FOUND)
   target_link_libraries(engine_reference PRIVATE
     superstep_options superstep_warnings OpenMP::OpenMP_CXX CLI11::CLI11 nlohmann_json::nlohmann_json)
   set_source_files_properties(engine_reference.cpp PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>) # options and JSON
+  add_executable(plain_supersteps plain_supersteps.cpp csr.cpp edge_input.cpp)
+  target_link_libraries(plain_supersteps PRIVATE superstep_options superstep_warnings OpenMP::OpenMP_CXX)
 else()
   message(STATUS "OpenMP not found: benchmarks/reference/engine_reference is not built")
 endif()
