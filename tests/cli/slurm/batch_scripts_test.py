@@ -78,7 +78,7 @@ class BatchScripts(SlurmTest):
             self.assertTrue((results / name).exists(), name)
 
     def test_the_trace_leaves_a_search_its_fast_method(self):
-        results = self.completed("pregel.sbatch", "bfs", "--source", "0", "--generate", "path:n=2000")
+        results = self.completed("pregel.sbatch", "bfs", "--source", "0", "--generate", "chain:n=2000")
         self.assertNotIn("plain supersteps", (results / "log.txt").read_text())
         supersteps = json.loads((results / "metrics.json").read_text())["supersteps"]
         self.assertEqual(len((results / "trace.csv").read_text().splitlines()), 1 + supersteps)
