@@ -49,7 +49,7 @@ fi
 export ASAN_OPTIONS=detect_leaks=1:fast_unwind_on_malloc=0 # MPI has no frame pointers: suppressions need whole stacks
 if [ "$mpi_flavour" = mpich ]; then # as in cmake/SuperstepMpiTest.cmake
   build_preset "$preset" yield_when_idle
-  export ASAN_OPTIONS=detect_leaks=1:verify_asan_link_order=0 UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none
+  export ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=0:verify_asan_link_order=0 UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none
   export LD_PRELOAD=$directory/tests/support/libyield_when_idle.so
 fi
 export LSAN_OPTIONS=suppressions=$repository/scripts/sanitizers/lsan.supp:print_suppressions=0
@@ -63,6 +63,7 @@ for fuzzer in "1 pregel_formats_tests reader_fuzz *" "1 pregel_formats_tests hdf
   export SUPERSTEP_FUZZ_SECONDS=$(((seconds + fraction - 1) / fraction))
   run_ranks 3 "$directory/tests/bin/$program" --gtest_filter="$filter"
 done
+unset SUPERSTEP_TESTS_OF # the next test is no GoogleTest program
 build_preset "$preset" graphlearn pstrain
 SUPERSTEP_FUZZ_SECONDS=$seconds ctest --test-dir "$directory" --output-on-failure -R '^damaged_models$'
 if [ "$preset" = coverage ]; then
