@@ -226,7 +226,7 @@ HeaderChoice choose_header(const Source& source, const HeaderEvidence& evidence)
     const bool looks_like_header = evidence.comment ? verdict == Verdict::usual_names : verdict <= Verdict::unknown;
     const bool may_be_header = source.names && source.keys == 2 && source.usually_headed && looks_like_header &&
                                all.size() > 1 && !recurs(first, all.subspan(1), *keys);
-    return {HeaderPlace::none, may_be_header};
+    return {.place = HeaderPlace::none, .is_doubtful = may_be_header, .is_guess = !evidence.comment};
   }
   if (verdict <= Verdict::header) return {HeaderPlace::first_line};
   if (verdict != Verdict::record && source.keys == 2 && has_pair_of_names(first)) return {HeaderPlace::first_line};

@@ -25,6 +25,7 @@ enum class HeaderPlace { first_line, comment, none };
 struct HeaderChoice {
   HeaderPlace place = HeaderPlace::none;
   bool is_doubtful = false;
+  bool is_guess = true; ///< of a doubtful choice; false if a rule decides it, so that --strict accepts it
 };
 
 [[nodiscard]] HeaderChoice choose_header(const Source& source, const HeaderEvidence& evidence);

@@ -250,9 +250,12 @@ class LayoutFinder {
     const std::string remedy = source_.keys == 2
                                    ? fmt::format("choose with {0} yes or {0} no", core::option_name("header"))
                                    : "add a header that names the first column id";
-    layout_.plan.guess("header", header,
-                       fmt::format("line {}, {}, is taken to be {}; {}", line.number, in_quotes(line.text),
-                                   layout_.has_header ? "a header" : "data", remedy));
+    const std::string warning = fmt::format("line {}, {}, is taken to be {}; {}", line.number, in_quotes(line.text),
+                                            layout_.has_header ? "a header" : "data", remedy);
+    if (choice.is_guess)
+      layout_.plan.guess("header", header, warning);
+    else
+      layout_.plan.warnings.push_back(warning);
   }
 
   /// Hashtags in the first rows of a table without a header.

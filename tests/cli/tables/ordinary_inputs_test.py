@@ -75,7 +75,6 @@ class Readings(TableTest):
                 ("g.csv", "src,dst\n01,02\n", "wcc", "1:1 2:1", "lose their leading zeros", "--ids number"),
                 ("g.txt", "1 2 3\n2 3\n", "wcc", "1:1 2:1 3:1", "differ in their number of fields", "--format edgelist"),
                 ("g.txt", "who whom\nann bob\n", "wcc", "ann:ann bob:ann who:who whom:who", "is taken to be data", "--header no"),
-                ("g.txt", "# hi\nsrc dst\na b\n", "wcc", "a:a b:a dst:dst src:dst", "is taken to be data", "--header no"),
                 ("g.txt", "from to\n1 5 6\n2 6 7\n", "wcc", "5:5 6:5 7:5", "leave out the first column", None),
                 ("g.txt", '"from" "to"\n"1" "a" "b c"\n"2" "a" "d"\n', "wcc", "a:a b c:a d:a", "leave out the first column", None),
                 ("g.txt", "from to\n1 2 0.5\n2 3 0.5\n", "wcc", "1:1 2:1 3:1", "leave out the last column", None),
@@ -93,6 +92,14 @@ class Readings(TableTest):
                 self.refused(line + " --strict", "--strict allows no guess")
                 if remedy:
                     self.expect(f"{line} --strict {remedy}", values)
+
+    def test_column_names_below_a_comment_are_an_edge_with_a_warning(self):
+        self.write("g.txt", "# hi\nsrc dst\na b\n")
+        values = "a:a b:a dst:dst src:dst"
+        for line in "wcc --graph g.txt", "wcc --graph g.txt --strict":
+            self.assertEqual(self.expect(line, values, "is taken to be data").err.count("warning"), 1)
+        self.expect("wcc --graph g.txt --strict --header no", values)
+        self.expect("wcc --graph g.txt --strict --header yes", "a:a b:a")
 
     def test_a_conversion_says_that_it_leaves_weights_out(self):
         self.write("g.csv", "source,target,weight\n1,2,3.5\n")
