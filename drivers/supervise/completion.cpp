@@ -61,7 +61,8 @@ bool is_of_this_release(const std::string& program) {
 bool is_job_of_ours(const LaunchCommand& command) {
   const auto is_given = [&](const char* option) { return program_has_option(command, option); };
   return is_our_program(command.words[command.program]) &&
-         std::ranges::none_of(std::array{"--help", "-h", "--version", "--dry-run", "--predict"}, is_given);
+         std::ranges::none_of(std::array{"--help", "--help-all", "-h", "--version", "--dry-run", "--predict"},
+                              is_given);
 }
 
 Completion::Completion(const LaunchCommand& command) : command_(command) {

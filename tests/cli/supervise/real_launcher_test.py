@@ -73,6 +73,13 @@ class RealLauncher(CliTest):
         self.assertRegex(finished.stderr, r"supervise: error: the launcher cannot run \./program.*; not started again\n$")
         self.assertNotIn("restart", finished.stderr)
 
+    def test_a_help_page_is_no_unfinished_job(self):
+        for option in "--help", "--help-all":
+            command = [BIN / "supervise", "--", *LAUNCHER, "1", *PREFIX, BIN / "pregel", "wcc", "--checkpoint-dir", "ck", option]
+            finished = subprocess.run(command, cwd=self.work, capture_output=True, text=True, timeout=60, check=False)
+            self.assertEqual(finished.returncode, 0, finished.stderr)
+            self.assertFalse((self.work / "ck").exists())
+
     def test_run_ranks_leaves_the_launcher_out(self):
         script = f"source {REPOSITORY}/scripts/lib/mpi_env.sh; echo $mpi_flavour; run_ranks 2 {MORTAL} 1 kill"
         finished = subprocess.run(["bash", "-c", script], cwd=self.work, capture_output=True, text=True, timeout=60,
