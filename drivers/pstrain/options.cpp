@@ -239,13 +239,13 @@ void complete_preparation(PstrainOptions& o) {
 }
 
 void complete_prediction(const PstrainOptions& o) {
-  constexpr std::array<std::string_view, 8> kUsed{"--carry",  "--config",  "--predict",  "--data",
-                                                  "--output", "--metrics", "--progress", "--quiet"};
+  constexpr std::array<std::string_view, 9> kUsed{"--carry",  "--pixel-max", "--config",   "--predict", "--data",
+                                                  "--output", "--metrics",   "--progress", "--quiet"};
   if (!o.model.empty()) throw InputError("--predict reads the model from its file: leave '" + o.model + "' out");
   for (const std::string& option : o.given)
     if (std::ranges::find(kUsed, option) == kUsed.end())
-      throw InputError(
-          fmt::format("--predict goes with --data, --output, --carry and --metrics: leave {} out", option));
+      throw InputError(fmt::format(
+          "--predict goes with --data, --output, --carry, --pixel-max and --metrics: leave {} out", option));
   if (o.output.empty()) throw InputError("--predict needs --output FILE for its predictions");
   if (!o.carry.empty() && !names_table(o.output))
     throw InputError("--carry needs a table as --output: .csv, .tsv, .parquet or .arrow");

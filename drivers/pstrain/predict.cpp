@@ -100,6 +100,7 @@ void predict_with(const core::Communicator& comm, const PstrainOptions& o, const
   source.classes = options.shape.classes;
   source.unknown_labels = source.empty_shares = source.skips_new_features = true;
   source.columns = stored.columns;
+  source.pixel_max = o.pixel_max;
   source.memory_limit = std::max<std::uint64_t>(1, memory_for_rows(comm, o));
   const ps::Roles roles = ps::Roles::colocated(comm.size(), 0);
   const ps::Dataset<T> data = ps::load_dataset<T>(comm, source, roles.workers_of(comm.rank()), roles.workers());

@@ -1,6 +1,7 @@
 """pstrain learns the classes that the data have, warns at any size, and ignores no option."""
 
 import re
+import struct
 
 from superstep_cli import main, read_csv, read_json, run
 from table_testing import TableTest
@@ -38,6 +39,15 @@ class Training(TableTest):
         self.write("other.csv", "x,label\n1,301\n")
         for options in ("--classes 501", "--test other.csv"):
             self.assertIn("501 classes", self.train(f"softmax --data t.csv --epochs 1 {options}").out)
+
+    def test_dark_images_are_predicted_on_the_declared_scale(self):
+        for name, pixels in ("all", [8, 250] * 6), ("dark", [8, 8]):
+            (self.work / f"{name}-images-idx3").write_bytes(struct.pack(">4I", 2051, len(pixels), 1, 1) + bytes(pixels))
+            (self.work / f"{name}-labels-idx1").write_bytes(struct.pack(">2I", 2049, len(pixels)) + bytes(p > 8 for p in pixels))
+        self.train("softmax --data all-images-idx3 --output m.h5")
+        self.train("--predict m.h5 --data all-images-idx3 --output all.csv")
+        self.train("--predict m.h5 --data dark-images-idx3 --pixel-max 255 --output dark.csv", ranks=2)
+        self.assertEqual(read_csv(self.work / "dark.csv")[0], read_csv(self.work / "all.csv")[0])
 
     def test_every_class_keeps_a_training_row(self):
         self.write("t.csv", "code,label\n" + "".join(f"k{k},c{k}\n" for k in [*[0, 1] * 150, *range(300, 330)]))
