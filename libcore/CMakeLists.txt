@@ -61,7 +61,7 @@ if(SUPERSTEP_LIBDEFLATE_INCLUDE_DIR AND SUPERSTEP_LIBDEFLATE_LIBRARY)
 else()
   message(STATUS "libdeflate not found (libdeflate-dev): checkpoints use the slower CRC-32 of zlib")
 endif()
-set_source_files_properties(src/run/log.cpp PROPERTIES COMPILE_FLAGS $<$<CONFIG:Release>:-O1>)
+set_source_files_properties(src/run/log.cpp PROPERTIES COMPILE_OPTIONS "${SUPERSTEP_COLD_FLAGS}")
 superstep_unity(superstep_core EXCEPT /commit.cpp
   /log.cpp # which the drop-in replaces
   /index_trial.cpp # which the drop-in must not link
