@@ -16,6 +16,7 @@ from scaling.jobs import BIN, REPOSITORY
 REGISTRY = {
     "kernels": ("kernel_table", "graph algorithms on five shapes, against shared-memory programs"),
     "peers": ("peers.shared_memory", "nine kernels on your graphs, against GAP, NetworKit and SciPy"),
+    "graphalytics": ("peers.graphalytics", "the six Graphalytics kernels on your graphs, against libgrape-lite"),
     "linkage": ("peers.linkage", "components of UUID pairs from file to file, against DuckDB with SciPy"),
     "thin": ("thin_graphs", "growth of run time on long, thin graphs and on hubs"),
     "engine": ("engine_table", "four kernels against their budgets; cost per edge and per superstep"),

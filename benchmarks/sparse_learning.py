@@ -11,11 +11,13 @@ import statistics
 import sys
 import time
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 os.environ["OPENBLAS_NUM_THREADS"] = "1"  # gensim has threads of its own
 import numpy as np
-from runner.benchmark import ROUNDS, Benchmark, Option
+from peers.clicks import write_clicks
+from runner.benchmark import ROUNDS, Benchmark, Option, UsageError
 from runner.launch import metrics_of, on_ranks, program, run
 from runner.rounds import medians, seconds_of
 
@@ -30,6 +32,14 @@ def ours(options: argparse.Namespace, ranks: int, line: str) -> Any:
     start = time.perf_counter()
     metrics = metrics_of(options, [*on_ranks(options, ranks), *more, program(options, name), *words, "--quiet"])
     return metrics | {"seconds": time.perf_counter() - start}
+
+
+def generate(options: argparse.Namespace) -> None:
+    [directory] = map(Path, options.arguments)
+    if directory.exists():
+        raise UsageError(f"{directory} exists; name a new directory")
+    directory.mkdir(parents=True)
+    write_clicks(directory, options.seed)
 
 
 def clicks(options: argparse.Namespace) -> None:
@@ -101,10 +111,15 @@ def embed(options: argparse.Namespace) -> None:
 
 
 BENCHMARK = Benchmark(__doc__, {
+    generate: "DIRECTORY: writes synthetic rows for the study `clicks`",
     clicks: "DIRECTORY: train and test as .svm, .csv and .vw; needs vowpalwabbit",
     keys: "KEYS: memory by rank on rows of 100 random keys below 2^63",
     embed: "EDGES GROUPS: CSV files of numbers; needs gensim and scikit-learn",
-}, "pstrain graphlearn", [Option("arguments", None, "of the study", nargs="+"), ROUNDS], defaults={"rounds": 5, "launcher": "mpirun"})
+}, "pstrain graphlearn", [
+    Option("arguments", None, "of the study", nargs="+"),
+    Option("--seed", 1, "of the generated rows"),
+    ROUNDS,
+], defaults={"rounds": 5, "launcher": "mpirun"})
 
 if __name__ == "__main__":
     BENCHMARK.main()
