@@ -7,7 +7,7 @@ from pathlib import Path
 from figures import pyplot
 
 REFERENCE = Path(__file__).resolve().parents[2] / "docs/reference"
-STYLES = (("o", "#0072b2"), ("s", "#e69f00"), ("^", "#009e73"))
+STYLES = (("o", "#0072b2"), ("s", "#e69f00"), ("^", "#009e73"), ("D", "#cc79a7"), ("x", "#000000"))
 
 
 def main() -> None:
@@ -23,7 +23,7 @@ def main() -> None:
     axes.set_xlabel("Superstep's time over the other library's: left of the line is faster")
     axes.invert_yaxis()
     axes.grid(axis="y", alpha=0.3)
-    axes.legend(ncol=4, loc="lower center", bbox_to_anchor=(0.5, 1), frameon=False)
+    axes.legend(ncol=len(STYLES), loc="lower center", bbox_to_anchor=(0.5, 1), frameon=False)
     figure.savefig(REFERENCE / "peers.svg", bbox_inches="tight", metadata={"Date": None})
 
 
