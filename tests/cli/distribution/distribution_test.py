@@ -84,6 +84,13 @@ class Distribution(CliTest):
             self.assertTrue(found == wanted, algorithm)
             self.assertLess(coded["bytes_sent"], 0.7 * plain["bytes_sent"], algorithm)
 
+    def test_triangles_on_three_ranks_are_found_in_every_round(self):
+        cliques = 40000  # of five vertices, with ten triangles each
+        graph = self.work / "cliques.txt"
+        graph.write_text("".join(f"{5 * c + i} {5 * c + j}\n" for c in range(cliques) for i in range(5) for j in range(i)), "ascii")
+        _, metrics = self.pregel("triangles", "--graph", graph, "--undirected", "--partition", "hash", ranks=4)
+        self.assertEqual(metrics["aggregates"]["triangles"], 10 * cliques)
+
     def test_the_lists_of_triangles_travel_as_gaps(self):
         _, metrics = self.pregel("triangles", "--generate", "er:n=1000,edges=50000")
         self.assertLess(metrics["bytes_sent"], 0.5 * 2 * 4 * metrics["edges"])  # ids of 4 bytes for two other ranks

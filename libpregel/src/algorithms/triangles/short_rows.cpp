@@ -116,12 +116,14 @@ struct Wedge {
   std::uint32_t v, x, y;
 };
 
-std::vector<Wedge> wedges_of(const DistributedGraph& graph, std::uint32_t begin, std::uint32_t end) {
+/// The wedges of one round, from vertex `v` on; advances `v`. Their number is bounded, which bounds the memory.
+std::vector<Wedge> next_wedges(const DistributedGraph& graph, std::uint32_t& v) {
+  const std::size_t enough = std::max<std::size_t>(1 << 15, graph.local_count / 4);
   const std::size_t first_later =
       graph.local_count + graph.plan.receive_offsets[static_cast<std::size_t>(graph.comm->rank()) + 1];
   std::vector<Wedge> wedges;
   std::vector<std::uint32_t> later;
-  for (std::uint32_t v = begin; v < end; ++v) {
+  for (; v < graph.local_count && wedges.size() < enough; ++v) {
     later.clear();
     for (const Slot slot : graph.in_arcs.row(v))
       if (index(slot) >= first_later && (later.empty() || later.back() != index(slot))) later.push_back(index(slot));
@@ -134,19 +136,16 @@ std::vector<Wedge> wedges_of(const DistributedGraph& graph, std::uint32_t begin,
 }
 
 std::uint64_t count_on_three_ranks(GraphPart& part, const RowComparer& counts) {
-  constexpr std::uint64_t kVerticesOfRound = 1 << 16; // bounds the memory
   const DistributedGraph& graph = part.graph();
   const auto are_neighbours = [&](const Edge& question, std::uint32_t x) {
     const auto is_target = [&](Slot slot) { return graph.id_at(index(slot)) == question.target; };
     return static_cast<std::uint8_t>(std::ranges::any_of(graph.in_arcs.row(x), is_target));
   };
-  const auto within = [&](std::uint64_t v) {
-    return static_cast<std::uint32_t>(std::min<std::uint64_t>(v, graph.local_count));
-  };
   std::uint64_t found = 0;
-  for (std::uint64_t begin = 0, most = part.reduce(graph.local_count, core::Reduce::max); begin < most;
-       begin += kVerticesOfRound) {
-    const std::vector<Wedge> wedges = wedges_of(graph, within(begin), within(begin + kVerticesOfRound));
+  std::uint32_t next = 0;
+  for (bool is_done = false; !is_done;) {
+    const std::vector<Wedge> wedges = next_wedges(graph, next);
+    is_done = part.reduce(graph.local_count - next, core::Reduce::max) == 0;
     std::vector<Edge> questions(wedges.size());
     std::ranges::transform(wedges, questions.begin(), [&](Wedge wedge) {
       return Edge{graph.id_at(wedge.x), graph.id_at(wedge.y)};
