@@ -220,6 +220,7 @@ Algorithm bc_algorithm() {
                             .bytes_a_vertex = [](const AlgorithmOptions& all) -> std::uint64_t {
                               return bc_options(all).is_sampled() ? 350 : 0;
                             },
+                            .message_words = 2,
                             .bytes_a_mirror = 140},
                            bc, bc_options);
   row.run = [run = row.run](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,

@@ -62,6 +62,7 @@ Algorithm random_walk_algorithm() {
                                            1e6})},
        .lacks = {"relay-exchange"},
        .bytes_a_vertex = [](const AlgorithmOptions& all) { return 16 * random_walk_options(all).steps; },
+       .message_words = 2,
        .disregards_weights = true},
       random_walk, random_walk_options);
 }
