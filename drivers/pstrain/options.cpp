@@ -64,7 +64,7 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
       {.choices = {"auto", "0", "1"}});
   add("features", o.features, "number of input features (default: from the data)", {.least = 1});
   add("classes", o.classes, "number of classes (default: from the labels of the data)", {.least = 2, .most = 65536});
-  add("pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the largest value)",
+  add("pixel-max", o.pixel_max, "divisor of IDX pixel values (default: chosen from the training data)",
       {.choices = {"1", "16", "255"}});
   add("precision", o.precision,
       "floating-point type of the parameters (default: double for linear models and regressions, else float)",

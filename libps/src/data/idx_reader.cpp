@@ -192,7 +192,6 @@ Part<T> read_idx(const std::string& path, const DataOptions& options, const Work
   Part<T> part;
   part.name = name_of(images.path());
   part.features = images.row_bytes();
-  part.has_pixels = true;
   if (const auto& sizes = images.sizes(); sizes.size() >= 3) {
     part.image_rows = sizes[1];
     part.image_columns = sizes[2];
@@ -220,7 +219,10 @@ Part<T> read_idx(const std::string& path, const DataOptions& options, const Work
     part.spiller.added(part.shares, share, options.memory_limit);
   }
   images.require_end();
-  const T scale = static_cast<T>(options.pixel_max != 0 ? options.pixel_max : scale_of(greatest));
+  part.pixel_range = scale_of(greatest);
+  part.columns.pixel_max = options.pixel_max != 0 ? options.pixel_max : options.columns.pixel_max;
+  if (part.columns.pixel_max == 0) part.columns.pixel_max = part.pixel_range;
+  const T scale = static_cast<T>(part.columns.pixel_max);
   part.spiller.finish(part.shares); // before the division, which files make when they are read
   for (Examples<T>& share : part.shares) {
     if (share.file) share.file->divide_features_by(scale);

@@ -9,6 +9,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "data/byte_source.hpp"
 #include "data/label_split.hpp"
@@ -76,6 +77,12 @@ Part<T> read_part(const core::Communicator& comm, const DataOptions& options, co
   if (kind == SourceKind::idx) {
     part = core::agree(comm, [&] { return reads ? read_idx<T>(path, options, rows) : Part<T>(); });
     require_same_images(comm, path, reads);
+    part.columns.pixel_max = core::broadcast_value(comm, part.columns.pixel_max, first);
+    if (comm.rank() == first && options.pixel_max == 0 && part.pixel_range != part.columns.pixel_max)
+      core::log_warning(fmt::format(
+          "warning: {}: the values suggest a range of 0 to {}, but they are divided by {}, as the training data was; "
+          "{} sets the divisor",
+          part.name, part.pixel_range, part.columns.pixel_max, core::option_name("pixel-max")));
   }
   part.columns.origins = options.columns.origins;
   part.columns.centres = options.columns.centres;
@@ -148,7 +155,7 @@ Dataset<T> load_dataset(const core::Communicator& comm, const DataOptions& optio
   data.shape.tokens = agreed(comm, part.tokens);
   data.shape.classes = settle_labels(comm, options, path, part);
   const bool sparse = agreed(comm, !part.shares.empty() && part.shares.front().is_sparse() ? 1 : 0) != 0;
-  const bool has_pixels = agreed(comm, part.has_pixels ? 1 : 0) != 0;
+  const bool has_pixels = agreed(comm, part.pixel_range) != 0;
   if (options.pixel_max != 0 && !has_pixels)
     throw core::InputError(fmt::format("{}: {} is for IDX files", path, core::option_name("pixel-max")));
   if (!path.starts_with(kSynthetic)) { // a generator's arguments, like the header of dense rows, are no rows

@@ -47,7 +47,7 @@ struct Part {
   std::size_t rows = 0;     ///< of all workers; may be 0 on a rank without workers
   std::size_t features = 0; ///< the greatest that this rank has met
   std::size_t image_rows = 0, image_columns = 0, channels = 0, tokens = 0;
-  bool has_pixels = false;       ///< of an IDX file
+  unsigned pixel_range = 0;      ///< of an IDX file: the least of 1, 16 and 255 that no value exceeds
   bool dropped_features = false; ///< by DataOptions::clamp
   bool reads = false;            ///< this rank opens the source
   LabelRange labels;

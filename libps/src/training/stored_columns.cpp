@@ -103,6 +103,7 @@ void write_columns(const hdf5::File& file, const StoredModel& model) {
   if (!columns.classes.empty()) write_lines(file, kClassNames, columns.classes);
   if (!columns.has_header) hdf5::write_attribute(file, "/", "header", 0U);
   if (columns.first_index == 0) hdf5::write_attribute(file, "/", "first_index", 0U);
+  if (columns.pixel_max != 0) hdf5::write_attribute(file, "/", "pixel_max", columns.pixel_max);
   if (!columns.features.empty()) {
     hdf5::write_string_attribute(file, "/", kLabelColumn, columns.label);
     write_lines(file, kFeatureColumns, columns.features);
@@ -126,6 +127,8 @@ void read_columns(const std::string& path, const hdf5::File& file, std::uint64_t
   columns.has_header = !hdf5::has_attribute(file, "/", "header");
   columns.first_index =
       hdf5::has_attribute(file, "/", "first_index") ? hdf5::read_attribute<unsigned>(file, "/", "first_index") : 1;
+  if (hdf5::has_attribute(file, "/", "pixel_max"))
+    columns.pixel_max = hdf5::read_attribute<unsigned>(file, "/", "pixel_max");
   columns.two_labels = read_lines(file, "two_labels");
   columns.unifies = hdf5::has_attribute(file, "/", "unified_categories");
   columns.hashed = hdf5::has_attribute(file, "/", kCategoryColumns);

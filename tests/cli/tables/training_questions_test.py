@@ -40,7 +40,7 @@ class Training(TableTest):
         for options in ("--classes 501", "--test other.csv"):
             self.assertIn("501 classes", self.train(f"softmax --data t.csv --epochs 1 {options}").out)
 
-    def test_dark_images_are_predicted_on_the_declared_scale(self):
+    def test_dark_images_are_predicted_on_the_scale_of_training(self):
         for name, pixels in ("all", [8, 250] * 6), ("dark", [8, 8]):
             (self.work / f"{name}-images-idx3").write_bytes(struct.pack(">4I", 2051, len(pixels), 1, 1) + bytes(pixels))
             (self.work / f"{name}-labels-idx1").write_bytes(struct.pack(">2I", 2049, len(pixels)) + bytes(p > 8 for p in pixels))
@@ -48,6 +48,15 @@ class Training(TableTest):
         self.train("--predict m.h5 --data all-images-idx3 --output all.csv")
         self.train("--predict m.h5 --data dark-images-idx3 --pixel-max 255 --output dark.csv", ranks=2)
         self.assertEqual(read_csv(self.work / "dark.csv")[0], read_csv(self.work / "all.csv")[0])
+        finished = self.train("--predict m.h5 --data dark-images-idx3 --output default.csv", ranks=2)
+        self.assertEqual(finished.err.count("divided by 255"), 1)
+        self.assertEqual(read_csv(self.work / "default.csv"), read_csv(self.work / "dark.csv"))
+        self.train("--predict m.h5 --data dark-images-idx3 --pixel-max 16 --output bright.csv")
+        self.assertNotEqual(read_csv(self.work / "bright.csv"), read_csv(self.work / "dark.csv"))
+        job = "softmax --data all-images-idx3 --test dark-images-idx3 --strategy sync --servers 1 --epochs 3"
+        self.train(f"{job} --metrics default.json", ranks=3)
+        self.train(f"{job} --metrics declared.json --pixel-max 255", ranks=3)
+        self.assertEqual(read_json(self.work / "default.json")["test_loss"], read_json(self.work / "declared.json")["test_loss"])
 
     def test_every_class_keeps_a_training_row(self):
         self.write("t.csv", "code,label\n" + "".join(f"k{k},c{k}\n" for k in [*[0, 1] * 150, *range(300, 330)]))

@@ -63,6 +63,7 @@ struct TableColumns {
   bool unifies = false; ///< 7 and 7.0 are one category
   /// Without `classes`: what the labels 0 and 1 were in the data, such as -1 and 1, or False and True.
   std::vector<std::string> two_labels = {};
+  unsigned pixel_max = 0; ///< the divisor of the values of an IDX file; 0 for other sources
 };
 
 /// When the rows of a table become TableColumns::hashed.
@@ -91,7 +92,8 @@ struct DataOptions {
   /// If not 0: bytes that this rank's rows may take in memory. Rows that need more go to temporary files
   /// (Examples::file) in core::large_files_directory().
   std::uint64_t memory_limit = 0;
-  unsigned pixel_max = 0; ///< IDX: what numbers are divided by; 0: 1, 16 or 255, by the greatest number of the file
+  /// The divisor of IDX values. If it is 0, that of `columns` applies, or else 1, 16 or 255, by the file's largest value.
+  unsigned pixel_max = 0;
   /// Instead of a refusal, an index above `features` is dropped, and a class beyond `classes` becomes the last one.
   bool clamp = false;
   Hashing hashing = Hashing::never; ///< unless `columns` lists the features
