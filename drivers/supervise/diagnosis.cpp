@@ -266,9 +266,12 @@ void Diagnosis::read_slurm(std::string_view line) {
     if (ranks.empty() || colon == std::string_view::npos) continue;
     const std::string_view how = line.substr(colon + 2);
     if (const auto code = number_after(how, "exit code")) {
-      found(Evidence::exited, ranks, exit_text(*code));
+      if (tasks_are_daemons_)
+        has_nameless_failure_ = true; // MPICH's daemons fail on the healthy nodes
+      else
+        found(Evidence::exited, ranks, exit_text(*code));
     } else if (!(how.starts_with("Terminated") && evidence_ != Evidence::none)) {
-      found(Evidence::killed, ranks, std::string(how));
+      found(Evidence::killed, tasks_are_daemons_ ? std::set<int>() : ranks, std::string(how));
     }
   }
 }

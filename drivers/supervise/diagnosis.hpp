@@ -48,6 +48,8 @@ struct Failure {
 /// MPI_Abort, perhaps only the one to notice.
 class Diagnosis {
  public:
+  /// The launcher is mpirun, so the tasks that srun speaks of are its daemons, one for each node, and not ranks.
+  void treat_tasks_as_daemons() noexcept { tasks_are_daemons_ = true; }
   /// More of the job's standard error; lines may be cut anywhere.
   void read(std::string_view text);
   void take(const Event& event);
@@ -80,6 +82,7 @@ class Diagnosis {
   std::optional<int> mpich_rank_;
   bool program_is_missing_ = false; // its name follows
   bool has_events_ = false;
+  bool tasks_are_daemons_ = false;
   bool has_nameless_failure_ = false; // Open MPI 4 may not say which rank it was
   bool is_permanent_ = false;         // the error that the ranks have reported
   bool lost_a_connection_ = false;

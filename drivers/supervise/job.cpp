@@ -191,8 +191,9 @@ JobRunner::JobRunner(SignalInbox& signals, StopPolicy policy, std::function<void
   for (const Process& process : descendants(getpid())) bystanders_.insert(process.id);
 }
 
-Ending JobRunner::run(const Invocation& launch, OutputSearch search) {
+Ending JobRunner::run(const Invocation& launch, LauncherKind launcher, OutputSearch search) {
   Running job;
+  if (launcher == LauncherKind::mpirun) job.diagnosis.treat_tasks_as_daemons();
   const auto take = [&](const Event& event) {
     job.ending.reports.take(event);
     job.diagnosis.take(event);

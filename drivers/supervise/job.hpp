@@ -51,7 +51,7 @@ class JobRunner {
 
   /// Starts the launch and returns when the launcher and all it has started are gone. CommandError if it cannot be
   /// started.
-  Ending run(const Invocation& launch, OutputSearch search);
+  Ending run(const Invocation& launch, LauncherKind launcher, OutputSearch search);
 
  private:
   struct Running;

@@ -81,7 +81,7 @@ class Supervisor {
     for (int restarts = 0;; ++restarts) {
       const Completion completion(command_);
       log_.add({{"kind", "launch"}, {"ranks", ranks}, {"command", launch.words}});
-      Ending ending = runner_.run(launch, output_search(command_));
+      Ending ending = runner_.run(launch, command_.kind, output_search(command_));
       if (!ending.reports.has_events() && !options_.events.empty()) look_for_checkpoints();
       if (const std::optional<int> code = final_code(ending, completion, restarts)) return *code;
 

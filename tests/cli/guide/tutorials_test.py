@@ -6,7 +6,7 @@ import shutil
 import subprocess
 import unittest
 
-from superstep_cli import BIN, REPOSITORY, main
+from superstep_cli import BIN, IS_MPICH, REPOSITORY, main
 from tutorial import TutorialTest, steps_of
 
 
@@ -28,7 +28,10 @@ class SlurmJob(TutorialTest):
         slurm = {"SUPERSTEP_SLURM_DIR": str(self.work / "slurm"), "SUPERSTEP_SLURM_PORT": "17017"}
         down = [REPOSITORY / "scripts/slurm/local_slurm.sh", "down"]
         self.addCleanup(subprocess.run, down, env={**os.environ, **slurm}, check=True)
-        self.follow(steps_of("docs/start/slurm_job.md"), **slurm)
+        steps = steps_of("docs/start/slurm_job.md")
+        if IS_MPICH:  # whose launcher does not name the rank
+            steps = [(commands, re.sub("rank 3 failed.*", "the job failed after ...", shown)) for commands, shown in steps]
+        self.follow(steps, **slurm)
 
 
 class VertexProgram(TutorialTest):

@@ -55,6 +55,13 @@ class Restarts(SuperviseTest):
         self.assertRegex(self.ours(finished)[0], "^rank 2 failed after .* s: Killed$")
         self.assertRegex(self.ours(finished)[2], "^ranks 0, 1 failed after .* s: Killed$")
 
+    def test_the_daemons_of_mpirun_under_slurm_are_not_ranks(self):
+        self.plan({"err": "srun: error: n1: task 0: Exited with exit code 7\n", "code": 9},
+                  {"err": "srun: error: n2: task 1: Killed\n", "code": 255}, {})
+        lines = self.ours(self.supervise("mpirun", "-n", "4", *PROGRAM))
+        self.assertRegex(lines[0], "^the job failed after .* s: exit code 9$")
+        self.assertRegex(lines[2], "^the job failed after .* s: Killed$")
+
     def test_our_own_words_tell_who_failed(self):
         self.plan({"err": "[rank 1] pregel: error: no space left\n", "code": 1},
                   {"err": "pregel: error: rank 2 on node n (process 77): silent for 5 s\n", "code": 1}, {})
