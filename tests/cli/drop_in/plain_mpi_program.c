@@ -20,8 +20,8 @@ static char* numbers(MPI_Datatype type, int bytes, int count, int rank) {
     const int x = (i / (rank + 1) + rank) % 4;
     if (type == MPI_FLOAT)
       ((float*)data)[i] = (float)x;
-    else if (type == MPI_C_FLOAT_COMPLEX)
-      ((float*)data)[2 * i] = (float)x, ((float*)data)[2 * i + 1] = 1;
+    else if (type == MPI_C_FLOAT_COMPLEX) // no part is 0, whose sign in a product would depend on the order
+      ((float*)data)[2 * i] = (float)x + 1, ((float*)data)[2 * i + 1] = 1;
     else if (type == MPI_C_BOOL)
       data[i] = x != 0;
     else if (type == MPI_DOUBLE)
