@@ -18,7 +18,8 @@ constexpr std::size_t kProbesAtOnce = 32;
 
 /// Prints the name that a rank would report.
 Words probe_program() {
-  return {"sh", "-c", fmt::format("echo {}${{SLURMD_NODENAME:-$(uname -n)}}", kProbeMark)};
+  constexpr std::string_view kSlurmName = "${SLURMD_NODENAME:+${MPIR_CVAR_CH3_INTERFACE_HOSTNAME:-$SLURMD_NODENAME}}";
+  return {"sh", "-c", fmt::format("node={}; echo {}${{node:-$(uname -n)}}", kSlurmName, kProbeMark)};
 }
 
 /// One for each process of a probe that has run.

@@ -73,7 +73,11 @@ void report_end_in_protocol_1(int exit_code) noexcept {
 namespace detail {
 
 std::string name_of_node() {
-  if (const char* const name = std::getenv("SLURMD_NODENAME")) return name;
+  if (const char* const name = std::getenv("SLURMD_NODENAME")) {
+    // MPICH's launcher overwrites Slurm's variable with that of its own node, and has a variable for the rank's node.
+    const char* const of_mpich = std::getenv("MPIR_CVAR_CH3_INTERFACE_HOSTNAME");
+    return of_mpich != nullptr && *of_mpich != '\0' ? of_mpich : name;
+  }
   utsname system{};
   uname(&system);
   return system.nodename;

@@ -35,6 +35,12 @@ class Decisions(ClusterTest):
         said = self.relaunch({"err": starts("n1") + sentences, "code": 1}, "mpirun", "-n", "1")
         self.assertRegex(said, r"the job failed after \S+ s: exit code 1\n")
 
+    def test_a_rank_of_mpich_names_its_own_node_under_slurm(self):
+        variables = ["SLURMD_NODENAME=first", "MPIR_CVAR_CH3_INTERFACE_HOSTNAME=second"]
+        self.run_well("supervise", *ONCE, "--events", "e.jsonl", "--", *LAUNCHER, 1, "env", *variables,
+                      BIN / "pregel", "wcc", "--generate", "chain:n=2", cwd=self.work)
+        self.assertEqual({each["host"] for each in events_in(self.work / "e.jsonl") if "host" in each}, {"second"})
+
     def test_a_reported_checkpoint_is_progress(self):
         self.state["plan"] = [{"err": starts("n1") + event("checkpoint", step=step), "code": 7} for step in (1, 2, 3, 3, 4)]
         self.supervise("mpirun", "-n", "1", *PROGRAM, code=1)
