@@ -114,6 +114,7 @@ py::tuple train_on(Runtime& runtime, const std::string& settings, const py::list
 }
 
 void bind_runtime(py::module_& module) {
+  module.attr("communicator_bytes") = sizeof(MPI_Comm);
   py::class_<Runtime, std::unique_ptr<Runtime, py::nodelete>>(module, "Runtime")
       .def(py::init([] {
         auto* const runtime = new Runtime();

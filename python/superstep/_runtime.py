@@ -114,7 +114,18 @@ def _start_alone() -> Any:
             os.unsetenv(added)
 
 
+_OTHER_MPI = "mpi4py and Superstep were built for different MPI libraries; install mpi4py for the MPI of Superstep"
+
+
+def _mpi4py_has_other_mpi() -> bool:
+    """Handles are pointers in Open MPI, and integers in MPICH and its derivatives."""
+    mpi = sys.modules.get("mpi4py.MPI")
+    return mpi is not None and mpi._sizeof(mpi.Comm) != _native.communicator_bytes
+
+
 def _start() -> Any:
+    if _mpi4py_has_other_mpi():
+        warnings.warn(f"{_OTHER_MPI}, or this process may crash", RuntimeWarning, stacklevel=2)
     started = _native.Runtime() if _is_launched() else _start_alone()
     atexit.register(_leave)
     if not started.owns_mpi() and started.size() > 1:
@@ -263,4 +274,6 @@ def mpi4py_communicator() -> Any:
     with collective("mpi4py_communicator") as native:
         from mpi4py import MPI
 
+        if _mpi4py_has_other_mpi():
+            raise ImportError(_OTHER_MPI)
         return MPI.Intracomm.f2py(native.fortran_handle()).Dup()

@@ -22,3 +22,12 @@ def python(tmp_path):
         return ended
 
     return run
+
+
+@pytest.fixture
+def matching_mpi4py(python):
+    """Skips a test unless mpi4py is installed for the MPI of this build."""
+    pytest.importorskip("mpi4py")
+    vendor = python("-c", "import mpi4py; mpi4py.rc.initialize = False; from mpi4py import MPI; print(MPI.get_vendor())").out
+    if superstep_cli.IS_MPICH and "Open MPI" in vendor:
+        pytest.skip("mpi4py is built for another MPI")

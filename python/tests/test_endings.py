@@ -19,8 +19,7 @@ def test_an_exit_code_ends_ranks_that_are_busy(python):
 
 
 @pytest.mark.parametrize("ending, code", [("if r: sys.exit(7)", 7), ("try: sys.exit(7)\nexcept SystemExit: pass", 0)])
-def test_an_exit_where_mpi4py_has_started_mpi(python, ending, code):
-    pytest.importorskip("mpi4py")
+def test_an_exit_where_mpi4py_has_started_mpi(python, matching_mpi4py, ending, code):
     python("-c", f"from mpi4py import MPI\n{START}{ending}\nMPI.COMM_WORLD.Barrier()", ranks=2, code=code)
 
 

@@ -16,10 +16,17 @@ def test_all_reduce_tables_and_ranks_that_disagree(python):
     python("tables.py", ranks=3)
 
 
+def test_mpi4py_of_another_mpi(python, tmp_path):
+    (tmp_path / "mpi4py").mkdir()
+    (tmp_path / "mpi4py/__init__.py").touch()
+    (tmp_path / "mpi4py/MPI.py").write_text("Comm = None\ndef _sizeof(kind): return 2\n")
+    said = python("-c", "import mpi4py.MPI, superstep; superstep.mpi4py_communicator()", code=1).err
+    assert "RuntimeWarning: mpi4py and Superstep" in said and "ImportError: mpi4py and Superstep" in said
+
+
 @pytest.mark.parametrize("first", ["import mpi4py.MPI", "pass"])
-def test_beside_mpi4py(python, first):
+def test_beside_mpi4py(python, matching_mpi4py, first):
     """Either may start MPI."""
-    pytest.importorskip("mpi4py")
     python("-c", f"""{first}
 import superstep
 comm = superstep.mpi4py_communicator()
