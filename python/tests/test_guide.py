@@ -38,6 +38,7 @@ def test_the_python_of_the_guide_on_two_ranks(python):
 
 def test_the_drill_of_the_guide(tmp_path):
     (drill,) = [block for block in blocks("docs/guides/python.md", "bash") if "supervise" in block]
+    drill = drill.replace("mpirun", LAUNCHER[0])  # the one beside Python may belong to another MPI
     (tmp_path / "results").mkdir()
     (tmp_path / "examples").symlink_to(REPOSITORY / "examples")
     path = os.pathsep.join([str(BIN), str(pathlib.Path(sys.executable).parent), os.environ["PATH"]])

@@ -11,6 +11,7 @@ import functools
 import json
 import os
 import pathlib
+import re
 import shlex
 import shutil
 import signal
@@ -30,6 +31,8 @@ PREFIX = shlex.split(os.environ.get("SUPERSTEP_LAUNCHER_PREFIX", ""))
 # job that is only waited for needs it, nor where signals go to ranks; jobs whose launcher is interrupted do.
 AT_ONCE = {"OMPI_MCA_odls_base_sigkill_timeout": "0", "PRTE_MCA_odls_base_sigkill_timeout": "0"}
 ULFM = ["sh", "-c", 'launcher=$1; shift; exec "$launcher" --with-ft ulfm "$@"', "sh"]  # as `before` of run()
+KILLED = 9 if IS_MPICH else 137  # the launcher's exit code after a rank got SIGKILL
+MPICH_BANNER = re.compile(r"\n=+\n=   BAD TERMINATION.*?\n=+\n|YOUR APPLICATION TERMINATED.*?debugging suggestions\n", re.DOTALL)
 SKIPPED = 77
 UNFINISHED = 3  # of pregel: an algorithm was stopped before its end
 
@@ -116,6 +119,8 @@ def run(program, *arguments, ranks=1, timeout=60, environment=None, cwd=None, be
                 os.killpg(process.pid, signal.SIGKILL)
                 out, err = process.communicate()
             err += f"\nnot ended after {timeout} s"
+        if IS_MPICH:  # other launchers report on standard error
+            out, err = MPICH_BANNER.sub("", out), err + "".join(MPICH_BANNER.findall(out))
         return Finished(command, process.returncode, out, err)
 
 

@@ -18,7 +18,7 @@ from virtual_cluster_test import cluster, why_not  # noqa: E402
 
 LIBRARY = BIN.parent / "lib/libsuperstep_allreduce.so"
 PROGRAM = BIN.parent / "tests/bin/plain_mpi_program"
-PRELOAD = [shutil.which("env"), f"LD_PRELOAD={LIBRARY}", "SUPERSTEP_ALLREDUCE_REPORT=1"]
+PRELOAD = [shutil.which("env"), f"LD_PRELOAD={LIBRARY} {os.environ.get('LD_PRELOAD', '')}".rstrip(), "SUPERSTEP_ALLREDUCE_REPORT=1"]
 ALWAYS, IN_ORDER = "SUPERSTEP_ALLREDUCE=always", "SUPERSTEP_ALLREDUCE_ORDER=ranks"
 FUNCTIONS = {"allreduce": "MPI_Allreduce", "reducescatter": "MPI_Reduce_scatter_block", "allgather": "MPI_Allgather",
              "broadcast": "MPI_Bcast"}

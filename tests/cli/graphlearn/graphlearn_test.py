@@ -4,7 +4,7 @@ import math
 import random
 import statistics
 
-from superstep_cli import ULFM, CliTest, has_ulfm, main, read_csv, read_json, real_data
+from superstep_cli import KILLED, ULFM, CliTest, has_ulfm, main, read_csv, read_json, real_data
 
 GROUPS = ("ash", "birch", "cedar")
 SIZE = 150
@@ -145,7 +145,7 @@ class GraphLearn(CliTest):
             wanted = self.learn(job)
             self.assertEqual(self.learn(job + " --threads 2", ranks=3), wanted)
             failing = f"{job} --checkpoint-every {every} --inject rank=1,superstep={step} --checkpoint-dir "
-            self.learn(f"{failing} saved{every}", ranks=2, code=137)
+            self.learn(f"{failing} saved{every}", ranks=2, code=KILLED)
             self.assertEqual(self.learn(f"{job} --checkpoint-dir saved{every} --resume", ranks=3), wanted)
             self.assertGreater(read_json(self.work / "m.json")["resumed_from"], 0)
             if has_ulfm():

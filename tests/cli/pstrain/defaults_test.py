@@ -3,7 +3,7 @@
 import itertools
 import random
 
-from superstep_cli import ULFM, has_ulfm, main, read_json
+from superstep_cli import KILLED, ULFM, has_ulfm, main, read_json
 from tables import MODELS, NUMBERS, TableTest, make_rows
 
 TRAIN, TEST = make_rows(6000, 1), make_rows(3000, 2)
@@ -95,7 +95,7 @@ class Defaults(TableTest):
             self.assertGreater(stopping["losses"][-1], 1.02 * min(stopping["losses"]))
             self.assertEqual(self.pstrain(job + "--memory-limit 20K", ranks=3)["parameters_crc32"], wanted["parameters_crc32"])
             job += f"--checkpoint-dir {model[:2]} --checkpoint-every {stopping['best_step'] + 7} "
-            self.pstrain(job + f"--inject rank=1,step={stopping['steps'] - 3}", ranks=2, code=137)
+            self.pstrain(job + f"--inject rank=1,step={stopping['steps'] - 3}", ranks=2, code=KILLED)
             resumed = self.pstrain(job + "--resume", ranks=3)
             self.assertGreater(resumed["resumed_from"], stopping["best_step"])
             self.assertEqual((resumed["parameters_crc32"], resumed["stopping"]), (wanted["parameters_crc32"], stopping))
