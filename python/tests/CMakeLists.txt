@@ -12,7 +12,7 @@ function(superstep_python_test name)
     COMMAND ${CMAKE_COMMAND} -E env --unset=CMAKE_CXX_COMPILER_LAUNCHER # pip may configure this very build again
       PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1
       PYTHONPATH=${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/tests/cli SUPERSTEP_BIN_DIR=${CMAKE_BINARY_DIR}/bin
-      "SUPERSTEP_LAUNCHER=${MPIEXEC_EXECUTABLE} ${launcher_flags} ${MPIEXEC_NUMPROC_FLAG}"
+      SUPERSTEP_MPI_FLAVOUR=${SUPERSTEP_MPI_FLAVOUR} "SUPERSTEP_LAUNCHER=${MPIEXEC_EXECUTABLE} ${launcher_flags} ${MPIEXEC_NUMPROC_FLAG}"
       ${Python_EXECUTABLE} -m pytest -q -rs -p no:cacheprovider ${CMAKE_CURRENT_SOURCE_DIR}/test_${name}.py)
   set_tests_properties(python_${name} PROPERTIES SKIP_REGULAR_EXPRESSION "(^|\n)[0-9]+ skipped in ")
 endfunction()

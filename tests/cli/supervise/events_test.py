@@ -37,7 +37,7 @@ class Decisions(ClusterTest):
 
     def test_a_rank_of_mpich_names_its_own_node_under_slurm(self):
         variables = ["SLURMD_NODENAME=first", "MPIR_CVAR_CH3_INTERFACE_HOSTNAME=second"]
-        self.run_well("supervise", *ONCE, "--events", "e.jsonl", "--", *LAUNCHER, 1, "env", *variables,
+        self.run_well("supervise", "--from-scratch", "--events", "e.jsonl", "--", *LAUNCHER, 1, "env", *variables,
                       BIN / "pregel", "wcc", "--generate", "chain:n=2", cwd=self.work)
         self.assertEqual({each["host"] for each in events_in(self.work / "e.jsonl") if "host" in each}, {"second"})
 
