@@ -63,6 +63,8 @@ def peer_seconds(options: argparse.Namespace, graph: Graph, kernel: str, partiti
     found = re.search(r"run algorithm: (\S+) sec", log)
     if not found:
         raise RunFailed(f"{options.grape} reported no time; --grape must name libgrape-lite's run_app")
+    if not results_agree(options, kernel):
+        raise RunFailed(f"the results of {kernel} on {graph.name} differ")
     return {"kernel": float(found[1]), "whole job": seconds}
 
 
@@ -89,8 +91,6 @@ def compare(options: argparse.Namespace) -> None:
         for kernel in KERNELS:
             peers = [partial(peer_seconds, options, graph, kernel, partitioner) for partitioner in PARTITIONERS]
             ours, *theirs = medians(options.rounds, [partial(our_seconds, options, graph, kernel), *peers])
-            if not results_agree(options, kernel):
-                raise RunFailed(f"the results of {kernel} on {graph.name} differ")
             best = {phase: min(seconds[phase] for seconds in theirs) for phase in PHASES}
             ratios.append([ours[phase] / best[phase] for phase in PHASES])
             print_row(graph.name, kernel, *(f"{best[phase] * 1000:.1f}" for phase in PHASES), *(f"{ratio:.3f}" for ratio in ratios[-1]))
