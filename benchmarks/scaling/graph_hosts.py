@@ -18,6 +18,7 @@ from runner.tables import print_head, print_row
 from scaling.jobs import numbers
 from scaling.simulated import simulated
 
+GRAPHS = ["kron:scale=20,seed=87", "web:n=2e6,seed=87", "road:n=4e6,seed=87"]  # the defaults were tuned with other seeds
 LINK = ("--rate", "2.5gbit", "--latency", "5us")
 KERNELS = {"pagerank": "--iterations 10", "bfs": "--source {hub}", "sssp": "--source {hub} --weighted", "wcc": "", "cdlp": "--iterations 5"}
 
@@ -63,7 +64,7 @@ def print_table(options: argparse.Namespace) -> None:
 
 
 BENCHMARK = Benchmark(__doc__, print_table, "pregel", [
-    Option("--graphs", ["kron:scale=20", "web:n=2e6", "road:n=4e6"], "generators, or weighted graph files", nargs="+"),
+    Option("--graphs", GRAPHS, "generators, or weighted graph files", nargs="+"),
     Option("--hosts", "16,64", "the numbers of hosts to compare with one", type=numbers),
     Option("--only", list(KERNELS), "these kernels only", nargs="+", choices=KERNELS),
     ROUNDS,
