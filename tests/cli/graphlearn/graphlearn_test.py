@@ -4,7 +4,16 @@ import math
 import random
 import statistics
 
-from superstep_cli import KILLED, ULFM, CliTest, has_ulfm, main, read_csv, read_json, real_data
+from superstep_cli import (
+    KILLED,
+    ULFM,
+    CliTest,
+    has_ulfm,
+    main,
+    read_csv,
+    read_json,
+    real_data,
+)
 
 GROUPS = ("ash", "birch", "cedar")
 SIZE = 150
