@@ -120,7 +120,7 @@ _OTHER_MPI = "mpi4py and Superstep were built for different MPI libraries; insta
 def _mpi4py_has_other_mpi() -> bool:
     """Handles are pointers in Open MPI, and integers in MPICH and its derivatives."""
     mpi = sys.modules.get("mpi4py.MPI")
-    return mpi is not None and mpi._sizeof(mpi.Comm) != _native.communicator_bytes
+    return mpi is not None and hasattr(mpi, "_sizeof") and mpi._sizeof(mpi.Comm) != _native.communicator_bytes
 
 
 def _start() -> Any:
