@@ -57,14 +57,17 @@ if(SUPERSTEP_SEPARATE_KERNELS)
   list(APPEND alone src/algorithms/)
 endif()
 superstep_unity(superstep_pregel EXCEPT ${alone}
-  COLD job/ program/program_fields "incremental/(follow|watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|superstep_loop|trace)" "results/.*(summary|hdf5)"
+  COLD job/ program/program_fields "incremental/(watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|trace)" "results/.*(summary|hdf5)"
     "formats/(graph_hdf5_writer|edge_table|edge_columns|edge_ends|sampled_ids|frames|inspection|table_doubts|xml/)" "async/(async_options|phases|snapshots|model/)" "algorithms/(features|options)"
     "checkpoint/stored_" partition/description exchange/network generator_spec "formats/(graph_format|graphalytics_prop)"
-    engine/rank_times prepare/graph_source part/part_state compat/
+    engine/rank_times prepare/graph_source compat/
+  # These include the engine's rank_run.hpp or worker_state.hpp.
+  COLD_APART async/model/experiment "engine/(superstep_loop|traced_run)" incremental/follow "job/(migrations|try_program)" part/part_state
   # Each further unit costs about 7 s for headers and for templates that the others have too.
-  GROUPS "/(formats|text|values|results|generators|program)/" "/(builder|input|partition|prepare|graph|exchange|checkpoint)/"
-    "/(centrality|similarity|biconnected|communities|forests|strong_components|triangles|trusses|walks)/"
-    "/(incremental|engine|part|mutation)/|src/async/" algorithms/)
+  # The engine's unit takes the two sources that would bring run_report.hpp into the units of the readers and the builder.
+  GROUPS "/(incremental|engine|part|mutation)/|src/async/|program/program_result|prepare/largest_component"
+    "/(formats|text|values|results|generators|program)/" "/(builder|input|partition|prepare|graph|exchange|checkpoint)/"
+    "/(centrality|similarity|biconnected|communities|forests|strong_components|triangles|trusses|walks)/" algorithms/)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)

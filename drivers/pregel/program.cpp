@@ -4,8 +4,6 @@
 //
 // Program::attempt() is the whole of it. Where MPI survives failures it is called again, on the ranks that are
 // left, until it has come to its end on all of them (pregel/job/job.hpp).
-#include "pregel/program.hpp"
-
 #include <algorithm>
 #include <cstddef>
 #include <cstdio>
@@ -38,6 +36,7 @@
 #include "model_async.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
+#include "pregel/run_command_line.hpp"
 #include "pregel_command.hpp"
 #include "start_up.hpp"
 
