@@ -16,13 +16,11 @@ target_link_libraries(osc_probe PRIVATE MPI::MPI_CXX superstep_warnings)
 # The component is an option of mpirun, known by this name to Open MPI 4 only (Open MPI 5 has no pt2pt).
 if(SUPERSTEP_MPI_FLAVOUR STREQUAL openmpi4)
   foreach(component sm rdma pt2pt ucx)
-    foreach(name dense_table counters mailboxes)
-      set(test ${name}.osc_${component})
-      superstep_program_test(NAME ${test} LABELS ps CORES 3 TIMEOUT 90 TESTS_OF ${name}_test.cpp
-        COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/with_component.sh ${component} $<TARGET_FILE:osc_probe>
-          $<TARGET_FILE:ps_table_tests> ${MPIEXEC_EXECUTABLE} ${SUPERSTEP_MPI_LAUNCHER_FLAGS} ${MPIEXEC_NUMPROC_FLAG} 3)
-      set_tests_properties(${test} PROPERTIES SKIP_RETURN_CODE 77)
-    endforeach()
+    superstep_program_test(NAME tables.osc_${component} LABELS ps CORES 3 TIMEOUT 180
+      TESTS_OF dense_table_test.cpp counters_test.cpp mailboxes_test.cpp
+      COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/with_component.sh ${component} $<TARGET_FILE:osc_probe>
+        $<TARGET_FILE:ps_table_tests> ${MPIEXEC_EXECUTABLE} ${SUPERSTEP_MPI_LAUNCHER_FLAGS} ${MPIEXEC_NUMPROC_FLAG} 3)
+    set_tests_properties(tables.osc_${component} PROPERTIES SKIP_RETURN_CODE 77)
   endforeach()
 endif()
 target_include_directories(ps_table_tests PRIVATE ${PROJECT_SOURCE_DIR}/libps/src) # the key map is not public
