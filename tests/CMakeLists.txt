@@ -5,7 +5,7 @@ target_include_directories(superstep_test_main PUBLIC ${CMAKE_CURRENT_SOURCE_DIR
 target_link_libraries(superstep_test_main PUBLIC superstep_core GTest::gtest PRIVATE superstep_warnings)
 superstep_unity(superstep_test_main)
 
-foreach(directory support core collectives pregel ps vector monitor drivers cli chaos install)
+foreach(directory support core collectives pregel ps vector monitor drivers cli chaos drills install)
   add_subdirectory(${directory})
 endforeach()
 

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# The shortest run that shows all ways of recovery at work, for continuous integration: the worked example, a few kills
-# in place, from memory and by relaunch, a kill during a checkpoint, a frozen rank, a recovery seen in a browser, deaths in
-# training, a lost node; and all-reduces on a simulated cluster. About five minutes once everything is built.
+# The shortest run that shows all ways of recovery at work: the tests with the label `drill` (tests/drills/CMakeLists.txt), each
+# on a build where it can run. About five minutes once everything is built.
 #
 #   scripts/drills/smoke.sh [--relaunch-only]
 #
@@ -12,6 +11,7 @@
 set -euo pipefail
 drills=$(cd "$(dirname "$0")" && pwd)
 source "$drills/../lib/common.sh"
+source "$repository/scripts/lib/ulfm.sh"
 
 only=no
 case "${1:-}" in
@@ -21,56 +21,19 @@ case "${1:-}" in
   *) echo "smoke.sh: unknown option $1 (see --help)" >&2; exit 2 ;;
 esac
 
-small=(--graph kron:scale=13 --ranks 3 --limit 60)
-failed=()
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
-drill() {
-  local script=$1 status=0
-  shift
-  "$drills/$script" "$@" 2>&1 | tee "$log" || status=$?
-  case $status in
-    0) ;;
-    77) say "SKIPPED: $script $*" ;;
-    *) failed+=("$script $*"$'\n'"$(grep -A 20 'FAILED' "$log" | head -n 40 || true)") ;;
-  esac
-}
+drills_of() { reconfigure=no "$repository/scripts/test.sh" --preset "$1" -L '^drill$' "${@:2}"; }
 
-if [ "$only" = no ]; then
+if [ "$only" = yes ]; then
+  drills_of release -LE '^(ulfm|slurm)$'
+elif has_ulfm; then
+  drills_of release
+elif conda_program >/dev/null; then
   status=0
-  "$drills/with_openmpi5.sh" true || status=$?
-  case $status in
-    0) ;;
-    77) say "SKIPPED: recovery in place, as no MPI with ULFM can be had here"; only=yes ;;
-    *) exit 1 ;;
-  esac
-fi
-if [ "$only" = no ]; then
-  drill table7.sh --recovery in-place
-  drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 3
-  drill kill_a_rank.sh "${small[@]}" --recovery memory --times 2
-  drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 2 --spares 1
-  drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 2 --checkpoint-every 20 --options="--log-messages --hub-threshold 500"
-  drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 1 --algorithm msf --checkpoint-every 3 --options="--variant contraction"
-  drill kill_a_rank.sh "${small[@]}" --recovery in-place --times 2 --mode async
-  drill kill_during_checkpoint.sh "${small[@]}" --recovery in-place --times 2
-  drill freeze_a_rank.sh "${small[@]}" --recovery in-place --times 1 --timeout 1
-  drill kill_in_a_stream.sh --ranks 3 --limit 90 --recovery in-place --batches 15 --times 3
-  drill kill_a_node.sh --jobs pregel,sync --layouts block --hosts 2 --ranks 4 --times 1 --limit 90
-  drill failure_matrix.sh --sample 4
-  drill watch_a_recovery.sh
-  drill kill_in_training.sh --recovery in-place --victim worker --times 1 --limit 60
-  drill kill_in_training.sh --recovery in-place --victim server --strategies sync,async --times 1 --limit 60
-  drill kill_in_training.sh --recovery in-place --strategies pipeline,adpsgd --times 1 --limit 60
-  drill kill_in_training.sh --recovery memory --freeze --strategies allreduce --options="--compress sign" --times 1 --limit 60
-fi
-drill kill_a_rank.sh "${small[@]}" --recovery relaunch --times 3
-drill kill_during_checkpoint.sh "${small[@]}" --recovery relaunch --times 2
-drill kill_in_training.sh --recovery relaunch --strategies sync --times 1 --limit 60
-drill simulation.sh --quick
-
-if [ ${#failed[@]} -gt 0 ]; then
-  printf 'FAILED: scripts/drills/%s\n' "${failed[@]}"
-  exit 1
-fi
+  drills_of conda -L '^ulfm$' || status=1
+  drills_of release -LE '^ulfm$' || status=1
+  [ "$status" -eq 0 ]
+else
+  say "SKIPPED: recovery in place, as no MPI with ULFM can be had here"
+  drills_of release -LE '^(ulfm|slurm)$'
+fi || exit 1
 say "all drills passed in $SECONDS s"

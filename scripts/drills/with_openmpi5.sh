@@ -20,14 +20,11 @@
 # such an MPI and a package manager, 1 when the environment or the build fails, 2 for wrong usage.
 set -euo pipefail
 source "$(dirname "$0")/../lib/common.sh"
+source "$repository/scripts/lib/ulfm.sh"
 
 fail() {
   echo "with_openmpi5.sh: $*" >&2
   exit "${exit_code:-77}"
-}
-
-has_ulfm() {
-  [[ $(ompi_info 2>/dev/null) == *'FT MPI support: yes'* ]] && mpirun --with-ft ulfm --version >/dev/null 2>&1
 }
 
 target=drivers/all
@@ -54,11 +51,5 @@ if ! has_ulfm; then
 fi
 reconfigure=no build_preset "$preset" "$target" >&2 || exit 1
 
-export SUPERSTEP_ULFM=1 SUPERSTEP_BUILD=$repository/build/$preset
-export SUPERSTEP_BIN_DIR=$SUPERSTEP_BUILD/bin PATH=$SUPERSTEP_BUILD/bin:$PATH
-# The same for an mpirun without run_ranks: more ranks than cores, no pinning, no network on one host.
-export PRTE_MCA_rmaps_default_mapping_policy=:oversubscribe PRTE_MCA_hwloc_default_binding_policy=none
-export OMPI_MCA_mpi_yield_when_idle=1 OMPI_MCA_btl=self,sm
-source "$repository/scripts/lib/mpi_env.sh"
-export SUPERSTEP_MPI_FLAGS="${mpi_flags[*]}"
+use_ulfm_build "$repository/build/$preset"
 exec "$@"
