@@ -19,13 +19,3 @@ superstep_mpi_test(NAME hdf5_graph SOURCES hdf5_graph_test.cpp LIBRARIES superst
 superstep_mpi_test(NAME table_layer SOURCES table_layer_test.cpp LIBRARIES superstep_reader_testing RANKS 2 3 THREADED)
 superstep_mpi_test(NAME value_rows SOURCES value_rows_test.cpp
   LIBRARIES superstep_reader_testing superstep_pregel_testing RANKS 1 4)
-
-# Each fuzzer for some seconds, after its usual rounds, which are the same each time. scripts/fuzz.sh goes on for as long as one likes.
-superstep_program_test(NAME reader_fuzz.timed RANKS 2 TIMEOUT 300 LABELS fuzz exhaustive TESTS_OF reader_fuzz_test.cpp
-  COMMAND ${CMAKE_COMMAND} -E env SUPERSTEP_FUZZ_SECONDS=2 $<TARGET_FILE:pregel_formats_tests>)
-superstep_program_test(NAME hostile_graphs.timed TIMEOUT 120 LABELS fuzz exhaustive TESTS_OF hostile_graphs_test.cpp
-  COMMAND ${CMAKE_COMMAND} -E env SUPERSTEP_FUZZ_SECONDS=12 $<TARGET_FILE:pregel_formats_tests>)
-superstep_program_test(NAME hdf5_graph.timed RANKS 2 TIMEOUT 120 LABELS fuzz exhaustive TESTS_OF hdf5_graph_test.cpp
-  COMMAND ${CMAKE_COMMAND} -E env SUPERSTEP_FUZZ_SECONDS=4 $<TARGET_FILE:pregel_formats_tests> --gtest_filter=*random*)
-superstep_program_test(NAME value_rows.timed RANKS 2 TIMEOUT 120 LABELS fuzz exhaustive TESTS_OF value_rows_test.cpp
-  COMMAND ${CMAKE_COMMAND} -E env SUPERSTEP_FUZZ_SECONDS=4 $<TARGET_FILE:pregel_formats_tests> --gtest_filter=*random*)
