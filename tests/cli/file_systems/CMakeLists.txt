@@ -12,5 +12,7 @@ superstep_cli_test(NAME failing_calls SCRIPT failing_calls_test.py ARGUMENTS Pre
   LABELS checkpoint)
 superstep_cli_test(NAME failing_calls_other_errors SCRIPT failing_calls_test.py ARGUMENTS OtherErrors TIMEOUT 900 CORES 4
   LABELS checkpoint exhaustive)
-superstep_cli_test(NAME failing_calls_on_ranks SCRIPT failing_calls_test.py ARGUMENTS OnTwoRanks TIMEOUT 1800 CORES 4
-  LABELS checkpoint exhaustive)
+foreach(rank first second)
+  superstep_cli_test(NAME failing_calls_on_ranks.${rank} SCRIPT failing_calls_test.py ARGUMENTS OnTwoRanks.test_${rank}_rank
+    TIMEOUT 1200 CORES 4 LABELS checkpoint exhaustive)
+endforeach()
