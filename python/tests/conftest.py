@@ -4,11 +4,24 @@ import pathlib
 import signal
 import sys
 
+import case_log
 import pytest
 import superstep_cli
 
 JOBS = pathlib.Path(__file__).parent / "jobs"
 signal.signal(signal.SIGINT, signal.default_int_handler)  # a job in the background ignores Ctrl-C
+
+
+def pytest_collectreport(report):
+    if report.skipped:
+        case_log.record(report.nodeid, report.longrepr[-1])
+
+
+def pytest_runtest_logreport(report):
+    if report.skipped and not hasattr(report, "wasxfail"):
+        case_log.record(report.nodeid, report.longrepr[-1])
+    elif report.when == "call":
+        case_log.record(report.nodeid)
 
 
 @pytest.fixture

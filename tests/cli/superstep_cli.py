@@ -6,6 +6,7 @@ CTest sets the environment (tests/cli/CMakeLists.txt). By hand, after scripts/te
 """
 
 import atexit
+import contextlib
 import csv
 import functools
 import json
@@ -19,6 +20,8 @@ import subprocess
 import sys
 import tempfile
 import unittest
+
+import case_log
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 BIN = pathlib.Path(os.environ.get("SUPERSTEP_BIN_DIR", REPOSITORY / "build/release/bin"))
@@ -145,6 +148,26 @@ class CliTest(unittest.TestCase):
         self.assertEqual(finished.code, code, str(finished))
         return finished
 
+    @contextlib.contextmanager
+    def not_root(self):
+        """Options of run() under which the permissions of the user nobody count, in a work directory that everybody may write.
+
+        Skips where root cannot become somebody else.
+        """
+        if os.geteuid() != 0:
+            yield {}
+            return
+        nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+        if not shutil.which("setpriv"):
+            self.skipTest("root may read everything, and there is no setpriv to become somebody else")
+        if subprocess.run([*nobody, BIN / "pregel", "--version"], check=False, capture_output=True,
+                          timeout=30).returncode != 0:
+            self.skipTest("root may read everything, and nobody may not run the program")
+        self.work.chmod(0o777)
+        with tempfile.TemporaryDirectory(prefix="superstep-nobody-") as home:
+            os.chmod(home, 0o777)
+            yield {"before": nobody, "environment": {"HOME": home, "TMPDIR": home}}
+
 
 def read_json(path):
     """As every reader of JSON: NaN and infinity, which Python would take, are none."""
@@ -170,7 +193,7 @@ def read_results(path):
 
 def main():
     """Runs the tests of the calling script. Exit code 77 (CTest: skipped) when every test was skipped."""
-    program = unittest.main(module="__main__", exit=False, verbosity=2)
+    program = unittest.main(module="__main__", exit=False, verbosity=2, testRunner=case_log.Runner)
     result = program.result
     if not result.wasSuccessful() or result.testsRun == 0:
         sys.exit(1)

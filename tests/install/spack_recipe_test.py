@@ -10,6 +10,8 @@ import sys
 import tempfile
 import unittest
 
+import case_log
+
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 SPACK_REPOSITORY = REPOSITORY / "packaging/spack/spack_repo/superstep"
 RECIPE = SPACK_REPOSITORY / "packages/superstep/package.py"
@@ -56,4 +58,4 @@ class Recipe(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    unittest.main(argv=sys.argv[:1], verbosity=2, testRunner=case_log.Runner)

@@ -13,6 +13,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
 #include <string>
 #include <thread>
 
@@ -57,6 +58,20 @@ class RankPrinter : public testing::EmptyTestEventListener {
   static constexpr const char* kOutside = "the set-up of a suite";
   int rank_;
   std::string test_ = kOutside;
+};
+
+/// Records which tests ran and which were skipped, for scripts/lib/skipped_cases.py.
+class CaseLog : public testing::EmptyTestEventListener {
+ public:
+  explicit CaseLog(const char* path) : path_(path) {}
+
+  void OnTestEnd(const testing::TestInfo& test) override {
+    std::ofstream(path_, std::ios::app) << (test.result()->Skipped() ? "skipped" : "ran") << '\t'
+                                        << test.test_suite_name() << '.' << test.name() << '\n';
+  }
+
+ private:
+  std::string path_;
 };
 
 /// Makes the ranks agree on each test's verdict.
@@ -154,6 +169,8 @@ core::ExitCode run_tests(const core::Communicator& world, int argc, char** argv)
     delete listeners.Release(listeners.default_result_printer());
     delete listeners.Release(listeners.default_xml_generator());
     listeners.Append(new RankPrinter(world.rank()));
+  } else if (const char* const cases = std::getenv("SUPERSTEP_TEST_CASES")) {
+    listeners.Append(new CaseLog(cases));
   }
   // --gtest_shuffle must give all ranks the same order.
   int seed = testing::GTEST_FLAG(random_seed);

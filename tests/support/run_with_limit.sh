@@ -59,6 +59,10 @@ if [ -e "$unfinished" ]; then
   echo "$name ended before its last test" >&2
   [ "$status" -ne 0 ] || status=1
 fi
+if [ -n "${SUPERSTEP_TEST_CASES:-}" ]; then # scripts/lib/skipped_cases.py
+  if [ "$status" -eq 77 ]; then outcome=skipped; else outcome=ran; fi
+  printf '%s\t%s\n' "$outcome" "$name" >>"$SUPERSTEP_TEST_CASES"
+fi
 if [ -n "$times_file" ]; then
   read -r -a fields </proc/$$/stat # 15 and 16: the user and system time of all that it has waited for
   echo "$((SECONDS - start)) $(((fields[15] + fields[16]) / $(getconf CLK_TCK))) $name" >>"$times_file"

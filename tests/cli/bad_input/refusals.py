@@ -1,15 +1,9 @@
 """How a refusal looks from outside: the exit code, one line, nothing written, soon, whatever the number of ranks."""
 
-import contextlib
 import itertools
-import os
 import re
-import shutil
-import subprocess
-import tempfile
 import time
 
-import superstep_cli
 from superstep_cli import CliTest, run
 
 OURS = re.compile(r"(\[rank \d+\] )?(pregel|graphgen): |terminate called|what\(\):")
@@ -62,26 +56,6 @@ class RefusalTest(CliTest):
             self.assertLess(seconds, SOON_SECONDS, report)
             seen.append(said)
         return seen
-
-    @contextlib.contextmanager
-    def not_root(self):
-        """Options of run() under which the permissions of the user nobody count, in a work directory that everybody may write.
-
-        Skips where root cannot become somebody else.
-        """
-        if os.geteuid() != 0:
-            yield {}
-            return
-        nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
-        if not shutil.which("setpriv"):
-            self.skipTest("root may read everything, and there is no setpriv to become somebody else")
-        if subprocess.run([*nobody, superstep_cli.BIN / "pregel", "--version"], check=False, capture_output=True,
-                          timeout=SOON_SECONDS).returncode != 0:
-            self.skipTest("root may read everything, and nobody may not run the program")
-        self.work.chmod(0o777)
-        with tempfile.TemporaryDirectory(prefix="superstep-nobody-") as home:
-            os.chmod(home, 0o777)
-            yield {"before": nobody, "environment": {"HOME": home, "TMPDIR": home}}
 
     def expect_file_refusal(self, content, place_and_reason, *arguments, name="graph.txt", algorithm=None, **options):
         """Refuses a graph file; `place_and_reason` is "LINE: reason". `algorithm`: else one that reads what is asked for."""

@@ -1,6 +1,5 @@
 """Options of checkpoints that make no sense, and directories that are of no use: exit code 2, one line, no file."""
 
-import os
 import re
 
 from checkpointed import CheckpointTest, lines_of
@@ -74,13 +73,12 @@ class Options(CheckpointTest):
         self.expect_refusal([*self.GRAPH, "--checkpoint-dir", "file/below"], "file/below")
 
     def test_a_directory_that_may_not_be_written(self):
-        if os.geteuid() == 0:
-            self.skipTest("root may write everywhere")
         (self.work / "locked").mkdir(mode=0o500)
-        self.expect_refusal([*self.GRAPH, "--checkpoint-dir", "locked"],
-                            "cannot use the checkpoint directory locked: Permission denied")
-        self.expect_refusal([*self.GRAPH, "--checkpoint-dir", "locked/below"],
-                            "cannot make the checkpoint directory locked/below: Permission denied")
+        with self.not_root() as options:
+            self.expect_refusal([*self.GRAPH, "--checkpoint-dir", "locked"],
+                                "cannot use the checkpoint directory locked: Permission denied", **options)
+            self.expect_refusal([*self.GRAPH, "--checkpoint-dir", "locked/below"],
+                                "cannot make the checkpoint directory locked/below: Permission denied", **options)
 
     def test_another_job(self):
         (self.work / "other.txt").write_text("1 2\n2 3\n")

@@ -7,6 +7,7 @@ import re
 import shlex
 import shutil
 
+import case_log
 from releases import HAS_PACKAGE, PACKAGE, RELEASES, interpreter, unpack
 from superstep_cli import BIN, LAUNCHER, PREFIX, CliTest, main, read_json, run
 
@@ -51,17 +52,21 @@ class StoredData(CliTest):
             close = word == other or math.isclose(float(word), float(other), rel_tol=float(comparison))
             self.assertTrue(close, f"{word} instead of {other}")
 
+    def not_checked(self, subtest, reason):
+        print(f"{subtest}: not checked, as {reason}")
+        case_log.record(f"{case_log.name_of(self)}::[{subtest}]", reason)
+
     def check_release(self, release):
         unpack(release, self.work / release)
         with concurrent.futures.ThreadPoolExecutor(3) as pool:  # starting MPI is mostly waiting
             runs = [(case, pool.submit(self.run_case, release, *case[:2])) for case in cases_of(release)]
         for (name, command, expected, comparison), outcome in runs:
             if command.startswith("$PY") and not HAS_PACKAGE:
-                print(f"{release} {name}: not checked, as this build has no Python package")
+                self.not_checked(f"{release} {name}", "this build has no Python package")
                 continue
             directory, finished = outcome.result()
             if name in NEEDS and self.run_case(release, f"probe-{name}", NEEDS[name])[1].code != 0:
-                print(f"{release} {name}: not checked, as this fails here: {NEEDS[name]}")
+                self.not_checked(f"{release} {name}", f"this fails here: {NEEDS[name]}")
                 continue
             with self.subTest(f"{release} {name}"):
                 self.assertEqual(finished.code, 0, str(finished))

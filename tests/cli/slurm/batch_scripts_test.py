@@ -9,6 +9,7 @@ import sys
 import tempfile
 import unittest
 
+import case_log
 from superstep_cli import BIN, REPOSITORY, SKIPPED, real_data, run
 
 SCRIPTS = REPOSITORY / "scripts/slurm"
@@ -174,7 +175,7 @@ def main(nodes=2):
             if up.returncode != 0:
                 print(f"local_slurm.sh up failed:\n{up.stdout}{up.stderr}")
                 return 1
-            program = unittest.main(exit=False, verbosity=2)
+            program = unittest.main(exit=False, verbosity=2, testRunner=case_log.Runner)
             return 0 if program.result.wasSuccessful() else 1
         finally:
             call(LOCAL, "down", timeout=60)
