@@ -18,8 +18,8 @@ case "${1:-}" in
     ;;
 esac
 if ! command -v clang-format >/dev/null 2>&1; then
-  say "format: skipped, clang-format is not installed"
-  exit 0
+  cannot_run "the check of the format, as clang-format is not installed"
+  exit
 fi
 cd "$repository"
 git ls-files -z -- '*.cpp' '*.hpp' | xargs -0 -r clang-format "${mode[@]}"

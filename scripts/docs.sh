@@ -25,9 +25,9 @@ cd "$repository"
 status=0
 
 if ! command -v mkdocs >/dev/null 2>&1; then
-  say "manual: skipped, mkdocs is not installed"
+  cannot_run "the build of the manual, as mkdocs is not installed" || status=1
 elif [[ $(mkdocs --version) == *"version 1."[0-5].* || $(mkdocs build --help) != *material* ]]; then
-  say "manual: skipped, it needs MkDocs 1.6 or later and mkdocs-material"
+  cannot_run "the build of the manual, as it needs MkDocs 1.6 or later and mkdocs-material" || status=1
 elif report=$(PYTHONDONTWRITEBYTECODE=1 mkdocs build --strict 2>&1); then # --quiet would hide warnings from --strict
   say "manual: build/docs/manual/index.html"
 else
@@ -36,7 +36,7 @@ else
 fi
 
 if ! command -v doxygen >/dev/null 2>&1; then
-  say "API reference: skipped, doxygen is not installed"
+  cannot_run "the build of the API reference, as doxygen is not installed" || status=1
   exit "$status"
 fi
 mkdir -p build/docs

@@ -25,7 +25,7 @@ mpi_packages=(openmpi-bin libopenmpi-dev)
 test_packages=(chromium chromium-driver python3-selenium)
 python_packages=(pybind11-dev python3-dev python3-numpy)
 python_test_packages=(python3-pytest python3-pandas python3-scipy python3-networkx python3-sklearn python3-mpi4py
-  python3-nbclient python3-ipykernel python3-pip)
+  python3-nbclient python3-ipykernel python3-pip python3-h5py python3-matplotlib)
 for_tests=no
 if [ "${1:-}" = --python ]; then
   shift
@@ -68,11 +68,15 @@ install_missing() {
 
 install_for_tests() {
   install_missing install_python_dependencies "${python_packages[@]}" "${python_test_packages[@]}" ||
-    say "SKIPPED: tests of the Python package, as ${missing[*]} cannot be installed"
+    cannot_run "tests of the Python package, as ${missing[*]} cannot be installed"
   install_missing install_test_dependencies "${test_packages[@]}" ||
-    say "SKIPPED: the test of the live view in a browser, as ${missing[*]} cannot be installed"
+    cannot_run "the test of the live view in a browser, as ${missing[*]} cannot be installed"
+  install_missing install_test_tools iproute2 groff-base gfortran ||
+    cannot_run "tests of virtual hosts, manual pages or Fortran, as ${missing[*]} cannot be installed"
+  command -v clang-format >/dev/null || install_missing install_clang_format clang-format ||
+    cannot_run "the check of the format, as clang-format cannot be installed"
   command -v modulecmd >/dev/null || install_missing install_modules environment-modules ||
-    say "SKIPPED: the test of the environment module, as environment-modules cannot be installed"
+    cannot_run "the test of the environment module, as environment-modules cannot be installed"
 }
 
 choose_conda_forge() {

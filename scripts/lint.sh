@@ -8,7 +8,7 @@
 #   --since COMMIT   only those of the files that have changed since then
 #
 # The tools are those of scripts/lib/check_tools.yml where there is micromamba, mamba or conda, else those in PATH. One that is
-# missing is skipped with a line that says so. Exit code 0 only if nothing was found.
+# missing is skipped with a line that says so, or fails with SUPERSTEP_STRICT_CHECKS=1. Exit code 0 only if nothing was found.
 set -uo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "$0")/lib/common.sh"
@@ -27,8 +27,8 @@ done
 cd "$repository" || exit 1
 
 if ! git cat-file -e "$release" 2>/dev/null; then
-  say "lint: SKIPPED, this clone does not have commit $release"
-  exit 0
+  cannot_run "the linters, as this clone does not have commit $release"
+  exit
 fi
 git cat-file -e "$since" || exit 2
 install_check_tools || exit 1
@@ -54,7 +54,7 @@ lint() {
   [ ${#files[@]} -gt 0 ] || return 0
   command=("$(PATH=$check_tools:$PATH command -v "$tool")")
   if ! "${command[0]}" --version >/dev/null 2>&1; then
-    say "$tool: SKIPPED, it is not installed"
+    cannot_run "$tool, as it is not installed" || status=1
     return
   fi
   if [ "$tool" = clang-tidy ]; then

@@ -14,7 +14,7 @@
 #   scripts/test.sh --preset conda       with conda-forge's compiler and libraries, beside the build with the system's
 #
 # After the quickstart, the first takes 5 to 15 minutes on two cores (docs/reference/building.md). Whole jobs that lose
-# ranks under an MPI that survives it are scripts/drills/smoke.sh; .ci/run has both.
+# ranks under an MPI that survives it are scripts/drills/smoke.sh. scripts/test_all.sh runs everything.
 #
 # Prints a line a test, the whole output of those that fail, ctest's summary and the slowest tests. Exit code 0 only if all passed.
 set -euo pipefail
@@ -67,7 +67,7 @@ if [ "$all" = no ] && [ "$selects" = no ] && [ "$preset" != tsan ]; then
   options+=(-L quick)
   known=$(ctest --preset "$preset" -N -L quick | sed -n 's/^ *Test *#[0-9]*: //p')
   for name in $(sed '/^#/d' tests/quick.txt); do
-    grep -qxF "$name" <<<"$known" || say "SKIPPED: $name of tests/quick.txt, as this build has no such test"
+    grep -qxF "$name" <<<"$known" || cannot_run "$name of tests/quick.txt, as this build has no such test"
   done
 fi
 
@@ -79,6 +79,7 @@ if [ ${#targets[@]} -gt 0 ]; then build_preset "$preset" "${targets[@]}"; fi
 
 # A test counts as many processors as it has ranks, and starting mpirun is mostly waiting: so twice the cores.
 say "test $preset"
+unset SUPERSTEP_STRICT_CHECKS # the tests of these scripts choose for themselves
 export SUPERSTEP_TEST_TIMES=$repository/$directory/test_times.txt
 : >"$SUPERSTEP_TEST_TIMES"
 status=0

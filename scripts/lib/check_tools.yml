@@ -2,8 +2,11 @@
 channels:
   - conda-forge
 dependencies:
+  - actionlint 1.*
   - clang-tools 22.*
   - clang 22.* # the headers that clang-tidy needs
+  - codespell 2.4.*
+  - doxygen 1.13.*
   - libarrow 24.* # headers for the sources that use Arrow
   - libparquet 24.*
   - mkdocs 1.*

@@ -12,6 +12,15 @@ jobs=$((memory_gb * 2 / 3))
 
 say() { printf '== %s\n' "$*"; }
 
+# cannot_run "WHAT, as REASON": says that a check is left out. With SUPERSTEP_STRICT_CHECKS=1, as in continuous integration, it fails.
+cannot_run() {
+  if [ "${SUPERSTEP_STRICT_CHECKS:-}" = 1 ]; then
+    say "FAILED: cannot run $*" >&2
+    return 1
+  fi
+  say "SKIPPED: $*"
+}
+
 # Prints the comment at the head of a script as its --help.
 print_usage() { awk 'NR > 1 { if (!/^#/) exit; sub(/^# ?/, ""); print }' "$1"; }
 

@@ -34,6 +34,14 @@ class Lint(CliTest):
             self.skipTest(run.stdout)
         return run
 
+    def test_a_clone_without_history_fails_where_checks_are_strict(self):
+        for strict, code, words in (("", 0, "SKIPPED: the linters"), ("1", 1, "FAILED: cannot run the linters")):
+            environment = os.environ | {"SUPERSTEP_LINT_AFTER": "0" * 40, "SUPERSTEP_STRICT_CHECKS": strict}
+            run = subprocess.run([REPOSITORY / "scripts/lint.sh"], env=environment, text=True, stdout=subprocess.PIPE,
+                                 stderr=subprocess.STDOUT, check=False)
+            self.assertEqual(run.returncode, code, run.stdout)
+            self.assertIn(words, run.stdout)
+
     def test_new_files_alone(self):
         shutil.copytree(REPOSITORY / "scripts/lib", self.work / "scripts/lib")
         for name in ("scripts/lint.sh", ".clang-tidy", ".gitignore"):
