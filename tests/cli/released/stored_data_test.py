@@ -15,7 +15,9 @@ from superstep_cli import BIN, LAUNCHER, PREFIX, CliTest, main, read_json, run
 COMPUTED_AGAIN = {"0.1.0": {"resume-coloring", "resume-matching", "resume-msf", "resume-random-walk", "resume-wcc"}}
 # The cases of cases-conda.tsv, each with a command that succeeds where it can run.
 HAS_ARROW = "pregel degree --generate chain:n=2 --output probe.parquet"
-NEEDS = {"result-arrow": HAS_ARROW, "result-parquet": HAS_ARROW, "torch-job": "$PY -c 'import torch'",
+IN_CONDA = "$PY -c 'import os, superstep, sys; os.listdir(sys.prefix + \"/conda-meta\")'"
+NEEDS = {"own-program": IN_CONDA, "python-frames": IN_CONDA,
+         "result-arrow": HAS_ARROW, "result-parquet": HAS_ARROW, "torch-job": "$PY -c 'import torch'",
          "pickled-result": "$PY -c 'import pyarrow, numpy; assert numpy.__version__[0] != \"1\"'",
          "estimators": "$PY -c 'import sklearn, numpy; assert numpy.__version__[0] != \"1\"'"}
 MPIRUN = f'mpirun() {{ command {shlex.join(LAUNCHER)} "$2" {shlex.join(PREFIX)} "${{@:3}}"; }}; '
@@ -38,8 +40,12 @@ class StoredData(CliTest):
             (directory / entry.name).symlink_to(entry)
         if name in COMPUTED_AGAIN.get(release, ()):
             command = command.partition(" && grep ")[0]
+        if name == "own-program":  # it is compiled against the installation that has `pregel`
+            install = f"cmake --install {shlex.quote(str(BIN.parent))} --prefix prefix"
+            command = f'{install} && export PATH="$PWD/prefix/bin:$PATH" CCACHE_BASEDIR="$PWD" && {command}'
         environment = {"PATH": f"{BIN}:{os.environ['PATH']}", "PY": interpreter(), "PYTHONPATH": str(PACKAGE)}
-        return directory, run(shutil.which("bash"), "-c", MPIRUN + command, cwd=directory, environment=environment)
+        return directory, run(shutil.which("bash"), "-c", MPIRUN + command, cwd=directory, environment=environment,
+                              timeout=180)
 
     def compare(self, found, wanted, comparison):
         if comparison == "exact":
@@ -52,22 +58,24 @@ class StoredData(CliTest):
             close = word == other or math.isclose(float(word), float(other), rel_tol=float(comparison))
             self.assertTrue(close, f"{word} instead of {other}")
 
-    def not_checked(self, subtest, reason):
-        print(f"{subtest}: not checked, as {reason}")
-        case_log.record(f"{case_log.name_of(self)}::[{subtest}]", reason)
+    def can_run(self, release, name, command):
+        if command.startswith("$PY") and not HAS_PACKAGE:
+            reason = "this build has no Python package"
+        elif name in NEEDS and self.run_case(release, f"probe-{name}", NEEDS[name])[1].code != 0:
+            reason = f"this fails here: {NEEDS[name]}"
+        else:
+            return True
+        print(f"{release} {name}: not checked, as {reason}")
+        case_log.record(f"{case_log.name_of(self)}::[{release} {name}]", reason)
+        return False
 
     def check_release(self, release):
         unpack(release, self.work / release)
+        cases = [case for case in cases_of(release) if self.can_run(release, *case[:2])]
         with concurrent.futures.ThreadPoolExecutor(3) as pool:  # starting MPI is mostly waiting
-            runs = [(case, pool.submit(self.run_case, release, *case[:2])) for case in cases_of(release)]
-        for (name, command, expected, comparison), outcome in runs:
-            if command.startswith("$PY") and not HAS_PACKAGE:
-                self.not_checked(f"{release} {name}", "this build has no Python package")
-                continue
+            runs = [(case, pool.submit(self.run_case, release, *case[:2])) for case in cases]
+        for (name, _, expected, comparison), outcome in runs:
             directory, finished = outcome.result()
-            if name in NEEDS and self.run_case(release, f"probe-{name}", NEEDS[name])[1].code != 0:
-                self.not_checked(f"{release} {name}", f"this fails here: {NEEDS[name]}")
-                continue
             with self.subTest(f"{release} {name}"):
                 self.assertEqual(finished.code, 0, str(finished))
                 self.compare((directory / "out.txt").read_text(), (directory / expected).read_text(), comparison)
