@@ -33,8 +33,8 @@ endif()
 add_executable(mapreduce_pagerank scaling/mapreduce_pagerank.cpp)
 target_link_libraries(mapreduce_pagerank PRIVATE Superstep::pregel superstep_command_line fmt::fmt
   nlohmann_json::nlohmann_json superstep_warnings)
-if(SUPERSTEP_TESTS)
-  superstep_program_test(NAME mapreduce_baseline TARGETS mapreduce_pagerank pregel graphgen TIMEOUT 60 CORES 3 LABELS benchmarks
+if(SUPERSTEP_TESTS) # with all benchmarks, so that continuous integration compiles them
+  superstep_program_test(NAME mapreduce_baseline TARGETS benchmarks pregel graphgen TIMEOUT 60 CORES 3 LABELS benchmarks
     COMMAND ${CMAKE_COMMAND} -E env SUPERSTEP_BIN_DIR=${CMAKE_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1
       python3 ${CMAKE_CURRENT_SOURCE_DIR}/scaling/mapreduce_baseline.py --scale 8 --ranks 3 --rounds 1)
 endif()

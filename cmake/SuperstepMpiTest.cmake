@@ -10,13 +10,14 @@
 # TIMEOUT is in seconds (default 120) for a release build; sanitizers get more. THREADED marks tests in which a rank has several
 # threads: label `threaded`, the suite of the tsan build. ALONE: they need a process in which no other test has run.
 #
-# Tests that tests/quick.txt names are labelled `quick`, and all others `thorough`. Continuous integration leaves out those that are
+# Tests that tests/quick.txt names are labelled `quick`, and all others `thorough`. Those that add the least are
 # also `exhaustive`: 3 ranks where 7 run, and 4 where 3 do, except for the collectives, to which powers of two matter. These
-# have a launch of their own, such as core_tests.ranks4.exhaustive.
+# have a launch of their own, such as core_tests.ranks4.exhaustive. tests/README.md has the labels that say what a test needs.
 #
 # superstep_program_test() registers any command under the same limits and environment.
 
 if(SUPERSTEP_TESTS)
+  include(SuperstepTestSchedule)
   file(STRINGS ${PROJECT_SOURCE_DIR}/tests/quick.txt superstep_quick_tests REGEX "^[^#]")
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tests/quick.txt)
 endif()
@@ -107,6 +108,7 @@ function(superstep_program_test)
   else()
     list(APPEND arg_LABELS thorough)
   endif()
+  superstep_add_platform_labels(arg_LABELS)
   string(REGEX MATCHALL "TARGET_FILE:[^>]+" targets "${command};${SUPERSTEP_TEST_ENVIRONMENT}")
   list(TRANSFORM targets REPLACE "TARGET_FILE:" "")
   string(JOIN "," targets ${targets} ${arg_TARGETS})
@@ -120,6 +122,7 @@ function(superstep_program_test)
   endif()
   set_tests_properties(${arg_NAME} PROPERTIES
     TIMEOUT ${backstop} PROCESSORS ${arg_CORES} ENVIRONMENT "${environment}" LABELS "${arg_LABELS}")
+  superstep_schedule_test(${arg_NAME})
 endfunction()
 
 # The program of this directory's tests, named after it: pregel_engine_tests for tests/pregel/engine. One program a directory, and

@@ -7,8 +7,9 @@ endif()
 
 list(JOIN SUPERSTEP_MPI_LAUNCHER_FLAGS " " launcher_flags)
 set(seconds 180)
+# superstep_python_test(NAME LABEL...)
 function(superstep_python_test name)
-  superstep_program_test(NAME python_${name} TIMEOUT ${seconds} CORES 2 LABELS python TARGETS programs
+  superstep_program_test(NAME python_${name} TIMEOUT ${seconds} CORES 2 LABELS python ${ARGN} TARGETS programs
     COMMAND ${CMAKE_COMMAND} -E env --unset=CMAKE_CXX_COMPILER_LAUNCHER # pip may configure this very build again
       PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1 PYTEST_DISABLE_PLUGIN_AUTOLOAD=1
       PYTHONPATH=${CMAKE_BINARY_DIR}/python:${CMAKE_SOURCE_DIR}/tests/cli SUPERSTEP_BIN_DIR=${CMAKE_BINARY_DIR}/bin
@@ -17,11 +18,22 @@ function(superstep_python_test name)
   set_tests_properties(python_${name} PROPERTIES SKIP_REGULAR_EXPRESSION "(^|\n)[0-9]+ skipped in ")
 endfunction()
 
-foreach(name exchange graph graph_files graph_learning model program ranks released tables
-    analysis endings failures features learn networkx guide install frames other_writers vertex_program vertex_ranks questions)
-  superstep_python_test(${name})
+foreach(name graph graph_files graph_learning program ranks released install questions)
+  superstep_python_test(${name} versions)
 endforeach()
+foreach(name analysis features learn networkx guide)
+  superstep_python_test(${name} new-python)
+endforeach()
+superstep_python_test(exchange ulfm)
+superstep_python_test(endings ulfm arrow versions)
+superstep_python_test(failures ulfm)
+superstep_python_test(frames arrow versions)
+superstep_python_test(model arrow)
+superstep_python_test(other_writers arrow)
+superstep_python_test(tables arrow)
+superstep_python_test(vertex_program numba versions)
+superstep_python_test(vertex_ranks numba ulfm)
 set(seconds 600) # every rank imports PyTorch
 foreach(name torch torch_errors torch_guide torch_habits torch_recovery)
-  superstep_python_test(${name})
+  superstep_python_test(${name} torch)
 endforeach()

@@ -25,6 +25,6 @@ set(chaos ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/chaos.py --bu
 superstep_program_test(NAME chaos.planted_faults COMMAND ${chaos} planted TARGETS superstep_chaos planted_faults CORES 4 LABELS chaos)
 superstep_program_test(NAME chaos.schedules COMMAND ${chaos} schedules --seeds 10 TARGETS all CORES 3 LABELS chaos)
 superstep_program_test(NAME chaos.kills COMMAND ${chaos} kills --seeds 4 TARGETS all CORES 3 LABELS chaos)
-superstep_program_test(NAME every_call TARGETS superstep_strike pregel pstrain supervise TIMEOUT 300 CORES 4 LABELS chaos
+superstep_program_test(NAME every_call TARGETS superstep_strike pregel pstrain supervise TIMEOUT 300 CORES 4 LABELS ulfm versions chaos
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/every_call.py --build ${CMAKE_BINARY_DIR}
     --launcher "${MPIEXEC_EXECUTABLE} ${flags}" --sample 2)

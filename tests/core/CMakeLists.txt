@@ -22,7 +22,7 @@ set_target_properties(silent_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_B
 target_link_libraries(silent_probe PRIVATE Superstep::core superstep_warnings)
 target_compile_definitions(core_tests PRIVATE SUPERSTEP_SILENT_PROBE="$<TARGET_FILE:silent_probe>")
 add_dependencies(core_tests silent_probe)
-superstep_mpi_test(NAME waiting SOURCES waiting_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 THREADED)
+superstep_mpi_test(NAME core_waiting SOURCES waiting_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 THREADED)
 superstep_mpi_test(NAME first_touch ALONE SOURCES first_touch_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 THREADED)
 superstep_mpi_test(NAME disk_memory ALONE SOURCES disk_memory_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
 superstep_mpi_test(NAME thread_team SOURCES thread_team_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 2 THREADED)
@@ -31,7 +31,7 @@ add_executable(driver_probe driver_probe.cpp)
 set_target_properties(driver_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
 target_link_libraries(driver_probe PRIVATE Superstep::core superstep_warnings)
 foreach(ranks 1 3)
-  superstep_program_test(NAME driver_errors.ranks${ranks} LABELS core CORES ${ranks} TIMEOUT 120
+  superstep_program_test(NAME driver_errors.ranks${ranks} LABELS ulfm versions core CORES ${ranks} TIMEOUT 120
     COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/driver_errors.sh $<TARGET_FILE:driver_probe> ${ranks}
       ${MPIEXEC_EXECUTABLE} ${SUPERSTEP_MPI_LAUNCHER_FLAGS} ${MPIEXEC_NUMPROC_FLAG} ${ranks} ${SUPERSTEP_TEST_PREFIX})
 endforeach()

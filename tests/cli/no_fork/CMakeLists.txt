@@ -9,4 +9,4 @@ add_executable(own_main own_main.cpp)
 set_target_properties(own_main PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
 target_link_libraries(own_main PRIVATE Superstep::core superstep_cold_code)
 
-superstep_cli_test(NAME no_fork SCRIPT no_fork_test.py TIMEOUT 180 LABELS checkpoint)
+superstep_cli_test(NAME no_fork SCRIPT no_fork_test.py TIMEOUT 180 LABELS versions checkpoint)

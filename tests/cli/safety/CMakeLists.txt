@@ -1,4 +1,4 @@
 # Exit code 0 means a right result, and no file of the user's is lost.
 superstep_cli_test(NAME covered_files SCRIPT covered_files_test.py TIMEOUT 180)
-superstep_cli_test(NAME foreign_files SCRIPT foreign_files_test.py TIMEOUT 240 LABELS checkpoint)
-superstep_cli_test(NAME exit_codes SCRIPT exit_codes_test.py TIMEOUT 300 LABELS checkpoint)
+superstep_cli_test(NAME foreign_files SCRIPT foreign_files_test.py TIMEOUT 240 LABELS ulfm versions checkpoint)
+superstep_cli_test(NAME exit_codes SCRIPT exit_codes_test.py TIMEOUT 300 LABELS ulfm versions checkpoint)
