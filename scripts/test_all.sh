@@ -1,54 +1,74 @@
 #!/usr/bin/env bash
-# The long check: test.sh, the fault drills, then the suites under the sanitizers, an hour of fuzzing, then portable against native results byte for byte.
+# Everything that can be checked, which takes many hours.
 #
-#   scripts/test_all.sh
+#   scripts/test_all.sh [STAGE...]
 #
-# Goes through all stages even if one fails; exit code 0 only if all passed.
+#   checks          scripts/check.sh
+#   release         all tests and short drills on the system's packages, with long stress tests
+#   conda           those with the label on-conda, on conda-forge with full optimisation
+#   includes        compiles each file alone
+#   nfs             checkpoints on a real NFS
+#   chaos           about ten thousand hostile schedules
+#   chaos-kills     kills under such schedules
+#   simulation      graphs, training and all-reduce on simulated clusters
+#   asan            all tests under AddressSanitizer and UBSan
+#   fuzz            an hour of fuzzing under them
+#   fuzz-coverage   which lines of the readers the fuzzer reaches
+#   tsan            the tests with threads under ThreadSanitizer
+#   native-against-portable   both builds give the same bytes
+#   skipped         fails if the latest runs of `release` and `conda` have both skipped a test or one of its cases
+#
+# Without a name it goes through all stages, even if one fails. Exit code 0 only if all passed; one that cannot run fails.
 set -uo pipefail
 source "$(dirname "$0")/lib/common.sh"
+source "$repository/scripts/lib/stages.sh"
 case "${1:-}" in
-  "") ;;
+  "") set -- checks release conda includes nfs chaos chaos-kills simulation asan fuzz fuzz-coverage tsan native-against-portable skipped ;;
   -h | --help)
     print_usage "$0"
     exit 0
     ;;
-  *)
-    echo "test_all.sh: unknown option $1 (see --help)" >&2
-    exit 2
-    ;;
 esac
+cd "$repository" || exit 1
+export SUPERSTEP_STRICT_CHECKS=1
 
-failed=()
-stage() {
-  local name=$1
-  shift
-  say "stage $name"
-  "$@" || failed+=("$name")
+# suite_with_cases PRESET ARGUMENT...: scripts/test.sh. If it passes, it leaves the log of its cases in build/cases/PRESET.tsv.
+suite_with_cases() {
+  local log=$repository/build/cases/$1
+  mkdir -p build/cases
+  rm -f "$log.tsv" "$log.unfinished"
+  SUPERSTEP_TEST_CASES=$log.unfinished scripts/test.sh --preset "$@"
+  mv "$log.unfinished" "$log.tsv"
 }
+
+stage_checks() { scripts/install_dependencies.sh --tests && scripts/check.sh; }
+stage_release() { SUPERSTEP_STRESS_ROUNDS=1000000 suite_with_cases release --all; }
+stage_conda() { suite_with_cases conda -L '^on-conda$'; }
 
 # Unity builds and precompiled headers hide a missing #include.
-compile_each_file_alone() {
+stage_includes() {
   local build=$repository/build/separate
-  run_logged "$build/configure.log" cmake -S "$repository" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Dev -DSUPERSTEP_UNITY=OFF &&
-    run_build "$build/build.log" cmake --build "$build" -j "$jobs"
+  run_logged "$build/configure.log" cmake -S "$repository" -B "$build" -G Ninja -DCMAKE_BUILD_TYPE=Dev -DSUPERSTEP_UNITY=OFF
+  run_build "$build/build.log" cmake --build "$build" -j "$jobs"
 }
 
-stage format "$repository/scripts/check_format.sh"
-stage release env SUPERSTEP_STRESS_ROUNDS=1000000 "$repository/scripts/test.sh" --all
-stage includes compile_each_file_alone
-stage drills "$repository/scripts/drills/smoke.sh"
-stage nfs "$repository/scripts/drills/nfs.sh"
-stage chaos "$repository/scripts/drills/chaos.py" schedules --seeds 2300
-stage chaos-kills "$repository/scripts/drills/chaos.py" kills
-stage simulation "$repository/scripts/drills/simulation.sh"
-stage asan "$repository/scripts/test.sh" --preset asan --all
-stage fuzz "$repository/scripts/fuzz.sh" --preset asan 400
-stage fuzz-coverage "$repository/scripts/fuzz.sh" --coverage 20
-stage tsan "$repository/scripts/test.sh" --preset tsan --all
-stage native-against-portable "$repository/scripts/compare_builds.sh"
+stage_nfs() { scripts/drills/nfs.sh; }
+stage_chaos() { build_preset release && scripts/drills/chaos.py schedules --seeds 2300; }
+stage_chaos_kills() { build_preset release && scripts/drills/chaos.py kills; }
+stage_simulation() { scripts/drills/simulation.sh; }
+stage_asan() { scripts/test.sh --preset asan --all; }
+stage_fuzz() { scripts/fuzz.sh --preset asan 400; }
+stage_fuzz_coverage() { scripts/fuzz.sh --coverage 20; }
+stage_tsan() { scripts/test.sh --preset tsan --all; }
+stage_native_against_portable() { scripts/compare_builds.sh; }
 
-if [ ${#failed[@]} -gt 0 ]; then
-  say "FAILED: ${failed[*]}"
-  exit 1
-fi
-say "all stages passed"
+stage_skipped() {
+  local stage
+  for stage in release conda; do
+    [ -f "build/cases/$stage.tsv" ] || { echo "test_all.sh: the stage $stage must pass first" >&2; exit 1; }
+  done
+  python3 scripts/lib/skipped_cases.py tests/never_run.txt build/cases/{release,conda}.tsv
+}
+
+require_stages "$@"
+run_stages "$@"
