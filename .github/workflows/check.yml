@@ -1,31 +1,58 @@
-# What a pull request has to pass. .ci/run adds clang-tidy, conda-forge and the fault drills, for which it needs micromamba.
+# The stages of .ci/run as parallel jobs, and two builds with sanitizers, for which a single machine has no time in every run.
 name: check
 on: [push, pull_request]
 
-jobs:
-  quick:
-    runs-on: ubuntu-latest
-    container: debian:12
-    steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates clang-format python3
-      - uses: actions/checkout@v4
-      - run: git config --global --add safe.directory "$PWD" && scripts/check.sh --quick
+permissions:
+  contents: read
 
-  test:
+jobs:
+  stage:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
-    container: debian:12
+    container:
+      image: debian:12
+      # Virtual hosts, small file systems and Slurm need namespaces and mounts; killed ranks need a process that reaps them.
+      options: --init --privileged --shm-size 4g
     strategy:
       fail-fast: false
       matrix:
         include:
-          - {cc: gcc, cxx: g++, packages: g++, arguments: --preset ci --all -LE exhaustive}
-          - {cc: gcc, cxx: g++, packages: g++, arguments: --preset tsan}
-          - {cc: clang-19, cxx: clang++-19, packages: clang-19 libclang-rt-19-dev mpich libmpich-dev, arguments: --preset asan}
+          - {name: checks, command: .ci/run --stage checks}
+          - {name: system, command: .ci/run --stage system}
+          - {name: conda, command: .ci/run --stage conda}
+          - {name: rotation, command: .ci/run --stage rotation}
+          - {name: tsan, command: .ci/run --preset tsan}
+          - name: asan-clang-mpich
+            packages: clang-19 libclang-rt-19-dev mpich libmpich-dev
+            command: CC=clang-19 CXX=clang++-19 .ci/run --preset asan
     env:
-      CC: ${{ matrix.cc }}
-      CXX: ${{ matrix.cxx }}
-      SUPERSTEP_TEST_TIMEOUT_SCALE: "3"
+      CCACHE_DIR: /var/cache/ccache
+      CCACHE_MAXSIZE: 1G
+      CCACHE_COMPILERCHECK: content # each job installs its compiler anew
+      SUPERSTEP_CACHE: /var/cache/superstep
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates ${{ matrix.packages }}
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates procps xz-utils zstd ${{ matrix.packages }}
       - uses: actions/checkout@v4
-      - run: git config --global --add safe.directory "$PWD" && scripts/test.sh ${{ matrix.arguments }}
+        with:
+          fetch-depth: 0 # the linters and the rotation read the history
+      - run: git config --global --add safe.directory "$PWD"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - name: Cache the environments of conda-forge
+        uses: actions/cache@v4
+        with:
+          path: |
+            /var/cache/superstep/conda
+            /var/cache/superstep/check
+          key: environments-${{ matrix.name }}-${{ hashFiles('environment.yml', 'scripts/lib/check_tools.yml') }}
+      - name: Cache the results of the compiler and of clang-tidy
+        uses: actions/cache@v4
+        with:
+          path: |
+            /var/cache/ccache
+            /var/cache/superstep/tidy
+          key: results-${{ matrix.name }}-${{ github.sha }}
+          restore-keys: results-${{ matrix.name }}-
+      - run: ${{ matrix.command }}
