@@ -165,6 +165,17 @@ def _is_present(column: Any) -> np.ndarray:
     return ~missing.to_numpy()
 
 
+def _warn_of_other_spellings(ids: tuple[Any, ...], types: tuple[str, ...]) -> None:
+    """Beside a column of the type uuid, whose names have hyphens and no capitals."""
+    for column, kind in zip(ids, types):
+        for name in [] if kind == "uuid" else column[:_frames.FIRST_ROWS].to_pylist():
+            with contextlib.suppress(ValueError):
+                value = uuid.UUID(bytes=name) if kind == "binary" and len(name) == 16 else uuid.UUID(name.decode())
+                if str(value).encode() != name:
+                    warn(f"the id {name!r} and the UUID {value} are different vertices; cast the columns to one type")
+                    return
+
+
 def _edge_columns(stream: Stream, choice: _frames.Choice, weight: Any, vertices: Any, skip_nulls: bool, others: list[str]) -> EdgeColumns:
     pa = _pyarrow()
     source, target = choice.source, choice.target
@@ -182,6 +193,8 @@ def _edge_columns(stream: Stream, choice: _frames.Choice, weight: Any, vertices:
         raise InputError(f"the ids are integers in some columns and not in others: {', '.join(types)}")
     if any(kind.startswith("fixed_size_binary") for kind in types) and {"binary", "uuid"} & set(types):
         raise InputError(f"equal bytes would be different ids in columns of the types {', '.join(types)}; cast them to one type")
+    if "uuid" in types:
+        _warn_of_other_spellings(ids, types)
     if weight is not None and not any(test(kept[weight].type) for test in (pa.types.is_integer, pa.types.is_floating, pa.types.is_decimal)):
         raise InputError(f"column {weight!r} has the type {kept[weight].type}, which cannot be a weight")
     weights = None if weight is None else np.array(kept[weight].to_numpy(), np.float64)

@@ -10,6 +10,7 @@
 #include "core/run/option_name.hpp"
 #include "graph/string_exchange.hpp"
 #include "names/name_list.hpp"
+#include "names/spellings.hpp"
 #include "tables/column_names.hpp"
 #include "tables/decimal_commas.hpp"
 
@@ -39,6 +40,15 @@ std::string any_known(const core::Communicator& comm, const NameDirectory& names
   const GlobalId mine = ids.empty() ? kNoVertex : std::ranges::min(ids);
   const std::array least{GlobalId{core::all_reduce_value(comm, number(mine), core::Reduce::min)}};
   return names.names_of(comm, least).front();
+}
+
+/// Of a sample, which finds a column or a part that writes its ids differently. Local.
+StringPack other_spellings_of_some(const StringPack& names) {
+  constexpr std::size_t kSampledNames = 8192;
+  StringPack spellings;
+  for (std::size_t i = 0; i < names.size(); i += 1 + names.size() / kSampledNames)
+    for (const std::string& spelling : other_spellings(names[i])) spellings.add(spelling);
+  return spellings;
 }
 
 /// Where the user has stated that ids are strings, these are remarks. Collective.
@@ -71,6 +81,10 @@ void add_doubts_about_names(const core::Communicator& comm, const NameDirectory&
           fmt::format("{} comes with and without blanks around it, and these are different vertices", in_quotes(word)));
   if (const std::string word = any_known(comm, names, whole); !word.empty())
     doubt(word, fmt::format("{} and {} are different vertices", in_quotes(word), in_quotes(word + ".0")));
+  if (const std::string word = any_known(comm, names, other_spellings_of_some(mine)); !word.empty())
+    doubt(word, fmt::format("{} also comes in another case, with other hyphens or in another type, and these are "
+                            "different vertices",
+                            in_quotes(word)));
 }
 
 /// The first of three or more columns, beside two of one type.
