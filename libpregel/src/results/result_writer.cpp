@@ -10,6 +10,8 @@
 #include "core/error.hpp"
 #include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/run/log.hpp"
 #include "pregel/results/results.hpp"
 #include "pregel/text/fields.hpp"
 #include "result_writers.hpp"
@@ -27,6 +29,21 @@ namespace {
   }
   if (name.ends_with(".csv")) return TextLayout::csv;
   return name.ends_with(".tsv") ? TextLayout::tsv : TextLayout::plain;
+}
+
+/// Plain text and HDF5 have no empty cell, and write "no vertex" among names as -1. Collective.
+void warn_if_none_is_a_name(const core::Communicator& comm, const ResultTable& table, const NameDirectory& names,
+                            const std::string& path) {
+  if (names.order() != NameOrder::bytewise) return;
+  const auto has_none = [](const NamedColumn& column) {
+    const auto* const ids = std::get_if<std::vector<GlobalId>>(&column.values);
+    return ids != nullptr && std::ranges::find(*ids, kNoVertex) != ids->end();
+  };
+  const int is_here = std::ranges::any_of(table.columns, has_none) ? 1 : 0;
+  if (core::all_reduce_value(comm, is_here, core::Reduce::max) != 0 && names.find(comm, "-1") && comm.rank() == 0)
+    core::log_warning(fmt::format(
+        "warning: {}: -1 stands for \"no vertex\" and is also a vertex's name; write .csv, which tells them apart",
+        path));
 }
 
 } // namespace
@@ -62,11 +79,18 @@ void refuse_name(const std::string& path, std::string_view name, std::string_vie
 }
 
 void require_names_fit(const core::Communicator& comm, const NameDirectory& names, const std::string& path) {
-  if (layout_of(path) != TextLayout::plain) return;
+  const std::optional<TextLayout> layout = layout_of(path);
+  const bool is_hdf5 = !layout && !tables::columnar_format_of(path);
+  if (layout != TextLayout::plain && !is_hdf5) return;
   core::agree(comm, [&] {
     const detail::StringPack& mine = names.local_list().texts; // those of a fixed form fit
-    for (std::size_t i = 0; i < mine.size(); ++i)
-      if (!fits_column(mine[i], true)) refuse_name(path, mine[i]);
+    for (std::size_t i = 0; i < mine.size(); ++i) {
+      if (!is_hdf5 && !fits_column(mine[i], true)) refuse_name(path, mine[i]);
+      if (is_hdf5 && mine[i].ends_with('\0'))
+        throw core::InputError(
+            fmt::format("cannot write {}: HDF5 would lose the zero byte at the end of the name {}; write .parquet",
+                        path, in_quotes(mine[i])));
+    }
   });
 }
 
@@ -90,6 +114,8 @@ std::uint64_t write_results(const core::Communicator& comm, const ResultTable& t
     narrow.columns.resize(std::exchange(narrow.main_columns, 0));
     return write_results(comm, narrow, names, path, options);
   }
+  if (names != nullptr && layout.value_or(TextLayout::plain) == TextLayout::plain)
+    warn_if_none_is_a_name(comm, table, *names, path);
   // The stretches decide which rows the parts of a folder have.
   const std::size_t rows = names != nullptr ? kRowsPerStretch / 8 : kRowsPerStretch;
   return layout ? write_text_results(comm, table, names, path, *layout, rows, options)

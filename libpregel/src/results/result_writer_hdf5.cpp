@@ -36,14 +36,26 @@ constexpr std::size_t kPackedBytes = std::size_t{1} << 26;
 
 enum class ElementKind { real, unsigned_integer, signed_integer, vertex, name, signed_vertex };
 
-/// "No vertex" among ids that may be negative.
-constexpr std::int64_t kNoSignedVertex = std::numeric_limits<std::int64_t>::min();
-
 struct DatasetPlan {
   std::string name;
   ElementKind kind;
   std::size_t element_bytes;
+  std::int64_t none = 0; ///< "no vertex" among signed ids
 };
+
+/// The smallest signed integer that is no id. Collective.
+std::int64_t smallest_unused_id(const core::Communicator& comm, const NameDirectory& names) {
+  const auto candidate = [](std::uint64_t position) { return signed_of(WordKey{position}); };
+  std::uint64_t low = 0, high = names.size(); // the ids ascend, so those that equal their candidate come first
+  while (low < high) {
+    const std::uint64_t middle = low + (high - low) / 2;
+    if (names.names_of(comm, std::array{GlobalId{middle}}).front() == std::to_string(candidate(middle)))
+      low = middle + 1;
+    else
+      high = middle;
+  }
+  return candidate(low);
+}
 
 ElementKind kind_of(const ResultColumn& column) {
   return std::visit(
@@ -89,7 +101,7 @@ std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vect
   for (const DatasetPlan& plan : plans) {
     offsets.push_back(hdf5::create_contiguous_dataset(file, plan.name, element_type(plan).id(), rows));
     if (plan.kind == ElementKind::vertex) hdf5::write_attribute(file, plan.name, "none", number(kNoVertex));
-    if (plan.kind == ElementKind::signed_vertex) hdf5::write_attribute(file, plan.name, "none", kNoSignedVertex);
+    if (plan.kind == ElementKind::signed_vertex) hdf5::write_attribute(file, plan.name, "none", plan.none);
   }
   hdf5::write_attribute(file, "/", "format_version", kStoredResult.version);
   hdf5::write_attribute(file, "/", "vertices", rows);
@@ -151,8 +163,12 @@ std::vector<DatasetPlan> plan_datasets(const core::Communicator& comm, const Res
   }
   if (names == nullptr) return plans;
   if (names->order() == NameOrder::signed_numbers) {
-    for (DatasetPlan& plan : plans)
-      if (&plan == &plans.front() || plan.kind == ElementKind::vertex) plan.kind = ElementKind::signed_vertex;
+    const std::int64_t none = smallest_unused_id(comm, *names);
+    for (DatasetPlan& plan : plans) {
+      if (&plan != &plans.front() && plan.kind != ElementKind::vertex) continue;
+      plan.kind = ElementKind::signed_vertex;
+      plan.none = none;
+    }
     return plans;
   }
   const std::vector<std::uint64_t> longest = longest_names(comm, table, *names, team);
@@ -196,7 +212,7 @@ std::vector<std::byte> packed_vertices(std::span<const GlobalId> ids, const Fetc
   names.find(ids, positions.data());
   std::vector<std::byte> packed(ids.size() * sizeof(std::int64_t));
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    const std::int64_t id = positions[i] == kNoNumber ? kNoSignedVertex : signed_of(names.list().words[positions[i]]);
+    const std::int64_t id = positions[i] == kNoNumber ? plan.none : signed_of(names.list().words[positions[i]]);
     std::memcpy(&packed[i * sizeof id], &id, sizeof id);
   }
   return packed;
