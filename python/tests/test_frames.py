@@ -93,6 +93,22 @@ def test_digests_and_decimals_are_ids_in_arrow():
         Graph.from_arrow(pa.table({"src": pa.array([-1], numbers.type), "dst": numbers[1:2]}))
 
 
+def test_another_spelling_beside_uuids_is_a_warning():
+    pa = pytest.importorskip("pyarrow")
+    one = uuid.UUID(int=2**127 + 0xabc)
+    ids = pa.array([one.bytes], pa.uuid())
+    for other in one.bytes, one.hex, str(one).upper():
+        with pytest.warns(UserWarning, match="different vertices"):
+            Graph.from_arrow(pa.table({"src": ids, "dst": [other]}))
+    assert edges_of(Graph.from_arrow(pa.table({"src": ids, "dst": [str(one)]}))) == [(str(one), str(one))]
+
+
+def test_hdf5_refuses_a_name_that_it_would_shorten(tmp_path):
+    graph = Graph.from_pandas(pd.DataFrame({"src": ["a"], "dst": ["a\0"]}))
+    with pytest.raises(InputError, match="zero byte"):
+        graph.wcc(output=tmp_path / "o.h5")
+
+
 def test_the_column_type_gives_the_direction(graph_of):
     assert not graph_of(pd.DataFrame({"Source": [1], "Target": [2], "Type": ["Undirected"]})).directed
     assert not graph_of(pd.DataFrame({"from_id": [1], "to_id": [2], "directed": [False]})).directed

@@ -1,6 +1,7 @@
 #include "id_cells.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "core/reading/table_record.hpp"
 #include "pregel/text/fields.hpp"
@@ -56,7 +57,8 @@ void require_ids(const tables::Table& table, std::size_t column) {
   const std::vector<tables::Column>& columns = table.layout().columns;
   const auto is_whole = [](const std::string& text) {
     const tables::Cell cell = tables::Cell::of_text(text);
-    return is_missing_number(cell) || whole_number_in(cell);
+    const std::optional<double> value = real_in(cell); // one that is too large is refused with its row
+    return is_missing_number(cell) || (value && *value == std::floor(*value));
   };
   const bool has_floats = column < columns.size() && columns[column].content == Content::real &&
                           !columns[column].type.starts_with("decimal") && columns[column].conflict.empty();

@@ -16,6 +16,11 @@ try:
 except ImportError:
     pa = None
 
+try:
+    import h5py
+except ImportError:
+    h5py = None
+
 VERTICES, ROWS = 50_000, 60_000
 
 
@@ -98,6 +103,31 @@ class Text(RealIds):
             said = self.refused("aggregate --graph g.csv --values v.csv --threads 5", "is not a vertex").err
             self.assertIn(f"v.csv:{len(vertices) + 2}: '{str(stranger)[:24]}", said)
 
+    def test_two_spellings_of_one_uuid_are_doubted(self):
+        for spell in str.upper, lambda name: name.replace("-", ""):
+            self.write_rows("g.csv", [(u, spell(v)) for u, v in rows_of("uuid")])
+            for ranks in 1, 3:
+                self.assertIn("are different vertices", self.command("wcc --graph g.csv", ranks=ranks).err)
+            self.refused("wcc --graph g.csv --strict", "--ids string confirms that")
+            self.command("wcc --graph g.csv --strict --ids string")
+        self.write_rows("g.csv", rows_of("uuid and a word"))
+        self.assertNotIn("different vertices", self.command("wcc --graph g.csv").err)
+
+    def test_no_vertex_is_told_from_the_name_minus_one(self):
+        self.write_rows("g.csv", [("a", "-1"), ("-1", "b"), ("c", "a")])
+        for output, is_ambiguous in ("o.txt", True), ("o.h5", True), ("o.csv", False):
+            said = self.command(f"bfs --graph g.csv --ids string --source a --parents --output {output}", ranks=2).err
+            self.assertEqual("is also a vertex's name" in said, is_ambiguous, said)
+
+    @unittest.skipUnless(h5py, "needs h5py")
+    def test_no_vertex_is_no_signed_id_in_hdf5(self):
+        least = -2**63
+        self.write_rows("g.csv", [(least, least + 1), (least + 1, least + 3), (7, least)])
+        self.command(f"bfs --graph g.csv --source={least} --parents --output o.h5", ranks=2)
+        with h5py.File(self.work / "o.h5") as file:
+            self.assertEqual(file["parent"].attrs["none"], least + 2)
+            self.assertEqual(file["parent"][1:].tolist(), [least, least + 1, least + 2])
+
     def test_the_metrics_have_each_phase(self):
         self.write_rows("g.csv", rows_of("url"))
         self.command("wcc --graph g.csv --output o.csv --metrics m.json", ranks=2)
@@ -136,6 +166,22 @@ class Columnar(RealIds):
                     found = pq.read_table(self.work / "o.parquet")
                     self.assertEqual(found.schema.types, [kind_of_ids] * 2)
                     self.assertTrue(found.to_pydict() == wanted)
+
+    def test_equal_bytes_in_two_types_are_doubted(self):
+        ids = [b"0123456789abcde" + bytes([letter]) for letter in b"xyz"]
+        for other in pa.binary(), pa.uuid():
+            pq.write_table(pa.table({"source": pa.array(ids[:2], pa.binary(16)), "target": pa.array(ids[1:], other)}),
+                           self.work / "g.parquet")
+            self.assertIn("are different vertices", self.command("wcc --graph g.parquet").err)
+
+    def test_a_float_is_an_id_while_it_is_exact(self):
+        for large in 2**24 - 1, 2**25:
+            pq.write_table(pa.table({"source": pa.array([1.0, float(large)], pa.float32()), "target": pa.array([2, 2], pa.float32())}),
+                           self.work / "g.parquet")
+            if large < 2**24:
+                self.expect("wcc --graph g.parquet", f"1:1 2:1 {large}:1")
+            else:
+                self.refused("wcc --graph g.parquet", "row 2")
 
     def test_the_first_bad_row_is_named_on_any_threads(self):
         sources = [None if i >= 23_456 and i % 1000 == 456 else f"n{i}" for i in range(ROWS)]
