@@ -62,6 +62,8 @@ class BatchBuilder {
 
   RowCounts counts{};                 ///< of this thread
   std::uint64_t doubtful_records = 0; ///< they may be comments
+  /// Where the first rows have shown no escapes: records with an escaped quote, and those whose doubled backslashes were kept.
+  std::uint64_t late_escapes = 0, kept_backslashes = 0;
   std::vector<std::uint64_t> noticed; ///< by the filter
 
  private:

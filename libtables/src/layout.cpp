@@ -150,9 +150,11 @@ class LayoutFinder {
     lines_ = first_lines(samples_.front().records);
     text_.grammar = core::RecordGrammar(separator, source_.trims || blank_follows_each(lines_, separator));
     find_spare_field();
-    text_.has_escapes = std::ranges::any_of(samples_.front().records, [&](const SampledLine& line) {
+    const auto has_escaped_quote = [&](const SampledLine& line) {
       return !begins_like_comment(line.text) && !text_.grammar.split(line.text) && split(line.text);
-    });
+    };
+    text_.has_escapes = std::ranges::any_of(
+        samples_, [&](const Sample& sample) { return std::ranges::any_of(sample.records, has_escaped_quote); });
     if (source_.separator == '\0') layout_.guessed = name_of_separator(separator);
     layout_.plan.choices.clear(); // those of a list
     layout_.plan.choose("separator", name_of_separator(separator),

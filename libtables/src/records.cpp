@@ -91,6 +91,7 @@ void RecordParser::parse(int thread, Place place, std::string_view lines) {
   if (head.order != order_) use_order(head.order);
   if (plan_.scan.take_lines && plan_.layout.is_list && !text_.has_quotes && !(text_.by_tabs && has_empty_cell(lines)))
     return throw_if_bad(place, plan_.scan.take_lines(thread, lines));
+  has_backslashes_ = !plan_.layout.is_list && lines.find(R"(\\)") != std::string_view::npos;
   rows_.begin_part(parts_.all()[part].path);
   const std::optional<BadLine> bad = for_each_raw_line(
       lines,
@@ -135,9 +136,15 @@ const char* RecordParser::parse_line(const char* line, const char* end, Place pl
     next = parse_dictionary_line(line, end, cells);
   else
     next = parse_list_line(line, end, cells);
-  const auto has = [&](std::string_view text) { return std::string_view(line, next).find(text) != text.npos; };
-  if (next == nullptr ? !plan_.layout.is_list : text_.has_escapes && has(R"(\\)"))
+  const auto has_backslashes = [&] {
+    return has_backslashes_ && std::string_view(line, next).find(R"(\\)") != rest.npos;
+  };
+  if (next == nullptr ? !plan_.layout.is_list : text_.has_escapes && has_backslashes()) {
     next = parse_escaped_record(line, end, cells);
+    if (!text_.has_escapes) ++rows_.late_escapes;
+  }
+  if (next != nullptr && !text_.has_escapes && has_backslashes() && has_kept_backslashes({line, next}, cells))
+    ++rows_.kept_backslashes;
   if (next == nullptr || is_empty) rows_.drop_last_row();
   if (is_empty) ++rows_.counts.empty;
   return next;
@@ -195,6 +202,17 @@ const char* RecordParser::parse_escaped_record(const char* p, const char* end, C
   bool is_empty = false;
   if (parse_record(copy, copy + record->text.size() + 1, cells, is_empty) == nullptr) return nullptr;
   return next_line(p + record->bytes);
+}
+
+/// Whether a cell would be another if the table had been known to have escapes.
+bool RecordParser::has_kept_backslashes(std::string_view record, const Cell* cells) const {
+  const auto has_pair = [](const Cell& cell) {
+    return cell.is_text() && cell.text().find(R"(\\)") != std::string_view::npos;
+  };
+  if (std::none_of(cells, cells + plan_.columns.size(), has_pair)) return false;
+  const std::optional<RewrittenRecord> if_known = with_doubled_quotes(record, text_.grammar.separator(), true);
+  const std::optional<RewrittenRecord> as_read = with_doubled_quotes(record, text_.grammar.separator(), false);
+  return if_known && if_known->text != (as_read ? std::string_view(as_read->text) : record.substr(0, if_known->bytes));
 }
 
 const char* RecordParser::parse_list_line(const char* p, const char* end, Cell* cells) {

@@ -35,6 +35,7 @@ class RecordParser {
   /// `end`: of the block if quotes may hold line breaks, else null.
   [[nodiscard]] const char* take_field(const core::RecordGrammar& grammar, const char* p, const char* end,
                                        std::string_view& field);
+  [[nodiscard]] bool has_kept_backslashes(std::string_view record, const Cell* cells) const;
   void store(std::size_t column, std::string_view field, Cell* cells) const noexcept;
   [[nodiscard]] std::string why_not(std::string_view line) const;
 
@@ -47,6 +48,7 @@ class RecordParser {
   std::size_t order_ = 0;                           // of the part's columns
   std::size_t width_ = 0;                           // of a record
   bool is_ambiguous_ = false;                       // the bad line may be a comment
+  bool has_backslashes_ = false;                    // the block has a doubled one
   std::size_t needed_ = 0;                          // fields of a list
   std::vector<std::size_t> first_cell_, next_cell_; // the cells of a row that get a field, as linked lists
   std::string scratch_;
