@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/reading/input_file.hpp"
 #include "core/reading/table_record.hpp"
 #include "core/run/option_name.hpp"
 #include "graph/string_exchange.hpp"
@@ -61,7 +62,7 @@ void add_doubts_about_names(const core::Communicator& comm, const NameDirectory&
       plan.guess("name", in_quotes(word),
                  fmt::format("{}; {} string confirms that", warning, core::option_name("ids")));
   };
-  StringPack missing, trimmed, whole;
+  StringPack missing, trimmed, whole, unmarked;
   for (const std::string_view word : tables::kWordsForNull)
     if (comm.rank() == 0) missing.add(word);
   if (const std::string word = any_known(comm, names, missing); !word.empty()) {
@@ -73,12 +74,17 @@ void add_doubts_about_names(const core::Communicator& comm, const NameDirectory&
   const StringPack& mine = names.local_list().texts; // names of a fixed form raise no doubt
   for (std::size_t i = 0; i < mine.size(); ++i) {
     if (is_blank(mine[i].front()) || is_blank(mine[i].back())) trimmed.add(core::trimmed(mine[i]));
+    if (mine[i].starts_with(core::kByteOrderMark)) unmarked.add(mine[i].substr(core::kByteOrderMark.size()));
     if (mine[i].ends_with(".0") && whole_number_in(tables::Cell::of_text(mine[i])))
       whole.add(mine[i].substr(0, mine[i].size() - 2));
   }
   if (const std::string word = any_known(comm, names, trimmed); !word.empty())
     doubt(word,
           fmt::format("{} comes with and without blanks around it, and these are different vertices", in_quotes(word)));
+  if (const std::string word = any_known(comm, names, unmarked); !word.empty())
+    doubt(word, fmt::format("{} comes with and without a byte order mark, as where files were joined, and these are "
+                            "different vertices",
+                            in_quotes(word)));
   if (const std::string word = any_known(comm, names, whole); !word.empty())
     doubt(word, fmt::format("{} and {} are different vertices", in_quotes(word), in_quotes(word + ".0")));
   if (const std::string word = any_known(comm, names, other_spellings_of_some(mine)); !word.empty())

@@ -23,6 +23,23 @@ std::optional<std::size_t> find_unknown(const DistributedGraph& graph, const std
   return first == ids.end() ? std::nullopt : std::optional(static_cast<std::size_t>(first - ids.begin()));
 }
 
+/// A first line of names is a pair, unless the graph has neither of them. Collective.
+static tables::Table open_pairs(const core::Communicator& comm, const std::string& path, const NameDirectory* names) {
+  tables::Source source{.name = path,
+                        .keys = 2,
+                        .names = has_text_ids(names),
+                        .usually_headed = !has_text_ids(names),
+                        .quoted_lists = names != nullptr,
+                        .content = "pairs"};
+  tables::Table table(comm, source);
+  const tables::Layout& layout = table.layout();
+  if (source.usually_headed || layout.has_header || layout.is_list || layout.sample.empty()) return table;
+  const auto is_vertex = [&](const std::string& word) { return names->find(comm, word).has_value(); };
+  if (std::ranges::any_of(layout.sample.front(), is_vertex)) return table;
+  source.usually_headed = true;
+  return {comm, source};
+}
+
 std::vector<Edge> read_vertex_pairs(const std::string& path, const DistributedGraph& graph,
                                     const NameDirectory* names) {
   core::ThreadTeam alone(1);
@@ -32,12 +49,7 @@ std::vector<Edge> read_vertex_pairs(const std::string& path, const DistributedGr
 std::vector<Edge> detail::read_vertex_pairs(const std::string& path, const DistributedGraph& graph,
                                             const NameDirectory* names, core::ThreadTeam& team) {
   const core::Communicator& comm = *graph.comm;
-  const tables::Table table(comm, {.name = path,
-                                   .keys = 2,
-                                   .names = has_text_ids(names),
-                                   .usually_headed = !has_text_ids(names),
-                                   .quoted_lists = names != nullptr,
-                                   .content = "pairs"});
+  const tables::Table table = open_pairs(comm, path, names);
   const EdgeColumns chosen = choose_edge_columns(table, {.graph_file = path});
   tables::Plan plan = table.layout().plan;
   if (!chosen.plan.doubts().empty()) {

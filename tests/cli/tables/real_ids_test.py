@@ -113,6 +113,32 @@ class Text(RealIds):
         self.write_rows("g.csv", rows_of("uuid and a word"))
         self.assertNotIn("different vertices", self.command("wcc --graph g.csv").err)
 
+    def test_escapes_in_any_part_decide_on_backslashes(self):
+        name, quote = r'"CORP\\ann, jr"', r'"say \"hi\""'
+        self.write("g/p0.csv", f"src,dst\n{name},bob\n")
+        self.write("g/p1.csv", f"src,dst\n{name},{quote}\n")
+        self.expect("bfs --graph g --source bob --undirected --strict", r'CORP\ann, jr:1 bob:0 say "hi":2', ranks=2)
+
+    def test_escapes_that_show_late_are_doubted(self):
+        between = "".join(f"v{i},v{i + 1},x\n" for i in range(ROWS))
+        for first, is_doubted in (r'"CORP\\ann, jr",bob,x', True), (r'ann,bob,"C:\\"', False), (r"CORP\\ann,bob,x", False):
+            self.write("g.csv", f"src,dst,note\n{first}\n{between}" + r'bob,eve,"say \"hi\" now"' + "\n")
+            for ranks in 1, 3:
+                said = self.command("wcc --graph g.csv", ranks=ranks).err
+                self.assertEqual("two backslashes in 1 row" in said, is_doubted, said)
+
+    def test_a_byte_order_mark_within_a_file_is_doubted(self):
+        self.write("g.csv", "src,dst\na@x,b@x\n\ufeffb@x,c@x\n")
+        self.assertIn("with and without a byte order mark", self.command("wcc --graph g.csv").err)
+
+    def test_pairs_of_names_may_have_any_header(self):
+        self.write_rows("g.csv", [pair.split() for pair in ("a@x b@x", "b@x c@x", "c@x a@x", "a@x d@x", "d@x c@x")])
+        for header in "first,second\n", "":
+            self.write("p.csv", header + "b@x,d@x\na@x,c@x\n")
+            self.expect("similarity --graph g.csv --undirected --pairs p.csv", "a@x:c@x:0.5 b@x:d@x:1", ranks=2)
+        self.write("p.csv", "y@x,z@x\na@x,c@x\n")
+        self.refused("similarity --graph g.csv --undirected --pairs p.csv", "p.csv:1: 'y@x' is not a vertex")
+
     def test_no_vertex_is_told_from_the_name_minus_one(self):
         self.write_rows("g.csv", [("a", "-1"), ("-1", "b"), ("c", "a")])
         for output, is_ambiguous in ("o.txt", True), ("o.h5", True), ("o.csv", False):
