@@ -9,6 +9,7 @@
 
 #include "dictionaries.hpp"
 #include "escaped_quotes.hpp"
+#include "field_ends.hpp"
 #include "line_blocks.hpp"
 
 namespace tables {
@@ -93,11 +94,20 @@ void RecordParser::parse(int thread, Place place, std::string_view lines) {
     return throw_if_bad(place, plan_.scan.take_lines(thread, lines));
   has_backslashes_ = !plan_.layout.is_list && lines.find(R"(\\)") != std::string_view::npos;
   rows_.begin_part(parts_.all()[part].path);
+  bool may_be_plain = FieldEnds::kIsSupported && !plan_.layout.is_list && text_.grammar.separator() != ' ' &&
+                      lines.find('"') == std::string_view::npos;
+  std::size_t misses = 0; // in a row
   const std::optional<BadLine> bad = for_each_raw_line(
       lines,
       [&](const char* line, const char* end) {
+        constexpr std::size_t kMostMisses = 8;
+        const Place here = place + static_cast<Place>(line - lines.data());
+        const char* const next = may_be_plain ? parse_plain_records(line, end, here) : line;
+        misses = next == line ? misses + 1 : 0;
+        may_be_plain = may_be_plain && misses < kMostMisses;
+        if (next != line) return next;
         if (rows_.is_full()) rows_.flush();
-        return parse_line(line, end, place + static_cast<Place>(line - lines.data()));
+        return parse_line(line, end, here);
       },
       [&](std::string_view line) { return why_not(line); });
   rows_.flush();
@@ -155,6 +165,35 @@ const char* RecordParser::parse_line(const char* line, const char* end, Place pl
   if (column >= first_cell_.size() || field.empty()) return;
   for (std::size_t cell = first_cell_[column]; cell != kNoCell; cell = next_cell_[cell])
     cells[cell] = Cell::of_text(field);
+}
+
+const char* RecordParser::parse_plain_records(const char* line, const char* end, Place place) {
+  const char separator = text_.grammar.separator();
+  const std::string_view header = text_.header_line;
+  for (FieldEnds ends(line, separator); line != end;) {
+    const bool may_be_header =
+        !header.empty() && *line == header.front() && std::string_view(line, end).starts_with(header);
+    if (is_comment_sign(*line) || *line == core::kByteOrderMark.front() || may_be_header) break;
+    if (rows_.is_full()) rows_.flush();
+    Cell* const cells = rows_.add_rows(place, 1);
+    std::size_t column = 0;
+    bool has_blank = false;
+    const char* stop = nullptr;
+    for (const char* field = line; stop == nullptr || *stop == separator; field = stop + 1) {
+      stop = ends.next();
+      has_blank = has_blank || is_blank(*field) || (stop != field && is_blank(stop[-1]));
+      store(column++, {field, stop}, cells);
+    }
+    const bool has_text = static_cast<std::size_t>(stop - line) >= column; // more than separators
+    if (*stop == '\r' && stop[1] == '\n') stop = ends.next();
+    if (*stop != '\n' || column != width_ || has_blank || !has_text) {
+      rows_.drop_last_row();
+      break;
+    }
+    place += static_cast<Place>(stop + 1 - line);
+    line = stop + 1;
+  }
+  return line;
 }
 
 [[gnu::always_inline]] inline const char* RecordParser::take_field(const core::RecordGrammar& grammar, const char* p,

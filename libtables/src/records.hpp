@@ -26,6 +26,8 @@ class RecordParser {
 
  private:
   void use_order(std::size_t order);
+  /// Takes the records that need no closer look, from lines without quotes. Returns the first other line, or `end`.
+  [[nodiscard]] const char* parse_plain_records(const char* line, const char* end, Place place);
   /// These return the next line, or null for a bad one.
   [[nodiscard]] const char* parse_line(const char* line, const char* end, Place place);
   [[nodiscard]] const char* parse_record(const char* p, const char* end, Cell* cells, bool& is_empty);

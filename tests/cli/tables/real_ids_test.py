@@ -139,6 +139,24 @@ class Text(RealIds):
         self.write("p.csv", "y@x,z@x\na@x,c@x\n")
         self.refused("similarity --graph g.csv --undirected --pairs p.csv", "p.csv:1: 'y@x' is not a vertex")
 
+    def test_odd_lines_among_plain_ones(self):
+        rows = rows_of("url")[:3000]
+        wanted = [{"id": vertex, "component": least} for vertex, least in components_of(rows)]
+        for separator, end in (",", "\n"), ("\t", "\r\n"), (";", "\r\n"):
+            header = separator.join(("source", "note", "target"))
+            odd = ["", separator * 2, "# a comment", header, "\ufeff" + header]
+            lines = [header]
+            for i, (u, v) in enumerate(rows):
+                lines.append(separator.join((u, ["", "x", " x", "x ", "a\vb"][i % 7 % 5], v)))
+                if i % 100 == 99:
+                    lines.append(odd[i // 100 % len(odd)])
+            with self.subTest(separator=separator):
+                self.write("g.csv", end.join(lines))
+                self.command("wcc --graph g.csv --output o.csv --threads 3")
+                self.assertTrue(read_csv(self.work / "o.csv") == wanted)
+                self.write("g.csv", end.join([*lines, f"a{separator}b", *lines[1:50]]))
+                self.refused("wcc --graph g.csv", f"g.csv:{len(lines) + 1}: 2 fields where the header has 3")
+
     def test_no_vertex_is_told_from_the_name_minus_one(self):
         self.write_rows("g.csv", [("a", "-1"), ("-1", "b"), ("c", "a")])
         for output, is_ambiguous in ("o.txt", True), ("o.h5", True), ("o.csv", False):
