@@ -7,17 +7,28 @@
 #include <iterator>
 #include <utility>
 
+#include "keys/word_sort.hpp"
 #include "pregel/detail/thresholds.hpp"
 #include "slot_sets.hpp"
 
 namespace pregel {
 namespace {
 
+/// Leaves each link once, ascending, with its larger end first.
 void simplify(std::vector<LabelLink>& links) {
-  std::erase_if(links, [](const LabelLink& link) { return link.high == link.low; });
-  for (LabelLink& link : links) link = {std::max(link.high, link.low), std::min(link.high, link.low)};
-  std::sort(links.begin(), links.end());
-  links.erase(std::unique(links.begin(), links.end()), links.end());
+  std::vector<SortItem> items;
+  items.reserve(links.size());
+  for (const auto& [a, b] : links)
+    if (a != b) items.push_back({number(std::max(a, b)), number(std::min(a, b))});
+  WordSorter().sort(items);
+  links.clear();
+  for_each_run(items, [&](std::span<SortItem> of_one_end) {
+    if (of_one_end.size() > 1) std::ranges::sort(of_one_end, {}, &SortItem::payload);
+    for (const SortItem& item : of_one_end) {
+      const LabelLink link{GlobalId{item.word}, GlobalId{item.payload}};
+      if (links.empty() || links.back() != link) links.push_back(link);
+    }
+  });
 }
 
 /// smallest_linked() for the links of all ranks. Local.
@@ -62,16 +73,16 @@ class LabelForest {
 
   /// Asks once for a vertex that is named many times, as the root of a large tree is: its owner would get all questions.
   void replace_by_parents(std::vector<GlobalId>& vertices) {
-    std::vector<std::pair<GlobalId, std::size_t>> sorted(vertices.size());
-    for (std::size_t i = 0; i < sorted.size(); ++i) sorted[i] = {vertices[i], i};
-    if (!std::ranges::is_sorted(vertices)) std::ranges::sort(sorted, {}, &std::pair<GlobalId, std::size_t>::first);
+    std::vector<SortItem> sorted(vertices.size());
+    for (std::size_t i = 0; i < sorted.size(); ++i) sorted[i] = {number(vertices[i]), i};
+    if (!std::ranges::is_sorted(vertices)) WordSorter().sort(sorted);
     std::vector<GlobalId> distinct;
     for (const auto& [vertex, place] : sorted)
-      if (distinct.empty() || distinct.back() != vertex) distinct.push_back(vertex);
+      if (distinct.empty() || number(distinct.back()) != vertex) distinct.push_back(GlobalId{vertex});
     const std::vector<GlobalId> parents = parents_of(distinct);
     std::size_t at = 0;
     for (const auto& [vertex, place] : sorted) {
-      if (distinct[at] != vertex) ++at;
+      if (number(distinct[at]) != vertex) ++at;
       vertices[place] = parents[at];
     }
   }
