@@ -76,7 +76,8 @@ Algorithm vertex_program_row(std::string_view name, std::string_view summary, Pr
       core::log_warning(
           "warning: begin_superstep() is not const, and the program has no serialize(): a recovery loses what it "
           "carries from one superstep to the next. An empty serialize() says that it carries nothing.");
-    const ProgramInputs inputs(graph, graph_needs_of(program), program.members->fields(), options, team);
+    const ProgramInputs inputs(graph, graph_needs_of(program), program.members->fields(), options, team,
+                               *program.reads_in_edges);
     return program.run(graph, team, inputs, options, run_options);
   };
   return row;

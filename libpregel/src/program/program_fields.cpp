@@ -191,7 +191,7 @@ void refuse_unread_column() {
 }
 
 ProgramInputs::ProgramInputs(const DistributedGraph& graph, const GraphNeeds& needs, ProgramFields fields,
-                             const AlgorithmOptions& options, core::ThreadTeam& team)
+                             const AlgorithmOptions& options, core::ThreadTeam& team, bool reads_in_edges)
     : fields_(std::move(fields)) {
   for (const auto& field : fields_) {
     if (field->role == FieldRole::option)
@@ -202,6 +202,7 @@ ProgramInputs::ProgramInputs(const DistributedGraph& graph, const GraphNeeds& ne
   }
   WantedColumns wanted = wanted_columns(fields_, options);
   wanted.both_ways = needs.path == MessagePath::both_ways;
+  wanted.reads_in_edges = reads_in_edges;
   if (needs.directions && !wanted.of_edges.empty())
     refuse_on_all_ranks("columns of edges do not go with GraphNeeds::directions; read edges() and in_edges() instead");
   const auto columns = std::make_shared<const TypedColumns>(read_columns(graph, options.names, wanted, team));

@@ -168,8 +168,10 @@ class ColumnReader {
       return std::move(found.cells);
     };
     const bool both_ways = wanted_.both_ways || !graph_.directed;
-    columns.in_edges = cells_of(both_ways ? ArcList::in_arcs_both_ways : ArcList::in_arcs);
-    if (!both_ways && graph_.out_edges.built()) columns.out_edges = cells_of(ArcList::out_edges);
+    const bool has_out_edges = !both_ways && graph_.out_edges.built();
+    if (wanted_.reads_in_edges || !has_out_edges)
+      columns.in_edges = cells_of(both_ways ? ArcList::in_arcs_both_ways : ArcList::in_arcs);
+    if (has_out_edges) columns.out_edges = cells_of(ArcList::out_edges);
     if (core::all_reduce_value(comm_, has_merged_rows ? 1 : 0, core::Reduce::max) != 0 && comm_.rank() == 0)
       core::log_warning("warning: " + wanted_.edge_table.graph_file +
                         ": repeated edges are merged, and keep the columns of one of their rows");

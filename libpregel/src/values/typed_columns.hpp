@@ -34,6 +34,7 @@ struct WantedColumns {
   std::string vertex_table, id_column;
   bool may_list_others = false; ///< the table of vertices may have some that the graph has left out
   bool both_ways = false;       ///< each edge of a directed graph has two arcs
+  bool reads_in_edges = true;   ///< else in-edges get cells only where they also serve as the out-edges
   std::vector<WantedColumn> of_vertices, of_edges;
   std::optional<GivenRows> given_vertices, given_edges; ///< instead of the files, whose names then serve for messages
 };

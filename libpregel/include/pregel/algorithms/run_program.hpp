@@ -117,6 +117,7 @@ struct ProgramDescription {
   bool has_unnamed_result;
   RunFunction* run;
   HubSplit allowed_split;
+  const bool* reads_in_edges; ///< known once main() has begun
 };
 /// Lowers needs.hubs to what the program of `row` can run on, which would otherwise be refused once a graph has a hub.
 /// Local.
@@ -218,7 +219,8 @@ template <class P>
          .may_lose_state = PreparesSupersteps<P> && !PreparesSupersteps<const P> && !HasSerializableState<P>,
          .has_unnamed_result = !NamesResultColumns<P> && (HasResultOfValue<P> || HasResultOfVertex<P>),
          .run = run,
-         .allowed_split = allowed_split_of<P>()});
+         .allowed_split = allowed_split_of<P>(),
+         .reads_in_edges = &reads_in_edges<P>});
   } else {
     return {};
   }

@@ -95,7 +95,7 @@ class ProgramInputs {
  public:
   /// Reads the options and the columns. InputError. Collective.
   ProgramInputs(const DistributedGraph& graph, const GraphNeeds& needs, ProgramFields fields,
-                const AlgorithmOptions& options, core::ThreadTeam& team);
+                const AlgorithmOptions& options, core::ThreadTeam& team, bool reads_in_edges = true);
 
   /// The members that `make` constructs get their values. Local, as all that follow.
   void construct(core::FunctionRef<void()> make) const;
