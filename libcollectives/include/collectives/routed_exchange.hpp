@@ -1,13 +1,12 @@
 // Sending each item of a stream to the rank that owns it, in rounds whose buffers are bounded: what loaders, direct
 // messages and result writers share.
 //
-// Items are staged in one segment per destination. When a segment is full its rank takes part in a round: an
-// MPI_Alltoall of one word per pair (how much, and whether the rank has run dry or failed), then one message per pair
-// that has items, or two hops on many ranks (core/mpi/grid_exchange.hpp).
-// Ranks that have run dry keep answering rounds until all have. A segment holds items_per_round / P
-// items, so that a rank receives about items_per_round items at most even when all others send to it alone. Items for
-// the rank itself never see MPI: they are consumed straight from their segment, which is kept small enough for the
-// cache, whenever it is full.
+// Items are staged in one segment per destination. When a segment is full its rank takes part in a round: an all-reduce
+// announces the blocks, and whether a rank has more or has failed. The blocks travel by MPI_Alltoallv where most pairs of
+// ranks have many items, and else as messages. Ranks that have run dry keep answering rounds until all have.
+// A segment holds items_per_round / P items, so that a rank receives about items_per_round items at most even when all
+// others send to it alone. Items for the rank itself never see MPI: they are consumed straight from their segment, which is
+// kept small enough for the cache, whenever it is full.
 //
 // Items of one sender arrive in the order in which it pushed them; within a round, senders come in rank order.
 #pragma once

@@ -4,6 +4,7 @@
 #include <cassert>
 #include <cstdint>
 #include <cstring>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -28,6 +29,7 @@ class RawBuffer {
   ~RawBuffer();
 
   [[nodiscard]] std::byte* data() const noexcept { return block_; }
+  [[nodiscard]] std::size_t size() const noexcept { return bytes_; }
   /// The content is lost when it grows.
   void require(std::size_t bytes);
   void swap(RawBuffer& other) noexcept;
@@ -37,8 +39,8 @@ class RawBuffer {
   std::byte* block_ = nullptr;
 };
 
-/// The items of a round by destination: segments of equal capacity in one block. A segment is full at its threshold;
-/// behind it is slack for what the current produce call still pushes.
+/// The items of a round, in a segment for each destination. A segment is full at its threshold, but takes all that the
+/// current produce call still pushes. So a record of any length that one call pushes as bytes arrives in one piece.
 class RoutedStage {
  public:
   RoutedStage(int ranks, int self, ItemLayout item, std::size_t items_per_round);
@@ -64,19 +66,17 @@ class RoutedStage {
 
  private:
   struct Segment {
-    std::byte* next;
-    std::byte* end; // where a push has to look: the threshold, later the end of the slack
+    std::byte* next = nullptr;
+    std::byte* end = nullptr; // where a push has to look: the threshold, later the end of the buffer
   };
 
-  [[nodiscard]] std::byte* segment_begin(std::size_t destination) const noexcept;
-  /// The segment has reached its threshold, or the end of its slack.
   void make_room(Segment& segment);
-  void enlarge();
 
-  std::size_t self_, alignment_;
-  std::size_t remote_threshold_ = 0, local_threshold_ = 0, capacity_ = 0; // in bytes
+  std::size_t self_;
+  ItemLayout item_;
+  std::size_t remote_threshold_ = 0, local_threshold_ = 0; // in bytes
   std::vector<Segment> segments_;
-  RawBuffer block_;
+  std::deque<RawBuffer> buffers_; // of the segments, allocated at their first item
   bool remote_full_ = false, local_full_ = false;
 };
 
@@ -91,10 +91,20 @@ struct Push {
   void all(int destination, std::span<const T> items) const { stage.push(destination, std::as_bytes(items)); }
 };
 
+using Produce = core::FunctionRef<bool(RoutedStage&)>;
+using Consume = core::FunctionRef<void(int source, std::span<const std::byte> items)>;
+/// Moves the items of a round, of which the first counts.send_counts[0] are for rank 0, and so on. Sets the rest of `counts`,
+/// and returns the smallest `key` of all ranks. Collective.
+using RoundTransport =
+    core::FunctionRef<std::uint64_t(const std::byte* items, core::ExchangeCounts& counts, std::uint64_t key,
+                                    core::FunctionRef<std::byte*(std::size_t items)> make_room)>;
+
 /// routed_exchange() for items of any type. Collective.
-void route_bytes(const core::Communicator& comm, ItemLayout item, core::FunctionRef<bool(RoutedStage&)> produce,
-                 core::FunctionRef<void(int source, std::span<const std::byte> items)> consume,
+void route_bytes(const core::Communicator& comm, ItemLayout item, Produce produce, Consume consume,
                  std::size_t items_per_round = kItemsPerRound);
+/// The same with a transport of the caller's. Collective.
+void route_bytes(const core::Communicator& comm, ItemLayout item, Produce produce, Consume consume,
+                 std::size_t items_per_round, RoundTransport transport);
 
 } // namespace collectives::detail
 
