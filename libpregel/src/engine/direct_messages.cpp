@@ -7,27 +7,44 @@
 #include <string>
 #include <vector>
 
-#include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "message_order.hpp"
 #include "pregel/engine/serialized_boundary.hpp"
+#include "pregel/graph/item_exchange.hpp"
 
 namespace pregel {
 
+std::uint64_t detail::route_blocks(const core::Communicator& comm, core::FunctionRef<bool(SendBlock)> produce,
+                                   core::FunctionRef<void(std::size_t, const std::string&)> take) {
+  const auto produce_records = [&](collectives::detail::RoutedStage& stage) {
+    return produce([&](std::size_t rank, std::string_view block) {
+      const std::size_t length = block.size();
+      stage.push(static_cast<int>(rank), std::as_bytes(std::span(&length, 1)));
+      stage.push(static_cast<int>(rank), std::as_bytes(std::span(block)));
+    });
+  };
+  std::string block;
+  ItemExchange exchange(comm);
+  exchange.route({1, 1}, produce_records, [&](int sender, std::span<const std::byte> records) {
+    while (!records.empty()) {
+      assign_bytes(block, take_with_length(records));
+      take(static_cast<std::size_t>(sender), block);
+    }
+  });
+  return exchange.items_sent();
+}
+
 std::vector<std::string> exchange_archives(const core::Communicator& comm, const std::vector<std::string>& blocks) {
-  std::string send;
-  std::vector<std::size_t> counts;
-  for (const std::string& block : blocks) {
-    counts.push_back(block.size());
-    send += block;
-  }
-  core::ExchangeCounts exchange;
-  exchange.update(comm, counts);
-  std::string receive(exchange.receive_total, '\0');
-  core::all_to_all_varying(comm, send.data(), receive.data(), exchange);
-  std::vector<std::string> received;
-  for (std::size_t p = 0; p < blocks.size(); ++p)
-    received.push_back(receive.substr(exchange.receive_offsets[p], exchange.receive_counts[p]));
+  constexpr std::size_t kBytesAtATime = 16384;
+  std::size_t done = 0; // of each block
+  const auto produce = [&](detail::SendBlock send) {
+    for (std::size_t rank = 0; rank < blocks.size(); ++rank)
+      if (done < blocks[rank].size()) send(rank, std::string_view(blocks[rank]).substr(done, kBytesAtATime));
+    done += kBytesAtATime;
+    return std::ranges::any_of(blocks, [&](const std::string& block) { return done < block.size(); });
+  };
+  std::vector<std::string> received(blocks.size());
+  detail::route_blocks(comm, produce, [&](std::size_t sender, const std::string& piece) { received[sender] += piece; });
   return received;
 }
 
@@ -119,13 +136,10 @@ std::optional<LocalId> DirectList::find_target(const DistributedGraph& graph, Gl
 ExchangeVolume DirectList::exchange_bytes(const DistributedGraph& graph, std::span<const std::byte> outbox,
                                           UnknownTarget policy, std::uint64_t superstep) {
   const std::size_t bytes = messages_.traits().bytes;
-  std::uint64_t remote = 0;
   const auto produce = [&](collectives::detail::RoutedStage& stage) {
-    constexpr std::size_t kMessagesPerCall = 4096;
-    for (std::size_t i = 0; i < kMessagesPerCall && !outbox.empty(); ++i) {
-      const int owner = graph.owner(header_at(outbox.data()).target);
-      if (owner != graph.comm->rank()) ++remote;
-      std::memcpy(stage.next_place(owner, bytes), outbox.data(), bytes);
+    constexpr std::size_t kBytesPerCall = 65536;
+    for (std::size_t pushed = 0; pushed < kBytesPerCall && !outbox.empty(); pushed += bytes) {
+      std::memcpy(stage.next_place(graph.owner(header_at(outbox.data()).target), bytes), outbox.data(), bytes);
       outbox = outbox.subspan(bytes);
     }
     return !outbox.empty();
@@ -141,8 +155,9 @@ ExchangeVolume DirectList::exchange_bytes(const DistributedGraph& graph, std::sp
       sorted_ = false;
     }
   };
-  collectives::detail::route_bytes(*graph.comm, {bytes, messages_.traits().alignment}, produce, consume);
-  return {remote, remote * bytes};
+  ItemExchange exchange(graph);
+  exchange.route({bytes, messages_.traits().alignment}, produce, consume);
+  return {exchange.items_sent(), exchange.items_sent() * bytes};
 }
 
 } // namespace detail

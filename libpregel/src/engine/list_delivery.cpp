@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "fold_modes.hpp"
+#include "pregel/graph/item_exchange.hpp"
 
 namespace pregel::detail {
 
@@ -12,61 +13,69 @@ ListDelivery::ListDelivery(UntypedRun& run) : DirectDelivery(run, true), local_l
   for (SendBuffers& buffers : buffers_) buffers.local = UntypedVector(arrived_.elements().traits());
 }
 
+/// The remote lists include those to vertices that do not exist.
 ExchangeVolume ListDelivery::exchange(const Sending& sending) {
-  const core::Communicator& comm = *run_.core.graph.comm;
+  const DistributedGraph& graph = run_.core.graph;
+  std::vector<Last> last_to(static_cast<std::size_t>(graph.comm->size())), last_from(last_to.size());
   ExchangeVolume volume;
+  std::size_t thread = 0, next = 0;
+  const auto produce = [&](collectives::detail::RoutedStage& stage) {
+    const auto& lists = buffers_[thread].remote_lists;
+    for (; next < lists.size() && !stage.remote_full() && !stage.local_full(); ++next) {
+      const int owner = graph.owner(lists[next].target);
+      if (owner != graph.comm->rank()) ++volume.values;
+      pack(lists[next], owner, last_to[static_cast<std::size_t>(owner)], stage);
+    }
+    if (next < lists.size()) return true;
+    next = 0;
+    return ++thread < buffers_.size();
+  };
   blocks_.clear();
-  blocks_ = exchange_archives(comm, core::agree(comm, [&] { return pack(volume); }));
-  core::agree(comm, [&] {
-    for (const std::string& block : blocks_) unpack(sending, std::as_bytes(std::span(block)));
+  ItemExchange(graph).route({1, 1}, produce, [&](int sender, Bytes block) {
+    unpack(sending, blocks_.emplace_back(block.begin(), block.end()), last_from[static_cast<std::size_t>(sender)]);
+  });
+  core::agree(*graph.comm, [&] {
+    for (std::size_t t = 0; t < buffers_.size(); ++t) {
+      std::swap(local_lists_[t], buffers_[t].lists);
+      buffers_[t].lists.clear();
+      buffers_[t].remote_lists.clear();
+    }
     arrived_.sort_with(local_);
     if (sending.must_list) list();
   });
   return volume;
 }
 
-std::vector<std::string> ListDelivery::pack(ExchangeVolume& volume) {
-  const DistributedGraph& graph = run_.core.graph;
-  std::vector<std::string> blocks(static_cast<std::size_t>(graph.comm->size()));
-  for (std::size_t thread = 0; thread < buffers_.size(); ++thread) {
-    std::swap(local_lists_[thread], buffers_[thread].lists);
-    std::vector<const SentList*> last_for(blocks.size());
-    for (const SentList& sent : buffers_[thread].remote_lists) {
-      const int owner = graph.owner(sent.target);
-      if (owner != graph.comm->rank()) ++volume.values;
-      const SentList* const last = std::exchange(last_for[static_cast<std::size_t>(owner)], &sent);
-      const bool repeats = last != nullptr && last->sender == sent.sender && last->list.first == sent.list.first;
-      std::string& block = blocks[static_cast<std::size_t>(owner)];
-      block.append(reinterpret_cast<const char*>(&sent.target), sizeof(GlobalId)).push_back(repeats ? 1 : 0);
-      if (!repeats)
-        append_with_length(block.append(reinterpret_cast<const char*>(&sent.sender), sizeof(GlobalId)),
-                           sent.list.bytes());
-    }
-    buffers_[thread].lists.clear();
-    buffers_[thread].remote_lists.clear();
-  }
-  return blocks;
+void ListDelivery::pack(const SentList& sent, int owner, Last& last, collectives::detail::RoutedStage& stage) {
+  const auto put = [&](const auto& field) { stage.push(owner, std::as_bytes(std::span(&field, 1))); };
+  const bool repeats = last.sender == sent.sender && last.list.first == sent.list.first;
+  put(sent.target);
+  put(repeats);
+  if (repeats) return;
+  put(sent.sender);
+  put(sent.list.bytes().size());
+  stage.push(owner, sent.list.bytes());
+  last = {sent.sender, sent.list};
 }
 
-void ListDelivery::unpack(const Sending& sending, Bytes block) {
+void ListDelivery::unpack(const Sending& sending, Bytes block, Last& last) {
   const auto take = [&](auto& field) {
     std::memcpy(&field, block.data(), sizeof field);
     block = block.subspan(sizeof field);
   };
-  GlobalId target{}, sender{};
-  ListPlace list;
   while (!block.empty()) {
-    char repeats = 0;
+    GlobalId target{};
+    bool repeats = false;
     take(target);
     take(repeats);
-    if (repeats == 0) {
-      take(sender);
-      list = {block.data()};
+    if (!repeats) {
+      take(last.sender);
+      last.list = {block.data()};
       (void)take_with_length(block);
     }
     if (const auto v =
-            DirectList::find_target(run_.core.graph, target, sender, sending.unknown_target, sending.superstep))
-      arrived_.add({*v, sender, list});
+            DirectList::find_target(run_.core.graph, target, last.sender, sending.unknown_target, sending.superstep))
+      arrived_.add({*v, last.sender, last.list});
   }
 }
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <span>
-#include <string>
 #include <vector>
 
 #include "direct_delivery.hpp"
@@ -21,13 +20,18 @@ class ListDelivery final : public DirectDelivery {
  private:
   using Bytes = std::span<const std::byte>;
 
-  /// A block for each rank. That for this one has the messages to vertices that do not exist.
-  std::vector<std::string> pack(ExchangeVolume& volume);
-  void unpack(const Sending& sending, Bytes block);
+  /// The sender and the list of the last message between two ranks.
+  struct Last {
+    GlobalId sender = kNoVertex;
+    ListPlace list;
+  };
+
+  static void pack(const SentList& sent, int owner, Last& last, collectives::detail::RoutedStage& stage);
+  void unpack(const Sending& sending, Bytes block, Last& last);
 
   DirectMessages<ListPlace> arrived_; // into the next two
   std::vector<ListArena> local_lists_;
-  std::vector<std::string> blocks_;
+  std::vector<std::vector<std::byte>> blocks_;
 };
 
 } // namespace pregel::detail

@@ -23,6 +23,8 @@ using ItemWord = std::uint32_t;
 using ItemHeader = std::uint64_t; // of a block that is not empty: twice its items, plus 1 if it is compressed
 
 constexpr std::size_t kBatchWords = 4096;
+/// What a rank sends in a round of route(), and receives. On 256 ranks, a pair still has 64 KiB.
+constexpr std::size_t kBytesOfARound = std::size_t{16} << 20U;
 
 /// Of all ranks, where counts are known. Few bytes are not worth the announcement that their compressed sizes take.
 std::size_t least_compressed_bytes(const core::Communicator& comm, const Network& network) {
@@ -190,20 +192,36 @@ void ItemExchange::count_sent(const core::ExchangeCounts& counts, std::span<cons
     if (is_remote_[rank]) bytes_between_hosts_ += by_rank[rank] * unit_bytes;
 }
 
+/// After counts.set_blocks().
+std::uint64_t ItemExchange::exchange_announced(const std::byte* items, std::size_t item_bytes,
+                                               core::ExchangeCounts& counts, std::uint64_t key, MakeRoom make_room) {
+  if (compressor_ && Compressor::takes(item_bytes)) {
+    key = compressor_->exchange(items, item_bytes, counts, key, make_room);
+    count_sent(counts, compressor_->block_bytes(), 1);
+    return key;
+  }
+  const auto room_if_needed = [&](std::size_t count) { return item_bytes != 0 ? make_room(count) : nullptr; };
+  key = core::detail::exchange_sparse(comm_, items, item_bytes, counts, room_if_needed, {.least = key}).least;
+  count_sent(counts, counts.send_counts, item_bytes);
+  return key;
+}
+
 std::uint64_t ItemExchange::exchange_with_key(const std::byte* items, std::size_t item_bytes,
                                               core::ExchangeCounts& counts, std::uint64_t key, MakeRoom make_room) {
   counts.set_blocks(std::vector(counts.send_counts));
-  const auto room_if_needed = [&](std::size_t count) { return item_bytes != 0 ? make_room(count) : nullptr; };
-  announced_guard_([&] {
-    if (compressor_ && Compressor::takes(item_bytes)) {
-      key = compressor_->exchange(items, item_bytes, counts, key, make_room);
-      count_sent(counts, compressor_->block_bytes(), 1);
-    } else {
-      key = core::detail::exchange_sparse(comm_, items, item_bytes, counts, room_if_needed, {.least = key}).least;
-      count_sent(counts, counts.send_counts, item_bytes);
-    }
-  });
+  announced_guard_([&] { key = exchange_announced(items, item_bytes, counts, key, make_room); });
   return key;
+}
+
+void ItemExchange::route(collectives::detail::ItemLayout item, collectives::detail::Produce produce,
+                         collectives::detail::Consume consume) {
+  const auto transport = [&](const std::byte* items, core::ExchangeCounts& counts, std::uint64_t key,
+                             MakeRoom make_room) {
+    return exchange_announced(items, item.bytes, counts, key, make_room);
+  };
+  const std::size_t items_per_round = std::max<std::size_t>(1, kBytesOfARound / item.bytes);
+  announced_guard_(
+      [&] { collectives::detail::route_bytes(comm_, item, produce, consume, items_per_round, transport); });
 }
 
 void ItemExchange::exchange(const std::byte* items, std::size_t item_bytes, core::ExchangeCounts& counts,

@@ -182,18 +182,18 @@ class DirectMessages : public detail::DirectList {
       const auto* const bytes = reinterpret_cast<const std::byte*>(outbox.data());
       return exchange_bytes(graph, {bytes, outbox.size() * sizeof(DirectMessage<Message>)}, policy, superstep);
     } else {
-      std::vector<std::vector<DirectMessage<Message>>> by_owner(static_cast<std::size_t>(graph.comm->size()));
-      for (auto& m : outbox) by_owner[static_cast<std::size_t>(graph.owner(m.target))].push_back(std::move(m));
-      auto delivery = exchange_serialized(*graph.comm, by_owner);
-      core::agree(*graph.comm, [&] {
-        for (auto& from_rank : delivery.items) {
-          for (auto& m : from_rank) {
-            const std::optional<LocalId> target = find_target(graph, m.target, m.sender, policy, superstep);
-            if (target) add({*target, m.sender, std::move(m.message)});
-          }
-        }
-      });
-      return {outbox.size() - by_owner[static_cast<std::size_t>(graph.comm->rank())].size(), delivery.bytes_sent};
+      auto next = outbox.begin();
+      const auto produce = [&](const auto& send) {
+        if (next == outbox.end()) return false;
+        const auto owner = static_cast<std::size_t>(graph.owner(next->target));
+        send(owner, std::move(*next++));
+        return true;
+      };
+      const auto take = [&](std::size_t, DirectMessage<Message>& m) {
+        const std::optional<LocalId> target = find_target(graph, m.target, m.sender, policy, superstep);
+        if (target) add({*target, m.sender, std::move(m.message)});
+      };
+      return detail::route_serialized<DirectMessage<Message>>(*graph.comm, produce, take);
     }
   }
 };

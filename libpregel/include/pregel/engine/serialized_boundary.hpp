@@ -2,13 +2,16 @@
 // (serialization.hpp).
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
+#include "core/function_ref.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/communicator.hpp"
 #include "pregel/engine/detail/flat_lists.hpp"
@@ -118,33 +121,69 @@ SerializedDelivery<Item> exchange_serialized(const core::Communicator& comm,
 
 namespace detail {
 
+using SendBlock = core::FunctionRef<void(std::size_t rank, std::string_view block)>;
+
+/// Calls produce(send) until it returns false, and take(sender, block) for the blocks that arrive, in bounded rounds. Returns
+/// the bytes for other ranks. Collective.
+std::uint64_t route_blocks(const core::Communicator& comm, core::FunctionRef<bool(SendBlock)> produce,
+                           core::FunctionRef<void(std::size_t sender, const std::string& block)> take);
+
+/// The same for items: produce(add) calls add(rank, item) a few times, and take(sender, item) gets each. Collective.
+template <class Item, class Produce, class Take>
+ExchangeVolume route_serialized(const core::Communicator& comm, const Produce& produce, const Take& take) {
+  constexpr std::size_t kItemsOfABlock = 256;
+  ExchangeVolume volume;
+  std::vector<std::vector<Item>> waiting(static_cast<std::size_t>(comm.size()));
+  const auto produce_blocks = [&](SendBlock send) {
+    const auto flush = [&](std::size_t rank) {
+      if (static_cast<int>(rank) != comm.rank()) volume.values += waiting[rank].size();
+      if (!waiting[rank].empty()) send(rank, WireForm<Item>::write(waiting[rank]));
+      waiting[rank].clear();
+    };
+    const bool has_more = produce([&](std::size_t rank, Item item) {
+      waiting[rank].push_back(std::move(item));
+      if (waiting[rank].size() == kItemsOfABlock) flush(rank);
+    });
+    for (std::size_t rank = 0; !has_more && rank < waiting.size(); ++rank) flush(rank);
+    return has_more;
+  };
+  const auto take_block = [&](std::size_t sender, const std::string& block) {
+    std::vector<Item> items;
+    WireForm<Item>::read(block, items);
+    for (Item& item : items) take(sender, item);
+  };
+  volume.bytes = route_blocks(comm, produce_blocks, take_block);
+  return volume;
+}
+
 /// BoundaryExchange::exchange() for messages that are not trivially copyable. Collective.
 template <class Message>
 ExchangeVolume exchange_as_archives(const DistributedGraph& graph, Message* slots, VertexSet& published,
                                     bool all_published) {
   using Item = std::pair<std::uint32_t, Message>; // position in the agreed list, message
+  constexpr std::size_t kPositionsAtATime = 256;
   const ExchangePlan& plan = graph.plan;
   const auto ranks = static_cast<std::size_t>(graph.comm->size());
   if (ranks == 1) return {};
-  std::vector<std::vector<Item>> send(ranks);
-  ExchangeVolume volume;
-  for (std::size_t p = 0; p < ranks; ++p) {
-    for (std::size_t i = plan.send_offsets[p]; i < plan.send_offsets[p + 1]; ++i) {
-      const std::uint32_t v = index(plan.send_vertices[i]);
-      if (published.contains(v)) send[p].emplace_back(static_cast<std::uint32_t>(i - plan.send_offsets[p]), slots[v]);
+  std::size_t done = 0; // of the list of each rank
+  const auto produce = [&](const auto& add) {
+    bool has_more = false;
+    for (std::size_t p = 0; p < ranks; ++p) {
+      const std::size_t length = plan.send_offsets[p + 1] - plan.send_offsets[p];
+      for (std::size_t i = done; i < std::min(length, done + kPositionsAtATime); ++i) {
+        const std::uint32_t v = index(plan.send_vertices[plan.send_offsets[p] + i]);
+        if (published.contains(v)) add(p, Item(static_cast<std::uint32_t>(i), slots[v]));
+      }
+      has_more = has_more || done + kPositionsAtATime < length;
     }
-    volume.values += send[p].size();
-  }
-  auto delivery = exchange_serialized(*graph.comm, send);
-  volume.bytes = delivery.bytes_sent;
-  for (std::size_t p = 0; p < ranks; ++p) {
-    for (Item& item : delivery.items[p]) {
-      const auto slot = static_cast<std::uint32_t>(graph.local_count + plan.receive_offsets[p] + item.first);
-      slots[slot] = std::move(item.second);
-      if (!all_published) published.insert(slot);
-    }
-  }
-  return volume;
+    done += kPositionsAtATime;
+    return has_more;
+  };
+  return route_serialized<Item>(*graph.comm, produce, [&](std::size_t sender, Item& item) {
+    const auto slot = static_cast<std::uint32_t>(graph.local_count + plan.receive_offsets[sender] + item.first);
+    slots[slot] = std::move(item.second);
+    if (!all_published) published.insert(slot);
+  });
 }
 
 } // namespace detail

@@ -23,7 +23,7 @@ namespace pregel {
 struct DistributedGraph;
 class PartLoop;
 
-/// All-to-all exchanges of items of one size. They are counted, and compressed where the graph's network asks for it.
+/// All-to-all exchanges of items, at once or as a stream. They are counted, and compressed where the graph's network asks for it.
 class ItemExchange {
  public:
   /// Returns room for so many items.
@@ -65,10 +65,17 @@ class ItemExchange {
     return received;
   }
 
+  /// collectives::routed_exchange() for bytes: a stream of any length, in rounds of bounded size. With items of one byte,
+  /// the records that a call of `produce` pushes arrive whole, whatever their lengths. Collective.
+  void route(collectives::detail::ItemLayout item, collectives::detail::Produce produce,
+             collectives::detail::Consume consume);
+
  private:
   friend class PartLoop;
   class Compressor;
 
+  std::uint64_t exchange_announced(const std::byte* items, std::size_t item_bytes, core::ExchangeCounts& counts,
+                                   std::uint64_t key, MakeRoom make_room);
   void count_sent(const core::ExchangeCounts& counts, std::span<const std::size_t> by_rank, std::size_t unit_bytes);
 
   const core::Communicator& comm_;

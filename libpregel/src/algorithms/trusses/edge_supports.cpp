@@ -9,6 +9,7 @@
 #include "core/threads/interruption.hpp"
 #include "pregel/detail/thresholds.hpp"
 #include "pregel/exchange/deliver.hpp"
+#include "pregel/graph/item_exchange.hpp"
 
 namespace pregel {
 
@@ -117,7 +118,8 @@ void EdgeSupports::announce(std::span<const std::uint32_t> edges,
       visit(static_cast<std::size_t>(number(mirror.peer)));
   };
   core::ExchangeCounts counts;
-  std::vector<Named> sent, arrived;
+  ItemExchange exchange(graph_);
+  std::vector<Named> sent;
   std::vector<Announced> all;
   while (core::all_reduce_value(comm, edges.empty() ? 0 : 1, core::Reduce::max) != 0) {
     std::vector<std::size_t> next(static_cast<std::size_t>(comm.size()));
@@ -126,7 +128,7 @@ void EdgeSupports::announce(std::span<const std::uint32_t> edges,
          taken < edges.size() && !detail::reaches(detail::Threshold::truss_rounds, copies, kCopiesOfARound); ++taken)
       for_each_rank(edges[taken], [&](std::size_t rank) { ++next[rank], ++copies; });
     next[self] = 0; // its own edges need no names
-    counts.update(comm, next);
+    counts.set_blocks(next);
     next = counts.send_offsets;
     sent.resize(counts.send_total);
     for (const std::uint32_t edge : edges.first(taken)) {
@@ -134,8 +136,7 @@ void EdgeSupports::announce(std::span<const std::uint32_t> edges,
         if (rank != self) sent[next[rank]++] = {ends(edge), edge};
       });
     }
-    arrived.resize(counts.receive_total);
-    core::all_to_all_varying(comm, sent.data(), arrived.data(), counts);
+    const core::UntouchedVector<Named> arrived = exchange.exchange<Named>(sent, counts);
     all.clear();
     for (std::size_t rank = 0; rank < next.size(); ++rank) {
       for (const std::uint32_t edge : edges.first(rank == self ? taken : 0))
