@@ -7,8 +7,8 @@
 #include <iterator>
 #include <utility>
 
-#include "keys/word_sort.hpp"
 #include "pregel/detail/thresholds.hpp"
+#include "pregel/keys/detail/word_sort.hpp"
 #include "slot_sets.hpp"
 
 namespace pregel {

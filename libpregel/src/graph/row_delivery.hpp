@@ -9,8 +9,8 @@
 
 #include "core/function_ref.hpp"
 #include "core/threads/thread_team.hpp"
-#include "keys/word_sort.hpp"
 #include "pregel/graph/distributed_graph.hpp"
+#include "pregel/keys/detail/word_sort.hpp"
 
 namespace pregel {
 

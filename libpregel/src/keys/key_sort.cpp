@@ -12,7 +12,7 @@
 #include "core/threads/batches.hpp"
 #include "core/threads/interruption.hpp"
 #include "per_thread.hpp"
-#include "word_sort.hpp"
+#include "pregel/keys/detail/word_sort.hpp"
 
 namespace pregel {
 namespace {

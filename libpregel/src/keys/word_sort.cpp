@@ -1,4 +1,4 @@
-#include "word_sort.hpp"
+#include "pregel/keys/detail/word_sort.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -14,8 +14,8 @@
 #include "core/mpi/collectives.hpp"
 #include "graph/string_exchange.hpp"
 #include "keys/per_thread.hpp"
-#include "keys/word_sort.hpp"
 #include "pregel/error.hpp"
+#include "pregel/keys/detail/word_sort.hpp"
 
 namespace pregel {
 namespace {

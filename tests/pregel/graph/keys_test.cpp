@@ -10,8 +10,8 @@
 #include "core/random.hpp"
 #include "keys/key_sort.hpp"
 #include "keys/key_table.hpp"
-#include "keys/word_sort.hpp"
 #include "pregel/input/id_index.hpp"
+#include "pregel/keys/detail/word_sort.hpp"
 
 namespace pregel {
 namespace {
