@@ -7,6 +7,7 @@
 #include "arc_cells.hpp"
 #include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "formats/reading.hpp"
 #include "given_share.hpp"

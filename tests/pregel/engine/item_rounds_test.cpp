@@ -111,8 +111,9 @@ void expect_messages_in_order() {
   testing_support::Script script;
   script.publishes = [](std::uint64_t id) { return id % 4 != 0; };
   script.targets = [&](std::uint64_t id) {
-    std::vector<std::uint64_t> targets;
-    for (std::uint64_t i = 0; i < 24; ++i) targets.push_back(edges.vertices[(id * 7 + i / 2) % edges.vertices.size()]);
+    std::vector<std::uint64_t> targets(24);
+    for (std::size_t i = 0; i < targets.size(); ++i)
+      targets[i] = edges.vertices[(id * 7 + i / 2) % edges.vertices.size()];
     return targets;
   };
   auto senders = testing_support::deliveries(edges, script);
