@@ -52,6 +52,11 @@ std::vector<Edge> detail::read_vertex_pairs(const std::string& path, const Distr
   const tables::Table table = open_pairs(comm, path, names);
   const EdgeColumns chosen = choose_edge_columns(table, {.graph_file = path});
   tables::Plan plan = table.layout().plan;
+  if (has_text_ids(names) && table.source().usually_headed && table.layout().has_header && plan.doubts().empty()) {
+    plan.guess("header", "the first line",
+               "the first line names no vertex, and is taken to be a header; to confirm that, call two columns source "
+               "and target");
+  }
   if (!chosen.plan.doubts().empty()) {
     plan.guess("pairs", "by position",
                fmt::format("the pairs are taken from columns {} and {}; to choose, call two columns source and target",
