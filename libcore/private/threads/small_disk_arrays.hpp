@@ -9,13 +9,15 @@
 
 namespace core::detail {
 
-/// Of an array on disk. Below a huge page, it is also the size of the ranges of ranges_to_fill(). It must never be raised.
+/// Of an array that begins on disk. It must never be raised.
 inline constinit std::atomic<std::size_t> least_bytes_on_disk{kHugePage};
+/// The room that is always left of a memory limit, unless it is 0. Teams keep their threads.
+inline constinit std::atomic<std::uint64_t> lowered_room{0};
 
 /// How many arrays this process has made on disk. Local.
 [[nodiscard]] std::uint64_t arrays_made_on_disk() noexcept;
 
-/// Frees the block if it is on disk, and returns whether it was. Local.
-[[nodiscard]] bool unmap_from_disk(void* block) noexcept;
+/// Before a block is freed. Returns whether a part of it is on disk. Local.
+bool forget_block(const void* block) noexcept;
 
 } // namespace core::detail

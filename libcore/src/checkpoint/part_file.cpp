@@ -11,8 +11,8 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
+#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "new_file.hpp"
 
 namespace core::checkpoint {
@@ -108,7 +108,7 @@ void write_dataset(NewFile& file, std::span<const std::byte> data, DatasetRecord
 /// Whether the pages of a file serve an array (huge_vector.hpp) of so many bytes as well as pages of its own.
 bool is_worth_mapping(std::size_t bytes) {
   static const bool has_domains = access("/sys/devices/system/node/node1", F_OK) == 0;
-  return bytes >= kHugePage && !has_domains && !is_memory_limited();
+  return bytes >= kHugePage && !has_domains && !core::detail::is_short_of_memory();
 }
 
 /// Reads a dataset into `data`, which has its size.
@@ -283,10 +283,12 @@ Table StoredPart::read_table(std::string_view name) const {
   const TableRecord* const entry = file_->find(name);
   if (entry == nullptr) throw Error(fmt::format("{}: there is no table {}", file_->path, name));
   Table table(entry->name, entry->rows);
+  const core::detail::OnDiskIfShort on_disk;
   for (const ColumnRecord& stored : entry->columns) {
     Column column{stored.name, stored.type, stored.is_list, {}, {}};
     column.data.resize(stored.values.elements * stored.type.bytes);
     file_->read(column.data, stored.values, values_path(*entry, stored));
+    core::detail::allow_on_disk(column.data);
     if (stored.is_list) column.counts = counts(entry->name, stored.name);
     table.add_column(std::move(column));
   }

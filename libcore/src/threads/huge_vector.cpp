@@ -50,11 +50,18 @@ void* allocate_block(std::size_t bytes, std::size_t alignment) {
   return block;
 }
 
+void unmap_huge(void* block, std::size_t bytes) noexcept {
+  forget_block(block);
+  (void)munmap(block, bytes);
+}
+
 void free_block(void* block, std::size_t bytes, std::size_t alignment) noexcept {
   if (bytes >= kHugePage) sample_memory();
   if (bytes >= kHugePage)
     unmap_huge(block, in_whole_huge_pages(bytes));
-  else if (bytes < least_bytes_on_disk || !unmap_from_disk(block))
+  else if (bytes >= least_bytes_on_disk && forget_block(block))
+    (void)munmap(block, bytes);
+  else
     ::operator delete(block, heap_alignment(alignment));
 }
 

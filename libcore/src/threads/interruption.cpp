@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/error.hpp"
+#include "core/threads/disk_memory.hpp"
 
 namespace core {
 namespace {
@@ -26,6 +27,7 @@ Interruptible::~Interruptible() {
 }
 
 void interruption_point() {
+  keep_memory_limit();
   const Interruption now = interruption.load(std::memory_order_relaxed);
   if (now == Interruption::impossible) return;
   if (now == Interruption::happened) throw Error("interrupted");

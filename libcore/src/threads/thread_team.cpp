@@ -58,8 +58,8 @@ struct ThreadTeam::State {
       seen = wait_for_change(generation, seen, spins);
       if (stop) return;
       const auto begin = observer ? std::chrono::steady_clock::now() : std::chrono::steady_clock::time_point();
-      perform(thread);
-      if (observer) observer(thread, begin, std::chrono::steady_clock::now());
+      if (thread < working) perform(thread);
+      if (observer && thread < working) observer(thread, begin, std::chrono::steady_clock::now());
       running.count_down();
     }
   }
@@ -76,6 +76,7 @@ struct ThreadTeam::State {
   const int spins;
   // Written by the caller before `generation` is raised, read by the workers after they have seen it.
   const FunctionRef<void(int)>* work = nullptr;
+  int working = 0; // threads; the others only count down
   Observer observer;
   bool stop = false;
   std::vector<std::exception_ptr> errors;
@@ -139,13 +140,14 @@ void ThreadTeam::run(const std::function<void(int thread)>& work) {
 
 void ThreadTeam::run_on_all(FunctionRef<void(int)> work) {
   interruption_point();
-  if (!state_) {
+  if (size_ == 1) {
     work(0);
     return;
   }
   State& state = *state_;
   state.work = &work;
-  state.running.store(static_cast<std::uint32_t>(size_ - 1));
+  state.working = size_;
+  state.running.store(static_cast<std::uint32_t>(state.workers.size()));
   state.publish();
   state.perform(0);
   for (std::uint32_t left = state.running.load(); left != 0;) left = wait_for_change(state.running, left, state.spins);

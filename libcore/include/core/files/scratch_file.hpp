@@ -1,6 +1,7 @@
 // A temporary file for what does not fit into memory. It has no name, so it ends with the process, also a killed one.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -8,8 +9,18 @@
 
 namespace core {
 
-/// Where large temporary files belong: TMPDIR, or /var/tmp, as /tmp is often in memory. Local.
+/// Where large temporary files belong: the folder that the job has chosen, TMPDIR, or /var/tmp, as /tmp is often in
+/// memory. Local.
 [[nodiscard]] std::string large_files_directory();
+
+namespace detail {
+/// InputError for a directory that is absent, or itself in memory. Local.
+void require_large_files_directory(const std::string& directory);
+/// Chooses large_files_directory(), with that check; empty: the default. Local.
+void choose_large_files_directory(const std::string& directory);
+/// The size at which data of so many bytes go on in a further file. Disk space is freed a file at a time. Local.
+[[nodiscard]] std::uint64_t bytes_of_a_scratch_file(std::uint64_t bytes_so_far) noexcept;
+} // namespace detail
 
 /// A file in large_files_directory() that grows at its end. Functions are local, and
 /// throw Error for errors of the disk.
@@ -29,6 +40,7 @@ class ScratchFile {
 
  private:
   int descriptor_ = -1;
+  mutable std::atomic<bool> is_confirmed_{true}; // the file system has taken all that was appended
 };
 
 } // namespace core

@@ -1,8 +1,8 @@
-// Arrays on disk, for jobs whose arrays do not fit into memory. While an AllocateOnDisk lives, the large arrays that
-// are made (huge_vector.hpp) lie in files without names that are mapped into memory: the program uses them as any
-// other, and the kernel reads and writes pages as they are needed. Whenever this process has more in memory than its
-// limit, it gives the pages of these files back. (Lin, Kahng, Sabrin, Chau, Lee, Kang, "MMap: Fast billion-scale graph
-// computation on a PC via memory mapping", IEEE Big Data 2014.)
+// A memory limit for this process, and arrays on disk. Under a limit, the library moves the edges and names of graphs to
+// files without names when memory gets short. These are mapped into memory: the program uses such an array as any other,
+// and the kernel reads pages as they are needed. Whenever this process nears its limit, it gives these pages back. (Lin,
+// Kahng, Sabrin, Chau, Lee, Kang, "MMap: Fast billion-scale graph computation on a PC via memory mapping", IEEE Big Data
+// 2014.)
 //
 // The files disappear with the arrays, or with the process, however it ends.
 #pragma once
@@ -32,15 +32,15 @@ inline constexpr std::uint64_t kLeastWindow = std::uint64_t{6} << 20;
 
 /// Gives pages back now if the process is near its limit; does nothing without one. A thread does that several
 /// times a millisecond, which is too seldom for a loop that reads an array in random order: the kernel maps 64 KiB for each
-/// access. Takes some microseconds. Local.
+/// access. Takes some microseconds at most. Local.
 void keep_memory_limit();
 
 /// For rows whose entries are written in random order: bounds of ranges of rows that stay in memory while they are
 /// filled, one after the other. Row r has entries offsets[r] .. offsets[r+1]-1 of so many bytes each. One range where
-/// memory is not limited. Local.
+/// memory is not short. Local.
 [[nodiscard]] std::vector<std::size_t> ranges_to_fill(std::span<const std::uint64_t> offsets, std::size_t entry_bytes);
 
-/// While it lives, large arrays that any thread makes are on disk. After limit_resident_memory(). All members are
+/// While it lives, large arrays (huge_vector.hpp) that any thread makes are on disk. After limit_resident_memory(). All members are
 /// local.
 class AllocateOnDisk {
  public:

@@ -22,11 +22,15 @@ namespace detail {
 /// Anonymous memory on a 2 MiB boundary, straight from the kernel: blocks of one huge page and more are few, and what
 /// is freed is given back at once, where a heap would keep it in pieces. nullptr when there is none. Local.
 [[nodiscard]] void* map_huge(std::size_t bytes) noexcept;
-/// The same in a file, if arrays are to be on disk (disk_memory.hpp), else nullptr. Throws Error if the disk is full.
-/// Local.
+/// The same in a file, if arrays are to be on disk (disk_memory.hpp). Else makes room for it, and returns nullptr. Throws
+/// Error if the disk is full. Local.
 [[nodiscard]] void* map_on_disk(std::size_t bytes);
 /// Gives back what map_huge() or map_on_disk() returned for so many bytes. Local.
 void unmap_huge(void* block, std::size_t bytes) noexcept;
+
+/// Whether so many further bytes fit, once arrays have moved to disk if need be (core/detail/memory_budget.hpp). Throws
+/// Error if the disk is full. Local.
+bool make_room(std::uint64_t bytes);
 
 /// Throws OutOfMemory (core/threads/memory.hpp).
 [[noreturn]] void throw_out_of_memory(std::size_t bytes);
@@ -76,6 +80,7 @@ void release_front(std::vector<T, Allocator>& items, std::size_t from, std::size
 /// (disk_memory.hpp). Local.
 template <class T>
 [[nodiscard]] std::vector<T> reserved_on_huge_pages(std::size_t count) {
+  if (count * sizeof(T) >= kHugePage) detail::make_room(count * sizeof(T));
   std::vector<T> table;
   table.reserve(count);
   auto* const block = reinterpret_cast<std::byte*>(table.data());

@@ -17,7 +17,7 @@ class Interruptible {
   Interruptible& operator=(const Interruptible&) = delete;
 };
 
-/// Does nothing unless an Interruptible lives. To be called where an exception may pass, every few milliseconds or more
+/// Throws only if an Interruptible lives, and calls keep_memory_limit(). To be called where an exception may pass, every few milliseconds or more
 /// often. Local.
 void interruption_point();
 

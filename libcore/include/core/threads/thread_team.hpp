@@ -13,6 +13,10 @@
 
 namespace core {
 
+namespace detail {
+class FewerThreads; // core/detail/memory_budget.hpp
+}
+
 /// A fixed number of threads that run the same function side by side. With one thread nothing is spawned.
 class ThreadTeam {
  public:
@@ -54,6 +58,7 @@ class ThreadTeam {
   void observe(Observer observer);
 
  private:
+  friend class detail::FewerThreads;
   struct State;
 
   void run_on_all(FunctionRef<void(int)> work);

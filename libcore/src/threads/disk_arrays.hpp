@@ -1,0 +1,50 @@
+// The large arrays of a process that are on disk, or may go there. What is on disk lies in files without names, which
+// are mapped where the array is. A file ends with its last mapping.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+
+#include "../files/file_calls.hpp"
+#include "core/function_ref.hpp"
+
+namespace core {
+
+/// Members are local, and for one thread at a time. Those that write throw Error if the disk is full.
+class DiskArrays {
+ public:
+  /// The first `bytes` of `block`, which are whole huge pages, may move.
+  void allow(const void* block, std::size_t bytes);
+  /// No further part of `block` moves. Returns whether a part has.
+  bool hold(const void* block) noexcept;
+  /// Before a block is unmapped. Returns whether a part of it is on disk.
+  bool forget(const void* block) noexcept;
+
+  /// Moves what is allowed of `block`, or of all blocks if that is null. Calls `meanwhile` after every few megabytes.
+  void move_to_disk(const void* block, FunctionRef<void()> meanwhile);
+  /// A block that is on disk from its beginning.
+  [[nodiscard]] void* make_on_disk(std::size_t bytes);
+  /// From now on the kernel reads ahead in the blocks of make_on_disk().
+  void expect_reading() const noexcept;
+  /// The next array goes into a new file.
+  void close_file() noexcept { file_ = Descriptor(); }
+
+  [[nodiscard]] bool any_on_disk() const noexcept { return mapped_bytes_ != 0; }
+  /// Takes all pages of the files out of this process's memory. The files keep what has been written.
+  void drop_pages() const noexcept;
+
+ private:
+  struct Front {
+    std::size_t allowed = 0, moved = 0; // bytes
+  };
+
+  void move_range(std::byte* begin, std::size_t bytes);
+
+  std::map<std::byte*, Front> blocks_;
+  std::uint64_t mapped_bytes_ = 0;
+  Descriptor file_; // that has room at its end
+  std::uint64_t file_bytes_ = 0;
+};
+
+} // namespace core

@@ -1,0 +1,313 @@
+#include "core/detail/memory_budget.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <exception>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "../files/scratch_calls.hpp"
+#include "core/error.hpp"
+#include "core/out_of_memory.hpp"
+#include "core/run/log.hpp"
+#include "core/threads/disk_memory.hpp"
+#include "disk_arrays.hpp"
+#include "process_memory.hpp"
+#include "threads/small_disk_arrays.hpp"
+
+namespace core {
+namespace {
+
+using detail::kNoLimit;
+using BudgetClock = std::chrono::steady_clock;
+
+constexpr std::uint64_t kMebibyte = std::uint64_t{1} << 20;
+
+thread_local int reserving_scopes = 0, scopes_on_disk_if_short = 0;
+std::atomic<int> scopes_on_disk{0}; // of AllocateOnDisk
+std::atomic<std::uint64_t> arrays_made{0};
+
+// Read without the budget's mutex.
+std::atomic<std::uint64_t> limit_bytes{kNoLimit}, expected_need{0};
+std::atomic<bool> is_stated{false}, is_short{false}, has_warned{false};
+
+/// Asks that the calling thread get a processor as soon as it wakes. From Linux 6.12 on, a thread with a short time
+/// slice does; else it may wait 3 ms for a thread that computes.
+void ask_for_short_time_slices() {
+  struct {
+    std::uint32_t size, policy;
+    std::uint64_t flags;
+    std::int32_t nice;
+    std::uint32_t priority;
+    std::uint64_t slice_nanoseconds, deadline, period;
+  } attributes{}; // sched_attr, which older C libraries do not declare
+  if (syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) != 0) return;
+  attributes.slice_nanoseconds = 100'000;
+  (void)syscall(SYS_sched_setattr, 0, &attributes, 0);
+}
+
+/// The arrays that may be on disk, and a thread that watches the memory. Members need `mutex`.
+class Budget {
+ public:
+  std::mutex mutex;
+  DiskArrays arrays;
+  std::atomic<BudgetClock::time_point> next_look{}; // of keep_memory_limit()
+
+  void set_limit(std::uint64_t bytes, bool stated) {
+    limit_bytes = bytes;
+    expected_need = 0;
+    is_stated = stated;
+    is_short = has_warned = lacks_disk_ = false;
+    failure_ = nullptr;
+    arrays.close_file();
+    // A process that was forked has no watcher.
+    if (bytes != kNoLimit && std::exchange(watched_process_, getpid()) != getpid())
+      std::thread([this] { watch(); }).detach();
+    limit_changed_.notify_all();
+  }
+
+  [[nodiscard]] std::uint64_t in_use(ResidentMemory now = resident_memory()) {
+    if (!arrays.any_on_disk()) other_shared_ = now.shared;
+    return now.anonymous + std::min(now.shared, other_shared_);
+  }
+  [[nodiscard]] std::uint64_t room() {
+    const std::uint64_t limit = limit_bytes;
+    if (const std::uint64_t lowered = detail::lowered_room) return lowered;
+    return limit - std::min(limit, in_use() + detail::reserve_of(limit));
+  }
+
+  bool use_disk() {
+    if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
+    if (is_short || lacks_disk_ || limit_bytes == kNoLimit) return is_short;
+    try {
+      (void)open_scratch_file();
+    } catch (const InputError& error) {
+      lacks_disk_ = true;
+      log_warning(fmt::format("warning: memory is short, but all data stay in it: {}", error.what()));
+      return false;
+    }
+    is_short = true;
+    next_look = BudgetClock::time_point(); // other threads wait in keep_memory_limit()
+    give_back_unused_memory();
+    drop_pages();
+    move_to_disk(nullptr);
+    return true;
+  }
+
+  void move_to_disk(const void* block) {
+    arrays.move_to_disk(block, [this] { (void)trim(0); });
+  }
+
+  /// Drops the pages of arrays on disk if they and `coming` bytes leave too little of the limit. Where all else leaves
+  /// too little, they get kLeastWindow nevertheless, or the job would make no progress. Returns the memory afterwards.
+  ResidentMemory trim(std::uint64_t coming) {
+    const std::uint64_t limit = limit_bytes;
+    const std::uint64_t margin = std::max(std::clamp(limit / 6, kLeastWindow, 4 * kLeastWindow), limit / 32);
+    const ResidentMemory now = resident_memory();
+    if (now.total() + coming + margin <= limit || now.total() <= in_use(now) + kLeastWindow) return now;
+    return drop_pages();
+  }
+
+ private:
+  ResidentMemory drop_pages() {
+    arrays.drop_pages();
+    const ResidentMemory now = resident_memory();
+    other_shared_ = now.shared;
+    return now;
+  }
+
+  /// Sees what is allocated and mapped between two calls of the functions above.
+  [[noreturn]] void watch() {
+    constexpr std::uint64_t kBytesMappedInAMicrosecond = 64 << 10; // at most, by loops that skip most of each page
+    constexpr std::uint64_t kLeastMicroseconds = 200, kMostMicroseconds = 1'000'000;
+    ask_for_short_time_slices();
+    for (std::unique_lock lock(mutex);;) {
+      limit_changed_.wait(lock, [] { return limit_bytes != kNoLimit; });
+      const std::uint64_t limit = limit_bytes, taken = look();
+      const std::uint64_t unused = limit - std::min(limit, taken + (is_short ? 0 : detail::reserve_of(limit)));
+      const bool can_act = arrays.any_on_disk() || !(is_short || lacks_disk_);
+      const std::uint64_t least = can_act ? kLeastMicroseconds : 50 * kLeastMicroseconds;
+      limit_changed_.wait_for(
+          lock, std::chrono::microseconds(std::clamp(unused / kBytesMappedInAMicrosecond, least, kMostMicroseconds)));
+    }
+  }
+
+  /// Returns the resident bytes.
+  std::uint64_t look() noexcept try {
+    const ResidentMemory now = trim(0);
+    const std::uint64_t limit = limit_bytes, used = in_use(now);
+    if (!is_short && used + detail::reserve_of(limit) > limit && use_disk()) return resident_memory().total();
+    if (is_stated && used > limit && detail::take_turn_to_warn()) {
+      const std::uint64_t need = expected_need;
+      log_warning(fmt::format("warning: this rank needs {} {}, where its memory limit is {}; the job goes on",
+                              need > used ? "about" : "at least", bytes_text(std::max(need, used)), bytes_text(limit)));
+    }
+    return now.total();
+  } catch (...) { // a full disk, for the thread that needs room next
+    failure_ = std::current_exception();
+    return 0;
+  }
+
+  std::condition_variable limit_changed_;
+  pid_t watched_process_ = 0;
+  bool lacks_disk_ = false;
+  std::uint64_t other_shared_ = 0; // resident bytes of files that are no arrays, when that was last known
+  std::exception_ptr failure_;
+};
+
+/// Never destroyed: arrays may be freed when static objects are gone.
+Budget& budget() {
+  static auto* const one = new Budget; // NOLINT(cppcoreguidelines-owning-memory)
+  return *one;
+}
+
+/// Calls work(budget) under its mutex.
+template <class Work>
+auto with_budget(const Work& work) {
+  const std::scoped_lock lock(budget().mutex);
+  return work(budget());
+}
+
+} // namespace
+
+void keep_memory_limit() {
+  if (!is_short.load(std::memory_order_relaxed)) return;
+  constexpr std::chrono::microseconds kBetweenLooks{100};
+  const auto is_due = [] { return BudgetClock::now() >= budget().next_look.load(std::memory_order_relaxed); };
+  if (!is_due()) return;
+  with_budget([&](Budget& b) {
+    if (!is_due()) return;
+    (void)b.trim(0);
+    b.next_look = BudgetClock::now() + kBetweenLooks;
+  });
+}
+
+AllocateOnDisk::AllocateOnDisk() noexcept {
+  ++scopes_on_disk;
+}
+AllocateOnDisk::~AllocateOnDisk() {
+  if (--scopes_on_disk == 0) with_budget([](Budget& b) { b.arrays.expect_reading(); });
+}
+
+namespace detail {
+
+void set_memory_limit(std::uint64_t bytes, bool stated) {
+  with_budget([&](Budget& b) { b.set_limit(bytes, stated); });
+}
+
+std::uint64_t memory_limit() noexcept {
+  return limit_bytes;
+}
+
+bool is_limit_stated() noexcept {
+  return is_stated;
+}
+
+void expect_need(std::uint64_t bytes) noexcept {
+  expected_need = bytes;
+}
+
+bool take_turn_to_warn() noexcept {
+  return !has_warned.exchange(true);
+}
+
+std::uint64_t memory_in_use() {
+  return with_budget([](Budget& b) { return b.in_use(); });
+}
+
+std::uint64_t reserve_of(std::uint64_t limit) noexcept {
+  return std::max(limit / 10, std::min(limit / 4, 48 * kMebibyte));
+}
+
+bool has_room(std::uint64_t bytes) {
+  return limit_bytes == kNoLimit || with_budget([](Budget& b) { return b.room(); }) > bytes;
+}
+
+bool make_room(std::uint64_t bytes) {
+  if (limit_bytes == kNoLimit) return true;
+  return with_budget([&](Budget& b) {
+    if (!is_short && b.room() > bytes) return true;
+    if (b.use_disk()) (void)b.trim(bytes);
+    return b.room() > bytes;
+  });
+}
+
+bool use_disk() {
+  return with_budget([](Budget& b) { return b.use_disk(); });
+}
+
+bool is_short_of_memory() noexcept {
+  return is_short;
+}
+
+std::uint64_t bytes_for_a_part() {
+  if (const std::uint64_t lowered = lowered_room) return lowered;
+  return std::max(16 * kMebibyte, with_budget([](Budget& b) { return b.room(); }));
+}
+
+void allow_block_on_disk(const void* block, std::size_t block_bytes, std::size_t finished) {
+  if (block_bytes < kHugePage) return; // it lies in the heap
+  const std::size_t pages = (finished == block_bytes ? finished + kHugePage - 1 : finished) / kHugePage;
+  with_budget([&](Budget& b) {
+    b.arrays.allow(block, pages * kHugePage);
+    if (is_short && b.use_disk()) b.move_to_disk(block);
+  });
+}
+
+bool hold_block(const void* block) noexcept {
+  return with_budget([&](Budget& b) { return b.arrays.hold(block); });
+}
+
+void* map_on_disk(std::size_t bytes) {
+  if (limit_bytes == kNoLimit) return nullptr;
+  const bool is_asked_for = scopes_on_disk != 0 && use_disk();
+  if (!is_asked_for && reserving_scopes == 0 && !(is_short && scopes_on_disk_if_short != 0)) make_room(bytes);
+  if (!is_asked_for && !(is_short && scopes_on_disk_if_short != 0)) return nullptr;
+  ++arrays_made;
+  return with_budget([&](Budget& b) { return b.arrays.make_on_disk(bytes); });
+}
+
+std::uint64_t arrays_made_on_disk() noexcept {
+  return arrays_made;
+}
+
+bool forget_block(const void* block) noexcept {
+  return with_budget([&](Budget& b) { return b.arrays.forget(block); });
+}
+
+OnlyReserving::OnlyReserving() noexcept {
+  ++reserving_scopes;
+}
+OnlyReserving::~OnlyReserving() {
+  --reserving_scopes;
+}
+
+OnDiskIfShort::OnDiskIfShort() noexcept {
+  ++scopes_on_disk_if_short;
+}
+OnDiskIfShort::~OnDiskIfShort() {
+  if (--scopes_on_disk_if_short == 0 && is_short) with_budget([](Budget& b) { b.arrays.expect_reading(); });
+}
+
+FewerThreads::FewerThreads(ThreadTeam& team, std::uint64_t bytes_of_a_thread, std::uint64_t other_bytes)
+    : team_(team), size_before_(team.size_) {
+  const auto threads = static_cast<std::uint64_t>(team.size_);
+  if (threads == 1 || bytes_of_a_thread == 0 || lowered_room != 0) return;
+  if (has_room(other_bytes + threads * bytes_of_a_thread)) return;
+  const std::uint64_t room = with_budget([](Budget& b) { return b.room(); });
+  const std::uint64_t fitting = (room - std::min(room, other_bytes)) / bytes_of_a_thread;
+  team.size_ = static_cast<int>(std::clamp<std::uint64_t>(fitting, 1, threads));
+}
+FewerThreads::~FewerThreads() {
+  team_.size_ = size_before_;
+}
+
+} // namespace detail
+} // namespace core

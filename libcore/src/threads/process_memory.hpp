@@ -1,0 +1,22 @@
+// What this process has in memory. Functions are local.
+#pragma once
+
+#include <cstdint>
+
+namespace core {
+
+/// In bytes.
+struct ResidentMemory {
+  std::uint64_t anonymous = 0;
+  std::uint64_t shared = 0; ///< pages of files and of shared memory
+
+  [[nodiscard]] std::uint64_t total() const noexcept { return anonymous + shared; }
+};
+
+/// Takes some microseconds. Zeros where the system does not say.
+[[nodiscard]] ResidentMemory resident_memory() noexcept;
+
+/// Gives back the free part of the heap, from now on at once, and the pages of the program that are as in its files.
+void give_back_unused_memory();
+
+} // namespace core
