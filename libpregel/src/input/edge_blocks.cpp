@@ -1,5 +1,7 @@
 #include "pregel/input/edge_blocks.hpp"
 
+#include "core/detail/memory_budget.hpp"
+
 namespace pregel {
 
 // Stores the edges as if ids were short and weights floats, in loops without branches; if they were not, does it again
@@ -56,6 +58,7 @@ EdgeBlocks EdgeBlocks::copy(core::ThreadTeam& team) const {
     };
     copied.blocks_[b] = {copy_of(from.lower),   copy_of(from.upper), copy_of(from.floats),
                          copy_of(from.doubles), from.first,          from.count};
+    end_writing(copied.blocks_[b]);
   });
   return copied;
 }
@@ -64,6 +67,7 @@ void EdgeBlocks::replace_ids(std::span<const std::uint32_t> ids) {
   constexpr std::size_t kAhead = 48; // edges whose ids are asked for, so that cache misses overlap
   std::uint32_t largest = 0;
   for (Block& block : blocks_) {
+    begin_writing(block);
     Halves* const edges = block.lower.data();
     for (std::size_t i = block.first, end = block.count; i < end; ++i) {
       const Halves ahead = edges[std::min(i + kAhead, end - 1)];
@@ -72,7 +76,7 @@ void EdgeBlocks::replace_ids(std::span<const std::uint32_t> ids) {
       edges[i] = {ids[edges[i].source], ids[edges[i].target]};
       largest = std::max({largest, edges[i].source, edges[i].target});
     }
-    block.unpacked_edges.clear();
+    end_writing(block);
   }
   largest_id_ = largest;
 }
@@ -127,7 +131,26 @@ void EdgeBlocks::widen_weights(Block& block) {
   block.floats = {};
 }
 
+void EdgeBlocks::begin_writing(Block& block) {
+  block.unpacked_edges.clear();
+  for (core::HugeArray<Halves>* const halves : {&block.lower, &block.upper}) {
+    if (!core::detail::hold_block(halves->data())) continue;
+    core::HugeArray<Halves> in_memory(halves->size());
+    std::copy_n(halves->data(), block.count, in_memory.data());
+    *halves = std::move(in_memory);
+  }
+}
+
+void EdgeBlocks::end_writing(const Block& block) {
+  if (block.count != kEdgesPerBlock) return;
+  core::detail::allow_on_disk(block.lower);
+  core::detail::allow_on_disk(block.upper);
+  core::detail::allow_on_disk(block.floats);
+  core::detail::allow_on_disk(block.doubles);
+}
+
 void EdgeBlocks::add_block() {
+  if (!blocks_.empty()) end_writing(blocks_.back());
   Block block;
   block.lower = core::HugeArray<Halves>(kEdgesPerBlock);
   if (weighted_) block.floats = core::HugeArray<float>(kEdgesPerBlock);

@@ -11,6 +11,7 @@
 #include <limits>
 #include <span>
 
+#include "core/detail/memory_budget.hpp"
 #include "core/threads/huge_vector.hpp"
 
 namespace pregel {
@@ -103,6 +104,12 @@ class ArcWeights {
       return wide_.data();
   }
 
+  /// For the library: the first `count` weights are not set any more, and may move to disk.
+  void finish(std::size_t count) const {
+    core::detail::allow_on_disk(narrow_, std::min(count, narrow_.size()));
+    core::detail::allow_on_disk(wide_, std::min(count, wide_.size()));
+  }
+
   /// Calls body(w) with something that w[a] reads fastest: floats, doubles, or ones if there are no weights.
   template <class Body>
   decltype(auto) visit(Body&& body) const {
@@ -156,6 +163,17 @@ struct Rows {
     entries.resize(offsets.back());
     weights.choose(like.narrow());
     if (!like.empty()) weights.resize(offsets.back());
+  }
+  /// For the library: the first `count` entries and their weights are not written any more, and may move to disk.
+  void finish_entries(std::size_t count) const {
+    core::detail::allow_on_disk(entries, count);
+    weights.finish(count);
+  }
+  /// For the library: the same for the whole table.
+  void finish() const {
+    finish_entries(entries.size());
+    core::detail::allow_on_disk(offsets);
+    core::detail::allow_on_disk(short_offsets);
   }
   /// Memory reserved for the rows.
   [[nodiscard]] std::uint64_t bytes() const noexcept {

@@ -1,6 +1,6 @@
 // A growing list of edges that never moves what it holds and gives memory back while it is read: a vector would need
 // up to three times the memory when it grows. An edge takes 8 bytes in a block whose ids are below 2^32, else 16;
-// its weight 4 bytes in a block whose weights are all exactly floats, else 8.
+// its weight 4 bytes in a block whose weights are all exactly floats, else 8. Full blocks may move to disk.
 #pragma once
 
 #include <algorithm>
@@ -98,8 +98,9 @@ class EdgeBlocks {
   void transform(Change&& change) {
     largest_id_ = 0;
     for (Block& block : blocks_) {
+      begin_writing(block);
       for (std::size_t i = block.first; i < block.count; ++i) store(block, i, change(block.edge(i)));
-      block.unpacked_edges.clear();
+      end_writing(block);
     }
   }
   /// Replaces each end `id` by ids[id], where all have 32 bits; faster than transform().
@@ -179,6 +180,9 @@ class EdgeBlocks {
   }
   static void widen_weights(Block& block);
   void add_block();
+  /// Around changes of the ids of a block.
+  static void begin_writing(Block& block);
+  static void end_writing(const Block& block);
 
   std::deque<Block> blocks_;
   std::size_t size_ = 0;

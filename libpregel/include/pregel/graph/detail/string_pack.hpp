@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/detail/memory_budget.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
 
@@ -67,6 +68,8 @@ struct StringPack {
   /// A vector with this allocator would move its bytes one by one.
   void grow(std::size_t needed) {
     core::UntouchedVector<char> larger;
+    if (needed >= core::kHugePage) core::detail::make_room(needed);
+    const core::detail::OnlyReserving reserving;
     larger.reserve((needed < core::kHugePage ? 2 : 4) * needed); // what is not written takes no memory
     larger.resize(bytes.size());
     if (!bytes.empty()) std::memcpy(larger.data(), bytes.data(), bytes.size());
