@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/error.hpp"
 #include "core/files/file_list.hpp"
@@ -150,7 +151,9 @@ void require_choices(const ReadOptions& options, const Format& format) {
 
 GraphInput read_and_plan(const core::Communicator& comm, const ReadOptions& options, core::ThreadTeam& team,
                          std::size_t sample_rows) {
+  constexpr std::uint64_t kRoomForAThread = 48 << 20; // it takes a quarter of that for edges and for pages of the file
   const core::detail::InPhase phase(core::detail::Phase::reading);
+  const core::detail::FewerThreads fewer(team, kRoomForAThread);
   const Format& format = recognise_format(comm, options);
   core::agree(comm, [&] { require_choices(options, format); });
   if (!format.dialect) core::require_same_file(comm, options.graph_file); // before each rank reads the header

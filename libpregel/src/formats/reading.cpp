@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
@@ -39,6 +40,7 @@ namespace {
       reading.team.run([&](int thread) { of_thread(shares, thread).use_ids(table); });
     };
     if (!directory || detail::reaches(detail::Threshold::wide_arcs, directory->size(), kNoNumber)) return use(ids);
+    if (!core::detail::has_room(ids.size() * sizeof(std::uint32_t))) return use(ids);
     core::UntouchedVector<std::uint32_t> short_ids(ids.size()); // half as large, it misses the cache less often
     on_shares(reading.team, ids.size(), [&](std::size_t begin, std::size_t end) {
       for (std::size_t n = begin; n < end; ++n) short_ids[n] = static_cast<std::uint32_t>(number(ids[n]));
@@ -55,6 +57,7 @@ ThreadShares make_shares(const Reading& reading, bool weighted, NameOrder order)
   const int threads = reading.team.size();
   const auto collector = reading.known != nullptr ? std::make_shared<IdCollector>(threads, *reading.known)
                                                   : std::make_shared<IdCollector>(threads, order);
+  if (reading.known == nullptr) collector->allow_disk();
   ThreadShares shares;
   for (int thread = 0; thread < threads; ++thread) shares.emplace_back(weighted, collector, thread);
   return shares;

@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/random.hpp"
@@ -186,6 +187,8 @@ GraphInput generate(const core::Communicator& comm, const GeneratorSpec& spec, c
   const std::uint64_t items = spec.kind == GeneratorKind::grid ? spec.vertices : spec.edges;
   const Items mine = Items{0, items}.part(comm.rank(), comm.size());
 
+  constexpr std::uint64_t kRoomForAThread = 24 << 20; // its open block of edges takes a quarter of that
+  const core::detail::FewerThreads fewer(team, kRoomForAThread);
   const bool weighted = spec.weights != WeightKind::none;
   std::deque<EdgeBlocks> parts; // not a vector: blocks cannot be copied
   for (int thread = 0; thread < team.size(); ++thread) parts.emplace_back(weighted);

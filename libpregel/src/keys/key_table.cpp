@@ -236,9 +236,13 @@ KeySet<Key> KeyTable<Key>::take_keys(core::ThreadTeam& team) {
   };
   team.for_blocks(partitions_.size(), 1, move_to_front);
   KeySet<Key> keys;
-  for (Partition& partition : partitions_) keys.add(partition.slots.first(partition.count), std::move(partition.slab));
+  for (Partition& partition : partitions_) {
+    keys.add(partition.slots.first(std::exchange(partition.count, 0)), std::move(partition.slab));
+    partition.slots = {};
+  }
   keys.number_bound = numbers_.bound();
-  keys.texts.push_back(std::move(texts_));
+  keys.texts.push_back(std::exchange(texts_, std::make_shared<Arena<char>>(numbers_.threads())));
+  slabs_ = {};
   return keys;
 }
 

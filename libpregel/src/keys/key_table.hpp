@@ -35,6 +35,8 @@ class NumberSource {
   }
   /// All numbers so far are below it.
   [[nodiscard]] std::size_t bound() const noexcept { return taken_; }
+  /// All further numbers are from bound() on. Not while a thread calls next().
+  void skip_to_bound() { blocks_ = PerThread<Block>(threads()); }
 
  private:
   struct Block {
@@ -56,7 +58,7 @@ class KeyTable {
 
   /// Sets numbers[i] to the number of keys[i]. Threads may call it at once. It is fastest with some thousand keys.
   void number(int thread, std::span<const Key> keys, std::uint32_t* numbers);
-  /// All keys, each once. The table must not be used afterwards.
+  /// All keys, each once. The table is empty afterwards.
   [[nodiscard]] KeySet<Key> take_keys(core::ThreadTeam& team);
 
  private:

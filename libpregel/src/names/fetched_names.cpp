@@ -8,10 +8,14 @@
 
 namespace pregel {
 
+bool FetchedNames::fit_in_memory(const NameDirectory& directory) {
+  return !core::detail::is_short_of_memory() || core::detail::has_room(directory.local_list().bytes());
+}
+
 FetchedNames::FetchedNames(const core::Communicator& comm, const NameDirectory& directory,
                            std::span<const std::span<const GlobalId>> lists, core::ThreadTeam& team)
     : directory_(directory) {
-  if (comm.size() == 1 || directory.size() == 0) return;
+  if ((comm.size() == 1 && fit_in_memory(directory)) || directory.size() == 0) return;
   const std::vector<std::uint64_t> wanted = core::agree(comm, [&] {
     std::size_t count = 0;
     for (const std::span<const GlobalId> ids : lists) count += ids.size();

@@ -13,9 +13,12 @@
 namespace pregel {
 
 /// A rank asks once for each distinct id, so a vertex that many rows name costs no more than another. On a single rank
-/// nothing is copied. Members are local, for any thread, but for the constructor.
+/// nothing is copied, unless the names are too many for memory: they are then read in ascending order. Members are local, for any thread, but for the constructor.
 class FetchedNames {
  public:
+  /// Whether this rank can read its names in any order. Local.
+  [[nodiscard]] static bool fit_in_memory(const NameDirectory& directory);
+
   /// `lists` have any ids. `directory` must outlive this. Collective.
   FetchedNames(const core::Communicator& comm, const NameDirectory& directory,
                std::span<const std::span<const GlobalId>> lists, core::ThreadTeam& team);

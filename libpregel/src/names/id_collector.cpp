@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -52,6 +53,7 @@ void IdCollector::add_in_form(int thread, std::span<const std::string_view> name
 void IdCollector::add_names(int thread, std::span<const std::string_view> names, std::uint32_t* numbers) {
   if (names.empty()) return;
   std::call_once(form_is_chosen_, [&] { form_ = usual_form_of(names); });
+  const auto lock = lock_tables();
   Scratch& scratch = scratch_[thread];
   if (form_ == NameForm::text)
     add_in_form(thread, names, text_table_, scratch.texts, numbers);
@@ -65,7 +67,60 @@ void IdCollector::add_signed(int thread, std::span<const std::int64_t> ids, std:
   std::vector<WordKey>& keys = scratch_[thread].words;
   keys.resize(ids.size());
   std::ranges::transform(ids, keys.begin(), key_of_signed);
+  const auto lock = lock_tables();
   word_table_.number(thread, keys, numbers);
+}
+
+std::shared_lock<std::shared_mutex> IdCollector::lock_tables() {
+  constexpr std::size_t kFewestKeys = 256, kMostKeys = 16384; // between two looks
+  if (!may_spill_ || core::detail::memory_limit() == core::detail::kNoLimit) return {};
+  std::shared_lock shared(tables_mutex_, std::defer_lock);
+  if (std::size_t due = next_look_; numbers_.bound() >= due) {
+    const std::scoped_lock lock(spill_mutex_); // other threads wait here, and so leave the tables
+    if (next_look_ == due && are_tables_too_large()) {
+      const std::scoped_lock alone_in_tables(tables_mutex_);
+      core::ThreadTeam alone(1);
+      take_keys(alone);
+      spill_keys();
+    }
+    if (next_look_ == due)
+      next_look_ = numbers_.bound() + std::clamp((numbers_.bound() - first_number_) / 8, kFewestKeys, kMostKeys);
+  }
+  shared.lock();
+  return shared;
+}
+
+/// When a table grows next, it takes two further slots for each key.
+bool IdCollector::are_tables_too_large() const {
+  constexpr std::size_t kSlot = sizeof(NumberedKey<WideKey>); // no kind has larger ones
+  const std::uint64_t growth = 2 * kSlot * (numbers_.bound() - first_number_);
+  return !core::detail::make_room(growth) && core::detail::is_short_of_memory() &&
+         growth >= core::detail::bytes_for_a_part();
+}
+
+void IdCollector::spill_keys() {
+  const SpilledKeys::Run run{std::exchange(first_number_, numbers_.bound()), numbers_.bound()};
+  numbers_.skip_to_bound();
+  spilled_.add(std::exchange(words_, {}), NameForm::signed_number, run);
+  if (const KeySet<WideKey> keys = std::exchange(wide_words_, {}); keys.size != 0) spilled_.add(keys, form_, run);
+  spilled_.add(std::exchange(texts_, {}), NameForm::text, run);
+}
+
+bool IdCollector::numbers_on_disk(const core::Communicator& comm, NameForm form) {
+  const auto lacks_room = [&] {
+    std::uint64_t letters = form == NameForm::text ? wide_words_.size * sizeof(NameBuffer) : 0;
+    for (const auto& piece : texts_.pieces)
+      for (const NumberedKey<TextKey>& one : piece) letters += one.key.size;
+    const std::uint64_t bytes =
+        bytes_to_number(words_.size + wide_words_.size + texts_.size, letters, form, comm.size());
+    return !core::detail::make_room(bytes) && bytes >= core::detail::bytes_for_a_part();
+  };
+  const bool is_limited = may_spill_ && core::detail::memory_limit() != core::detail::kNoLimit;
+  const int wants = core::agree(comm, [&] { return !spilled_.pieces.empty() || (is_limited && lacks_room()) ? 1 : 0; });
+  if (core::all_reduce_value(comm, wants, core::Reduce::max) == 0) return false;
+  // Keys that are on disk already leave no choice.
+  const bool can = core::agree(comm, [] { return core::detail::use_disk(); });
+  return core::all_reduce_value(comm, !spilled_.pieces.empty() ? 2 : can ? 0 : 1, core::Reduce::max) != 1;
 }
 
 core::UntouchedVector<std::uint32_t> IdCollector::add_all(std::size_t count,
@@ -88,8 +143,8 @@ void IdCollector::take_keys(core::ThreadTeam& team) {
 }
 
 std::optional<NameForm> IdCollector::narrowest_form() const {
-  if (texts_.size != 0) return NameForm::text;
-  return wide_words_.size != 0 ? std::optional(form_) : std::nullopt;
+  if (texts_.size != 0 || spilled_.text) return NameForm::text;
+  return wide_words_.size != 0 || spilled_.has_wide_words ? std::optional(form_) : std::nullopt;
 }
 
 void IdCollector::convert_to_texts(core::ThreadTeam& team) {
@@ -145,12 +200,15 @@ NameDirectory IdCollector::make_directory(const core::Communicator& comm, NameOr
     const auto [least, minus_most] = least_and_minus_most;
     form = least == -minus_most ? static_cast<NameForm>(least) : NameForm::text;
   }
+  const bool on_disk = numbers_on_disk(comm, form);
   core::agree(comm, [&] {
-    if (form == NameForm::text) convert_to_texts(team);
-    if (form == NameForm::signed_number && texts_.size != 0)
-      throw core::InputError("'" + std::string(texts_.pieces.front().front().key.text()) +
+    if (form == NameForm::signed_number && narrowest_form() == NameForm::text)
+      throw core::InputError("'" + (spilled_.text ? *spilled_.text : std::string(texts_.pieces[0][0].key.text())) +
                              "' is no plain integer of 64 bits, as the other ids of the graph are");
+    if (on_disk) spill_keys();
+    if (!on_disk && form == NameForm::text) convert_to_texts(team);
   });
+  if (on_disk) return number_spilled_keys(comm, spilled_, numbers_.bound(), form, team, ids);
   return with_keys(form, [&](auto& keys) { return number_keys(comm, std::exchange(keys, {}), form, team, ids); });
 }
 

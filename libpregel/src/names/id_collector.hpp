@@ -4,10 +4,12 @@
 // collective step gives the id of each number: from a new directory, or from one that exists.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <shared_mutex>
 #include <span>
 #include <string>
 #include <string_view>
@@ -16,6 +18,7 @@
 #include "keys/key_table.hpp"
 #include "name_list.hpp"
 #include "pregel/graph/name_directory.hpp"
+#include "spilled_keys.hpp"
 
 namespace pregel {
 
@@ -34,6 +37,10 @@ class IdCollector {
   explicit IdCollector(int threads, NameOrder order = NameOrder::bytewise);
   /// For names of `known`.
   IdCollector(int threads, const NameDirectory& known);
+
+  /// Before any name, if make_directory() will follow: names go to disk when memory is short. One name may then get several
+  /// numbers.
+  void allow_disk() noexcept { may_spill_ = true; }
 
   // Threads may call these two at once. They are fastest with some thousand ids.
 
@@ -72,6 +79,13 @@ class IdCollector {
   template <class Key>
   void add_in_form(int thread, std::span<const std::string_view> names, KeyTable<Key>& table, std::vector<Key>& keys,
                    std::uint32_t* numbers);
+  /// Keeps other threads from spilling the tables, after it has done so itself if they are too large.
+  [[nodiscard]] std::shared_lock<std::shared_mutex> lock_tables();
+  [[nodiscard]] bool are_tables_too_large() const;
+  /// Of the keys that have been taken. Collective.
+  [[nodiscard]] bool numbers_on_disk(const core::Communicator& comm, NameForm form);
+  /// Writes the keys that have been taken to disk.
+  void spill_keys();
   void take_keys(core::ThreadTeam& team);
   /// The form that holds all names of this rank; nothing if it has none.
   [[nodiscard]] std::optional<NameForm> narrowest_form() const;
@@ -90,6 +104,12 @@ class IdCollector {
   KeySet<WordKey> words_; // after take_keys(), as the next two
   KeySet<WideKey> wide_words_;
   KeySet<TextKey> texts_;
+  bool may_spill_ = false;
+  std::mutex spill_mutex_;
+  std::shared_mutex tables_mutex_;
+  std::size_t first_number_ = 0;          // of the keys in the tables
+  std::atomic<std::size_t> next_look_{0}; // at the memory, as a bound of the numbers
+  SpilledKeys spilled_;
 };
 
 } // namespace pregel

@@ -49,6 +49,7 @@ NameDirectory::NameDirectory(const core::Communicator& comm, detail::NameList mi
       order_(names_->form == NameForm::signed_number ? NameOrder::signed_numbers : NameOrder::bytewise) {
   const std::vector<std::uint64_t> sizes = core::all_gather<std::uint64_t>(comm, names_->size());
   std::partial_sum(sizes.begin(), sizes.end(), std::back_inserter(first_id_)); // after the leading 0
+  names_->finish();
 }
 
 NameDirectory NameDirectory::build(const core::Communicator& comm, std::span<const std::string> mine,
@@ -62,11 +63,12 @@ NameDirectory NameDirectory::build(const core::Communicator& comm, std::span<con
 NameDirectory NameDirectory::from_packs(const core::Communicator& comm, std::vector<StringPack> mine, NameOrder order,
                                         core::ThreadTeam& team, std::vector<GlobalId>& ids) {
   IdCollector collector(team.size(), order);
+  collector.allow_disk();
   std::vector<core::UntouchedVector<std::uint32_t>> numbers;
   core::agree(comm, [&] {
     for (StringPack& pack : mine) {
       const auto name_at = [&](std::size_t i) { return pack[i]; };
-      numbers.push_back(collector.add_all(pack.size(), name_at, team));
+      core::detail::allow_on_disk(numbers.emplace_back(collector.add_all(pack.size(), name_at, team)));
       pack = {};
     }
   });

@@ -28,6 +28,13 @@ NameForm usual_form_of(std::span<const std::string_view> names) noexcept {
 
 namespace pregel::detail {
 
+void NameList::finish() const {
+  core::detail::allow_on_disk(texts.bytes);
+  core::detail::allow_on_disk(texts.offsets);
+  core::detail::allow_on_disk(words);
+  core::detail::allow_on_disk(wide_words);
+}
+
 // A loop for each step, so that the cache misses of a batch overlap.
 void NameList::copy_names(std::span<const std::uint32_t> positions, StringPack& names) const {
   constexpr std::size_t kAtATime = 64;

@@ -53,6 +53,13 @@ struct NameList {
   }
 
   [[nodiscard]] std::size_t size() const noexcept { return texts.size() + words.size() + wide_words.size(); }
+  /// Of all arrays.
+  [[nodiscard]] std::size_t bytes() const noexcept {
+    return texts.bytes.size() + texts.size() * sizeof(std::uint64_t) + words.size() * sizeof(WordKey) +
+           wide_words.size() * sizeof(WideKey);
+  }
+  /// The names so far do not change any more, and may move to disk.
+  void finish() const;
   /// `Key` must be that of the form.
   template <class Key>
   [[nodiscard]] Key key_at(std::size_t i) const noexcept {

@@ -18,6 +18,15 @@ template <class Key>
 [[nodiscard]] NameDirectory number_keys(const core::Communicator& comm, KeySet<Key> keys, NameForm form,
                                         core::ThreadTeam& team, IdsOfNumbers& ids);
 
+/// The same for keys on disk, in several passes (numbering_in_passes.cpp). All numbers are below `number_bound`. Keys of
+/// another form become texts.
+[[nodiscard]] NameDirectory number_spilled_keys(const core::Communicator& comm, SpilledKeys& keys,
+                                                std::size_t number_bound, NameForm form, core::ThreadTeam& team,
+                                                IdsOfNumbers& ids);
+
+/// About what number_keys() allocates for so many keys, of which texts have so many `letters` together. Local.
+[[nodiscard]] std::uint64_t bytes_to_number(std::uint64_t keys, std::uint64_t letters, NameForm form, int ranks);
+
 /// The keys have the form of `known`.
 template <class Key>
 [[nodiscard]] IdsOfNumbers look_up_keys(const core::Communicator& comm, KeySet<Key> keys, const NameDirectory& known,
