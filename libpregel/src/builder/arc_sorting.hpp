@@ -198,38 +198,77 @@ void write_arcs(std::span<const Arc> arcs, std::uint64_t high_bits, std::size_t 
   totals.fingerprint += fingerprint;
 }
 
-/// Sorts arcs whose ends are below `count` into sorted.rows. Takes dropped(arc) out of the fingerprint for those
-/// that `policy` drops. Local.
-template <bool kOfIds, class Routed, class Arc, class FingerprintOf>
-void sort_into_rows(std::vector<PieceSorter<Routed, Arc>> sorters, std::size_t count, MultiEdges policy, ArcLabel label,
-                    const FingerprintOf& dropped, core::ThreadTeam& team, SortedArcs& sorted) {
-  const ArcPacking packing{ordinal_bits(count)};
-  Rows<std::uint32_t>& rows = sorted.rows;
+/// Room for rows of so many `arcs`, whose ends are below `count`. Until finish_rows(), offsets[1..] are lengths. Local.
+template <class Arc>
+void begin_rows(std::size_t count, std::size_t arcs, core::ThreadTeam& team, Rows<std::uint32_t>& rows) {
   rows.offsets.resize(count + 1);
   on_shares(team, count + 1,
             [&](std::size_t begin, std::size_t end) { std::fill_n(&rows.offsets[begin], end - begin, 0); });
-  const auto resize = [&](std::size_t arcs) {
-    rows.entries.resize(arcs);
-    if constexpr (Weighted<Arc>) rows.weights.resize(arcs);
-  };
-  resize(std::transform_reduce(sorters.begin(), sorters.end(), std::size_t{0}, std::plus(),
-                               [](const auto& sorter) { return sorter.size(); }));
+  const core::detail::OnlyReserving reserving; // the rows grow as the arcs are freed
+  rows.entries.resize(arcs);
+  if constexpr (Weighted<Arc>) rows.weights.resize(arcs);
+}
+
+/// After so many `arcs` have stayed. Local.
+template <class Arc>
+void finish_rows(std::size_t arcs, Rows<std::uint32_t>& rows) {
+  rows.entries.resize(arcs);
+  if constexpr (Weighted<Arc>) rows.weights.resize(arcs);
+  std::partial_sum(rows.offsets.begin(), rows.offsets.end(), rows.offsets.begin());
+}
+
+/// Where some arcs belong among all.
+struct PartOfRows {
+  std::uint64_t first_key = 0; ///< has been subtracted from their keys; 0 for short arcs
+  std::size_t first_arc = 0;
+};
+
+/// Sorts arcs into sorted.rows, and returns how many stay. Takes dropped(arc) out of the fingerprint for those that
+/// `policy` drops. Local.
+template <bool kOfIds, class Routed, class Arc, class FingerprintOf>
+std::size_t add_to_rows(std::vector<PieceSorter<Routed, Arc>> sorters, PartOfRows part, MultiEdges policy,
+                        ArcLabel label, const FingerprintOf& dropped, core::ThreadTeam& team, SortedArcs& sorted) {
+  constexpr bool kHasWholeKeys = std::same_as<Routed, Arc>;
+  const ArcPacking packing{ordinal_bits(sorted.rows.row_count())};
   std::vector<ArcTotals> totals(sorters.size());
   const auto clean = [&](int thread, std::span<Arc> piece) {
+    if constexpr (kHasWholeKeys) {
+      for (std::size_t a = 0; part.first_key != 0 && a < piece.size(); ++a) piece[a].key += part.first_key;
+    }
     if constexpr (Weighted<Arc>) order_repeats(piece, label);
     if (policy == MultiEdges::keep) return piece;
     return drop_repeats(piece, label,
                         [&](const Arc& arc) { totals[static_cast<std::size_t>(thread)].fingerprint -= dropped(arc); });
   };
   const auto take = [&](int thread, std::span<const Arc> piece, std::uint64_t high_bits, std::size_t first) {
-    write_arcs<kOfIds>(piece, high_bits, first, packing, rows, totals[static_cast<std::size_t>(thread)]);
+    write_arcs<kOfIds>(piece, kHasWholeKeys ? 0 : high_bits, part.first_arc + first, packing, sorted.rows,
+                       totals[static_cast<std::size_t>(thread)]);
   };
-  resize(PieceSorter<Routed, Arc>::sort(std::move(sorters), team, clean, take));
+  const std::size_t kept = PieceSorter<Routed, Arc>::sort(std::move(sorters), team, clean, take);
   for (const ArcTotals& of_thread : totals) {
     sorted.loops += of_thread.loops;
     sorted.fingerprint += of_thread.fingerprint;
   }
-  std::partial_sum(rows.offsets.begin(), rows.offsets.end(), rows.offsets.begin());
+  return kept;
+}
+
+/// The three steps above for all arcs at once. Local.
+template <bool kOfIds, class Routed, class Arc, class FingerprintOf>
+void sort_into_rows(std::vector<PieceSorter<Routed, Arc>> sorters, std::size_t count, MultiEdges policy, ArcLabel label,
+                    const FingerprintOf& dropped, core::ThreadTeam& team, SortedArcs& sorted) {
+  std::size_t arcs = 0;
+  for (const PieceSorter<Routed, Arc>& sorter : sorters) arcs += sorter.size();
+  begin_rows<Arc>(count, arcs, team, sorted.rows);
+  finish_rows<Arc>(add_to_rows<kOfIds>(std::move(sorters), {}, policy, label, dropped, team, sorted), sorted.rows);
+}
+
+/// False if a weight is not exactly a float. Local.
+template <class Arc>
+[[nodiscard]] bool weights_fit_floats(std::span<const Arc> arcs) {
+  if constexpr (std::same_as<Arc, WeightedArc>)
+    return std::ranges::all_of(arcs, [](const Arc& arc) { return ArcWeights::fits_float(arc.weight); });
+  else
+    return true;
 }
 
 /// Rows of ordinals from the arcs that the threads have received; `ids` are those of the finished `index`. Local.
@@ -249,10 +288,7 @@ template <class Routed>
     std::uint64_t sum = 0;
     core::UntouchedVector<Arc> arcs = to_ordinals(std::move(routed[t]), index, rules.packing, packing, sum);
     fingerprint += sum;
-    if constexpr (std::is_same_v<Arc, WeightedArc>) {
-      if (!std::ranges::all_of(arcs, [](const Arc& arc) { return ArcWeights::fits_float(arc.weight); }))
-        is_narrow = false;
-    }
+    if (!weights_fit_floats<Arc>(arcs)) is_narrow = false;
     filled[t].emplace(std::move(arcs), all, 2 * packing.bits);
   });
   std::vector<PieceSorter<Arc>> sorters;

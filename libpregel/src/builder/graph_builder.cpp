@@ -3,6 +3,7 @@
 //   2. index   which ids occur here; owners learn of vertices that have no arcs in      (vertex_slots.cpp)
 //   3. sort    arcs by (target, source), packed into 64-bit keys; repeats               (arc_sorting.hpp)
 //              Where ids are dense this comes before the index, which then needs no look at the arcs.
+//              Where memory is short, it goes part by part.                            (spilled_arcs.hpp)
 //   4. slots   hubs first, mirrors behind, grouped by owner                             (vertex_slots.cpp)
 //   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.cpp)
 //   6. plan    peers tell each other which vertices they mirror                         (exchange_plan.cpp)
@@ -23,20 +24,24 @@
 #include "arc_routing.hpp"
 #include "arc_sorting.hpp"
 #include "builder/methods.hpp"
+#include "core/detail/host_memory.hpp"
+#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "core/threads/thread_team.hpp"
 #include "exchange/network.hpp"
 #include "graph/build_steps.hpp"
 #include "graph/row_routing.hpp"
 #include "pregel/detail/thresholds.hpp"
+#include "spilled_arcs.hpp"
 
 namespace pregel {
 namespace {
 
 constexpr std::uint64_t kCompactIds = std::uint64_t{1} << 32;
+constexpr std::uint64_t kLeastBytesOfASlot = 24;    // beside its id, while slots are assigned
+constexpr std::uint64_t kRoomForAThread = 24 << 20; // its buffers take a quarter of that
 
 /// What all ranks know of the input before anything is sent.
 struct InputSummary {
@@ -101,7 +106,6 @@ void trim_heap(std::uint64_t arcs) {
 bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::uint64_t arcs) {
   constexpr std::uint64_t kRanges = 256, kFullestRange = 8, kSamples = 4096;
   if (graph.largest_id >= std::min(arcs / kArcsOfADenseId, kCompactIds / 2)) return false;
-  if (core::all_reduce_value(*graph.comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max) == 1) return false;
   std::array<std::uint64_t, kRanges> ends{};
   const auto count = [&](Edge edge, double) {
     for (const GlobalId id : {edge.source, edge.target}) ++ends[number(id) * kRanges / (graph.largest_id + 1)];
@@ -127,18 +131,51 @@ struct ArcGathering {
   [[nodiscard]] SortedArcs sorted_arcs() {
     if constexpr (Compact<Routed>) {
       using Short = PieceSorter<Routed, ShortFormOf<Routed>>;
-      if (are_ids_dense(graph, input.edges, expected_arcs))
-        return Short::holds(2 * rules.packing.bits) ? sort_then_index<Short>() : sort_then_index<PieceSorter<Routed>>();
+      if (are_ids_dense(graph, input.edges, expected_arcs)) {
+        const bool is_short = Short::holds(2 * rules.packing.bits);
+        if (needs_disk(is_short ? sizeof(ShortFormOf<Routed>) : sizeof(Routed))) return sort_on_disk();
+        return is_short ? sort_then_index<Short>() : sort_then_index<PieceSorter<Routed>>();
+      }
     }
-    return index_then_sort();
+    return needs_disk(sizeof(Routed)) ? sort_on_disk() : index_then_sort();
+  }
+
+  /// Whether some rank lacks the room to sort arcs of so many bytes, and all can use the disk. Edges are freed as the arcs
+  /// arrive. A rank may get more than its share of these, and no more vertices than there are ids.
+  [[nodiscard]] bool needs_disk(std::size_t arc_bytes) const {
+    constexpr std::uint64_t kBytesOfAVertex = 21;
+    const std::uint64_t arcs = expected_arcs + (graph.comm->size() == 1 ? 0 : expected_arcs / 4);
+    const std::uint64_t bytes = arcs * arc_bytes + std::min(graph.largest_id, arcs / 2) * kBytesOfAVertex;
+    const std::uint64_t freed = core::detail::is_short_of_memory() ? 0 : input.edges.size() * sizeof(PlainArc);
+    const bool lacks_room =
+        !core::detail::has_room(bytes - std::min(bytes, freed)) && bytes >= core::detail::bytes_for_a_part();
+    if (core::all_reduce_value(*graph.comm, lacks_room ? 1 : 0, core::Reduce::max) == 0) return false;
+    const bool can = core::agree(*graph.comm, [] { return core::detail::use_disk(); });
+    return core::all_reduce_value(*graph.comm, can ? 1 : 0, core::Reduce::min) == 1;
+  }
+
+  /// In a symmetric graph each target is a source somewhere, and each source a target on its own rank.
+  [[nodiscard]] bool indexes_targets() const { return !rules.symmetric || graph.comm->size() > 1; }
+
+  [[nodiscard]] SortedArcs sort_on_disk() {
+    SpilledArcs<Routed> spilled(rules, graph.index, indexes_targets(), team);
+    route([&](int thread, std::span<const Routed> arcs) { spilled.add(thread, arcs); });
+    core::agree(*graph.comm, [&] { spilled.finish(); });
+    if (!rules.symmetric) announce_sources(graph);
+    finish_index();
+    return core::agree(*graph.comm, [&] {
+      SortedArcs sorted = spilled.sort(repeats, ordinals.ids);
+      ordinals.uses = count_uses(sorted, ordinals.ids.size(), ordinals.ids, team);
+      return sorted;
+    });
   }
 
   [[nodiscard]] SortedArcs index_then_sort() {
     std::vector<core::UntouchedVector<Routed>> by_thread(static_cast<std::size_t>(team.size()));
     const std::size_t room = PieceSorter<SortableArc<Routed>>::room();
-    for (auto& routed : by_thread) routed.reserve(expected_arcs / by_thread.size() + room);
-    // In a symmetric graph each target is a source somewhere, and each source a target on its own rank.
-    const bool with_targets = !rules.symmetric || graph.comm->size() > 1;
+    for (const core::detail::OnlyReserving reserving; auto& routed : by_thread)
+      routed.reserve(expected_arcs / by_thread.size() + room);
+    const bool with_targets = indexes_targets();
     const bool indexes_at_once = team.size() == 1 && graph.index.is_shareable(); // while the arcs are in the cache
     route([&](int thread, std::span<const Routed> arcs) {
       core::UntouchedVector<Routed>& routed = by_thread[static_cast<std::size_t>(thread)];
@@ -159,7 +196,7 @@ struct ArcGathering {
   template <class Sorter>
   [[nodiscard]] SortedArcs sort_then_index() {
     std::vector<Sorter> sorters;
-    for (int thread = 0; thread < team.size(); ++thread)
+    for (const core::detail::OnlyReserving reserving; std::ssize(sorters) < team.size();)
       sorters.emplace_back(expected_arcs, 2 * rules.packing.bits, static_cast<std::size_t>(team.size()));
     route([&](int thread, std::span<const Routed> arcs) { sorters[static_cast<std::size_t>(thread)].add(arcs); });
     SortedArcs sorted = sort_by_ids(std::move(sorters), rules, repeats, graph.largest_id, team);
@@ -191,6 +228,8 @@ struct ArcGathering {
     route_vertices(*graph.comm, input, graph.partitioner, graph.index);
     std::vector<GlobalId>().swap(input.vertices);
     ordinals.ids = core::agree(*graph.comm, [&] { return graph.index.finish(team); });
+    const std::uint64_t tables = ordinals.ids.size() * kLeastBytesOfASlot;
+    core::detail::require_room(*graph.comm, tables, tables, "building the graph");
   }
 };
 
@@ -199,6 +238,8 @@ void lay_out(SortedArcs&& sorted, Ordinals ordinals, const BuildOptions& options
              DistributedGraph& graph) {
   const core::Communicator& comm = *graph.comm;
   for (const Slot ordinal : graph.cut.arcs.entries) ++ordinals.uses[index(ordinal)];
+  sorted.rows.finish();
+  core::detail::make_room(sorted.rows.bytes() + ordinals.size() * sizeof(std::uint64_t) * 2); // the rows are copied
   assign_slots(sorted, options, team, ordinals, graph);
   std::vector<std::uint32_t> slot_of_id = slots_by_id(sorted, std::exchange(ordinals.ids, {}), graph);
   trim_heap(sorted.rows.entries.size()); // the next step takes most memory
@@ -263,8 +304,10 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
 
   const std::uint64_t all_arcs = summary.edges * (symmetric ? 2 : 1);
   const std::uint64_t fair_share = all_arcs / static_cast<std::uint64_t>(comm.size());
-  graph.index = IdIndex(graph.largest_id, 2 * fair_share + input.vertices.size() +
-                                              input.contiguous_vertices / static_cast<std::uint64_t>(comm.size()));
+  const std::uint64_t most_ids =
+      2 * fair_share + input.vertices.size() + input.contiguous_vertices / static_cast<std::uint64_t>(comm.size());
+  // A bitmap takes up to 8 bytes for each expected id, and may have a quarter of the room.
+  graph.index = IdIndex(graph.largest_id, std::min(most_ids, core::detail::bytes_for_a_part() / 32));
   const ArcPacking packing{Compact<Routed> ? ordinal_bits(graph.largest_id + 1) : 0};
   ArcGathering<Routed> gathering{input,
                                  {symmetric, label, options.self_loops, packing},
@@ -291,6 +334,7 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
 DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input, const BuildOptions& wanted,
                              core::ThreadTeam& team) {
   const core::detail::InPhase phase(core::detail::Phase::building);
+  const core::detail::FewerThreads fewer(team, kRoomForAThread);
   BuildOptions options = wanted;
   if (is_made_simple(options.needs, options)) {
     options.self_loops = SelfLoops::drop;
@@ -310,7 +354,7 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
 
 bool can_build_from_rows(const BuildOptions& options) {
   const bool by_id = is_hashed(options.partition) || options.partition == PartitionKind::modulo;
-  return (by_id || options.partitioner) && !options.needs.out_edges && !core::is_memory_limited();
+  return (by_id || options.partitioner) && !options.needs.out_edges && !core::detail::is_short_of_memory();
 }
 
 DistributedGraph build_from_rows(const core::Communicator& comm, std::span<const InputRows> input,

@@ -10,10 +10,10 @@
 #include <utility>
 
 #include "boundary_cover.hpp"
+#include "core/detail/memory_budget.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/threads/batches.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "exchange/network.hpp"
 #include "graph/build_steps.hpp"
 #include "pregel/graph/item_exchange.hpp"
@@ -78,7 +78,7 @@ std::uint64_t threshold_of(const BuildOptions& options, int threads, const core:
 bool may_spare_mirrors(const BuildOptions& options, const DistributedGraph& graph) {
   return options.needs.hubs == HubSplit::by_sender && options.needs.dense && !options.distribution.hub_threshold &&
          graph.spans_hosts &&
-         core::all_reduce_value(*graph.comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max) == 0;
+         core::all_reduce_value(*graph.comm, core::detail::is_short_of_memory() ? 1 : 0, core::Reduce::max) == 0;
 }
 
 /// Takes arcs out of this rank's rows, and divides them into pieces. All members are local.

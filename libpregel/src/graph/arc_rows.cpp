@@ -15,6 +15,8 @@
 #include "core/threads/batches.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "core/threads/interruption.hpp"
+#include "keys/dealer.hpp"
+#include "pregel/graph/detail/radix_sort.hpp"
 
 namespace pregel {
 namespace {
@@ -36,7 +38,7 @@ std::uint32_t fill_long_rows(const Rows<std::uint32_t>& sorted, const Ordinals& 
                              Rows<Slot>& rows) {
   constexpr std::size_t kSlice = std::size_t{1} << 19, kLine = 16, kLinesAhead = 5, kRowsAhead = 4;
   const std::size_t slices = (slot_of.size() + kSlice - 1) / kSlice;
-  if (slices <= 2 || core::is_memory_limited()) return begin;
+  if (slices <= 2) return begin;
   struct Rest {
     const std::uint32_t *from, *end;
     Slot* to;
@@ -108,6 +110,59 @@ void fill_rows(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, cons
     }
   }
   for (; a < last; ++a) entries[a] = Slot{slot_of[index(entries[a])]};
+}
+
+/// fill_rows() for all vertices where memory is short: a part at a time, which then goes to disk.
+void fill_rows_in_parts(const Rows<std::uint32_t>& sorted, const Ordinals& ordinals, const std::uint32_t* slot_of,
+                        std::uint32_t vertices, core::ThreadTeam& team, Rows<Slot>& rows) {
+  constexpr std::size_t kRowsAtATime = 4096;
+  rows.offsets.resize(vertices + std::size_t{1});
+  rows.offsets[0] = 0;
+  for (std::size_t v = 0; v < vertices; ++v)
+    rows.offsets[v + 1] = rows.offsets[v] + sorted.length(ordinals.ordinal_of_slot[v]);
+  core::detail::allow_on_disk(rows.offsets);
+  const core::detail::OnlyReserving reserving;
+  rows.make_room(sorted.weights);
+  const std::vector<std::size_t> bounds = core::ranges_to_fill(rows.offsets, bytes_of_an_arc(sorted.weights));
+  for (std::size_t part = 0; part + 1 < bounds.size(); ++part) {
+    team.for_blocks(bounds[part + 1] - bounds[part], kRowsAtATime, [&](int, std::size_t begin, std::size_t end) {
+      fill_rows(sorted, ordinals, slot_of, static_cast<std::uint32_t>(bounds[part] + begin),
+                static_cast<std::uint32_t>(bounds[part] + end), rows);
+    });
+    rows.finish_entries(rows.offsets[bounds[part + 1]]);
+  }
+}
+
+/// Fills rows by sender, which have their offsets and room, where memory is short. The arcs are dealt to parts on disk, and
+/// one part after the other is brought into order. `Arc` can hold a weight of `in`.
+template <class Arc>
+void transpose_in_parts(const Rows<Slot>& in, Rows<LocalId>& rows) {
+  constexpr bool kWeighted = !std::same_as<Arc, PlainArc>;
+  const std::vector<std::size_t> bounds = core::ranges_to_fill(rows.offsets, bytes_of_an_arc(in.weights));
+  ExtentFile file;
+  Dealer<Arc> dealer(bounds, file, 1);
+  for (std::size_t v = 0; v < in.row_count(); ++v) {
+    if (v % 1024 == 0) core::interruption_point();
+    for (std::uint64_t a = in.offsets[v]; a < in.offsets[v + 1]; ++a) {
+      Arc arc{};
+      arc.key = std::uint64_t{index(in.entries[a])} << 32U | v;
+      if constexpr (kWeighted) arc.weight = static_cast<decltype(arc.weight)>(in.weights[a]);
+      dealer.add(index(in.entries[a]), arc);
+    }
+  }
+  dealer.finish();
+  for (std::size_t part = 0; part + 1 < bounds.size(); ++part) {
+    std::vector<std::uint64_t> next(&rows.offsets[bounds[part]], &rows.offsets[bounds[part + 1]]);
+    for (const Extent<Arc>& extent : dealer.take(part)) {
+      core::interruption_point();
+      for (const Arc& arc : extent.read()) {
+        const std::uint64_t place = next[(arc.key >> 32U) - bounds[part]]++;
+        rows.entries[place] = LocalId{static_cast<std::uint32_t>(arc.key)};
+        if constexpr (kWeighted) rows.weights.set(place, arc.weight);
+      }
+    }
+    rows.finish_entries(rows.offsets[bounds[part + 1]]);
+  }
 }
 
 /// For one of more arrays that are written from their front than the processor follows: asks for the next cache line.
@@ -302,13 +357,17 @@ ThreadRanges fill_in_arcs(SortedArcs&& arcs, std::vector<std::uint32_t> slot_of_
                           core::ThreadTeam& team, DistributedGraph& graph) {
   const Rows<std::uint32_t> sorted = std::move(arcs.rows);
   const std::span<const std::uint32_t> slot_of = arcs.entries_are_ids ? slot_of_id : graph.slot_of_ordinal;
+  Rows<Slot>& rows = graph.in_arcs;
+  if (core::detail::is_short_of_memory()) {
+    fill_rows_in_parts(sorted, ordinals, slot_of.data(), graph.local_count, team, rows);
+    return {rows.offsets, team.size()};
+  }
   std::vector<std::uint64_t> offsets = touched_table<std::uint64_t>(graph.local_count + std::size_t{1}, team);
   on_shares(team, graph.local_count, [&](std::size_t begin, std::size_t end) {
     for (std::size_t v = begin; v < end; ++v) offsets[v + 1] = sorted.length(ordinals.ordinal_of_slot[v]);
   });
   std::partial_sum(offsets.begin(), offsets.end(), offsets.begin());
   ThreadRanges ranges(offsets, team.size());
-  Rows<Slot>& rows = graph.in_arcs;
   rows.offsets.resize(offsets.size());
   rows.offsets[0] = 0;
   ranges.fixed(team, [&](int, std::uint32_t begin, std::uint32_t end) {
@@ -320,6 +379,7 @@ ThreadRanges fill_in_arcs(SortedArcs&& arcs, std::vector<std::uint32_t> slot_of_
     begin = fill_long_rows(sorted, ordinals, slot_of, begin, end, rows);
     fill_rows(sorted, ordinals, slot_of.data(), begin, end, rows);
   });
+  rows.finish();
   return ranges;
 }
 
@@ -331,11 +391,21 @@ void fill_arcs_from_slots(std::span<const std::uint32_t> uses_of_slots, core::Th
   rows.offsets[0] = 0;
   std::inclusive_scan(uses_of_slots.begin(), uses_of_slots.end(), rows.offsets.begin() + 1, std::plus(),
                       std::uint64_t{0});
+  core::detail::make_room(in.entries.size() * bytes_of_an_arc(in.weights));
+  if (core::detail::is_short_of_memory()) {
+    core::detail::allow_on_disk(rows.offsets);
+    const core::detail::OnlyReserving reserving;
+    rows.make_room(in.weights);
+    if (in.weights.empty()) return transpose_in_parts<PlainArc>(in, rows);
+    return in.weights.narrow() ? transpose_in_parts<NarrowWeightedArc>(in, rows)
+                               : transpose_in_parts<WeightedArc>(in, rows);
+  }
   rows.make_room(in.weights);
   // Every thread walks every row: no page has an owner, so all domains get some.
   const std::vector<std::size_t> shares = core::even_bounds(in.entries.size(), team.size());
   core::first_touch(team, rows.entries.data(), std::span<const std::size_t>(shares));
   in.weights.visit([&](auto weights) { Transposition(rows).fill(in, weights, team); });
+  rows.finish();
 }
 
 } // namespace pregel

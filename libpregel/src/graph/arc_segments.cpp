@@ -277,6 +277,11 @@ ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, 
   tile_side = std::bit_floor(std::clamp(tile_side, 1U, ArcSegments::kTileSide));
   ArcSegments segments;
   segments.forced = layout == ArcLayout::segments;
+  const std::uint64_t bytes = in.entries.size() * (bytes_of_an_arc(in.weights) + sizeof(Slot));
+  if (!segments.forced && (core::detail::is_short_of_memory() || !core::detail::has_room(bytes))) return {};
+  core::detail::make_room(bytes);
+  const core::detail::OnlyReserving reserving;
+  const core::detail::OnDiskIfShort on_disk;
   segments.any_order = needs.any_order;
   segments.bounds = segment_bounds(graph, team.size(), tile_side);
   segments.first_tile.push_back(0);

@@ -81,7 +81,8 @@ void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id
 
 /// Numbers the slots: local vertices by descending number of arcs in (or of uses as a sender, whichever is larger),
 /// those for which BuildOptions::is_lost holds after the others; then mirrors, grouped by owner, by descending number of uses.
-/// Where near ids are neighbours, only hubs leave the vicinity of their ids. Local.
+/// Where near ids are neighbours, only hubs leave the vicinity of their ids. Where memory is short, each group is in order
+/// of id. Local.
 void assign_slots(const SortedArcs& arcs, const BuildOptions& options, core::ThreadTeam& team, Ordinals& ordinals,
                   DistributedGraph& graph);
 
@@ -93,6 +94,11 @@ void cut_hubs(const BuildOptions& options, core::ThreadTeam& team, SortedArcs& a
               DistributedGraph& graph);
 
 // arc_rows.cpp: the rows of the graph.
+
+/// Of an entry of 32 bits with such a weight.
+[[nodiscard]] inline std::size_t bytes_of_an_arc(const ArcWeights& weights) noexcept {
+  return sizeof(Slot) + (weights.empty() ? 0 : weights.narrow() ? sizeof(float) : sizeof(double));
+}
 
 /// How often each number below `count` is an entry of `sorted`. GraphError for a degree that is too large; `ids` name
 /// the vertex, unless the entries are ids. Local.
@@ -129,7 +135,8 @@ void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 /// ArcSegments::bounds for so many threads. Local.
 [[nodiscard]] std::vector<std::uint32_t> segment_bounds(const DistributedGraph& graph, int threads,
                                                         std::uint32_t tile_side = ArcSegments::kTileSide);
-/// Divides graph.in_arcs, which stay. With the automatic layout, returns no segments where they would not pay. Local.
+/// Divides graph.in_arcs, which stay. With the automatic layout, returns no segments where they would not pay, or
+/// where memory is short. Local.
 [[nodiscard]] ArcSegments divide_arcs(const DistributedGraph& graph, const GraphNeeds& needs, ArcLayout layout,
                                       core::ThreadTeam& team, std::uint32_t tile_side = ArcSegments::kTileSide);
 
@@ -139,7 +146,7 @@ void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 [[nodiscard]] inline bool is_compact(const GraphNeeds& needs) noexcept {
   return needs.compact && !needs.out_edges;
 }
-/// Makes the graph compact if is_compact(needs). Local.
+/// Makes the graph compact if is_compact(needs). Its rows may move to disk from then on. Local.
 void compact_if_asked(const GraphNeeds& needs, core::ThreadTeam& team, DistributedGraph& graph);
 
 // out_edges.cpp: the edges that leave each vertex, for programs that read them.

@@ -41,8 +41,7 @@ void shorten_offsets(Rows<Entry>& rows, core::ThreadTeam& team) {
 
 } // namespace
 
-void compact_if_asked(const GraphNeeds& needs, core::ThreadTeam& team, DistributedGraph& graph) {
-  if (!is_compact(needs)) return;
+static void make_compact(const GraphNeeds& needs, core::ThreadTeam& team, DistributedGraph& graph) {
   graph.ascending = std::vector<LocalId>();
   if (!needs.push || graph.plan.send_vertices.empty()) graph.plan.mirrors_of = Rows<MirrorReference>();
   shorten_degrees(graph, team);
@@ -50,6 +49,16 @@ void compact_if_asked(const GraphNeeds& needs, core::ThreadTeam& team, Distribut
   shorten_offsets(graph.plan.mirrors_of, team);
   shorten_offsets(graph.in_arcs, team);
   shorten_offsets(graph.arcs_from_slot, team);
+}
+
+void compact_if_asked(const GraphNeeds& needs, core::ThreadTeam& team, DistributedGraph& graph) {
+  if (is_compact(needs)) make_compact(needs, team, graph);
+  graph.in_arcs.finish();
+  graph.arcs_from_slot.finish();
+  graph.plan.mirrors_of.finish();
+  graph.segments.senders.finish();
+  graph.segments.runs.finish();
+  graph.segments.arcs.finish();
 }
 
 } // namespace pregel

@@ -13,6 +13,7 @@ namespace {
 void copy_in_arcs(DistributedGraph& graph, core::ThreadTeam& team) {
   Rows<GlobalId>& rows = graph.out_edges;
   rows.offsets = graph.in_arcs.offsets;
+  const core::detail::OnDiskIfShort on_disk;
   rows.make_room(graph.in_arcs.weights);
   on_shares(team, rows.entries.size(), [&](std::size_t begin, std::size_t end) {
     for (std::size_t a = begin; a < end; ++a) rows.entries[a] = graph.slot_ids[index(graph.in_arcs.entries[a])];
@@ -27,8 +28,11 @@ void transpose_in_arcs(DistributedGraph& graph, core::ThreadTeam& team) {
   Rows<GlobalId>& rows = graph.out_edges;
   rows.offsets.assign(graph.local_count + std::size_t{1}, 0);
   for (std::size_t v = 0; v < graph.local_count; ++v) rows.offsets[v + 1] = rows.offsets[v] + graph.degree(v);
-  rows.entries.resize(rows.offsets.back());
-  if (graph.weighted) rows.weights.resize(rows.offsets.back());
+  {
+    const core::detail::OnDiskIfShort on_disk;
+    rows.entries.resize(rows.offsets.back());
+    if (graph.weighted) rows.weights.resize(rows.offsets.back());
+  }
 
   const auto make = [&](std::size_t piece, std::vector<AddressedRow>& made) {
     const std::size_t begin = piece * kArcsOfAPiece, end = std::min(begin + kArcsOfAPiece, arcs.entries.size());
@@ -61,6 +65,7 @@ void fill_out_edges(DistributedGraph& graph, bool symmetric, core::ThreadTeam& t
     copy_in_arcs(graph, team);
   else
     transpose_in_arcs(graph, team);
+  graph.out_edges.finish();
 }
 
 } // namespace pregel

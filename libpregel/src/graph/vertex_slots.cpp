@@ -247,25 +247,27 @@ void sort_windows(std::span<std::uint32_t> ordinals, std::size_t first, std::siz
 
 // A counting sort by group and weight, in which all weights from `heavy` on count as one. Few vertices have those, and
 // they are sorted afterwards. Ties are in ascending order of id. With locality, all lighter weights count as one too.
+// Where memory is short, all do: rows on disk are then copied from front to back.
 void assign_slots(const SortedArcs& arcs, const BuildOptions& options, core::ThreadTeam& team, Ordinals& ordinals,
                   DistributedGraph& graph) {
   const Rows<std::uint32_t>& sorted = arcs.rows;
   const std::size_t count = ordinals.size(),
                     group_count = static_cast<std::size_t>(graph.comm->size()) + kFirstMirrorGroup;
   const std::vector<int> groups = groups_of(ordinals.ids, graph.partitioner, graph.comm->rank(), options.is_lost, team);
-  std::vector<std::uint32_t> weights = touched_table<std::uint32_t>(count, team);
-  on_shares(team, count, [&](std::size_t begin, std::size_t end) {
+  const bool keeps_order = core::detail::is_short_of_memory() && graph.cut.awaited.empty();
+  std::vector<std::uint32_t> weights = touched_table<std::uint32_t>(keeps_order ? 0 : count, team);
+  on_shares(team, weights.size(), [&](std::size_t begin, std::size_t end) {
     for (std::size_t o = begin; o < end; ++o)
       weights[o] = static_cast<std::uint32_t>(std::clamp<std::uint64_t>(sorted.length(o), ordinals.uses[o], ~0U));
   });
   for (const VertexCut::Piece& piece : graph.cut.awaited) weights[graph.index.ordinal(number(piece.hub))] |= 1U << 31U;
 
-  const bool is_local = has_locality(arcs, ordinals.ids);
+  const bool is_local = !keeps_order && has_locality(arcs, ordinals.ids);
   const std::size_t heavy = is_local ? kLeastHubWeight : std::min<std::size_t>(1023, count / group_count);
-  const std::size_t classes = is_local ? 2 : heavy + 1;
+  const std::size_t classes = keeps_order ? 1 : is_local ? 2 : heavy + 1;
   const auto class_of = [&](std::size_t o) {
-    return static_cast<std::size_t>(groups[o]) * classes +
-           std::min(classes - 1, heavy - std::min<std::size_t>(weights[o], heavy));
+    const auto first = static_cast<std::size_t>(groups[o]) * classes;
+    return keeps_order ? first : first + std::min(classes - 1, heavy - std::min<std::size_t>(weights[o], heavy));
   };
   // Each thread counts, and later places, a share of the ordinals; its counts are no more than these.
   const std::size_t threads =
@@ -301,7 +303,7 @@ void assign_slots(const SortedArcs& arcs, const BuildOptions& options, core::Thr
     core::in_batches(
         begin, end, class_of, [=](std::size_t of_vertex) { return slots[of_vertex]++; }, assign);
   });
-  for (std::size_t group = 0; group < group_count; ++group) {
+  for (std::size_t group = 0; group < group_count && !keeps_order; ++group) {
     const std::uint32_t begin = first[group * classes], end = first[group * classes + 1];
     std::vector<std::pair<std::uint32_t, std::uint32_t>> order;
     for (const std::uint32_t o : std::span(ordinals.ordinal_of_slot).subspan(begin, end - begin))
