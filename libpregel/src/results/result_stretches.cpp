@@ -138,15 +138,31 @@ class PassExchange {
 
 } // namespace
 
-ResultStretches::ResultStretches(const core::Communicator& comm, const ResultTable& table, std::size_t rows_per_stretch)
+ResultStretches::ResultStretches(const core::Communicator& comm, const ResultTable& table, std::size_t rows_per_stretch,
+                                 const NameDirectory* names)
     : comm_(comm), table_(table), rows_per_stretch_(rows_per_stretch) {
   core::agree(comm, [&] { require_complete(table); });
   total_rows_ = core::all_reduce_value(comm, std::uint64_t{table.ids.size()}, core::Reduce::sum);
   choose_cuts(rows_per_stretch);
-  // A pass copies a rank's share of the rows, but not of a wide table.
-  constexpr std::size_t kColumnsOfAPass = 16;
-  const std::size_t wanted = comm.size() == 1 ? 1 : 1 + table.columns.size() / kColumnsOfAPass;
+  const std::size_t wanted = core::all_reduce_value<std::uint64_t>(comm, passes_that_fit(names), core::Reduce::max);
   rounds_of_a_pass_ = std::max<std::size_t>(1, (rounds_ + wanted - 1) / wanted);
+}
+
+/// A pass copies a rank's share of the rows, but not of a wide table. Each column is held twice more while it travels,
+/// and so are names. Local.
+std::size_t ResultStretches::passes_that_fit(const NameDirectory* names) const {
+  constexpr std::size_t kColumnsOfAPass = 16, kBytesToAskForAName = 16;
+  if (comm_.size() == 1 && (names == nullptr || FetchedNames::fit_in_memory(*names))) return 1;
+  std::uint64_t row_bytes = sizeof(GlobalId) * (table_.columns.size() + 4);
+  if (names != nullptr) {
+    const detail::NameList& list = names->local_list();
+    const std::uint64_t name_bytes = 2 * list.bytes() / std::max<std::size_t>(1, list.size()) + kBytesToAskForAName;
+    row_bytes += name_bytes;
+    for (const NamedColumn& column : table_.columns)
+      row_bytes += std::holds_alternative<std::vector<GlobalId>>(column.values) ? name_bytes : 0;
+  }
+  const std::uint64_t bytes = total_rows_ / static_cast<std::uint64_t>(comm_.size()) * row_bytes;
+  return 1 + std::max(table_.columns.size() / kColumnsOfAPass, bytes / core::detail::bytes_for_a_part());
 }
 
 void ResultStretches::choose_cuts(std::size_t rows_per_stretch) {
@@ -174,7 +190,7 @@ void ResultStretches::choose_cuts(std::size_t rows_per_stretch) {
 
 HeldStretches ResultStretches::fetch(std::size_t pass, const NameDirectory* names, core::ThreadTeam& team) const {
   HeldStretches held;
-  if (comm_.size() == 1) {
+  if (comm_.size() == 1 && passes() <= 1) {
     held.own = &table_;
     held.bounds = cuts_;
   } else {

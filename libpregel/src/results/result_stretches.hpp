@@ -24,7 +24,7 @@ inline constexpr std::size_t kRowsPerStretch = std::size_t{1} << 17;
 
 /// This rank's stretches of the rounds of a pass. Members are local.
 struct HeldStretches {
-  const ResultTable* own = nullptr;    ///< the rows themselves, on a single rank
+  const ResultTable* own = nullptr;    ///< the rows themselves, on a single rank in a single pass
   ResultTable fetched{};               ///< otherwise
   std::vector<std::size_t> bounds{};   ///< where the rows of each round begin, and the end
   std::optional<FetchedNames> names{}; ///< of all vertices in these rows
@@ -36,8 +36,10 @@ struct HeldStretches {
 
 class ResultStretches {
  public:
-  /// `table` must outlive this object. Throws on all ranks when a column has not one value a row. Collective.
-  ResultStretches(const core::Communicator& comm, const ResultTable& table, std::size_t rows_per_stretch);
+  /// `table` must outlive this object. Passes leave room for the `names` that they will fetch, which may be null. Throws on
+  /// all ranks when a column has not one value a row. Collective.
+  ResultStretches(const core::Communicator& comm, const ResultTable& table, std::size_t rows_per_stretch,
+                  const NameDirectory* names = nullptr);
 
   /// The same on every rank; none for an empty table.
   [[nodiscard]] std::size_t passes() const noexcept { return (rounds_ + rounds_of_a_pass_ - 1) / rounds_of_a_pass_; }
@@ -49,6 +51,7 @@ class ResultStretches {
 
  private:
   void choose_cuts(std::size_t rows_per_stretch);
+  [[nodiscard]] std::size_t passes_that_fit(const NameDirectory* names) const;
 
   const core::Communicator& comm_;
   const ResultTable& table_;

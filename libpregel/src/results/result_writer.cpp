@@ -105,6 +105,9 @@ std::uint64_t write_results(const core::Communicator& comm, const ResultTable& t
     // A folder that cannot be replaced shows when the new one is complete, which is then kept.
     if (comm.rank() == 0) require_result_format(path, options.carried != nullptr);
   });
+  constexpr std::uint64_t kRoomForAThread = 16 << 20; // its pieces take a quarter of that
+  std::optional<core::detail::FewerThreads> fewer;
+  if (options.team != nullptr) fewer.emplace(*options.team, kRoomForAThread);
   if (const auto format = tables::columnar_format_of(path))
     return write_columnar_results(comm, table, names, path, *format, options);
   if (names != nullptr) require_names_fit(comm, *names, path);

@@ -122,8 +122,10 @@ std::size_t row_groups_at_a_time(const ResultTable& table, const NameDirectory* 
     row_bytes += name_bytes * (1 + static_cast<std::size_t>(std::ranges::count_if(table.columns, has_vertices)));
   }
   const auto count = static_cast<std::size_t>(threads);
-  return std::clamp<std::size_t>((kBytesOfARank + kBytesOfAThread * count) / (kCopies * rows * row_bytes),
-                                 std::min<std::size_t>(2, count), count);
+  const std::size_t group_bytes = kCopies * rows * row_bytes;
+  const std::size_t usual =
+      std::clamp((kBytesOfARank + kBytesOfAThread * count) / group_bytes, std::min<std::size_t>(2, count), count);
+  return std::clamp<std::size_t>(core::detail::bytes_for_a_part() / 4 / group_bytes, 1, usual);
 }
 
 } // namespace
@@ -156,8 +158,8 @@ std::uint64_t write_columnar_results(const core::Communicator& comm, const Resul
   for (const VertexColumns::Column& column : carried_columns(table, options))
     columns.push_back({column.name, column.type});
 
-  const ResultStretches stretches(comm, table,
-                                  std::clamp<std::size_t>(kMostCells / columns.size(), 1, kRowsPerStretch));
+  const ResultStretches stretches(comm, table, std::clamp<std::size_t>(kMostCells / columns.size(), 1, kRowsPerStretch),
+                                  names);
   const auto encoder = core::agree(comm, [&] { return make_encoder(format, columns); });
   tables::Output output(comm, path, *encoder);
   core::ThreadTeam alone(1);

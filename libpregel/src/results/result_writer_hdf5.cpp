@@ -251,7 +251,7 @@ std::uint64_t write_hdf5_results(const core::Communicator& comm, const ResultTab
   core::ThreadTeam alone(1);
   if (team == nullptr) team = &alone;
   const std::vector<DatasetPlan> plans = plan_datasets(comm, table, names, *team);
-  const ResultStretches stretches(comm, table, rows_that_fit(plans, rows_per_stretch));
+  const ResultStretches stretches(comm, table, rows_that_fit(plans, rows_per_stretch), names);
   core::SharedAtomicFile file(comm, path);
   std::vector<std::uint64_t> offsets(plans.size());
   core::agree(comm, [&] {

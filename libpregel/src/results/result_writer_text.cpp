@@ -153,7 +153,7 @@ std::uint64_t write_text_results(const core::Communicator& comm, const ResultTab
                                  const WriteOptions& options) {
   constexpr std::size_t kUsualColumns = 16;
   const ResultStretches stretches(
-      comm, table, std::max<std::size_t>(1, rows_per_stretch / (1 + table.columns.size() / kUsualColumns)));
+      comm, table, std::max<std::size_t>(1, rows_per_stretch / (1 + table.columns.size() / kUsualColumns)), names);
   const RowFormat format(layout, table, names, options, tables::names_folder(path) ? 0 : stretches.total_rows());
   core::ThreadTeam alone(1);
   core::ThreadTeam& team = options.team != nullptr ? *options.team : alone;
