@@ -34,6 +34,7 @@ Table table_of(const char* name, const Rows<Entry>& rows, SavedWeights saved) {
   for (std::size_t r = 0; r < counts.size(); ++r) counts[r] = rows.length(r);
   Table table(name, counts.size());
   table.add_list<Entry>("entry", counts, std::span<const Entry>(rows.entries));
+  core::detail::allow_on_disk(table.find("entry").data);
   if (saved == SavedWeights::none) return table;
   const auto add_weights = [&]<class Weight>(Weight) {
     core::UntouchedVector<Weight> weights(rows.weights.size());
@@ -102,6 +103,7 @@ Rows<Entry> read_rows(const StoredPart& part, const char* name, bool weighted, c
     rows.offsets[r + 1] = rows.offsets[r] + counts[r];
   }
   require(rows.offsets.back() == entries, name);
+  const core::detail::OnDiskIfShort on_disk;
   rows.entries.reserve(entries);
   std::vector<std::size_t> bounds = core::even_bounds(entries, team.size());
   if (by_owner) {
@@ -112,6 +114,7 @@ Rows<Entry> read_rows(const StoredPart& part, const char* name, bool weighted, c
   rows.entries.resize(entries);
   part.map_or_read(name, "entry", rows.entries);
   if (weighted) read_weights(part, name, entries, rows.weights);
+  rows.finish();
   return rows;
 }
 
@@ -238,6 +241,7 @@ void add_slot_tables(const DistributedGraph& graph, Part& part) {
 }
 
 Part arrays_of(const DistributedGraph& graph, const NameDirectory* names, SavedWeights weights) {
+  const core::detail::OnDiskIfShort on_disk;
   Part part;
   add_slot_tables(graph, part);
   part.push_back(table_of<std::uint32_t>("vertices", "out_degree", out_degrees_of(graph)));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 #include <span>
 #include <utility>
 
@@ -11,7 +12,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "graph/row_routing.hpp"
-#include "names/name_list.hpp"
+#include "names/id_collector.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/cells.hpp"
 #include "pregel/input/graph_input.hpp"
@@ -29,14 +30,17 @@ void add_sources(Table& vertices, const DistributedGraph& graph, std::vector<std
   core::UntouchedVector<Id> ids(graph.slot_count()); // in four bytes, more of them are in the cache
   for (std::size_t slot = 0; slot < ids.size(); ++slot) ids[slot] = static_cast<Id>(number(graph.id_at(slot)));
   core::checkpoint::Column sources{"sources", core::checkpoint::element_type<Id>(), true, {}, std::move(counts)};
+  const core::detail::OnDiskIfShort on_disk;
   sources.data.resize(graph.held_arcs() * sizeof(Id));
   Id* next = reinterpret_cast<Id*>(sources.data.data());
   for (const Rows<Slot>* const arcs : {&graph.in_arcs, &graph.cut.arcs})
     next = std::ranges::transform(arcs->entries, next, [&](Slot slot) { return ids[index(slot)]; }).out;
+  core::detail::allow_on_disk(sources.data);
   vertices.add_column(std::move(sources));
 }
 
 void add_weights(Table& vertices, const DistributedGraph& graph, std::vector<std::uint64_t> counts) {
+  const core::detail::OnDiskIfShort on_disk;
   core::UntouchedVector<double> values;
   values.reserve(graph.held_arcs());
   for (const Rows<Slot>* const arcs : {&graph.in_arcs, &graph.cut.arcs})
@@ -44,18 +48,25 @@ void add_weights(Table& vertices, const DistributedGraph& graph, std::vector<std
   vertices.add_list<double>("weights", std::move(counts), std::span<const double>(values));
 }
 
-std::vector<detail::StringPack> names_in(const std::vector<Part>& parts) {
-  std::vector<detail::StringPack> names(1);
+void add_names_in(const std::vector<Part>& parts, core::ThreadTeam& team, IdCollector& collector) {
+  constexpr std::size_t kNamesAtATime = std::size_t{1} << 18;
+  std::vector<std::string_view> names;
+  const auto add_waiting = [&] {
+    (void)collector.add_all(
+        names.size(), [&](std::size_t i) { return names[i]; }, team);
+    names.clear();
+  };
   for (const Part& part : parts) {
     const Table* const table = core::checkpoint::find_table(part, "names");
     if (table == nullptr || table->rows() == 0) continue;
     const auto* letters = reinterpret_cast<const char*>(table->column<std::uint8_t>("name").data());
     for (const std::uint64_t length : table->counts("name")) {
-      names.front().add({letters, length});
+      names.emplace_back(letters, length);
       letters += length;
+      if (names.size() == kNamesAtATime) add_waiting();
     }
   }
-  return names;
+  add_waiting();
 }
 
 std::span<const double> weights_of(const Table& vertices, bool weighted) {
@@ -120,6 +131,9 @@ DistributedGraph build_from_parts(const core::Communicator& comm, const std::vec
                                   std::shared_ptr<const NameDirectory> names, const BuildOptions& options,
                                   core::ThreadTeam& team) {
   const auto rows = core::agree(comm, [&] { return rows_in(parts, options.needs.weights); });
+  std::uint64_t bytes = 0; // rows are copied twice on their way
+  for (const Part& part : parts) bytes += 2 * core::checkpoint::require_table(part, "vertices").bytes();
+  core::agree(comm, [&] { core::detail::make_room(bytes); });
   if (core::all_reduce_value(comm, rows && can_build_from_rows(options) ? 1 : 0, core::Reduce::min) == 1)
     return build_from_rows(comm, *rows, options, team);
   GraphInput input = core::agree(comm, [&] { return load_input(parts, options.needs.weights); });
@@ -131,16 +145,17 @@ DistributedGraph build_from_parts(const core::Communicator& comm, const std::vec
 
 Table save_names(const NameDirectory& names) {
   const detail::NameList& list = names.local_list();
-  core::ThreadTeam alone(1);
-  const detail::StringPack spelled = list.form == NameForm::text ? detail::StringPack() : list.all_names(alone);
-  const detail::StringPack& mine = list.form == NameForm::text ? list.texts : spelled;
-  const auto& letters = mine.bytes;
-  std::vector<std::uint64_t> lengths(mine.size());
-  for (std::size_t i = 0; i < mine.size(); ++i) lengths[i] = mine[i].size();
-  Table table("names", lengths.size());
-  table.add_list<std::uint8_t>(
-      "name", std::move(lengths),
-      std::span<const std::uint8_t>(reinterpret_cast<const std::uint8_t*>(letters.data()), letters.size()));
+  core::checkpoint::Column column{"name", core::checkpoint::element_type<std::uint8_t>(), true, {}, {}};
+  NameBuffer buffer{};
+  column.counts = core::lookup_table<std::uint64_t>(list.size());
+  for (std::size_t i = 0; i < list.size(); ++i) column.counts[i] = list.name_at(i, buffer).size();
+  const core::detail::OnDiskIfShort on_disk;
+  column.data.resize(std::reduce(column.counts.begin(), column.counts.end()));
+  auto* next = reinterpret_cast<char*>(column.data.data());
+  for (std::size_t i = 0; i < list.size(); ++i) next = std::ranges::copy(list.name_at(i, buffer), next).out;
+  core::detail::allow_on_disk(column.data);
+  Table table("names", list.size());
+  table.add_column(std::move(column));
   return table;
 }
 
@@ -152,9 +167,11 @@ std::shared_ptr<const NameDirectory> load_names(const core::Communicator& comm, 
 
 std::shared_ptr<const NameDirectory> load_names(const core::Communicator& comm, const std::vector<Part>& parts,
                                                 NameOrder order, core::ThreadTeam& team) {
-  std::vector<GlobalId> ids;
-  return std::make_shared<const NameDirectory>(
-      NameDirectory::from_packs(comm, core::agree(comm, [&] { return names_in(parts); }), order, team, ids));
+  IdCollector collector(team.size(), order);
+  collector.allow_disk();
+  core::agree(comm, [&] { add_names_in(parts, team, collector); });
+  IdsOfNumbers unused;
+  return std::make_shared<const NameDirectory>(collector.make_directory(comm, order, team, unused));
 }
 
 NameOrder name_order_in(const nlohmann::json& description) {
@@ -162,19 +179,25 @@ NameOrder name_order_in(const nlohmann::json& description) {
 }
 
 Part save_graph(const DistributedGraph& graph, const NameDirectory* names) {
-  std::vector<GlobalId> ids;
-  std::vector<std::uint64_t> counts;
-  graph.for_each_row([&](GlobalId target, const Rows<Slot>& arcs, std::size_t row) {
-    ids.push_back(target);
-    counts.push_back(arcs.length(row));
-  });
-  Table vertices("vertices", ids.size());
-  vertices.add<GlobalId>("id", ids);
+  const std::size_t rows = graph.local_count + graph.cut.held.size();
+  std::vector<std::uint64_t> counts = core::reserved_on_huge_pages<std::uint64_t>(rows);
+  Table vertices("vertices", rows);
+  {
+    const core::detail::OnDiskIfShort on_disk;
+    core::UntouchedVector<GlobalId> ids;
+    ids.reserve(rows);
+    graph.for_each_row([&](GlobalId target, const Rows<Slot>& arcs, std::size_t row) {
+      ids.push_back(target);
+      counts.push_back(arcs.length(row));
+    });
+    vertices.add<GlobalId>("id", ids);
+  }
+  const auto counts_of_sources = [&] { return graph.weighted ? counts : std::move(counts); };
   // All ranks must choose the same type, so the choice hangs on a number that all of them know.
   if (graph.largest_id <= 0xffffffffULL)
-    add_sources<std::uint32_t>(vertices, graph, counts);
+    add_sources<std::uint32_t>(vertices, graph, counts_of_sources());
   else
-    add_sources<std::uint64_t>(vertices, graph, counts);
+    add_sources<std::uint64_t>(vertices, graph, counts_of_sources());
   if (graph.weighted) add_weights(vertices, graph, std::move(counts));
   Part part;
   part.push_back(std::move(vertices));

@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/clock.hpp"
+#include "core/detail/memory_budget.hpp"
 #include "core/files/checksum.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "exchange/network.hpp"
 #include "graph/build_steps.hpp"
@@ -62,7 +62,10 @@ void find_senders_by_table(std::span<const Id> sources, core::ThreadTeam& team, 
 template <class Id>
 void find_senders(std::span<const Id> sources, core::ThreadTeam& team, DistributedGraph& graph) {
   constexpr std::size_t kAtATime = 2048;
-  graph.in_arcs.entries.resize(sources.size());
+  {
+    const core::detail::OnDiskIfShort on_disk;
+    graph.in_arcs.entries.resize(sources.size());
+  }
   if (graph.largest_id < sources.size() / 4) return find_senders_by_table(sources, team, graph);
   team.for_blocks(sources.size(), kAtATime, [&](int, std::size_t begin, std::size_t end) {
     std::array<std::uint64_t, kAtATime> ids;
@@ -87,6 +90,7 @@ void restore_arcs(const Table& vertices, core::ThreadTeam& team, DistributedGrap
   if (!graph.weighted) return;
   const std::span<const double> weights = vertices.column<double>("weights");
   if (weights.size() != arcs.entries.size()) refuse_arrays("as many weights as arcs");
+  const core::detail::OnDiskIfShort on_disk;
   arcs.weights.choose(std::ranges::all_of(weights, ArcWeights::fits_float));
   arcs.weights.resize(weights.size());
   for (std::size_t a = 0; a < weights.size(); ++a) arcs.weights.set(a, weights[a]);
@@ -137,6 +141,7 @@ bool fits_here(int ranks, const nlohmann::json& description, const GraphNeeds& n
 void add_layout(const DistributedGraph& graph, Part& part, nlohmann::json& description) {
   if (graph.cut.any()) return;
   core::agree(*graph.comm, [&] {
+    const core::detail::OnDiskIfShort on_disk;
     part.front().add<std::uint32_t>("out_degree", out_degrees_of(graph));
     add_slot_tables(graph, part);
   });
@@ -150,7 +155,7 @@ bool layout_fits(const core::Communicator& comm, const nlohmann::json& descripti
                  const Placement& placement) {
   bool fits = false;
   try {
-    fits = !core::is_memory_limited() && fits_here(comm.size(), description, needs, placement);
+    fits = !core::detail::is_short_of_memory() && fits_here(comm.size(), description, needs, placement);
   } catch (const std::exception&) { // the graph does not depend on its layout
     fits = false;
   }

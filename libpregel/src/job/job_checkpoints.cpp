@@ -13,6 +13,7 @@
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/clock.hpp"
+#include "core/detail/memory_budget.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
@@ -22,7 +23,6 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/supervision.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "exchange/moving_rows.hpp"
 #include "job/migrations.hpp"
 #include "job_events.hpp"
@@ -428,7 +428,7 @@ void JobCheckpoints::begin_saving(const DistributedGraph& graph, EngineState&& s
   for (const Table& table : state.tables) bytes += table.bytes();
   const bool may_go_on =
       on_disk() && !log_ && !core::kSimulated &&
-      core::all_reduce_value(*comm_, core::is_memory_limited() ? 0 : bytes, core::Reduce::min) >= kLeastBytes;
+      core::all_reduce_value(*comm_, core::detail::is_short_of_memory() ? 0 : bytes, core::Reduce::min) >= kLeastBytes;
   (void)keep_state(graph, std::move(state), may_go_on);
 }
 
