@@ -49,85 +49,94 @@ std::vector<GlobalId> smallest_linked_here(std::span<const LabelLink> links, std
   return smallest;
 }
 
-class LabelForest {
- public:
-  explicit LabelForest(GraphPart& part) : part_(part), parents_(part.graph().first_ids(part.graph().local_count)) {}
-
-  void join(std::vector<LabelLink> links) {
-    std::vector<std::vector<std::uint32_t>> hooked; // by round
-    for (simplify(links); on_any_rank(!links.empty()); simplify(links)) {
-      hooked.push_back(hook(links));
-      for (std::vector<std::uint32_t> moving = hooked.back(); on_any_rank(!moving.empty());) jump(moving);
-      move_to_roots(links);
-    }
-    for (; !hooked.empty(); hooked.pop_back()) jump(hooked.back());
-  }
-
-  /// After join(), these are roots.
-  [[nodiscard]] std::vector<GlobalId> parents_of(std::span<const GlobalId> vertices) {
-    return part_.ask(vertices, [this](std::uint32_t v) { return parents_[v]; });
-  }
-
- private:
-  [[nodiscard]] bool on_any_rank(bool here) { return part_.reduce(here ? 1 : 0, core::Reduce::max) != 0; }
-
-  /// Asks once for a vertex that is named many times, as the root of a large tree is: its owner would get all questions.
-  void replace_by_parents(std::vector<GlobalId>& vertices) {
-    std::vector<SortItem> sorted(vertices.size());
-    for (std::size_t i = 0; i < sorted.size(); ++i) sorted[i] = {number(vertices[i]), i};
-    if (!std::ranges::is_sorted(vertices)) WordSorter().sort(sorted);
-    std::vector<GlobalId> distinct;
-    for (const auto& [vertex, place] : sorted)
-      if (distinct.empty() || number(distinct.back()) != vertex) distinct.push_back(GlobalId{vertex});
-    const std::vector<GlobalId> parents = parents_of(distinct);
-    std::size_t at = 0;
-    for (const auto& [vertex, place] : sorted) {
-      if (number(distinct[at]) != vertex) ++at;
-      vertices[place] = parents[at];
-    }
-  }
-
-  /// `links` are sorted. Returns the local vertices that have ceased to be roots.
-  std::vector<std::uint32_t> hook(const std::vector<LabelLink>& links) {
-    std::vector<LabelLink> lowest;
-    std::ranges::unique_copy(links, std::back_inserter(lowest), {}, &LabelLink::high);
-    std::vector<std::uint32_t> hooked;
-    part_.deliver(lowest, &LabelLink::high, [&](std::span<const LabelLink> arrived) {
-      for_each_local(part_.graph(), arrived, std::mem_fn(&LabelLink::high),
-                     [&](const LabelLink& link, std::uint32_t v) {
-                       if (parents_[v] == link.high) hooked.push_back(v);
-                       parents_[v] = std::min(parents_[v], link.low);
-                     });
-    });
-    return hooked;
-  }
-
-  /// Points the vertices to their grandparents, and removes those that pointed to a root already.
-  void jump(std::vector<std::uint32_t>& vertices) {
-    std::vector<GlobalId> above(vertices.size());
-    for (std::size_t i = 0; i < above.size(); ++i) above[i] = parents_[vertices[i]];
-    replace_by_parents(above);
-    std::size_t moved = 0;
-    for (std::size_t i = 0; i < above.size(); ++i) {
-      if (std::exchange(parents_[vertices[i]], above[i]) != above[i]) vertices[moved++] = vertices[i];
-    }
-    vertices.resize(moved);
-  }
-
-  void move_to_roots(std::vector<LabelLink>& links) {
-    std::vector<GlobalId> ends(links.size());
-    for (const auto end : {&LabelLink::high, &LabelLink::low}) {
-      for (std::size_t i = 0; i < links.size(); ++i) ends[i] = links[i].*end;
-      replace_by_parents(ends);
-      for (std::size_t i = 0; i < links.size(); ++i) links[i].*end = ends[i];
-    }
-  }
-
-  GraphPart& part_;
-  std::vector<GlobalId> parents_; // by local vertex
-};
-
 } // namespace
+
+LabelForest::LabelForest(GraphPart& part) : part_(part), parents_(part.graph().first_ids(part.graph().local_count)) {}
+
+void LabelForest::join(std::vector<LabelLink> links) {
+  while (joins_ != 0 && on_any_rank(move_to_parents(links))) simplify(links);
+  ++joins_;
+  std::vector<std::vector<std::uint32_t>> hooked; // by round
+  for (simplify(links); on_any_rank(!links.empty()); simplify(links)) {
+    hooked.push_back(hook(links));
+    for (std::vector<std::uint32_t> moving = hooked.back(); on_any_rank(!moving.empty());) jump(moving);
+    (void)move_to_parents(links);
+  }
+  for (; !hooked.empty(); hooked.pop_back()) jump(hooked.back());
+}
+
+// Each join leaves the vertices that it has hooked below a root, so a tree is no deeper than there were joins.
+std::vector<GlobalId> LabelForest::roots_of(std::span<const GlobalId> vertices) {
+  std::vector<GlobalId> roots = parents_of(vertices);
+  for (bool has_changed = joins_ > 1; has_changed;) {
+    const std::vector<GlobalId> below = roots;
+    replace_by_parents(roots);
+    has_changed = on_any_rank(roots != below);
+  }
+  return roots;
+}
+
+std::vector<GlobalId> LabelForest::parents_of(std::span<const GlobalId> vertices) {
+  return part_.ask(vertices, [this](std::uint32_t v) { return parents_[v]; });
+}
+
+bool LabelForest::on_any_rank(bool here) {
+  return part_.reduce(here ? 1 : 0, core::Reduce::max) != 0;
+}
+
+/// Asks once for a vertex that is named many times, as the root of a large tree is: its owner would get all questions.
+void LabelForest::replace_by_parents(std::vector<GlobalId>& vertices) {
+  std::vector<SortItem> sorted(vertices.size());
+  for (std::size_t i = 0; i < sorted.size(); ++i) sorted[i] = {number(vertices[i]), i};
+  if (!std::ranges::is_sorted(vertices)) WordSorter().sort(sorted);
+  std::vector<GlobalId> distinct;
+  for (const auto& [vertex, place] : sorted)
+    if (distinct.empty() || number(distinct.back()) != vertex) distinct.push_back(GlobalId{vertex});
+  const std::vector<GlobalId> parents = parents_of(distinct);
+  std::size_t at = 0;
+  for (const auto& [vertex, place] : sorted) {
+    if (number(distinct[at]) != vertex) ++at;
+    vertices[place] = parents[at];
+  }
+}
+
+/// `links` are sorted. Returns the local vertices that have ceased to be roots.
+std::vector<std::uint32_t> LabelForest::hook(const std::vector<LabelLink>& links) {
+  std::vector<LabelLink> lowest;
+  std::ranges::unique_copy(links, std::back_inserter(lowest), {}, &LabelLink::high);
+  std::vector<std::uint32_t> hooked;
+  part_.deliver(lowest, &LabelLink::high, [&](std::span<const LabelLink> arrived) {
+    for_each_local(part_.graph(), arrived, std::mem_fn(&LabelLink::high), [&](const LabelLink& link, std::uint32_t v) {
+      if (parents_[v] == link.high) hooked.push_back(v);
+      parents_[v] = std::min(parents_[v], link.low);
+    });
+  });
+  return hooked;
+}
+
+/// Points the vertices to their grandparents, and removes those that pointed to a root already.
+void LabelForest::jump(std::vector<std::uint32_t>& vertices) {
+  std::vector<GlobalId> above(vertices.size());
+  for (std::size_t i = 0; i < above.size(); ++i) above[i] = parents_[vertices[i]];
+  replace_by_parents(above);
+  std::size_t moved = 0;
+  for (std::size_t i = 0; i < above.size(); ++i) {
+    if (std::exchange(parents_[vertices[i]], above[i]) != above[i]) vertices[moved++] = vertices[i];
+  }
+  vertices.resize(moved);
+}
+
+/// Returns whether an end has changed.
+bool LabelForest::move_to_parents(std::vector<LabelLink>& links) {
+  bool has_changed = false;
+  std::vector<GlobalId> ends(links.size());
+  for (const auto end : {&LabelLink::high, &LabelLink::low}) {
+    for (std::size_t i = 0; i < links.size(); ++i) ends[i] = links[i].*end;
+    replace_by_parents(ends);
+    for (std::size_t i = 0; i < links.size(); ++i) has_changed |= std::exchange(links[i].*end, ends[i]) != ends[i];
+  }
+  return has_changed;
+}
 
 std::vector<GlobalId> smallest_linked(GraphPart& part, std::vector<LabelLink> links,
                                       std::span<const GlobalId> vertices) {
@@ -140,7 +149,7 @@ std::vector<GlobalId> smallest_linked(GraphPart& part, std::vector<LabelLink> li
   }
   LabelForest forest(part);
   forest.join(std::move(links));
-  return forest.parents_of(vertices);
+  return forest.roots_of(vertices);
 }
 
 } // namespace pregel

@@ -129,6 +129,16 @@ struct AlgorithmRun {
 /// Algorithm::bytes_an_edge of a vertex program that changes most of its edges.
 inline constexpr double kMutatingBytesAnEdge = 220;
 
+/// What a rank has of a graph, or is expected to have.
+struct GraphShare {
+  double vertices = 0; ///< its own
+  double slots = 0;    ///< these and its mirrors
+  double edges = 0;    ///< its share of those of the input
+  double arcs = 0;     ///< that lead to its vertices
+  int ranks = 1;       ///< that share the graph
+  int threads = 1;     ///< of this rank
+};
+
 /// An algorithm's entry in the table: its name, the options it reads, and its functions.
 struct Algorithm {
   std::string_view name;                                 ///< as find_algorithm() takes it
@@ -189,6 +199,11 @@ struct Algorithm {
   /// Of a vertex program whose options and columns are not listed yet, as it cannot be constructed before MPI has
   /// started. The table of algorithms lists them once MPI runs.
   std::shared_ptr<const detail::ProgramMembers> unlisted_members = {};
+  /// Memory beside all of the above, such as that of each thread. Under a limit, it runs on fewer threads if that makes it
+  /// fit. Local.
+  double (*further_bytes)(const AlgorithmOptions&, const GraphShare&) = nullptr;
+  /// It does not combine, but walks its graph from front to back, which may therefore be on disk.
+  bool reads_edges_in_order = false;
 };
 
 /// All algorithms, in the order of --help.

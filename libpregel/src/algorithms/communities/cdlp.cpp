@@ -251,7 +251,8 @@ Algorithm cdlp_algorithm() {
                    .parameters = {iterations_parameter("number of iterations", CdlpOptions{}.iterations)},
                    .lacks = {"combiner off"},
                    .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{24}; },
-                   .bytes_a_mirror = 32},
+                   .bytes_a_mirror = 32,
+                   .reads_edges_in_order = true},
                   std::bind_front(propagate_labels, true), cdlp_options);
 }
 

@@ -47,6 +47,47 @@ int scale_of_weights(const DistributedGraph& graph) {
   return 60 - static_cast<int>(std::bit_width(graph.arc_count)) - std::ilogb(largest);
 }
 
+/// Appends the arcs of a level, node by node. Each batch of moves reads a few arcs from all over them, which is slow on
+/// disk. So they go there only if they leave no room for the rest. Members are local.
+class ArcAppender {
+ public:
+  /// At `most` so many arcs will come.
+  ArcAppender(Level& level, std::size_t most, bool weighs) : level_(level), weighs_(weighs) {
+    if (!core::detail::has_room(most * bytes_of_an_arc() * 3)) { // else a vector may grow by doubling
+      const core::detail::OnlyReserving reserving;
+      reserve(most);
+    }
+  }
+  void reserve(std::size_t arcs) {
+    level_.ends.reserve(arcs);
+    if (weighs_) level_.weights.reserve(arcs);
+  }
+
+  void add(std::uint32_t end, std::int64_t weight) {
+    level_.ends.push_back(end);
+    if (weighs_) level_.weights.push_back(weight);
+  }
+  void end_node() {
+    constexpr std::size_t kArcsBetweenLooks = std::size_t{1} << 18, kBytesOfANode = 64; // of the moves
+    level_.offsets.push_back(level_.ends.size());
+    if (level_.ends.size() < next_look_) return;
+    next_look_ = level_.ends.size() + kArcsBetweenLooks;
+    is_on_disk_ = is_on_disk_ || !core::detail::make_room(kBytesOfANode * level_.nodes.size());
+    if (!is_on_disk_ || level_.gathered != Gathered::none) return;
+    core::detail::allow_on_disk(level_.ends);
+    core::detail::allow_on_disk(level_.weights);
+  }
+
+ private:
+  [[nodiscard]] std::size_t bytes_of_an_arc() const noexcept {
+    return sizeof(std::uint32_t) + (weighs_ ? sizeof(std::int64_t) : 0);
+  }
+
+  Level& level_;
+  bool weighs_, is_on_disk_ = false;
+  std::size_t next_look_ = 1;
+};
+
 /// Owners learn of their ghosts, and all ranks of the totals.
 void complete_level(Level& level) {
   const core::Communicator& comm = level.comm();
@@ -111,22 +152,22 @@ class ArcMerger {
   void fill(Level& next) {
     const std::vector<Arc> arrived = exchange_rows();
     const ByKey arrived_at(arrived.size(), next.size(), [&](std::size_t i) { return arrived[i].node; });
+    ArcAppender arcs(next, level_.ends.size() + arrived.size(), true);
+    std::vector<std::uint32_t> slots; // of the other known nodes; 0 until one is a ghost
+    const auto slot_of = [&](std::uint32_t end) {
+      if (end < next.size()) return end;
+      if (end - next.size() >= slots.size()) slots.resize(known_.size() - next.size());
+      std::uint32_t& slot = slots[end - next.size()];
+      if (slot == 0) slot = next.nodes.add(known_[end]);
+      return slot;
+    };
     for (std::uint32_t node = 0; node < next.size(); ++node) {
       add_members(node, arrived_at[node].size());
       for (const std::size_t i : arrived_at[node]) sums_.add(known_.add(arrived[i].end), arrived[i].weight);
       sums_.drain([&](std::uint32_t end, std::int64_t weight) {
-        if (end == node) return;
-        next.ends.push_back(end);
-        next.weights.push_back(weight);
+        if (end != node) arcs.add(slot_of(end), weight);
       });
-      next.offsets.push_back(next.ends.size());
-    }
-    std::vector<std::uint32_t> slots(known_.size() - next.size()); // 0 until it is a ghost
-    for (std::uint32_t& end : next.ends) {
-      if (end < next.size()) continue;
-      std::uint32_t& slot = slots[end - next.size()];
-      if (slot == 0) slot = next.nodes.add(known_[end]);
-      end = slot;
+      arcs.end_node();
     }
   }
 
@@ -197,19 +238,17 @@ Level first_level(const DistributedGraph& graph, ItemExchange& exchange) {
   const Rows<Slot>& arcs = graph.in_arcs;
   level.strengths.resize(level.size());
   level.offsets.reserve(level.size() + std::size_t{1});
-  level.ends.reserve(arcs.entries.size());
-  if (weighs) level.weights.reserve(arcs.entries.size());
+  ArcAppender copies(level, arcs.entries.size(), weighs);
+  copies.reserve(arcs.entries.size());
   for (std::uint32_t node = 0; node < level.size(); ++node) {
     if (node % 1024 == 0) core::interruption_point();
     for (std::uint64_t a = arcs.offsets[node]; a < arcs.offsets[node + std::size_t{1}]; ++a) {
       const std::int64_t weight = weighs ? std::llround(std::ldexp(std::abs(arcs.weights[a]), scale)) : 1;
       const std::uint32_t end = index(arcs.entries[a]);
       level.strengths[node] += end == node ? 2 * weight : weight; // a loop has two ends
-      if (end == node || weight == 0) continue;
-      level.ends.push_back(end);
-      if (weighs) level.weights.push_back(weight);
+      if (end != node && weight != 0) copies.add(end, weight);
     }
-    level.offsets.push_back(level.ends.size());
+    copies.end_node();
   }
   complete_level(level);
   return level;

@@ -31,14 +31,14 @@ struct Level {
   std::uint64_t node_count = 0; ///< of all ranks
   std::uint64_t arc_count = 0;  ///< likewise
   Gathered gathered = Gathered::none;
-  std::vector<GlobalId> names{};           ///< by own node: the smallest id of its vertices
-  std::vector<Precedence> precedences{};   ///< by own node; empty on the first level, where the graph tells
-  const DistributedGraph* graph = nullptr; ///< of the first level
-  std::vector<std::int64_t> strengths{};   ///< by own node: the weights of its arcs, those inside it included
-  std::vector<std::uint64_t> offsets{0};   ///< own nodes + 1
-  std::vector<std::uint32_t> ends{};       ///< by arc: a slot; never the node itself
-  std::vector<std::int64_t> weights{};     ///< by arc; positive. Empty if all are 1
-  Rows<Node> ghosts_of{};                  ///< by own node: the ranks and slots of its ghosts; not built on one rank
+  std::vector<GlobalId> names{};                 ///< by own node: the smallest id of its vertices
+  std::vector<Precedence> precedences{};         ///< by own node; empty on the first level, where the graph tells
+  const DistributedGraph* graph = nullptr;       ///< of the first level
+  std::vector<std::int64_t> strengths{};         ///< by own node: the weights of its arcs, those inside it included
+  std::vector<std::uint64_t> offsets{0};         ///< own nodes + 1
+  core::UntouchedVector<std::uint32_t> ends{};   ///< by arc: a slot; never the node itself
+  core::UntouchedVector<std::int64_t> weights{}; ///< by arc; positive. Empty if all are 1
+  Rows<Node> ghosts_of{}; ///< by own node: the ranks and slots of its ghosts; not built on one rank
 
   [[nodiscard]] const core::Communicator& comm() const noexcept { return nodes.comm(); }
   [[nodiscard]] ItemExchange& exchange() const noexcept { return nodes.exchange(); }

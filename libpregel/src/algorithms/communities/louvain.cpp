@@ -156,7 +156,8 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
        .parameters = {with_member_default({"resolution", &AlgorithmOptions::resolution,
                                            "modularity resolution, above 1 for more and smaller communities", 0, 1e9}),
                       iterations_parameter("number of full passes", ModularityOptions{}.iterations)},
-       .lacks = {"trace-vertices", "relay-exchange"}},
+       .lacks = {"trace-vertices", "relay-exchange"},
+       .reads_edges_in_order = true},
       function, chosen);
 }
 
