@@ -21,6 +21,7 @@
 #include "common/spares_option.hpp"
 #include "core/clock.hpp"
 #include "core/files/file_system.hpp"
+#include "core/files/scratch_file.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/log.hpp"
 #include "core/run/runtime.hpp"
@@ -61,10 +62,11 @@ class Program final : public drivers::AlgorithmList {
     const std::vector<GraphUser> users = drivers::graph_users(o_, drivers::GraphForm::compact_if_possible);
     std::vector<GraphUser> graphs = users;
     if (!o_.save_graph.empty()) graphs.push_back(saved_graph());
-    const drivers::Forecast forecast = drivers::forecast(world(), o_, graphs, job_.placement());
+    core::agree(world(), [&] { core::detail::choose_large_files_directory(o_.temp_dir); });
+    const drivers::Forecast forecast = drivers::forecast(world(), o_, graphs, job_.placement(), &job_.team());
     for (const std::string& line : lines_of(forecast)) say(line);
     const drivers::JobTime time =
-        drivers::measure_job_time(world(), job_.team(), o_, users, forecast.size, forecast.directed);
+        drivers::measure_job_time(world(), job_.team(), o_, users, forecast.best_size(), forecast.directed);
     for (const std::string& line : lines_of(time)) say(line);
   }
 
@@ -107,7 +109,10 @@ class Program final : public drivers::AlgorithmList {
   void compare_partitions() {
     const auto load = [&](const pregel::Placement& placement) {
       loaded_ = {};
-      while_loading([&] { loaded_ = load_graphs(world(), o_, drivers::graph_users(o_), placement, job_.team()); });
+      while_loading([&] {
+        limit_memory();
+        loaded_ = load_graphs(world(), o_, drivers::graph_users(o_), placement, job_.team());
+      });
     };
     const std::vector<pregel::Placement> placements = drivers::placements_to_compare(job_.placement());
     load(placements.front()); // not timed: a job's first build also pays for MPI's buffers and for new memory
@@ -140,7 +145,8 @@ class Program final : public drivers::AlgorithmList {
     // A graph that is in memory fits, and would count against the room for itself.
     const bool has_fitted = o_.spares != 0 && !o_.is_memory_limited() &&
                             core::all_reduce_value(world(), before.graphs.empty() ? 0 : 1, core::Reduce::max) != 0;
-    const auto on_disk = has_source && !has_fitted ? limit_memory(o_, users) : nullptr; // until the graph is saved
+    limit_memory();
+    if (has_source && !has_fitted) drivers::refuse_what_cannot_fit(world(), o_, users, placement);
     const pregel::GraphSource source = drivers::graph_source_of(o_, o_.graph, o_.generate);
     if (std::optional<LoadedGraphs> stored =
             stored_graphs(job_, std::span(users).first(steps_.size()), source, std::move(before))) {

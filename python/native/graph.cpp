@@ -10,8 +10,10 @@
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/run/runtime.hpp"
 #include "core/run/started_alike.hpp"
 #include "graph/forecast.hpp"
+#include "graph/memory_limit.hpp"
 #include "graph_options/job_options.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/detail/plan_subjects.hpp"
@@ -111,6 +113,7 @@ Graph::Graph(const core::Communicator& comm, jobs::PregelOptions options, std::o
     weighted_ = known.size.weighted;
     description_ = options_.graph + options_.generate;
   } else {
+    const jobs::MemoryLimit limit(comm, options_);
     core::ThreadTeam team(options_.threads);
     read(comm, team);
   }
@@ -229,6 +232,7 @@ const pregel::LoadedGraph& Graph::built_for(const core::Communicator& comm, cons
 
 const pregel::LoadedGraph& Graph::in_own_placement(core::Session& session, const jobs::GraphUser& user) {
   const pregel::JobOptions job = jobs::job_options_of(options_, session);
+  const jobs::MemoryLimit limit(session.world(), options_, core::resident_bytes());
   core::ThreadTeam team(options_.threads);
   return built_for(session.world(), user, true, {job.partition, {}, job.layout, job.distribution}, "", team);
 }

@@ -15,6 +15,7 @@
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
 #include "graph/algorithm_list.hpp"
+#include "graph/forecast.hpp"
 #include "graph_options/job_options.hpp"
 #include "graph_options/kernel_meanings.hpp"
 #include "graph_options/stored_job.hpp"
@@ -68,9 +69,7 @@ class GraphJob final : public jobs::AlgorithmList {
     declines_weights_ = !request.with_weights;
   }
   ~GraphJob() override {
-    if (!core::is_memory_limited()) return;
-    graph_.forget_forms();
-    core::end_memory_limit();
+    if (o_.is_memory_limited()) graph_.forget_forms();
   }
 
   RunResult result;
@@ -92,7 +91,7 @@ class GraphJob final : public jobs::AlgorithmList {
       if (o_.changes.any()) user.needs = pregel::kNeedsOfFollowing;
       user.counts_hops = graph_.has_counts_only() && !request_.asks_for_weights &&
                          jobs::meaning_of(*user.algorithm).weights == jobs::WeightUse::lengths;
-      const auto on_disk = o_.is_memory_limited() ? make_room(user) : nullptr;
+      make_room(user);
       loaded = &obtain_graph(user);
       job_.keep_graph(*loaded);
     });
@@ -112,9 +111,11 @@ class GraphJob final : public jobs::AlgorithmList {
   }
 
   /// The limit is for the job: what the interpreter holds already comes on top.
-  std::unique_ptr<core::AllocateOnDisk> make_room(const jobs::GraphUser& user) {
+  void make_room(const jobs::GraphUser& user) {
+    if (!o_.is_memory_limited()) return limit_memory();
     graph_.forget_forms();
-    return limit_memory(graph_.as_input_of(world(), o_), {user}, core::resident_bytes());
+    limit_memory(core::resident_bytes());
+    jobs::refuse_what_cannot_fit(world(), graph_.as_input_of(world(), o_), {user}, job_.placement());
   }
 
   /// After a death the job's stored graph, if it has one: the edges of the dead may be nowhere else.

@@ -105,11 +105,12 @@ def _of_groups(*groups: str, without: Iterable[str] = ()) -> list[str]:
 
 ARRAY_KEYWORDS = ["directed", "symmetrise", "bipartite", "self_loops", "multi_edges", "largest_component", "strict", "partition", "threads"]
 FILE_KEYWORDS = [*_of_groups("Input", without=("graph", "generate", "save_graph", "undirected", "relabel", "old_ids",
-                                               "layout")), "partition", "threads", "memory_limit"]
+                                               "layout")), "partition", "threads", "memory_limit", "temp_dir"]
 JOB_KEYWORDS = ["max_supersteps", "threads", "progress", "metrics", "timeline", "light_trace", "straggler",
                 *(keyword for keyword in OPTIONS if keyword.startswith("monitor")),
                 *_of_groups("Distribution", "Faults", without=("partition", "spares"))]
-RUN_KEYWORDS = ["combiner", "layout", "output", "raw_names", "trace", "trace_vertices", "memory_limit", *JOB_KEYWORDS,
+RUN_KEYWORDS = ["combiner", "layout", "output", "raw_names", "trace", "trace_vertices", "memory_limit", "temp_dir",
+                *JOB_KEYWORDS,
                 *_of_groups("Mode", "Change", without=("temperature",))]
 
 

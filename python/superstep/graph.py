@@ -23,7 +23,7 @@ from ._values import VertexValues, digest_of
 from .result import Result, UnfinishedWarning
 
 F = TypeVar("F", bound=Callable[..., Any])
-GENERATOR_KEYWORDS = [*(keyword for keyword in _options.ARRAY_KEYWORDS if keyword != "bipartite"), "memory_limit"]
+GENERATOR_KEYWORDS = [*(keyword for keyword in _options.ARRAY_KEYWORDS if keyword != "bipartite"), "memory_limit", "temp_dir"]
 _numbers = itertools.count(1)  # of graphs, which all ranks make in the same order
 
 
@@ -86,7 +86,7 @@ class Graph(Algorithms):
         self._vertex_table = _kept_table(vertices)
         self._directed, self._weighted, self._description = self._native.facts()
         options["threads"] = self._native.threads()
-        self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition", "memory_limit")}
+        self._inherited = {keyword: options.get(keyword) for keyword in ("threads", "partition", "memory_limit", "temp_dir")}
 
     @classmethod
     @_with_options(_options.FILE_KEYWORDS)

@@ -3,8 +3,6 @@
 #include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/metrics.hpp"
-#include "core/threads/memory.hpp"
-#include "forecast.hpp"
 #include "graph_options/job_options.hpp"
 #include "light_trace.hpp"
 #include "pregel/algorithms/detail/program_fields.hpp"
@@ -72,17 +70,15 @@ void AlgorithmList::while_loading(const std::function<void()>& load) {
   if (view_) view_->enter_phase(job_.attempts() > 0 ? "recovering" : "loading the graph");
   const core::detail::InPhase phase(core::detail::Phase::reading); // also of a stored graph
   timeline_.in_phase(core::Timeline::Kind::load, load);
+  tell_of_disk();
 }
 
-std::unique_ptr<core::AllocateOnDisk> AlgorithmList::limit_memory(const PregelOptions& input,
-                                                                  const std::vector<GraphUser>& users,
-                                                                  std::uint64_t exempt_bytes) {
-  const std::optional<std::uint64_t> resident = plan_memory(world(), input, users, job_.placement());
-  if (!resident) return nullptr;
-  const std::string directory = core::large_files_directory();
-  core::agree(world(), [&] { core::limit_resident_memory(*resident + exempt_bytes, directory); });
-  say(fmt::format("edges are on disk, in {}: a rank may take {} of memory", directory, core::bytes_text(*resident)));
-  return std::make_unique<core::AllocateOnDisk>();
+void AlgorithmList::limit_memory(std::uint64_t exempt_bytes) {
+  memory_.emplace(world(), o_, exempt_bytes);
+}
+
+void AlgorithmList::tell_of_disk() {
+  if (const std::string line = memory_->news_of_disk(world()); !line.empty()) say(line);
 }
 
 pregel::JobOptions AlgorithmList::observed(pregel::JobOptions options) {
@@ -203,6 +199,7 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
     core::begin_status("writing " + choice.output);
     write(outcome.last.result, steps_[i].algorithm.result, choice.output, loaded);
   }
+  tell_of_disk();
   nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
   entry["question"] = text_of(question);
   if (choice.summary) entry["summary"] = std::move(summary);
@@ -225,6 +222,7 @@ Outcome AlgorithmList::run_all(Step& step, const LoadedGraph& loaded, int repeti
     }
   }
   if (sources.empty()) sources.emplace_back(); // one run without a source
+  const auto fewer_threads = memory_->make_room_for(step.algorithm, step.options, loaded.graph, job_.team());
   Outcome outcome;
   const auto repeat = static_cast<std::size_t>(repetitions);
   for (int repetition = 0; repetition < repetitions; ++repetition) {

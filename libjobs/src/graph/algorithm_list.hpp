@@ -3,9 +3,9 @@
 
 #include "changes.hpp"
 #include "core/run/status.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "graph_options/input.hpp"
 #include "live_view.hpp"
+#include "memory_limit.hpp"
 #include "report.hpp"
 #include "timeline.hpp"
 
@@ -44,10 +44,8 @@ class AlgorithmList {
 
   // The parts of an attempt, in their order.
   void while_loading(const std::function<void()>& load);
-  /// Not null if the graphs of `input` must be built on disk, which they are while it lives.
-  [[nodiscard]] std::unique_ptr<core::AllocateOnDisk> limit_memory(const PregelOptions& input,
-                                                                   const std::vector<GraphUser>& users,
-                                                                   std::uint64_t exempt_bytes = 0);
+  /// Within while_loading(), before anything is read. `exempt_bytes` come on top of a stated limit.
+  void limit_memory(std::uint64_t exempt_bytes = 0);
   void prepare_step(std::size_t i, const pregel::LoadedGraph& loaded);
   /// Runs an algorithm, prints, and writes its result.
   [[nodiscard]] pregel::ResultTable run_step(std::size_t i, const pregel::LoadedGraph& loaded);
@@ -76,9 +74,11 @@ class AlgorithmList {
  private:
   [[nodiscard]] pregel::JobOptions observed(pregel::JobOptions options);
   void prepare();
+  void tell_of_disk();
   [[nodiscard]] pregel::AlgorithmRun run_once(const Step& step, const pregel::LoadedGraph& loaded, Outcome& outcome);
 
   core::Session& session_;
+  std::optional<MemoryLimit> memory_; // from limit_memory() on
   GraphChanges changes_{o_, [this](const std::string& line) { say(line); }};
   std::vector<nlohmann::json> entries_; // of this attempt's steps, for the metrics
   std::string unfinished_;

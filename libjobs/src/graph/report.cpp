@@ -236,6 +236,8 @@ nlohmann::json metrics_of(const pregel::Job& job, const PregelOptions& options, 
   const nlohmann::json phases = phases_of(comm);
   const std::uint64_t peak =
       core::all_reduce_value(comm, std::uint64_t{core::peak_resident_bytes()}, core::Reduce::max);
+  const std::uint64_t on_disk =
+      core::all_reduce_value(comm, core::detail::bytes_written_to_disk() - facts.disk_bytes_before, core::Reduce::sum);
   return core::agree(comm, [&] {
     nlohmann::json document = listed(entries);
     document.update(
@@ -245,6 +247,7 @@ nlohmann::json metrics_of(const pregel::Job& job, const PregelOptions& options, 
          {"read_seconds", facts.read_seconds},
          {"bindings", core::to_json(facts.bindings)},
          {"peak_rss_bytes", peak},
+         {"temporary_bytes_written", on_disk},
          {"phases", phases},
          {"resumed_from", job.resumed_from() ? nlohmann::json(*job.resumed_from()) : nlohmann::json(nullptr)},
          {"recoveries", recoveries}});

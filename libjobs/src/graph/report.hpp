@@ -9,6 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/binding.hpp"
@@ -95,6 +96,7 @@ struct JobFacts {
   double read_seconds = 0;             ///< reading or generating alone
   std::vector<core::Binding> bindings; ///< a rank
   pregel::ReadNotes notes{};           ///< of the reader, if this job has read a file
+  std::uint64_t disk_bytes_before = core::detail::bytes_written_to_disk(); ///< by earlier jobs of this process
 };
 
 /// `entries`: an algorithm each. Collective.

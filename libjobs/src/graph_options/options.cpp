@@ -82,8 +82,10 @@ void add_job_options(OptionTable& add, PregelOptions& o) {
   add("dry-run", o.dry_run, "estimate memory and run time without running the job");
   add("memory-limit", o.memory,
       "memory for all ranks of a host: what is available (auto), unlimited (off), or a size such as 500M or 12G "
-      "(powers of 1024), for which edges move to disk if necessary; a job that cannot fit is rejected",
+      "(powers of 1024); a job that needs more keeps its edges and names on disk",
       {"auto|off|BYTES"});
+  add("temp-dir", o.temp_dir, "folder for the data that memory has no room for (default: TMPDIR, else /var/tmp)",
+      {"DIR"});
   add("straggler", o.stragglers, "slow a rank down by sleeping: 3:4 makes rank 3 take 4 times as long; may be repeated",
       {"RANK:FACTOR"});
   add.group = "Output";

@@ -34,7 +34,8 @@ struct PregelOptions : GraphFileOptions, AlgorithmChoice {
   bool dry_run = false, raw_names = false;
   std::string memory = "auto";               ///< --memory-limit as typed
   std::optional<std::uint64_t> memory_limit; ///< bytes; nothing: what the machine has
-  std::optional<pregel::GraphSize> size;     ///< of edges that come from neither a file nor a generator
+  std::string temp_dir;
+  std::optional<pregel::GraphSize> size; ///< of edges that come from neither a file nor a generator
   ChangeOptions changes;
   ModeOptions modes;
   MonitorOptions monitor;

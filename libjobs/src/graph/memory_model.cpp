@@ -1,0 +1,215 @@
+// Sizes of arrays are those that the loader makes (docs/internals/loading.md, distributed_graph.hpp). How the sums compare
+// with real runs is in docs/reference/memory.md.
+#include "memory_model.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+
+#include "core/threads/disk_memory.hpp"
+#include "pregel/graph/arc_segments.hpp"
+
+namespace jobs {
+namespace {
+
+using pregel::GraphShare;
+using pregel::detail::IdCensus;
+
+constexpr double kMegabyte = 1e6;
+/// Measured with a graph of one vertex.
+constexpr std::uint64_t kProcessBytes = 30 << 20;
+/// Of these, what a process gives back when memory is short: the code that it does not run.
+constexpr std::uint64_t kUnusedCodeBytes = 16 << 20;
+/// For each slot while a graph is built.
+constexpr double kTableBytes = 34;
+
+std::uint64_t whole_bytes(double bytes) {
+  return static_cast<std::uint64_t>(std::min(bytes, 1e18));
+}
+
+/// In expectation. A share `near` of the arcs stays within its rank.
+GraphShare share_of(const JobShape& job, const pregel::GraphNeeds& needs, double near) {
+  const auto all_vertices = static_cast<double>(job.size.vertices), all_edges = static_cast<double>(job.size.edges);
+  const bool both_ways = !job.directed || needs.path == pregel::MessagePath::both_ways;
+  GraphShare s{.vertices = all_vertices / job.ranks, .edges = all_edges / job.ranks, .ranks = job.ranks};
+  s.arcs = s.edges * (both_ways ? 2 : 1);
+  // A remote vertex has a mirror here unless all its arcs go elsewhere; few arcs on hubs make it fewer.
+  const double remote = all_vertices - s.vertices;
+  s.slots = s.vertices + (all_vertices > 0 ? remote * (1 - std::exp(-s.arcs * (1 - near) / all_vertices)) : 0);
+  s.threads = job.options.threads;
+  return s;
+}
+
+double weight_bytes(const pregel::GraphNeeds& needs, bool directed) {
+  const bool marks = needs.directions && directed;
+  return needs.weights || marks ? 4 : 0; // most weights fit a float
+}
+
+double graph_bytes(const GraphShare& s, const pregel::GraphNeeds& needs, bool directed) {
+  const double arc = 4 + weight_bytes(needs, directed);
+  double bytes = s.vertices * (8 + 8 + 4 + 4) + s.arcs * arc;        // rows and their offsets, order, degrees
+  bytes += s.slots * (8 + 4 + 2) + (s.slots - s.vertices) * (4 + 8); // ids and their index, the exchange's lists
+  if (needs.has_push_arcs(directed)) bytes += s.slots * 8 + s.arcs * arc;
+  if (needs.compact) bytes -= s.vertices * (4 + 4 + 4) + s.slots * 4; // narrow offsets and ids, no order
+  if (needs.out_edges) bytes += s.vertices * 8 + s.edges * 8;
+  if (needs.dense && s.slots > pregel::ArcSegments::kFewSlots)
+    bytes += s.arcs * (arc - 2 + 1); // a sender and a run for eight arcs
+  return bytes;
+}
+
+/// What stays in memory of a graph whose edges are on disk: ids of the slots and their index, and the lists of the
+/// exchange.
+double table_bytes(const GraphShare& s) {
+  return s.slots * (8 + 4 + 2) + (s.slots - s.vertices) * (4 + 8) + s.vertices * 4;
+}
+
+/// Each step frees what the one before has made, so that arcs take as much as two tables of rows. Rows for PUSH, and
+/// segments, are made beside the graph with 2 bytes an arc.
+double building_bytes(const GraphShare& s, const pregel::GraphNeeds& needs, bool directed) {
+  const double sorting = s.arcs * 2 * (4 + weight_bytes(needs, directed)) + s.slots * kTableBytes;
+  return std::max(sorting, graph_bytes(s, needs, directed) + 2 * s.arcs);
+}
+
+/// Bytes beside the graph, its values and its messages.
+struct WorkingMemory {
+  double by_vertex = 0, by_edge = 0, by_mirror = 0;
+};
+
+/// The graph that takes the changes. A stream also holds a batch's result and checkpoint.
+constexpr WorkingMemory kOneBatch{25, 25, 80}, kStream{90, 55, 200};
+
+/// Values, results, and what the algorithm's row of the table says, but for Algorithm::further_bytes.
+double value_bytes(const PregelOptions& o, const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters,
+                   const GraphShare& s) {
+  WorkingMemory most = o.changes.streams() ? kStream : o.changes.any() ? kOneBatch : WorkingMemory{};
+  if (row.bytes_a_vertex != nullptr)
+    most.by_vertex = std::max(most.by_vertex, static_cast<double>(row.bytes_a_vertex(parameters)));
+  if (row.bounded_bytes_a_vertex != nullptr) {
+    const std::uint64_t vertices = whole_bytes(s.vertices * s.ranks), edges = whole_bytes(s.edges * s.ranks);
+    most.by_vertex = std::max(most.by_vertex, row.bounded_bytes_a_vertex(parameters, vertices, edges));
+  }
+  if (row.bytes_an_edge != nullptr) most.by_edge = std::max(most.by_edge, row.bytes_an_edge(parameters));
+  if (row.bytes_a_vertex == nullptr || row.bytes_a_vertex(parameters) != 0)
+    most.by_mirror = std::max(most.by_mirror, static_cast<double>(row.bytes_a_mirror));
+  return (16 + 16 + most.by_vertex) * s.vertices + most.by_edge * s.edges + most.by_mirror * (s.slots - s.vertices);
+}
+
+double message_bytes(const pregel::Algorithm& row, const GraphShare& s) {
+  return s.slots * 17 * static_cast<double>(row.message_words);
+}
+
+double further_bytes(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters, const GraphShare& s) {
+  return row.further_bytes != nullptr ? row.further_bytes(parameters, s) : 0;
+}
+
+MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_further_bytes) {
+  double kept = 0, most = 0, kept_tables = 0, most_tables = 0, disk = 0;
+  GraphShare widest;
+  for (std::size_t g = 0; g < job.graphs.size(); ++g) {
+    const pregel::GraphNeeds& needs = job.graphs[g];
+    const GraphShare s = share_of(job, needs, near);
+    const double listed = s.edges * (job.size.weighted ? 16 : 8), waiting = g + 1 == job.graphs.size() ? 0 : listed;
+    if (!job.is_prepared)
+      most = std::max(most, kept + waiting + std::max(listed, building_bytes(s, needs, job.directed)));
+    // The last part of the arcs is sorted, or dealt for PUSH, while all parts are still on disk.
+    const double arc = 4 + weight_bytes(needs, job.directed), rows = needs.has_push_arcs(job.directed) ? 2 : 1;
+    disk = std::max(disk, kept + waiting + s.arcs * (4 + arc + rows * arc) + s.slots * 16);
+    kept += graph_bytes(s, needs, job.directed);
+    most_tables = std::max(most_tables, kept_tables + s.slots * kTableBytes);
+    kept_tables += table_bytes(s);
+    if (s.slots >= widest.slots) widest = s;
+  }
+  if (job.saved) {
+    const pregel::GraphNeeds& needs = job.graphs[*job.saved];
+    most = std::max(most, kept + graph_bytes(share_of(job, needs, near), needs, job.directed));
+  }
+  MemoryForecast m{.process = kProcessBytes,
+                   .loading = whole_bytes(std::max(most, kept)),
+                   .graphs = whole_bytes(kept),
+                   .loading_tables = whole_bytes(most_tables),
+                   .tables = whole_bytes(kept_tables),
+                   .buffers = 2 * core::kLeastWindow,
+                   .disk = whole_bytes(disk)};
+  for (const AlgorithmChoice* choice : job.options.choices()) {
+    const pregel::Algorithm& row = pregel::find_algorithm(choice->algorithm);
+    const double further = counts_further_bytes ? further_bytes(row, choice->parameters, widest) : 0;
+    m.values = std::max(m.values, whole_bytes(value_bytes(job.options, row, choice->parameters, widest) + further));
+    m.messages = std::max(m.messages, whole_bytes(message_bytes(row, widest)));
+  }
+  return m;
+}
+
+/// Of a table that doubles when it is three quarters full.
+double slots_for(double keys) {
+  return static_cast<double>(std::bit_ceil(whole_bytes(keys * 4 / 3) + 1));
+}
+
+/// Adds the directory, and what reading and numbering take beside `edge_bytes`.
+void add_names(const JobShape& job, const IdCensus& census, double edge_bytes, MemoryForecast& m) {
+  const double key = static_cast<double>(census.key_bytes), met = static_cast<double>(census.met_by_a_rank);
+  const double name = census.letters > 0 ? census.letters + 8 : key;
+  const double table = slots_for(met) * (key + 4) + met * census.letters;
+  const double reading = table + slots_for(met) * (key + 4) / 4; // part of the table before is still there
+  const double sorting = met * (2 * key + 16 + census.letters) + met * (job.ranks == 1 ? census.letters : 2 * name);
+  m.names = whole_bytes(static_cast<double>(census.vertices) / job.ranks * name);
+  m.loading = std::max(m.loading + m.names, whole_bytes(edge_bytes + std::max(reading, sorting)));
+  // Runs of keys repeat each other's names, and are written a second time before the first copy is gone.
+  const double spilled = std::min(2 * static_cast<double>(census.rows) / job.ranks, 3 * met);
+  m.disk = std::max(m.disk + m.names, whole_bytes(edge_bytes + spilled * (name + 12) + met * name));
+}
+
+} // namespace
+
+std::uint64_t MemoryForecast::peak() const noexcept {
+  return process + std::max(loading, graphs + names + std::max(values + messages, output));
+}
+
+std::uint64_t MemoryForecast::least() const noexcept {
+  return process - kUnusedCodeBytes + buffers + std::max(loading_tables, tables + values + messages);
+}
+
+MemoryForecast basic_memory_of(const JobShape& job) {
+  return graphs_and_runs(job, 0, false);
+}
+
+MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus>& census, std::uint64_t resident) {
+  const PregelOptions& o = job.options;
+  constexpr double kShareThatMakesBlocks = 0.6; // see default_partition.cpp
+  const bool has_locality = census && census->near_share > kShareThatMakesBlocks && o.partition.empty();
+  MemoryForecast m = graphs_and_runs(job, has_locality ? census->near_share : 0, true);
+  const GraphShare s = share_of(job, job.graphs.front(), 0);
+  const bool is_columnar = census && census->is_columnar;
+  m.process =
+      std::max(m.process, resident + whole_bytes((is_columnar ? 22 : 10) * kMegabyte + 0.1 * kMegabyte * s.threads));
+  m.buffers += whole_bytes((is_columnar ? 60 : 30) * kMegabyte);
+
+  // Each thread has an open block of edges, and buffers for reading, sorting and writing, as far as it has work.
+  const auto of_threads = [&](double megabytes, double bytes_an_edge) {
+    return std::min(s.threads * megabytes * kMegabyte, s.edges * bytes_an_edge);
+  };
+  const bool has_wide_ids = census && census->largest_id >> 32U != 0;
+  const double edge_bytes = s.edges * ((has_wide_ids ? 16 : 8) + (job.size.weighted ? 8 : 0));
+  const double readers =
+      of_threads(is_columnar ? 8 : 5, 40) + (is_columnar ? std::min(32 * kMegabyte, 40 * s.edges) : 0);
+  if (!job.is_prepared)
+    m.loading = std::max(m.loading + whole_bytes(of_threads(4, 24)), whole_bytes(edge_bytes + readers));
+  if (has_wide_ids) { // wide arcs, and an index that is a hash table
+    const double index = 2 * slots_for(s.slots) * 16;
+    m.loading =
+        std::max(m.loading + whole_bytes(index), whole_bytes(s.arcs * (job.size.weighted ? 24 : 16) + 2 * index));
+    for (std::uint64_t* const bytes : {&m.graphs, &m.tables, &m.loading_tables}) *bytes += whole_bytes(index);
+  }
+  if (census && census->key_bytes != 0) add_names(job, *census, edge_bytes + readers, m);
+
+  const double fetched = job.ranks == 1 ? 0 : 48 * s.vertices + 3 * static_cast<double>(m.names);
+  m.output = whole_bytes(24 * s.vertices + fetched + of_threads(4, 16));
+  return m;
+}
+
+std::uint64_t bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
+                           const pregel::AlgorithmOptions& parameters, const GraphShare& share) {
+  return whole_bytes(value_bytes(options, algorithm, parameters, share) + message_bytes(algorithm, share) +
+                     further_bytes(algorithm, parameters, share));
+}
+
+} // namespace jobs

@@ -1,0 +1,54 @@
+// The bytes that the phases of a graph job take on one rank. Functions are local.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "graph_options/options.hpp"
+#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/formats/detail/id_census.hpp"
+
+namespace jobs {
+
+/// Bytes of one rank, with its fair share of the graph.
+struct MemoryForecast {
+  std::uint64_t process = 0; ///< program, libraries, MPI's buffers
+  std::uint64_t loading = 0; ///< the most at once while reading and building, finished graphs of the list included
+  std::uint64_t graphs = 0;  ///< what stays of it
+  std::uint64_t names = 0;
+  std::uint64_t values = 0; ///< values of vertices and their results, of the largest algorithm
+  std::uint64_t messages = 0;
+  std::uint64_t output = 0;         ///< a result, and the buffers that write it
+  std::uint64_t loading_tables = 0; ///< what is left of `loading` when edges are on disk
+  std::uint64_t tables = 0;         ///< what is left of `graphs`
+  std::uint64_t buffers = 0;        ///< of the steps that work on disk, at the least
+  std::uint64_t disk = 0;           ///< of temporary files then
+
+  [[nodiscard]] std::uint64_t peak() const noexcept;
+  /// The same with all edges and names on disk.
+  [[nodiscard]] std::uint64_t least() const noexcept;
+};
+
+/// A job as far as its memory depends on it.
+struct JobShape {
+  const PregelOptions& options;
+  pregel::GraphSize size;
+  bool directed = true;
+  int ranks = 1;
+  std::vector<pregel::GraphNeeds> graphs{};
+  bool is_prepared = false;           ///< nothing has to be built
+  std::optional<std::size_t> saved{}; ///< the graph that is copied for --save-graph, when all are there
+};
+
+/// What follows from the numbers of vertices and edges alone. Only that can refuse a job before it loads.
+[[nodiscard]] MemoryForecast basic_memory_of(const JobShape& job);
+/// The same with names, threads, columns and output, for a process that has `resident` bytes before it loads.
+[[nodiscard]] MemoryForecast whole_memory_of(const JobShape& job, const std::optional<pregel::detail::IdCensus>& census,
+                                             std::uint64_t resident);
+
+/// What a run takes beside its graph.
+[[nodiscard]] std::uint64_t bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
+                                         const pregel::AlgorithmOptions& parameters, const pregel::GraphShare& share);
+
+} // namespace jobs

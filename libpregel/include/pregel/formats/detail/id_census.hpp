@@ -1,0 +1,29 @@
+// What the ids of a table of edges are like, for estimates of memory.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "core/mpi/communicator.hpp"
+#include "core/threads/thread_team.hpp"
+#include "pregel/formats/readers.hpp"
+
+namespace pregel::detail {
+
+/// The same on all ranks. Distinct ids are counted within about 2 %.
+struct IdCensus {
+  std::uint64_t rows = 0;
+  std::uint64_t vertices = 0;
+  std::uint64_t met_by_a_rank = 0; ///< the most distinct ids in the rows of one rank
+  std::uint64_t key_bytes = 0;     ///< of an id in the table of names; 0 if ids need no such table
+  double letters = 0;              ///< of a name that is kept as text, on average
+  std::uint64_t largest_id = 0;    ///< of ids that need no table
+  double near_share = 0;           ///< of the rows whose two ids are such, and near each other
+  bool is_columnar = false;
+};
+
+/// Reads the two columns of ids. Nothing for a file that is no table, or that cannot be read. Collective.
+[[nodiscard]] std::optional<IdCensus> take_id_census(const core::Communicator& comm, const ReadOptions& options,
+                                                     core::ThreadTeam& team);
+
+} // namespace pregel::detail

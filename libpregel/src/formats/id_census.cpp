@@ -1,0 +1,136 @@
+#include "pregel/formats/detail/id_census.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "core/mpi/collectives.hpp"
+#include "edge_table.hpp"
+#include "format.hpp"
+#include "keys/per_thread.hpp"
+#include "names/name_form.hpp"
+
+namespace pregel::detail {
+namespace {
+
+/// The distinct ids with the smallest hashes: a random sample, whose largest hash tells how many ids there are (Bar-Yossef
+/// et al., "Counting distinct elements in a data stream", RANDOM 2002).
+class SmallestHashes {
+ public:
+  struct Id {
+    std::uint64_t hash;
+    std::uint32_t letters;
+    NameForm form;
+  };
+
+  [[nodiscard]] bool wants(std::uint64_t hash) const noexcept { return hash < bound_; }
+  void add(Id id) {
+    if (!wants(id.hash)) return;
+    ids_.try_emplace(id.hash, id);
+    if (ids_.size() > kKept) bound_ = ids_.extract(std::prev(ids_.end())).key();
+  }
+  [[nodiscard]] std::vector<Id> ids() const {
+    std::vector<Id> ids;
+    for (const auto& [hash, id] : ids_) ids.push_back(id);
+    return ids;
+  }
+  [[nodiscard]] std::uint64_t distinct() const {
+    return static_cast<std::uint64_t>(
+        std::llround(static_cast<double>(ids_.size()) * std::ldexp(1.0, 64) / static_cast<double>(bound_)));
+  }
+
+ private:
+  static constexpr std::size_t kKept = 8192;
+
+  std::map<std::uint64_t, Id> ids_;
+  std::uint64_t bound_ = ~std::uint64_t{0};
+};
+
+/// What one thread has seen.
+struct IdCounts {
+  SmallestHashes sample;
+  std::uint64_t rows = 0, near_rows = 0, largest = 0, negatives = 0;
+
+  void add_name(std::string_view name, std::uint64_t salt) {
+    const std::uint64_t hash = core::mix64(std::hash<std::string_view>()(name) + salt);
+    if (sample.wants(hash)) sample.add({hash, static_cast<std::uint32_t>(name.size()), usual_form_of({&name, 1})});
+  }
+  tables::Integer add_number(const tables::Cell& cell) {
+    const tables::Integer id = whole_number_in(cell).value_or(0);
+    sample.add({core::mix64(static_cast<std::uint64_t>(id) + 1), 0, NameForm::signed_number});
+    negatives += id < 0 ? 1 : 0;
+    largest = std::max(largest, static_cast<std::uint64_t>(id));
+    return id;
+  }
+  void add_rows(const tables::Batch& batch, const EdgeTable& edges) {
+    constexpr tables::Integer kNear = 1024;
+    std::string scratch;
+    rows += batch.size();
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      if (edges.names) {
+        add_name(text_of(batch.at(row, 0), scratch), 0);
+        add_name(text_of(batch.at(row, 1), scratch), edges.spaces[0].empty() ? 0 : 1);
+        continue;
+      }
+      const tables::Integer distance = add_number(batch.at(row, 0)) - add_number(batch.at(row, 1));
+      near_rows += -kNear < distance && distance < kNear ? 1 : 0;
+    }
+  }
+};
+
+/// Collective.
+IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core::ThreadTeam& team) {
+  PerThread<IdCounts> by_thread(team.size());
+  tables::Scan scan = edges.scan();
+  scan.any_order = true;
+  scan.take = [&](int thread, const tables::Batch& batch) { by_thread[thread].add_rows(batch, edges); };
+  (void)edges.table.scan(team, scan);
+
+  IdCounts mine;
+  for (int thread = 0; thread < team.size(); ++thread) {
+    const IdCounts& seen = by_thread[thread];
+    for (const SmallestHashes::Id& id : seen.sample.ids()) mine.sample.add(id);
+    mine.rows += seen.rows;
+    mine.near_rows += seen.near_rows;
+    mine.negatives += seen.negatives;
+    mine.largest = std::max(mine.largest, seen.largest);
+  }
+  SmallestHashes all;
+  for (const SmallestHashes::Id& id : core::all_gather_varying<SmallestHashes::Id>(comm, mine.sample.ids()))
+    all.add(id);
+  const auto sum = [&](std::uint64_t here) { return core::all_reduce_value(comm, here, core::Reduce::sum); };
+  const auto most = [&](std::uint64_t here) { return core::all_reduce_value(comm, here, core::Reduce::max); };
+  IdCensus census{.rows = sum(mine.rows),
+                  .vertices = all.distinct(),
+                  .met_by_a_rank = most(mine.sample.distinct()),
+                  .is_columnar = edges.table.layout().is_columnar};
+  if (!edges.names && sum(mine.negatives) == 0) {
+    census.largest_id = most(mine.largest);
+    census.near_share = static_cast<double>(sum(mine.near_rows)) / std::max(1.0, static_cast<double>(census.rows));
+    return census;
+  }
+  const std::vector<SmallestHashes::Id> ids = all.ids();
+  const bool is_text = std::ranges::any_of(ids, [&](const SmallestHashes::Id& id) {
+    return id.form == NameForm::text || id.form != ids.front().form || !edges.spaces[0].empty();
+  });
+  census.key_bytes = edges.names ? sizeof(WideKey) : sizeof(WordKey);
+  for (std::size_t i = 0; is_text && i < ids.size(); ++i)
+    census.letters += static_cast<double>(ids[i].letters + edges.spaces[0].size()) / static_cast<double>(ids.size());
+  return census;
+}
+
+} // namespace
+
+std::optional<IdCensus> take_id_census(const core::Communicator& comm, const ReadOptions& options,
+                                       core::ThreadTeam& team) {
+  try {
+    if (!recognise_format(comm, options).dialect) return std::nullopt;
+    return census_of(comm, open_edge_table(comm, options), team);
+  } catch (const core::InputError&) { // on all ranks
+    return std::nullopt;
+  }
+}
+
+} // namespace pregel::detail
