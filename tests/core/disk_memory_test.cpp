@@ -2,15 +2,20 @@
 #include "core/threads/disk_memory.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <string>
 
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "core/detail/host_memory.hpp"
+#include "core/detail/memory_budget.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "message_of.hpp"
@@ -68,6 +73,98 @@ TEST(DiskMemory, IsForArraysMadeInItsScope) {
   const UntouchedVector<std::byte> in_memory(256 * kMebi, std::byte{1});
   usleep(100'000);
   EXPECT_GT(resident_bytes(), 256 * kMebi) << "it cannot be given back";
+}
+
+/// While it lives, the process may take so much more than it has.
+class LimitAbove {
+ public:
+  explicit LimitAbove(std::uint64_t bytes) : limit(resident_bytes() + bytes) { detail::set_memory_limit(limit, false); }
+  ~LimitAbove() { end_memory_limit(); }
+  LimitAbove(const LimitAbove&) = delete;
+  LimitAbove& operator=(const LimitAbove&) = delete;
+
+  const std::uint64_t limit;
+};
+
+UntouchedVector<std::uint64_t> multiples(std::uint64_t bytes) {
+  UntouchedVector<std::uint64_t> numbers(bytes / sizeof(std::uint64_t));
+  for (std::size_t i = 0; i < numbers.size(); ++i) numbers[i] = i * 3;
+  return numbers;
+}
+
+TEST(MemoryBudget, MovesFinishedArraysOnlyWhenMemoryIsShort) {
+  end_memory_limit();
+  const LimitAbove limit(400 * kMebi);
+  const std::uint64_t before = detail::bytes_written_to_disk();
+  const UntouchedVector<std::uint64_t> finished = multiples(64 * kMebi + 8), half = multiples(64 * kMebi);
+  UntouchedVector<std::uint64_t> held = multiples(16 * kMebi);
+  detail::allow_on_disk(finished);
+  detail::allow_on_disk(half, half.size() / 2 + 1);
+  detail::allow_on_disk(held);
+  EXPECT_FALSE(detail::hold_block(held.data()));
+  EXPECT_TRUE(detail::make_room(16 * kMebi));
+  EXPECT_EQ(detail::bytes_written_to_disk(), before);
+
+  const std::uint64_t in_use = detail::memory_in_use();
+  EXPECT_FALSE(detail::make_room(400 * kMebi));
+  EXPECT_TRUE(detail::is_short_of_memory());
+  EXPECT_EQ(detail::bytes_written_to_disk() - before, (66 + 32) * kMebi);
+  EXPECT_LT(detail::memory_in_use(), in_use - 64 * kMebi);
+  EXPECT_TRUE(detail::hold_block(half.data()));
+  EXPECT_EQ(finished, multiples(64 * kMebi + 8));
+  EXPECT_EQ(half, multiples(64 * kMebi));
+}
+
+TEST(MemoryBudget, ReadersGoOnWhileAnArrayMoves) {
+  const LimitAbove limit(400 * kMebi);
+  const UntouchedVector<std::uint64_t> numbers = multiples(32 * kMebi);
+  detail::allow_on_disk(numbers);
+  std::atomic<std::uint64_t> wrong = 0;
+  std::atomic<bool> has_moved = false;
+  ThreadTeam(2).run([&](int thread) {
+    if (thread == 0) {
+      EXPECT_TRUE(detail::use_disk());
+      has_moved = true;
+    }
+    do {
+      for (std::size_t i = 0; i < numbers.size(); i += 509) wrong += numbers[i] != i * 3 ? 1U : 0U;
+    } while (!has_moved);
+  });
+  EXPECT_EQ(wrong, 0U);
+}
+
+TEST(MemoryBudget, ATeamHasTheThreadsThatFit) {
+  const LimitAbove limit(1000 * kMebi);
+  ThreadTeam team(8);
+  const auto threads_at_work = [&] {
+    std::atomic<int> count = 0;
+    team.run([&](int) { ++count; });
+    return count.load();
+  };
+  const std::uint64_t room = detail::bytes_for_a_part();
+  for (const auto& [bytes, threads] : {std::pair(room / 20, 8), {room * 2 / 7, 3}, {2 * room, 1}}) {
+    const detail::FewerThreads fewer(team, bytes);
+    EXPECT_EQ(team.size(), threads);
+    EXPECT_EQ(threads_at_work(), threads);
+  }
+  EXPECT_EQ(threads_at_work(), 8);
+}
+
+TEST(MemoryBudget, SlurmsAllocationIsReadFromTheEnvironment) {
+  const auto allocated_with = [](const std::map<std::string, const char*>& variables) {
+    for (const char* const name :
+         {"SLURM_MEM_PER_NODE", "SLURM_MEM_PER_CPU", "SLURM_JOB_CPUS_PER_NODE", "SLURM_CPUS_ON_NODE"})
+      unsetenv(name);
+    for (const auto& [name, value] : variables) setenv(name.c_str(), value, 1);
+    return detail::allocated_bytes();
+  };
+  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_NODE", "2048"}}), 2048 * kMebi);
+  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_CPU", "100"}, {"SLURM_CPUS_ON_NODE", "4"}}), 400 * kMebi);
+  EXPECT_EQ(allocated_with(
+                {{"SLURM_MEM_PER_CPU", "100"}, {"SLURM_CPUS_ON_NODE", "1"}, {"SLURM_JOB_CPUS_PER_NODE", "4(x20),8"}}),
+            800 * kMebi);
+  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_NODE", "0"}}), detail::kNoLimit) << "--mem=0 asks for the whole node";
+  EXPECT_EQ(allocated_with({}), detail::kNoLimit);
 }
 
 } // namespace

@@ -29,14 +29,12 @@ bool DiskArrays::hold(const void* block) noexcept {
   return found->second.moved != 0;
 }
 
-bool DiskArrays::forget(const void* block) noexcept {
+void DiskArrays::forget(const void* block) noexcept {
   const auto found = blocks_.find(address_of(block));
-  if (found == blocks_.end()) return false;
-  const std::size_t moved = found->second.moved;
+  if (found == blocks_.end()) return;
+  mapped_bytes_ -= found->second.moved;
   blocks_.erase(found);
-  mapped_bytes_ -= moved;
   if (mapped_bytes_ == 0) close_file();
-  return moved != 0;
 }
 
 void DiskArrays::move_to_disk(const void* block, FunctionRef<void()> meanwhile) {

@@ -18,8 +18,8 @@ class DiskArrays {
   void allow(const void* block, std::size_t bytes);
   /// No further part of `block` moves. Returns whether a part has.
   bool hold(const void* block) noexcept;
-  /// Before a block is unmapped. Returns whether a part of it is on disk.
-  bool forget(const void* block) noexcept;
+  /// Before a block is unmapped.
+  void forget(const void* block) noexcept;
 
   /// Moves what is allowed of `block`, or of all blocks if that is null. Calls `meanwhile` after every few megabytes.
   void move_to_disk(const void* block, FunctionRef<void()> meanwhile);

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/detail/phases.hpp"
-#include "threads/small_disk_arrays.hpp"
 
 namespace core::detail {
 namespace {
@@ -38,10 +37,7 @@ void* map_huge(std::size_t bytes) noexcept {
 }
 
 void* allocate_block(std::size_t bytes, std::size_t alignment) {
-  if (bytes < kHugePage) {
-    void* const block = bytes >= least_bytes_on_disk ? map_on_disk(bytes) : nullptr;
-    return block != nullptr ? block : ::operator new(bytes, heap_alignment(alignment));
-  }
+  if (bytes < kHugePage) return ::operator new(bytes, heap_alignment(alignment));
   if (void* const block = map_on_disk(in_whole_huge_pages(bytes))) return block;
   void* const block = map_huge(in_whole_huge_pages(bytes));
   if (block == nullptr) throw_out_of_memory(bytes);
@@ -50,19 +46,10 @@ void* allocate_block(std::size_t bytes, std::size_t alignment) {
   return block;
 }
 
-void unmap_huge(void* block, std::size_t bytes) noexcept {
-  forget_block(block);
-  (void)munmap(block, bytes);
-}
-
 void free_block(void* block, std::size_t bytes, std::size_t alignment) noexcept {
-  if (bytes >= kHugePage) sample_memory();
-  if (bytes >= kHugePage)
-    unmap_huge(block, in_whole_huge_pages(bytes));
-  else if (bytes >= least_bytes_on_disk && forget_block(block))
-    (void)munmap(block, bytes);
-  else
-    ::operator delete(block, heap_alignment(alignment));
+  if (bytes < kHugePage) return ::operator delete(block, heap_alignment(alignment));
+  sample_memory();
+  unmap_huge(block, in_whole_huge_pages(bytes));
 }
 
 } // namespace core::detail

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -20,7 +21,7 @@
 #include "core/threads/disk_memory.hpp"
 #include "disk_arrays.hpp"
 #include "process_memory.hpp"
-#include "threads/small_disk_arrays.hpp"
+#include "threads/little_room.hpp"
 
 namespace core {
 namespace {
@@ -32,7 +33,6 @@ constexpr std::uint64_t kMebibyte = std::uint64_t{1} << 20;
 
 thread_local int reserving_scopes = 0, scopes_on_disk_if_short = 0;
 std::atomic<int> scopes_on_disk{0}; // of AllocateOnDisk
-std::atomic<std::uint64_t> arrays_made{0};
 
 // Read without the budget's mutex.
 std::atomic<std::uint64_t> limit_bytes{kNoLimit}, expected_need{0};
@@ -267,19 +267,17 @@ bool hold_block(const void* block) noexcept {
 
 void* map_on_disk(std::size_t bytes) {
   if (limit_bytes == kNoLimit) return nullptr;
-  const bool is_asked_for = scopes_on_disk != 0 && use_disk();
-  if (!is_asked_for && reserving_scopes == 0 && !(is_short && scopes_on_disk_if_short != 0)) make_room(bytes);
-  if (!is_asked_for && !(is_short && scopes_on_disk_if_short != 0)) return nullptr;
-  ++arrays_made;
+  if (scopes_on_disk != 0)
+    use_disk();
+  else if (reserving_scopes == 0)
+    make_room(bytes);
+  if (!is_short || scopes_on_disk + scopes_on_disk_if_short == 0) return nullptr;
   return with_budget([&](Budget& b) { return b.arrays.make_on_disk(bytes); });
 }
 
-std::uint64_t arrays_made_on_disk() noexcept {
-  return arrays_made;
-}
-
-bool forget_block(const void* block) noexcept {
-  return with_budget([&](Budget& b) { return b.arrays.forget(block); });
+void unmap_huge(void* block, std::size_t bytes) noexcept {
+  with_budget([&](Budget& b) { b.arrays.forget(block); });
+  (void)munmap(block, bytes);
 }
 
 OnlyReserving::OnlyReserving() noexcept {

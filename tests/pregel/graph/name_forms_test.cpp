@@ -13,6 +13,7 @@
 #include "core/random.hpp"
 #include "names/fetched_names.hpp"
 #include "pregel/graph/name_directory.hpp"
+#include "threads/little_room.hpp"
 
 namespace pregel {
 namespace {
@@ -31,9 +32,24 @@ std::string name_in_form(NameForm form, std::uint64_t number) {
 
 class NameForms : public testing::Test {
  protected:
-  /// names_of(rank) are that rank's. Returns the form in which they are kept.
-  NameForm expect_as_texts(const std::function<std::vector<std::string>(int rank)>& names_of,
-                           NameOrder order = NameOrder::bytewise) {
+  using NamesOf = std::function<std::vector<std::string>(int rank)>;
+
+  /// names_of(rank) are that rank's. Returns the form in which they are kept, in memory as by way of the disk.
+  NameForm expect_as_texts(const NamesOf& names_of, NameOrder order = NameOrder::bytewise) {
+    const NameForm form = expect_numbered(names_of, order);
+    const core::detail::LittleRoom room(40'000);
+    const std::uint64_t written_before = core::detail::bytes_written_to_disk();
+    const auto twice = [&](int rank) { // so that a name is in several runs
+      std::vector<std::string> names = names_of(rank);
+      for (std::string& name : names_of(rank)) names.push_back(std::move(name));
+      return names;
+    };
+    EXPECT_EQ(expect_numbered(twice, order), form);
+    EXPECT_GT(core::detail::bytes_written_to_disk(), written_before);
+    return form;
+  }
+
+  NameForm expect_numbered(const NamesOf& names_of, NameOrder order) {
     std::vector<std::string> all;
     for (int rank = 0; rank < world_.size(); ++rank)
       for (std::string& name : names_of(rank)) all.push_back(std::move(name));

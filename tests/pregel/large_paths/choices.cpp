@@ -120,7 +120,7 @@ std::vector<Choice> choices_of_builder() {
        [](const Evidence& e) { return e.graph.largest_id > UINT32_MAX; }},
       {"forced_segments", "user-diffusion", Shape::skewed, 4, force_segments, pulls_segments},
       setup_flag("compact", 2, &Setup::compact, [](const Evidence& e) { return !e.graph.short_ids.empty(); }),
-      setup_flag("edges_on_disk", 8, &Setup::on_disk, [](const Evidence& e) { return e.arrays_on_disk != 0; }),
+      setup_flag("edges_on_disk", 8, &Setup::on_disk, [](const Evidence& e) { return e.bytes_on_disk != 0; }),
       threshold("wide_arcs", Threshold::wide_arcs, {0}, "wcc"),
       threshold("builder_threads", Threshold::builder_threads, {2}, "wcc"),
       threshold("routing_batches", Threshold::routing_batches, {50, 500}, "wcc"),

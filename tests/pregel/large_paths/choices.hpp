@@ -15,7 +15,7 @@ struct Evidence {
   const Setup& setup;
   const DistributedGraph& graph;
   const RunReport& report;
-  std::uint64_t arrays_on_disk;
+  std::uint64_t bytes_on_disk;
 };
 
 struct Choice {

@@ -9,12 +9,11 @@
 #include "choices.hpp"
 #include "core/error.hpp"
 #include "core/mpi/grid_exchange.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "pregel/algorithms/features.hpp"
 #include "pregel/async/forms.hpp"
 #include "pregel/incremental/follow.hpp"
 #include "pregel/support/pregel_testing.hpp"
-#include "threads/small_disk_arrays.hpp"
+#include "threads/little_room.hpp"
 
 namespace pregel::large_paths {
 namespace {
@@ -26,18 +25,14 @@ class ProcessSettings {
  public:
   explicit ProcessSettings(const Setup& setup)
       : grid_ranks_(core::set_least_grid_ranks(setup.over_grid ? 2 : INT_MAX)) {
-    constexpr std::uint64_t kAmpleMemory = std::uint64_t{1} << 40U;
-    constexpr std::size_t kSmallArray = 1024;
+    constexpr std::uint64_t kRoom = 4096; // for some hundred arcs
     core::set_count_limit(setup.count_limit);
     for (const auto& [which, value] : setup.lowered) detail::lowered(which).value = value;
-    if (!setup.on_disk) return;
-    core::detail::least_bytes_on_disk = kSmallArray;
-    core::limit_resident_memory(kAmpleMemory, core::large_files_directory());
+    if (setup.on_disk) little_room_.emplace(kRoom);
   }
   ProcessSettings(const ProcessSettings&) = delete;
   ProcessSettings& operator=(const ProcessSettings&) = delete;
   ~ProcessSettings() {
-    core::end_memory_limit();
     for (detail::LoweredThreshold& lowered : detail::lowered_thresholds) {
       lowered.value = detail::LoweredThreshold::kNotLowered;
       lowered.was_reached = false;
@@ -48,6 +43,7 @@ class ProcessSettings {
 
  private:
   int grid_ranks_;
+  std::optional<core::detail::LittleRoom> little_room_;
 };
 
 /// As the program pregel derives them from the algorithm's row.
@@ -84,8 +80,6 @@ DistributedGraph build_for(const Case& c, const core::Communicator& comm, core::
     options.needs = kNeedsOfFollowing;
     options.needs.weights = weights;
   }
-  std::optional<core::AllocateOnDisk> on_disk;
-  if (c.setup.on_disk) on_disk.emplace();
   return build_graph(comm, testing_support::share_of(c.job.graph.graph, comm), options, team);
 }
 
@@ -109,14 +103,14 @@ AlgorithmRun run_on(const DistributedGraph& graph, const Case& c, const NameDire
 /// Returns a 1 for each of the forced choices that this rank has seen taken.
 std::vector<int> run_to_file(const Case& c, const core::Communicator& comm, const std::string& file) {
   const ProcessSettings settings(c.setup);
-  const std::uint64_t arrays_before = core::detail::arrays_made_on_disk();
+  const std::uint64_t written_before = core::detail::bytes_written_to_disk();
   core::ThreadTeam team(c.setup.threads);
   const auto names = c.job.has_names ? std::make_unique<NameDirectory>(names_of(c.job, comm)) : nullptr;
   const DistributedGraph graph = build_for(c, comm, team);
   const AlgorithmRun run = run_on(graph, c, names.get(), team);
   write_results(comm, run.result, names.get(), file, {.team = &team});
 
-  const Evidence evidence{c.setup, graph, run.report, core::detail::arrays_made_on_disk() - arrays_before};
+  const Evidence evidence{c.setup, graph, run.report, core::detail::bytes_written_to_disk() - written_before};
   std::vector<int> taken;
   taken.reserve(c.forced.size());
   for (const Choice* const choice : c.forced) taken.push_back(choice->was_taken(evidence) ? 1 : 0);
