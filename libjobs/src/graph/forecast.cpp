@@ -191,6 +191,7 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
     job.size.source = "a pass over the ids";
     f.counted = job.size;
   }
+  for (const AlgorithmChoice* choice : o.choices()) job.sources.push_back(read_sources(comm, o, *choice).size());
   f.memory = whole_memory_of(job, census, resident);
   return f;
 }

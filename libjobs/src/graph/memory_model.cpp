@@ -98,8 +98,11 @@ double message_bytes(const pregel::Algorithm& row, const GraphShare& s) {
   return s.slots * 17 * static_cast<double>(row.message_words);
 }
 
+/// Each thread has some buffers on huge pages. Without a combiner, it also holds the messages of one vertex.
 double further_bytes(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters, const GraphShare& s) {
-  return row.further_bytes != nullptr ? row.further_bytes(parameters, s) : 0;
+  const double messages = row.combines ? 0 : std::min(s.arcs, 2 * s.threads * s.arcs / std::max(1.0, s.vertices));
+  const double buffers = std::min(3.5 * kMegabyte * (s.threads - 1), 36 * s.edges);
+  return buffers + 16 * messages + (row.further_bytes != nullptr ? row.further_bytes(parameters, s) : 0);
 }
 
 MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_further_bytes) {
@@ -130,9 +133,11 @@ MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_fur
                    .tables = whole_bytes(kept_tables),
                    .buffers = 2 * core::kLeastWindow,
                    .disk = whole_bytes(disk)};
-  for (const AlgorithmChoice* choice : job.options.choices()) {
+  for (std::size_t step = 0; const AlgorithmChoice* choice : job.options.choices()) {
     const pregel::Algorithm& row = pregel::find_algorithm(choice->algorithm);
-    const double further = counts_further_bytes ? further_bytes(row, choice->parameters, widest) : 0;
+    pregel::AlgorithmOptions with_sources = choice->parameters;
+    if (!job.sources.empty()) with_sources.sources.resize(job.sources[step++]);
+    const double further = counts_further_bytes ? further_bytes(row, with_sources, widest) : 0;
     m.values = std::max(m.values, whole_bytes(value_bytes(job.options, row, choice->parameters, widest) + further));
     m.messages = std::max(m.messages, whole_bytes(message_bytes(row, widest)));
   }
@@ -179,8 +184,9 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   MemoryForecast m = graphs_and_runs(job, has_locality ? census->near_share : 0, true);
   const GraphShare s = share_of(job, job.graphs.front(), 0);
   const bool is_columnar = census && census->is_columnar;
-  m.process =
-      std::max(m.process, resident + whole_bytes((is_columnar ? 22 : 10) * kMegabyte + 0.1 * kMegabyte * s.threads));
+  // Code that has not run yet, MPI's buffers and the rounds of exchanges, and what the heap keeps for each thread.
+  const double megabytes = (is_columnar ? 22 : 10) + (job.ranks == 1 ? 0 : 14) + 0.5 * s.threads;
+  m.process = std::max(m.process, resident + whole_bytes(megabytes * kMegabyte));
   m.buffers += whole_bytes((is_columnar ? 60 : 30) * kMegabyte);
 
   // Each thread has an open block of edges, and buffers for reading, sorting and writing, as far as it has work.
@@ -192,7 +198,7 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const double readers =
       of_threads(is_columnar ? 8 : 5, 40) + (is_columnar ? std::min(32 * kMegabyte, 40 * s.edges) : 0);
   if (!job.is_prepared)
-    m.loading = std::max(m.loading + whole_bytes(of_threads(4, 24)), whole_bytes(edge_bytes + readers));
+    m.loading = std::max(m.loading + whole_bytes(of_threads(6, 48)), whole_bytes(edge_bytes + readers));
   if (has_wide_ids) { // wide arcs, and an index that is a hash table
     const double index = 2 * slots_for(s.slots) * 16;
     m.loading =
@@ -203,6 +209,7 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
 
   const double fetched = job.ranks == 1 ? 0 : 48 * s.vertices + 3 * static_cast<double>(m.names);
   m.output = whole_bytes(24 * s.vertices + fetched + of_threads(4, 16));
+  for (std::uint64_t* const bytes : {&m.loading, &m.values}) *bytes += *bytes / 8; // graphs differ from the expectation
   return m;
 }
 

@@ -38,6 +38,7 @@ struct JobShape {
   int ranks = 1;
   std::vector<pregel::GraphNeeds> graphs{};
   bool is_prepared = false;           ///< nothing has to be built
+  std::vector<std::size_t> sources{}; ///< that each algorithm is given; empty if they have not been read
   std::optional<std::size_t> saved{}; ///< the graph that is copied for --save-graph, when all are there
 };
 

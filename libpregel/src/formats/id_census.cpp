@@ -37,8 +37,8 @@ class SmallestHashes {
     return ids;
   }
   [[nodiscard]] std::uint64_t distinct() const {
-    return static_cast<std::uint64_t>(
-        std::llround(static_cast<double>(ids_.size()) * std::ldexp(1.0, 64) / static_cast<double>(bound_)));
+    if (ids_.size() < kKept) return ids_.size();
+    return static_cast<std::uint64_t>(std::ldexp(kKept - 1, 64) / static_cast<double>(ids_.rbegin()->first));
   }
 
  private:

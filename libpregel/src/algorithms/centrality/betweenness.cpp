@@ -223,6 +223,11 @@ Algorithm bc_algorithm() {
                             .message_words = 2,
                             .bytes_a_mirror = 140},
                            bc, bc_options);
+  row.further_bytes = [](const AlgorithmOptions& all, const GraphShare& share) {
+    return all.sources.size() == 1
+               ? 0
+               : further_bytes_of_searches(all, share, false, bc_options(all).is_sampled() ? 300 : 0);
+  };
   row.run = [run = row.run](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
                             const RunOptions& options) {
     const bool weights_are_optional = all.texts.contains("weights are optional");

@@ -235,6 +235,14 @@ std::vector<Parameter> bc_parameters() {
            1}};
 }
 
+double further_bytes_of_searches(const AlgorithmOptions& all, const GraphShare& share, bool of_edges, double counted) {
+  const auto vertices = static_cast<std::uint64_t>(share.vertices * share.ranks);
+  const auto samples = static_cast<std::uint64_t>(all.number("samples", 0));
+  const std::uint64_t sources = samples != 0 ? samples : all.sources.empty() ? vertices : all.sources.size();
+  const double lanes = bytes_of_lanes(share, sources, limits_by_hops(vertices, sizeof(double), of_edges));
+  return std::max(0.0, lanes - counted * share.vertices);
+}
+
 Algorithm edge_bc_algorithm() {
   return {.name = "edge-bc",
           .summary = "betweenness of edges; a line \"u v centrality\" for each",
@@ -250,7 +258,9 @@ Algorithm edge_bc_algorithm() {
           .parameters = bc_parameters(),
           .lacks = {"relay-exchange", "trace-vertices"},
           .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{300}; },
-          .bytes_a_mirror = 140};
+          .bytes_a_mirror = 140,
+          .further_bytes = [](const AlgorithmOptions& all,
+                              const GraphShare& share) { return further_bytes_of_searches(all, share, true, 300); }};
 }
 
 } // namespace pregel

@@ -24,4 +24,8 @@ namespace pregel {
 [[nodiscard]] BcOptions bc_options(const AlgorithmOptions& all);
 [[nodiscard]] std::vector<Parameter> bc_parameters();
 
+/// Algorithm::further_bytes: what the searches take beyond `counted` bytes for each vertex. Local.
+[[nodiscard]] double further_bytes_of_searches(const AlgorithmOptions& all, const GraphShare& share, bool of_edges,
+                                               double counted);
+
 } // namespace pregel

@@ -18,6 +18,8 @@
 namespace pregel {
 namespace {
 
+constexpr LaneLimits kLimitsOfWaves{.width = 64, .groups = 4, .room = 1 << 26, .least_width = 64};
+
 class Closeness final : public SourcePasses {
  public:
   __extension__ using Units = unsigned __int128; ///< of 2^-63 for reciprocals
@@ -43,7 +45,7 @@ class Closeness final : public SourcePasses {
 
   std::size_t prepare(GraphPart& part) override {
     if (arcs_.graph.weighted) return lanes_.emplace(part, arcs_, sources_.count).size();
-    const LanePlan plan = plan_lanes(part, sources_.count, {64, 4, 1 << 26, 64});
+    const LanePlan plan = plan_lanes(part, sources_.count, kLimitsOfWaves);
     width_ = plan.width;
     while (waves_.size() < plan.groups) waves_.emplace_back(arcs_);
     sums_.assign(plan.groups, core::HugeVector<Units>(values.size()));
@@ -156,7 +158,15 @@ Algorithm closeness_row(std::string_view name, std::string_view summary) {
           .bytes_a_vertex = [](const AlgorithmOptions& all) -> std::uint64_t {
             return all.variant == "standard" ? 130 : 210;
           },
-          .bytes_a_mirror = 170};
+          .bytes_a_mirror = 170,
+          .further_bytes =
+              [](const AlgorithmOptions& all, const GraphShare& share) {
+                if (all.variant != "standard") return 0.0;
+                const auto vertices = static_cast<std::uint64_t>(share.vertices * share.ranks);
+                const double waves =
+                    bytes_of_lanes(share, all.sources.empty() ? vertices : all.sources.size(), kLimitsOfWaves);
+                return std::max(0.0, waves - share.slots * kLimitsOfWaves.group_bytes); // one is counted above
+              }};
 }
 
 } // namespace

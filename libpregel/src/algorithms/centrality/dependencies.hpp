@@ -62,4 +62,7 @@ template <class Count>
   return false;
 }
 
+/// Of dependencies_by_hops(), for a count of so many bytes. Local.
+[[nodiscard]] LaneLimits limits_by_hops(std::uint64_t vertices, std::size_t count_bytes, bool of_edges);
+
 } // namespace pregel

@@ -189,15 +189,19 @@ class HopDependencies final : public Dependencies {
 
 } // namespace
 
+// A cell is one search at one slot. Cells take 256 MiB, or in a large graph 256 bytes per vertex.
+LaneLimits limits_by_hops(std::uint64_t vertices, std::size_t count_bytes, bool of_edges) {
+  const std::uint64_t cell_bytes = 2 * count_bytes;
+  return {.width = std::numeric_limits<Lanes>::digits,
+          .groups = 2,
+          .room = room_for_lanes(vertices, (256 << 20) / cell_bytes, 256 / cell_bytes),
+          .lane_bytes = static_cast<double>(cell_bytes),
+          .arc_bytes = of_edges ? static_cast<double>(sizeof(Lanes)) : 0};
+}
+
 template <class Count>
 std::unique_ptr<Dependencies> dependencies_by_hops(GraphPart& part, const DependencyTask& task) {
-  // A cell is one search at one slot. Cells take 256 MiB, or in a large graph 256 bytes per vertex.
-  constexpr std::uint64_t kCellBytes = 2 * sizeof(Count);
-  constexpr std::uint64_t kLeastCells = (256 << 20) / kCellBytes;
-  constexpr std::uint64_t kCellsPerVertex = 256 / kCellBytes;
-  const LaneLimits limits{.width = std::numeric_limits<Lanes>::digits,
-                          .groups = 2,
-                          .room = room_for_lanes(part.graph(), kLeastCells, kCellsPerVertex)};
+  const LaneLimits limits = limits_by_hops(part.graph().vertex_count, sizeof(Count), task.of_edges);
   return std::make_unique<HopDependencies<Count>>(task, plan_lanes(part, task.sources.count, limits));
 }
 template std::unique_ptr<Dependencies> dependencies_by_hops<double>(GraphPart&, const DependencyTask&);

@@ -34,8 +34,9 @@ double bucket_width_of(const SearchArcs& arcs) {
 
 DijkstraLanes::DijkstraLanes(GraphPart& part, const SearchArcs& arcs, std::uint64_t sources)
     : arcs_(arcs),
-      searches_(
-          plan_lanes(part, sources, {1, lanes_of_thread(arcs.graph), room_for_lanes(arcs.graph, 1 << 21, 4)}).groups),
+      searches_(plan_lanes(part, sources,
+                           {1, lanes_of_thread(arcs.graph), room_for_lanes(arcs.graph.vertex_count, 1 << 21, 4)})
+                    .groups),
       mail_(arcs.graph, searches_.size()),
       bucket_width_(bucket_width_of(arcs)) {
   const DistributedGraph& graph = arcs.graph;

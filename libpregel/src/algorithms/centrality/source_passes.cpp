@@ -103,15 +103,44 @@ void SourcePasses::step(GraphPart& part) {
   }
 }
 
-LanePlan plan_lanes(GraphPart& part, std::uint64_t sources, const LaneLimits& limits) {
-  const std::uint64_t mirrors = part.graph().plan.mirrors_everywhere, slots = part.graph().vertex_count + mirrors;
-  const auto threads = static_cast<std::uint64_t>(part.reduce(part.team().size(), core::Reduce::max));
+/// `slots` are those of all ranks.
+static LanePlan plan_for(std::uint64_t sources, std::uint64_t slots, bool has_mirrors, std::uint64_t threads,
+                         const LaneLimits& limits) {
   const std::uint64_t fitting =
       detail::batch_size(detail::Threshold::source_batches, sources, limits.room / (slots + 1));
   const std::uint64_t lanes = std::clamp<std::uint64_t>(sources, 1, std::max(fitting, threads * limits.least_width));
   const std::uint64_t width = std::min<std::uint64_t>(limits.width, (lanes + threads - 1) / threads);
-  const std::uint64_t most = threads * (mirrors == 0 ? std::min<std::size_t>(limits.groups, 4) : limits.groups);
+  const std::uint64_t most = threads * (has_mirrors ? limits.groups : std::min<std::size_t>(limits.groups, 4));
   return {std::min((lanes + width - 1) / width, most), width};
+}
+
+/// A lane at a mirror also takes a message on its way out, and one on its way in.
+static double bytes_of_plan(LanePlan plan, const GraphShare& share, const LaneLimits& limits) {
+  const double cells = share.slots + 2 * (share.slots - share.vertices);
+  return static_cast<double>(plan.groups) * (cells * limits.lane_bytes * static_cast<double>(plan.width) +
+                                             share.slots * limits.group_bytes + share.arcs * limits.arc_bytes);
+}
+
+LanePlan plan_lanes(GraphPart& part, std::uint64_t sources, const LaneLimits& limits) {
+  const DistributedGraph& graph = part.graph();
+  const auto threads = static_cast<std::uint64_t>(part.reduce(part.team().size(), core::Reduce::max));
+  const auto plan = [&](std::uint64_t lanes) {
+    const std::uint64_t mirrors = graph.plan.mirrors_everywhere;
+    return plan_for(lanes, graph.vertex_count + mirrors, mirrors != 0, threads, limits);
+  };
+  const GraphShare share{.vertices = static_cast<double>(graph.local_count),
+                         .slots = static_cast<double>(graph.slot_count()),
+                         .arcs = static_cast<double>(graph.held_arcs())};
+  const auto room = static_cast<double>(core::detail::bytes_for_a_part());
+  std::uint64_t lanes = sources;
+  while (lanes > 1 && bytes_of_plan(plan(lanes), share, limits) > room) lanes /= 2;
+  return plan(part.reduce(lanes, core::Reduce::min));
+}
+
+double bytes_of_lanes(const GraphShare& share, std::uint64_t sources, const LaneLimits& limits) {
+  const auto slots = static_cast<std::uint64_t>(share.slots * share.ranks);
+  const auto threads = static_cast<std::uint64_t>(share.threads);
+  return bytes_of_plan(plan_for(sources, slots, share.slots > share.vertices, threads, limits), share, limits);
 }
 
 SearchArcs::SearchArcs(const DistributedGraph& whole, bool has_directions)

@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "pregel/algorithms/algorithm.hpp"
 #include "pregel/part/mailbox.hpp"
 #include "pregel/part/part_program.hpp"
 
@@ -68,14 +69,18 @@ struct LaneLimits {
   std::size_t groups; ///< of a thread, where they share exchanges; else at most 4
   std::uint64_t room; ///< for the lanes times the slots of all ranks, so that more ranks need less memory each
   std::size_t least_width = 1;
+  double lane_bytes = 0;   ///< for each slot
+  double group_bytes = 68; ///< likewise
+  double arc_bytes = 0;    ///< of a group, for each arc
 };
 /// LaneLimits::room for `lanes` on one rank, and for more in a small graph. Local.
-[[nodiscard]] inline std::uint64_t room_for_lanes(const DistributedGraph& graph, std::uint64_t least,
-                                                  std::uint64_t lanes) {
-  return std::max(least, lanes * (graph.vertex_count + 1));
+[[nodiscard]] inline std::uint64_t room_for_lanes(std::uint64_t vertices, std::uint64_t least, std::uint64_t lanes) {
+  return std::max(least, lanes * (vertices + 1));
 }
-/// There is at least a group for each thread, if the sources suffice. Collective.
+/// There is at least a group for each thread, if the sources and the memory suffice. Collective.
 [[nodiscard]] LanePlan plan_lanes(GraphPart& part, std::uint64_t sources, const LaneLimits& limits);
+/// What the lanes of that plan take where memory is ample. Local.
+[[nodiscard]] double bytes_of_lanes(const GraphShare& share, std::uint64_t sources, const LaneLimits& limits);
 
 /// Calls advance(group, lowest) for all groups, with an exchange of `mail` between two rounds. It returns the lowest key
 /// of the work that it has left or sent, or kEndless. `lowest` is the least of these in the last round, at first 0. A

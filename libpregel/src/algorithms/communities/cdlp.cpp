@@ -252,6 +252,10 @@ Algorithm cdlp_algorithm() {
                    .lacks = {"combiner off"},
                    .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{24}; },
                    .bytes_a_mirror = 32,
+                   .further_bytes =
+                       [](const AlgorithmOptions&, const GraphShare& share) {
+                         return 64 * share.vertices; // the sums of modularity, if communities stay small
+                       },
                    .reads_edges_in_order = true},
                   std::bind_front(propagate_labels, true), cdlp_options);
 }

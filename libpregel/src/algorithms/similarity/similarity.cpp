@@ -106,7 +106,13 @@ Algorithm similarity_algorithm() {
                {"pairs", {}, "list or table of the pairs to compare, instead of --best", 0, 1, {}, {}, Type::text}},
           .lacks = {"trace-vertices"},
           .bytes_a_mirror = 90,
-          .bounded_bytes_a_vertex = similarity_bytes};
+          .bounded_bytes_a_vertex = similarity_bytes,
+          .further_bytes = [](const AlgorithmOptions& options, const GraphShare& share) {
+            // Each thread counts for all vertices. The matches of a batch travel, and are written in another order.
+            const double fetched =
+                share.ranks == 1 ? 0 : 60 * std::min(10.0, static_cast<double>(options[kBestMatches]));
+            return (12 * share.threads + fetched) * share.vertices;
+          }};
 }
 
 } // namespace pregel

@@ -41,12 +41,20 @@ TrianglesResult triangles(const DistributedGraph& graph, core::ThreadTeam& team,
   return run_triangles(&TrianglesResult::triangles, graph, team, run_options, {}, count);
 }
 
+/// The lists of a round, which go to the ranks where their vertices have mirrors.
+static double bytes_of_travelling_lists(const AlgorithmOptions& /*options*/, const GraphShare& share) {
+  constexpr double kBytesOfAnEntry = 9; // as it is packed, sent and received
+  const double entries = std::min(share.edges, static_cast<double>(TriangleProgramOptions{}.entries_per_round));
+  return entries * kBytesOfAnEntry * (share.slots - share.vertices) / std::max(1.0, share.vertices);
+}
+
 Algorithm triangles_algorithm() {
   return entry_of({.name = "triangles",
                    .summary = "triangle count, per vertex and in total",
                    .cost_growth = 0.23,
                    .lacks = {"combiner off", "log-messages", "overlap-exchange"},
-                   .incremental_form = &kIncrementalTriangles},
+                   .incremental_form = &kIncrementalTriangles,
+                   .further_bytes = bytes_of_travelling_lists},
                   triangles, no_options<TrianglesOptions>);
 }
 
@@ -69,7 +77,8 @@ Algorithm lcc_algorithm() {
   return entry_of({.name = "lcc",
                    .summary = "local clustering coefficients and their mean",
                    .cost_growth = 0.23,
-                   .lacks = {"combiner off", "log-messages", "overlap-exchange"}},
+                   .lacks = {"combiner off", "log-messages", "overlap-exchange"},
+                   .further_bytes = bytes_of_travelling_lists},
                   lcc, no_options<LccOptions>);
 }
 

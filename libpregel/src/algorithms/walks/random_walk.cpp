@@ -63,7 +63,11 @@ Algorithm random_walk_algorithm() {
        .lacks = {"relay-exchange"},
        .bytes_a_vertex = [](const AlgorithmOptions& all) { return 16 * random_walk_options(all).steps; },
        .message_words = 2,
-       .disregards_weights = true},
+       .disregards_weights = true,
+       .further_bytes =
+           [](const AlgorithmOptions&, const GraphShare& share) { // the walkers that each thread moves
+             return std::min(6e6 * share.threads, 600 * share.vertices);
+           }},
       random_walk, random_walk_options);
 }
 
