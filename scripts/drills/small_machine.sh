@@ -52,7 +52,7 @@ mount --bind '$work' /drill
 mount -t ext4 /dev/vda /var/tmp
 export OMPI_MCA_pml=ob1 OMPI_MCA_btl=self OMPI_MCA_ess_singleton_isolated=1
 awk '/^MemAvailable/ {printf "available memory: %.0f MB\n", \$2 * 1024 / 1e6}' /proc/meminfo
-pregel ${*@Q} --output /var/tmp/there.csv | cat
+pregel ${*@Q} --output /var/tmp/there.csv 2>&1 | cat
 awk '{printf "disk: %.0f MB read, %.0f MB written\n", \$3 * 512 / 1e6, \$7 * 512 / 1e6}' /sys/block/vda/stat
 cmp /drill/here.csv /var/tmp/there.csv && echo "the results are equal"
 JOB

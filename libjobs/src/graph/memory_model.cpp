@@ -185,8 +185,8 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const GraphShare s = share_of(job, job.graphs.front(), 0);
   const bool is_columnar = census && census->is_columnar;
   // Code that has not run yet, MPI's buffers and the rounds of exchanges, and what the heap keeps for each thread.
-  const double megabytes = (is_columnar ? 22 : 10) + (job.ranks == 1 ? 0 : 14) + 0.5 * s.threads;
-  m.process = std::max(m.process, resident + whole_bytes(megabytes * kMegabyte));
+  const double growth = (is_columnar ? 22 : 10) + (job.ranks == 1 ? 0 : 14) + 0.5 * s.threads;
+  m.process = std::max(m.process, resident + whole_bytes(growth * kMegabyte));
   m.buffers += whole_bytes((is_columnar ? 60 : 30) * kMegabyte);
 
   // Each thread has an open block of edges, and buffers for reading, sorting and writing, as far as it has work.
