@@ -1,4 +1,4 @@
-"""--memory-limit below what a job takes: edges go to disk, the bytes of results stay, and memory stays within the limit."""
+"""A limit below what a job takes: edges go to disk, the bytes of results stay, and memory stays within the limit."""
 
 import pathlib
 import re
@@ -73,7 +73,7 @@ class MemoryLimit(RefusalTest):
     def test_what_cannot_be(self):
         job = [*GRAPH, *OUTPUTS, "--memory-limit"]
         between = f"{self.least * 1.05 / 2**20:.0f}M"
-        self.expect_refusal(["wcc", *job, f"{self.least * 0.5 / 2**20:.0f}M"],
+        self.expect_refusal(["wcc", *job, "60M"],
                             re.compile(r" edges take about \d+ MB with the edges on disk on 2 ranks"), ranks=(RANKS,))
         self.expect_refusal(["triangles", *job, between],
                             re.compile("MB, and triangles needs edges in memory; take more"), ranks=(RANKS,))
@@ -96,7 +96,7 @@ class MemoryLimit(RefusalTest):
         """A limit of the size of files ends a write as a full disk does. On one rank: a launcher would reset the signal."""
         limit = f"{self.least * 1.05 / 2**20:.0f}M"
         self.expect_refusal(["wcc", *GRAPH, *OUTPUTS, "--memory-limit", limit],
-                            re.compile("^cannot keep an array of [0-9]+ MB on disk, in /.*: File too large$"), ranks=(1,), code=1,
+                            re.compile(r"^cannot keep a temporary file in /.*: File too large$"), ranks=(1,), code=1,
                             before=["bash", "-c", "trap '' XFSZ; ulimit -f 20000; exec \"$@\"", "bash"])
 
 

@@ -1,0 +1,110 @@
+"""Jobs on a table of names keep a memory limit that the number of its rows gives no reason to expect."""
+
+import hashlib
+import pathlib
+import re
+import sys
+import tempfile
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bad_input"))
+
+from refusals import RefusalTest  # noqa: E402
+from superstep_cli import main, read_json, run  # noqa: E402
+
+ROWS, VERTICES = 600_000, 900_000
+LIMIT_MEBIBYTES = 120
+LATE_BYTES = 20e6  # beside other tests, the thread that gives pages back can be milliseconds late
+
+
+def name_of(vertex):
+    return f"https://example.org/{vertex % 977}/{hashlib.sha512(str(vertex).encode()).hexdigest()}"
+
+
+class NamedLimit(RefusalTest):
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        folder = tempfile.TemporaryDirectory(dir="/var/tmp")
+        cls.addClassCleanup(folder.cleanup)
+        cls.folder = pathlib.Path(folder.name)
+        cls.table = cls.folder / "links.csv"
+        ends = [(row * 7919 % VERTICES, row * row % VERTICES) for row in range(ROWS)]
+        cls.vertices = len({vertex for edge in ends for vertex in edge})
+        with cls.table.open("w", encoding="ascii") as rows:
+            rows.write("source,target\n")
+            rows.writelines(f"{name_of(u)},{name_of(v)}\n" for u, v in ends)
+        cls.unlimited = {}
+
+    def job(self, algorithm, *options, ranks=1, **more):
+        """What was printed, the checksum of the result, and the metrics."""
+        finished = self.run_well("pregel", *algorithm.split(), "--graph", self.table, "--output", "r.csv", "--metrics", "m.json",
+                                 *options, ranks=ranks, cwd=self.work, timeout=120, **more)
+        return finished, hashlib.sha1((self.work / "r.csv").read_bytes()).digest(), read_json(self.work / "m.json")
+
+    def wanted(self, algorithm):
+        if algorithm not in self.unlimited:
+            self.unlimited[algorithm] = self.job(algorithm, "--threads", 1)[1:]
+            self.assertEqual(self.unlimited[algorithm][1]["temporary_bytes_written"], 0)
+        return self.unlimited[algorithm]
+
+    def expect_on_disk(self, algorithm, *options, ranks=1, **more):
+        wanted, unlimited = self.wanted(algorithm)
+        finished, found, metrics = self.job(algorithm, *options, ranks=ranks, **more)
+        self.assertEqual(found, wanted)
+        self.assertIn("edges are on disk, in ", finished.out)
+        self.assertGreater(metrics["temporary_bytes_written"], 100e6)
+        if "-fsanitize" not in metrics["stamp"]["build_flags"]:  # whose memory is not ours
+            self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES)
+            self.assertGreater(unlimited["peak_rss_bytes"], 2 * LIMIT_MEBIBYTES * 2**20)
+        return finished
+
+    def test_on_many_threads(self):
+        self.expect_on_disk("wcc", "--threads", 32, "--memory-limit", f"{LIMIT_MEBIBYTES}M")
+
+    def test_on_two_ranks_in_a_chosen_folder(self):
+        finished = self.expect_on_disk("wcc", "--memory-limit", f"{2 * LIMIT_MEBIBYTES}M", "--temp-dir", self.folder, ranks=2,
+                                       environment={"TMPDIR": "/dev/shm"})
+        self.assertIn(f"on disk, in {self.folder}:", finished.out)
+        self.assertEqual(list(self.folder.iterdir()), [self.table])
+
+    def test_the_allocation_of_slurm_is_the_default(self):
+        self.expect_on_disk("wcc", environment={"SLURM_MEM_PER_NODE": str(LIMIT_MEBIBYTES)})
+
+    def test_a_kill(self):
+        job = "pagerank --iterations 6"
+        limited = ["--memory-limit", f"{2 * LIMIT_MEBIBYTES}M", "--checkpoint-dir", "ck", "--checkpoint-every", 2]
+        died = run("pregel", *job.split(), "--graph", self.table, *limited, "--on-failure", "abort", "--inject", "rank=1,superstep=5",
+                   ranks=2, cwd=self.work, timeout=120)
+        self.assertNotEqual(died.code, 0, str(died))
+        self.expect_on_disk(job, *limited, "--resume", ranks=2)
+
+    def test_a_stated_limit_that_is_too_small_gives_a_warning(self):
+        finished, found, _ = self.job("wcc", "--memory-limit", "30M", "--threads", 1)
+        self.assertEqual(found, self.wanted("wcc")[0])
+        self.assertRegex(finished.err, r"warning: .* needs (about|at least) \d+ MB.*; the job goes on")
+
+    def test_an_allocation_that_is_too_small_ends_the_job(self):
+        finished = self.run_well("pregel", "wcc", "--graph", self.table, "--output", "r.csv", "--threads", 1, cwd=self.work, code=2,
+                                 environment={"SLURM_MEM_PER_NODE": "30"}, timeout=120)
+        self.assertRegex(finished.err, r"needs about \d+ MB on a host that has 31 MB for the job; take that much memory, about \d+ hosts")
+        self.assertEqual(list(self.work.iterdir()), [])
+
+    def test_a_folder_in_memory(self):
+        finished, found, _ = self.job("wcc", "--memory-limit", f"{LIMIT_MEBIBYTES}M", environment={"TMPDIR": "/dev/shm"})
+        self.assertEqual(found, self.wanted("wcc")[0])
+        self.assertIn("warning: memory is short, but all data stay in it: /dev/shm is in memory", finished.err)
+        self.expect_refusal(["wcc", "--graph", self.table, "--temp-dir", "/dev/shm"], re.compile("^/dev/shm is in memory"), ranks=(1,))
+
+    def test_the_estimate_counts_the_names(self):
+        text = self.run_well("pregel", "wcc", "--graph", self.table, "--threads", 1, "--output", "r.csv", "--dry-run", cwd=self.work).out
+        self.assertAlmostEqual(int(re.search(r"about (\d+) vertices", text)[1]) / self.vertices, 1, delta=0.04)
+        estimate = float(re.search(r"at most (\d+) MB", text)[1]) * 1e6
+        self.assertGreater(int(re.search(r"sbatch --mem=(\d+)M", text)[1]) * 2**20, estimate)
+        metrics = self.wanted("wcc")[1]
+        if "-fsanitize" not in metrics["stamp"]["build_flags"]:
+            self.assertTrue(0.5 <= metrics["peak_rss_bytes"] / estimate <= 1.1, text)
+
+
+if __name__ == "__main__":
+    main()
