@@ -66,7 +66,8 @@ std::uint64_t allocated_bytes() {
         std::max(largest_number_in("SLURM_JOB_CPUS_PER_NODE"), largest_number_in("SLURM_CPUS_ON_NODE"));
     mebibytes = largest_number_in("SLURM_MEM_PER_CPU") * processors;
   }
-  return mebibytes == 0 || mebibytes > kNoLimit >> 20U ? kNoLimit : mebibytes << 20U;
+  constexpr std::uint64_t kLeastMebibytes = 16; // no job runs in less: a cluster that does not count memory may say 1
+  return mebibytes < kLeastMebibytes || mebibytes > kNoLimit >> 20U ? kNoLimit : mebibytes << 20U;
 }
 
 void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> stated, std::uint64_t exempt_bytes) {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <exception>
 #include <mutex>
+#include <system_error>
 #include <thread>
 #include <utility>
 
@@ -16,6 +16,7 @@
 
 #include "../files/scratch_calls.hpp"
 #include "core/error.hpp"
+#include "core/mpi/waiting.hpp"
 #include "core/out_of_memory.hpp"
 #include "core/run/log.hpp"
 #include "core/threads/disk_memory.hpp"
@@ -67,10 +68,8 @@ class Budget {
     is_short = has_warned = lacks_disk_ = false;
     failure_ = nullptr;
     arrays.close_file();
-    // A process that was forked has no watcher.
-    if (bytes != kNoLimit && std::exchange(watched_process_, getpid()) != getpid())
-      std::thread([this] { watch(); }).detach();
-    limit_changed_.notify_all();
+    if (bytes != kNoLimit && watched_process_ != getpid()) start_watcher(); // a forked process has none
+    limits_set_.increment();
   }
 
   [[nodiscard]] std::uint64_t in_use(ResidentMemory now = resident_memory()) {
@@ -123,20 +122,33 @@ class Budget {
     return now;
   }
 
+  void start_watcher() try {
+    std::thread([this] { watch(); }).detach();
+    watched_process_ = getpid();
+  } catch (const std::system_error&) { // NOLINT(bugprone-empty-catch): other threads look at the memory too
+  }
+
   /// Sees what is allocated and mapped between two calls of the functions above.
   [[noreturn]] void watch() {
+    ask_for_short_time_slices();
+    for (;;) {
+      std::unique_lock lock(mutex);
+      const std::uint32_t seen = limits_set_.load();
+      const auto pause = limit_bytes == kNoLimit ? std::chrono::microseconds{0} : pause_at(look()); // 0: without an end
+      lock.unlock();
+      limits_set_.sleep_while(seen, pause);
+    }
+  }
+
+  /// How long a process with so many resident bytes cannot reach its limit.
+  [[nodiscard]] std::chrono::microseconds pause_at(std::uint64_t resident) const {
     constexpr std::uint64_t kBytesMappedInAMicrosecond = 64 << 10; // at most, by loops that skip most of each page
     constexpr std::uint64_t kLeastMicroseconds = 200, kMostMicroseconds = 1'000'000;
-    ask_for_short_time_slices();
-    for (std::unique_lock lock(mutex);;) {
-      limit_changed_.wait(lock, [] { return limit_bytes != kNoLimit; });
-      const std::uint64_t limit = limit_bytes, taken = look();
-      const std::uint64_t unused = limit - std::min(limit, taken + (is_short ? 0 : detail::reserve_of(limit)));
-      const bool can_act = arrays.any_on_disk() || !(is_short || lacks_disk_);
-      const std::uint64_t least = can_act ? kLeastMicroseconds : 50 * kLeastMicroseconds;
-      limit_changed_.wait_for(
-          lock, std::chrono::microseconds(std::clamp(unused / kBytesMappedInAMicrosecond, least, kMostMicroseconds)));
-    }
+    const std::uint64_t limit = limit_bytes;
+    const std::uint64_t unused = limit - std::min(limit, resident + (is_short ? 0 : detail::reserve_of(limit)));
+    const bool can_act = arrays.any_on_disk() || !(is_short || lacks_disk_);
+    const std::uint64_t least = can_act ? kLeastMicroseconds : 50 * kLeastMicroseconds;
+    return std::chrono::microseconds(std::clamp(unused / kBytesMappedInAMicrosecond, least, kMostMicroseconds));
   }
 
   /// Returns the resident bytes.
@@ -155,7 +167,7 @@ class Budget {
     return 0;
   }
 
-  std::condition_variable limit_changed_;
+  WakingWord limits_set_;
   pid_t watched_process_ = 0;
   bool lacks_disk_ = false;
   std::uint64_t other_shared_ = 0; // resident bytes of files that are no arrays, when that was last known
