@@ -116,6 +116,20 @@ bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::
   return std::ranges::max(ends) * kFullestRange <= std::accumulate(ends.begin(), ends.end(), std::uint64_t{0});
 }
 
+/// About the share of all arcs that lead to the largest hub. Collective.
+double share_of_largest_hub(const core::Communicator& comm, const EdgeBlocks& edges, bool symmetric) {
+  constexpr std::uint64_t kClasses = 256, kSamples = 16384;
+  std::array<std::uint64_t, kClasses> targets{}; // by their hashes
+  const std::uint64_t gap = edges.size() / kSamples + 1;
+  const auto count = [&](Edge edge, double) {
+    targets[core::mix64(number(edge.target)) % kClasses] += gap;
+    targets[core::mix64(number(edge.source)) % kClasses] += symmetric ? gap : 0;
+  };
+  for (EdgeBlocks::Position at; edges.visit_some(at, 1, count);) edges.visit_some(at, gap - 1, [](Edge, double) {});
+  core::all_reduce(comm, std::span<std::uint64_t>(targets), core::Reduce::sum);
+  return static_cast<double>(std::ranges::max(targets)) / std::accumulate(targets.begin(), targets.end(), 1.0);
+}
+
 /// Steps 1 to 3: consumes the input, and fills graph.index and the ids and uses of `ordinals`. Members are collective.
 template <class Routed>
 struct ArcGathering {
@@ -141,15 +155,22 @@ struct ArcGathering {
   }
 
   /// Whether some rank lacks the room to sort arcs of so many bytes, and all can use the disk. Edges are freed as the arcs
-  /// arrive. A rank may get more than its share of these, and no more vertices than there are ids.
+  /// arrive. A rank may get more than its share of these, and no more vertices than there are ids. The arcs of a hub lie on
+  /// one rank, whose sort holds them three times.
   [[nodiscard]] bool needs_disk(std::size_t arc_bytes) const {
     constexpr std::uint64_t kBytesOfAVertex = 21;
-    const std::uint64_t arcs = expected_arcs + (graph.comm->size() == 1 ? 0 : expected_arcs / 4);
-    const std::uint64_t bytes = arcs * arc_bytes + std::min(graph.largest_id, arcs / 2) * kBytesOfAVertex;
-    const std::uint64_t freed = core::detail::is_short_of_memory() ? 0 : input.edges.size() * sizeof(PlainArc);
-    const bool lacks_room =
-        !core::detail::has_room(bytes - std::min(bytes, freed)) && bytes >= core::detail::bytes_for_a_part();
-    if (core::all_reduce_value(*graph.comm, lacks_room ? 1 : 0, core::Reduce::max) == 0) return false;
+    const auto lacks_room = [&](double share_of_hub) {
+      const auto of_hub =
+          static_cast<std::uint64_t>(share_of_hub * static_cast<double>(expected_arcs) * graph.comm->size());
+      const std::uint64_t arcs = std::max(expected_arcs + (graph.comm->size() == 1 ? 0 : expected_arcs / 4), of_hub);
+      const std::uint64_t bytes =
+          (arcs + 2 * of_hub) * arc_bytes + std::min(graph.largest_id, arcs / 2) * kBytesOfAVertex;
+      const std::uint64_t freed = core::detail::is_short_of_memory() ? 0 : input.edges.size() * sizeof(PlainArc);
+      const bool lacks =
+          !core::detail::has_room(bytes - std::min(bytes, freed)) && bytes >= core::detail::bytes_for_a_part();
+      return core::all_reduce_value(*graph.comm, lacks ? 1 : 0, core::Reduce::max) != 0;
+    };
+    if (!lacks_room(1) || !lacks_room(share_of_largest_hub(*graph.comm, input.edges, rules.symmetric))) return false;
     const bool can = core::agree(*graph.comm, [] { return core::detail::use_disk(); });
     return core::all_reduce_value(*graph.comm, can ? 1 : 0, core::Reduce::min) == 1;
   }
@@ -304,10 +325,8 @@ DistributedGraph build(const core::Communicator& comm, GraphInput&& input, const
 
   const std::uint64_t all_arcs = summary.edges * (symmetric ? 2 : 1);
   const std::uint64_t fair_share = all_arcs / static_cast<std::uint64_t>(comm.size());
-  const std::uint64_t most_ids =
-      2 * fair_share + input.vertices.size() + input.contiguous_vertices / static_cast<std::uint64_t>(comm.size());
-  // A bitmap takes up to 8 bytes for each expected id, and may have a quarter of the room.
-  graph.index = IdIndex(graph.largest_id, std::min(most_ids, core::detail::bytes_for_a_part() / 32));
+  graph.index = IdIndex(graph.largest_id, 2 * fair_share + input.vertices.size() +
+                                              input.contiguous_vertices / static_cast<std::uint64_t>(comm.size()));
   const ArcPacking packing{Compact<Routed> ? ordinal_bits(graph.largest_id + 1) : 0};
   ArcGathering<Routed> gathering{input,
                                  {symmetric, label, options.self_loops, packing},

@@ -1,7 +1,7 @@
 // The sort of arc_sorting.hpp for more arcs than memory holds.
 //
-//   1. Arcs go to disk as they arrive. A sample of their targets stays.
-//   2. They are read again, get ordinals, and are dealt to parts: ranges of targets whose arcs fit into memory.
+//   1. Arcs go to disk as they arrive. A sample of them stays.
+//   2. They are read again, get ordinals, and are dealt to parts: ranges of keys whose arcs fit into memory.
 //   3. One part after the other is sorted as usual, and its rows go to disk.
 #pragma once
 
@@ -57,7 +57,7 @@ class SpilledArcs {
   /// As sort_by_ordinals(), once the index is finished too.
   [[nodiscard]] SortedArcs sort(MultiEdges policy, std::span<const std::uint64_t> ids) {
     const ArcPacking packing{ordinal_bits(ids.size())};
-    const std::vector<std::size_t> bounds = bounds_of_parts(ids.size());
+    const std::vector<std::size_t> bounds = bounds_of_parts(ids.size(), packing);
     SortedArcs sorted;
     ExtentFile file;
     std::deque<Dealer<Arc>> dealers = deal(bounds, packing, file, sorted);
@@ -69,8 +69,8 @@ class SpilledArcs {
     for (std::size_t part = 0; part + 1 < bounds.size(); ++part) {
       std::vector<Extent<Arc>> extents;
       for (Dealer<Arc>& dealer : dealers) std::ranges::move(dealer.take(part), std::back_inserter(extents));
-      const PartOfRows place{bounds[part] << packing.bits, kept};
-      const unsigned bits = ordinal_bits(bounds[part + 1] - bounds[part]) + packing.bits;
+      const PartOfRows place{bounds[part], kept};
+      const unsigned bits = ordinal_bits(bounds[part + 1] - bounds[part]);
       kept += add_to_rows<false>(sorters_of(extents, place.first_key, bits), place, policy, rules_.label,
                                  fingerprint_of_ids, team_, sorted);
       sorted.rows.finish_entries(kept);
@@ -95,25 +95,28 @@ class SpilledArcs {
     const std::scoped_lock lock(mutex_);
     if (!is_shared) index_ends<Routed>(arcs, rules_.packing, with_targets_, index_);
     for (std::size_t a = 0; a < arcs.size(); a += arcs_of_an_extent_ / kSamplesOfAnExtent + 1)
-      sample_.push_back(rules_.packing.target(arcs[a]));
+      sample_.push_back(arcs[a]);
     size_ += arcs.size();
     extents_.push_back(std::move(extent));
     arcs.clear();
   }
 
-  /// The first ordinal of each part, and `count`. Half of the room is for rows that are being written, and for errors of
-  /// the sample.
-  [[nodiscard]] std::vector<std::size_t> bounds_of_parts(std::size_t count) {
+  /// The first key of each part, and a last one above all keys of `count` ordinals. The row of a hub may lie in several
+  /// parts, and its arcs are held three times while they are sorted.
+  [[nodiscard]] std::vector<std::size_t> bounds_of_parts(std::size_t count, ArcPacking packing) const {
     const std::uint64_t room = core::detail::bytes_for_a_part();
     const std::uint64_t beside_offsets = room - std::min(count * sizeof(std::uint64_t), room / 4 * 3);
-    const std::size_t parts = 2 * size_ * sizeof(Arc) / beside_offsets + 1;
-    std::ranges::sort(sample_);
-    std::vector<std::size_t> bounds{0};
-    for (std::size_t part = 1; part < parts; ++part) {
-      const std::size_t first = index_.ordinal(sample_[sample_.size() * part / parts]);
-      if (first > bounds.back()) bounds.push_back(first);
+    const std::size_t parts = 3 * size_ * sizeof(Arc) / beside_offsets + 1;
+    std::vector<std::uint64_t> keys;
+    for (const Routed& arc : sample_) {
+      const std::uint32_t target = index_.ordinal(rules_.packing.target(arc));
+      keys.push_back(packing.arc<PlainArc>(target, index_.ordinal(rules_.packing.source(arc)), 0).key);
     }
-    bounds.push_back(count);
+    std::ranges::sort(keys);
+    std::vector<std::size_t> bounds{0};
+    for (std::size_t part = 1; part < parts; ++part)
+      if (const std::uint64_t first = keys[keys.size() * part / parts]; first > bounds.back()) bounds.push_back(first);
+    bounds.push_back(count << packing.bits);
     return bounds;
   }
 
@@ -133,7 +136,7 @@ class SpilledArcs {
       fingerprint += sum;
       if (!weights_fit_floats<Arc>(arcs)) is_narrow = false;
       Dealer<Arc>& dealer = dealers[static_cast<std::size_t>(thread)];
-      for (const Arc& arc : arcs) dealer.add(packing.target(arc), arc);
+      for (const Arc& arc : arcs) dealer.add(arc.key, arc);
     });
     for (Dealer<Arc>& dealer : dealers) dealer.finish();
     sorted.fingerprint = fingerprint;
@@ -176,7 +179,7 @@ class SpilledArcs {
   std::unique_ptr<ExtentFile> file_ = std::make_unique<ExtentFile>();
   std::mutex mutex_; // for the index, and for what follows
   std::vector<Extent<Routed>> extents_;
-  std::vector<std::uint64_t> sample_;
+  std::vector<Routed> sample_;
   std::size_t size_ = 0;
 };
 

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "avx2_dispatch.hpp"
+#include "core/detail/memory_budget.hpp"
 #include "core/random.hpp"
 #include "keys/key_sort.hpp"
 #include "keys/touched_table.hpp"
@@ -26,7 +27,8 @@ constexpr std::size_t kIdsAhead = 16; // whose entries are asked for, so that ca
 
 IdIndex::IdIndex(std::uint64_t largest, std::uint64_t expected) {
   const bool small = largest < kAlwaysDense;
-  dense_ = small || largest / kRangePerId < expected;
+  const std::uint64_t bitmap_bytes = largest / 64 * sizeof(Word); // may have a quarter of the room
+  dense_ = small || (largest / kRangePerId < expected && bitmap_bytes <= core::detail::bytes_for_a_part() / 4);
   if (dense_) {
     words_.resize(largest / 64 + 1);
   } else {
