@@ -38,6 +38,17 @@ class Extent {
   std::size_t count_ = 0;
 };
 
+/// The items of some extents, one after the other. Local.
+template <class Item>
+[[nodiscard]] core::UntouchedVector<Item> read_all(const std::vector<Extent<Item>>& extents) {
+  std::size_t count = 0;
+  for (const Extent<Item>& extent : extents) count += extent.size();
+  core::UntouchedVector<Item> items(count);
+  for (Item* next = items.data(); const Extent<Item>& extent : extents)
+    extent.read_into(std::exchange(next, next + extent.size()));
+  return items;
+}
+
 /// Makes extents, one behind the other. Members are local, for any thread, and throw Error if the disk is full.
 class ExtentFile {
  public:

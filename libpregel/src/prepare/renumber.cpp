@@ -29,7 +29,25 @@ struct Owned {
     std::uint64_t id, count;
   };
   std::vector<End> ends;
-  const auto consume = [&](int, std::span<const End> some) { ends.insert(ends.end(), some.begin(), some.end()); };
+  std::size_t added_up = 0; // at the front of `ends`: ascending, each id once
+  const auto add_up = [&] {
+    const auto middle = ends.begin() + static_cast<std::ptrdiff_t>(added_up);
+    std::ranges::sort(middle, ends.end(), {}, &End::id);
+    std::ranges::inplace_merge(ends, middle, {}, &End::id);
+    added_up = 0;
+    for (const End end : ends) {
+      if (added_up != 0 && ends[added_up - 1].id == end.id)
+        ends[added_up - 1].count += end.count;
+      else
+        ends[added_up++] = end;
+    }
+    ends.resize(added_up);
+  };
+  const auto consume = [&](int, std::span<const End> some) {
+    constexpr std::size_t kFewEnds = std::size_t{1} << 18;
+    ends.insert(ends.end(), some.begin(), some.end());
+    if (ends.size() > 2 * added_up + kFewEnds) add_up(); // so that memory goes by the vertices
+  };
   EdgeBlocks::Position position;
   const auto produce_ends = [&](auto&& push) {
     constexpr std::size_t kAtATime = 2048;
@@ -44,14 +62,11 @@ struct Owned {
       collectives::produce_each(listed, [&](auto& push, End end) { push(partitioner.owner(GlobalId{end.id}), end); });
   collectives::routed_exchange<End>(comm, produce_listed, consume);
 
-  std::sort(ends.begin(), ends.end(), [](const End& a, const End& b) { return a.id < b.id; });
+  add_up();
   Owned owned;
   for (const End& end : ends) {
-    if (owned.ids.empty() || owned.ids.back() != end.id) {
-      owned.ids.push_back(end.id);
-      owned.degrees.push_back(0);
-    }
-    owned.degrees.back() += end.count;
+    owned.ids.push_back(end.id);
+    owned.degrees.push_back(end.count);
   }
   return owned;
 }
