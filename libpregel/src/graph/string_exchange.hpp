@@ -36,17 +36,4 @@ template <class StringAt>
   return StringPack::of(order.size(), team, [&](std::size_t place) { return string_at(order[place]); });
 }
 
-/// For each of `ids`, what string_of(id) returns on the rank keeper_of(id).
-template <class KeeperOf, class StringOf>
-[[nodiscard]] PickedStrings fetch_strings(const core::Communicator& comm, std::span<const GlobalId> ids,
-                                          core::ThreadTeam& team, const KeeperOf& keeper_of,
-                                          const StringOf& string_of) {
-  ItemExchange exchange(comm);
-  Requests requests(exchange, ids.size(), [&](std::size_t i) { return keeper_of(ids[i]); });
-  const std::span<const GlobalId> questions = requests.send([&](std::size_t i) { return ids[i]; });
-  StringPack answers = StringPack::of(questions.size(), team, [&](std::size_t i) { return string_of(questions[i]); });
-  return {exchange_strings(comm, std::move(answers), requests.arrivals()).strings,
-          {requests.places().begin(), requests.places().end()}};
-}
-
 } // namespace pregel

@@ -120,7 +120,8 @@ std::uint64_t write_results(const core::Communicator& comm, const ResultTable& t
   if (names != nullptr && layout.value_or(TextLayout::plain) == TextLayout::plain)
     warn_if_none_is_a_name(comm, table, *names, path);
   // The stretches decide which rows the parts of a folder have.
-  const std::size_t rows = names != nullptr ? kRowsPerStretch / 8 : kRowsPerStretch;
+  const bool has_long_rows = names != nullptr || (options.carried != nullptr && !tables::names_folder(path));
+  const std::size_t rows = has_long_rows ? kRowsPerStretch / 8 : kRowsPerStretch;
   return layout ? write_text_results(comm, table, names, path, *layout, rows, options)
                 : write_hdf5_results(comm, table, names, path, kRowsPerStretch, options.team);
 }

@@ -1,15 +1,19 @@
 #include "pregel/values/vertex_tables.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <filesystem>
 #include <numeric>
 #include <sstream>
 
 #include "carried_types.hpp"
+#include "core/detail/memory_budget.hpp"
+#include "core/detail/phases.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/reading/table_record.hpp"
+#include "core/threads/interruption.hpp"
 #include "formats/reading.hpp"
 #include "formats/xml/graphml.hpp"
 #include "graph/string_exchange.hpp"
@@ -111,17 +115,51 @@ VertexColumns read_node_columns(const core::Communicator& comm, const std::strin
   return {comm, std::move(columns), ids, nodes.rows};
 }
 
-/// What a thread keeps of the carried columns.
+/// What a thread keeps of the carried columns: packs of rows, of which the full ones may move to disk.
 struct CarriedShare {
   std::vector<CarriedType> types;
-  StringPack rows{};
+  std::deque<StringPack> packs{};
+
+  void add(std::string_view row) {
+    constexpr std::size_t kBytesOfAPack = 2 * core::kHugePage;
+    if (packs.empty()) packs.emplace_back();
+    if (core::UntouchedVector<char>& bytes = packs.back().bytes; bytes.size() + row.size() > kBytesOfAPack) {
+      core::detail::allow_on_disk(bytes, std::min(bytes.capacity(), kBytesOfAPack));
+      packs.emplace_back().bytes.reserve(kBytesOfAPack);
+    }
+    packs.back().add(row);
+  }
 };
 
+/// Room for so many rows, on disk if memory is short. Local.
+StringPack pack_with_room(std::size_t rows, std::size_t bytes) {
+  StringPack pack;
+  pack.offsets.reserve(rows + 1);
+  const core::detail::OnDiskIfShort on_disk;
+  pack.bytes.reserve(bytes);
+  return pack;
+}
+
 /// Of the threads' rows, in the order of the table. Local.
-StringPack rows_in_order(const IdRows& ids, const PerThread<CarriedShare>& shares) {
-  StringPack rows;
-  for (const IdRows::Run& run : ids.runs())
-    for (std::size_t i = 0; i < run.count; ++i) rows.add(shares[run.thread].rows[run.first_of_thread + i]);
+StringPack rows_in_order(const IdRows& ids, PerThread<CarriedShare> shares) {
+  PerThread<std::vector<std::pair<std::size_t, const StringPack*>>> firsts(shares.size()); // the first row of each pack
+  std::size_t bytes = 0;
+  for (int thread = 0; thread < shares.size(); ++thread) {
+    for (std::size_t first = 0; const StringPack& pack : shares[thread].packs) {
+      firsts[thread].emplace_back(std::exchange(first, first + pack.size()), &pack);
+      bytes += pack.bytes.size();
+    }
+  }
+  StringPack rows = pack_with_room(ids.size(), bytes);
+  for (const IdRows::Run& run : ids.runs()) {
+    core::interruption_point();
+    for (std::size_t row = run.first_of_thread; row < run.first_of_thread + run.count; ++row) {
+      const auto [first, pack] =
+          *std::prev(std::ranges::upper_bound(firsts[run.thread], row, {}, [](const auto& one) { return one.first; }));
+      rows.add((*pack)[row - first]);
+    }
+  }
+  core::detail::allow_on_disk(rows.bytes);
   return rows;
 }
 
@@ -129,8 +167,8 @@ StringPack rows_in_order(const IdRows& ids, const PerThread<CarriedShare>& share
 StringPack without_words_for_null(StringPack packed, std::span<const CarriedType> types) {
   std::vector<std::size_t> places(packed.size());
   std::iota(places.begin(), places.end(), std::size_t{0});
+  StringPack cleaned = pack_with_room(packed.size(), packed.bytes.size());
   const VertexColumns::Rows rows({std::move(packed), places});
-  StringPack cleaned;
   std::string row;
   for (const std::size_t place : places) {
     row.clear();
@@ -170,6 +208,9 @@ VertexColumns detail::read_vertex_columns(const core::Communicator& comm, const 
                           "carried into a result");
     kept.push_back({table.layout().columns[position].name, table.layout().columns[position].type});
   }
+  constexpr std::uint64_t kRoomForAThread = 48 << 20; // it takes a quarter of that for rows and for pages of the file
+  const core::detail::FewerThreads fewer(team, kRoomForAThread);
+  const core::detail::InPhase phase(core::detail::Phase::columns);
   PerThread<CarriedShare> shares(team.size(), {std::vector<CarriedType>(kept.size())});
   // The graph's reader has refused or counted the rows without an id.
   const auto skips = [&](const tables::Batch& batch, std::size_t row) { return lacks_id(batch.at(row, 0), names); };
@@ -182,7 +223,7 @@ VertexColumns detail::read_vertex_columns(const core::Communicator& comm, const 
         VertexColumns::append_value(packed, cell.is_null() ? std::nullopt : std::optional(text_of(cell, scratch)));
         if (kept[c].type.empty() && cell.is_text()) shares[thread].types[c].add(cell.text());
       }
-      shares[thread].rows.add(packed);
+      shares[thread].add(packed);
     }
   };
   const IdRows vertices(comm, table, {.scan = scan, .skips = skips, .take = take}, names, team);
@@ -191,8 +232,7 @@ VertexColumns detail::read_vertex_columns(const core::Communicator& comm, const 
     for (int thread = 0; thread < team.size(); ++thread) types[c].merge(shares[thread].types[c]);
     if (kept[c].type.empty()) kept[c].type = types[c].decide(comm, path, kept[c].name);
   }
-  StringPack rows = rows_in_order(vertices, shares);
-  shares = PerThread<CarriedShare>(0);
+  StringPack rows = rows_in_order(vertices, std::move(shares));
   if (std::ranges::any_of(types, &CarriedType::has_words_for_null))
     rows = without_words_for_null(std::move(rows), types);
 
