@@ -21,7 +21,6 @@
 #include "common/spares_option.hpp"
 #include "core/clock.hpp"
 #include "core/files/file_system.hpp"
-#include "core/files/scratch_file.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/log.hpp"
 #include "core/run/runtime.hpp"
@@ -62,7 +61,7 @@ class Program final : public drivers::AlgorithmList {
     const std::vector<GraphUser> users = drivers::graph_users(o_, drivers::GraphForm::compact_if_possible);
     std::vector<GraphUser> graphs = users;
     if (!o_.save_graph.empty()) graphs.push_back(saved_graph());
-    core::agree(world(), [&] { core::detail::choose_large_files_directory(o_.temp_dir); });
+    drivers::choose_temp_dir(world(), o_);
     const drivers::Forecast forecast = drivers::forecast(world(), o_, graphs, job_.placement(), &job_.team());
     for (const std::string& line : lines_of(forecast)) say(line);
     const drivers::JobTime time =

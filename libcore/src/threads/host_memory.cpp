@@ -19,6 +19,7 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/threads/memory.hpp"
+#include "process_memory.hpp"
 
 namespace core::detail {
 namespace {
@@ -74,7 +75,7 @@ void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> st
   const auto here = static_cast<std::uint64_t>(ranks_on_this_node(comm));
   if (stated) return set_memory_limit(*stated == kNoLimit ? kNoLimit : *stated / here + exempt_bytes, true);
   const std::uint64_t available = available_bytes(), allocated = allocated_bytes();
-  std::uint64_t share = available == kNoLimit ? kNoLimit : available / here + memory_in_use();
+  std::uint64_t share = available == kNoLimit ? kNoLimit : available / here + resident_memory().anonymous;
   if (allocated != kNoLimit) share = std::min(share, allocated / here);
   barrier(comm); // before a rank takes of what another one is counting
   set_memory_limit(share, false);

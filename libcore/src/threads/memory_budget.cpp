@@ -156,10 +156,12 @@ class Budget {
     const ResidentMemory now = trim(0);
     const std::uint64_t limit = limit_bytes, used = in_use(now);
     if (!is_short && used + detail::reserve_of(limit) > limit && use_disk()) return resident_memory().total();
-    if (is_stated && used > limit && detail::take_turn_to_warn()) {
+    if (used > limit && detail::take_turn_to_warn()) {
       const std::uint64_t need = expected_need;
-      log_warning(fmt::format("warning: this rank needs {} {}, where its memory limit is {}; the job goes on",
-                              need > used ? "about" : "at least", bytes_text(std::max(need, used)), bytes_text(limit)));
+      log_warning(fmt::format("warning: this rank needs {} its {} of {}; the job goes on{}",
+                              need > used ? fmt::format("about {}, more than", bytes_text(need)) : "more than",
+                              is_stated ? "memory limit" : "share of the host's or the allocation's memory",
+                              bytes_text(limit), is_stated ? "" : ", but may be killed"));
     }
     return now.total();
   } catch (...) { // a full disk, for the thread that needs room next

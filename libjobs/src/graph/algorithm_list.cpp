@@ -200,6 +200,8 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
     write(outcome.last.result, steps_[i].algorithm.result, choice.output, loaded);
   }
   tell_of_disk();
+  if (const std::string line = i + 1 == steps_.size() ? memory_->warning_of_peak(world()) : ""; !line.empty())
+    warn(line);
   nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
   entry["question"] = text_of(question);
   if (choice.summary) entry["summary"] = std::move(summary);

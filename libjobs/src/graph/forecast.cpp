@@ -80,9 +80,9 @@ bool may_fit(const Forecast& f, std::uint64_t bytes) {
   return static_cast<double>(bytes) * f.ranks_here * surely <= static_cast<double>(f.available);
 }
 
-bool gains_by_disk(const Forecast& f, const MemoryForecast& memory) {
+bool gains_by_disk(const Forecast& f, std::uint64_t least, std::uint64_t peak) {
   constexpr std::uint64_t kWorthTheDisk = 16 << 20; // more than the code that a process then gives back
-  return f.needs_edges.empty() && memory.least() + kWorthTheDisk < memory.peak();
+  return f.needs_edges.empty() && least + kWorthTheDisk < peak;
 }
 
 /// What a rank has yet to allocate.
@@ -98,7 +98,7 @@ bool lacks_address_space(const Forecast& f) {
 
 /// The least that a rank needs, by the basic forecast.
 std::uint64_t basic_need(const Forecast& f) {
-  return gains_by_disk(f, f.basic) ? f.basic.least() : f.basic.peak();
+  return gains_by_disk(f, f.basic.least(), f.basic.peak()) ? f.basic.least() : f.basic.peak();
 }
 
 bool is_refused(const Forecast& f) {
@@ -117,8 +117,9 @@ std::string refusal_of(const Forecast& f) {
   const double machines = std::ceil(static_cast<double>(need) / static_cast<double>(f.available + 1));
   return fmt::format(
       "{} vertices and {} edges take about {}{} on {} rank{}{}{}; take {}, or --memory-limit off to try",
-      f.size.vertices, f.size.edges, core::bytes_text(need), gains_by_disk(f, f.basic) ? " with the edges on disk" : "",
-      f.ranks_here, f.ranks_here == 1 ? "" : "s",
+      f.size.vertices, f.size.edges, core::bytes_text(need),
+      gains_by_disk(f, f.basic.least(), f.basic.peak()) ? " with the edges on disk" : "", f.ranks_here,
+      f.ranks_here == 1 ? "" : "s",
       f.is_limited ? ", where --memory-limit allows " + available
                    : " of a machine that has " + available + " available",
       f.needs_edges.empty() ? "" : ", and " + f.needs_edges + " needs edges in memory",
@@ -173,8 +174,13 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
   }
   const pregel::GraphSource source = graph_source_of(o, o.graph, o.generate);
   const GraphPlan plan = plan_graphs(users, build, f.size.weighted);
-  JobShape job{o,           f.size,     f.directed,
-               comm.size(), plan.needs, plan_prepared(comm, source, users, placement).has_value()};
+  JobShape job{o,
+               f.size,
+               f.directed,
+               comm.size(),
+               o.threads,
+               plan.needs,
+               plan_prepared(comm, source, users, placement).has_value()};
   if (users.back().algorithm == nullptr) job.saved = plan.graph_of.back();
   f.graphs = plan.needs.size();
   f.needs_edges = needs_memory_by_edge(o);
@@ -185,14 +191,15 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
   std::optional<pregel::detail::IdCensus> census;
   if (!o.graph.empty() && !f.size.exact) census = pregel::detail::take_id_census(comm, source.file, *team);
   if (census) {
-    // A file of vertices, which size_of() has counted, may have more of them.
-    job.size.vertices = std::max(census->vertices, o.vertices.empty() ? 0 : job.size.vertices);
+    job.size.vertices = census->vertices;
     job.size.edges = census->rows;
     job.size.source = "a pass over the ids";
     f.counted = job.size;
   }
   for (const AlgorithmChoice* choice : o.choices()) job.sources.push_back(read_sources(comm, o, *choice).size());
   f.memory = whole_memory_of(job, census, resident);
+  job.threads = 1;
+  f.least = whole_memory_of(job, census, resident).least();
   return f;
 }
 
@@ -206,32 +213,33 @@ std::vector<std::string> lines_of(const Forecast& f) {
   if (!size.exact && !f.counted) lines.emplace_back("  the number of vertices is a guess, and names are not counted");
   lines.push_back(fmt::format("memory of a rank: at most {} at once", core::bytes_text(m.peak())));
   const auto add_part = [&](const char* name, std::uint64_t bytes, const std::string& remark = "") {
-    if (bytes != 0 || name != std::string_view("names"))
-      lines.push_back(fmt::format("  {:<10}{:>9}{}", name, core::bytes_text(bytes), remark));
+    lines.push_back(fmt::format("  {:<10}{:>9}{}", name, core::bytes_text(bytes), remark));
   };
   add_part("loading", m.loading);
   add_part("graph", m.graphs, f.graphs > 1 ? fmt::format("  ({} graphs)", f.graphs) : "");
-  add_part("names", m.names);
+  if (m.names != 0) add_part("names", m.names);
+  if (m.columns != 0) add_part("columns", m.columns);
   add_part("values", m.values);
   add_part("messages", m.messages);
   add_part("output", m.output);
   add_part("process", m.process);
-  lines.push_back(fmt::format("memory of a machine: {} for {} rank{}, {} available",
-                              core::bytes_text(f.of_machine(m.peak())), f.ranks_here, f.ranks_here == 1 ? "" : "s",
-                              core::bytes_text(f.available)));
-  const std::uint64_t in_memory = f.of_machine(limit_for(m.peak()));
-  lines.push_back(fmt::format("  to stay in memory: sbatch --mem={}", slurm_text(in_memory)));
-  if (gains_by_disk(f, m))
+  const std::string available =
+      f.available == core::detail::kNoLimit ? "no limit" : core::bytes_text(f.available) + " available";
+  lines.push_back(fmt::format("memory of a machine: {} for {} rank{}, {}", core::bytes_text(f.of_machine(m.peak())),
+                              f.ranks_here, f.ranks_here == 1 ? "" : "s", available));
+  lines.push_back(fmt::format("  to stay in memory: sbatch --mem={}", slurm_text(f.of_machine(limit_for(m.peak())))));
+  const bool gains = gains_by_disk(f, f.least, m.peak());
+  if (gains)
     lines.push_back(fmt::format("  with edges on disk: {} of memory, and {} in {}",
-                                core::bytes_text(f.of_machine(m.least())), core::bytes_text(f.of_machine(m.disk)),
+                                core::bytes_text(f.of_machine(f.least)), core::bytes_text(f.of_machine(m.disk)),
                                 core::large_files_directory()));
   if (f.address_space)
     lines.push_back(fmt::format("  ulimit -v or -d leaves {} to a rank", core::bytes_text(*f.address_space)));
   if (is_refused(f))
     lines.push_back("  the job would be refused: " + refusal_of(f));
-  else if (f.of_machine(gains_by_disk(f, m) ? m.least() : m.peak()) > f.available)
-    lines.emplace_back("  the job may need more than that");
-  else if (gains_by_disk(f, m) && f.of_machine(m.peak()) > f.available)
+  else if (f.of_machine(gains ? f.least : m.peak()) > f.available)
+    lines.emplace_back("  the job may need more memory than is available");
+  else if (gains && f.of_machine(m.peak()) > f.available)
     lines.emplace_back("  the job would keep its edges on disk");
   return lines;
 }

@@ -21,6 +21,7 @@ struct Forecast {
   std::size_t graphs = 1;
   MemoryForecast basic;                       ///< decides whether the job is refused
   MemoryForecast memory;                      ///< is told
+  std::uint64_t least = 0;                    ///< `memory` with the disk, on one thread
   std::optional<pregel::GraphSize> counted;   ///< if the ids have been read
   std::string needs_edges;                    ///< what in the job cannot do with its edges on disk; empty: nothing
   int ranks_here = 1;                         ///< of the machine on which least is left for a rank

@@ -3,21 +3,35 @@
 #include <fmt/format.h>
 
 #include "core/detail/host_memory.hpp"
+#include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/simulation.hpp"
 #include "core/out_of_memory.hpp"
+#include "core/run/option_name.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "memory_model.hpp"
 
 namespace jobs {
+
+void choose_temp_dir(const core::Communicator& comm, const PregelOptions& options) {
+  core::agree(comm, [&] {
+    try {
+      core::detail::choose_large_files_directory(options.temp_dir);
+    } catch (const core::InputError& error) {
+      const std::string_view reason = error.what(); // without its advice to set TMPDIR
+      throw core::InputError(
+          fmt::format("{}: {}", core::option_name("temp-dir"), reason.substr(0, reason.rfind(": set TMPDIR"))));
+    }
+  });
+}
 
 MemoryLimit::MemoryLimit(const core::Communicator& comm, const PregelOptions& options, std::uint64_t exempt_bytes)
     : options_(options) {
   if (core::kSimulated) return; // all ranks are one process
   const int is_limited = core::all_reduce_value(comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max);
   if (is_limited != 0 && !options.memory_limit) return;
-  core::agree(comm, [&] { core::detail::choose_large_files_directory(options.temp_dir); });
+  choose_temp_dir(comm, options);
   core::detail::share_host_memory(comm, options.memory_limit, exempt_bytes);
   is_own_ = true;
 }
@@ -36,11 +50,11 @@ std::unique_ptr<core::detail::FewerThreads> MemoryLimit::make_room_for(const pre
                            .edges = static_cast<double>(graph.edge_count) / ranks,
                            .arcs = static_cast<double>(graph.held_arcs()),
                            .ranks = ranks};
-  const std::uint64_t alone = bytes_of_run(options_, algorithm, parameters, share);
+  const auto [alone, on_disk] = bytes_of_run(options_, algorithm, parameters, share);
   share.threads = team.size();
-  const std::uint64_t further = std::max(bytes_of_run(options_, algorithm, parameters, share), alone) - alone;
+  const std::uint64_t further = std::max(bytes_of_run(options_, algorithm, parameters, share).most, alone) - alone;
   // The estimate may be three times too high, where a graph has few arcs for each vertex.
-  core::detail::require_room(*graph.comm, alone / 3, alone, algorithm.name);
+  core::detail::require_room(*graph.comm, on_disk / 3, alone, algorithm.name);
   const std::uint64_t of_a_thread = further / static_cast<std::uint64_t>(std::max(1, team.size() - 1));
   return std::make_unique<core::detail::FewerThreads>(team, of_a_thread, alone - std::min(alone, of_a_thread));
 }
@@ -52,6 +66,17 @@ std::string MemoryLimit::news_of_disk(const core::Communicator& comm) {
   if (!has_told_) return "";
   return fmt::format("edges are on disk, in {}: a rank may take {} of memory", core::large_files_directory(),
                      core::bytes_text(core::detail::memory_limit()));
+}
+
+std::string MemoryLimit::warning_of_peak(const core::Communicator& comm) const {
+  const std::uint64_t peak = core::peak_resident_bytes(), limit = core::detail::memory_limit();
+  const bool has_warned =
+      core::all_reduce_value(comm, core::detail::take_turn_to_warn() ? 0 : 1, core::Reduce::max) != 0;
+  const std::uint64_t most =
+      core::all_reduce_value(comm, peak > std::max(limit, peak_before_) ? peak : 0, core::Reduce::max);
+  if (!has_warned || most == 0) return "";
+  return fmt::format("a rank has taken {} of memory, where its limit was {}", core::bytes_text(most),
+                     core::bytes_text(limit));
 }
 
 } // namespace jobs

@@ -6,10 +6,14 @@
 #include <string>
 
 #include "core/detail/memory_budget.hpp"
+#include "core/run/runtime.hpp"
 #include "graph_options/options.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 
 namespace jobs {
+
+/// Makes --temp-dir the folder for large files. InputError for one that is of no use. Collective.
+void choose_temp_dir(const core::Communicator& comm, const PregelOptions& options);
 
 /// Holds while it lives. A limit that the process has already stays, unless the options state one. Members are collective.
 class MemoryLimit {
@@ -29,11 +33,14 @@ class MemoryLimit {
                                                                           core::ThreadTeam& team) const;
   /// A line for the screen, the first time that a rank has used the disk; otherwise empty.
   [[nodiscard]] std::string news_of_disk(const core::Communicator& comm);
+  /// At the end, if a rank has warned of its limit: what it really took. Otherwise empty.
+  [[nodiscard]] std::string warning_of_peak(const core::Communicator& comm) const;
 
  private:
   const PregelOptions& options_;
   bool is_own_ = false, has_told_ = false;
   std::uint64_t written_before_ = core::detail::bytes_written_to_disk();
+  std::uint64_t peak_before_ = core::peak_resident_bytes();
 };
 
 } // namespace jobs

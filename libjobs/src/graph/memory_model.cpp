@@ -8,6 +8,7 @@
 
 #include "core/threads/disk_memory.hpp"
 #include "pregel/graph/arc_segments.hpp"
+#include "tables/output.hpp"
 
 namespace jobs {
 namespace {
@@ -36,7 +37,7 @@ GraphShare share_of(const JobShape& job, const pregel::GraphNeeds& needs, double
   // A remote vertex has a mirror here unless all its arcs go elsewhere; few arcs on hubs make it fewer.
   const double remote = all_vertices - s.vertices;
   s.slots = s.vertices + (all_vertices > 0 ? remote * (1 - std::exp(-s.arcs * (1 - near) / all_vertices)) : 0);
-  s.threads = job.options.threads;
+  s.threads = job.threads;
   return s;
 }
 
@@ -94,6 +95,13 @@ double value_bytes(const PregelOptions& o, const pregel::Algorithm& row, const p
   return (16 + 16 + most.by_vertex) * s.vertices + most.by_edge * s.edges + most.by_mirror * (s.slots - s.vertices);
 }
 
+/// The part of value_bytes() that can go to disk: copies of the arcs. Between ranks, these travel at once.
+double movable_bytes(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters, const GraphShare& s) {
+  constexpr double kStayingBytesOfAVertex = 150;
+  if (!row.reads_edges_in_order || row.bytes_an_edge == nullptr || s.ranks > 1) return 0;
+  return std::max(0.0, row.bytes_an_edge(parameters) * s.edges - kStayingBytesOfAVertex * s.vertices);
+}
+
 double message_bytes(const pregel::Algorithm& row, const GraphShare& s) {
   return s.slots * 17 * static_cast<double>(row.message_words);
 }
@@ -138,7 +146,9 @@ MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_fur
     pregel::AlgorithmOptions with_sources = choice->parameters;
     if (!job.sources.empty()) with_sources.sources.resize(job.sources[step++]);
     const double further = counts_further_bytes ? further_bytes(row, with_sources, widest) : 0;
-    m.values = std::max(m.values, whole_bytes(value_bytes(job.options, row, choice->parameters, widest) + further));
+    const double values = value_bytes(job.options, row, choice->parameters, widest) + further;
+    m.values = std::max(m.values, whole_bytes(values));
+    m.least_values = std::max(m.least_values, whole_bytes(values - movable_bytes(row, choice->parameters, widest)));
     m.messages = std::max(m.messages, whole_bytes(message_bytes(row, widest)));
   }
   return m;
@@ -163,14 +173,63 @@ void add_names(const JobShape& job, const IdCensus& census, double edge_bytes, M
   m.disk = std::max(m.disk + m.names, whole_bytes(edge_bytes + spilled * (name + 12) + met * name));
 }
 
+/// Adds what --multi-edges sum or first, --largest-component and --relabel take beside `edge_bytes`.
+void add_preparation(const JobShape& job, const GraphShare& s, double edge_bytes, MemoryForecast& m) {
+  const PregelOptions& o = job.options;
+  double bytes = 0, tables = 0;
+  if (o.multi_edges == "sum" || o.multi_edges == "first") {
+    bytes = s.edges * 2 * 32; // in a vector that grows
+    m.disk = std::max(m.disk, whole_bytes(edge_bytes + s.edges * 32));
+  }
+  if (o.relabel != "none") tables = 96 * s.slots;
+  if (o.largest_component) { // a graph of its own, and the sizes of all components
+    const pregel::GraphNeeds needs{.path = pregel::MessagePath::both_ways};
+    const GraphShare both_ways = share_of(job, needs, 0);
+    tables = std::max(tables, 120 * both_ways.slots);
+    bytes = std::max(bytes, edge_bytes + graph_bytes(both_ways, needs, job.directed));
+    m.disk = std::max(m.disk, whole_bytes(edge_bytes + both_ways.arcs * 16));
+  }
+  if (bytes + tables == 0) return;
+  m.loading = std::max(m.loading, whole_bytes(std::max(bytes, edge_bytes) + tables));
+  m.loading_tables = std::max(m.loading_tables, whole_bytes(tables));
+}
+
+/// Adds the columns that are carried into results. Their text is copied twice on its way, and their ids are looked up.
+void add_carried_columns(const JobShape& job, const IdCensus& census, MemoryForecast& m) {
+  const double rows = static_cast<double>(census.listed) / job.ranks;
+  const double text = static_cast<double>(census.carried_bytes) / job.ranks + 8 * rows;
+  const double tables = rows * (census.key_bytes == 0 ? 56 : 150 + census.letters);
+  m.columns = whole_bytes(text + 16 * rows);
+  m.loading = std::max(m.loading, m.graphs + m.names + whole_bytes(tables + (job.ranks == 1 ? 2 : 3) * text));
+  m.tables += whole_bytes(16 * rows);
+  m.loading_tables = std::max(m.loading_tables, m.tables + whole_bytes(tables));
+  m.disk += whole_bytes(3 * text);
+}
+
+/// Of the row groups of a Parquet or Arrow result that are encoded at a time; 0 for other results.
+double row_group_bytes(const JobShape& job, const std::optional<IdCensus>& census, const GraphShare& s) {
+  constexpr double kRowsOfAGroup = 1 << 17, kCopies = 3;
+  double row = 0;
+  for (const AlgorithmChoice* choice : job.options.choices()) {
+    if (!tables::columnar_format_of(choice->output) && !tables::columnar_format_of(job.options.joined)) continue;
+    const bool has_text = census && census->key_bytes > sizeof(std::int64_t);
+    const double name = !has_text ? 8 : census->letters > 0 ? census->letters + 4 : 40;
+    row = std::max(row,
+                   name + (pregel::find_algorithm(choice->algorithm).result == pregel::ResultKind::values ? 8 : name));
+  }
+  if (row != 0 && census && census->listed != 0) row += static_cast<double>(census->carried_bytes / census->listed);
+  return kCopies * std::min(kRowsOfAGroup, s.vertices) * row;
+}
+
 } // namespace
 
 std::uint64_t MemoryForecast::peak() const noexcept {
-  return process + std::max(loading, graphs + names + std::max(values + messages, output));
+  return process + std::max(loading, graphs + names + columns + std::max(values + messages, output));
 }
 
 std::uint64_t MemoryForecast::least() const noexcept {
-  return process - kUnusedCodeBytes + buffers + std::max(loading_tables, tables + values + messages);
+  return process - kUnusedCodeBytes + buffers +
+         std::max(loading_tables, tables + std::max(least_values + messages, least_output));
 }
 
 MemoryForecast basic_memory_of(const JobShape& job) {
@@ -187,7 +246,8 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   // Code that has not run yet, MPI's buffers and the rounds of exchanges, and what the heap keeps for each thread.
   const double growth = (is_columnar ? 22 : 10) + (job.ranks == 1 ? 0 : 14) + 0.5 * s.threads;
   m.process = std::max(m.process, resident + whole_bytes(growth * kMegabyte));
-  m.buffers += whole_bytes((is_columnar ? 60 : 30) * kMegabyte);
+  m.buffers +=
+      whole_bytes(((is_columnar ? 40 : 16) - (job.ranks == 1 ? 0 : 14)) * kMegabyte); // parts take the rounds' room
 
   // Each thread has an open block of edges, and buffers for reading, sorting and writing, as far as it has work.
   const auto of_threads = [&](double megabytes, double bytes_an_edge) {
@@ -205,18 +265,24 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
         std::max(m.loading + whole_bytes(index), whole_bytes(s.arcs * (job.size.weighted ? 24 : 16) + 2 * index));
     for (std::uint64_t* const bytes : {&m.graphs, &m.tables, &m.loading_tables}) *bytes += whole_bytes(index);
   }
+  add_preparation(job, s, edge_bytes, m);
   if (census && census->key_bytes != 0) add_names(job, *census, edge_bytes + readers, m);
+  if (census && census->carried_bytes != 0) add_carried_columns(job, *census, m);
 
   const double fetched = job.ranks == 1 ? 0 : 48 * s.vertices + 3 * static_cast<double>(m.names);
-  m.output = whole_bytes(24 * s.vertices + fetched + of_threads(4, 16));
+  const double group = row_group_bytes(job, census, s);
+  const double groups = std::clamp((64 + 8 * s.threads) * kMegabyte, std::min(2, s.threads) * group, s.threads * group);
+  m.output = whole_bytes(24 * s.vertices + fetched + of_threads(4, 16) + groups);
+  m.least_output = whole_bytes(24 * s.vertices + group);
   for (std::uint64_t* const bytes : {&m.loading, &m.values}) *bytes += *bytes / 8; // graphs differ from the expectation
   return m;
 }
 
-std::uint64_t bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
-                           const pregel::AlgorithmOptions& parameters, const GraphShare& share) {
-  return whole_bytes(value_bytes(options, algorithm, parameters, share) + message_bytes(algorithm, share) +
-                     further_bytes(algorithm, parameters, share));
+RunBytes bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
+                      const pregel::AlgorithmOptions& parameters, const GraphShare& share) {
+  const double basic = value_bytes(options, algorithm, parameters, share) + message_bytes(algorithm, share);
+  return {whole_bytes(basic + further_bytes(algorithm, parameters, share)),
+          whole_bytes(basic - movable_bytes(algorithm, parameters, share))};
 }
 
 } // namespace jobs

@@ -17,11 +17,14 @@ struct MemoryForecast {
   std::uint64_t loading = 0; ///< the most at once while reading and building, finished graphs of the list included
   std::uint64_t graphs = 0;  ///< what stays of it
   std::uint64_t names = 0;
-  std::uint64_t values = 0; ///< values of vertices and their results, of the largest algorithm
+  std::uint64_t columns = 0; ///< of the vertices, which are carried into results
+  std::uint64_t values = 0;  ///< values of vertices and their results, of the largest algorithm
   std::uint64_t messages = 0;
   std::uint64_t output = 0;         ///< a result, and the buffers that write it
   std::uint64_t loading_tables = 0; ///< what is left of `loading` when edges are on disk
   std::uint64_t tables = 0;         ///< what is left of `graphs`
+  std::uint64_t least_values = 0;   ///< what is left of `values`
+  std::uint64_t least_output = 0;   ///< what is left of `output`
   std::uint64_t buffers = 0;        ///< of the steps that work on disk, at the least
   std::uint64_t disk = 0;           ///< of temporary files then
 
@@ -35,7 +38,7 @@ struct JobShape {
   const PregelOptions& options;
   pregel::GraphSize size;
   bool directed = true;
-  int ranks = 1;
+  int ranks = 1, threads = 1;
   std::vector<pregel::GraphNeeds> graphs{};
   bool is_prepared = false;           ///< nothing has to be built
   std::vector<std::size_t> sources{}; ///< that each algorithm is given; empty if they have not been read
@@ -49,7 +52,11 @@ struct JobShape {
                                              std::uint64_t resident);
 
 /// What a run takes beside its graph.
-[[nodiscard]] std::uint64_t bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
-                                         const pregel::AlgorithmOptions& parameters, const pregel::GraphShare& share);
+struct RunBytes {
+  std::uint64_t most = 0;
+  std::uint64_t on_disk = 0; ///< what is left of that where memory is short
+};
+[[nodiscard]] RunBytes bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
+                                    const pregel::AlgorithmOptions& parameters, const pregel::GraphShare& share);
 
 } // namespace jobs

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
-#include <map>
+#include <span>
 #include <vector>
 
 #include "core/mpi/collectives.hpp"
@@ -11,6 +11,8 @@
 #include "format.hpp"
 #include "keys/per_thread.hpp"
 #include "names/name_form.hpp"
+#include "reading.hpp"
+#include "text/id_cells.hpp"
 
 namespace pregel::detail {
 namespace {
@@ -25,33 +27,38 @@ class SmallestHashes {
     NameForm form;
   };
 
+  /// The samples of all ranks are gathered, so each of many ranks keeps fewer ids.
+  explicit SmallestHashes(int ranks) : kept_(std::clamp<std::size_t>((1 << 17) / ranks, 4096, 1 << 16)) {}
+
   [[nodiscard]] bool wants(std::uint64_t hash) const noexcept { return hash < bound_; }
   void add(Id id) {
     if (!wants(id.hash)) return;
-    ids_.try_emplace(id.hash, id);
-    if (ids_.size() > kKept) bound_ = ids_.extract(std::prev(ids_.end())).key();
+    ids_.push_back(id);
+    if (ids_.size() == 2 * kept_) (void)ids();
   }
-  [[nodiscard]] std::vector<Id> ids() const {
-    std::vector<Id> ids;
-    for (const auto& [hash, id] : ids_) ids.push_back(id);
-    return ids;
+  /// Ascending by hash.
+  [[nodiscard]] std::span<const Id> ids() {
+    std::ranges::sort(ids_, {}, &Id::hash);
+    ids_.erase(std::ranges::unique(ids_, {}, &Id::hash).begin(), ids_.end());
+    if (ids_.size() > kept_) ids_.resize(kept_);
+    if (ids_.size() == kept_) bound_ = ids_.back().hash;
+    return ids_;
   }
-  [[nodiscard]] std::uint64_t distinct() const {
-    if (ids_.size() < kKept) return ids_.size();
-    return static_cast<std::uint64_t>(std::ldexp(kKept - 1, 64) / static_cast<double>(ids_.rbegin()->first));
+  [[nodiscard]] std::uint64_t distinct() {
+    if (ids().size() < kept_) return ids_.size();
+    return static_cast<std::uint64_t>(std::ldexp(static_cast<double>(kept_ - 1), 64) / static_cast<double>(bound_));
   }
 
  private:
-  static constexpr std::size_t kKept = 8192;
-
-  std::map<std::uint64_t, Id> ids_;
+  std::size_t kept_;
+  std::vector<Id> ids_;
   std::uint64_t bound_ = ~std::uint64_t{0};
 };
 
 /// What one thread has seen.
 struct IdCounts {
   SmallestHashes sample;
-  std::uint64_t rows = 0, near_rows = 0, largest = 0, negatives = 0;
+  std::uint64_t rows = 0, near_rows = 0, largest = 0, negatives = 0, listed = 0, carried_bytes = 0;
 
   void add_name(std::string_view name, std::uint64_t salt) {
     const std::uint64_t hash = core::mix64(std::hash<std::string_view>()(name) + salt);
@@ -63,6 +70,19 @@ struct IdCounts {
     negatives += id < 0 ? 1 : 0;
     largest = std::max(largest, static_cast<std::uint64_t>(id));
     return id;
+  }
+  /// Of the table of vertices, whose batch has so many columns.
+  void add_listed(const tables::Batch& batch, std::size_t columns, bool names) {
+    std::string scratch;
+    listed += batch.size();
+    for (std::size_t row = 0; row < batch.size(); ++row) {
+      if (names)
+        add_name(text_of(batch.at(row, 0), scratch), 0);
+      else
+        add_number(batch.at(row, 0));
+      for (std::size_t c = 1; c < columns; ++c) // each value follows its length
+        carried_bytes += sizeof(std::uint32_t) + text_of(batch.at(row, c), scratch).size();
+    }
   }
   void add_rows(const tables::Batch& batch, const EdgeTable& edges) {
     constexpr tables::Integer kNear = 1024;
@@ -82,22 +102,35 @@ struct IdCounts {
 
 /// Collective.
 IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core::ThreadTeam& team) {
-  PerThread<IdCounts> by_thread(team.size());
+  PerThread<IdCounts> by_thread(team.size(), {SmallestHashes(comm.size())});
   tables::Scan scan = edges.scan();
   scan.any_order = true;
   scan.take = [&](int thread, const tables::Batch& batch) { by_thread[thread].add_rows(batch, edges); };
   (void)edges.table.scan(team, scan);
+  if (const std::optional<std::string> file = find_vertex_file(comm, edges.options)) {
+    const std::vector<std::string>& columns = edges.options.vertex_columns;
+    const tables::Table table = open_vertex_table(comm, *file, columns, edges.names, edges.options.limits);
+    scan = {.columns = {id_column_of(table)}, .roles = {"vertex"}};
+    for (std::size_t c = 1; c < columns.size(); ++c) scan.columns.push_back(table.position_of(columns[c]));
+    scan.any_order = true;
+    scan.take = [&](int thread, const tables::Batch& batch) {
+      by_thread[thread].add_listed(batch, scan.columns.size(), edges.names);
+    };
+    (void)table.scan(team, scan);
+  }
 
-  IdCounts mine;
+  IdCounts mine{SmallestHashes(comm.size())};
   for (int thread = 0; thread < team.size(); ++thread) {
-    const IdCounts& seen = by_thread[thread];
+    IdCounts& seen = by_thread[thread];
     for (const SmallestHashes::Id& id : seen.sample.ids()) mine.sample.add(id);
     mine.rows += seen.rows;
+    mine.listed += seen.listed;
+    mine.carried_bytes += seen.carried_bytes;
     mine.near_rows += seen.near_rows;
     mine.negatives += seen.negatives;
     mine.largest = std::max(mine.largest, seen.largest);
   }
-  SmallestHashes all;
+  SmallestHashes all(comm.size());
   for (const SmallestHashes::Id& id : core::all_gather_varying<SmallestHashes::Id>(comm, mine.sample.ids()))
     all.add(id);
   const auto sum = [&](std::uint64_t here) { return core::all_reduce_value(comm, here, core::Reduce::sum); };
@@ -105,13 +138,15 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
   IdCensus census{.rows = sum(mine.rows),
                   .vertices = all.distinct(),
                   .met_by_a_rank = most(mine.sample.distinct()),
-                  .is_columnar = edges.table.layout().is_columnar};
+                  .is_columnar = edges.table.layout().is_columnar,
+                  .listed = sum(mine.listed),
+                  .carried_bytes = sum(mine.carried_bytes)};
   if (!edges.names && sum(mine.negatives) == 0) {
     census.largest_id = most(mine.largest);
     census.near_share = static_cast<double>(sum(mine.near_rows)) / std::max(1.0, static_cast<double>(census.rows));
     return census;
   }
-  const std::vector<SmallestHashes::Id> ids = all.ids();
+  const std::span<const SmallestHashes::Id> ids = all.ids();
   const bool is_text = std::ranges::any_of(ids, [&](const SmallestHashes::Id& id) {
     return id.form == NameForm::text || id.form != ids.front().form || !edges.spaces[0].empty();
   });

@@ -20,9 +20,11 @@ struct IdCensus {
   std::uint64_t largest_id = 0;    ///< of ids that need no table
   double near_share = 0;           ///< of the rows whose two ids are such, and near each other
   bool is_columnar = false;
+  std::uint64_t listed = 0;        ///< rows of the table of vertices
+  std::uint64_t carried_bytes = 0; ///< of its columns that are carried into results
 };
 
-/// Reads the two columns of ids. Nothing for a file that is no table, or that cannot be read. Collective.
+/// Reads the two columns of ids, and the table of vertices if there is one. Nothing for a file that is no table, or that cannot be read. Collective.
 [[nodiscard]] std::optional<IdCensus> take_id_census(const core::Communicator& comm, const ReadOptions& options,
                                                      core::ThreadTeam& team);
 
