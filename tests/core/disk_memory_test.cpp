@@ -164,6 +164,7 @@ TEST(MemoryBudget, SlurmsAllocationIsReadFromTheEnvironment) {
                 {{"SLURM_MEM_PER_CPU", "100"}, {"SLURM_CPUS_ON_NODE", "1"}, {"SLURM_JOB_CPUS_PER_NODE", "4(x20),8"}}),
             800 * kMebi);
   EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_NODE", "0"}}), detail::kNoLimit) << "--mem=0 asks for the whole node";
+  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_NODE", "1"}}), detail::kNoLimit);
   EXPECT_EQ(allocated_with({}), detail::kNoLimit);
 }
 

@@ -57,7 +57,7 @@ class DryRun(RefusalTest):
         self.assertIn(", 64 of 65536 sources)", text)  # bc
         text = self.dry_run("toposort", "--then", "bc --samples 500", "--generate", "kron:scale=12", "--directed")
         self.assertRegex(text, r"toposort +[\d.e-]+ s .*\n  bc .*, 64 of 500 sources\)")
-        self.assertEqual(self.dry_run("wcc", "--generate", "er:n=0,edges=0").count("\n"), 11)
+        self.assertEqual(self.dry_run("wcc", "--generate", "er:n=0,edges=0").count("\n"), 13)
 
     def test_what_cannot_run_on_the_small_graph(self):
         """The variant needs a bipartite graph."""
@@ -97,7 +97,7 @@ class DryRun(RefusalTest):
                 self.assertEqual((about, int(found_edges)), (None, wanted), name)
                 self.assertGreaterEqual(vertices, int(found_vertices), name)
 
-    def test_large_text_is_sampled(self):
+    def test_large_text_is_counted(self):
         lines = [f"{i % 5000} {i * 7919 % 60000}\n" for i in range(200000)]
         (self.work / "g.txt").write_text("".join(lines), encoding="utf-8")
         text = self.dry_run("wcc", "--graph", "g.txt", ranks=2)
@@ -140,7 +140,7 @@ class Limits(RefusalTest):
             r"^4194304 vertices and 67108864 edges take about \d+ MB with the edges on disk on 2 ranks, where --memory-limit allows "
             "315 MB; take more machines, or --memory-limit off to try$"), ranks=(2,))
         total = int(re.search(r"MemTotal: +(\d+)", pathlib.Path("/proc/meminfo").read_text()).group(1)) * 1024
-        self.expect_refusal(["wcc", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
+        self.expect_refusal(["triangles", "--generate", f"er:n=1000,edges={int(0.9 * total / 8)}", *OUTPUTS],
                             re.compile(r" edges take about [\d.]+ GB on 1 rank of a machine"), ranks=(1,))
 
     def test_the_graph_bounds_what_an_option_asks_for(self):

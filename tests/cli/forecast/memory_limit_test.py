@@ -46,7 +46,7 @@ class MemoryLimit(RefusalTest):
 
     def test_the_same_bytes_within_the_limit(self):
         self.assertLess(self.least, 0.7 * self.all_in_memory)
-        limit = self.least * 1.05
+        limit = self.least * 0.8  # the estimate has room to spare
         _, wanted = self.results()
         peak = read_json(self.work / "m.json")["peak_rss_bytes"]
         out, found = self.results("--memory-limit", f"{limit / 2**20:.0f}M")
@@ -58,6 +58,22 @@ class MemoryLimit(RefusalTest):
         allowed = limit / RANKS + 35e6  # beside other tests, the thread that gives pages back can be milliseconds late
         self.assertLess(metrics["peak_rss_bytes"], allowed)
         self.assertLess(1.5 * allowed, peak)
+
+    def test_a_hub_merged_edges_and_communities(self):
+        """Each takes more for an edge than the graph does."""
+        with (self.work / "hub.txt").open("w", encoding="ascii") as lines:
+            lines.writelines(f"{row * row % 99991} {0 if row % 4 else row % 50021} {row % 7}\n" for row in range(4_000_000))
+        for job in "sssp --source 1 --weighted", "degree --weighted --multi-edges sum", "louvain --relabel degree", "cdlp --iterations 2":
+            results = []
+            for limit in "off", "110M":
+                self.run_well("pregel", *job.split(), "--graph", "hub.txt", "--memory-limit", limit, "--output", "r.txt", "--metrics",
+                              "m.json", "--threads", 2, cwd=self.work, timeout=120)
+                results.append((self.work / "r.txt").read_bytes())
+            self.assertEqual(*results, job)
+            metrics = read_json(self.work / "m.json")
+            self.assertGreater(metrics["temporary_bytes_written"], 0, job)
+            if "-fsanitize" not in metrics["stamp"]["build_flags"]:
+                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20 + 20e6, job)
 
     def test_checkpoints_go_on_with_it(self):
         job = ["pagerank --iterations 8"]

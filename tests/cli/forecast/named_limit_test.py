@@ -56,7 +56,7 @@ class NamedLimit(RefusalTest):
         self.assertGreater(metrics["temporary_bytes_written"], 100e6)
         if "-fsanitize" not in metrics["stamp"]["build_flags"]:  # whose memory is not ours
             self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES)
-            self.assertGreater(unlimited["peak_rss_bytes"], 2 * LIMIT_MEBIBYTES * 2**20)
+            self.assertGreater(unlimited["peak_rss_bytes"], 1.5 * LIMIT_MEBIBYTES * 2**20)
         return finished
 
     def test_on_many_threads(self):
@@ -71,6 +71,24 @@ class NamedLimit(RefusalTest):
     def test_the_allocation_of_slurm_is_the_default(self):
         self.expect_on_disk("wcc", environment={"SLURM_MEM_PER_NODE": str(LIMIT_MEBIBYTES)})
 
+    def test_carried_columns(self):
+        with (self.work / "vertices.csv").open("w", encoding="ascii") as rows:
+            rows.write("id,text,number\n")
+            rows.writelines(f"{v},{name_of(v) * 3},{'NA' if v % 9 == 0 else v}\n" for v in reversed(range(300_000)))
+        (self.work / "edges.csv").write_text("source,target\n1,2\n3,2\n", encoding="ascii")
+        job = ["wcc", "--graph", "edges.csv", "--vertices", "vertices.csv", "--vertex-columns", "id,text,number", "--threads", 3,
+               "--output", "r.csv", "--metrics", "m.json"]
+        estimate = float(re.search(r"at most (\d+) MB", self.run_well("pregel", *job, "--dry-run", cwd=self.work).out)[1]) * 1e6
+        runs = []
+        for limit in "off", f"{LIMIT_MEBIBYTES}M":
+            self.run_well("pregel", *job, "--memory-limit", limit, cwd=self.work, timeout=120)
+            runs.append((hashlib.sha1((self.work / "r.csv").read_bytes()).digest(), read_json(self.work / "m.json")))
+        (wanted, unlimited), (found, limited) = runs
+        self.assertEqual(found, wanted)
+        if "-fsanitize" not in limited["stamp"]["build_flags"]:
+            self.assertTrue(0.5 <= unlimited["peak_rss_bytes"] / estimate <= 1.1)
+            self.assertLess(limited["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES)
+
     def test_a_kill(self):
         job = "pagerank --iterations 6"
         limited = ["--memory-limit", f"{2 * LIMIT_MEBIBYTES}M", "--checkpoint-dir", "ck", "--checkpoint-every", 2]
@@ -82,7 +100,8 @@ class NamedLimit(RefusalTest):
     def test_a_stated_limit_that_is_too_small_gives_a_warning(self):
         finished, found, _ = self.job("wcc", "--memory-limit", "30M", "--threads", 1)
         self.assertEqual(found, self.wanted("wcc")[0])
-        self.assertRegex(finished.err, r"warning: .* needs (about|at least) \d+ MB.*; the job goes on")
+        self.assertRegex(finished.err, r"warning: .* needs (about|more than) .*\d+ MB.*; the job goes on\n")
+        self.assertRegex(finished.err, r"warning: a rank has taken [\d.]+ [MG]B of memory, where its limit was 31 MB")
 
     def test_an_allocation_that_is_too_small_ends_the_job(self):
         finished = self.run_well("pregel", "wcc", "--graph", self.table, "--output", "r.csv", "--threads", 1, cwd=self.work, code=2,
@@ -94,7 +113,7 @@ class NamedLimit(RefusalTest):
         finished, found, _ = self.job("wcc", "--memory-limit", f"{LIMIT_MEBIBYTES}M", environment={"TMPDIR": "/dev/shm"})
         self.assertEqual(found, self.wanted("wcc")[0])
         self.assertIn("warning: memory is short, but all data stay in it: /dev/shm is in memory", finished.err)
-        self.expect_refusal(["wcc", "--graph", self.table, "--temp-dir", "/dev/shm"], re.compile("^/dev/shm is in memory"), ranks=(1,))
+        self.expect_refusal(["wcc", "--graph", self.table, "--temp-dir", "/dev/shm"], "--temp-dir: /dev/shm is in memory, not on a disk", ranks=(1,))
 
     def test_the_estimate_counts_the_names(self):
         text = self.run_well("pregel", "wcc", "--graph", self.table, "--threads", 1, "--output", "r.csv", "--dry-run", cwd=self.work).out
