@@ -109,8 +109,15 @@ double message_bytes(const pregel::Algorithm& row, const GraphShare& s) {
 /// Each thread has some buffers on huge pages. Without a combiner, it also holds the messages of one vertex.
 double further_bytes(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters, const GraphShare& s) {
   const double messages = row.combines ? 0 : std::min(s.arcs, 2 * s.threads * s.arcs / std::max(1.0, s.vertices));
-  const double buffers = std::min(3.5 * kMegabyte * (s.threads - 1), 36 * s.edges);
+  const double buffers = std::min(3.5 * kMegabyte * (s.threads - 1), 24 * s.edges);
   return buffers + 16 * messages + (row.further_bytes != nullptr ? row.further_bytes(parameters, s) : 0);
+}
+
+/// Where a share `near` of the edges joins near ids, a graph has communities, and the levels above it have fewer arcs.
+double bytes_saved_by_locality(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters,
+                               const GraphShare& s, double near) {
+  return row.reads_edges_in_order && row.bytes_an_edge != nullptr ? row.bytes_an_edge(parameters) * s.edges * near / 2
+                                                                  : 0;
 }
 
 MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_further_bytes) {
@@ -147,7 +154,7 @@ MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_fur
     if (!job.sources.empty()) with_sources.sources.resize(job.sources[step++]);
     const double further = counts_further_bytes ? further_bytes(row, with_sources, widest) : 0;
     const double values = value_bytes(job.options, row, choice->parameters, widest) + further;
-    m.values = std::max(m.values, whole_bytes(values));
+    m.values = std::max(m.values, whole_bytes(values - bytes_saved_by_locality(row, choice->parameters, widest, near)));
     m.least_values = std::max(m.least_values, whole_bytes(values - movable_bytes(row, choice->parameters, widest)));
     m.messages = std::max(m.messages, whole_bytes(message_bytes(row, widest)));
   }
@@ -229,7 +236,7 @@ std::uint64_t MemoryForecast::peak() const noexcept {
 
 std::uint64_t MemoryForecast::least() const noexcept {
   return process - kUnusedCodeBytes + buffers +
-         std::max(loading_tables, tables + std::max(least_values + messages, least_output));
+         std::max(loading_tables, tables + std::max(std::min(least_values, values) + messages, least_output));
 }
 
 MemoryForecast basic_memory_of(const JobShape& job) {
@@ -238,7 +245,7 @@ MemoryForecast basic_memory_of(const JobShape& job) {
 
 MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus>& census, std::uint64_t resident) {
   const PregelOptions& o = job.options;
-  constexpr double kShareThatMakesBlocks = 0.6; // see default_partition.cpp
+  constexpr double kShareThatMakesBlocks = 0.5; // see default_partition.cpp
   const bool has_locality = census && census->near_share > kShareThatMakesBlocks && o.partition.empty();
   MemoryForecast m = graphs_and_runs(job, has_locality ? census->near_share : 0, true);
   const GraphShare s = share_of(job, job.graphs.front(), 0);
@@ -253,12 +260,16 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const auto of_threads = [&](double megabytes, double bytes_an_edge) {
     return std::min(s.threads * megabytes * kMegabyte, s.edges * bytes_an_edge);
   };
+  const bool has_larger_buffers = std::ranges::any_of(job.graphs, [&](const pregel::GraphNeeds& needs) {
+    return needs.dense || weight_bytes(needs, job.directed) != 0;
+  });
   const bool has_wide_ids = census && census->largest_id >> 32U != 0;
   const double edge_bytes = s.edges * ((has_wide_ids ? 16 : 8) + (job.size.weighted ? 8 : 0));
   const double readers =
       of_threads(is_columnar ? 8 : 5, 40) + (is_columnar ? std::min(32 * kMegabyte, 40 * s.edges) : 0);
   if (!job.is_prepared)
-    m.loading = std::max(m.loading + whole_bytes(of_threads(6, 48)), whole_bytes(edge_bytes + readers));
+    m.loading = std::max(m.loading + whole_bytes(has_larger_buffers ? of_threads(6, 48) : of_threads(4, 20)),
+                         whole_bytes(edge_bytes + readers));
   if (has_wide_ids) { // wide arcs, and an index that is a hash table
     const double index = 2 * slots_for(s.slots) * 16;
     m.loading =

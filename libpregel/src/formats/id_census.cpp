@@ -1,6 +1,8 @@
 #include "pregel/formats/detail/id_census.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <cmath>
 #include <functional>
 #include <span>
@@ -58,7 +60,8 @@ class SmallestHashes {
 /// What one thread has seen.
 struct IdCounts {
   SmallestHashes sample;
-  std::uint64_t rows = 0, near_rows = 0, largest = 0, negatives = 0, listed = 0, carried_bytes = 0;
+  std::uint64_t rows = 0, largest = 0, negatives = 0, listed = 0, carried_bytes = 0;
+  std::array<std::uint64_t, 65> distances{}; // between the two ids of a row, by their bits
 
   void add_name(std::string_view name, std::uint64_t salt) {
     const std::uint64_t hash = core::mix64(std::hash<std::string_view>()(name) + salt);
@@ -85,7 +88,6 @@ struct IdCounts {
     }
   }
   void add_rows(const tables::Batch& batch, const EdgeTable& edges) {
-    constexpr tables::Integer kNear = 1024;
     std::string scratch;
     rows += batch.size();
     for (std::size_t row = 0; row < batch.size(); ++row) {
@@ -95,10 +97,22 @@ struct IdCounts {
         continue;
       }
       const tables::Integer distance = add_number(batch.at(row, 0)) - add_number(batch.at(row, 1));
-      near_rows += -kNear < distance && distance < kNear ? 1 : 0;
+      ++distances[static_cast<std::size_t>(std::bit_width(static_cast<std::uint64_t>(std::max(distance, -distance))))];
     }
   }
 };
+
+/// Of the rows, where each rank has 8 to 16 blocks of ids, as builder/default_partition.cpp would try.
+double share_within_blocks(std::span<const std::uint64_t> distances, std::uint64_t largest_id, int ranks) {
+  const double block = static_cast<double>(largest_id) / (12.0 * ranks) + 1;
+  double all = 0, within = 0;
+  for (std::size_t bits = 0; bits < distances.size(); ++bits) {
+    const auto rows = static_cast<double>(distances[bits]);
+    all += rows;
+    within += rows * std::max(0.0, 1 - std::ldexp(0.75, static_cast<int>(bits)) / block);
+  }
+  return within / std::max(1.0, all);
+}
 
 /// Collective.
 IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core::ThreadTeam& team) {
@@ -126,7 +140,7 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
     mine.rows += seen.rows;
     mine.listed += seen.listed;
     mine.carried_bytes += seen.carried_bytes;
-    mine.near_rows += seen.near_rows;
+    std::ranges::transform(mine.distances, seen.distances, mine.distances.begin(), std::plus());
     mine.negatives += seen.negatives;
     mine.largest = std::max(mine.largest, seen.largest);
   }
@@ -143,7 +157,8 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
                   .carried_bytes = sum(mine.carried_bytes)};
   if (!edges.names && sum(mine.negatives) == 0) {
     census.largest_id = most(mine.largest);
-    census.near_share = static_cast<double>(sum(mine.near_rows)) / std::max(1.0, static_cast<double>(census.rows));
+    core::all_reduce(comm, std::span<std::uint64_t>(mine.distances), core::Reduce::sum);
+    census.near_share = share_within_blocks(mine.distances, census.largest_id, comm.size());
     return census;
   }
   const std::span<const SmallestHashes::Id> ids = all.ids();

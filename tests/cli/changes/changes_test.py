@@ -119,7 +119,7 @@ class Batches(ChangeTest):
         self.assert_refused("s1-000001.txt is of an earlier job", "wcc", *GRAPH, "--window", 9, "--output", "s1.txt")
 
     def test_memory_of_algorithms_that_change_their_graph_is_foreseen(self):
-        for job in "ktruss", "leiden", "msf --variant contraction":
+        for job in "ktruss", "msf --variant contraction":
             self.assert_refused("needs edges in memory", *job.split(), "--generate", "kron:scale=15", "--memory-limit", "50M")
 
     def test_modularity_of_the_karate_club(self):

@@ -143,7 +143,11 @@ Algorithm ktruss_algorithm() {
                    .by_part = {"standard"},
                    .cost_growth = 0.3,
                    .bytes_an_edge = [](const AlgorithmOptions&) { return 115.0; },
-                   .lacks = {"trace-vertices"}},
+                   .lacks = {"trace-vertices"},
+                   .further_bytes =
+                       [](const AlgorithmOptions&, const GraphShare& share) { // what each thread has found in a round
+                         return std::min(2e6 * (share.threads - 1), 32 * share.edges);
+                       }},
                   ktruss, no_options<KtrussOptions>);
 }
 
