@@ -14,9 +14,9 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "core/detail/host_memory.hpp"
-#include "core/detail/memory_budget.hpp"
 #include "core/mpi/communicator.hpp"
+#include "core/run/detail/host_memory.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "message_of.hpp"
 #include "temporary_directory.hpp"

@@ -1,10 +1,10 @@
-// Lets tests take the paths for short memory (core/detail/memory_budget.hpp) with little data.
+// Lets tests take the paths for short memory (core/threads/detail/memory_budget.hpp) with little data.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 
 namespace core::detail {
 

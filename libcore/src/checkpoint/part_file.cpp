@@ -11,8 +11,8 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
-#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "new_file.hpp"
 
 namespace core::checkpoint {

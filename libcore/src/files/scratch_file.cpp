@@ -13,8 +13,8 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "scratch_calls.hpp"
 
 namespace core {

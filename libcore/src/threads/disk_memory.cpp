@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 
 namespace core {
 

@@ -1,4 +1,4 @@
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -18,7 +18,6 @@
 #include "core/error.hpp"
 #include "core/mpi/waiting.hpp"
 #include "core/out_of_memory.hpp"
-#include "core/run/log.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "disk_arrays.hpp"
 #include "process_memory.hpp"
@@ -61,7 +60,8 @@ class Budget {
   DiskArrays arrays;
   std::atomic<BudgetClock::time_point> next_look{}; // of keep_memory_limit()
 
-  void set_limit(std::uint64_t bytes, bool stated) {
+  void set_limit(std::uint64_t bytes, bool stated, void (*receiver)(std::string_view)) {
+    receiver_of_warnings_ = receiver;
     limit_bytes = bytes;
     expected_need = 0;
     is_stated = stated;
@@ -89,7 +89,7 @@ class Budget {
       (void)open_scratch_file();
     } catch (const InputError& error) {
       lacks_disk_ = true;
-      log_warning(fmt::format("warning: memory is short, but all data stay in it: {}", error.what()));
+      warn(fmt::format("warning: memory is short, but all data stay in it: {}", error.what()));
       return false;
     }
     is_short = true;
@@ -115,6 +115,10 @@ class Budget {
   }
 
  private:
+  void warn(const std::string& line) const {
+    if (receiver_of_warnings_ != nullptr) receiver_of_warnings_(line);
+  }
+
   ResidentMemory drop_pages() {
     arrays.drop_pages();
     const ResidentMemory now = resident_memory();
@@ -158,10 +162,10 @@ class Budget {
     if (!is_short && used + detail::reserve_of(limit) > limit && use_disk()) return resident_memory().total();
     if (used > limit && detail::take_turn_to_warn()) {
       const std::uint64_t need = expected_need;
-      log_warning(fmt::format("warning: this rank needs {} its {} of {}; the job goes on{}",
-                              need > used ? fmt::format("about {}, more than", bytes_text(need)) : "more than",
-                              is_stated ? "memory limit" : "share of the host's or the allocation's memory",
-                              bytes_text(limit), is_stated ? "" : ", but may be killed"));
+      warn(fmt::format("warning: this rank needs {} its {} of {}; the job goes on{}",
+                       need > used ? fmt::format("about {}, more than", bytes_text(need)) : "more than",
+                       is_stated ? "memory limit" : "share of the host's or the allocation's memory", bytes_text(limit),
+                       is_stated ? "" : ", but may be killed"));
     }
     return now.total();
   } catch (...) { // a full disk, for the thread that needs room next
@@ -169,6 +173,7 @@ class Budget {
     return 0;
   }
 
+  void (*receiver_of_warnings_)(std::string_view) = nullptr;
   WakingWord limits_set_;
   pid_t watched_process_ = 0;
   bool lacks_disk_ = false;
@@ -212,8 +217,8 @@ AllocateOnDisk::~AllocateOnDisk() {
 
 namespace detail {
 
-void set_memory_limit(std::uint64_t bytes, bool stated) {
-  with_budget([&](Budget& b) { b.set_limit(bytes, stated); });
+void set_memory_limit(std::uint64_t bytes, bool stated, void (*warn)(std::string_view line)) {
+  with_budget([&](Budget& b) { b.set_limit(bytes, stated, warn); });
 }
 
 std::uint64_t memory_limit() noexcept {

@@ -6,13 +6,13 @@
 
 #include <fmt/format.h>
 
-#include "core/detail/host_memory.hpp"
-#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/files/scratch_file.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
+#include "core/run/detail/host_memory.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
 #include "pregel/error.hpp"

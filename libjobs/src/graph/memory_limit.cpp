@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "core/detail/host_memory.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/simulation.hpp"
 #include "core/out_of_memory.hpp"
+#include "core/run/detail/host_memory.hpp"
 #include "core/run/option_name.hpp"
 #include "core/threads/disk_memory.hpp"
 #include "memory_model.hpp"

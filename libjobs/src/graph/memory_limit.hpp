@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/run/runtime.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "graph_options/options.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 

@@ -263,13 +263,15 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const bool has_larger_buffers = std::ranges::any_of(job.graphs, [&](const pregel::GraphNeeds& needs) {
     return needs.dense || weight_bytes(needs, job.directed) != 0;
   });
+  // Arcs of dense ids are sorted as they arrive. Others wait in an array for each thread, which has huge pages at any size.
+  const bool ids_are_dense = s.arcs >= 6 * static_cast<double>(job.size.vertices);
+  const double sorters =
+      has_larger_buffers ? of_threads(6, ids_are_dense ? 48 : 240) : of_threads(4, ids_are_dense ? 20 : 160);
   const bool has_wide_ids = census && census->largest_id >> 32U != 0;
   const double edge_bytes = s.edges * ((has_wide_ids ? 16 : 8) + (job.size.weighted ? 8 : 0));
   const double readers =
       of_threads(is_columnar ? 8 : 5, 40) + (is_columnar ? std::min(32 * kMegabyte, 40 * s.edges) : 0);
-  if (!job.is_prepared)
-    m.loading = std::max(m.loading + whole_bytes(has_larger_buffers ? of_threads(6, 48) : of_threads(4, 20)),
-                         whole_bytes(edge_bytes + readers));
+  if (!job.is_prepared) m.loading = std::max(m.loading + whole_bytes(sorters), whole_bytes(edge_bytes + readers));
   if (has_wide_ids) { // wide arcs, and an index that is a hash table
     const double index = 2 * slots_for(s.slots) * 16;
     m.loading =

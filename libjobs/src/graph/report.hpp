@@ -9,10 +9,10 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/binding.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "graph_options/options.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/checkpoint/stored_graph.hpp"

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "arc_sorting.hpp"
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "keys/dealer.hpp"
 #include "keys/per_thread.hpp"
 

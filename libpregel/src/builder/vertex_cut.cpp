@@ -10,10 +10,10 @@
 #include <utility>
 
 #include "boundary_cover.hpp"
-#include "core/detail/memory_budget.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/threads/batches.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "exchange/network.hpp"
 #include "graph/build_steps.hpp"
 #include "pregel/graph/item_exchange.hpp"

@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "core/clock.hpp"
-#include "core/detail/memory_budget.hpp"
 #include "core/files/checksum.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "exchange/network.hpp"
 #include "graph/build_steps.hpp"

@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/error.hpp"
 #include "core/files/file_list.hpp"
@@ -14,6 +13,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "edge_table.hpp"
 #include "format.hpp"
 #include "pregel/formats/readers.hpp"

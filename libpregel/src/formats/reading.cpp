@@ -7,12 +7,12 @@
 
 #include <fmt/format.h>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/memory.hpp"
 #include "graph/build_steps.hpp"
 #include "pregel/error.hpp"

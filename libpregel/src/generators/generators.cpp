@@ -13,10 +13,10 @@
 
 #include <fmt/format.h>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/random.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/interruption.hpp"
 #include "core/threads/memory.hpp"
 #include "formats/reading.hpp"

@@ -1,6 +1,6 @@
 #include "pregel/input/edge_blocks.hpp"
 
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 
 namespace pregel {
 

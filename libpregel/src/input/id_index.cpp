@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "avx2_dispatch.hpp"
-#include "core/detail/memory_budget.hpp"
 #include "core/random.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "keys/key_sort.hpp"
 #include "keys/touched_table.hpp"
 #include "pregel/error.hpp"

@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "extent_file.hpp"
 
 namespace pregel {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "keys/key_sort.hpp"
 #include "numbering.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "interval_requests.hpp"
 #include "numbering.hpp"
 #include "spilled_keys.hpp"

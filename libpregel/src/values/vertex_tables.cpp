@@ -7,12 +7,12 @@
 #include <sstream>
 
 #include "carried_types.hpp"
-#include "core/detail/memory_budget.hpp"
 #include "core/detail/phases.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/reading/table_record.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/interruption.hpp"
 #include "formats/reading.hpp"
 #include "formats/xml/graphml.hpp"

@@ -8,8 +8,8 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bad_input"))
 
-from refusals import RefusalTest  # noqa: E402
-from superstep_cli import main, read_json, run  # noqa: E402
+from refusals import RefusalTest
+from superstep_cli import main, read_json, run
 
 ROWS, VERTICES = 600_000, 900_000
 LIMIT_MEBIBYTES = 120

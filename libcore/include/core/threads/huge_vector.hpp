@@ -28,7 +28,7 @@ namespace detail {
 /// Gives back what map_huge() or map_on_disk() returned for so many bytes. Local.
 void unmap_huge(void* block, std::size_t bytes) noexcept;
 
-/// Whether so many further bytes fit, once arrays have moved to disk if need be (core/detail/memory_budget.hpp). Throws
+/// Whether so many further bytes fit, once arrays have moved to disk if need be (core/threads/detail/memory_budget.hpp). Throws
 /// Error if the disk is full. Local.
 bool make_room(std::uint64_t bytes);
 

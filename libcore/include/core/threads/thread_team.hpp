@@ -14,7 +14,7 @@
 namespace core {
 
 namespace detail {
-class FewerThreads; // core/detail/memory_budget.hpp
+class FewerThreads; // core/threads/detail/memory_budget.hpp
 }
 
 /// A fixed number of threads that run the same function side by side. With one thread nothing is spawned.

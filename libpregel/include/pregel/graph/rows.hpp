@@ -11,7 +11,7 @@
 #include <limits>
 #include <span>
 
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/huge_vector.hpp"
 
 namespace pregel {

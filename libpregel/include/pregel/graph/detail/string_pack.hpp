@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/detail/memory_budget.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
 

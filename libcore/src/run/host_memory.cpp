@@ -1,4 +1,4 @@
-#include "core/detail/host_memory.hpp"
+#include "core/run/detail/host_memory.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,15 +11,15 @@
 
 #include <fmt/format.h>
 
-#include "core/detail/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/memory.hpp"
-#include "process_memory.hpp"
+#include "threads/process_memory.hpp"
 
 namespace core::detail {
 namespace {
@@ -73,12 +73,13 @@ std::uint64_t allocated_bytes() {
 
 void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> stated, std::uint64_t exempt_bytes) {
   const auto here = static_cast<std::uint64_t>(ranks_on_this_node(comm));
-  if (stated) return set_memory_limit(*stated == kNoLimit ? kNoLimit : *stated / here + exempt_bytes, true);
+  if (stated)
+    return set_memory_limit(*stated == kNoLimit ? kNoLimit : *stated / here + exempt_bytes, true, log_warning);
   const std::uint64_t available = available_bytes(), allocated = allocated_bytes();
   std::uint64_t share = available == kNoLimit ? kNoLimit : available / here + resident_memory().anonymous;
   if (allocated != kNoLimit) share = std::min(share, allocated / here);
   barrier(comm); // before a rank takes of what another one is counting
-  set_memory_limit(share, false);
+  set_memory_limit(share, false, log_warning);
 }
 
 void require_room(const Communicator& comm, std::uint64_t least, std::uint64_t most, std::string_view step) {

@@ -9,6 +9,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
@@ -17,9 +18,9 @@ namespace core::detail {
 
 inline constexpr std::uint64_t kNoLimit = ~std::uint64_t{0};
 
-/// Sets the resident bytes that this process may have; kNoLimit lifts the limit. A limit that is `stated` by the user
-/// gives a warning when it is exceeded. Arrays that are on disk stay there.
-void set_memory_limit(std::uint64_t bytes, bool stated);
+/// Sets the resident bytes that this process may have; kNoLimit lifts the limit. `stated`: by the user. If there is a `warn`,
+/// it gets a line when the limit is exceeded or the disk is of no use, on any thread. Arrays that are on disk stay there.
+void set_memory_limit(std::uint64_t bytes, bool stated, void (*warn)(std::string_view line) = nullptr);
 [[nodiscard]] std::uint64_t memory_limit() noexcept;
 [[nodiscard]] bool is_limit_stated() noexcept;
 /// For that warning: what the process will probably take in its present step.
