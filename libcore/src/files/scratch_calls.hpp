@@ -18,7 +18,9 @@ inline constexpr std::uint64_t kAtTheEnd = ~std::uint64_t{0};
 void confirm_scratch(int descriptor);
 /// `reason` is an errno.
 [[noreturn]] void throw_scratch_error(int reason);
-/// Adds to detail::bytes_written_to_disk().
+/// For bytes that reach such a file by other means than write_scratch().
 void count_scratch_bytes(std::uint64_t bytes) noexcept;
+/// All that this process has written to such files.
+[[nodiscard]] std::uint64_t counted_scratch_bytes() noexcept;
 
 } // namespace core

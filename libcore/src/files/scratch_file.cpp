@@ -14,7 +14,6 @@
 #include <unistd.h>
 
 #include "core/error.hpp"
-#include "core/threads/detail/memory_budget.hpp"
 #include "scratch_calls.hpp"
 
 namespace core {
@@ -67,7 +66,7 @@ std::uint64_t detail::bytes_of_a_scratch_file(std::uint64_t bytes_so_far) noexce
   return std::max(std::uint64_t{64} << 20, bytes_so_far / 16);
 }
 
-std::uint64_t detail::bytes_written_to_disk() noexcept {
+std::uint64_t counted_scratch_bytes() noexcept {
   return scratch_bytes;
 }
 

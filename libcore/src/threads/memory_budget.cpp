@@ -271,6 +271,10 @@ std::uint64_t bytes_for_a_part() {
   return std::max(16 * kMebibyte, with_budget([](Budget& b) { return b.room(); }));
 }
 
+std::uint64_t bytes_written_to_disk() noexcept {
+  return counted_scratch_bytes();
+}
+
 void allow_block_on_disk(const void* block, std::size_t block_bytes, std::size_t finished) {
   if (block_bytes < kHugePage) return; // it lies in the heap
   const std::size_t pages = (finished == block_bytes ? finished + kHugePage - 1 : finished) / kHugePage;

@@ -74,7 +74,8 @@ void AlgorithmList::while_loading(const std::function<void()>& load) {
 }
 
 void AlgorithmList::limit_memory(std::uint64_t exempt_bytes) {
-  memory_.emplace(world(), o_, exempt_bytes);
+  memory_.reset(); // of an earlier attempt
+  memory_ = std::make_unique<MemoryLimit>(world(), o_, exempt_bytes);
 }
 
 void AlgorithmList::tell_of_disk() {

@@ -78,7 +78,7 @@ class AlgorithmList {
   [[nodiscard]] pregel::AlgorithmRun run_once(const Step& step, const pregel::LoadedGraph& loaded, Outcome& outcome);
 
   core::Session& session_;
-  std::optional<MemoryLimit> memory_; // from limit_memory() on
+  std::unique_ptr<MemoryLimit> memory_; // from limit_memory() on
   GraphChanges changes_{o_, [this](const std::string& line) { say(line); }};
   std::vector<nlohmann::json> entries_; // of this attempt's steps, for the metrics
   std::string unfinished_;

@@ -224,7 +224,8 @@ double row_group_bytes(const JobShape& job, const std::optional<IdCensus>& censu
     row = std::max(row,
                    name + (pregel::find_algorithm(choice->algorithm).result == pregel::ResultKind::values ? 8 : name));
   }
-  if (row != 0 && census && census->listed != 0) row += static_cast<double>(census->carried_bytes / census->listed);
+  if (row != 0 && census && census->listed != 0)
+    row += static_cast<double>(census->carried_bytes) / static_cast<double>(census->listed);
   return kCopies * std::min(kRowsOfAGroup, s.vertices) * row;
 }
 

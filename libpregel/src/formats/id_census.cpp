@@ -8,6 +8,7 @@
 #include <span>
 #include <vector>
 
+#include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "edge_table.hpp"
 #include "format.hpp"

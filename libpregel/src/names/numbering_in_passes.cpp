@@ -132,6 +132,7 @@ class NumberingInPasses {
 
   void sort_pass(std::size_t pass, ExtentFile& of_places, ExtentFile& of_names) {
     std::vector<const StoredNames*> stored;
+    stored.reserve(batches_.size());
     for (const Batch& batch : batches_) stored.push_back(&batch.by_pass[pass].names);
     std::vector<Key> of_ranks; // where their intervals begin
     for (std::size_t next = passes_; next <= splitters_.size(); next += passes_)
