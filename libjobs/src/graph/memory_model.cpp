@@ -36,7 +36,8 @@ GraphShare share_of(const JobShape& job, const pregel::GraphNeeds& needs, double
   s.arcs = s.edges * (both_ways ? 2 : 1);
   // A remote vertex has a mirror here unless all its arcs go elsewhere; few arcs on hubs make it fewer.
   const double remote = all_vertices - s.vertices;
-  s.slots = s.vertices + (all_vertices > 0 ? remote * (1 - std::exp(-s.arcs * (1 - near) / all_vertices)) : 0);
+  const double far_arcs = near > 0 ? s.arcs * (1 - near) / 2 : s.arcs; // with locality, most of them share a few hubs
+  s.slots = s.vertices + (all_vertices > 0 ? remote * (1 - std::exp(-far_arcs / all_vertices)) : 0);
   s.threads = job.threads;
   return s;
 }
