@@ -66,5 +66,7 @@ superstep_unity(superstep_core EXCEPT /commit.cpp
   /log.cpp # which the drop-in replaces
   /index_trial.cpp # which the drop-in must not link
   /error.cpp /option_name.cpp /processes.cpp # which need no MPI
-  COLD run/ compat/ "files/(hdf5|own_files|manifest|folder_part|temporary_name|atomic_folder|permissions|file_system)" threads/binding "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
-  GROUPS src/)
+  COLD run/ compat/ "files/(hdf5|own_files|manifest|folder_part|temporary_name|atomic_folder|permissions|file_system|table_logs)"
+    "threads/(binding|core_share|cpu_quotas|memory_limits)" "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
+  GROUPS src/
+  WARM src)

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "core/detail/parse_json.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/reading/table_record.hpp"
@@ -354,7 +355,7 @@ struct RowMeaning {
   RowMeaning(const pregel::AlgorithmOptions& options, std::size_t width) : categories(width) {
     for (std::size_t c = 0; c < width; ++c) names.push_back(std::to_string(c + 1));
     if (!options.texts.contains(kMeaningOfRows)) return;
-    const nlohmann::json given = nlohmann::json::parse(options.text(kMeaningOfRows));
+    const nlohmann::json given = core::detail::parse_json(options.text(kMeaningOfRows));
     given.at("names").get_to(names);
     given.at("classes").get_to(classes);
     numbered_classes = given.value("numbered_classes", numbered_classes);

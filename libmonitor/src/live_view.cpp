@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "access.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
@@ -54,7 +55,7 @@ std::vector<Event> story_of_restarts() {
   std::vector<Event> events;
   const char* const text = std::getenv("SUPERSTEP_RESTARTS");
   if (text == nullptr) return events;
-  const nlohmann::json story = nlohmann::json::parse(text, nullptr, false);
+  const nlohmann::json story = core::detail::parse_json_or_discard(text);
   if (!story.is_array()) return events;
   try {
     for (const nlohmann::json& restart : story) {

@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 
 #include "core/checkpoint/table.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
@@ -85,8 +86,8 @@ Index parse(std::span<const std::byte> image, const std::string& path) {
   Index index;
   try {
     index = {hdf5::read_attribute<std::uint64_t>(file, "/", "number"),
-             nlohmann::json::parse(hdf5::read_string_attribute(file, "/", "meta")),
-             nlohmann::json::parse(hdf5::read_string_attribute(file, "/", "parts")).get<std::vector<PartRecord>>()};
+             core::detail::parse_json(hdf5::read_string_attribute(file, "/", "meta")),
+             core::detail::parse_json(hdf5::read_string_attribute(file, "/", "parts")).get<std::vector<PartRecord>>()};
   } catch (const nlohmann::json::exception& error) {
     throw Error(fmt::format("cannot read {}: {}", path, error.what()));
   }
@@ -108,7 +109,7 @@ std::string index_to_text(const Index& index) {
 }
 
 Index index_from_text(const std::string& text) {
-  nlohmann::json json = nlohmann::json::parse(text);
+  nlohmann::json json = core::detail::parse_json(text);
   return {json.at("number"), std::move(json.at("meta")), json.at("parts").get<std::vector<PartRecord>>()};
 }
 

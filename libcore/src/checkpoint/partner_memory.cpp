@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/checkpoint/table.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
 
@@ -124,7 +125,7 @@ std::optional<PartnerMemory::Restored> PartnerMemory::restore(const Communicator
   }
   // A rank whose save() was cut short may have nothing of a generation that its partner has whole.
   const std::string meta = broadcast_string(comm, restored.meta.dump(), givers.begin()->second.holder);
-  restored.meta = nlohmann::json::parse(meta);
+  restored.meta = core::detail::parse_json(meta);
   const TableFilter wanted = choose ? choose(restored.number, restored.meta) : nullptr;
   const auto take = [&](int rank, const Bytes& packed) {
     restored.parts.push_back(unpack(packed, [&](std::string_view table) { return !wanted || wanted(rank, table); }));

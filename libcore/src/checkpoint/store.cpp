@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/clock.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/stored_version.hpp"
@@ -43,7 +44,7 @@ std::vector<PartRecord> parse(const GatheredRecords& gathered) {
   std::vector<PartRecord> records;
   const char* next = gathered.text.data();
   for (const std::size_t length : gathered.lengths) {
-    records.push_back(nlohmann::json::parse(next, next + length).get<PartRecord>());
+    records.push_back(core::detail::parse_json({next, length}).get<PartRecord>());
     next += length;
   }
   return records;

@@ -10,6 +10,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/detail/parse_json.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
@@ -46,7 +47,7 @@ std::set<std::string> names_in_spark_log(const fs::path& log) {
     std::string line;
     if (!std::getline(file, line) || !line.starts_with("v1")) refuse();
     while (std::getline(file, line)) {
-      const nlohmann::json part = nlohmann::json::parse(line, nullptr, /*allow_exceptions=*/false);
+      const nlohmann::json part = core::detail::parse_json_or_discard(line);
       if (!part.contains("path") || !part["path"].is_string() || (part.contains("action") && part["action"] != "add"))
         refuse();
       names.insert(fs::path(percent_decoded(part["path"].get<std::string>())).filename());
@@ -65,7 +66,7 @@ class Transactions {
       if (entry.starts_with(kStarted)) known_.insert(entry.substr(kStarted.size()));
       if (!entry.starts_with(kCommitted)) continue;
       known_.insert(entry.substr(kCommitted.size()));
-      const nlohmann::json commit = nlohmann::json::parse(read_small_file(folder / entry), nullptr, false);
+      const nlohmann::json commit = core::detail::parse_json_or_discard(read_small_file(folder / entry));
       if (!add_names(commit, "added", added_) || !add_names(commit, "removed", removed_))
         throw InputError("cannot read " + (folder / entry).string() + ": this is no list of committed parts");
     }

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/checkpoint/store.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/files/file_list.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -34,7 +35,7 @@ nlohmann::json newest_classify_job(const std::string& directory) {
 nlohmann::json stored_classify_job(const core::Communicator& comm, const std::string& directory) {
   const std::string text =
       core::agree(comm, [&] { return comm.rank() == 0 ? newest_classify_job(directory).dump() : ""; });
-  return nlohmann::json::parse(core::broadcast_string(comm, text, 0));
+  return core::detail::parse_json(core::broadcast_string(comm, text, 0));
 }
 
 void keep_classes_of_checkpoint(const core::Communicator& comm, PregelOptions& options) {

@@ -14,6 +14,7 @@
 
 #include "core/checkpoint/store.hpp"
 #include "core/clock.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
@@ -238,7 +239,7 @@ PreparedGraph::PreparedGraph(const core::Communicator& comm, std::string index)
   const std::string known = core::broadcast_string(comm, text, 0);
   description_ = core::agree(comm, [&] {
     try {
-      return std::make_unique<const Description>(nlohmann::json::parse(known));
+      return std::make_unique<const Description>(core::detail::parse_json(known));
     } catch (const nlohmann::json::exception& error) {
       throw core::InputError(fmt::format("{}: not the index of a prepared graph ({})", index_, error.what()));
     }

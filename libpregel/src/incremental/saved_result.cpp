@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/checkpoint/store.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
 #include "pregel/incremental/follow.hpp"
@@ -29,8 +30,8 @@ std::uint64_t check_origin(const core::hdf5::File& file, const std::string& orig
   if (core::hdf5::has_attribute(file, "/", "format_version")) // else 1
     kStoredResult.require_known(file.path(), core::hdf5::read_attribute<std::uint32_t>(file, "/", "format_version"));
   if (!core::hdf5::has_attribute(file, "/", "origin")) throw core::InputError("it is not the result of a finished run");
-  const auto saved = nlohmann::json::parse(core::hdf5::read_string_attribute(file, "/", "origin"));
-  auto wanted = nlohmann::json::parse(origin);
+  const auto saved = core::detail::parse_json(core::hdf5::read_string_attribute(file, "/", "origin"));
+  auto wanted = core::detail::parse_json(origin);
   wanted.erase("graph");
   if (const auto difference = core::checkpoint::first_difference(wanted, saved))
     throw core::InputError("its " + *difference);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/detail/parse_json.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
@@ -121,7 +122,7 @@ void Job::brief_newcomers() {
     return briefing.dump();
   };
   session_.brief_newcomers(tell, [this](const std::string& text) {
-    const nlohmann::json briefing = nlohmann::json::parse(text);
+    const nlohmann::json briefing = core::detail::parse_json(text);
     recoveries_.take_briefing(briefing.at("recoveries"));
     if (briefing.contains("partition")) partitioner_ = described_partitioner(briefing["partition"], world().size());
     if (briefing.contains("resumed_from")) resumed_from_ = briefing["resumed_from"].get<std::uint64_t>();

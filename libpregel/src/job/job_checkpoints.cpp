@@ -13,6 +13,7 @@
 #include "core/checkpoint/store.hpp"
 #include "core/checkpoint/table.hpp"
 #include "core/clock.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
@@ -205,7 +206,7 @@ std::optional<JobCheckpoints::LogSet> JobCheckpoints::logs_of_last_launch() cons
       const auto states = comm_->rank() == 0 ? states_.committed() : std::vector<std::uint64_t>();
       return states.empty() ? "null" : states_.read_meta(states.back()).dump();
     });
-    const nlohmann::json meta = nlohmann::json::parse(core::broadcast_string(*comm_, text, 0));
+    const nlohmann::json meta = core::detail::parse_json(core::broadcast_string(*comm_, text, 0));
     if (log_name_in(meta) == 0) return std::nullopt;
     return core::agree(*comm_, [&] {
       return LogSet{log_name_in(meta), meta.at("superstep"),

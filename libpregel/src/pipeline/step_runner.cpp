@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "core/detail/parse_json.hpp"
 #include "core/files/input_files.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/simulation.hpp"
@@ -205,7 +206,7 @@ VertexTable StepRunner::run(GraphState& graph, Algorithm algorithm, const StepOp
     stored.emplace(comm, directory, key);
     if (auto found = stored->load(graph.partitioner.value_or(Partitioner::hash(comm.size())))) {
       if (comm.rank() == 0) core::log_info(fmt::format("{} had finished: its result is restored", algorithm.name));
-      tell(nlohmann::json::parse(found->notes));
+      tell(core::detail::parse_json(found->notes));
       return graph.table_of(std::move(found->rows));
     }
   }

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "column_summary.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/mpi/collectives.hpp"
 #include "pregel/exchange/deliver.hpp"
 #include "pregel/results/results.hpp"
@@ -27,7 +28,7 @@ json largest(const core::Communicator& comm, const ResultTable& table, std::size
              const char* name, const char* value) {
   json rows = json::array();
   for (const TopVertex& top : top_vertices(comm, table, names, kLargest, column))
-    rows.push_back({{name, top.vertex}, {value, json::parse(top.value)}});
+    rows.push_back({{name, top.vertex}, {value, core::detail::parse_json(top.value)}});
   return rows;
 }
 

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <utility>
 
+#include "core/detail/parse_json.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "ps/error.hpp"
@@ -196,7 +197,7 @@ bool EarlyStopping<T>::recover(Strategy<T>& strategy, const StoppingState* mine)
   const std::vector<std::size_t> judged = core::all_gather(comm_, mine != nullptr ? mine->losses.size() + 1 : 0);
   const auto teller = static_cast<int>(std::ranges::max_element(judged) - judged.begin());
   const std::string told = numbers_of(mine != nullptr ? *mine : StoppingState()).dump();
-  StoppingState state = state_of(nlohmann::json::parse(core::broadcast_string(comm_, told, teller)));
+  StoppingState state = state_of(core::detail::parse_json(core::broadcast_string(comm_, told, teller)));
   if (!state.losses.empty()) {
     const bool has_it = mine != nullptr && mine->best && mine->best_rounds == state.best_rounds;
     const bool gives = has_it && (sparse_ != nullptr || comm_.rank() == teller);

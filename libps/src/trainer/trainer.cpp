@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/parse_json.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -199,7 +200,7 @@ StartingPoint Trainer<T>::first_point() {
   point.source = StateSource::checkpoint;
   for (const TrainerState& state : *start_) point.parts.push_back(state.part);
   const int teller = core::all_reduce_value(*comm_, start_->empty() ? 0 : comm_->rank(), core::Reduce::max);
-  point.strategy = nlohmann::json::parse(
+  point.strategy = core::detail::parse_json(
       core::broadcast_string(*comm_, start_->empty() ? "{}" : start_->front().strategy.dump(), teller));
   point.strategy["version"] = 0;
   return point;
@@ -407,7 +408,7 @@ nlohmann::json Trainer<T>::curve_of_monitor() const {
       {"curve", to_json(curve)},
       {"diverged", monitor_.diverged()},
       {"reached", monitor_.reached() ? to_json({*monitor_.reached()}).front() : nlohmann::json()}};
-  return nlohmann::json::parse(core::broadcast_string(*comm_, mine.dump(), roles_->monitor_rank()));
+  return core::detail::parse_json(core::broadcast_string(*comm_, mine.dump(), roles_->monitor_rank()));
 }
 
 template <class T>

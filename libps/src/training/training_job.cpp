@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/checkpoint/store.hpp"
+#include "core/detail/parse_json.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/fault_spec.hpp"
 #include "core/run/log.hpp"
@@ -140,7 +141,7 @@ void TrainingJob::brief_newcomers() {
     return nlohmann::json{{"done", done_}, {"current", current_.value_or(Recovery{})}}.dump();
   };
   session_.brief_newcomers(tell, [this](const std::string& text) {
-    const nlohmann::json briefing = nlohmann::json::parse(text);
+    const nlohmann::json briefing = core::detail::parse_json(text);
     done_ = briefing.at("done").get<std::vector<Recovery>>();
     current_ = briefing.at("current").get<Recovery>();
     since_failure_.lap();
@@ -176,7 +177,7 @@ const InterruptedRun* TrainingJob::interrupted_run() const {
     if (teller == comm.size()) continue;
     const std::string common =
         core::broadcast_string(comm, comm.rank() == teller ? common_part_of(kept_.at(attempt)).dump() : "", teller);
-    if (was_spare) kept_[attempt] = run_of_a_spare(nlohmann::json::parse(common), roles_.workers());
+    if (was_spare) kept_[attempt] = run_of_a_spare(core::detail::parse_json(common), roles_.workers());
     return &kept_.at(attempt);
   }
   return nullptr;
