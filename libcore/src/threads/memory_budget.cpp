@@ -4,6 +4,7 @@
 #include <atomic>
 #include <chrono>
 #include <exception>
+#include <filesystem>
 #include <mutex>
 #include <system_error>
 #include <thread>
@@ -16,9 +17,11 @@
 
 #include "../files/scratch_calls.hpp"
 #include "core/error.hpp"
+#include "core/files/scratch_file.hpp"
 #include "core/mpi/waiting.hpp"
 #include "core/out_of_memory.hpp"
 #include "core/threads/disk_memory.hpp"
+#include "core/threads/memory.hpp"
 #include "disk_arrays.hpp"
 #include "process_memory.hpp"
 #include "threads/little_room.hpp"
@@ -269,6 +272,14 @@ bool is_short_of_memory() noexcept {
 std::uint64_t bytes_for_a_part() {
   if (const std::uint64_t lowered = lowered_room) return lowered;
   return std::max(16 * kMebibyte, with_budget([](Budget& b) { return b.room(); }));
+}
+
+std::uint64_t most_bytes_of_finished_arrays() {
+  const std::uint64_t memory = machine_bytes();
+  if (memory_limit() == kNoLimit) return memory;
+  std::error_code error;
+  const std::uint64_t disk = std::filesystem::space(large_files_directory(), error).available;
+  return error ? memory : memory + std::min(disk, kNoLimit - memory);
 }
 
 std::uint64_t bytes_written_to_disk() noexcept {

@@ -18,6 +18,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/memory.hpp"
 #include "edge_tables/listed_ids.hpp"
 #include "format.hpp"
@@ -331,8 +332,9 @@ GraphInput read_hdf5_graph(const Reading& reading) {
         refuse(path, header.named ? "the vertices have names: give " + core::option_name("ids") + " string"
                                   : "the vertices have numbers: leave " + core::option_name("ids") + " string out");
       const auto ranks = static_cast<std::uint64_t>(reading.comm.size());
+      constexpr std::uint64_t kLeastBytesOfEdge = 2 * sizeof(std::uint32_t);
       if (header.vertices / ranks > std::min(kMostVerticesOfRank, core::machine_bytes() / sizeof(std::uint64_t)) ||
-          header.edges / ranks > core::machine_bytes() / sizeof(Edge))
+          header.edges / ranks > core::detail::most_bytes_of_finished_arrays() / kLeastBytesOfEdge)
         refuse(path,
                fmt::format("{} vertices and {} edges are too many for this machine", header.vertices, header.edges));
       const bool weighted = header.weighted && (reading.options.weighted || reading.options.weights_if_declared);

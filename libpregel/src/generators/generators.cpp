@@ -18,7 +18,6 @@
 #include "core/random.hpp"
 #include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/interruption.hpp"
-#include "core/threads/memory.hpp"
 #include "formats/reading.hpp"
 #include "kronecker.hpp"
 #include "pregel/input/types.hpp"
@@ -219,13 +218,13 @@ void require_room_for(const core::Communicator& comm, const GeneratorSpec& spec)
     // A lower bound: other ranks may share this machine, and the graph is built beside the listed edges.
     const std::uint64_t edge_bytes =
         2 * sizeof(std::uint32_t) + (spec.weights == WeightKind::none ? 0 : sizeof(double));
-    const std::uint64_t available = core::machine_bytes();
+    const std::uint64_t available = core::detail::most_bytes_of_finished_arrays();
     const std::uint64_t edges = spec.edges / ranks; // of a rank
     if (edges <= available / edge_bytes) return;
-    throw core::InputError(
-        fmt::format("generator '{}': listing {} edges takes {:.0f} GB per rank on {} rank{}; the machine has {:.0f} GB",
-                    spec.text, spec.edges, static_cast<double>(edges) * static_cast<double>(edge_bytes) / 1e9, ranks,
-                    ranks == 1 ? "" : "s", static_cast<double>(available) / 1e9));
+    throw core::InputError(fmt::format(
+        "generator '{}': listing {} edges takes {:.1f} GB per rank on {} rank{}; the machine has room for {:.1f} GB",
+        spec.text, spec.edges, static_cast<double>(edges) * static_cast<double>(edge_bytes) / 1e9, ranks,
+        ranks == 1 ? "" : "s", static_cast<double>(available) / 1e9));
   });
 }
 

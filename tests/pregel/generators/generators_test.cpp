@@ -10,6 +10,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/error.hpp"
+#include "core/threads/detail/memory_budget.hpp"
+#include "core/threads/memory.hpp"
 #include "gathered_graph.hpp"
 
 namespace pregel {
@@ -219,6 +222,18 @@ TEST(Generators, share_the_work_evenly) {
   const std::uint64_t most = core::all_reduce_value(world, mine, core::Reduce::max);
   const std::uint64_t least = core::all_reduce_value(world, mine, core::Reduce::min);
   EXPECT_LE(most - least, 1U);
+}
+
+TEST(Generators, count_the_disk_as_room_under_a_memory_limit) {
+  const auto world = core::Communicator::world();
+  const std::uint64_t edges = (core::machine_bytes() / 8 + 1000) * static_cast<std::uint64_t>(world.size());
+  const GeneratorSpec beyond_memory = parse_generator("er:n=1000,edges=" + std::to_string(edges));
+  EXPECT_THROW(require_room_for(world, beyond_memory), core::InputError);
+
+  core::detail::set_memory_limit(core::machine_bytes(), false);
+  EXPECT_NO_THROW(require_room_for(world, beyond_memory));
+  EXPECT_THROW(require_room_for(world, parse_generator("er:n=1000,edges=1e18")), core::InputError);
+  core::detail::set_memory_limit(core::detail::kNoLimit, false);
 }
 
 } // namespace

@@ -47,7 +47,7 @@ struct GeneratorSpec {
 [[nodiscard]] GeneratorSpec parse_generator(std::string_view text);
 
 /// Refuses a graph that cannot fit, before time is spent on it: more than 2^32-2 vertices for a rank, or listed edges
-/// that alone are larger than a machine's memory and swap. InputError. Collective.
+/// that alone are larger than a machine's memory and swap, and under a memory limit its free disk. InputError. Collective.
 void require_room_for(const core::Communicator& comm, const GeneratorSpec& spec);
 
 /// This rank's share. Weights are functions of (seed, the unordered pair of endpoints), so that repeats agree. Local:

@@ -42,6 +42,8 @@ bool use_disk();
 [[nodiscard]] bool is_short_of_memory() noexcept;
 /// What a step may take that works on one part at a time: the room that is left, but enough to make progress.
 [[nodiscard]] std::uint64_t bytes_for_a_part();
+/// More finished arrays than these bytes can never fit: the machine's memory and swap, and with a limit the free disk too.
+[[nodiscard]] std::uint64_t most_bytes_of_finished_arrays();
 /// Bytes that this process has written to temporary files.
 [[nodiscard]] std::uint64_t bytes_written_to_disk() noexcept;
 
