@@ -55,9 +55,6 @@ set(SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-O1> $<$<CONFIG:Release>:-ffinite-l
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13 AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
   list(APPEND SUPERSTEP_COLD_FLAGS $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
 endif()
-# For code that reads, sorts and writes, whose loops wait for memory: -O2 compiles faster than -O3. It needs this cost model to
-# vectorise the same loops with GCC.
-set(SUPERSTEP_WARM_FLAGS $<$<CONFIG:Release>:-O2> $<$<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:GNU>>:-fvect-cost-model=dynamic>)
 add_library(superstep_cold_code INTERFACE)
 target_compile_definitions(superstep_cold_code INTERFACE $<$<CONFIG:Release>:_GLIBCXX_ASSERTIONS>)
 target_compile_options(superstep_cold_code INTERFACE ${SUPERSTEP_COLD_FLAGS})

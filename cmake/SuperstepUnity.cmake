@@ -1,4 +1,4 @@
-# superstep_unity(TARGET [EXCEPT PATTERN...] [COLD PATTERN...] [COLD_APART PATTERN...] [GROUPS PATTERN...] [WARM GROUP...]):
+# superstep_unity(TARGET [EXCEPT PATTERN...] [COLD PATTERN...] [COLD_APART PATTERN...] [GROUPS PATTERN...]):
 # compiles the sources of each directory of a target together, with a precompiled header. Most of the time to compile a file goes
 # into headers and templates, which the files of a directory share. The names of files that are compiled together, those in unnamed
 # namespaces too, must differ.
@@ -10,11 +10,9 @@
 #   COLD_APART  a second such unit, for sources that include often edited headers which the others do not need
 #   GROUPS      the other sources that match the same expression, the first that fits, are compiled together
 #
-# WARM names the groups that are compiled with SUPERSTEP_WARM_FLAGS. The name of a group is the first word of its pattern.
-#
 # CMake's own UNITY_BUILD writes absolute paths, with which ccache would find nothing in a second clone.
 function(superstep_unity target)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT;COLD;COLD_APART;GROUPS;WARM")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT;COLD;COLD_APART;GROUPS")
   if(NOT SUPERSTEP_UNITY)
     return()
   endif()
@@ -63,9 +61,6 @@ function(superstep_unity target)
   endforeach()
   set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/${target}_cold.cpp ${CMAKE_CURRENT_BINARY_DIR}/${target}_cold_apart.cpp
     PROPERTIES COMPILE_OPTIONS "${SUPERSTEP_COLD_FLAGS}")
-  foreach(group IN LISTS arg_WARM)
-    set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/${target}_${group}.cpp PROPERTIES COMPILE_OPTIONS "${SUPERSTEP_WARM_FLAGS}")
-  endforeach()
   target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
   # GCC warns of types without linkage in whatever is included.
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)

@@ -69,8 +69,7 @@ superstep_unity(superstep_pregel EXCEPT ${alone}
   # The engine's unit takes the two sources that would bring run_report.hpp into the units of the readers and the builder.
   GROUPS "/(incremental|engine|part|mutation)/|src/async/|program/program_result|prepare/largest_component"
     "/(formats|text|values|results|generators|program)/" "/(builder|input|partition|prepare|graph|exchange|checkpoint)/" "/(keys|names|pipeline)/"
-    "/(centrality|similarity|biconnected|communities|forests|strong_components|triangles|trusses|walks)/" algorithms/
-  WARM formats builder keys)
+    "/(centrality|similarity|biconnected|communities|forests|strong_components|triangles|trusses|walks)/" algorithms/)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)

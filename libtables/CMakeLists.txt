@@ -20,5 +20,4 @@ endif()
 superstep_unity(superstep_tables EXCEPT /local_rows.cpp # which only the program superstep links
   COLD "src/(columnar/without_arrow|column_names|column_union|column_pairs|condition|plan|time_zone|output|table)\\.cpp"
     "text/(layout|separator|sample|part_heads|header_line|text_head)\\.cpp"
-  GROUPS columnar/ src/
-  WARM columnar src)
+  GROUPS columnar/ src/)
