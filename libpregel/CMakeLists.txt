@@ -58,11 +58,13 @@ if(SUPERSTEP_SEPARATE_KERNELS)
 endif()
 superstep_unity(superstep_pregel EXCEPT ${alone}
   COLD job/ program/program_fields "incremental/(watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|trace)" "results/.*(summary|hdf5)"
-    "formats/(graph_hdf5_writer|inspection|xml/)" "edge_tables/(edge_table|edge_columns|edge_ends|check_ends|sampled_ids|sampled_column|frames|table_doubts)"
+    "formats/(graph_format|graph_hdf5_writer|graph_size|graph_writer|graphalytics|inspection|konect|prepared|xml/)"
+    "edge_tables/(edge_table|edge_columns|edge_ends|check_ends|sampled_ids|sampled_column|frames|table_doubts)"
     values/listed_vertices
     "async/(async_options|phases|snapshots|model/)" "algorithms/(features|options)"
-    "checkpoint/stored_" partition/description exchange/network generator_spec "formats/(graph_format|graphalytics_prop)"
-    engine/rank_times prepare/graph_source compat/ "pipeline/(pipeline|step_runner|stored_step)"
+    "checkpoint/stored_" partition/description exchange/network generator_spec
+    engine/rank_times prepare/graph_source compat/ "pipeline/(pipeline|step_runner|stored_step|conditions)"
+    builder/graph_plan builder/methods program/column_sources names/spellings
   # These include the engine's rank_run.hpp or worker_state.hpp.
   COLD_APART async/model/experiment "engine/(superstep_loop|traced_run)" incremental/follow "job/(migrations|try_program)" part/part_state
   # Each further unit costs about 7 s for headers and for templates that the others have too.

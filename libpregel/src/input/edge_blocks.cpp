@@ -4,6 +4,17 @@
 
 namespace pregel {
 
+EdgeBlocks::EdgeBlocks(bool weighted) : weighted_(weighted) {}
+EdgeBlocks& EdgeBlocks::operator=(EdgeBlocks&& other) noexcept = default;
+EdgeBlocks::~EdgeBlocks() = default;
+
+void EdgeBlocks::splice(EdgeBlocks&& other) {
+  for (Block& block : other.blocks_) blocks_.push_back(std::move(block));
+  size_ += std::exchange(other.size_, 0);
+  largest_id_ = std::max(largest_id_, other.largest_id_);
+  other.blocks_.clear();
+}
+
 // Stores the edges as if ids were short and weights floats, in loops without branches; if they were not, does it again
 // one by one.
 void EdgeBlocks::append(std::span<const Edge> edges, std::span<const double> weights) {

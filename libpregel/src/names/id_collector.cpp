@@ -22,6 +22,8 @@ IdCollector::IdCollector(int threads, const NameDirectory& known) : numbers_(thr
   std::call_once(form_is_chosen_, [&] { form_ = known.local_list().form; });
 }
 
+IdCollector::~IdCollector() = default;
+
 template <class Key>
 void IdCollector::add_in_form(int thread, std::span<const std::string_view> names, KeyTable<Key>& table,
                               std::vector<Key>& keys, std::uint32_t* numbers) {

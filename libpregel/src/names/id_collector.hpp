@@ -37,6 +37,7 @@ class IdCollector {
   explicit IdCollector(int threads, NameOrder order = NameOrder::bytewise);
   /// For names of `known`.
   IdCollector(int threads, const NameDirectory& known);
+  ~IdCollector();
 
   /// Before any name, if make_directory() will follow: names go to disk when memory is short. One name may then get several
   /// numbers.

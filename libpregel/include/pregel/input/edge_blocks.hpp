@@ -23,15 +23,15 @@ class EdgeBlocks {
   static constexpr std::size_t kEdgesPerBlock = std::size_t{1} << 19; ///< whose floats fill a huge page
 
   /// `weighted`: each edge carries a double.
-  explicit EdgeBlocks(bool weighted = false) : weighted_(weighted) {}
+  explicit EdgeBlocks(bool weighted = false);
   // Said here because a deque of what cannot be copied claims that it can be: a vector of EdgeBlocks would not compile.
   EdgeBlocks(const EdgeBlocks&) = delete;
   EdgeBlocks& operator=(const EdgeBlocks&) = delete;
   /// Moves the blocks; no edge is copied.
   EdgeBlocks(EdgeBlocks&&) = default;
   /// Frees this list's blocks and takes the other's.
-  EdgeBlocks& operator=(EdgeBlocks&&) = default;
-  ~EdgeBlocks() = default;
+  EdgeBlocks& operator=(EdgeBlocks&& other) noexcept;
+  ~EdgeBlocks();
 
   /// Whether each edge carries a weight.
   [[nodiscard]] bool weighted() const noexcept { return weighted_; }
@@ -59,12 +59,7 @@ class EdgeBlocks {
   void append(std::span<const Edge> edges, std::span<const double> weights);
 
   /// Moves all of `other`, which must have the same kind, to the end of this list. No edge is copied.
-  void splice(EdgeBlocks&& other) {
-    for (Block& block : other.blocks_) blocks_.push_back(std::move(block));
-    size_ += std::exchange(other.size_, 0);
-    largest_id_ = std::max(largest_id_, other.largest_id_);
-    other.blocks_.clear();
-  }
+  void splice(EdgeBlocks&& other);
 
   /// Another list of the same edges.
   [[nodiscard]] EdgeBlocks copy() const;
