@@ -9,7 +9,8 @@
 #
 # The program and the Python package must agree, and a job that loses a rank must write the same bytes: after a relaunch by
 # supervise and, with Open MPI 5, after recovery in place. A vertex program in Python must agree with the built-in search; it is
-# compiled if Numba is installed, for example as an INSTALLER_ARGUMENT. Then `superstep check`, `scale` and `drill` run.
+# compiled if Numba is installed, for example as an INSTALLER_ARGUMENT. The job of several steps in examples/python must write the
+# same tables with and without a kill. Then `superstep check`, `scale` and `drill` run.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
 source "$(dirname "$0")/../scripts/lib/common.sh"
@@ -56,6 +57,19 @@ survive() {
   grep -E "$3" "$1.log" || fail "no recovery in this log: $(cat "$1.log")"
   cmp plain.txt "$1.txt"
   say "a killed rank under $2: the same bytes"
+}
+
+# several_steps: from CSV files of names to four CSV files, alone and on two ranks of which one dies.
+several_steps() {
+  local job=(python3 suspects.py bank/payments.csv bank/accounts.csv)
+  cp "$repository"/examples/python/{suspects,make_payments}.py .
+  python3 make_payments.py bank
+  run_logged alone.log timeout 300 "${job[@]}" alone </dev/null
+  run_logged steps.log timeout 300 supervise -- mpirun "${mpi_flags[@]}" -n 2 "${job[@]}" after_kill --checkpoint-dir steps \
+    --inject rank=1,superstep=4 </dev/null
+  grep 'had finished' steps.log || fail "no step was restored in this log: $(cat steps.log)"
+  diff -r alone after_kill
+  say "a job of several steps: the same tables after a kill, SHA-256 $(cat alone/*.csv | sha256sum | cut -c 1-16)"
 }
 
 case "${1:-}" in -h | --help) print_usage "$0"; exit 0 ;; esac
@@ -107,6 +121,7 @@ survive relaunched "supervise -- mpirun" 'checkpoint of superstep'
 if [ "$mpi_flavour" = openmpi5 ]; then
   survive in_place "mpirun --with-ft ulfm" 'rank 1 of 2 died'
 fi
+several_steps
 
 job=(pregel pagerank --graph "$graph" --iterations 30)
 superstep check --dir . -- mpirun "${mpi_flags[@]}" -n 2
