@@ -58,7 +58,7 @@ if(SUPERSTEP_SEPARATE_KERNELS)
 endif()
 superstep_unity(superstep_pregel EXCEPT ${alone}
   COLD job/ program/program_fields "incremental/(watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|trace)" "results/.*(summary|hdf5)"
-    "formats/(graph_format|graph_hdf5_writer|graph_size|graph_writer|graphalytics|inspection|konect|prepared|xml/)"
+    "formats/(graph_format|graph_hdf5_writer|graph_writer|graphalytics|inspection|konect|prepared|xml/)"
     "edge_tables/(edge_table|edge_columns|edge_ends|check_ends|sampled_ids|sampled_column|frames|table_doubts)"
     values/listed_vertices
     "async/(async_options|phases|snapshots|model/)" "algorithms/(features|options)"
