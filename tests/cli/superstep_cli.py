@@ -195,6 +195,8 @@ def main():
     """Runs the tests of the calling script. Exit code 77 (CTest: skipped) when every test was skipped."""
     program = unittest.main(module="__main__", exit=False, verbosity=2, testRunner=case_log.Runner)
     result = program.result
-    if not result.wasSuccessful() or result.testsRun == 0:
+    if not result.wasSuccessful() or (result.testsRun == 0 and not result.skipped):
         sys.exit(1)
-    sys.exit(SKIPPED if len(result.skipped) == result.testsRun else 0)
+    # A class that setUpClass() skips is listed too, but its tests do not count as run.
+    skipped = sum(isinstance(test, unittest.TestCase) for test, _ in result.skipped)
+    sys.exit(SKIPPED if skipped == result.testsRun else 0)
