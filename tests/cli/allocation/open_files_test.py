@@ -1,5 +1,6 @@
 """The limit of open files, of which TCP needs one for each other rank."""
 
+import os
 import subprocess
 
 from superstep_cli import BIN, LAUNCHER, CliTest, has_ulfm, main
@@ -14,6 +15,8 @@ class OpenFiles(CliTest):
         return ended.stderr
 
     def test_ranks_raise_a_soft_limit_that_is_too_low_for_mpi(self) -> None:
+        if "UBSAN_OPTIONS" in os.environ:
+            self.skipTest("UBSan opens a pipe for its checks, and reports an error if it cannot")
         self.assertNotIn("ulimit", self.errors_of_job(LAUNCHER, "export OMPI_MCA_btl=self,tcp OMPI_MCA_btl_tcp_if_include=lo && ulimit -Sn 12"))
 
     def test_a_hard_limit_that_is_too_low_for_ulfm_is_named(self) -> None:
