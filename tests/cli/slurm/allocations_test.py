@@ -8,9 +8,10 @@ import re
 import sys
 
 from batch_scripts_test import LOCAL, SlurmTest, call, main
-from superstep_cli import BIN, REPOSITORY, real_data, run
+from superstep_cli import BIN, IS_MPICH, REPOSITORY, real_data, run
 
 SMALL = ["wcc", "--generate", "chain:n=2"]
+PMI = "pmi2" if IS_MPICH else "pmix"
 
 
 def slurm(*words):
@@ -61,7 +62,8 @@ class Allocations(SlurmTest):
 
     def test_the_script_of_the_guide(self):
         (text,) = re.findall(r"(?s)```bash\n(#!/bin/bash\n.*?)```", (REPOSITORY / "docs/guides/cluster.md").read_text())
-        script, options = self.write("job.sbatch", text), ["--ntasks=3", f"--export=ALL,PATH={BIN}:{os.environ['PATH']}"]
+        script = self.write("job.sbatch", text.replace("--mpi=pmix", f"--mpi={PMI}"))
+        options = ["--ntasks=3", f"--export=ALL,PATH={BIN}:{os.environ['PATH']}"]
         self.assertIn("web.el", self.assert_ends(self.submit(script, options=options), "FAILED", 2))
         self.write("web.el", "0 1\n1 0\n")
         self.assert_ends(self.submit(script, options=options), "COMPLETED", 0)
@@ -69,7 +71,8 @@ class Allocations(SlurmTest):
 
     def test_a_task_that_fails_at_every_start_under_srun(self):
         task = self.write("task", 'if [ "$SLURM_PROCID" = 1 ]; then sleep 2; exit 1; fi\nexec "$@"\n')
-        job = self.submit("pregel.sbatch", *SMALL, options=[f"--export=ALL,SUPERSTEP_LAUNCH=srun,SUPERSTEP_PREFIX=sh {task}"])
+        exported = f"--export=ALL,SUPERSTEP_LAUNCH=srun,SUPERSTEP_SRUN_MPI={PMI},SUPERSTEP_PREFIX=sh {task}"
+        job = self.submit("pregel.sbatch", *SMALL, options=[exported])
         self.assertIn("supervise: gave up", self.assert_ends(job, "FAILED", 1))
 
     def test_one_task_of_an_array_is_requeued_alone(self):
@@ -82,6 +85,7 @@ class Allocations(SlurmTest):
         setup = self.write("setup", "export MY_PATH=lib:$MY_PATH\n")
         task = self.write("task", 'test "$MY_PATH" = lib: && exec "$@"\n')
         exported = "PATH,SLURM_CONF,OMPI_MCA_btl,OMPI_MCA_btl_tcp_if_include,SUPERSTEP_VIRTUAL_NODES,SUPERSTEP_BIN_DIR,HOME"
+        exported += "".join(f",{name}" for name in os.environ if name.startswith("UCX_") or name.endswith("SAN_OPTIONS"))
         job = self.submit("pregel.sbatch", *SMALL, "--output", "r.csv", "--metrics=m.json", "--checkpoint-dir", "ck", "--resume",
                           options=["--ntasks=8", f"--export={exported},SUPERSTEP_SETUP={setup},SUPERSTEP_PREFIX=sh {task}"])
         self.assert_ends(job, "COMPLETED", 0)
