@@ -18,6 +18,7 @@
 #include "core/run/detail/host_memory.hpp"
 #include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/huge_vector.hpp"
+#include "core/threads/memory.hpp"
 #include "message_of.hpp"
 #include "temporary_directory.hpp"
 
@@ -90,6 +91,17 @@ UntouchedVector<std::uint64_t> multiples(std::uint64_t bytes) {
   UntouchedVector<std::uint64_t> numbers(bytes / sizeof(std::uint64_t));
   for (std::size_t i = 0; i < numbers.size(); ++i) numbers[i] = i * 3;
   return numbers;
+}
+
+TEST(MemoryBudget, ReservesMoreThanTheMachineHas) {
+  int overcommit = 0;
+  std::ifstream("/proc/sys/vm/overcommit_memory") >> overcommit;
+  if (overcommit == 2) GTEST_SKIP() << "this kernel gives no more addresses than it has memory";
+  end_memory_limit();
+  const LimitAbove limit(400 * kMebi);
+  const detail::OnlyReserving reserving;
+  UntouchedVector<char> huge;
+  EXPECT_NO_THROW(huge.reserve(2 * machine_bytes()));
 }
 
 TEST(MemoryBudget, MovesFinishedArraysOnlyWhenMemoryIsShort) {

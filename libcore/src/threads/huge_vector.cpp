@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/detail/phases.hpp"
+#include "reserving.hpp"
 
 namespace core::detail {
 namespace {
@@ -18,8 +19,10 @@ std::size_t in_whole_huge_pages(std::size_t bytes) {
 } // namespace
 
 void* map_huge(std::size_t bytes) noexcept {
-  const auto map = [](std::size_t size) -> std::byte* {
-    void* block = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  // Without MAP_NORESERVE, Linux refuses a mapping that is larger than its memory and swap.
+  const int flags = MAP_PRIVATE | MAP_ANONYMOUS | (is_only_reserving() ? MAP_NORESERVE : 0);
+  const auto map = [flags](std::size_t size) -> std::byte* {
+    void* block = mmap(nullptr, size, PROT_READ | PROT_WRITE, flags, -1, 0);
     return block == MAP_FAILED ? nullptr : static_cast<std::byte*>(block);
   };
   const auto excess = [](const std::byte* block) { return reinterpret_cast<std::uintptr_t>(block) % kHugePage; };

@@ -24,6 +24,7 @@
 #include "core/threads/memory.hpp"
 #include "disk_arrays.hpp"
 #include "process_memory.hpp"
+#include "reserving.hpp"
 #include "threads/little_room.hpp"
 
 namespace core {
@@ -312,6 +313,10 @@ void* map_on_disk(std::size_t bytes) {
 void unmap_huge(void* block, std::size_t bytes) noexcept {
   with_budget([&](Budget& b) { b.arrays.forget(block); });
   (void)munmap(block, bytes);
+}
+
+bool is_only_reserving() noexcept {
+  return reserving_scopes != 0 && limit_bytes != kNoLimit;
 }
 
 OnlyReserving::OnlyReserving() noexcept {
