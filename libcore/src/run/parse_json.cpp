@@ -4,7 +4,9 @@
 
 namespace core::detail {
 
-nlohmann::json parse_json(std::string_view text) { return nlohmann::json::parse(text); }
+nlohmann::json parse_json(std::string_view text) {
+  return nlohmann::json::parse(text);
+}
 
 nlohmann::json parse_json_or_discard(std::string_view text) {
   return nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
