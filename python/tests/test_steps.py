@@ -319,7 +319,9 @@ def test_numbers_that_a_result_cannot_hold_are_reported(tmp_path):
         with pytest.warns(UserWarning, match="holds infinity"):
             assert rows.join(table).to_dict(nulls=True) == {1: -np.inf, 2: None, 3: 5}
     for cells in ([2**63 + 1, None, 0], [2**63 + 1, 7, 0]):
-        joined = rows.join(pandas.DataFrame({"id": [1, 2, 3], "large": pandas.array(cells, "UInt64")}))
+        # pandas.array() of pandas 1.5 would round these numbers through float64.
+        large = pandas.arrays.IntegerArray(np.array([cell or 0 for cell in cells], np.uint64), pandas.isna(cells))
+        joined = rows.join(pandas.DataFrame({"id": [1, 2, 3], "large": large}))
         assert joined.values.tolist() == cells
         assert len(tables) == 1 or joined.to_arrow()["large"].to_pylist() == cells
         with pytest.raises(InputError, match="does not fit"):
