@@ -101,7 +101,7 @@ for use in (first.gather, first.to_dict, lambda: first.vertices, lambda: first.t
     except superstep.Error as error:
         assert error.exit_code == 1 and "has died" in str(error), error
 assert graph.wcc().totals(gathered).gather().to_dict() == {"ann": 3, "dan": 2}
-print("right")
+print("right\\n", end="")  # in one write, or the lines of two ranks may mix
 """
 
 
