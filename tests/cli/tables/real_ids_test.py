@@ -3,6 +3,8 @@
 import hashlib
 import random
 import re
+import shutil
+import subprocess
 import unittest
 import uuid
 
@@ -16,12 +18,12 @@ try:
 except ImportError:
     pa = None
 
-try:
-    import h5py
-except ImportError:
-    h5py = None
-
 VERTICES, ROWS = 50_000, 60_000
+
+
+def numbers_in_hdf5(path, selection):
+    text = subprocess.run(["h5dump", "--noindex", selection, path], check=True, capture_output=True, text=True).stdout
+    return [int(number) for number in re.search(r"DATA \{(.*?)\}", text, re.DOTALL)[1].split(",")]
 
 
 def digest(number):
@@ -163,14 +165,13 @@ class Text(RealIds):
             said = self.command(f"bfs --graph g.csv --ids string --source a --parents --output {output}", ranks=2).err
             self.assertEqual("is also a vertex's name" in said, is_ambiguous, said)
 
-    @unittest.skipUnless(h5py, "needs h5py")
+    @unittest.skipUnless(shutil.which("h5dump"), "h5dump is missing")
     def test_no_vertex_is_no_signed_id_in_hdf5(self):
         least = -2**63
         self.write_rows("g.csv", [(least, least + 1), (least + 1, least + 3), (7, least)])
         self.command(f"bfs --graph g.csv --source={least} --parents --output o.h5", ranks=2)
-        with h5py.File(self.work / "o.h5") as file:
-            self.assertEqual(file["parent"].attrs["none"], least + 2)
-            self.assertEqual(file["parent"][1:].tolist(), [least, least + 1, least + 2])
+        self.assertEqual(numbers_in_hdf5(self.work / "o.h5", "--attribute=/parent/none"), [least + 2])
+        self.assertEqual(numbers_in_hdf5(self.work / "o.h5", "--dataset=/parent")[1:], [least, least + 1, least + 2])
 
     def test_the_metrics_have_each_phase(self):
         self.write_rows("g.csv", rows_of("url"))
