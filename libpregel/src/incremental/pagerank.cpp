@@ -21,6 +21,7 @@
 #include "core/threads/batches.hpp"
 #include "incremental_algorithm.hpp"
 #include "pregel/algorithms/detail/shares.hpp"
+#include "pregel/error.hpp"
 
 namespace pregel {
 namespace {

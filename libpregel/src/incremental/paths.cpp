@@ -10,6 +10,7 @@
 #include <limits>
 
 #include "incremental_algorithm.hpp"
+#include "pregel/error.hpp"
 
 namespace pregel {
 namespace {

@@ -11,6 +11,7 @@
 #include "core/detail/parse_json.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
+#include "pregel/error.hpp"
 #include "pregel/incremental/follow.hpp"
 #include "run/limited_trial.hpp"
 #include "stored_versions.hpp"

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "core/mpi/agreement.hpp"
+#include "pregel/error.hpp"
 #include "results/result_rows.hpp"
 #include "results/result_writers.hpp"
 #include "values/field_cells.hpp"

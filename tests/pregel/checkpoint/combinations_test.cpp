@@ -1,5 +1,7 @@
 // The bits of real algorithms in every combination of partitioner, vertex cut, layout, threads and techniques of the
 // exchange. hubs_test.cpp does the same for a combiner that shows any change of order.
+#include <gtest/gtest.h>
+
 #include "pregel/support/pregel_testing.hpp"
 #include "resumption.hpp"
 

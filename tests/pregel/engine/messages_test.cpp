@@ -7,6 +7,7 @@
 
 #include "core/temporary_directory.hpp"
 #include "pregel/engine/engine.hpp"
+#include "pregel/engine/serialization.hpp"
 #include "scripted_messages.hpp"
 
 namespace pregel {
