@@ -79,7 +79,7 @@ def main(directory, ranks, *graphs):
             options, source = GRAPHS[graph](pathlib.Path(inputs))
             for name, job in jobs(source).items():
                 finished = run("pregel", *job, *options, "--quiet", "--output",
-                               pathlib.Path(directory) / f"{graph}-{name}-{ranks}.txt", ranks=ranks)
+                               pathlib.Path(directory) / f"{graph}-{name}-{ranks}.txt", ranks=int(ranks))
                 if finished.code != 0:
                     sys.exit(str(finished))
 
