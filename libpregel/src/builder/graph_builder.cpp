@@ -27,6 +27,7 @@
 #include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/random.hpp"
 #include "core/run/detail/host_memory.hpp"
 #include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/thread_team.hpp"
@@ -102,6 +103,15 @@ void trim_heap(std::uint64_t arcs) {
   if (arcs > kWorthTrimming) malloc_trim(0);
 }
 
+/// Calls visit(edge, weight) for one of `gap` edges on average. Even gaps could fall in step with rows that a table has in
+/// turns, such as an edge and its reverse. Local.
+template <class Visit>
+void visit_sample(const EdgeBlocks& edges, std::uint64_t gap, const Visit& visit) {
+  core::CounterRandom random(0);
+  for (EdgeBlocks::Position at; edges.visit_some(at, 1, visit);)
+    edges.visit_some(at, random.below(2 * gap - 1), [](Edge, double) {});
+}
+
 /// Whether ids can be sorted as they are: tables by id, of 16 bytes an id together, are small beside the `arcs` of a
 /// rank, and no narrow range of ids has many of them, which the sort would hold three times. Collective.
 bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::uint64_t arcs) {
@@ -111,8 +121,7 @@ bool are_ids_dense(const DistributedGraph& graph, const EdgeBlocks& edges, std::
   const auto count = [&](Edge edge, double) {
     for (const GlobalId id : {edge.source, edge.target}) ++ends[number(id) * kRanges / (graph.largest_id + 1)];
   };
-  for (EdgeBlocks::Position at; edges.visit_some(at, 1, count);)
-    edges.visit_some(at, edges.size() / kSamples, [](Edge, double) {});
+  visit_sample(edges, edges.size() / kSamples + 1, count);
   core::all_reduce(*graph.comm, std::span<std::uint64_t>(ends), core::Reduce::sum);
   return std::ranges::max(ends) * kFullestRange <= std::accumulate(ends.begin(), ends.end(), std::uint64_t{0});
 }
@@ -126,7 +135,7 @@ double share_of_largest_hub(const core::Communicator& comm, const EdgeBlocks& ed
     targets[core::mix64(number(edge.target)) % kClasses] += gap;
     targets[core::mix64(number(edge.source)) % kClasses] += symmetric ? gap : 0;
   };
-  for (EdgeBlocks::Position at; edges.visit_some(at, 1, count);) edges.visit_some(at, gap - 1, [](Edge, double) {});
+  visit_sample(edges, gap, count);
   core::all_reduce(comm, std::span<std::uint64_t>(targets), core::Reduce::sum);
   return static_cast<double>(std::ranges::max(targets)) / std::accumulate(targets.begin(), targets.end(), 1.0);
 }

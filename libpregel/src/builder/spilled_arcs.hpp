@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "arc_sorting.hpp"
+#include "core/random.hpp"
 #include "core/threads/detail/memory_budget.hpp"
 #include "keys/dealer.hpp"
 #include "keys/per_thread.hpp"
@@ -94,8 +95,10 @@ class SpilledArcs {
     }
     const std::scoped_lock lock(mutex_);
     if (!is_shared) index_ends<Routed>(arcs, rules_.packing, with_targets_, index_);
-    for (std::size_t a = 0; a < arcs.size(); a += arcs_of_an_extent_ / kSamplesOfAnExtent + 1)
-      sample_.push_back(arcs[a]);
+    // At random: arcs along and against their edges come in turns, so even gaps could meet only one kind.
+    const std::size_t gap = arcs_of_an_extent_ / kSamplesOfAnExtent + 1;
+    for (std::size_t first = 0; first < arcs.size(); first += gap)
+      sample_.push_back(arcs[first + random_.below(std::min(gap, arcs.size() - first))]);
     size_ += arcs.size();
     extents_.push_back(std::move(extent));
     arcs.clear();
@@ -180,6 +183,7 @@ class SpilledArcs {
   std::mutex mutex_; // for the index, and for what follows
   std::vector<Extent<Routed>> extents_;
   std::vector<Routed> sample_;
+  core::CounterRandom random_{0};
   std::size_t size_ = 0;
 };
 

@@ -75,6 +75,20 @@ class MemoryLimit(RefusalTest):
             if "-fsanitize" not in metrics["stamp"]["build_flags"]:
                 self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20 + 20e6, job)
 
+    def test_edges_between_two_kinds_of_vertices(self):
+        """The arcs along the edges and those against them have no target in common, and arrive in turns."""
+        edges = "".join(f"{row % 50021} {60000 + row * row % 49999}\n" for row in range(1_000_000))
+        (self.work / "edges.txt").write_text(16 * edges, encoding="ascii")
+        results = set()
+        for limit, threads in ("off", 2), ("110M", 1), ("110M", 32):
+            self.run_well("pregel", "wcc", "--graph", "edges.txt", "--memory-limit", limit, "--threads", threads, "--output", "r.txt",
+                          "--metrics", "m.json", cwd=self.work, timeout=120)
+            results.add((self.work / "r.txt").read_bytes())
+            metrics = read_json(self.work / "m.json")
+            if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
+                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20 + 20e6, threads)
+        self.assertEqual(len(results), 1)
+
     def test_checkpoints_go_on_with_it(self):
         job = ["pagerank --iterations 8"]
         limited = ["--memory-limit", f"{self.least * 1.05 / 2**20:.0f}M", "--checkpoint-dir", "ck", "--checkpoint-every", "2"]
