@@ -63,7 +63,7 @@ std::shared_ptr<const NameDirectory> read_names(const core::Communicator& comm, 
                                                 NameOrder order, core::ThreadTeam& team) {
   const std::vector<Part> names = read_agreed(comm, [&] {
     std::vector<Part> tables;
-    for (const StoredPart& part : parts) tables.push_back({part.read_table("names")});
+    for (const StoredPart& part : parts) tables.emplace_back().push_back(part.read_table("names"));
     return tables;
   });
   return load_names(comm, names, order, team);

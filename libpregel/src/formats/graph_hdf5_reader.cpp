@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <functional>
+#include <memory>
 #include <span>
+#include <string_view>
 #include <system_error>
 #include <tuple>
 #include <utility>
@@ -23,6 +26,7 @@
 #include "edge_tables/listed_ids.hpp"
 #include "format.hpp"
 #include "graph_hdf5.hpp"
+#include "names/id_collector.hpp"
 #include "pregel/text/fields.hpp"
 #include "run/limited_trial.hpp"
 #include "stored_versions.hpp"
@@ -127,6 +131,7 @@ class ShareReader {
       if (ids[i - 1] >= ids[i]) refuse(file_.path(), fmt::format("ids do not ascend at position {}", from + i));
     }
     std::vector<GlobalId> vertices;
+    vertices.reserve(end - first);
     for (std::size_t i = first - from; i < ids.size(); ++i) vertices.push_back(GlobalId{ids[i]});
     if (!vertices.empty() && vertices.back() == kNoVertex)
       refuse(file_.path(), fmt::format("{} is too large for a vertex id", number(kNoVertex)));
@@ -155,30 +160,47 @@ class ShareReader {
     return edges;
   }
 
-  [[nodiscard]] std::vector<std::string> names() const {
+  /// Gives this rank's share of the names to `collector`. They must ascend, and `vertices` be their positions.
+  void collect_names(std::span<const GlobalId> vertices, core::ThreadTeam& team, IdCollector& collector) const {
     const std::uint64_t first = cut(header_.vertices, rank_, ranks_), end = cut(header_.vertices, rank_ + 1, ranks_);
-    const auto offsets = hdf5::read_dataset<std::uint64_t>(file_, "name_offsets", first, end - first + 1);
-    for (std::size_t i = 1; i < offsets.size(); ++i) {
-      if (offsets[i - 1] >= offsets[i]) refuse(file_.path(), fmt::format("name {} is empty", first + i - 1));
+    bool is_in_order = true;
+    for (std::uint64_t row = first; row < end; row += kNamesAtATime) {
+      const std::size_t before = row == 0 ? 0 : 1; // one more, to compare with
+      std::vector<std::uint8_t> bytes;
+      const std::vector<std::string_view> names = read_names(row - before, std::min(end, row + kNamesAtATime), bytes);
+      is_in_order = is_in_order && std::ranges::adjacent_find(names, std::greater_equal()) == names.end();
+      const auto name_at = [&](std::size_t i) { return names[before + i]; };
+      (void)collector.add_all(names.size() - before, name_at, team);
     }
-    if (offsets.back() > hdf5::dataset_length(file_, "names"))
-      refuse(file_.path(), "name_offsets point beyond the names");
-    const auto bytes =
-        hdf5::read_dataset<std::uint8_t>(file_, "names", offsets.front(), offsets.back() - offsets.front());
-    std::vector<std::string> names;
-    for (std::size_t i = 1; i < offsets.size(); ++i) {
-      names.emplace_back(reinterpret_cast<const char*>(bytes.data()) + (offsets[i - 1] - offsets[0]),
-                         offsets[i] - offsets[i - 1]);
-      if (names.back().find_first_of(std::string_view("\0\n\r", 3)) != std::string::npos)
-        refuse(file_.path(), in_quotes(names.back()) + ": a name has no line breaks and no zero bytes");
-    }
-    return names;
+    if (!is_in_order || (!vertices.empty() && number(vertices.back()) != end - 1))
+      refuse(file_.path(), "names must ascend bytewise, and their ids be 0, 1, 2, ...");
   }
 
  private:
   // Buffers that stay in the second-level cache: half a megabyte. Reading the file by millions took twice the time.
   static constexpr std::uint64_t kRowsAtATime = std::uint64_t{1} << 16;
   static constexpr std::uint64_t kEdgesAtATime = std::uint64_t{1} << 17;
+  static constexpr std::uint64_t kNamesAtATime = std::uint64_t{1} << 14;
+
+  /// Names `first` .. `end`-1, which lie in `bytes`.
+  [[nodiscard]] std::vector<std::string_view> read_names(std::uint64_t first, std::uint64_t end,
+                                                         std::vector<std::uint8_t>& bytes) const {
+    const auto offsets = hdf5::read_dataset<std::uint64_t>(file_, "name_offsets", first, end - first + 1);
+    for (std::size_t i = 1; i < offsets.size(); ++i) {
+      if (offsets[i - 1] >= offsets[i]) refuse(file_.path(), fmt::format("name {} is empty", first + i - 1));
+    }
+    if (offsets.back() > hdf5::dataset_length(file_, "names"))
+      refuse(file_.path(), "name_offsets point beyond the names");
+    bytes = hdf5::read_dataset<std::uint8_t>(file_, "names", offsets.front(), offsets.back() - offsets.front());
+    std::vector<std::string_view> names;
+    for (std::size_t i = 1; i < offsets.size(); ++i) {
+      names.emplace_back(reinterpret_cast<const char*>(bytes.data()) + (offsets[i - 1] - offsets[0]),
+                         offsets[i] - offsets[i - 1]);
+      if (std::ranges::any_of(names.back(), [](char c) { return c == '\0' || c == '\n' || c == '\r'; }))
+        refuse(file_.path(), in_quotes(names.back()) + ": a name has no line breaks and no zero bytes");
+    }
+    return names;
+  }
 
   [[nodiscard]] std::uint64_t offset(std::uint64_t row) const {
     return hdf5::read_dataset<std::uint64_t>(file_, "offsets", row, 1)[0];
@@ -285,17 +307,6 @@ void require_vertices(const Reading& reading, const GraphHeader& header, GraphIn
   });
 }
 
-/// The names, whose numbers must be the ids. Collective.
-void take_names(const Reading& reading, const std::vector<std::string>& names, const std::vector<GlobalId>& vertices,
-                GraphInput& input) {
-  std::vector<GlobalId> ids;
-  input.names = std::make_shared<const NameDirectory>(NameDirectory::build(reading.comm, names, ids));
-  core::agree(reading.comm, [&] {
-    if (ids != vertices)
-      refuse(reading.options.graph_file, "names must ascend bytewise, and their ids be 0, 1, 2, ...");
-  });
-}
-
 /// Of a file that may be damaged, which the reader will say.
 [[nodiscard]] std::optional<GraphSize> size_in_attributes(const std::string& path) {
   try {
@@ -316,7 +327,8 @@ GraphInput read_hdf5_graph(const Reading& reading) {
   const std::string& path = reading.options.graph_file;
   GraphInput input;
   GraphHeader header;
-  std::vector<std::string> names;
+  IdCollector names(reading.team.size());
+  names.allow_disk();
   core::agree(reading.comm, [&] { // HDF5 crashes on some damaged attributes
     if (reading.comm.rank() == 0 && !kGraphTrial.survives({path}))
       refuse(path, "a damaged HDF5 file: reading it crashes or hangs the HDF5 library");
@@ -342,10 +354,14 @@ GraphInput read_hdf5_graph(const Reading& reading) {
       const ShareReader share(reading, file, header, weighted);
       input.vertices = share.vertices();
       input.edges = share.edges();
-      if (header.named) names = share.names();
+      if (header.named) share.collect_names(input.vertices, reading.team, names);
     });
   });
-  if (header.named) take_names(reading, names, input.vertices, input);
+  if (header.named) {
+    IdsOfNumbers unused; // the names ascend, so their ids are those of the file
+    input.names = std::make_shared<const NameDirectory>(
+        names.make_directory(reading.comm, NameOrder::bytewise, reading.team, unused));
+  }
   require_vertices(reading, header, input);
   input.description = path;
   input.directed = header.directed;

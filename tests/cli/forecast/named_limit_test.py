@@ -36,10 +36,10 @@ class NamedLimit(RefusalTest):
             rows.writelines(f"{name_of(u)},{name_of(v)}\n" for u, v in ends)
         cls.unlimited = {}
 
-    def job(self, algorithm, *options, ranks=1, **more):
+    def job(self, algorithm, *options, ranks=1, graph=None, **more):
         """What was printed, the checksum of the result, and the metrics."""
-        finished = self.run_well("pregel", *algorithm.split(), "--graph", self.table, "--output", "r.csv", "--metrics", "m.json",
-                                 *options, ranks=ranks, cwd=self.work, timeout=120, **more)
+        finished = self.run_well("pregel", *algorithm.split(), "--graph", graph or self.table, "--output", "r.csv",
+                                 "--metrics", "m.json", *options, ranks=ranks, cwd=self.work, timeout=120, **more)
         return finished, hashlib.sha1((self.work / "r.csv").read_bytes()).digest(), read_json(self.work / "m.json")
 
     def wanted(self, algorithm):
@@ -70,6 +70,14 @@ class NamedLimit(RefusalTest):
 
     def test_the_allocation_of_slurm_is_the_default(self):
         self.expect_on_disk("wcc", environment={"SLURM_MEM_PER_NODE": str(LIMIT_MEBIBYTES)})
+
+    def test_a_graph_in_hdf5(self):
+        self.run_well("graphgen", "--convert", self.table, "g.h5", cwd=self.work, timeout=120)
+        self.expect_on_disk("wcc", "--memory-limit", f"{LIMIT_MEBIBYTES}M", graph="g.h5")
+
+    def test_a_prepared_graph(self):
+        self.job("wcc", "--save-graph", "prepared")
+        self.expect_on_disk("wcc", "--memory-limit", f"{LIMIT_MEBIBYTES}M", graph="prepared")
 
     def test_carried_columns(self):
         with (self.work / "vertices.csv").open("w", encoding="ascii") as rows:

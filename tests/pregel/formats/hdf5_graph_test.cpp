@@ -130,6 +130,35 @@ TEST_F(Hdf5Graph, names) {
   EXPECT_TRUE(read_names(world_, options).error.ends_with("name_offsets point beyond the names"));
 }
 
+TEST_F(Hdf5Graph, names_are_in_order_across_blocks_and_ranks) {
+  constexpr std::uint64_t kVertices = 36'000, kLetters = 6;
+  Content content{.named = 1, .vertices = kVertices, .edges = 1, .ids = {}, .offsets = {0}, .targets = {kVertices - 1}};
+  content.name_offsets = {0};
+  content.names.clear();
+  for (std::uint64_t vertex = 0; vertex < kVertices; ++vertex) {
+    content.ids.push_back(vertex);
+    content.offsets.push_back(1);
+    content.names += std::to_string(100'000 + vertex);
+    content.name_offsets.push_back(content.names.size());
+  }
+  ReadOptions options;
+  options.graph_file = write(content);
+  EXPECT_EQ(read_names(world_, options).edges,
+            (std::vector<std::tuple<std::string, std::string, double>>{{"100000", "135999", 1}}));
+
+  const auto is_refused = [&](const Content& damaged) {
+    write(damaged);
+    return read_names(world_, options).error.ends_with("names must ascend bytewise, and their ids be 0, 1, 2, ...");
+  };
+  for (const std::uint64_t repeated : {kVertices / 3, kVertices / 2, std::uint64_t{1} << 14, kVertices - 1}) {
+    Content damaged = content;
+    damaged.names.replace(repeated * kLetters, kLetters, content.names, (repeated - 1) * kLetters, kLetters);
+    EXPECT_TRUE(is_refused(damaged)) << repeated;
+  }
+  content.ids.back() = content.targets.back() = kVertices;
+  EXPECT_TRUE(is_refused(content));
+}
+
 /// As numpy makes numbers unless it is told otherwise: signed integers of eight bytes.
 TEST_F(Hdf5Graph, of_the_usual_types_of_other_programs) {
   using Integers = std::vector<std::int64_t>;
