@@ -12,6 +12,12 @@ bool FetchedNames::fit_in_memory(const NameDirectory& directory) {
   return !core::detail::is_short_of_memory() || core::detail::has_room(directory.local_list().bytes());
 }
 
+std::uint64_t FetchedNames::bytes_for_a_name(const NameDirectory& directory) {
+  constexpr std::uint64_t kBytesToAsk = 16;
+  const detail::NameList& list = directory.local_list();
+  return 2 * list.bytes() / std::max<std::size_t>(1, list.size()) + kBytesToAsk;
+}
+
 FetchedNames::FetchedNames(const core::Communicator& comm, const NameDirectory& directory,
                            std::span<const std::span<const GlobalId>> lists, core::ThreadTeam& team)
     : directory_(directory) {

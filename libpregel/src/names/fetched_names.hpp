@@ -18,6 +18,8 @@ class FetchedNames {
  public:
   /// Whether this rank can read its names in any order. Local.
   [[nodiscard]] static bool fit_in_memory(const NameDirectory& directory);
+  /// About what the constructor takes for each id. Local.
+  [[nodiscard]] static std::uint64_t bytes_for_a_name(const NameDirectory& directory);
 
   /// `lists` have any ids. `directory` must outlive this. Collective.
   FetchedNames(const core::Communicator& comm, const NameDirectory& directory,

@@ -151,12 +151,11 @@ ResultStretches::ResultStretches(const core::Communicator& comm, const ResultTab
 /// A pass copies a rank's share of the rows, but not of a wide table. Each column is held twice more while it travels,
 /// and so are names. Local.
 std::size_t ResultStretches::passes_that_fit(const NameDirectory* names) const {
-  constexpr std::size_t kColumnsOfAPass = 16, kBytesToAskForAName = 16;
+  constexpr std::size_t kColumnsOfAPass = 16;
   if (comm_.size() == 1 && (names == nullptr || FetchedNames::fit_in_memory(*names))) return 1;
   std::uint64_t row_bytes = sizeof(GlobalId) * (table_.columns.size() + 4);
   if (names != nullptr) {
-    const detail::NameList& list = names->local_list();
-    const std::uint64_t name_bytes = 2 * list.bytes() / std::max<std::size_t>(1, list.size()) + kBytesToAskForAName;
+    const std::uint64_t name_bytes = FetchedNames::bytes_for_a_name(*names);
     row_bytes += name_bytes;
     for (const NamedColumn& column : table_.columns)
       row_bytes += std::holds_alternative<std::vector<GlobalId>>(column.values) ? name_bytes : 0;

@@ -20,6 +20,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/metrics.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "pregel/error.hpp"
 #include "result_writers.hpp"
 #include "stored_versions.hpp"
@@ -116,24 +117,39 @@ std::vector<std::uint64_t> lay_out_file(const std::string& path, const std::vect
 
 constexpr std::string_view kNameForNone = "-1";
 
+/// Length of the longest name of some of this rank's `ids`. Collective.
+std::uint64_t longest_name(const core::Communicator& comm, std::span<const GlobalId> ids, const NameDirectory& names,
+                           core::ThreadTeam& team) {
+  constexpr std::size_t kIdsAtATime = 4096;
+  const FetchedNames fetched(comm, names, std::array{ids}, team);
+  std::vector<detail::StringPack> packs(static_cast<std::size_t>(team.size()));
+  std::vector<std::uint64_t> lengths(packs.size());
+  team.for_blocks(ids.size(), kIdsAtATime, [&](int thread, std::size_t begin, std::size_t end) {
+    const auto t = static_cast<std::size_t>(thread);
+    fetched.copy_names(ids.subspan(begin, end - begin), packs[t]);
+    std::uint64_t length = lengths[t];
+    for (std::size_t i = begin; i < end; ++i)
+      length = std::max<std::uint64_t>(length, (ids[i] == kNoVertex ? kNameForNone : packs[t][i - begin]).size());
+    lengths[t] = length;
+  });
+  return std::ranges::max(lengths);
+}
+
 /// Length of the longest name among the ids and in each column (zero for columns that hold no ids), over all ranks.
 /// Collective.
 std::vector<std::uint64_t> longest_names(const core::Communicator& comm, const ResultTable& table,
                                          const NameDirectory& names, core::ThreadTeam& team) {
-  constexpr std::size_t kIdsAtATime = 4096;
+  const std::uint64_t bytes = table.ids.size() * FetchedNames::bytes_for_a_name(names);
+  const auto parts =
+      static_cast<int>(core::all_reduce_value(comm, 1 + bytes / core::detail::bytes_for_a_part(), core::Reduce::max));
   const auto longest_among = [&](std::span<const GlobalId> ids) {
-    const FetchedNames fetched(comm, names, std::array{ids}, team);
-    std::vector<detail::StringPack> packs(static_cast<std::size_t>(team.size()));
-    std::vector<std::uint64_t> lengths(packs.size());
-    team.for_blocks(ids.size(), kIdsAtATime, [&](int thread, std::size_t begin, std::size_t end) {
-      const auto t = static_cast<std::size_t>(thread);
-      fetched.copy_names(ids.subspan(begin, end - begin), packs[t]);
-      std::uint64_t length = lengths[t];
-      for (std::size_t i = begin; i < end; ++i)
-        length = std::max<std::uint64_t>(length, (ids[i] == kNoVertex ? kNameForNone : packs[t][i - begin]).size());
-      lengths[t] = length;
-    });
-    return std::ranges::max(lengths);
+    const std::vector<std::size_t> bounds = core::even_bounds(ids.size(), parts);
+    std::uint64_t length = 0;
+    for (std::size_t part = 0; part + 1 < bounds.size(); ++part) {
+      const std::span<const GlobalId> some = ids.subspan(bounds[part], bounds[part + 1] - bounds[part]);
+      length = std::max(length, longest_name(comm, some, names, team));
+    }
+    return length;
   };
   std::vector<std::uint64_t> longest{longest_among(table.ids)};
   for (const NamedColumn& column : table.columns) {
