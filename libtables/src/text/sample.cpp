@@ -45,7 +45,8 @@ Sample sample_part(const std::string& path, std::size_t part, std::size_t wanted
     }
     // Where some lines end with CR alone, a header or a comment would swallow rows.
     const std::string_view before_return = std::string_view(found.text).substr(0, found.text.find('\r'));
-    if (std::ranges::count(before_return, '"') % 2 == 0) {
+    const bool is_in_quotes = !begins_like_comment(found.text) && std::ranges::count(before_return, '"') % 2 == 1;
+    if (!is_in_quotes) {
       if (const std::string reason = why_not_text(found.text); !reason.empty())
         throw FileError(path, found.number, reason);
     }

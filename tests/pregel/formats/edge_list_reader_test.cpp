@@ -143,6 +143,7 @@ TEST_F(EdgeListReader, refuses_what_is_no_text) {
   EXPECT_EQ(error("1 2 \0\n"s), "FILE:1: " + zero);
   EXPECT_EQ(error("1 2\r3 4\n5 6\r"), "FILE:1: " + stray);
   EXPECT_EQ(error("# old Mac\r1 2\n3 4\n"), "FILE:1: " + stray);
+  EXPECT_EQ(error("# 13\" Mac\r1 2\n3 4\n"), "FILE:1: " + stray);
   EXPECT_EQ(error("\r1 2\n3 4\n"), "FILE:1: " + stray);
   EXPECT_EQ(error("\x89HDF\r\n\x1a\n\0\0"s), "FILE:1: this is an HDF5 file, not a text file");
   EXPECT_EQ(error("\xff\xfe"
