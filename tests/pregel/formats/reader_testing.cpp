@@ -182,12 +182,18 @@ namespace {
   return *end == '\0' && std::isfinite(weight);
 }
 
-// A text whose lines end in CR alone, with LF instead; any other text as it is.
+// A text whose lines end in CR alone, with LF instead; any other text as it is. What stands in quotes ends no line.
 std::string with_line_feeds(std::string_view bytes) {
   std::string text(bytes);
   const std::string_view lines = bytes.substr(0, bytes.find_last_not_of("\r\n") + 1);
-  const auto has = [&](char c) { return lines.find(c) != std::string_view::npos; };
-  if (has('\r') && !has('\n') && !has('\0')) std::replace(text.begin(), text.end(), '\r', '\n');
+  const auto first_outside_quotes = [&](char c) {
+    std::size_t at = lines.find(c);
+    while (at != lines.npos && std::ranges::count(lines.substr(0, at), '"') % 2 == 1) at = lines.find(c, at + 1);
+    return at;
+  };
+  const bool begins_with_return = first_outside_quotes('\r') < lines.find('\n');
+  if (begins_with_return && first_outside_quotes('\n') == lines.npos && lines.find('\0') == lines.npos)
+    std::replace(text.begin(), text.end(), '\r', '\n');
   return text;
 }
 
