@@ -68,13 +68,15 @@ class LayoutFinder {
     layout_.plan.choose("separator", layout_.has_dictionaries ? "blanks, before NetworkX's attributes" : "blanks",
                         source_.dialect == Dialect::list ? Basis::stated : Basis::only_sensible);
     if (source_.dialect == Dialect::list || layout_.has_dictionaries) return;
-    layout_.is_list = control_separator(lines_) == '\0';
+    const char control = control_separator(lines_);
+    layout_.is_list = control == '\0' || is_commented_list_of_names(control);
     if (!layout_.is_list) return;
     const auto has_blank = [](const std::string& field) { return field.find(' ') != std::string::npos; };
     const bool is_plain = !samples_.front().comments.empty(); // as our own lists of names are
     if (!is_plain || cannot_be_list()) look_for_commas();
     if (!layout_.is_list) return;
     const bool is_quoted_header = lines_.front().text.starts_with('"') && source_.keys == 2 &&
+                                  text_.grammar.split(lines_.front().text).has_value() &&
                                   has_usual_names(text_.split_list_line(lines_.front().text), source_.keys);
     if (is_quoted_header) text_.has_quotes = true;
     if (source_.names && !is_plain && common_fields(lines_, ' ') != 0)
@@ -92,6 +94,14 @@ class LayoutFinder {
           fits && is_edge_and_number && std::ranges::count(fields[0], ' ') == 1 && is_number(fields[1]);
     }
     text_.by_tabs = fits && !is_edge_and_number && std::ranges::count(has_values, false) == 0; // else tabs may align
+  }
+
+  /// As we write them. Exports with a `control` byte between their fields have no comments, only rows that begin like one.
+  [[nodiscard]] bool is_commented_list_of_names(char control) const {
+    const auto is_comment = [&](const SampledLine& line) {
+      return begins_like_comment(line.text) && line.text.find(control) == std::string::npos;
+    };
+    return source_.names && std::ranges::any_of(samples_.front().comments, is_comment) && !cannot_be_list();
   }
 
   /// A number holds no separator, and a line has as many names as keys.

@@ -104,6 +104,11 @@ class Layouts(ExportTest):
         self.write("g.csv", "a\x1f1,b\x1f1\nb\x1f1,a\x1f2\n")
         self.assertIn("3 vertices", self.command("wcc --graph g.csv --strict").out)
 
+    def test_a_list_of_names_is_not_taken_for_another_form(self):
+        self.expect_each(("g.txt", "# names of vertices\na b\x01c\nd b\x01c\n", "wcc --ids string", "a:a b\x01c:a d:a", "have control bytes"))
+        self.write("g.txt", '# names of vertices\n"from "to\n"to b\n')
+        self.assertIn("3 vertices", self.command("wcc --graph g.txt --ids string --header no").out)
+
     def test_a_late_quote_names_its_option(self):
         self.write("g.tsv", "src\tdst\n" + "".join(f"a{i}\tb\n" for i in range(3000)) + '"Weird_Al\tb\nc\t"d"_e\n')
         self.refused("wcc --graph g.tsv", "--unquoted")

@@ -186,7 +186,13 @@ class HostileGraphs : public testing::Test {
     read.limits.block_bytes = 4096; // the usual buffers take longer to make than these files to read
     // Names above numbers look like a header.
     if (form.format == format_named("edgelist")) read.header = TableHeader::no;
-    GraphInput again = read_graph(world_, read, team_);
+    GraphInput again;
+    try {
+      again = read_graph(world_, read, team_);
+    } catch (const core::InputError& error) { // here the traces tell the round and the file
+      ADD_FAILURE() << error.what();
+      return true;
+    }
     EXPECT_EQ(names_of(again.names.get()), names_of(names.get()));
     BuildOptions options = options_of(graph);
     if (form.format == format_named("dimacs")) options.directed = true; // an undirected edge is two arcs in this format
