@@ -102,7 +102,8 @@ NumberOutcome read_numbers(const core::Communicator& comm, const ReadOptions& op
     const GraphInput input = read_input(comm, options, threads);
     EXPECT_EQ(input.edges.weighted(), options.weighted);
     EXPECT_EQ(input.description, options.graph_file);
-    EXPECT_EQ(input.names, nullptr);
+    const bool has_negative_ids = input.names && input.names->order() == NameOrder::signed_numbers;
+    EXPECT_TRUE(input.names == nullptr || (has_negative_ids && options.format == format_named("csv")));
     outcome.contiguous_first = input.contiguous_first;
     outcome.contiguous = input.contiguous_vertices;
     outcome.directed = input.directed;
