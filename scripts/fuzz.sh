@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fuzzes every reader of graph files, what goes on from a checkpoint, models and tuning tables, on three ranks.
+# Fuzzes every reader of graph files, what goes on from a checkpoint, models and tuning tables; most on three ranks.
 #
 #   scripts/fuzz.sh [--preset asan] [SECONDS]
 #   scripts/fuzz.sh --coverage [SECONDS]
@@ -53,15 +53,16 @@ if [ "$mpi_flavour" = mpich ]; then # as in cmake/SuperstepMpiTest.cmake
   export LD_PRELOAD=$directory/tests/support/libyield_when_idle.so
 fi
 export LSAN_OPTIONS=suppressions=$repository/scripts/sanitizers/lsan.supp:print_suppressions=0
-# What of the time each gets, its program, its source, and which tests of that.
-for fuzzer in "1 pregel_formats_tests reader_fuzz *" "1 pregel_formats_tests hdf5_graph *random*" \
-  "1 pregel_formats_tests value_rows *random*" "1 pregel_checkpoint_tests stored_graph *Forged*" \
-  "1 pregel_formats_tests hostile_graphs HostileGraphs*" "20 pregel_checkpoint_tests resume_algorithms *Forged*" \
-  "1 pregel_formats_tests table_layer *random*" "3 ps_training_tests damaged_files *random*"; do
-  read -r fraction program source filter <<<"$fuzzer"
+# What of the time each gets, its ranks, its program, its source, and which tests of that.
+for fuzzer in "1 3 pregel_formats_tests reader_fuzz *" "1 3 pregel_formats_tests hdf5_graph *random*" \
+  "1 3 pregel_formats_tests value_rows *random*" "1 3 pregel_checkpoint_tests stored_graph *Forged*" \
+  "1 3 pregel_formats_tests hostile_graphs HostileGraphs*" "20 3 pregel_checkpoint_tests resume_algorithms *Forged*" \
+  "1 3 pregel_formats_tests table_layer *random*" "3 3 ps_training_tests damaged_files *random_checkpoints" \
+  "1 3 ps_training_tests damaged_files *random_tuning_tables" "1 1 ps_training_tests damaged_files *random_models"; do
+  read -r fraction ranks program source filter <<<"$fuzzer"
   export SUPERSTEP_TESTS_OF=${source}_test.cpp
   export SUPERSTEP_FUZZ_SECONDS=$(((seconds + fraction - 1) / fraction))
-  run_ranks 3 "$directory/tests/bin/$program" --gtest_filter="$filter"
+  run_ranks "$ranks" "$directory/tests/bin/$program" --gtest_filter="$filter"
 done
 unset SUPERSTEP_TESTS_OF # the next test is no GoogleTest program
 build_preset "$preset" graphlearn pstrain
