@@ -1,20 +1,41 @@
 #include "core/error.hpp"
 
+#include <algorithm>
+
+#include "core/detail/utf8.hpp"
+
 namespace core {
 
-std::string printable(std::string_view text) {
+static std::string escaped_byte(unsigned byte) {
   constexpr std::string_view kHex = "0123456789abcdef";
+  return {'\\', 'x', kHex[byte >> 4U], kHex[byte & 15U]};
+}
+
+std::string printable(std::string_view text) {
   const auto byte = [&](std::size_t i) { return i < text.size() ? static_cast<unsigned char>(text[i]) : 0U; };
   const auto begins_c1 = [&](std::size_t i) { return byte(i) == 0xc2 && (byte(i + 1) & 0xe0U) == 0x80; }; // in UTF-8
   std::string shown;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const unsigned c = byte(i);
     if ((c < 0x20 && c != '\n' && c != '\t') || c == 0x7f || begins_c1(i) || begins_c1(i - 1))
-      shown += {'\\', 'x', kHex[c >> 4U], kHex[c & 15U]};
+      shown += escaped_byte(c);
     else
       shown += text[i];
   }
   return shown;
+}
+
+std::string detail::printable_utf8(std::string_view text) {
+  std::string valid;
+  while (!text.empty()) {
+    const std::size_t bytes = utf8_character_bytes(text);
+    if (bytes == 0)
+      valid += escaped_byte(static_cast<unsigned char>(text.front()));
+    else
+      valid += text.substr(0, bytes);
+    text.remove_prefix(std::max<std::size_t>(bytes, 1));
+  }
+  return printable(valid);
 }
 
 static std::string bounded(std::string line) {
@@ -28,7 +49,7 @@ static std::string bounded(std::string line) {
 }
 
 Error::Error(const std::string& message, ExitCode code)
-    : std::runtime_error(bounded(printable(message))), exit_code_(code) {}
+    : std::runtime_error(bounded(detail::printable_utf8(message))), exit_code_(code) {}
 
 InputError::InputError(const std::string& message) : Error(message, ExitCode::bad_input) {}
 

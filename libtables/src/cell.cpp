@@ -2,14 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <charconv>
 #include <chrono>
 #include <cmath>
-#include <utility>
 
 #include <fmt/format.h>
 
+#include "core/detail/utf8.hpp"
 #include "core/reading/table_record.hpp"
 #include "tables/fields.hpp"
 #include "tables/vector_cell.hpp"
@@ -258,17 +257,9 @@ bool is_utf8(std::string_view text) noexcept {
   unsigned char all = 0;
   for (const char c : text) all |= static_cast<unsigned char>(c);
   for (std::size_t i = 0; all >= 0x80 && i < text.size();) {
-    const auto first = static_cast<unsigned char>(text[i++]);
-    if (first < 0x80) continue;
-    const auto more = static_cast<unsigned>(std::countl_one(first)) - 1;
-    if (more == 0 || more > 3 || i + more > text.size()) return false;
-    unsigned code = first & (0x3fU >> more);
-    for (const char c : text.substr(std::exchange(i, i + more), more)) {
-      if ((static_cast<unsigned char>(c) & 0xc0U) != 0x80) return false;
-      code = code << 6U | (static_cast<unsigned char>(c) & 0x3fU);
-    }
-    constexpr std::array<unsigned, 3> kLeast{0x80, 0x800, 0x10000};
-    if (code < kLeast[more - 1] || code > 0x10ffff || (code >= 0xd800 && code < 0xe000)) return false;
+    const std::size_t bytes = core::detail::utf8_character_bytes(text.substr(i));
+    if (bytes == 0) return false;
+    i += bytes;
   }
   return true;
 }

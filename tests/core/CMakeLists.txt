@@ -15,7 +15,8 @@ add_subdirectory(checkpoint)
 # Signals and processes: what a rank does to itself, and what is done to it.
 superstep_mpi_test(NAME binding ALONE SOURCES binding_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 3)
 superstep_mpi_test(NAME system_files SOURCES system_files_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
-superstep_mpi_test(NAME stop_request ALONE SOURCES stop_request_test.cpp status_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
+superstep_mpi_test(NAME stop_request ALONE SOURCES stop_request_test.cpp status_test.cpp message_text_test.cpp
+  LIBRARIES Superstep::core LABELS core RANKS 1)
 superstep_mpi_test(NAME watchdog SOURCES watchdog_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
 add_executable(silent_probe silent_probe.cpp)
 set_target_properties(silent_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)

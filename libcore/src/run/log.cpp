@@ -8,7 +8,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
-#include "core/error.hpp"
+#include "core/detail/utf8.hpp"
 #include "core/run/status.hpp"
 
 namespace core {
@@ -29,7 +29,7 @@ spdlog::logger& logger() {
 void write(spdlog::level::level_enum level, std::string_view line) {
   if (!logger().should_log(level)) return;
   const StatusPause pause;
-  logger().log(level, "{}", printable(line));
+  logger().log(level, "{}", detail::printable_utf8(line));
 }
 
 } // namespace
@@ -52,7 +52,7 @@ void redirect_warnings(void (*receiver)(std::string_view line)) {
   warning_receiver = receiver;
 }
 void log_warning(std::string_view line) {
-  if (const auto receiver = warning_receiver.load()) return receiver(printable(line));
+  if (const auto receiver = warning_receiver.load()) return receiver(detail::printable_utf8(line));
   write(spdlog::level::warn, line);
 }
 void log_error(std::string_view line) {
