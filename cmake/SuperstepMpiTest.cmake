@@ -51,9 +51,8 @@ set(superstep_sanitizers ${CMAKE_SOURCE_DIR}/scripts/sanitizers)
 if(CMAKE_BUILD_TYPE STREQUAL "Asan")
   set(SUPERSTEP_TEST_TIMEOUT_FACTOR 5)
   list(APPEND SUPERSTEP_TEST_ENVIRONMENT
-    # The slow unwinder: Open MPI has no frame pointers, and a suppression matches only what the stack shows.
     # Clang's check for use after return makes tests that throw many exceptions 30 times slower.
-    "ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=$<STREQUAL:${CMAKE_CXX_COMPILER_ID},GNU>:strict_string_checks=1:fast_unwind_on_malloc=$<STREQUAL:${SUPERSTEP_MPI_FLAVOUR},mpich>:verify_asan_link_order=0:suppressions=${superstep_sanitizers}/asan.supp"
+    "ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=$<STREQUAL:${CMAKE_CXX_COMPILER_ID},GNU>:strict_string_checks=1:verify_asan_link_order=0:suppressions=${superstep_sanitizers}/asan.supp"
     "LSAN_OPTIONS=suppressions=${superstep_sanitizers}/lsan.supp:print_suppressions=0"
     "UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1")
 elseif(CMAKE_BUILD_TYPE STREQUAL "Tsan")

@@ -94,10 +94,12 @@ if(SUPERSTEP_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   endif()
 endif()
 
-# Every executable of the asan build (not the libraries) gets the definition that plug-ins must find in it.
+# Every executable of the asan build (not the libraries) gets the definitions that plug-ins must find in it.
 if(CMAKE_BUILD_TYPE STREQUAL "Asan")
-  set(superstep_keep_modules ${CMAKE_CURRENT_SOURCE_DIR}/scripts/sanitizers/keep_modules_loaded.cpp)
-  target_sources(superstep_options INTERFACE
-    $<BUILD_INTERFACE:$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:${superstep_keep_modules}>>)
+  foreach(name keep_modules_loaded traceable_asprintf)
+    set(superstep_definitions ${CMAKE_CURRENT_SOURCE_DIR}/scripts/sanitizers/${name}.cpp)
+    target_sources(superstep_options INTERFACE
+      $<BUILD_INTERFACE:$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:${superstep_definitions}>>)
+  endforeach()
   set(CMAKE_ENABLE_EXPORTS ON)
 endif()

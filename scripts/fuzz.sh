@@ -46,7 +46,7 @@ if [ "$preset" = coverage ]; then
   [ ${#missing[@]} -eq 0 ] || install_packages gcovr "${missing[@]}"
   find "$directory" -name '*.gcda' -delete
 fi
-export ASAN_OPTIONS=detect_leaks=1:fast_unwind_on_malloc=0 # MPI has no frame pointers: suppressions need whole stacks
+export ASAN_OPTIONS=detect_leaks=1
 if [ "$mpi_flavour" = mpich ]; then # as in cmake/SuperstepMpiTest.cmake
   build_preset "$preset" yield_when_idle
   export ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=0:verify_asan_link_order=0 UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none

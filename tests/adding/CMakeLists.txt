@@ -27,8 +27,8 @@ function(superstep_page_test page)
   foreach(program IN LISTS ARGN)
     get_target_property(libraries ${program} LINK_LIBRARIES)
     target_link_libraries(${page} PRIVATE ${libraries})
-    # In the asan build, each executable compiles keep_modules_loaded.cpp itself.
-    add_executable(${page}_${program} $<TARGET_OBJECTS:${page}> $<FILTER:$<TARGET_OBJECTS:${program}>,EXCLUDE,keep_modules_loaded>)
+    # In the asan build, each executable compiles the sources of scripts/sanitizers itself.
+    add_executable(${page}_${program} $<TARGET_OBJECTS:${page}> $<FILTER:$<TARGET_OBJECTS:${program}>,EXCLUDE,scripts/sanitizers/>)
     set_target_properties(${page}_${program} PROPERTIES OUTPUT_NAME ${program} RUNTIME_OUTPUT_DIRECTORY ${tree}/bin)
     target_link_libraries(${page}_${program} PRIVATE ${libraries})
   endforeach()
