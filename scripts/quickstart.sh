@@ -70,6 +70,6 @@ say "results in results/quickstart: pagerank.txt, metrics.json"
 say "next: these lines, from the top of the repository, and then docs/start/first_graph.md"
 cat <<'NEXT'
    source scripts/lib/mpi_env.sh
-   cmake --build --preset release --target programs     # the other programs, 3 to 6 minutes on two cores
+   cmake --build --preset release --target programs     # the other programs, a few minutes on two cores
    export PATH=$PWD/build/release/bin:$PATH
 NEXT
