@@ -30,7 +30,8 @@ class DefaultTolerance(CliTest):
         self.check({"standard": PAGERANK, "ppr": PPR, "textbook": PAGERANK + " --variant textbook"})
 
     def test_without_barriers(self):
-        self.check({"ppr": "ppr --source 0"}, "--mode", "block", "--fixed-threshold")
+        # With more threads, timing decides the order of the updates, and with it the last digits.
+        self.check({"ppr": "ppr --source 0"}, "--mode", "block", "--fixed-threshold", "--threads", 1)
 
 
 if __name__ == "__main__":
