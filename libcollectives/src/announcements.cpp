@@ -1,5 +1,7 @@
 #include "announcements.hpp"
 
+#include <atomic>
+
 #include "messages.hpp"
 
 namespace collectives::detail {
@@ -7,13 +9,17 @@ namespace collectives::detail {
 Announcements::~Announcements() {
   int finalized = 0;
   MPI_Finalized(&finalized);
-  if (finalized == 0) forget_complete();
+  if (finalized != 0) return;
+  forget_complete();
   for (std::unique_ptr<UnderWay>& message : under_way_) {
-    if (finalized == 0) {
-      for (MPI_Request& request : message->requests) MPI_Request_free(&request);
-    }
-    static_cast<void>(message.release()); // NOLINT(bugprone-unused-return-value): MPI may still read it
+    for (MPI_Request& request : message->requests) MPI_Request_free(&request);
+    keep_until_exit(message.release());
   }
+}
+
+void Announcements::keep_until_exit(UnderWay* message) noexcept {
+  static std::atomic<UnderWay*> last_kept{nullptr};
+  message->kept_before = last_kept.exchange(message);
 }
 
 void Announcements::forget_complete() {

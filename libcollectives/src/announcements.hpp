@@ -34,8 +34,11 @@ class Announcements {
   struct UnderWay {
     Announcement words;
     std::vector<MPI_Request> requests;
+    UnderWay* kept_before = nullptr; ///< see keep_until_exit()
   };
   void forget_complete();
+  /// Adds it to a list that is never freed, so that a leak checker still finds it in use.
+  static void keep_until_exit(UnderWay* message) noexcept;
 
   MPI_Comm comm_;
   std::vector<std::unique_ptr<UnderWay>> under_way_;
