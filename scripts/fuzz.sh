@@ -52,7 +52,7 @@ if [ "$mpi_flavour" = mpich ]; then # as in cmake/SuperstepMpiTest.cmake
   export ASAN_OPTIONS=detect_leaks=1:detect_stack_use_after_return=0:verify_asan_link_order=0 UCX_MEM_EVENTS=no UCX_MEM_MMAP_HOOK_MODE=none
   export LD_PRELOAD=$directory/tests/support/libyield_when_idle.so
 fi
-export ASAN_OPTIONS=$ASAN_OPTIONS:suppressions=$repository/scripts/sanitizers/asan.supp
+export ASAN_OPTIONS=$ASAN_OPTIONS:intercept_tls_get_addr=0:suppressions=$repository/scripts/sanitizers/asan.supp
 export LSAN_OPTIONS=suppressions=$repository/scripts/sanitizers/lsan.supp:print_suppressions=0
 # What of the time each gets, its ranks, its program, its source, and which tests of that.
 for fuzzer in "1 3 pregel_formats_tests reader_fuzz *" "1 3 pregel_formats_tests hdf5_graph *random*" \
