@@ -11,7 +11,7 @@ superstep_program_test(NAME tables.message_windows RANKS 3 LABELS ps
 # Can a component run here? Tests through one that cannot are skipped, with a line that says so.
 add_executable(osc_probe osc_probe.cpp)
 set_target_properties(osc_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/bin)
-target_link_libraries(osc_probe PRIVATE MPI::MPI_CXX superstep_warnings)
+target_link_libraries(osc_probe PRIVATE MPI::MPI_CXX superstep_options superstep_warnings)
 
 # The component is an option of mpirun, known by this name to Open MPI 4 only (Open MPI 5 has no pt2pt).
 if(SUPERSTEP_MPI_FLAVOUR STREQUAL openmpi4)
