@@ -105,6 +105,9 @@ class MemoryLimit(RefusalTest):
         between = f"{self.least * 1.05 / 2**20:.0f}M"
         self.expect_refusal(["wcc", *job, "60M"],
                             re.compile(r" edges take about \d+ MB with the edges on disk on 2 ranks"), ranks=(RANKS,))
+        self.run_well("pregel", "wcc", "--generate", "kron:scale=4", "--metrics", "m.json", cwd=self.work)
+        if "-fsanitize" in read_json(self.work / "m.json")["stamp"]["build_flags"]:
+            self.skipTest("beside a sanitizer's memory, the edges are within the estimate's error")
         self.expect_refusal(["triangles", *job, between],
                             re.compile("MB, and triangles needs edges in memory; take more"), ranks=(RANKS,))
         self.expect_refusal(["gcn", "--variant", "sage", *job, between],

@@ -69,6 +69,9 @@ class NamedLimit(RefusalTest):
         self.assertEqual(list(self.folder.iterdir()), [self.table])
 
     def test_the_allocation_of_slurm_is_the_default(self):
+        _, metrics = self.wanted("wcc")
+        if "-fsanitize" in metrics["stamp"]["build_flags"]:
+            self.skipTest("a sanitizer's memory alone exceeds the allocation")
         self.expect_on_disk("wcc", environment={"SLURM_MEM_PER_NODE": str(LIMIT_MEBIBYTES)})
 
     def test_a_graph_in_hdf5(self):
