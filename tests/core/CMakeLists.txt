@@ -23,7 +23,8 @@ set_target_properties(silent_probe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_B
 target_link_libraries(silent_probe PRIVATE Superstep::core superstep_warnings)
 target_compile_definitions(core_tests PRIVATE SUPERSTEP_SILENT_PROBE="$<TARGET_FILE:silent_probe>")
 add_dependencies(core_tests silent_probe)
-superstep_mpi_test(NAME core_waiting SOURCES waiting_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 THREADED)
+superstep_mpi_test(NAME core_waiting SOURCES waiting_test.cpp pipe_drain_test.cpp LIBRARIES Superstep::core LABELS core
+  RANKS 1 THREADED)
 superstep_mpi_test(NAME first_touch ALONE SOURCES first_touch_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 THREADED)
 superstep_mpi_test(NAME disk_memory ALONE SOURCES disk_memory_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1)
 superstep_mpi_test(NAME thread_team SOURCES thread_team_test.cpp LIBRARIES Superstep::core LABELS core RANKS 1 2 THREADED)

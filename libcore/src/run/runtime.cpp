@@ -44,6 +44,7 @@
 #include "run/early_stop.hpp"
 #include "run/mpi_settings/start_settings.hpp"
 #include "run/mpi_settings/ulfm_setup.hpp"
+#include "run/pipe_drain.hpp"
 #include "run/start_deadline.hpp"
 
 namespace core {
@@ -54,6 +55,8 @@ namespace {
 constexpr double kLonelyGraceSeconds = 3;
 /// The same when ranks had agreed on the error: the others are on their way, perhaps freeing much memory.
 constexpr double kAgreedGraceSeconds = 60;
+/// How long a rank that aborts the job waits for the launcher to read its error.
+constexpr std::chrono::seconds kDrainDeadline{1};
 /// MPI_Finalize has been seen to hang after a process failure. Results are in place by then.
 constexpr std::chrono::seconds kFinalizeDeadline{30};
 constexpr std::chrono::seconds kFinalizeDeadlineAfterFailure{1};
@@ -159,6 +162,7 @@ Leaving run_body(Session& session, int argc, char** argv, const SessionBody& bod
 
 [[noreturn]] void abort_job(int exit_code) {
   report_rank_ended(exit_code);
+  detail::wait_until_drained(STDERR_FILENO, kDrainDeadline);
   MPI_Abort(MPI_COMM_WORLD, exit_code);
   _exit(exit_code);
 }
