@@ -9,7 +9,14 @@ import os
 import re
 import subprocess
 
-from superstep_cli import AT_ONCE, BIN, REPOSITORY, CliTest, session_directory
+from superstep_cli import (
+    AT_ONCE,
+    BIN,
+    MPICH_BANNER,
+    REPOSITORY,
+    CliTest,
+    session_directory,
+)
 
 STEP = re.compile(r"^```bash\n(.*?)^```\n(?:\n```text\n(.*?)^```)?", re.DOTALL | re.MULTILINE)
 
@@ -43,6 +50,6 @@ class TutorialTest(CliTest):
         logs = sorted([*self.work.glob("step-*.txt"), *self.work.glob("*.out")])
         self.assertEqual(ended.returncode, 0, "".join(log.read_text() for log in logs) + ended.stderr)
         for number, (commands, shown) in enumerate(steps):
-            printed = (self.work / f"step-{number}.txt").read_text()
+            printed = MPICH_BANNER.sub("", (self.work / f"step-{number}.txt").read_text())
             if shown and not doctest.OutputChecker().check_output(shown, printed, doctest.ELLIPSIS):
                 self.fail(f"{commands}printed\n{printed}instead of\n{shown}")
