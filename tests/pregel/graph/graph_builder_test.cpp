@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "reference_graph.hpp"
+#include "threads/little_room.hpp"
 
 namespace pregel {
 namespace {
@@ -137,6 +138,14 @@ TEST_P(GraphBuilder, OutEdgesAscendByTarget) {
     std::ranges::sort(wanted, {}, [](const auto& arc) { return std::tuple(arc.source, arc.target, arc.weight); });
     EXPECT_EQ(gather_out_edges(graph), wanted);
   });
+}
+
+TEST_P(GraphBuilder, OutEdgesAreTheSameWithLittleMemory) {
+  for (std::size_t i = 0; const auto& [name, graph] : test_graphs()) {
+    const std::vector<testing_support::Arc> wanted = gather_out_edges(built_graphs()[i++].graph);
+    const core::detail::LittleRoom room(1000 + 2 * wanted.size()); // for several passes
+    EXPECT_EQ(gather_out_edges(build(graph, options_for(graph))), wanted) << name;
+  }
 }
 
 /// The rows for PUSH are the in-arcs turned round, each row ascending by local id.
