@@ -126,25 +126,4 @@ std::uint64_t write_results(const core::Communicator& comm, const ResultTable& t
                 : write_hdf5_results(comm, table, names, path, kRowsPerStretch, options.team);
 }
 
-std::vector<std::string> names_or_none(const core::Communicator& comm, const NameDirectory& names,
-                                       const std::vector<GlobalId>& ids) {
-  std::vector<GlobalId> known;
-  known.reserve(ids.size());
-  for (const GlobalId id : ids)
-    if (id != kNoVertex) known.push_back(id);
-  std::vector<std::string> found = names.names_of(comm, known);
-  if (known.size() == ids.size()) return found;
-
-  std::vector<std::string> all;
-  all.reserve(ids.size());
-  auto next = found.begin();
-  for (const GlobalId id : ids) {
-    if (id == kNoVertex)
-      all.emplace_back("-1");
-    else
-      all.push_back(std::move(*next++));
-  }
-  return all;
-}
-
 } // namespace pregel

@@ -38,12 +38,6 @@ std::uint64_t write_hdf5_results(const core::Communicator& comm, const ResultTab
 [[nodiscard]] std::string usual_id_type(const core::Communicator& comm, const NameDirectory* names,
                                         std::uint64_t largest_id);
 
-// Names of the vertices of a stretch of results, when ids are strings.
-
-/// Names of `ids`; kNoVertex is "-1". Collective.
-[[nodiscard]] std::vector<std::string> names_or_none(const core::Communicator& comm, const NameDirectory& names,
-                                                     const std::vector<GlobalId>& ids);
-
 // Which vertex names can stand in text whose columns are separated by blanks. Tables (CSV, TSV) have quotes and HDF5
 // has lengths: they carry every name.
 

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,19 +34,27 @@ struct LineDone {
   }
 };
 
-/// `append_lines(section, text, line_done)` appends this rank's lines of a section to `text` and calls `line_done()` after
-/// each; it is called twice and must do the same both times. A section begins where the one before ends on the last rank.
-/// Returns the bytes written by all. Collective.
-std::uint64_t write_sections_in_rank_order(
-    const core::Communicator& comm, const std::string& path, std::size_t sections,
-    core::FunctionRef<void(std::size_t, TextBuffer&, const LineDone&)> append_lines);
+/// A section of a file, which begins where the one before ends on the last rank. The functions are called twice for each
+/// batch, and must do the same both times.
+struct TextSection {
+  std::size_t batches = 1; ///< the same on all ranks
+  std::function<void(std::size_t batch)>
+      fetch{}; ///< gets what the batch needs from other ranks; may be unset. Collective.
+  /// Appends this rank's lines of the batch to the text, and calls `line_done()` after each. Local.
+  std::function<void(std::size_t batch, TextBuffer& text, const LineDone& line_done)> append_lines;
+};
 
-/// The same for one section, with `append_lines(text, line_done)`.
+/// Returns the bytes written by all. Collective.
+std::uint64_t write_sections_in_rank_order(const core::Communicator& comm, const std::string& path,
+                                           std::span<const TextSection> sections);
+
+/// The same for one section of one batch, with `append_lines(text, line_done)`.
 template <class AppendLines>
 std::uint64_t write_in_rank_order(const core::Communicator& comm, const std::string& path,
                                   const AppendLines& append_lines) {
-  return write_sections_in_rank_order(
-      comm, path, 1, [&](std::size_t, TextBuffer& text, const auto& done) { append_lines(text, done); });
+  const TextSection section{
+      .append_lines = [&](std::size_t, TextBuffer& text, const LineDone& done) { append_lines(text, done); }};
+  return write_sections_in_rank_order(comm, path, std::span(&section, 1));
 }
 
 } // namespace pregel

@@ -93,6 +93,17 @@ class NamedLimit(RefusalTest):
                 self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, ranks)
         self.assertEqual(len(results), 1)
 
+    def test_a_result_with_its_graph(self):
+        results = set()
+        for limit, ranks in ("off", 1), (f"{LIMIT_MEBIBYTES}M", 1), (f"{2 * LIMIT_MEBIBYTES}M", 2):
+            self.run_well("pregel", "wcc", "--graph", self.table, "--memory-limit", limit, "--output", "r.graphml", "--metrics", "m.json",
+                          ranks=ranks, cwd=self.work, timeout=120)
+            results.add(hashlib.sha1((self.work / "r.graphml").read_bytes()).digest())
+            metrics = read_json(self.work / "m.json")
+            if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
+                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, ranks)
+        self.assertEqual(len(results), 1)
+
     def test_carried_columns(self):
         with (self.work / "vertices.csv").open("w", encoding="ascii") as rows:
             rows.write("id,text,number\n")

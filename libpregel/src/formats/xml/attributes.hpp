@@ -11,10 +11,15 @@
 
 namespace pregel {
 
+using AttributeText = std::optional<std::string>;
+
 struct Attribute {
   std::string name;
-  std::string type;                                                 ///< double, long, boolean or string
-  std::function<std::optional<std::string>(std::size_t row)> value; ///< nothing where a row has none
+  std::string type;                                    ///< double, long, boolean or string
+  std::function<AttributeText(std::size_t row)> value; ///< nothing where a row has none
+  /// If it is set, `value` knows only the rows of its latest call. Collective.
+  std::function<void(std::size_t begin, std::size_t end)> fetch{};
+  std::uint64_t fetched_bytes = 0; ///< about what `fetch` takes for a row
 };
 
 /// This rank's nodes and edges; they follow those of the rank before.
@@ -34,15 +39,13 @@ struct WrittenRows {
   std::vector<double> weights{}; ///< may be empty
   bool edges_are_results = false;
 };
-/// Adds the attributes of the graph's input, if that is GraphML, except those that are `carried`. Collective.
-void keep_attributes(const Writing& writing, const GraphOrigin& origin, const WrittenRows& written,
+/// Adds the attributes of the graph's input, if that is GraphML, except those that are `carried`. Only then is `list_rows`
+/// called. Collective.
+void keep_attributes(const Writing& writing, const GraphOrigin& origin, core::FunctionRef<WrittenRows()> list_rows,
                      const VertexColumns* carried, AttributedGraph& graph);
 
 /// Of a column of Arrow; those of text files are strings. Local.
 [[nodiscard]] std::string xml_type_of(const std::string& type);
-
-/// The graph alone, with the attribute "weight" if it has weights. What `writing` refers to must outlive it. Local.
-[[nodiscard]] AttributedGraph attributed_graph(const Writing& writing);
 
 enum class XmlDialect { graphml, gexf };
 /// InputError for text that XML cannot hold. Returns the bytes written by all ranks. Collective.

@@ -271,7 +271,7 @@ class AttributeKeeper {
 
 } // namespace
 
-void keep_attributes(const Writing& writing, const GraphOrigin& origin, const WrittenRows& written,
+void keep_attributes(const Writing& writing, const GraphOrigin& origin, core::FunctionRef<WrittenRows()> list_rows,
                      const VertexColumns* carried, AttributedGraph& graph) {
   const core::Communicator& comm = writing.comm;
   const std::string& file = origin.read.graph_file;
@@ -285,6 +285,7 @@ void keep_attributes(const Writing& writing, const GraphOrigin& origin, const Wr
                         (exists ? "its vertices are renumbered" : "it is gone"));
     return;
   }
+  const WrittenRows written = list_rows();
   AttributeKeeper keeper(writing, origin.read, graph);
   keeper.keep_nodes(written.nodes, carried);
   keeper.keep_edges(written.edges, written.weights, written.edges_are_results);
@@ -293,6 +294,7 @@ void keep_attributes(const Writing& writing, const GraphOrigin& origin, const Wr
 
 } // namespace pregel
 #else
-void pregel::keep_attributes(const Writing& /*writing*/, const GraphOrigin& /*origin*/, const WrittenRows& /*written*/,
-                             const VertexColumns* /*carried*/, AttributedGraph& /*graph*/) {}
+void pregel::keep_attributes(const Writing& /*writing*/, const GraphOrigin& /*origin*/,
+                             core::FunctionRef<WrittenRows()> /*list_rows*/, const VertexColumns* /*carried*/,
+                             AttributedGraph& /*graph*/) {}
 #endif

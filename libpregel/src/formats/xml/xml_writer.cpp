@@ -1,10 +1,13 @@
 // GraphML, and GEXF 1.2, the format of Gephi. Each rank writes its nodes and its edges into their places in one file. pugixml
 // prints one element at a time, so no document is held in memory.
+#include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
 
 #include "attributes.hpp"
+#include "batched_attributes.hpp"
+#include "core/threads/detail/memory_budget.hpp"
 #include "formats/format.hpp"
 #include "formats/reading.hpp"
 #include "graphml.hpp"
@@ -155,6 +158,39 @@ class XmlPrinter final : pugi::xml_writer {
   pugi::xml_document document_;
 };
 
+/// This rank's nodes or edges, in batches whose values and text fit into memory.
+class RowBatches {
+ public:
+  /// Collective.
+  RowBatches(const core::Communicator& comm, std::size_t rows, std::vector<const Attribute*> identifiers,
+             const std::vector<Attribute>& others)
+      : rows_(rows), attributes_(std::move(identifiers)) {
+    constexpr std::uint64_t kMostRows = std::uint64_t{1} << 20U, kBytesOfText = 64;
+    for (const Attribute& attribute : others) attributes_.push_back(&attribute);
+    std::uint64_t row_bytes = kBytesOfText; // for the tags of the row itself
+    for (const Attribute* const attribute : attributes_) row_bytes += attribute->fetched_bytes + kBytesOfText;
+    // A rank answers for the batches of the others, so all have the same size.
+    const std::uint64_t fitting =
+        std::clamp<std::uint64_t>(core::detail::bytes_for_a_part() / 2 / row_bytes, 1, kMostRows);
+    size_ = core::all_reduce_value(comm, fitting, core::Reduce::min);
+    count_ = core::all_reduce_value<std::uint64_t>(comm, rows / size_ + 1, core::Reduce::max);
+  }
+
+  /// The same on all ranks. Local, as the next two.
+  [[nodiscard]] std::size_t count() const noexcept { return count_; }
+  [[nodiscard]] std::size_t begin(std::size_t batch) const noexcept { return std::min(batch * size_, rows_); }
+  [[nodiscard]] std::size_t end(std::size_t batch) const noexcept { return begin(batch + 1); }
+  /// Collective.
+  void fetch(std::size_t batch) const {
+    for (const Attribute* const attribute : attributes_)
+      if (attribute->fetch) attribute->fetch(begin(batch), end(batch));
+  }
+
+ private:
+  std::size_t rows_, size_ = 1, count_ = 1;
+  std::vector<const Attribute*> attributes_;
+};
+
 } // namespace
 
 void require_xml(const std::string& /*purpose*/) {}
@@ -162,15 +198,28 @@ void require_xml(const std::string& /*purpose*/) {}
 std::uint64_t write_xml(const core::Communicator& comm, const AttributedGraph& graph, XmlDialect dialect,
                         const std::string& path) {
   const std::uint64_t first_edge = core::exclusive_scan_sum<std::uint64_t>(comm, graph.edges);
-  return write_sections_in_rank_order(comm, path, 2, [&](std::size_t section, TextBuffer& text, const auto& line_done) {
+  const RowBatches nodes(comm, graph.nodes, {&graph.id}, graph.of_nodes);
+  const RowBatches edges(comm, graph.edges, {&graph.source, &graph.target}, graph.of_edges);
+  const auto append_nodes = [&](std::size_t batch, TextBuffer& text, const LineDone& line_done) {
     XmlPrinter printer(graph, dialect, path, text);
-    if (comm.rank() == 0) section == 0 ? printer.head() : printer.middle();
-    for (std::size_t row = 0; row < (section == 0 ? graph.nodes : graph.edges); ++row) {
-      section == 0 ? printer.node(row) : printer.edge(row, first_edge + row);
+    if (comm.rank() == 0 && batch == 0) printer.head();
+    for (std::size_t row = nodes.begin(batch); row < nodes.end(batch); ++row) {
+      printer.node(row);
       line_done();
     }
-    if (section == 1 && comm.rank() == comm.size() - 1) printer.tail();
-  });
+  };
+  const auto append_edges = [&](std::size_t batch, TextBuffer& text, const LineDone& line_done) {
+    XmlPrinter printer(graph, dialect, path, text);
+    if (comm.rank() == 0 && batch == 0) printer.middle();
+    for (std::size_t row = edges.begin(batch); row < edges.end(batch); ++row) {
+      printer.edge(row, first_edge + row);
+      line_done();
+    }
+    if (comm.rank() == comm.size() - 1 && batch + 1 == edges.count()) printer.tail();
+  };
+  const std::array sections{TextSection{nodes.count(), [&](std::size_t batch) { nodes.fetch(batch); }, append_nodes},
+                            TextSection{edges.count(), [&](std::size_t batch) { edges.fetch(batch); }, append_edges}};
+  return write_sections_in_rank_order(comm, path, sections);
 }
 
 #else
