@@ -192,7 +192,8 @@ def test_wide_rows_train_on_a_sparse_table():
         for half in X[:400], X[400:800]:
             model = pickle.loads(pickle.dumps(model.partial_fit(half, y[:400])))
         assert model.report_["table"] == whole.report_["table"] == "sparse"
-        assert metrics.roc_auc_score(y, model.decision_function(X)) == 1
+        scores = model.decision_function(X)
+        assert scores[y == 1].min() > scores[y == 0].max()
 
 
 @pytest.mark.filterwarnings("ignore:.*has not converged")
