@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <mutex>
 #include <span>
@@ -29,6 +30,8 @@ class Arena {
     room = room.subspan(count);
     return taken;
   }
+  /// About what has been taken.
+  [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
  private:
   static constexpr std::size_t kRoomOfAThread = (std::size_t{32} << 10) / sizeof(T);
@@ -43,6 +46,7 @@ class Arena {
     }
     T* const taken = shared_room_.data();
     shared_room_ = shared_room_.subspan(count);
+    bytes_ += count * sizeof(T);
     return taken;
   }
 
@@ -50,6 +54,7 @@ class Arena {
   std::mutex mutex_;
   std::vector<core::HugeArray<T>> blocks_;
   std::span<T> shared_room_;
+  std::atomic<std::size_t> bytes_{0};
 };
 
 } // namespace pregel

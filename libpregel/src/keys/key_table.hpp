@@ -58,6 +58,8 @@ class KeyTable {
 
   /// Sets numbers[i] to the number of keys[i]. Threads may call it at once. It is fastest with some thousand keys.
   void number(int thread, std::span<const Key> keys, std::uint32_t* numbers);
+  /// About what the copies of texts take. Not during take_keys().
+  [[nodiscard]] std::size_t text_bytes() const noexcept { return texts_->bytes(); }
   /// All keys, each once. The table is empty afterwards.
   [[nodiscard]] KeySet<Key> take_keys(core::ThreadTeam& team);
 

@@ -92,12 +92,12 @@ std::shared_lock<std::shared_mutex> IdCollector::lock_tables() {
   return shared;
 }
 
-/// When a table grows next, it takes two further slots for each key.
+/// When a table grows next, it takes two further slots for each key. Texts grow by an eighth until the next look.
 bool IdCollector::are_tables_too_large() const {
   constexpr std::size_t kSlot = sizeof(NumberedKey<WideKey>); // no kind has larger ones
-  const std::uint64_t growth = 2 * kSlot * (numbers_.bound() - first_number_);
-  return !core::detail::make_room(growth) && core::detail::is_short_of_memory() &&
-         growth >= core::detail::bytes_for_a_part();
+  const std::uint64_t slots = 2 * kSlot * (numbers_.bound() - first_number_), texts = text_table_.text_bytes();
+  return !core::detail::make_room(slots + texts / 8) && core::detail::is_short_of_memory() &&
+         slots + texts >= core::detail::bytes_for_a_part();
 }
 
 void IdCollector::spill_keys() {

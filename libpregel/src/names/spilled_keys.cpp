@@ -39,6 +39,20 @@ detail::NameList list_with_room(NameForm form, std::size_t names, std::size_t le
   return list;
 }
 
+/// The first of `keys`: at least one, and no more than are cheap to copy.
+template <class Key>
+static std::span<const NumberedKey<Key>> front_of(std::span<const NumberedKey<Key>> keys) {
+  if constexpr (std::same_as<Key, TextKey>) {
+    constexpr std::size_t kMostLetters = std::size_t{2} << 20U;
+    std::size_t count = 0;
+    for (std::size_t letters = 0; count < keys.size() && letters < kMostLetters; ++count)
+      letters += keys[count].key.size;
+    return keys.first(count);
+  } else {
+    return keys;
+  }
+}
+
 // A piece has the keys of a range of hashes, so its first ones are a random sample.
 template <class Key>
 void SpilledKeys::add(const KeySet<Key>& keys, NameForm form, Run run) {
@@ -47,13 +61,16 @@ void SpilledKeys::add(const KeySet<Key>& keys, NameForm form, Run run) {
   std::vector<std::uint32_t> numbers;
   NameBuffer buffer{};
   for (const std::span<const NumberedKey<Key>> piece : keys.pieces) {
-    const auto key_at = [&](std::size_t i) { return piece[i].key; };
-    numbers.resize(piece.size());
-    for (std::size_t i = 0; i < piece.size(); ++i) numbers[i] = piece[i].number;
-    pieces.push_back({{detail::NameList::of(form, piece.size(), key_at, alone), file_}, file_.write(numbers), run});
+    for (std::size_t done = 0; done < piece.size(); done += numbers.size()) {
+      const std::span<const NumberedKey<Key>> some = front_of(piece.subspan(done));
+      const auto key_at = [&](std::size_t i) { return some[i].key; };
+      numbers.resize(some.size());
+      for (std::size_t i = 0; i < some.size(); ++i) numbers[i] = some[i].number;
+      pieces.push_back({{detail::NameList::of(form, some.size(), key_at, alone), file_}, file_.write(numbers), run});
+    }
     for (std::size_t i = 0; i < std::min(kSamplesOfAPiece, piece.size()); ++i)
-      sample.add(name_of(key_at(i), form, buffer));
-    if (form == NameForm::text) text = name_of(key_at(0), form, buffer);
+      sample.add(name_of(piece[i].key, form, buffer));
+    if (form == NameForm::text) text = name_of(piece[0].key, form, buffer);
     has_wide_words = has_wide_words || std::same_as<Key, WideKey>;
   }
 }
