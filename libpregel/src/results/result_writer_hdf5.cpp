@@ -33,7 +33,7 @@ namespace hdf5 = core::hdf5;
 /// Every row takes the room of the longest name: one name of a megabyte would make a file of a terabyte.
 constexpr std::uint64_t kLongestName = 65535;
 /// What a rank packs at a time, for each column of names.
-constexpr std::size_t kPackedBytes = std::size_t{1} << 26;
+constexpr std::size_t kPackedBytes = std::size_t{1} << 22;
 
 enum class ElementKind { real, unsigned_integer, signed_integer, vertex, name, signed_vertex };
 

@@ -104,6 +104,23 @@ class NamedLimit(RefusalTest):
                 self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, ranks)
         self.assertEqual(len(results), 1)
 
+    def test_long_names(self):
+        """Few enough to fit a table of keys, if only its slots counted."""
+        with (self.work / "long.csv").open("w", encoding="ascii") as rows:
+            rows.write("source,target\n")
+            rows.writelines(f"{name_of(row * 7919 % 60_000) * 25},{name_of(row * row % 60_000) * 25}\n" for row in range(40_000))
+        for output in "r.csv", "r.h5", "r.graphml":
+            results = set()
+            for limit in "off", f"{LIMIT_MEBIBYTES}M":
+                finished = self.run_well("pregel", "wcc", "--graph", "long.csv", "--memory-limit", limit, "--output", output,
+                                         "--metrics", "m.json", cwd=self.work, timeout=120)
+                results.add(hashlib.sha1((self.work / output).read_bytes()).digest())
+                (self.work / output).unlink()
+            self.assertEqual(len(results), 1, output)
+            metrics = read_json(self.work / "m.json")
+            if "-fsanitize" not in metrics["stamp"]["build_flags"]:
+                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, f"{output}: {finished.err}")
+
     def test_carried_columns(self):
         with (self.work / "vertices.csv").open("w", encoding="ascii") as rows:
             rows.write("id,text,number\n")

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/threads/detail/memory_budget.hpp"
+#include "core/threads/disk_memory.hpp"
 #include "core/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
 
@@ -48,6 +49,7 @@ struct StringPack {
     team.for_blocks(count, kBlock, [&](int, std::size_t begin, std::size_t end) {
       std::array<const char*, kBatch> firsts; // a loop for each table, so that its cache misses overlap
       for (; begin < end; begin += kBatch) {
+        core::keep_memory_limit(); // the strings may be scattered over an array on disk
         const std::size_t batch = std::min(kBatch, end - begin);
         for (std::size_t i = 0; i < batch; ++i) {
           const std::string_view text = string_at(begin + i);
