@@ -53,6 +53,7 @@ struct Format {
 
   bool is_text = true;           ///< may be compressed, and holds names as text
   bool numbers_from_one = false; ///< vertices are 1 .. n and have no names
+  bool fetches_names = false;    ///< `write` fetches names itself, and does not use Writing::ids
   /// InputError where the format cannot hold this rank's part of the graph. Null: it holds every graph. Local.
   void (*require_fit)(const Writing& writing) = nullptr;
   /// Writes the graph and returns the bytes written by all ranks. Collective.

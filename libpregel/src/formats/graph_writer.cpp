@@ -88,7 +88,7 @@ std::uint64_t write_graph(const core::Communicator& comm, const DistributedGraph
   require_writable(comm, graph);
   if (format == GraphFormat()) format = format_to_write(path);
   const Format& entry = *format.entry();
-  const IdText ids(comm, graph, entry.is_text ? names : nullptr);
+  const IdText ids(comm, graph, entry.is_text && !entry.fetches_names ? names : nullptr);
   const Writing writing{comm, graph, names, ids, header, path};
   core::agree(comm, [&] { require_fit(writing, entry); });
   return entry.write(writing);

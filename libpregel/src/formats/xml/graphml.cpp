@@ -207,6 +207,7 @@ Format graphml_format() {
           .read = read_graphml,
           .choices = {.columns = true, .vertex_file = true},
           .describes_vertices = true,
+          .fetches_names = true,
           .write = write_graphml};
 }
 

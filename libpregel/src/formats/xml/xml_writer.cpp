@@ -246,6 +246,7 @@ Format gexf_format() {
           .read = [](const Reading& reading) -> GraphInput {
             refuse_on_all_ranks(reading.options.graph_file + ": GEXF is written, but not read; export GraphML instead");
           },
+          .fetches_names = true,
           .write =
               [](const Writing& writing) {
                 return write_xml(writing.comm, attributed_graph(writing), XmlDialect::gexf, writing.path);
