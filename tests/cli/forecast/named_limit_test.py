@@ -82,27 +82,22 @@ class NamedLimit(RefusalTest):
         self.job("wcc", "--save-graph", "prepared")
         self.expect_on_disk("wcc", "--memory-limit", f"{LIMIT_MEBIBYTES}M", graph="prepared")
 
-    def test_a_result_in_hdf5(self):
+    def expect_the_same_file(self, output):
         results = set()
         for limit, ranks in ("off", 1), (f"{LIMIT_MEBIBYTES}M", 1), (f"{2 * LIMIT_MEBIBYTES}M", 2):
-            self.run_well("pregel", "wcc", "--graph", self.table, "--memory-limit", limit, "--output", "r.h5", "--metrics", "m.json",
+            self.run_well("pregel", "wcc", "--graph", self.table, "--memory-limit", limit, "--output", output, "--metrics", "m.json",
                           ranks=ranks, cwd=self.work, timeout=120)
-            results.add(hashlib.sha1((self.work / "r.h5").read_bytes()).digest())
+            results.add(hashlib.sha1((self.work / output).read_bytes()).digest())
             metrics = read_json(self.work / "m.json")
             if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
                 self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, ranks)
         self.assertEqual(len(results), 1)
 
+    def test_a_result_in_hdf5(self):
+        self.expect_the_same_file("r.h5")
+
     def test_a_result_with_its_graph(self):
-        results = set()
-        for limit, ranks in ("off", 1), (f"{LIMIT_MEBIBYTES}M", 1), (f"{2 * LIMIT_MEBIBYTES}M", 2):
-            self.run_well("pregel", "wcc", "--graph", self.table, "--memory-limit", limit, "--output", "r.graphml", "--metrics", "m.json",
-                          ranks=ranks, cwd=self.work, timeout=120)
-            results.add(hashlib.sha1((self.work / "r.graphml").read_bytes()).digest())
-            metrics = read_json(self.work / "m.json")
-            if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
-                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, ranks)
-        self.assertEqual(len(results), 1)
+        self.expect_the_same_file("r.graphml")
 
     def test_long_names(self):
         """Few enough to fit a table of keys, if only its slots counted."""
