@@ -1,9 +1,5 @@
 # Programs that measure; scaling runs and comparisons are scripts beside them. `all` leaves them out.
 
-# Parameter tables against the bare one-sided calls.
-add_executable(rma_bench rma.cpp)
-target_link_libraries(rma_bench PRIVATE Superstep::ps superstep_command_line superstep_warnings)
-
 # MPI's collectives with and without the drop-in.
 add_executable(drop_in_turns micro/drop_in_turns.cpp)
 target_link_libraries(drop_in_turns PRIVATE MPI::MPI_CXX ${CMAKE_DL_LIBS} superstep_options superstep_warnings)
@@ -16,29 +12,10 @@ target_link_libraries(vector_turns PRIVATE superstep_vector_internals ZLIB::ZLIB
 add_executable(own_programs own_programs.cpp)
 target_link_libraries(own_programs PRIVATE Superstep::program superstep_warnings)
 
-add_subdirectory(reference)
+add_custom_target(benchmarks DEPENDS drop_in_turns vector_turns own_programs)
 
-# Training speed of the convolutional network beside Eigen's products of the same shapes.
-if(TARGET superstep_ps)
-  find_package(Eigen3 REQUIRED NO_MODULE)
-  add_executable(cnn_throughput cnn_throughput.cpp)
-  target_link_libraries(cnn_throughput PRIVATE Superstep::ps Eigen3::Eigen CLI11::CLI11 fmt::fmt
-    nlohmann_json::nlohmann_json superstep_warnings)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-    target_compile_options(cnn_throughput PRIVATE -Wno-maybe-uninitialized) # GCC bug 105593, in AVX-512 intrinsics
-  endif()
-endif()
-
-# The other way to do PageRank: all state through the disk in every round.
-add_executable(mapreduce_pagerank scaling/mapreduce_pagerank.cpp)
-target_link_libraries(mapreduce_pagerank PRIVATE Superstep::pregel superstep_command_line fmt::fmt
-  nlohmann_json::nlohmann_json superstep_warnings)
 if(SUPERSTEP_TESTS) # with all benchmarks, so that continuous integration compiles them
-  superstep_program_test(NAME mapreduce_baseline TARGETS benchmarks pregel graphgen TIMEOUT 60 CORES 3 LABELS benchmarks
+  superstep_program_test(NAME own_programs_benchmark TARGETS benchmarks TIMEOUT 60 CORES 2 LABELS benchmarks
     COMMAND ${CMAKE_COMMAND} -E env SUPERSTEP_BIN_DIR=${CMAKE_BINARY_DIR}/bin PYTHONDONTWRITEBYTECODE=1
-      python3 ${CMAKE_CURRENT_SOURCE_DIR}/scaling/mapreduce_baseline.py --scale 8 --ranks 3 --rounds 1)
+      python3 ${CMAKE_CURRENT_SOURCE_DIR}/run.py own-programs local ${PROJECT_SOURCE_DIR}/tests/data/sssp6.txt:1 --rounds 1)
 endif()
-
-get_property(programs DIRECTORY PROPERTY BUILDSYSTEM_TARGETS)
-get_property(references DIRECTORY reference PROPERTY BUILDSYSTEM_TARGETS)
-add_custom_target(benchmarks DEPENDS ${programs} ${references})

@@ -3,8 +3,8 @@
 
 A page names the command above the table:
 
-  <!-- report: benchmarks/run_engine.sh --rounds 3 -->
-  | work | pregel | ... |
+  <!-- report: benchmarks/run.py ring --rounds 3 -->
+  | ranks | 64 KiB | ... |
   <!-- end of report -->
 
 Each command runs once, from the top of the repository. The page gets the rows of the printed table with the same headings.

@@ -19,9 +19,9 @@ from scaling.jobs import REPOSITORY
 RATE = "10gbit"
 
 
-def compare(options: argparse.Namespace, unit: str, counts: Sequence[int], command: Callable[[int], list[object]]) -> None:
+def compare(options: argparse.Namespace, counts: Sequence[int], command: Callable[[int], list[object]]) -> None:
     """`command` gives the words before a job's for each of the `counts`."""
-    print_head("job", unit, "seconds", "speed-up", "test loss", "test accuracy", "steps", "MB sent")
+    print_head("job", "hosts", "seconds", "speed-up", "test loss", "test accuracy", "steps", "MB sent")
     for job in options.jobs:
         runs = [partial(metrics_of, options, [*command(count), *shlex.split(job), "--quiet"]) for count in counts]
         results = medians(options.rounds, runs)
@@ -34,21 +34,16 @@ def compare(options: argparse.Namespace, unit: str, counts: Sequence[int], comma
 
 def virtual(options: argparse.Namespace) -> None:
     with virtual_hosts(RATE, 2) as launcher:
-        compare(options, "hosts", (1, 2), lambda hosts: [*launcher, "--hosts", hosts, program(options, "pstrain")])
+        compare(options, (1, 2), lambda hosts: [*launcher, "--hosts", hosts, program(options, "pstrain")])
 
 
 def simulated(options: argparse.Namespace) -> None:
-    compare(options, "hosts", (1, 16), lambda hosts: [REPOSITORY / "scripts/simulate.sh", "--hosts", hosts, "--rate", RATE, "pstrain"])
-
-
-def workers(options: argparse.Namespace) -> None:
-    compare(options, "workers", (1, 2, 4, 16, 64), lambda count: [program(options, "pstrain"), "--workers", count])
+    compare(options, (1, 16), lambda hosts: [REPOSITORY / "scripts/simulate.sh", "--hosts", hosts, "--rate", RATE, "pstrain"])
 
 
 BENCHMARK = Benchmark(__doc__, {
     virtual: "two virtual hosts; needs root",
     simulated: "16 simulated hosts",
-    workers: "the quality of the model with up to 64 workers, on one rank",
 }, "pstrain", [Option("jobs", None, "what to train", nargs="+", metavar="JOB"), ROUNDS])
 
 if __name__ == "__main__":

@@ -27,7 +27,7 @@ class Option:
     """The settings are those of argparse's add_argument. The type is that of the default, if this is a number."""
 
     def __init__(self, name: str, default: Any, about: str, **settings: Any) -> None:
-        self.names = name.split()
+        self.name = name
         self.settings = {"default": default, "help": about + (" (%(default)s)" if default else ""), **settings}
         if type(default) in (int, float):
             self.settings.setdefault("type", type(default))
@@ -43,24 +43,13 @@ def positive(text: str) -> int:
     return int(text)
 
 
-ROUNDS = Option("--rounds --turns --runs", 3, "alternating runs of each case", type=positive, metavar="N")
-DATA = Option("--data", os.environ.get("SUPERSTEP_TEST_DATA") or str(REPOSITORY.parent / "shared/data"),
-              "directory with libsvm/ and digits/, or $SUPERSTEP_TEST_DATA", type=absolute)
+ROUNDS = Option("--rounds", 3, "alternating runs of each case", type=positive, metavar="N")
 COMMON = [
     Option("--bin", None, "directory of the programs (the preset's, $SUPERSTEP_BIN_DIR or build/release/bin)", type=absolute),
     Option("--preset", None, "unless --bin is given, build the programs with this CMake preset and measure those"),
-    Option("--skip-build", False, "measure the preset's programs as they are", action="store_true"),
     Option("--launcher", None, "command that starts ranks, without -n", type=shlex.split),
     Option("--limit", 3600.0, "seconds after which a single run is ended"),
 ]
-
-
-def data_file(options: argparse.Namespace, pattern: str) -> Path:
-    """The file below --data that matches the pattern."""
-    found = sorted(options.data.glob(pattern)) if options.data else []
-    if not found:
-        raise UsageError(f"--data must name a directory with {pattern} (see benchmarks/README.md, Data sets)")
-    return found[0]
 
 
 @dataclasses.dataclass
@@ -79,12 +68,12 @@ class Benchmark:
             parser.add_argument("study", choices=[study.__name__ for study in self.studies])
             parser.epilog = "studies:\n" + "\n".join(f"  {study.__name__:17} {about}" for study, about in self.studies.items())
         for option in (*self.options, *COMMON):
-            parser.add_argument(*option.names, **option.settings)
+            parser.add_argument(option.name, **option.settings)
         parser.set_defaults(**self.defaults)
         return parser
 
     def measure(self, options: argparse.Namespace) -> int:
-        options.builds = options.preset and not options.skip_build and not options.bin
+        options.builds = options.preset and not options.bin
         if not options.bin:
             options.bin = REPOSITORY / "build" / options.preset / "bin" if options.preset else BIN.resolve()
         if options.launcher is None:
@@ -98,8 +87,7 @@ class Benchmark:
         if isinstance(study, dict):
             study = next(function for function in study if function.__name__ == options.study)
         with tempfile.TemporaryDirectory(prefix="superstep-benchmark-") as scratch:
-            options.work = vars(options).get("work") or Path(scratch)
-            options.work.mkdir(parents=True, exist_ok=True)
+            options.work = Path(scratch)
             if self.in_scratch:
                 os.chdir(scratch)
             return int(study(options) or 0)

@@ -8,23 +8,18 @@ import shlex
 import subprocess
 import sys
 from argparse import Namespace
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
 from scaling.jobs import REPOSITORY
 
-ANY_CODE = range(-255, 256)  # for jobs that count if they leave metrics, such as diverged training
 GRACE_SECONDS = 5  # for a launcher to end its ranks
 CLUSTER_NUMBERS = itertools.count()
 
 
 class RunFailed(Exception):
     """A program is missing, failed or exceeded its time limit."""
-
-
-class NoMetrics(RunFailed):
-    """A job ended without writing its metrics."""
 
 
 @contextlib.contextmanager
@@ -52,8 +47,8 @@ def failure(ended: subprocess.CompletedProcess[str]) -> str:
     return f"`{ended.args}` ended with exit code {ended.returncode}: {message}"
 
 
-def run(options: Namespace, command: Sequence[object], codes: Container[int] = (0,), **settings: Any) -> subprocess.CompletedProcess[str]:
-    """Runs a command that must end within --limit, with one of the exit codes."""
+def run(options: Namespace, command: Sequence[object], **settings: Any) -> subprocess.CompletedProcess[str]:
+    """Runs a command that must end within --limit, with exit code 0."""
     line = shlex.join(map(str, command))
     with started(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **settings) as process:
         try:
@@ -61,7 +56,7 @@ def run(options: Namespace, command: Sequence[object], codes: Container[int] = (
         except subprocess.TimeoutExpired as expired:
             raise RunFailed(f"`{line}` did not end within {options.limit:g} s (--limit)") from expired
     ended = subprocess.CompletedProcess(line, process.returncode, output, errors)
-    if ended.returncode not in codes:
+    if ended.returncode != 0:
         raise RunFailed(failure(ended))
     return ended
 
@@ -85,20 +80,20 @@ def on_ranks(options: Namespace, ranks: int) -> list[object]:
     return [*options.launcher, "-n", ranks] if options.launcher else []
 
 
-def metrics_of(options: Namespace, command: Sequence[object], codes: Container[int] = (0,), option: str = "--metrics") -> Any:
+def metrics_of(options: Namespace, command: Sequence[object], option: str = "--metrics") -> Any:
     """Runs a command that writes JSON to the file given with `option`."""
     file = options.work / "metrics.json"
     file.unlink(missing_ok=True)
-    ended = run(options, [*command, option, file], codes)
+    ended = run(options, [*command, option, file])
     try:
         return json.loads(file.read_text(encoding="utf-8"))
     except (OSError, ValueError) as error:
-        raise NoMetrics(f"no metrics: {failure(ended)}") from error
+        raise RunFailed(f"no metrics: {failure(ended)}") from error
 
 
-def run_job(options: Namespace, ranks: int, name: str, *words: object, codes: Container[int] = (0,)) -> Any:
+def run_job(options: Namespace, ranks: int, name: str, *words: object) -> Any:
     """The metrics of one of our programs on so many ranks."""
-    return metrics_of(options, [*on_ranks(options, ranks), program(options, name), *words, "--quiet"], codes)
+    return metrics_of(options, [*on_ranks(options, ranks), program(options, name), *words, "--quiet"])
 
 
 def generate(options: Namespace, spec: str, file: object) -> None:

@@ -1,6 +1,6 @@
-"""Markdown tables, whole or row by row as they are measured, and the files that keep them."""
+"""Markdown tables, row by row as they are measured, and the files that keep them."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from pathlib import Path
 
 
@@ -8,17 +8,9 @@ def row_text(cells: Iterable[object]) -> str:
     return "| " + " | ".join(map(str, cells)) + " |"
 
 
-def markdown_table(headings: Sequence[object], rows: Iterable[Sequence[object]]) -> str:
-    """A table with aligned columns."""
-    cells = [[str(cell) for cell in row] for row in (headings, *rows)]
-    widths = [max(map(len, column)) for column in zip(*cells)]
-    lines = [row_text(cell.ljust(width) for cell, width in zip(row, widths)) for row in cells]
-    lines.insert(1, "|" + "|".join("-" * (width + 2) for width in widths) + "|")
-    return "\n".join(lines)
-
-
 def print_head(*headings: object) -> None:
-    print(markdown_table(headings, []), flush=True)
+    print(row_text(headings))
+    print("|---" * len(headings) + "|", flush=True)
 
 
 def print_row(*cells: object) -> None:

@@ -1,7 +1,6 @@
 """Studies on simulated clusters. They need SimGrid (libsimgrid-dev) and the preset `simulated`."""
 
 import contextlib
-import csv
 import math
 import os
 import pathlib
@@ -11,7 +10,7 @@ import statistics
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from runner.benchmark import ROUNDS, Benchmark, Option, UsageError, absolute
+from runner.benchmark import ROUNDS, Benchmark, Option, UsageError
 from runner.launch import metrics_of, on_ranks, program, run, shell, virtual_hosts
 from runner.rounds import medians
 from runner.tables import print_head, print_row, size_text
@@ -22,24 +21,6 @@ KIB, MIB = 1 << 10, 1 << 20
 LINK = 1.25e9  # bytes a second, unless a study names a rate
 GRAPH_JOBS = ["pagerank --iterations 5", "bfs --source {hub}", "wcc"]
 GRAPH_HEADINGS = ["PageRank, 5 rounds (ms)", "BFS (ms)", "components (ms)"]
-
-
-@contextlib.contextmanager
-def table(options, name, *headings):
-    """Gives a function that prints a row; with --results the rows also go to NAME.csv."""
-    rows = [headings]
-    print_head(*headings)
-
-    def add(*cells):
-        rows.append(cells)
-        print_row(*cells)
-
-    yield add
-    print()
-    if options.results:
-        options.results.mkdir(parents=True, exist_ok=True)
-        with open(options.results / f"{name}.csv", "w", encoding="utf-8", newline="") as file:
-            csv.writer(file).writerows(rows)
 
 
 def simulated(hosts, *settings):
@@ -112,90 +93,52 @@ def allreduce(options):
     flat = options.ranks_per_host == 1
     names = ["naive_ring", "reduce_broadcast", "all_to_all", "all_to_all_2d", "recursive_doubling", "halving_doubling",
              "binomial_trees", "chunked_ring", *["hierarchical"] * (not flat)]
-    with table(options, "allreduce" if flat else "nodes", "hosts", "bytes", *names, "automatic takes", "its time / best") as add:
-        for hosts in options.hosts or (4, 16, 24, 64, 256, 1024):
-            ranks = hosts * options.ranks_per_host
-            start = simulated(hosts, "--ranks-per-host", options.ranks_per_host, "--free-computing")
-            for size, chosen in choices_of_automatic(options, start):
-                fits = ranks * size <= options.bytes
-                if not fits and not flat:  # ranks of a host would be too fast beside the slower links
-                    break
-                true_size = fits or size <= MIB
-                affordable = [name for name in names
-                              if name == chosen or messages_of(name, ranks, size if true_size else 0) <= options.messages]
-                seconds = all_reduces(options, start, affordable, size) if true_size else all_reduces_in_small(options, hosts, affordable, size)
-                bound = least_seconds(hosts, ranks, size)
-                add(hosts, size_text(size) + "*" * (not true_size),
-                    *(milliseconds(seconds[name]) if name in seconds else f"> {milliseconds(bound)}" for name in names),
-                    chosen, f"{seconds[chosen] / min(seconds.get(name, bound) for name in names):.2f}")
-
-
-def textbook(options):
-    link = 125e6  # bytes a second
-    with table(options, "textbook", "hosts", "bytes", "naive (s)", "m d/b", "chunked (s)", "2(m-1)/m d/b", "times faster") as add:
-        for hosts in options.hosts or (4, 16, 64, 256, 1024):
-            size = min(8 * MIB, (2 << 30) // hosts)  # all ranks are in one process
-            found = all_reduces(options, simulated(hosts, "--rate", "1gbit", "--free-computing"), ["naive_ring", "chunked_ring"], size)
-            naive, chunked = found["naive_ring"], found["chunked_ring"]
-            add(hosts, size_text(size), f"{naive:.3g}", f"{hosts * size / link:.3g}", f"{chunked:.3g}",
-                f"{2 * (hosts - 1) / hosts * size / link:.3g}", f"{naive / chunked:.1f}")
+    print_head("hosts", "bytes", *names, "automatic takes", "its time / best")
+    for hosts in options.hosts or (4, 16, 24, 64, 256, 1024):
+        ranks = hosts * options.ranks_per_host
+        start = simulated(hosts, "--ranks-per-host", options.ranks_per_host, "--free-computing")
+        for size, chosen in choices_of_automatic(options, start):
+            fits = ranks * size <= options.bytes
+            if not fits and not flat:  # ranks of a host would be too fast beside the slower links
+                break
+            true_size = fits or size <= MIB
+            affordable = [name for name in names
+                          if name == chosen or messages_of(name, ranks, size if true_size else 0) <= options.messages]
+            seconds = all_reduces(options, start, affordable, size) if true_size else all_reduces_in_small(options, hosts, affordable, size)
+            bound = least_seconds(hosts, ranks, size)
+            print_row(hosts, size_text(size) + "*" * (not true_size),
+                      *(milliseconds(seconds[name]) if name in seconds else f"> {milliseconds(bound)}" for name in names),
+                      chosen, f"{seconds[chosen] / min(seconds.get(name, bound) for name in names):.2f}")
 
 
 def graphs(options):
     failed = False
-    with table(options, "graphs", "scaling", "hosts", "scale", *GRAPH_HEADINGS, "bits of one real rank") as add:
-        for scaling in ("strong", "weak"):
-            for hosts in options.hosts or (8, 32, 256):
-                scale = 16 if scaling == "strong" else 12 + round(math.log2(hosts))
-                if scaling == "weak" and scale > options.largest_scale:
-                    break
-                found, results = graph_jobs(options, simulated(hosts), f"kron:scale={scale}")
-                same = results == graph_jobs(options, [], f"kron:scale={scale}")[1]
-                add(scaling, hosts, scale, *(milliseconds(job["run_seconds"]) for job in found), "yes" if same else "NO")
-                failed |= not same
+    print_head("scaling", "hosts", "scale", *GRAPH_HEADINGS, "bits of one real rank")
+    for scaling in ("strong", "weak"):
+        for hosts in options.hosts or (8, 32, 256):
+            scale = 16 if scaling == "strong" else 12 + round(math.log2(hosts))
+            if scaling == "weak" and scale > options.largest_scale:
+                break
+            found, results = graph_jobs(options, simulated(hosts), f"kron:scale={scale}")
+            same = results == graph_jobs(options, [], f"kron:scale={scale}")[1]
+            print_row(scaling, hosts, scale, *(milliseconds(job["run_seconds"]) for job in found), "yes" if same else "NO")
+            failed |= not same
     return int(failed)
-
-
-def techniques(options):
-    plain = {"--partition": "hash", "--hub-threshold": "off", "--overlap-exchange": "off", "--compress-exchange": "off"}
-    changes = [{}, {"--partition": "fennel"}, {"--hub-threshold": "auto"}, {"--overlap-exchange": "on"}, {"--compress-exchange": "on"}]
-    with table(options, "techniques", "graph", "hosts", "with", *GRAPH_HEADINGS, "MB sent") as add:
-        for graph in ("kron:scale=16", "smallworld:n=65536,k=16,p=0.05"):
-            for hosts in options.hosts or (8, 64):
-                for change in changes:
-                    words = [word for option in (plain | change).items() for word in option]
-                    found, _ = graph_jobs(options, simulated(hosts, "--rate", "1gbit"), graph, *words)
-                    add(graph.split(":", maxsplit=1)[0], hosts, "".join(f"`{name} {value}`" for name, value in change.items()),
-                        *(milliseconds(job["run_seconds"]) for job in found), f"{sum(job['bytes_sent'] for job in found) / 1e6:.1f}")
-
-
-def tree(options):
-    # A tree of 2^30 vertices does not fit. One of 2^24 takes its place, on links that are as much slower.
-    jobs = [("tree of 2^30", f"tree:n={1 << 24}", 0, 64), ("kron:scale=18", "kron:scale=18", hub_of(options, "kron:scale=18"), 1)]
-    with table(options, "tree", "graph", "hosts", "supersteps", "shortest paths (ms)", "computing", "network") as add:
-        for name, graph, source, shrink in jobs:
-            job = ["sssp", "--source", source, "--generate", graph, "--compress-exchange", "off", "--overlap-exchange", "off"]
-            one_rank = job_after(options, [], "pregel", *job, "--threads", 1, "--repeat", 3)["run_seconds"]
-            for hosts in options.hosts or (50, 200, 800):
-                start = simulated(hosts, "--rate", f"{1000 / shrink}mbit", "--latency", "50us", "--free-computing")
-                found = job_after(options, start, "pregel", *job)
-                computing, network = one_rank * shrink / hosts, found["run_seconds"]
-                add(name, hosts, found["supersteps"], *map(milliseconds, (computing + network, computing, network)))
 
 
 def training(options):
     job = ["logistic", "--data", "synthetic:logistic,rows=16384,features=32", "--batch", 8, "--gradients", 10, "--loss-sample", 0]
-    with table(options, "training", "workers", "strategy", "slowest worker / median", "gradients a second", "test loss") as add:
-        for workers in options.hosts or (64, 128, 256, 512):
-            draw = random.Random(1)
-            factors = [draw.paretovariate(2) for _ in range(workers)]
-            slow = [word for worker, factor in enumerate(factors) for word in ("--straggler", f"{worker}:{factor:.3f}")]
-            for strategy in ("sync", "ssp --staleness 3", f"sync --backup {workers // 16}", "gossip"):
-                hosts = workers + (strategy != "gossip")  # a server
-                found = job_after(options, simulated(hosts, "--free-computing"), "pstrain", *job, "--strategy", *strategy.split(),
-                                  "--gradient-seconds", 0.001, *slow)
-                add(workers, f"`{strategy}`", f"{max(factors) / statistics.median(factors):.1f}",
-                    f"{found['gradients'] / found['train_seconds']:.0f}", f"{found['test_loss']:.3f}")
+    print_head("workers", "strategy", "slowest worker / median", "gradients a second", "test loss")
+    for workers in options.hosts or (64, 128, 256, 512):
+        draw = random.Random(1)
+        factors = [draw.paretovariate(2) for _ in range(workers)]
+        slow = [word for worker, factor in enumerate(factors) for word in ("--straggler", f"{worker}:{factor:.3f}")]
+        for strategy in ("sync", "ssp --staleness 3", f"sync --backup {workers // 16}", "gossip"):
+            hosts = workers + (strategy != "gossip")  # a server
+            found = job_after(options, simulated(hosts, "--free-computing"), "pstrain", *job, "--strategy", *strategy.split(),
+                              "--gradient-seconds", 0.001, *slow)
+            print_row(workers, f"`{strategy}`", f"{max(factors) / statistics.median(factors):.1f}",
+                      f"{found['gradients'] / found['train_seconds']:.0f}", f"{found['test_loss']:.3f}")
 
 
 def bits_of_training(options):
@@ -209,31 +152,6 @@ def bits_of_training(options):
     failed = predictions[0] != predictions[1]
     print(f"64 simulated workers give the bits of 2 real ranks: {'NO' if failed else 'yes'}")
     return int(failed)
-
-
-def time_with_failures(work, interval, checkpoint, restart, mtbf, draw):
-    """Seconds for `work` seconds of computing, where failures come at random and also hit checkpoints and restarts."""
-    total = 0.0
-    for _ in range(round(work / interval)):
-        needed = interval + checkpoint
-        while (failure := draw.expovariate(1 / mtbf)) < needed:
-            total += failure
-            needed = restart + interval + checkpoint
-        total += needed
-    return total / (round(work / interval) * interval) * work
-
-
-def intervals(options):
-    checkpoint, restart, host_mtbf, work = 60.0, 120.0, 365 * 86400.0, 3e8
-    with table(options, "intervals", "hosts", "time between failures (s)", "Young's interval (s)", "Daly's (s)",
-               "time lost: a quarter of Young's", "half", "Young's", "Daly's", "twice", "four times") as add:
-        for hosts in options.hosts or (100, 1000, 10000):
-            mtbf, draw = host_mtbf / hosts, random.Random(hosts)
-            young, ratio = math.sqrt(2 * checkpoint * mtbf), checkpoint / (2 * mtbf)
-            daly = young * (1 + math.sqrt(ratio) / 3 + ratio / 9) - checkpoint  # Daly 2006, equation 37
-            lost = [time_with_failures(work, interval, checkpoint, restart, mtbf, draw) / work - 1
-                    for interval in (young / 4, young / 2, young, daly, 2 * young, 4 * young)]
-            add(hosts, f"{mtbf:.0f}", f"{young:.0f}", f"{daly:.0f}", *(f"{share:.1%}" for share in lost))
 
 
 @contextlib.contextmanager
@@ -273,43 +191,36 @@ def validation(options):
         found, _ = graph_jobs(options, start, options.graph, *plain, "--repeat", 3)
         return works | {job["algorithm"]: job["run_seconds"] for job in found}
 
-    with table(options, "validation", "links", "hosts", "work", "simulated (ms)", "virtual hosts (ms)", "error") as add:
-        for megabits in options.rates:
-            links, burst = f"{megabits}mbit", max(16, megabits * 16 // 200)  # KiB: what a link carries in 0.65 ms
-            with plain_virtual_hosts(links, max(sizes), burst) as launcher, plain_virtual_hosts("100gbit", 2, burst) as unlimited:
-                rate = 4 * MIB / ping_pong(options, launcher, 2, 4 * MIB, 5)
-                for hosts in sizes:
-                    # The machine's speed varies, so each round measures the processor's costs anew, before its jobs.
-                    simulation, measured = medians(options.rounds, [
-                        lambda: seconds_of(simulation_of(options, launcher, hosts, rate, unlimited)),
-                        lambda: seconds_of([*launcher, "--hosts", hosts])])
-                    for work, predicted, real in zip(measured, simulation.values(), measured.values()):
-                        add(links, hosts, work, milliseconds(predicted), milliseconds(real), f"{predicted / real - 1:+.0%}")
+    print_head("links", "hosts", "work", "simulated (ms)", "virtual hosts (ms)", "error")
+    for megabits in options.rates:
+        links, burst = f"{megabits}mbit", max(16, megabits * 16 // 200)  # KiB: what a link carries in 0.65 ms
+        with plain_virtual_hosts(links, max(sizes), burst) as launcher, plain_virtual_hosts("100gbit", 2, burst) as unlimited:
+            rate = 4 * MIB / ping_pong(options, launcher, 2, 4 * MIB, 5)
+            for hosts in sizes:
+                # The machine's speed varies, so each round measures the processor's costs anew, before its jobs.
+                simulation, measured = medians(options.rounds, [
+                    lambda: seconds_of(simulation_of(options, launcher, hosts, rate, unlimited)),
+                    lambda: seconds_of([*launcher, "--hosts", hosts])])
+                for work, predicted, real in zip(measured, simulation.values(), measured.values()):
+                    print_row(links, hosts, work, milliseconds(predicted), milliseconds(real), f"{predicted / real - 1:+.0%}")
 
 
 def build(options):
-    if options.builds and options.study != "intervals":
+    if options.builds:
         if not shutil.which("smpicxx"):
             raise UsageError("SimGrid is not installed (Debian: libsimgrid-dev)")
         shell("build_preset", "simulated")
         shell("build_preset", options.preset, "pregel", "pstrain", "ringbench")
-    if "SUPERSTEP_BIN_DIR" in os.environ and options.preset:  # simulated.sh builds the preset, but measures these
-        options.bin = absolute(os.environ["SUPERSTEP_BIN_DIR"])
 
 
 BENCHMARK = Benchmark(__doc__, {
     allreduce: "every algorithm on many hosts and sizes; --ranks-per-host 4 for the node-aware one",
-    textbook: "the naive and the chunked ring beside their formulas",
     graphs: "PageRank, BFS and components: strong and weak scaling, compared bit by bit with one real rank",
-    techniques: "partitions, vertex cut, overlapped and compressed exchange",
-    tree: "shortest paths on a binary tree, as in the Pregel paper, and on a Kronecker graph (half an hour, 11 GB)",
     training: "strategies with workers whose speeds have a long tail",
     bits_of_training: "64 simulated workers against the same on 2 real ranks",
-    intervals: "checkpoint intervals against simulated failures; needs no SimGrid",
     validation: "simulated against virtual hosts; needs root",
 }, "", [
     Option("--hosts", None, "instead of the study's own: 4,16,64", type=numbers),
-    Option("--results", None, "directory for the tables as CSV, for scripts/plots/simulated.py", type=absolute),
     Option("--ranks-per-host", 1, "of allreduce"),
     Option("--messages", 150000, "allreduce gives a lower bound for calls with more"),
     Option("--bytes", 256 * MIB, "allreduce shrinks vectors that have more on all ranks together"),

@@ -50,5 +50,7 @@ for words in "--hosts 0 ringbench" "--rate fast ringbench" "--topology mesh ring
 done
 
 [ "${1:-}" != --quick ] || exit 0
-"$repository/benchmarks/scaling/simulated.sh" graphs --hosts 7,32 --largest-scale 16 || fail "graphs"
-"$repository/benchmarks/scaling/simulated.sh" bits_of_training || fail "training"
+source "$repository/scripts/lib/mpi_env.sh"
+study() { "$repository/benchmarks/run.py" simulated --preset release "$@"; }
+study graphs --hosts 7,32 --largest-scale 16 || fail "graphs"
+study bits_of_training || fail "training"

@@ -1,7 +1,7 @@
 """Which calls repay the conversion of their graph. NetworkX asks when it chooses by `backend_priority`.
 
 Converting costs about two of NetworkX's searches, and a run of a kernel a few milliseconds on any graph. The listed
-functions are well over twice as fast with the conversion (benchmarks/run_python.sh networkx).
+functions are well over twice as fast with the conversion (benchmarks/run.py python networkx).
 """
 
 from __future__ import annotations

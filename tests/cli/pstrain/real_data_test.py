@@ -1,4 +1,4 @@
-"""Real data: what pstrain's defaults reach in seconds. The network takes longer: benchmarks/run_training.sh."""
+"""Real data: what pstrain's defaults reach in seconds."""
 
 import unittest
 

@@ -15,7 +15,7 @@ sys.path.insert(0, str(REPOSITORY / "benchmarks"))
 from run import REGISTRY
 from runner.rounds import alternate, medians
 
-LIBRARIES = ("duckdb", "igraph", "networkit", "numpy", "pandas", "pyarrow", "scipy.sparse", "superstep", "superstep.torch", "torch",
+LIBRARIES = ("duckdb", "networkit", "numpy", "pandas", "pyarrow", "scipy.sparse", "superstep", "superstep.torch", "torch",
              "torch.distributed")
 
 
@@ -39,56 +39,45 @@ class Rounds(CliTest):
 
 class Command(CliTest):
 
-    def output_of(self, script: str, *words: str, code: int = 0) -> str:
-        ended = subprocess.run([REPOSITORY / "benchmarks" / script, *words], capture_output=True, text=True, timeout=30, check=False)
+    def output_of(self, *words: str, code: int = 0) -> str:
+        ended = subprocess.run([REPOSITORY / "benchmarks/run.py", *words], capture_output=True, text=True, timeout=30, check=False)
         self.assertEqual(ended.returncode, code, ended.stderr)
         self.assertNotIn("Traceback", ended.stderr)
         return ended.stdout + ended.stderr
 
-    def with_pstrain(self, script: str, *words: str, code: int = 1) -> str:
+    def with_pregel(self, script: str, *words: str, code: int = 1) -> str:
         """Runs a study on a shell script in place of the program."""
-        (self.work / "pstrain").write_text(f"#!/bin/bash\n{script}\n", encoding="utf-8")
-        (self.work / "pstrain").chmod(0o755)
-        return self.output_of("run.py", "parallel", "bubble", "--bin", str(self.work), "--launcher", "", *words, code=code)
+        (self.work / "pregel").write_text(f"#!/bin/bash\n{script}\n", encoding="utf-8")
+        (self.work / "pregel").chmod(0o755)
+        return self.output_of("recovery", "recovery", "--rounds", "1", "--bin", str(self.work), "--launcher", "", *words, code=code)
 
     def test_metrics_become_a_table(self) -> None:
-        table = self.with_pstrain("""echo '{"parallel": {"bubble": 0.3, "bubble_predicted": 0.2}}' > "${!#}" """, code=0)
-        self.assertIn("| 4 | `1f1b` | 0.300 | 0.200 | 1.50 |", table)
+        table = self.with_pregel("""echo '{"recoveries": [{"detect_seconds": 0.1, "restore_seconds": 0.2}]}' > "${!#}" """, code=0)
+        self.assertIn("| memory | 0.100 | 0.200 | 0.300 | <= 0.5 |", table)
 
     def test_failing_job(self) -> None:
-        message = self.with_pstrain("echo 'pstrain: error: no rows' >&2; echo banner >&2; exit 4")
-        self.assertRegex(message, "run.py parallel: error: `.*pstrain mlp .*` ended with exit code 4: pstrain: error: no rows\n")
+        message = self.with_pregel("echo 'pregel: error: no rows' >&2; echo banner >&2; exit 4")
+        self.assertRegex(message, "run.py recovery: error: `.*pregel pagerank .*` ended with exit code 4: pregel: error: no rows\n")
 
     def test_job_without_metrics(self) -> None:
-        self.assertIn("error: no metrics", self.with_pstrain("true"))
+        self.assertIn("error: no metrics", self.with_pregel("true"))
 
     def test_hanging_job_is_ended(self) -> None:
-        self.assertIn("did not end within 1 s", self.with_pstrain('echo $$ > "$0.pid"; exec sleep 60', "--limit", "1"))
+        self.assertIn("did not end within 1 s", self.with_pregel('echo $$ > "$0.pid"; exec sleep 60', "--limit", "1"))
         with self.assertRaises(ProcessLookupError):
-            os.kill(int((self.work / "pstrain.pid").read_text(encoding="ascii")), 0)
+            os.kill(int((self.work / "pregel.pid").read_text(encoding="ascii")), 0)
 
     def test_refusals(self) -> None:
-        self.assertIn("pregel is not built", self.output_of("run_async.sh", "--skip-build", "modes", "--bin", str(self.work), code=1))
-        self.assertIn("no benchmark 'absent'", self.output_of("run.py", "absent", code=2))
-        self.assertIn("at least 1", self.output_of("run.py", "async", "modes", "--rounds", "0", code=2))
-        self.assertIn("--data must name", self.output_of("run.py", "training", "--data", str(self.work), code=2))
-
-    def test_data_beside_the_repository(self) -> None:
-        code = "from runner.benchmark import DATA; print(DATA.settings['default'])"
-        for variable, wanted in ("", REPOSITORY.parent / "shared/data"), ("/sets", "/sets"):
-            found = subprocess.check_output([sys.executable, "-B", "-c", code], cwd=REPOSITORY / "benchmarks", text=True,
-                                            env={**os.environ, "SUPERSTEP_TEST_DATA": variable})
-            self.assertEqual(found, f"{wanted}\n")
-
-    def test_table_of_stored_trainings(self) -> None:
-        for problem in "a9a", "cnn":
-            (self.work / f"{problem}-sync.json").write_text('{"test_accuracy": 0.85, "train_seconds": 12.2}', encoding="ascii")
-        words = [str(REPOSITORY / "benchmarks/training_table.py"), str(self.work), "--problems", "a9a", "cnn", "--strategies"]
-        self.assertRegex(self.output_of(sys.executable, *words, "sync"), r"\| sync +\| 0.8500 +\| 0.8500 \(12\) +\|")
-        self.assertIn("a9a-ssp.json", self.output_of(sys.executable, *words, "ssp", code=2))
+        self.assertIn("pregel is not built", self.output_of("recovery", "recovery", "--bin", str(self.work), code=1))
+        self.assertIn("no benchmark 'absent'", self.output_of("absent", code=2))
+        self.assertIn("at least 1", self.output_of("ring", "--rounds", "0", code=2))
+        with mock.patch.dict(sys.modules, numpy=mock.MagicMock()), contextlib.redirect_stderr(io.StringIO()) as errors, \
+                self.assertRaisesRegex(SystemExit, "2"):
+            importlib.import_module("sparse_learning").BENCHMARK.main(["generate", str(self.work)])
+        self.assertIn("exists; name a new directory", errors.getvalue())
 
     def test_every_benchmark_is_listed_and_has_help(self) -> None:
-        self.assertEqual([line.split()[0] for line in self.output_of("run.py", "--list").splitlines()], list(REGISTRY))
+        self.assertEqual([line.split()[0] for line in self.output_of("--list").splitlines()], list(REGISTRY))
         with mock.patch.dict(sys.modules, {name: mock.MagicMock() for name in LIBRARIES}):
             for name, (module, _) in REGISTRY.items():
                 with self.subTest(name):
@@ -96,7 +85,7 @@ class Command(CliTest):
 
     def help_of(self, name: str, module: str) -> str:
         if module.endswith(".py"):
-            return self.output_of("run.py", name, "--help")
+            return self.output_of(name, "--help")
         with contextlib.redirect_stdout(io.StringIO()) as output, self.assertRaises(SystemExit):
             importlib.import_module(module).BENCHMARK.main(["--help"])
         return output.getvalue()
