@@ -54,10 +54,10 @@ stage_includes() {
 }
 
 stage_nfs() { scripts/drills/nfs.sh; }
-stage_small_machine() { scripts/drills/small_machine.sh; }
-stage_chaos() { build_preset release && scripts/drills/chaos.py schedules --seeds 2300; }
-stage_chaos_kills() { build_preset release && scripts/drills/chaos.py kills; }
-stage_simulation() { scripts/drills/simulation.sh; }
+stage_small_machine() { tests/drills/small_machine.sh; }
+stage_chaos() { build_preset release && tests/chaos/chaos.py schedules --seeds 2300; }
+stage_chaos_kills() { build_preset release && tests/chaos/chaos.py kills; }
+stage_simulation() { tests/drills/simulation.sh; }
 stage_asan() { scripts/test.sh --preset asan --all; }
 stage_fuzz() { scripts/fuzz.sh --preset asan 400; }
 stage_fuzz_coverage() { scripts/fuzz.sh --coverage 20; }

@@ -1,4 +1,4 @@
-# Hostile schedules: a library to preload (chaos.cpp), and what scripts/drills/chaos.py runs under it. The library would come
+# Hostile schedules: a library to preload (chaos.cpp), and what chaos.py runs under it. The library would come
 # before a sanitizer's own.
 if(CMAKE_BUILD_TYPE MATCHES "^(Asan|Tsan)$")
   return()
@@ -20,11 +20,11 @@ set_target_properties(planted_faults PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 list(JOIN SUPERSTEP_MPI_LAUNCHER_FLAGS " " flags)
-set(chaos ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/chaos.py --build ${CMAKE_BINARY_DIR}
+set(chaos ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/chaos.py --build ${CMAKE_BINARY_DIR}
   --launcher "${MPIEXEC_EXECUTABLE} ${flags}")
 superstep_program_test(NAME chaos.planted_faults COMMAND ${chaos} planted TARGETS superstep_chaos planted_faults CORES 4 LABELS chaos)
 superstep_program_test(NAME chaos.schedules COMMAND ${chaos} schedules --seeds 10 TARGETS all CORES 3 LABELS chaos)
 superstep_program_test(NAME chaos.kills COMMAND ${chaos} kills --seeds 4 TARGETS all CORES 3 LABELS chaos)
 superstep_program_test(NAME every_call TARGETS superstep_strike pregel pstrain supervise TIMEOUT 300 CORES 4 LABELS ulfm versions chaos
-  COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/drills/every_call.py --build ${CMAKE_BINARY_DIR}
+  COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/every_call.py --build ${CMAKE_BINARY_DIR}
     --launcher "${MPIEXEC_EXECUTABLE} ${flags}" --sample 2)

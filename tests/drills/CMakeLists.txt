@@ -1,4 +1,4 @@
-# Short runs of scripts/drills: whole jobs that lose ranks. They start programs as a user does, without the launcher prefix that
+# Short runs of the drills: whole jobs that lose ranks. They start programs as a user does, without the launcher prefix that
 # instrumented builds need.
 if(CMAKE_BUILD_TYPE MATCHES "Asan|Tsan|Coverage")
   return()
@@ -13,7 +13,7 @@ function(superstep_drill name script)
   endif()
   superstep_program_test(NAME drill.${name} TIMEOUT 300 CORES 2 LABELS drill ${arg_LABELS} TARGETS ${drilled_programs}
     COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/in_build.sh ${CMAKE_BINARY_DIR} ${mpi}
-      ${PROJECT_SOURCE_DIR}/scripts/drills/${script} ${arg_UNPARSED_ARGUMENTS})
+      ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${arg_UNPARSED_ARGUMENTS})
   set_tests_properties(drill.${name} PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()
 
@@ -52,8 +52,8 @@ set_tests_properties(drill.freeze drill.freeze_in_training drill.watch_a_recover
 if(CMAKE_BINARY_DIR STREQUAL ${PROJECT_SOURCE_DIR}/build/release)
   set(as_a_user env -u CMAKE_CXX_COMPILER_LAUNCHER -u OMPI_MCA_btl)
   superstep_program_test(NAME drill.failure_matrix TIMEOUT 2400 CORES 2 LABELS drill slurm TARGETS programs
-    COMMAND ${as_a_user} ${PROJECT_SOURCE_DIR}/scripts/drills/failure_matrix.sh --sample 4)
+    COMMAND ${as_a_user} ${CMAKE_CURRENT_SOURCE_DIR}/failure_matrix.sh --sample 4)
   superstep_program_test(NAME drill.simulation TIMEOUT 1200 LABELS drill
-    COMMAND ${as_a_user} ${PROJECT_SOURCE_DIR}/scripts/drills/simulation.sh --quick)
+    COMMAND ${as_a_user} ${CMAKE_CURRENT_SOURCE_DIR}/simulation.sh --quick)
   set_tests_properties(drill.failure_matrix drill.simulation PROPERTIES SKIP_RETURN_CODE 77 RUN_SERIAL ON)
 endif()

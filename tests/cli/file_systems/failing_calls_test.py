@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from faulty import calls_of, run_faulty
 from superstep_cli import REPOSITORY, UNFINISHED, CliTest, main
 
-sys.path.append(str(REPOSITORY / "scripts/drills/lib"))
+sys.path.append(str(REPOSITORY / "tests/drills/lib"))
 from checkpoint_files import verified
 
 # An error, and whether it outlasts all retries.

@@ -2,7 +2,7 @@
 
 Needs Chromium, its driver and Selenium for Python (Debian: chromium chromium-driver python3-selenium); skipped without.
 In place: where ranks are launched with ULFM, or SUPERSTEP_ULFM_LAUNCHER has the words that do so, to be followed by the
-number of ranks and the command (scripts/drills/watch_a_recovery.sh).
+number of ranks and the command (tests/drills/watch_a_recovery.sh).
 SUPERSTEP_SCREENSHOT=FILE.png in the environment keeps a picture of the page after the recovery.
 """
 
@@ -177,7 +177,7 @@ class BrowserTest(CliTest):
             self.browser.save_screenshot(os.environ["SUPERSTEP_SCREENSHOT"])
         self.check_console()
 
-    @unittest.skipUnless(ULFM_LAUNCHER, "ranks are not launched with ULFM here: scripts/drills/watch_a_recovery.sh does")
+    @unittest.skipUnless(ULFM_LAUNCHER, "ranks are not launched with ULFM here: tests/drills/watch_a_recovery.sh does")
     def test_the_survivors_go_on_in_place(self):
         """First a rank that only computes dies, then the one that serves the page."""
         program = "pregel" if "SUPERSTEP_ULFM_LAUNCHER" in os.environ else BIN / "pregel"

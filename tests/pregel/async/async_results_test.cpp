@@ -57,7 +57,7 @@ TEST(AsyncRanks, AreExactOnJoinedStarsUnderEverySchedule) {
   for (const Schedule schedule : kSchedules) EXPECT_TRUE(form.agrees(form.run({.schedule = schedule})));
 }
 
-// SUPERSTEP_DELAYED_RUNS asks for more runs (scripts/drills/delay_messages.sh).
+// SUPERSTEP_DELAYED_RUNS asks for more runs (tests/drills/delay_messages.sh).
 TEST(AsyncDelays, RunsEndWithTheRightResult) {
   const char* const asked = std::getenv("SUPERSTEP_DELAYED_RUNS");
   const std::uint64_t runs = asked != nullptr ? std::stoull(asked) : 10;

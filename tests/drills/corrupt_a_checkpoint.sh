@@ -5,7 +5,7 @@
 # run. When all checkpoints are damaged it must end with exit code 1 and one line; when all indexes are missing nothing
 # was ever committed, and it starts from the start.
 #
-#   scripts/drills/corrupt_a_checkpoint.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
+#   tests/drills/corrupt_a_checkpoint.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
 #
 #   --recovery relaunch|in-place|all   relaunch: the job has ended, and is resumed on one rank less; in-place: the damage
 #                        is done while it runs, and then a rank dies (default all)

@@ -3,7 +3,7 @@
 # lies on the disk is whole; and the job goes on from it, with the same bytes as the undisturbed run: by hand with
 # --resume on a random number of ranks from 1 to P + 1, and by supervise, in turn.
 #
-#   scripts/drills/kill_the_whole_job.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
+#   tests/drills/kill_the_whole_job.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
 #
 #   --recovery relaunch|in-place|all   relaunch: with this machine's MPI; in-place: the same with an MPI that survives
 #                        deaths (default all)

@@ -2,7 +2,7 @@
 # Crosses launchers, events and programs on three nodes, with the default options of supervise and the batch scripts.
 # All events come from outside. Needs root.
 #
-#   scripts/drills/failure_matrix.sh [--clusters A,B] [--launchers A,B] [--events A,B] [--programs A,B] [--sample N]
+#   tests/drills/failure_matrix.sh [--clusters A,B] [--launchers A,B] [--events A,B] [--programs A,B] [--sample N]
 #
 #   --clusters    hosts (virtual_cluster.sh), slurm (scripts/slurm/local_slurm.sh)
 #   --launchers   openmpi4, openmpi5, ulfm (Open MPI 5 with --with-ft ulfm), srun (under Slurm only)
@@ -20,7 +20,7 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=scripts/lib/common.sh
-source "$here/../lib/common.sh"
+source "$here/../../scripts/lib/common.sh"
 
 case "${1:-}" in
   -h | --help) print_usage "$0" && exit 0 ;;

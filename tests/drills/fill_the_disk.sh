@@ -10,7 +10,7 @@
 # Each time what was on the disk before is whole, nothing temporary is left, and results have the bytes of the
 # undisturbed run. Needs root and a mount namespace; exit code 77 (skipped) without.
 #
-#   scripts/drills/fill_the_disk.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
+#   tests/drills/fill_the_disk.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
 #
 #   --recovery relaunch|in-place|all   with this machine's MPI, and with one that survives deaths (default all)
 #   --times N            each case so often (1)

@@ -2,11 +2,11 @@
 # Runs without barriers whose packets are late by random times: random graphs, algorithms, modes, schedules and flush
 # sizes. Each run must end, with the result of supersteps (ranks within 1e-6).
 #
-#   scripts/drills/delay_messages.sh [RUNS]
+#   tests/drills/delay_messages.sh [RUNS]
 #
 # RUNS (500) on each of 2, 3, 4 and 7 ranks. A job that takes more than a minute and two seconds for each run hangs.
 set -euo pipefail
-source "$(dirname "$0")/../lib/common.sh"
+source "$(dirname "$0")/../../scripts/lib/common.sh"
 source "$repository/scripts/lib/mpi_env.sh"
 
 runs=${1:-500}

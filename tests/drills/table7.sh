@@ -4,7 +4,7 @@
 # to the checkpoint of superstep 4, one superstep is computed again, and distances, supersteps (7), messages (10) and
 # wake-ups (3) are those of the undisturbed run.
 #
-#   scripts/drills/table7.sh [--recovery in-place|memory|all]      (default all)
+#   tests/drills/table7.sh [--recovery in-place|memory|all]      (default all)
 set -euo pipefail
 source "$(dirname "$0")/lib/drill.sh"
 run_drill table7 "in-place memory" "$@"

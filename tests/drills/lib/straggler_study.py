@@ -1,4 +1,4 @@
-"""The study of scripts/drills/straggler_study.sh: runs, the table, the checks."""
+"""The study of tests/drills/straggler_study.sh: runs, the table, the checks."""
 
 import argparse
 import json

@@ -3,7 +3,7 @@
 # with exit code 0 and the same bytes as the undisturbed run on the same number of ranks, report the recovery, and leave
 # no process behind.
 #
-#   scripts/drills/kill_a_rank.sh [--recovery WAY] [--times N] [--victims N] [--ranks P] [--algorithm A] [--graph SPEC]
+#   tests/drills/kill_a_rank.sh [--recovery WAY] [--times N] [--victims N] [--ranks P] [--algorithm A] [--graph SPEC]
 #
 #   --recovery in-place|memory|relaunch|all   the survivors go on from checkpoints on disk; the same from copies in each
 #                        other's memory; supervise starts the job again on fewer ranks (default all, one after the other)

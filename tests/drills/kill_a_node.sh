@@ -2,7 +2,7 @@
 # Kills all ranks of one virtual host (virtual_cluster.sh) at once. The job has nothing on disk and must go on from the
 # copies in the memory of the other hosts, not from its start. Needs root.
 #
-#   scripts/drills/kill_a_node.sh [--jobs A,B] [--layouts A,B] [--hosts H] [--times N]
+#   tests/drills/kill_a_node.sh [--jobs A,B] [--layouts A,B] [--hosts H] [--times N]
 #
 #   --jobs A,B      (all of them)
 #                     pregel      PageRank with --checkpoint-memory: the bytes of an undisturbed run

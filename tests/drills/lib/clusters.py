@@ -15,7 +15,7 @@ import tempfile
 from jobs import Failed
 
 NODES = 3
-SCRIPTS = pathlib.Path(__file__).resolve().parents[2]
+SCRIPTS = pathlib.Path(__file__).resolve().parents[3] / "scripts"
 STOPPED_ON_REQUEST = 75
 
 

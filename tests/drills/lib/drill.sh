@@ -5,7 +5,7 @@
 # with_openmpi5.sh. Relaunching works with the machine's own MPI and the release build (or SUPERSTEP_BIN_DIR). What a
 # drill does once it is there is a Python script in this directory.
 drills=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-source "$drills/../lib/common.sh"
+source "$drills/../../scripts/lib/common.sh"
 
 # run_python SCRIPT WAY ARGUMENT...: in the environment that is there.
 run_python() {
@@ -33,7 +33,7 @@ run_way() {
   elif [ "${SUPERSTEP_ULFM:-}" = 1 ]; then
     run_python "$script" "$way" "$@"
   else
-    "$drills/with_openmpi5.sh" env PYTHONDONTWRITEBYTECODE=1 python3 "$drills/lib/$script.py" --recovery "$way" "$@"
+    "$repository/scripts/drills/with_openmpi5.sh" env PYTHONDONTWRITEBYTECODE=1 python3 "$drills/lib/$script.py" --recovery "$way" "$@"
   fi
 }
 

@@ -83,7 +83,7 @@ def under_chaos(options, seed, **settings):
 
 
 def fail(what, output, again):
-    print(f"{output[-3000:]}\nFAILED: {what}; again: scripts/drills/chaos.py {again}", flush=True)
+    print(f"{output[-3000:]}\nFAILED: {what}; again: tests/chaos/chaos.py {again}", flush=True)
     return False
 
 

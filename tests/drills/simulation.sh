@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Checks the simulated build (docs/reference/simulation.md): results on many hosts, times against formulas, refusals.
 #
-#   scripts/drills/simulation.sh [--quick]
+#   tests/drills/simulation.sh [--quick]
 #
 #   --quick   ringbench alone, whose build takes a few minutes; else also the bits of graphs and of training
 #
 # Installs SimGrid if it can; exit code 77 if not.
 set -euo pipefail
-source "$(dirname "$0")/../lib/common.sh"
+source "$(dirname "$0")/../../scripts/lib/common.sh"
 case "${1:-}" in
   -h | --help) print_usage "$0"; exit 0 ;;
   --quick | "") ;;

@@ -4,7 +4,7 @@
 # ranks have not yet agreed. Each time: every checkpoint that has an index is whole, byte for byte; the one before is
 # not lost; the job goes on from there and gives the same bytes; no temporary file stays.
 #
-#   scripts/drills/kill_during_checkpoint.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
+#   tests/drills/kill_during_checkpoint.sh [--recovery WAY] [--times N] [--ranks P] [--algorithm A] [--graph SPEC]
 #
 #   --recovery in-place|relaunch|all   relaunch is by hand here, with --resume on one rank less, so that the disk can be
 #                        looked at in between (default all)

@@ -3,7 +3,7 @@
 # undisturbed run, the others with its loss. Where a worker dies in place, or a server with a replica, no acknowledged update
 # may be lost; with a dead server async and ssp train a model whose weights count the pushes of each worker.
 #
-#   scripts/drills/kill_in_training.sh [--recovery WAY] [--strategies A,B] [--victim WHO] [--freeze] [--times N]
+#   tests/drills/kill_in_training.sh [--recovery WAY] [--strategies A,B] [--victim WHO] [--freeze] [--times N]
 #
 #   --recovery in-place|memory|relaunch|all   as for kill_a_rank.sh (default all)
 #   --strategies A,B            (sync,async,ssp,local,easgd,gossip,allreduce); also pushsum and adpsgd, and the modes

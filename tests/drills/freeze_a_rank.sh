@@ -3,7 +3,7 @@
 # within --timeout + 2 seconds, the job must recover and give the same bytes as the undisturbed run, and no process,
 # stopped or not, is left behind.
 #
-#   scripts/drills/freeze_a_rank.sh [--recovery WAY] [--times N] [--timeout S] [--ranks P] [--algorithm A] [--graph SPEC]
+#   tests/drills/freeze_a_rank.sh [--recovery WAY] [--times N] [--timeout S] [--ranks P] [--algorithm A] [--graph SPEC]
 #
 #   --recovery in-place|memory|relaunch|all   as for kill_a_rank.sh (default all)
 #   --times N            blows (3)

@@ -3,7 +3,7 @@
 # get its result once, with the bytes of an undisturbed job that recomputes (pagerank: that does not). A job in place that has
 # one rank left is stopped by SIGTERM, and resumed on all.
 #
-#   scripts/drills/kill_in_a_stream.sh [--recovery in-place|relaunch|all] [--batches N] [--times N]
+#   tests/drills/kill_in_a_stream.sh [--recovery in-place|relaunch|all] [--batches N] [--times N]
 #
 #   --batches N    (200)
 #   --times N      kills (20)

@@ -2,7 +2,7 @@
 # A job on a machine that is too small for it, where the page cache cannot help. Without any option for memory, it must
 # write the bytes that it writes on this machine. The drill prints what the job has read from the disk and written to it.
 #
-#   scripts/drills/small_machine.sh [--bin DIRECTORY] [--memory MEBIBYTES] [-- ARGUMENTS OF PREGEL]
+#   tests/drills/small_machine.sh [--bin DIRECTORY] [--memory MEBIBYTES] [-- ARGUMENTS OF PREGEL]
 #
 #   --bin DIRECTORY      the programs to try (default: the release preset, which is built)
 #   --memory MEBIBYTES   of the machine, of which its kernel takes about 80 (default: 256)
@@ -12,9 +12,9 @@
 # Exit code 0 only if the results are equal; 77 on other systems.
 set -euo pipefail
 # shellcheck source=scripts/lib/common.sh
-source "$(dirname "$0")/../lib/common.sh"
+source "$(dirname "$0")/../../scripts/lib/common.sh"
 # shellcheck source=scripts/drills/lib/guest.sh
-source "$(dirname "$0")/lib/guest.sh"
+source "$repository/scripts/drills/lib/guest.sh"
 
 bin=
 memory=256
