@@ -33,7 +33,6 @@ add_subdirectory(libps)
 add_subdirectory(liblearn)
 add_subdirectory(libmonitor)
 add_subdirectory(libjobs)
-add_subdirectory(compat)
 add_subdirectory(drivers)
 
 if(SUPERSTEP_TESTS)

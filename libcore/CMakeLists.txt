@@ -1,5 +1,5 @@
 file(GLOB_RECURSE superstep_core_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
-add_library(superstep_core STATIC ${superstep_core_sources} ../compat/src/nonblocking_exchange.cpp ../compat/src/trial.cpp)
+add_library(superstep_core STATIC ${superstep_core_sources})
 add_library(Superstep::core ALIAS superstep_core)
 set_target_properties(superstep_core PROPERTIES EXPORT_NAME core)
 
@@ -66,6 +66,6 @@ superstep_unity(superstep_core EXCEPT /commit.cpp
   /log.cpp # which the drop-in replaces
   /index_trial.cpp # which the drop-in must not link
   /error.cpp /option_name.cpp /processes.cpp # which need no MPI
-  COLD run/ compat/ "files/(hdf5|own_files|manifest|folder_part|temporary_name|atomic_folder|permissions|file_system|table_logs)"
+  COLD run/ "files/(hdf5|own_files|manifest|folder_part|temporary_name|atomic_folder|permissions|file_system|table_logs)"
     "threads/(binding|core_share|cpu_quotas|memory_limits)" "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
   GROUPS src/)

@@ -1,6 +1,5 @@
 file(GLOB_RECURSE superstep_pregel_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
-add_library(superstep_pregel STATIC ${superstep_pregel_sources}
-  ../compat/src/checkpoints.cpp ../compat/src/edge_blocks.cpp ../compat/src/graph_format.cpp)
+add_library(superstep_pregel STATIC ${superstep_pregel_sources})
 # Users get libcollectives with it. The library itself needs only the routed exchange, so the program pregel builds without the rest.
 add_library(superstep_pregel_for_users INTERFACE)
 target_link_libraries(superstep_pregel_for_users INTERFACE superstep_pregel superstep_collectives)
@@ -63,7 +62,7 @@ superstep_unity(superstep_pregel EXCEPT ${alone}
     values/listed_vertices
     "async/(async_options|phases|snapshots|model/)" "algorithms/(features|options)"
     "checkpoint/stored_" partition/description exchange/network generator_spec
-    engine/rank_times prepare/graph_source compat/ "pipeline/(pipeline|step_runner|stored_step|conditions)"
+    engine/rank_times prepare/graph_source "pipeline/(pipeline|step_runner|stored_step|conditions)"
     builder/graph_plan builder/methods program/column_sources names/spellings
   # These include the engine's rank_run.hpp or worker_state.hpp.
   COLD_APART async/model/experiment "engine/(superstep_loop|traced_run)" incremental/follow "job/(migrations|try_program)" part/part_state

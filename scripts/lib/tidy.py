@@ -66,7 +66,7 @@ def batches_of(flags: dict[Path, list[str]]) -> list[list[Path]]:
     for file, words in flags.items():
         parts = file.relative_to(Path.cwd()).parts
         if file.suffix in HEADERS:
-            batches[("libps" if parts[:2] == ("compat", "private") else parts[0],)].append(file)
+            batches[(parts[0],)].append(file)
         elif file.suffix == ".c" or CHECKED_ALONE.search(file.read_text()):
             batches[(file,)].append(file)
         else:
@@ -79,8 +79,7 @@ class Tidy:
         compiled = read_flags(build)
         self.flags = {file: flags_for(file, compiled) for file in files}
         beside_tool = Path(shutil.which(program) or program).resolve().parents[1] / "include"  # has Arrow, which Debian lacks
-        self.common = ["-w", *ANALYSER_BUDGET, "-Icompat/include", f"-I{build}/compat/include", *standard_library(build),
-                       f"-idirafter{beside_tool}"]
+        self.common = ["-w", *ANALYSER_BUDGET, *standard_library(build), f"-idirafter{beside_tool}"]
         only_these = json.dumps([{"name": str(file)} for file in files])
         self.command = [program, "--quiet", "--config-file=.clang-tidy", "--warnings-as-errors=*", "--header-filter=.*",
                         f"--line-filter={only_these}"]

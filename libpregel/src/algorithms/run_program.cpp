@@ -34,8 +34,7 @@ void limit_hub_split(HubSplit allowed, GraphNeeds& needs, Algorithm& row) {
 
 static GraphNeeds wanted_needs_of(const ProgramDescription& program) {
   const ProgramMembers& members = *program.members;
-  const bool has_edge_column =
-      members.can_list_fields() ? members.has_field(FieldRole::edge_column) : program.has_edge_column;
+  const bool has_edge_column = members.can_list_fields() && members.has_field(FieldRole::edge_column);
   GraphNeeds needs = members.needs();
   needs.out_edges = needs.out_edges || program.only_improves || has_edge_column;
   if (needs.out_edges) { // an undirected graph then needs all of its in_arcs, in their full form

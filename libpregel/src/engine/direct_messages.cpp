@@ -48,12 +48,6 @@ std::vector<std::string> exchange_archives(const core::Communicator& comm, const
   return received;
 }
 
-bool sort_for_delivery(std::vector<DeliveryKey>& keys) {
-  if (std::ranges::is_sorted(keys)) return false;
-  std::ranges::sort(keys);
-  return true;
-}
-
 namespace detail {
 namespace {
 

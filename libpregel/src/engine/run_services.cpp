@@ -22,7 +22,6 @@ static core::Timeline::Kind timeline_kind(Phase phase) {
 
 void RunServices::phase_begins(Phase phase, std::uint64_t superstep) const {
   tell(&RunObserver::phase_begins, phase, superstep);
-  if (options.monitor != nullptr && phase != Phase::checkpoint) options.monitor->entering(phase, superstep);
   if (options.timeline != nullptr) options.timeline->working_for(timeline_kind(phase), superstep);
 }
 

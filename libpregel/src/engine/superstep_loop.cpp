@@ -59,19 +59,6 @@ void finish_saving(Checkpointer& checkpointer, bool wait, RunReport& report) {
   if (checkpointer.finish_saving(wait)) report.checkpoint_seconds += watch.seconds();
 }
 
-RunOptions with_deprecated_members(RunOptions options) {
-  if (RunObserver* const spectator = std::exchange(options.spectator, nullptr)) {
-    options.observers.push_back(spectator);
-    if (options.rank_times == nullptr) options.rank_times = dynamic_cast<RankTimesReader*>(spectator);
-  }
-  if (options.monitor != nullptr) {
-    options.stop_requested = [monitor = options.monitor, other = options.stop_requested] {
-      return monitor->stop_requested() || (other && other());
-    };
-  }
-  return options;
-}
-
 } // namespace
 
 // The system sleeps some 50 microseconds longer than asked, which is more than a short phase takes: so the difference
@@ -87,10 +74,7 @@ void Straggler::stretch(const core::Stopwatch& phase) {
 }
 
 SuperstepLoop::SuperstepLoop(const DistributedGraph& graph, core::ThreadTeam& team, RunOptions options)
-    : graph_(graph),
-      team_(team),
-      options_(with_deprecated_members(std::move(options))),
-      straggler_(options_.slowness) {}
+    : graph_(graph), team_(team), options_(std::move(options)), straggler_(options_.slowness) {}
 
 SuperstepLoop::~SuperstepLoop() = default;
 

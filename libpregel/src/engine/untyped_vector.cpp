@@ -32,13 +32,6 @@ void UntypedVector::reserve(std::size_t count) {
   if (bytes > static_cast<std::size_t>(room_end_ - first_)) reallocate(bytes);
 }
 
-void UntypedVector::shrink_to_fit() {
-  if (empty())
-    *this = UntypedVector(*traits_);
-  else if (end_ != room_end_)
-    reallocate(static_cast<std::size_t>(end_ - first_));
-}
-
 void UntypedVector::reallocate(std::size_t bytes) {
   UntypedVector moved(*traits_);
   moved.first_ = static_cast<std::byte*>(core::detail::allocate_block(bytes, traits_->alignment));

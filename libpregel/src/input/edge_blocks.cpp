@@ -143,7 +143,6 @@ void EdgeBlocks::widen_weights(Block& block) {
 }
 
 void EdgeBlocks::begin_writing(Block& block) {
-  block.unpacked_edges.clear();
   for (core::HugeArray<Halves>* const halves : {&block.lower, &block.upper}) {
     if (!core::detail::hold_block(halves->data())) continue;
     core::HugeArray<Halves> in_memory(halves->size());

@@ -20,14 +20,6 @@ std::uint64_t take_saved_number(std::string_view& saved) {
 
 } // namespace
 
-void PartState::keep_number(std::uint64_t& number) {
-  keep(number);
-}
-
-void PartState::keep_text(std::string& text) {
-  keep(text);
-}
-
 std::string PartState::save_shared() const {
   std::string saved;
   for (const void* const number : numbers_) {

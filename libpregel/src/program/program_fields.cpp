@@ -183,7 +183,9 @@ std::shared_ptr<EdgeRowSink> keeper_of_edge_columns(const Algorithm& row, const 
 }
 
 void refuse_unread_column() {
-  throw GraphError("a column must be a non-static member of a program that vertex_program() runs");
+  throw GraphError(
+      "a column must be a non-static member of a program that vertex_program() runs, and be read at a vertex or edge "
+      "of the graph");
 }
 
 ProgramInputs::ProgramInputs(const DistributedGraph& graph, const GraphNeeds& needs, ProgramFields fields,

@@ -34,10 +34,8 @@ double limited_sum(const Range& edges, double limit) {
 
 double first_weight(pregel::OutEdgeRange edges) {
   if (edges.empty()) return 0;
-  const std::vector first{edges[0]};
-  const std::vector<pregel::OutEdgeView>& all = first;
-  const pregel::EdgeWithColumns<pregel::OutEdgeView> converted = all.front();
-  return std::max(converted.get<1>(), edges[0].get<1>());
+  const std::vector<pregel::OutEdgeView> kept{edges[0]};
+  return std::max(kept.front().weight, edges[0].get<1>());
 }
 
 /// Has no column, though it has members with destructors.
@@ -55,10 +53,10 @@ struct Plain {
   static constexpr std::array result_columns{"out", "in", "first", "lightest", "ranks"}; // NOLINT(*-naming)
   [[nodiscard]] auto result(const pregel::Vertex<Plain>& vertex) const {
     static_assert(std::same_as<decltype(vertex.edges()), pregel::OutEdgeRange>);
-    static_assert(std::same_as<decltype(*vertex.in_edges().begin()), pregel::InEdgeView>);
+    static_assert(std::same_as<decltype(vertex.in_edges()), pregel::InEdgeRange>);
     pregel::OutEdgeView lightest{.weight = 99};
     for (const auto edge : vertex.edges())
-      lightest = std::min(edge, lightest, [](const auto& a, const auto& b) { return a.weight < b.weight; });
+      if (edge.weight < lightest.weight) lightest = edge;
     return std::tuple(limited_sum(vertex.edges(), limit), limited_sum(vertex.in_edges(), limit),
                       first_weight(vertex.edges()), lightest.weight, ranks);
   }
@@ -94,19 +92,17 @@ struct Costs {
 
   static constexpr std::array result_columns{"costs", "limited"}; // NOLINT(*-naming)
   [[nodiscard]] auto result(const pregel::Vertex<Costs>& vertex) const {
-    const pregel::OutEdgeRange plain = vertex.edges();
     std::vector<int> costs;
     if (*way == "kept") costs = read_later(vertex.edges());
-    if (*way == "plain") costs = read_at_once(plain);
-    if (*way == "plain-in") costs = read_at_once(pregel::InEdgeRange(vertex.in_edges()));
-    if (*way == "plain-kept") costs = read_later(plain);
-    if (*way == "with-columns") costs = read_later(plain.with_columns());
-    if (*way == "foreign") costs = {pregel::OutEdgeView{vertex.id()}[cost]};
+    if (*way == "at-once") costs = read_at_once(vertex.edges());
+    if (*way == "in") costs = read_later(vertex.in_edges());
+    if (*way == "with-columns") costs = read_later(vertex.edges().with_columns());
+    if (*way == "foreign") costs = {decltype(vertex.edges()[0])()[cost]};
     return std::tuple(costs, limited_sum(vertex.edges(), 2) + limited_sum(vertex.in_edges(), 2));
   }
 };
 
-/// Its type does not show its columns.
+/// Its column is on the heap.
 struct Indirect {
   using Value = double;
   using Message = int;

@@ -25,7 +25,7 @@ class Programs(CliTest):
     def column(self, name):
         return [row[name] for row in read_csv(self.work / "out.csv")]
 
-    def test_edges_are_plain_views_and_their_bindings_are_members(self):
+    def test_edges_convert_to_plain_views_and_their_bindings_are_members(self):
         self.job(f"plain {TABLE}", ranks=2)
         self.assertEqual((self.work / "out.csv").read_text().split(),
                          ["id,out,in,first,lightest,ranks", "1,5,0,1,1,2", "2,1,3,1,1,2", "3,0,3,0,99,2"])
@@ -40,14 +40,14 @@ class Programs(CliTest):
         self.job("trial")
 
     def test_every_kind_of_edge_finds_its_column(self):
-        for way, costs in (("kept", ["[20,10,30]", "[40]", "[]"]), ("plain-kept", ["[20,10,30]", "[40]", "[]"]),
-                           ("plain-in", ["[]", "[20,10]", "[30,40]"])):
+        for way, costs in (("kept", ["[20,10,30]", "[40]", "[]"]), ("at-once", ["[20,10,30]", "[40]", "[]"]),
+                           ("in", ["[]", "[20,10]", "[30,40]"])):
             self.assertEqual(self.job(f"costs {TABLE} --way {way}").err, "")
             self.assertEqual(self.column("costs"), costs)
             self.assertEqual(self.column("limited"), ["5", "4", "3"])
         said = run(PROGRAM, *f"costs {TABLE} --way foreign".split(), cwd=self.work)
         self.assertNotEqual(said.code, 0)
-        self.assertIn("needs an edge of the vertex that computes", said.err)
+        self.assertIn("be read at a vertex or edge of the graph", said.err)
 
     def test_columns_on_the_heap_are_read_by_many_threads(self):
         rows = [f"v{u:04},v{(u + step) % 5000:04},{u * step}\n" for u in range(5000) for step in (1, 7)]
@@ -55,14 +55,11 @@ class Programs(CliTest):
         self.job("indirect --graph edges.csv --output out.csv --threads 32", ranks=2)
         self.assertEqual(self.column("value"), [str(8 * u) for u in range(5000)])
 
-    def test_parallel_edges_of_equal_weight_are_never_confused_silently(self):
+    def test_parallel_edges_of_equal_weight_have_their_own_columns(self):
         (self.work / "edges.csv").write_text(EQUAL_PARALLEL_EDGES)
-        for way, warns in ("kept", False), ("with-columns", False), ("plain", True):
-            self.assertEqual("with_columns()" in self.job(f"costs {TABLE} --way {way}").err, warns)
+        for way in "kept", "at-once", "with-columns":
+            self.assertEqual(self.job(f"costs {TABLE} --way {way}").err, "")
             self.assertEqual(self.column("costs"), ["[10,20,30]", "[]", "[]"])
-        said = run(PROGRAM, *f"costs {TABLE} --way plain-kept".split(), cwd=self.work)
-        self.assertNotEqual(said.code, 0)
-        self.assertIn("cannot tell apart parallel edges", said.err)
 
 
 if __name__ == "__main__":

@@ -47,7 +47,7 @@ class Slips(unittest.TestCase):
         mistakes = {
             "using Value = int; using Message = std::span<const int>;": "error: .*a Message must own its content",
             "using Value = int; struct Message { std::vector<int> ids; };": "error: .*needs `template <class Archive> void serialize",
-            "using Value = int; using Message = int; static int combiner(int a, int) { return a; }": "warning: .*name it `combine`",
+            "using Value = int; using Message = int; static int combiner(int a, int) { return a; }": "error: .*name it `combine`",
             "struct Value { int a; }; using Message = int;": "error: .*this Value needs `static constexpr std::array result_columns",
             'using Value = int; using Message = int; static constexpr std::array result_columns{"a", "b"};': "error: .*one name for each",
             "using Value = bool; using Message = int; static constexpr bool only_improves = true;": "error: .*static double priority",
@@ -59,7 +59,7 @@ class Slips(unittest.TestCase):
                               timeout=300).stderr
         for line in mistakes.values():
             self.assertRegex(said, line)
-        self.assertEqual(said.count(" error: "), len(mistakes) - 1, said)
+        self.assertEqual(said.count(" error: "), len(mistakes), said)
 
     def test_compiler_refuses_them_with_a_reason(self):
         source = ['#include "pregel/engine/engine.hpp"', '#include "pregel/engine/serialization.hpp"',

@@ -12,7 +12,6 @@
 #include <utility>
 
 #include "pregel/algorithms/detail/program_fields.hpp"
-#include "pregel/engine/detail/edge_rows.hpp"
 
 namespace pregel {
 namespace detail {
@@ -38,15 +37,11 @@ class ColumnOf {
   }
 
   [[nodiscard]] T value_in(const std::uint64_t* row) const {
-    if (!categories_) refuse_unread_column();
+    if (!categories_ || row == nullptr) refuse_unread_column();
     if constexpr (kIsOptional<T>)
       return row[position_] == kMissingCell ? T() : T(decoded<typename T::value_type>(row[position_]));
     else
       return decoded<T>(row[position_]);
-  }
-  [[nodiscard]] T value_of(const CurrentEdges& edges, GlobalId neighbor, double weight) const {
-    if (!categories_) refuse_unread_column();
-    return value_in(find_edge_row(edges, neighbor, weight, position_));
   }
 
  private:
@@ -75,7 +70,7 @@ class VertexColumn : public detail::ColumnOf<T> {
 
 /// A column of the table of edges.
 template <class T>
-class alignas(detail::kEdgeColumnAlignment) EdgeColumn : public detail::ColumnOf<T> {
+class EdgeColumn : public detail::ColumnOf<T> {
  public:
   /// The option --NAME-column chooses another column than `name`. Local.
   explicit EdgeColumn(std::string name, std::string help = {})

@@ -111,7 +111,6 @@ using RunFunction = AlgorithmRun(const DistributedGraph&, core::ThreadTeam&, con
 /// What the table needs to know of a vertex program.
 struct ProgramDescription {
   std::shared_ptr<const ProgramMembers> members;
-  bool has_edge_column; ///< as far as its type shows
   bool combines, only_improves, has_one_row;
   bool may_lose_state; ///< begin_superstep() may change it, and checkpoints do not save that
   bool has_unnamed_result;
@@ -165,7 +164,8 @@ template <class P>
     else
       return {};
   };
-  return std::make_shared<const ProgramMembers>(kMayHaveFields<P> || !needs ? construct : nullptr, needs);
+  constexpr bool kMayHaveFields = !std::is_trivially_destructible_v<P>; // options and columns have destructors
+  return std::make_shared<const ProgramMembers>(kMayHaveFields || !needs ? construct : nullptr, needs);
 }
 
 template <class P>
@@ -212,7 +212,6 @@ template <class P>
     return vertex_program_row(
         name, summary,
         {.members = members_of<P>(needs),
-         .has_edge_column = kHasEdgeColumn<P>,
          .combines = HasCombiner<P>,
          .only_improves = OnlyImproves<P>,
          .has_one_row = !ResultFormOf<P>::kHasRows,

@@ -117,7 +117,7 @@ class WorklistEngine : public AsyncPart {
 
   /// Puts the messages of local vertices into the outbox.
   [[gnu::noinline]] void send_to_mirrors(const detail::TypedVector<std::pair<std::uint32_t, Message>>& list) {
-    if (list.empty() || list.front().first >= graph_.local_count) return; // a packet's
+    if (list.empty() || list[0].first >= graph_.local_count) return; // a packet's
     outbox_.put(std::span<const std::pair<std::uint32_t, Message>>(list),
                 [this](const Message& a, const Message& b) { return engine().combine(a, b); });
   }

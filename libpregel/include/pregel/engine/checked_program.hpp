@@ -52,14 +52,9 @@ template <class T, std::size_t kExtent>
 inline constexpr bool kPointsElsewhere<std::span<T, kExtent>> = true;
 
 template <class P>
-[[deprecated("the engine does not call `combiner`: name it `combine`")]] constexpr void misnamed_combiner() {}
-/// Only a warning, as the program gives right results.
-template <class P>
-consteval bool warn_of_combiner() {
-  if constexpr (!HasCombiner<P> && requires(const P& p, const ReceivedOf<P>& m) { p.combiner(m, m); })
-    misnamed_combiner<P>();
-  return true;
-}
+concept HasMemberCombiner = requires(const P& p, const ReceivedOf<P>& m) {
+  p.combiner(m, m);
+};
 
 struct Nothing {};
 template <class P, class Names>
@@ -160,7 +155,8 @@ struct CheckedProgram {
   static_assert(!detail::kPointsElsewhere<Message> && !detail::kPointsElsewhere<ReceivedOf<P>>,
                 "a Message must own its content: use std::vector, std::string or Category in place of a span, a view "
                 "or a pointer");
-  static_assert(detail::warn_of_combiner<P>());
+  static_assert(HasCombiner<P> || !detail::HasMemberCombiner<P>,
+                "the engine does not call `combiner`: name it `combine`");
 #undef PREGEL_REQUIRE_AS
 #undef PREGEL_REQUIRE_STATIC
 #undef PREGEL_REQUIRE_MEMBER

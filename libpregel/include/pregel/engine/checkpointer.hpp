@@ -60,48 +60,25 @@ void load_report(const EngineState& state, RunReport& report);
 class Checkpointer {
  public:
   virtual ~Checkpointer() = default;
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Woverloaded-virtual" // a class overrides one of the two
   /// The state to go on from, its rows on the owners of their vertices; nothing to start at superstep 0. It has no
   /// logs that reach `max_supersteps`, where the run ends.
-  [[nodiscard]] virtual std::optional<EngineState> restore(const DistributedGraph& graph, std::uint64_t max_supersteps);
-  /// Deprecated: the form of 0.1. Each form calls the other; throws core::Error if neither is overridden.
-  [[nodiscard]] virtual std::optional<EngineState> restore(const DistributedGraph& graph);
-#pragma GCC diagnostic pop
+  [[nodiscard]] virtual std::optional<EngineState> restore(const DistributedGraph& graph,
+                                                           std::uint64_t max_supersteps) = 0;
   /// Whether to save at the start of `superstep`. Called once a superstep; must be cheap.
   [[nodiscard]] virtual bool due(std::uint64_t superstep) = 0;
   /// False if the state is kept nowhere, and the run goes on without.
   virtual bool save(const DistributedGraph& graph, EngineState&& state) = 0;
   /// As save(), but the state may still be on its way to the disk afterwards.
-  virtual void begin_saving(const DistributedGraph& graph, EngineState&& state) {
-    (void)save(graph, std::move(state));
-  }
+  virtual void begin_saving(const DistributedGraph& graph, EngineState&& state) { (void)save(graph, std::move(state)); }
   /// Completes that if it takes no waiting, or if `wait`. Called in every superstep, and with `wait` after the last.
   /// Returns whether there was anything to complete.
-  virtual bool finish_saving(bool /*wait*/) {
-    return false;
-  }
+  virtual bool finish_saving(bool /*wait*/) { return false; }
 
   /// Whether log() is to be called in every superstep but the last. Local.
-  [[nodiscard]] virtual bool logs_messages() const noexcept {
-    return false;
-  }
+  [[nodiscard]] virtual bool logs_messages() const noexcept { return false; }
   /// Keeps this rank's tables at the end of a superstep: "vertices" without their ids, the "messages" that those with arcs
   /// have sent, "direct" messages, and "barrier", the words that were reduced. Local.
   virtual void log(std::uint64_t /*superstep*/, core::checkpoint::Part&& /*tables*/) {}
-
- private:
-  bool long_restore_is_default_ = false; // keeps the two from calling each other for ever
-};
-
-/// Deprecated: use RunObserver and RunOptions::stop_requested. All functions are local.
-class RunMonitor {
- public:
-  virtual ~RunMonitor() = default;
-  /// Called for the phases compute, barrier and exchange.
-  virtual void entering(Phase phase, std::uint64_t superstep) = 0;
-  /// Whether this rank wants the run to stop after the next checkpoint.
-  [[nodiscard]] virtual bool stop_requested() const noexcept = 0;
 };
 
 } // namespace pregel

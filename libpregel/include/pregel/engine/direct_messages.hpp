@@ -3,7 +3,6 @@
 #pragma once
 
 #include <algorithm>
-#include <compare>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -28,49 +27,6 @@ struct ReceivedMessage {
   Message message{}; ///< as it was sent
 };
 
-/// Where a message stands in the order of delivery: by target, then sender, then position, which is the order of
-/// sending.
-struct DeliveryKey {
-  std::uint64_t target = 0;   ///< its number
-  std::uint64_t sender = 0;   ///< its number
-  std::uint64_t position = 0; ///< of the message in its list
-
-  friend auto operator<=>(const DeliveryKey&, const DeliveryKey&) = default; ///< in the order of delivery
-};
-
-/// Sorts keys whose positions ascend; false if they were in order. Local.
-bool sort_for_delivery(std::vector<DeliveryKey>& keys);
-
-/// Brings messages into the order of delivery. `target_number` gives the number of a message's target. Deprecated, as
-/// is the next function: the engine sorts and combines without types. Local.
-template <class Item, class TargetNumber>
-void sort_messages(std::vector<Item>& messages, TargetNumber&& target_number) {
-  std::vector<DeliveryKey> keys;
-  keys.reserve(messages.size());
-  for (const Item& m : messages) keys.push_back({target_number(m), number(m.sender), keys.size()});
-  if (!sort_for_delivery(keys)) return;
-  std::vector<Item> sorted;
-  sorted.reserve(messages.size());
-  for (const DeliveryKey& key : keys) sorted.push_back(std::move(messages[key.position]));
-  messages = std::move(sorted);
-}
-
-/// Folds messages to the same target into one; only for combiners that ignore order. The sender becomes the smallest
-/// one.
-template <class Message, class Combine>
-void combine_by_target(std::vector<DirectMessage<Message>>& outbox, Combine&& combine) {
-  sort_messages(outbox, [](const auto& m) { return number(m.target); });
-  std::size_t kept = 0;
-  for (std::size_t i = 0; i < outbox.size(); ++i) {
-    if (kept > 0 && outbox[kept - 1].target == outbox[i].target) {
-      outbox[kept - 1].message = combine(outbox[kept - 1].message, outbox[i].message);
-    } else {
-      outbox[kept++] = outbox[i];
-    }
-  }
-  outbox.resize(kept);
-}
-
 namespace detail {
 
 /// Where the content of a DirectMessage or a ReceivedMessage begins: behind its target and its sender.
@@ -78,7 +34,8 @@ namespace detail {
   return std::max(2 * sizeof(GlobalId), messages.traits().alignment);
 }
 
-/// combine_by_target() for a vector of DirectMessage. Local.
+/// Folds the DirectMessage elements to the same target into one, whose sender is the smallest; only for combiners that
+/// ignore order. Local.
 void combine_outbox(UntypedVector& outbox, core::FunctionRef<void(void* total, const void* message)> combine);
 
 /// The part of DirectMessages that does not depend on their type. Members are local unless marked.
@@ -138,20 +95,8 @@ class DirectMessages : public detail::DirectList {
 
  public:
   DirectMessages() noexcept : DirectList(detail::kElementTraits<ReceivedMessage<Message>>) {}
-  /// Copies the messages. Local.
-  DirectMessages(const DirectMessages& other) : DirectMessages() {
-    for (std::size_t i = 0; i < other.size(); ++i) add(other.data()[i]);
-    sorted_ = other.sorted_;
-  }
-  /// Takes the messages. Local.
-  DirectMessages(DirectMessages&&) noexcept = default;
-  /// Copies or takes the messages. Local.
-  DirectMessages& operator=(DirectMessages other) noexcept {
-    DirectList::operator=(std::move(other));
-    return *this;
-  }
 
-  /// Adds a message at the end; sort() must follow before in_range(). Local.
+  /// Adds a message at the end; sort() must follow. Local.
   void add(ReceivedMessage<Message> message) {
     messages_.append(std::move(message));
     sorted_ = false;
@@ -160,21 +105,9 @@ class DirectMessages : public detail::DirectList {
   [[nodiscard]] ReceivedMessage<Message>* data() const noexcept {
     return messages_.begin_as<ReceivedMessage<Message>>();
   }
-  /// Those for local vertices begin .. end-1. The messages must be sorted.
-  [[nodiscard]] std::span<const ReceivedMessage<Message>> in_range(std::uint32_t begin, std::uint32_t end) const {
-    return {data() + first_for(begin), data() + first_for(end)};
-  }
 
-  /// Sends `outbox` to the owners of its targets and takes what arrives, sorted. Collective. Throws GraphError on every
-  /// rank for a target that does not exist, unless the policy is to drop.
-  template <class Outbox = std::vector<DirectMessage<Message>>>
-  ExchangeVolume exchange(const DistributedGraph& graph, Outbox&& outbox, UnknownTarget policy,
-                          std::uint64_t superstep) {
-    const ExchangeVolume volume = exchange_unsorted(graph, outbox, policy, superstep);
-    sort();
-    return volume;
-  }
-  /// The same without sorting. Collective.
+  /// Sends `outbox` to the owners of its targets and takes what arrives; sort() must follow. Collective. Throws GraphError
+  /// on every rank for a target that does not exist, unless the policy is to drop.
   template <class Outbox>
   ExchangeVolume exchange_unsorted(const DistributedGraph& graph, Outbox& outbox, UnknownTarget policy,
                                    std::uint64_t superstep) {

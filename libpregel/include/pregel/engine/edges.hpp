@@ -8,58 +8,38 @@
 #include <utility>
 
 #include "pregel/engine/detail/edge_lists.hpp"
-#include "pregel/engine/detail/edge_rows.hpp"
 
 namespace pregel {
 
 template <class T>
 class EdgeColumn; // pregel/algorithms/program_columns.hpp
 
-/// An out-edge of a vertex.
+/// An out-edge of a vertex, as a value or a message can keep it.
 struct OutEdgeView {
   GlobalId target{};   ///< the neighbour
   double weight = 1.0; ///< 1 in an unweighted graph
-
-  /// The value in a column, which is looked up among the edges of the vertex that computes.
-  template <class T>
-  [[nodiscard]] T operator[](const EdgeColumn<T>& column) const {
-    return column.value_of(detail::current_edges<OutEdgeView>, target, weight);
-  }
-  /// The neighbour (0) or the weight (1).
-  template <std::size_t kIndex>
-  [[nodiscard]] auto get() const noexcept {
-    return std::get<kIndex>(std::tuple(target, weight));
-  }
 };
 
-/// An edge into a vertex.
+/// The same for an edge into a vertex.
 struct InEdgeView {
   GlobalId source{};   ///< the neighbour
   double weight = 1.0; ///< 1 in an unweighted graph
-
-  /// The value in a column, which is looked up among the edges of the vertex that computes.
-  template <class T>
-  [[nodiscard]] T operator[](const EdgeColumn<T>& column) const {
-    return column.value_of(detail::current_edges<InEdgeView>, source, weight);
-  }
-  /// The neighbour (0) or the weight (1).
-  template <std::size_t kIndex>
-  [[nodiscard]] auto get() const noexcept {
-    return std::get<kIndex>(std::tuple(source, weight));
-  }
 };
 
-/// An OutEdgeView or InEdgeView with its row of the table of edges. `auto [neighbor, weight] = edge` unpacks it.
+/// What a range of edges yields: an OutEdgeView or InEdgeView with its row of the table of edges.
+/// `auto [neighbor, weight] = edge` unpacks it.
 template <class View>
 class EdgeWithColumns : public View {
  public:
   /// Made by the engine.
-  EdgeWithColumns(View edge = {}, const std::uint64_t* cells = nullptr) : View(edge), cells_(cells) {}
+  EdgeWithColumns(View edge, const std::uint64_t* cells) : View(edge), cells_(cells) {}
+  /// No edge of the graph; it has no columns.
+  EdgeWithColumns() = default;
 
   /// The edge's value in a column.
   template <class T>
   [[nodiscard]] T operator[](const EdgeColumn<T>& column) const {
-    return cells_ != nullptr ? column.value_in(cells_) : View::operator[](column);
+    return column.value_in(cells_);
   }
   /// The neighbour (0) or the weight (1).
   template <std::size_t kIndex>
@@ -80,11 +60,8 @@ class EdgeWithColumns : public View {
   }
 
  private:
-  const std::uint64_t* cells_;
+  const std::uint64_t* cells_ = nullptr;
 };
-
-template <class View>
-class EdgeRangeWithColumns;
 
 /// Edges of a vertex in ascending order of the neighbours' ids, for a range-based for loop.
 template <class View>
@@ -93,16 +70,13 @@ class EdgeRange {
   /// Reads the edges in place.
   class Iterator {
    public:
-    /// At entry `edge` of `rows`, which must outlive it.
-    Iterator(const Rows<GlobalId>& rows, std::uint64_t edge) : Iterator(detail::EdgeArrays(rows), edge) {}
     /// Made by the range.
     Iterator(const detail::EdgeArrays& arrays, std::uint64_t edge) : arrays_(arrays), edge_(edge) {}
     /// The edge, by value.
-    [[nodiscard]] View operator*() const {
+    [[nodiscard]] EdgeWithColumns<View> operator*() const {
       const GlobalId neighbor = arrays_.neighbor(edge_);
       if (arrays_.last_read != nullptr) *arrays_.last_read = {neighbor, index(arrays_.addresses[edge_])};
-      if (arrays_.cells.width != 0) detail::current_edges<View>.last_read = edge_;
-      return {neighbor, arrays_.weight(edge_)};
+      return {View{neighbor, arrays_.weight(edge_)}, arrays_.cells.row(edge_)};
     }
     /// Goes to the next edge.
     Iterator& operator++() {
@@ -113,8 +87,6 @@ class EdgeRange {
     friend bool operator==(const Iterator& a, const Iterator& b) noexcept { return a.edge_ == b.edge_; }
 
    private:
-    friend class EdgeRangeWithColumns<View>;
-
     detail::EdgeArrays arrays_;
     std::uint64_t edge_;
   };
@@ -138,7 +110,7 @@ class EdgeRange {
   /// Whether there is none.
   [[nodiscard]] bool empty() const { return end_ == first_; }
   /// The i-th edge; i < size().
-  [[nodiscard]] View operator[](std::uint64_t i) const { return *Iterator(arrays_, first_ + i); }
+  [[nodiscard]] EdgeWithColumns<View> operator[](std::uint64_t i) const { return *Iterator(arrays_, first_ + i); }
   /// Whether `neighbor` is at the other end of an edge.
   [[nodiscard]] bool contains(GlobalId neighbor) const {
     std::uint64_t low = first_;
@@ -151,50 +123,12 @@ class EdgeRange {
     }
     return low != end_ && arrays_.neighbor(low) == neighbor;
   }
-  /// The same edges, each with its row of the table of edges.
-  [[nodiscard]] EdgeRangeWithColumns<View> with_columns() const { return *this; }
+  /// The range itself, as every edge knows its row.
+  [[nodiscard]] EdgeRange with_columns() const { return *this; }
 
  private:
-  friend class EdgeRangeWithColumns<View>;
-
   detail::EdgeArrays arrays_;
   std::uint64_t first_, end_;
-};
-
-/// The edges of a program that has an EdgeColumn.
-template <class View>
-class EdgeRangeWithColumns : public EdgeRange<View> {
- public:
-  /// Reads the edges in place.
-  class Iterator : public EdgeRange<View>::Iterator {
-   public:
-    /// At the same edge.
-    Iterator(const typename EdgeRange<View>::Iterator& plain) : EdgeRange<View>::Iterator(plain) {}
-    /// The edge, by value.
-    [[nodiscard]] EdgeWithColumns<View> operator*() const { return edge_at(*this); }
-    /// Goes to the next edge.
-    Iterator& operator++() {
-      EdgeRange<View>::Iterator::operator++();
-      return *this;
-    }
-  };
-
-  /// The same edges.
-  EdgeRangeWithColumns(const EdgeRange<View>& plain) : EdgeRange<View>(plain) {}
-
-  /// The edge with the smallest neighbour.
-  [[nodiscard]] Iterator begin() const { return EdgeRange<View>::begin(); }
-  /// Behind the last edge.
-  [[nodiscard]] Iterator end() const { return EdgeRange<View>::end(); }
-  /// The i-th edge; i < size().
-  [[nodiscard]] EdgeWithColumns<View> operator[](std::uint64_t i) const {
-    return edge_at({this->arrays_, this->first_ + i});
-  }
-
- private:
-  [[nodiscard]] static EdgeWithColumns<View> edge_at(const typename EdgeRange<View>::Iterator& plain) {
-    return {*plain, plain.arrays_.cells.row(plain.edge_)};
-  }
 };
 
 using OutEdgeRange = EdgeRange<OutEdgeView>; ///< of Vertex::edges()

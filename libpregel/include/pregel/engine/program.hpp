@@ -182,14 +182,4 @@ concept HasSerializableState = requires(P& p, boost::archive::binary_oarchive& o
   p.serialize(in, 0U);
 };
 
-// Deprecated: the names in 0.1.
-template <class P>
-concept CombinesInAnyOrder = OrderIndependent<P>;
-template <class P>
-concept ChangesAlongArcs = HasEdgeFunction<P>;
-template <class P>
-concept HasNeutralMessage = HasIdentityElement<P>;
-template <class P>
-concept OneIsEnough = ExitsEarly<P>;
-
 } // namespace pregel

@@ -282,7 +282,4 @@ void pull_uncombined(RankRun<P>& run, WorkerState<P>& worker, std::uint32_t begi
 } // namespace detail
 
 /// \endcond
-/// Its place in 0.1.
-using Senders [[deprecated("internal to the engine")]] = detail::Senders;
-
 } // namespace pregel

@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
 #include <limits>
 #include <numeric>
 #include <optional>
@@ -86,10 +85,6 @@ struct RankRun : detail::RunCore {
   [[gnu::cold]] void add_workers(AggregatorBoard& board, std::uint64_t seed) {
     for (int t = 0; t < team.size(); ++t)
       workers.append(WorkerState<P>(Context(board, board.of_thread(t), graph.vertex_count, seed)));
-    register_workers();
-  }
-  /// Makes `workers` known to the code that does not know their type.
-  void register_workers() {
     for (std::size_t t = 0; t < workers.size(); ++t) register_worker(t, workers[t], workers[t].outbox);
   }
 
@@ -265,27 +260,6 @@ struct RankRun : detail::RunCore {
     worker.outbox.push_back({id_of(target), graph.id_at(v), message});
   }
 
-  // Deprecated: for code that drives a run by itself. The engine uses the untyped forms of these.
-  using RunCore::place;
-  /// Reserves room in `vector` for the vertices and `mirrors` more, touched first by the threads that will write it.
-  template <class T>
-  void place(core::HugeVector<T>& vector, std::size_t mirrors = 0) const;
-  /// Works on vertices begin .. end-1.
-  using RangeBody = std::function<void(WorkerState<P>& worker, std::uint32_t begin, std::uint32_t end)>;
-  /// Calls `body` for pieces of all ranges, on all threads.
-  void for_ranges(const RangeBody& body);
-  /// Calls `body` for the range of each thread, or for everything if `work` is little.
-  void for_fixed_ranges(std::size_t work, const RangeBody& body);
-  /// Computes the vertices that have not halted, without messages.
-  void compute_active();
-  /// Closes a compute phase.
-  SuperstepCounts end_of_compute();
-  /// Moves all threads' messages to given ids to the first thread's outbox, and returns that.
-  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): the same vector, with its type
-  detail::TypedVector<DirectMessage<Received>>& merged_outbox();
-  /// Takes them out, combined by target where the combiner allows it.
-  [[nodiscard]] std::vector<DirectMessage<Received>> collect_outbox();
-
   P program;                                   ///< with what its master() has changed
   detail::TypedVector<Value> values;           ///< by LocalId
   PublishedMessages<Message> incoming,         ///< sent in the superstep before, read in this one
@@ -294,8 +268,6 @@ struct RankRun : detail::RunCore {
   detail::TypedVector<WorkerState<P>> workers; ///< one a thread
   detail::TypedVector<Received> inbox;         ///< PUSH: what a touched vertex has received, folded
   detail::TypedVector<Partial<P>> partials;    ///< by block of a hub
-
-  std::vector<detail::Mailbox<Received>> mailboxes; ///< deprecated: the engine leaves them to the caller
 };
 
 // The members of Vertex that reach into the run.
@@ -317,19 +289,19 @@ const typename P::Value& Vertex<P>::value() const noexcept {
   return run_.values[index(local_)];
 }
 template <class P>
-OutEdgeRange Vertex<P>::plain_out_edges() const {
+OutEdgeRange Vertex<P>::edges() const {
   if constexpr (Mutates<P>) {
     if (run_.out_edges) return run_.out_edges(local_);
     if (run_.graph.out_edges.built()) return {run_.graph.out_edges, local_};
   }
   if (run_.edges.out.offsets == nullptr) detail::RunCore::refuse_out_edges();
-  return {for_program(run_.edges.out), local_, &last_edge_};
+  return {run_.edges.out, local_, &last_edge_};
 }
 template <class P>
-InEdgeRange Vertex<P>::plain_in_edges() const {
+InEdgeRange Vertex<P>::in_edges() const {
   (void)&detail::kNotesInEdges<P>;
   if (run_.edges.in.offsets == nullptr) detail::RunCore::refuse_in_edges();
-  return {for_program(run_.edges.in), local_, nullptr};
+  return {run_.edges.in, local_, nullptr};
 }
 template <class P>
 void Vertex<P>::send_to_neighbors(const Message& message) {
@@ -350,5 +322,3 @@ void Vertex<P>::send(GlobalId target, const Received& message) {
 }
 
 } // namespace pregel
-
-#include "pregel/engine/detail/deprecated_rank_run.hpp"

@@ -20,7 +20,6 @@ namespace pregel {
 
 class Checkpointer;    // checkpointer.hpp
 class RankTimesReader; // rank_times.hpp
-class RunMonitor;      // checkpointer.hpp
 class RunObserver;     // run_observer.hpp
 
 /// What happens to a message whose target does not exist, and to a new edge with such an end. `create` is for
@@ -43,12 +42,7 @@ struct RunOptions {
       stop_requested{}; ///< asked once a superstep: the run ends after a checkpoint if any rank asks for it
   std::vector<RunObserver*> observers{}; ///< called in this order
   RankTimesReader* rank_times = nullptr; ///< on all ranks or none
-
-  // Of 0.1, for runs with barriers.
-  RunMonitor* monitor = nullptr;    ///< deprecated: use `observers` and `stop_requested`
-  RunObserver* spectator = nullptr; ///< deprecated: use `observers` and `rank_times`
-
-  core::Timeline* timeline = nullptr; ///< gets the phases of the run
+  core::Timeline* timeline = nullptr;    ///< gets the phases of the run
 };
 
 /// How the messages of a superstep were brought to the vertices that read them.

@@ -41,13 +41,7 @@ class Vertex {
   using Received = ReceivedOf<P>;      ///< what it receives
 
   /// Made by the engine for each call.
-  Vertex(RankRun<P>& run, WorkerState<P>& worker, LocalId local) : run_(run), worker_(worker), local_(local) {
-    if constexpr (detail::kMayHaveFields<P>) {
-      if (run.edges.out.cells.width == 0) return;
-      detail::current_edges<OutEdgeView> = {&run.edges.out, index(local)};
-      detail::current_edges<InEdgeView> = {&run.edges.in, index(local)};
-    }
-  }
+  Vertex(RankRun<P>& run, WorkerState<P>& worker, LocalId local) : run_(run), worker_(worker), local_(local) {}
 
   /// The id in the user's file; with names, the name's number.
   [[nodiscard]] GlobalId id() const noexcept;
@@ -57,12 +51,10 @@ class Vertex {
   [[nodiscard]] Value& value() noexcept;
   /// The same, read only.
   [[nodiscard]] const Value& value() const noexcept;
-  /// An OutEdgeRange, ascending by target; needs GraphNeeds::out_edges. If the program has an EdgeColumn, it is the
-  /// range's with_columns().
-  [[nodiscard]] auto edges() const { return for_program(plain_out_edges()); }
-  /// Likewise an InEdgeRange: the edges along which send_to_neighbors() of other vertices reaches this one, ascending
-  /// by source.
-  [[nodiscard]] auto in_edges() const { return for_program(plain_in_edges()); }
+  /// The out-edges, ascending by target; needs GraphNeeds::out_edges.
+  [[nodiscard]] OutEdgeRange edges() const;
+  /// The edges along which send_to_neighbors() of other vertices reaches this one, ascending by source.
+  [[nodiscard]] InEdgeRange in_edges() const;
   /// The vertex's value in a column.
   template <class T>
   [[nodiscard]] T operator[](const VertexColumn<T>& column) const {
@@ -90,20 +82,6 @@ class Vertex {
   [[nodiscard]] detail::Awaited awaited() const noexcept { return awaited_; }
 
  private:
-  [[nodiscard]] OutEdgeRange plain_out_edges() const;
-  [[nodiscard]] InEdgeRange plain_in_edges() const;
-  template <class View>
-  [[nodiscard]] static auto for_program(const EdgeRange<View>& range) {
-    if constexpr (detail::kHasEdgeColumn<P>)
-      return range.with_columns();
-    else
-      return range;
-  }
-  [[nodiscard]] static detail::EdgeArrays for_program(detail::EdgeArrays arrays) {
-    if constexpr (!detail::kMayHaveFields<P>) arrays.cells = {}; // as a constant, it leaves no branch in a loop
-    return arrays;
-  }
-
   void wait(std::uint64_t number, detail::Awaited kind) noexcept {
     static_assert(Waits<P>, "a program whose vertices wait declares `static constexpr bool waits_in_buckets = true`");
     halted_ = true;

@@ -24,18 +24,6 @@ struct DirectMessage {
 
 namespace detail {
 
-/// The element of RankRun::mailboxes, which is deprecated.
-template <class Message>
-struct Mailbox {
-  /// One message.
-  struct Letter {
-    std::uint32_t target,                  ///< a local vertex
-        sender;                            ///< a slot
-    [[no_unique_address]] Message message; ///< after the edge function
-  };
-  TypedVector<Letter> mail; ///< in order of sending
-};
-
 /// How far the fold of a hub is: its next arc in DistributedGraph::in_arcs, and the block that has it.
 struct HubCursor {
   std::size_t block;
@@ -46,9 +34,7 @@ struct HubCursor {
 struct alignas(128) WorkerCore { // two cache lines: neighbours are prefetched in pairs
   /// `own` is the thread's own context.
   explicit WorkerCore(const Context& own);
-  WorkerCore(const WorkerCore&) = default;
   WorkerCore(WorkerCore&&) noexcept;
-  WorkerCore& operator=(const WorkerCore&) = default;
   ~WorkerCore();
 
   /// Empties the lists that the last superstep has left. `sparse` becomes `listing`.

@@ -27,20 +27,12 @@ class GraphFormat {
   /// Whether both are the same format. Local.
   friend constexpr bool operator==(const GraphFormat&, const GraphFormat&) noexcept = default;
 
-  /// \cond DEPRECATED
-  // The enumerators of 0.1.
-  [[deprecated("use format_named()")]] static const GraphFormat automatic, edge_list, graphalytics, matrix_market,
-      metis, dimacs, adjacency_list, csv, hdf5;
-  /// \endcond
-
  private:
   const Format* entry_ = nullptr;
 };
 
 /// The format of that name, one of graph_format_names(); InputError for others. May be called before main(). Local.
 [[nodiscard]] GraphFormat format_named(std::string_view name);
-/// The name in 0.1.
-[[deprecated("use format_named()")]] GraphFormat parse_graph_format(std::string_view name);
 /// "auto", then the names of all formats in the order of the table. Local.
 [[nodiscard]] const std::vector<std::string>& graph_format_names();
 

@@ -121,17 +121,6 @@ class EdgeBlocks {
   /// Removes so many edges from the front.
   void drop(std::size_t count);
 
-  // Access by blocks, as in 0.1. The first call for a block unpacks a copy, so two threads must not share a block.
-
-  /// Number of blocks.
-  [[deprecated("use for_each()")]] std::size_t block_count() const noexcept { return blocks_.size(); }
-  /// The edges of a block, until the list changes.
-  [[deprecated("use for_each() or transform()")]] std::span<const Edge> edges(std::size_t block) const;
-  /// Their weights; empty in a list without weights.
-  [[deprecated("use for_each()")]] std::span<const double> weights(std::size_t block) const;
-  /// Frees the first block.
-  [[deprecated("use consume()")]] void drop_front();
-
  private:
   /// The lower or the upper 32 bits of an edge's ids.
   struct Halves {
@@ -144,8 +133,6 @@ class EdgeBlocks {
     core::HugeArray<double> doubles; // the weights otherwise
     std::size_t first = 0;           // edges before it have been consumed
     std::size_t count = 0;
-    mutable std::vector<Edge> unpacked_edges{};     // by edges()
-    mutable std::vector<double> unpacked_weights{}; // by weights()
 
     [[nodiscard]] Edge edge(std::size_t i) const noexcept {
       const Halves high = upper.size() == 0 ? Halves{} : upper[i];

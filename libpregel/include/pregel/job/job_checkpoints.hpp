@@ -49,14 +49,6 @@ struct CheckpointOptions {
   std::uint32_t state_version = 1;
 };
 
-/// Deprecated: use a RunObserver.
-struct CheckpointHooks {
-  std::function<void(std::uint64_t superstep)> part_written{}; ///< at Phase::commit
-  std::function<void()> restoring{};                           ///< at Phase::restore
-  /// As RunObserver::checkpoint_written().
-  std::function<void(std::uint64_t superstep, std::uint64_t bytes, double seconds)> written{};
-};
-
 /// What these steps of a job need of the graph that they share.
 using NeedsOfSteps = std::function<GraphNeeds(const std::vector<std::size_t>& steps)>;
 
@@ -69,13 +61,6 @@ class JobCheckpoints final : public Checkpointer {
   explicit JobCheckpoints(CheckpointOptions options, nlohmann::json identity = nlohmann::json::object(),
                           nlohmann::json graph_source = nlohmann::json::object(),
                           std::vector<RunObserver*> observers = {});
-  /// The form of 0.1. It is a template so that `{}` means no observers.
-  template <class = void>
-  [[deprecated("pass a RunObserver")]] JobCheckpoints(CheckpointOptions options, nlohmann::json identity,
-                                                      nlohmann::json graph_source, const CheckpointHooks& hooks)
-      : JobCheckpoints(std::move(options), std::move(identity), std::move(graph_source)) {
-    add_hooks(hooks);
-  }
   ~JobCheckpoints() override;
 
   /// Before anything else: InputError on every rank if the directory cannot be used, or holds another job's checkpoints
@@ -113,7 +98,6 @@ class JobCheckpoints final : public Checkpointer {
   void discard_logs() const;
 
   // Checkpointer.
-  using Checkpointer::restore;
   [[nodiscard]] std::optional<EngineState> restore(const DistributedGraph& graph,
                                                    std::uint64_t max_supersteps) override;
   [[nodiscard]] bool due(std::uint64_t superstep) override;
@@ -169,7 +153,6 @@ class JobCheckpoints final : public Checkpointer {
   bool commit_state(std::uint64_t superstep,
                     const std::function<core::checkpoint::WriteReport(const core::checkpoint::WriteHooks&)>& write);
   void warn(const std::string& line) const;
-  void add_hooks(const CheckpointHooks& hooks);
   /// What cannot be written is a warning with this consequence, or ends the job if checkpoints are required. Returns
   /// whether it was written.
   bool unless_required(const std::string& consequence, const std::function<void()>& write) const;
@@ -177,7 +160,6 @@ class JobCheckpoints final : public Checkpointer {
   CheckpointOptions options_;
   nlohmann::json identity_, graph_source_;
   std::vector<RunObserver*> observers_;
-  std::unique_ptr<RunObserver> hooks_; // one of them
   core::checkpoint::Store graphs_, states_;
   core::checkpoint::PartnerMemory graph_copies_{1}, state_copies_{2};
   CheckpointInterval interval_;

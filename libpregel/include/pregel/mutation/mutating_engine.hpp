@@ -61,7 +61,7 @@ class MutatingEngine final : public Engine<P> {
     const bool creates = this->options_.unknown_target == UnknownTarget::create && (any_request || totals_.direct != 0);
     sends_by_id_ = false;
     if (!any_request && !creates && !mutable_.has_delta()) return;
-    run_->RunCore::merged_outbox();
+    run_->merged_outbox();
     VertexSet by_id(graph_.local_count);
     if (any_request) apply_requests(by_id);
     if (creates) {

@@ -29,7 +29,6 @@ class Mailbox {
     bool is_for_owner;  ///< it comes from a mirror
     T value;            ///< as it was sent
   };
-  using Letter = Message; ///< deprecated: its name in 0.3
 
   /// `graph` must outlive this. At most 65,536 `boxes`, as many on all ranks.
   explicit Mailbox(const DistributedGraph& graph, std::size_t boxes = 1)

@@ -56,10 +56,6 @@ class PartState {
                   "a kept value must be trivially copyable, and no pointer");
     blocks_.push_back({[shared] { return std::span<std::byte>(std::as_writable_bytes(shared)); }, {}});
   }
-  /// Deprecated: use keep().
-  void keep_number(std::uint64_t& number);
-  /// Likewise.
-  void keep_text(std::string& text);
 
  private:
   friend class PartLoop;

@@ -54,9 +54,7 @@ inline constexpr ProgramTraits kProgramTraits{.has_combiner = HasCombiner<P>,
 /// Who has sent a message to all neighbours in one superstep.
 struct Publishers {
   explicit Publishers(const DistributedGraph& graph);
-  Publishers(const Publishers&) = default;
   Publishers(Publishers&&) noexcept;
-  Publishers& operator=(const Publishers&) = default;
   Publishers& operator=(Publishers&&) noexcept;
   ~Publishers();
 

@@ -2,18 +2,11 @@
 // the access to an element depends on its type. Large arrays lie on huge pages. All members are local.
 #pragma once
 
-#include <algorithm>
-#include <compare>
 #include <cstddef>
-#include <initializer_list>
-#include <iterator>
-#include <limits>
 #include <new>
 #include <span>
-#include <stdexcept>
 #include <type_traits>
 #include <utility>
-#include <vector>
 
 namespace pregel::detail {
 
@@ -74,7 +67,6 @@ class UntypedVector {
 
   void reserve(std::size_t count);
   void resize(std::size_t count);
-  void shrink_to_fit();
   void clear() noexcept {
     if (traits_->destroy != nullptr) destroy_from(first_);
     end_ = first_;
@@ -131,124 +123,21 @@ class UntypedVector {
   std::byte* room_end_ = nullptr;
 };
 
-/// The same with the members of a std::vector, which the public arrays of RankRun and WorkerState were in 0.3.
+/// The same for callers that know the type.
 template <class T>
 class TypedVector : public UntypedVector {
  public:
-  using value_type = T;
-  using size_type = std::size_t;
-  using difference_type = std::ptrdiff_t;
-  using reference = T&;
-  using const_reference = const T&;
-  using pointer = T*;
-  using const_pointer = const T*;
-  using iterator = T*;
-  using const_iterator = const T*;
-  using reverse_iterator = std::reverse_iterator<T*>;
-  using const_reverse_iterator = std::reverse_iterator<const T*>;
-
   TypedVector() noexcept : UntypedVector(kElementTraits<T>) {}
-  TypedVector(std::initializer_list<T> values) : TypedVector() { assign(values.begin(), values.end()); }
-  template <class Allocator>
-  TypedVector(const std::vector<T, Allocator>& values) : TypedVector() {
-    assign(values.begin(), values.end());
-  }
-  TypedVector(const TypedVector& other) : TypedVector() { assign(other.begin(), other.end()); }
-  TypedVector(TypedVector&&) noexcept = default;
-  TypedVector& operator=(const TypedVector& other) {
-    if (this != &other) assign(other.begin(), other.end());
-    return *this;
-  }
-  TypedVector& operator=(TypedVector&&) noexcept = default;
-  template <class Allocator>
-  operator std::vector<T, Allocator>() const {
-    return std::vector<T, Allocator>(begin(), end());
-  }
 
   [[nodiscard]] T* data() const noexcept { return begin_as<T>(); }
   [[nodiscard]] T* begin() const noexcept { return begin_as<T>(); }
   [[nodiscard]] T* end() const noexcept { return end_as<T>(); }
-  [[nodiscard]] const T* cbegin() const noexcept { return begin(); }
-  [[nodiscard]] const T* cend() const noexcept { return end(); }
-  [[nodiscard]] auto rbegin() const noexcept { return std::reverse_iterator(end()); }
-  [[nodiscard]] auto rend() const noexcept { return std::reverse_iterator(begin()); }
-  [[nodiscard]] auto crbegin() const noexcept { return std::reverse_iterator(cend()); }
-  [[nodiscard]] auto crend() const noexcept { return std::reverse_iterator(cbegin()); }
-  [[nodiscard]] std::size_t max_size() const noexcept { return std::numeric_limits<std::ptrdiff_t>::max() / sizeof(T); }
   [[nodiscard]] std::size_t size() const noexcept { return static_cast<std::size_t>(end() - begin()); }
   [[nodiscard]] T& operator[](std::size_t i) const noexcept { return begin()[i]; }
-  [[nodiscard]] T& at(std::size_t i) const {
-    if (i >= size()) throw std::out_of_range("no element at this position");
-    return begin()[i];
-  }
-  [[nodiscard]] T& front() const noexcept { return *begin(); }
   [[nodiscard]] T& back() const noexcept { return *(end() - 1); }
-  [[nodiscard]] bool operator==(const TypedVector& other) const {
-    return std::equal(begin(), end(), other.begin(), other.end());
-  }
-  [[nodiscard]] auto operator<=>(const TypedVector& other) const requires std::three_way_comparable<T> {
-    return std::lexicographical_compare_three_way(begin(), end(), other.begin(), other.end());
-  }
 
-  template <class... Arguments>
-  T& emplace_back(Arguments&&... arguments) {
-    push_back(T(std::forward<Arguments>(arguments)...));
-    return back();
-  }
   void push_back(T value) { append<T>(std::move(value)); }
   void pop_back() noexcept { drop_last<T>(); }
-  using UntypedVector::resize;
-  void resize(std::size_t count, T value) {
-    reserve(count);
-    while (size() > count) pop_back();
-    while (size() < count) push_back(value);
-  }
-  void assign(std::size_t count, T value) {
-    clear();
-    resize(count, std::move(value));
-  }
-  template <std::input_iterator Iterator>
-  void assign(Iterator first, Iterator last) {
-    clear();
-    for (; first != last; ++first) push_back(*first);
-  }
-  void assign(std::initializer_list<T> values) { assign(values.begin(), values.end()); }
-  template <std::input_iterator Iterator>
-  T* insert(const T* position, Iterator first, Iterator last) {
-    const std::ptrdiff_t offset = position - begin();
-    const std::size_t old_size = size();
-    for (; first != last; ++first) push_back(*first);
-    std::rotate(begin() + offset, begin() + old_size, end());
-    return begin() + offset;
-  }
-  T* insert(const T* position, T value) {
-    return insert(position, std::make_move_iterator(&value), std::make_move_iterator(&value + 1));
-  }
-  T* insert(const T* position, std::initializer_list<T> values) {
-    return insert(position, values.begin(), values.end());
-  }
-  T* insert(const T* position, std::size_t count, const T& value) {
-    const std::vector<T> copies(count, value);
-    return insert(position, copies.begin(), copies.end());
-  }
-  template <class... Arguments>
-  T* emplace(const T* position, Arguments&&... arguments) {
-    return insert(position, T(std::forward<Arguments>(arguments)...));
-  }
-  T* erase(const T* first, const T* last) {
-    T* const gap = begin() + (first - begin());
-    const T* const new_end = std::move(gap + (last - first), end(), gap);
-    while (end() != new_end) pop_back();
-    return gap;
-  }
-  T* erase(const T* position) { return erase(position, position + 1); }
-  void swap(TypedVector& other) noexcept { std::swap(*this, other); }
-  template <class Allocator>
-  void swap(std::vector<T, Allocator>& other) {
-    TypedVector theirs(other);
-    other.assign(begin(), end());
-    swap(theirs);
-  }
 };
 
 // NOLINTEND(clang-analyzer-core.NullPointerArithm)

@@ -1,7 +1,0 @@
-// A header path of 0.1.
-#pragma once
-
-#include "core/checkpoint/store.hpp"
-#include "core/detail/deprecated_header.hpp"
-
-SUPERSTEP_DEPRECATED_HEADER("core/checkpoint/store.hpp")

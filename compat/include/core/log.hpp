@@ -1,7 +1,0 @@
-// A header path of 0.1.
-#pragma once
-
-#include "core/detail/deprecated_header.hpp"
-#include "core/run/log.hpp"
-
-SUPERSTEP_DEPRECATED_HEADER("core/run/log.hpp")

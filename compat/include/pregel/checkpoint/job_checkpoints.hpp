@@ -1,7 +1,0 @@
-// A header path of 0.1.
-#pragma once
-
-#include "core/detail/deprecated_header.hpp"
-#include "pregel/job/job_checkpoints.hpp"
-
-SUPERSTEP_DEPRECATED_HEADER("pregel/job/job_checkpoints.hpp")

@@ -1,7 +1,0 @@
-// A header path of 0.1.
-#pragma once
-
-#include "core/detail/deprecated_header.hpp"
-#include "pregel/input/types.hpp"
-
-SUPERSTEP_DEPRECATED_HEADER("pregel/input/types.hpp")

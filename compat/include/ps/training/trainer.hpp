@@ -1,8 +1,0 @@
-// A header path of 0.1.
-#pragma once
-
-#include "core/detail/deprecated_header.hpp"
-#include "ps/trainer.hpp"
-#include "ps/training/training_spectator.hpp"
-
-SUPERSTEP_DEPRECATED_HEADER("ps/trainer.hpp")

@@ -1,4 +1,0 @@
-// A header path of 0.2.
-#pragma once
-
-#include "strategies/async.hpp"
