@@ -31,6 +31,7 @@
 #include "core/run/detail/host_memory.hpp"
 #include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/thread_team.hpp"
+#include "exchange/exchange_plan.hpp"
 #include "exchange/network.hpp"
 #include "graph/build_steps.hpp"
 #include "graph/row_routing.hpp"

@@ -11,6 +11,7 @@
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "exchange/exchange_plan.hpp"
 #include "graph/build_steps.hpp"
 #include "graph/fingerprint.hpp"
 #include "pregel/checkpoint/stored_graph.hpp"

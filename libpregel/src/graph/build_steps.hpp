@@ -86,7 +86,7 @@ void keep_rows_of(std::span<const std::uint64_t> ids, Rows<std::uint32_t>& by_id
 void assign_slots(const SortedArcs& arcs, const BuildOptions& options, core::ThreadTeam& team, Ordinals& ordinals,
                   DistributedGraph& graph);
 
-// builder/vertex_cut.cpp: between sorting and assign_slots().
+// builder/cut_hubs.cpp: between sorting and assign_slots().
 
 /// Moves the arcs into hubs from `sorted` to graph.cut of the ranks that will fold them, where senders are ordinals for
 /// now. If there are any, `ordinals` and graph.index are renewed. Collective.
@@ -119,19 +119,15 @@ void cut_hubs(const BuildOptions& options, core::ThreadTeam& team, SortedArcs& a
 void fill_arcs_from_slots(std::span<const std::uint32_t> uses_of_slots, core::ThreadTeam& team,
                           DistributedGraph& graph);
 
-// exchange_plan.cpp: which messages travel between ranks in each superstep, agreed once.
+// mirror_requests.cpp: which messages travel between ranks in each superstep, agreed once.
 
 /// Peers tell each other which vertices they mirror, and how many arcs leave them there: fills graph.plan but for mirrors_of, of which
 /// assign_slots() has made receive_offsets, and graph.out_degrees. GraphError for a degree that is too large.
 /// Collective.
 void agree_on_mirrors(const core::Communicator& comm, const Ordinals& ordinals, const ThreadRanges& ranges,
                       core::ThreadTeam& team, DistributedGraph& graph);
-/// Sets plan.send_offsets and the totals from the exchange in which ranks have asked for their mirrors. Local.
-void take_requests(const core::ExchangeCounts& exchange, ExchangePlan& plan);
-/// Fills plan.mirrors_of, the inverse of plan.send_vertices. Local.
-void fill_mirrors_of(ExchangePlan& plan, std::uint32_t local_count);
 
-// arc_segments.cpp: the arcs once more, for messages that outgrow the cache.
+// add_segments.cpp: the arcs once more, for messages that outgrow the cache.
 
 /// Sets graph.segments as detail::plan_layout() says, and records the reason. Ranks may differ. `saved`, if there is one,
 /// returns segments that were made before, or none. Local.

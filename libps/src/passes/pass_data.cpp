@@ -155,7 +155,7 @@ Prior PassData<T>::find_basis(const std::vector<double>& curvatures, const Earli
   const double present = observations_of(site_.data);
   const std::size_t width = curvatures.size();
   EarlierWeights earlier(site_.comm, model, *routes, statistics,
-                         {all_observations(site_.options, site_.data) - present, present, curvatures});
+                         {all_observations(site_.options.earlier.get(), site_.data) - present, present, curvatures});
   is_estimated = std::move(earlier.is_estimated);
   Prior prior = earlier.make_prior(statistics, penalties.earlier);
   if (basis_keys_.empty()) {

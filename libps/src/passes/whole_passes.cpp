@@ -89,7 +89,8 @@ class WholePasses final : public Strategy<T> {
   void add_findings(nlohmann::json& findings) override {
     findings["stopping"] = {
         {"losses", control_.losses}, {"steps", passes_}, {"best_step", passes_}, {"converged", control_.has_ended}};
-    findings["l2"] = control_.l2 * observations_of(site_.data) / all_observations(site_.options, site_.data);
+    findings["l2"] =
+        control_.l2 * observations_of(site_.data) / all_observations(site_.options.earlier.get(), site_.data);
     findings["penalties_tried"] = control_.stages.size();
     findings["penalty_relaxation"] = control_.relaxation;
     findings["penalty_hides_signal"] = control_.has_ended && penalty_hides_signal();
@@ -110,7 +111,7 @@ class WholePasses final : public Strategy<T> {
     history.products = data_->products;
     const bool has_earlier_products = earlier != nullptr && !earlier->history.products.keys.empty();
     for (double& sum : history.products.sums)
-      sum *= has_earlier_products ? present : all_observations(site_.options, site_.data);
+      sum *= has_earlier_products ? present : all_observations(site_.options.earlier.get(), site_.data);
     if (has_earlier_products) history.products.add(earlier->history.products);
     evidence->read = table_ ? reader_of_sparse_evidence()
                             : gather_dense_evidence(site_.comm, data_->routes->keys(), present_evidence_,
@@ -205,7 +206,7 @@ class WholePasses final : public Strategy<T> {
   /// mean loss of all rows so far.
   [[nodiscard]] EarlierPenalties earlier_penalties() const {
     const TrainingHistory& history = site_.options.earlier->history;
-    const double present = observations_of(site_.data), all = all_observations(site_.options, site_.data);
+    const double present = observations_of(site_.data), all = all_observations(site_.options.earlier.get(), site_.data);
     const double l2 = site_.model.l2();
     if (!site_.options.passes.adapts_penalty)
       return {l2 * (all - present) / present, l2 * all / present, present / all};
@@ -372,7 +373,7 @@ class WholePasses final : public Strategy<T> {
     cells.resize(data_->routes->keys().size() * (width_ + 1));
     data_->routes->sum_pushes(cells, width_ + 1);
     present_evidence_.resize(cells.size());
-    const double present = observations_of(site_.data), all = all_observations(site_.options, site_.data);
+    const double present = observations_of(site_.data), all = all_observations(site_.options.earlier.get(), site_.data);
     for (std::size_t i = 0; i < cells.size(); ++i) {
       const bool stands_for_all = site_.options.earlier && data_->is_estimated[i / (width_ + 1)];
       present_evidence_[i] = static_cast<float>(cells[i] * (stands_for_all ? all : present) / rows_);

@@ -169,7 +169,7 @@ std::shared_ptr<detail::Evidence> Trainer<T>::evidence(const TrainingReport& rep
   if (is_of_batches) evidence = std::make_shared<detail::Evidence>();
   detail::TrainingHistory& history = evidence->history;
   if (is_of_batches && options_.earlier) history = options_.earlier->history;
-  history.observations = detail::all_observations(options_, *data_);
+  history.observations = detail::all_observations(options_.earlier.get(), *data_);
   history.target_scale = model_->scaling().scale;
   const double variance = 2 * report.train.loss_sum / static_cast<double>(report.train.rows);
   if (data_->shape.classes == 0) history.dispersion = std::max(1e-6, variance / std::pow(history.target_scale, 2));

@@ -29,7 +29,6 @@
 #include "training/saved_models/model_parts.hpp"
 #include "training/saved_models/stored_columns.hpp"
 #include "training/saved_models/stored_evidence.hpp"
-#include "training/stored_versions.hpp"
 
 namespace ps {
 namespace {

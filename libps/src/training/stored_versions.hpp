@@ -1,4 +1,4 @@
-// The versions of what libps stores, and the one place that converts older ones. A change to what a strategy saves,
+// The version of a training state, and the one place that converts older ones. A change to what a strategy saves,
 // or to the identity of a run, raises kStateVersion and adds a step to migrate_state().
 #pragma once
 
@@ -10,15 +10,6 @@
 #include "core/checkpoint/store.hpp"
 
 namespace ps {
-
-/// Of model files, whose attribute `format` ends with it. 2 adds classes that are words, tables without a header and
-/// indices from 0, 3 sparse models, 4 their dense tensors, 5 prepared columns, 6 the divisor of IDX values, and
-/// 7 the hash bits, and sparse models that scale only their first features.
-/// A model is written in the lowest version that can hold it.
-inline constexpr std::uint64_t kModelVersion = 7;
-
-/// Of what a model file holds for further training (stored_evidence.hpp).
-inline constexpr std::uint64_t kEvidenceVersion = 1;
 
 /// Of the tables and metadata in a checkpoint. Releases 0.1.0 and 0.2.0 stated none, which counts as 1. In 3 the
 /// bias of a sparse table has a key of its own, to which the strategy moves an older one. 4 adds the best model

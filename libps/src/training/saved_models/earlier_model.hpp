@@ -21,7 +21,6 @@
 
 #include "ps/data/dataset.hpp"
 #include "ps/table/sparse_table.hpp"
-#include "ps/training/training_options.hpp"
 
 namespace ps::detail {
 
@@ -117,11 +116,11 @@ template <class T>
   return data.observations > 0 ? data.observations : static_cast<double>(data.shape.rows);
 }
 
-/// Of these and the earlier rows. A model that does not say is taken to have had as many.
+/// Of these and the rows of an earlier `model`, which may be null. A model that does not say is taken to have had as many.
 template <class T>
-[[nodiscard]] double all_observations(const TrainingOptions& options, const Dataset<T>& data) noexcept {
-  if (!options.earlier) return observations_of(data);
-  const double earlier = options.earlier->history.observations;
+[[nodiscard]] double all_observations(const EarlierModel* model, const Dataset<T>& data) noexcept {
+  if (model == nullptr) return observations_of(data);
+  const double earlier = model->history.observations;
   return observations_of(data) + (earlier > 0 ? earlier : observations_of(data));
 }
 

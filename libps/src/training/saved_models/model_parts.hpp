@@ -14,6 +14,12 @@
 
 namespace ps {
 
+/// Of model files, whose attribute `format` ends with it. 2 adds classes that are words, tables without a header and
+/// indices from 0, 3 sparse models, 4 their dense tensors, 5 prepared columns, 6 the divisor of IDX values, and
+/// 7 the hash bits, and sparse models that scale only their first features.
+/// A model is written in the lowest version that can hold it.
+inline constexpr std::uint64_t kModelVersion = 7;
+
 /// Of the user block.
 inline constexpr std::size_t kHeadBytes = 512;
 

@@ -10,11 +10,11 @@
 #include "core/files/stored_version.hpp"
 #include "ps/models/sparse_model.hpp"
 #include "training/saved_models/stored_columns.hpp"
-#include "training/stored_versions.hpp"
 
 namespace ps::detail {
 namespace {
 
+constexpr std::uint64_t kEvidenceVersion = 1;
 constexpr const char* kEvidenceVersionKey = "evidence_version";
 constexpr std::array<std::pair<const char*, double TrainingHistory::*>, 5> kHistoryNumbers{
     {{"observations", &TrainingHistory::observations},
