@@ -33,8 +33,15 @@ fi
 git cat-file -e "$since" || exit 2
 install_check_tools || exit 1
 
+# Where the release's files are now. It follows each move, as a file that has changed much no longer looks like its old self.
+moved_files() {
+  { git ls-tree -r --name-only "$release"; git log --reverse --format= --name-status --find-renames -l0 --diff-filter=R "$release.."; } |
+    awk -F '\t' 'NF == 1 { old[$1] } NF == 3 && $2 in old { old[$3]; delete old[$2] } END { for (file in old) print file }' | sort
+}
+
 mapfile -t added < <(
-  comm -12 <(git diff --name-only --find-renames -l0 --diff-filter=A "$release" | sort) <(git diff --name-only "$since" | sort)
+  comm -12 <(git diff --name-only --find-renames -l0 --diff-filter=A "$release" | sort) <(git diff --name-only "$since" | sort) |
+    comm -23 - <(moved_files)
   git ls-files --others --exclude-standard
 )
 

@@ -27,8 +27,8 @@ class Lint(CliTest):
         self.git("add", ".")
         self.git("commit", "-m", "files")
 
-    def lint(self):
-        run = subprocess.run([self.work / "scripts/lint.sh"], env=os.environ | {"SUPERSTEP_LINT_AFTER": "HEAD~1"},
+    def lint(self, after="HEAD~1"):
+        run = subprocess.run([self.work / "scripts/lint.sh"], env=os.environ | {"SUPERSTEP_LINT_AFTER": after},
                              text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
         if "SKIPPED" in run.stdout:
             self.skipTest(run.stdout)
@@ -42,10 +42,23 @@ class Lint(CliTest):
             self.assertEqual(run.returncode, code, run.stdout)
             self.assertIn(words, run.stdout)
 
-    def test_new_files_alone(self):
+    def copy_scripts(self):
         shutil.copytree(REPOSITORY / "scripts/lib", self.work / "scripts/lib")
         for name in ("scripts/lint.sh", ".clang-tidy", ".gitignore"):
             shutil.copy(REPOSITORY / name, self.work / name)
+
+    def test_an_old_file_stays_exempt_when_it_is_rewritten_and_moved(self):
+        self.copy_scripts()
+        self.git("init")
+        for text in ("print(1)\n", "import os\n"):
+            (self.work / "old.py").write_text(text)
+            self.commit()
+        self.git("mv", "old.py", "moved.py")
+        self.commit()
+        self.assertEqual(self.lint(after="HEAD~2").returncode, 0)
+
+    def test_new_files_alone(self):
+        self.copy_scripts()
         (self.work / "old.cpp").write_text("")
         (self.work / "CMakeLists.txt").write_text("cmake_minimum_required(VERSION 3.25)\nproject(Small CXX)\n"
                                                   "set(CMAKE_EXPORT_COMPILE_COMMANDS ON)\nadd_library(old old.cpp)\n")
