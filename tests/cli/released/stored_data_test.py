@@ -17,6 +17,7 @@ COMPUTED_AGAIN = {"0.1.0": {"resume-coloring", "resume-matching", "resume-msf", 
 HAS_ARROW = "pregel degree --generate chain:n=2 --output probe.parquet"
 IN_CONDA = "$PY -c 'import os, superstep, sys; os.listdir(sys.prefix + \"/conda-meta\")'"
 NEEDS = {"own-program": IN_CONDA, "python-frames": IN_CONDA,
+         "python-random": "$PY -c 'import sys; assert sys.version_info[:2] == (3, 14)'", "model-vectors": HAS_ARROW,
          "result-arrow": HAS_ARROW, "result-parquet": HAS_ARROW, "torch-job": "$PY -c 'import torch'",
          "pickled-result": "$PY -c 'import pyarrow, numpy; assert numpy.__version__[0] != \"1\"'",
          "estimators": "$PY -c 'import sklearn, numpy; assert numpy.__version__[0] != \"1\"'"}
@@ -59,7 +60,7 @@ class StoredData(CliTest):
             self.assertTrue(close, f"{word} instead of {other}")
 
     def can_run(self, release, name, command):
-        if command.startswith("$PY") and not HAS_PACKAGE:
+        if "$PY" in command and not HAS_PACKAGE:
             reason = "this build has no Python package"
         elif name in NEEDS and self.run_case(release, f"probe-{name}", NEEDS[name])[1].code != 0:
             reason = f"this fails here: {NEEDS[name]}"
