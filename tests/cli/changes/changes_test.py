@@ -149,6 +149,12 @@ class Batches(ChangeTest):
         max(self.work.glob("ck/batches/*")).write_text("")
         self.assert_refused("is damaged", *job, "--resume")
 
+    def test_batches_are_taken_in_natural_order(self):
+        for target, name in enumerate(("_SUCCESS", "9", "10"), 5):
+            self.write(f"in/{name}", f"+ 1 {target}\n")
+        self.pregel(*WATCH, "--batches", 2)
+        self.assertEqual(list(read_results(self.work / "r-000001.txt")), ["1", "2", "3", "4", "6"])
+
     def test_waits_for_a_writer_and_ends_on_sigterm(self):
         with open(self.work / "in/a", "w", encoding="ascii") as file, \
                 subprocess.Popen([BIN / "pregel", *WATCH], cwd=self.work, stdout=subprocess.PIPE, text=True) as job:

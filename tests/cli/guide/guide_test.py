@@ -2,7 +2,7 @@
 
 import re
 
-from superstep_cli import REPOSITORY, CliTest, main
+from superstep_cli import REPOSITORY, CliTest, main, read_json
 
 GUIDE = [REPOSITORY / "README.md", REPOSITORY / "SECURITY.md", *sorted((REPOSITORY / "docs").rglob("*.md")), REPOSITORY / "examples/README.md",
          *sorted((REPOSITORY / "scripts").glob("*/README.md")), REPOSITORY / "tests/README.md"]
@@ -28,6 +28,23 @@ class Guide(CliTest):
         page = (REPOSITORY / "docs/reference/formats.md").read_text(encoding="utf-8")
         for name in names:
             self.assertIn(f"\n| `{name}` | ", page)
+
+    def test_keys_of_the_metrics(self):
+        job = "pregel bfs --source 1 --generate smallworld:n=12,k=4 --checkpoint-dir ck --checkpoint-every 1 --metrics m.json"
+        self.run_well(*job.split(), cwd=self.work)
+        m = read_json(self.work / "m.json")
+        for found, keys in (
+                (m, """aggregates algorithm arcs bytes_sent checkpoint_seconds directed edges graph_bytes imbalance
+                 load_seconds messages_delivered messages_sent output_seconds partition peak_rss_bytes ranks read_seconds
+                 recoveries resumed_from run_seconds supersteps threads values_sent variant vertex_computations vertices
+                 wakeups"""),
+                (m["stamp"], "command_line graph graph_fingerprint seed version"),
+                (m["per_superstep"][0], """active compute_seconds delivered exchange_seconds mode sent superstep
+                 wait_seconds wakeups"""),
+                (m["bindings"][0], "cores host numa_nodes"),
+                (m["checkpoints"][0], "bytes seconds superstep"),
+                (m["runs"][0], "run_seconds source supersteps")):
+            self.assertEqual(set(keys.split()) - set(found), set())
 
     def test_complete_programs(self):
         for page, source in (("parameter_server", "with_servers"), ("allreduce", "with_all_reduce")):

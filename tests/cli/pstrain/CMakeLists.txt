@@ -4,7 +4,7 @@ superstep_cli_test(NAME pstrain_resilience SCRIPT resilience_test.py TIMEOUT 180
 foreach(subject sparse defaults allocation from_model)
   superstep_cli_test(NAME pstrain_${subject} SCRIPT ${subject}_test.py TIMEOUT 180 LABELS ps ulfm)
 endforeach()
-foreach(subject outputs privacy resume upgrade predictions large)
+foreach(subject outputs privacy resume upgrade predictions large labels)
   superstep_cli_test(NAME pstrain_${subject} SCRIPT ${subject}_test.py TIMEOUT 180 LABELS ps)
 endforeach()
 superstep_cli_test(NAME pstrain_modes SCRIPT modes_test.py TIMEOUT 300 LABELS ps)

@@ -24,6 +24,17 @@ class Defaults(TableTest):
                     self.assertAlmostEqual(loss / (units["target"] ** 2 if label == "target" else 1) / plain, 1, delta=0.01)
                     self.assertEqual(self.said.err, "")
 
+    def test_rho_for_the_fixed_learning_rate(self):
+        (self.work / "line.csv").write_text("x,label\n" + "".join(f"{i / 100},{i / 50 + 1}\n" for i in range(200)))
+        job = "pstrain ridge --data line.csv --strategy easgd --workers 2 --metrics m.json"
+        for rho, rate in (9, 0.05), (0.4, 1):
+            self.run_well(*f"{job} --rho {rho}".split(), cwd=self.work)
+            metrics = read_json(self.work / "m.json")
+            self.assertEqual(metrics["learning_rate"], rate)
+            self.assertLess(metrics["train_rmse"], 0.05)
+        refused = self.run_well(*f"{job} --rho 9 --learning-rate 1 --prepare on".split(), cwd=self.work, code=2)
+        self.assertIn("is not between 0 and 1", refused.err)
+
     def test_libsvm_rows_are_scaled_too(self):
         wanted = self.train("logistic", TRAIN, TEST, NUMBERS)["test_loss"]
         for name, rows in ("train", TRAIN), ("test", TEST):

@@ -2,6 +2,9 @@
 
 import math
 import random
+import shutil
+import struct
+import subprocess
 
 from superstep_cli import ULFM, CliTest, has_ulfm, main, read_json, run
 
@@ -143,6 +146,28 @@ class Sparse(CliTest):
             self.assertEqual([(r["source"], r["acknowledged_updates_lost"]) for r in metrics["recoveries"]], [("survivors", 0)])
             self.assertGreater(metrics["train_accuracy"], 0.95)
             self.assertTrue("--strategy" in more or metrics["parameters_crc32"] == wanted, more)
+
+    def dataset(self, name, kind):
+        said = subprocess.run(["h5dump", "-d", name, "-b", "LE", "-o", "raw", "m.h5"], cwd=self.work, check=True,
+                              capture_output=True, text=True).stdout
+        return [number for (number,) in struct.iter_unpack(f"<{kind}", (self.work / "raw").read_bytes())], said
+
+    def test_wide_models_have_weight_and_bias(self):
+        if shutil.which("h5dump") is None:
+            self.skipTest("h5dump is missing")
+        generator, features = random.Random(1), 900_000
+        for model, classes, width, ranks in ("logistic", 2, 1, 1), ("softmax", 3, 3, 3):
+            (self.work / "d.svm").write_text("".join(
+                f"{row % classes} {generator.randrange(1, 300_000)}:1 {features - row % 5}:2\n" for row in range(200)))
+            self.train(f"{model} --data d.svm --precision double --output m.h5", ranks=ranks)
+            values = self.dataset("value", "d")[0]
+            rows = {key: values[i * width:(i + 1) * width] for i, key in enumerate(self.dataset("key", "Q")[0])}
+            self.assertEqual(self.dataset("bias", "d")[0], rows.pop(2**64 - 1))
+            weights, said = self.dataset("weight", "d")
+            self.assertIn(f"( {features}, {width} )", said)
+            self.assertGreater(len(rows), 100)
+            self.assertTrue(weights == [value for key in range(features) for value in rows.get(key, [0] * width)])
+            self.train("--predict m.h5 --data d.svm --output p.txt", ranks=2)
 
     def test_a_warning_where_options_keep_the_dense_table(self):
         ended = run("pstrain", "logistic", "--data", "synthetic:logistic,rows=20,features=100000,nonzeros=3", "--strategy", "allreduce")

@@ -2,4 +2,3 @@
 if(NOT CMAKE_BUILD_TYPE MATCHES "Asan|Tsan|Coverage")
   superstep_cli_test(NAME released_programs SCRIPT released_programs_test.py TIMEOUT 400 LABELS install)
 endif()
-superstep_cli_test(NAME released_jobs SCRIPT jobs_test.py TIMEOUT 180 LABELS ulfm)

@@ -48,6 +48,11 @@ class Columns(ExportTest):
              "as buyer,seller or from_city,to_city"),
             ("g.txt", "ann bob NA\ncy bob 1\n", "wcc", ANN))
 
+    def test_the_weight_is_found_by_its_name(self):
+        self.expect_each(("g.csv", "source,target,minutes,weight\n1,2,7,2\n", LENGTHS, "1:0 2:2"),
+                         ("g.csv", "source,target,road,distance\n1,2,A1,2\n", LENGTHS, "1:0 2:2"),
+                         ("g.csv", "source,target,distance,time\n1,2,7,2\n", LENGTHS, "1:0 2:7"))
+
     def test_hashes_beside_addresses_on_any_ranks(self):
         rows = "".join(f"0x{i * 7919:064x},{i % 9},0x{i:040x},0x{i + 5000:040x}\n" for i in range(2000))
         self.write("g.csv", "hash,nonce,from_address,to_address\n" + rows)

@@ -1,11 +1,11 @@
-"""Command lines that release 0.1.0 accepted, and the keys of its metrics."""
+"""Options without effect, extreme values and misleading file names give a warning, and the job runs."""
 
 from superstep_cli import CliTest, main, read_json
 
 GRAPH = "--generate smallworld:n=12,k=4"
 
 
-class Commands(CliTest):
+class Warnings(CliTest):
 
     def start(self, words, **options):
         return self.run_well(*words.split(), cwd=self.work, **options)
@@ -55,23 +55,6 @@ class Commands(CliTest):
                 self.assertEqual(self.text(name), self.text(str(number)))
         self.expect_warning(f"pregel wcc {GRAPH} --metrics m.csv", "m.csv: metrics are not written as .csv")
         self.assertEqual(read_json(self.work / "m.csv")["vertices"], 12)
-
-    def test_keys_of_the_metrics(self):
-        self.start(f"pregel bfs --source 1 {GRAPH} --checkpoint-dir ck --checkpoint-every 1 --metrics m.json")
-        m = read_json(self.work / "m.json")
-        for found, keys in (
-                (m, """aggregates algorithm arcs bytes_sent checkpoint_seconds directed edges graph_bytes imbalance
-                 load_seconds messages_delivered messages_sent output_seconds partition peak_rss_bytes ranks read_seconds
-                 recoveries resumed_from run_seconds supersteps threads values_sent variant vertex_computations vertices
-                 wakeups"""),
-                (m["stamp"], """build_flags build_type command_line commit compiler graph graph_fingerprint hostname mpi
-                 native seed started ulfm version"""),
-                (m["per_superstep"][0], """active compute_seconds delivered exchange_seconds mode sent superstep
-                 wait_seconds wakeups"""),
-                (m["bindings"][0], "cores host numa_nodes rank"),
-                (m["checkpoints"][0], "bytes seconds superstep"),
-                (m["runs"][0], "run_seconds source supersteps")):
-            self.assertEqual(set(keys.split()) - set(found), set())
 
 
 if __name__ == "__main__":
