@@ -11,8 +11,6 @@ endforeach()
 
 # What `all` leaves out: --target thorough.
 add_custom_target(thorough)
-foreach(directory adding examples)
-  add_subdirectory(${directory} EXCLUDE_FROM_ALL)
-  get_property(programs DIRECTORY ${directory} PROPERTY BUILDSYSTEM_TARGETS)
-  add_dependencies(thorough ${programs})
-endforeach()
+add_subdirectory(adding EXCLUDE_FROM_ALL)
+get_property(programs DIRECTORY adding PROPERTY BUILDSYSTEM_TARGETS)
+add_dependencies(thorough ${programs})

@@ -1,19 +1,55 @@
-"""Programs written for earlier releases, against today's installed package.
+"""Programs that follow the manual of the last release, against today's installed package.
 
-tests/install/released/VERSION.tar.xz has a release's examples, pages and header paths.
-What is the same today is left to the tests `examples`, `adding_*` and `python_guide`.
+The archive in tests/install/released has that release's examples, its pages with code, and its documented header paths.
 """
 
 import os
 import re
 import subprocess
+import sys
 
-from superstep_cli import BIN, REPOSITORY, CliTest, main
+from superstep_cli import BIN, REPOSITORY, UNFINISHED, CliTest, main
 
 INSTALL = REPOSITORY / "tests/install"
+[ARCHIVE] = INSTALL.glob("released/*.tar.xz")
 BUILD = BIN.parent
 CACHE = dict(re.findall(r"^(\w+):\w+=(.*)$", (BUILD / "CMakeCache.txt").read_text(encoding="utf-8"), re.MULTILINE))
 CMAKE = CACHE["CMAKE_COMMAND"]
+
+INPUTS = {
+    "web.txt": "1 2\n2 3\n1 3\n3 4\n",
+    "names.txt": "ann bob\nbob eve\n",
+    "roads.txt": "0 1 300\n1 2 300\n0 2 900\n",
+    "rides.csv": "source,target,departure,arrival,kind\n1,2,10,20,rail\n2,3,30,40,rail\n1,3,15,90,bus\n",
+    "people.csv": "id,age,town\n1,30,Bern\n2,,Bern\n3,40,Chur\n",
+    "pairs.csv": "user,item,label\n" + "".join(f"u{i % 47},i{i % 53},{(i % 47 + i % 53) % 2}\n" for i in range(3000)),
+}
+# Each command runs on two ranks, and leaves this in the file that it names last.
+RESULTS = (
+    ("largest_in_component largest --graph web.txt --undirected --output largest.txt", "1 4\n2 4\n3 4\n4 4\n"),
+    ("pointer_jumping jump --graph web.txt --output jump.txt", "1 4\n2 4\n3 4\n4 4\n"),
+    ("shortest_paths paths --source 0 --graph roads.txt --weighted --output paths.txt", "0 0\n1 300\n2 600\n"),
+    ("delta_stepping distances --graph roads.txt --weighted --output distances.txt", "0 0\n1 300\n2 600\n"),
+    ("core_numbers web.txt cores.txt", "1 2\n2 2\n3 2\n4 1\n"),
+    ("gallery arrival --graph rides.csv --source 1 --start 5 --output arrivals.csv",
+     "id,arrival\n1,1970-01-01T00:00:05\n2,1970-01-01T00:00:20\n3,1970-01-01T00:00:40\n"),
+    ("gallery labels --graph rides.csv --values people.csv --label-column town --output labels.csv",
+     "id,label,hops\n1,Bern,0\n2,Bern,0\n3,Chur,0\n"),
+    ("vertex_programs travellers --graph rides.csv --values people.csv --output asked.csv",
+     "id,distance,path\n1,70,[]\n2,70,[1]\n3,70,[]\n"),
+    ("vertex_programs prune --graph web.txt --unknown-target drop --output pruned.txt", "1 2\n2 2\n3 2\n"),
+    ("vertex_programs largest --graph web.txt --undirected --mode async --output async.txt", "1 4\n2 4\n3 4\n4 4\n"),
+    ("library degrees.csv", "id,degree\nann,1\nbob,2\neve,1\n"),
+    ("pipeline depths.csv", "id,rides,town\n1,0,Bern\n3,2,Chur\n"),
+)
+# These print a line that matches.
+LINES = (
+    ("with_servers", r"y = 3 x \+ 1"),
+    ("with_all_reduce", r"y = 3 x \+ 1"),
+    ("with_a_model", r"y = 3 x \+ 1"),
+    ("node_classification classes.csv", r"test_accuracy (0\.9[5-9]\d*|1)"),
+    ("recommender pairs.csv model.h5 training", r"accuracy (0\.99\d*|1)"),
+)
 
 
 def text_of(path):
@@ -29,109 +65,78 @@ def has_changed(example):
 
 
 class ReleasedPrograms(CliTest):
+    def setUp(self):
+        super().setUp()
+        self.call(CMAKE, "-E", "tar", "xf", ARCHIVE)
+        self.examples = [text_of(file) for file in self.work.glob("examples/*/*.?pp")]
+        self.sources = [text_of(file) for file in INSTALL.glob("released/*.cpp")]
+
     def call(self, *command):
         environment = {**os.environ, "CCACHE_BASEDIR": str(self.work)}
         ended = subprocess.run(command, cwd=self.work, env=environment, capture_output=True, text=True, check=False)
         self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
 
-    def unpack(self, release):
-        self.call(CMAKE, "-E", "tar", "xf", INSTALL / f"released/{release}.tar.xz")
-
-    def extract_snippets(self, snippets):
-        """Writes the files that `snippets` includes. Returns the sources that pages add to the libraries."""
-        extensions = []
-        for page in (self.work / "docs").rglob("*.md"):
-            if added := re.search(r"^`(lib\S+)`:\n\n```cpp\n(.*?)^```", text_of(page), re.DOTALL | re.MULTILINE):
-                if added[2] not in text_of(REPOSITORY / "docs/internals" / page.name):
-                    source = self.work / added[1]
-                    source.parent.mkdir(parents=True, exist_ok=True)
-                    source.write_text(added[2], encoding="utf-8")
-                    extensions.append(str(source))
-                continue
+    def write_blocks(self):
+        """A block of C++ that no source includes must be an example's whole program."""
+        for page in self.work.rglob("*.md"):
             for number, block in enumerate(blocks(page, "cpp")):
-                for suffix, part in zip(("", "_rest"), re.split(r"(?m)^(?=vertex\.)", block)):
-                    name = f"{page.stem}_{number}{suffix}.inc"
-                    self.assertIn(name, text_of(INSTALL / "released" / snippets))
-                    (self.work / name).write_text(part.replace("…", ""), encoding="utf-8")
-        return extensions
+                name = f"{page.stem}_{number}.inc"
+                is_included = any(f'"{name}"' in source for source in self.sources)
+                self.assertTrue(is_included or any(example.endswith(block) for example in self.examples), name)
+                (self.work / name).write_text(block.replace("…", ""), encoding="utf-8")
 
-    def install_with_headers_of(self, release):
-        self.unpack(release)
-        prefix = self.work / "prefix"
-        self.call(CMAKE, "--install", BUILD, "--prefix", prefix)
-        headers = text_of(self.work / "headers.txt").split()
-        self.assertEqual([header for header in headers if not (prefix / "include" / header).is_file()], [])
-        return prefix, headers
+    def write_a_source_for_each_header(self):
+        """Except for those that a source already includes first."""
+        first_includes = {re.search(r"#include (?!<cassert>).(.*).", source)[1] for source in self.examples + self.sources}
+        (self.work / "alone").mkdir()
+        for header in set(text_of(self.work / "headers.txt").split()) - first_includes:
+            (self.work / "alone" / f"{header.replace('/', '_')}.cpp").write_text(f'#include "{header}"\n')
 
-    def build(self, release, snippets="snippets.cpp"):
-        prefix, headers = self.install_with_headers_of(release)
-        (self.work / "all_headers.inc").write_text("".join(f'#include "{header}"\n' for header in headers))
-        examples = [file.parent.name for file in self.work.glob("examples/*/CMakeLists.txt") if has_changed(file.parent)]
+    def build(self):
+        self.write_blocks()
+        self.write_a_source_for_each_header()
+        self.call(CMAKE, "--install", BUILD, "--prefix", self.work / "prefix")
         settings = {
             "CMAKE_CXX_COMPILER": CACHE["CMAKE_CXX_COMPILER"],
-            "CMAKE_PREFIX_PATH": prefix,
+            "CMAKE_PREFIX_PATH": self.work / "prefix",
             "CMAKE_BUILD_TYPE": "Release",
-            "CMAKE_CXX_FLAGS_RELEASE": "-O0 -Wno-deprecated-declarations",
-            "RELEASE": release,
+            "CMAKE_CXX_FLAGS_RELEASE": "-O0",  # which takes half the time, and keeps assertions
+            "RELEASE": ARCHIVE.name.removesuffix(".tar.xz"),
             "UNPACKED": self.work,
-            "EXAMPLES": ";".join(examples),
-            "EXTENSIONS": ";".join(self.extract_snippets(snippets)),
-            "SNIPPETS": snippets,
         }
         definitions = [f"-D{name}={value}" for name, value in settings.items()]
         self.call(CMAKE, "-S", INSTALL / "released", "-B", "build", "-G", CACHE["CMAKE_GENERATOR"], *definitions)
         self.call(CMAKE, "--build", "build", "--parallel", "2")
-        return self.work / "build/bin"
 
-    def test_0_1_0_compiles_and_runs(self):
-        programs = self.build("0.1.0")
-        edges, result = INSTALL / "largest_in_component.edges", self.work / "result.txt"
-        self.run_well(programs / "largest_in_component", edges, result, ranks=2)
-        self.assertEqual(text_of(result), text_of(INSTALL / "largest_in_component.expected"))
+    def start(self, command, ranks=2, **options):
+        program, *words = command.split()
+        return self.run_well(self.work / "build/bin" / program, *words, ranks=ranks, cwd=self.work, **options)
 
-        (self.work / "triangle.txt").write_text("1 2\n2 3\n1 3\n3 4\n4 5\n")
-        for ranks in (2, 1):  # the second run resumes the first
-            result.unlink()
-            self.run_well(programs / "core_numbers", "triangle.txt", result, "checkpoints", ranks=ranks, cwd=self.work)
-            self.assertEqual(text_of(result), "1 2\n2 2\n3 2\n4 1\n5 1\n")
+    def test_cpp_compiles_and_runs(self):
+        self.build()
+        for name, text in INPUTS.items():
+            (self.work / name).write_text(text)
+        for command, wanted in RESULTS:
+            with self.subTest(command):
+                self.start(command)
+                self.assertEqual(text_of(self.work / command.split()[-1]), wanted)
+        for command, line in LINES:
+            with self.subTest(command):
+                self.assertRegex(self.start(command).out, f"(?m)^{line}$")
+        for command, ranks in ("ancestors_test", 1), ("vertex_programs try", 1), ("all_reduce", 2), ("parameter_server", 2):
+            with self.subTest(command):
+                self.start(command, ranks)
 
-        training = [programs / "node_classification", "--vertices", 200, "--epochs", 3, "--every", 1]
-        one, two = (re.findall(".* epoch .*", self.run_well(*training, ranks=ranks).out) for ranks in (1, 2))
-        self.assertEqual(len(one), 12)  # three models after 0 to 3 updates
-        self.assertEqual(one, two)
+        job = "part_programs operations --graph web.txt --undirected --partition modulo --checkpoint-dir parts --checkpoint-every 1"
+        self.start(f"{job} --max-supersteps 2", code=UNFINISHED)
+        self.assertIn("resumed from", self.start(f"{job} --resume --output steps.txt", ranks=3).err)
+        self.assertEqual(text_of(self.work / "steps.txt"), "1 3\n2 3\n3 3\n4 3\n")
 
-        self.run_well(programs / "deprecated_names", edges, ranks=2, cwd=self.work)
-        self.assertIn('"compute"', text_of(self.work / "timeline.json"))
+        self.call(sys.executable, "examples/python/make_payments.py", "bank")
+        self.start("suspects bank/payments.csv bank/accounts.csv found")
+        self.assertRegex(text_of(self.work / "found/suspects.csv"), r"^id,exposure,community,place\n\w")
 
-    def test_0_2_0_compiles(self):
-        self.build("0.2.0")
-
-    def test_headers_of_0_3_0_are_installed(self):
-        self.install_with_headers_of("0.3.0")
-
-    def test_0_4_0_compiles(self):
-        self.build("0.4.0", "snippets_0_4.cpp")
-
-    def test_0_5_0_compiles(self):
-        self.build("0.5.0", "snippets_0_5.cpp")
-
-    def test_python_of_0_2_0_runs(self):
-        self.unpack("0.2.0")
-        (self.work / "docs/guides").mkdir()
-        (self.work / "docs/python.md").rename(self.work / "docs/guides/python.md")  # where test_guide.py reads it
-        notebook = self.work / "examples/python/tour.ipynb"
-        notebook.write_text(text_of(notebook).replace("docs/python.md", "docs/guides/python.md"), encoding="utf-8")
-        self.run_python()
-
-    def test_python_of_0_4_0_runs(self):
-        self.unpack("0.4.0")
-        self.run_python()
-
-    def test_python_of_0_5_0_runs(self):
-        self.unpack("0.5.0")
-        self.run_python()
-
-    def run_python(self):
+    def test_python_runs(self):
         if not any(BUILD.glob("python/superstep/*.so")):
             self.skipTest("the Python package is not built")
         pages = ("README.md", "docs/guides/python.md")

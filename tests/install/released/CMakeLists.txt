@@ -1,28 +1,34 @@
-# A user's project, written for the release RELEASE and built against today's installed package by tests/cli/released_programs.
-# UNPACKED is the directory with the release's files; EXAMPLES and EXTENSIONS are those of them to compile.
-# SNIPPETS is the source that includes the code blocks of its pages.
+# A user's project, written from the manual of the last release. tests/cli/released_programs builds it against today's installed
+# package, and runs it. UNPACKED has the files of the archive here, and PAGE_N.inc for block N of the C++ code in PAGE.md.
+#
+# The sources here use the names that this manual shows, or that are needed to use those. A name comes before the includes that
+# its reader would not write. Nothing here may be changed to make a later release pass.
 cmake_minimum_required(VERSION 3.25)
 project(Released VERSION ${RELEASE} LANGUAGES CXX)
 
 find_package(Superstep ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR} REQUIRED)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-foreach(example IN LISTS EXAMPLES)
-  add_subdirectory(${UNPACKED}/examples/${example} ${example})
+
+file(GLOB examples ${UNPACKED}/examples/*/CMakeLists.txt)
+foreach(example IN LISTS examples)
+  cmake_path(GET example PARENT_PATH directory)
+  cmake_path(GET directory FILENAME name)
+  add_subdirectory(${directory} ${name})
 endforeach()
 
-link_libraries(Superstep::pregel Superstep::ps)
-include_directories(${UNPACKED} ${UNPACKED}/examples/fit_a_line)
-add_library(snippets OBJECT ${SNIPPETS} ${EXTENSIONS})
-target_compile_definitions(snippets PRIVATE RELEASE_MINOR=${PROJECT_VERSION_MINOR})
-target_compile_options(snippets PRIVATE -fsyntax-only)
-if(RELEASE STREQUAL 0.1.0)
-  add_executable(deprecated_names deprecated_names.cpp)
-endif()
+include_directories(${UNPACKED})
+function(add_user_program name library)
+  add_executable(${name} ${name}.cpp)
+  target_link_libraries(${name} PRIVATE Superstep::${library})
+endfunction()
+add_user_program(vertex_programs program)
+add_user_program(part_programs program)
+add_user_program(library pregel)
+add_user_program(pipeline pregel)
+add_user_program(all_reduce collectives)
+add_user_program(parameter_server ps)
 
-# The pages adding_*.md add a file to a library, so it may use the library's private headers.
-foreach(file IN LISTS EXTENSIONS)
-  string(REPLACE ${UNPACKED} ${CMAKE_SOURCE_DIR}/../../.. in_tree ${file})
-  cmake_path(GET in_tree PARENT_PATH directory)
-  set_source_files_properties(${file} PROPERTIES INCLUDE_DIRECTORIES
-    "${directory};${directory}/..;${CMAKE_SOURCE_DIR}/../../../compat/private;${CMAKE_SOURCE_DIR}/../../../libtables/private")
-endforeach()
+# Each includes one documented header, and nothing else.
+file(GLOB alone ${UNPACKED}/alone/*.cpp)
+add_library(headers OBJECT ${alone})
+target_link_libraries(headers PRIVATE Superstep::program Superstep::learn Superstep::ps Superstep::collectives)
