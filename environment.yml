@@ -24,7 +24,7 @@ dependencies:
   - libhwy
   - liblzma-devel
   - libparquet
-  - libscotch
+  - libscotch >=7
   - libsodium
   - nlohmann_json
   - openmpi >=5.0.7,<5.0.10 # 5.0.10 and 5.0.11 crash when a rank dies while a communicator is made

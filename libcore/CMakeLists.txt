@@ -39,27 +39,11 @@ target_include_directories(superstep_core
   PRIVATE src private ${CMAKE_CURRENT_BINARY_DIR}/generated)
 target_link_libraries(superstep_core
   PUBLIC superstep_options MPI::MPI_CXX Threads::Threads fmt::fmt nlohmann_json::nlohmann_json hdf5::hdf5
-  PRIVATE $<BUILD_INTERFACE:superstep_warnings> spdlog::spdlog ZLIB::ZLIB Superstep::zstd ${CMAKE_DL_LIBS})
+  PRIVATE $<BUILD_INTERFACE:superstep_warnings> spdlog::spdlog ZLIB::ZLIB Superstep::zstd LibLZMA::LibLZMA BZip2::BZip2
+    ${CMAKE_DL_LIBS})
+superstep_use(superstep_core libdeflate.h deflate)
 if(SUPERSTEP_SIMULATED)
   target_sources(superstep_core PRIVATE simulation/simulated_system.cpp)
-endif()
-# Compressions that are read where their libraries are there.
-if(LIBLZMA_FOUND)
-  target_compile_definitions(superstep_core PRIVATE SUPERSTEP_HAS_XZ)
-  target_link_libraries(superstep_core PRIVATE LibLZMA::LibLZMA)
-endif()
-if(BZIP2_FOUND)
-  target_compile_definitions(superstep_core PRIVATE SUPERSTEP_HAS_BZIP2)
-  target_link_libraries(superstep_core PRIVATE BZip2::BZip2)
-endif()
-find_path(SUPERSTEP_LIBDEFLATE_INCLUDE_DIR libdeflate.h)
-find_library(SUPERSTEP_LIBDEFLATE_LIBRARY deflate)
-if(SUPERSTEP_LIBDEFLATE_INCLUDE_DIR AND SUPERSTEP_LIBDEFLATE_LIBRARY)
-  target_compile_definitions(superstep_core PRIVATE SUPERSTEP_HAS_LIBDEFLATE)
-  target_include_directories(superstep_core SYSTEM PRIVATE ${SUPERSTEP_LIBDEFLATE_INCLUDE_DIR})
-  target_link_libraries(superstep_core PRIVATE ${SUPERSTEP_LIBDEFLATE_LIBRARY})
-else()
-  message(STATUS "libdeflate not found (libdeflate-dev): checkpoints use the slower CRC-32 of zlib")
 endif()
 set_source_files_properties(src/run/log.cpp PROPERTIES COMPILE_OPTIONS "${SUPERSTEP_COLD_FLAGS}")
 superstep_unity(superstep_core EXCEPT /commit.cpp

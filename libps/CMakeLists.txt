@@ -10,15 +10,7 @@ target_include_directories(superstep_ps PUBLIC
 target_link_libraries(superstep_ps
   PUBLIC superstep_core superstep_collectives superstep_tables
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> $<BUILD_INTERFACE:Eigen3::Eigen> hdf5::hdf5)
-find_path(SUPERSTEP_SODIUM_INCLUDE_DIR sodium.h)
-find_library(SUPERSTEP_SODIUM_LIBRARY sodium)
-if(SUPERSTEP_SODIUM_INCLUDE_DIR AND SUPERSTEP_SODIUM_LIBRARY)
-  set_source_files_properties(src/federated/cryptography.cpp PROPERTIES COMPILE_DEFINITIONS SUPERSTEP_WITH_SODIUM)
-  target_include_directories(superstep_ps SYSTEM PRIVATE ${SUPERSTEP_SODIUM_INCLUDE_DIR})
-  target_link_libraries(superstep_ps PRIVATE ${SUPERSTEP_SODIUM_LIBRARY})
-else()
-  message(STATUS "libsodium not found: secure aggregation is refused")
-endif()
+superstep_use(superstep_ps sodium.h sodium)
 # std::sqrt of a negative number need not set errno: else the update rules' loops are not made of vector instructions.
 set_source_files_properties(src/update/update_rule.cpp src/table/sparse_rows.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
 # GCC 12 takes the deliberately undefined registers of its own AVX-512 intrinsics, which Eigen uses in a native build,

@@ -22,9 +22,7 @@
 #include "ps/update/update_rule.hpp"
 #include "vector/instruction_sets.hpp"
 
-#ifdef SUPERSTEP_WITH_HIGHWAY
 #include <hwy/contrib/sort/vqsort.h>
-#endif
 
 namespace {
 
@@ -109,7 +107,6 @@ void time_packing() {
 }
 
 void time_sorting() {
-#ifdef SUPERSTEP_WITH_HIGHWAY
   hwy::SetSupportedTargetsForTest(0);
   core::CounterRandom random(3);
   std::vector<pregel::ShortArc> unsorted(kItems), keys, scratch(kItems);
@@ -123,7 +120,6 @@ void time_sorting() {
     hwy::Sorter()(reinterpret_cast<std::uint32_t*>(keys.data()), kItems, hwy::SortAscending());
   };
   compare("sort, per 32-bit key", kItems, "radix sort", by_radix, "VQSort", by_vectors);
-#endif
 }
 
 void time_sender_numbers() {

@@ -2,9 +2,7 @@
 //
 // A source file defines HWY_TARGET_INCLUDE as its own path and includes this header last. Highway then includes the file
 // again for each target, so this header has no include guard, and the file must stay out of unity builds.
-// SUPERSTEP_VECTOR_TARGET is false for the fallback, which is all that a build without Highway compiles.
-
-#ifdef SUPERSTEP_WITH_HIGHWAY
+// SUPERSTEP_VECTOR_TARGET is false for the fallback.
 
 // The bit after HWY_NEON is NEON without AES, which has no name in Highway 1.0.3.
 #define HWY_DISABLED_TARGETS (~(HWY_AVX2 | HWY_SSE4 | HWY_NEON | HWY_NEON << 1 | HWY_EMU128 | HWY_SCALAR))
@@ -15,15 +13,3 @@
 #include <hwy/highway.h>
 #endif
 #include <hwy/targets.h>
-
-#else
-
-#define SUPERSTEP_VECTOR_TARGET 0
-#define HWY_NAMESPACE scalar
-#define HWY_ONCE 1
-#define HWY_BEFORE_NAMESPACE() static_assert(true)
-#define HWY_AFTER_NAMESPACE() static_assert(true)
-#define HWY_EXPORT(function) static_assert(true)
-#define HWY_DYNAMIC_DISPATCH(function) scalar::function
-
-#endif

@@ -50,8 +50,7 @@ def reference(programs: pathlib.Path) -> str:
     of_pregel: set[tuple[str, str]] = set()
     for command in COMMANDS:
         program, *words = command.split()
-        # The page also lists the optional partitioner if this build lacks it.
-        text = help_of(str(programs / program), *words).replace("|fennel|FILE", "|fennel|scotch|FILE")
+        text = help_of(str(programs / program), *words)
         lines += ["", f"## {command}"]
         for block in parse_help(text):
             lines += ["", *markdown_of(command, block, set() if command == "pregel" else of_pregel)]

@@ -13,15 +13,6 @@ NAMES = ['<b>"Ann" & \'Bob\'</b>', "]]>", " Zoë\t", "&amp;", "007", "alone"]
 READERS = {"graphml": nx.read_graphml, "gexf": nx.read_gexf}
 
 
-@pytest.fixture(autouse=True)
-def needs_pugixml(tmp_path):
-    try:
-        Graph.generate("chain:n=2").write(tmp_path / "try.graphml")
-    except InputError as error:
-        assert "no pugixml" in str(error)
-        pytest.skip("no pugixml")
-
-
 def marked_up(kind):
     graph = kind()
     graph.add_nodes_from((name, {"age": i, "note": f"<i>{i}\n&", "share": i / 7, "old": i > 2}) for i, name in enumerate(NAMES[:-1]))

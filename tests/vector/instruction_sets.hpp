@@ -19,16 +19,12 @@ struct InstructionSet {
 
 /// Those of the code that is written with Highway, from scalar to the default.
 inline std::vector<InstructionSet> highway_sets() {
-#ifdef SUPERSTEP_WITH_HIGHWAY
   hwy::SetSupportedTargetsForTest(0);
   std::vector<InstructionSet> sets;
   for (const std::int64_t target : hwy::SupportedAndGeneratedTargets())
     sets.insert(sets.begin(), {hwy::TargetName(target), [target] { hwy::SetSupportedTargetsForTest(target); }});
   sets.front().name = "scalar";
   return sets;
-#else
-  return {{"scalar", [] {}}};
-#endif
 }
 
 /// Those of core::dispatch(), from the baseline to the default.

@@ -42,9 +42,9 @@ class BufferedStream : public CompressedStream {
 
 /// zstd: frame after frame; skippable frames are skipped (zstd_stream.cpp).
 [[nodiscard]] std::unique_ptr<CompressedStream> open_zstd(const InputFile& file);
-/// xz: stream after stream (xz_stream.cpp). Only where liblzma was found.
+/// xz: stream after stream (xz_stream.cpp).
 [[nodiscard]] std::unique_ptr<CompressedStream> open_xz(const InputFile& file);
-/// bzip2: stream after stream (bzip2_stream.cpp). Only where libbz2 was found.
+/// bzip2: stream after stream (bzip2_stream.cpp).
 [[nodiscard]] std::unique_ptr<CompressedStream> open_bzip2(const InputFile& file);
 
 } // namespace core

@@ -1,5 +1,3 @@
-#ifdef SUPERSTEP_HAS_BZIP2
-
 #include <new>
 
 #include <bzlib.h>
@@ -55,5 +53,3 @@ std::unique_ptr<CompressedStream> open_bzip2(const InputFile& file) {
 }
 
 } // namespace core
-
-#endif

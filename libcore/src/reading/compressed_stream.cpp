@@ -30,17 +30,6 @@ struct Format {
   Compression written = Compression::none;
 };
 
-#ifdef SUPERSTEP_HAS_XZ
-constexpr Open kOpenXz = open_xz;
-#else
-constexpr Open kOpenXz = nullptr;
-#endif
-#ifdef SUPERSTEP_HAS_BZIP2
-constexpr Open kOpenBzip2 = open_bzip2;
-#else
-constexpr Open kOpenBzip2 = nullptr;
-#endif
-
 std::unique_ptr<CompressedStream> open_gzip(const InputFile& file) {
   return std::make_unique<GzipStream>(file);
 }
@@ -48,9 +37,9 @@ std::unique_ptr<CompressedStream> open_gzip(const InputFile& file) {
 constexpr Format kFormats[] = {
     {"gzip", ".gz", "\x1f\x8b"sv, 0, open_gzip, Compression::gzip},
     {"zstd", ".zst", "\x28\xb5\x2f\xfd"sv, 0, open_zstd, Compression::zstd},
-    {"xz", ".xz", "\xfd\x37zXZ\0"sv, 0, kOpenXz},
-    {"bzip2", ".bz2", "1AY&SY"sv, 4, kOpenBzip2},                   // after BZh and a digit
-    {"bzip2", ".bz2", "\x17\x72\x45\x38\x50\x90"sv, 4, kOpenBzip2}, // nothing, compressed
+    {"xz", ".xz", "\xfd\x37zXZ\0"sv, 0, open_xz},
+    {"bzip2", ".bz2", "1AY&SY"sv, 4, open_bzip2},                   // after BZh and a digit
+    {"bzip2", ".bz2", "\x17\x72\x45\x38\x50\x90"sv, 4, open_bzip2}, // nothing, compressed
     {"lz4", "", "\x04\x22\x4d\x18"sv, 0, nullptr},
     {"zip", "", "PK\x03\x04"sv, 0, nullptr},
     {"7z", "", "7z\xbc\xaf\x27\x1c"sv, 0, nullptr},
@@ -107,9 +96,8 @@ bool is_compressed(const InputFile& file) {
   const Format* const format = format_of(file);
   if (format == nullptr) return false;
   if (format->open != nullptr) return true;
-  const char* const why = format->ending.empty() ? "which is not read" : "whose library is missing from this build";
   throw OrderedInputError(
-      fmt::format("{}:1: this is a file of {}, {}: unpack it first", file.path(), format->name, why), 1);
+      fmt::format("{}:1: this is a file of {}, which is not read: unpack it first", file.path(), format->name), 1);
 }
 
 std::unique_ptr<CompressedStream> open_compressed(const InputFile& file) {

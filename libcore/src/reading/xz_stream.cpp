@@ -1,5 +1,3 @@
-#ifdef SUPERSTEP_HAS_XZ
-
 #include <cstdint>
 #include <new>
 
@@ -50,5 +48,3 @@ std::unique_ptr<CompressedStream> open_xz(const InputFile& file) {
 }
 
 } // namespace core
-
-#endif

@@ -54,7 +54,6 @@ void check_result_name(const PregelOptions& o, const std::string& path) {
     if (&path == &o.joined) pregel::require_result_name(path);
     pregel::require_result_form(path, o.carries());
   } else {
-    pregel::require_xml("write " + path);
     if (path.ends_with('/')) refuse("it is one file; leave the slash out");
     if (o.changes.any()) refuse("it holds the graph, which changes in this job");
     if (o.graph.empty() && o.generate.empty()) refuse("it holds the graph, so give --graph or --generate");

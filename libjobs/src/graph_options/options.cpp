@@ -57,7 +57,7 @@ void add_distribution_options(OptionTable& add, PregelOptions& o) {
   add.group = "Distribution";
   add("partition", o.partition,
       "how vertices are assigned to ranks; blocks keeps consecutive ids on one rank if they tend to be neighbours, and "
-      "otherwise hashes each id; scotch needs a build with Scotch; a file has `vertex part` lines or the "
+      "otherwise hashes each id; a file has `vertex part` lines or the "
       "METIS format (default: blocks, or the partition of a prepared graph)",
       {fmt::format("{}|FILE", fmt::join(partition_names(), "|"))});
   add("hub-threshold", o.hub_threshold,

@@ -5,7 +5,6 @@
 
 #include "core/error.hpp"
 #include "core/run/option_name.hpp"
-#include "pregel/error.hpp"
 #include "pregel/graph/detail/graph_plan.hpp"
 
 namespace pregel {
@@ -14,7 +13,7 @@ namespace {
 struct Method {
   PartitionKind kind;
   std::string_view name;
-  Partitioner (*make)(const PartitionRequest&); ///< null in a build without its library
+  Partitioner (*make)(const PartitionRequest&);
 };
 
 Partitioner partition_by_range(const PartitionRequest& request) {
@@ -30,11 +29,7 @@ constexpr Method kMethods[] = {
     {PartitionKind::range, "range", partition_by_range},
     {PartitionKind::ldg, "ldg", partition_by_ldg},
     {PartitionKind::fennel, "fennel", partition_by_fennel},
-#ifdef SUPERSTEP_WITH_SCOTCH
     {PartitionKind::scotch, "scotch", partition_by_scotch},
-#else
-    {PartitionKind::scotch, "scotch", nullptr},
-#endif
     {PartitionKind::file, "file", partition_by_file},
 };
 
@@ -47,7 +42,7 @@ const Method& method_of(PartitionKind kind) {
 std::vector<PartitionKind> computed_partitions() {
   std::vector<PartitionKind> kinds;
   for (const Method& method : kMethods)
-    if (method.make != nullptr && method.kind != PartitionKind::file) kinds.push_back(method.kind);
+    if (method.kind != PartitionKind::file) kinds.push_back(method.kind);
   return kinds;
 }
 
@@ -75,10 +70,7 @@ DistributedGraph PartitionRequest::neighbours() const {
 Partitioner make_partitioner(const PartitionRequest& request) {
   request.reason = detail::plan_partition(request.options, request.comm.size(), request.spans_hosts).reason;
   if (request.options.partitioner) return *request.options.partitioner;
-  const Method& method = method_of(request.options.partition);
-  if (method.make != nullptr) return method.make(request);
-  refuse_on_all_ranks(core::option_name("partition") +
-                      " scotch: this build lacks the Scotch library; install libscotch-dev and build again");
+  return method_of(request.options.partition).make(request);
 }
 
 } // namespace pregel

@@ -1,6 +1,5 @@
 // Multilevel partitioning by the Scotch library (Pellegrini, Roman, HPCN 1996). Rank 0 gets the whole graph. The
 // sequential library is used because it works with any MPI, also one in which a rank may die.
-#ifdef SUPERSTEP_WITH_SCOTCH
 #include <cstdint>
 #include <cstdio>
 #include <limits>
@@ -92,4 +91,3 @@ Partitioner partition_by_scotch(const PartitionRequest& request) {
 }
 
 } // namespace pregel
-#endif

@@ -15,10 +15,8 @@
 #ifdef __x86_64__
 #include <immintrin.h>
 #endif
-#ifdef SUPERSTEP_WITH_HIGHWAY
 #include <hwy/contrib/sort/vqsort.h>
 #include <hwy/targets.h>
-#endif
 
 #include "core/threads/batches.hpp"
 #include "core/threads/disk_memory.hpp"
@@ -84,7 +82,6 @@ Kept kept_as(const Item& item) {
 /// is never faster.
 template <class Item>
 std::span<Item> sort_piece(std::span<Item> items, Item* scratch, unsigned bits) {
-#ifdef SUPERSTEP_WITH_HIGHWAY
   if constexpr (std::same_as<Item, ShortArc>) {
     static const bool has_wide_vectors = (hwy::SupportedTargets() & HWY_AVX3) != 0; // AVX-512
     if (has_wide_vectors) {
@@ -92,7 +89,6 @@ std::span<Item> sort_piece(std::span<Item> items, Item* scratch, unsigned bits) 
       return items;
     }
   }
-#endif
   return radix_sort(items, scratch, 0, bits);
 }
 

@@ -2,20 +2,11 @@
 
 #include <algorithm>
 
-#ifdef SUPERSTEP_WITH_SODIUM
 #include <sodium.h>
-#endif
 
 #include "ps/error.hpp"
-#include "ps/training/federated_options.hpp"
 
 namespace ps {
-
-#ifdef SUPERSTEP_WITH_SODIUM
-
-bool has_secure_aggregation() noexcept {
-  return true;
-}
 
 namespace cryptography {
 namespace {
@@ -91,50 +82,6 @@ void fill_from_seed(const Key& seed, std::uint64_t nonce, std::span<std::uint64_
 }
 
 } // namespace cryptography
-
-#else
-
-bool has_secure_aggregation() noexcept {
-  return false;
-}
-
-namespace cryptography {
-namespace {
-
-[[noreturn]] void lack_library() {
-  throw PsError("secure aggregation: this build has no libsodium");
-}
-
-} // namespace
-
-void fill_randomly(std::span<unsigned char>) {
-  lack_library();
-}
-std::uint32_t random_below(std::uint32_t) {
-  lack_library();
-}
-Key public_key_of(const Key&) {
-  lack_library();
-}
-Key agree_on_seed(const Key&, const Key&) {
-  lack_library();
-}
-void seal(std::span<const unsigned char>, const Key&, std::span<unsigned char>) {
-  lack_library();
-}
-void unseal(std::span<const unsigned char>, const Key&, std::span<unsigned char>) {
-  lack_library();
-}
-Key derive_seed(const Key&, std::uint64_t, std::uint64_t) {
-  lack_library();
-}
-void fill_from_seed(const Key&, std::uint64_t, std::span<std::uint64_t>) {
-  lack_library();
-}
-
-} // namespace cryptography
-
-#endif
 
 void cryptography::apply_mask(const Key& seed, bool subtract, std::span<std::uint64_t> words) {
   std::array<std::uint64_t, 1024> mask{};

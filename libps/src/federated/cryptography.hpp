@@ -1,6 +1,6 @@
 // The primitives of secure aggregation and of privacy, all of them libsodium's: X25519 for key agreement,
 // XSalsa20-Poly1305 for messages between two workers, BLAKE2b to derive keys, ChaCha20 for masks and noise, and the
-// operating system's random numbers. All functions are local, and throw PsError in a build without the library.
+// operating system's random numbers. All functions are local.
 #pragma once
 
 #include <array>

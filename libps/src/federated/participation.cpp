@@ -20,7 +20,6 @@ namespace ps {
 namespace {
 
 constexpr std::uint64_t kStreamOfMembers = (std::uint64_t{1} << 60) + 1, kStreamOfDropOuts = kStreamOfMembers + 1;
-constexpr const char* kNoLibrary = "this build has no libsodium (Debian: libsodium-dev)";
 
 std::size_t members_of_a_round(const FederatedOptions& options, std::size_t workers) {
   return std::max<std::size_t>(
@@ -57,7 +56,6 @@ void check_privacy(const FederatedOptions& options) {
   require_option(privacy.noise_multiplier >= kLeastNoiseMultiplier && privacy.noise_multiplier <= 1e6,
                  "noise-multiplier", fmt::format("from {} to 1e6", kLeastNoiseMultiplier));
   require_option(privacy.clip > 0, "noise-multiplier", "needs " + core::option_name("clip"));
-  require_option(has_secure_aggregation(), "noise-multiplier", kNoLibrary);
   require_option(privacy.delta > 0 && privacy.delta < 1, "delta", "above 0 and below 1");
   require_option(
       options.drop_outs == 0, "drop-outs",
@@ -76,7 +74,6 @@ void check_federated(const FederatedOptions& options, std::size_t workers) {
   const std::size_t members = members_of_a_round(options, workers);
   require_option(options.drop_outs < members, "drop-outs", fmt::format("fewer than the {} of a round", members));
   if (!options.secure) return;
-  require_option(has_secure_aggregation(), "secure-aggregation", kNoLibrary);
   require_option(members <= kMostSecureMembers, "secure-aggregation",
                  fmt::format("at most {} workers per round, not {}", kMostSecureMembers, members));
   require_option(members - options.drop_outs >= secure_threshold(members), "secure-aggregation",

@@ -28,9 +28,8 @@ class Distribution(CliTest):
         wanted, _ = self.pregel(*job, ranks=1, output="--joined")
         (self.work / "parts").write_text("".join(f"{v * v % 5}\n" for v in range(1024)))
         spreads = [(2, ["--partition", "ldg", "--threads", 2, *EXCHANGE[:4]]), (3, ["--partition", "fennel", *EXCHANGE]),
-                   (4, ["--partition", "parts", "--layout", "segments", *EXCHANGE[2:]])]
-        if run("pregel", "wcc", *CHAIN, "--partition", "scotch").code == 0:  # if the build has it
-            spreads.append((3, ["--partition", "scotch", *EXCHANGE[:2], *EXCHANGE[4:]]))
+                   (4, ["--partition", "parts", "--layout", "segments", *EXCHANGE[2:]]),
+                   (3, ["--partition", "scotch", *EXCHANGE[:2], *EXCHANGE[4:]])]
         for ranks, words in spreads:
             found, metrics = self.pregel(*job, *words, "--hub-threshold", 20, ranks=ranks, output="--joined")
             self.assertTrue(found == wanted, words)
@@ -154,11 +153,10 @@ class Distribution(CliTest):
         rows = {row["partition"]: row for row in read_json(self.work / "m.json")["partitions"]}
         self.assertEqual(rows["file"]["edges_cut"], 3 * side / len(pairs))
         self.assertEqual(rows["file"]["mirrors_a_vertex"], 6 / side)
-        for name in {"ldg", "fennel"} | {"scotch"} & set(rows):
+        for name in ("ldg", "fennel", "scotch"):
             self.assertLess(rows[name]["edges_cut"], rows["hash"]["edges_cut"] / 3, name)
             self.assertLess(rows[name]["arc_balance"], 1.06, name)
-        if "scotch" in rows:
-            self.assertLess(rows["scotch"]["edges_cut"], min(rows["ldg"]["edges_cut"], rows["fennel"]["edges_cut"]) / 2)
+        self.assertLess(rows["scotch"]["edges_cut"], min(rows["ldg"]["edges_cut"], rows["fennel"]["edges_cut"]) / 2)
 
     def test_a_prepared_graph_keeps_a_given_partition(self):
         (self.work / "g.part.2").write_text("0\n0\n1\n1\n")

@@ -58,13 +58,11 @@ class Modes(CliTest):
         self.assertEqual(m["streamed"]["parameters_crc32"], m["in_memory"]["parameters_crc32"])
 
     def test_federated(self):
-        lacks_sodium = "no libsodium" in run("pstrain", *SMALL.split(), "--federated", "--secure-aggregation").err
-        m = self.run_page("federated.md", ["--secure-aggregation", "--noise-multiplier"] * lacks_sodium + ["digits"] * (real_data() is None))
-        if not lacks_sodium:
-            self.assertLess(m["private"]["federated"]["epsilon"], 1.9)
-            self.assertGreater(m["private"]["test_accuracy"], 0.55)
-            self.assertEqual(m["masked"]["federated"]["vanished"], 3 * m["masked"]["federated"]["rounds"])
-            self.assertEqual(m["masked"]["parameters_crc32"], m["plain"]["parameters_crc32"])
+        m = self.run_page("federated.md", ["digits"] * (real_data() is None))
+        self.assertLess(m["private"]["federated"]["epsilon"], 1.9)
+        self.assertGreater(m["private"]["test_accuracy"], 0.55)
+        self.assertEqual(m["masked"]["federated"]["vanished"], 3 * m["masked"]["federated"]["rounds"])
+        self.assertEqual(m["masked"]["parameters_crc32"], m["plain"]["parameters_crc32"])
         if real_data() is not None:
             self.assertGreaterEqual(m["fedavg"]["test_accuracy"], 0.90)
 
@@ -74,8 +72,6 @@ class Modes(CliTest):
 
     def test_noise_stays_secret(self):
         job = "softmax --data synthetic:softmax,rows=200 --workers 6 --federated --local-steps 5 --clip 1 --noise-multiplier 1"
-        if "no libsodium" in run("pstrain", *job.split(), "--gradients", "1").err:
-            self.skipTest("no libsodium")
         first = self.metrics_of(f"{job} --gradients 21 --checkpoint-dir saved --checkpoint-every 5")
         second = self.metrics_of(f"{job} --gradients 22 --checkpoint-dir saved --resume")
         self.assertEqual(first["parameters_crc32"], second["parameters_crc32"], "the same noise hides another sum")

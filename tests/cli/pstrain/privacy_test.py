@@ -16,8 +16,6 @@ class Privacy(CliTest):
         (self.work / "model.h5").unlink(missing_ok=True)
         command = f"softmax {PRIVATE} {words} --output model.h5 --metrics m.json"
         ended = run("pstrain", *command.split(), cwd=self.work, ranks=ranks)
-        if "no libsodium" in ended.err:
-            self.skipTest("no libsodium")
         self.assertEqual(ended.code, 0, ended)
         self.assertTrue((self.work / "model.h5").exists())
         return ended, read_json(self.work / "m.json")

@@ -11,8 +11,6 @@ endforeach()
 superstep_mpi_test(NAME formats_reader SOURCES formats_reader_test.cpp tables_test.cpp compressed_test.cpp
   LIBRARIES superstep_reader_testing RANKS 1 3 TIMEOUT 120 THREADED)
 target_include_directories(pregel_formats_tests PRIVATE ${PROJECT_SOURCE_DIR}/libcore/private)
-target_compile_definitions(pregel_formats_tests PRIVATE
-  $<$<BOOL:${LIBLZMA_FOUND}>:SUPERSTEP_HAS_XZ> $<$<BOOL:${BZIP2_FOUND}>:SUPERSTEP_HAS_BZIP2>)
 superstep_mpi_test(NAME format_round_trip SOURCES format_round_trip_test.cpp hostile_graphs_test.cpp graph_with_results_test.cpp
   LIBRARIES superstep_reader_testing superstep_pregel_testing RANKS 1 2 3 7 TIMEOUT 300)
 superstep_mpi_test(NAME hdf5_graph SOURCES hdf5_graph_test.cpp LIBRARIES superstep_reader_testing

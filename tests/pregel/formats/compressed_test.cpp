@@ -86,22 +86,12 @@ TEST_F(Compressed, zstd_frames_that_are_skipped_and_large_windows) {
 
 TEST_F(Compressed, xz_streams) {
   const std::string packed(testing_support::kXzSample);
-#ifdef SUPERSTEP_HAS_XZ
   expect_streams("xz", packed);
-#else
-  EXPECT_EQ(error("a.xz", packed),
-            "FILE:1: this is a file of xz, whose library is missing from this build: unpack it first");
-#endif
 }
 
 TEST_F(Compressed, bzip2_streams) {
   const std::string packed(testing_support::kBzip2Sample);
-#ifdef SUPERSTEP_HAS_BZIP2
   expect_streams("bzip2", packed);
-#else
-  EXPECT_EQ(error("a.bz2", packed),
-            "FILE:1: this is a file of bzip2, whose library is missing from this build: unpack it first");
-#endif
 }
 
 TEST_F(Compressed, others_are_refused_by_name) {

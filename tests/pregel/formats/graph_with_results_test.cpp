@@ -60,11 +60,6 @@ std::string file_with_results(const core::Communicator& comm, const std::string&
 }
 
 TEST(GraphWithResults, little_memory_and_ranks_change_no_byte) {
-  try {
-    require_xml("write");
-  } catch (const core::InputError& error) {
-    GTEST_SKIP() << error.what();
-  }
   const ScratchDirectory directory(world());
   const core::Communicator alone = world().split(world().rank(), 0);
   for (const bool named : {false, true}) {

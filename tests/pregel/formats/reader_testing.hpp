@@ -66,19 +66,12 @@ using NameOutcome = Outcome<std::string>;
 /// The place of a format in graph_format_names(): a number for seeds, and for sharing cases out among the formats.
 [[nodiscard]] std::uint64_t place_of(GraphFormat format);
 
-[[nodiscard]] inline bool has_xml() try {
-  require_xml("test");
-  return true;
-} catch (const core::InputError&) {
-  return false;
-}
-
 /// written_endings() without GEXF, which is not read, and without Parquet and Arrow, which need a library and have tests of their own (tests/cli/tables).
 [[nodiscard]] inline std::vector<WrittenEnding> own_endings() {
   std::vector<WrittenEnding> endings;
   for (const WrittenEnding& written : written_endings())
     if (written.format != format_named("parquet") && written.format != format_named("arrow") &&
-        written.format != format_named("gexf") && (written.format != format_named("graphml") || has_xml()))
+        written.format != format_named("gexf"))
       endings.push_back(written);
   return endings;
 }

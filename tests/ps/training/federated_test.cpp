@@ -71,7 +71,6 @@ TEST(Federated, MethodsAreTheirDefinitions) {
 }
 
 TEST(Federated, NoiseHasItsDeviationAndIsSecret) {
-  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   TrainingOptions options = small_run("federated");
   options.gradients = options.local_steps; // one round from zero, in which the noise is far above the updates
   options.federated = {.participation = 0.5, .privacy = {.clip = 0.002, .noise_multiplier = 1000}};
@@ -86,7 +85,6 @@ TEST(Federated, NoiseHasItsDeviationAndIsSecret) {
 }
 
 TEST(Federated, SecretDropOutsDoNotDependOnWhoElseWasAsked) {
-  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   const FederatedOptions options{.drop_out_rate = 0.3};
   std::vector<std::size_t> members(1000);
   std::iota(members.begin(), members.end(), std::size_t{0});
@@ -104,7 +102,6 @@ TEST(SecureAggregation, ChanceOfWithheldUpdates) {
 }
 
 TEST(SecureAggregation, ChangesNoBitOfARun) {
-  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   for (const std::size_t drop_outs : {0, 3}) {
     TrainingOptions options = small_run("federated");
     options.gradients = 8;
@@ -117,7 +114,6 @@ TEST(SecureAggregation, ChangesNoBitOfARun) {
 }
 
 TEST(SecureAggregation, HidesVectorsAndRevealsTheirSum) {
-  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   std::vector<SecureMember> members;
   std::vector<Advertisement> advertised;
   for (std::size_t i = 0; i < 10; ++i) advertised.push_back(members.emplace_back(i).advertise());
@@ -156,7 +152,6 @@ TEST(SecureAggregation, HidesVectorsAndRevealsTheirSum) {
 }
 
 TEST(SecureAggregation, AKeyNeedsItsThreshold) {
-  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   cryptography::Key key{};
   cryptography::fill_randomly(key);
   const std::vector<KeyShare> shares = share_key(key, 6, 3);

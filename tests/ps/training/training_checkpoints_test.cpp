@@ -185,7 +185,6 @@ TEST(TrainingCheckpoints, OfALaterReleaseAreRefusedAndKept) {
 }
 
 TEST(TrainingCheckpoints, WithPublicDropOutsGoOnWithoutEpsilon) {
-  if (!has_secure_aggregation()) GTEST_SKIP() << "no libsodium";
   const Directory directory;
   TrainingOptions options = small_run("federated");
   options.federated = {.participation = 0.5, .drop_out_rate = 0.3, .privacy = {.clip = 1, .noise_multiplier = 2}};

@@ -1,4 +1,4 @@
-// A compressed file as a stream of inflated bytes: gzip, zstd, and where their libraries were found xz and bzip2.
+// A compressed file as a stream of inflated bytes: gzip, zstd, xz or bzip2.
 #pragma once
 
 #include <cstddef>

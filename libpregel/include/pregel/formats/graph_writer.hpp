@@ -41,8 +41,6 @@ std::uint64_t write_graph(const core::Communicator& comm, const DistributedGraph
 
 /// Whether the name is that of GraphML or GEXF, which hold a graph together with results. Local.
 [[nodiscard]] bool holds_graph_and_results(const std::string& path);
-/// InputError, "cannot PURPOSE: ...", in a build without pugixml. Local.
-void require_xml(const std::string& purpose);
 /// How a graph was read.
 struct GraphOrigin {
   ReadOptions read{};         ///< without a file for other graphs

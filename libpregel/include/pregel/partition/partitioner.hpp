@@ -28,7 +28,7 @@ enum class PartitionKind {
   blocks, ///< a hash of blocks of ids; as an option, the cheapest of that, `range` and `hash` for the graph
 };
 
-/// The kinds that this build can compute: all but `file`, and `scotch` only with its library. Local.
+/// The kinds that are computed: all but `file`. Local.
 [[nodiscard]] std::vector<PartitionKind> computed_partitions();
 /// The kind with the name of its enumerator; InputError if there is none. Local.
 [[nodiscard]] PartitionKind parse_partition_kind(std::string_view name);

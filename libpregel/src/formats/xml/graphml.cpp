@@ -13,14 +13,11 @@
 #include "core/run/option_name.hpp"
 #include "formats/format.hpp"
 #include "formats/reading.hpp"
+#include "graphml_edges.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/graph_writer.hpp"
 #include "pregel/text/fields.hpp"
 #include "tables/column_names.hpp"
-
-#ifdef SUPERSTEP_WITH_PUGIXML
-#include "graphml_edges.hpp"
-#endif
 
 namespace pregel {
 
@@ -31,7 +28,6 @@ bool begins_graphml(std::string_view bytes) {
          text.starts_with("<!doctype graphml");
 }
 
-#ifdef SUPERSTEP_WITH_PUGIXML
 namespace {
 
 /// Whether `text` is a number as std::to_string() writes it.
@@ -186,19 +182,6 @@ NodeAttributes read_node_attributes(const std::string& path, std::span<const std
   }
   return found;
 }
-
-#else
-
-NodeAttributes read_node_attributes(const std::string& path, std::span<const std::string> /*wanted*/) {
-  require_xml("read " + path);
-  return {};
-}
-static GraphInput read_graphml(const Reading& reading) {
-  core::agree(reading.comm, [&] { require_xml("read " + reading.options.graph_file); });
-  return {};
-}
-
-#endif
 
 Format graphml_format() {
   return {.name = "graphml",

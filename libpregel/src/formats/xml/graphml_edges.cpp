@@ -1,4 +1,3 @@
-#ifdef SUPERSTEP_WITH_PUGIXML
 #include "graphml_edges.hpp"
 
 #include <algorithm>
@@ -83,4 +82,3 @@ tables::ScanResult GraphmlEdges::scan(const std::function<void(const Row&)>& tak
 }
 
 } // namespace pregel
-#endif

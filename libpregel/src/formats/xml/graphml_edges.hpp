@@ -1,4 +1,4 @@
-// The edges of a GraphML file, chosen and filtered like those of any table. Only in a build with pugixml.
+// The edges of a GraphML file, chosen and filtered like those of any table.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,3 @@
-#ifdef SUPERSTEP_WITH_PUGIXML
 #include "graphml_file.hpp"
 
 #include <algorithm>
@@ -225,4 +224,3 @@ void GraphmlRows::refuse_value(std::size_t row, std::size_t column, const std::s
 }
 
 } // namespace pregel
-#endif

@@ -1,4 +1,4 @@
-// A GraphML file as two tables, of nodes and of edges, whose columns are the attributes. Only in a build with pugixml. All
+// A GraphML file as two tables, of nodes and of edges, whose columns are the attributes. All
 // members are local.
 #pragma once
 

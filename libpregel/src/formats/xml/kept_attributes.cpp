@@ -2,7 +2,6 @@
 // vertex, into one string. These travel like the columns of a table of vertices.
 #include "attributes.hpp"
 
-#ifdef SUPERSTEP_WITH_PUGIXML
 #include <algorithm>
 #include <limits>
 #include <map>
@@ -293,8 +292,3 @@ void keep_attributes(const Writing& writing, const GraphOrigin& origin, core::Fu
 }
 
 } // namespace pregel
-#else
-void pregel::keep_attributes(const Writing& /*writing*/, const GraphOrigin& /*origin*/,
-                             core::FunctionRef<WrittenRows()> /*list_rows*/, const VertexColumns* /*carried*/,
-                             AttributedGraph& /*graph*/) {}
-#endif

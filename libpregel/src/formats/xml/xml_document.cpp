@@ -1,4 +1,3 @@
-#ifdef SUPERSTEP_WITH_PUGIXML
 #include "xml_document.hpp"
 
 #include <algorithm>
@@ -113,4 +112,3 @@ void XmlDocument::check_elements(pugi::xml_node element, int depth) const {
 }
 
 } // namespace pregel
-#endif

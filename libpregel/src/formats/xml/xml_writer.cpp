@@ -4,6 +4,7 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <pugixml.hpp>
 
 #include "attributes.hpp"
 #include "batched_attributes.hpp"
@@ -16,13 +17,8 @@
 #include "pregel/text/fields.hpp"
 #include "tables/cell.hpp"
 
-#ifdef SUPERSTEP_WITH_PUGIXML
-#include <pugixml.hpp>
-#endif
-
 namespace pregel {
 
-#ifdef SUPERSTEP_WITH_PUGIXML
 namespace {
 
 /// Members are local.
@@ -193,8 +189,6 @@ class RowBatches {
 
 } // namespace
 
-void require_xml(const std::string& /*purpose*/) {}
-
 std::uint64_t write_xml(const core::Communicator& comm, const AttributedGraph& graph, XmlDialect dialect,
                         const std::string& path) {
   const std::uint64_t first_edge = core::exclusive_scan_sum<std::uint64_t>(comm, graph.edges);
@@ -221,20 +215,6 @@ std::uint64_t write_xml(const core::Communicator& comm, const AttributedGraph& g
                             TextSection{edges.count(), [&](std::size_t batch) { edges.fetch(batch); }, append_edges}};
   return write_sections_in_rank_order(comm, path, sections);
 }
-
-#else
-
-void require_xml(const std::string& purpose) {
-  throw core::InputError("cannot " + purpose + ": this build has no pugixml (Debian: libpugixml-dev)");
-}
-
-std::uint64_t write_xml(const core::Communicator& comm, const AttributedGraph& /*graph*/, XmlDialect /*dialect*/,
-                        const std::string& path) {
-  core::agree(comm, [&] { require_xml("write " + path); });
-  return 0;
-}
-
-#endif
 
 std::uint64_t write_graphml(const Writing& writing) {
   return write_xml(writing.comm, attributed_graph(writing), XmlDialect::graphml, writing.path);

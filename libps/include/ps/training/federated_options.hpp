@@ -35,9 +35,6 @@ struct FederatedOptions {
   PrivacyOptions privacy{};                         ///< clipping and noise
 };
 
-/// True if this build has libsodium, which secure aggregation and noise need. Local.
-[[nodiscard]] bool has_secure_aggregation() noexcept;
-
 /// InputError for options that make no sense with so many workers. Local.
 void check_federated(const FederatedOptions& options, std::size_t workers);
 
