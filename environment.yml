@@ -17,6 +17,7 @@ dependencies:
   - cli11
   - cpp-httplib
   - eigen
+  - fast_float
   - fmt
   - hdf5 >=2 nompi*
   - libarrow

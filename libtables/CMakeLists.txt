@@ -14,6 +14,7 @@ target_include_directories(superstep_tables
     $<INSTALL_INTERFACE:include>
   PRIVATE src ${PROJECT_SOURCE_DIR}/libcore/private)
 target_link_libraries(superstep_tables PUBLIC superstep_core PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
+superstep_use(superstep_tables fast_float/fast_float.h)
 if(SUPERSTEP_HAS_ARROW)
   target_link_libraries(superstep_tables PRIVATE Arrow::arrow_shared Parquet::parquet_shared)
 endif()

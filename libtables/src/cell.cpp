@@ -1,7 +1,6 @@
 #include "tables/cell.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <chrono>
 #include <cmath>
@@ -96,27 +95,6 @@ std::string text_of_instant(Ticks ticks, Kind kind) {
                      fraction.substr(0, fraction.find_last_not_of(".0") + 1), kind == Kind::zoned_time ? "Z" : "");
 }
 
-/// Digits, a point and digits, 15 at most: numerator and power of ten are exact doubles, so one division rounds once.
-bool parse_short_real(std::string_view text, double& value) noexcept {
-  constexpr std::array kPowers{1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14};
-  const bool negative = text.starts_with('-');
-  text.remove_prefix(negative ? 1 : 0);
-  if (text.empty() || text.size() > kPowers.size() || text == ".") return false;
-  std::int64_t digits = 0;
-  std::size_t point = text.size();
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] >= '0' && text[i] <= '9')
-      digits = 10 * digits + (text[i] - '0');
-    else if (text[i] == '.' && point == text.size())
-      point = i;
-    else
-      return false;
-  }
-  value = static_cast<double>(digits) / kPowers[point == text.size() ? 0 : text.size() - point - 1];
-  if (negative) value = -value;
-  return true;
-}
-
 /// Whether a number with an exponent has lost none of its integer digits: it has as many, as 1.234567e+06, or is written by
 /// Java, as 1.25E7, which leaves out zeros only.
 bool shows_all_digits(std::string_view text) noexcept {
@@ -183,7 +161,7 @@ std::optional<double> real_in(const Cell& cell) noexcept {
     case Kind::real:
     case Kind::single: return std::isnan(cell.real) ? std::nullopt : std::optional(cell.real);
     case Kind::text:
-      if (parse_short_real(cell.text(), value) || parse_real(core::trimmed(cell.text()), value)) return value;
+      if (parse_real(core::trimmed(cell.text()), value)) return value;
       [[fallthrough]];
     default: return std::nullopt;
   }

@@ -30,6 +30,7 @@ requirements:
     - cli11
     - cpp-httplib
     - eigen
+    - fast_float
     - fmt
     - hdf5 * nompi_*
     - libarrow >=22

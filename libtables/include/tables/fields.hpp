@@ -150,6 +150,9 @@ struct DigitGroup {
 [[nodiscard]] std::string why_not_a_real(std::string_view field, std::string_view what);
 /// As parse_value(), for text that needs no end mark and no padding.
 [[nodiscard]] bool parse_real(std::string_view text, double& value) noexcept;
+/// Reads the decimal number with which [first, last) begins, or inf or nan. What is too large becomes infinite, and what
+/// is too small zero. Returns its end, or null.
+[[nodiscard]] const char* parse_decimal(const char* first, const char* last, double& value) noexcept;
 /// With the letters A to Z in lower case.
 [[nodiscard]] std::string lower_case(std::string_view text);
 

@@ -2,11 +2,10 @@
 #include "tables/fields.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdlib>
-#include <limits>
 
+#include <fast_float/fast_float.h>
 #include <locale.h> // NOLINT(modernize-deprecated-headers): newlocale() is POSIX
 
 #include "core/run/option_name.hpp"
@@ -24,14 +23,6 @@ enum class NumberStatus { good, malformed, not_finite, too_large };
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
 }
 
-[[nodiscard]] bool equals_ignoring_case(std::string_view a, std::string_view b) noexcept {
-  if (a.size() != b.size()) return false;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    if (lower(a[i]) != lower(b[i])) return false;
-  }
-  return true;
-}
-
 /// Removes one leading sign; true when it was a minus.
 bool take_sign(std::string_view& field) noexcept {
   if (field.empty() || (field.front() != '+' && field.front() != '-')) return false;
@@ -40,37 +31,24 @@ bool take_sign(std::string_view& field) noexcept {
   return negative;
 }
 
-/// A well-formed decimal or hexadecimal number that std::from_chars calls out of range: too large, or so small that it
-/// rounds to a denormal or zero? strtod knows; it is asked in the "C" locale, whatever the program has set.
-[[nodiscard]] NumberStatus resolve_out_of_range(std::string_view field, double& value) {
+/// In the "C" locale, whatever the program has set.
+[[nodiscard]] NumberStatus read_hexadecimal(std::string_view field, double& value) {
   static const locale_t c_locale = newlocale(LC_ALL_MASK, "C", nullptr);
   const std::string text(field);
-  value = strtod_l(text.c_str(), nullptr, c_locale);
-  return value > std::numeric_limits<double>::max() ? NumberStatus::too_large : NumberStatus::good;
+  char* end = nullptr;
+  value = strtod_l(text.c_str(), &end, c_locale);
+  if (end != text.c_str() + text.size()) return NumberStatus::malformed;
+  return std::isfinite(value) ? NumberStatus::good : NumberStatus::too_large;
 }
 
 [[nodiscard]] NumberStatus read_number(std::string_view field, double& value) {
-  const bool negative = take_sign(field);
-  for (const std::string_view word : {"inf", "infinity", "nan"}) {
-    if (field.empty() || is_digit(field[0])) break;
-    if (!equals_ignoring_case(field, word)) continue;
-    value = negative ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
-    if (word == "nan") value = std::numeric_limits<double>::quiet_NaN();
-    return NumberStatus::not_finite;
-  }
-  const bool hexadecimal = field.size() > 2 && field[0] == '0' && lower(field[1]) == 'x';
-  const std::string_view digits = hexadecimal ? field.substr(2) : field;
-  // from_chars would take a second sign and words such as "nan(1)".
-  const bool starts_well = !digits.empty() && (is_digit(digits[0]) || digits[0] == '.' ||
-                                               (hexadecimal && lower(digits[0]) >= 'a' && lower(digits[0]) <= 'f'));
-  if (!starts_well) return NumberStatus::malformed;
-  const auto format = hexadecimal ? std::chars_format::hex : std::chars_format::general;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value, format);
-  if (error == std::errc::invalid_argument || end != digits.data() + digits.size()) return NumberStatus::malformed;
-  NumberStatus status = NumberStatus::good;
-  if (error == std::errc::result_out_of_range) status = resolve_out_of_range(field, value);
-  if (negative) value = -value;
-  return status;
+  const char* const last = field.data() + field.size();
+  const char* const end = parse_decimal(field.data(), last, value);
+  if (end == nullptr) return NumberStatus::malformed;
+  if (end != last) return lower(*end) == 'x' ? read_hexadecimal(field, value) : NumberStatus::malformed;
+  if (std::isfinite(value)) return NumberStatus::good;
+  if (field.ends_with(')')) return NumberStatus::malformed; // nan(1)
+  return std::ranges::any_of(field, is_digit) ? NumberStatus::too_large : NumberStatus::not_finite;
 }
 
 [[nodiscard]] std::string_view field_at(const char* p) noexcept {
@@ -102,6 +80,12 @@ const char* parse_any_weight(const char* p, double& weight) noexcept {
 }
 
 } // namespace detail
+
+const char* parse_decimal(const char* first, const char* last, double& value) noexcept {
+  if (last - first > 1 && first[0] == '+' && first[1] != '-') ++first;
+  const auto [end, error] = fast_float::from_chars(first, last, value);
+  return error == std::errc::invalid_argument ? nullptr : end; // `value` is also set when it is out of range
+}
 
 bool parse_real(std::string_view text, double& value) noexcept {
   const NumberStatus status = read_number(text, value);

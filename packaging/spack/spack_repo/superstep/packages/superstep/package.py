@@ -42,6 +42,7 @@ class Superstep(CMakePackage):
     depends_on("scotch@7:~mpi")
     depends_on("libsodium")
     depends_on("pugixml")
+    depends_on("fast-float@3.9:", type="build")
     depends_on("cli11@2.1:", type="build")
     depends_on("eigen@3.4:", type="build")
     depends_on("googletest", type="test")
