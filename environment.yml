@@ -31,6 +31,7 @@ dependencies:
   - openmpi >=5.0.7,<5.0.10 # 5.0.10 and 5.0.11 crash when a rank dies while a communicator is made
   - pugixml
   - spdlog >=1.15
+  - utfcpp
   - zlib
   - zstd
   - libdeflate

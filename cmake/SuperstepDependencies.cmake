@@ -35,7 +35,7 @@ include(SuperstepHttplib)
 # The installed package names the libraries by their paths, so a user's program needs none of these headers.
 function(superstep_use target header)
   string(MAKE_C_IDENTIFIER SUPERSTEP_PATH_OF_${header} directory)
-  find_path(${directory} ${header} PATH_SUFFIXES scotch REQUIRED)
+  find_path(${directory} ${header} PATH_SUFFIXES scotch utf8cpp REQUIRED)
   target_include_directories(${target} SYSTEM PRIVATE ${${directory}})
   foreach(library IN LISTS ARGN)
     find_library(SUPERSTEP_LIBRARY_${library} ${library} REQUIRED)

@@ -14,6 +14,7 @@ target_link_libraries(superstep_pregel
 superstep_use(superstep_pregel scotch.h scotch scotcherr)
 superstep_use(superstep_pregel pugixml.hpp pugixml)
 superstep_use(superstep_pregel hwy/contrib/sort/vqsort.h hwy_contrib hwy)
+superstep_use(superstep_pregel utf8.h)
 # For tests and benchmarks that choose the instruction set (tests/vector/instruction_sets.hpp).
 add_library(superstep_vector_internals INTERFACE)
 target_link_libraries(superstep_vector_internals INTERFACE superstep_pregel superstep_ps)

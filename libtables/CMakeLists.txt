@@ -15,6 +15,7 @@ target_include_directories(superstep_tables
   PRIVATE src ${PROJECT_SOURCE_DIR}/libcore/private)
 target_link_libraries(superstep_tables PUBLIC superstep_core PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
 superstep_use(superstep_tables fast_float/fast_float.h)
+superstep_use(superstep_tables utf8.h)
 if(SUPERSTEP_HAS_ARROW)
   target_link_libraries(superstep_tables PRIVATE Arrow::arrow_shared Parquet::parquet_shared)
 endif()

@@ -1,6 +1,6 @@
 #include "core/error.hpp"
 
-#include <algorithm>
+#include <utf8.h>
 
 #include "core/detail/utf8.hpp"
 
@@ -27,13 +27,12 @@ std::string printable(std::string_view text) {
 
 std::string detail::printable_utf8(std::string_view text) {
   std::string valid;
-  while (!text.empty()) {
-    const std::size_t bytes = utf8_character_bytes(text);
-    if (bytes == 0)
-      valid += escaped_byte(static_cast<unsigned char>(text.front()));
-    else
-      valid += text.substr(0, bytes);
-    text.remove_prefix(std::max<std::size_t>(bytes, 1));
+  for (auto next = text.begin(); next != text.end();) {
+    const auto invalid = utf8::find_invalid(next, text.end());
+    valid.append(next, invalid);
+    if (invalid == text.end()) break;
+    valid += escaped_byte(static_cast<unsigned char>(*invalid));
+    next = invalid + 1;
   }
   return printable(valid);
 }

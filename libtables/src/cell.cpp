@@ -6,8 +6,8 @@
 #include <cmath>
 
 #include <fmt/format.h>
+#include <utf8.h>
 
-#include "core/detail/utf8.hpp"
 #include "core/reading/table_record.hpp"
 #include "tables/fields.hpp"
 #include "tables/vector_cell.hpp"
@@ -232,14 +232,7 @@ std::string_view text_of(const Cell& cell, std::string& scratch) {
 }
 
 bool is_utf8(std::string_view text) noexcept {
-  unsigned char all = 0;
-  for (const char c : text) all |= static_cast<unsigned char>(c);
-  for (std::size_t i = 0; all >= 0x80 && i < text.size();) {
-    const std::size_t bytes = core::detail::utf8_character_bytes(text.substr(i));
-    if (bytes == 0) return false;
-    i += bytes;
-  }
-  return true;
+  return utf8::is_valid(text.begin(), text.end());
 }
 
 } // namespace tables

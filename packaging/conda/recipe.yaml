@@ -47,6 +47,7 @@ requirements:
     - pybind11 >=2.12
     - python
     - spdlog >=1.15
+    - utfcpp
     - zlib
     - zstd
     - libdeflate

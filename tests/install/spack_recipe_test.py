@@ -19,7 +19,7 @@ RECIPE = SPACK_REPOSITORY / "packages/superstep/package.py"
 IN_SPACK = {"g++": "cxx", "ninja-build": None, "libboost-serialization-dev": "boost", "zlib1g-dev": "zlib-api", "liblzma-dev": "xz",
             "libbz2-dev": "bzip2", "nlohmann-json3-dev": "nlohmann-json", "libgtest-dev": "googletest", "libeigen3-dev": "eigen",
             "python3": "python", "hdf5-tools": "hdf5", "openmpi-bin": "mpi", "libopenmpi-dev": "mpi", "libsodium-dev": "libsodium",
-            "libpugixml-dev": "pugixml",
+            "libpugixml-dev": "pugixml", "libutfcpp-dev": "utf8cpp",
             "libhwy-dev": "highway", "libdeflate-dev": "libdeflate"}
 
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <utf8.h>
 
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
@@ -82,18 +83,6 @@ class LineReader {
   std::uint64_t number_ = 0;
 };
 
-void append_utf8(std::string& text, unsigned code) {
-  const auto byte = [&](unsigned value) { text += static_cast<char>(value); };
-  if (code < 0x80) return byte(code);
-  if (code < 0x800) {
-    byte(0xc0 | code >> 6);
-  } else {
-    byte(0xe0 | code >> 12);
-    byte(0x80 | (code >> 6 & 0x3f));
-  }
-  byte(0x80 | (code & 0x3f));
-}
-
 [[nodiscard]] std::string unescape(std::string_view text) {
   std::string plain;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -105,7 +94,7 @@ void append_utf8(std::string& text, unsigned code) {
     unsigned code = 0;
     const char* const digits = text.data() + i + 1;
     if (c == 'u' && i + 4 < text.size() && std::from_chars(digits, digits + 4, code, 16).ptr == digits + 4) {
-      append_utf8(plain, code);
+      utf8::unchecked::append(code, std::back_inserter(plain));
       i += 4;
       continue;
     }
