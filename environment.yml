@@ -22,6 +22,7 @@ dependencies:
   - hdf5 >=2 nompi*
   - libarrow
   - libboost-devel
+  - libhwloc >=2.3
   - libhwy
   - liblzma-devel
   - libparquet

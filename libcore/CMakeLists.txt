@@ -42,6 +42,7 @@ target_link_libraries(superstep_core
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> spdlog::spdlog ZLIB::ZLIB Superstep::zstd LibLZMA::LibLZMA BZip2::BZip2
     ${CMAKE_DL_LIBS})
 superstep_use(superstep_core libdeflate.h deflate)
+superstep_use(superstep_core hwloc.h hwloc)
 superstep_use(superstep_core utf8.h)
 if(SUPERSTEP_SIMULATED)
   target_sources(superstep_core PRIVATE simulation/simulated_system.cpp)

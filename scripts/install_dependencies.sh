@@ -19,7 +19,7 @@ source "$(dirname "$0")/lib/common.sh"
 packages=(g++ cmake ninja-build libboost-serialization-dev libhdf5-dev zlib1g-dev libdeflate-dev libzstd-dev liblzma-dev libbz2-dev
   libfmt-dev libspdlog-dev nlohmann-json3-dev libcli11-dev libgtest-dev libeigen3-dev libcpp-httplib-dev python3
   libhwy-dev libpugixml-dev libscotch-dev libsodium-dev
-  libfast-float-dev libutfcpp-dev hdf5-tools) # h5dump, which the guide uses
+  libfast-float-dev libutfcpp-dev libhwloc-dev hdf5-tools) # h5dump, which the guide uses
 mpi_packages=(openmpi-bin libopenmpi-dev)
 
 # Chromium and what drives it.

@@ -35,6 +35,7 @@ requirements:
     - hdf5 * nompi_*
     - libarrow >=22
     - libboost-devel
+    - libhwloc >=2.3
     - libhwy
     - liblzma-devel
     - libparquet >=22

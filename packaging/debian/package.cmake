@@ -25,5 +25,5 @@ endif()
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/compress_pages.cmake)
 string(JOIN ", " CPACK_DEBIAN_PACKAGE_RECOMMENDS g++ cmake libopenmpi-dev libboost-serialization-dev libhdf5-dev zlib1g-dev
   libdeflate-dev libzstd-dev liblzma-dev libbz2-dev libhwy-dev libpugixml-dev libscotch-dev libsodium-dev libfmt-dev libspdlog-dev nlohmann-json3-dev
-  libeigen3-dev libcpp-httplib-dev)
+  libhwloc-dev libeigen3-dev libcpp-httplib-dev)
 include(CPack)

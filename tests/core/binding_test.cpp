@@ -12,7 +12,7 @@ TEST(Binding, ranges_there_and_back) {
   EXPECT_EQ(parse_ranges("0-3,8,10-11"), cores);
   EXPECT_EQ(ranges({}), "");
   EXPECT_TRUE(parse_ranges("").empty());
-  EXPECT_EQ(parse_ranges("5,oops"), std::vector<int>{5});
+  EXPECT_TRUE(parse_ranges("5,oops").empty());
 }
 
 TEST(Binding, all_ranks_in_order) {

@@ -133,13 +133,7 @@ TEST(ShareOfCores, EachCoreIsDividedAmongItsRanks) {
 }
 
 TEST_F(SystemFiles, HardwareThreadsAreNotCores) {
-  const std::vector<int> threads{0, 1, 2, 3};
-  EXPECT_EQ(physical_cores_of(threads, root()), threads);
-  for (const int thread : threads)
-    put(fmt::format("/sys/devices/system/cpu/cpu{}/topology/thread_siblings_list", thread),
-        thread % 2 == 0 ? "0,2" : "1,3");
-  EXPECT_EQ(physical_cores_of(std::vector<int>{3}, root()), std::vector<int>{1});
-  const std::vector<Binding> alone{{"a", threads, {}, physical_cores_of(threads, root())}};
+  const std::vector<Binding> alone{{"a", {0, 1, 2, 3}, {}, {0, 1}}};
   EXPECT_EQ(describe(alone, 4), "1 rank on 1 host, 2 cores; more than one thread per core");
 }
 

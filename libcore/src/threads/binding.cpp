@@ -2,53 +2,45 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <cstdint>
-#include <filesystem>
-#include <fstream>
 #include <map>
+#include <memory>
 #include <set>
 
 #include <fmt/format.h>
+#include <hwloc.h>
+#include <hwloc/linux.h>
 #include <nlohmann/json.hpp>
-#include <sched.h>
 #include <unistd.h>
 
+#include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 
 namespace core {
 namespace {
 
-std::vector<int> allowed_cores() {
-  cpu_set_t set;
-  CPU_ZERO(&set);
-  std::vector<int> cores;
-  if (sched_getaffinity(0, sizeof(set), &set) != 0) return cores; // more than 1024 cores: unknown rather than wrong
-  for (int core = 0; core < CPU_SETSIZE; ++core) {
-    if (CPU_ISSET(core, &set)) cores.push_back(core);
-  }
-  return cores;
+using Bitmap = std::unique_ptr<hwloc_bitmap_s, decltype(&hwloc_bitmap_free)>;
+
+Bitmap empty_bitmap() {
+  return {hwloc_bitmap_alloc(), hwloc_bitmap_free};
 }
 
-/// Nodes that have one of the cores, from what Linux lists in /sys.
-std::vector<int> nodes_of(const std::vector<int>& cores) {
-  std::vector<int> nodes;
-  std::error_code ignored; // no such directory: nothing is known of nodes
-  for (const auto& entry : std::filesystem::directory_iterator("/sys/devices/system/node", ignored)) {
-    const std::string name = entry.path().filename().string();
-    int node = 0;
-    if (!name.starts_with("node") ||
-        std::from_chars(name.data() + 4, name.data() + name.size(), node).ptr != name.data() + name.size())
-      continue;
-    std::string list;
-    std::getline(std::ifstream(entry.path() / "cpulist"), list);
-    const std::vector<int> there = parse_ranges(list);
-    if (std::any_of(cores.begin(), cores.end(),
-                    [&](int core) { return std::binary_search(there.begin(), there.end(), core); }))
-      nodes.push_back(node);
-  }
-  std::sort(nodes.begin(), nodes.end());
-  return nodes;
+std::vector<int> numbers_in(const Bitmap& bitmap) {
+  std::vector<int> numbers;
+  const int last = hwloc_bitmap_last(bitmap.get()); // -1 for an empty or infinite one
+  for (int number = 0; number <= last; ++number)
+    if (hwloc_bitmap_isset(bitmap.get(), static_cast<unsigned>(number)) != 0) numbers.push_back(number);
+  return numbers;
+}
+
+/// Cores and NUMA nodes, also those outside our control group, so that all ranks of a machine name them alike.
+hwloc_topology_t load_topology() {
+  hwloc_topology_t topology = nullptr;
+  if (hwloc_topology_init(&topology) != 0) throw std::bad_alloc();
+  hwloc_topology_set_flags(topology, HWLOC_TOPOLOGY_FLAG_INCLUDE_DISALLOWED | HWLOC_TOPOLOGY_FLAG_IS_THISSYSTEM |
+                                         HWLOC_TOPOLOGY_FLAG_DONT_CHANGE_BINDING);
+  hwloc_topology_set_cache_types_filter(topology, HWLOC_TYPE_FILTER_KEEP_NONE);
+  if (hwloc_topology_load(topology) != 0) throw Error("hwloc cannot find the processors of " + host_name());
+  return topology;
 }
 
 std::string plural(std::size_t count, const char* noun) {
@@ -61,28 +53,26 @@ const std::vector<int>& counted_cores(const Binding& binding) {
 
 } // namespace
 
-std::vector<int> physical_cores_of(std::span<const int> hardware_threads, const std::string& root) {
-  std::set<int> cores;
-  for (const int thread : hardware_threads) {
-    std::ifstream siblings(fmt::format("{}/sys/devices/system/cpu/cpu{}/topology/thread_siblings_list", root, thread));
-    int first = 0;
-    cores.insert(siblings >> first ? first : thread);
-  }
-  return {cores.begin(), cores.end()};
-}
-
 std::string host_name() {
   std::array<char, 256> name{};
   return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "unknown";
 }
 
+Binding binding_of(int process) {
+  static hwloc_topology* const topology = load_topology();
+  const Bitmap threads = empty_bitmap(), nodes = empty_bitmap(), cores = empty_bitmap();
+  if (hwloc_linux_get_tid_cpubind(topology, process, threads.get()) != 0) return {host_name(), {}, {}};
+  hwloc_cpuset_to_nodeset(topology, threads.get(), nodes.get());
+  const int depth = hwloc_get_type_or_below_depth(topology, HWLOC_OBJ_CORE);
+  for (hwloc_obj_t core = hwloc_get_obj_by_depth(topology, depth, 0); core != nullptr; core = core->next_cousin) {
+    if (hwloc_bitmap_intersects(core->cpuset, threads.get()) != 0)
+      hwloc_bitmap_set(cores.get(), static_cast<unsigned>(hwloc_bitmap_first(core->cpuset)));
+  }
+  return {host_name(), numbers_in(threads), numbers_in(nodes), numbers_in(cores)};
+}
+
 Binding this_binding() {
-  Binding binding;
-  binding.host = host_name();
-  binding.cores = allowed_cores();
-  binding.numa_nodes = nodes_of(binding.cores);
-  binding.physical_cores = physical_cores_of(binding.cores);
-  return binding;
+  return binding_of(0);
 }
 
 std::vector<Binding> all_bindings(const Communicator& comm) {
@@ -115,25 +105,9 @@ std::string ranges(std::span<const int> ascending) {
 }
 
 std::vector<int> parse_ranges(const std::string& text) {
-  constexpr int kMost = 1 << 20; // no machine has more
-  std::vector<int> numbers;
-  const char *at = text.data(), *const last = text.data() + text.size();
-  while (at != last) {
-    int first = 0;
-    const auto begun = std::from_chars(at, last, first);
-    if (begun.ec != std::errc{}) break;
-    int end = first;
-    at = begun.ptr;
-    if (at != last && *at == '-') {
-      const auto ended = std::from_chars(at + 1, last, end);
-      if (ended.ec != std::errc{}) break;
-      at = ended.ptr;
-    }
-    for (int number = first; number <= std::min(end, kMost); ++number) numbers.push_back(number);
-    if (at == last || *at != ',') break;
-    ++at;
-  }
-  return numbers;
+  const Bitmap bitmap = empty_bitmap();
+  hwloc_bitmap_list_sscanf(bitmap.get(), text.c_str()); // leaves it empty on failure
+  return numbers_in(bitmap);
 }
 
 std::string describe(std::span<const Binding> bindings, int threads) {

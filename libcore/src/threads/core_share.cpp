@@ -27,17 +27,6 @@ struct RankProcessors {
   std::bitset<CPU_SETSIZE> cores;
 };
 
-/// Of process `pid`, or for 0 of this one. None if the system does not say.
-std::vector<int> physical_cores_of_process(pid_t pid) {
-  cpu_set_t set;
-  CPU_ZERO(&set);
-  if (sched_getaffinity(pid, sizeof(set), &set) != 0) return {};
-  std::vector<int> threads;
-  for (int thread = 0; thread < CPU_SETSIZE; ++thread)
-    if (CPU_ISSET(thread, &set)) threads.push_back(thread);
-  return physical_cores_of(threads);
-}
-
 std::uint64_t identity_of_machine() {
   std::string boot;
   std::ifstream("/proc/sys/kernel/random/boot_id") >> boot;
@@ -67,7 +56,7 @@ int share_of_cores(std::span<const ProcessorLimits> ranks, std::size_t rank) {
 CoreShare find_core_share(const Communicator& comm) {
   if (kSimulated) return {};
   RankProcessors mine{identity_of_machine(), cpu_quotas(), {}};
-  for (const int core : physical_cores_of_process(0))
+  for (const int core : this_binding().physical_cores)
     if (core < CPU_SETSIZE) mine.cores.set(static_cast<std::size_t>(core));
 
   std::vector<ProcessorLimits> here{limits_of(mine)};
@@ -82,7 +71,7 @@ CoreShare find_core_share(const Communicator& comm) {
   }
   const double of_machine = share_of_quotas(mine.quotas, quotas) * static_cast<double>(here.size());
   here.front().of_node = of_machine; // as if all ranks had this one's share
-  const auto of_launcher = static_cast<double>(physical_cores_of_process(getppid()).size());
+  const auto of_launcher = static_cast<double>(binding_of(getppid()).physical_cores.size());
   return {all_reduce_value(comm, share_of_cores(here, 0), Reduce::min), static_cast<int>(used.count()),
           static_cast<int>(std::min(of_launcher, of_machine + kRoundingOfShare))};
 }

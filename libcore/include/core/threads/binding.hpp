@@ -18,24 +18,22 @@ struct Binding {
   std::string host;                  ///< name of the machine
   std::vector<int> cores;            ///< the hardware threads that the operating system lets it use, ascending
   std::vector<int> numa_nodes;       ///< of these cores, ascending; empty where the system does not say
-  std::vector<int> physical_cores{}; ///< physical_cores_of(cores); empty: the same as `cores`
+  std::vector<int> physical_cores{}; ///< of `cores`, each by its first hardware thread; empty: the same as `cores`
 };
-
-/// The cores that these hardware threads belong to, each by the number of its first thread, ascending. A thread of which
-/// Linux does not say is a core. `root` is put before /sys. Local.
-[[nodiscard]] std::vector<int> physical_cores_of(std::span<const int> hardware_threads, const std::string& root = "");
 
 /// This machine's name; "unknown" if the system does not say. Local.
 [[nodiscard]] std::string host_name();
 /// Where this process runs. Local.
 [[nodiscard]] Binding this_binding();
+/// Where a process of this machine runs; without cores if the system does not say. Local.
+[[nodiscard]] Binding binding_of(int process);
 
 /// Where every rank runs, in rank order. Collective.
 [[nodiscard]] std::vector<Binding> all_bindings(const Communicator& comm);
 
 /// Numbers as Linux lists them: "0-3,8". Local.
 [[nodiscard]] std::string ranges(std::span<const int> ascending);
-/// The numbers of such a list, up to the first character that does not belong to one. Local.
+/// The numbers of such a list; none for other text. Local.
 [[nodiscard]] std::vector<int> parse_ranges(const std::string& text);
 
 /// A line for the screen: hosts, ranks on each, cores of a rank, whether ranks of a host share cores, NUMA nodes, and a

@@ -12,7 +12,7 @@ namespace core {
 
 /// What is known of the processors of one rank.
 struct ProcessorLimits {
-  std::vector<int> cores; ///< physical cores of its affinity mask, as physical_cores_of() names them
+  std::vector<int> cores; ///< physical cores of its affinity mask, as in Binding
   std::optional<double>
       of_node; ///< cores that a control group's quota or Slurm grants to the ranks of its node together
 };

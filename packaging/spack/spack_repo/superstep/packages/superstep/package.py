@@ -44,6 +44,7 @@ class Superstep(CMakePackage):
     depends_on("pugixml")
     depends_on("fast-float@3.9:", type="build")
     depends_on("utf8cpp@3.2:", type="build")
+    depends_on("hwloc@2.3:")
     depends_on("cli11@2.1:", type="build")
     depends_on("eigen@3.4:", type="build")
     depends_on("googletest", type="test")
