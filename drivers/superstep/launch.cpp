@@ -12,7 +12,6 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -20,6 +19,7 @@
 #include "core/error.hpp"
 #include "supervise/events.hpp"
 #include "supervise/hosts/slurm.hpp"
+#include "supervise/processes/subprocess.hpp"
 
 namespace command {
 namespace {
@@ -35,25 +35,6 @@ void note_stop_signals() {
 long number_in_environment(const char* name) {
   const char* const text = std::getenv(name);
   return text == nullptr ? 0 : std::strtol(text, nullptr, 10);
-}
-
-/// Returns the process, which leads a process group and gets SIGTERM if we die. `output` gets both of its streams,
-/// and `events` stays open in it.
-pid_t spawn(Words words, int output, int events) {
-  std::vector<char*> pointers;
-  for (std::string& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  const pid_t process = fork();
-  if (process < 0) throw core::Error(fmt::format("cannot start {}: {}", words.front(), std::strerror(errno)));
-  setpgid(process, process); // in both processes, which may come in any order
-  if (process > 0) return process;
-  prctl(PR_SET_PDEATHSIG, SIGTERM);
-  dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) dup2(output, stream);
-  fcntl(events, F_SETFD, 0);
-  execvp(words.front().c_str(), pointers.data());
-  fmt::print(stderr, "cannot start {}: {}\n", words.front(), std::strerror(errno));
-  _exit(127);
 }
 
 /// A pipe that is read line by line.
@@ -171,8 +152,8 @@ Outcome run_supervised(const Words& options, const supervise::LaunchCommand& job
   LinePipe output;
   LinePipe events;
   note_stop_signals();
-  const pid_t process =
-      spawn(supervise_words(options, job, events.write_end()), output.write_end(), events.write_end());
+  const pid_t process = supervise::start_with_output({supervise_words(options, job, events.write_end())},
+                                                     output.write_end(), events.write_end());
   Outcome outcome;
   const core::Stopwatch watch;
   const auto take_event = [&](const std::string& line) {

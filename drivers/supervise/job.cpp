@@ -18,7 +18,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <poll.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <sysexits.h>
 #include <unistd.h>
@@ -91,23 +90,6 @@ void write_all(int descriptor, std::string_view text) {
     if (written <= 0) return; // the reader is gone; the job goes on
     text.remove_prefix(static_cast<std::size_t>(written));
   }
-}
-
-/// In the new process. Only async-signal-safe calls; does not return.
-[[noreturn]] void become(char* const* words, pid_t supervisor, const SignalInbox& signals, const StopPolicy& policy,
-                         int errors, int failure) {
-  setpgid(0, 0);
-  prctl(PR_SET_PDEATHSIG, policy.block_sigterm ? SIGHUP : SIGTERM);
-  if (getppid() != supervisor) _exit(127); // it died before the line above
-  // Not being the terminal's foreground group, a launcher that reads from it shall see an error, not be stopped.
-  if (isatty(STDIN_FILENO) != 0) signal(SIGTTIN, SIG_IGN);
-  dup2(errors, STDERR_FILENO);
-  signals.restore();
-  if (policy.block_sigterm) block_sigterm();
-  execvp(words[0], words);
-  const int reason = errno;
-  if (write(failure, &reason, sizeof reason) < 0) _exit(126);
-  _exit(127);
 }
 
 /// Standard error or output of the job, on its way to ours.
@@ -223,31 +205,26 @@ Ending JobRunner::run(const Invocation& launch, LauncherKind launcher, OutputSea
 }
 
 void JobRunner::start(const Invocation& launch, bool reads_output, Running& job) {
-  const Words& words = launch.words;
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  for (const std::string& word : words) arguments.push_back(const_cast<char*>(word.c_str()));
-  arguments.push_back(nullptr);
   Pipe errors = make_pipe();
   Pipe output = reads_output ? make_pipe() : Pipe();
   Pipe failure = make_pipe();
 
-  const pid_t self = getpid();
-  job.start = Clock::now();
-  job.process = fork();
-  if (job.process < 0) throw std::system_error(errno, std::generic_category(), "fork");
-  if (job.process == 0) {
-    for (const auto& [name, value] : launch.variables) setenv(name.c_str(), value.c_str(), 1); // we have one thread
+  const auto prepare = [&] {
+    // Not being the terminal's foreground group, a launcher that reads from it shall see an error, not be stopped.
+    if (isatty(STDIN_FILENO) != 0) signal(SIGTTIN, SIG_IGN);
     if (reads_output) dup2(output.write_end.get(), STDOUT_FILENO);
-    become(arguments.data(), self, signals_, policy_, errors.write_end.get(), failure.write_end.get());
-  }
-  setpgid(job.process, job.process); // here too: parent and child may come in any order
+    dup2(errors.write_end.get(), STDERR_FILENO);
+    signals_.restore();
+    if (policy_.block_sigterm) block_sigterm();
+  };
+  job.start = Clock::now();
+  job.process = start_process(launch, prepare, policy_.block_sigterm ? SIGHUP : SIGTERM, failure.write_end.get());
 
   failure.write_end.reset();
   int reason = 0;
   if (read(failure.read_end.get(), &reason, sizeof reason) == static_cast<ssize_t>(sizeof reason)) {
     waitpid(job.process, nullptr, 0);
-    throw CommandError(fmt::format("cannot start {}: {}", words[0], std::strerror(reason)));
+    throw CommandError(fmt::format("cannot start {}: {}", launch.words[0], std::strerror(reason)));
   }
   job.errors.source = std::move(errors.read_end);
   job.output.source = std::move(output.read_end);

@@ -23,32 +23,12 @@
 namespace supervise {
 namespace {
 
-/// In the new process. supervise has one thread, so any call is safe here.
-[[noreturn]] void execute(Invocation invocation, int output) {
-  setpgid(0, 0);
-  prctl(PR_SET_PDEATHSIG, SIGTERM);
-  sigset_t none;
-  sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, nullptr);
-  dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
-  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) dup2(output, stream);
-  for (const auto& [name, value] : invocation.variables) setenv(name.c_str(), value.c_str(), 1);
-  std::vector<char*> words;
-  for (std::string& word : invocation.words) words.push_back(word.data());
-  words.push_back(nullptr);
-  execvp(invocation.words.front().c_str(), words.data());
-  fmt::print(stderr, "cannot start {}: {}\n", invocation.words.front(), std::strerror(errno));
-  _exit(127);
-}
-
 class Subprocess {
  public:
   explicit Subprocess(const Invocation& invocation) : output_(memfd_create("output", MFD_CLOEXEC)) {
     if (output_ < 0) throw std::system_error(errno, std::generic_category(), "memfd_create");
     fcntl(output_, F_SETFL, O_APPEND);
-    process_ = fork();
-    if (process_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
-    if (process_ == 0) execute(invocation, output_);
+    process_ = start_with_output(invocation, output_);
   }
   Subprocess(const Subprocess&) = delete;
   Subprocess& operator=(const Subprocess&) = delete;
@@ -90,6 +70,38 @@ void wait_for_all(std::list<Subprocess>& running, double seconds, bool heeds_req
 }
 
 } // namespace
+
+pid_t start_process(Invocation invocation, const std::function<void()>& prepare, int orphan_signal, int failure) {
+  std::vector<char*> words;
+  for (std::string& word : invocation.words) words.push_back(word.data());
+  words.push_back(nullptr);
+  const pid_t parent = getpid(), process = fork();
+  if (process < 0) throw std::system_error(errno, std::generic_category(), "cannot start " + invocation.words.front());
+  setpgid(process, process); // in both processes, which may come in any order
+  if (process > 0) return process;
+
+  prctl(PR_SET_PDEATHSIG, orphan_signal);
+  if (getppid() != parent) _exit(127); // it died before the line above
+  for (const auto& [name, value] : invocation.variables) setenv(name.c_str(), value.c_str(), 1);
+  prepare();
+  execvp(invocation.words.front().c_str(), words.data());
+  const int reason = errno;
+  if (write(failure, &reason, sizeof reason) < 0)
+    fmt::print(stderr, "cannot start {}: {}\n", invocation.words.front(), std::strerror(reason));
+  _exit(127);
+}
+
+pid_t start_with_output(const Invocation& invocation, int output, int inherited) {
+  const auto prepare = [&] {
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, nullptr);
+    dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+    for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) dup2(output, stream);
+    if (inherited >= 0) fcntl(inherited, F_SETFD, 0);
+  };
+  return start_process(invocation, prepare, SIGTERM);
+}
 
 std::vector<Reply> run_together(const std::vector<Invocation>& invocations, double seconds) {
   constexpr double kSecondsToEnd = 2;
