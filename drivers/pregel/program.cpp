@@ -81,7 +81,9 @@ class Program final : public drivers::AlgorithmList {
     if (world().rank() == 0) core::log_warning("warning: " + line);
   }
   LoadedGraph graph_to_write() override {
-    return pregel::load_graph(world(), drivers::graph_source_of(o_, o_.graph, o_.generate),
+    pregel::GraphSource source = drivers::graph_source_of(o_, o_.graph, o_.generate);
+    source.file.was_reported = true;
+    return pregel::load_graph(world(), source,
                               {.weights = true, .push = false, .out_edges = true}, {pregel::PartitionKind::range},
                               job_.team());
   }

@@ -11,11 +11,6 @@
 #include "core/run/option_name.hpp"
 
 namespace tables {
-namespace {
-
-thread_local OnGuess policy_of_thread = OnGuess::warn;
-
-} // namespace
 
 std::string_view name_of(Basis basis) noexcept {
   switch (basis) {
@@ -78,30 +73,17 @@ std::string RowCounts::text() const {
   return reasons.empty() ? sum : fmt::format("{} ({})", sum, fmt::join(reasons, ", "));
 }
 
-GuessPolicy::GuessPolicy(OnGuess action) noexcept : before_(std::exchange(policy_of_thread, action)) {}
-
-GuessPolicy::GuessPolicy(bool is_strict) noexcept
-    : GuessPolicy(is_strict && current() == OnGuess::warn ? OnGuess::refuse : current()) {}
-
-GuessPolicy::~GuessPolicy() {
-  policy_of_thread = before_;
-}
-
-OnGuess GuessPolicy::current() noexcept {
-  return policy_of_thread;
-}
-
-void refuse_guesses(const std::string& file, const Plan& plan) {
+void refuse_guesses(const std::string& file, const Plan& plan, bool strict) {
   const std::vector<std::string> doubts = plan.doubts();
-  if (doubts.empty() || GuessPolicy::current() != OnGuess::refuse) return;
+  if (doubts.empty() || !strict) return;
   core::InputError error(fmt::format("{}: {} allows no guess: {}", file, core::option_name("strict"), doubts.front()));
   error.set_rank(0); // all ranks know
   throw error;
 }
 
-void report(const core::Communicator& comm, const std::string& file, const Plan& plan) {
-  refuse_guesses(file, plan);
-  if (comm.rank() != 0 || GuessPolicy::current() == OnGuess::ignore) return;
+void report(const core::Communicator& comm, const std::string& file, const Plan& plan, bool strict) {
+  refuse_guesses(file, plan, strict);
+  if (comm.rank() != 0) return;
   for (const std::vector<std::string>& lines : {plan.doubts(), plan.warnings})
     for (const std::string& line : lines) core::log_warning(fmt::format("warning: {}: {}", file, line));
 }

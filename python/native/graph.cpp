@@ -221,7 +221,9 @@ pregel::GraphSource Graph::source() {
 }
 
 void Graph::read(const core::Communicator& comm, core::ThreadTeam& team) {
-  pregel::GraphEdges edges = pregel::read_edges(comm, source(), team);
+  pregel::GraphSource from = source();
+  from.file.was_reported = !notes_.plan.choices.empty();
+  pregel::GraphEdges edges = pregel::read_edges(comm, from, team);
   build_ = edges.build;
   weighted_ = edges.weighted;
   description_ = edges.input.description;

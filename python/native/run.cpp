@@ -280,6 +280,7 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
   job_options.observers = {&interrupts};
   if (request.vertex_program) {
     find_edge_table(graph, request.vertex_program->columns);
+    for (auto& source : request.vertex_program->columns.vertex_sources) source.strict = options.strict;
     note_files_of_columns(request.vertex_program->columns, job_options.checkpoints.job_files);
   }
   GraphJob job(graph, session, request, options, job_options);
@@ -335,7 +336,6 @@ void write_with_results(Graph& graph, core::Session& session, const pregel::Resu
   options.output = path;
   jobs::check_pregel_files(session.world(), options);
   core::ThreadTeam team(options.threads);
-  const tables::GuessPolicy were_reported(tables::OnGuess::ignore);
   const pregel::LoadedGraph whole = graph.in_ranges(session.world(), team);
   std::optional<pregel::VertexColumns> carried;
   if (options.carries()) {

@@ -53,7 +53,6 @@ AlgorithmList::AlgorithmList(core::Session& session, const PregelOptions& option
 
 void AlgorithmList::run(bool quiet) {
   if (view_) session_.start_up([&](const core::Communicator& living) { view_->serve(living, quiet); });
-  const tables::GuessPolicy policy(o_.strict);
   job_.run([this] { attempt(); }, [this] { prepare(); });
   if (view_) view_->end("finished");
 }
@@ -122,7 +121,7 @@ void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
   if (i == 0 && o_.carries()) carried_ = read_carried_columns(loaded);
   if (loaded.names && !step.choice.output.empty() && !pregel::holds_graph_and_results(step.choice.output))
     pregel::require_names_fit(world(), *loaded.names, step.choice.output);
-  resolve_sources(world(), step.choice, loaded, step.sources);
+  resolve_sources(world(), step.choice, loaded, step.sources, o_.strict);
   if ((o_.multi_edges == "sum" || o_.multi_edges == "first") && loaded.graph.directed && loaded.graph.weighted) {
     const pregel::GraphNeeds needs = step.algorithm.needs(step.options);
     if (needs.path == pregel::MessagePath::both_ways && !needs.directions)
@@ -131,10 +130,10 @@ void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
            "--multi-edges " +
            o_.multi_edges + " applies to them too");
   }
-  resolve_sources(world(), step.choice, loaded, step.target);
+  resolve_sources(world(), step.choice, loaded, step.target, o_.strict);
   if (step.options.texts.contains("pairs"))
-    step.options.pairs =
-        pregel::detail::read_vertex_pairs(step.options.text("pairs"), loaded.graph, loaded.names.get(), job_.team());
+    step.options.pairs = pregel::detail::read_vertex_pairs(step.options.text("pairs"), loaded.graph, loaded.names.get(),
+                                                           job_.team(), o_.strict);
   if (!o_.reads_earlier_output(step.choice)) read_start_values(step, loaded);
 }
 
@@ -146,13 +145,15 @@ std::shared_ptr<const pregel::VertexColumns> AlgorithmList::read_carried_columns
 void AlgorithmList::read_start_values(Step& step, const LoadedGraph& loaded) {
   if (step.choice.values_file.empty() || has_field(step.algorithm, FieldRole::vertex_column)) return;
   if (step.algorithm.reads_rows) {
-    const auto read =
-        step.algorithm.reads_earlier_rows ? pregel::detail::read_earlier_rows : pregel::detail::read_value_rows;
-    step.options.start_rows = read(step.choice.values_file, loaded.names.get(), loaded.graph, job_.team());
+    const std::string& path = step.choice.values_file;
+    step.options.start_rows =
+        step.algorithm.reads_earlier_rows
+            ? pregel::detail::read_earlier_rows(path, loaded.names.get(), loaded.graph, job_.team())
+            : pregel::detail::read_value_rows(path, loaded.names.get(), loaded.graph, job_.team(), o_.strict);
     return;
   }
   step.options.start_values =
-      pregel::detail::read_values(world(), step.choice.values_file, loaded.names.get(), job_.team());
+      pregel::detail::read_values(world(), step.choice.values_file, loaded.names.get(), job_.team(), o_.strict);
   pregel::require_values_of(world(), step.choice.values_file, loaded.names.get(), loaded.graph,
                             step.options.start_values);
 }
@@ -175,7 +176,6 @@ void AlgorithmList::write(const pregel::ResultTable& table, pregel::ResultKind k
       pregel::write_results(world(), table, names_after(loaded), path, write_options(loaded));
       return;
     }
-    const tables::GuessPolicy were_reported(tables::OnGuess::ignore);
     const LoadedGraph whole = graph_to_write(); // the algorithm's may lack loops, repeats, weights or directions
     pregel::write_graph_with_results(whole.graph, whole.names.get(), table, kind, path, write_options(loaded).carried,
                                      graph_origin());

@@ -55,11 +55,9 @@ std::vector<std::string> inspect_alone(const core::Communicator& self, const Rea
     return lines;
   }
   core::ThreadTeam team(1);
-  GraphInput input;
-  {
-    const tables::GuessPolicy show_all(tables::OnGuess::ignore);
-    input = read_and_plan(self, options, team, format.dialect ? kInspectedRows : 0);
-  }
+  ReadOptions lenient = options;
+  lenient.strict = false;
+  GraphInput input = read_and_plan(self, lenient, team, format.dialect ? kInspectedRows : 0);
   ReadNotes& notes = input.notes;
   const std::optional<bool> declared = input.directed ? input.directed : directed_by_properties(options.graph_file);
   const bool directed = options.directed.value_or(declared.value_or(true));
@@ -76,9 +74,8 @@ std::vector<std::string> inspect_alone(const core::Communicator& self, const Rea
     append(lines, notes.vertex_plan.lines());
     lines.push_back("rows of the sample: " + notes.vertex_rows->text());
   }
-  const tables::GuessPolicy policy(options.strict);
-  tables::refuse_guesses(options.graph_file, notes.plan);
-  tables::refuse_guesses(options.vertex_file.value_or(options.graph_file), notes.vertex_plan);
+  tables::refuse_guesses(options.graph_file, notes.plan, options.strict);
+  tables::refuse_guesses(options.vertex_file.value_or(options.graph_file), notes.vertex_plan, options.strict);
   return lines;
 }
 

@@ -165,14 +165,14 @@ class ValueTable {
 std::vector<std::pair<GlobalId, double>> read_values(const core::Communicator& comm, const std::string& path,
                                                      const NameDirectory* names) {
   core::ThreadTeam alone(1);
-  return detail::read_values(comm, path, names, alone);
+  return detail::read_values(comm, path, names, alone, false);
 }
 
 std::vector<std::pair<GlobalId, double>> detail::read_values(const core::Communicator& comm, const std::string& path,
-                                                             const NameDirectory* names, core::ThreadTeam& team,
+                                                             const NameDirectory* names, core::ThreadTeam& team, bool strict,
                                                              const ValueCheck& check) {
   const ValueTable table(comm, path, names, false, team, check);
-  tables::report(comm, path, table.plan);
+  tables::report(comm, path, table.plan, strict);
   std::vector<std::pair<GlobalId, double>> values;
   for (const GlobalId id : table.rows.ids) values.emplace_back(id, table.rows.values[values.size()]);
   return values;
@@ -221,14 +221,14 @@ ValueRows detail::read_earlier_rows(const std::string& path, const NameDirectory
 ValueRows read_value_rows(const core::Communicator& /*comm*/, const std::string& path, const NameDirectory* names,
                           const DistributedGraph& graph) {
   core::ThreadTeam alone(1);
-  return detail::read_value_rows(path, names, graph, alone);
+  return detail::read_value_rows(path, names, graph, alone, false);
 }
 
 ValueRows detail::read_value_rows(const std::string& path, const NameDirectory* names, const DistributedGraph& graph,
-                                  core::ThreadTeam& team) {
+                                  core::ThreadTeam& team, bool strict) {
   const core::Communicator& comm = *graph.comm;
   ValueTable table(comm, path, names, true, team);
-  tables::report(comm, path, table.plan);
+  tables::report(comm, path, table.plan, strict);
   table.refuse_first_of(ask_owners(comm, graph, table.rows.ids));
   if (core::all_reduce_value<std::uint64_t>(comm, table.rows.ids.size(), core::Reduce::sum) == 0)
     throw core::InputError("cannot read " + path + ": it has no line with values");

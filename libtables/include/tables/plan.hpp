@@ -62,31 +62,9 @@ struct RowCounts {
   [[nodiscard]] std::string text() const;
 };
 
-/// What report() does with a guess.
-enum class OnGuess { warn, refuse, ignore };
-
-/// Sets that for all inputs which this thread reads while it lives; it must be the same on all ranks. Local.
-class GuessPolicy {
- public:
-  /// From now on.
-  explicit GuessPolicy(OnGuess action) noexcept;
-  /// `refuse` if `is_strict`; else the policy stays.
-  explicit GuessPolicy(bool is_strict) noexcept;
-  /// Restores the policy before.
-  ~GuessPolicy();
-  GuessPolicy(const GuessPolicy&) = delete;
-  GuessPolicy& operator=(const GuessPolicy&) = delete;
-
-  /// `warn` where none was set.
-  [[nodiscard]] static OnGuess current() noexcept;
-
- private:
-  OnGuess before_;
-};
-
-/// InputError for the first guess about `file`, if the policy refuses guesses. Local, and alike on all ranks.
-void refuse_guesses(const std::string& file, const Plan& plan);
+/// If `strict`, InputError for the first guess about `file`. Local, and alike on all ranks.
+void refuse_guesses(const std::string& file, const Plan& plan, bool strict);
 /// The same, and rank 0 logs the warnings of the plan and of its guesses. Local, and alike on all ranks.
-void report(const core::Communicator& comm, const std::string& file, const Plan& plan);
+void report(const core::Communicator& comm, const std::string& file, const Plan& plan, bool strict = false);
 
 } // namespace tables

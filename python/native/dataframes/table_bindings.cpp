@@ -65,7 +65,6 @@ py::tuple join_tables(Runtime& runtime, const GivenTable& first, const GivenTabl
 py::tuple join_file(Runtime& runtime, const GivenTable& given, const std::string& path,
                     const std::vector<std::string>& columns, const std::string& id_column) {
   return tuple_of(operate(runtime, *given.numbering, [&](core::ThreadTeam& team) {
-    const tables::GuessPolicy policy(given.numbering->options.strict);
     const pregel::VertexTable joined = given.table(team).join_file(path, columns, id_column);
     return named_rows(given.numbering, joined.shared_rows(), false, team);
   }));

@@ -57,6 +57,7 @@ struct ReadOptions {
   /// For the library: gets the columns that a program reads, in the same pass as the edges.
   std::shared_ptr<detail::EdgeRowSink> edge_rows = {};
   bool unquoted = false; ///< in the edges' text, quotes are ordinary characters
+  bool was_reported = false; ///< the file is read again, so its warnings are not logged again
 };
 
 /// What read_graph() takes for granted about a table that the options leave open, as "comma-separated, no header";
