@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <hwy/contrib/sort/vqsort.h>
 #include <zlib.h>
 
 #include "cache_lines.hpp"
@@ -21,8 +22,6 @@
 #include "pregel/text/plain_lines.hpp"
 #include "ps/update/update_rule.hpp"
 #include "vector/instruction_sets.hpp"
-
-#include <hwy/contrib/sort/vqsort.h>
 
 namespace {
 

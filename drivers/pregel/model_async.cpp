@@ -1,6 +1,5 @@
 #include "model_async.hpp"
 
-#include <charconv>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -12,6 +11,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "pregel/async/model.hpp"
 #include "pregel/error.hpp"
 
@@ -31,8 +31,9 @@ pregel::ModelEdges read_model_edges(const core::Communicator& comm, const std::s
       std::string source, target, more;
       if (!(fields >> source) || source[0] == '#' || source[0] == '%') continue;
       const auto is_id = [](const std::string& word, std::uint32_t& id) {
-        const auto [stop, error] = std::from_chars(word.data(), word.data() + word.size(), id);
-        return error == std::errc{} && stop == word.data() + word.size();
+        const auto number = core::parse_integer<std::uint32_t>(word);
+        id = number.value_or(0);
+        return number.has_value();
       };
       auto& edge = edges.emplace_back();
       if (!(fields >> target) || fields >> more || !is_id(source, edge.first) || !is_id(target, edge.second))

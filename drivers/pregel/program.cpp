@@ -83,9 +83,8 @@ class Program final : public drivers::AlgorithmList {
   LoadedGraph graph_to_write() override {
     pregel::GraphSource source = drivers::graph_source_of(o_, o_.graph, o_.generate);
     source.file.was_reported = true;
-    return pregel::load_graph(world(), source,
-                              {.weights = true, .push = false, .out_edges = true}, {pregel::PartitionKind::range},
-                              job_.team());
+    return pregel::load_graph(world(), source, {.weights = true, .push = false, .out_edges = true},
+                              {pregel::PartitionKind::range}, job_.team());
   }
 
   [[nodiscard]] pregel::GraphOrigin graph_origin() const override { return drivers::graph_origin_of(o_, o_.graph); }

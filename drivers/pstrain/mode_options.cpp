@@ -2,7 +2,6 @@
 // (docs/reference/federated.md), and what it says of such runs.
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <sstream>
 
@@ -11,6 +10,7 @@
 
 #include "command_line.hpp"
 #include "core/error.hpp"
+#include "core/parse_integer.hpp"
 #include "options.hpp"
 #include "ps/consistency/strategy.hpp"
 #include "ps/federated/accountant.hpp"
@@ -78,11 +78,10 @@ std::map<std::string, std::size_t> parse_degrees(const std::string& text) {
   std::istringstream items(text + ",");
   for (std::string item; std::getline(items, item, ',');) {
     const std::string name = item.substr(0, item.find('='));
-    const char* const end = item.data() + item.size();
-    std::size_t degree = 0;
-    const auto [stop, error] = std::from_chars(item.data() + std::min(name.size() + 1, item.size()), end, degree);
-    if ((name != "data" && name != "pipeline" && name != "tensor") || error != std::errc{} || stop != end ||
-        degree == 0 || degree > ps::kMostWorkers || !degrees.emplace(name, degree).second) {
+    const std::size_t degree =
+        core::parse_integer<std::size_t>(item.substr(std::min(name.size() + 1, item.size()))).value_or(0);
+    if ((name != "data" && name != "pipeline" && name != "tensor") || degree == 0 || degree > ps::kMostWorkers ||
+        !degrees.emplace(name, degree).second) {
       throw core::InputError(
           fmt::format("--parallel {}: data=D,pipeline=P,tensor=T is wanted, each at most once and from 1 to {}", text,
                       ps::kMostWorkers));

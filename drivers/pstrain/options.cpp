@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdlib>
 #include <limits>
 #include <string_view>
@@ -22,6 +21,7 @@
 #include "core/files/compression.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/option_name.hpp"
@@ -94,9 +94,7 @@ void add_data_options(OptionTable& add, PstrainOptions& o) {
 }
 
 bool is_whole_number(const std::string& text, std::uint64_t least) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size() && number >= least;
+  return core::parse_integer<std::uint64_t>(text) >= least;
 }
 
 std::string fault_of_staleness(const std::string& text) {

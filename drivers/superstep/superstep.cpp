@@ -1,6 +1,5 @@
 // superstep: the command line.
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <set>
@@ -11,6 +10,7 @@
 #include "check/check.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/parse_integer.hpp"
 #include "drill.hpp"
 #include "help.hpp"
 #include "options/arguments.hpp"
@@ -78,10 +78,8 @@ void refuse_options_of_others(const Options& o) {
 }
 
 int number_of_ranks(const std::string& text) {
-  int number = 0;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, number).ptr != end || number < 1)
-    throw core::InputError(fmt::format("--ranks: '{}' is no number of ranks", text));
+  const int number = core::parse_integer<int>(text).value_or(0);
+  if (number < 1) throw core::InputError(fmt::format("--ranks: '{}' is no number of ranks", text));
   return number;
 }
 

@@ -5,12 +5,13 @@
 #include "launch_command.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
+#include "core/parse_integer.hpp"
 
 namespace supervise {
 namespace {
@@ -108,10 +109,8 @@ std::optional<RankOption> rank_option(const Words& words, std::size_t at, bool s
 }
 
 int parse_ranks(std::string_view text) {
-  int ranks = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), ranks);
-  if (error != std::errc() || end != text.data() + text.size() || ranks < 1)
-    throw CommandError(fmt::format("'{}' is not a number of ranks", text));
+  const int ranks = core::parse_integer<int>(text).value_or(0);
+  if (ranks < 1) throw CommandError(fmt::format("'{}' is not a number of ranks", text));
   return ranks;
 }
 

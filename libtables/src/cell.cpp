@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <utf8.h>
 
+#include "core/parse_integer.hpp"
 #include "core/reading/table_record.hpp"
 #include "tables/fields.hpp"
 #include "tables/vector_cell.hpp"
@@ -128,11 +129,9 @@ std::optional<Integer> integer_in(const Cell& cell) noexcept {
   std::string_view text = core::trimmed(cell.text());
   const bool negative = text.starts_with('-');
   text.remove_prefix(negative ? 1 : 0);
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  if (negative && value > std::uint64_t{1} << 63U) return std::nullopt;
-  return negative ? -Integer{value} : Integer{value};
+  const auto value = core::parse_integer<std::uint64_t>(text);
+  if (!value || (negative && *value > std::uint64_t{1} << 63U)) return std::nullopt;
+  return negative ? -Integer{*value} : Integer{*value};
 }
 
 std::optional<Integer> whole_number_in(const Cell& cell) noexcept {

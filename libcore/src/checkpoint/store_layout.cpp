@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -16,6 +15,7 @@
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/own_files.hpp"
+#include "core/parse_integer.hpp"
 #include "core/run/log.hpp"
 #include "files/file_calls.hpp"
 #include "files/folder_shares.hpp"
@@ -35,12 +35,8 @@ std::string name_of(const std::string& prefix, std::uint64_t number) {
 /// The number in a checkpoint's name; nothing for other names.
 std::optional<std::uint64_t> number_in(std::string_view name, const std::string& prefix) {
   if (!name.starts_with(prefix) || name.size() <= prefix.size() + 1) return std::nullopt;
-  const std::string_view digits = name.substr(prefix.size() + 1);
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  if (error != std::errc() || end != digits.data() + digits.size() || name != name_of(prefix, number))
-    return std::nullopt;
-  return number;
+  const auto number = parse_integer<std::uint64_t>(name.substr(prefix.size() + 1));
+  return number && name == name_of(prefix, *number) ? number : std::nullopt;
 }
 
 /// A folder that this user may not read is another user's.

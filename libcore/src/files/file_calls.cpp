@@ -17,6 +17,7 @@
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/checksum.hpp"
+#include "core/parse_integer.hpp"
 #include "permissions.hpp"
 #include "retries.hpp"
 
@@ -113,12 +114,10 @@ std::optional<int> own_descriptor(const std::string& path) {
   if (ignored) return std::nullopt; // no such system
   std::optional<int> found;
   follow_links(path, [&](const std::filesystem::path& name) {
-    const std::string last = name.filename().string();
-    int descriptor = 0;
-    const auto [end, error] = std::from_chars(last.data(), last.data() + last.size(), descriptor);
-    if (error != std::errc{} || end != last.data() + last.size()) return false;
+    const auto descriptor = parse_integer<int>(name.filename().string());
+    if (!descriptor) return false;
     if (std::filesystem::canonical(name.parent_path(), ignored) != descriptors) return false;
-    found = descriptor;
+    found = *descriptor;
     return true;
   });
   return found;

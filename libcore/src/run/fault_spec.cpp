@@ -1,13 +1,13 @@
 #include "core/run/fault_spec.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <csignal>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/error.hpp"
+#include "core/parse_integer.hpp"
 #include "core/run/option_name.hpp"
 
 namespace core {
@@ -27,11 +27,9 @@ FaultSpec::FaultSpec(std::string_view text, std::initializer_list<std::string_vi
 
 std::uint64_t FaultSpec::number(const std::string& key, std::uint64_t most) const {
   if (!has(key)) return 0;
-  const std::string& text = values_.at(key);
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || value > most) refuse_value(key);
-  return value;
+  const auto value = parse_integer<std::uint64_t>(values_.at(key));
+  if (!value || *value > most) refuse_value(key);
+  return *value;
 }
 
 std::size_t FaultSpec::choice(const std::string& key, std::initializer_list<std::string_view> names) const {

@@ -1,10 +1,11 @@
 #include "run/processes.hpp"
 
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <system_error>
+
+#include "core/parse_integer.hpp"
 
 namespace core::detail {
 namespace {
@@ -13,11 +14,9 @@ std::vector<Process> all_processes() {
   std::vector<Process> all;
   std::error_code error; // a directory that vanishes while it is read ends the list: callers look again
   for (std::filesystem::directory_iterator entry("/proc", error), end; !error && entry != end; entry.increment(error)) {
-    const std::string name = entry->path().filename().string();
-    pid_t id = 0;
-    const auto [stop, failed] = std::from_chars(name.data(), name.data() + name.size(), id);
-    if (failed != std::errc() || stop != name.data() + name.size()) continue;
-    if (std::optional<Process> process = read_process(id)) all.push_back(*std::move(process));
+    const auto id = parse_integer<pid_t>(entry->path().filename().string());
+    if (!id) continue;
+    if (std::optional<Process> process = read_process(*id)) all.push_back(*std::move(process));
   }
   return all;
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -19,6 +18,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "core/random.hpp"
 #include "core/run/metrics.hpp"
 
@@ -117,11 +117,7 @@ std::string linker_build_id() {
 
 std::optional<int> number_in(const char* text) {
   if (text == nullptr) return std::nullopt;
-  int number = 0;
-  const char* const end = text + std::strlen(text);
-  const auto [stop, error] = std::from_chars(text, end, number);
-  if (error != std::errc{} || stop != end) return std::nullopt;
-  return number;
+  return parse_integer<int>(text);
 }
 
 } // namespace

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <filesystem>
 #include <sstream>
 #include <string_view>
@@ -14,6 +13,7 @@
 #include "common/option_values.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
+#include "core/parse_integer.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "pregel/checkpoint/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
@@ -134,10 +134,8 @@ namespace {
   if (word.size() == 2 && word[0] == '^' && word[1] >= 'A' && word[1] <= '_') return {static_cast<char>(word[1] - '@')};
   if (word.size() < 2 || word[0] != '\\') return word;
   const bool is_octal = word[1] != 'x' && word[1] != 'u';
-  unsigned code = 0;
-  const char* const last = word.data() + word.size();
-  const auto [end, error] = std::from_chars(word.data() + (is_octal ? 1 : 2), last, code, is_octal ? 8 : 16);
-  return error == std::errc{} && end == last && code > 0 && code < 128 ? std::string{static_cast<char>(code)} : word;
+  const unsigned code = core::parse_integer<unsigned>(word.substr(is_octal ? 1 : 2), is_octal ? 8 : 16).value_or(0);
+  return code > 0 && code < 128 ? std::string{static_cast<char>(code)} : word;
 }
 
 /// --separator, a word or the character itself; 0 for auto.

@@ -1,11 +1,10 @@
 #include "option_table.hpp"
 
-#include <charconv>
-
 #include <CLI/CLI.hpp>
 #include <fmt/ranges.h>
 
 #include "core/error.hpp"
+#include "core/parse_integer.hpp"
 
 namespace jobs {
 namespace {
@@ -24,15 +23,12 @@ CLI::Validator real_between(double least, double most) {
 
 /// CLI11 reads -1 as 2^64-1 where the option is unsigned.
 CLI::Validator whole_number(std::uint64_t least, double most) {
-  return {
-      [=](const std::string& text) -> std::string {
-        std::uint64_t n = 0;
-        const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-        if (error == std::errc{} && end == text.data() + text.size() && n >= least && static_cast<double>(n) <= most)
-          return {};
-        return fmt::format("{} is not a whole number of at least {}, or too large", text, least);
-      },
-      "NUMBER"};
+  return {[=](const std::string& text) -> std::string {
+            const auto n = core::parse_integer<std::uint64_t>(text);
+            if (n && *n >= least && static_cast<double>(*n) <= most) return {};
+            return fmt::format("{} is not a whole number of at least {}, or too large", text, least);
+          },
+          "NUMBER"};
 }
 
 /// An empty word is mostly a variable of the user's script that was never set: without this check --output "" would

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <fstream>
 #include <limits>
@@ -14,6 +13,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "core/reading/compressed_stream.hpp"
 #include "core/reading/input_file.hpp"
 #include "format.hpp"
@@ -42,12 +42,11 @@ void count_lines(std::string_view text, Samples& samples) {
     for (std::size_t at = line.find_first_not_of(" \t,;\r"); at != std::string_view::npos; ++column, ++samples.words) {
       const std::size_t stop = std::min(line.find_first_of(" \t,;\r", at), line.size());
       if (column < 2) {
-        std::uint64_t id = 0;
-        const auto [rest, error] = std::from_chars(line.data() + at, line.data() + stop, id);
-        if (error != std::errc{} || rest != line.data() + stop)
+        const auto id = core::parse_integer<std::uint64_t>(line.substr(at, stop - at));
+        if (!id)
           samples.ids_are_numbers = false;
         else
-          samples.largest_id = std::max(samples.largest_id, id);
+          samples.largest_id = std::max(samples.largest_id, *id);
       }
       at = line.find_first_not_of(" \t,;\r", stop);
     }

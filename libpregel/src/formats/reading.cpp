@@ -1,7 +1,6 @@
 #include "reading.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <memory>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "core/run/option_name.hpp"
 #include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/memory.hpp"
@@ -105,11 +105,7 @@ std::optional<GraphSize> size_in_first_line(const std::string& path, char commen
 }
 
 std::optional<std::uint64_t> parse_count(std::string_view field) {
-  std::uint64_t value = 0;
-  const char* const last = field.data() + field.size();
-  const auto [end, error] = std::from_chars(field.data(), last, value);
-  if (error != std::errc{} || end != last) return std::nullopt;
-  return value;
+  return core::parse_integer<std::uint64_t>(field);
 }
 
 bool read_id(std::string_view field, std::uint64_t& id) {

@@ -14,6 +14,7 @@
 #include <fmt/ranges.h>
 
 #include "core/error.hpp"
+#include "core/parse_integer.hpp"
 #include "core/run/option_name.hpp"
 #include "pregel/generators/generators.hpp"
 
@@ -126,10 +127,9 @@ class Settings {
     if (exponent < 0) refuse(key, text, "not a whole number");
     if (exponent > 20) refuse(key, text, "too large for 64 bits");
     digits.append(static_cast<std::size_t>(exponent), '0');
-    std::uint64_t value = 0;
-    if (std::from_chars(digits.data(), digits.data() + digits.size(), value).ec != std::errc{})
-      refuse(key, text, "too large for 64 bits");
-    return value;
+    const auto value = core::parse_integer<std::uint64_t>(digits);
+    if (!value) refuse(key, text, "too large for 64 bits");
+    return *value;
   }
 
   std::string_view whole_;

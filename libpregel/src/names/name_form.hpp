@@ -9,6 +9,7 @@
 #include <span>
 #include <string_view>
 
+#include "core/parse_integer.hpp"
 #include "keys/keys.hpp"
 
 namespace pregel {
@@ -95,11 +96,10 @@ template <class Word>
 }
 
 [[nodiscard]] inline bool key_for(std::string_view name, NameForm /*form*/, WordKey& key) noexcept {
-  std::int64_t id = 0;
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), id);
-  key = key_of_signed(id);
+  const auto id = core::parse_integer<std::int64_t>(name);
+  key = key_of_signed(id.value_or(0));
   const bool has_leading_zero = name.size() > 1 && (name.starts_with('0') || name.starts_with("-0"));
-  return error == std::errc() && end == name.data() + name.size() && !has_leading_zero;
+  return id && !has_leading_zero;
 }
 [[nodiscard]] inline std::string_view name_of(WordKey key, NameForm /*form*/, NameBuffer& buffer) noexcept {
   return {buffer.data(), std::to_chars(buffer.data(), buffer.data() + buffer.size(), signed_of(key)).ptr};

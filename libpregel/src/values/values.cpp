@@ -169,8 +169,8 @@ std::vector<std::pair<GlobalId, double>> read_values(const core::Communicator& c
 }
 
 std::vector<std::pair<GlobalId, double>> detail::read_values(const core::Communicator& comm, const std::string& path,
-                                                             const NameDirectory* names, core::ThreadTeam& team, bool strict,
-                                                             const ValueCheck& check) {
+                                                             const NameDirectory* names, core::ThreadTeam& team,
+                                                             bool strict, const ValueCheck& check) {
   const ValueTable table(comm, path, names, false, team, check);
   tables::report(comm, path, table.plan, strict);
   std::vector<std::pair<GlobalId, double>> values;

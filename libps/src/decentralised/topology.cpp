@@ -1,7 +1,6 @@
 #include "decentralised/topology.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <optional>
 #include <sstream>
@@ -13,6 +12,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "core/run/option_name.hpp"
 #include "ps/training/training_checkpoints.hpp"
 
@@ -31,13 +31,11 @@ void join(Adjacent& adjacent, std::size_t a, std::size_t b) {
 std::size_t read_worker(std::istringstream& words, const std::string& where, std::size_t workers) {
   std::string word;
   words >> word;
-  std::size_t worker = 0;
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), worker);
-  if (error != std::errc{} || end != word.data() + word.size())
-    throw core::InputError(fmt::format("{}: '{}' is not a worker: a line has two of them", where, word));
-  if (worker >= workers)
-    throw core::InputError(fmt::format("{}: there is no worker {}: they are 0 to {}", where, worker, workers - 1));
-  return worker;
+  const auto worker = core::parse_integer<std::size_t>(word);
+  if (!worker) throw core::InputError(fmt::format("{}: '{}' is not a worker: a line has two of them", where, word));
+  if (*worker >= workers)
+    throw core::InputError(fmt::format("{}: there is no worker {}: they are 0 to {}", where, *worker, workers - 1));
+  return *worker;
 }
 
 /// The first worker that cannot be reached from worker 0 along these lists, if any.

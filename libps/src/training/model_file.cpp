@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <filesystem>
 #include <functional>
 #include <sstream>
@@ -21,6 +20,7 @@
 #include "core/files/stored_version.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_integer.hpp"
 #include "core/reading/input_file.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
@@ -130,11 +130,9 @@ void require_room(const std::string& path, const hdf5::File& file, const Model<T
 std::uint64_t require_known_format(const std::string& path, const hdf5::File& file) {
   const std::string format =
       hdf5::has_attribute(file, "/", "format") ? hdf5::read_string_attribute(file, "/", "format") : "";
-  const char* const end = format.data() + format.size();
-  std::uint64_t version = 0;
-  if (!format.starts_with(kFormat) || std::from_chars(format.data() + kFormat.size(), end, version).ptr != end ||
-      version == 0)
-    throw core::InputError(path + ": not a model that pstrain has written");
+  const std::uint64_t version =
+      format.starts_with(kFormat) ? core::parse_integer<std::uint64_t>(format.substr(kFormat.size())).value_or(0) : 0;
+  if (version == 0) throw core::InputError(path + ": not a model that pstrain has written");
   core::require_known_version(path, "model", version, kModelVersion);
   return version;
 }

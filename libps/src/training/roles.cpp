@@ -1,13 +1,13 @@
 #include "ps/training/roles.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <numeric>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/error.hpp"
+#include "core/parse_integer.hpp"
 #include "core/run/option_name.hpp"
 
 namespace ps {
@@ -54,11 +54,10 @@ Roles Roles::on_first_ranks(int ranks, std::size_t workers) {
 
 Roles Roles::parse(const std::string& servers, int ranks, std::size_t workers) {
   if (servers == "all") return colocated(ranks, workers);
-  std::size_t count = 0;
-  const auto [end, error] = std::from_chars(servers.data(), servers.data() + servers.size(), count);
-  if (error != std::errc{} || end != servers.data() + servers.size())
+  const auto count = core::parse_integer<std::size_t>(servers);
+  if (!count)
     throw core::InputError(fmt::format("{} {}: a number of ranks, or all", core::option_name("servers"), servers));
-  return dedicated(ranks, workers, count);
+  return dedicated(ranks, workers, *count);
 }
 
 Roles Roles::without(const std::vector<int>& lost, std::size_t least_servers) const {

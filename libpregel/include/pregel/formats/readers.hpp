@@ -56,7 +56,7 @@ struct ReadOptions {
   bool bipartite = false;     ///< sources and targets are different kinds of ids; vertices get names such as "user:7"
   /// For the library: gets the columns that a program reads, in the same pass as the edges.
   std::shared_ptr<detail::EdgeRowSink> edge_rows = {};
-  bool unquoted = false; ///< in the edges' text, quotes are ordinary characters
+  bool unquoted = false;     ///< in the edges' text, quotes are ordinary characters
   bool was_reported = false; ///< the file is read again, so its warnings are not logged again
 };
 

@@ -72,7 +72,7 @@ struct WatchOptions {
   bool weighted = false; ///< as for read_batch()
   const NameDirectory* names = nullptr; ///< likewise; must outlive the source
   bool counts_repeats = false;          ///< likewise
-  bool strict = false; ///< likewise
+  bool strict = false;                  ///< likewise
 };
 /// The files of a directory, each name once: of those that wait, the first by name, in which digits count as numbers. A
 /// folder is a batch once it has a file _SUCCESS. Names that begin with a dot or an underscore or end in .tmp or .part are left alone, and on a local disk a file of this user is not taken while it is being written.

@@ -1,7 +1,5 @@
 // keep_attributes(). The first rank reads the input again, and packs the attributes of each node, and of all edges at each
 // vertex, into one string. These travel like the columns of a table of vertices.
-#include "attributes.hpp"
-
 #include <algorithm>
 #include <limits>
 #include <map>
@@ -9,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "attributes.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"

@@ -1,12 +1,12 @@
 #include "xml_document.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 
+#include "core/parse_integer.hpp"
 #include "core/threads/memory.hpp"
 #include "pregel/error.hpp"
 #include "tables/cell.hpp"
@@ -20,9 +20,7 @@ namespace {
 bool is_reference(std::string_view name) {
   if (!name.starts_with('#')) return name == "lt" || name == "gt" || name == "amp" || name == "quot" || name == "apos";
   const bool is_hex = name.starts_with("#x");
-  std::uint32_t code = 0;
-  const char* const last = name.data() + name.size();
-  if (std::from_chars(name.data() + (is_hex ? 2 : 1), last, code, is_hex ? 16 : 10).ptr != last) return false;
+  const auto code = core::parse_integer<std::uint32_t>(name.substr(is_hex ? 2 : 1), is_hex ? 16 : 10).value_or(0);
   return code == '\t' || code == '\n' || code == '\r' || (code >= ' ' && code < 0xd800) ||
          (code >= 0xe000 && code <= 0x10ffff);
 }
