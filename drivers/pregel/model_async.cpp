@@ -31,9 +31,9 @@ pregel::ModelEdges read_model_edges(const core::Communicator& comm, const std::s
       std::string source, target, more;
       if (!(fields >> source) || source[0] == '#' || source[0] == '%') continue;
       const auto is_id = [](const std::string& word, std::uint32_t& id) {
-        const auto number = core::parse_integer<std::uint32_t>(word);
-        id = number.value_or(0);
-        return number.has_value();
+        const auto parsed = core::parse_integer<std::uint32_t>(word);
+        id = parsed.value_or(0);
+        return parsed.has_value();
       };
       auto& edge = edges.emplace_back();
       if (!(fields >> target) || fields >> more || !is_id(source, edge.first) || !is_id(target, edge.second))

@@ -159,9 +159,12 @@ std::optional<double> real_in(const Cell& cell) noexcept {
     case Kind::natural: return static_cast<double>(cell.natural);
     case Kind::real:
     case Kind::single: return std::isnan(cell.real) ? std::nullopt : std::optional(cell.real);
-    case Kind::text:
-      if (parse_real(core::trimmed(cell.text()), value)) return value;
-      [[fallthrough]];
+    case Kind::text: {
+      const std::string_view text = cell.text();
+      const char* const last = text.data() + text.size();
+      const bool is_plain = !text.empty() && parse_decimal(text.data(), last, value) == last && std::isfinite(value);
+      return is_plain || parse_real(core::trimmed(text), value) ? std::optional(value) : std::nullopt;
+    }
     default: return std::nullopt;
   }
 }

@@ -61,6 +61,7 @@ TEST(NumberField, RealsAreRoundedCorrectly) {
 TEST(NumberField, TooSmallIsZeroAndTooLargeIsRefused) {
   EXPECT_EQ(real("1e-400"), 0);
   EXPECT_EQ(real("-123.5e-999999"), 0);
+  EXPECT_FALSE(std::signbit(*real("-1e-400")));
   EXPECT_EQ(real("0." + std::string(400, '0') + "1"), 0);
   EXPECT_FALSE(real("1e309"));
   EXPECT_FALSE(real(std::string(400, '9')));
