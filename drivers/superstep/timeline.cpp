@@ -21,7 +21,7 @@ std::string words_of_event(const std::string& kind, const nlohmann::json& event)
 
 void Timeline::add(double seconds, const nlohmann::json& event) {
   std::string kind = event.at("kind");
-  if (kind == "start" && event.contains("rank") && !time_of("restart")) {
+  if (kind == "start" && !time_of("restart")) {
     std::vector<int>& ranks = nodes[event.value("host", "")];
     const int rank = event.at("rank");
     ranks.insert(std::ranges::upper_bound(ranks, rank), rank);

@@ -49,8 +49,8 @@ std::string file_of_success(const LaunchCommand& command) {
   return {};
 }
 
-/// Whether it lies beside supervise, and so is of this release.
-bool is_of_this_release(const std::string& program) {
+/// If so, it is no wrapper of the same name, which might redirect the events.
+bool lies_beside_supervise(const std::string& program) {
   std::error_code unknown;
   const std::filesystem::path file = std::filesystem::canonical(find_executable(program), unknown);
   return !unknown && file.parent_path() == std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path();
@@ -87,7 +87,7 @@ Verdict Completion::verdict(const RankReports& reports, const Failure& failure) 
     const bool lacks_ranks = may_hide_deaths && std::ssize(reports.successful_ranks) < reports.needed_successes;
     return lacks_ranks ? Verdict::failed : Verdict::succeeded;
   }
-  if (reports.started) return Verdict::failed;
+  if (reports.has_events()) return Verdict::failed;
   if (!file_.empty()) {
     const std::optional<std::string> now = version_of(file_);
     return now && now != before_ ? Verdict::succeeded : Verdict::failed;
@@ -97,7 +97,7 @@ Verdict Completion::verdict(const RankReports& reports, const Failure& failure) 
   // A script around the launcher may drop its exit code.
   const bool is_unknown = command_.kind == LauncherKind::other;
   if (failure.is_seen_by_launcher && (is_unknown || must_report(command_))) return Verdict::failed;
-  if (must_report(command_) && is_of_this_release(command_.words[command_.program])) return Verdict::failed;
+  if (must_report(command_) && lies_beside_supervise(command_.words[command_.program])) return Verdict::failed;
   return is_unknown ? Verdict::unknown : Verdict::succeeded;
 }
 

@@ -10,8 +10,7 @@
 
 namespace supervise {
 
-/// Whether the program is one of Superstep's, and is to run a job. With a --checkpoint-dir it then writes DIR/completed,
-/// in every release.
+/// Whether the program is one of Superstep's, and is to run a job. With a --checkpoint-dir it then writes DIR/completed.
 [[nodiscard]] bool is_job_of_ours(const LaunchCommand& command);
 
 enum class Verdict { succeeded, failed, unknown };

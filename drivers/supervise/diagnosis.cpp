@@ -8,7 +8,6 @@
 //                MPI_ABORT was invoked on rank 2 in communicator MPI_COMM_WORLD   Proc: [[4,1],2]   Errorcode: 7
 //   MPICH        =   RANK 2 PID 77 RUNNING AT n   =   KILLED BY SIGNAL: 9 (Killed)   or   =   EXIT CODE: 9
 //   Slurm        srun: error: n: task 2: Killed      srun: error: n: tasks 0-1,3: Exited with exit code 1
-//   ours         [rank 2] pregel: error: no space left      pregel: error: … (on rank 2)      rank 2 …: silent …
 //
 // A rank has found its TCP connection closed, and Open MPI aborts the job before the launcher hears of the death:
 //
@@ -44,7 +43,6 @@
 #include "diagnosis.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <csignal>
 #include <cstring>
@@ -73,13 +71,12 @@ std::optional<int> number_after(std::string_view text, std::string_view marker) 
   return number;
 }
 
-/// "2", "0-1,3", "2, 3 and 5" at the beginning of `text`. Ends at the first word that is no number.
+/// "2" or "0-1,3" at the beginning of `text`. Ends at the first word that is no number.
 std::set<int> rank_list(std::string_view text) {
   constexpr int kMostInRange = 1 << 20;
   std::set<int> ranks;
   while (true) {
     text.remove_prefix(std::min(text.find_first_not_of(" ,"), text.size()));
-    if (text.starts_with("and ")) text.remove_prefix(4);
     int first = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), first);
     if (error != std::errc() || first < 0) return ranks;
@@ -92,18 +89,6 @@ std::set<int> rank_list(std::string_view text) {
     }
     for (int rank = first; rank <= last; ++rank) ranks.insert(rank);
   }
-}
-
-/// The ranks behind the word "rank" or "ranks", not behind "subrank" or the like.
-std::set<int> named_ranks(std::string_view text) {
-  for (std::size_t at = text.find("rank"); at != std::string_view::npos; at = text.find("rank", at + 1)) {
-    if (at > 0 && std::isalnum(static_cast<unsigned char>(text[at - 1])) != 0) continue;
-    std::string_view rest = text.substr(at + 4);
-    if (rest.starts_with("s")) rest.remove_prefix(1);
-    if (!rest.starts_with(" ")) continue;
-    if (std::set<int> ranks = rank_list(rest); !ranks.empty()) return ranks;
-  }
-  return {};
 }
 
 std::set<int> set_of(std::optional<int> rank) {
@@ -184,8 +169,6 @@ void Diagnosis::read(std::string_view text) {
 }
 
 void Diagnosis::take(const Event& event) {
-  if (!event.contains("rank")) return; // of an earlier release
-  has_events_ = true;
   if (event.at("kind") == "start") hosts_[event.at("rank")] = event.value("host", "");
   if (event.at("kind") == "fault") injected_.insert(event.at("rank").get<int>());
   if (event.at("kind") == "silent") found(Evidence::silent, {event.at("rank").get<int>()}, "silent");
@@ -276,7 +259,6 @@ void Diagnosis::read_line(std::string_view line) {
   read_death_of_peer(line);
   read_mpich(line);
   read_slurm(line);
-  if (!has_events_) read_own_words(line);
   read_obstacle(line);
 }
 
@@ -367,29 +349,6 @@ void Diagnosis::not_started(Obstacle obstacle, const std::string& how) {
   failure_ = {.ranks = {}, .how = "the launcher " + how, .obstacle = obstacle};
 }
 
-void Diagnosis::read_own_words(std::string_view line) {
-  if (contains(line, ": stopped on request")) stopped_on_request_ = true;
-  if (line.find(": silent") != std::string_view::npos || line.find(" silent ") != std::string_view::npos ||
-      line.ends_with(" silent")) {
-    std::string_view text = line;
-    if (text.starts_with("[rank "))
-      text.remove_prefix(std::min(text.find(']'), text.size())); // the prefix of the sender
-    if (const std::set<int> ranks = named_ranks(text); !ranks.empty()) return found(Evidence::silent, ranks, "silent");
-  }
-  constexpr std::string_view kError = ": error: ";
-  const std::size_t error = line.find(kError);
-  if (error == std::string_view::npos) return;
-  const std::string words(line.substr(error + kError.size()));
-  if (const auto agreed = number_after(words, "(on rank ")) return found(Evidence::agreed, {*agreed}, words);
-  const std::optional<int> rank = line.starts_with("[rank ") ? number_after(line, "[rank ") : std::nullopt;
-  if (!rank) {
-    if (agreed_words_.empty() && !is_launchers(line)) agreed_words_ = words;
-    return;
-  }
-  if (words_.size() < kMostWords) words_.emplace(*rank, words);
-  found(Evidence::error, {*rank}, words);
-}
-
 void Diagnosis::found(Evidence evidence, const std::set<int>& ranks, const std::string& how) {
   if (evidence > evidence_) return;
   if (evidence < evidence_) {
@@ -422,8 +381,7 @@ Failure Diagnosis::conclude(int wait_status) {
   if (evidence_ == Evidence::killed || evidence_ == Evidence::silent)
     failure_.lost = std::max(1, static_cast<int>(failure_.ranks.size()));
   if (evidence_ == Evidence::exited || evidence_ == Evidence::aborted || evidence_ == Evidence::none) add_words();
-  if (has_events_ ? is_permanent_ : contains(failure_.how, "the training has diverged"))
-    failure_.obstacle = Obstacle::program;
+  if (is_permanent_) failure_.obstacle = Obstacle::program;
   failure_.is_seen_by_launcher = has_nameless_failure_ || evidence_ == Evidence::not_started ||
                                  evidence_ == Evidence::killed || evidence_ == Evidence::exited ||
                                  evidence_ == Evidence::aborted || evidence_ == Evidence::lost_peer;

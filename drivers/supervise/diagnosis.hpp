@@ -1,5 +1,5 @@
 // Why did the job fail? Takes the ranks' events, and recognises on standard error what Open MPI, MPICH and Slurm say
-// when a rank dies. Our own sentences are read only for programs of releases that had no events.
+// when a rank dies.
 #pragma once
 
 #include <map>
@@ -59,8 +59,6 @@ class Diagnosis {
 
   /// Whether the launcher has lost a rank that was just connecting to it.
   [[nodiscard]] bool lost_a_connection() const noexcept { return lost_a_connection_; }
-  /// Whether a program without events has said that it stopped on request.
-  [[nodiscard]] bool stopped_on_request() const noexcept { return stopped_on_request_; }
 
  private:
   enum class Evidence { not_started, lost_node, silent, killed, agreed, exited, error, aborted, lost_peer, none };
@@ -69,7 +67,6 @@ class Diagnosis {
   void read_banner(std::string_view text);
   void read_mpich(std::string_view line);
   void read_slurm(std::string_view line);
-  void read_own_words(std::string_view line);
   void read_lost_node(std::string_view line);
   void read_death_of_peer(std::string_view line);
   void blame_dead_peer();
@@ -83,12 +80,10 @@ class Diagnosis {
   int banner_lines_left_ = 0;
   std::optional<int> mpich_rank_;
   bool program_is_missing_ = false; // its name follows
-  bool has_events_ = false;
   bool tasks_are_daemons_ = false;
   bool has_nameless_failure_ = false; // Open MPI 4 may not say which rank it was
   bool is_permanent_ = false;         // the error that the ranks have reported
   bool lost_a_connection_ = false;
-  bool stopped_on_request_ = false;
   bool slurm_cleans_up_ = false;     // what dies from here on was killed by Slurm
   std::map<int, std::string> words_; // the first error that a rank printed
   std::string agreed_words_;         // the first error that all ranks had in common

@@ -1,9 +1,6 @@
 #include "events.hpp"
 
 #include <algorithm>
-#include <array>
-
-#include <sysexits.h>
 
 #include "rank_reports.hpp"
 
@@ -12,22 +9,12 @@ namespace {
 
 constexpr std::size_t kLongestEvent = 16384;
 
-std::optional<Event> event_of_protocol_1(std::string_view report) {
-  if (report == core::kRankStarted) return Event{{"kind", "start"}};
-  if (report == core::kRankSucceeded) return Event{{"kind", "success"}};
-  for (const auto& [code, line] : core::kRankFailures) {
-    if (report != line) continue;
-    return code == EX_TEMPFAIL ? Event{{"kind", "stop"}} : Event{{"kind", "failure"}, {"code", code}};
-  }
-  return std::nullopt;
-}
-
 /// `report` reaches from the opening to the end of the line.
 std::optional<Event> event_of_report(std::string_view report) {
-  if (std::optional<Event> event = event_of_protocol_1(report)) return event;
   if (!report.ends_with(">\n") && !report.ends_with(">\r\n")) return std::nullopt;
   report.remove_prefix(core::kEventOpening.size());
-  return parse_event(report.substr(0, report.rfind('>')));
+  std::optional<Event> event = parse_event(report.substr(0, report.rfind('>')));
+  return event && event->contains("rank") ? event : std::nullopt;
 }
 
 /// What `srun --label`, `mpiexec -prepend-rank` or `mpirun --tag-output` writes before each line.
@@ -62,33 +49,12 @@ std::optional<Event> parse_event(std::string_view text) {
   return event;
 }
 
-std::optional<Event> event_of_earlier_release(std::string_view line) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kSentences{
-      {{"drill: the ranks have started", "ready"},
-       {"drill: the ranks have finished", "finish"},
-       {"drill: the fault strikes", "fault"},
-       {"drill: the fault is injected", "fault"},
-       {"drill: the steps begin", "steps_begin"},
-       {"drill: the steps end", "steps_end"},
-       {"resumed from the checkpoint of ", "resume"},
-       {"recovery: rank", "recovery"}}};
-  for (const auto& [sentence, kind] : kSentences) {
-    const std::size_t found = line.find(sentence);
-    if (found == std::string::npos) continue;
-    Event event{{"kind", kind}, {"text", line.substr(found)}};
-    if (kind == "recovery" && line.find("on from the start") == std::string::npos) event["step"] = nullptr;
-    return event;
-  }
-  return std::nullopt;
-}
-
 void RankReports::take(const Event& event) {
   const std::string kind = event.at("kind");
-  const int rank = event.value("rank", -1);
+  const int rank = event.at("rank");
   if (kind == "start") {
-    if (rank >= 0 && successful_ranks.contains(rank)) *this = {}; // a script has begun its next MPI job
-    started = true;
-    if (rank >= 0) hosts[rank] = event.value("host", "");
+    if (successful_ranks.contains(rank)) *this = {}; // a script has begun its next MPI job
+    hosts[rank] = event.value("host", "");
   } else if (kind == "success") {
     succeeded = true;
     successful_ranks.insert(rank);
@@ -110,24 +76,16 @@ void RankReports::take(const Event& event) {
   }
 }
 
-void ReportFilter::take(const Event& event) {
-  reports_.take(event);
-  if (sink_) sink_(event);
-}
-
 /// The rest of a line, with its end. Another rank's unfinished line may stand before an event.
 std::string_view ReportFilter::pass_line(std::string_view line) {
-  const std::string beginning = std::exchange(passed_part_, {});
+  const bool is_whole = !std::exchange(is_within_line_, false);
   for (std::size_t at = line.find(core::kEventOpening); at != std::string::npos;
        at = line.find(core::kEventOpening, at + 1)) {
     const std::optional<Event> event = event_of_report(line.substr(at));
     if (!event) continue;
-    take(*event);
-    return line.substr(0, beginning.empty() && is_label(line.substr(0, at)) ? 0 : at);
+    sink_(*event);
+    return line.substr(0, is_whole && is_label(line.substr(0, at)) ? 0 : at);
   }
-  if (reports_.has_events()) return line;
-  if (const auto event = event_of_earlier_release(beginning + std::string(line.substr(0, line.size() - 1))))
-    take(*event);
   return line;
 }
 
@@ -140,9 +98,9 @@ std::string ReportFilter::pass(std::string_view text) {
     rest.remove_prefix(end + 1);
   }
   std::size_t opening = possible_opening(rest);
-  if (passed_part_.empty() && is_label(rest.substr(0, opening))) opening = 0;
+  if (!is_within_line_ && is_label(rest.substr(0, opening))) opening = 0;
   held_ = rest.substr(opening);
-  if (passed_part_.size() < kLongestEvent) passed_part_ += rest.substr(0, opening);
+  is_within_line_ = is_within_line_ || opening > 0;
   return passed.append(rest.substr(0, opening));
 }
 

@@ -20,12 +20,8 @@ using EventSink = std::function<void(const Event&)>;
 /// Nothing if the text is no event, or if a known field has another type.
 [[nodiscard]] std::optional<Event> parse_event(std::string_view text);
 
-/// The event that a log line of release 0.4.0 or earlier stands for.
-[[nodiscard]] std::optional<Event> event_of_earlier_release(std::string_view line);
-
 /// What the ranks of one launch have reported.
 struct RankReports {
-  bool started = false;
   bool succeeded = false;           ///< some rank has
   bool stopped = false;             ///< on request
   bool terminated_early = false;    ///< by SIGTERM during start-up, as a launcher sends it after a task's failure
@@ -39,29 +35,26 @@ struct RankReports {
   int needed_successes = 1; ///< all ranks, if a script has ended MPI before its work and they cannot agree
 
   void take(const Event& event);
-  /// False for other programs than ours, and for those of release 0.4.0 or earlier.
+  /// False for other programs than ours, and where standard error does not reach supervise.
   [[nodiscard]] bool has_events() const noexcept { return !hosts.empty(); }
 };
 
-/// Takes the events out of a stream.
+/// Takes the events of ranks out of a stream, and passes them to a sink.
 class ReportFilter {
  public:
-  explicit ReportFilter(EventSink sink = {}) : sink_(std::move(sink)) {}
+  explicit ReportFilter(EventSink sink) : sink_(std::move(sink)) {}
 
   /// More of the stream, cut anywhere. Returns what is known to be no event.
   [[nodiscard]] std::string pass(std::string_view text);
   /// What was held back at the end of the stream.
   [[nodiscard]] std::string finish();
-  [[nodiscard]] const RankReports& reports() const noexcept { return reports_; }
 
  private:
-  void take(const Event& event);
   [[nodiscard]] std::string_view pass_line(std::string_view line);
 
   EventSink sink_;
-  std::string held_;        // the end of the current line, which may become an event
-  std::string passed_part_; // the beginning of that line
-  RankReports reports_;
+  std::string held_;            // the end of the current line, which may become an event
+  bool is_within_line_ = false; // the beginning of that line has been passed on
 };
 
 } // namespace supervise

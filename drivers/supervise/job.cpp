@@ -94,7 +94,7 @@ void write_all(int descriptor, std::string_view text) {
 
 /// Standard error or output of the job, on its way to ours.
 struct Stream {
-  explicit Stream(int ours) : target(ours) {}
+  Stream(int ours, EventSink sink) : target(ours), events(std::move(sink)) {}
 
   int target;
   bool has_banners = true;
@@ -107,10 +107,12 @@ struct Stream {
 
 /// A job under way.
 struct JobRunner::Running {
+  explicit Running(const EventSink& sink) : errors(STDERR_FILENO, sink), output(STDOUT_FILENO, sink) {}
+
   pid_t process = -1; // the first word's; the launcher or a wrapper around it
   bool ended = false;
-  Stream errors{STDERR_FILENO};
-  Stream output{STDOUT_FILENO}; // without a source, the job writes to ours itself
+  Stream errors;
+  Stream output; // without a source, the job writes to ours itself
   Diagnosis diagnosis;
   Clock::time_point start = Clock::now();
   std::optional<Clock::time_point> kill_at;
@@ -123,20 +125,17 @@ struct JobRunner::Running {
     if (!ended) kill(find_launcher_process(process), signal);
   }
 
-  /// Whether the ranks have said that they stopped on request.
-  [[nodiscard]] bool has_stopped() const { return diagnosis.stopped_on_request() || ending.reports.stopped; }
-
   /// The ranks' reports count, not the launcher's exit code. A wrapper may drop their codes; srun returns the highest
   /// of all tasks, also of those that it has ended itself; Open MPI may fail on a request that comes while it ends.
   [[nodiscard]] int true_exit_code() const {
     const RankReports& reports = ending.reports;
     const Failure& failure = ending.failure;
     const int code = ending.exit_code();
-    if (ending.stop_requested && (has_stopped() || reports.terminated_early)) return EX_TEMPFAIL;
+    if (ending.stop_requested && (reports.stopped || reports.terminated_early)) return EX_TEMPFAIL;
     if (ending.was_ended) return EXIT_FAILURE;
     if (reports.stopped && reports.failure == 0) return EX_TEMPFAIL;
     if (reports.failure != 0 && (code > 128 || code == EX_TEMPFAIL) && !failure.from_outside) return reports.failure;
-    if (code != EX_TEMPFAIL || ending.stop_requested || has_stopped()) return code;
+    if (code != EX_TEMPFAIL || ending.stop_requested || reports.stopped) return code;
     // Nobody has asked for this stop: ranks have taken the launcher's SIGTERM for a request.
     const bool has_failed_task = !failure.ranks.empty() && !failure.how.starts_with("exit code 75");
     return reports.terminated_early || has_failed_task || failure.has_lost_node ? EXIT_FAILURE : code;
@@ -179,16 +178,13 @@ JobRunner::JobRunner(SignalInbox& signals, StopPolicy policy, std::function<void
 }
 
 Ending JobRunner::run(const Invocation& launch, LauncherKind launcher, OutputSearch search) {
-  Running job;
-  must_end_ = false;
-  if (launcher == LauncherKind::mpirun) job.diagnosis.treat_tasks_as_daemons();
-  const auto take = [&](const Event& event) {
+  Running job([&](const Event& event) {
     job.ending.reports.take(event);
     job.diagnosis.take(event);
     sink_(event);
-  };
-  job.errors.events = ReportFilter(take);
-  job.output.events = ReportFilter(take);
+  });
+  must_end_ = false;
+  if (launcher == LauncherKind::mpirun) job.diagnosis.treat_tasks_as_daemons();
   job.output.has_banners = search == OutputSearch::events_and_banners;
   start(launch, search != OutputSearch::nothing, job);
   wait(job);
@@ -245,7 +241,7 @@ void JobRunner::wait(Running& job) {
     handle_signals(job);
     if (must_end_ && !job.kill_at && !job.ended && !job.ending.was_ended) end_as_failed(job);
     if (job.kill_at && !job.ended && Clock::now() >= *job.kill_at) end_by_force(job);
-    if (job.has_stopped()) job.repeat_at.reset();
+    if (job.ending.reports.stopped) job.repeat_at.reset();
     if (job.repeat_at && Clock::now() >= *job.repeat_at) job.request_stop();
     if (!job.ended && sources[1].revents == 0 && sources[2].revents == 0) end_stuck_launcher(job);
   }

@@ -13,9 +13,6 @@ namespace supervise {
 /// For one launch.
 class SeparateJobs {
  public:
-  /// `starts_several_tasks`: the launcher is known to start the program itself, more than once.
-  explicit SeparateJobs(bool starts_several_tasks) : starts_several_tasks_(starts_several_tasks) {}
-
   /// Takes any event of the launch.
   void take(const Event& event);
   /// Whether several tasks run the same command, each as a job of its own.
@@ -24,7 +21,6 @@ class SeparateJobs {
  private:
   using Task = std::pair<std::string, int>; // its host, and its number by the launcher
 
-  bool starts_several_tasks_;
   bool are_duplicates_ = false;
   std::map<std::string, Task> first_tasks_; // by the hash of their command
 };

@@ -102,7 +102,7 @@ std::string host_of_failure(const Ending& ending) {
 
 /// What is found out while a launch runs, and after it.
 struct LaunchState {
-  SeparateJobs separate_jobs{false};
+  SeparateJobs separate_jobs{};
   Standstill standstill{};
   bool has_warned_of_standstill = false;
   double seconds_of_standstill = 0; ///< when it was ended for that
@@ -129,7 +129,7 @@ class Supervisor {
     for (int restarts = 0;; ++restarts) {
       const Completion completion(command_);
       log_.add({{"kind", "launch"}, {"ranks", ranks_}, {"command", launch.words}});
-      launch_ = {.separate_jobs = SeparateJobs(ranks_ > 1 && command_.kind != LauncherKind::other)};
+      launch_ = {};
       Ending ending = runner_.run(launch, command_.kind, output_search(command_));
       if (!ending.reports.has_events() && !options_.events.empty()) look_for_checkpoints();
       if (const std::optional<int> code = final_code(ending, completion, restarts)) return *code;

@@ -6,9 +6,7 @@
 // docs/reference/events.md lists the kinds and their fields.
 #pragma once
 
-#include <array>
 #include <string_view>
-#include <utility>
 
 namespace core {
 
@@ -22,15 +20,5 @@ inline constexpr const char* kWindowsVariable = "OMPI_MCA_superstep_windows";
 
 /// An event ends with '>' and the line.
 inline constexpr std::string_view kEventOpening = "<superstep: ";
-
-// The protocol "1" of release 0.4.0, which is spoken if the program or supervise is of that release.
-inline constexpr std::string_view kRankStarted = "<superstep: rank started>\n";
-inline constexpr std::string_view kRankSucceeded = "<superstep: rank succeeded>\n";
-/// By exit code. The first also stands for all other codes.
-inline constexpr std::array<std::pair<int, std::string_view>, 4> kRankFailures{
-    {{1, "<superstep: rank failed>\n"},
-     {2, "<superstep: rank refused its input>\n"},
-     {3, "<superstep: rank reached a limit>\n"},
-     {75, "<superstep: rank stopped>\n"}}};
 
 } // namespace core

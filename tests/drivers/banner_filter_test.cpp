@@ -6,7 +6,6 @@
 
 #include <gtest/gtest.h>
 
-#include "rank_reports.hpp"
 #include "supervise/completion.hpp"
 
 namespace {
@@ -31,29 +30,32 @@ void expect(const std::string& text, const std::string& wanted) {
   for (const std::size_t piece : {1, 7, 100000}) EXPECT_EQ(filtered(text, piece), wanted) << "cut every " << piece;
 }
 
-TEST(ReportFilter, TakesReportsOutWhereverTheStreamIsCut) {
+TEST(ReportFilter, PassesOnWhatOnlyBeginsLikeAnEvent) {
   const std::string text =
-      "a < b" + std::string(core::kRankStarted) + "\n<super\n" + std::string(core::kRankSucceeded) + "<s";
+      "a < b<superstep: {\"kind\":\"start\",\"rank\":0}>\n\n<super\n<superstep: {\"kind\":\"success\",\"rank\":0}>\n<s";
   for (std::size_t cut = 0; cut <= text.size(); ++cut) {
-    supervise::ReportFilter filter;
+    supervise::RankReports reports;
+    supervise::ReportFilter filter([&](const supervise::Event& event) { reports.take(event); });
     std::string passed = filter.pass(text.substr(0, cut));
-    EXPECT_EQ(filter.reports().succeeded, cut + 2 >= text.size());
+    EXPECT_EQ(reports.succeeded, cut + 2 >= text.size());
     passed += filter.pass(text.substr(cut));
     EXPECT_EQ(passed + filter.finish(), "a < b\n<super\n<s");
-    EXPECT_TRUE(filter.reports().started && filter.reports().succeeded);
+    EXPECT_TRUE(reports.has_events() && reports.succeeded);
   }
 }
 
 TEST(ReportFilter, TakesEventsOutWhereverTheStreamIsCut) {
-  const std::string others = "<superstep: {\"kind\":7}>\n<superstep: {\"kind\":\"stop\",\"rank\":\"x\"}>\n";
+  const std::string others =
+      "<superstep: {\"kind\":7}>\n<superstep: {\"kind\":\"stop\",\"rank\":\"x\"}>\n<superstep: {\"kind\":\"stop\"}>\n";
   const std::string text = "half <superstep: {\"kind\":\"start\",\"rank\":2,\"host\":\"<n>\"}>\r\n" + others;
   for (std::size_t cut = 0; cut <= text.size(); ++cut) {
-    supervise::ReportFilter filter;
+    supervise::RankReports reports;
+    supervise::ReportFilter filter([&](const supervise::Event& event) { reports.take(event); });
     std::string passed = filter.pass(text.substr(0, cut));
     passed += filter.pass(text.substr(cut));
     EXPECT_EQ(passed, "half " + others);
-    EXPECT_EQ(filter.reports().hosts.at(2), "<n>");
-    EXPECT_FALSE(filter.reports().stopped);
+    EXPECT_EQ(reports.hosts.at(2), "<n>");
+    EXPECT_FALSE(reports.stopped);
   }
 }
 

@@ -5,12 +5,14 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <gtest/gtest.h>
 
 namespace {
 
 using supervise::Diagnosis;
+using supervise::Event;
 using supervise::Failure;
 using Ranks = std::set<int>;
 
@@ -26,6 +28,22 @@ Failure diagnose(std::string_view text, int wait_status = exited(1)) {
   for (std::size_t at = 0; at < text.size(); at += 7) pieces.read(text.substr(at, 7));
   EXPECT_EQ(pieces.conclude(wait_status).how, failure.how);
   return failure;
+}
+
+/// Of what the ranks have reported, and then the launcher.
+Failure diagnose_events(const std::vector<Event>& events, std::string_view text = "") {
+  Diagnosis diagnosis;
+  for (const Event& event : events) diagnosis.take(event);
+  diagnosis.read(text);
+  return diagnosis.conclude(exited(1));
+}
+
+Event silence_of(int rank) {
+  return {{"kind", "silent"}, {"rank", rank}};
+}
+
+Event error_of(int rank, const std::string& text) {
+  return {{"kind", "error"}, {"rank", rank}, {"culprit", rank}, {"text", text}};
 }
 
 void expect(const Failure& failure, const Ranks& ranks, const std::string& how, int lost = 1) {
@@ -187,34 +205,38 @@ TEST(Diagnosis, DeathsFromOutside) {
   EXPECT_TRUE(
       diagnose("mpirun noticed that process rank 1 with PID 0 on node n exited on signal 9 (Killed).").from_outside);
   EXPECT_TRUE(diagnose("srun: error: n1: task 2: Terminated\n").from_outside);
-  EXPECT_TRUE(diagnose("rank 2: silent").from_outside);
+  EXPECT_TRUE(diagnose_events({silence_of(2)}).from_outside);
   EXPECT_TRUE(diagnose("", exited(137)).from_outside);
   EXPECT_TRUE(diagnose("=   EXIT CODE: 9\n", exited(9)).from_outside);
   EXPECT_FALSE(diagnose("srun: error: n1: tasks 0-1,3: Segmentation fault\n").from_outside);
-  EXPECT_FALSE(diagnose("[rank 2] pregel: error: no space left\n").from_outside);
+  EXPECT_FALSE(diagnose_events({error_of(2, "no space left")}).from_outside);
 }
 
-TEST(Diagnosis, OurOwnWords) {
-  expect(diagnose("[rank 2] pregel: error: no space left\n"), {2}, "no space left");
-  expect(diagnose("pregel: error: no space left (on rank 3)\n"), {3}, "no space left (on rank 3)");
-  expect(diagnose("pregel: error: rank 2 on node n (process 77): silent for 10 s\n"), {2}, "silent");
-  expect(diagnose("[rank 0] pregel: error: ranks 1, 3 and 4: silent"), {1, 3, 4}, "silent", 3);
-  expect(diagnose("[rank 1] warning: something\nrank 2 reads a silent film\n[rank 9] half of it"), {2}, "silent");
-  expect(diagnose("pregel: error: no such file\n"), {}, "exit code 1: no such file");
+TEST(Diagnosis, EventsOfRanks) {
+  expect(diagnose_events({error_of(2, "no space left")}), {2}, "no space left");
+  expect(diagnose_events({{{"kind", "error"}, {"rank", 0}, {"culprit", 3}, {"text", "no space left (on rank 3)"}}}), {3},
+         "no space left (on rank 3)");
+  expect(diagnose_events({silence_of(2)}), {2}, "silent");
+  expect(diagnose_events({silence_of(1), silence_of(3), silence_of(4)}), {1, 3, 4}, "silent", 3);
+  expect(diagnose_events({{{"kind", "error"}, {"rank", 0}, {"text", "no such file"}}}), {}, "exit code 1: no such file");
+}
+
+TEST(Diagnosis, SentencesOfTheProgramDecideNothing) {
+  expect(diagnose("[rank 2] pregel: error: no space left\nrank 2 reads a silent film\n"), {}, "exit code 1");
 }
 
 TEST(Diagnosis, TheWitnessClosestToTheCauseCounts) {
   // The rank that was killed, not the one that noticed.
-  expect(
-      diagnose("[rank 0] pregel: error: MPI_Alltoallv: rank 2 has failed\n"
-               "MPI_ABORT was invoked on rank 0 in communicator MPI_COMM_WORLD\nwith errorcode 1.\n"
-               "mpirun noticed that process rank 2 with PID 0 on node n exited on signal 11 (Segmentation fault).\n"),
-      {2}, "killed by signal 11 (Segmentation fault)");
-  expect(diagnose("rank 3 on node n: silent for 5 s\nmpirun noticed that process rank 3 with PID 0 on node n exited on "
-                  "signal 9 (Killed).\n"),
+  expect(diagnose_events(
+             {error_of(0, "MPI_Alltoallv: rank 2 has failed")},
+             "MPI_ABORT was invoked on rank 0 in communicator MPI_COMM_WORLD\nwith errorcode 1.\n"
+             "mpirun noticed that process rank 2 with PID 0 on node n exited on signal 11 (Segmentation fault).\n"),
+         {2}, "killed by signal 11 (Segmentation fault)");
+  expect(diagnose_events({silence_of(3)},
+                         "mpirun noticed that process rank 3 with PID 0 on node n exited on signal 9 (Killed).\n"),
          {3}, "silent");
-  // The exit code's banner names the rank, its own line says why.
-  expect(diagnose("[rank 1] pregel: error: no space left\n   Process name: [prterun-n-1@1,1]\n   Exit code:    1\n"),
+  // The exit code's banner names the rank, its own event says why.
+  expect(diagnose_events({error_of(1, "no space left")}, "   Process name: [prterun-n-1@1,1]\n   Exit code:    1\n"),
          {1}, "exit code 1: no space left");
 }
 
@@ -229,14 +251,14 @@ TEST(Diagnosis, WithoutAnyWords) {
   expect(diagnose("", exited(137)), {}, "exit code 137, signal 9 (Killed)");
   expect(diagnose("", SIGSEGV), {}, "the launcher was killed by signal 11 (Segmentation fault)");
   EXPECT_EQ(diagnose("").who(), "the job failed");
-  EXPECT_EQ(diagnose("rank 2 silent").who(), "rank 2 failed");
-  EXPECT_EQ(diagnose("ranks 2,3 silent").who(), "ranks 2, 3 failed");
+  EXPECT_EQ(diagnose_events({silence_of(2)}).who(), "rank 2 failed");
+  EXPECT_EQ(diagnose_events({silence_of(2), silence_of(3)}).who(), "ranks 2, 3 failed");
 }
 
 TEST(Diagnosis, EndlessLinesAreCut) {
   Diagnosis diagnosis;
   for (int i = 0; i < 1000; ++i) diagnosis.read(std::string(10000, 'x'));
-  diagnosis.read("\nrank 2: silent\n");
+  diagnosis.read("\nsrun: error: n1: task 2: Killed\n");
   EXPECT_EQ(diagnosis.conclude(exited(1)).ranks, Ranks{2});
 }
 

@@ -20,7 +20,6 @@
 
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
-#include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
 #include "drill_faults.hpp"
 #include "files/retries.hpp"
@@ -70,17 +69,6 @@ std::string hash_of_command() {
   std::ostringstream command;
   command << std::filesystem::current_path(unknown) << std::ifstream("/proc/self/cmdline").rdbuf();
   return fmt::format("{:016x}", std::hash<std::string>{}(command.str()));
-}
-
-void report_end_in_protocol_1(int exit_code) noexcept {
-  if (exit_code == 0) {
-    if (survives_failures()) tell_supervisor(kRankSucceeded);
-    return;
-  }
-  std::string_view report = kRankFailures.front().second;
-  for (const auto& [code, line] : kRankFailures)
-    if (code == exit_code) report = line;
-  tell_supervisor(report);
 }
 
 } // namespace
@@ -153,7 +141,7 @@ void report_early_stop(int signal) noexcept {
 
 void report_silent_rank(const std::string& text) {
   // The guard of the start-up began before its rank had changed the variable to kChildOfRank.
-  if (const std::string_view protocol = protocol_of_supervisor(); protocol.empty() || protocol == "1") return;
+  if (protocol_of_supervisor().empty()) return;
   supervisor_stream = STDERR_FILENO;
   reporting_rank = rank_by_launcher();
   tell_supervisor(line_of_event("silent", {{"text", text}}));
@@ -167,10 +155,6 @@ void report_rank_started() noexcept {
   if (supervisor_stream >= 0 || protocol.empty() || protocol == kChildOfRank) return;
   if (const char* const windows = std::getenv(kWindowsVariable)) setenv("SUPERSTEP_WINDOWS", windows, 1);
   supervisor_stream = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 0);
-  if (protocol == "1") {
-    if (survives_failures()) tell_supervisor(kRankStarted);
-    return;
-  }
   setenv(kSupervisedVariable, kChildOfRank, 1);
   reporting_rank = detail::rank_by_launcher();
   stop_by_sigterm = line_of_event("stop", {{"signal", "TERM"}});
@@ -183,9 +167,7 @@ void report_rank_started() noexcept {
 // NOLINTNEXTLINE(bugprone-exception-escape): as above
 void report_rank_ended(int exit_code) noexcept {
   finish_drill();
-  if (!reports_events)
-    report_end_in_protocol_1(exit_code);
-  else if (exit_code == 0)
+  if (exit_code == 0)
     detail::report_event("success");
   else if (exit_code == static_cast<int>(ExitCode::requeue))
     detail::report_event("stop");

@@ -17,7 +17,7 @@ def events_in(path):
 class Decisions(ClusterTest):
     def test_success_needs_a_report(self):
         for err, code in ((starts("n1"), 1), (starts("n1") + event("success"), 0), (starts("n1") + event("success") + starts("n1"), 1),
-                          ("<superstep: rank started>\n", 1), ("", 0)):
+                          ("", 0)):
             self.state["plan"] = [{"err": err}] * 9
             self.supervise("mpirun", "-n", "1", *PROGRAM, options=ONCE, code=code)
         for more in [], ["--checkpoint-dir", "ck"]:
@@ -30,9 +30,9 @@ class Decisions(ClusterTest):
         for code in 1, 0:
             self.supervise("mpirun", "--with-ft", "ulfm", "-n", "2", *PROGRAM, options=ONCE, code=code)
 
-    def test_sentences_of_a_program_with_events_decide_nothing(self):
+    def test_sentences_decide_nothing(self):
         sentences = "pstrain: error: the training has diverged\nrank 0 is silent\n"
-        said = self.relaunch({"err": starts("n1") + sentences, "code": 1}, "mpirun", "-n", "1")
+        said = self.relaunch({"err": sentences, "code": 1}, "mpirun", "-n", "1")
         self.assertRegex(said, r"the job failed after \S+ s: exit code 1\n")
 
     def test_a_rank_of_mpich_names_its_own_node_under_slurm(self):

@@ -7,6 +7,7 @@ import signal
 import subprocess
 import time
 
+from mock_cluster import event
 from simulated_launcher import PROGRAM, SuperviseTest, is_running
 from superstep_cli import BIN, main
 
@@ -44,26 +45,20 @@ class Signals(SuperviseTest):
         code, err, _ = self.interrupt(signal.SIGTERM)
         self.assertEqual((code, len(self.launches())), (75, 1), err)
 
-    def test_a_launcher_that_drops_the_exit_code_after_the_request(self):
-        self.plan({"err": "pregel: stopped on request after a checkpoint of superstep 3\n", "on_signal": 0, "wait": 30})
+    def stop_with_exit_code(self, number, code):
+        """The ranks report that they have stopped, and the launcher then ends with this code."""
+        self.plan({"err": event("stop") + "ending\n", "on_signal": code, "wait": 30})
         process = self.start(*COMMAND)
-        self.assertIn("stopped on request", process.stderr.readline())
-        process.send_signal(signal.SIGUSR1)
+        self.assertEqual(process.stderr.readline(), "ending\n")
+        process.send_signal(number)
         _, err = process.communicate(timeout=30)
         self.assertEqual((process.returncode, len(self.launches())), (75, 1), err)
 
+    def test_a_launcher_that_drops_the_exit_code_after_the_request(self):
+        self.stop_with_exit_code(signal.SIGUSR1, 0)
+
     def test_a_launcher_that_fails_after_the_ranks_have_stopped(self):
-        for said in "pstrain: stopped on request; to go on from step 1\n", "<superstep: rank stopped>\n":
-            with self.subTest(said):
-                for path in self.work.glob("launch.*"):
-                    path.unlink()
-                self.plan({"err": said + "ending\n", "on_signal": 139, "wait": 30})
-                process = self.start(*COMMAND)
-                while process.stderr.readline() != "ending\n":
-                    self.assertIsNone(process.poll())
-                process.send_signal(signal.SIGTERM)
-                _, err = process.communicate(timeout=30)
-                self.assertEqual((process.returncode, len(self.launches())), (75, 1), err)
+        self.stop_with_exit_code(signal.SIGTERM, 139)
 
     def test_a_failure_after_the_request_is_not_restarted(self):
         self.plan({"on_signal": 7, "wait": 30})

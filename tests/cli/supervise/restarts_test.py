@@ -3,6 +3,7 @@
 import re
 import signal
 
+from mock_cluster import event
 from simulated_launcher import PROGRAM, SuperviseTest
 from superstep_cli import main
 
@@ -62,9 +63,8 @@ class Restarts(SuperviseTest):
         self.assertRegex(lines[0], "^the job failed after .* s: exit code 9$")
         self.assertRegex(lines[2], "^the job failed after .* s: Killed$")
 
-    def test_our_own_words_tell_who_failed(self):
-        self.plan({"err": "[rank 1] pregel: error: no space left\n", "code": 1},
-                  {"err": "pregel: error: rank 2 on node n (process 77): silent for 5 s\n", "code": 1}, {})
+    def test_events_tell_who_failed(self):
+        self.plan({"err": event("error", 1, culprit=1, text="no space left"), "code": 1}, {"err": event("silent", 2), "code": 1}, {})
         finished = self.supervise("mpiexec", "-np", "4", *PROGRAM)
         self.assertEqual(finished.code, 0, str(finished))
         self.assertRegex(self.ours(finished)[0], "^rank 1 failed after .* s: no space left$")
@@ -99,14 +99,14 @@ class Restarts(SuperviseTest):
         self.assertEqual(len(self.launches()), 3)
 
     def test_what_comes_again_is_not_tried_for_ever(self):
-        self.plan({"err": "pstrain: error: the training has diverged\n", "code": 1}, {})
+        self.plan({"err": event("error", text="the training has diverged", permanent=True), "code": 1}, {})
         finished = self.supervise("mpirun", "-n", "4", *PROGRAM)
         self.assertEqual((finished.code, len(self.launches())), (1, 1), str(finished))
         self.assertEqual(self.ours(finished)[-1],
                          "gave up: exit code 1: the training has diverged; another launch would fail the same way")
 
     def test_the_same_failure_twice(self):
-        self.plan(*[{"err": "own: error: no such column\n", "code": 1}] * 9)
+        self.plan(*[{"err": event("error", text="no such column"), "code": 1}] * 9)
         finished = self.supervise("mpirun", "-n", "4", *PROGRAM)
         self.assertEqual((finished.code, len(self.launches())), (1, 2), str(finished))
         self.assertEqual(self.ours(finished)[-1], "gave up: the same failure 2 times in a row, without a new checkpoint "
