@@ -24,8 +24,7 @@ using core::detail::WindowTransport;
 
 /// That of the trainer. Collective.
 WindowTransport transport_to_servers(const core::Communicator& comm) {
-  const core::detail::ServedWindows served;
-  return core::detail::choose_window_transport(comm);
+  return core::detail::choose_window_transport(comm, {.is_served = true});
 }
 
 } // namespace

@@ -120,9 +120,9 @@ Finding probe_windows(const core::Communicator& comm) {
   using core::detail::WindowTransport;
   std::optional<std::string> failure;
   WindowTransport transport = WindowTransport::one_sided;
-  core::detail::make_served_windows(comm, [&] {
-    failure = core::detail::try_window_calls(comm);
-    transport = core::detail::choose_window_transport(comm);
+  core::detail::make_served_windows(comm, [&](core::WindowUse use) {
+    failure = core::detail::try_window_calls(comm, use);
+    transport = core::detail::choose_window_transport(comm, use);
   });
   if (failure) throw core::Error(*failure);
   if (transport == WindowTransport::messages_after_failure) {

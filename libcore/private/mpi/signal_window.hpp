@@ -16,7 +16,7 @@ namespace core::detail {
 class SignalWindow {
  public:
   /// Ranks may have different numbers of words.
-  SignalWindow(const Communicator& comm, std::size_t words);
+  SignalWindow(const Communicator& comm, std::size_t words, WindowUse use);
 
   [[nodiscard]] bool is_one_sided() const noexcept { return window_.native() != MPI_WIN_NULL; }
 

@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/mpi/communicator.hpp"
+#include "core/mpi/window.hpp"
 
 namespace core::detail {
 
@@ -21,41 +21,15 @@ enum class WindowTransport {
   messages_after_failure
 };
 
-/// The windows that this thread makes while it lives may use messages, where these are faster or one-sided calls fail.
-/// On all ranks or none.
-class ServedWindows {
- public:
-  /// Collective; it may call fall_back_to_messages().
-  using Trial = void (*)(const Communicator& comm);
-
-  /// `trial` is called before each one-sided window is made.
-  explicit ServedWindows(Trial trial = nullptr) noexcept;
-  ~ServedWindows();
-  ServedWindows(const ServedWindows&) = delete;
-  ServedWindows& operator=(const ServedWindows&) = delete;
-
-  /// The innermost one of this thread, or null.
-  [[nodiscard]] static const ServedWindows* current() noexcept;
-  /// Whether fall_back_to_messages() was called while it lived.
-  [[nodiscard]] bool has_fallen_back() const noexcept;
-  /// Collective.
-  void run_trial(const Communicator& comm) const {
-    if (trial_ != nullptr) trial_(comm);
-  }
-
- private:
-  Trial trial_;
-  const ServedWindows* outer_;
-  std::uint64_t earlier_fallbacks_;
-};
-
 /// That of a window which is made now. InputError for an unknown value of SUPERSTEP_WINDOWS. Collective.
-[[nodiscard]] WindowTransport choose_window_transport(const Communicator& comm);
+[[nodiscard]] WindowTransport choose_window_transport(const Communicator& comm, WindowUse use);
 /// Its name, and why it is chosen.
 [[nodiscard]] const char* text_of(WindowTransport transport) noexcept;
 
 /// From now on, the served windows of this process use messages. All ranks of a communicator call it.
 void fall_back_to_messages(const std::string& reason);
+/// Whether that has been called. Local.
+[[nodiscard]] bool has_fallen_back() noexcept;
 /// The first `reason`. Empty if there was none. Local.
 [[nodiscard]] const std::string& reason_for_fallback() noexcept;
 

@@ -5,12 +5,12 @@
 #include <optional>
 #include <string>
 
-#include "core/mpi/communicator.hpp"
+#include "core/mpi/window.hpp"
 
 namespace core::detail {
 
 /// Each rank works on the windows of its two neighbours. Returns, on all ranks, which call has failed or has given a
 /// wrong result. Throws like the constructor of Window. Collective.
-[[nodiscard]] std::optional<std::string> try_window_calls(const Communicator& comm);
+[[nodiscard]] std::optional<std::string> try_window_calls(const Communicator& comm, WindowUse use);
 
 } // namespace core::detail

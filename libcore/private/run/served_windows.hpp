@@ -3,14 +3,14 @@
 
 #include <functional>
 
-#include "core/mpi/communicator.hpp"
+#include "core/mpi/window.hpp"
 
 namespace core::detail {
 
-/// Calls `make`, which replaces some windows on `comm`, under ServedWindows. One-sided calls are tried before this
+/// Calls `make`, which replaces some windows on `comm` by served ones. One-sided calls are tried before this
 /// process first uses them between hosts. If that trial fails or a window cannot be made, rank 0 warns, and `make` is
 /// called again: its windows rely on the order of messages among each other, so all need the same transport.
 /// Collective.
-void make_served_windows(const Communicator& comm, const std::function<void()>& make);
+void make_served_windows(const Communicator& comm, const std::function<void(WindowUse)>& make);
 
 } // namespace core::detail

@@ -10,8 +10,10 @@
 
 namespace core::detail {
 
-SignalWindow::SignalWindow(const Communicator& comm, std::size_t words)
-    : rank_(comm.rank()), window_(comm, words * sizeof(std::int64_t), sizeof(std::int64_t), false), known_(words) {}
+SignalWindow::SignalWindow(const Communicator& comm, std::size_t words, WindowUse use)
+    : rank_(comm.rank()),
+      window_(comm, words * sizeof(std::int64_t), sizeof(std::int64_t), false, use),
+      known_(words) {}
 
 void SignalWindow::signal(std::int64_t value, int target, std::size_t word, RmaOperation operation,
                           std::int64_t* previous) {

@@ -67,12 +67,12 @@ MPI_Op native_operation(RmaOperation operation) {
   throw Error("unknown one-sided operation");
 }
 
-RawWindow::RawWindow(const Communicator& comm, std::size_t bytes, std::size_t element_bytes, bool shared)
+RawWindow::RawWindow(const Communicator& comm, std::size_t bytes, std::size_t element_bytes, bool shared, WindowUse use)
     : rank_(comm.rank()), element_bytes_(element_bytes), exceptions_at_construction_(std::uncaught_exceptions()) {
   const auto unit = static_cast<int>(element_bytes);
   if (shared) {
     allocate_shared(comm, bytes, unit, &base_, &handle_);
-  } else if (!allocate_one_sided(comm, bytes, unit, &base_, &handle_)) {
+  } else if (!allocate_one_sided(comm, use, bytes, unit, &base_, &handle_)) {
     messages_ = std::make_unique<MessageWindow>(comm, bytes, element_bytes);
     base_ = messages_->base();
     return;

@@ -104,10 +104,10 @@ std::optional<std::string> try_to_allocate(const Communicator& comm, std::size_t
 
 } // namespace
 
-bool allocate_one_sided(const Communicator& comm, std::size_t bytes, int unit, void** base, MPI_Win* handle) {
-  if (choose_window_transport(comm) != WindowTransport::one_sided) return false;
-  const ServedWindows* const served = ServedWindows::current();
-  if (served == nullptr) {
+bool allocate_one_sided(const Communicator& comm, WindowUse use, std::size_t bytes, int unit, void** base,
+                        MPI_Win* handle) {
+  if (choose_window_transport(comm, use) != WindowTransport::one_sided) return false;
+  if (!use.is_served) {
     require_shared_memory(comm, bytes);
     const std::optional<std::string> failure = try_to_allocate(comm, bytes, unit, base, handle);
     agree(comm, [&] {
@@ -118,8 +118,8 @@ bool allocate_one_sided(const Communicator& comm, std::size_t bytes, int unit, v
     });
     return true;
   }
-  served->run_trial(comm);
-  if (served->has_fallen_back()) return false;
+  if (use.trial != nullptr) use.trial(comm);
+  if (has_fallen_back()) return false;
   std::optional<std::string> failure = lack_of_shared_memory(comm, bytes);
   if (!failure) failure = try_to_allocate(comm, bytes, unit, base, handle);
   if (failure) fall_back_to_messages(*failure);

@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <span>
 #include <string>
-#include <utility>
 
 #include <unistd.h>
 
@@ -19,8 +18,6 @@
 namespace core::detail {
 namespace {
 
-thread_local const ServedWindows* innermost_scope = nullptr;
-std::uint64_t fallbacks = 0;
 std::string first_failure;
 
 /// Slingshot and Aries have devices of their own. The windows of a simulation need no help of their target.
@@ -32,22 +29,7 @@ bool host_has_rdma() {
 
 } // namespace
 
-ServedWindows::ServedWindows(Trial trial) noexcept
-    : trial_(trial), outer_(std::exchange(innermost_scope, this)), earlier_fallbacks_(fallbacks) {}
-
-ServedWindows::~ServedWindows() {
-  innermost_scope = outer_;
-}
-
-const ServedWindows* ServedWindows::current() noexcept {
-  return innermost_scope;
-}
-
-bool ServedWindows::has_fallen_back() const noexcept {
-  return fallbacks != earlier_fallbacks_;
-}
-
-WindowTransport choose_window_transport(const Communicator& comm) {
+WindowTransport choose_window_transport(const Communicator& comm, WindowUse use) {
   const char* const variable = std::getenv("SUPERSTEP_WINDOWS");
   const std::string choice = variable != nullptr ? variable : "";
   agree(comm, [&] {
@@ -56,11 +38,11 @@ WindowTransport choose_window_transport(const Communicator& comm) {
   });
   if (survives_failures()) return WindowTransport::messages_for_ulfm;
   std::array on_any_rank{choice == "messages" ? 1 : 0, choice == "one-sided" ? 1 : 0, host_has_rdma() ? 0 : 1,
-                         fallbacks > 0 ? 1 : 0};
+                         has_fallen_back() ? 1 : 0};
   all_reduce(comm, std::span<int>(on_any_rank), Reduce::max);
   const auto [asks_for_messages, asks_for_one_sided, lacks_rdma, has_failed] = on_any_rank;
   if (asks_for_messages != 0) return WindowTransport::messages_as_asked;
-  if (innermost_scope == nullptr) return WindowTransport::one_sided;
+  if (!use.is_served) return WindowTransport::one_sided;
   if (has_failed != 0) return WindowTransport::messages_after_failure;
   if (asks_for_one_sided == 0 && lacks_rdma != 0 && ranks_on_this_node(comm) < comm.size())
     return WindowTransport::messages_without_rdma;
@@ -80,7 +62,11 @@ const char* text_of(WindowTransport transport) noexcept {
 }
 
 void fall_back_to_messages(const std::string& reason) {
-  if (fallbacks++ == 0) first_failure = reason;
+  if (first_failure.empty()) first_failure = reason;
+}
+
+bool has_fallen_back() noexcept {
+  return !first_failure.empty();
 }
 
 const std::string& reason_for_fallback() noexcept {

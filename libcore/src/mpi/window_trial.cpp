@@ -16,13 +16,13 @@ namespace {
 
 class WindowTrial {
  public:
-  explicit WindowTrial(const Communicator& comm)
+  WindowTrial(const Communicator& comm, WindowUse use)
       : comm_(comm),
         next_((comm.rank() + 1) % comm.size()),
         previous_((comm.rank() + comm.size() - 1) % comm.size()),
-        floats_(comm, 2 * kLength),
-        counter_(comm, 1),
-        signals_(comm, kWords) {}
+        floats_(comm, 2 * kLength, use),
+        counter_(comm, 1, use),
+        signals_(comm, kWords, use) {}
 
   /// Throws on all ranks. Each agreement is also a barrier.
   void run() {
@@ -83,8 +83,8 @@ class WindowTrial {
 
 } // namespace
 
-std::optional<std::string> try_window_calls(const Communicator& comm) {
-  WindowTrial trial(comm); // outside the try block, as an exception would abandon its windows
+std::optional<std::string> try_window_calls(const Communicator& comm, WindowUse use) {
+  WindowTrial trial(comm, use); // outside the try block, as an exception would abandon its windows
   try {
     trial.run();
   } catch (const MpiError&) { // of the agreement, and so not on all ranks

@@ -13,12 +13,13 @@ constexpr std::int64_t kNeverStop = std::numeric_limits<std::int64_t>::max();
 
 } // namespace
 
-RunStatus::RunStatus(const core::Communicator& comm, std::vector<int> counters, Measurements& measured)
+RunStatus::RunStatus(const core::Communicator& comm, std::vector<int> counters, Measurements& measured,
+                     core::WindowUse use)
     : rank_(comm.rank()),
       ranks_(comm.size()),
       counters_(std::move(counters)),
       measured_(&measured),
-      words_(comm, kWordCount) {}
+      words_(comm, kWordCount, use) {}
 
 std::uint64_t RunStatus::stop_at() {
   return static_cast<std::uint64_t>(kNeverStop - words_.read_own(kStop));

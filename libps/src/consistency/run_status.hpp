@@ -20,7 +20,7 @@ namespace ps {
 class RunStatus {
  public:
   /// `counters`: the ranks that count updates. `measured`, this rank's, must outlive it.
-  RunStatus(const core::Communicator& comm, std::vector<int> counters, Measurements& measured);
+  RunStatus(const core::Communicator& comm, std::vector<int> counters, Measurements& measured, core::WindowUse use);
 
   /// No worker begins this round or a later one.
   [[nodiscard]] std::uint64_t stop_at();

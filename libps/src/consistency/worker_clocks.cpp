@@ -7,13 +7,13 @@
 
 namespace ps {
 
-WorkerClocks::WorkerClocks(const core::Communicator& comm, const Roles& roles)
+WorkerClocks::WorkerClocks(const core::Communicator& comm, const Roles& roles, core::WindowUse use)
     : roles_(roles),
       rank_(comm.rank()),
       home_(roles.servers().front()),
       own_workers_(roles.workers_of(rank_)),
       own_clocks_(own_workers_.size()),
-      words_(comm, kFirstClock + (rank_ == home_ ? roles.workers() : 0)),
+      words_(comm, kFirstClock + (rank_ == home_ ? roles.workers() : 0), use),
       clocks_(rank_ == home_ ? roles.workers() : 0),
       newer_clocks_(clocks_.size()),
       evicted_at_(clocks_.size(), -1),

@@ -18,7 +18,7 @@ namespace ps {
 class WorkerClocks {
  public:
   /// `roles` must outlive it.
-  WorkerClocks(const core::Communicator& comm, const Roles& roles);
+  WorkerClocks(const core::Communicator& comm, const Roles& roles, core::WindowUse use);
 
   /// For a worker of this rank. An evicted one counts again.
   void advance_to(std::size_t worker, std::uint64_t clock);

@@ -62,7 +62,7 @@ ShardReplicas<T>::ShardReplicas(const TrainingSite<T>& site, std::span<const T> 
       rounds_(site.roles.workers()),
       slot_bytes_((3 + rounds_.size()) * sizeof(std::uint64_t) +
                   (1 + state_names_.size()) * shards_.length(0) * sizeof(T)),
-      window_(site.comm, 2 * layout_.held.size() * slot_bytes_) {
+      window_(site.comm, 2 * layout_.held.size() * slot_bytes_, site.windows) {
   commit();
 }
 

@@ -5,13 +5,13 @@
 namespace ps {
 
 Quorum::Quorum(const core::Communicator& comm, const Roles& roles, const TrainingOptions& options,
-               const GradientCode* code)
+               const GradientCode* code, core::WindowUse use)
     : workers_(roles.workers()),
       backups_(options.backups),
       code_(code),
       is_first_server_(comm.rank() == roles.servers().front()) {
   if (options.passes_stragglers() && roles.servers().size() > 1)
-    choices_.emplace(comm, workers_ + 1, roles.servers().front());
+    choices_.emplace(comm, workers_ + 1, roles.servers().front(), use);
 }
 
 std::vector<std::size_t> Quorum::choose(std::uint64_t round, const std::vector<std::size_t>& present,

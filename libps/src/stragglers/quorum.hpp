@@ -21,7 +21,8 @@ namespace ps {
 class Quorum {
  public:
   /// `code` may be null, else it must outlive this. Collective, as is the destructor.
-  Quorum(const core::Communicator& comm, const Roles& roles, const TrainingOptions& options, const GradientCode* code);
+  Quorum(const core::Communicator& comm, const Roles& roles, const TrainingOptions& options, const GradientCode* code,
+         core::WindowUse use);
 
   /// The workers of the update of `round`, ascending; none if this server has to wait. `present`: those whose gradients
   /// of that round it has, ascending. `evicted`: how many are, known to the first server. Local.

@@ -23,7 +23,7 @@ bool servers_apply_pushes(const TrainingOptions& options) {
 
 template <class T>
 DenseParameters<T>::DenseParameters(const TrainingSite<T>& site, bool with_rule)
-    : site_(site), table_(site.comm, site.model.parameter_count(), site.roles.servers()) {
+    : site_(site), table_(site.comm, site.model.parameter_count(), site.roles.servers(), site.windows) {
   if (site.is_server()) {
     std::vector<T> start(table_.size());
     site.model.initialise(start, site.options.seed);
@@ -58,7 +58,7 @@ void DenseParameters<T>::pull(std::span<T> copy, bool racy) {
 template <class T>
 void DenseParameters<T>::answer_with_shards() {
   if (channel_->signals().is_one_sided()) return;
-  answers_ = std::make_unique<core::Window<T>>(site_.comm, site_.workers.empty() ? 0 : table_.size());
+  answers_ = std::make_unique<core::Window<T>>(site_.comm, site_.workers.empty() ? 0 : table_.size(), site_.windows);
 }
 
 template <class T>

@@ -13,7 +13,7 @@ GradientChannel<T>::GradientChannel(const TrainingSite<T>& site, std::size_t sha
       codec_(encodes_gradients(site.options) ? std::make_unique<GradientCodec<T>>(site) : nullptr),
       pieces_(cut_message()),
       slots_(site.comm, site.roles, kRoundBytes + std::ranges::max(pieces_, {}, &Piece::bytes).bytes,
-             site.options.passes_stragglers()),
+             site.options.passes_stragglers(), site.windows),
       decoded_(site.roles.workers()) {}
 
 template <class T>

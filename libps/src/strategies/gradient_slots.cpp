@@ -5,13 +5,13 @@
 namespace ps {
 
 GradientSlots::GradientSlots(const core::Communicator& comm, const Roles& roles, std::size_t slot_bytes,
-                             bool first_server_last)
+                             bool first_server_last, core::WindowUse use)
     : roles_(roles),
       rank_(comm.rank()),
       slot_bytes_(slot_bytes),
       first_server_last_(first_server_last && roles.servers().size() > 1),
-      slots_(comm, roles.is_server(rank_) ? roles.workers() * slot_bytes : 0),
-      words_(comm, (roles.is_server(rank_) ? 2 : 1) * roles.workers()),
+      slots_(comm, roles.is_server(rank_) ? roles.workers() * slot_bytes : 0, use),
+      words_(comm, (roles.is_server(rank_) ? 2 : 1) * roles.workers(), use),
       awaited_(roles.workers()),
       seen_(roles.is_server(rank_) ? roles.workers() : 0) {}
 

@@ -24,7 +24,8 @@ class GradientSlots {
  public:
   /// `roles` must outlive it. `first_server_last`: what the first server has, all others have too, even if the worker
   /// freezes; that takes a further round trip.
-  GradientSlots(const core::Communicator& comm, const Roles& roles, std::size_t slot_bytes, bool first_server_last);
+  GradientSlots(const core::Communicator& comm, const Roles& roles, std::size_t slot_bytes, bool first_server_last,
+                core::WindowUse use);
 
   // For a worker of this rank.
 

@@ -24,10 +24,10 @@ ServedStrategy<T>::ServedStrategy(const TrainingSite<T>& site, Consistency consi
       is_in_lockstep_(consistency.has_common_updates() && !site.options.passes_stragglers()),
       runners_(site.workers.size()),
       exchange_(std::move(exchange)),
-      clocks_(site.comm, site.roles),
+      clocks_(site.comm, site.roles, site.windows),
       status_(site.comm,
               consistency.has_common_updates() ? site.roles.servers() : std::vector{site.roles.servers().front()},
-              site.measured) {
+              site.measured, site.windows) {
   for (std::size_t place = 0; place < runners_.size(); ++place) {
     runners_[place].worker = &site.workers[place];
     runners_[place].place = place;

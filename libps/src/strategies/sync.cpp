@@ -32,7 +32,7 @@ class SyncExchange final : public Exchange<T> {
         parameters_(site, true),
         channel_(parameters_.channel()),
         coded_(site.options.coding.empty() ? nullptr : std::make_unique<CodedGradients<T>>(site)),
-        quorum_(site.comm, site.roles, site.options, coded_ ? &coded_->code() : nullptr),
+        quorum_(site.comm, site.roles, site.options, coded_ ? &coded_->code() : nullptr, site.windows),
         sums_(site.workers.size()),
         has_delivered_(site.workers.size()),
         combined_(parameters_.shard_size()) {

@@ -19,8 +19,8 @@ std::size_t elements_here(const core::Communicator& comm, std::size_t count, int
 
 } // namespace
 
-Counters::Counters(const core::Communicator& comm, std::size_t count, int home)
-    : count_(count), home_(home), window_(comm, elements_here(comm, count, home)) {}
+Counters::Counters(const core::Communicator& comm, std::size_t count, int home, core::WindowUse use)
+    : count_(count), home_(home), window_(comm, elements_here(comm, count, home), use) {}
 
 std::int64_t Counters::read(std::size_t counter) {
   require(counter);

@@ -35,11 +35,12 @@ bool PendingOperation::test() {
 }
 
 template <class T>
-DenseTable<T>::DenseTable(const core::Communicator& comm, std::size_t size, std::vector<int> servers)
+DenseTable<T>::DenseTable(const core::Communicator& comm, std::size_t size, std::vector<int> servers,
+                          core::WindowUse use)
     : servers_(detail::checked_servers(comm, kDenseTable, size, std::move(servers))),
       map_(size, servers_.size()),
       shard_index_(detail::shard_index_of(servers_, comm.rank())),
-      window_(comm, length_here(map_, shard_index_)) {}
+      window_(comm, length_here(map_, shard_index_), use) {}
 
 template <class T>
 template <class F>

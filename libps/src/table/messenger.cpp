@@ -33,12 +33,12 @@ namespace {
 
 class RingTransport final : public Transport {
  public:
-  explicit RingTransport(const core::Communicator& comm)
+  RingTransport(const core::Communicator& comm, core::WindowUse use)
       : rank_(comm.rank()),
         ranks_(static_cast<std::size_t>(comm.size())),
         ring_(std::bit_floor(std::clamp(kAllRings / ranks_, kShortestRing, kLongestRing))),
-        rings_(comm, ranks_ * ring_),
-        counters_(comm, 2 * ranks_),
+        rings_(comm, ranks_ * ring_, use),
+        counters_(comm, 2 * ranks_, use),
         seen_(2 * ranks_),
         written_(ranks_),
         read_(ranks_),
@@ -162,10 +162,10 @@ class SendTransport final : public Transport {
 /// Collective.
 std::unique_ptr<Transport> make_transport(const core::Communicator& comm) {
   std::unique_ptr<Transport> transport;
-  core::detail::make_served_windows(comm, [&] {
+  core::detail::make_served_windows(comm, [&](core::WindowUse use) {
     transport.reset();
-    if (comm.size() > 1 && core::detail::choose_window_transport(comm) == core::detail::WindowTransport::one_sided)
-      transport = std::make_unique<RingTransport>(comm);
+    if (comm.size() > 1 && core::detail::choose_window_transport(comm, use) == core::detail::WindowTransport::one_sided)
+      transport = std::make_unique<RingTransport>(comm, use);
     else
       transport = std::make_unique<SendTransport>(comm);
   });

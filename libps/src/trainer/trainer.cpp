@@ -107,12 +107,12 @@ Trainer<T>::Trainer(const core::Communicator& comm, const Roles& roles, const Tr
       workers_(make_workers(comm, roles, options_, data, checks_)),
       monitor_(model, sample, options_),
       measured_(roles.workers()) {
-  core::detail::make_served_windows(comm, [&] {
+  core::detail::make_served_windows(comm, [&](core::WindowUse windows) {
     strategy_.reset();
     stopping_.reset();
     board_.reset();
     if (options_.observer != nullptr)
-      board_ = std::make_unique<ProgressBoard>(comm, roles, measured_, monitor_.curve(), *options_.observer);
+      board_ = std::make_unique<ProgressBoard>(comm, roles, measured_, monitor_.curve(), *options_.observer, windows);
     if (options_.stopping.every != 0)
       stopping_ = std::make_unique<EarlyStopping<T>>(comm, roles, options_, model, data);
     make_strategy_anew();
@@ -122,11 +122,11 @@ Trainer<T>::Trainer(const core::Communicator& comm, const Roles& roles, const Tr
 template <class T>
 void Trainer<T>::make_strategy_anew() {
   has_state_ = false;
-  core::detail::make_served_windows(*comm_, [&] {
+  core::detail::make_served_windows(*comm_, [&](core::WindowUse windows) {
     strategy_.reset();
     measured_ = Measurements(roles_->workers());
     strategy_ = make_strategy(TrainingSite<T>{*comm_, *roles_, options_, *model_, workers_, monitor_, measured_, *data_,
-                                              checks_, job_, board_.get()});
+                                              checks_, job_, board_.get(), windows});
   });
 }
 

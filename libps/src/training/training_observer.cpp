@@ -47,14 +47,14 @@ RankProgress from_words(std::span<const std::int64_t> words) {
 } // namespace
 
 ProgressBoard::ProgressBoard(const core::Communicator& comm, const Roles& roles, const Measurements& measured,
-                             const std::vector<LossPoint>& curve, TrainingObserver& observer)
+                             const std::vector<LossPoint>& curve, TrainingObserver& observer, core::WindowUse use)
     : rank_(comm.rank()),
       ranks_(static_cast<std::size_t>(comm.size())),
       workers_(roles.workers_of(rank_)),
       measured_(measured),
       curve_(curve),
       observer_(observer),
-      window_(comm, rank_ == 0 ? kWords * ranks_ : 0) {}
+      window_(comm, rank_ == 0 ? kWords * ranks_ : 0, use) {}
 
 void ProgressBoard::begin(std::uint64_t done) {
   done_before_ = done * workers_.size();

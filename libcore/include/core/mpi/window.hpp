@@ -38,6 +38,16 @@ enum class RmaOperation { sum, min, max, replace, keep };
 /// for this one, and it should not sleep. Local.
 [[nodiscard]] std::uint64_t window_requests_served() noexcept;
 
+/// How a program uses a window, the same on all ranks. By default it may wait anywhere, so the window needs MPI's
+/// one-sided calls.
+struct WindowUse {
+  /// Its ranks wait only inside this library. The window then uses messages where these are faster, or where one-sided
+  /// calls fail.
+  bool is_served = false;
+  /// Unless null, it is called before a served window is made with one-sided calls, and may rule them out. Collective.
+  void (*trial)(const Communicator& comm) = nullptr;
+};
+
 namespace detail {
 
 class MessageWindow;
@@ -45,7 +55,7 @@ class MessageWindow;
 /// The window without its element type.
 class RawWindow {
  public:
-  RawWindow(const Communicator& comm, std::size_t bytes, std::size_t element_bytes, bool shared);
+  RawWindow(const Communicator& comm, std::size_t bytes, std::size_t element_bytes, bool shared, WindowUse use = {});
   ~RawWindow();
   RawWindow(const RawWindow&) = delete;
   RawWindow& operator=(const RawWindow&) = delete;
@@ -99,7 +109,8 @@ requires std::is_arithmetic_v<T>
 class Window {
  public:
   /// Throws on all ranks when this needs more shared memory than some node has left.
-  Window(const Communicator& comm, std::size_t count) : size_(count), raw_(comm, count * sizeof(T), sizeof(T), false) {}
+  Window(const Communicator& comm, std::size_t count, WindowUse use = {})
+      : size_(count), raw_(comm, count * sizeof(T), sizeof(T), false, use) {}
 
   /// This rank's own elements. Stores are seen by others, and theirs by this rank, after sync().
   [[nodiscard]] std::span<T> local() const noexcept { return {static_cast<T*>(raw_.base()), size_}; }

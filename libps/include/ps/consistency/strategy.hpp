@@ -51,6 +51,7 @@ struct TrainingSite {
   GradientChecks<T>& checks;       ///< hears of damaged messages
   TrainingJob* job = nullptr;      ///< that the run belongs to, if any
   ProgressBoard* board = nullptr;  ///< for observers, if there are any
+  core::WindowUse windows{};       ///< for every window that the strategy makes
 
   /// True if this rank holds parameters.
   [[nodiscard]] bool is_server() const noexcept { return roles.is_server(comm.rank()); }

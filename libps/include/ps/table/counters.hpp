@@ -18,7 +18,7 @@ namespace ps {
 class Counters {
  public:
   /// `count` counters at rank `home`, zero at first. Collective, as is the destructor; all else is local.
-  Counters(const core::Communicator& comm, std::size_t count, int home);
+  Counters(const core::Communicator& comm, std::size_t count, int home, core::WindowUse use = {});
 
   // A counter that does not exist throws PsError.
 

@@ -54,7 +54,7 @@ class DenseTable {
  public:
   /// `size` parameters, zero at first, over the ranks `servers` of `comm` in shard order (no rank twice; at least one).
   /// Throws on all ranks when memory is short. Collective, as is the destructor.
-  DenseTable(const core::Communicator& comm, std::size_t size, std::vector<int> servers);
+  DenseTable(const core::Communicator& comm, std::size_t size, std::vector<int> servers, core::WindowUse use = {});
 
   /// Parameters on all servers together. Local.
   [[nodiscard]] std::size_t size() const noexcept { return map_.parameters(); }

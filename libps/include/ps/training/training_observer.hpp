@@ -61,7 +61,7 @@ class ProgressBoard {
  public:
   /// Reports from `measured` and `curve`, which must outlive it, to `observer`.
   ProgressBoard(const core::Communicator& comm, const Roles& roles, const Measurements& measured,
-                const std::vector<LossPoint>& curve, TrainingObserver& observer);
+                const std::vector<LossPoint>& curve, TrainingObserver& observer, core::WindowUse use);
 
   /// Training begins. Each worker has `done` gradients from before; of what `measured` counts now, nothing is this
   /// rank's own.
