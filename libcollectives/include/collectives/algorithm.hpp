@@ -25,30 +25,9 @@ class Algorithm {
 
   friend constexpr bool operator==(const Algorithm&, const Algorithm&) = default; ///< the same algorithm
 
-  /// \cond DEPRECATED
-  // The enumerators of 0.1, and the conversion that a switch over them needs.
-  [[deprecated("use algorithm_named() or kAutomatic")]] static const Algorithm automatic, naive_ring, reduce_broadcast,
-      all_to_all, recursive_doubling, halving_doubling, chunked_ring, shared_memory, hierarchical;
-  enum class CaseLabel : std::uint8_t {};
-  constexpr operator CaseLabel() const noexcept { return CaseLabel{number_}; }
-  /// \endcond
-
  private:
   std::uint8_t number_ = 0;
 };
-
-/// \cond DEPRECATED
-// Positions in src/algorithms/table.cpp, where new rows go to the end.
-inline constexpr Algorithm Algorithm::automatic{0};
-inline constexpr Algorithm Algorithm::naive_ring{1};
-inline constexpr Algorithm Algorithm::reduce_broadcast{2};
-inline constexpr Algorithm Algorithm::all_to_all{3};
-inline constexpr Algorithm Algorithm::recursive_doubling{5};
-inline constexpr Algorithm Algorithm::halving_doubling{6};
-inline constexpr Algorithm Algorithm::chunked_ring{8};
-inline constexpr Algorithm Algorithm::shared_memory{9};
-inline constexpr Algorithm Algorithm::hierarchical{10};
-/// \endcond
 
 /// Lets the library choose.
 inline constexpr Algorithm kAutomatic{};
@@ -88,9 +67,6 @@ struct NodeLayout {
 
   friend bool operator==(const NodeLayout&, const NodeLayout&) = default; ///< all three members are equal
 };
-
-/// The name in 0.1.
-using Topology [[deprecated("use collectives::NodeLayout")]] = NodeLayout;
 
 /// Upper limit of AllReduceOptions::channels.
 inline constexpr int kMostChannels = 16;

@@ -57,7 +57,6 @@ struct AllReduceOptions {
   bool use_shared_memory = true;             ///< false: as if each rank had a node of its own
   std::shared_ptr<const TuningTable> tuning; ///< null: the built-in rules
   bool announce_waits = true;                ///< false: no message says what a waiting rank has called
-  int pretended_node_size = 0;               ///< deprecated: use `simulated_node_size`
   /// For use behind a program's own MPI calls, as in the drop-in: the reducer's buffers are outside /dev/shm and are
   /// released without waiting for other ranks, and a rank that has waited for 5 ms polls MPI instead of sleeping.
   bool embedded = false;
@@ -284,8 +283,6 @@ class AllReducer {
   [[nodiscard]] int size() const noexcept;                        ///< Ranks of the communicator.
   [[nodiscard]] const AllReduceOptions& options() const noexcept; ///< Those given to the constructor.
   [[nodiscard]] const NodeLayout& node_layout() const noexcept;   ///< As the constructor found it.
-  /// The name in 0.1.
-  [[deprecated("use node_layout()")]] const NodeLayout& topology() const noexcept { return node_layout(); }
   /// The algorithm that a call with `count` elements in the whole vector will use.
   [[nodiscard]] Algorithm algorithm_for(std::size_t count, ElementType type,
                                         Collective collective = Collective::all_reduce) const;

@@ -21,7 +21,6 @@ namespace {
 
 /// The options, once all ranks have the same and they make sense. Collective.
 AllReduceOptions agreed(const core::Communicator& comm, AllReduceOptions options) {
-  if (options.simulated_node_size == 0) options.simulated_node_size = options.pretended_node_size;
   require_equal_options(comm, options);
   if (options.operation == Operation::user)
     throw core::InputError("all-reduce: a user-defined function is given with the call, not in the options");

@@ -62,7 +62,6 @@ TrainingOptions options_on(const core::Communicator& comm, const Roles& roles, T
                            bool is_sparse) {
   options.sparse_table = options.sparse_table || is_sparse;
   options.progress = options.progress && comm.rank() == roles.monitor_rank();
-  if (options.observer == nullptr) options.observer = options.spectator;
   return options;
 }
 

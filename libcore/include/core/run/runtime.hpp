@@ -33,11 +33,4 @@ int run_session(const char* program, int argc, char** argv, const SessionBody& b
 /// Largest resident memory of this process so far, in bytes. Local.
 [[nodiscard]] std::size_t peak_resident_bytes();
 
-// Some libraries crash on files made to do harm.
-
-/// Runs `work` in a copy of this process, where it can do no harm: false when it crashes there. What it throws is no
-/// crash, nor is taking more than a minute. `work` must not communicate. It forks, which RDMA fabrics forbid after
-/// MPI_Init, so Superstep itself does not call it. Local.
-[[nodiscard]] bool survives(const std::function<void()>& work);
-
 } // namespace core

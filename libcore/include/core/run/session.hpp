@@ -24,9 +24,6 @@ struct RankFailure {
 /// For the line that reports a recovery: "with the spare rank 4, "; empty without any.
 [[nodiscard]] std::string words_of_spares(const std::vector<int>& spares);
 
-/// The name in 0.1.
-using Loss [[deprecated("use core::RankFailure")]] = RankFailure;
-
 /// The living ranks of a job, and the repeated attempts at its work when some die.
 class Session {
  public:

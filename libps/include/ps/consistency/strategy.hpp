@@ -150,7 +150,6 @@ struct StrategyInfo {
   /// What it cannot do of the things that other strategies can: "checksum" (of messages, and bit flips in them),
   /// "replicas" (of servers), "servers" (more than one that is nothing else).
   std::vector<std::string_view> lacks = {};
-  bool has_local_steps = reads("local-steps"); ///< deprecated: use reads()
 
   /// True unless `ability` is one of `lacks`. Local.
   [[nodiscard]] bool has(std::string_view ability) const noexcept;

@@ -49,11 +49,6 @@ class LossMonitor {
   void reset(std::vector<Point> curve_before);
   /// Time starts, or goes on, for a resumed run, from where it was.
   void start(double seconds_before);
-  /// reset(), then start().
-  [[deprecated("use reset() and start()")]] void start(double seconds_before, const std::vector<Point>& curve_before) {
-    reset(curve_before);
-    start(seconds_before);
-  }
   /// Since start(), on every rank.
   [[nodiscard]] double seconds() const noexcept { return before_ + watch_.seconds(); }
 

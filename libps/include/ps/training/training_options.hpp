@@ -109,8 +109,7 @@ struct TrainingOptions {
   std::optional<double> target_loss; ///< stop when the monitored loss is not greater
   std::uint64_t loss_every = 0;      ///< versions between two looks at the loss; 0: at most a twentieth of the time
   bool progress = false;             ///< the rank that looks at the loss reports how far it is, by core/run/status.hpp
-  TrainingObserver* observer = nullptr;  ///< watches live, on all ranks or none; must outlive the run
-  TrainingObserver* spectator = nullptr; ///< deprecated: use `observer`
+  TrainingObserver* observer = nullptr; ///< watches live, on all ranks or none; must outlive the run
 
   double l1 = 0; ///< with a sparse table: the loss gets l1 · |weights|
 
