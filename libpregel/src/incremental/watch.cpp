@@ -8,7 +8,6 @@
 #include <csignal>
 #include <filesystem>
 #include <map>
-#include <set>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -49,16 +48,14 @@ bool is_batch_file(const std::string& path) {
   return is_regular;
 }
 
-bool is_unfinished(const std::string& name) {
-  return name.ends_with(".tmp") || name.ends_with(".part");
-}
-
 /// Of the entries that are meant to be read, ascending.
 std::vector<std::string> finished_names_in(const std::string& directory) {
   std::vector<std::string> names = core::directory_entries(directory);
   if (names.empty() && !core::path_exists(directory))
     throw core::InputError("cannot watch " + directory + ": " + std::generic_category().message(ENOENT));
-  std::erase_if(names, [](const std::string& name) { return core::is_marker(name) || is_unfinished(name); });
+  std::erase_if(names, [](const std::string& name) {
+    return core::is_marker(name) || name.ends_with(".tmp") || name.ends_with(".part");
+  });
   std::ranges::sort(names, core::precedes_naturally);
   return names;
 }
@@ -196,33 +193,8 @@ class WatchedBatches final : public BatchSource {
     return batch;
   }
 
-  /// Release 0.2.0 took such files.
-  void warn_of_skipped_names() {
-    for (const std::string& name : core::directory_entries(options_.directory)) {
-      if (!core::is_marker(name) || name.starts_with('.') || name == "_SUCCESS" || is_unfinished(name)) continue;
-      if (!taken_.contains(name) && !core::is_folder(path_of(name)) && skipped_.insert(name).second)
-        core::log_warning("warning: " + path_of(name) +
-                          " is skipped, as its name is that of a marker; rename it if it is a batch");
-    }
-  }
-
-  /// Release 0.2.0 took names in the order of their bytes.
-  void warn_of_order(const std::string& next) {
-    if (has_warned_of_order_) return;
-    for (const std::string& name : finished_names_in(options_.directory)) {
-      if (name >= next || taken_.contains(name) || !is_batch_file(path_of(name))) continue;
-      core::log_warning(
-          fmt::format("warning: {} is taken before {}, as numbers in names count by their value; pad them with zeros "
-                      "to make the order unambiguous",
-                      path_of(next), name));
-      has_warned_of_order_ = true;
-      return;
-    }
-  }
-
   void warn_of_reused_names() {
     if (since_check_ && since_check_->seconds() < 1) return;
-    warn_of_skipped_names();
     for (const std::string& name : finished_names_in(options_.directory)) {
       const auto found = taken_.find(name);
       const auto changed = arrival_of(path_of(name));
@@ -248,10 +220,7 @@ class WatchedBatches final : public BatchSource {
       if (number > taken_.size() + 1) refuse_gap();
       if (number <= before_) return journaled_[number - 1];
       warn_of_reused_names();
-      if (first_waiting().empty()) return "";
-      const std::string next = first_waiting(); // a listing may miss a file that came just before
-      warn_of_order(next);
-      return next;
+      return first_waiting().empty() ? "" : first_waiting(); // a listing may miss a file that came just before
     };
     const std::string name = core::broadcast_string(comm_, core::agree(comm_, look), 0);
     // Looking takes a fifth of the time at most, however many files there are.
@@ -266,8 +235,6 @@ class WatchedBatches final : public BatchSource {
   std::vector<std::string> journaled_;                                 // on rank 0: the entries of batches 1 .. before_
   std::map<std::string, std::chrono::system_clock::time_point> taken_; // on rank 0, with their arrivals
   std::optional<core::Stopwatch> since_check_;
-  std::set<std::string> skipped_; // that were warned of
-  bool has_warned_of_order_ = false;
 };
 
 } // namespace

@@ -204,13 +204,8 @@ class ColumnChooser {
     const bool is_doubtful = likely.size() > 1 || (!is_named && has_names_ && (likely.empty() || is_attribute));
     found_.weight = likely.empty() ? take_next() : take(likely.front());
     if (!options_.weighted) return;
-    const std::string taken = "weights are taken from " + title(found_.weight);
-    if (is_doubtful)
-      note(detail::kWeightColumn, found_.weight, Basis::guess, taken);
-    else if (const std::optional<std::size_t> passed = numbers_passed_over())
-      note(detail::kWeightColumn, found_.weight, Basis::guess, fmt::format("{}, not from {}", taken, title(*passed)));
-    else if (has_rivals)
-      note(detail::kWeightColumn, found_.weight, Basis::guess, taken);
+    if (is_doubtful || has_rivals)
+      note(detail::kWeightColumn, found_.weight, Basis::guess, "weights are taken from " + title(found_.weight));
     else
       note(detail::kWeightColumn, found_.weight, Basis::only_sensible, is_named ? "the usual name" : "");
   }
@@ -221,16 +216,6 @@ class ColumnChooser {
     table_.refuse(
         fmt::format("edges have no attribute \"weight\" and none with numbers{}; {} source,target,NAME chooses one",
                     others.substr(0, 300), core::option_name("columns")));
-  }
-
-  /// The column behind the ends, if release 0.2.0 took the weights from it and they are now taken from another. A row's
-  /// key, or anything beside a column named `weight`, was simply the wrong one.
-  [[nodiscard]] std::optional<std::size_t> numbers_passed_over() const {
-    const std::size_t next = std::max(found_.source, found_.target) + 1;
-    if (!layout_.has_header || layout_.is_columnar || found_.declares_weights || std::ranges::count(free_, next) == 0 ||
-        !is_stored(next) || means(name(next), Meaning::row))
-      return std::nullopt;
-    return has_numbers(next) ? std::optional(next) : std::nullopt;
   }
 
   void require_columns() const {
