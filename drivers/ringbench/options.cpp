@@ -1,7 +1,6 @@
 #include "options.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cmath>
 #include <initializer_list>
@@ -19,7 +18,6 @@
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/compression.hpp"
-#include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 #include "options/help_text.hpp"
 
@@ -118,19 +116,18 @@ Collective collective_from(const std::string& word) {
   }
 }
 
-void require_writable(const std::optional<std::string>& path, const char* option) {
+void require_writable(const std::optional<std::string>& path, const char* option, std::string_view ending) {
   if (!path) return;
   if (path->empty()) throw core::InputError(fmt::format("{}: the value is empty", option));
+  core::require_supported_ending(*path, fmt::format("files of {}", option), {ending});
   core::require_writable_target(*path);
   core::require_creatable(*path);
 }
 
-constexpr std::array kOptionsOfReductions{"--operation", "--exact", "--reproducible"};
-
 /// Options that mean something for some collectives only.
 void require_fitting(const std::set<std::string>& given, const Options& o, int ranks) {
-  for (const char* option : kOptionsOfReductions) {
-    if (!traits_of(o.collective).reduces && o.collective != Collective::all_gather && given.contains(option))
+  for (const char* option : {"--operation", "--exact", "--reproducible"}) {
+    if (!traits_of(o.collective).reduces && given.contains(option))
       throw core::InputError(
           fmt::format("{} does not go with --op {}, which reduces nothing", option, name_of(o.collective)));
   }
@@ -145,11 +142,11 @@ void require_sense(const Options& o) {
   if (o.min_bytes > o.max_bytes)
     throw core::InputError(fmt::format("--min {} is more than --max {}", o.min_bytes, o.max_bytes));
   if (!(o.factor > 1 && o.factor <= 1e9)) throw core::InputError(fmt::format("--factor {}: more than 1", o.factor));
-  if (counts_of(o).empty() && o.grain > 1)
+  if (counts_of(o).empty())
     throw core::InputError(
-        fmt::format("--min {} --max {}: no vector of {}, whose elements have {} bytes, is of such a size and has {} "
-                    "chunks of equal length",
-                    o.min_bytes, o.max_bytes, name_of(o.type), collectives::element_bytes(o.type), o.grain));
+        fmt::format("--min {} --max {}: no vector of {}, whose elements have {} bytes, is of such a size{}",
+                    o.min_bytes, o.max_bytes, name_of(o.type), collectives::element_bytes(o.type),
+                    o.grain > 1 ? fmt::format(" and has {} chunks of equal length", o.grain) : ""));
   for (const std::string& name : o.algorithms) {
     if (name.empty()) throw core::InputError("--algorithms: a name is empty");
   }
@@ -167,35 +164,10 @@ void require_sense(const Options& o) {
   drivers::require_separate_files({.outputs = {json, csv, {"--tune", o.tune.value_or("")}}});
   // --tune may renew the table that the run has used.
   drivers::require_separate_files({.inputs = {{"--tuning", o.tuning.value_or("")}}, .outputs = {json, csv}});
-  require_writable(o.json, "--json");
-  require_writable(o.csv, "--csv");
-  require_writable(o.tune, "--tune");
+  require_writable(o.json, "--json", ".json");
+  require_writable(o.csv, "--csv", ".csv");
+  require_writable(o.tune, "--tune", ".json");
   if (o.tune) core::require_plain_name(*o.tune); // it is read again as it is
-}
-
-/// What makes little sense, but was accepted by release 0.1. Returns the warnings.
-std::vector<std::string> accept_deprecated(const std::set<std::string>& given, Options& o) {
-  std::vector<std::string> warnings;
-  for (const char* option : kOptionsOfReductions) {
-    if (o.collective == Collective::all_gather && given.contains(option))
-      warnings.push_back(fmt::format("{} has no effect with --op allgather, which reduces nothing", option));
-  }
-  if (counts_of(o).empty()) {
-    const std::size_t element = collectives::element_bytes(o.type);
-    const std::size_t bytes = std::max(element, o.min_bytes / element * element);
-    warnings.push_back(fmt::format("--min {} --max {}: no vector of {} is of such a size; measuring {} bytes",
-                                   o.min_bytes, o.max_bytes, name_of(o.type), bytes));
-    o.min_bytes = o.max_bytes = bytes;
-  }
-  const auto check_ending = [&](const std::optional<std::string>& path, const char* option, std::string_view written) {
-    const std::string_view ending = path ? core::promised_ending(*path) : std::string_view();
-    if (!ending.empty() && ending != written)
-      warnings.push_back(fmt::format("{} {}: the file is written as {}, not as {}", option, *path, written, ending));
-  };
-  check_ending(o.json, "--json", ".json");
-  check_ending(o.csv, "--csv", ".csv");
-  check_ending(o.tune, "--tune", ".json");
-  return warnings;
 }
 
 } // namespace
@@ -217,9 +189,6 @@ std::optional<Options> parse_options(const core::Communicator& comm, int argc, c
   options.in_place = options.in_place || options.in_window;
   if (options.dry_run) options.algorithms = {"automatic"};
   require_sense(options);
-  for (const std::string& warning : accept_deprecated(line->given, options)) {
-    if (comm.rank() == 0) core::log_warning("warning: " + warning);
-  }
   return options;
 }
 

@@ -70,9 +70,7 @@ void write_json_report(const Options& options, const Circumstances& where, std::
   const collectives::NodeLayout& node_layout = where.node_layout;
   nlohmann::json document;
   document["op"] = name_of(options.collective);
-  // Release 0.1 wrote it for the all-gather too.
-  if (traits_of(options.collective).reduces || options.collective == Collective::all_gather)
-    document["operation"] = collectives::name_of(options.operation);
+  if (traits_of(options.collective).reduces) document["operation"] = collectives::name_of(options.operation);
   if (options.collective == Collective::broadcast) document["root"] = options.root;
   document["place"] = place_of(options);
   document["topology"] = {
