@@ -241,7 +241,7 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
   const pregel::Algorithm& algorithm = pregel::find_algorithm(request.algorithm);
   const bool has_vertices =
       algorithm.result != pregel::ResultKind::edges || pregel::holds_graph_and_results(options.output);
-  // Release 0.5.0 wrote the results of a subgraph in any form, as it carried no columns.
+  // A subgraph's columns are inherited, not asked for, so they do not rule out an output that cannot hold them.
   const bool may_carry =
       !graph.is_derived() || core::broadcast_value(session.world(), holds_carried_columns(options.output), 0);
   if (graph.options().carries() && has_vertices && may_carry && options.changes.delta.empty() &&

@@ -207,69 +207,27 @@ def _edge_columns(stream: Stream, choice: _frames.Choice, weight: Any, vertices:
                        int((~valid).sum()), undirected, arrays_of(kept, others, len(ids[0])))
 
 
-def _id_or_first(names: list[Any]) -> Any:
-    if not names:
-        raise InputError("the table of vertices has no columns")
-    return "id" if "id" in names else names[0]
-
-
 def _opened_vertices(vertices: Any) -> Any:
     """A Stream, or a column of ids."""
     pa = _pyarrow()
     is_stream = hasattr(vertices, "__arrow_c_stream__")
     if is_stream and not hasattr(vertices, "dtype") and not isinstance(vertices, pa.ChunkedArray):
         return Stream(vertices)
-    column = pa.chunked_array(vertices if is_stream else [pa.array(vertices)])
-    if not pa.types.is_struct(column.type):
-        return column
-    names = [field.name for field in column.type]
-    return column.flatten()[names.index(_id_or_first(names))]
+    return pa.chunked_array(vertices if is_stream else [pa.array(vertices)])
 
 
-def _holds_ids(column: Any, are_names: bool | None) -> bool:
-    if len(column) == 0:
-        return True
-    try:
-        return not column.null_count and _pyarrow().types.is_integer(_id_column("vertices", column)[0].type) is not are_names
-    except InputError:
-        return False
-
-
-def _ids_in_table(given: Any, are_names: bool | None) -> Any:
-    """The column that a file would have them in; if that cannot hold them, `id` or the first. Collective.
-
-    Some ranks may have a column instead of a table.
-    """
+def _ids_in_table(given: Any) -> Any:
+    """The column that a file would have them in. Some ranks may have a column instead of a table. Collective."""
     is_table = isinstance(given, Stream)
-    columns = given.columns if is_table else []
-    try:
-        names = [_frames.id_column(columns, given.first_rows if is_table else 0)]
-    except InputError:  # on all ranks
-        names = []
-
-    def candidates() -> list[Any]:
-        if not is_table:
-            return [given]
-        known = [column.name for column in columns]
-        if not names or known.count(_id_or_first(known)) == 1:
-            names.append(_id_or_first(known))
-        read = given.read(names)
-        return [read[name] for name in names]
-
-    found = agree(CALL, candidates)
-    for place in 0, -1:
-        if all(gather_for(CALL, _holds_ids(found[place], are_names))):
-            if place != 0 and len(names) > 1:
-                warn(f"the column {names[0]!r} of vertices does not hold ids like those of the edges, so {names[1]!r} is taken")
-            return found[place]
-    return found[0]  # which is refused with its reason
+    name = _frames.id_column(given.columns, given.first_rows) if is_table else _frames.id_column([], 0)
+    return agree(CALL, lambda: given.read([name])[name] if is_table else given)
 
 
-def listed_vertices(vertices: Any, are_names: bool | None = None) -> Any:
-    """A column, or the ids of a table. `are_names`: whether the ends of edges are, if that is known. Collective."""
+def listed_vertices(vertices: Any) -> Any:
+    """A column, or the ids of a table. Collective."""
     column = agree(CALL, lambda: _opened_vertices(vertices))
     if any(gather_for(CALL, isinstance(column, Stream))):
-        column = _ids_in_table(column, are_names)
+        column = _ids_in_table(column)
     if any(gather_for(CALL, column.null_count)):
         raise InputError("vertices has nulls")
     return column
@@ -289,8 +247,7 @@ def arrow_edges(data: Any, source: str, target: str, weight: str | None, vertice
     """See Graph.from_arrow(). `options` get the direction that the table states. Collective."""
     stream = agree(CALL, lambda: Stream(data))
     choice = _frames.choose(stream.columns, stream.first_rows, source, target, bool(options.get("strict")))
-    are_names = any(column.name == choice.source and column.content == "text" for column in stream.columns)
-    listed = listed_vertices([] if vertices is None else vertices, are_names) if any(gather_for(CALL, vertices is not None)) else None
+    listed = listed_vertices([] if vertices is None else vertices) if any(gather_for(CALL, vertices is not None)) else None
     columns = agree(CALL, lambda: _edge_columns(stream, choice, weight, listed, skip_nulls, edge_columns))
     if columns.skipped:
         warn(f"{columns.skipped} rows with a null were skipped")

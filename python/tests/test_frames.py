@@ -166,20 +166,15 @@ def test_carried_columns_keep_their_types(tmp_path):
     assert Graph.from_arrow(pa.table({"source": ids[:1], "target": ids[1:]})).vertices().tolist() == [-5, 2]
 
 
-def test_vertices_in_the_column_id_or_the_first():
+def test_the_ids_of_an_arrow_table_are_found_as_in_a_file():
     pa = pytest.importorskip("pyarrow")
 
     def vertices_of(vertices):
         return Graph.from_arrow(pa.table({"source": [1], "target": [2]}), vertices=vertices).vertices().tolist()
 
-    for other in ["a", "b", "a"], [1, None, 2], [0.5, 1, 2]:
-        with pytest.warns(UserWarning, match="so 'pid' is taken"):
-            assert vertices_of(pa.table({"pid": [1, 2, 3], "node": other})) == [1, 2, 3]
-    assert vertices_of(pa.table({"pid": [1, 2, 3], "node": [[1], [], []]})) == [1, 2, 3]
     assert vertices_of(pa.table({"pid": [1, 2, 3], "node": [1, 2, 4]})) == [1, 2, 4]
-    for rows in [{"name": "c", "id": 3}], [{"pid": 3, "node": "c"}]:
-        for column in rows, pa.array(rows), pa.chunked_array([rows]):
-            assert vertices_of(column) == [1, 2, 3]
+    with pytest.raises(InputError, match="vertices has nulls"):
+        vertices_of(pa.table({"pid": [1, 2, 3], "node": [1, None, 2]}))
     with pytest.raises(InputError, match="integers in some columns"):
         vertices_of(pa.table({"name": ["c"], "node": ["a"]}))
 
