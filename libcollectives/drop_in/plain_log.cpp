@@ -8,7 +8,6 @@ namespace core {
 
 void configure_logging(int /*rank*/, LogLevel /*level*/) {}
 void log_info(std::string_view /*line*/) {}
-void log_debug(std::string_view /*line*/) {}
 
 void log_warning(std::string_view line) {
   std::fprintf(stderr, "superstep: %.*s\n", static_cast<int>(line.size()), line.data());

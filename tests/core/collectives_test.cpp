@@ -12,6 +12,7 @@
 
 #include <gtest/gtest.h>
 
+#include "mpi/sparse_exchange.hpp"
 #include "support/world.hpp"
 
 namespace core {
@@ -214,7 +215,11 @@ TEST_P(Collectives, ExchangeBlocks) {
       for (std::size_t i = 0; i < to_send[peer]; ++i) send.push_back(byte_of(self(), peer, i));
     }
     if (GetParam() < 64 && GetParam() != 0 && scale > 100) continue; // a message a byte
-    exchange_blocks(world(), send.data(), to_send, received, counts);
+    counts.set_blocks(to_send);
+    detail::exchange_sparse(world(), send.data(), 1, counts, [&](std::size_t bytes) {
+      received.resize(bytes);
+      return received.data();
+    });
     std::size_t wrong = 0, expected_total = 0;
     for (std::size_t peer = 0; peer < ranks(); ++peer) {
       ASSERT_EQ(counts.receive_counts[peer], count(peer, self())) << "scale " << scale << ", from " << peer;

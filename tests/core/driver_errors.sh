@@ -15,7 +15,7 @@ expect() {
   shift 2
   output=$("${launcher[@]}" "$probe" "$how" 2>&1 </dev/null)
   status=$?
-  ours=$(grep -E '^(\[rank [0-9]+\] )?(probe: error: |information|details|warning: )' <<<"$output" | sort)
+  ours=$(grep -E '^(\[rank [0-9]+\] )?(probe: error: |information|warning: )' <<<"$output" | sort)
   wanted=$(printf '%s\n' "$@" | sed '/^$/d' | sort)
   if [ "$status" -ne "$code" ] || [ "$ours" != "$wanted" ]; then
     echo "FAILED: $how on $ranks ranks: exit code $status (expected $code), our lines:"

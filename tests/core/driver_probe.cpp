@@ -48,7 +48,6 @@ core::ExitCode end_as_told(const core::Communicator& world, int argc, char** arg
   }
   if (how == "log") {
     core::log_info("information");
-    core::log_debug("details");
     core::log_warning("warning: careful");
   }
   return core::ExitCode::success;

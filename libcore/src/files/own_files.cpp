@@ -118,10 +118,6 @@ void claim_file(const std::string& path) {
   adopt_file(path);
 }
 
-void seal_file(const std::string& path) {
-  if (retry_rename(working_marker(path), result_marker(path)) != 0) throw_system("write", path, errno);
-}
-
 bool is_real_folder(const std::string& path) {
   const std::optional<struct stat> status = entry_status(path);
   return status && S_ISDIR(status->st_mode);

@@ -18,7 +18,6 @@
 #include "core/mpi/traffic.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
-#include "mpi/sparse_exchange.hpp"
 #include "mpi/wait_marks.hpp"
 
 namespace core {
@@ -233,15 +232,6 @@ void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_
     if (least != nullptr) *least = std::min(*least, incoming[words * peer + 2]);
   }
   fits_int = fits_on_all_ranks(comm, *this);
-}
-
-void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<const std::size_t> counts_to_send,
-                     std::vector<std::byte>& received, ExchangeCounts& counts) {
-  counts.set_blocks(counts_to_send);
-  detail::exchange_sparse(comm, send, 1, counts, [&](std::size_t bytes) {
-    if (received.size() < bytes) received.resize(bytes);
-    return received.data();
-  });
 }
 
 void barrier(const Communicator& comm) {

@@ -36,17 +36,11 @@ void write(spdlog::level::level_enum level, std::string_view line) {
 
 void configure_logging(int rank, LogLevel level) {
   logger().set_pattern(rank == 0 ? "%v" : fmt::format("[rank {}] %v", rank));
-  if (rank != 0 || level == LogLevel::quiet)
-    logger().set_level(spdlog::level::warn);
-  else
-    logger().set_level(level == LogLevel::verbose ? spdlog::level::debug : spdlog::level::info);
+  logger().set_level(rank != 0 || level == LogLevel::quiet ? spdlog::level::warn : spdlog::level::info);
 }
 
 void log_info(std::string_view line) {
   write(spdlog::level::info, line);
-}
-void log_debug(std::string_view line) {
-  write(spdlog::level::debug, line);
 }
 void redirect_warnings(void (*receiver)(std::string_view line)) {
   warning_receiver = receiver;

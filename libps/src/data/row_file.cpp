@@ -217,13 +217,6 @@ void RowFile<T>::gather(std::span<const std::size_t> rows, Examples<T>& into) {
   rescaling_.apply(into, into.labels.size() - rows.size());
 }
 
-template <class T>
-void RowFile<T>::read_ahead(std::size_t first, std::size_t count) {
-  offsets_.clear();
-  find_offsets({first, count}, offsets_);
-  rows_.read_ahead(offsets_.front(), offsets_.back() - offsets_.front());
-}
-
 template class RowFile<float>;
 template class RowFile<double>;
 

@@ -35,8 +35,6 @@ class RowFile {
   void gather(std::span<const std::size_t> rows, Examples<T>& into);
   /// Reads these rows into memory, as far as they fit, in the place of those before.
   void hold(std::span<const detail::RowRun> runs);
-  /// These rows will be read soon.
-  void read_ahead(std::size_t first, std::size_t count);
 
   // What is known only when the whole source has been read is applied when rows are read.
   void divide_features_by(T divisor) noexcept { divisor_ = divisor; }

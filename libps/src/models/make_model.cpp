@@ -175,10 +175,6 @@ std::unique_ptr<Model<T>> make_transformer(const ModelOptions& options) {
 
 } // namespace
 
-std::span<const std::string_view> model_kinds() noexcept {
-  return kKinds;
-}
-
 bool is_linear_model(std::string_view kind) noexcept {
   return kind == "ridge" || kind == "logistic" || kind == "softmax";
 }

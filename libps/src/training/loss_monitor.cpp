@@ -18,16 +18,6 @@ constexpr double kHopeless = 1e6;     // times the first loss
 
 } // namespace
 
-template <class T>
-Evaluation evaluate_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples) {
-  return TrainedModel<T>(model, parameters).evaluate(examples);
-}
-
-template <class T>
-std::vector<T> predict_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples) {
-  return TrainedModel<T>(model, parameters).predict(examples, 0, examples.rows);
-}
-
 bool has_diverged(double loss, double loss_at_start) noexcept {
   constexpr double kTiny = 1e-300; // of a run that begins without a loss
   return !std::isfinite(loss) || loss > kHopeless * std::max(loss_at_start, kTiny);
@@ -78,7 +68,7 @@ template <class T>
 void LossMonitor<T>::look(std::uint64_t version, std::uint64_t gradients, std::span<const T> parameters,
                           double reading) {
   const core::Stopwatch evaluating;
-  const Evaluation found = evaluate_all(*model_, parameters, *sample_);
+  const Evaluation found = TrainedModel<T>(*model_, parameters).evaluate(*sample_);
   const double cost = evaluating.seconds();
   record(version, gradients, found, cost);
   last_cost_ += reading;
@@ -102,10 +92,6 @@ void LossMonitor<T>::count(std::uint64_t gradients) {
   since_counted_.lap();
 }
 
-template Evaluation evaluate_all(Model<float>&, std::span<const float>, const Examples<float>&);
-template Evaluation evaluate_all(Model<double>&, std::span<const double>, const Examples<double>&);
-template std::vector<float> predict_all(Model<float>&, std::span<const float>, const Examples<float>&);
-template std::vector<double> predict_all(Model<double>&, std::span<const double>, const Examples<double>&);
 template class LossMonitor<float>;
 template class LossMonitor<double>;
 

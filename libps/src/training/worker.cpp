@@ -31,13 +31,6 @@ void shuffle(std::span<std::size_t> items, core::CounterRandom random) {
   for (std::size_t left = items.size(); left > 1; --left) std::swap(items[left - 1], items[random.below(left)]);
 }
 
-TrainingOptions options_of_batches(std::size_t batch, std::uint64_t seed) {
-  TrainingOptions options;
-  options.batch = batch;
-  options.seed = seed;
-  return options;
-}
-
 } // namespace
 
 void check_pace(const PaceOptions& options, std::size_t workers) {
@@ -108,9 +101,6 @@ std::size_t HeldOutRows::other_row(std::size_t index) const noexcept {
   return index + group + (place >= place_in(group) ? 1 : 0);
 }
 
-BatchSchedule::BatchSchedule(std::size_t rows, std::size_t batch, std::uint64_t seed, std::size_t worker)
-    : BatchSchedule(rows, options_of_batches(batch, seed), worker) {}
-
 BatchSchedule::BatchSchedule(std::size_t rows, const TrainingOptions& options, std::size_t worker)
     : seed_(options.seed),
       worker_(worker),
@@ -131,13 +121,10 @@ void BatchSchedule::shuffle_window(std::size_t window) {
   const std::size_t missing = blocks_.size() * kBlockRows - rows_; // of the short block
   const std::size_t gap = (short_block_at_ + 1) * kBlockRows - missing, first = window * window_rows_;
   order_.clear();
-  entered_.clear();
   entered_rows_.clear();
   for (std::size_t i = first; i < std::min(rows_, first + window_rows_); ++i) {
     const std::size_t place = i < gap ? i : i + missing;
     order_.push_back(held_out_.other_row(blocks_[place / kBlockRows] * kBlockRows + place % kBlockRows));
-    const std::size_t block = order_.back() / kBlockRows;
-    if (entered_.empty() || entered_.back() != block) entered_.push_back(block);
     if (i == first || place % kBlockRows == 0) entered_rows_.push_back({order_.back(), 0});
     entered_rows_.back().count = order_.back() + 1 - entered_rows_.back().first;
   }
@@ -146,7 +133,6 @@ void BatchSchedule::shuffle_window(std::size_t window) {
 }
 
 std::span<const std::size_t> BatchSchedule::rows_of(std::uint64_t step) {
-  entered_.clear();
   entered_rows_.clear();
   core::interruption_point();
   std::uint64_t position = step * batch_.size();
@@ -163,21 +149,11 @@ std::span<const std::size_t> BatchSchedule::rows_of(std::uint64_t step) {
 }
 
 template <class T>
-void read_ahead(const Examples<T>& share, std::span<const std::size_t> blocks) {
-  for (const std::size_t block : blocks) {
-    const std::size_t first = block * BatchSchedule::kBlockRows;
-    share.file->read_ahead(first, std::min(BatchSchedule::kBlockRows, share.rows - first));
-  }
-}
-
-template <class T>
 void detail::hold_rows(const Examples<T>& share, std::span<const RowRun> rows) {
   share.file->hold(rows);
 }
 
 template void detail::hold_rows(const Examples<float>&, std::span<const RowRun>);
 template void detail::hold_rows(const Examples<double>&, std::span<const RowRun>);
-template void read_ahead(const Examples<float>&, std::span<const std::size_t>);
-template void read_ahead(const Examples<double>&, std::span<const std::size_t>);
 
 } // namespace ps

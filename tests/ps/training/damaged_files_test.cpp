@@ -108,7 +108,7 @@ void apply(const std::string& path, const StoredModel& stored) {
   rows.features = stored.options.shape.features;
   rows.dense.resize(rows.rows * rows.features);
   rows.labels.resize(rows.rows);
-  EXPECT_EQ(predict_all<T>(*model, parameters, rows).size(), rows.rows * model->outputs());
+  EXPECT_EQ(TrainedModel<T>(*model, parameters).predict(rows, 0, rows.rows).size(), rows.rows * model->outputs());
 }
 
 TEST(DamagedFiles, random_models) {

@@ -57,15 +57,16 @@ TEST(StreamedRows, AreThoseInMemory) {
 }
 
 TEST(StreamedRows, ALargeShareIsShuffledByBlocks) {
-  constexpr std::size_t kWindow = BatchSchedule::kWindowRows, kBlock = BatchSchedule::kBlockRows;
+  constexpr std::size_t kBlock = BatchSchedule::kBlockRows, kWindow = 64 * kBlock;
   constexpr std::size_t kShare = 3 * kWindow + 100;
-  BatchSchedule schedule(kShare, 1, 7, 2);
+  BatchSchedule schedule(kShare, batches_of(1, 7), 2);
   std::vector<std::size_t> all(kShare), before;
   std::iota(all.begin(), all.end(), std::size_t{0});
   for (std::size_t epoch = 0; epoch < 2; ++epoch) {
     std::vector<std::size_t> order;
     for (std::size_t i = 0; i < kShare; ++i) order.push_back(schedule.rows_of(epoch * kShare + i).front());
-    EXPECT_EQ(BatchSchedule(kShare, 1, 7, 2).rows_of(epoch * kShare + 40000).front(), order[40000]) << "as if resumed";
+    EXPECT_EQ(BatchSchedule(kShare, batches_of(1, 7), 2).rows_of(epoch * kShare + 40000).front(), order[40000])
+        << "as if resumed";
     std::set<std::size_t> of_window, of_batch;
     for (std::size_t i = 0; i < kWindow; ++i) of_window.insert(order[kWindow + i] / kBlock);
     for (std::size_t i = 0; i < 32; ++i) of_batch.insert(order[i] / kBlock);

@@ -18,6 +18,7 @@
 namespace ps {
 namespace {
 
+using testing_support::batches_of;
 using testing_support::error_of;
 using testing_support::world;
 
@@ -58,7 +59,7 @@ TEST(Roles, RefuseWhatCannotBe) {
 }
 
 TEST(BatchSchedule, EveryEpochHasEveryRowOnce) {
-  BatchSchedule schedule(10, 4, 7, 2);
+  BatchSchedule schedule(10, batches_of(4, 7), 2);
   std::vector<std::size_t> stream;
   for (std::uint64_t step = 0; step < 15; ++step) {
     const auto rows = schedule.rows_of(step);
@@ -77,11 +78,11 @@ TEST(BatchSchedule, EveryEpochHasEveryRowOnce) {
 
 TEST(BatchSchedule, DependsOnSeedWorkerAndStepAlone) {
   const auto batch = [](std::uint64_t seed, std::size_t worker, std::uint64_t step) {
-    BatchSchedule schedule(1000, 16, seed, worker);
+    BatchSchedule schedule(1000, batches_of(16, seed), worker);
     const auto rows = schedule.rows_of(step);
     return std::vector<std::size_t>(rows.begin(), rows.end());
   };
-  BatchSchedule walked(1000, 16, 3, 1);
+  BatchSchedule walked(1000, batches_of(16, 3), 1);
   for (std::uint64_t step = 0; step < 100; ++step) (void)walked.rows_of(step);
   const auto rows = walked.rows_of(61); // going back, too
   EXPECT_EQ(batch(3, 1, 61), std::vector<std::size_t>(rows.begin(), rows.end()));
@@ -90,7 +91,7 @@ TEST(BatchSchedule, DependsOnSeedWorkerAndStepAlone) {
 }
 
 TEST(BatchSchedule, ASmallShareComesRoundSeveralTimes) {
-  BatchSchedule schedule(3, 8, 1, 0);
+  BatchSchedule schedule(3, batches_of(8, 1), 0);
   std::vector<std::size_t> times(3);
   for (const std::size_t row : schedule.rows_of(0)) ++times.at(row);
   EXPECT_EQ(times[0] + times[1] + times[2], 8U);

@@ -40,6 +40,13 @@ inline TrainingOptions small_run(const std::string& strategy) {
   return options;
 }
 
+inline TrainingOptions batches_of(std::size_t rows, std::uint64_t seed) {
+  TrainingOptions options;
+  options.batch = rows;
+  options.seed = seed;
+  return options;
+}
+
 /// All of the table.
 inline std::vector<std::string> strategy_names() {
   std::vector<std::string> names;

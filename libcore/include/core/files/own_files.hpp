@@ -18,8 +18,6 @@ namespace core {
 void claim_file(const std::string& path);
 /// Marks an existing working file, whose content the caller has recognised. Throws Error.
 void adopt_file(const std::string& path);
-/// Turns a claimed file that is complete into a result. Throws Error.
-void seal_file(const std::string& path);
 
 /// The entries of a folder, sorted. A folder that is absent, a file or a link has none.
 struct FolderContent {

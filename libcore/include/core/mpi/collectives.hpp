@@ -67,8 +67,6 @@ struct ExchangeCounts {
   void set_blocks(std::span<const std::size_t> counts_to_send);
 
  private:
-  friend void exchange_blocks(const Communicator&, const std::byte*, std::span<const std::size_t>,
-                              std::vector<std::byte>&, ExchangeCounts&);
   std::vector<std::uint64_t> scratch_;
 };
 
@@ -201,13 +199,6 @@ template <Transferable T>
 void all_to_all_varying(const Communicator& comm, const T* send, T* receive, const ExchangeCounts& counts) {
   detail::all_to_all_varying(comm, send, receive, counts, datatype_of<T>(), sizeof(T));
 }
-
-/// update() and all_to_all_varying() of bytes in one: sends `counts_to_send[p]` bytes of `send` to each peer p, the
-/// blocks one behind the other. `received` grows if needed; `counts` indicates where each peer's block lies in it.
-/// Where the node's memory is used and all blocks of each rank fit into its slot, the ranks synchronise once instead of
-/// twice.
-void exchange_blocks(const Communicator& comm, const std::byte* send, std::span<const std::size_t> counts_to_send,
-                     std::vector<std::byte>& received, ExchangeCounts& counts);
 
 // Exact sums over ranks: the bits do not depend on how many ranks there are, nor on who holds which addend.
 

@@ -6,15 +6,13 @@
 
 namespace core {
 
-/// quiet: warnings and errors; normal: information as well; verbose: everything.
-enum class LogLevel { quiet, normal, verbose };
+/// quiet: warnings and errors; normal: information as well.
+enum class LogLevel { quiet, normal };
 
 /// Sets the rank prefix and the level. Local; run_driver does it for drivers.
 void configure_logging(int rank, LogLevel level);
 /// For what a user should know. Shown by rank 0, except at level quiet.
 void log_info(std::string_view line);
-/// For details. Shown by rank 0 at level verbose.
-void log_debug(std::string_view line);
 /// Shown by all ranks at every level.
 void log_warning(std::string_view line);
 /// From now on `receiver` gets the warnings, on any thread; null: standard error does again. Local.

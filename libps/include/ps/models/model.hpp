@@ -51,7 +51,7 @@ class Model {
  public:
   virtual ~Model() = default;
 
-  /// One of model_kinds(), or any other name for a model of your own.
+  /// One of the kinds below, or any other name for a model of your own.
   [[nodiscard]] virtual const std::string& kind() const noexcept = 0;
   /// The named parts that make up the parameter vector.
   [[nodiscard]] virtual std::span<const Tensor> tensors() const noexcept = 0;
@@ -78,21 +78,20 @@ class Model {
   virtual void predict(std::span<const T> parameters, const Batch<T>& batch, std::span<T> output) = 0;
 };
 
-/// The kinds of models, in the notation of their losses (libps/src/models/losses.hpp). s is the score x·w + b.
-///
-///   ridge      ½ (s - y)² per row
-///   logistic   log(1 + exp(s)) - y s
-///   softmax    one score a class; log Σ exp(s_c) - s_y
-///   mlp        dense layers with max(·, 0) between them, then as softmax
-///   cnn        conv 3x3x32, max(·, 0), pool 2x2, conv 3x3x64, max(·, 0), pool 2x2, dense 64, max(·, 0),
-///              then as softmax. Images with both sides >= 10 are convolved unpadded, smaller ones (from 4 x 4) with a
-///              ring of zeros
-///   transformer  an encoder (Vaswani et al., "Attention is all you need", 2017): embeddings of tokens and positions,
-///              layers of self-attention and of two dense layers (4 x the width between them), each with a layer norm
-///              before it and a residual connection around it, a layer norm, the mean over positions, then as softmax
-///
-/// All but cnn and transformer take sparse rows too; a row then costs its entries.
-[[nodiscard]] std::span<const std::string_view> model_kinds() noexcept;
+// The kinds of models, in the notation of their losses (libps/src/models/losses.hpp). s is the score x·w + b.
+//
+//   ridge      ½ (s - y)² per row
+//   logistic   log(1 + exp(s)) - y s
+//   softmax    one score a class; log Σ exp(s_c) - s_y
+//   mlp        dense layers with max(·, 0) between them, then as softmax
+//   cnn        conv 3x3x32, max(·, 0), pool 2x2, conv 3x3x64, max(·, 0), pool 2x2, dense 64, max(·, 0),
+//              then as softmax. Images with both sides >= 10 are convolved unpadded, smaller ones (from 4 x 4) with a
+//              ring of zeros
+//   transformer  an encoder (Vaswani et al., "Attention is all you need", 2017): embeddings of tokens and positions,
+//              layers of self-attention and of two dense layers (4 x the width between them), each with a layer norm
+//              before it and a residual connection around it, a layer norm, the mean over positions, then as softmax
+//
+// All but cnn and transformer take sparse rows too; a row then costs its entries.
 
 /// Scores are x·W + b, parameters W (features x outputs) and then b, start values 0: ridge, logistic, softmax. Local.
 [[nodiscard]] bool is_linear_model(std::string_view kind) noexcept;

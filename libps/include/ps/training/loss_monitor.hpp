@@ -21,14 +21,6 @@ struct LossPoint {
   double loss = 0;             ///< mean over the rows of the sample
 };
 
-/// Summed over all rows, taken a few hundred at a time so that the layers of a network stay small. Local.
-template <class T>
-[[nodiscard]] Evaluation evaluate_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples);
-
-/// What the model predicts for each row: rows x outputs() numbers. Local.
-template <class T>
-[[nodiscard]] std::vector<T> predict_all(Model<T>& model, std::span<const T> parameters, const Examples<T>& examples);
-
 /// What it means that a run has diverged: its loss is not finite, or more than a million times that of the start values
 /// on the same rows. Local.
 [[nodiscard]] bool has_diverged(double loss, double loss_at_start) noexcept;

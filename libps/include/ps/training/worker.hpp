@@ -27,9 +27,10 @@ namespace ps {
 // gap, so every batch has the same number of rows and a batch may straddle two epochs. A share smaller than a batch
 // just comes round several times.
 //
-// A share of more than kWindowRows rows is shuffled by blocks, so that it can be streamed from disk: an epoch takes the
-// blocks of kBlockRows consecutive rows in a random order, and shuffles the rows of each window of that sequence (Xu et
-// al., "In-database machine learning with CorgiPile", SIGMOD 2022). The order is the same for rows in memory.
+// A share of more than TrainingOptions::shuffled_blocks blocks is shuffled by blocks, so that it can be streamed from
+// disk: an epoch takes the blocks of kBlockRows consecutive rows in a random order, and shuffles the rows of each window
+// of that sequence (Xu et al., "In-database machine learning with CorgiPile", SIGMOD 2022). The order is the same for
+// rows in memory.
 
 /// The rows of a share that are not trained on: a random one of each TrainingOptions::hold_out_one_in consecutive ones.
 /// All functions are local.
@@ -55,19 +56,15 @@ class HeldOutRows {
 /// All functions are local.
 class BatchSchedule {
  public:
-  static constexpr std::size_t kBlockRows = 256;              ///< rows that are read from disk together
-  static constexpr std::size_t kWindowRows = 64 * kBlockRows; ///< rows that are shuffled together by default
+  static constexpr std::size_t kBlockRows = 256; ///< rows that are read from disk together
 
-  /// `rows` of the worker's share, at least 1; `batch` of a gradient.
-  BatchSchedule(std::size_t rows, std::size_t batch, std::uint64_t seed, std::size_t worker);
-  /// With the batch, seed, window and held-out rows of `options`.
+  /// `rows` of the worker's share, at least 1. It takes the batch, seed, window and held-out rows of `options`.
   BatchSchedule(std::size_t rows, const TrainingOptions& options, std::size_t worker);
 
   /// The rows of the share for gradient `step`, valid until the next call.
   [[nodiscard]] std::span<const std::size_t> rows_of(std::uint64_t step);
-  /// The blocks of the window that the last rows_of() has entered; none if it has stayed in its window.
-  [[nodiscard]] std::span<const std::size_t> entered_blocks() const noexcept { return entered_; }
-  /// The rows of that window, with the held-out ones between them.
+  /// The rows of the window that the last rows_of() has entered, with the held-out ones between them; none if it has
+  /// stayed in its window.
   [[nodiscard]] std::span<const detail::RowRun> entered_rows() const noexcept { return entered_rows_; }
 
  private:
@@ -77,15 +74,11 @@ class BatchSchedule {
   std::uint64_t seed_, worker_;
   HeldOutRows held_out_;
   std::size_t rows_, window_rows_;                            // without those
-  std::vector<std::size_t> blocks_, order_, batch_, entered_; // order_: the rows of one window
+  std::vector<std::size_t> blocks_, order_, batch_;           // order_: the rows of one window
   std::vector<detail::RowRun> entered_rows_;
   std::size_t window_ = 0, short_block_at_ = 0;                     // the place in blocks_ of the share's last block
   std::uint64_t epoch_ = std::numeric_limits<std::uint64_t>::max(); // that blocks_ and order_ are of
 };
-
-/// Asks the operating system to read these blocks of a share on disk in the background. Local.
-template <class T>
-void read_ahead(const Examples<T>& share, std::span<const std::size_t> blocks);
 
 namespace detail {
 /// Reads these rows of a share on disk into memory, as far as they fit. Local.
