@@ -122,7 +122,7 @@ class Trainer {
   const Dataset<T>* data_;
   TrainingJob* job_;
   TrainingCheckpoints* checkpoints_ = nullptr;
-  GradientChecks<T> checks_;
+  std::unique_ptr<GradientChecks<T>> checks_;
   std::vector<Worker<T>> workers_;
   LossMonitor<T> monitor_;
   Measurements measured_;

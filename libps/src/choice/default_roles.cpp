@@ -11,6 +11,7 @@
 #include "core/error.hpp"
 #include "core/run/option_name.hpp"
 #include "ps/consistency/strategy.hpp"
+#include "ps/training/worker.hpp"
 #include "strategies/capabilities.hpp"
 
 namespace ps::detail {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/mpi/waiting.hpp"
+#include "ps/training/worker.hpp"
 
 namespace ps {
 namespace {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/random.hpp"
+#include "ps/training/worker.hpp"
 #include "training/state_tables.hpp"
 
 namespace ps {

@@ -15,6 +15,7 @@
 #include "core/clock.hpp"
 #include "core/mpi/request.hpp"
 #include "ps/consistency/strategy.hpp"
+#include "ps/training/worker.hpp"
 
 namespace ps {
 

@@ -3,6 +3,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "ps/training/training_job.hpp"
+#include "ps/training/worker.hpp"
 
 namespace ps {
 

@@ -17,6 +17,7 @@
 
 #include "decentralised/mixing.hpp"
 #include "ps/consistency/strategy.hpp"
+#include "ps/training/worker.hpp"
 #include "training/state_tables.hpp"
 
 namespace ps {

@@ -28,6 +28,7 @@
 #include "federated/round_sum.hpp"
 #include "federated/secret_random.hpp"
 #include "ps/federated/accountant.hpp"
+#include "ps/training/worker.hpp"
 #include "training/state_tables.hpp"
 
 namespace ps {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "parallel/stage_passes.hpp"
+#include "ps/training/worker.hpp"
 
 namespace ps {
 

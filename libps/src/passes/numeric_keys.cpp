@@ -6,6 +6,7 @@
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "ps/training/worker.hpp"
 
 namespace ps::detail {
 namespace {

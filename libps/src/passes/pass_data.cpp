@@ -11,6 +11,7 @@
 #include "passes/numeric_keys.hpp"
 #include "ps/error.hpp"
 #include "ps/models/sparse_model.hpp"
+#include "ps/training/worker.hpp"
 
 namespace ps::detail {
 namespace {

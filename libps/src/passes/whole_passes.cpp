@@ -20,6 +20,7 @@
 #include "passes/sharded_weights.hpp"
 #include "ps/models/sparse_model.hpp"
 #include "ps/training/training_job.hpp"
+#include "ps/training/worker.hpp"
 
 namespace ps::detail {
 namespace {

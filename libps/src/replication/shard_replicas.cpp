@@ -9,6 +9,7 @@
 
 #include "core/mpi/copy_placement.hpp"
 #include "core/run/log.hpp"
+#include "ps/training/worker.hpp"
 #include "training/state_tables.hpp"
 
 namespace ps {

@@ -23,6 +23,7 @@
 #include "core/mpi/request.hpp"
 #include "parallel/model_parallel.hpp"
 #include "ps/table/shard_map.hpp"
+#include "ps/training/worker.hpp"
 #include "ps/update/update_rule.hpp"
 #include "training/state_tables.hpp"
 

@@ -10,6 +10,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "ps/error.hpp"
+#include "ps/training/worker.hpp"
 #include "training/state_tables.hpp"
 
 namespace ps {

@@ -11,6 +11,7 @@
 #include "core/mpi/waiting.hpp"
 #include "given_gradients.hpp"
 #include "ps/consistency/strategy.hpp"
+#include "ps/training/worker.hpp"
 #include "rounds_wanted.hpp"
 
 namespace ps {

@@ -19,6 +19,7 @@
 #include "early_stopping.hpp"
 #include "job_events.hpp"
 #include "ps/error.hpp"
+#include "ps/training/worker.hpp"
 #include "run/served_windows.hpp"
 #include "starting_point.hpp"
 #include "traffic_count.hpp"
@@ -102,8 +103,8 @@ Trainer<T>::Trainer(const core::Communicator& comm, const Roles& roles, const Tr
       steps_per_round_(steps_per_round(options)),
       data_(&data),
       job_(job),
-      checks_(comm, roles, options, model, job),
-      workers_(make_workers(comm, roles, options_, data, checks_)),
+      checks_(std::make_unique<GradientChecks<T>>(comm, roles, options, model, job)),
+      workers_(make_workers(comm, roles, options_, data, *checks_)),
       monitor_(model, sample, options_),
       measured_(roles.workers()) {
   core::detail::make_served_windows(comm, [&](core::WindowUse windows) {
@@ -125,7 +126,7 @@ void Trainer<T>::make_strategy_anew() {
     strategy_.reset();
     measured_ = Measurements(roles_->workers());
     strategy_ = make_strategy(TrainingSite<T>{*comm_, *roles_, options_, *model_, workers_, monitor_, measured_, *data_,
-                                              checks_, job_, board_.get(), windows});
+                                              *checks_, job_, board_.get(), windows});
   });
 }
 
@@ -134,7 +135,7 @@ Trainer<T>::~Trainer() {
   // Also after a run that is complete: a rank may die while the results are written.
   if (job_ == nullptr || !has_state_ || !core::survives_failures()) return;
   SurvivingState state = strategy_->surviving_state();
-  state.usable = state.usable && !checks_.has_finding();
+  state.usable = state.usable && !checks_->has_finding();
   job_->keep({std::move(state), measured_, monitor_.seconds(), monitor_.curve(), corruptions_, resumed_from_,
               stopping_ ? stopping_->state() : nullptr});
 }
@@ -150,7 +151,7 @@ TrainingReport Trainer<T>::run(TrainingCheckpoints* checkpoints) {
     resume();
   while (!train(signals ? &CheckpointTimer::expired_or_signalled : nullptr)) roll_back();
   signals.reset();
-  checks_.warn_of_unused_flips();
+  checks_->warn_of_unused_flips();
   return make_report();
 }
 
@@ -236,7 +237,7 @@ void Trainer<T>::recover() {
   const StateSource source = point->source;
   begin_at(std::move(*point));
   const std::uint64_t step = std::min(rounds_ * steps_per_round_, options_.gradients);
-  checks_.drop_flips_before(step);
+  checks_->drop_flips_before(step);
   const std::string line = job_->recovered(source, step, lost);
   if (!board_) return;
   options_.observer->begin(monitor_.curve(), std::nullopt);
@@ -251,7 +252,7 @@ void Trainer<T>::roll_back() {
     error.set_rank(0); // all ranks know
     throw error;
   }
-  checks_.forget_finding();
+  checks_->forget_finding();
   make_strategy_anew();
   begin_at(last_checkpoint(true));
   if (comm_->rank() != 0) return;
@@ -388,7 +389,7 @@ bool Trainer<T>::train_until(std::uint64_t rounds, StopAsked stop_asked) {
   const TrafficCount traffic(measured_);
   strategy_->train(rounds, stop_asked);
   rounds_ = core::all_reduce_value(*comm_, strategy_->rounds_done(), core::Reduce::max);
-  const std::string finding = checks_.agree_on_finding();
+  const std::string finding = checks_->agree_on_finding();
   if (!finding.empty()) corruptions_.push_back(finding);
   return finding.empty();
 }

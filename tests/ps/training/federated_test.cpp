@@ -8,6 +8,7 @@
 #include "federated/participation.hpp"
 #include "federated/secure_aggregation.hpp"
 #include "ps/federated/accountant.hpp"
+#include "ps/training/worker.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

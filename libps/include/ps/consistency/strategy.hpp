@@ -29,9 +29,14 @@
 #include "ps/training/surviving_state.hpp"
 #include "ps/training/training_observer.hpp"
 #include "ps/training/training_options.hpp"
-#include "ps/training/worker.hpp"
 
 namespace ps {
+
+template <class T>
+class Worker; // ps/training/worker.hpp, which also brings the next
+template <class T>
+class GradientChecks;
+class TrainingJob;
 
 /// Returns true when this rank has been asked to stop, for example by a signal. Called in every turn of the training
 /// loop. Local.
