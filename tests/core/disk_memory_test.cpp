@@ -37,10 +37,10 @@ std::uint64_t resident_bytes() {
 
 // The first: a process has one directory.
 TEST(DiskMemory, RefusesADirectoryInMemory) {
-  EXPECT_EQ(test::message_of([] { limit_resident_memory(kMebi, "/absent"); }),
+  EXPECT_EQ(test::message_of([] { detail::choose_large_files_directory("/absent"); }),
             "cannot keep temporary files in /absent: No such file or directory");
   if (!std::filesystem::is_directory("/dev/shm")) GTEST_SKIP() << "there is no file system in memory here";
-  EXPECT_EQ(test::message_of([] { limit_resident_memory(kMebi, "/dev/shm"); }),
+  EXPECT_EQ(test::message_of([] { detail::choose_large_files_directory("/dev/shm"); }),
             "/dev/shm is in memory, not on a disk: set TMPDIR to a directory that is");
 }
 
@@ -48,10 +48,11 @@ TEST(DiskMemory, KeepsAProcessWithinItsLimit) {
   const Communicator world = Communicator::world();
   const test::TemporaryDirectory directory(world);
   const std::uint64_t before = resident_bytes(), limit = before + 96 * kMebi;
-  limit_resident_memory(limit, directory.path());
+  detail::choose_large_files_directory(directory.path());
+  detail::set_memory_limit(limit, true);
   UntouchedVector<std::uint64_t> large;
   {
-    const AllocateOnDisk on_disk;
+    const detail::OnDiskIfShort on_disk;
     large.resize(512 * kMebi / sizeof(std::uint64_t));
   }
   std::uint64_t most = 0;

@@ -37,11 +37,11 @@ TEST(TableRecord, FieldsAreTakenInPlace) {
   const RecordGrammar grammar(',');
   std::string_view field;
   std::string scratch;
-  const char* p = grammar.take_field(line.data(), field, scratch);
+  const char* p = grammar.take_field(line.data(), nullptr, field, scratch);
   EXPECT_EQ(field.data(), line.data());
   EXPECT_EQ(field, "12");
   ASSERT_EQ(*p, ',');
-  p = grammar.take_field(p + 1, field, scratch);
+  p = grammar.take_field(p + 1, nullptr, field, scratch);
   EXPECT_EQ(field, "3");
   EXPECT_TRUE(ends_line(*p));
 }

@@ -48,7 +48,7 @@ TEST_P(Windows, PutAndGet) {
   window.flush_all();
   EXPECT_EQ(theirs, mine);
   std::fill(theirs.begin(), theirs.end(), -1);
-  std::vector<Request> requests = window.start_get(theirs, next, kCount / 4);
+  std::vector<Request> requests = window.start_atomic_get(theirs, next, kCount / 4);
   wait_all(requests);
   EXPECT_EQ(theirs, mine);
   barrier(world());

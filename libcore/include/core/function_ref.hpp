@@ -31,10 +31,4 @@ class FunctionRef<Result(Arguments...)> {
   Result (*call_)(const void*, Arguments...);
 };
 
-/// An object that a FunctionRef with these arguments can refer to.
-template <class Callable, class... Arguments>
-concept ConstCallable = std::is_class_v<Callable> && requires(const Callable& callable, Arguments... arguments) {
-  callable(arguments...);
-};
-
 } // namespace core

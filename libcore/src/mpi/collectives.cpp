@@ -202,10 +202,6 @@ void ExchangeCounts::set_blocks(std::span<const std::size_t> counts_to_send) {
   }
 }
 
-void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_t> counts_to_send) {
-  update(comm, counts_to_send, nullptr);
-}
-
 void ExchangeCounts::update(const Communicator& comm, std::span<const std::size_t> counts_to_send,
                             std::uint64_t* least) {
   const std::size_t size = size_of(comm), words = least != nullptr ? 3 : 2;

@@ -152,24 +152,6 @@ void RawWindow::fetch_and_op(const void* value, void* previous, MPI_Datatype typ
             "MPI_Fetch_and_op");
 }
 
-std::vector<Request> RawWindow::start_get(void* data, std::size_t count, MPI_Datatype type, int target,
-                                          std::size_t offset) {
-  if (messages_) {
-    get(data, count, type, target, offset);
-    flush_local(target);
-    return {};
-  }
-  std::vector<Request> requests;
-  count_transfer(count, target);
-  for_each_transfer(count, element_bytes_, offset, [&](std::size_t at, int length, MPI_Aint displacement) {
-    MPI_Request request = MPI_REQUEST_NULL;
-    check_mpi(MPI_Rget(advance(data, at), length, type, target, displacement, length, type, handle_, &request),
-              "MPI_Rget");
-    requests.push_back(Request::adopt(request));
-  });
-  return requests;
-}
-
 std::vector<Request> RawWindow::start_accumulate(const void* data, std::size_t count, MPI_Datatype type, int target,
                                                  std::size_t offset, RmaOperation operation) {
   if (messages_) {

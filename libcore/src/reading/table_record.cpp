@@ -36,10 +36,6 @@ const char* RecordGrammar::skip_margin(const char* p) const noexcept {
   return p;
 }
 
-const char* RecordGrammar::take_field(const char* p, std::string_view& field, std::string& scratch) const {
-  return take_field(p, nullptr, field, scratch);
-}
-
 const char* RecordGrammar::take_field(const char* p, const char* end, std::string_view& field,
                                       std::string& scratch) const {
   const char* const first = skip_margin(p);

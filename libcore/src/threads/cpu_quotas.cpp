@@ -53,12 +53,6 @@ CpuQuota slurm_quota() {
 
 } // namespace
 
-std::optional<double> control_group_cores(const std::string& root) {
-  const std::vector<CpuQuota> quotas = control_group_quotas(root);
-  if (quotas.empty()) return std::nullopt;
-  return std::ranges::min(quotas, {}, &CpuQuota::cores).cores;
-}
-
 CpuQuotas cpu_quotas(const std::string& root) {
   std::vector<CpuQuota> all = control_group_quotas(root);
   if (const CpuQuota of_slurm = slurm_quota(); of_slurm.cores >= 1) all.push_back(of_slurm);

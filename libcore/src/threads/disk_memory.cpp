@@ -6,11 +6,6 @@
 
 namespace core {
 
-void limit_resident_memory(std::uint64_t bytes, const std::string& directory) {
-  detail::choose_large_files_directory(directory);
-  detail::set_memory_limit(bytes, true);
-}
-
 void end_memory_limit() {
   detail::set_memory_limit(detail::kNoLimit, false);
   detail::choose_large_files_directory("");

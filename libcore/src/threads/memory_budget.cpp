@@ -36,7 +36,6 @@ using BudgetClock = std::chrono::steady_clock;
 constexpr std::uint64_t kMebibyte = std::uint64_t{1} << 20;
 
 thread_local int reserving_scopes = 0, scopes_on_disk_if_short = 0;
-std::atomic<int> scopes_on_disk{0}; // of AllocateOnDisk
 
 // Read without the budget's mutex.
 std::atomic<std::uint64_t> limit_bytes{kNoLimit}, expected_need{0};
@@ -212,13 +211,6 @@ void keep_memory_limit() {
   });
 }
 
-AllocateOnDisk::AllocateOnDisk() noexcept {
-  ++scopes_on_disk;
-}
-AllocateOnDisk::~AllocateOnDisk() {
-  if (--scopes_on_disk == 0) with_budget([](Budget& b) { b.arrays.expect_reading(); });
-}
-
 namespace detail {
 
 void set_memory_limit(std::uint64_t bytes, bool stated, void (*warn)(std::string_view line)) {
@@ -302,11 +294,8 @@ bool hold_block(const void* block) noexcept {
 
 void* map_on_disk(std::size_t bytes) {
   if (limit_bytes == kNoLimit) return nullptr;
-  if (scopes_on_disk != 0)
-    use_disk();
-  else if (reserving_scopes == 0)
-    make_room(bytes);
-  if (!is_short || scopes_on_disk + scopes_on_disk_if_short == 0) return nullptr;
+  if (reserving_scopes == 0) make_room(bytes);
+  if (!is_short || scopes_on_disk_if_short == 0) return nullptr;
   return with_budget([&](Budget& b) { return b.arrays.make_on_disk(bytes); });
 }
 

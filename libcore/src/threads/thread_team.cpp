@@ -110,12 +110,7 @@ bool ThreadTeam::spins() const noexcept {
 }
 
 void ThreadTeam::for_blocks(std::size_t count, std::size_t block,
-                            const std::function<void(int, std::size_t, std::size_t)>& body) {
-  share_blocks(count, block, body);
-}
-
-void ThreadTeam::share_blocks(std::size_t count, std::size_t block,
-                              FunctionRef<void(int, std::size_t, std::size_t)> body) {
+                            FunctionRef<void(int, std::size_t, std::size_t)> body) {
   if (block == 0) throw Error("for_blocks() needs blocks of at least one number");
   std::atomic<std::size_t> next{0};
   const auto work = [&](int thread) {
@@ -134,11 +129,7 @@ void ThreadTeam::observe(Observer observer) {
   if (state_) state_->observer = std::move(observer);
 }
 
-void ThreadTeam::run(const std::function<void(int thread)>& work) {
-  run_on_all(work);
-}
-
-void ThreadTeam::run_on_all(FunctionRef<void(int)> work) {
+void ThreadTeam::run(FunctionRef<void(int)> work) {
   interruption_point();
   if (size_ == 1) {
     work(0);

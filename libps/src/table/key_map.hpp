@@ -15,17 +15,13 @@ namespace ps {
 class KeyMap {
  public:
   /// At least one server.
-  KeyMap(std::uint64_t largest_key, std::size_t servers) : largest_key_(largest_key) {
+  KeyMap(std::uint64_t largest_key, std::size_t servers) {
     // The number of keys can be 2^64, one more than fits into 64 bits.
     const core::Uint128 keys = core::Uint128{largest_key} + 1;
     for (std::size_t server = 0; server < servers; ++server)
       begins_.push_back(static_cast<std::uint64_t>((keys * server + servers - 1) / servers));
   }
 
-  /// Number of ranges, empty ones included.
-  [[nodiscard]] std::size_t servers() const noexcept { return begins_.size(); }
-  /// The end of the key space, itself a valid key.
-  [[nodiscard]] std::uint64_t largest_key() const noexcept { return largest_key_; }
   /// The first key of a server's range; a range that begins where the next one does, or beyond the largest key, is
   /// empty.
   [[nodiscard]] std::uint64_t begin(std::size_t server) const noexcept { return begins_[server]; }
@@ -35,7 +31,6 @@ class KeyMap {
   }
 
  private:
-  std::uint64_t largest_key_;
   std::vector<std::uint64_t> begins_;
 };
 

@@ -33,7 +33,7 @@ LossMonitor<T>::LossMonitor(Model<T>& model, const Examples<T>& sample, const Tr
       judges_divergence_(options.strategy != "federated" || options.federated.privacy.noise_multiplier == 0) {}
 
 template <class T>
-void LossMonitor<T>::reset(std::vector<Point> curve_before) {
+void LossMonitor<T>::reset(std::vector<LossPoint> curve_before) {
   curve_ = std::move(curve_before);
   last_version_.reset();
   reached_.reset();
@@ -76,7 +76,8 @@ void LossMonitor<T>::look(std::uint64_t version, std::uint64_t gradients, std::s
 
 template <class T>
 void LossMonitor<T>::record(std::uint64_t version, std::uint64_t gradients, const Evaluation& found, double cost) {
-  const Point point{std::max(before_, seconds() - cost), gradients, found.loss_sum / static_cast<double>(found.rows)};
+  const LossPoint point{std::max(before_, seconds() - cost), gradients,
+                        found.loss_sum / static_cast<double>(found.rows)};
   curve_.push_back(point);
   diverged_ = judges_divergence_ && has_diverged(point.loss, curve_.front().loss);
   if (target_ && point.loss <= *target_) reached_ = point;

@@ -59,9 +59,8 @@ struct ExchangeCounts {
   static constexpr std::size_t kUnknown = std::numeric_limits<std::size_t>::max(); ///< for `grand_total`
 
   /// Learns the receive counts from the peers (one MPI_Alltoall). Collective. Reuses this object's storage.
-  void update(const Communicator& comm, std::span<const std::size_t> counts_to_send);
-  /// The same; in that call `least` becomes the smallest of the ranks' values. Null on all ranks or none. Collective.
-  void update(const Communicator& comm, std::span<const std::size_t> counts_to_send, std::uint64_t* least);
+  /// In that call `least`, which is null on all ranks or none, becomes the smallest of the ranks' values.
+  void update(const Communicator& comm, std::span<const std::size_t> counts_to_send, std::uint64_t* least = nullptr);
 
   /// What this rank sends, one block behind the other. Local.
   void set_blocks(std::span<const std::size_t> counts_to_send);

@@ -71,7 +71,6 @@ class RawWindow {
                       std::size_t offset, RmaOperation operation);
   void fetch_and_op(const void* value, void* previous, MPI_Datatype type, int target, std::size_t offset,
                     RmaOperation operation);
-  std::vector<Request> start_get(void* data, std::size_t count, MPI_Datatype type, int target, std::size_t offset);
   std::vector<Request> start_accumulate(const void* data, std::size_t count, MPI_Datatype type, int target,
                                         std::size_t offset, RmaOperation operation);
   std::vector<Request> start_get_accumulate(void* previous, std::size_t count, MPI_Datatype type, int target,
@@ -141,11 +140,7 @@ class Window {
     return previous;
   }
 
-  /// A get() that its requests complete, at this end, instead of a flush.
-  [[nodiscard]] std::vector<Request> start_get(std::span<T> data, int target, std::size_t offset) {
-    return raw_.start_get(data.data(), data.size(), datatype_of<T>(), target, offset);
-  }
-  /// An atomic_get() that its requests complete.
+  /// An atomic_get() that its requests complete, at this end, instead of a flush.
   [[nodiscard]] std::vector<Request> start_atomic_get(std::span<T> data, int target, std::size_t offset) {
     return raw_.start_get_accumulate(data.data(), data.size(), datatype_of<T>(), target, offset, RmaOperation::keep);
   }

@@ -22,19 +22,15 @@ class RecordGrammar {
 
   /// A blank stands for any number of blanks and tabs.
   [[nodiscard]] char separator() const noexcept { return separator_; }
-  /// True if blanks around a field are ignored.
-  [[nodiscard]] bool loose() const noexcept { return loose_; }
 
   /// False if a quote is a character like any other.
   [[nodiscard]] bool has_quotes() const noexcept { return has_quotes_; }
   /// The same grammar, in which a quote is a character like any other.
   [[nodiscard]] RecordGrammar without_quotes() const noexcept;
 
-  /// Reads the field at `p` of a line that ends with '\n'; quotes are removed through `scratch`. Returns the byte
-  /// before the next field, or the line end; null for a zero byte, and for a quote that is not closed or is followed by
-  /// more.
-  [[nodiscard]] const char* take_field(const char* p, std::string_view& field, std::string& scratch) const;
-  /// The same for lines that end at `end`, where quotes may be closed on a later one.
+  /// Reads the field at `p` of a line that ends with '\n'; quotes are removed through `scratch`. Unless `end` is null,
+  /// they may be closed on a later line before it. Returns the byte before the next field, or the line end; null for a
+  /// zero byte, and for a quote that is not closed or is followed by more.
   [[nodiscard]] const char* take_field(const char* p, const char* end, std::string_view& field,
                                        std::string& scratch) const;
 

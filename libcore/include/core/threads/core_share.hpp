@@ -21,9 +21,6 @@ struct ProcessorLimits {
 /// use it. Local.
 [[nodiscard]] int share_of_cores(std::span<const ProcessorLimits> ranks, std::size_t rank);
 
-/// The smallest CPU quota of this process's control groups, in cores. `root` is put before /proc and /sys. Local.
-[[nodiscard]] std::optional<double> control_group_cores(const std::string& root = "");
-
 /// The cores of a job.
 struct CoreShare {
   int threads = 1;   ///< the smallest share of any rank

@@ -17,10 +17,6 @@
 
 namespace core {
 
-/// Keeps this process at `bytes` of memory as far as arrays on disk allow, from now on; files lie in `directory`.
-/// InputError if that directory cannot hold them, or is itself in memory. A later call changes the limit. Local.
-void limit_resident_memory(std::uint64_t bytes, const std::string& directory);
-
 /// Lifts the limit. Arrays that are on disk stay there. Local.
 void end_memory_limit();
 
@@ -39,15 +35,5 @@ void keep_memory_limit();
 /// filled, one after the other. Row r has entries offsets[r] .. offsets[r+1]-1 of so many bytes each. One range where
 /// memory is not short. Local.
 [[nodiscard]] std::vector<std::size_t> ranges_to_fill(std::span<const std::uint64_t> offsets, std::size_t entry_bytes);
-
-/// While it lives, large arrays (huge_vector.hpp) that any thread makes are on disk. After limit_resident_memory(). All members are
-/// local.
-class AllocateOnDisk {
- public:
-  AllocateOnDisk() noexcept;
-  ~AllocateOnDisk();
-  AllocateOnDisk(const AllocateOnDisk&) = delete;
-  AllocateOnDisk& operator=(const AllocateOnDisk&) = delete;
-};
 
 } // namespace core

@@ -35,21 +35,10 @@ class ThreadTeam {
 
   /// Calls work(0) .. work(size-1), each on its own thread, work(0) on the caller's; returns when all are done. If some
   /// throw, the exception of the lowest thread is rethrown. Not reentrant.
-  void run(const std::function<void(int thread)>& work);
+  void run(FunctionRef<void(int thread)> work);
   /// Calls body(thread, begin, end) for blocks of at most `block` of the numbers below `count`; a thread that is free
   /// takes the next. Error if `block` is 0.
-  void for_blocks(std::size_t count, std::size_t block, const std::function<void(int, std::size_t, std::size_t)>& body);
-
-  /// run() for a lambda, which needs no std::function of its own.
-  template <ConstCallable<int> Work>
-  void run(const Work& work) {
-    run_on_all(work);
-  }
-  /// for_blocks() likewise.
-  template <ConstCallable<int, std::size_t, std::size_t> Body>
-  void for_blocks(std::size_t count, std::size_t block, const Body& body) {
-    share_blocks(count, block, body);
-  }
+  void for_blocks(std::size_t count, std::size_t block, FunctionRef<void(int, std::size_t, std::size_t)> body);
 
   /// Receives the times at which a thread began and ended its work.
   using Observer = std::function<void(int thread, std::chrono::steady_clock::time_point begin,
@@ -60,9 +49,6 @@ class ThreadTeam {
  private:
   friend class detail::FewerThreads;
   struct State;
-
-  void run_on_all(FunctionRef<void(int)> work);
-  void share_blocks(std::size_t count, std::size_t block, FunctionRef<void(int, std::size_t, std::size_t)> body);
 
   int size_;
   std::unique_ptr<State> state_; // null for one thread

@@ -29,16 +29,13 @@ struct LossPoint {
 template <class T>
 class LossMonitor {
  public:
-  /// An element of curve().
-  using Point = LossPoint;
-
   /// Watches only if there is a sample. `model` and `sample` must outlive it.
   LossMonitor(Model<T>& model, const Examples<T>& sample, const TrainingOptions& options);
   LossMonitor(const LossMonitor&) = delete;
   LossMonitor& operator=(const LossMonitor&) = delete;
 
   /// Begins anew, after the curve of an earlier run.
-  void reset(std::vector<Point> curve_before);
+  void reset(std::vector<LossPoint> curve_before);
   /// Time starts, or goes on, for a resumed run, from where it was.
   void start(double seconds_before);
   /// Since start(), on every rank.
@@ -73,9 +70,9 @@ class LossMonitor {
   /// True when it judges, and has_diverged() holds for the last evaluated loss.
   [[nodiscard]] bool diverged() const noexcept { return diverged_; }
   /// The point at which the target loss was met; empty before.
-  [[nodiscard]] const std::optional<Point>& reached() const noexcept { return reached_; }
+  [[nodiscard]] const std::optional<LossPoint>& reached() const noexcept { return reached_; }
   /// All points in order of time, those of resumed runs first.
-  [[nodiscard]] const std::vector<Point>& curve() const noexcept { return curve_; }
+  [[nodiscard]] const std::vector<LossPoint>& curve() const noexcept { return curve_; }
 
  private:
   static constexpr double kBetweenCounts = 0.2; // seconds
@@ -90,8 +87,8 @@ class LossMonitor {
   core::Stopwatch watch_, since_asked_, since_look_, since_counted_;
   double before_ = 0, last_cost_ = 0;
   std::optional<std::uint64_t> last_version_;
-  std::vector<Point> curve_;
-  std::optional<Point> reached_;
+  std::vector<LossPoint> curve_;
+  std::optional<LossPoint> reached_;
   bool diverged_ = false;
 };
 
