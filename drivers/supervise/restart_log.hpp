@@ -23,7 +23,6 @@ class Story {
   /// It is started again, now: puts the story into this process's environment.
   void tell(int ranks);
 
-
  private:
   nlohmann::json restarts_ = nlohmann::json::array();
 };

@@ -214,11 +214,12 @@ TEST(Diagnosis, DeathsFromOutside) {
 
 TEST(Diagnosis, EventsOfRanks) {
   expect(diagnose_events({error_of(2, "no space left")}), {2}, "no space left");
-  expect(diagnose_events({{{"kind", "error"}, {"rank", 0}, {"culprit", 3}, {"text", "no space left (on rank 3)"}}}), {3},
-         "no space left (on rank 3)");
+  expect(diagnose_events({{{"kind", "error"}, {"rank", 0}, {"culprit", 3}, {"text", "no space left (on rank 3)"}}}),
+         {3}, "no space left (on rank 3)");
   expect(diagnose_events({silence_of(2)}), {2}, "silent");
   expect(diagnose_events({silence_of(1), silence_of(3), silence_of(4)}), {1, 3, 4}, "silent", 3);
-  expect(diagnose_events({{{"kind", "error"}, {"rank", 0}, {"text", "no such file"}}}), {}, "exit code 1: no such file");
+  expect(diagnose_events({{{"kind", "error"}, {"rank", 0}, {"text", "no such file"}}}), {},
+         "exit code 1: no such file");
 }
 
 TEST(Diagnosis, SentencesOfTheProgramDecideNothing) {

@@ -73,8 +73,8 @@ class BatchSchedule {
 
   std::uint64_t seed_, worker_;
   HeldOutRows held_out_;
-  std::size_t rows_, window_rows_;                            // without those
-  std::vector<std::size_t> blocks_, order_, batch_;           // order_: the rows of one window
+  std::size_t rows_, window_rows_;                  // without those
+  std::vector<std::size_t> blocks_, order_, batch_; // order_: the rows of one window
   std::vector<detail::RowRun> entered_rows_;
   std::size_t window_ = 0, short_block_at_ = 0;                     // the place in blocks_ of the share's last block
   std::uint64_t epoch_ = std::numeric_limits<std::uint64_t>::max(); // that blocks_ and order_ are of
