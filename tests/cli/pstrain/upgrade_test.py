@@ -1,4 +1,4 @@
-"""Command lines and keys of release 0.1.0 still work, and the models of a later release are refused."""
+"""Pointless options and misleading file names give warnings, and the models of a later release are refused."""
 
 import re
 import zlib
@@ -6,7 +6,7 @@ import zlib
 from superstep_cli import CliTest, main, read_json
 
 DATA = "--data synthetic:ridge,rows=50,features=3"
-RELEASED_KEYS = """batch bytes_pulled bytes_pushed checkpoints clock_lead curve diverged gradients learning_rate messages
+METRICS_KEYS = """batch bytes_pulled bytes_pushed checkpoints clock_lead curve diverged gradients learning_rate messages
     model optimizer peak_rss_bytes precision ranks resumed_from samples_per_second servers stamp strategy table
     target_reached test_accuracy test_loss train_accuracy train_loss train_seconds version_staleness wait_seconds
     wait_seconds_by_worker workers"""
@@ -16,7 +16,7 @@ class Upgrade(CliTest):
     def pstrain(self, words, **how):
         return self.run_well("pstrain", *words.split(), cwd=self.work, **how)
 
-    def test_released_command_lines_get_a_warning(self):
+    def test_doubtful_command_lines_get_a_warning(self):
         err = self.pstrain(
             f"ridge {DATA} --loss-sample 0 --loss-every 2 --output m.pkl --metrics m.csv",
             ranks=2,
@@ -28,7 +28,7 @@ class Upgrade(CliTest):
         ):
             self.assertEqual(err.count(f"warning: {warning}"), 1, err)
         self.assertLessEqual(
-            set(RELEASED_KEYS.split()), set(read_json(self.work / "m.csv"))
+            set(METRICS_KEYS.split()), set(read_json(self.work / "m.csv"))
         )
         err = self.pstrain(
             f"--predict m.pkl {DATA} --output p.csv --metrics p.json"
