@@ -36,7 +36,7 @@ superstep_unity(superstep_pregel EXCEPT ${alone}
     engine/rank_times prepare/graph_source "pipeline/(pipeline|step_runner|stored_step|conditions)"
     builder/graph_plan builder/methods program/column_sources names/spellings
   # These include the engine's rank_run.hpp or worker_state.hpp.
-  COLD_APART async/model/experiment "engine/(superstep_loop|traced_run)" incremental/follow "job/(migrations|try_program)" part/part_state
+  COLD_APART algorithms/functions async/model/experiment "engine/(superstep_loop|traced_run)" incremental/follow "job/(migrations|try_program)" part/part_state
   # Each further unit costs about 7 s for headers and for templates that the others have too.
   # The engine's unit takes the two sources that would bring run_report.hpp into the units of the readers and the builder.
   GROUPS "/(incremental|engine|part|mutation)/|src/async/|program/program_result|prepare/largest_component"

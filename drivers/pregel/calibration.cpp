@@ -10,7 +10,7 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/algorithms/functions.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/formats/edge_list.hpp"
 
 namespace drivers {
@@ -35,7 +35,8 @@ PregelOptions on_small_graph(const PregelOptions& o, const pregel::GraphSize& si
   small.graph.clear();
   small.changes = {};
   std::uint64_t widest = 1; // rows of numbers take memory as many single ones do
-  for (const AlgorithmChoice* choice : o.choices()) widest = std::max(widest, choice->parameters.width / kUsualWidth);
+  for (const AlgorithmChoice* choice : o.choices())
+    widest = std::max(widest, choice->parameters[pregel::option::kWidth] / kUsualWidth);
   const int fitting = kLargestScale + 1 - static_cast<int>(std::bit_width(widest));
   const int scale = std::clamp(static_cast<int>(std::bit_width(size.edges / kDegree)) - 1, kSmallestScale, fitting);
   small.generate = fmt::format("kron:scale={},degree={}{}", scale, kDegree, size.weighted ? ",weights=real" : "");
@@ -97,10 +98,10 @@ std::vector<pregel::GlobalId> some_vertices(const core::Communicator& comm, cons
 
 /// The sources of a run that is given none.
 std::uint64_t own_sources(const pregel::AlgorithmOptions& options, std::uint64_t vertices) {
-  const auto all = static_cast<double>(vertices);
-  const double for_error =
-      options.numbers.contains("error") ? pregel::bc_samples_for(options.number("error", 1), vertices) : all;
-  return static_cast<std::uint64_t>(std::min(all, options.number("samples", for_error)));
+  if (const auto samples = options.given(pregel::option::kSamples)) return std::min(*samples, vertices);
+  const std::optional<double> error = options.given(pregel::option::kSamplingError);
+  if (!error) return vertices;
+  return static_cast<std::uint64_t>(std::min(static_cast<double>(vertices), pregel::bc_samples_for(*error, vertices)));
 }
 
 /// One algorithm with its options, all its runs. `ratio`: edges of the job's graph over those of the small one;
@@ -109,7 +110,8 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
                       const AlgorithmChoice& choice, const pregel::DistributedGraph& graph, double ratio,
                       std::uint64_t sources) {
   pregel::AlgorithmOptions options = algorithm_options_of(choice);
-  if (choice.parameters.iterations) options.iterations = std::min(*choice.parameters.iterations, kMostIterations);
+  if (const auto iterations = options.given(pregel::option::kIterations))
+    options.set(pregel::option::kIterations, std::min(*iterations, kMostIterations));
   const pregel::GlobalId hub = largest_hub(comm, graph);
   options.source = hub;
   options.sources = {hub};
@@ -117,7 +119,7 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
   if (options.variant == "hyperball") { // it takes all sources at once
     options.sources.clear();
     sources = 0;
-  } else if (algorithm.takes_sources) {
+  } else if (algorithm.takes_sources()) {
     if (sources > 1) options.sources = some_vertices(comm, graph, std::min(sources, kMostSources));
     options.numbers.erase("samples");
     options.numbers.erase("error");
@@ -136,7 +138,7 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
   const double an_edge = seconds / std::max<double>(1, static_cast<double>(graph.edge_count)) * 1e9;
   const std::string nanoseconds = an_edge < 10 ? fmt::format("{:.2g}", an_edge) : fmt::format("{:.0f}", an_edge);
   AlgorithmTime time{
-      choice.algorithm, seconds * std::pow(ratio, 1 + algorithm.cost_growth),
+      choice.algorithm, seconds * std::pow(ratio, 1 + algorithm.time.growth),
       fmt::format("{} ns per edge in {} superstep{}", nanoseconds, supersteps, supersteps == 1 ? "" : "s")};
   if (report.cut_short && run_options.max_supersteps < choice.max_supersteps) time.basis += " and more";
   struct Part {
@@ -144,7 +146,7 @@ AlgorithmTime measure(const core::Communicator& comm, core::ThreadTeam& team, co
     const char* what;
   };
   const std::uint64_t iterations =
-      report.cut_short ? 0 : choice.parameters.iterations.value_or(0); // a limit ends both runs
+      report.cut_short ? 0 : choice.parameters[pregel::option::kIterations]; // a limit ends both runs
   for (const Part& part : {Part{iterations, kMostIterations, "iterations"},
                            Part{sources, std::max<std::uint64_t>(options.sources.size(), 1), "sources"},
                            Part{static_cast<std::uint64_t>(choice.repeat), 1, "repetitions"}}) {
@@ -179,7 +181,7 @@ JobTime measure_job_time(const core::Communicator& comm, core::ThreadTeam& team,
     const pregel::Algorithm& algorithm = *users[i].algorithm;
     std::uint64_t sources = 0;
     for (const Source& source : read_sources(comm, options, *choices[i])) sources += source.is_comment ? 0 : 1;
-    if (algorithm.takes_sources && sources == 0) sources = own_sources(choices[i]->parameters, size.vertices);
+    if (algorithm.takes_sources() && sources == 0) sources = own_sources(choices[i]->parameters, size.vertices);
     try {
       const pregel::DistributedGraph& graph = loaded.graphs[loaded.graph_of[i]].graph;
       time.algorithms.push_back(measure(comm, team, algorithm, *choices[i], graph, ratio, sources));

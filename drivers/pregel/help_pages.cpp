@@ -39,22 +39,22 @@ HelpEntry example_with(std::string_view arguments) {
 HelpEntry example_of(const pregel::Algorithm& algorithm) {
   if (!algorithm.example.empty())
     return example_with(fmt::format("{} --graph edges.txt {}", algorithm.name, algorithm.example));
-  const bool reads_values = std::ranges::count(algorithm.options, "values") != 0;
-  const bool needs_locks = std::ranges::count(algorithm.lacks, "barriers") != 0;
+  const bool reads_values = algorithm.has_option("values");
+  const bool needs_locks = std::ranges::count(algorithm.capabilities.lacks, "barriers") != 0;
   return example_with(fmt::format("{} --graph edges.txt{}{}{} --output result.csv", algorithm.name,
-                                  algorithm.needs_source ? " --source 1" : "",
+                                  algorithm.needs_source() ? " --source 1" : "",
                                   reads_values ? " --values values.txt" : "", needs_locks ? " --serialisable" : ""));
 }
 
 /// The options that this algorithm reads and others do not.
 std::vector<std::string_view> own_options(const pregel::Algorithm& algorithm) {
   std::vector<std::string_view> names;
-  if (algorithm.needs_source || algorithm.takes_sources) names = {"source", "sources"};
-  names.insert(names.end(), algorithm.options.begin(), algorithm.options.end());
-  if (algorithm.reads_vertex_table || has_field(algorithm, pregel::detail::FieldRole::vertex_column))
+  if (algorithm.needs_source() || algorithm.takes_sources()) names = {"source", "sources"};
+  for (const std::string_view name : algorithm.option_names()) names.push_back(name);
+  if (algorithm.reads.vertex_table || has_field(algorithm, pregel::detail::FieldRole::vertex_column))
     names.emplace_back("vertices");
-  if (algorithm.reads_weights) names.emplace_back("weighted");
-  if (const pregel::AsyncForm* form = pregel::find_async_form(algorithm.name);
+  if (algorithm.reads.weights) names.emplace_back("weighted");
+  if (const pregel::AsyncForm* form = algorithm.capabilities.async_form.get();
       form != nullptr && form->reads_neighbors) {
     names.emplace_back("serialisable");
     for (const std::string_view name : form->options)
@@ -70,7 +70,8 @@ std::string algorithm_page(const CLI::App& app, const pregel::Algorithm& algorit
     return option_entries(app, names, algorithm.name, all);
   };
   std::vector<HelpEntry> own = entries(own_options(algorithm));
-  if (algorithm.variants.size() > 1) own.back().name = fmt::format("--variant {}", fmt::join(algorithm.variants, "|"));
+  if (algorithm.variants.size() > 1)
+    own.back().name = fmt::format("--variant {}", fmt::join(algorithm.variant_names(), "|"));
   return help_header(fmt::format("{}: {}", algorithm.name, algorithm.summary),
                      fmt::format("{} {}", program_name(), pregel_usage(algorithm.name))) +
          help_list("Example", {example_of(algorithm)}) + help_list(fmt::format("Options of {}", algorithm.name), own) +

@@ -47,7 +47,7 @@ std::optional<PregelOptions> parse_pregel_options(const core::Communicator& comm
   if (value_in(parsed->words, "--threads").empty()) options.given_threads.reset(); // Slurm's number is only a default
   if (options.inspects) return options;
   for (const AlgorithmChoice* choice : options.choices()) {
-    if (options.vertices.empty() && choice->run().algorithm.reads_vertex_table)
+    if (options.vertices.empty() && choice->run().algorithm.reads.vertex_table)
       throw core::InputError(choice->algorithm + " needs --vertices TABLE");
   }
   return options;

@@ -218,7 +218,7 @@ class Program final : public drivers::AlgorithmList {
     say(fmt::format("{} graphs in memory: {}", users.size(), fmt::join(users, " | ")));
   }
 
-  /// The weights may be meant for another algorithm, or come with a generator. Release 0.2.0 then counted hops.
+  /// The weights may be meant for another algorithm, or come with a generator.
   void offer_weights_to_bc() {
     if (steps_.size() == 1 && o_.weighted) return;
     for (Step& step : steps_) {

@@ -21,6 +21,7 @@
 #include "job_events.hpp"
 #include "learn/algorithms.hpp"
 #include "network_file.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/error.hpp"
 #include "pregel/part/part_program.hpp"
 #include "ps/update/update_rule.hpp"
@@ -56,11 +57,13 @@ constexpr pregel::KernelOption<std::string_view> kModel{
 
 constexpr std::uint64_t kMostEpochs = 1000, kPatience = 50;
 
-/// For an option whose help describes its default.
-pregel::Parameter without_default(pregel::Parameter parameter) {
-  parameter.default_text.clear();
-  return parameter;
-}
+constexpr pregel::KernelOption<std::uint64_t> kNetworkLayers{.name = "layers",
+                                                             .default_value = pregel::option::kLayers.default_value,
+                                                             .help = "number of layers",
+                                                             .least = 1,
+                                                             .most = 64};
+constexpr pregel::KernelOption<std::uint64_t> kHiddenUnits =
+    pregel::option::kWidth.with_help("units in each hidden layer");
 
 /// Collective.
 std::optional<StoredNetwork> given_network(const core::Communicator& comm, const pregel::AlgorithmOptions& options) {
@@ -71,11 +74,12 @@ std::optional<StoredNetwork> given_network(const core::Communicator& comm, const
       throw core::InputError(fmt::format("{} is for training, and does not go with {}", core::option_name(name),
                                          core::option_name("model")));
   };
-  for (const auto& entry : options.numbers) refuse_if(true, entry.first);
+  for (const std::string_view name : {kDropout.name, kEpochs.name, kL2.name, kAdamRate.name})
+    refuse_if(options.numbers.contains(std::string(name)), name);
   for (const std::string_view name : {kSaveModel.name, kKeptLabels.name, kIgnoredColumns.name, kCategoryColumns.name})
     refuse_if(options.texts.contains(std::string(name)), name);
-  refuse_if(options.layers != usual.layers, "layers");
-  refuse_if(options.width != usual.width, "width");
+  refuse_if(options[kNetworkLayers] != usual[kNetworkLayers], "layers");
+  refuse_if(options[kHiddenUnits] != usual[kHiddenUnits], "width");
   StoredNetwork network = read_network(comm, std::string(options[kModel]));
   refuse_if(options.variant == "sage" && !network.shape.is_sage, "variant");
   return network;
@@ -91,7 +95,7 @@ class ClassifyProgram final : public pregel::PartProgram {
         max_supersteps_(run.max_supersteps),
         given_(given_network(*graph.comm, options)),
         vertices_(read_labelled_vertices(graph, options, given_ ? &*given_ : nullptr, team)),
-        shape_{options.variant == "sage", std::vector<std::size_t>(options.layers + 1, options.width),
+        shape_{options.variant == "sage", std::vector<std::size_t>(options[kNetworkLayers] + 1, options[kHiddenUnits]),
                options[kDropout], run.seed} {
     shape_.widths.front() = vertices_.preparation.inputs();
     shape_.widths.back() = vertices_.classes.size();
@@ -342,26 +346,21 @@ pregel::Algorithm classify_algorithm() {
   pregel::Algorithm entry{
       .name = "classify",
       .summary = "a class for each vertex, learnt from features and some labels (GCN, GraphSAGE)",
-      .variants = {"standard", "sage"},
-      .options = {"seed"},
-      .reads_weights = true,
-      .reads_rows = true,
-      .by_part = {"standard", "sage"},
-      .state_version = 2,
-      .parameters = {kLabelColumn, kKeptLabels, kSplitColumn, kIgnoredColumns, kCategoryColumns,
-                     pregel::with_member_default(
-                         {"layers", &pregel::AlgorithmOptions::layers, "number of layers", 1, 64}),
-                     pregel::with_member_default(
-                         {"width", &pregel::AlgorithmOptions::width, "units in each hidden layer", 1, 4096}),
-                     without_default(kEpochs), kAdamRate, kDropout, without_default(kL2), kSaveModel, kModel},
-      .variant_help = "standard is a graph convolutional network, sage is GraphSAGE with the mean of all neighbours",
-      .lacks = {"trace-vertices", "relay-exchange"},
-      .bytes_a_vertex = [](const pregel::AlgorithmOptions& all) { return 4 * all.width * (all.layers + 4); },
-      .reads_vertex_table = true,
-      .scores = {"train_accuracy", "validation_accuracy", "test_accuracy", "test_loss"},
-      .example = "--vertices vertices.csv --output classes.csv"};
-  entry.needs = [](const pregel::AlgorithmOptions&) {
-    return pregel::GraphNeeds{.path = pregel::MessagePath::both_ways, .weights = true, .push = false, .simple = true};
+      .example = "--vertices vertices.csv --output classes.csv",
+      .variants = {{.help = "is a graph convolutional network", .by_part = true},
+                   {.name = "sage", .help = "is GraphSAGE with the mean of all neighbours", .by_part = true}},
+      .parameters = {kLabelColumn, kKeptLabels, kSplitColumn, kIgnoredColumns, kCategoryColumns, kNetworkLayers,
+                     kHiddenUnits, kEpochs, kAdamRate, kDropout, kL2, kSaveModel, kModel},
+      .reads = {.weights = true, .values = pregel::StartValues::rows, .vertex_table = true, .seed = true},
+      .capabilities = {.lacks = {"trace-vertices", "relay-exchange"}},
+      .meaning = {.accuracy = pregel::Accuracy::random,
+                  .scores = {"train_accuracy", "validation_accuracy", "test_accuracy", "test_loss"}},
+      .needs = pregel::always(
+          pregel::GraphNeeds{.path = pregel::MessagePath::both_ways, .weights = true, .push = false, .simple = true}),
+      .state_version = 2};
+  entry.memory = [](const pregel::AlgorithmOptions& options, const pregel::GraphShare&) {
+    return pregel::MemoryUse{.per_vertex =
+                                 static_cast<double>(4 * options[kHiddenUnits] * (options[kNetworkLayers] + 4))};
   };
   entry.run = [](const pregel::DistributedGraph& graph, core::ThreadTeam& team, const pregel::AlgorithmOptions& options,
                  const pregel::RunOptions& run_options) {

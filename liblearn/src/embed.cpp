@@ -20,6 +20,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/status.hpp"
 #include "learn/algorithms.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/part/part_program.hpp"
 #include "ps/table/sparse_table.hpp"
 #include "skip_gram.hpp"
@@ -199,7 +200,8 @@ class EmbedProgram final : public pregel::PartProgram {
   }
 
   void prepare(pregel::GraphPart& part) {
-    walker_ = std::make_unique<Walker>(part, plan.length, options_.walk_p, options_.walk_q);
+    walker_ = std::make_unique<Walker>(part, plan.length, options_[pregel::option::kReturnBias],
+                                       options_[pregel::option::kInOutBias]);
     std::vector<int> servers(static_cast<std::size_t>(graph_.comm->size()));
     std::iota(servers.begin(), servers.end(), 0);
     const ps::SparseTableOptions table{
@@ -312,30 +314,19 @@ class EmbedProgram final : public pregel::PartProgram {
 } // namespace
 
 pregel::Algorithm embed_algorithm() {
-  pregel::Algorithm entry{
-      .name = "embed",
-      .summary = "a vector for each vertex, learnt from random walks (DeepWalk, node2vec)",
-      .variants = {"standard", "directed"},
-      .options = {"values", "seed"},
-      .reads_weights = true,
-      .reads_rows = true,
-      .by_part = {"standard", "directed"},
-      .parameters = {kDimensions, kWalks, kWalkLength, kContext,
-                     pregel::with_member_default({"p", &pregel::AlgorithmOptions::walk_p,
-                                                  "node2vec return parameter, above 1 to step back less often", 1e-6,
-                                                  1e6}),
-                     pregel::with_member_default({"q", &pregel::AlgorithmOptions::walk_q,
-                                                  "node2vec in-out parameter, above 1 to stay near the previous vertex",
-                                                  1e-6, 1e6}),
-                     kFirstRate},
-      .variant_help = "standard ignores the direction of edges, directed follows it",
-      .lacks = {"trace-vertices", "relay-exchange"},
-      .bytes_a_vertex =
-          [](const pregel::AlgorithmOptions& all) {
-            return 12 * static_cast<std::uint64_t>(EmbedPlan(all, 0).width());
-          },
-      .reads_earlier_rows = true,
-      .example = "--output vectors.csv"};
+  pregel::Algorithm entry{.name = "embed",
+                          .summary = "a vector for each vertex, learnt from random walks (DeepWalk, node2vec)",
+                          .example = "--output vectors.csv",
+                          .variants = {{.help = "ignores the direction of edges", .by_part = true},
+                                       {.name = "directed", .help = "follows it", .by_part = true}},
+                          .parameters = {kDimensions, kWalks, kWalkLength, kContext, pregel::option::kReturnBias,
+                                         pregel::option::kInOutBias, kFirstRate},
+                          .reads = {.weights = true, .values = pregel::StartValues::earlier_rows, .seed = true},
+                          .capabilities = {.lacks = {"trace-vertices", "relay-exchange"}},
+                          .meaning = {.accuracy = pregel::Accuracy::random, .follows_paths = true}};
+  entry.memory = [](const pregel::AlgorithmOptions& options, const pregel::GraphShare&) {
+    return pregel::MemoryUse{.per_vertex = 12 * static_cast<double>(EmbedPlan(options, 0).width())};
+  };
   entry.needs = [](const pregel::AlgorithmOptions& options) {
     const bool directed = options.variant == "directed";
     return pregel::GraphNeeds{.path = directed ? pregel::MessagePath::along_edges : pregel::MessagePath::both_ways,
@@ -346,7 +337,8 @@ pregel::Algorithm embed_algorithm() {
   entry.run = [](const pregel::DistributedGraph& graph, core::ThreadTeam& team, const pregel::AlgorithmOptions& options,
                  const pregel::RunOptions& run_options) {
     constexpr double kMostBias = 256; // a step may take so many trials on average
-    const auto [least, most] = std::minmax({1.0, options.walk_p, options.walk_q});
+    const auto [least, most] =
+        std::minmax({1.0, options[pregel::option::kReturnBias], options[pregel::option::kInOutBias]});
     if (most > kMostBias * least)
       throw core::InputError(fmt::format("embed: 1, p and q may differ by a factor of at most {}", kMostBias));
     EmbedProgram program(graph, options, run_options.seed);

@@ -156,8 +156,8 @@ class ArrayPart final : public pregel::PartProgram {
 } // namespace
 
 void add_array_programs_to_table() {
-  pregel::Algorithm entry{.name = kArrayProgram, .summary = "a vertex program on arrays", .reads_weights = true};
-  entry.needs = [](const pregel::AlgorithmOptions&) { return pregel::GraphNeeds{.push = false}; };
+  pregel::Algorithm entry{.name = kArrayProgram, .summary = "a vertex program on arrays", .reads = {.weights = true}};
+  entry.needs = pregel::always(pregel::GraphNeeds{.push = false});
   entry.state_version = 2; // a row may end with a hash that includes the start function
   pregel::add_algorithms({entry});
 }

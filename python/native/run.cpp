@@ -17,7 +17,6 @@
 #include "graph/algorithm_list.hpp"
 #include "graph/forecast.hpp"
 #include "graph_options/job_options.hpp"
-#include "graph_options/kernel_meanings.hpp"
 #include "graph_options/stored_job.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/error.hpp"
@@ -85,7 +84,7 @@ class GraphJob final : public jobs::AlgorithmList {
       if (request_.vertex_program) user.needs = request_.vertex_program->needs;
       if (o_.changes.any()) user.needs = pregel::kNeedsOfFollowing;
       user.counts_hops = graph_.has_counts_only() && !request_.asks_for_weights &&
-                         jobs::meaning_of(*user.algorithm).weights == jobs::WeightUse::lengths;
+                         user.algorithm->meaning.weights == pregel::WeightUse::lengths;
       make_room(user);
       loaded = &obtain_graph(user);
       if (request_.stores_graph) job_.keep_graph(*loaded);
@@ -118,7 +117,7 @@ class GraphJob final : public jobs::AlgorithmList {
     fingerprint_ = core::all_reduce_value(world(), fingerprint_, core::Reduce::max);
     if (fingerprint_ != 0) {
       user.needs.weights =
-          graph_.weighted() && request_.with_weights && user.algorithm->reads_weights && !user.counts_hops;
+          graph_.weighted() && request_.with_weights && user.algorithm->reads.weights && !user.counts_hops;
       stored_ = job_.stored_graph(user.needs);
       if (stored_ && stored_->graph.fingerprint == fingerprint_) return *stored_;
     }
@@ -165,9 +164,9 @@ class GraphJob final : public jobs::AlgorithmList {
     const pregel::ValueRows& values = *request_.values;
     if (core::all_reduce_value(world(), std::uint64_t{values.ids.size()}, core::Reduce::sum) <
             loaded.graph.vertex_count &&
-        (!step.algorithm.reads_earlier_rows || job_.attempts() > 0))
+        (step.algorithm.reads.values != pregel::StartValues::earlier_rows || job_.attempts() > 0))
       pregel::throw_on_all_ranks(pregel::GraphError("a rank has died, and its share of the values with it"));
-    if (step.algorithm.reads_rows) {
+    if (step.algorithm.reads_rows()) {
       options.start_rows = values;
     } else {
       for (std::size_t i = 0; i < values.ids.size(); ++i)
@@ -240,7 +239,7 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
   if (options.graph.empty()) options.ids = "string"; // the graph decides whether a source is a name or a number
   const pregel::Algorithm& algorithm = pregel::find_algorithm(request.algorithm);
   const bool has_vertices =
-      algorithm.result != pregel::ResultKind::edges || pregel::holds_graph_and_results(options.output);
+      algorithm.meaning.result != pregel::ResultKind::edges || pregel::holds_graph_and_results(options.output);
   // A subgraph's columns are inherited, not asked for, so they do not rule out an output that cannot hold them.
   const bool may_carry =
       !graph.is_derived() || core::broadcast_value(session.world(), holds_carried_columns(options.output), 0);
@@ -250,12 +249,12 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
     options.vertex_columns = graph.options().vertex_columns;
     jobs::check_pregel_files(session.world(), options);
   }
-  if (algorithm.reads_vertex_table && !request.values) {
+  if (algorithm.reads.vertex_table && !request.values) {
     options.vertices = graph.options().vertices;
     options.vertex_columns = graph.options().vertex_columns;
   }
-  if (request.with_weights && algorithm.reads_weights && graph.has_unread_weights() &&
-      jobs::meaning_of(algorithm).weights != jobs::WeightUse::further_columns) {
+  if (request.with_weights && algorithm.reads.weights && graph.has_unread_weights() &&
+      algorithm.meaning.weights != pregel::WeightUse::further_columns) {
     const char* const remedy = graph.is_derived() ? "the graph that it is made of has weight= or weighted=True"
                                : graph.options().graph.empty() ? "weight= names them"
                                                                : "it is read with weighted=True";
@@ -265,8 +264,9 @@ RunResult run_on(Graph& graph, core::Session& session, const RunRequest& request
                              "; weighted=False in this call leaves them out");
   }
   options.strict = graph.options().strict;
-  const bool is_unweighted_variant = std::ranges::count(algorithm.unweighted_variants, options.parameters.variant) != 0;
-  if (request.with_weights && (algorithm.disregards_weights || is_unweighted_variant) && graph.weighted() &&
+  const bool is_unweighted_variant =
+      std::ranges::count(algorithm.variant(options.parameters.variant).lacks, "weighted") != 0;
+  if (request.with_weights && (algorithm.meaning.disregards_weights || is_unweighted_variant) && graph.weighted() &&
       !graph.has_counts_only())
     warnings.push_back(request.algorithm + (is_unweighted_variant ? " in this variant" : "") +
                        " does not read the graph's weights; weighted=False says that this is meant");
@@ -353,17 +353,17 @@ std::string describe_registries() {
     for (const pregel::Parameter& parameter : a.parameters) help[std::string(parameter.name)] = parameter.full_help();
     tables["algorithms"].push_back({{"name", a.name},
                                     {"summary", a.summary},
-                                    {"variants", a.variants},
-                                    {"options", a.options},
+                                    {"variants", a.variant_names()},
+                                    {"options", a.option_names()},
                                     {"help", help},
-                                    {"needs_source", a.needs_source},
-                                    {"takes_sources", a.takes_sources},
-                                    {"reads_weights", a.reads_weights},
-                                    {"disregards_weights", a.disregards_weights},
-                                    {"reads_rows", a.reads_rows},
-                                    {"reads_earlier_rows", a.reads_earlier_rows},
-                                    {"reads_vertex_table", a.reads_vertex_table},
-                                    {"gives_edges", a.result == pregel::ResultKind::edges}});
+                                    {"needs_source", a.needs_source()},
+                                    {"takes_sources", a.takes_sources()},
+                                    {"reads_weights", a.reads.weights},
+                                    {"disregards_weights", a.meaning.disregards_weights},
+                                    {"reads_rows", a.reads_rows()},
+                                    {"reads_earlier_rows", a.reads.values == pregel::StartValues::earlier_rows},
+                                    {"reads_vertex_table", a.reads.vertex_table},
+                                    {"gives_edges", a.meaning.result == pregel::ResultKind::edges}});
   }
   jobs::PregelOptions defaults;
   constexpr const char* kTypes[] = {"bool", "int", "float", "str", "list"}; // as in OptionType

@@ -485,11 +485,10 @@ class Graph(Algorithms):
             result.write(path, raw_names=raw_names)
 
     def _bc_with_optional_weights(self, algorithm: Mapping[str, Any], options: dict[str, Any]) -> Result:
-        """Release 0.2.0 counted hops, whatever the weights."""
+        """The weights may be meant for other algorithms, so bc counts hops where it cannot use them."""
         result = self._run_algorithm(algorithm, {**options, "weighted": True}, weights_are_optional=True)
         if "ignores_weights" not in result.report["aggregates"]:
-            warn("bc used the edge weights as lengths (release 0.2.0 ignored them and counted hops); "
-                 "choose with weighted=True or False")
+            warn("bc used the edge weights as lengths; choose with weighted=True or False")
         return result
 
     def _run_algorithm(self, algorithm: Mapping[str, Any], options: dict[str, Any], weights_are_optional: bool = False) -> Result:

@@ -6,7 +6,7 @@
 #include "graph_options/job_options.hpp"
 #include "light_trace.hpp"
 #include "pregel/algorithms/detail/program_fields.hpp"
-#include "pregel/algorithms/detail/source_options.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/formats/graph_writer.hpp"
 #include "pregel/values/detail/table_readers.hpp"
 #include "question.hpp"
@@ -22,9 +22,10 @@ static void begin_run_status(const AlgorithmChoice& choice, std::size_t number, 
   const pregel::Algorithm& row = pregel::find_algorithm(choice.algorithm);
   const auto share = [runs](std::size_t done) { return static_cast<double>(done) / static_cast<double>(runs); };
   core::StatusPlan plan{.steps = {}, .from = share(number - 1), .to = share(number)};
-  const auto iterations = choice.parameters.iterations ? choice.parameters.iterations : row.usual_iterations;
-  if (row.supersteps_an_iteration != 0 && iterations)
-    plan.steps = std::min(choice.max_supersteps, row.supersteps_an_iteration * *iterations + 1);
+  std::optional<std::uint64_t> iterations = choice.parameters.given(pregel::option::kIterations);
+  if (!iterations) iterations = row.time.usual_iterations;
+  if (row.time.supersteps_an_iteration != 0 && iterations)
+    plan.steps = std::min(choice.max_supersteps, row.time.supersteps_an_iteration * *iterations + 1);
   core::begin_status(choice.algorithm + (runs == 1 ? "" : fmt::format(", run {} of {}", number, runs)), plan);
 }
 
@@ -144,10 +145,10 @@ std::shared_ptr<const pregel::VertexColumns> AlgorithmList::read_carried_columns
 
 void AlgorithmList::read_start_values(Step& step, const LoadedGraph& loaded) {
   if (step.choice.values_file.empty() || has_field(step.algorithm, FieldRole::vertex_column)) return;
-  if (step.algorithm.reads_rows) {
+  if (step.algorithm.reads_rows()) {
     const std::string& path = step.choice.values_file;
     step.options.start_rows =
-        step.algorithm.reads_earlier_rows
+        step.algorithm.reads.values == pregel::StartValues::earlier_rows
             ? pregel::detail::read_earlier_rows(path, loaded.names.get(), loaded.graph, job_.team())
             : pregel::detail::read_value_rows(path, loaded.names.get(), loaded.graph, job_.team(), o_.strict);
     return;
@@ -203,17 +204,18 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
   for (const std::string& line : warnings_about(question)) warn(line);
   nlohmann::json summary;
   if (choice.summary) {
-    summary = pregel::summarise_results(world(), outcome.last.result, names_after(loaded), steps_[i].algorithm.result);
+    summary = pregel::summarise_results(world(), outcome.last.result, names_after(loaded),
+                                        steps_[i].algorithm.meaning.result);
     for (const std::string& line : pregel::summary_lines(summary)) say(line);
   }
   if (view_) view_->enter_phase("writing results");
-  if (pregel::detail::sources_as(choice.parameters) == pregel::detail::SourcesAs::columns &&
+  if (choice.parameters[pregel::option::kSourcesAs] == "columns" &&
       (is_named_as_hdf5(choice.output) || is_named_as_hdf5(o_.joined)))
     escape_slashes(outcome.last.result);
   const core::Stopwatch output_time;
   if (!choice.output.empty()) {
     core::begin_status("writing " + choice.output);
-    write(outcome.last.result, steps_[i].algorithm.result, choice.output, loaded);
+    write(outcome.last.result, steps_[i].algorithm.meaning.result, choice.output, loaded);
   }
   tell_of_disk();
   if (const std::string line = i + 1 == steps_.size() ? memory_->warning_of_peak(world()) : ""; !line.empty())
@@ -235,7 +237,7 @@ void AlgorithmList::offer_to_later_steps(std::size_t i, const pregel::ResultTabl
   std::shared_ptr<const pregel::ResultTable> copy;
   for (Step& later : std::span(steps_).subspan(i + 1)) {
     if (!has_field(later.algorithm, FieldRole::vertex_column)) continue;
-    const bool is_of_vertices = steps_[i].algorithm.result != pregel::ResultKind::edges;
+    const bool is_of_vertices = steps_[i].algorithm.meaning.result != pregel::ResultKind::edges;
     if (!copy) copy = std::make_shared<const pregel::ResultTable>(is_of_vertices ? result : pregel::ResultTable());
     later.options.earlier_results.at(i).table = copy;
   }
@@ -244,9 +246,9 @@ void AlgorithmList::offer_to_later_steps(std::size_t i, const pregel::ResultTabl
 Outcome AlgorithmList::run_all(Step& step, const LoadedGraph& loaded, int repetitions) {
   const core::detail::InPhase phase(core::detail::Phase::running);
   std::vector<Source> sources = step.sources;
-  const bool are_together = pregel::detail::sources_as(step.options) != pregel::detail::SourcesAs::runs;
+  const bool are_together = step.options[pregel::option::kSourcesAs] != "runs";
   if (are_together) step.options.start_values.clear();
-  if (step.algorithm.takes_sources || are_together) {
+  if (step.algorithm.takes_sources() || are_together) {
     step.options.sources.clear();
     for (const Source& source : std::exchange(sources, {})) {
       step.options.sources.push_back(source.vertex());
@@ -295,7 +297,7 @@ pregel::AlgorithmRun AlgorithmList::run_once(const Step& step, const LoadedGraph
   }
   const pregel::DistributedGraph& graph = loaded.graph;
   pregel::AlgorithmRun run;
-  if (const pregel::AsyncForm* const form = chosen_form(o_, step.choice, graph)) {
+  if (const pregel::AsyncForm* const form = chosen_form(o_, step.choice)) {
     pregel::FormOptions options = form_options_of(o_.modes, *form, step.options);
     if (view_) options.async.watch = [this](const pregel::AsyncStatus& status) { view_->take_status(status); };
     pregel::FormRun done = form->run(graph, job_.team(), options, run_options);

@@ -64,8 +64,8 @@ void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Fo
 std::string needs_memory_by_edge(const PregelOptions& o) {
   for (const AlgorithmChoice* choice : o.choices()) {
     const pregel::Algorithm& algorithm = pregel::find_algorithm(choice->algorithm);
-    if (!algorithm.combines && !algorithm.reads_edges_in_order) return choice->algorithm;
-    if (std::ranges::count(algorithm.uncombined_variants, choice->parameters.variant) != 0)
+    if (!algorithm.capabilities.combines && !algorithm.capabilities.reads_edges_in_order) return choice->algorithm;
+    if (std::ranges::count(algorithm.variant(choice->parameters.variant).lacks, "combiner off") != 0)
       return choice->algorithm + " --variant " + choice->parameters.variant;
     if (choice->combiner == "off") return choice->algorithm + " with --combiner off";
   }

@@ -72,53 +72,35 @@ double building_bytes(const GraphShare& s, const pregel::GraphNeeds& needs, bool
   return std::max(sorting, graph_bytes(s, needs, directed) + 2 * s.arcs);
 }
 
-/// Bytes beside the graph, its values and its messages.
-struct WorkingMemory {
-  double by_vertex = 0, by_edge = 0, by_mirror = 0;
+/// The graph that takes the changes. A stream also holds a batch's result and checkpoint.
+constexpr pregel::MemoryUse kOneBatch{25, 25, 80}, kStream{90, 55, 200};
+
+/// What a run takes beside its graph, in bytes.
+struct RunMemory {
+  double values, messages;
+  double further; ///< depends on the number of threads
+  double copies;  ///< of the arcs, among the values, if the algorithm reads them in order
+  double movable; ///< the part of these that can go to disk
 };
 
-/// The graph that takes the changes. A stream also holds a batch's result and checkpoint.
-constexpr WorkingMemory kOneBatch{25, 25, 80}, kStream{90, 55, 200};
-
-/// Values, results, and what the algorithm's row of the table says, but for Algorithm::further_bytes.
-double value_bytes(const PregelOptions& o, const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters,
-                   const GraphShare& s) {
-  WorkingMemory most = o.changes.streams() ? kStream : o.changes.any() ? kOneBatch : WorkingMemory{};
-  if (row.bytes_a_vertex != nullptr)
-    most.by_vertex = std::max(most.by_vertex, static_cast<double>(row.bytes_a_vertex(parameters)));
-  if (row.bounded_bytes_a_vertex != nullptr) {
-    const std::uint64_t vertices = whole_bytes(s.vertices * s.ranks), edges = whole_bytes(s.edges * s.ranks);
-    most.by_vertex = std::max(most.by_vertex, row.bounded_bytes_a_vertex(parameters, vertices, edges));
-  }
-  if (row.bytes_an_edge != nullptr) most.by_edge = std::max(most.by_edge, row.bytes_an_edge(parameters));
-  if (row.bytes_a_vertex == nullptr || row.bytes_a_vertex(parameters) != 0)
-    most.by_mirror = std::max(most.by_mirror, static_cast<double>(row.bytes_a_mirror));
-  return (16 + 16 + most.by_vertex) * s.vertices + most.by_edge * s.edges + most.by_mirror * (s.slots - s.vertices);
-}
-
-/// The part of value_bytes() that can go to disk: copies of the arcs. Between ranks, these travel at once.
-double movable_bytes(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters, const GraphShare& s) {
+RunMemory run_memory(const PregelOptions& o, const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters,
+                     const GraphShare& s) {
   constexpr double kStayingBytesOfAVertex = 150;
-  if (!row.reads_edges_in_order || row.bytes_an_edge == nullptr || s.ranks > 1) return 0;
-  return std::max(0.0, row.bytes_an_edge(parameters) * s.edges - kStayingBytesOfAVertex * s.vertices);
-}
-
-double message_bytes(const pregel::Algorithm& row, const GraphShare& s) {
-  return s.slots * 17 * static_cast<double>(row.message_words);
-}
-
-/// Each thread has some buffers on huge pages. Without a combiner, it also holds the messages of one vertex.
-double further_bytes(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters, const GraphShare& s) {
-  const double messages = row.combines ? 0 : std::min(s.arcs, 2 * s.threads * s.arcs / std::max(1.0, s.vertices));
+  const pregel::MemoryUse use = row.memory ? row.memory(parameters, s) : pregel::MemoryUse{};
+  const pregel::MemoryUse least = o.changes.streams() ? kStream : o.changes.any() ? kOneBatch : pregel::MemoryUse{};
+  // Each thread has some buffers on huge pages. Without a combiner, it also holds the messages of one vertex.
   const double buffers = std::min(3.5 * kMegabyte * (s.threads - 1), 24 * s.edges);
-  return buffers + 16 * messages + (row.further_bytes != nullptr ? row.further_bytes(parameters, s) : 0);
-}
-
-/// Where a share `near` of the edges joins near ids, a graph has communities, and the levels above it have fewer arcs.
-double bytes_saved_by_locality(const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters,
-                               const GraphShare& s, double near) {
-  return row.reads_edges_in_order && row.bytes_an_edge != nullptr ? row.bytes_an_edge(parameters) * s.edges * near / 2
-                                                                  : 0;
+  const double listed =
+      row.capabilities.combines ? 0 : std::min(s.arcs, 2 * s.threads * s.arcs / std::max(1.0, s.vertices));
+  const double copies = row.capabilities.reads_edges_in_order ? use.per_edge * s.edges : 0;
+  return {.values = (16 + 16 + std::max(least.per_vertex, use.per_vertex)) * s.vertices +
+                    std::max(least.per_edge, use.per_edge) * s.edges +
+                    std::max(least.per_mirror, use.per_mirror) * (s.slots - s.vertices),
+          .messages = s.slots * 17 * use.message_words,
+          .further = buffers + 16 * listed + use.further,
+          .copies = copies,
+          // Between ranks, they travel at once.
+          .movable = s.ranks > 1 ? 0 : std::max(0.0, copies - kStayingBytesOfAVertex * s.vertices)};
 }
 
 MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_further_bytes) {
@@ -153,11 +135,12 @@ MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_fur
     const pregel::Algorithm& row = pregel::find_algorithm(choice->algorithm);
     pregel::AlgorithmOptions with_sources = choice->parameters;
     if (!job.sources.empty()) with_sources.sources.resize(job.sources[step++]);
-    const double further = counts_further_bytes ? further_bytes(row, with_sources, widest) : 0;
-    const double values = value_bytes(job.options, row, choice->parameters, widest) + further;
-    m.values = std::max(m.values, whole_bytes(values - bytes_saved_by_locality(row, choice->parameters, widest, near)));
-    m.least_values = std::max(m.least_values, whole_bytes(values - movable_bytes(row, choice->parameters, widest)));
-    m.messages = std::max(m.messages, whole_bytes(message_bytes(row, widest)));
+    const RunMemory run = run_memory(job.options, row, with_sources, widest);
+    const double values = run.values + (counts_further_bytes ? run.further : 0);
+    // Where a share `near` of the edges joins near ids, a graph has communities, and the levels above it have fewer arcs.
+    m.values = std::max(m.values, whole_bytes(values - run.copies * near / 2));
+    m.least_values = std::max(m.least_values, whole_bytes(values - run.movable));
+    m.messages = std::max(m.messages, whole_bytes(run.messages));
   }
   return m;
 }
@@ -222,8 +205,9 @@ double row_group_bytes(const JobShape& job, const std::optional<IdCensus>& censu
     if (!tables::columnar_format_of(choice->output) && !tables::columnar_format_of(job.options.joined)) continue;
     const bool has_text = census && census->key_bytes > sizeof(std::int64_t);
     const double name = !has_text ? 8 : census->letters > 0 ? census->letters + 4 : 40;
-    row = std::max(row,
-                   name + (pregel::find_algorithm(choice->algorithm).result == pregel::ResultKind::values ? 8 : name));
+    row = std::max(
+        row,
+        name + (pregel::find_algorithm(choice->algorithm).meaning.result == pregel::ResultKind::values ? 8 : name));
   }
   if (row != 0 && census && census->listed != 0)
     row += static_cast<double>(census->carried_bytes) / static_cast<double>(census->listed);
@@ -295,9 +279,8 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
 
 RunBytes bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
                       const pregel::AlgorithmOptions& parameters, const GraphShare& share) {
-  const double basic = value_bytes(options, algorithm, parameters, share) + message_bytes(algorithm, share);
-  return {whole_bytes(basic + further_bytes(algorithm, parameters, share)),
-          whole_bytes(basic - movable_bytes(algorithm, parameters, share))};
+  const RunMemory run = run_memory(options, algorithm, parameters, share);
+  return {whole_bytes(run.values + run.messages + run.further), whole_bytes(run.values + run.messages - run.movable)};
 }
 
 } // namespace jobs

@@ -4,24 +4,24 @@
 
 #include <fmt/format.h>
 
-#include "graph_options/kernel_meanings.hpp"
-#include "pregel/algorithms/detail/source_options.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/formats/detail/plan_subjects.hpp"
 
 namespace jobs {
 namespace {
 
-using pregel::detail::chosen_in, pregel::detail::sources_as, pregel::detail::SourcesAs;
+using pregel::Accuracy, pregel::WeightUse, pregel::detail::chosen_in;
+namespace option = pregel::option;
 
 std::string direction_text(const Question& q) {
   if (!q.graph.directed) return "undirected";
   const pregel::GraphNeeds needs = q.algorithm.needs(q.choice.parameters);
   const bool is_both_ways = needs.path == pregel::MessagePath::both_ways && !needs.directions;
-  return is_both_ways || meaning_of(q.algorithm).ignores_directions ? "directions ignored" : "directed";
+  return is_both_ways || q.algorithm.meaning.ignores_directions ? "directions ignored" : "directed";
 }
 
 std::string weight_text(const Question& q) {
-  const WeightUse use = meaning_of(q.algorithm).weights;
+  const WeightUse use = q.algorithm.meaning.weights;
   if (!q.has_used_weights()) return use == WeightUse::lengths ? "by hops" : "unweighted";
   std::string column = chosen_in(q.notes.plan, pregel::detail::kWeightColumn);
   if (!chosen_in(q.notes.plan, pregel::detail::kCountedRepeats).empty()) column = "the number of repeats";
@@ -40,28 +40,28 @@ std::string source_text(const Question& q) {
   std::set<pregel::GlobalId> distinct;
   for (const Source& source : q.sources) distinct.insert(source.vertex());
   const std::size_t count = distinct.size();
-  if (count == 0) return q.algorithm.takes_sources ? ", from all vertices" : "";
+  if (count == 0) return q.algorithm.takes_sources() ? ", from all vertices" : "";
   if (count == 1) return ", from " + q.sources.front().word;
   if (q.keeps_last_source()) return fmt::format(", from {}, the last of {} sources", q.sources.back().word, count);
-  if (q.algorithm.takes_sources) return fmt::format(", from {} sources", count);
-  if (sources_as(q.choice.parameters) == SourcesAs::columns) return fmt::format(", from each of {} sources", count);
-  if (meaning_of(q.algorithm).weights == WeightUse::lengths)
-    return fmt::format(", from the nearest of {} sources", count);
+  if (q.algorithm.takes_sources()) return fmt::format(", from {} sources", count);
+  if (q.choice.parameters[option::kSourcesAs] == "columns") return fmt::format(", from each of {} sources", count);
+  if (q.algorithm.meaning.weights == WeightUse::lengths) return fmt::format(", from the nearest of {} sources", count);
   return fmt::format(", from {} {} seeds", count, q.sources.front().weight ? "weighted" : "equal");
 }
 
 std::string accuracy_text(const Question& q) {
   const pregel::AlgorithmOptions& options = q.choice.parameters;
   if (q.outcome.cut_short()) return "; unsettled, as the run was stopped";
-  switch (meaning_of(q.algorithm).accuracy) {
+  switch (q.algorithm.meaning.accuracy) {
     case Accuracy::unknown: return "";
     case Accuracy::exact:
       if (options.variant == "hyperball") return "; estimated";
-      return options.numbers.contains("samples") || options.numbers.contains("error") ? "; sampled" : "; exact";
+      return options.given(option::kSamples) || options.given(option::kSamplingError) ? "; sampled" : "; exact";
     case Accuracy::iterated:
       if (options.variant == "local-halt") return "; wrong on purpose";
-      return options.iterations ? fmt::format("; after iteration {}, converged or not", *options.iterations)
-                                : "; converged";
+      if (const auto iterations = options.given(option::kIterations))
+        return fmt::format("; after iteration {}, converged or not", *iterations);
+      return "; converged";
     case Accuracy::heuristic: return q.aggregate("unsettled") != 0 ? "; heuristic, unsettled" : "; heuristic";
     case Accuracy::random: return fmt::format("; random, with seed {}", q.choice.seed_or_usual());
     case Accuracy::lower_bound: return "; lower bounds, in the component of the largest degree";
@@ -78,7 +78,7 @@ bool Question::has_used_weights() const {
 }
 
 bool Question::keeps_last_source() const {
-  return sources.size() > 1 && !algorithm.takes_sources && sources_as(choice.parameters) == SourcesAs::runs;
+  return sources.size() > 1 && !algorithm.takes_sources() && choice.parameters[option::kSourcesAs] == "runs";
 }
 
 double Question::aggregate(std::string_view name) const {
@@ -90,9 +90,8 @@ double Question::aggregate(std::string_view name) const {
 std::string text_of(const Question& question) {
   std::string text = fmt::format("{}, {}{}{}", direction_text(question), weight_text(question), repeats_text(question),
                                  source_text(question));
-  const std::map<std::string, double>& numbers = question.choice.parameters.numbers;
-  if (numbers.contains(pregel::detail::kCutoff) && meaning_of(question.algorithm).weights == WeightUse::lengths)
-    text += fmt::format(", up to {}", numbers.at(pregel::detail::kCutoff));
+  const std::optional<double> cutoff = question.choice.parameters.given(option::kCutoff);
+  if (cutoff && question.algorithm.meaning.weights == WeightUse::lengths) text += fmt::format(", up to {}", *cutoff);
   return text + accuracy_text(question);
 }
 

@@ -3,8 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/mpi/collectives.hpp"
-#include "graph_options/kernel_meanings.hpp"
-#include "pregel/algorithms/functions.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/formats/detail/plan_subjects.hpp"
 #include "question.hpp"
 #include "tables/column_names.hpp"
@@ -20,11 +19,11 @@ std::string warn_of_lost_sources(const Question& q) {
 }
 
 std::string warn_of_hops(const Question& q) {
-  if (meaning_of(q.algorithm).weights != WeightUse::lengths || !has_feature(q.choice.run(), "weighted") ||
+  if (q.algorithm.meaning.weights != pregel::WeightUse::lengths || !has_feature(q.choice.run(), "weighted") ||
       q.graph.weighted || q.declines_weights)
     return "";
   const std::string column = pregel::detail::chosen_in(q.notes.plan, pregel::detail::kUnusedNumbers);
-  const bool is_pointless_without = !q.algorithm.takes_sources; // centralities often go by hops
+  const bool is_pointless_without = !q.algorithm.takes_sources(); // centralities often go by hops
   if (!column.empty() && q.input.columns.empty() && (is_pointless_without || tables::names_length(column)))
     return fmt::format(
         "{} counts hops, as {} was not read as weights; --weighted reads weights, and --columns SOURCE,TARGET leaves "
@@ -37,7 +36,7 @@ std::string warn_of_hops(const Question& q) {
 
 /// Other algorithms warn of unread weights in any case.
 std::string warn_of_counted_rows(const Question& q) {
-  if (meaning_of(q.algorithm).weights != WeightUse::further_columns || !q.graph.weighted || !q.notes.unread_weights)
+  if (q.algorithm.meaning.weights != pregel::WeightUse::further_columns || !q.graph.weighted || !q.notes.unread_weights)
     return "";
   return "--multi-edges sum counts rows, as the table's weights were not read; read the graph with its weights to add "
          "these up";
@@ -45,7 +44,7 @@ std::string warn_of_counted_rows(const Question& q) {
 
 std::string warn_of_both_directions(const Question& q) {
   const pregel::DistributedGraph& graph = q.graph;
-  if (graph.directed || !meaning_of(q.algorithm).counts_repeats || q.input.multi_edges != "auto" ||
+  if (graph.directed || !q.algorithm.meaning.counts_repeats || q.input.multi_edges != "auto" ||
       graph.arc_count == graph.edge_count) // loops alone
     return "";
   bool are_doubled = true;
@@ -80,7 +79,7 @@ std::string warn_of_mutual_edges(const Question& q) {
 
 /// Of a graph whose edges all lead from one kind of vertices to the other.
 std::string warn_of_one_way(const Question& q) {
-  if (!q.input.bipartite || q.input.directed || !q.graph.directed || !meaning_of(q.algorithm).follows_paths) return "";
+  if (!q.input.bipartite || q.input.directed || !q.graph.directed || !q.algorithm.meaning.follows_paths) return "";
   return "the bipartite graph is directed, so no path goes on from a target; --undirected lets edges lead both ways, "
          "and "
          "--directed confirms the direction";
@@ -90,7 +89,7 @@ std::string warn_of_one_way(const Question& q) {
 std::string warn_of_unsettled_labels(const Question& q) {
   constexpr double kUselessShare = 0.99;
   const double count = q.aggregate("unsettled");
-  if (q.choice.algorithm != "cdlp" || q.choice.parameters.iterations || q.outcome.cut_short() ||
+  if (q.choice.algorithm != "cdlp" || q.choice.parameters.given(pregel::option::kIterations) || q.outcome.cut_short() ||
       count <= kUselessShare * static_cast<double>(q.graph.vertex_count))
     return "";
   return fmt::format(

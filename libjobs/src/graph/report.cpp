@@ -15,6 +15,7 @@
 #include "core/run/runtime.hpp"
 #include "partition_stats.hpp"
 #include "pregel/algorithms/algorithm.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/error.hpp"
 #include "pregel/results/results.hpp"
 
@@ -48,8 +49,8 @@ std::vector<std::string> screen_lines(const core::Communicator& comm, const Algo
   std::vector<std::string> lines;
   lines.push_back(fmt::format("{}: {} superstep{} in {:.4f} s, {} messages", choice.algorithm, report.supersteps(),
                               report.supersteps() == 1 ? "" : "s", seconds, report.messages_sent()));
-  const auto& by_part = pregel::find_algorithm(choice.algorithm).by_part; // where most edges need no message
-  if (seconds > 0 && std::ranges::find(by_part, choice.parameters.variant) == by_part.end())
+  const pregel::Variant& variant = pregel::find_algorithm(choice.algorithm).variant(choice.parameters.variant);
+  if (seconds > 0 && !variant.by_part) // by parts, most edges need no message
     lines.back() += fmt::format(", {:.1f} M edges/s", static_cast<double>(report.messages_sent()) / seconds / 1e6);
   if (!report.slower_method.empty()) lines.push_back("  slower method: " + report.slower_method);
   if (const nlohmann::json& async = outcome.async; !async.is_null()) {
@@ -64,7 +65,7 @@ std::vector<std::string> screen_lines(const core::Communicator& comm, const Algo
     if (outcome.path->vertices.empty() && choice.asked.contains("cutoff")) lines.back() += " within the cutoff";
   }
   if (choice.top == 0) return lines;
-  if (pregel::find_algorithm(choice.algorithm).result == pregel::ResultKind::edges) {
+  if (pregel::find_algorithm(choice.algorithm).meaning.result == pregel::ResultKind::edges) {
     for (const pregel::TopEdge& edge : pregel::top_edges(comm, outcome.last.result, names, choice.top))
       lines.push_back(fmt::format("  {:<20} {}", edge.from + " " + edge.to, edge.weight));
     return lines;
@@ -85,7 +86,7 @@ nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& c
                         const pregel::DistributedGraph& graph, const Outcome& outcome, double output_seconds) {
   nlohmann::json entry = outcome.last.report.to_json();
   entry["algorithm"] = choice.algorithm;
-  for (const std::string_view score : pregel::find_algorithm(choice.algorithm).scores)
+  for (const std::string_view score : pregel::find_algorithm(choice.algorithm).meaning.scores)
     entry[std::string(score)] = entry["aggregates"].value(std::string(score), nlohmann::json());
   if (!outcome.last.result.labels.empty()) entry["labels"] = outcome.last.result.labels;
   entry["mode"] = "sync";
@@ -203,7 +204,7 @@ void take_path(const core::Communicator& comm, const AlgorithmChoice& choice, co
                pregel::GlobalId target, Outcome& outcome) {
   pregel::ResultTable& result = outcome.last.result;
   if (!outcome.cut_short()) outcome.path = find_path(comm, loaded, result, choice.source, choice.target, target);
-  if (!choice.parameters.parents)
+  if (!choice.parameters[pregel::option::kParents])
     std::erase_if(result.columns, [](const auto& column) { return column.name == "parent"; });
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -16,6 +15,7 @@
 #include "options/quoted_words.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/algorithms/detail/program_fields.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 
 namespace jobs {
 namespace {
@@ -42,6 +42,13 @@ std::string help_of_parameter(std::string_view name) {
     const auto own = std::ranges::find(algorithm.parameters, name, &pregel::Parameter::name);
     return own == algorithm.parameters.end() ? "" : own->full_help();
   });
+}
+
+std::string help_of_variants(const pregel::Algorithm& algorithm) {
+  std::vector<std::string> clauses;
+  for (const pregel::Variant& variant : algorithm.variants)
+    if (!variant.help.empty()) clauses.push_back(fmt::format("{} {}", variant.name, variant.help));
+  return fmt::format("{}", fmt::join(clauses, ", "));
 }
 
 /// An option that is a member of a vertex program. Its value is checked once that program `is_chosen`.
@@ -75,27 +82,22 @@ std::set<std::string_view> add_fields(OptionTable& add, AlgorithmChoice& o) {
 
 void add_parameter(OptionTable& add, const pregel::Parameter& p, pregel::AlgorithmOptions& options) {
   if (p.field) return add_field(add, p, false, options);
-  const std::string help = help_of_parameter(p.name);
-  const OptionRule rule{.choices = p.words, .least = p.least, .most = p.most};
-  const auto add_member = [&]<class Member>(Member member) -> Option& {
-    if constexpr (std::is_member_pointer_v<Member>) return add(p.name, options.*member, help, rule);
-    Option& own = add.add(p.name, help, rule);
-    using Type = pregel::Parameter::Type;
-    own.type = p.type == Type::text ? OptionType::text : p.type == Type::whole ? OptionType::integer : OptionType::real;
-    own.set = [&options, name = own.name, type = p.type](const std::string& text) {
-      if (type == Type::text)
-        options.texts[name] = text;
-      else
-        OptionTable::read(text, options.numbers[name]);
-    };
-    return own;
+  using Type = pregel::Parameter::Type;
+  const std::map<Type, OptionType> types{{Type::flag, OptionType::flag},
+                                         {Type::whole, OptionType::integer},
+                                         {Type::real, OptionType::real},
+                                         {Type::text, OptionType::text}};
+  Option& option = add.add(p.name, help_of_parameter(p.name), {.choices = p.choices, .least = p.least, .most = p.most});
+  option.type = types.at(p.type);
+  if (!p.choices.empty()) option.usual = p.choices.front();
+  option.set = [&options, name = option.name, type = p.type](const std::string& text) {
+    if (type == Type::text)
+      options.texts[name] = text;
+    else if (type == Type::flag)
+      options.numbers[name] = text == "true" ? 1 : 0;
+    else
+      OptionTable::read(text, options.numbers[name]);
   };
-  Option& option = std::visit(add_member, p.member);
-  if (p.words.empty()) return;
-  option.type = OptionType::text;
-  option.usual = p.words.front();
-  if (p.type == pregel::Parameter::Type::text) return;
-  option.set = [set = option.set, no = option.usual](const std::string& text) { set(text == no ? "false" : "true"); };
 }
 
 /// Whether a --then, with its `own` values, takes an option over from the command line.
@@ -106,14 +108,14 @@ bool inherits(const AlgorithmChoice& choice, const OptionValues& own, const std:
        {std::pair{"iterations", "tolerance"}, {"source", "sources"}, {"target", "sources"}, {"best", "pairs"}})
     if ((name == one && own.contains(other)) || (name == other && own.contains(one))) return false;
   const std::set<std::string> ways_to_sources{"source", "sources", "sources-column", "samples", "error"};
-  if (std::ranges::count(algorithm.options, "samples") != 0 && ways_to_sources.contains(name) &&
+  if (algorithm.has_option("samples") && ways_to_sources.contains(name) &&
       std::ranges::any_of(ways_to_sources, [&](const std::string& way) { return own.contains(way); }))
     return false;
-  if (name == "variant") return std::ranges::count(algorithm.variants, value) != 0;
+  if (name == "variant") return std::ranges::count(algorithm.variant_names(), value) != 0;
   if (name == "sources-column" && (own.contains("source") || own.contains("sources") || own.contains("target")))
     return false;
   if (name == "sources-as") return has_feature(choice.run(), name) && !own.contains("source");
-  if (name.starts_with("source")) return algorithm.needs_source || algorithm.takes_sources;
+  if (name.starts_with("source")) return algorithm.needs_source() || algorithm.takes_sources();
   const std::set<std::string> of_all{"max-supersteps", "combiner", "repeat", "top", "summary"};
   return of_all.contains(name) || (name != "trace-vertices" && has_feature(choice.run(), name));
 }
@@ -132,17 +134,12 @@ const pregel::Algorithm& known_algorithm(const std::string& name) {
 
 pregel::AlgorithmOptions algorithm_options_of(const AlgorithmChoice& o) {
   pregel::AlgorithmOptions options = o.parameters;
-  options.parents = options.parents || !o.target.empty(); // a path is read off the tree
+  if (!o.target.empty()) options.set(pregel::option::kParents, true); // a path is read off the tree
   return options;
 }
 
 pregel::AskedRun AlgorithmChoice::run() const {
   return {known_algorithm(algorithm), parameters, asked, then.empty() ? "" : "--then \"" + then + "\": "};
-}
-
-/// Programs for earlier releases may have their own of these names.
-static bool is_later_parameter(std::string_view name) {
-  return name == "cutoff" || name == "sources-as" || name == "count-loops" || name == "count-mutual";
 }
 
 void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
@@ -162,17 +159,10 @@ void add_algorithm_options(OptionTable& add, AlgorithmChoice& o) {
         "column of --sources that has the vertices, by its name in the header or by number from 1", {"NAME"});
   if (known.insert("target").second)
     add("target", o.target, "bfs, sssp: print a shortest path from --source to this vertex", {"ID"});
-  for (const pregel::Algorithm& algorithm : std::views::reverse(pregel::algorithms())) // a user's own come last
-    for (const pregel::Parameter& parameter : algorithm.parameters)
-      if (is_later_parameter(parameter.name) && known.insert(parameter.name).second)
-        add_parameter(add, parameter, o.parameters);
   for (const pregel::Algorithm& algorithm : pregel::algorithms())
     for (const pregel::Parameter& parameter : algorithm.parameters)
       if (known.insert(parameter.name).second) add_parameter(add, parameter, o.parameters);
-  add("variant", o.parameters.variant, "implementation to use; " + clauses_of([](const pregel::Algorithm& row) {
-                                         return std::string(row.variant_help);
-                                       }),
-      {"NAME"});
+  add("variant", o.parameters.variant, "implementation to use; " + clauses_of(help_of_variants), {"NAME"});
   add("max-supersteps", o.max_supersteps,
       "stop after N supersteps, with exit code 3 if the run is unfinished (default: no limit)", {.least = 1});
   add("combiner", o.combiner, "combine messages to the same vertex; off delivers each one separately",
@@ -237,24 +227,24 @@ void check_choice(const AlgorithmChoice& o) {
       refuse(fmt::format("{} needs --{}: {}", o.algorithm, parameter.name, parameter.help));
   }
   const auto given = [&](const char* name) { return asked.contains(name); };
-  if (const std::string& variant = o.parameters.variant; std::ranges::count(algorithm.variants, variant) == 0)
-    refuse(fmt::format("--variant {}: {} has {}", variant, o.algorithm, fmt::join(algorithm.variants, ", ")));
+  if (const std::string& variant = o.parameters.variant; std::ranges::count(algorithm.variant_names(), variant) == 0)
+    refuse(fmt::format("--variant {}: {} has {}", variant, o.algorithm, fmt::join(algorithm.variant_names(), ", ")));
   if (given("iterations") && given("tolerance"))
     refuse("give either --iterations or --tolerance: one of them ends the run");
-  if (o.parameters.tolerance == 0 && !o.is_limited())
+  if (o.parameters[pregel::option::kTolerance] == 0 && !o.is_limited())
     refuse("--tolerance 0 is never reached, as rounding errors keep changing the values; give --max-supersteps too");
   if (given("target") && (given("sources") || given("sources-as")))
     refuse("--target wants the path of one run: give --source instead of --sources");
   if (!o.sources_column.empty() && o.sources_file.empty()) refuse("--sources-column needs --sources");
-  if (algorithm.takes_sources) {
+  if (algorithm.takes_sources()) {
     if (given("source") && given("sources")) refuse("give either --source ID or --sources FILE");
-  } else if (algorithm.needs_source) {
+  } else if (algorithm.needs_source()) {
     if (given("source") == (given("sources") || o.has_listed_sources))
       refuse(o.algorithm + " needs either --source ID or --sources FILE");
   } else if (given("source") || given("sources")) {
     refuse(o.algorithm + " has no source; leave --source and --sources out");
   }
-  if ((given("samples") || (given("error") && std::ranges::count(algorithm.options, "samples") != 0)) &&
+  if ((given("samples") || (given("error") && algorithm.has_option("samples"))) &&
       (given("source") || given("sources")))
     refuse("--samples and --error draw their own sources; leave --source and --sources out");
 }

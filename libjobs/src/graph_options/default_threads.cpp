@@ -34,7 +34,7 @@ double edges_at_most(const PregelOptions& o) {
 double edges_of_a_thread(const PregelOptions& o) {
   const bool is_heavy = std::ranges::any_of(o.choices(), [](const AlgorithmChoice* choice) {
     const pregel::Algorithm& algorithm = choice->run().algorithm;
-    return algorithm.takes_sources || !algorithm.combines;
+    return algorithm.takes_sources() || !algorithm.capabilities.combines;
   });
   return is_heavy ? 2048 : 32768;
 }

@@ -9,7 +9,6 @@
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "core/run/log.hpp"
-#include "kernel_meanings.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/detail/plan_subjects.hpp"
 #include "pregel/formats/readers.hpp"
@@ -132,8 +131,8 @@ LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o,
   source.file.edge_rows = std::move(edge_rows);
   const std::optional<pregel::PreparedGraph> saved = pregel::find_prepared_graph(comm, source);
   const auto reads_weights = [](const GraphUser& user) {
-    return user.algorithm && (user.algorithm->reads_weights || user.needs.weights) &&
-           meaning_of(*user.algorithm).weights != WeightUse::further_columns;
+    return user.algorithm && (user.algorithm->reads.weights || user.needs.weights) &&
+           user.algorithm->meaning.weights != pregel::WeightUse::further_columns;
   };
   if (saved && saved->size().weighted && !source.file.weighted && std::ranges::any_of(users, reads_weights) &&
       comm.rank() == 0)
@@ -156,7 +155,7 @@ LoadedGraphs load_graphs(const core::Communicator& comm, const PregelOptions& o,
   const bool has_counts = !o.weighted && counts_repeats;
   for (GraphUser& user : builders)
     user.counts_hops =
-        has_counts && user.algorithm != nullptr && meaning_of(*user.algorithm).weights == WeightUse::lengths;
+        has_counts && user.algorithm != nullptr && user.algorithm->meaning.weights == pregel::WeightUse::lengths;
   const GraphPlan plan = plan_graphs(builders, edges.build, edges.weighted);
   LoadedGraphs loaded{{}, plan.graph_of, edges.read_seconds, edges.guessed, std::move(edges.old_ids), edges.notes};
   for (std::size_t g = 0; g < plan.needs.size(); ++g) {

@@ -9,12 +9,14 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/reading/compressed_stream.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "stored_job.hpp"
 
 namespace jobs {
 namespace {
 
 using core::InputError;
+namespace option = pregel::option;
 
 std::vector<pregel::Fault> faults_of(const PregelOptions& o) {
   std::vector<pregel::Fault> faults;
@@ -55,18 +57,20 @@ nlohmann::json identity_of(const PregelOptions& job, const AlgorithmChoice& o) {
       {"--variant", a.variant},
       {"--source", o.source},
       {"--sources-column", if_given(!o.sources_column.empty(), o.sources_column)},
-      {"--iterations", a.iterations ? nlohmann::json(*a.iterations) : nlohmann::json("not given")},
-      {"--damping", a.damping},
-      {"--tolerance", pregel::rank_tolerance(a.tolerance, 0)}, // the default of a large graph only makes its run longer
-      {"--precision", a.single_precision ? "float" : ""},      // as checkpoints of older versions have it
-      {"--parents", a.parents},
-      {"--p", a.walk_p},
-      {"--q", a.walk_q},
-      {"--layers", a.layers},
-      {"--width", a.width},
-      {"--sample", a.sample},
+      {"--iterations",
+       a.given(option::kIterations) ? nlohmann::json(a[option::kIterations]) : nlohmann::json("not given")},
+      {"--damping", a[option::kDamping]},
+      {"--tolerance",
+       pregel::rank_tolerance(a[option::kTolerance], 0)}, // the default of a large graph only makes its run longer
+      {"--precision", a[option::kPrecision] == "float" ? "float" : ""}, // as checkpoints of older versions have it
+      {"--parents", a[option::kParents]},
+      {"--p", a[option::kReturnBias]},
+      {"--q", a[option::kInOutBias]},
+      {"--layers", a[option::kLayers]},
+      {"--width", a[option::kWidth]},
+      {"--sample", a[option::kSampledNeighbors]},
       {"--values", o.values_file},
-      {"--resolution", if_given(a.resolution != 1, a.resolution)},
+      {"--resolution", if_given(a[option::kResolution] != 1, a[option::kResolution])},
       {"--unknown-target", if_given(o.unknown_target != "error", o.unknown_target)},
       {"--delta", if_given(!c.delta.empty(), "given")},
       {"--watch", if_given(!c.watch.empty(), "given")},
@@ -205,10 +209,10 @@ pregel::RunOptions run_options_of(const AlgorithmChoice& choice, pregel::Job& jo
 }
 
 static pregel::GraphNeeds needs_of(const PregelOptions& o, const AlgorithmChoice& choice, GraphForm form) {
-  const pregel::Algorithm& algorithm = choice.run().algorithm;
-  const pregel::AlgorithmOptions options = algorithm_options_of(choice);
-  if (form == GraphForm::full || !algorithm.compact_needs || o.changes.any()) return algorithm.needs(options);
-  pregel::GraphNeeds needs = algorithm.compact_needs(options);
+  pregel::AlgorithmOptions options = algorithm_options_of(choice);
+  options.traits.may_be_compact = form != GraphForm::full && !o.changes.any();
+  pregel::GraphNeeds needs = choice.run().algorithm.needs(options);
+  if (!needs.compact) return needs;
   // With any of these, bfs and sssp may run as vertex programs.
   if (o.resume || o.log_messages || choice.combiner == "off" || !choice.trace.empty() ||
       !choice.trace_vertices.empty() || choice.is_limited() || o.relay_exchange == "on")

@@ -53,7 +53,7 @@ GraphPlan plan_graphs(const std::vector<GraphUser>& users, const pregel::BuildOp
   for (const GraphUser& user : users) {
     pregel::GraphNeeds needs = user.needs;
     needs.weights =
-        weighted && !user.counts_hops && (user.algorithm == nullptr || user.algorithm->reads_weights || needs.weights);
+        weighted && !user.counts_hops && (user.algorithm == nullptr || user.algorithm->reads.weights || needs.weights);
     needs.simple = pregel::is_made_simple(needs, build);
     if (build.self_loops == pregel::SelfLoops::drop && build.multi_edges == pregel::MultiEdges::drop)
       needs.simple = false; // it is anyway
@@ -95,7 +95,8 @@ pregel::detail::PlanChoice plan_method(const PregelOptions& o, const AlgorithmCh
   const pregel::Algorithm& algorithm = pregel::find_algorithm(choice.algorithm);
   pregel::AlgorithmOptions options = choice.parameters;
   options.sources.resize(sources);
-  if (algorithm.has_faster_method == nullptr || !algorithm.has_faster_method(options, weighted))
+  const auto& has_faster_method = algorithm.capabilities.has_faster_method;
+  if (!has_faster_method || !has_faster_method(options, weighted))
     return {"method", options.variant, choice.asked.contains("variant") ? "as asked" : "the default"};
   const pregel::detail::VertexProgramOptions asked{.exchange = {.relay = use_if_on(o.relay_exchange)},
                                                    .limits_supersteps = choice.is_limited(),

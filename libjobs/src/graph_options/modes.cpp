@@ -87,11 +87,8 @@ void check_mode_options(const PregelOptions& o) {
   if (!m.flush.empty()) parse_flush(m.flush, unused);
 }
 
-const pregel::AsyncForm* chosen_form(const PregelOptions& o, const AlgorithmChoice& choice,
-                                     const pregel::DistributedGraph& graph) {
-  const pregel::AsyncForm* const form = possible_form(choice.run());
-  const bool is_asked = has_no_barriers(o.modes) || asks_for_turns(o.modes);
-  return is_asked || (form != nullptr && form->pays(graph)) ? form : nullptr;
+const pregel::AsyncForm* chosen_form(const PregelOptions& o, const AlgorithmChoice& choice) {
+  return has_no_barriers(o.modes) || asks_for_turns(o.modes) ? possible_form(choice.run()) : nullptr;
 }
 
 pregel::FormOptions form_options_of(const ModeOptions& m, const pregel::AsyncForm& form,

@@ -26,9 +26,8 @@ void add_mode_options(OptionTable& add, ModeOptions& options);
 /// InputError for what does not go together, or not with an algorithm of the list. Local.
 void check_mode_options(const PregelOptions& options);
 
-/// The form that `choice` runs in on this graph; null for supersteps with barriers. Local; the same on every rank.
-[[nodiscard]] const pregel::AsyncForm* chosen_form(const PregelOptions& options, const AlgorithmChoice& choice,
-                                                   const pregel::DistributedGraph& graph);
+/// The form that `choice` runs in; null for supersteps with barriers. Local.
+[[nodiscard]] const pregel::AsyncForm* chosen_form(const PregelOptions& options, const AlgorithmChoice& choice);
 /// What `form` is run with. Local.
 [[nodiscard]] pregel::FormOptions form_options_of(const ModeOptions& options, const pregel::AsyncForm& form,
                                                   pregel::AlgorithmOptions algorithm);

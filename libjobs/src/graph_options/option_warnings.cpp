@@ -4,6 +4,7 @@
 
 #include "common/file_endings.hpp"
 #include "options.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/formats/graph_writer.hpp"
 #include "pregel/generators/generators.hpp"
 #include "pregel/job/fault_injection.hpp"
@@ -15,12 +16,13 @@ using Warnings = std::vector<pregel::OptionWarning>;
 
 void add_algorithm_warnings(const AlgorithmChoice& o, Warnings& warnings) {
   const pregel::AlgorithmOptions& a = o.parameters;
-  if (a.damping == 1.0 && !a.iterations && !o.is_limited()) {
+  if (a[pregel::option::kDamping] == 1.0 && !a.given(pregel::option::kIterations) && !o.is_limited()) {
     warnings.push_back(
         {"with --damping 1 the PageRank values may oscillate for ever; give --iterations or --max-supersteps too",
          "the run ends after 100,000 updates at most"});
   }
-  for (const auto& [option, bias] : {std::pair{"--p", a.walk_p}, {"--q", a.walk_q}}) {
+  for (const auto& [option, bias] :
+       {std::pair{"--p", a[pregel::option::kReturnBias]}, {"--q", a[pregel::option::kInOutBias]}}) {
     if (bias >= 1e-3 && bias <= 1e3) continue;
     warnings.push_back({fmt::format("{}: {} is not a number from 0.001 to 1000", option, bias),
                         "a step of a walk may take very many trials"});

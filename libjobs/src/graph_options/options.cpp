@@ -178,11 +178,6 @@ std::vector<std::string_view> partition_names() {
 OptionTable option_table(PregelOptions& o) {
   OptionTable add;
   add_input_options(add, o);
-  std::erase_if(add.rows, [](const Option& option) { // programs for earlier releases may have these names
-    const auto has_it = [&](const pregel::Algorithm& own) { return std::ranges::count(own.options, option.name) != 0; };
-    return (option.name == "bipartite" || option.name == "decimal-comma" || option.name == "unquoted") &&
-           std::ranges::any_of(pregel::algorithms(), has_it);
-  });
   add_algorithm_options(add, o);
   add_job_options(add, o);
   add_mode_options(add, o.modes);
@@ -242,10 +237,10 @@ std::vector<pregel::OptionWarning> check_pregel_options(const PregelOptions& o) 
   for (const AlgorithmChoice* choice : o.choices()) {
     check_choice(*choice);
     runs.push_back(choice->run());
-    if (runs.back().algorithm.reads_vertex_table && (o.largest_component || o.relabel != "none"))
+    if (runs.back().algorithm.reads.vertex_table && (o.largest_component || o.relabel != "none"))
       throw InputError(choice->algorithm +
                        " keeps the vertices of its table: leave --largest-component and --relabel out");
-    if (o.carries() && runs.back().algorithm.result == pregel::ResultKind::edges && !choice->output.empty() &&
+    if (o.carries() && runs.back().algorithm.meaning.result == pregel::ResultKind::edges && !choice->output.empty() &&
         !pregel::holds_graph_and_results(choice->output))
       throw InputError("--vertex-columns: the rows of " + choice->algorithm +
                        " are edges, so nothing is carried into them");

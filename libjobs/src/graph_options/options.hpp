@@ -71,7 +71,7 @@ void set_options(const core::Communicator& comm, const OptionValues& values, Pre
 [[nodiscard]] std::vector<pregel::OptionWarning> check_pregel_options(const PregelOptions& options);
 /// Those that an algorithm has, but that other options leave without effect. Local.
 void add_ignored_options(const PregelOptions& options, std::vector<pregel::OptionWarning>& warnings);
-/// Further probable mistakes, which release 0.1.0 of the program accepted. The program warns; Python refuses. Local.
+/// Further probable mistakes. The program warns; Python refuses. Local.
 [[nodiscard]] std::vector<pregel::OptionWarning> option_warnings(const PregelOptions& options, int ranks);
 
 /// How many times slower than it is `rank` of `ranks` is to be: 1 unless --straggler names it. InputError for a rank

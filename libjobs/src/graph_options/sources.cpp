@@ -10,7 +10,7 @@
 #include "core/reading/table_record.hpp"
 #include "core/run/log.hpp"
 #include "input.hpp"
-#include "pregel/algorithms/detail/source_options.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/readers.hpp"
 #include "pregel/graph/name_directory.hpp"
@@ -74,7 +74,7 @@ void find_names(const core::Communicator& comm, const pregel::NameDirectory& nam
 }
 
 bool takes_seeds(const AlgorithmChoice& choice) {
-  return choice.algorithm == "ppr" && pregel::detail::sources_as(choice.parameters) == pregel::detail::SourcesAs::set;
+  return choice.algorithm == "ppr" && choice.parameters[pregel::option::kSourcesAs] == "set";
 }
 
 /// From the second field of its line in a list, if it has one.
@@ -202,7 +202,7 @@ void resolve_sources(const core::Communicator& comm, const AlgorithmChoice& choi
   const Source& first = sources.front();
   const auto fields =
       core::RecordGrammar(' ').split(core::trimmed(first.whole_line)).value_or(std::vector<std::string>());
-  const bool are_together = pregel::detail::sources_as(choice.parameters) != pregel::detail::SourcesAs::runs;
+  const bool are_together = choice.parameters[pregel::option::kSourcesAs] != "runs";
   if (first.word != first.whole_line && fields.size() > 1 && !fields[1].starts_with('#') &&
       (sources.size() == 1 || (are_together && !takes_seeds(choice))) && comm.rank() == 0)
     core::log_warning("warning: " + choice.sources_file +

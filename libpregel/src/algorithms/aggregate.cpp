@@ -52,27 +52,21 @@ std::vector<double> route_start_values(const DistributedGraph& graph,
 
 } // namespace
 
-GraphNeeds AggregateOptions::needs() const {
-  return {.push = false};
-}
-
-ResultTable AggregateResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"value", std::move(value)});
-}
-
-AggregateResult aggregate(const DistributedGraph& graph, core::ThreadTeam& team, const AggregateOptions& options,
-                          const RunOptions& run_options) {
-  const std::vector<double> start = route_start_values(graph, options.values);
-  return run_for(&AggregateResult::value, graph, team, AboveMean{&start, &graph}, run_options);
+static AlgorithmRun run_aggregate(const DistributedGraph& graph, core::ThreadTeam& team,
+                                  const AlgorithmOptions& options, const RunOptions& run_options) {
+  const std::vector<double> start = route_start_values(graph, options.start_values);
+  return run_for("value", graph, team, AboveMean{&start, &graph}, run_options);
 }
 
 Algorithm aggregate_algorithm() {
-  return entry_of({.name = "aggregate",
-                   .summary = "sum of the vertex values and number of values above the mean",
-                   .options = {"values"},
-                   .combines = true,
-                   .lacks = {"combiner off", "compress-exchange", "overlap-exchange", "relay-exchange"}},
-                  aggregate, [](const AlgorithmOptions& all) { return AggregateOptions{all.start_values}; });
+  return {.name = "aggregate",
+          .summary = "sum of the vertex values and number of values above the mean",
+          .reads = {.values = StartValues::plain},
+          .capabilities = {.combines = true,
+                           .lacks = {"combiner off", "compress-exchange", "overlap-exchange", "relay-exchange"}},
+          .meaning = {.accuracy = Accuracy::exact},
+          .needs = always(GraphNeeds{.push = false}),
+          .run = run_aggregate};
 }
 
 } // namespace pregel

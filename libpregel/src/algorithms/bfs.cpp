@@ -63,72 +63,46 @@ struct BfsWithParents {
   }
 };
 
-BfsResult bfs_by_search(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOptions& options,
-                        const RunOptions& run_options) {
-  SearchResult<std::uint32_t> found = search_by_hops(graph, team, {{options.source}}, run_options);
-  BfsResult result;
-  result.ids = ids_ascending(graph);
-  result.depth = rows(graph, std::span<const std::uint32_t>(found.distances), [](std::uint32_t hops) {
-    return hops == kUnreachedHops ? kUnreachableDepth : std::int64_t{hops};
-  });
-  if (options.parents) result.parent = parent_rows(graph, parents_of(graph, team, found));
-  result.report = std::move(found.report);
-  return result;
-}
-
-BfsResult bfs_by_levels(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOptions& options,
-                        const RunOptions& run_options) {
-  if (!options.parents) return run_for(&BfsResult::depth, graph, team, Bfs{options.source}, run_options);
-  return run_program<BfsResult>(graph, team, BfsWithParents{options.source}, run_options,
-                                [&](BfsResult& result, std::span<const BfsWithParents::Value> values) {
-                                  result.depth = rows(graph, values, &BfsWithParents::Value::depth);
-                                  result.parent = rows(graph, values, &BfsWithParents::Value::parent);
-                                });
+AlgorithmRun bfs_by_levels(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                           const RunOptions& run_options) {
+  const GlobalId source = options.source.value_or(kNoVertex);
+  if (!options[option::kParents]) return run_for("depth", graph, team, Bfs{source}, run_options);
+  Engine<BfsWithParents> engine(graph, {source}, team, run_options);
+  RunReport report = run_engine(graph, engine);
+  const auto values = std::as_const(engine).values();
+  return {std::move(report),
+          table_of(ids_ascending(graph), NamedColumn{"depth", rows(graph, values, &BfsWithParents::Value::depth)},
+                   NamedColumn{"parent", rows(graph, values, &BfsWithParents::Value::parent)})};
 }
 
 } // namespace
 
-GraphNeeds BfsOptions::needs() const {
-  return {};
-}
-
-ResultTable BfsResult::table() && {
-  ResultTable table = table_of(std::move(ids), NamedColumn{"depth", std::move(depth)});
-  if (parent) table.columns.push_back({"parent", std::move(*parent)});
-  return table;
-}
-
-BfsResult bfs(const DistributedGraph& graph, core::ThreadTeam& team, const BfsOptions& options,
-              const RunOptions& run_options) {
-  BfsResult result;
-  const auto by = [&](auto method) {
-    return [&, method](const RunOptions& how) -> RunReport& {
-      result = method(graph, team, options, how);
-      return result.report;
-    };
-  };
-  detail::run_fastest_method(graph, run_options, {by(bfs_by_search), by(bfs_by_levels), can_search(graph)});
-  return result;
+static AlgorithmRun run_bfs_with_barriers(const DistributedGraph& graph, core::ThreadTeam& team,
+                                          const AlgorithmOptions& options, const RunOptions& run_options) {
+  const auto search = [&](const RunOptions& how) { return run_search(graph, team, options, how, true); };
+  const auto levels = [&](const RunOptions& how) { return bfs_by_levels(graph, team, options, how); };
+  if (needs_search(options)) return search(run_options);
+  return detail::run_fastest_method(graph, run_options, {search, levels, can_search(graph)});
 }
 
 Algorithm bfs_algorithm() {
-  Algorithm entry = entry_of(
-      {.name = "bfs",
-       .summary = "breadth-first search: number of hops from the source",
-       .options = {"target"},
-       .needs_source = true,
-       .combines = true,
-       .state_version = 2,
-       .parameters = {parents_parameter()},
-       .lacks = {"overlap-exchange"},
-       .async_form = bfs_form,
-       .incremental_form = &kIncrementalBfs,
-       .compact_needs = [](const AlgorithmOptions&) { return GraphNeeds{.undirected_push = false, .compact = true}; }},
-      bfs, [](const AlgorithmOptions& all) {
-        return BfsOptions{all.source.value_or(kNoVertex), all.parents};
-      });
-  entry.has_faster_method = [](const AlgorithmOptions&, bool) { return true; };
-  return with_many_sources(std::move(entry), true);
+  return {.name = "bfs",
+          .summary = "breadth-first search: number of hops from the source",
+          .parameters = {option::kParents, option::kCutoff, option::kSourcesAs},
+          .reads = {.sources = SourceUse::one},
+          .capabilities = {.combines = true,
+                           .lacks = {"overlap-exchange"},
+                           .async_form = std::make_shared<AsyncForm>(bfs_form()),
+                           .incremental_form = &kIncrementalBfs,
+                           .has_faster_method = always(true)},
+          .meaning = {.accuracy = Accuracy::exact, .weights = WeightUse::lengths, .follows_paths = true},
+          .needs =
+              [](const AlgorithmOptions& options) {
+                const bool compact = options.traits.may_be_compact;
+                return GraphNeeds{.undirected_push = !compact, .compact = compact};
+              },
+          .run = with_source_columns(run_bfs_with_barriers, {"depth", std::vector<std::int64_t>()}),
+          .state_version = 2};
 }
 
 } // namespace pregel

@@ -151,32 +151,26 @@ class LocalColoring {
 
 } // namespace
 
-GraphNeeds ColoringOptions::needs() const {
-  return {.path = MessagePath::both_ways, .push = false, .simple = true};
-}
-
-ResultTable ColoringResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"color", std::move(color)});
-}
-
-ColoringResult coloring(const DistributedGraph& graph, core::ThreadTeam& team, const ColoringOptions& /*options*/,
-                        const RunOptions& run_options) {
+static AlgorithmRun run_local_coloring(const DistributedGraph& graph, core::ThreadTeam& team,
+                                       const AlgorithmOptions& /*options*/, const RunOptions& run_options) {
   PartEngine<LocalColoring> engine(graph, LocalColoring(run_options.seed), team, run_options,
                                    [](GlobalId) { return LocalColoring::kNone; });
-  return run_engine<ColoringResult>(
-      graph, engine, [&](ColoringResult& result, std::span<const LocalColoring::Value> colors) {
-        result.color = rows(graph, colors, [](LocalColoring::Value color) { return std::uint64_t{color}; });
-      });
+  RunReport report = run_engine(graph, engine);
+  const auto widen = [](LocalColoring::Value color) { return std::uint64_t{color}; };
+  return {std::move(report),
+          table_of(ids_ascending(graph), NamedColumn{"color", rows(graph, std::as_const(engine).values(), widen)})};
 }
 
 Algorithm coloring_algorithm() {
-  return entry_of({.name = "coloring",
-                   .summary = "greedy colouring: neighbours have different colours, from 0",
-                   .options = {"seed"},
-                   .by_part = {"standard"},
-                   .cost_growth = 0.15,
-                   .async_form = coloring_form},
-                  coloring, no_options<ColoringOptions>);
+  return {.name = "coloring",
+          .summary = "greedy colouring: neighbours have different colours, from 0",
+          .variants = {{.by_part = true}},
+          .reads = {.seed = true},
+          .capabilities = {.async_form = std::make_shared<AsyncForm>(coloring_form())},
+          .meaning = {.accuracy = Accuracy::heuristic},
+          .time = {.growth = 0.15},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways, .push = false, .simple = true}),
+          .run = run_local_coloring};
 }
 
 } // namespace pregel

@@ -13,6 +13,11 @@
 namespace pregel {
 namespace {
 
+constexpr KernelOption<std::string_view> kCountLoops{
+    .name = "count-loops",
+    .help = "how a self-loop of an undirected graph counts; igraph and NetworkX count it twice",
+    .choices = "once|twice"};
+
 struct CountDegrees {
   static constexpr bool kUntuned = true;
   struct Value {
@@ -75,29 +80,16 @@ struct CountDegrees {
 
 } // namespace
 
-GraphNeeds DegreeOptions::needs() const {
-  return {.push = false};
-}
-
-ResultTable DegreeResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"degree", std::move(degree)},
-                  NamedColumn{"in_degree", std::move(in_degree)}, NamedColumn{"out_degree", std::move(out_degree)});
-}
-
-static DegreeResult count_degrees(const DistributedGraph& graph, core::ThreadTeam& team, const CountDegrees& program,
+static AlgorithmRun count_degrees(const DistributedGraph& graph, core::ThreadTeam& team, const CountDegrees& program,
                                   const RunOptions& run_options) {
   using Value = CountDegrees::Value;
-  return run_program<DegreeResult>(
-      graph, team, program, run_options, [&](DegreeResult& result, std::span<const Value> values) {
-        result.degree = rows(graph, values, [&](const Value& value) { return program.degree(value); });
-        result.in_degree = rows(graph, values, &Value::in);
-        result.out_degree = rows(graph, values, &Value::out);
-      });
-}
-
-DegreeResult degree(const DistributedGraph& graph, core::ThreadTeam& team, const DegreeOptions& /*options*/,
-                    const RunOptions& run_options) {
-  return count_degrees(graph, team, {graph.directed}, run_options);
+  Engine<CountDegrees> engine(graph, program, team, run_options);
+  RunReport report = run_engine(graph, engine);
+  const std::span<const Value> values = std::as_const(engine).values();
+  const auto degree = [&](const Value& value) { return program.degree(value); };
+  return {std::move(report), table_of(ids_ascending(graph), NamedColumn{"degree", rows(graph, values, degree)},
+                                      NamedColumn{"in_degree", rows(graph, values, &Value::in)},
+                                      NamedColumn{"out_degree", rows(graph, values, &Value::out)})};
 }
 
 /// Collective.
@@ -122,10 +114,8 @@ static void add_weighted_degrees(const DistributedGraph& graph, bool loops_twice
 
 static AlgorithmRun run_degrees(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
                                 const RunOptions& run_options) {
-  const bool loops_twice = !graph.directed && all.text("count-loops") == "twice";
-  DegreeResult result = count_degrees(graph, team, {graph.directed, loops_twice ? &graph : nullptr}, run_options);
-  AlgorithmRun run{std::move(result.report), {}};
-  run.result = std::move(result).table();
+  const bool loops_twice = !graph.directed && all[kCountLoops] == "twice";
+  AlgorithmRun run = count_degrees(graph, team, {graph.directed, loops_twice ? &graph : nullptr}, run_options);
   if (graph.weighted) add_weighted_degrees(graph, loops_twice, run);
   return run;
 }
@@ -133,15 +123,12 @@ static AlgorithmRun run_degrees(const DistributedGraph& graph, core::ThreadTeam&
 Algorithm degree_algorithm() {
   return {.name = "degree",
           .summary = "in-degree, out-degree and total degree, with statistics",
-          .reads_weights = true,
-          .combines = true,
-          .needs = [](const AlgorithmOptions&) { return DegreeOptions{}.needs(); },
-          .run = run_degrees,
-          .parameters = {{.name = "count-loops",
-                          .member = {},
-                          .help = "how a self-loop of an undirected graph counts; igraph and NetworkX count it twice",
-                          .words = {"once", "twice"},
-                          .type = Parameter::Type::text}}};
+          .parameters = {kCountLoops},
+          .reads = {.weights = true},
+          .capabilities = {.combines = true},
+          .meaning = {.accuracy = Accuracy::exact, .weights = WeightUse::further_columns, .counts_repeats = true},
+          .needs = always(GraphNeeds{.push = false}),
+          .run = run_degrees};
 }
 
 } // namespace pregel

@@ -112,28 +112,20 @@ struct Diameter {
 
 } // namespace
 
-GraphNeeds DiameterOptions::needs() const {
-  return {.path = MessagePath::both_ways};
-}
-
-ResultTable DiameterResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"eccentricity", std::move(eccentricity)});
-}
-
-DiameterResult diameter(const DistributedGraph& graph, core::ThreadTeam& team, const DiameterOptions& /*options*/,
-                        const RunOptions& run_options) {
-  return run_for(&DiameterResult::eccentricity, graph, team, Diameter{}, run_options, [](const Diameter::Value& value) {
+static AlgorithmRun run_diameter(const DistributedGraph& graph, core::ThreadTeam& team,
+                                 const AlgorithmOptions& /*options*/, const RunOptions& run_options) {
+  return run_for("eccentricity", graph, team, Diameter{}, run_options, [](const Diameter::Value& value) {
     return value.reached ? std::int64_t{value.eccentricity} : kUnreachableDepth;
   });
 }
 
 Algorithm diameter_algorithm() {
-  return entry_of({.name = "diameter",
-                   .summary = "lower bounds on the diameter and on each vertex's eccentricity",
-                   .combines = true,
-                   .lacks = {"compress-exchange", "overlap-exchange"},
-                   .disregards_weights = true},
-                  diameter, no_options<DiameterOptions>);
+  return {.name = "diameter",
+          .summary = "lower bounds on the diameter and on each vertex's eccentricity",
+          .capabilities = {.combines = true, .lacks = {"compress-exchange", "overlap-exchange"}},
+          .meaning = {.accuracy = Accuracy::lower_bound, .weights = WeightUse::lengths, .disregards_weights = true},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways}),
+          .run = run_diameter};
 }
 
 } // namespace pregel

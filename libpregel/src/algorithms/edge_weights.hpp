@@ -6,7 +6,6 @@
 #include <string_view>
 #include <vector>
 
-#include "pregel/algorithms/functions.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/name_directory.hpp"
 

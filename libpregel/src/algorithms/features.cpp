@@ -7,6 +7,7 @@
 
 #include "core/error.hpp"
 #include "core/run/option_name.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/async/forms.hpp"
 
 namespace pregel {
@@ -67,7 +68,7 @@ bool lists(const Features& list, std::string_view word) {
 
 /// Of a feature that the algorithm lacks; null if it is refused.
 const char* consequence_of(const FeatureRule& rule, const Algorithm& algorithm) {
-  return lists(algorithm.ignores, rule.feature) ? kNoEffect : rule.consequence;
+  return lists(algorithm.capabilities.ignores, rule.feature) ? kNoEffect : rule.consequence;
 }
 
 /// The first of `features` that is asked for, as it is typed; or nothing. A switch asks for nothing with off or auto.
@@ -87,14 +88,15 @@ std::string first_asked(const AskedRun& run, const Features& features) {
 
 std::string title_of(const AskedRun& run) {
   const std::string name(run.algorithm.name), variant = run.options.variant;
-  return variant == run.algorithm.variants.front() ? name : name + ' ' + core::option_name("variant") + ' ' + variant;
+  return variant == run.algorithm.variants.front().name ? name
+                                                        : name + ' ' + core::option_name("variant") + ' ' + variant;
 }
 
 void for_each_variant(const std::function<void(const AskedRun&)>& visit) {
   AlgorithmOptions options;
   for (const Algorithm& algorithm : algorithms()) {
-    for (const std::string_view variant : algorithm.variants) {
-      options.variant = variant;
+    for (const Variant& variant : algorithm.variants) {
+      options.variant = variant.name;
       visit({algorithm, options});
     }
   }
@@ -102,7 +104,7 @@ void for_each_variant(const std::function<void(const AskedRun&)>& visit) {
 
 std::string unfit(const AskedRun& run, std::string_view feature) {
   AlgorithmOptions standard = run.options;
-  standard.variant = run.algorithm.variants.front();
+  standard.variant = run.algorithm.variants.front().name;
   const bool is_variants_fault = has_feature({run.algorithm, standard, run.asked}, feature);
   return fmt::format("{}{} does not go with {}; it is for {}", run.prefix, first_asked(run, {feature}), title_of(run),
                      is_variants_fault ? "the " + standard.variant + " variant" : users_of_feature(feature));
@@ -112,7 +114,7 @@ std::string unfit(const AskedRun& run, std::string_view feature) {
 Features given_parameters(const AskedRun& run, const Features& except) {
   Features given;
   for (const auto& [name, value] : run.asked) {
-    const auto reads = [&name = name](const Algorithm& other) { return lists(other.options, name); };
+    const auto reads = [&name = name](const Algorithm& other) { return other.has_option(name); };
     if (!lists(except, name) && name != "source" &&
         (name == "unknown-target" || std::ranges::any_of(algorithms(), reads)))
       given.emplace_back(name);
@@ -130,7 +132,7 @@ void check_exclusions(const AskedRun& run) {
                              "relay-exchange", "delta", "watch", "window"}),
            first_asked(run, {"sources-as", "cutoff"}));
   }
-  const AsyncForm* const form = find_async_form(run.algorithm.name);
+  const AsyncForm* const form = run.algorithm.capabilities.async_form.get();
   if (form == nullptr) return;
   const std::string mode = first_asked(run, exclusions().front().causes);
   refuse(first_asked(run, given_parameters(run, form->options)), mode);
@@ -145,30 +147,31 @@ void check_exclusions(const AskedRun& run) {
 bool has_feature(const AskedRun& run, std::string_view feature) {
   const Algorithm& row = run.algorithm;
   const AlgorithmOptions& o = run.options;
-  if (lists(row.lacks, feature) || lists(row.lacks, o.variant + ':' + std::string(feature))) return false;
-  const bool has_barriers = !lists(row.lacks, "barriers");
-  const bool by_vertex = has_barriers && !lists(row.by_part, o.variant), is_standard = o.variant == "standard";
-  const bool combines = by_vertex && !lists(row.uncombined_variants, o.variant);
-  if (feature == "weighted")
-    return (row.reads_weights || (row.needs && row.needs(o).weights)) && !lists(row.unweighted_variants, o.variant);
-  if (feature == "combiner off") return combines;
-  if (feature == "layout") return (combines && row.combines) || row.needs(o).dense;
+  const Capabilities& capabilities = row.capabilities;
+  const Variant& variant = row.variant(o.variant);
+  if (lists(capabilities.lacks, feature) || lists(variant.lacks, feature)) return false;
+  const bool has_barriers = !lists(capabilities.lacks, "barriers");
+  const bool by_vertex = has_barriers && !variant.by_part, is_standard = o.variant == "standard";
+  if (feature == "weighted") return row.reads.weights || (row.needs && row.needs(o).weights);
+  if (feature == "combiner off") return by_vertex;
+  if (feature == "layout") return (by_vertex && capabilities.combines) || row.needs(o).dense;
   if (feature == "hub-threshold")
     return row.needs(o).hubs != HubSplit::whole &&
            first_asked(run, {"combiner off", "trace", "trace-vertices"}).empty();
   if (feature == "log-messages" || feature == "overlap-exchange") return by_vertex;
   if (lists({"compress-exchange", "relay-exchange", "trace-vertices", "barriers"}, feature)) return has_barriers;
-  if (feature == "joined") return row.result != ResultKind::edges;
+  if (feature == "joined") return row.meaning.result != ResultKind::edges;
   if (feature == "from") {
-    const bool converges = !o.iterations && o.damping < 1 && o.tolerance > 0;
-    return row.incremental_form != nullptr && is_standard && converges && !o.parents && !o.single_precision;
+    const bool converges = !o.given(option::kIterations) && o[option::kDamping] < 1 && o[option::kTolerance] > 0;
+    return capabilities.incremental_form != nullptr && is_standard && converges && !o[option::kParents] &&
+           o[option::kPrecision] == "double";
   }
-  const AsyncForm* const form = is_standard ? find_async_form(row.name) : nullptr;
+  const AsyncForm* const form = is_standard ? capabilities.async_form.get() : nullptr;
   if (feature == "mode") return form != nullptr;
   if (feature.ends_with("serialisable")) return form != nullptr && form->reads_neighbors;
   if (form != nullptr && lists(form->options, feature)) return true;
   const auto own = std::ranges::find(row.parameters, feature == "target" ? "parents" : feature, &Parameter::name);
-  return lists(row.options, feature) && (own == row.parameters.end() || lists({"", o.variant}, own->variant));
+  return row.has_option(feature) && (own == row.parameters.end() || lists({"", o.variant}, own->variant));
 }
 
 std::string users_of_feature(std::string_view feature) {
@@ -195,7 +198,7 @@ std::vector<OptionWarning> check_features(std::span<const AskedRun> runs) {
       if (rule.is_shared && (&run != runs.data() || std::ranges::any_of(runs, has_it))) continue;
       const AskedRun* culprit = &run;
       for (const AskedRun& other : runs)
-        if (rule.is_shared && lists(other.algorithm.ignores, rule.feature)) culprit = &other;
+        if (rule.is_shared && lists(other.algorithm.capabilities.ignores, rule.feature)) culprit = &other;
       const char* const consequence = consequence_of(rule, culprit->algorithm);
       if (consequence == nullptr) throw core::InputError(unfit(run, rule.feature));
       warnings.push_back({unfit(run, rule.feature), consequence});
@@ -207,11 +210,11 @@ std::vector<OptionWarning> check_features(std::span<const AskedRun> runs) {
 
 const AsyncForm* possible_form(const AskedRun& run) {
   if (!has_feature(run, "mode")) return nullptr;
-  const AsyncForm* const form = find_async_form(run.algorithm.name);
+  const AsyncForm* const form = run.algorithm.capabilities.async_form.get();
   const auto& [causes, excluded] = exclusions().front();
-  const bool may_pay = run.asked.contains("mode") && form->pays != nullptr && first_asked(run, excluded).empty() &&
-                       given_parameters(run, form->options).empty();
-  return may_pay || !first_asked(run, causes).empty() ? form : nullptr;
+  const bool may_resume = run.asked.contains("mode") && form->resumes_in_auto && first_asked(run, excluded).empty() &&
+                          given_parameters(run, form->options).empty();
+  return may_resume || !first_asked(run, causes).empty() ? form : nullptr;
 }
 
 std::string feature_matrix() {

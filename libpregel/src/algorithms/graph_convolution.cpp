@@ -221,80 +221,62 @@ std::vector<Row> route_rows(const DistributedGraph& graph, const ValueRows& give
 }
 
 template <class Real>
-GcnResult run_gcn(const DistributedGraph& graph, core::ThreadTeam& team, const GcnOptions& options,
-                  const RunOptions& run_options) {
+AlgorithmRun convolve(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                      const RunOptions& run_options) {
   using Program = GraphConvolution<Real>;
-  const bool drawn = options.start_rows == nullptr || options.start_rows->width == 0;
-  const std::vector<Row> start_rows = drawn ? std::vector<Row>{} : route_rows(graph, *options.start_rows);
+  const std::uint64_t width = options[option::kWidth];
+  const bool drawn = options.start_rows.width == 0;
+  const std::vector<Row> start_rows = drawn ? std::vector<Row>{} : route_rows(graph, options.start_rows);
   Program program{.seed = run_options.seed,
-                  .layers = options.layers,
-                  .width = options.width,
-                  .sample = options.sample,
-                  .sage = options.sage,
-                  .features = drawn ? options.width : options.start_rows->width,
+                  .layers = options[option::kLayers],
+                  .width = width,
+                  .sample = options[option::kSampledNeighbors],
+                  .sage = options.variant == "sage",
+                  .features = drawn ? width : options.start_rows.width,
                   .graph = &graph,
                   .start_rows = start_rows};
   program.draw_weights();
-  return run_program<GcnResult>(
-      graph, team, program, run_options, [&](GcnResult& result, std::span<const typename Program::Value> values) {
-        const bool complete = std::ranges::all_of(values, [&](const typename Program::Value& value) {
-          return program.row_of(value).size() == options.width;
-        });
-        if (core::all_reduce_value(*graph.comm, complete ? 1 : 0, core::Reduce::min) == 0)
-          result.report.cut_short ? refuse_cut_short("its first layer was complete") : Program::refuse_state();
-        for (std::uint64_t c = 0; c < options.width; ++c)
-          result.columns.push_back(rows(graph, values, [&](const typename Program::Value& value) {
-            return static_cast<double>(program.row_of(value)[c]);
-          }));
-      });
-}
-
-GcnOptions gcn_options(const AlgorithmOptions& all) {
-  return {all.layers, all.width, all.variant == "sage", all.sample, &all.start_rows, all.single_precision};
+  Engine<Program> engine(graph, program, team, run_options);
+  AlgorithmRun run{run_engine(graph, engine), table_of(ids_ascending(graph))};
+  const auto values = std::as_const(engine).values();
+  const bool complete =
+      std::ranges::all_of(values, [&](const auto& value) { return program.row_of(value).size() == width; });
+  if (core::all_reduce_value(*graph.comm, complete ? 1 : 0, core::Reduce::min) == 0)
+    run.report.cut_short ? refuse_cut_short("its first layer was complete") : Program::refuse_state();
+  for (std::uint64_t c = 0; c < width; ++c) {
+    const auto cell = [&](const auto& value) { return static_cast<double>(program.row_of(value)[c]); };
+    run.result.columns.push_back({"h_" + std::to_string(c + 1), rows(graph, values, cell)});
+  }
+  return run;
 }
 
 } // namespace
 
-GraphNeeds GcnOptions::needs() const {
-  return {.path = MessagePath::both_ways, .push = false, .simple = true};
-}
-
-ResultTable GcnResult::table() && {
-  ResultTable table{std::move(ids), {}};
-  for (std::size_t c = 0; c < columns.size(); ++c)
-    table.columns.push_back({"h_" + std::to_string(c + 1), std::move(columns[c])});
-  return table;
-}
-
-GcnResult gcn(const DistributedGraph& graph, core::ThreadTeam& team, const GcnOptions& options,
-              const RunOptions& asked) {
+static AlgorithmRun run_gcn(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                            const RunOptions& asked) {
   RunOptions run_options = asked;
-  if (options.sage) run_options.use_combiner = false;
-  if (options.single_precision) return run_gcn<float>(graph, team, options, run_options);
-  return run_gcn<double>(graph, team, options, run_options);
+  if (options.variant == "sage") run_options.use_combiner = false;
+  if (options[option::kPrecision] == "float") return convolve<float>(graph, team, options, run_options);
+  return convolve<double>(graph, team, options, run_options);
 }
 
 Algorithm gcn_algorithm() {
-  return entry_of(
-      {.name = "gcn",
-       .summary = "forward pass of a graph convolutional network (GCN or GraphSAGE)",
-       .variants = {"standard", "sage"},
-       .options = {"values", "seed"},
-       .reads_rows = true,
-       .combines = true,
-       .uncombined_variants = {"sage"},
-       .cost_growth = 0.15,
-       .parameters =
-           {with_member_default({"layers", &AlgorithmOptions::layers, "number of layers", 1, 1000}),
-            with_member_default({"width", &AlgorithmOptions::width, "features per vertex in each layer", 1, 4096}),
-            with_member_default({"sample", &AlgorithmOptions::sample,
-                                 "neighbours sampled per vertex and layer by --variant sage", 1, HUGE_VAL, "sage"}),
-            precision_parameter()},
-       .variant_help = "sage is GraphSAGE",
-       // Four rows: before and after a layer, a block of messages, and the result.
-       .bytes_a_vertex = [](const AlgorithmOptions& all) { return 4 * sizeof(double) * all.width; },
-       .message_words = kBlock},
-      gcn, gcn_options);
+  return {.name = "gcn",
+          .summary = "forward pass of a graph convolutional network (GCN or GraphSAGE)",
+          .variants = {Variant{}, {.name = "sage", .help = "is GraphSAGE", .lacks = {"combiner off", "layout"}}},
+          .parameters = {option::kLayers, option::kWidth, option::kSampledNeighbors, option::kPrecision},
+          .reads = {.values = StartValues::rows, .seed = true},
+          .capabilities = {.combines = true},
+          .meaning = {.accuracy = Accuracy::random},
+          .time = {.growth = 0.15},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways, .push = false, .simple = true}),
+          .memory =
+              [](const AlgorithmOptions& options, const GraphShare&) {
+                // Four rows: before and after a layer, a block of messages, and the result.
+                const auto row = static_cast<double>(sizeof(double) * options[option::kWidth]);
+                return MemoryUse{.per_vertex = 4 * row, .message_words = kBlock};
+              },
+          .run = run_gcn};
 }
 
 } // namespace pregel

@@ -94,60 +94,49 @@ struct Hits {
 };
 
 template <class Real>
-HitsResult run_hits(const DistributedGraph& graph, core::ThreadTeam& team, const HitsOptions& options,
-                    const RunOptions& run_options) {
+AlgorithmRun hits_in(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                     const RunOptions& run_options) {
   using Program = Hits<Real>;
-  Engine<Program> engine(graph, Program{graph.directed, options.iterations, options.tolerance}, team, run_options);
-  HitsResult result;
-  result.report = engine.run();
-  result.report.reduce(*graph.comm);
-  result.ids = ids_ascending(graph);
+  Engine<Program> engine(graph,
+                         Program{graph.directed, options.given(option::kIterations), options[option::kTolerance]}, team,
+                         run_options);
+  RunReport report = run_engine(graph, engine);
   // The last superstep's vector is still as summed.
   const Program& program = engine.program();
-  const bool authorities_last = Program::makes_authorities(result.report.supersteps() - 1);
+  const bool authorities_last = Program::makes_authorities(report.supersteps() - 1);
   const auto column = [&](bool is_last, Real Program::Value::*scaled) {
     return rows(graph, std::as_const(engine).values(), [&, is_last, scaled](const typename Program::Value& v) {
       return is_last ? program.scaled(v.sum) : static_cast<double>(v.*scaled);
     });
   };
-  result.authority = column(authorities_last, &Program::Value::authority);
-  result.hub = column(!authorities_last, &Program::Value::hub);
-  return result;
-}
-
-HitsOptions hits_options(const AlgorithmOptions& all) {
-  return {all.iterations, all.tolerance, all.single_precision};
+  return {std::move(report),
+          table_of(ids_ascending(graph), NamedColumn{"authority", column(authorities_last, &Program::Value::authority)},
+                   NamedColumn{"hub", column(!authorities_last, &Program::Value::hub)})};
 }
 
 } // namespace
 
-GraphNeeds HitsOptions::needs() const {
-  return {.path = MessagePath::both_ways, .directions = true, .push = false, .dense = true, .hubs = HubSplit::by_block};
-}
-
-ResultTable HitsResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"authority", std::move(authority)}, NamedColumn{"hub", std::move(hub)});
-}
-
-HitsResult hits(const DistributedGraph& graph, core::ThreadTeam& team, const HitsOptions& options,
-                const RunOptions& asked) {
+static AlgorithmRun run_hits(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                             const RunOptions& asked) {
   require_directions_alone(graph, "hits");
-  const RunOptions run_options = options.iterations ? asked : with_end(asked, 2 * kMostUpdates + 1);
-  if (options.single_precision) return run_hits<float>(graph, team, options, run_options);
-  return run_hits<double>(graph, team, options, run_options);
+  const RunOptions run_options = options.given(option::kIterations) ? asked : with_end(asked, 2 * kMostUpdates + 1);
+  if (options[option::kPrecision] == "float") return hits_in<float>(graph, team, options, run_options);
+  return hits_in<double>(graph, team, options, run_options);
 }
 
 Algorithm hits_algorithm() {
-  return entry_of(
-      {.name = "hits",
-       .summary = "HITS hub and authority scores",
-       .supersteps_an_iteration = 2,
-       .combines = true,
-       .parameters = {with_member_default({"tolerance", &AlgorithmOptions::tolerance,
-                                           "stop when every vertex changes by less than this"}),
-                      iterations_parameter("number of iterations, instead of --tolerance"), precision_parameter()},
-       .disregards_weights = true},
-      hits, hits_options);
+  return {.name = "hits",
+          .summary = "HITS hub and authority scores",
+          .parameters = {option::kTolerance, option::kIterations, option::kPrecision},
+          .capabilities = {.combines = true},
+          .meaning = {.accuracy = Accuracy::iterated, .disregards_weights = true},
+          .time = {.supersteps_an_iteration = 2},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways,
+                                     .directions = true,
+                                     .push = false,
+                                     .dense = true,
+                                     .hubs = HubSplit::by_block}),
+          .run = run_hits};
 }
 
 } // namespace pregel

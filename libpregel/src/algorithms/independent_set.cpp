@@ -47,27 +47,21 @@ struct IndependentSet {
 
 } // namespace
 
-GraphNeeds MisOptions::needs() const {
-  return {.path = MessagePath::both_ways};
-}
-
-ResultTable MisResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"in_set", std::move(in_set)});
-}
-
-MisResult mis(const DistributedGraph& graph, core::ThreadTeam& team, const MisOptions& /*options*/,
-              const RunOptions& run_options) {
+static AlgorithmRun run_mis(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& /*options*/,
+                            const RunOptions& run_options) {
   using State = IndependentSet::State;
-  return run_for(&MisResult::in_set, graph, team, IndependentSet{run_options.seed}, run_options,
+  return run_for("in_set", graph, team, IndependentSet{run_options.seed}, run_options,
                  [](State state) { return std::uint64_t{state == State::in}; });
 }
 
 Algorithm mis_algorithm() {
-  return entry_of({.name = "mis",
-                   .summary = "a maximal independent set, 1 for its vertices and 0 for the others",
-                   .options = {"seed"},
-                   .combines = true},
-                  mis, no_options<MisOptions>);
+  return {.name = "mis",
+          .summary = "a maximal independent set, 1 for its vertices and 0 for the others",
+          .reads = {.seed = true},
+          .capabilities = {.combines = true},
+          .meaning = {.accuracy = Accuracy::heuristic},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways}),
+          .run = run_mis};
 }
 
 } // namespace pregel

@@ -16,7 +16,9 @@
 #include "core/run/option_name.hpp"
 #include "core/threads/interruption.hpp"
 #include "core/threads/thread_team.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/algorithms/run_program.hpp"
+#include "pregel/async/forms.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/error.hpp"
 #include "pregel/exchange/boundary_exchange.hpp"
@@ -74,20 +76,27 @@ template <class CellOf>
   return rows_on_threads(graph, team, [&](LocalId v) { return graph.id_of(v); });
 }
 
+/// Runs an Engine or a PartEngine; the report has the totals of all ranks. Collective.
+[[nodiscard]] RunReport run_engine(const DistributedGraph& graph, auto& engine) {
+  RunReport report = engine.run();
+  report.reduce(*graph.comm);
+  return report;
+}
+
 /// Runs a vertex program whose result has one `column`: f(value) of each vertex. Collective.
-template <class P, class Result, class Column, class F = std::identity>
-[[nodiscard]] Result run_for(Column Result::*column, const DistributedGraph& graph, core::ThreadTeam& team, P program,
-                             const RunOptions& options, F f = {}) {
-  Result result;
+template <class P, class F = std::identity>
+[[nodiscard]] AlgorithmRun run_for(const char* column, const DistributedGraph& graph, core::ThreadTeam& team, P program,
+                                   const RunOptions& options, F f = {}) {
+  AlgorithmRun run;
   {
     Engine<P> engine(graph, std::move(program), team, options);
-    result.report = engine.run();
+    run.report = run_engine(graph, engine);
     const auto values = std::as_const(engine).values();
-    result.*column = rows_on_threads(graph, team, [&](LocalId v) { return std::invoke(f, values[index(v)]); });
+    run.result.columns.push_back(
+        {column, rows_on_threads(graph, team, [&](LocalId v) { return std::invoke(f, values[index(v)]); })});
   } // its memory is free for the ids
-  result.report.reduce(*graph.comm);
-  result.ids = ids_on_threads(graph, team);
-  return result;
+  run.result.ids = ids_on_threads(graph, team);
+  return run;
 }
 
 /// To be called before row(i) is read in a loop over i below `count`, as the rows of a frontier lie far apart.
@@ -111,27 +120,6 @@ inline void scale_to_length_one(const DistributedGraph& graph, std::vector<doubl
 AsyncForm pagerank_form(), ppr_form(), sssp_form(), bfs_form(), wcc_form(), coloring_form();
 extern const IncrementalForm kIncrementalPagerank, kIncrementalSssp, kIncrementalBfs, kIncrementalWcc,
     kIncrementalKcore, kIncrementalTriangles;
-
-[[nodiscard]] inline Parameter iterations_parameter(std::string_view help, std::optional<std::uint64_t> usual = {}) {
-  return {.name = "iterations",
-          .member = &AlgorithmOptions::iterations,
-          .help = help,
-          .variant = "standard",
-          .default_text = usual ? std::to_string(*usual) : ""};
-}
-[[nodiscard]] inline Parameter precision_parameter(std::string_view variant = {}) {
-  return {"precision",
-          &AlgorithmOptions::single_precision,
-          "floating-point type of values and messages",
-          0,
-          1,
-          variant,
-          {"double", "float"}};
-}
-[[nodiscard]] inline Parameter parents_parameter() {
-  return {"parents", &AlgorithmOptions::parents, "also write each vertex's parent on a shortest path", 0, 1,
-          "standard"};
-}
 
 // Random orders of vertices that each rank can compute: what symmetry breaking needs.
 

@@ -299,41 +299,37 @@ struct FourPhaseMatching {
 
 } // namespace
 
-GraphNeeds MatchingOptions::needs() const {
-  return {.path = textbook ? MessagePath::along_edges : MessagePath::both_ways, .push = textbook, .simple = true};
-}
-
-ResultTable MatchingResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"partner", std::move(partner)});
-}
-
-MatchingResult matching(const DistributedGraph& graph, core::ThreadTeam& team, const MatchingOptions& options,
-                        const RunOptions& run_options) {
-  if (options.textbook) {
+static AlgorithmRun run_matching(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                                 const RunOptions& run_options) {
+  if (options.variant == "textbook") {
     if (!graph.directed)
       throw core::InputError("the variant textbook of matching needs a directed graph, with edges from left to right");
-    return run_for(&MatchingResult::partner, graph, team, FourPhaseMatching{}, run_options);
+    return run_for("partner", graph, team, FourPhaseMatching{}, run_options);
   }
   PartEngine<LocalMatching> engine(graph, LocalMatching(run_options.seed), team, run_options,
                                    [](GlobalId) { return LocalMatching::Value{}; });
-  return run_engine<MatchingResult>(graph, engine,
-                                    [&](MatchingResult& result, std::span<const LocalMatching::Value> values) {
-                                      result.partner = rows(graph, values, &LocalMatching::Value::partner);
-                                    });
+  RunReport report = run_engine(graph, engine);
+  const auto values = std::as_const(engine).values();
+  return {std::move(report),
+          table_of(ids_ascending(graph), NamedColumn{"partner", rows(graph, values, &LocalMatching::Value::partner)})};
 }
 
 Algorithm matching_algorithm() {
-  return entry_of({.name = "matching",
-                   .summary = "a maximal matching: each vertex's partner, -1 if it has none",
-                   .variants = {"standard", "textbook"},
-                   .options = {"seed"},
-                   .result = ResultKind::matching,
-                   .by_part = {"standard"},
-                   .variant_help = "textbook is Pregel's bipartite matching",
-                   .lacks = {"combiner off", "overlap-exchange"},
-                   .disregards_weights = true,
-                   .bytes_a_mirror = 24},
-                  matching, [](const AlgorithmOptions& all) { return MatchingOptions{all.variant == "textbook"}; });
+  return {.name = "matching",
+          .summary = "a maximal matching: each vertex's partner, -1 if it has none",
+          .variants = {{.by_part = true}, {"textbook", "is Pregel's bipartite matching"}},
+          .reads = {.seed = true},
+          .capabilities = {.lacks = {"combiner off", "overlap-exchange"}},
+          .meaning = {.result = ResultKind::matching, .accuracy = Accuracy::heuristic, .disregards_weights = true},
+          .needs =
+              [](const AlgorithmOptions& options) {
+                const bool textbook = options.variant == "textbook";
+                return GraphNeeds{.path = textbook ? MessagePath::along_edges : MessagePath::both_ways,
+                                  .push = textbook,
+                                  .simple = true};
+              },
+          .memory = always(MemoryUse{.per_mirror = 24}),
+          .run = run_matching};
 }
 
 } // namespace pregel

@@ -1,5 +1,6 @@
 // Declaring and reading the options of algorithms.
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -7,9 +8,6 @@
 
 namespace pregel {
 namespace {
-
-/// AlgorithmOptions::numbers are doubles, which hold no larger whole number exactly.
-constexpr double kLargestWholeOption = 0x1p53 - 1;
 
 /// 1e-9, not 1e-09.
 std::string default_as_text(double value) {
@@ -20,57 +18,102 @@ std::string default_as_text(double value) {
 
 } // namespace
 
-double AlgorithmOptions::number(const std::string& name, double usual) const {
-  return numbers.contains(name) ? numbers.at(name) : usual;
-}
-
 std::string AlgorithmOptions::text(const std::string& name, const std::string& usual) const {
   return texts.contains(name) ? texts.at(name) : usual;
 }
 
 template <class T>
-T AlgorithmOptions::operator[](const KernelOption<T>& option) const {
+std::optional<T> AlgorithmOptions::given(const KernelOption<T>& option) const {
   const std::string name(option.name);
+  if constexpr (std::is_same_v<T, std::string_view>) {
+    return texts.contains(name) ? std::optional<T>(texts.at(name)) : std::nullopt;
+  } else {
+    if (!numbers.contains(name)) return std::nullopt;
+    const double value = numbers.at(name);
+    if constexpr (std::is_same_v<T, std::uint64_t>)
+      if (value >= 0x1p64) return std::numeric_limits<T>::max(); // which rounds to that
+    return static_cast<T>(value);
+  }
+}
+
+template <class T>
+T AlgorithmOptions::operator[](const KernelOption<T>& option) const {
+  T usual{};
+  if constexpr (std::is_same_v<T, std::string_view>) usual = option.choices.substr(0, option.choices.find('|'));
+  return given(option).value_or(option.default_value.value_or(usual));
+}
+
+template <class T>
+void AlgorithmOptions::set(const KernelOption<T>& option, std::type_identity_t<T> value) {
   if constexpr (std::is_same_v<T, std::string_view>)
-    return texts.contains(name) ? std::string_view(texts.at(name)) : option.default_value;
+    texts[std::string(option.name)] = value;
   else
-    return numbers.contains(name) ? static_cast<T>(numbers.at(name)) : option.default_value;
+    numbers[std::string(option.name)] = static_cast<double>(value);
 }
 
 template <class T>
 KernelOption<T>::operator Parameter() const {
-  Parameter parameter{.name = name, .member = {}, .help = help, .least = least, .most = most, .variant = variant};
+  Parameter parameter{.name = name, .help = help, .least = least, .most = most, .variant = variant};
   if constexpr (std::is_same_v<T, std::string_view>) {
     parameter.type = Parameter::Type::text;
-    parameter.default_text = default_value;
-  } else if constexpr (std::is_same_v<T, std::uint64_t>) {
-    parameter.type = Parameter::Type::whole;
-    parameter.most = std::min(most, kLargestWholeOption);
-    parameter.default_text = std::to_string(default_value);
+    parameter.default_text = default_value.value_or("");
+    for (const auto choice : std::views::split(choices, '|'))
+      parameter.choices.emplace_back(choice.begin(), choice.end());
+  } else if constexpr (std::is_same_v<T, bool>) {
+    parameter.type = Parameter::Type::flag;
   } else {
-    parameter.default_text = default_as_text(default_value);
+    parameter.type = std::is_integral_v<T> ? Parameter::Type::whole : Parameter::Type::real;
+    if (default_value) parameter.default_text = default_as_text(static_cast<double>(*default_value));
   }
   return parameter;
 }
 
-template struct KernelOption<double>;
-template struct KernelOption<std::uint64_t>;
-template struct KernelOption<std::string_view>;
-template double AlgorithmOptions::operator[](const KernelOption<double>&) const;
-template std::uint64_t AlgorithmOptions::operator[](const KernelOption<std::uint64_t>&) const;
-template std::string_view AlgorithmOptions::operator[](const KernelOption<std::string_view>&) const;
+#define INSTANTIATE_OPTION(T)                                                      \
+  template struct KernelOption<T>;                                                 \
+  template std::optional<T> AlgorithmOptions::given(const KernelOption<T>&) const; \
+  template T AlgorithmOptions::operator[](const KernelOption<T>&) const;           \
+  template void AlgorithmOptions::set(const KernelOption<T>&, T)
+INSTANTIATE_OPTION(bool);
+INSTANTIATE_OPTION(std::uint64_t);
+INSTANTIATE_OPTION(double);
+INSTANTIATE_OPTION(std::string_view);
+#undef INSTANTIATE_OPTION
 
 std::string Parameter::full_help() const {
-  return default_text.empty() ? std::string(help) : fmt::format("{} (default: {})", help, default_text);
+  if (default_text.empty() || (!field && help.find("(default") != std::string_view::npos)) return std::string(help);
+  return fmt::format("{} (default: {})", help, default_text);
 }
 
-Parameter with_member_default(Parameter parameter) {
-  const AlgorithmOptions defaults;
-  if (const auto* const real = std::get_if<double AlgorithmOptions::*>(&parameter.member))
-    parameter.default_text = default_as_text(defaults.**real);
-  if (const auto* const whole = std::get_if<std::uint64_t AlgorithmOptions::*>(&parameter.member))
-    parameter.default_text = std::to_string(defaults.**whole);
-  return parameter;
+std::vector<std::string_view> Algorithm::option_names() const {
+  std::vector<std::string_view> names;
+  bool has_parents = false;
+  for (const Parameter& parameter : parameters) {
+    names.push_back(parameter.name);
+    has_parents = has_parents || (parameter.name == "parents" && !parameter.field);
+  }
+  const std::pair<std::string_view, bool> of_job[] = {
+      {"target", has_parents},
+      {"values", reads.values != StartValues::none && !reads.vertex_table},
+      {"seed", reads.seed},
+      {"unknown-target", reads.unknown_target}};
+  for (const auto& [option, is_read] : of_job)
+    if (is_read && std::ranges::count(names, option) == 0) names.push_back(option);
+  return names;
+}
+
+bool Algorithm::has_option(std::string_view option) const {
+  return std::ranges::count(option_names(), option) != 0;
+}
+
+std::vector<std::string_view> Algorithm::variant_names() const {
+  std::vector<std::string_view> names(variants.size());
+  std::ranges::transform(variants, names.begin(), &Variant::name);
+  return names;
+}
+
+const Variant& Algorithm::variant(std::string_view variant_name) const {
+  const auto found = std::ranges::find(variants, variant_name, &Variant::name);
+  return found == variants.end() ? variants.front() : *found;
 }
 
 } // namespace pregel

@@ -15,12 +15,12 @@
 // PageRank", WWW 2002).
 #include <cmath>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
-#include "pregel/algorithms/many_sources.hpp"
 #include "pregel/error.hpp"
 #include "rank_program.hpp"
 #include "source_sets.hpp"
@@ -63,87 +63,49 @@ struct TextbookPageRank {
   }
 };
 
-PageRankOptions pagerank_options(const AlgorithmOptions& all) {
-  const PageRankVariant variant = all.variant == "textbook"     ? PageRankVariant::textbook
-                                  : all.variant == "local-halt" ? PageRankVariant::local_halt
-                                                                : PageRankVariant::standard;
-  return {all.damping, all.iterations, all.tolerance, variant, all.names, all.single_precision};
-}
-
-PprOptions ppr_options(const AlgorithmOptions& all) {
-  return {all.source.value_or(kNoVertex), all.damping, all.iterations, all.tolerance, all.names, all.single_precision};
-}
-
-GraphNeeds compact_rank_needs(const AlgorithmOptions& all) {
-  GraphNeeds needs = pagerank_options(all).needs();
-  needs.weights = false; // a graph has them if its source does
-  needs.compact = true;
-  return needs;
+GraphNeeds rank_needs(const AlgorithmOptions& options) {
+  const bool standard = options.variant == "standard";
+  // In the standard variant every vertex sends in every superstep: PULL will do.
+  return {.push = !standard,
+          .dense = true,
+          .any_order = standard,
+          .hubs = standard ? HubSplit::by_sender : HubSplit::by_block,
+          .compact = options.traits.may_be_compact};
 }
 
 std::vector<Parameter> rank_parameters() {
-  return {with_member_default({"damping", &AlgorithmOptions::damping, "probability of following an edge", 0, 1}),
-          {"tolerance", &AlgorithmOptions::tolerance,
-           "stop when every vertex changes by less than this (default: 1e-9, or 0.001/n with n > 1e6 vertices)"},
-          iterations_parameter("number of iterations, instead of --tolerance"),
-          precision_parameter("standard")};
+  Parameter precision = option::kPrecision;
+  precision.variant = "standard";
+  return {option::kDamping,
+          option::kTolerance.with_help(
+              "stop when every vertex changes by less than this (default: 1e-9, or 0.001/n with n > 1e6 vertices)"),
+          option::kIterations, precision};
 }
 
 } // namespace
 
-GraphNeeds PageRankOptions::needs() const {
-  const bool standard = variant == PageRankVariant::standard;
-  // In the standard variant every vertex sends in every superstep: PULL will do.
-  return {.weights = standard,
-          .push = !standard,
-          .dense = true,
-          .any_order = standard,
-          .hubs = standard ? HubSplit::by_sender : HubSplit::by_block};
-}
-
-ResultTable PageRankResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"rank", std::move(rank)});
-}
-
-static PageRankResult run_variant(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
-                                  const RunOptions& asked, Seeds seeds) {
-  const double tolerance = rank_tolerance(options.tolerance, graph.vertex_count);
+static AlgorithmRun run_variant(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                                const RunOptions& asked, Seeds seeds) {
+  const double damping = options[option::kDamping],
+               tolerance = rank_tolerance(options[option::kTolerance], graph.vertex_count);
   const RunOptions run_options =
-      options.iterations ? asked : with_end(asked, updates_until(options.damping, tolerance) + 1);
-  if (options.variant != PageRankVariant::standard) {
-    TextbookPageRank program{options.damping, {options.damping, options.tolerance, graph.vertex_count}, {}};
-    if (options.variant == PageRankVariant::local_halt) program.own_tolerance = tolerance;
-    return run_for(&PageRankResult::rank, graph, team, program, run_options);
+      options.given(option::kIterations) ? asked : with_end(asked, updates_until(damping, tolerance) + 1);
+  if (options.variant == "textbook" || options.variant == "local-halt") {
+    TextbookPageRank program{damping, {damping, options[option::kTolerance], graph.vertex_count}, {}};
+    if (options.variant == "local-halt") program.own_tolerance = tolerance;
+    return run_for("rank", graph, team, program, run_options);
   }
-  if (options.single_precision) return rank_vertices<float>(graph, team, options, run_options, seeds);
+  if (options[option::kPrecision] == "float") return rank_vertices<float>(graph, team, options, run_options, seeds);
   return rank_vertices<double>(graph, team, options, run_options, seeds);
 }
 
-PageRankResult pagerank(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
-                        const RunOptions& run_options) {
-  return run_variant(graph, team, options, run_options, {});
-}
-
-GraphNeeds PprOptions::needs() const {
-  return PageRankOptions{}.needs();
-}
-
-static PageRankResult rank_from_seeds(const DistributedGraph& graph, core::ThreadTeam& team, Seeds seeds,
-                                      const PprOptions& options, const RunOptions& run_options) {
-  const PageRankOptions ranks{options.damping,           options.iterations, options.tolerance,
-                              PageRankVariant::standard, options.names,      options.single_precision};
-  return run_variant(graph, team, ranks, run_options, seeds);
-}
-
-PageRankResult ppr(const DistributedGraph& graph, core::ThreadTeam& team, const PprOptions& options,
-                   const RunOptions& run_options) {
-  const std::pair seed{options.source, 1.0};
-  return rank_from_seeds(graph, team, {&seed, 1}, options, run_options);
-}
-
-PageRankResult ppr_from_seeds(const DistributedGraph& graph, core::ThreadTeam& team,
-                              const std::map<GlobalId, double>& seeds, const PprOptions& options,
-                              const RunOptions& run_options) {
+/// Where the surfer jumps to, and with which probability. Collective.
+static std::vector<std::pair<GlobalId, double>> seeds_of(const DistributedGraph& graph,
+                                                         const AlgorithmOptions& options) {
+  if (options[option::kSourcesAs] != "set") return {{options.source.value_or(kNoVertex), 1.0}};
+  std::map<GlobalId, double> seeds;
+  for (const GlobalId source : options.sources) seeds[source] = options.start_values.empty() ? 1 : 0;
+  for (const auto& [source, weight] : options.start_values) seeds[source] += weight;
   double total = 0;
   std::uint64_t owned = 0;
   for (const auto& [seed, weight] : seeds) {
@@ -158,52 +120,51 @@ PageRankResult ppr_from_seeds(const DistributedGraph& graph, core::ThreadTeam& t
     refuse_on_all_ranks("a seed is no vertex of the graph");
   std::vector<std::pair<GlobalId, double>> probabilities(seeds.begin(), seeds.end());
   for (auto& seed : probabilities) seed.second /= total;
-  return rank_from_seeds(graph, team, probabilities, options, run_options);
+  return probabilities;
+}
+
+static AlgorithmRun run_pagerank(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                                 const RunOptions& run_options) {
+  return run_variant(graph, team, options, run_options, {});
+}
+
+static AlgorithmRun run_ppr(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                            const RunOptions& run_options) {
+  return run_variant(graph, team, options, run_options, seeds_of(graph, options));
 }
 
 Algorithm pagerank_algorithm() {
-  return entry_of(
-      {.name = "pagerank",
-       .summary = "PageRank centrality",
-       .variants = {"standard", "textbook", "local-halt"},
-       .reads_weights = true,
-       .unweighted_variants = {"textbook", "local-halt"},
-       .supersteps_an_iteration = 1,
-       .combines = true,
-       .parameters = rank_parameters(),
-       .variant_help = "textbook ignores dangling vertices, local-halt is a deliberately wrong counter-example",
-       .async_form = pagerank_form,
-       .incremental_form = &kIncrementalPagerank,
-       .compact_needs = compact_rank_needs},
-      pagerank, pagerank_options);
+  return {
+      .name = "pagerank",
+      .summary = "PageRank centrality",
+      .variants = {Variant{},
+                   {.name = "textbook", .help = "ignores dangling vertices", .lacks = {"weighted"}},
+                   {.name = "local-halt", .help = "is a deliberately wrong counter-example", .lacks = {"weighted"}}},
+      .parameters = rank_parameters(),
+      .reads = {.weights = true},
+      .capabilities = {.combines = true,
+                       .async_form = std::make_shared<AsyncForm>(pagerank_form()),
+                       .incremental_form = &kIncrementalPagerank},
+      .meaning = {.accuracy = Accuracy::iterated, .follows_paths = true},
+      .time = {.supersteps_an_iteration = 1},
+      .needs = rank_needs,
+      .run = run_pagerank};
 }
 
 Algorithm ppr_algorithm() {
-  Algorithm entry = entry_of({.name = "ppr",
-                              .summary = "personalised PageRank with respect to the source",
-                              .needs_source = true,
-                              .reads_weights = true,
-                              .supersteps_an_iteration = 1,
-                              .combines = true,
-                              .parameters = rank_parameters(),
-                              .async_form = ppr_form,
-                              .compact_needs = compact_rank_needs},
-                             ppr, ppr_options);
-  entry.run = [single = entry.run](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
-                                   const RunOptions& run_options) {
-    if (detail::sources_as(all) != detail::SourcesAs::set) return single(graph, team, all, run_options);
-    std::map<GlobalId, double> seeds;
-    for (const GlobalId source : all.sources) seeds[source] = all.start_values.empty() ? 1 : 0;
-    for (const auto& [source, weight] : all.start_values) seeds[source] += weight;
-    PageRankResult result = ppr_from_seeds(graph, team, seeds, ppr_options(all), run_options);
-    AlgorithmRun run{std::move(result.report), {}};
-    run.result = std::move(result).table();
-    return run;
-  };
-  return with_source_columns(std::move(entry),
-                             "one run per source (runs), one run from all sources with optional weights (set), or one "
-                             "result column per source (columns)",
-                             {"rank", std::vector<double>()});
+  std::vector<Parameter> parameters = rank_parameters();
+  parameters.push_back(
+      option::kSourcesAs.with_help("one run per source (runs), one run from all sources with optional weights (set), "
+                                   "or one result column per source (columns)"));
+  return {.name = "ppr",
+          .summary = "personalised PageRank with respect to the source",
+          .parameters = std::move(parameters),
+          .reads = {.sources = SourceUse::one, .weights = true},
+          .capabilities = {.combines = true, .async_form = std::make_shared<AsyncForm>(ppr_form())},
+          .meaning = {.accuracy = Accuracy::iterated, .follows_paths = true},
+          .time = {.supersteps_an_iteration = 1},
+          .needs = rank_needs,
+          .run = with_source_columns(run_ppr, {"rank", std::vector<double>()})};
 }
 
 } // namespace pregel

@@ -182,12 +182,13 @@ struct RankProgram {
 };
 
 template <class Real, bool kWeighted>
-PageRankResult run_ranks(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
-                         const RunOptions& run_options, Seeds seeds, std::span<const double> leaving) {
+AlgorithmRun run_ranks(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                       const RunOptions& run_options, Seeds seeds, std::span<const double> leaving) {
   using Program = RankProgram<Real, kWeighted>;
-  const RankConvergence convergence(options.damping, options.tolerance, graph.vertex_count);
-  const Program program{&graph, leaving, seeds, options.damping, options.iterations, convergence};
-  return run_for(&PageRankResult::rank, graph, team, program, run_options,
+  const double damping = options[option::kDamping];
+  const RankConvergence convergence(damping, options[option::kTolerance], graph.vertex_count);
+  const Program program{&graph, leaving, seeds, damping, options.given(option::kIterations), convergence};
+  return run_for("rank", graph, team, program, run_options,
                  [](const auto& value) { return static_cast<double>(Program::rank_of(value)); });
 }
 
@@ -197,10 +198,10 @@ PageRankResult run_ranks(const DistributedGraph& graph, core::ThreadTeam& team, 
 /// PageRank, or with `seeds` personalised PageRank, in reals of type double or float; by weights if the graph has them:
 /// a vertex shares its value among its out-edges in proportion to their weights, and one whose edges weigh nothing in
 /// all is dangling. With weights that are all 1 the bits are those of a graph without weights. Ends after
-/// `options.iterations` updates, or when the largest change of any vertex falls below `options.tolerance`. Collective.
+/// --iterations updates, or when the largest change of any vertex falls below --tolerance. Collective.
 template <class Real>
-PageRankResult rank_vertices(const DistributedGraph& graph, core::ThreadTeam& team, const PageRankOptions& options,
-                             const RunOptions& run_options, Seeds seeds) {
+AlgorithmRun rank_vertices(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                           const RunOptions& run_options, Seeds seeds) {
   if (!graph.weighted) return detail::run_ranks<Real, false>(graph, team, options, run_options, seeds, {});
   require_non_negative_weights(graph, options.names, "PageRank needs");
   const std::vector<double> leaving = leaving_weights(graph, options.names, std::same_as<Real, float>);

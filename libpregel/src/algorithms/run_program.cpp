@@ -13,22 +13,17 @@ std::vector<GlobalId> ids_ascending(const DistributedGraph& graph) {
 namespace detail {
 
 template <class Value>
-AlgorithmRun run_for_column(const DistributedGraph& graph, SuperstepLoop& loop,
-                            core::FunctionRef<const Value*()> values) {
-  AlgorithmRun run{loop.run(), {}};
-  run.report.reduce(*graph.comm);
-  run.result =
-      table_of(ids_ascending(graph), NamedColumn{"value", rows(graph, std::span(values(), graph.local_count))});
-  return run;
+ResultTable table_of_values(const DistributedGraph& graph, const Value* values) {
+  return table_of(ids_ascending(graph), NamedColumn{"value", rows(graph, std::span(values, graph.local_count))});
 }
-template AlgorithmRun run_for_column(const DistributedGraph&, SuperstepLoop&, core::FunctionRef<const double*()>);
-template AlgorithmRun run_for_column(const DistributedGraph&, SuperstepLoop&, core::FunctionRef<const std::int64_t*()>);
-template AlgorithmRun run_for_column(const DistributedGraph&, SuperstepLoop&,
-                                     core::FunctionRef<const std::uint64_t*()>);
-template AlgorithmRun run_for_column(const DistributedGraph&, SuperstepLoop&, core::FunctionRef<const GlobalId*()>);
+template ResultTable table_of_values(const DistributedGraph&, const double*);
+template ResultTable table_of_values(const DistributedGraph&, const std::int64_t*);
+template ResultTable table_of_values(const DistributedGraph&, const std::uint64_t*);
+template ResultTable table_of_values(const DistributedGraph&, const GlobalId*);
 
 void limit_hub_split(HubSplit allowed, GraphNeeds& needs, Algorithm& row) {
-  if (needs.hubs != HubSplit::whole && allowed == HubSplit::whole) row.ignores.emplace_back("hub-threshold");
+  if (needs.hubs != HubSplit::whole && allowed == HubSplit::whole)
+    row.capabilities.ignores.emplace_back("hub-threshold");
   needs.hubs = std::min(needs.hubs, allowed);
 }
 
@@ -54,14 +49,13 @@ Algorithm vertex_program_row(std::string_view name, std::string_view summary, Pr
   const std::optional<GraphNeeds>& given_needs = program.members->given_needs();
   Algorithm row{.name = name,
                 .summary = summary,
-                .options = {"seed", "unknown-target"},
-                .reads_weights = given_needs && given_needs->weights,
-                .combines = program.combines,
+                .reads = {.weights = given_needs && given_needs->weights, .seed = true, .unknown_target = true},
+                .capabilities = {.combines = program.combines},
                 .unlisted_members = program.members};
   list_members(row);
-  if (program.only_improves) row.has_faster_method = [](const AlgorithmOptions&, bool) { return true; };
-  if (!program.combines) row.lacks = {"combiner off"};
-  if (!program.has_one_row) row.lacks.emplace_back("joined");
+  if (program.only_improves) row.capabilities.has_faster_method = always(true);
+  if (!program.combines) row.capabilities.lacks = {"combiner off"};
+  if (!program.has_one_row) row.capabilities.lacks.emplace_back("joined");
   // Needs that only an object of the program has are not known yet, and may ask for any cut.
   GraphNeeds wanted = given_needs ? wanted_needs_of(program) : GraphNeeds{.hubs = HubSplit::by_sender};
   limit_hub_split(program.allowed_split, wanted, row);

@@ -22,7 +22,6 @@
 
 #include "edge_weights.hpp"
 #include "kernel_support.hpp"
-#include "pregel/async/forms.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
 #include "pregel/part/detail/second_run.hpp"
@@ -124,10 +123,6 @@ DistanceBuckets choose_buckets(const DistributedGraph& graph) {
   return {std::clamp(degree * degree / 48, 0.125, 64.0) / std::bit_cast<double>(middle << kFractionBits)};
 }
 
-SsspOptions sssp_options(const AlgorithmOptions& all) {
-  return {all.source.value_or(kNoVertex), all.parents, all.variant == "textbook", all.names};
-}
-
 } // namespace
 
 void require_finite_sums(const DistributedGraph& graph, const NameDirectory* names, std::span<const double> distances) {
@@ -160,60 +155,39 @@ void require_finite_sums(const DistributedGraph& graph, const NameDirectory* nam
                                 " is larger than the largest double"));
 }
 
-GraphNeeds SsspOptions::needs() const {
-  return {.weights = true};
-}
-
-ResultTable SsspResult::table() && {
-  ResultTable table = table_of(std::move(ids), NamedColumn{"distance", std::move(distance)});
-  if (parent) table.columns.push_back({"parent", std::move(*parent)});
-  return table;
-}
-
-static SsspResult sssp_by_search(const DistributedGraph& graph, core::ThreadTeam& team, const SsspOptions& options,
-                                 const RunOptions& run_options) {
-  SsspResult result;
-  if (graph.weighted) {
-    SearchResult<double> found = search_by_lengths(graph, team, {{options.source}}, run_options);
-    const std::span<const double> distances = std::span(found.distances).first(graph.local_count);
-    require_finite_sums(graph, options.names, distances);
-    result.distance = rows(graph, distances);
-    if (options.parents)
-      result.parent = parent_rows(graph, parents_of(graph, team, {{options.source}}, found, run_options));
-    result.report = std::move(found.report);
+template <class P>
+static AlgorithmRun run_distances(const DistributedGraph& graph, core::ThreadTeam& team, P program,
+                                  const NameDirectory* names, const RunOptions& run_options) {
+  Engine<P> engine(graph, program, team, run_options);
+  AlgorithmRun run{run_engine(graph, engine), table_of(ids_ascending(graph))};
+  const auto add_distances = [&](std::span<const double> distances) {
+    require_finite_sums(graph, names, distances);
+    run.result.columns.push_back({"distance", rows(graph, distances)});
+  };
+  const auto values = std::as_const(engine).values();
+  if constexpr (std::same_as<P, ShortestPathTree>) {
+    add_distances(members_of(values, &P::Value::distance));
+    run.result.columns.push_back({"parent", rows(graph, values, &P::Value::parent)});
   } else {
-    SearchResult<std::uint32_t> found = search_by_hops(graph, team, {{options.source}}, run_options);
-    result.distance = rows(graph, std::span<const std::uint32_t>(found.distances), [](std::uint32_t hops) {
-      return hops == kUnreachedHops ? kInfinity : static_cast<double>(hops);
-    });
-    if (options.parents) result.parent = parent_rows(graph, parents_of(graph, team, found));
-    result.report = std::move(found.report);
+    add_distances(values);
   }
-  result.ids = ids_ascending(graph);
-  return result;
+  return run;
 }
 
-static SsspResult sssp_by_vertex_program(const DistributedGraph& graph, core::ThreadTeam& team,
-                                         const SsspOptions& options, const RunOptions& run_options) {
-  const auto take = [&](SsspResult& result, std::span<const double> distances) {
-    require_finite_sums(graph, options.names, distances);
-    result.distance = rows(graph, distances);
-  };
-  const auto take_tree = [&](SsspResult& result, std::span<const ShortestPathTree::Value> values) {
-    take(result, members_of(values, &ShortestPathTree::Value::distance));
-    result.parent = rows(graph, values, &ShortestPathTree::Value::parent);
-  };
-  if (options.textbook && !options.parents)
-    return run_program<SsspResult>(graph, team, TextbookShortestPaths{{options.source}}, run_options, take);
+static AlgorithmRun sssp_by_vertex_program(const DistributedGraph& graph, core::ThreadTeam& team,
+                                           const AlgorithmOptions& options, const RunOptions& run_options) {
+  const GlobalId source = options.source.value_or(kNoVertex);
+  const bool parents = options[option::kParents];
+  if (options.variant == "textbook" && !parents)
+    return run_distances(graph, team, TextbookShortestPaths{{source}}, options.names, run_options);
   const core::Stopwatch choosing;
   const DistanceBuckets buckets = choose_buckets(graph);
   const double seconds = core::all_reduce_value(*graph.comm, choosing.seconds(), core::Reduce::max);
   const auto search = [&](DistanceBuckets with, const RunOptions& how) {
-    if (options.parents)
-      return run_program<SsspResult>(graph, team, ShortestPathTree{options.source, with}, how, take_tree);
-    return run_program<SsspResult>(graph, team, ShortestPaths{{options.source}, with}, how, take);
+    if (parents) return run_distances(graph, team, ShortestPathTree{source, with}, options.names, how);
+    return run_distances(graph, team, ShortestPaths{{source}, with}, options.names, how);
   };
-  SsspResult result = search(buckets, run_options);
+  AlgorithmRun result = search(buckets, run_options);
   result.report.run_seconds += seconds;
   if (!result.report.cut_short || buckets.per_distance == 0) return result;
 
@@ -221,7 +195,7 @@ static SsspResult sssp_by_vertex_program(const DistributedGraph& graph, core::Th
   const RunOptions traced = detail::without_checkpoints(run_options);
   RunOptions untraced = traced;
   untraced.trace_file = untraced.trace_vertices_file = "";
-  SsspResult complete = search({}, untraced);
+  AlgorithmRun complete = search({}, untraced);
   if (complete.report.cut_short) return result;
   if (!traced.trace_file.empty() || !traced.trace_vertices_file.empty()) complete = search({}, traced);
   complete.report.run_seconds += result.report.run_seconds;
@@ -229,61 +203,47 @@ static SsspResult sssp_by_vertex_program(const DistributedGraph& graph, core::Th
 }
 
 /// Released versions ran --mode auto without barriers on large sparse graphs.
-static SsspResult sssp_from_snapshot(const DistributedGraph& graph, core::ThreadTeam& team, const SsspOptions& options,
-                                     const RunOptions& run_options) {
-  FormOptions form;
-  form.algorithm.source = options.source;
-  form.algorithm.names = options.names;
+static AlgorithmRun sssp_from_snapshot(const DistributedGraph& graph, core::ThreadTeam& team,
+                                       const AlgorithmOptions& options, const RunOptions& run_options) {
+  FormOptions form{.algorithm = options};
   form.async.mode = Mode::adaptive;
   form.async.schedule = Schedule::priority;
-  AlgorithmRun run = sssp_form().run(graph, team, form, run_options).run;
-  SsspResult result;
-  result.report = std::move(run.report);
-  result.ids = std::move(run.result.ids);
-  result.distance = std::get<std::vector<double>>(std::move(run.result.columns.front().values));
-  return result;
+  return sssp_form().run(graph, team, form, run_options).run;
 }
 
-SsspResult sssp(const DistributedGraph& graph, core::ThreadTeam& team, const SsspOptions& options,
-                const RunOptions& run_options) {
+static AlgorithmRun run_sssp_with_barriers(const DistributedGraph& graph, core::ThreadTeam& team,
+                                           const AlgorithmOptions& options, const RunOptions& run_options) {
   require_non_negative_weights(graph, options.names, "shortest paths need");
-  if (options.textbook) return sssp_by_vertex_program(graph, team, options, run_options);
-  SsspResult result;
-  const auto by = [&](auto method) {
-    return [&, method](const RunOptions& how) -> RunReport& {
-      result = method(graph, team, options, how);
-      return result.report;
-    };
-  };
-  detail::run_fastest_method(graph, run_options,
-                             {.search = by(sssp_by_search),
-                              .vertex_program = by(sssp_by_vertex_program),
-                              .can_search = can_search(graph),
-                              .without_barriers = by(sssp_from_snapshot)});
-  return result;
+  const auto search = [&](const RunOptions& how) { return run_search(graph, team, options, how, false); };
+  const auto program = [&](const RunOptions& how) { return sssp_by_vertex_program(graph, team, options, how); };
+  const auto snapshot = [&](const RunOptions& how) { return sssp_from_snapshot(graph, team, options, how); };
+  if (needs_search(options)) return search(run_options);
+  if (options.variant == "textbook") return program(run_options);
+  return detail::run_fastest_method(
+      graph, run_options,
+      {.search = search, .vertex_program = program, .can_search = can_search(graph), .without_barriers = snapshot});
 }
 
 Algorithm sssp_algorithm() {
-  Algorithm entry = entry_of({.name = "sssp",
-                              .summary = "single-source shortest paths, weighted or unweighted",
-                              .variants = {"standard", "textbook"},
-                              .options = {"target"},
-                              .needs_source = true,
-                              .reads_weights = true,
-                              .combines = true,
-                              .state_version = 3,
-                              .parameters = {parents_parameter()},
-                              .variant_help = "textbook is plain Bellman-Ford",
-                              .lacks = {"overlap-exchange"},
-                              .async_form = sssp_form,
-                              .incremental_form = &kIncrementalSssp,
-                              .compact_needs =
-                                  [](const AlgorithmOptions& all) {
-                                    return GraphNeeds{.undirected_push = all.variant == "textbook", .compact = true};
-                                  }},
-                             sssp, sssp_options);
-  entry.has_faster_method = [](const AlgorithmOptions& all, bool) { return all.variant == "standard"; };
-  return with_many_sources(std::move(entry), false);
+  return {.name = "sssp",
+          .summary = "single-source shortest paths, weighted or unweighted",
+          .variants = {Variant{}, {"textbook", "is plain Bellman-Ford"}},
+          .parameters = {option::kParents, option::kCutoff, option::kSourcesAs},
+          .reads = {.sources = SourceUse::one, .weights = true},
+          .capabilities = {.combines = true,
+                           .lacks = {"overlap-exchange"},
+                           .async_form = std::make_shared<AsyncForm>(sssp_form()),
+                           .incremental_form = &kIncrementalSssp,
+                           .has_faster_method = [](const AlgorithmOptions& options,
+                                                   bool) { return options.variant == "standard"; }},
+          .meaning = {.accuracy = Accuracy::exact, .weights = WeightUse::lengths, .follows_paths = true},
+          .needs =
+              [](const AlgorithmOptions& options) {
+                const bool compact = options.traits.may_be_compact;
+                return GraphNeeds{.undirected_push = !compact || options.variant == "textbook", .compact = compact};
+              },
+          .run = with_source_columns(run_sssp_with_barriers, {"distance", std::vector<double>()}),
+          .state_version = 3};
 }
 
 } // namespace pregel

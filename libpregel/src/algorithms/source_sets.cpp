@@ -5,6 +5,7 @@
 #include <set>
 
 #include "edge_weights.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/graph/cells.hpp"
 #include "pregel/part/part_program.hpp"
 
@@ -66,16 +67,10 @@ class SourceColumns final : public PartProgram {
 
 } // namespace
 
-Algorithm with_source_columns(Algorithm entry, std::string_view help, const NamedColumn& first_column) {
-  entry.parameters.push_back({.name = detail::kSourcesAs,
-                              .member = {},
-                              .help = help,
-                              .variant = "standard",
-                              .words = {"runs", "set", "columns"},
-                              .type = Parameter::Type::text});
-  entry.run = [single = entry.run, first_column](const DistributedGraph& graph, core::ThreadTeam& team,
-                                                 const AlgorithmOptions& all, const RunOptions& run_options) {
-    if (detail::sources_as(all) != detail::SourcesAs::columns) return single(graph, team, all, run_options);
+std::function<Algorithm::Run> with_source_columns(Algorithm::Run* single, const NamedColumn& first_column) {
+  return [single, first_column](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
+                                const RunOptions& run_options) {
+    if (all[option::kSourcesAs] != "columns") return single(graph, team, all, run_options);
     if (all.sources.empty()) refuse_on_all_ranks("there is no source to make a column for");
     AlgorithmRun run{{}, table_of(ids_ascending(graph))};
     std::vector<GlobalId> sources;
@@ -85,7 +80,7 @@ Algorithm with_source_columns(Algorithm entry, std::string_view help, const Name
       run.result.columns.push_back({first_column.name + '_' + word_for(graph, all.names, source), first_column.values});
     }
     AlgorithmOptions one = all;
-    one.texts.erase(detail::kSourcesAs);
+    one.set(option::kSourcesAs, "runs");
     SourceColumns program(run.result, [&](std::size_t i) {
       one.source = sources.at(i);
       return single(graph, team, one, {});
@@ -95,7 +90,6 @@ Algorithm with_source_columns(Algorithm entry, std::string_view help, const Name
     run.report.cut_short = run.report.cut_short || program.has_unsettled_runs();
     return run;
   };
-  return entry;
 }
 
 } // namespace pregel

@@ -82,8 +82,7 @@ AlgorithmRun run_toposort(const DistributedGraph& graph, core::ThreadTeam& team,
                           const RunOptions& run_options) {
   if (!graph.directed) refuse_on_all_ranks("toposort needs a directed graph");
   Engine<Levels> engine(graph, Levels{}, team, run_options);
-  AlgorithmRun run{engine.run(), {}};
-  run.report.reduce(*graph.comm);
+  AlgorithmRun run{run_engine(graph, engine), {}};
   const std::span<const Levels::Value> values = std::as_const(engine).values();
   std::vector<std::uint8_t> has_level(graph.local_count);
   std::uint64_t smallest = number(kNoVertex), unordered = 0, length = 0;
@@ -118,10 +117,11 @@ AlgorithmRun run_toposort(const DistributedGraph& graph, core::ThreadTeam& team,
 Algorithm toposort_algorithm() {
   return {.name = "toposort",
           .summary = "topological levels of a directed graph, or a cycle that prevents them",
-          .combines = true,
-          .needs = [](const AlgorithmOptions&) { return GraphNeeds{}; },
-          .run = run_toposort,
-          .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{24}; }};
+          .capabilities = {.combines = true},
+          .meaning = {.accuracy = Accuracy::exact},
+          .needs = always(GraphNeeds{}),
+          .memory = always(MemoryUse{.per_vertex = 24}),
+          .run = run_toposort};
 }
 
 } // namespace pregel

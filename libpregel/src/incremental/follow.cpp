@@ -35,8 +35,9 @@ class BatchProgram final : public PartProgram {
         algorithm_(algorithm),
         batches_(batches),
         asked_(options),
-        form_(!options.recompute && has_feature({algorithm, options.algorithm}, "from") ? algorithm.incremental_form
-                                                                                        : nullptr),
+        form_(!options.recompute && has_feature({algorithm, options.algorithm}, "from")
+                  ? algorithm.capabilities.incremental_form
+                  : nullptr),
         last_batch_(std::min(options.last_batch, batches.count().value_or(options.last_batch))) {
     if (form_ == nullptr && !options.from.empty())
       refuse_on_all_ranks(core::option_name("from") + " is for " + users_of_feature("from"));
@@ -153,7 +154,7 @@ class BatchProgram final : public PartProgram {
     BatchReport report{.number = ++done_, .name = batch.name, .names = names_.current()};
     report.incremental = incremental_ && keeps_ids &&
                          batch.changes.size() <= std::max(kFewChanges, dynamic_->edge_count() / kEdgesAChange);
-    const bool refuses_negative = graph_.weighted && algorithm_.incremental_form != nullptr;
+    const bool refuses_negative = graph_.weighted && algorithm_.capabilities.incremental_form != nullptr;
     for (std::size_t i = 0; i < batch.changes.size(); ++i) {
       const EdgeChange& change = batch.changes[i];
       ++(change.inserts ? report.insertions : report.deletions);

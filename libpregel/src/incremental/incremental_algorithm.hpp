@@ -89,7 +89,7 @@ class Worklist {
   std::vector<std::uint32_t> list_;
 };
 
-/// Of Algorithm::incremental_form.
+/// Of Capabilities::incremental_form.
 struct IncrementalForm {
   GraphView view;
   NamedColumn column; ///< name and type of the result, without rows

@@ -20,6 +20,7 @@
 #include "core/exact_sum.hpp"
 #include "core/threads/batches.hpp"
 #include "incremental_algorithm.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/algorithms/detail/shares.hpp"
 #include "pregel/error.hpp"
 
@@ -29,7 +30,7 @@ namespace {
 class IncrementalRanks final : public IncrementalAlgorithm {
  public:
   IncrementalRanks(const DynamicGraph& graph, const AlgorithmOptions& options)
-      : IncrementalAlgorithm(graph), damping_(options.damping), tolerance_(options.tolerance) {}
+      : IncrementalAlgorithm(graph), damping_(options[option::kDamping]), tolerance_(options[option::kTolerance]) {}
 
   void begin(Words result) override {
     take(result);

@@ -54,7 +54,7 @@ std::string run_trial(const core::Communicator& comm, const Algorithm& algorithm
       .graph_file = folder.write("edges.csv", trial.edges), .directed = trial.directed, .ids_if_declared = true};
   AlgorithmOptions options;
   GraphNeeds needs = algorithm.needs(options);
-  needs.weights = needs.weights || algorithm.reads_weights;
+  needs.weights = needs.weights || algorithm.reads.weights;
   file.weighted = needs.weights && read_graph(comm, file, team).notes.unread_weights;
   const LoadedGraph loaded = load_graph(comm, {.file = file}, needs, {}, team);
 
@@ -63,14 +63,14 @@ std::string run_trial(const core::Communicator& comm, const Algorithm& algorithm
   if (!trial.vertices.empty()) options.value_table = folder.write("vertices.csv", trial.vertices);
   for (const auto& [name, text] : trial.options) {
     const auto parameter = std::ranges::find(algorithm.parameters, name, &Parameter::name);
-    if (name == "source" && algorithm.needs_source)
+    if (name == "source" && algorithm.needs_source())
       options.source = detail::vertex_called(loaded.graph, options.names, text, name);
     else if (parameter != algorithm.parameters.end() && parameter->field)
       options.texts[name] = text;
     else
       throw core::InputError("the program has no Option or column for '" + name + "'");
   }
-  if (algorithm.needs_source && !options.source) throw core::InputError("the program needs the option 'source'");
+  if (algorithm.needs_source() && !options.source) throw core::InputError("the program needs the option 'source'");
   const AlgorithmRun run = algorithm.run(loaded.graph, team, options, trial.run);
   const std::string result = folder.write("result.csv", "");
   write_results(comm, run.result, options.names, result, {.raw_names = true});

@@ -95,22 +95,19 @@ std::string plain_supersteps_for(const std::string& cause) {
   return "plain supersteps, because of " + cause;
 }
 
-void run_fastest_method(const DistributedGraph& graph, const RunOptions& options, const Methods& methods) {
+AlgorithmRun run_fastest_method(const DistributedGraph& graph, const RunOptions& options, const Methods& methods) {
   VertexProgramOptions asked = options_against_search(graph, options);
   const bool may_search = methods.can_search && asked.first().empty();
   asked.injects_faults = faults_count_supersteps(options);
   const std::string cause = methods.can_search ? asked.first() : "the form of the graph";
-  const auto run = [&](bool searches, const RunOptions& how) -> RunReport& {
-    RunReport& report = (searches ? methods.search : methods.vertex_program)(how);
+  const auto run = [&](bool searches, const RunOptions& how) {
+    AlgorithmRun done = (searches ? methods.search : methods.vertex_program)(how);
     if (!searches && methods.prefers_search)
-      report.slower_method = plain_supersteps_for(cause.empty() ? "the checkpoint that was resumed" : cause);
-    return report;
+      done.report.slower_method = plain_supersteps_for(cause.empty() ? "the checkpoint that was resumed" : cause);
+    return done;
   };
   const bool starts_as_search = methods.prefers_search && cause.empty();
-  if (options.checkpointer == nullptr) {
-    run(starts_as_search, options);
-    return;
-  }
+  if (options.checkpointer == nullptr) return run(starts_as_search, options);
   const core::Stopwatch watch;
   EarlyRestore checkpointer(*options.checkpointer, graph, options.max_supersteps);
   const double seconds = checkpointer.has_state() ? watch.seconds() : 0;
@@ -120,18 +117,20 @@ void run_fastest_method(const DistributedGraph& graph, const RunOptions& options
           "warning: the checkpoint is of a search that looked ahead, which these options rule out: the job "
           "computes again, and saves no checkpoints");
     }
-    run(false, without_checkpoints(options));
-    return;
+    return run(false, without_checkpoints(options));
   }
   RunOptions restored = options;
   restored.checkpointer = &checkpointer;
   if (checkpointer.has_snapshot() && methods.without_barriers) {
-    methods.without_barriers(restored).slower_method = "no barriers, because of the checkpoint that was resumed";
-    return;
+    AlgorithmRun done = methods.without_barriers(restored);
+    done.report.slower_method = "no barriers, because of the checkpoint that was resumed";
+    return done;
   }
   const bool searches = checkpointer.has_state() ? checkpointer.has_state_of_search() : starts_as_search;
   if (searches) checkpointer.note_search();
-  run(searches, restored).restore_seconds += seconds;
+  AlgorithmRun done = run(searches, restored);
+  done.report.restore_seconds += seconds;
+  return done;
 }
 
 } // namespace pregel::detail

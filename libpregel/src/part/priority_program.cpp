@@ -304,16 +304,14 @@ void UntypedPriorityRun::refuse_combiner() {
 RunReport run_by_priority(UntypedRun& run, UntypedPriorityRun& typed, const RunOptions& options,
                           core::FunctionRef<RunReport(const RunOptions&)> in_supersteps) {
   const DistributedGraph& graph = run.core.graph;
-  RunReport report;
-  const auto search = [&](const RunOptions& how) -> RunReport& {
+  const auto search = [&](const RunOptions& how) {
     PriorityProgram program(run, typed, how.unknown_target);
-    return report = run_part_loop(program, graph, run.core.team, how);
+    return AlgorithmRun{run_part_loop(program, graph, run.core.team, how), {}};
   };
-  const auto plain = [&](const RunOptions& how) -> RunReport& { return report = in_supersteps(how); };
+  const auto plain = [&](const RunOptions& how) { return AlgorithmRun{in_supersteps(how), {}}; };
   const bool has_edges =
       core::all_reduce_value(*graph.comm, run.core.edges.out.offsets != nullptr ? 1 : 0, core::Reduce::min) == 1;
-  run_fastest_method(graph, options, {search, plain, has_edges});
-  return report;
+  return run_fastest_method(graph, options, {search, plain, has_edges}).report;
 }
 
 } // namespace pregel::detail

@@ -53,10 +53,7 @@ std::uint64_t digest_of_shares(const core::Communicator& comm, const AlgorithmOp
 std::string text_of_parameters(const AlgorithmOptions& o) {
   std::vector<std::uint64_t> sources{number(o.source.value_or(kNoVertex))};
   for (const GlobalId source : o.sources) sources.push_back(number(source));
-  return fmt::format("{} {} {} {} {} {} {} {} {} {} {} {} {} {} {}", o.variant, sources,
-                     o.iterations ? std::to_string(*o.iterations) : "any", o.damping, o.tolerance, o.resolution,
-                     o.walk_p, o.walk_q, o.layers, o.width, o.sample, o.single_precision, o.parents, o.numbers,
-                     o.texts);
+  return fmt::format("{} {} {} {}", o.variant, sources, o.numbers, o.texts);
 }
 
 /// Collective.
@@ -64,14 +61,14 @@ void take_sources(const Algorithm& algorithm, const StepOptions& step, const Loa
                   AlgorithmOptions& options) {
   for (const std::string& word : step.sources)
     options.sources.push_back(vertex_called(loaded.graph, loaded.names.get(), word, "source"));
-  const bool takes_several = algorithm.takes_sources || options.texts.contains("sources-as");
+  const bool takes_several = algorithm.takes_sources() || options.texts.contains("sources-as");
   if (!step.sources.empty() && !takes_several) {
-    if (!algorithm.needs_source || step.sources.size() > 1)
-      refuse_on_all_ranks(fmt::format("{} takes {} source", algorithm.name, algorithm.needs_source ? "one" : "no"));
+    if (!algorithm.needs_source() || step.sources.size() > 1)
+      refuse_on_all_ranks(fmt::format("{} takes {} source", algorithm.name, algorithm.needs_source() ? "one" : "no"));
     options.source = options.sources.back();
     options.sources.pop_back();
   }
-  if (algorithm.needs_source && !options.source && options.sources.empty())
+  if (algorithm.needs_source() && !options.source && options.sources.empty())
     refuse_on_all_ranks(fmt::format("{} needs a source", algorithm.name));
 }
 
@@ -82,10 +79,10 @@ void take_start_values(const Algorithm& algorithm, const ResultTable& table, Alg
     return content == ResultContent::real || content == ResultContent::integer;
   };
   if (table.columns.empty() || !std::ranges::all_of(table.columns, has_numbers) ||
-      (!algorithm.reads_rows && table.columns.size() > 1))
+      (!algorithm.reads_rows() && table.columns.size() > 1))
     refuse_on_all_ranks(fmt::format("the values of {} are {} of numbers", algorithm.name,
-                                    algorithm.reads_rows ? "columns" : "one column"));
-  options.start_rows.width = algorithm.reads_rows ? table.columns.size() : 0;
+                                    algorithm.reads_rows() ? "columns" : "one column"));
+  options.start_rows.width = algorithm.reads_rows() ? table.columns.size() : 0;
   std::vector<double> row;
   for (std::size_t r = 0; r < table.ids.size(); ++r) {
     row.clear();
@@ -94,7 +91,7 @@ void take_start_values(const Algorithm& algorithm, const ResultTable& table, Alg
     };
     for (const NamedColumn& column : table.columns) std::visit(add, column.values);
     if (row.size() != table.columns.size()) continue;
-    if (!algorithm.reads_rows) {
+    if (!algorithm.reads_rows()) {
       options.start_values.emplace_back(table.ids[r], row.front());
       continue;
     }
@@ -106,7 +103,7 @@ void take_start_values(const Algorithm& algorithm, const ResultTable& table, Alg
 /// Collective.
 void take_values(const Algorithm& algorithm, const StepOptions& step, GraphState& graph, AlgorithmOptions& options) {
   const bool reads_columns = has_field(algorithm, FieldRole::vertex_column);
-  if (!reads_columns && step.values.size() > (std::ranges::count(algorithm.options, "values") != 0 ? 1U : 0U))
+  if (!reads_columns && step.values.size() > (algorithm.has_option("values") ? 1U : 0U))
     refuse_on_all_ranks(fmt::format("{} does not read so many tables of values", algorithm.name));
   for (const VertexTable& table : step.values) {
     const VertexTable own = graph.vertices().join(table, JoinKind::inner);
@@ -157,7 +154,7 @@ std::string StepRunner::key_of(GraphState& graph, const Algorithm& algorithm, co
   if (graph.source) {
     const ReadOptions& file = graph.source->file;
     if (has_field(algorithm, FieldRole::edge_column)) text += content_of(file.graph_file) + file.where;
-    if (has_field(algorithm, FieldRole::vertex_column) || algorithm.reads_vertex_table)
+    if (has_field(algorithm, FieldRole::vertex_column) || algorithm.reads.vertex_table)
       text += fmt::format("{} {}", content_of(file.vertex_file.value_or("")), file.vertex_columns);
   }
   text += content_of(std::filesystem::read_symlink("/proc/self/exe"));
@@ -168,7 +165,7 @@ AlgorithmRun StepRunner::compute(GraphState& graph, const Algorithm& algorithm, 
                                  const std::string& directory) {
   AlgorithmOptions options = step.parameters;
   GraphNeeds needs = algorithm.needs(options);
-  needs.weights = needs.weights || algorithm.reads_weights;
+  needs.weights = needs.weights || algorithm.reads.weights;
   const LoadedGraph& loaded = graph.built_for(needs);
   options.names = loaded.names.get();
   take_sources(algorithm, step, loaded, options);
@@ -192,8 +189,9 @@ AlgorithmRun StepRunner::compute(GraphState& graph, const Algorithm& algorithm, 
 
 VertexTable StepRunner::run(GraphState& graph, Algorithm algorithm, const StepOptions& step) {
   list_members(algorithm);
-  if (std::ranges::count(algorithm.variants, step.parameters.variant) == 0)
-    refuse_on_all_ranks(fmt::format("{} has the variants {}", algorithm.name, fmt::join(algorithm.variants, ", ")));
+  if (std::ranges::count(algorithm.variant_names(), step.parameters.variant) == 0)
+    refuse_on_all_ranks(
+        fmt::format("{} has the variants {}", algorithm.name, fmt::join(algorithm.variant_names(), ", ")));
   const auto tell = [&](const std::vector<std::string>& warnings) {
     for (const std::string& line : warnings)
       if (comm.rank() == 0) core::log_warning("warning: " + line);

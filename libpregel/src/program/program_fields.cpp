@@ -70,7 +70,8 @@ std::optional<FieldValue> value_of_option(const DistributedGraph& graph, const P
     if (field.is_required()) refuse_on_all_ranks(fmt::format("the program needs {}: {}", option, field.help));
     return std::nullopt;
   }
-  const std::string text = options.text(field.name, fmt::to_string(options.number(field.name, 0)));
+  const std::string text = options.texts.contains(field.name) ? options.texts.at(field.name)
+                                                              : fmt::to_string(options.numbers.at(field.name));
   if (const std::string fault = field.fault_of(text); !fault.empty()) refuse_on_all_ranks(option + ": " + fault);
   if (field.type.kind == FieldKind::text) return FieldValue{0, text};
   if (field.type.kind != FieldKind::vertex)
@@ -141,15 +142,14 @@ bool ProgramMembers::has_field(FieldRole role) const {
 void list_members(Algorithm& row) {
   if (!row.unlisted_members || !row.unlisted_members->can_list_fields()) return;
   const std::shared_ptr<const ProgramMembers> members = std::exchange(row.unlisted_members, nullptr);
-  if (!members->given_needs() && members->needs().weights) row.reads_weights = true;
+  if (!members->given_needs() && members->needs().weights) row.reads.weights = true;
   std::vector<Parameter> parameters;
   for (const auto& field : members->fields()) {
     if (field->is_source()) {
-      row.needs_source = true;
+      row.reads.sources = SourceUse::one;
       continue;
     }
-    Parameter parameter{
-        .name = field->option_name, .member = {}, .help = field->help, .type = Parameter::Type::text, .field = field};
+    Parameter parameter{.name = field->option_name, .help = field->help, .type = Parameter::Type::text, .field = field};
     if (field->role != FieldRole::option) parameter.default_text = field->name;
     if (const std::optional<FieldValue>& usual = field->usual)
       parameter.default_text =
@@ -157,7 +157,7 @@ void list_members(Algorithm& row) {
     parameters.push_back(std::move(parameter));
   }
   row.parameters.insert(row.parameters.begin(), parameters.begin(), parameters.end());
-  if (has_field(row, FieldRole::vertex_column)) row.options.emplace_back("values");
+  if (has_field(row, FieldRole::vertex_column)) row.reads.values = StartValues::plain;
 }
 
 bool has_field(const Algorithm& row, FieldRole role) {

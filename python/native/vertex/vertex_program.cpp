@@ -39,9 +39,8 @@ std::vector<pregel::GlobalId> vertices_in_arguments(const VertexProgram& program
 void add_vertex_programs_to_table() {
   pregel::Algorithm entry{.name = kVertexProgram,
                           .summary = "a vertex program in Python",
-                          .options = {"seed", "unknown-target"},
-                          .reads_weights = true};
-  entry.needs = [](const pregel::AlgorithmOptions&) { return pregel::GraphNeeds{}; };
+                          .reads = {.weights = true, .seed = true, .unknown_target = true}};
+  entry.needs = pregel::always(pregel::GraphNeeds{});
   pregel::add_algorithms({entry});
 }
 

@@ -1,4 +1,5 @@
 // The programs of fields_test.py.
+#include "pregel/algorithms/functions.hpp"
 #include "pregel/program.hpp"
 
 namespace {
@@ -106,8 +107,12 @@ struct Volume {
 
 /// sssp, with weights in its needs alone.
 pregel::Algorithm lengths() {
-  return pregel::entry_of({.name = "lengths", .summary = "shortest paths from 0"}, pregel::sssp,
-                          [](const pregel::AlgorithmOptions&) { return pregel::SsspOptions{pregel::GlobalId{0}}; });
+  const pregel::SsspOptions options{pregel::GlobalId{0}};
+  const auto run = [options](const auto& graph, auto& team, const auto& /*all*/, const auto& run_options) {
+    pregel::SsspResult result = pregel::sssp(graph, team, options, run_options);
+    return pregel::AlgorithmRun{result.report, std::move(result).table()};
+  };
+  return {.name = "lengths", .summary = "shortest paths from 0", .needs = pregel::always(options.needs()), .run = run};
 }
 
 } // namespace

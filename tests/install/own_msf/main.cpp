@@ -8,7 +8,7 @@ Algorithm own_msf_algorithm();
 
 int main(int argc, char** argv) {
   pregel::Algorithm row = pregel::own_msf_algorithm();
-  row.parameters = {{.name = "price", .member = {}, .help = "is reported", .least = 1, .most = 9}};
+  row.parameters = {{.name = "price", .help = "is reported", .least = 1, .most = 9}};
   row.run = [inner = row.run](const auto& graph, auto& team, const pregel::AlgorithmOptions& options, const auto& how) {
     pregel::AlgorithmRun run = inner(graph, team, options, how);
     run.report.aggregates.emplace_back("price", options.numbers.at("price"));

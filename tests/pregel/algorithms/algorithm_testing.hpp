@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel::testing_support {
@@ -82,7 +82,7 @@ struct AlgorithmOutcome {
   BuildOptions build_options;
   build_options.partition = setting.partition;
   build_options.needs = algorithm.needs(options);
-  build_options.needs.weights = algorithm.reads_weights && !graph.weights.empty();
+  build_options.needs.weights = algorithm.reads.weights && !graph.weights.empty();
   const DistributedGraph built = build(graph, build_options);
   core::ThreadTeam team(setting.threads);
   run.use_combiner = setting.use_combiner;

@@ -46,7 +46,7 @@ TEST_P(BfsTest, Parents) {
       SCOPED_TRACE(name + " from " + std::to_string(source));
       AlgorithmOptions options;
       options.source = GlobalId{source};
-      options.parents = true;
+      options.set(option::kParents, true);
       const AlgorithmOutcome outcome = run_algorithm("bfs", graph, GetParam(), options);
       EXPECT_EQ(outcome.columns, (std::vector<std::string>{"depth", "parent"}));
       EXPECT_EQ(column_of<std::int64_t>(outcome), by_id(graph, oracle::bfs(graph, source)));

@@ -28,7 +28,7 @@ TEST_P(CdlpTest, MostFrequentLabels) {
     const std::uint64_t rounds = name.size() % 4; // 0 too
     SCOPED_TRACE(name + ", " + std::to_string(rounds) + " rounds");
     AlgorithmOptions options;
-    options.iterations = rounds;
+    options.set(option::kIterations, rounds);
     const AlgorithmOutcome outcome = run_algorithm("cdlp", graph, GetParam(), options);
     EXPECT_EQ(outcome.columns, std::vector<std::string>{"community"});
     EXPECT_EQ(column_of<GlobalId>(outcome), wanted(graph, rounds));
@@ -45,7 +45,7 @@ TEST_P(CdlpTest, ManyLabelsAtOneVertex) {
   for (oracle::Id v = 0; v < 3000; v += 2) graph.edges.push_back({2999, v});
   AlgorithmOptions options;
   for (const std::uint64_t rounds : {2U, 3U}) {
-    options.iterations = rounds;
+    options.set(option::kIterations, rounds);
     EXPECT_EQ(column_of<GlobalId>(run_algorithm("cdlp", graph, GetParam(), options)), wanted(graph, rounds));
   }
 }
@@ -65,7 +65,7 @@ TEST(Cdlp, ModularityOfTwoTriangles) {
   oracle::Graph graph{{}, {{0, 1}, {1, 2}, {0, 2}, {2, 10}, {10, 11}, {11, 12}, {10, 12}}, {}, false};
   oracle::normalise(graph);
   AlgorithmOptions options;
-  options.iterations = 4;
+  options.set(option::kIterations, 4);
   const AlgorithmOutcome outcome = run_algorithm("cdlp", graph, {}, options);
   const auto labels = column_of<GlobalId>(outcome);
   for (const auto& [id, label] : labels) EXPECT_EQ(label, labels.at(id < 10 ? 0 : 11)) << id;
@@ -83,7 +83,7 @@ TEST(Cdlp, ABipartiteGraphOscillates) {
   oracle::normalise(graph);
   for (const std::uint64_t rounds : {5U, 6U}) {
     AlgorithmOptions options;
-    options.iterations = rounds;
+    options.set(option::kIterations, rounds);
     const auto labels = column_of<GlobalId>(run_algorithm("cdlp", graph, {}, options));
     for (const auto& [id, label] : labels)
       EXPECT_EQ(label, GlobalId{(id < 10) == (rounds % 2 == 0) ? 0U : 10U}) << id << " after " << rounds;
@@ -102,7 +102,7 @@ TEST(Cdlp, DroppedRepeatsKeepBothDirections) {
   EXPECT_EQ(built.edge_count, 3U);
   core::ThreadTeam team(1);
   AlgorithmOptions options;
-  options.iterations = 1;
+  options.set(option::kIterations, 1);
   AlgorithmRun run = find_algorithm("cdlp").run(built, team, options, {});
   const auto labels = column_of<GlobalId>({std::move(run.report), {}, std::move(run.result)});
   EXPECT_EQ(labels.at(2), GlobalId{3});

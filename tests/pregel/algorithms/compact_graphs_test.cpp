@@ -6,15 +6,19 @@ namespace {
 
 ResultTable result_on(const Algorithm& algorithm, const oracle::Graph& graph, const AlgorithmOptions& options,
                       GraphNeeds needs) {
-  needs.weights = algorithm.reads_weights && !graph.weights.empty();
+  needs.weights = algorithm.reads.weights && !graph.weights.empty();
   core::ThreadTeam team(2);
   return algorithm.run(build(graph, {.needs = needs}), team, options, {}).result;
+}
+
+GraphNeeds compact_needs(const Algorithm& algorithm) {
+  return algorithm.needs({.traits = {.may_be_compact = true}});
 }
 
 TEST(CompactGraphs, GiveTheSameResults) {
   std::size_t algorithms_tested = 0;
   for (const Algorithm& algorithm : algorithms()) {
-    if (!algorithm.compact_needs) continue;
+    if (!compact_needs(algorithm).compact) continue;
     ++algorithms_tested;
     for (const auto& [name, plain] : selected_graphs()) {
       if (plain.vertices.empty()) continue;
@@ -22,9 +26,9 @@ TEST(CompactGraphs, GiveTheSameResults) {
       SCOPED_TRACE(std::string(algorithm.name) + " on " + name);
       AlgorithmOptions options;
       options.source = GlobalId{graph.vertices.front()};
-      options.iterations = 3;
+      options.set(option::kIterations, 3);
       const ResultTable full = result_on(algorithm, graph, options, algorithm.needs(options));
-      const ResultTable compact = result_on(algorithm, graph, options, algorithm.compact_needs(options));
+      const ResultTable compact = result_on(algorithm, graph, options, compact_needs(algorithm));
       EXPECT_EQ(compact.ids, full.ids);
       EXPECT_TRUE(compact.columns.at(0).values == full.columns.at(0).values);
     }
@@ -40,7 +44,7 @@ TEST(CompactGraphs, TakeLittleMoreThanTheirArcs) {
   oracle::normalise(path);
   for (const char* const name : {"pagerank", "bfs", "wcc"}) {
     const DistributedGraph graph =
-        build(path, {.partition = PartitionKind::range, .needs = find_algorithm(name).compact_needs({})});
+        build(path, {.partition = PartitionKind::range, .needs = compact_needs(find_algorithm(name))});
     const std::uint64_t bytes = core::all_reduce_value(world(), graph.bytes(), core::Reduce::sum);
     EXPECT_LE(bytes, 4 * graph.arc_count + 20 * kVertices) << name;
   }

@@ -29,44 +29,44 @@ std::vector<Job> jobs(const oracle::Graph& graph) {
     all.back().brief = true;
     return options;
   };
-  add("pagerank_iterations", "pagerank").iterations = 10;
-  add("pagerank_tolerance", "pagerank").tolerance = 1e-4;
+  add("pagerank_iterations", "pagerank").set(option::kIterations, 10);
+  add("pagerank_tolerance", "pagerank").set(option::kTolerance, 1e-4);
   AlgorithmOptions& textbook = add("pagerank_textbook", "pagerank");
   textbook.variant = "textbook";
-  textbook.tolerance = 1e-4;
+  textbook.set(option::kTolerance, 1e-4);
   add("wcc", "wcc");
-  add_brief("cdlp").iterations = 5;
+  add_brief("cdlp").set(option::kIterations, 5);
   add_brief("triangles");
   add_brief("lcc");
   add_brief("degree");
-  add_brief("hits").iterations = 4;
+  add_brief("hits").set(option::kIterations, 4);
   AlgorithmOptions& floats = add("pagerank_floats", "pagerank");
-  floats.iterations = 10;
-  floats.single_precision = true;
+  floats.set(option::kIterations, 10);
+  floats.set(option::kPrecision, "float");
   for (const char* algorithm :
        {"kcore", "scc", "mis", "coloring", "diameter", "msf", "matching", "ktruss", "louvain", "leiden"})
     add_brief(algorithm);
   AlgorithmOptions& walk = add_brief("random-walk");
-  walk.iterations = 5;
-  walk.walk_p = 0.5;
-  walk.walk_q = 2;
+  walk.set(option::kIterations, 5);
+  walk.set(option::kReturnBias, 0.5);
+  walk.set(option::kInOutBias, 2);
   AlgorithmOptions& convolution = add_brief("gcn");
-  convolution.width = 11;
+  convolution.set(option::kWidth, 11);
   AlgorithmOptions& sage = add_brief("gcn");
   sage.variant = "sage";
-  sage.width = 11;
-  sage.sample = 3;
+  sage.set(option::kWidth, 11);
+  sage.set(option::kSampledNeighbors, 3);
   if (graph.vertices.empty()) return all;
   const GlobalId source{graph.vertices[graph.vertices.size() / 2]};
   add("sssp", "sssp").source = source;
   add("bfs", "bfs").source = source;
   AlgorithmOptions& personal = add_brief("ppr");
   personal.source = source;
-  personal.iterations = 8;
+  personal.set(option::kIterations, 8);
   add_brief("bc").sources = {GlobalId{graph.vertices.front()}, source};
   AlgorithmOptions& tree = add("bfs_parents", "bfs");
   tree.source = source;
-  tree.parents = true;
+  tree.set(option::kParents, true);
   return all;
 }
 
@@ -80,7 +80,7 @@ std::string bytes_of(const Job& job, const oracle::Graph& graph, int ranks, Part
     BuildOptions build_options;
     build_options.partition = partition;
     build_options.needs = algorithm.needs(job.options);
-    build_options.needs.weights = algorithm.reads_weights;
+    build_options.needs.weights = algorithm.reads.weights;
     const DistributedGraph built = build(graph, build_options, part);
     core::ThreadTeam team(threads);
     const AlgorithmRun run = algorithm.run(built, team, job.options, {});
@@ -125,7 +125,7 @@ TEST_P(Determinism, SameBytes) {
         }
       }
     }
-    if (find_algorithm(job.algorithm).result == ResultKind::edges) continue;
+    if (find_algorithm(job.algorithm).meaning.result == ResultKind::edges) continue;
     EXPECT_EQ(std::ranges::count(*wanted, '\n'), static_cast<std::ptrdiff_t>(graph.vertices.size())) << job.name;
   }
 }

@@ -1,5 +1,5 @@
 // The algorithms as typed functions, and a vertex program of one's own as an algorithm of the table. That the results
-// are right is for the tests of each algorithm, which go through the table: it calls the same functions.
+// are right is for the tests of each algorithm, which go through the table: the functions call the same rows.
 #include "pregel/algorithms/functions.hpp"
 
 #include <numeric>
@@ -7,6 +7,7 @@
 #include "algorithm_testing.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "pregel/algorithms/communities.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/prepare/graph_source.hpp"
 
@@ -66,6 +67,50 @@ TEST(AlgorithmFunctions, TablesTakeTheColumnsOver) {
   EXPECT_TRUE(degrees.degree.empty()); // NOLINT(bugprone-use-after-move): that is the question
 }
 
+/// A typed function gives the table of the row `name`. Collective.
+template <class Options>
+void expect_result_of_row(const char* name, auto function, const Options& options, const AlgorithmOptions& all = {}) {
+  SCOPED_TRACE(name);
+  core::ThreadTeam team(2);
+  const DistributedGraph graph = build(oracle::random_graph(60, 240, true, 1), {.needs = options.needs()});
+  const ResultTable typed = function(graph, team, options, {}).table();
+  const ResultTable wanted = find_algorithm(name).run(graph, team, all, {}).result;
+  EXPECT_EQ(typed.ids, wanted.ids);
+  ASSERT_EQ(typed.columns.size(), wanted.columns.size());
+  for (std::size_t c = 0; c < typed.columns.size(); ++c) {
+    EXPECT_EQ(typed.columns[c].name, wanted.columns[c].name);
+    EXPECT_TRUE(typed.columns[c].values == wanted.columns[c].values);
+  }
+}
+
+TEST(AlgorithmFunctions, HaveTheDefaultsAndColumnsOfTheirRows) {
+  const GlobalId source{oracle::random_graph(60, 240, true, 1).vertices.front()};
+  expect_result_of_row("pagerank", pagerank, PageRankOptions{});
+  expect_result_of_row("ppr", ppr, PprOptions{source}, {.source = source});
+  expect_result_of_row("hits", hits, HitsOptions{});
+  expect_result_of_row("bc", bc, BcOptions{});
+  expect_result_of_row("bfs", bfs, BfsOptions{source}, {.source = source});
+  expect_result_of_row("sssp", sssp, SsspOptions{source, true}, {.source = source, .numbers = {{"parents", 1}}});
+  expect_result_of_row("diameter", diameter, DiameterOptions{});
+  expect_result_of_row("wcc", wcc, WccOptions{});
+  expect_result_of_row("scc", scc, SccOptions{});
+  expect_result_of_row("cdlp", cdlp, CdlpOptions{});
+  expect_result_of_row("louvain", louvain, ModularityOptions{});
+  expect_result_of_row("leiden", leiden, ModularityOptions{.resolution = 2}, {.numbers = {{"resolution", 2}}});
+  expect_result_of_row("kcore", kcore, KcoreOptions{true}, {.texts = {{"count-mutual", "twice"}}});
+  expect_result_of_row("ktruss", ktruss, KtrussOptions{});
+  expect_result_of_row("triangles", triangles, TrianglesOptions{});
+  expect_result_of_row("lcc", lcc, LccOptions{});
+  expect_result_of_row("degree", degree, DegreeOptions{});
+  expect_result_of_row("mis", mis, MisOptions{});
+  expect_result_of_row("coloring", coloring, ColoringOptions{});
+  expect_result_of_row("matching", matching, MatchingOptions{});
+  expect_result_of_row("msf", msf, MsfOptions{});
+  expect_result_of_row("random-walk", random_walk, RandomWalkOptions{.p = 2}, {.numbers = {{"p", 2}}});
+  expect_result_of_row("gcn", gcn, GcnOptions{.sage = true}, {.variant = "sage"});
+  expect_result_of_row("aggregate", aggregate, AggregateOptions{});
+}
+
 /// Every vertex learns the largest id around it.
 struct LargestNeighbour {
   using Value = std::uint64_t;
@@ -80,12 +125,10 @@ struct LargestNeighbour {
 TEST(OwnAlgorithms, JoinTheTable) {
   static const std::size_t before = [] { // once in a process, however often the test is repeated
     const std::size_t count = algorithms().size();
-    add_algorithms({vertex_program<LargestNeighbour>("largest-neighbour", "the largest id around a vertex"),
-                    vertex_program<LargestNeighbour>("katz", "of a program for 0.2.0")});
+    add_algorithms({vertex_program<LargestNeighbour>("largest-neighbour", "the largest id around a vertex")});
     return count;
   }();
   ASSERT_EQ(algorithms().size(), before + 1);
-  EXPECT_EQ(find_algorithm("katz").summary, "of a program for 0.2.0");
   const Algorithm& own = find_algorithm("largest-neighbour");
   core::ThreadTeam team(1);
   const DistributedGraph graph = path_graph(own.needs({}));

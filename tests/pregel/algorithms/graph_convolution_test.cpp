@@ -80,14 +80,14 @@ class GraphConvolutionTest : public AlgorithmTest {
  protected:
   static void expect_rows(const Matrix& wanted, const oracle::Graph& graph, const AlgorithmOptions& options) {
     const AlgorithmOutcome outcome = run_algorithm("gcn", graph, GetParam(), options);
-    ASSERT_EQ(outcome.columns.size(), options.width);
+    ASSERT_EQ(outcome.columns.size(), options[option::kWidth]);
     if (!graph.vertices.empty()) {
-      EXPECT_EQ(outcome.report.supersteps(), options.layers * ((options.width + 7) / 8) + 1);
+      EXPECT_EQ(outcome.report.supersteps(), options[option::kLayers] * ((options[option::kWidth] + 7) / 8) + 1);
     }
     double largest = 1;
     for (const auto& row : wanted)
       for (const double x : row) largest = std::max(largest, std::abs(x));
-    for (std::size_t c = 0; c < options.width; ++c) {
+    for (std::size_t c = 0; c < options[option::kWidth]; ++c) {
       EXPECT_EQ(outcome.columns[c], "h_" + std::to_string(c + 1));
       for (const auto& [id, x] : column_of<double>(outcome, c))
         ASSERT_NEAR(x, wanted[position(graph, id)][c], kTolerance * largest) << "vertex " << id << ", column " << c;
@@ -100,12 +100,12 @@ TEST_P(GraphConvolutionTest, IsTheProductOfMatrices) {
   for_structure_graphs(GetParam(), [](const oracle::Graph& graph) {
     const Matrix adjacency = normalised_adjacency(graph);
     AlgorithmOptions options;
-    options.layers = 3;
-    options.width = 10; // two blocks, the second not full
-    Matrix rows = start_rows(graph, options.width);
-    for (std::uint64_t layer = 0; layer < options.layers; ++layer) {
+    options.set(option::kLayers, 3);
+    options.set(option::kWidth, 10); // two blocks, the second not full
+    Matrix rows = start_rows(graph, options[option::kWidth]);
+    for (std::uint64_t layer = 0; layer < options[option::kLayers]; ++layer) {
       if (layer > 0) rectify(rows);
-      rows = product(product(adjacency, rows), weights(2 * layer, options.width, rows_width(rows)));
+      rows = product(product(adjacency, rows), weights(2 * layer, options[option::kWidth], rows_width(rows)));
     }
     expect_rows(rows, graph, options);
   });
@@ -115,8 +115,8 @@ TEST_P(GraphConvolutionTest, IsTheProductOfMatrices) {
 TEST_P(GraphConvolutionTest, TakesStartRows) {
   for_structure_graphs(GetParam(), [](const oracle::Graph& graph) {
     AlgorithmOptions options;
-    options.layers = 2;
-    options.width = 4;
+    options.set(option::kLayers, 2);
+    options.set(option::kWidth, 4);
     options.start_rows.width = 13;
     Matrix rows(graph.vertices.size(), std::vector<double>(options.start_rows.width, 0.0));
     for (std::size_t i = 0; i < rows.size(); ++i) {
@@ -127,9 +127,9 @@ TEST_P(GraphConvolutionTest, TakesStartRows) {
       options.start_rows.values.insert(options.start_rows.values.end(), rows[i].begin(), rows[i].end());
     }
     const Matrix adjacency = normalised_adjacency(graph);
-    for (std::uint64_t layer = 0; layer < options.layers; ++layer) {
+    for (std::uint64_t layer = 0; layer < options[option::kLayers]; ++layer) {
       if (layer > 0) rectify(rows);
-      rows = product(product(adjacency, rows), weights(2 * layer, options.width, rows_width(rows)));
+      rows = product(product(adjacency, rows), weights(2 * layer, options[option::kWidth], rows_width(rows)));
     }
     expect_rows(rows, graph, options);
   });
@@ -140,14 +140,14 @@ TEST_P(GraphConvolutionTest, MeanOfSampledNeighbours) {
     for (const std::uint64_t sample : {std::uint64_t{2}, std::uint64_t{1000}}) {
       AlgorithmOptions options;
       options.variant = "sage";
-      options.width = 9; // two blocks
-      options.sample = sample;
-      Matrix rows = start_rows(graph, options.width);
-      for (std::uint64_t layer = 0; layer < options.layers; ++layer) {
+      options.set(option::kWidth, 9); // two blocks
+      options.set(option::kSampledNeighbors, sample);
+      Matrix rows = start_rows(graph, options[option::kWidth]);
+      for (std::uint64_t layer = 0; layer < options[option::kLayers]; ++layer) {
         if (layer > 0) rectify(rows);
         const Matrix near = product(product(drawn_means(graph, sample, layer * 2), rows),
-                                    weights(2 * layer, options.width, rows_width(rows)));
-        rows = product(rows, weights(2 * layer + 1, options.width, rows_width(rows)));
+                                    weights(2 * layer, options[option::kWidth], rows_width(rows)));
+        rows = product(rows, weights(2 * layer + 1, options[option::kWidth], rows_width(rows)));
         for (std::size_t i = 0; i < rows.size(); ++i)
           for (std::size_t c = 0; c < rows[i].size(); ++c) rows[i][c] += near[i][c];
       }

@@ -32,15 +32,15 @@ std::uint64_t rounds_for(const std::string& name) {
 TEST_P(LinkAnalysisTest, HubsAndAuthorities) {
   for (const auto& [name, graph] : small_graphs(GetParam())) {
     AlgorithmOptions options;
-    options.iterations = rounds_for(name);
-    SCOPED_TRACE(name + ", updates " + std::to_string(*options.iterations));
-    const oracle::Importance wanted = oracle::hubs_and_authorities(graph, *options.iterations);
+    options.set(option::kIterations, rounds_for(name));
+    SCOPED_TRACE(name + ", updates " + std::to_string(options[option::kIterations]));
+    const oracle::Importance wanted = oracle::hubs_and_authorities(graph, options[option::kIterations]);
     const AlgorithmOutcome outcome = run_algorithm("hits", graph, GetParam(), options);
     EXPECT_EQ(outcome.columns, (std::vector<std::string>{"authority", "hub"}));
     expect_close(column_of<double>(outcome, 0), by_id(graph, wanted.authorities), 1e-13);
     expect_close(column_of<double>(outcome, 1), by_id(graph, wanted.hubs), 1e-13);
     if (!graph.vertices.empty()) {
-      EXPECT_EQ(outcome.report.supersteps(), 2 * *options.iterations + 1);
+      EXPECT_EQ(outcome.report.supersteps(), 2 * options[option::kIterations] + 1);
     }
   }
 }
@@ -48,7 +48,7 @@ TEST_P(LinkAnalysisTest, HubsAndAuthorities) {
 TEST_P(LinkAnalysisTest, HubsAndAuthoritiesToATolerance) {
   const oracle::Graph graph = oracle::random_graph(100, 500, true, 51);
   AlgorithmOptions options;
-  options.tolerance = 1e-10;
+  options.set(option::kTolerance, 1e-10);
   const AlgorithmOutcome outcome = run_algorithm("hits", graph, GetParam(), options);
   const oracle::Importance wanted = oracle::hubs_and_authorities(graph, 2000);
   expect_close(column_of<double>(outcome, 0), by_id(graph, wanted.authorities), 1e-8);
@@ -76,14 +76,16 @@ TEST_P(LinkAnalysisTest, PersonalisedRanks) {
     AlgorithmOptions options;
     const oracle::Id source = sources_in(graph)[name.size() % 2];
     options.source = GlobalId{source};
-    options.iterations = 2 * rounds_for(name);
-    options.damping = name.size() % 5 == 0 ? 0.5 : 0.85;
-    SCOPED_TRACE(name + " from " + std::to_string(source) + ", iterations " + std::to_string(*options.iterations));
+    options.set(option::kIterations, 2 * rounds_for(name));
+    options.set(option::kDamping, name.size() % 5 == 0 ? 0.5 : 0.85);
+    SCOPED_TRACE(name + " from " + std::to_string(source) + ", iterations " +
+                 std::to_string(options[option::kIterations]));
     const AlgorithmOutcome outcome = run_algorithm("ppr", graph, GetParam(), options);
     EXPECT_EQ(outcome.columns, std::vector<std::string>{"rank"});
-    const auto wanted = oracle::personalised_pagerank(graph, source, *options.iterations, options.damping);
+    const auto wanted =
+        oracle::personalised_pagerank(graph, source, options[option::kIterations], options[option::kDamping]);
     expect_close(column_of<double>(outcome), by_id(graph, wanted), 1e-14);
-    EXPECT_EQ(outcome.report.supersteps(), *options.iterations + 1);
+    EXPECT_EQ(outcome.report.supersteps(), options[option::kIterations] + 1);
   }
 }
 
@@ -91,7 +93,7 @@ TEST_P(LinkAnalysisTest, PersonalisedRanksToATolerance) {
   const oracle::Graph graph = oracle::random_graph(100, 300, true, 53);
   AlgorithmOptions options;
   options.source = GlobalId{graph.vertices[7]};
-  options.tolerance = 1e-12;
+  options.set(option::kTolerance, 1e-12);
   const AlgorithmOutcome outcome = run_algorithm("ppr", graph, GetParam(), options);
   const auto wanted = oracle::personalised_pagerank(graph, graph.vertices[7], 400);
   expect_close(column_of<double>(outcome), by_id(graph, wanted), 1e-11);
@@ -107,9 +109,9 @@ TEST_P(LinkAnalysisTest, SinglePrecision) {
       SCOPED_TRACE(std::string(name) + (graph.weights.empty() ? "" : " with weights"));
       AlgorithmOptions options;
       options.source = GlobalId{graph.vertices[7]};
-      options.tolerance = 1e-12;
+      options.set(option::kTolerance, 1e-12);
       const auto wanted = column_of<double>(run_algorithm(name, graph, GetParam(), options));
-      options.single_precision = true;
+      options.set(option::kPrecision, "float");
       const AlgorithmOutcome outcome = run_algorithm(name, graph, GetParam(), options);
       EXPECT_FALSE(outcome.report.cut_short);
       const auto found = column_of<double>(outcome);

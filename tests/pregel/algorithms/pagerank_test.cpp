@@ -4,6 +4,7 @@
 
 #include "algorithm_testing.hpp"
 #include "algorithms/rank_convergence.hpp"
+#include "pregel/algorithms/functions.hpp"
 
 namespace pregel::testing_support {
 namespace {
@@ -31,12 +32,12 @@ TEST_P(PageRankTest, Iterations) {
     for (const std::uint64_t iterations : {0ULL, 1ULL, 2ULL, 15ULL}) {
       SCOPED_TRACE(name + ", iterations " + std::to_string(iterations));
       AlgorithmOptions options;
-      options.iterations = iterations;
-      options.damping = iterations == 2 ? 0.5 : 0.85;
+      options.set(option::kIterations, iterations);
+      options.set(option::kDamping, iterations == 2 ? 0.5 : 0.85);
       const AlgorithmOutcome outcome = run_algorithm("pagerank", graph, GetParam(), options);
       EXPECT_EQ(outcome.columns, std::vector<std::string>{"rank"});
-      expect_ranks(column_of<double>(outcome), by_id(graph, oracle::pagerank(graph, iterations, options.damping)),
-                   1e-14);
+      expect_ranks(column_of<double>(outcome),
+                   by_id(graph, oracle::pagerank(graph, iterations, options[option::kDamping])), 1e-14);
       if (!graph.vertices.empty()) {
         EXPECT_EQ(outcome.report.supersteps(), iterations + 1);
       }
@@ -48,7 +49,7 @@ TEST_P(PageRankTest, Tolerance) {
   for (const auto& [name, graph] : graphs_for(GetParam())) {
     SCOPED_TRACE(name);
     AlgorithmOptions options;
-    options.tolerance = 1e-12;
+    options.set(option::kTolerance, 1e-12);
     const AlgorithmOutcome outcome = run_algorithm("pagerank", graph, GetParam(), options);
     // The last change was below the tolerance; what remains is a geometric series of it.
     expect_ranks(column_of<double>(outcome), by_id(graph, oracle::converged_pagerank(graph)), 1e-11);
@@ -68,7 +69,7 @@ TEST_P(PageRankTest, EndsWithTheFirstSmallChange) {
     };
     while (change(round) >= tolerance) ++round;
     AlgorithmOptions options;
-    options.tolerance = tolerance;
+    options.set(option::kTolerance, tolerance);
     const AlgorithmOutcome outcome = run_algorithm("pagerank", graph, GetParam(), options);
     EXPECT_EQ(outcome.report.supersteps(), round + 1);
     expect_ranks(column_of<double>(outcome), by_id(graph, oracle::pagerank(graph, round)), 1e-14);
@@ -76,7 +77,8 @@ TEST_P(PageRankTest, EndsWithTheFirstSmallChange) {
 }
 
 TEST(PageRankTolerance, ShrinksAboveAMillionVerticesUnlessGiven) {
-  for (const double usual : {PageRankOptions{}.tolerance, PprOptions{}.tolerance, AlgorithmOptions{}.tolerance}) {
+  for (const double usual :
+       {PageRankOptions{}.tolerance, PprOptions{}.tolerance, AlgorithmOptions{}[option::kTolerance]}) {
     EXPECT_EQ(rank_tolerance(usual, 0), 1e-9);
     EXPECT_EQ(rank_tolerance(usual, 1'000'000), 1e-9);
     EXPECT_LT(rank_tolerance(usual, 1'000'001), 1e-9);
@@ -98,7 +100,7 @@ TEST(PageRankTolerance, OnlyTheDefaultForgivesRounding) {
 TEST(PageRankBits, DoNotDependOnTheSetting) {
   const oracle::Graph graph = oracle::random_graph(4000, 16000, true, 200);
   AlgorithmOptions options;
-  options.iterations = 20;
+  options.set(option::kIterations, 20);
   std::vector<std::map<std::uint64_t, double>> results;
   for (const Setting& setting : settings())
     results.push_back(column_of<double>(run_algorithm("pagerank", graph, setting, options)));

@@ -13,9 +13,9 @@ class RandomWalkTest : public AlgorithmTest {
   static std::vector<std::map<std::uint64_t, GlobalId>> walk(const oracle::Graph& graph, std::uint64_t steps, double p,
                                                              double q, const RunOptions& run = {}) {
     AlgorithmOptions options;
-    options.iterations = steps;
-    options.walk_p = p;
-    options.walk_q = q;
+    options.set(option::kIterations, steps);
+    options.set(option::kReturnBias, p);
+    options.set(option::kInOutBias, q);
     const AlgorithmOutcome outcome = run_algorithm("random-walk", graph, GetParam(), options, run);
     EXPECT_EQ(outcome.columns.size(), steps);
     std::vector<std::map<std::uint64_t, GlobalId>> columns;

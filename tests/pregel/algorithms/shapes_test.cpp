@@ -64,7 +64,7 @@ std::uint64_t work_of(const Algorithm& algorithm, const ThinShape& shape, oracle
   AlgorithmOptions options;
   options.source = GlobalId{ids[0]};
   options.sources = {*options.source};
-  if (algorithm.supersteps_an_iteration != 0) options.iterations = 3;
+  if (algorithm.time.supersteps_an_iteration != 0) options.set(option::kIterations, 3);
   const RunReport report =
       run_algorithm(algorithm.name, oracle::with_weights(graph, 7), {PartitionKind::blocks}, options).report;
   return report.vertex_computations() + report.messages_sent();
@@ -94,10 +94,10 @@ std::string result_on(const core::Communicator* comm, const Algorithm& algorithm
     AlgorithmOptions options;
     options.source = GlobalId{777};
     options.sources = {*options.source};
-    if (algorithm.supersteps_an_iteration != 0) options.iterations = 3;
+    if (algorithm.time.supersteps_an_iteration != 0) options.set(option::kIterations, 3);
     BuildOptions build_options{.directed = algorithm.name == "scc" || algorithm.name == "lcc",
                                .needs = algorithm.needs(options)};
-    build_options.needs.weights = algorithm.reads_weights;
+    build_options.needs.weights = algorithm.reads.weights;
     core::ThreadTeam team(threads);
     const DistributedGraph graph =
         build_graph(*comm, generate(*comm, parse_generator(spec), team), build_options, team);

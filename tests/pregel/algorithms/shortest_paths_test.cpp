@@ -59,7 +59,7 @@ TEST_P(ShortestPathsTest, ParentsLeadToTheSource) {
     const oracle::Id source = sources_in(graph).back();
     AlgorithmOptions options;
     options.source = GlobalId{source};
-    options.parents = true;
+    options.set(option::kParents, true);
     const AlgorithmOutcome outcome = run_algorithm("sssp", graph, GetParam(), options);
     EXPECT_EQ(outcome.columns, (std::vector<std::string>{"distance", "parent"}));
     const auto distances = column_of<double>(outcome);

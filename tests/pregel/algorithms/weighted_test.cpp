@@ -34,11 +34,11 @@ void expect_close(const std::map<std::uint64_t, double>& found, const std::map<s
 TEST_P(WeightedTest, PageRankSharesByWeight) {
   for (const oracle::Graph& graph : weighted_graphs()) {
     AlgorithmOptions options;
-    options.iterations = 12;
+    options.set(option::kIterations, 12);
     expect_close(column_of<double>(run_algorithm("pagerank", graph, GetParam(), options)),
                  by_id(graph, oracle::weighted_pagerank(graph, 12)));
     options.source = GlobalId{graph.vertices[7]};
-    options.damping = 0.5;
+    options.set(option::kDamping, 0.5);
     expect_close(column_of<double>(run_algorithm("ppr", graph, GetParam(), options)),
                  by_id(graph, oracle::weighted_pagerank(graph, 12, 0.5, graph.vertices[7])));
   }
@@ -48,7 +48,7 @@ TEST_P(WeightedTest, CommunitiesByHeaviestLabel) {
   for (const oracle::Graph& graph : weighted_graphs()) {
     for (const std::uint64_t rounds : {1U, 4U}) {
       AlgorithmOptions options;
-      options.iterations = rounds;
+      options.set(option::kIterations, rounds);
       const AlgorithmOutcome outcome = run_algorithm("cdlp", graph, GetParam(), options);
       const std::vector<oracle::Id> labels = oracle::heaviest_labels(graph, rounds);
       std::map<std::uint64_t, GlobalId> wanted;
@@ -66,7 +66,7 @@ TEST(Weighted, AHeavyEdgeOutweighsManyLightOnes) {
   oracle::Graph graph{{}, {{1, 2}, {1, 3}, {1, 4}, {1, 9}}, {0.1, 0.1, 0.1, 5}, false};
   oracle::normalise(graph);
   AlgorithmOptions options;
-  options.iterations = 1;
+  options.set(option::kIterations, 1);
   EXPECT_EQ(column_of<GlobalId>(run_algorithm("cdlp", graph, {}, options)).at(1), GlobalId{9});
 }
 
@@ -82,7 +82,7 @@ TEST(Weighted, DroppedRepeatsKeepTheLightestOfEachDirection) {
   EXPECT_EQ(built.edge_count, 3U);
   core::ThreadTeam team(1);
   AlgorithmOptions options;
-  options.iterations = 1;
+  options.set(option::kIterations, 1);
   AlgorithmRun run = find_algorithm("cdlp").run(built, team, options, {});
   EXPECT_EQ(column_of<GlobalId>({std::move(run.report), {}, std::move(run.result)}).at(1), GlobalId{3}); // 3.5 > 1 + 2
 }
@@ -92,7 +92,7 @@ TEST(Weighted, WeightsOfOneChangeNoBit) {
   oracle::Graph ones = plain;
   ones.weights.assign(plain.edges.size(), 1.0);
   AlgorithmOptions options;
-  options.iterations = 6;
+  options.set(option::kIterations, 6);
   options.source = GlobalId{plain.vertices[3]};
   for (const char* name : {"pagerank", "ppr"})
     EXPECT_EQ(column_of<double>(run_algorithm(name, ones, {}, options)),
@@ -107,8 +107,8 @@ void expect_error(const char* name, const oracle::Graph& graph, const std::strin
   SCOPED_TRACE(name);
   AlgorithmOptions options;
   options.source = GlobalId{1};
-  options.iterations = 3;
-  options.single_precision = single_precision;
+  options.set(option::kIterations, 3);
+  options.set(option::kPrecision, single_precision ? "float" : "double");
   try {
     (void)run_algorithm(name, graph, {}, options);
     ADD_FAILURE() << "no error";

@@ -63,9 +63,8 @@ TEST(OwnProgram, RunsInBothEnginesAsItIsWritten) {
   const Algorithm algorithm = async_program<Tokens>("tokens", "tokens that have passed");
   const DistributedGraph graph = build(oracle::random_graph(30, 0, true, 1));
   core::ThreadTeam team(1);
-  const FormRun done = find_async_form("tokens")->run(graph, team, {}, {});
+  const FormRun done = algorithm.capabilities.async_form->run(graph, team, {}, {});
   EXPECT_TRUE(done.run.result.columns[0].values == algorithm.run(graph, team, {}, {}).result.columns[0].values);
-  EXPECT_THROW(add_async_form({.name = "tokens"}), core::InputError);
 }
 
 struct WeightedTokens : Tokens {
@@ -74,8 +73,9 @@ struct WeightedTokens : Tokens {
 };
 
 TEST(OwnProgram, KeepsItsNeedsInAllModes) {
-  EXPECT_TRUE(async_program<WeightedTokens>("weighted-tokens", "needs weights").needs({}).weights);
-  EXPECT_TRUE(find_async_form("weighted-tokens")->needs.weights);
+  const Algorithm algorithm = async_program<WeightedTokens>("weighted-tokens", "needs weights");
+  EXPECT_TRUE(algorithm.needs({}).weights);
+  EXPECT_TRUE(algorithm.capabilities.async_form->needs.weights);
 }
 
 TEST(Termination, AllIdleWithAPacketInAChannelIsNoEnd) {

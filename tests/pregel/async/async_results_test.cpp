@@ -12,10 +12,10 @@ constexpr std::string_view kSpreading[] = {"sssp", "bfs", "wcc", "pagerank", "pp
 class AsyncResults : public testing::TestWithParam<std::string_view> {};
 
 TEST_P(AsyncResults, AreThoseOfSuperstepsOnAwkwardGraphs) {
-  const bool reads_weights = find_algorithm(GetParam()).reads_weights;
+  const bool reads_weights = find_algorithm(GetParam()).reads.weights;
   std::size_t turn = 0;
   for (const oracle::NamedGraph& named : oracle::awkward_graphs()) {
-    if (named.graph.vertices.empty() && find_algorithm(GetParam()).needs_source) continue;
+    if (named.graph.vertices.empty() && find_algorithm(GetParam()).needs_source()) continue;
     ++turn;
     const bool weighted = reads_weights && (turn + static_cast<std::size_t>(world().size())) % 2 == 0;
     FormOnGraph form(GetParam(), weighted ? oracle::with_weights(named.graph, turn) : named.graph,
@@ -53,7 +53,7 @@ TEST(AsyncRanks, AreExactOnJoinedStarsUnderEverySchedule) {
   for (oracle::Id leaf = 2; leaf < 12000; ++leaf) stars.edges.push_back({leaf < 3000 ? 0U : 1U, leaf});
   oracle::normalise(stars);
   FormOnGraph form("pagerank", stars);
-  form.options.algorithm.damping = 0.95;
+  form.options.algorithm.set(option::kDamping, 0.95);
   for (const Schedule schedule : kSchedules) EXPECT_TRUE(form.agrees(form.run({.schedule = schedule})));
 }
 

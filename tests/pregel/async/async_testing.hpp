@@ -9,6 +9,7 @@
 
 #include <gtest/gtest.h>
 
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/async/forms.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
@@ -19,9 +20,10 @@ class FormOnGraph {
  public:
   /// The source is the first vertex. Collective.
   FormOnGraph(std::string_view name, const oracle::Graph& graph, PartitionKind partition = PartitionKind::hash)
-      : form_(*find_async_form(name)), algorithm_(name == "ising" ? ising_algorithm() : find_algorithm(name)) {
+      : algorithm_(name == "ising" ? ising_algorithm() : find_algorithm(name)),
+        form_(*algorithm_.capabilities.async_form) {
     BuildOptions build_options{.partition = partition, .needs = form_.needs};
-    build_options.needs.weights = algorithm_.reads_weights && !graph.weights.empty();
+    build_options.needs.weights = algorithm_.reads.weights && !graph.weights.empty();
     graph_ = build(graph, build_options);
     if (!graph.vertices.empty()) options.algorithm.source = GlobalId{graph.vertices.front()};
   }
@@ -59,8 +61,8 @@ class FormOnGraph {
   FormOptions options;
 
  private:
-  const AsyncForm& form_;
   Algorithm algorithm_;
+  const AsyncForm& form_;
   DistributedGraph graph_;
   std::optional<AlgorithmRun> expected_;
 };

@@ -20,7 +20,7 @@ TEST(Serialisable, ColoursAreThoseOfTheGreedyWalk) {
 
 TEST(Serialisable, SpinsAreTheSameInAllModesAndOnThreads) {
   FormOnGraph form("ising", oracle::random_graph(6000, 12000, false, 11));
-  form.options.algorithm.iterations = 4;
+  form.options.algorithm.set(option::kIterations, 4);
   for (std::size_t mode = 0; mode < 5; ++mode) {
     AsyncOptions options = nth_mode(mode, kSchedules[mode % 3]);
     options.flush_seconds = 1e-3;
@@ -52,7 +52,7 @@ FormRun run_at_once(FormOnGraph& form, double violations) {
 // The mean of 20000 pairs has a standard deviation of 0.003.
 TEST(Serialisable, GibbsSamplingHasTheBoltzmannDistributionOnlyWithTheGuarantee) {
   FormOnGraph form("ising", pairs_of_vertices(20000), PartitionKind::modulo);
-  form.options.algorithm.iterations = 10;
+  form.options.algorithm.set(option::kIterations, 10);
   const double exact = -std::tanh(1 / form.options.temperature) / 2;
   EXPECT_NEAR(aggregate_of(form.run({}), "energy"), exact, 0.012);
   EXPECT_GT(std::abs(aggregate_of(run_at_once(form, 20000 * 10 * 10), "energy") - exact), 0.05);

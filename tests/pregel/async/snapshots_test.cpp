@@ -55,7 +55,7 @@ TEST(AsyncSnapshots, ByMarkersHoldTheMessagesInChannels) {
   std::uint64_t recorded = 0;
   for (const std::string_view name : {"pagerank", "ppr", "sssp", "ising"}) {
     FormOnGraph form(name, oracle::with_weights(oracle::random_graph(1500, 5000, false, 7), 8));
-    if (name == "ising") form.options.algorithm.iterations = 5;
+    if (name == "ising") form.options.algorithm.set(option::kIterations, 5);
     recorded += expect_right_from_all_snapshots(form, SnapshotMethod::markers);
   }
   EXPECT_GT(recorded, 0U);

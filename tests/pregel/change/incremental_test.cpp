@@ -52,15 +52,16 @@ class Incremental : public testing::TestWithParam<const char*> {
  protected:
   Incremental() {
     options_.algorithm.source = GlobalId{10};
-    options_.algorithm.tolerance = 1e-9 * (1 - options_.algorithm.damping) / 2; // for an error of 1e-9 at worst
+    options_.algorithm.set(option::kTolerance,
+                           1e-9 * (1 - options_.algorithm[option::kDamping]) / 2); // for an error of 1e-9 at worst
   }
 
   [[nodiscard]] GraphNeeds needs(const History& history) const {
-    return {.weights = algorithm_.reads_weights && !history.graphs[0].weights.empty(), .push = false};
+    return {.weights = algorithm_.reads.weights && !history.graphs[0].weights.empty(), .push = false};
   }
   void expect_result_on(const oracle::Graph& graph, const ResultTable& found) const {
     AlgorithmOptions exact = options_.algorithm;
-    exact.tolerance = 1e-12;
+    exact.set(option::kTolerance, 1e-12);
     const ResultTable wanted = run_algorithm(algorithm_.name, graph, {}, exact).table;
     ASSERT_EQ(found.ids, wanted.ids);
     EXPECT_EQ(found.columns[0].name, wanted.columns[0].name);

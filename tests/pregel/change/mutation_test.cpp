@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "pregel/algorithms/functions.hpp"
 #include "pregel/checkpoint/resumption.hpp"
 #include "pregel/mutation/mutating_engine.hpp"
 

@@ -41,7 +41,7 @@ struct SpreadKernel {
   SpreadKernel(const char* name, std::string generator, bool weights = false, bool is_directed = false)
       : algorithm(find_algorithm(name)), spec(std::move(generator)), directed(is_directed) {
     options.source = GlobalId{0};
-    if (algorithm.supersteps_an_iteration != 0) options.iterations = 6;
+    if (algorithm.time.supersteps_an_iteration != 0) options.set(option::kIterations, 6);
     needs = algorithm.needs(options);
     needs.weights = weights;
   }

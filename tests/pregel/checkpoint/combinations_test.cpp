@@ -12,7 +12,7 @@ class Combinations : public testing::TestWithParam<const char*> {
  protected:
   Combinations() {
     options_.source = GlobalId{graph_.edges.front().source};
-    options_.iterations = 3;
+    options_.set(option::kIterations, 3);
   }
 
   /// Bits 0 to 4 switch a technique on each.
@@ -25,7 +25,7 @@ class Combinations : public testing::TestWithParam<const char*> {
                        .distribution = {.hub_threshold = is_on(3) ? 6 : Distribution::kNoCut,
                                         .exchange = {use(0), use(1), use(2), 2}}};
     build.needs.weights = algorithm_.name == "sssp" || algorithm_.name == "ppr";
-    build.needs.dense = algorithm_.combines;
+    build.needs.dense = algorithm_.capabilities.combines;
     return build;
   }
 

@@ -13,7 +13,7 @@ namespace {
 
 AlgorithmOptions iterating(std::uint64_t iterations) {
   AlgorithmOptions options;
-  options.iterations = iterations;
+  options.set(option::kIterations, iterations);
   return options;
 }
 

@@ -26,24 +26,24 @@ struct Case {
 std::vector<Case> cases() {
   std::vector<Case> all;
   for (const Algorithm& algorithm : algorithms()) {
-    for (const std::string_view variant : algorithm.variants) {
+    for (const std::string_view variant : algorithm.variant_names()) {
       for (const bool use_combiner : {true, false}) {
-        if (!use_combiner && std::ranges::count(algorithm.by_part, variant) != 0) continue; // they have none
+        if (!use_combiner && algorithm.variant(variant).by_part) continue; // they have none
         Case next{std::string(algorithm.name) + "_" + std::string(variant), &algorithm, {}, use_combiner};
         if (!use_combiner) next.name += "_no_combiner";
         std::ranges::replace(next.name, '-', '_');
         next.options.variant = variant;
-        next.options.tolerance = 0.01;
+        next.options.set(option::kTolerance, 0.01);
         if (variant == "hyperball") next.options.numbers["error"] = 0.1;
         all.push_back(std::move(next));
       }
     }
   }
   Case iterations{"pagerank_iterations", &find_algorithm("pagerank"), {}};
-  iterations.options.iterations = 5;
+  iterations.options.set(option::kIterations, 5);
   all.push_back(std::move(iterations));
   Case parents{"bfs_parents", &find_algorithm("bfs"), {}};
-  parents.options.parents = true;
+  parents.options.set(option::kParents, true);
   all.push_back({"bfs_parents_ahead", parents.algorithm, parents.options, true, true});
   all.push_back(std::move(parents));
   all.push_back({"bfs_ahead", &find_algorithm("bfs"), {}, true, true});
@@ -96,14 +96,14 @@ Job job_of(const Case& c, const oracle::Graph& listed) {
   Job job{c.name.starts_with("matching_textbook") ? two_sided(listed) : listed, c.options, {}, {}};
   if (c.algorithm->name == "toposort") job.graph.directed = true;
   const std::vector<oracle::Id>& vertices = job.graph.vertices;
-  if (c.algorithm->needs_source && !vertices.empty()) job.options.source = GlobalId{vertices.front()};
-  if (c.algorithm->takes_sources && !vertices.empty())
+  if (c.algorithm->needs_source() && !vertices.empty()) job.options.source = GlobalId{vertices.front()};
+  if (c.algorithm->takes_sources() && !vertices.empty())
     job.options.sources = {GlobalId{vertices.front()}, GlobalId{vertices.back()}};
   if (c.algorithm->name == "bc" && c.name != "bc_passes" && !vertices.empty()) job.options.sources.resize(1);
   for (std::size_t i = 0; i < vertices.size(); ++i)
     if (world().rank() == 0) job.options.start_values.emplace_back(GlobalId{vertices[i]}, 0.1 * static_cast<double>(i));
   job.needs = c.algorithm->needs(job.options);
-  job.needs.weights = c.algorithm->reads_weights && (c.algorithm->name != "bc" || c.name == "bc_passes");
+  job.needs.weights = c.algorithm->reads.weights && (c.algorithm->name != "bc" || c.name == "bc_passes");
   job.run = run_of(*c.algorithm, job.options);
   const bool has_two_methods =
       c.name == "bfs_standard" || c.name == "bfs_parents" || c.name == "sssp_standard" || c.name == "bc_standard";
@@ -118,11 +118,10 @@ INSTANTIATE_TEST_SUITE_P(All, ResumedAlgorithms, testing::ValuesIn(cases()),
 
 TEST_P(ResumedAlgorithms, FromEverySuperstep) {
   const Case& c = GetParam();
-  const bool by_part =
-      std::ranges::count(c.algorithm->by_part, c.options.variant) != 0 || c.name == "bc_passes" || c.looks_ahead;
+  const bool by_part = c.algorithm->variant(c.options.variant).by_part || c.name == "bc_passes" || c.looks_ahead;
   std::size_t longest = 0;
   for (const auto& [name, listed] : graphs()) {
-    if (listed.vertices.empty() && (c.algorithm->needs_source || c.name.starts_with("bc_standard"))) continue;
+    if (listed.vertices.empty() && (c.algorithm->needs_source() || c.name.starts_with("bc_standard"))) continue;
     SCOPED_TRACE(name);
     const Job job = job_of(c, listed);
     const Runner run = c.options.variant == "local-halt" ? limited(job.run, 8) : job.run;

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/engine/checkpointer.hpp"
 #include "pregel/engine/engine.hpp"
 #include "pregel/engine/serialization.hpp"
@@ -92,7 +92,7 @@ struct ResumptionOptions {
   int threads = 1;
   bool use_combiner = true;
   bool fewer_ranks = true; ///< also on parts of the ranks
-  bool by_part = false;    ///< supersteps and messages depend on how vertices are dealt to ranks (Algorithm::by_part)
+  bool by_part = false;    ///< supersteps and messages depend on how vertices are dealt to ranks (Variant::by_part)
 };
 
 /// Interrupts the run at every superstep and compares. Returns the number of supersteps, so that a test can see that it

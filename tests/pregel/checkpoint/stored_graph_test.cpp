@@ -212,7 +212,7 @@ TEST(StoredGraph, Forged) {
 TEST(StoredGraph, GivesTheSameResults) {
   const Algorithm& pagerank = find_algorithm("pagerank");
   AlgorithmOptions options;
-  options.iterations = 5;
+  options.set(option::kIterations, 5);
   core::ThreadTeam team(1);
   BuildOptions build_options;
   build_options.needs = pagerank.needs(options);

@@ -11,7 +11,7 @@
 #include "choices.hpp"
 #include "core/error.hpp"
 #include "graphs.hpp"
-#include "pregel/algorithms/detail/source_options.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/algorithms/features.hpp"
 
 namespace pregel::large_paths {
@@ -28,30 +28,17 @@ double draw_number(Draw& draw, const Parameter& parameter, bool is_whole) {
 void draw_parameter(Draw& draw, const Parameter& parameter, Case& c) {
   AlgorithmOptions& options = c.job.options;
   const std::string name(parameter.name);
-  const Parameter::Member& member = parameter.member;
-  if (const auto* const flag = std::get_if<bool AlgorithmOptions::*>(&member)) {
-    if (c.ask(name, "true")) options.*(*flag) = true;
-    return;
-  }
-  const bool has_member = member.index() != 0;
-  if (!has_member && parameter.type == Parameter::Type::text) {
-    if (parameter.words.empty()) return; // a file
-    const std::string word = draw.from(parameter.words);
+  if (parameter.type == Parameter::Type::flag) {
+    if (c.ask(name, "true")) options.numbers[name] = 1;
+  } else if (parameter.type != Parameter::Type::text) {
+    const double value = draw_number(draw, parameter, parameter.type == Parameter::Type::whole);
+    if (c.ask(name, fmt::format("{}", value))) options.numbers[name] = value;
+  } else if (name == "precision") { // its default would test nothing new
+    if (c.ask(name, "float")) options.texts[name] = "float";
+  } else if (!parameter.choices.empty()) { // else a file
+    const std::string word = draw.from(parameter.choices);
     if (c.ask(name, word)) options.texts[name] = word;
-    return;
   }
-  const auto* const real = std::get_if<double AlgorithmOptions::*>(&member);
-  const double value =
-      draw_number(draw, parameter, has_member ? real == nullptr : parameter.type == Parameter::Type::whole);
-  if (!c.ask(name, fmt::format("{}", value))) return;
-  if (!has_member)
-    options.numbers[name] = value;
-  else if (real != nullptr)
-    options.*(*real) = value;
-  else if (const auto* const whole = std::get_if<std::uint64_t AlgorithmOptions::*>(&member))
-    options.*(*whole) = static_cast<std::uint64_t>(value);
-  else
-    options.*std::get<std::optional<std::uint64_t> AlgorithmOptions::*>(member) = static_cast<std::uint64_t>(value);
 }
 
 /// bc takes only one of these options, and no sources beside them.
@@ -66,14 +53,14 @@ void draw_vertices(Draw& draw, Case& c) {
   const std::vector<oracle::Id>& vertices = c.job.graph.graph.vertices;
   if (vertices.empty()) return;
   const auto any = [&] { return GlobalId{draw.from(vertices)}; };
-  if (algorithm.needs_source) options.source = any();
-  const bool needs_some = algorithm.takes_sources ? vertices.size() > kMostSourcesOfAll || draw.one_in(2)
-                                                  : detail::sources_as(options) != detail::SourcesAs::runs;
+  if (algorithm.needs_source()) options.source = any();
+  const bool needs_some = algorithm.takes_sources() ? vertices.size() > kMostSourcesOfAll || draw.one_in(2)
+                                                    : options[option::kSourcesAs] != "runs";
   if (needs_some && options.variant != "hyperball" && !draws_its_sources(c)) {
-    for (auto count = algorithm.takes_sources ? draw.from({1, 3, 20}) : 3; count > 0; --count)
+    for (auto count = algorithm.takes_sources() ? draw.from({1, 3, 20}) : 3; count > 0; --count)
       options.sources.push_back(any());
   }
-  const bool takes_pairs = std::ranges::count(algorithm.options, "pairs") != 0 && !c.asked.contains("best");
+  const bool takes_pairs = algorithm.has_option("pairs") && !c.asked.contains("best");
   if (takes_pairs && draw.one_in(2)) {
     options.pairs.emplace();
     for (int pair = 0; pair < 100; ++pair) options.pairs->push_back({any(), any()});
@@ -108,7 +95,8 @@ void draw_options(Draw& draw, bool is_aimed, Case& c) {
   if (is_aimed) return;
   if (draw.one_in(8) && c.ask("combiner", "off")) job.run.use_combiner = false;
   const bool can_change = !job.has_names && job.graph.graph.edges.size() > 2 && job.options.sources.empty();
-  if (draw.one_in(job.algorithm->incremental_form != nullptr ? 4 : 20) && can_change && c.ask("delta", "2"))
+  if (draw.one_in(job.algorithm->capabilities.incremental_form != nullptr ? 4 : 20) && can_change &&
+      c.ask("delta", "2"))
     job.batches = draw_batches(draw, job.graph.graph);
 }
 
@@ -154,7 +142,7 @@ Case draw_case(std::uint64_t seed, std::uint64_t number, int most_ranks) {
       number >= kFirstAimedCase ? &choices()[(number - kFirstAimedCase) % choices().size()] : nullptr;
   Case c;
   c.job.algorithm = aim != nullptr ? &draw_algorithm(draw, *aim) : &algorithms()[number % algorithms().size()];
-  const std::vector<std::string_view>& variants = c.job.algorithm->variants;
+  const std::vector<std::string_view> variants = c.job.algorithm->variant_names();
   c.job.options.variant = aim != nullptr || draw.one_in(3) ? variants.front() : draw.from(variants);
   draw_graph(draw, aim != nullptr ? std::optional(aim->shape) : std::nullopt, c.job);
   draw_options(draw, aim != nullptr, c);

@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "choices.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/algorithms/features.hpp"
 #include "pregel/support/pregel_testing.hpp"
 #include "runs.hpp"
@@ -122,7 +123,7 @@ TEST_F(LargePaths, SourceColumnsRunOnACutGraph) {
   Case c = case_with_hub("ppr");
   c.job.options.texts["sources-as"] = "columns";
   c.job.options.sources = {GlobalId{7}, GlobalId{3}};
-  c.job.options.iterations = 3;
+  c.job.options.set(option::kIterations, 3);
   EXPECT_TRUE(compare(c, "ppr"));
   EXPECT_EQ(times_taken_["automatic_cut"], 1U);
 }

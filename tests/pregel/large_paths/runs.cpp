@@ -50,14 +50,15 @@ class ProcessSettings {
 GraphNeeds needs_of(const Case& c) {
   const Algorithm& algorithm = *c.job.algorithm;
   const AskedRun run{algorithm, c.job.options, c.asked};
-  const bool is_compact = c.setup.compact && algorithm.compact_needs && c.job.batches.empty();
-  GraphNeeds needs = is_compact ? algorithm.compact_needs(c.job.options) : algorithm.needs(c.job.options);
+  AlgorithmOptions options = c.job.options;
+  options.traits.may_be_compact = c.setup.compact && c.job.batches.empty();
+  GraphNeeds needs = algorithm.needs(options);
   if (!c.job.run.use_combiner || c.asked.contains("relay-exchange")) needs.undirected_push = true;
   if (c.setup.build.layout == ArcLayout::segments) needs.dense = true;
   if (!c.job.run.use_combiner) needs.dense = false;
   if (!has_feature(run, "hub-threshold")) needs.hubs = HubSplit::whole;
-  if (c.setup.async) needs = find_async_form(algorithm.name)->needs;
-  needs.weights = !c.job.graph.graph.weights.empty() && (algorithm.reads_weights || needs.weights);
+  if (c.setup.async) needs = algorithm.capabilities.async_form->needs;
+  needs.weights = !c.job.graph.graph.weights.empty() && (algorithm.reads.weights || needs.weights);
   return needs;
 }
 
@@ -89,7 +90,7 @@ AlgorithmRun run_on(const DistributedGraph& graph, const Case& c, const NameDire
   if (options.pairs && graph.comm->rank() != graph.comm->size() - 1) options.pairs->clear();
   if (c.setup.async) {
     const FormOptions form{.algorithm = options, .async = *c.setup.async};
-    return find_async_form(job.algorithm->name)->run(graph, team, form, job.run).run;
+    return job.algorithm->capabilities.async_form->run(graph, team, form, job.run).run;
   }
   if (job.batches.empty()) return job.algorithm->run(graph, team, options, job.run);
   const FollowOptions following{

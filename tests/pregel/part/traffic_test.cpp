@@ -97,7 +97,7 @@ TEST(PartProgram, MostBytesOfShortestPathsCrossHostsIfEachRankHasOne) {
 
 TEST(EveryKernel, ReportsItsBytesAndExchangesAsItsRowSays) {
   for (const Algorithm& algorithm : algorithms()) {
-    for (const std::string_view variant : algorithm.variants) {
+    for (const std::string_view variant : algorithm.variant_names()) {
       AlgorithmOptions options;
       options.variant = variant;
       SCOPED_TRACE(std::string(algorithm.name) + " " + options.variant);

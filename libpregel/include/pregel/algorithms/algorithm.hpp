@@ -1,5 +1,5 @@
 // The algorithms by name, with one type of options and results for all, as the program pregel offers them. A new one is
-// a file with a vertex program and a function that returns its Algorithm, and one line in src/algorithms/table.cpp
+// a file with a program and a function that returns its Algorithm, and one line in src/algorithms/table.cpp
 // (docs/internals/adding_a_kernel.md). For programs that know which algorithm they want: functions.hpp.
 #pragma once
 
@@ -13,14 +13,13 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/algorithms/tolerance.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/graph/graph_builder.hpp"
+#include "pregel/graph/name_directory.hpp"
 #include "pregel/results/results.hpp"
 #include "pregel/values/value_rows.hpp"
 
@@ -33,19 +32,62 @@ namespace detail {
 struct ProgramField;  // detail/program_fields.hpp
 class ProgramMembers; // likewise
 
-/// Whether bc counts hops where it cannot use the weights, as release 0.2.0 always did.
+/// Whether bc counts hops where it cannot use the weights, which may not be meant for it.
 enum class OptionalWeights { no, with_notice, without_notice };
 
-/// What the program pregel and the Python package know of a job beside its options.
+/// What the program pregel, the Python package and the typed functions know of a job beside its options.
 struct JobTraits {
   OptionalWeights optional_weights = OptionalWeights::no;
+  bool ignores_weights = false;        ///< bc, random-walk: though the graph has them
   bool has_exact_ties = false;         ///< as BcOptions::exact_ties
   bool all_labels_are_classes = false; ///< release 0.3.0 has begun this job of classify
+  bool may_be_compact = false;         ///< only built-in code reads the graph, so needs() may set GraphNeeds::compact
 };
 } // namespace detail
 
+/// A KernelOption of any type, as the table of algorithms lists it. Algorithms that share a name share its type and range.
+struct Parameter {
+  /// Of its value.
+  enum class Type { flag, whole, real, text };
+
+  std::string_view name;                            ///< without dashes in front
+  std::string_view help;                            ///< what it is for
+  Type type = Type::real;                           ///< a text is in AlgorithmOptions::texts, all else in `numbers`
+  double least = 0;                                 ///< of a number
+  double most = std::numeric_limits<double>::max(); ///< likewise
+  std::string_view variant = {};                    ///< the only one that reads it; empty: all
+  std::vector<std::string> choices = {};            ///< of a text, its default first; empty: any text
+  std::string default_text = {};                    ///< empty if it has no default, or choices
+  std::shared_ptr<const detail::ProgramField> field = {}; ///< the member of a vertex program that it stands for
+
+  /// `help` with the default, unless it has a "(default" of its own. Local.
+  [[nodiscard]] std::string full_help() const;
+};
+
+/// An option of an algorithm, declared once with its default. T is bool, std::uint64_t, double or std::string_view.
+///
+///     constexpr KernelOption<double> kAlpha{.name = "alpha", .default_value = 0.1, .help = "attenuation", .most = 1};
+///
+/// List kAlpha in Algorithm::parameters, and read it as `options[kAlpha]`.
 template <class T>
-struct KernelOption;
+struct KernelOption {
+  std::string_view name;                            ///< without dashes in front
+  std::optional<T> default_value = {};              ///< the help shows it
+  std::string_view help;                            ///< what it is for
+  double least = 0;                                 ///< of a number
+  double most = std::numeric_limits<double>::max(); ///< likewise
+  std::string_view variant = {};                    ///< the only one that reads it; empty: all
+  std::string_view choices = {}; ///< of a text, in place of a default, which is the first: "once|twice"
+
+  /// The same option, as another algorithm describes it.
+  [[nodiscard]] constexpr KernelOption with_help(std::string_view other) const {
+    KernelOption copy = *this;
+    copy.help = other;
+    return copy;
+  }
+  /// For Algorithm::parameters.
+  operator Parameter() const;
+};
 
 /// The result of an earlier algorithm of a job, whose columns a VertexColumn can read.
 struct EarlierResult {
@@ -54,28 +96,17 @@ struct EarlierResult {
   bool is_chosen = false;                   ///< it comes before the tables in files, and otherwise after them
 };
 
-/// The parameters of all algorithms; each reads those that Algorithm::options lists.
+/// What an algorithm is given beside its graph. All functions are local.
 struct AlgorithmOptions {
-  std::string variant = "standard";        ///< one of Algorithm::variants
-  std::optional<GlobalId> source;          ///< where Algorithm::needs_source
-  std::vector<GlobalId> sources;           ///< of one run (Algorithm::takes_sources); the same on every rank
-  std::optional<std::uint64_t> iterations; ///< nothing: until `tolerance` is reached, or the algorithm's default
-  double damping = 0.85;                   ///< PageRank: probability of following an edge
-  double tolerance = kDefaultTolerance;    ///< iterations end when values change by less
-  double resolution = 1;                   ///< of modularity
-  double walk_p = 1,                       ///< random walks: reluctance to go back (node2vec)
-      walk_q = 1;                          ///< random walks: reluctance to go away
-  std::uint64_t layers = 2,                ///< graph convolutions: how many
-      width = 16,                          ///< graph convolutions: values of a vertex in each layer
-      sample = 10;                         ///< graph convolutions: neighbours that a vertex draws
-  bool single_precision = false;           ///< reals of 4 bytes instead of 8 (option `precision`)
-  bool parents = false;                    ///< bfs, sssp: add the column `parent`
-  std::vector<std::pair<GlobalId, double>> start_values; ///< this rank's share, of any vertices (--values)
-  ValueRows start_rows;                            ///< the same where a vertex has several (Algorithm::reads_rows)
-  const NameDirectory* names = nullptr;            ///< of string ids, for messages
-  std::map<std::string, double> numbers{};         ///< the parameters without a member that were given, by name
-  std::map<std::string, std::string> texts{};      ///< the same for those that are no numbers
-  std::string vertex_table{},                      ///< --vertices (Algorithm::reads_vertex_table)
+  std::string variant = "standard";                        ///< one of Algorithm::variants
+  std::optional<GlobalId> source{};                        ///< with SourceUse::one
+  std::vector<GlobalId> sources{};                         ///< of one run; the same on every rank
+  std::map<std::string, double> numbers{};                 ///< the options that were given, by name; a flag is 1 or 0
+  std::map<std::string, std::string> texts{};              ///< the same for those that are no numbers
+  const NameDirectory* names = nullptr;                    ///< of string ids, for messages
+  std::vector<std::pair<GlobalId, double>> start_values{}; ///< this rank's share, of any vertices (--values)
+  ValueRows start_rows{};                          ///< the same where a vertex has several (Algorithm::reads_rows())
+  std::string vertex_table{},                      ///< --vertices (KernelInputs::vertex_table)
       id_column{};                                 ///< of that table; empty: the usual one
   std::optional<std::vector<Edge>> pairs{};        ///< this rank's share, of any vertices (the file of --pairs)
   std::shared_ptr<const ReadOptions> edge_table{}; ///< that the graph was read from, for an EdgeColumn
@@ -83,60 +114,18 @@ struct AlgorithmOptions {
   std::vector<EarlierResult> earlier_results{};    ///< oldest first
   detail::JobTraits traits{};                      ///< for the library
 
-  /// The value that was given for the option, or its default. Local.
+  /// The value that was given for the option, if any.
+  template <class T>
+  [[nodiscard]] std::optional<T> given(const KernelOption<T>& option) const;
+  /// That value, else the option's default, else zero or an empty text.
   template <class T>
   [[nodiscard]] T operator[](const KernelOption<T>& option) const;
-  /// The number of this name, or `usual` if it was not given. Local.
-  [[nodiscard]] double number(const std::string& name, double usual) const;
-  /// The same for a text. Local.
+  /// Gives the option a value.
+  template <class T>
+  void set(const KernelOption<T>& option, std::type_identity_t<T> value);
+  /// The text of this name, or `usual` if it was not given.
   [[nodiscard]] std::string text(const std::string& name, const std::string& usual = {}) const;
 };
-
-/// An option in the table of algorithms; see KernelOption. Algorithms that share a name share its member and its range.
-struct Parameter {
-  /// Where its value goes; `{}` is AlgorithmOptions::numbers or texts, by its `type`.
-  using Member = std::variant<std::monostate, bool AlgorithmOptions::*, double AlgorithmOptions::*,
-                              std::uint64_t AlgorithmOptions::*, std::optional<std::uint64_t> AlgorithmOptions::*>;
-  std::string_view name;                            ///< without dashes in front
-  Member member;                                    ///< decides its type
-  std::string_view help;                            ///< what it is for
-  double least = 0;                                 ///< of a number
-  double most = std::numeric_limits<double>::max(); ///< likewise
-  std::string_view variant = {};                    ///< the only one that reads it; empty: all
-  std::vector<std::string> words = {}; ///< for false and true, where a bool is no flag; or a text's choices
-  /// What a parameter without a member is.
-  enum class Type { real, whole, text };
-  Type type = Type::real;        ///< without a member
-  std::string default_text = {}; ///< its default; empty if it has none, or if `help` describes it
-  std::shared_ptr<const detail::ProgramField> field = {}; ///< the member of a vertex program that it stands for
-
-  /// `help` with the default. Local.
-  [[nodiscard]] std::string full_help() const;
-};
-
-/// An option of an algorithm, declared once with its default. T is double, std::uint64_t or std::string_view.
-///
-///     constexpr KernelOption<double> kAlpha{.name = "alpha", .default_value = 0.1, .help = "attenuation", .most = 1};
-///
-/// List kAlpha in Algorithm::parameters, and read it as `options[kAlpha]`.
-template <class T>
-struct KernelOption {
-  static_assert(std::is_same_v<T, double> || std::is_same_v<T, std::uint64_t> || std::is_same_v<T, std::string_view>,
-                "an option is a double, a std::uint64_t or a std::string_view");
-
-  std::string_view name;                            ///< without dashes in front
-  T default_value;                                  ///< the help shows it
-  std::string_view help;                            ///< what it is for
-  double least = 0;                                 ///< of a number
-  double most = std::numeric_limits<double>::max(); ///< likewise; a whole number is at most 2^53-1
-  std::string_view variant = {};                    ///< the only one that reads it; empty: all
-
-  /// For Algorithm::parameters.
-  operator Parameter() const;
-};
-
-/// `parameter`, which sets a number among the members of AlgorithmOptions, with that member's default. Local.
-[[nodiscard]] Parameter with_member_default(Parameter parameter);
 
 /// What an algorithm returns.
 struct AlgorithmRun {
@@ -145,7 +134,91 @@ struct AlgorithmRun {
   std::vector<std::string> warnings{}; ///< about the result, the same on all ranks
 };
 
-/// Algorithm::bytes_an_edge of a vertex program that changes most of its edges.
+/// A way to compute an algorithm, which AlgorithmOptions::variant chooses.
+struct Variant {
+  std::string_view name = "standard"; ///< as --variant takes it
+  std::string_view help = {};         ///< follows its name in the help: "is plain Bellman-Ford"
+  /// It works on a rank's whole part of the graph at once: how many supersteps and messages it takes depends on how
+  /// vertices are dealt to ranks. The result does not.
+  bool by_part = false;
+  std::vector<std::string_view> lacks = {}; ///< beside Capabilities::lacks
+};
+
+/// The vertices that an algorithm starts from.
+enum class SourceUse {
+  none,
+  one, ///< AlgorithmOptions::source must be set
+  any  ///< --source or --sources are of one run; without them it takes all vertices
+};
+
+/// What --values gives a vertex.
+enum class StartValues {
+  none,
+  plain, ///< a number, or the columns that a vertex program names
+  rows, ///< a row of numbers; with KernelInputs::vertex_table only a caller in memory gives these, instead of the table
+  earlier_rows ///< its row of an earlier result, whose vertices may be gone
+};
+
+/// What an algorithm reads beside the edges and its own parameters.
+struct KernelInputs {
+  SourceUse sources = SourceUse::none;    ///< --source and --sources
+  bool weights = false;                   ///< if the graph has them; without weights each arc counts 1
+  StartValues values = StartValues::none; ///< --values
+  bool vertex_table = false;              ///< it needs --vertices, and reads its columns itself
+  bool seed = false;                      ///< RunOptions::seed
+  bool unknown_target = false;            ///< RunOptions::unknown_target
+};
+
+/// What an algorithm can use of the engine. Features are named as in features.hpp.
+struct Capabilities {
+  /// Its messages are combined: beside its graph it needs memory by vertex only, so that the graph may be on disk.
+  bool combines = false;
+  /// It does not combine, but walks its graph from front to back, which may therefore be on disk.
+  bool reads_edges_in_order = false;
+  std::vector<std::string_view> lacks = {};          ///< features that it cannot use: "log-messages"
+  std::vector<std::string_view> ignores = {};        ///< lacking features that give a warning, not a refusal
+  std::shared_ptr<const AsyncForm> async_form = {};  ///< how it runs without barriers
+  const IncrementalForm* incremental_form = nullptr; ///< how it goes on from its last result
+  /// Whether it runs as a part program with these options, unless one of the run is defined by supersteps and messages
+  /// (part/detail/choice_of_method.hpp). Null: never. Local.
+  std::function<bool(const AlgorithmOptions&, bool weighted)> has_faster_method = {};
+};
+
+/// How close a result is to its definition, unless options say otherwise.
+enum class Accuracy { unknown, exact, iterated, heuristic, random, lower_bound };
+/// What the weights of edges are to an algorithm.
+enum class WeightUse { other, lengths, further_columns };
+
+/// What an algorithm makes of a graph, for the words in which a job states its question and its warnings.
+struct KernelMeaning {
+  ResultKind result = ResultKind::values;    ///< decides the form of its summary
+  Accuracy accuracy = Accuracy::unknown;     ///< of its result
+  WeightUse weights = WeightUse::other;      ///< also where it counts hops
+  bool disregards_weights = false;           ///< though its usual definition reads them: Python warns
+  bool ignores_directions = false;           ///< where its needs do not show that
+  bool follows_paths = false;                ///< of several edges, in their direction
+  bool counts_repeats = false;               ///< listing each edge twice changes its result
+  std::vector<std::string_view> scores = {}; ///< aggregates that are also keys of the metrics themselves
+};
+
+/// How long an algorithm runs, for forecasts and the progress line.
+struct TimeUse {
+  double growth = 0; ///< the time for an arc grows with the number of arcs to this power, on Kronecker graphs
+  std::uint64_t supersteps_an_iteration = 0;          ///< if --iterations ends a run; 0: its length is not known before
+  std::optional<std::uint64_t> usual_iterations = {}; ///< where none are given; nothing: until --tolerance is reached
+};
+
+/// The bytes that an algorithm takes beside its graph, a value and a result for each vertex, as measured on random graphs.
+struct MemoryUse {
+  double per_vertex = 0; ///< of the rank's own
+  double per_edge = 0;   ///< of the rank's share
+  double per_mirror = 0; ///< beside messages
+  /// Beside these, such as that of each thread. Under a limit, it runs on fewer threads if that makes it fit.
+  double further = 0;
+  double message_words = 1; ///< of 8 bytes, in a message
+};
+
+/// MemoryUse::per_edge of a vertex program that changes most of its edges.
 inline constexpr double kMutatingBytesAnEdge = 220;
 
 /// What a rank has of a graph, or is expected to have.
@@ -158,87 +231,66 @@ struct GraphShare {
   int threads = 1;     ///< of this rank
 };
 
-/// An algorithm's entry in the table: its name, the options it reads, and its functions.
+/// An algorithm's row in the table. Help, refusals, forecasts and the Python methods are derived from it.
 struct Algorithm {
-  std::string_view name;                                 ///< as find_algorithm() takes it
-  std::string_view summary;                              ///< one line for the help
-  std::vector<std::string_view> variants = {"standard"}; ///< the first one is the default
-  /// Those of target, values, seed and unknown-target that it reads, and any parameters of other algorithms. The table
-  /// adds the names of its own `parameters`.
-  std::vector<std::string_view> options = {};
-  bool needs_source = false;  ///< AlgorithmOptions::source must be set
-  bool takes_sources = false; ///< --source or --sources are of one run; without them it takes all vertices
-  bool reads_weights = false; ///< if the graph has them; without weights each arc counts 1
-  std::vector<std::string_view> unweighted_variants = {}; ///< of one that reads weights: those that do not
-  ResultKind result = ResultKind::values;                 ///< decides the form of its summary
-  bool reads_rows = false;                                ///< --values gives each vertex a row of values
-  /// Supersteps for each of `iterations`, if these decide when a run ends; 0: its length is not known before.
-  std::uint64_t supersteps_an_iteration = 0;
-  std::optional<std::uint64_t> usual_iterations = {}; ///< where none are given; nothing: until `tolerance` is reached
-  /// Variants that work on a rank's whole part of the graph at once: how many supersteps and messages they take depends
-  /// on how vertices are dealt to ranks. The result does not.
-  std::vector<std::string_view> by_part = {};
-  /// Its messages are combined: beside its graph it needs memory by vertex only, so that the graph may be on disk.
-  bool combines = false;
-  std::vector<std::string_view> uncombined_variants = {}; ///< of one that combines: those that do not
-  /// The time for an arc grows with the number of arcs to this power, on Kronecker graphs.
-  double cost_growth = 0;
-  /// Memory that it takes beside its graph for each edge, as measured on random graphs; null: little. Local.
-  double (*bytes_an_edge)(const AlgorithmOptions&) = nullptr;
-  /// What the graph must be built with for these options. Local.
+  /// The type of `run`.
+  using Run = AlgorithmRun(const DistributedGraph&, core::ThreadTeam&, const AlgorithmOptions&, const RunOptions&);
+
+  std::string_view name;                                   ///< as find_algorithm() takes it
+  std::string_view summary;                                ///< one line for the help
+  std::string_view example = {};                           ///< options that its help shows after --graph
+  std::vector<Variant> variants = std::vector<Variant>(1); ///< the first one is the default
+  std::vector<Parameter> parameters = {};                  ///< its own options, each a KernelOption
+  KernelInputs reads = {};                                 ///< of the job
+  Capabilities capabilities = {};                          ///< of all variants
+  KernelMeaning meaning = {};                              ///< of a user's own algorithm nothing is known
+  TimeUse time = {};                                       ///< of a run
+  /// What the graph must be built with for these options. A job adds weights as `reads` says. Local.
   std::function<GraphNeeds(const AlgorithmOptions&)> needs = {};
+  /// What a rank takes; null: little. Local.
+  std::function<MemoryUse(const AlgorithmOptions&, const GraphShare&)> memory = {};
   /// Runs on a graph built for needs(). Collective.
-  std::function<AlgorithmRun(const DistributedGraph&, core::ThreadTeam&, const AlgorithmOptions&, const RunOptions&)>
-      run = {};
+  std::function<Run> run = {};
   /// Of what it saves in a checkpoint, in any variant or mode. Raise it when a saved state gets another layout or
   /// meaning: a job that finds an older state then computes again on its stored graph.
   std::uint32_t state_version = 1;
-  std::vector<Parameter> parameters = {}; ///< its typed options
-  std::string_view variant_help = {};     ///< what its other variants are
-  /// Features of the engine (features.hpp) that it cannot use: "log-messages", or for one variant "textbook:log-messages".
-  std::vector<std::string_view> lacks = {};
-  std::uint64_t (*bytes_a_vertex)(const AlgorithmOptions&) = nullptr; ///< beside a value and a result; null: none
-  std::uint64_t message_words = 1;                                    ///< of 8 bytes, in a message
-  AsyncForm (*async_form)() = nullptr;                                ///< how it runs without barriers
-  const IncrementalForm* incremental_form = nullptr;                  ///< how it goes on from its last result
-  /// Features that it had in an earlier release and lacks now: they give a warning where others are refused.
-  std::vector<std::string_view> ignores = {};
-  /// It does not read weights, though its usual definition does: Python warns on a graph that has them.
-  bool disregards_weights = false;
-  std::uint64_t bytes_a_mirror = 0; ///< memory that it takes for each, beside messages, unless bytes_a_vertex() is 0
-  bool reads_vertex_table = false;  ///< it needs --vertices, and reads its columns itself
-  bool reads_earlier_rows = false;  ///< with `reads_rows`: --values is an earlier result, whose vertices may be gone
-  std::vector<std::string_view> scores = {}; ///< aggregates that are also keys of the metrics themselves
-  std::string_view example = {};             ///< options that its help shows after --graph
-  /// In place of `bytes_a_vertex`, where the size of the whole graph bounds what an option asks for. Local.
-  double (*bounded_bytes_a_vertex)(const AlgorithmOptions&, std::uint64_t vertices, std::uint64_t edges) = nullptr;
-  /// Of a built-in algorithm that can run on a compact graph: what the program pregel builds in place of needs(). It is
-  /// dropped from one's own algorithms, whose needs() may set GraphNeeds::compact. Local.
-  std::function<GraphNeeds(const AlgorithmOptions&)> compact_needs = {};
   /// Of a vertex program whose options and columns are not listed yet, as it cannot be constructed before MPI has
   /// started. The table of algorithms lists them once MPI runs.
   std::shared_ptr<const detail::ProgramMembers> unlisted_members = {};
-  /// Memory beside all of the above, such as that of each thread. Under a limit, it runs on fewer threads if that makes it
-  /// fit. Local.
-  double (*further_bytes)(const AlgorithmOptions&, const GraphShare&) = nullptr;
-  /// It does not combine, but walks its graph from front to back, which may therefore be on disk.
-  bool reads_edges_in_order = false;
-  /// Whether it runs as a part program with these options, unless one of the run is defined by supersteps and messages
-  /// (part/detail/choice_of_method.hpp). Null: never. Local.
-  bool (*has_faster_method)(const AlgorithmOptions&, bool weighted) = nullptr;
+
+  /// Whether a run has exactly one source.
+  [[nodiscard]] bool needs_source() const noexcept { return reads.sources == SourceUse::one; }
+  /// Whether a run has any number of them.
+  [[nodiscard]] bool takes_sources() const noexcept { return reads.sources == SourceUse::any; }
+  /// Whether it reads AlgorithmOptions::start_rows.
+  [[nodiscard]] bool reads_rows() const noexcept { return reads.values >= StartValues::rows; }
+  /// Those of its parameters, and then of target, values, seed and unknown-target if it reads them. Local.
+  [[nodiscard]] std::vector<std::string_view> option_names() const;
+  /// Whether `option` is among these. Local.
+  [[nodiscard]] bool has_option(std::string_view option) const;
+  /// The default first. Local.
+  [[nodiscard]] std::vector<std::string_view> variant_names() const;
+  /// The variant of this name; the default if there is none. Local.
+  [[nodiscard]] const Variant& variant(std::string_view variant_name) const;
 };
+
+/// For a function of an Algorithm that does not depend on its arguments: `.needs = always(GraphNeeds{.simple = true})`.
+template <class T>
+[[nodiscard]] auto always(T value) {
+  return [value](const auto&... /*arguments*/) { return value; };
+}
 
 /// All algorithms, in the order of --help.
 [[nodiscard]] const std::vector<Algorithm>& algorithms();
-/// Adds algorithms of a program of one's own at the end. One replaces a built-in algorithm of its name that 0.2.0 lacked;
-/// InputError for another name that is taken. To be called before the table is used: references into it end. Local.
+/// Adds algorithms of a program of one's own at the end; InputError for a name that is taken. To be called before the
+/// table is used: references into it end. Local.
 void add_algorithms(std::vector<Algorithm> more);
 /// The same, instead of all others. Local.
 void replace_algorithms(std::vector<Algorithm> own);
 /// InputError listing the known names if `name` is not among them.
 [[nodiscard]] const Algorithm& find_algorithm(std::string_view name);
 
-// The way to a vertex, from a result that has each vertex's parent (AlgorithmOptions::parents).
+// The way to a vertex, from a result that has each vertex's parent (--parents).
 
 /// A vertex on a path, and the weight of the edge that leads to it: 0 for the first vertex.
 struct PathStep {

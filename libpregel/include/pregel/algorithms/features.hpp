@@ -28,7 +28,7 @@ struct OptionWarning {
 [[nodiscard]] std::string users_of_feature(std::string_view feature);
 /// Checks the runs of a job: InputError for what cannot be done, and a warning for what has no effect.
 [[nodiscard]] std::vector<OptionWarning> check_features(std::span<const AskedRun> runs);
-/// The form that a checked run has, or with the mode "auto" may have; null for supersteps with barriers.
+/// The form that a checked run has, or with the mode "auto" may resume in; null for supersteps with barriers.
 [[nodiscard]] const AsyncForm* possible_form(const AskedRun& run);
 /// Algorithms by features, and the features that exclude each other, as Markdown.
 [[nodiscard]] std::string feature_matrix();

@@ -12,7 +12,7 @@
 // negative weights in shortest paths.
 //
 // What each computes, by which method and from which paper: docs/reference/algorithms.md, and the head of its file in
-// src/algorithms. The same algorithms by name, with options and results that all share: algorithm.hpp.
+// src/algorithms. Each function calls the row of its algorithm (algorithm.hpp), and gives options and columns their types.
 #pragma once
 
 #include <cstdint>
@@ -109,13 +109,9 @@ struct BcOptions {
   double error = 0;                     ///< or from enough of them that the aggregate `error` is at most this
   const NameDirectory* names = nullptr; ///< of string ids, for messages
   bool exact_ties = false;              ///< lengths tie only if equal as doubles, as in NetworkX; else within 1e-10
-  /// Whether the result is an estimate. Local.
-  [[nodiscard]] bool is_sampled() const noexcept { return samples != 0 || error != 0; }
   /// What the graph must be built with. Local.
   [[nodiscard]] GraphNeeds needs() const;
 };
-/// How many sources keep so many `scores` within BcOptions::error; not rounded. Local.
-[[nodiscard]] double bc_samples_for(double error, std::uint64_t scores);
 /// Of bc().
 struct BcResult : VertexResult {
   std::vector<double> centrality; ///< not normalised
@@ -127,9 +123,6 @@ struct BcResult : VertexResult {
                           const RunOptions& run_options = {});
 
 // ---- distances -----------------------------------------------------------------------------------------------------
-
-/// The depth of a vertex that cannot be reached.
-inline constexpr std::int64_t kUnreachableDepth = INT64_MAX;
 
 /// Of bfs().
 struct BfsOptions {

@@ -15,7 +15,6 @@
 #include "core/threads/thread_team.hpp"
 #include "pregel/algorithms/algorithm.hpp"
 #include "pregel/algorithms/detail/program_result.hpp"
-#include "pregel/algorithms/functions.hpp"
 #include "pregel/algorithms/program_columns.hpp"
 #include "pregel/algorithms/program_options.hpp"
 #include "pregel/engine/engine.hpp"
@@ -38,26 +37,6 @@ template <class Value, class F = std::identity>
 /// The ids of this rank's vertices, ascending. Local.
 [[nodiscard]] std::vector<GlobalId> ids_ascending(const DistributedGraph& graph);
 
-/// Runs `engine`; `take(result, values)` fills the result's columns from the vertices' values, which are by LocalId.
-/// Collective.
-template <std::derived_from<VertexResult> Result, class AnyEngine, class Take>
-[[nodiscard]] Result run_engine(const DistributedGraph& graph, AnyEngine& engine, Take&& take) {
-  Result result;
-  result.report = engine.run();
-  result.report.reduce(*graph.comm);
-  result.ids = ids_ascending(graph);
-  take(result, std::as_const(engine).values());
-  return result;
-}
-
-/// The same for a vertex program. Collective.
-template <std::derived_from<VertexResult> Result, class P, class Take>
-[[nodiscard]] Result run_program(const DistributedGraph& graph, core::ThreadTeam& team, P program,
-                                 const RunOptions& options, Take&& take) {
-  Engine<P> engine(graph, std::move(program), team, options);
-  return run_engine<Result>(graph, engine, take);
-}
-
 /// A table of columns that are moved into it. Local.
 template <std::same_as<NamedColumn>... Columns>
 [[nodiscard]] ResultTable table_of(std::vector<GlobalId> ids, Columns... columns) {
@@ -67,43 +46,15 @@ template <std::same_as<NamedColumn>... Columns>
   return table;
 }
 
-// An algorithm's entry in the table by name.
-
-/// `entry` with `needs` and `run`, for an algorithm that is the typed function `function`. `chosen` picks the options
-/// of that function from those that all algorithms share.
-template <class Function, class Chosen>
-[[nodiscard, gnu::cold]] Algorithm entry_of(Algorithm entry, Function function, Chosen chosen) {
-  entry.needs = [chosen, reads_weights = entry.reads_weights](const AlgorithmOptions& all) {
-    GraphNeeds needs = chosen(all).needs();
-    if (reads_weights) needs.weights = false; // a graph then has them if its source does
-    return needs;
-  };
-  entry.run = [function, chosen](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
-                                 const RunOptions& run_options) {
-    auto result = function(graph, team, chosen(all), run_options);
-    AlgorithmRun run{std::move(result.report), {}};
-    run.result = std::move(result).table();
-    return run;
-  };
-  return entry;
-}
-
-/// For algorithms that read none of the options that all share.
-template <class Options>
-[[nodiscard]] Options no_options(const AlgorithmOptions& /*all*/) {
-  return {};
-}
-
 namespace detail {
 
 template <class Value>
 inline constexpr bool kIsResultCell = std::is_same_v<Value, double> || std::is_same_v<Value, std::int64_t> ||
                                       std::is_same_v<Value, std::uint64_t> || std::is_same_v<Value, GlobalId>;
 
-/// run_for_values(), compiled once for each kind of cell. `values` is called after the run. Collective.
+/// A result whose one column has the `values`, which are by LocalId. Compiled once for each kind of cell. Local.
 template <class Value>
-[[nodiscard]] AlgorithmRun run_for_column(const DistributedGraph& graph, SuperstepLoop& loop,
-                                          core::FunctionRef<const Value*()> values);
+[[nodiscard]] ResultTable table_of_values(const DistributedGraph& graph, const Value* values);
 
 using RunFunction = AlgorithmRun(const DistributedGraph&, core::ThreadTeam&, const ProgramInputs&,
                                  const AlgorithmOptions&, const RunOptions&);
@@ -179,11 +130,11 @@ template <class P>
 template <class P>
 [[nodiscard]] AlgorithmRun run_for_result(const DistributedGraph& graph, Engine<P>& engine, const ProgramInputs& inputs,
                                           const NameDirectory* names) {
+  AlgorithmRun run{engine.run(), {}};
+  run.report.reduce(*graph.comm);
   if constexpr (!NamesResultColumns<P> && kIsResultCell<typename P::Value>) {
-    return run_for_column<typename P::Value>(graph, engine, [&engine] { return engine.values().data(); });
+    run.result = table_of_values<typename P::Value>(graph, engine.values().data());
   } else {
-    AlgorithmRun run{engine.run(), {}};
-    run.report.reduce(*graph.comm);
     std::vector<GlobalId> ids;
     std::vector<CollectedColumn> columns = ResultFormOf<P>::columns();
     if constexpr (NamesResultColumns<P>)
@@ -195,8 +146,8 @@ template <class P>
       });
     });
     run.result = table_of_collected(*graph.comm, std::move(ids), std::move(columns), names, *inputs.categories());
-    return run;
   }
+  return run;
 }
 
 template <class P>
@@ -226,15 +177,6 @@ template <class P>
 }
 
 } // namespace detail
-
-/// Runs `engine`; the result is one column, the value of each vertex. Collective.
-template <class P>
-[[nodiscard]] AlgorithmRun run_for_values(const DistributedGraph& graph, Engine<P>& engine) {
-  using Value = typename P::Value;
-  static_assert(detail::kIsResultCell<Value>,
-                "a result has values of type double, std::int64_t, std::uint64_t or GlobalId: use entry_of()");
-  return detail::run_for_column<Value>(graph, engine, [&engine] { return engine.values().data(); });
-}
 
 /// A vertex program as an algorithm. Its members give the options (program_options.hpp), the columns that it reads
 /// (program_columns.hpp), its `needs`, and its result(); without that, the result is the value of each vertex. `P` is made

@@ -27,12 +27,11 @@ template <class AnyEngine, class F = std::identity>
 
 /// The form of a vertex program without options, as vertex_program() makes its algorithm. Local.
 template <class P>
-[[nodiscard]] AsyncForm async_form(std::string_view name, GraphNeeds needs = {}) {
+[[nodiscard]] AsyncForm async_form(GraphNeeds needs = {}) {
   needs.push = true;
   needs.dense = false;
   needs.hubs = HubSplit::whole;
-  return {.name = name,
-          .options = {"seed", "unknown-target"},
+  return {.options = {"seed", "unknown-target"},
           .needs = needs,
           .schedule = HasPriority<P> ? Schedule::priority : Schedule::fifo,
           .run = [](const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
@@ -42,12 +41,12 @@ template <class P>
           }};
 }
 
-/// Returns vertex_program<P>(), and adds async_form<P>() to the table of forms. InputError if that has the name
-/// already. Local.
+/// vertex_program<P>() with async_form<P>(). Local.
 template <class P>
 [[nodiscard]] Algorithm async_program(std::string_view name, std::string_view summary, GraphNeeds needs) {
-  add_async_form(async_form<P>(name, needs));
-  return vertex_program<P>(name, summary, needs);
+  Algorithm row = vertex_program<P>(name, summary, needs);
+  row.capabilities.async_form = std::make_shared<AsyncForm>(async_form<P>(needs));
+  return row;
 }
 /// The same with the program's member `needs`, if it has one.
 template <class P>

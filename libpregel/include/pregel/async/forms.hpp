@@ -1,6 +1,5 @@
-// The algorithms that run without barriers, by the names that they have in the table of algorithms
-// (pregel/algorithms/algorithm.hpp). A new one is a function that returns its AsyncForm, named in
-// Algorithm::async_form; for a program of one's own see async_program.hpp.
+// How an algorithm runs without barriers: the Capabilities::async_form of its row (pregel/algorithms/algorithm.hpp).
+// For a program of one's own see async_program.hpp.
 #pragma once
 
 #include <functional>
@@ -27,29 +26,19 @@ struct FormRun {
   AsyncReport async; ///< clocks, waits and packets
 };
 
-/// An algorithm's entry in the table of forms.
+/// It computes the first variant of its algorithm.
 struct AsyncForm {
-  std::string_view name;                      ///< of the algorithm, whose first variant it computes
-  std::vector<std::string_view> options = {}; ///< those of Algorithm::options that it reads too, and its own
-  GraphNeeds needs = {};              ///< what the graph must be built with; weights as Algorithm::reads_weights
-  Schedule schedule = Schedule::fifo; ///< the one that suits it
-  bool reads_neighbors = false;       ///< it runs on a SerialisableEngine
-  /// Whether Mode::adaptive was measured to beat lockstep on graphs like this one; null: on none. Local, and the same
-  /// for every number of ranks.
-  bool (*pays)(const DistributedGraph&) = nullptr;
+  std::vector<std::string_view> options = {}; ///< those of Algorithm::option_names() that it reads too, and its own
+  GraphNeeds needs = {};                      ///< what the graph must be built with; weights as KernelInputs::weights
+  Schedule schedule = Schedule::fifo;         ///< the one that suits it
+  bool reads_neighbors = false;               ///< it runs on a SerialisableEngine
+  bool resumes_in_auto = false; ///< --mode auto may find a snapshot of it, from a release that chose this form
   /// Runs on a graph built for `needs`. Collective.
   std::function<FormRun(const DistributedGraph&, core::ThreadTeam&, const FormOptions&, const RunOptions&)> run = {};
 };
 
-/// All forms. Local.
-[[nodiscard]] const std::vector<AsyncForm>& async_forms();
-/// Null if the algorithm has none. Local.
-[[nodiscard]] const AsyncForm* find_async_form(std::string_view name);
-/// Adds a form at the end; references into the table end. InputError for a name that is taken. Local.
-void add_async_form(AsyncForm form);
-
 /// Gibbs sampling of an Ising model as an entry for add_algorithms(). It has no form with supersteps of the usual kind:
-/// its `run` is the form "ising" in lockstep. Local.
+/// its `run` is its asynchronous form in lockstep. Local.
 [[nodiscard]] Algorithm ising_algorithm();
 
 } // namespace pregel

@@ -5,7 +5,7 @@
 //                  {.deliver = [&](const pregel::BatchReport& batch, const pregel::ResultTable& result) { … }},
 //                  job.run_options());
 //
-// Algorithms with an incremental form (Algorithm::incremental_form) go on from their last result; all others are run
+// Algorithms with an incremental form (Capabilities::incremental_form) go on from their last result; all others are run
 // again on the changed graph. Edges and vertices are partitioned, and every rank has the whole batch.
 // A batch is a superstep of the run, and so checkpoints, faults and requests to stop work as ever.
 #pragma once

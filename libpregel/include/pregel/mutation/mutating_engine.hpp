@@ -166,12 +166,11 @@ template <Mutates P>
   };
   Algorithm entry{.name = name,
                   .summary = summary,
-                  .options = {"seed", "unknown-target"},
-                  .reads_weights = given_needs && given_needs->weights,
+                  .reads = {.weights = given_needs && given_needs->weights, .seed = true, .unknown_target = true},
+                  .capabilities = {.lacks = {"log-messages", "overlap-exchange"}},
+                  .needs = [needs](const AlgorithmOptions&) { return needs(); },
+                  .memory = always(MemoryUse{.per_edge = kMutatingBytesAnEdge}),
                   .unlisted_members = members};
-  entry.bytes_an_edge = [](const AlgorithmOptions&) { return kMutatingBytesAnEdge; };
-  entry.lacks = {"log-messages", "overlap-exchange"};
-  entry.needs = [needs](const AlgorithmOptions&) { return needs(); };
   list_members(entry);
   entry.run = [needs, rules, members](const DistributedGraph& first, core::ThreadTeam& team,
                                       const AlgorithmOptions& options, const RunOptions& run_options) {

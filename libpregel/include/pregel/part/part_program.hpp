@@ -109,10 +109,12 @@ namespace detail {
 /// A part program without options as an algorithm. Its result is its member `values`, a vector by local number.
 template <std::derived_from<PartProgram> P>
 [[nodiscard]] Algorithm part_program(std::string_view name, std::string_view summary, GraphNeeds needs = {}) {
-  Algorithm entry{
-      .name = name, .summary = summary, .options = {"seed"}, .reads_weights = needs.weights, .by_part = {"standard"}};
+  Algorithm entry{.name = name,
+                  .summary = summary,
+                  .variants = {{.by_part = true}},
+                  .reads = {.weights = needs.weights, .seed = true}};
   detail::limit_hub_split(HubSplit::whole, needs, entry);
-  entry.needs = [needs](const AlgorithmOptions&) { return needs; };
+  entry.needs = always(needs);
   entry.run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions&,
                  const RunOptions& options) {
     P program;

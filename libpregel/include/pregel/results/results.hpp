@@ -24,6 +24,9 @@ namespace pregel {
 using ResultColumn =
     std::variant<std::vector<double>, std::vector<std::uint64_t>, std::vector<std::int64_t>, std::vector<GlobalId>>;
 
+/// The depth of a vertex that cannot be reached.
+inline constexpr std::int64_t kUnreachableDepth = INT64_MAX;
+
 /// A column of a result.
 struct NamedColumn {
   std::string name;    ///< HDF5 dataset name

@@ -56,23 +56,18 @@ FormRun run_wcc(const DistributedGraph& graph, core::ThreadTeam& team, const For
   return run_form(graph, engine, "component");
 }
 
-/// The search that looks ahead is faster on all graphs. Checkpoints record whether --mode auto had a rule to ask.
-bool never_pays(const DistributedGraph& /*graph*/) {
-  return false;
-}
-
 } // namespace
 
 AsyncForm sssp_form() {
-  return {.name = "sssp", .schedule = Schedule::priority, .pays = never_pays, .run = run_sssp};
+  return {.schedule = Schedule::priority, .resumes_in_auto = true, .run = run_sssp};
 }
 
 AsyncForm bfs_form() {
-  return {.name = "bfs", .schedule = Schedule::priority, .run = run_bfs};
+  return {.schedule = Schedule::priority, .run = run_bfs};
 }
 
 AsyncForm wcc_form() {
-  return {.name = "wcc", .needs = {.path = MessagePath::both_ways}, .schedule = Schedule::priority, .run = run_wcc};
+  return {.needs = {.path = MessagePath::both_ways}, .schedule = Schedule::priority, .run = run_wcc};
 }
 
 } // namespace pregel

@@ -60,13 +60,13 @@ FormRun run_coloring(const DistributedGraph& graph, core::ThreadTeam& team, cons
   return done;
 }
 
-constexpr std::uint64_t kUsualSweeps = 100;
+constexpr KernelOption<std::uint64_t> kSweeps{.name = "iterations", .default_value = 100, .help = "number of sweeps"};
 
 FormRun run_ising(const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
                   const RunOptions& run_options) {
   if (!(options.temperature > 0)) refuse_on_all_ranks("the temperature must be above 0");
   SerialisableEngine<IsingSpins> engine(graph, {options.temperature}, team, run_options, options.async,
-                                        {options.algorithm.iterations.value_or(kUsualSweeps), options.serialisable});
+                                        {options.algorithm[kSweeps], options.serialisable});
   FormRun done = run_form(graph, engine, "spin");
   const std::span<const std::int64_t> spins = engine.values().first(graph.local_count);
   const std::int64_t sum = core::all_reduce_value(
@@ -81,16 +81,11 @@ FormRun run_ising(const DistributedGraph& graph, core::ThreadTeam& team, const F
 } // namespace
 
 AsyncForm coloring_form() {
-  return {.name = "coloring",
-          .options = {"seed"},
-          .needs = kNeedsOfNeighborhoods,
-          .reads_neighbors = true,
-          .run = run_coloring};
+  return {.options = {"seed"}, .needs = kNeedsOfNeighborhoods, .reads_neighbors = true, .run = run_coloring};
 }
 
 AsyncForm ising_form() {
-  return {.name = "ising",
-          .options = {"iterations", "seed", "temperature"},
+  return {.options = {"iterations", "seed", "temperature"},
           .needs = kNeedsOfNeighborhoods,
           .reads_neighbors = true,
           .run = run_ising};
@@ -99,19 +94,15 @@ AsyncForm ising_form() {
 Algorithm ising_algorithm() {
   return {.name = "ising",
           .summary = "Gibbs sampling of an Ising model; neighbours never update at the same time",
-          .options = {"iterations", "seed"},
-          .needs = [](const AlgorithmOptions&) { return kNeedsOfNeighborhoods; },
-          .run =
-              [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
-                 const RunOptions& run_options) {
-                return run_ising(graph, team, {options, {.mode = Mode::adaptive, .staleness = 0}}, run_options).run;
-              },
-          .parameters = {{.name = "iterations",
-                          .member = &AlgorithmOptions::iterations,
-                          .help = "number of sweeps",
-                          .default_text = std::to_string(kUsualSweeps)}},
-          .lacks = {"barriers"},
-          .async_form = ising_form};
+          .parameters = {kSweeps},
+          .reads = {.seed = true},
+          .capabilities = {.lacks = {"barriers"}, .async_form = std::make_shared<AsyncForm>(ising_form())},
+          .meaning = {.accuracy = Accuracy::random},
+          .needs = always(kNeedsOfNeighborhoods),
+          .run = [](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                    const RunOptions& run_options) {
+            return run_ising(graph, team, {options, {.mode = Mode::adaptive, .staleness = 0}}, run_options).run;
+          }};
 }
 
 } // namespace pregel

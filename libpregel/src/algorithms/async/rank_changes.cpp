@@ -26,6 +26,7 @@
 #include "algorithms/edge_weights.hpp"
 #include "core/exact_sum.hpp"
 #include "core/run/option_name.hpp"
+#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/algorithms/detail/shares.hpp"
 #include "pregel/async/async_program.hpp"
 
@@ -139,18 +140,19 @@ constexpr double kFall = 0.2; // against 0.25: 0.88 of the messages on a grid, a
 FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
                          const RunOptions& run_options, std::optional<GlobalId> home) {
   const AlgorithmOptions& asked = options.algorithm;
-  const double tolerance = rank_tolerance(asked.tolerance, graph.vertex_count);
+  const double damping = asked[option::kDamping],
+               tolerance = rank_tolerance(asked[option::kTolerance], graph.vertex_count);
   // Changes shrink by the damping at each step. Beyond these limits they take for ever, or round to themselves.
-  if (asked.damping > 0.9999 || tolerance < RankChanges::kLeastTolerance) {
+  if (damping > 0.9999 || tolerance < RankChanges::kLeastTolerance) {
     refuse_on_all_ranks("without barriers " + core::option_name("damping") + " can be at most 0.9999, and " +
                         core::option_name("tolerance") + " must be at least 1e-18");
   }
   require_non_negative_weights(graph, asked.names, "PageRank needs");
   const std::vector<double> leaving =
       graph.weighted ? leaving_weights(graph, asked.names, false) : std::vector<double>();
-  AsyncEngine<RankChanges> engine(
-      graph, {&graph, leaving, home, asked.damping, tolerance, options.fixed_threshold ? 0 : kFall}, team, run_options,
-      options.async);
+  AsyncEngine<RankChanges> engine(graph,
+                                  {&graph, leaving, home, damping, tolerance, options.fixed_threshold ? 0 : kFall},
+                                  team, run_options, options.async);
   FormRun done = run_form(graph, engine, "rank", &RankChanges::Value::rank);
   auto& ranks = std::get<std::vector<double>>(done.run.result.columns.front().values);
   core::ExactSum mine;
@@ -163,15 +165,13 @@ FormRun run_rank_changes(const DistributedGraph& graph, core::ThreadTeam& team, 
 } // namespace
 
 AsyncForm pagerank_form() {
-  return {.name = "pagerank",
-          .options = {"damping", "tolerance", "fixed-threshold"},
+  return {.options = {"damping", "tolerance", "fixed-threshold"},
           .run = [](const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
                     const RunOptions& run) { return run_rank_changes(graph, team, options, run, std::nullopt); }};
 }
 
 AsyncForm ppr_form() {
-  return {.name = "ppr",
-          .options = {"damping", "tolerance", "fixed-threshold"},
+  return {.options = {"damping", "tolerance", "fixed-threshold"},
           .run = [](const DistributedGraph& graph, core::ThreadTeam& team, const FormOptions& options,
                     const RunOptions& run) {
             return run_rank_changes(graph, team, options, run, options.algorithm.source.value_or(kNoVertex));

@@ -178,26 +178,21 @@ Algorithm biconnected_row(std::string_view name, std::string_view summary, Resul
   };
   return {.name = name,
           .summary = summary,
-          .result = kind,
-          .by_part = {"standard"},
-          .needs =
-              [](const AlgorithmOptions&) {
-                return GraphNeeds{.path = MessagePath::both_ways, .simple = true, .undirected_repeats = true};
-              },
+          .variants = {{.by_part = true}},
+          .capabilities = {.lacks = {"trace-vertices"}},
+          .meaning = {.result = kind, .accuracy = Accuracy::exact},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways, .simple = true, .undirected_repeats = true}),
+          .memory =
+              always(MemoryUse{.per_vertex = 35, .per_edge = kind == ResultKind::edges ? 16.0 : 0.0, .per_mirror = 80}),
           .run = run,
-          .state_version = 2,
-          .lacks = {"trace-vertices"},
-          .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{35}; },
-          .bytes_a_mirror = 80};
+          .state_version = 2};
 }
 
 } // namespace
 
 Algorithm biconnected_algorithm() {
-  Algorithm row = biconnected_row(
-      "biconnected", "biconnected components and bridges; a line \"u v component bridge\" per edge", ResultKind::edges);
-  row.bytes_an_edge = [](const AlgorithmOptions&) { return 16.0; };
-  return row;
+  return biconnected_row("biconnected", "biconnected components and bridges; a line \"u v component bridge\" per edge",
+                         ResultKind::edges);
 }
 Algorithm articulation_algorithm() {
   return biconnected_row("articulation", "articulation points: vertices whose removal disconnects the graph",

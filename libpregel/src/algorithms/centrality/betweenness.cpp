@@ -164,77 +164,64 @@ struct Betweenness {
 };
 
 /// A wave reads the directions of arcs as marks, which a graph with signed weights does not have.
-bool is_single_wave(const DistributedGraph& graph, const BcOptions& options) {
-  return options.sources.size() == 1 && !options.is_sampled() && !uses_weights(graph, options) && !graph.signed_weights;
+bool is_single_wave(const DistributedGraph& graph, const AlgorithmOptions& options) {
+  return options.sources.size() == 1 && !is_sampled(options) && !uses_weights(graph, options) && !graph.signed_weights;
 }
 
 } // namespace
 
-GraphNeeds BcOptions::needs() const {
-  return {.path = MessagePath::both_ways, .directions = true, .simple = true};
-}
-
-ResultTable BcResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"centrality", std::move(centrality)});
-}
-
-BcResult bc(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptions& options,
-            const RunOptions& run_options) {
+AlgorithmRun bc_scores(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                       const RunOptions& run_options) {
   if (!is_single_wave(graph, options)) return bc_in_passes(graph, team, options, run_options);
-  BcResult wave;
-  const auto by_parts = [&](const RunOptions& how) -> RunReport& {
-    wave = bc_from_one_source(graph, team, options.sources.front(), how);
-    return wave.report;
+  const auto by_parts = [&](const RunOptions& how) {
+    return bc_from_one_source(graph, team, options.sources.front(), how);
   };
-  const auto by_vertices = [&](const RunOptions& how) -> RunReport& {
-    wave = run_for(&BcResult::centrality, graph, team, Betweenness{graph.directed, &options.sources}, how,
+  const auto by_vertices = [&](const RunOptions& how) {
+    return run_for("centrality", graph, team, Betweenness{graph.directed, &options.sources}, how,
                    &Betweenness::Value::centrality);
-    return wave.report;
   };
-  detail::run_fastest_method(graph, run_options, {by_parts, by_vertices});
-  const bool has_overflowed = std::ranges::any_of(wave.centrality, [](double score) { return !std::isfinite(score); });
+  AlgorithmRun wave = detail::run_fastest_method(graph, run_options, {by_parts, by_vertices});
+  const auto& scores = std::get<std::vector<double>>(wave.result.columns.front().values);
+  const bool has_overflowed = std::ranges::any_of(scores, [](double score) { return !std::isfinite(score); });
   if (core::all_reduce_value(*graph.comm, has_overflowed ? 1 : 0, core::Reduce::max) == 0) return wave;
-  BcResult result = bc_in_passes(graph, team, options, detail::without_checkpoints(run_options));
-  result.report.run_seconds += wave.report.run_seconds;
-  return result;
+  AlgorithmRun passes = bc_in_passes(graph, team, options, detail::without_checkpoints(run_options));
+  passes.report.run_seconds += wave.report.run_seconds;
+  return passes;
+}
+
+static AlgorithmRun run_bc(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                           const RunOptions& run_options) {
+  AlgorithmRun done = bc_scores(graph, team, options, run_options);
+  if (is_single_wave(graph, options)) return done;
+  const std::string reason = " has no effect on bc with weights or several sources";
+  if (!run_options.use_combiner) done.warnings.push_back(core::option_name("combiner off") + reason);
+  if (run_options.checkpointer != nullptr && run_options.checkpointer->logs_messages())
+    done.warnings.push_back(core::option_name("log-messages") + reason);
+  return done;
+}
+
+static MemoryUse bc_memory(const AlgorithmOptions& options, const GraphShare& share) {
+  MemoryUse use = is_sampled(options) ? MemoryUse{.per_vertex = 350, .per_mirror = 140} : MemoryUse{};
+  if (options.sources.size() != 1)
+    use.further = further_bytes_of_searches(options, share, false, is_sampled(options) ? 300 : 0);
+  use.message_words = 2;
+  return use;
 }
 
 Algorithm bc_algorithm() {
-  Algorithm row = entry_of({.name = "bc",
-                            .summary = "betweenness centrality (unnormalised), from all, selected or sampled sources",
-                            .options = {"seed"},
-                            .takes_sources = true,
-                            .reads_weights = true,
-                            .combines = true,
-                            .state_version = 5,
-                            .parameters = bc_parameters(),
-                            .lacks = {"overlap-exchange"},
-                            .bytes_a_vertex = [](const AlgorithmOptions& all) -> std::uint64_t {
-                              return bc_options(all).is_sampled() ? 350 : 0;
-                            },
-                            .message_words = 2,
-                            .bytes_a_mirror = 140},
-                           bc, bc_options);
-  row.further_bytes = [](const AlgorithmOptions& all, const GraphShare& share) {
-    return all.sources.size() == 1
-               ? 0
-               : further_bytes_of_searches(all, share, false, bc_options(all).is_sampled() ? 300 : 0);
-  };
-  row.has_faster_method = [](const AlgorithmOptions& all, bool weighted) {
-    return all.sources.size() == 1 && !weighted;
-  };
-  row.run = [run = row.run](const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
-                            const RunOptions& options) {
-    AlgorithmRun done = uses_weights(graph, bc_options(all)) ? run_weighted_bc(graph, team, all, options)
-                                                             : run(graph, team, all, options);
-    if (is_single_wave(graph, bc_options(all))) return done;
-    const std::string reason = " has no effect on bc with weights or several sources";
-    if (!options.use_combiner) done.warnings.push_back(core::option_name("combiner off") + reason);
-    if (options.checkpointer != nullptr && options.checkpointer->logs_messages())
-      done.warnings.push_back(core::option_name("log-messages") + reason);
-    return done;
-  };
-  return row;
+  return {.name = "bc",
+          .summary = "betweenness centrality (unnormalised), from all, selected or sampled sources",
+          .parameters = {option::kSamples, option::kSamplingError},
+          .reads = {.sources = SourceUse::any, .weights = true, .seed = true},
+          .capabilities = {.combines = true,
+                           .lacks = {"overlap-exchange"},
+                           .has_faster_method = [](const AlgorithmOptions& options,
+                                                   bool weighted) { return options.sources.size() == 1 && !weighted; }},
+          .meaning = {.accuracy = Accuracy::exact, .weights = WeightUse::lengths, .follows_paths = true},
+          .needs = bc_needs,
+          .memory = bc_memory,
+          .run = run_bc,
+          .state_version = 5};
 }
 
 } // namespace pregel

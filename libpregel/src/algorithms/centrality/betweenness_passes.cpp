@@ -5,6 +5,7 @@
 // (Brandes, Pich, "Centrality estimation in large networks", 2007). Half of that holds in an undirected graph.
 #include "betweenness_passes.hpp"
 
+#include <array>
 #include <cmath>
 
 #include "algorithms/edge_weights.hpp"
@@ -91,11 +92,19 @@ class BetweennessPasses final : public SourcePasses {
   std::unique_ptr<Dependencies> dependencies_;
 };
 
+void require_one_choice_of_sources(const AlgorithmOptions& options) {
+  const std::array ways{options[option::kSamples] != 0, options[option::kSamplingError] != 0, !options.sources.empty()};
+  if (std::ranges::count(ways, true) <= 1) return;
+  refuse_on_all_ranks("give only one of " + core::option_name("samples") + ", " + core::option_name("error") +
+                      " and chosen sources");
+}
+
 /// Returns the scores, and fills `report`. Collective.
-std::vector<double> run_passes(const SearchArcs& arcs, core::ThreadTeam& team, const BcOptions& options,
+std::vector<double> run_passes(const SearchArcs& arcs, core::ThreadTeam& team, const AlgorithmOptions& options,
                                const RunOptions& run_options, bool of_edges, NearTies& near_ties, RunReport& report) {
+  require_one_choice_of_sources(options);
   const DistributedGraph& graph = arcs.graph;
-  const bool weighted = uses_weights(graph, options), samples = options.is_sampled();
+  const bool weighted = uses_weights(graph, options), samples = is_sampled(options);
   try {
     if (weighted) require_non_negative_weights(graph, options.names, "betweenness needs");
   } catch (const core::InputError&) {
@@ -106,10 +115,11 @@ std::vector<double> run_passes(const SearchArcs& arcs, core::ThreadTeam& team, c
   const double needed = bc_samples_for(1, of_edges ? graph.edge_count : graph.vertex_count);
   Sources sources(graph, options.sources);
   if (samples) {
-    const double for_error = options.error > 0 ? std::min(n, std::ceil(needed / (options.error * options.error))) : 0;
-    sources.draw(graph, std::max(options.samples, static_cast<std::uint64_t>(for_error)), run_options.seed);
+    const double bound = options[option::kSamplingError];
+    const double for_error = bound > 0 ? std::min(n, std::ceil(needed / (bound * bound))) : 0;
+    sources.draw(graph, std::max(options[option::kSamples], static_cast<std::uint64_t>(for_error)), run_options.seed);
   }
-  BetweennessPasses program({arcs, sources, of_edges, samples, options.exact_ties, near_ties}, weighted);
+  BetweennessPasses program({arcs, sources, of_edges, samples, options.traits.has_exact_ties, near_ties}, weighted);
   report = run_part_program(program, graph, team, run_options);
   if (!samples) return std::move(program.scores);
   const auto k = static_cast<double>(sources.count);
@@ -127,17 +137,6 @@ std::vector<std::string> warnings_of(const DistributedGraph& graph, const NearTi
   return {
       "a route whose last edge adds nothing to its length nearly ties with a shortest path; their lengths are compared "
       "exactly"};
-}
-
-/// Collective.
-BcResult vertex_scores(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptions& options,
-                       const RunOptions& run_options, NearTies& near_ties) {
-  BcResult result;
-  const std::vector<double> scores =
-      run_passes(SearchArcs(graph, graph.directed), team, options, run_options, false, near_ties, result.report);
-  result.ids = ids_ascending(graph);
-  result.centrality = rows(graph, std::span(scores));
-  return result;
 }
 
 /// Adds the score of each arc that leads to a smaller id to that of the arc back. Collective.
@@ -165,14 +164,11 @@ void add_both_directions(const SearchArcs& arcs, std::vector<double>& scores) {
       [&](std::span<const Back> arrived) { for_each_local(graph, arrived, smaller, add); });
 }
 
-/// Releases up to 0.2.0 counted hops whatever the weights, so a job whose weights bc cannot use must still work.
-AlgorithmRun bc_by_hops(const DistributedGraph& graph, core::ThreadTeam& team, BcOptions options,
+/// For a job whose weights bc cannot use, and which may not be meant for it.
+AlgorithmRun bc_by_hops(const DistributedGraph& graph, core::ThreadTeam& team, AlgorithmOptions options,
                         const RunOptions& run_options, const std::string& reason) {
-  options.weighted = false;
-  BcResult result = bc(graph, team, options, detail::without_checkpoints(run_options));
-  AlgorithmRun done;
-  done.report = result.report;
-  done.result = std::move(result).table();
+  options.traits.ignores_weights = true;
+  AlgorithmRun done = bc_scores(graph, team, options, detail::without_checkpoints(run_options));
   done.warnings.push_back(reason + "; bc ignores all weights and counts hops");
   done.report.aggregates.emplace_back("ignores_weights", 1);
   return done;
@@ -183,7 +179,7 @@ AlgorithmRun run_edge_bc(const DistributedGraph& graph, core::ThreadTeam& team, 
   const SearchArcs arcs(graph, graph.directed);
   AlgorithmRun run;
   NearTies near_ties;
-  std::vector<double> scores = run_passes(arcs, team, bc_options(options), run_options, true, near_ties, run.report);
+  std::vector<double> scores = run_passes(arcs, team, options, run_options, true, near_ties, run.report);
   run.warnings = warnings_of(graph, near_ties);
   if (!graph.directed) add_both_directions(arcs, scores);
   std::vector<GlobalId> from, to;
@@ -210,61 +206,35 @@ double bc_samples_for(double error, std::uint64_t scores) {
   return std::log(2 * static_cast<double>(scores + 1) / kRisk) / (2 * error * error);
 }
 
-BcResult bc_in_passes(const DistributedGraph& graph, core::ThreadTeam& team, const BcOptions& options,
-                      const RunOptions& run_options) {
-  if (options.is_sampled() && !options.sources.empty())
-    refuse_on_all_ranks("a sample is drawn from all vertices, so it does not go with chosen sources");
-  NearTies near_ties;
-  return vertex_scores(graph, team, options, run_options, near_ties);
-}
-
-AlgorithmRun run_weighted_bc(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& all,
-                             const RunOptions& run_options) {
-  const bool may_count_hops = all.traits.optional_weights != detail::OptionalWeights::no;
-  NearTies near_ties{.are_refused = may_count_hops}; // as in release 0.4.0
-  BcResult result;
+AlgorithmRun bc_in_passes(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                          const RunOptions& run_options) {
+  const bool weighted = uses_weights(graph, options);
+  const bool may_count_hops = weighted && options.traits.optional_weights != detail::OptionalWeights::no;
+  NearTies near_ties{.are_refused = may_count_hops};
+  AlgorithmRun run;
   try {
-    result = vertex_scores(graph, team, bc_options(all), run_options, near_ties);
+    const std::vector<double> scores =
+        run_passes(SearchArcs(graph, graph.directed), team, options, run_options, false, near_ties, run.report);
+    run.result = table_of(ids_ascending(graph), NamedColumn{"centrality", rows(graph, std::span(scores))});
   } catch (const core::InputError& refusal) { // on all ranks
     const int is_of_weights = near_ties.has_refused_a_weight ? 1 : 0;
     if (!may_count_hops || core::all_reduce_value(*graph.comm, is_of_weights, core::Reduce::max) == 0) throw;
-    return bc_by_hops(graph, team, bc_options(all), run_options, refusal.what());
+    return bc_by_hops(graph, team, options, run_options, refusal.what());
   }
-  AlgorithmRun run;
-  run.report = result.report;
-  run.result = std::move(result).table();
-  run.warnings = warnings_of(graph, near_ties);
-  if (all.traits.optional_weights == detail::OptionalWeights::with_notice)
-    run.warnings.emplace_back("bc used the edge weights as lengths (release 0.2.0 ignored them and counted hops)");
+  if (weighted) run.warnings = warnings_of(graph, near_ties);
+  if (weighted && options.traits.optional_weights == detail::OptionalWeights::with_notice)
+    run.warnings.emplace_back("bc used the edge weights as lengths");
   return run;
 }
 
-BcOptions bc_options(const AlgorithmOptions& all) {
-  const BcOptions options{all.sources,
-                          true,
-                          static_cast<std::uint64_t>(all.number("samples", 0)),
-                          all.number("error", 0),
-                          all.names,
-                          all.traits.has_exact_ties};
-  if ((options.samples != 0 ? 1 : 0) + (options.error != 0 ? 1 : 0) + (options.sources.empty() ? 0 : 1) > 1) {
-    refuse_on_all_ranks("give only one of " + core::option_name("samples") + ", " + core::option_name("error") +
-                        " and chosen sources");
-  }
-  return options;
-}
-
-std::vector<Parameter> bc_parameters() {
-  return {{"samples", {}, "estimate from N random sources", 1, 1e15, {}, {}, Parameter::Type::whole},
-          {"error",
-           {},
-           "sample enough sources that the error is below this fraction of the number of vertex pairs",
-           1e-4,
-           1}};
+GraphNeeds bc_needs(const AlgorithmOptions& options) {
+  require_one_choice_of_sources(options);
+  return {.path = MessagePath::both_ways, .directions = true, .simple = true};
 }
 
 double further_bytes_of_searches(const AlgorithmOptions& all, const GraphShare& share, bool of_edges, double counted) {
   const auto vertices = static_cast<std::uint64_t>(share.vertices * share.ranks);
-  const auto samples = static_cast<std::uint64_t>(all.number("samples", 0));
+  const std::uint64_t samples = all[option::kSamples];
   const std::uint64_t sources = samples != 0 ? samples : all.sources.empty() ? vertices : all.sources.size();
   const double lanes = bytes_of_lanes(share, sources, limits_by_hops(vertices, sizeof(double), of_edges));
   return std::max(0.0, lanes - counted * share.vertices);
@@ -273,21 +243,24 @@ double further_bytes_of_searches(const AlgorithmOptions& all, const GraphShare& 
 Algorithm edge_bc_algorithm() {
   return {.name = "edge-bc",
           .summary = "betweenness of edges; a line \"u v centrality\" for each",
-          .options = {"seed"},
-          .takes_sources = true,
-          .reads_weights = true,
-          .result = ResultKind::edges,
-          .by_part = {"standard"},
-          .bytes_an_edge = [](const AlgorithmOptions&) { return 80.0; },
-          .needs = [](const AlgorithmOptions& all) { return bc_options(all).needs(); },
+          .variants = {{.by_part = true}},
+          .parameters = {option::kSamples, option::kSamplingError},
+          .reads = {.sources = SourceUse::any, .weights = true, .seed = true},
+          .capabilities = {.lacks = {"relay-exchange", "trace-vertices"}},
+          .meaning = {.result = ResultKind::edges,
+                      .accuracy = Accuracy::exact,
+                      .weights = WeightUse::lengths,
+                      .follows_paths = true},
+          .needs = bc_needs,
+          .memory =
+              [](const AlgorithmOptions& options, const GraphShare& share) {
+                return MemoryUse{.per_vertex = 300,
+                                 .per_edge = 80,
+                                 .per_mirror = 140,
+                                 .further = further_bytes_of_searches(options, share, true, 300)};
+              },
           .run = run_edge_bc,
-          .state_version = 2,
-          .parameters = bc_parameters(),
-          .lacks = {"relay-exchange", "trace-vertices"},
-          .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{300}; },
-          .bytes_a_mirror = 140,
-          .further_bytes = [](const AlgorithmOptions& all,
-                              const GraphShare& share) { return further_bytes_of_searches(all, share, true, 300); }};
+          .state_version = 2};
 }
 
 } // namespace pregel

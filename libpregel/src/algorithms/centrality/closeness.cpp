@@ -140,33 +140,28 @@ AlgorithmRun run_closeness(const DistributedGraph& graph, core::ThreadTeam& team
                                             NamedColumn{"reached_by", std::move(found.counts)})};
 }
 
+MemoryUse closeness_memory(const AlgorithmOptions& options, const GraphShare& share) {
+  if (options.variant != "standard") return {.per_vertex = 210, .per_mirror = 170};
+  const auto vertices = static_cast<std::uint64_t>(share.vertices * share.ranks);
+  const double waves =
+      bytes_of_lanes(share, options.sources.empty() ? vertices : options.sources.size(), kLimitsOfWaves);
+  const double counted = share.slots * kLimitsOfWaves.group_bytes; // one wave is in the bytes per vertex and mirror
+  return {.per_vertex = 130, .per_mirror = 170, .further = std::max(0.0, waves - counted)};
+}
+
 Algorithm closeness_row(std::string_view name, std::string_view summary) {
   return {.name = name,
           .summary = summary,
-          .variants = {"standard", "hyperball"},
-          .options = {"seed"},
-          .takes_sources = true,
-          .reads_weights = true,
-          .unweighted_variants = {"hyperball"},
-          .by_part = {"standard"},
-          .needs = [](const AlgorithmOptions&) { return GraphNeeds{}; },
-          .run = [name](const auto& graph, auto& team, const auto& options,
-                        const auto& run) { return run_closeness(graph, team, options, run, name == "harmonic"); },
+          .variants = {{.by_part = true, .lacks = {"seed", "relay-exchange", "trace-vertices"}},
+                       {.name = "hyperball", .help = "estimates it, for large graphs", .lacks = {"weighted"}}},
           .parameters = {kHyperballError},
-          .variant_help = "hyperball estimates it, for large graphs",
-          .lacks = {"standard:seed", "standard:relay-exchange", "standard:trace-vertices"},
-          .bytes_a_vertex = [](const AlgorithmOptions& all) -> std::uint64_t {
-            return all.variant == "standard" ? 130 : 210;
-          },
-          .bytes_a_mirror = 170,
-          .further_bytes =
-              [](const AlgorithmOptions& all, const GraphShare& share) {
-                if (all.variant != "standard") return 0.0;
-                const auto vertices = static_cast<std::uint64_t>(share.vertices * share.ranks);
-                const double waves =
-                    bytes_of_lanes(share, all.sources.empty() ? vertices : all.sources.size(), kLimitsOfWaves);
-                return std::max(0.0, waves - share.slots * kLimitsOfWaves.group_bytes); // one is counted above
-              }};
+          .reads = {.sources = SourceUse::any, .weights = true, .seed = true},
+          .meaning = {.accuracy = Accuracy::exact, .weights = WeightUse::lengths, .follows_paths = true},
+          .needs = always(GraphNeeds{}),
+          .memory = closeness_memory,
+          .run = [name](const auto& graph, auto& team, const auto& options, const auto& run) {
+            return run_closeness(graph, team, options, run, name == "harmonic");
+          }};
 }
 
 } // namespace

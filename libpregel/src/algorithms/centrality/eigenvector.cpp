@@ -25,7 +25,11 @@ class Eigenvector final : public PartProgram {
   };
 
   Eigenvector(const DistributedGraph& graph, const AlgorithmOptions& options)
-      : values(graph.local_count), graph_(graph), options_(options), vector_(graph.slot_count()) {}
+      : values(graph.local_count),
+        graph_(graph),
+        iterations_(options.given(option::kIterations)),
+        tolerance_(options[option::kTolerance]),
+        vector_(graph.slot_count()) {}
 
   core::HugeVector<Value> values;
   bool vanishes = false; ///< the eigenvalue cannot be told from 0
@@ -43,8 +47,8 @@ class Eigenvector final : public PartProgram {
     if (part.superstep() == 0) {
       restore(part, {});
       begin(part);
-      if (graph_.edge_count == 0 || options_.iterations == 0U) part.halt();
-    } else if (graph_.directed || options_.iterations) {
+      if (graph_.edge_count == 0 || iterations_ == 0U) part.halt();
+    } else if (graph_.directed || iterations_) {
       power_step(part);
     } else if (basis_size_ == 0) {
       extend_matrix(part);
@@ -80,8 +84,7 @@ class Eigenvector final : public PartProgram {
     for_vertices(part, [&](std::size_t v) {
       vector_[v] = values[v].score = values[v].current = (values[v].previous + values[v].current / 4) * factor;
     });
-    if (options_.iterations ? part.superstep() >= options_.iterations : std::sqrt(squares) < options_.tolerance)
-      part.halt();
+    if (iterations_ ? part.superstep() >= iterations_ : std::sqrt(squares) < tolerance_) part.halt();
   }
 
   void extend_matrix(GraphPart& part) {
@@ -96,7 +99,7 @@ class Eigenvector final : public PartProgram {
     const std::uint64_t size = part.superstep();
     if (size % std::bit_ceil(size / 32 + 1) == 0 || beta <= 1e-6 * kept_at(0)) { // a check costs `size` steps
       Eigenpair pair = largest_eigenpair(numbers_);
-      if (beta * std::abs(pair.vector.back()) <= std::max(options_.tolerance, 1e-14) * pair.value) {
+      if (beta * std::abs(pair.vector.back()) <= std::max(tolerance_, 1e-14) * pair.value) {
         part.report("eigenvalue", pair.value / scale_);
         basis_size_ = size;
         factors_ = std::move(pair.vector);
@@ -166,7 +169,8 @@ class Eigenvector final : public PartProgram {
   }
 
   const DistributedGraph& graph_;
-  const AlgorithmOptions& options_;
+  std::optional<std::uint64_t> iterations_;
+  double tolerance_;
   core::HugeVector<double> vector_; // Value::current, by slot
   double scale_ = 1;
   std::vector<double> numbers_;  // the tridiagonal matrix, or the first length of power iteration
@@ -178,8 +182,9 @@ AlgorithmRun run_eigenvector(const DistributedGraph& graph, core::ThreadTeam& te
                              const RunOptions& asked) {
   require_non_negative_weights(graph, options.names, "eigenvector centrality needs");
   Eigenvector program(graph, options);
-  AlgorithmRun run{
-      run_part_program(program, graph, team, options.iterations ? asked : with_end(asked, kMostUpdates + 1)), {}};
+  AlgorithmRun run{run_part_program(program, graph, team,
+                                    options.given(option::kIterations) ? asked : with_end(asked, kMostUpdates + 1)),
+                   {}};
   const auto score = [](const Eigenvector::Value& value) {
     return std::abs(value.score);
   }; // noise around 0 has any sign
@@ -195,18 +200,17 @@ AlgorithmRun run_eigenvector(const DistributedGraph& graph, core::ThreadTeam& te
 } // namespace
 
 Algorithm eigenvector_algorithm() {
-  return {
-      .name = "eigenvector",
-      .summary = "eigenvector centrality",
-      .reads_weights = true,
-      .supersteps_an_iteration = 1,
-      .by_part = {"standard"},
-      .needs = [](const AlgorithmOptions&) { return GraphNeeds{.push = false}; },
-      .run = run_eigenvector,
-      .parameters = {with_member_default({"tolerance", &AlgorithmOptions::tolerance, "stop at this relative residual"}),
-                     iterations_parameter("number of iterations, instead of --tolerance")},
-      .lacks = {"trace-vertices"},
-      .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{8}; }};
+  return {.name = "eigenvector",
+          .summary = "eigenvector centrality",
+          .variants = {{.by_part = true}},
+          .parameters = {option::kTolerance.with_help("stop at this relative residual"), option::kIterations},
+          .reads = {.weights = true},
+          .capabilities = {.lacks = {"trace-vertices"}},
+          .meaning = {.accuracy = Accuracy::iterated, .follows_paths = true},
+          .time = {.supersteps_an_iteration = 1},
+          .needs = always(GraphNeeds{.push = false}),
+          .memory = always(MemoryUse{.per_vertex = 8}),
+          .run = run_eigenvector};
 }
 
 } // namespace pregel

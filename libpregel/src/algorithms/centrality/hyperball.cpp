@@ -97,8 +97,7 @@ DistanceSums estimate_distance_sums(const DistributedGraph& graph, core::ThreadT
   std::ranges::sort(sources);
   Engine<HyperBall> engine(graph, HyperBall{&sources, reciprocals, static_cast<std::uint64_t>(runs)}, team,
                            run_options);
-  DistanceSums found{engine.run(), {}, {}};
-  found.report.reduce(*graph.comm);
+  DistanceSums found{run_engine(graph, engine), {}, {}};
   found.report.aggregates.emplace_back("standard_error", kErrorOfOneRun / std::sqrt(runs));
   const auto values = std::as_const(engine).values();
   found.sums = rows(graph, values, [&](const HyperBall::Value& value) { return value.sum / runs; });

@@ -15,6 +15,10 @@
 namespace pregel {
 namespace {
 
+constexpr KernelOption<double> kKatzAlpha{
+    .name = "alpha",
+    .help = "attenuation factor per edge of a walk (default: 0.1, or less if needed to guarantee convergence)"};
+
 struct Katz {
   using Value = double;
   using Message = double; // the walks of this superstep's length
@@ -69,11 +73,10 @@ double safe_alpha(const DistributedGraph& graph) {
 AlgorithmRun run_katz(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
                       const RunOptions& asked) {
   require_non_negative_weights(graph, options.names, "Katz centrality needs");
-  const double alpha = options.number("alpha", safe_alpha(graph));
-  Engine<Katz> engine(graph, Katz{alpha, options.tolerance, options.iterations}, team,
-                      options.iterations ? asked : with_end(asked, kMostUpdates + 1));
-  AlgorithmRun run = run_for_values(graph, engine);
-  run.result.columns[0].name = "centrality";
+  const double alpha = options.given(kKatzAlpha).value_or(safe_alpha(graph));
+  const std::optional<std::uint64_t> iterations = options.given(option::kIterations);
+  AlgorithmRun run = run_for("centrality", graph, team, Katz{alpha, options[option::kTolerance], iterations},
+                             iterations ? asked : with_end(asked, kMostUpdates + 1));
   scale_to_length_one(graph, std::get<std::vector<double>>(run.result.columns[0].values));
   run.report.aggregates.emplace_back("alpha", alpha);
   return run;
@@ -84,18 +87,16 @@ AlgorithmRun run_katz(const DistributedGraph& graph, core::ThreadTeam& team, con
 Algorithm katz_algorithm() {
   return {.name = "katz",
           .summary = "Katz centrality",
-          .reads_weights = true,
-          .supersteps_an_iteration = 1,
-          .combines = true,
-          .needs = [](const AlgorithmOptions&) { return GraphNeeds{.push = false, .dense = true}; },
-          .run = run_katz,
-          .parameters = {
-              {"alpha",
-               {},
-               "attenuation factor per edge of a walk (default: 0.1, or less if needed to guarantee convergence)"},
-              with_member_default({"tolerance", &AlgorithmOptions::tolerance,
-                                   "stop when every vertex grows by less than this fraction of its value"}),
-              iterations_parameter("number of iterations, instead of --tolerance")}};
+          .parameters = {kKatzAlpha,
+                         option::kTolerance.with_help(
+                             "stop when every vertex grows by less than this fraction of its value"),
+                         option::kIterations},
+          .reads = {.weights = true},
+          .capabilities = {.combines = true},
+          .meaning = {.accuracy = Accuracy::iterated, .follows_paths = true, .counts_repeats = true},
+          .time = {.supersteps_an_iteration = 1},
+          .needs = always(GraphNeeds{.push = false, .dense = true}),
+          .run = run_katz};
 }
 
 } // namespace pregel

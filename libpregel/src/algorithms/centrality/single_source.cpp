@@ -335,14 +335,11 @@ class SingleSource final : public PartProgram {
 
 } // namespace
 
-BcResult bc_from_one_source(const DistributedGraph& graph, core::ThreadTeam& team, GlobalId source,
-                            const RunOptions& options) {
+AlgorithmRun bc_from_one_source(const DistributedGraph& graph, core::ThreadTeam& team, GlobalId source,
+                                const RunOptions& options) {
   SingleSource program(graph, source, team.size(), core::all_reduce_value(*graph.comm, team.size(), core::Reduce::max));
-  BcResult result;
-  result.report = run_part_program(program, graph, team, options);
-  result.ids = ids_ascending(graph);
-  result.centrality = rows(graph, program.scores());
-  return result;
+  RunReport report = run_part_program(program, graph, team, options);
+  return {std::move(report), table_of(ids_ascending(graph), NamedColumn{"centrality", rows(graph, program.scores())})};
 }
 
 } // namespace pregel

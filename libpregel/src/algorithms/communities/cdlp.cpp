@@ -204,70 +204,50 @@ std::uint64_t count_unsettled(const DistributedGraph& graph, core::ThreadTeam& t
   return core::all_reduce_value(*graph.comm, count.load(), core::Reduce::sum);
 }
 
-CdlpOptions cdlp_options(const AlgorithmOptions& all) {
-  return {all.iterations.value_or(CdlpOptions{}.iterations), all.names};
-}
+constexpr KernelOption<std::uint64_t> kLabelRounds{
+    .name = "iterations", .default_value = 10, .help = "number of iterations"};
 
 } // namespace
 
-GraphNeeds CdlpOptions::needs() const {
-  // Directions are not read: they keep u v and v u apart when repeated edges are dropped.
-  return {.path = MessagePath::both_ways, .weights = true, .directions = true, .push = false};
-}
-
-ResultTable CdlpResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"community", std::move(community)});
-}
-
-static CdlpResult propagate_labels(bool reports_unsettled, const DistributedGraph& graph, core::ThreadTeam& team,
-                                   const CdlpOptions& options, const RunOptions& run_options) {
+static AlgorithmRun propagate_labels(const DistributedGraph& graph, core::ThreadTeam& team,
+                                     const AlgorithmOptions& options, const RunOptions& run_options) {
   const bool weighs = graph.directed ? graph.signed_weights : graph.weighted; // else they are marks of directions
   if (weighs) require_non_negative_weights(graph, options.names, "communities need");
-  const auto take = [&](CdlpResult& result, std::span<const GlobalId> own) {
-    result.community = rows_on_threads(graph, team, [&](LocalId v) { return own[index(v)]; });
+  const auto take = [&](AlgorithmRun& done, std::span<const GlobalId> own) {
+    done.result.columns.push_back(
+        {"community", rows_on_threads(graph, team, [&](LocalId v) { return own[index(v)]; })});
     const std::vector<GlobalId> with_mirrors =
         graph.comm->size() > 1 ? values_by_slot(graph, own.first(graph.local_count)) : std::vector<GlobalId>();
     const std::span<const GlobalId> labels = graph.comm->size() > 1 ? with_mirrors : own;
-    if (const std::uint64_t unsettled = reports_unsettled ? count_unsettled(graph, team, labels, weighs) : 0;
-        unsettled != 0)
-      result.report.aggregates.emplace_back("unsettled", static_cast<double>(unsettled));
+    if (const std::uint64_t unsettled = count_unsettled(graph, team, labels, weighs); unsettled != 0)
+      done.report.aggregates.emplace_back("unsettled", static_cast<double>(unsettled));
     if (const std::optional<double> quality = modularity(graph, team, labels))
-      result.report.aggregates.emplace_back("modularity", *quality);
+      done.report.aggregates.emplace_back("modularity", *quality);
   };
   const auto run = [&]<class Program>(Program program) {
     Engine<Program> engine(graph, program, team, run_options);
-    CdlpResult result;
-    result.report = engine.run();
-    result.report.reduce(*graph.comm);
-    result.ids = ids_on_threads(graph, team);
-    take(result, std::as_const(engine).values());
-    return result;
+    AlgorithmRun done{run_engine(graph, engine), table_of(ids_on_threads(graph, team))};
+    take(done, std::as_const(engine).values());
+    return done;
   };
-  return weighs ? run(WeightedLabelPropagation{options.iterations}) : run(LabelPropagation{options.iterations});
-}
-
-CdlpResult cdlp(const DistributedGraph& graph, core::ThreadTeam& team, const CdlpOptions& options,
-                const RunOptions& run_options) {
-  return propagate_labels(false, graph, team, options, run_options);
+  return weighs ? run(WeightedLabelPropagation{options[kLabelRounds]}) : run(LabelPropagation{options[kLabelRounds]});
 }
 
 Algorithm cdlp_algorithm() {
-  return entry_of({.name = "cdlp",
-                   .summary = "community detection by label propagation",
-                   .reads_weights = true,
-                   .result = ResultKind::groups,
-                   .supersteps_an_iteration = 1,
-                   .usual_iterations = CdlpOptions{}.iterations,
-                   .parameters = {iterations_parameter("number of iterations", CdlpOptions{}.iterations)},
-                   .lacks = {"combiner off"},
-                   .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{24}; },
-                   .bytes_a_mirror = 32,
-                   .further_bytes =
-                       [](const AlgorithmOptions&, const GraphShare& share) {
-                         return 64 * share.vertices; // the sums of modularity
-                       },
-                   .reads_edges_in_order = true},
-                  std::bind_front(propagate_labels, true), cdlp_options);
+  return {.name = "cdlp",
+          .summary = "community detection by label propagation",
+          .parameters = {kLabelRounds},
+          .reads = {.weights = true},
+          .capabilities = {.reads_edges_in_order = true, .lacks = {"combiner off"}},
+          .meaning = {.result = ResultKind::groups, .accuracy = Accuracy::heuristic, .ignores_directions = true},
+          .time = {.supersteps_an_iteration = 1, .usual_iterations = kLabelRounds.default_value},
+          .needs = always(kNeedsOfCommunities),
+          .memory =
+              [](const AlgorithmOptions&, const GraphShare& share) {
+                const double sums = 64 * share.vertices; // of modularity
+                return MemoryUse{.per_vertex = 24, .per_mirror = 32, .further = sums};
+              },
+          .run = propagate_labels};
 }
 
 } // namespace pregel

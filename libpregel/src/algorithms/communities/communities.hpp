@@ -6,9 +6,13 @@
 
 #include "core/threads/thread_team.hpp"
 #include "pregel/graph/distributed_graph.hpp"
+#include "pregel/graph/graph_builder.hpp"
 #include "pregel/input/types.hpp"
 
 namespace pregel {
+
+/// Of cdlp, louvain and leiden. Directions are not read: they keep u v and v u apart when repeated edges are dropped.
+inline constexpr GraphNeeds kNeedsOfCommunities{.path = MessagePath::both_ways, .directions = true, .push = false};
 
 /// The label of a neighbour, and what the edge to it weighs.
 struct WeightedLabel {

@@ -62,7 +62,7 @@ struct Level {
 
 // All of these are collective. Their groupings have a group for each slot of the level, unless said otherwise.
 
-/// A node a vertex. `graph` has ModularityOptions::needs(), and no negative weight.
+/// A node a vertex. `graph` has kNeedsOfCommunities, and no negative weight.
 [[nodiscard]] Level first_level(const DistributedGraph& graph, ItemExchange& exchange, core::ThreadTeam& team);
 /// The groups that labels stand for; any numbers serve as labels, and the grouping has a group for each.
 [[nodiscard]] Grouping groups_of_labels(ItemExchange& exchange, core::ThreadTeam& team,

@@ -13,17 +13,23 @@
 
 #include "algorithms/edge_weights.hpp"
 #include "algorithms/kernel_support.hpp"
+#include "communities.hpp"
 #include "level.hpp"
-#include "pregel/algorithms/communities.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {
 namespace {
 
+constexpr KernelOption<std::uint64_t> kLevelPasses{
+    .name = "iterations", .default_value = 2, .help = "number of full passes"};
+/// Only ModularityOptions sets it.
+constexpr KernelOption<std::uint64_t> kSmallLevel{
+    .name = "small-level", .default_value = 1U << 18U, .help = "a level with fewer arcs is gathered on one rank"};
+
 class LevelProgram final : public PartProgram {
  public:
   LevelProgram(const DistributedGraph& graph, core::ThreadTeam& team, std::uint64_t seed,
-               const ModularityOptions& options, bool refines)
+               const AlgorithmOptions& options, bool refines)
       : graph_(graph), team_(team), seed_(seed), asked_(options), refines_(refines) {
     nodes_.of = array_on_threads(team, graph.local_count, [](std::size_t v) { return static_cast<std::uint32_t>(v); });
     places_ = array_on_threads(team, graph.local_count, [&](std::size_t v) {
@@ -44,15 +50,15 @@ class LevelProgram final : public PartProgram {
 
   void declare(PartState& state) override { state.keep(passes_); }
   void step(GraphPart& part) override {
-    if (passes_ < asked_.iterations) part.together([&] { run_level(part); });
-    part.continue_if(passes_ < asked_.iterations);
+    if (passes_ < asked_[kLevelPasses]) part.together([&] { run_level(part); });
+    part.continue_if(passes_ < asked_[kLevelPasses]);
   }
 
   void run_level(GraphPart& part) {
     if (!first_) begin_pass(singletons({part.items(), team_, graph_.local_count}, graph_.local_count));
     gather_if_small();
     const std::uint64_t nodes = level().node_count;
-    const MoveOptions options{asked_.resolution, core::CounterRandom(seed_, part.superstep()).next()};
+    const MoveOptions options{asked_[option::kResolution], core::CounterRandom(seed_, part.superstep()).next()};
     part.count(level().size(), move_nodes(level(), communities_, options));
     const Grouping above = refines_ ? nodes_of_groups(level(), refine(level(), communities_, options))
                                     : nodes_of_groups(level(), communities_);
@@ -64,8 +70,9 @@ class LevelProgram final : public PartProgram {
     const std::uint64_t named = sum_on_threads(
         team_, level().size(), [&](std::size_t node) { return communities_.of[node] == node ? 1U : 0U; });
     part.report("communities", static_cast<double>(sum(named)));
-    if (level().total != 0) part.report("modularity", modularity_of(level(), communities_, asked_.resolution));
-    if (ends_pass && ++passes_ < asked_.iterations) begin_pass(nodes_);
+    if (level().total != 0)
+      part.report("modularity", modularity_of(level(), communities_, asked_[option::kResolution]));
+    if (ends_pass && ++passes_ < asked_[kLevelPasses]) begin_pass(nodes_);
     find_places();
   }
 
@@ -88,7 +95,7 @@ class LevelProgram final : public PartProgram {
   }
   /// Nodes without arcs never move again, and stay with their ranks if they are many.
   void gather_if_small() {
-    const std::uint64_t small = std::min(asked_.small_level, std::uint64_t{1} << 31U);
+    const std::uint64_t small = std::min(asked_[kSmallLevel], std::uint64_t{1} << 31U);
     const Gathered wanted = level().node_count < small ? Gathered::all : Gathered::with_arcs;
     if (level().arc_count >= small || level().gathered == wanted) return;
     go_up(gathered_nodes(level(), wanted));
@@ -122,7 +129,7 @@ class LevelProgram final : public PartProgram {
   const DistributedGraph& graph_;
   core::ThreadTeam& team_;
   std::uint64_t seed_;
-  ModularityOptions asked_;
+  const AlgorithmOptions& asked_;
   bool refines_;
   std::unique_ptr<Level> first_, contracted_;
   Grouping nodes_;          // by local vertex: its node on the level at hand
@@ -131,65 +138,36 @@ class LevelProgram final : public PartProgram {
   std::uint64_t passes_ = 0;
 };
 
-CommunitiesResult run_levels(const DistributedGraph& graph, core::ThreadTeam& team, const ModularityOptions& options,
-                             const RunOptions& run_options, bool refines) {
+AlgorithmRun run_levels(bool refines, const DistributedGraph& graph, core::ThreadTeam& team,
+                        const AlgorithmOptions& options, const RunOptions& run_options) {
   require_non_negative_weights(graph, options.names, "communities need");
   LevelProgram program(graph, team, run_options.seed, options, refines);
-  CommunitiesResult result;
-  result.report = run_part_program(program, graph, team, run_options);
-  result.ids = ids_on_threads(graph, team);
-  result.community = program.labels();
-  return result;
+  RunReport report = run_part_program(program, graph, team, run_options);
+  return {std::move(report), table_of(ids_on_threads(graph, team), NamedColumn{"community", program.labels()})};
 }
 
-Algorithm modularity_algorithm(std::string_view name, std::string_view summary, decltype(&louvain) function) {
-  const auto chosen = [](const AlgorithmOptions& all) {
-    return ModularityOptions{all.resolution, all.iterations.value_or(ModularityOptions{}.iterations), all.names};
-  };
-  return entry_of(
-      {.name = name,
-       .summary = summary,
-       .options = {"seed"},
-       .reads_weights = true,
-       .result = ResultKind::groups,
-       .by_part = {"standard"},
-       .state_version = 2,
-       .parameters = {with_member_default({"resolution", &AlgorithmOptions::resolution,
-                                           "modularity resolution, above 1 for more and smaller communities", 0, 1e9}),
-                      iterations_parameter("number of full passes", ModularityOptions{}.iterations)},
-       .lacks = {"trace-vertices", "relay-exchange"},
-       .reads_edges_in_order = true},
-      function, chosen);
+Algorithm modularity_algorithm(std::string_view name, std::string_view summary, bool refines) {
+  return {.name = name,
+          .summary = summary,
+          .variants = {{.by_part = true}},
+          .parameters = {option::kResolution, kLevelPasses},
+          .reads = {.weights = true, .seed = true},
+          .capabilities = {.reads_edges_in_order = true, .lacks = {"trace-vertices", "relay-exchange"}},
+          .meaning = {.result = ResultKind::groups, .accuracy = Accuracy::heuristic, .ignores_directions = true},
+          .needs = always(kNeedsOfCommunities),
+          .memory = always(MemoryUse{.per_edge = refines ? 70.0 : 55.0, .per_mirror = 170}),
+          .run = std::bind_front(run_levels, refines),
+          .state_version = 2};
 }
 
 } // namespace
 
-GraphNeeds ModularityOptions::needs() const {
-  return CdlpOptions{}.needs();
-}
-
-CommunitiesResult louvain(const DistributedGraph& graph, core::ThreadTeam& team, const ModularityOptions& options,
-                          const RunOptions& run_options) {
-  return run_levels(graph, team, options, run_options, false);
-}
-
-CommunitiesResult leiden(const DistributedGraph& graph, core::ThreadTeam& team, const ModularityOptions& options,
-                         const RunOptions& run_options) {
-  return run_levels(graph, team, options, run_options, true);
-}
-
 Algorithm louvain_algorithm() {
-  Algorithm entry = modularity_algorithm("louvain", "Louvain community detection (modularity optimisation)", louvain);
-  entry.bytes_an_edge = [](const AlgorithmOptions&) { return 55.0; };
-  entry.bytes_a_mirror = 170;
-  return entry;
+  return modularity_algorithm("louvain", "Louvain community detection (modularity optimisation)", false);
 }
 
 Algorithm leiden_algorithm() {
-  Algorithm entry = modularity_algorithm("leiden", "Leiden community detection (connected communities)", leiden);
-  entry.bytes_an_edge = [](const AlgorithmOptions&) { return 70.0; };
-  entry.bytes_a_mirror = 170;
-  return entry;
+  return modularity_algorithm("leiden", "Leiden community detection (connected communities)", true);
 }
 
 } // namespace pregel

@@ -180,13 +180,12 @@ bool are_estimates_faster(const DistributedGraph& graph, const core::ThreadTeam&
   return !detail::exceeds(detail::Threshold::core_peeling, graph.arc_count, kMostArcsPerThread * threads);
 }
 
-KcoreResult kcore_by_estimates(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& options) {
+AlgorithmRun kcore_by_estimates(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& options) {
   CoreEstimates program(graph, team.size());
-  KcoreResult result;
-  result.report = run_part_program(program, graph, team, options);
-  result.ids = ids_ascending(graph);
-  result.core = rows(graph, program.estimates(), [](std::uint32_t k) { return std::uint64_t{k}; });
-  return result;
+  RunReport report = run_part_program(program, graph, team, options);
+  const auto widen = [](std::uint32_t k) { return std::uint64_t{k}; };
+  return {std::move(report),
+          table_of(ids_ascending(graph), NamedColumn{"core", rows(graph, program.estimates(), widen)})};
 }
 
 } // namespace pregel

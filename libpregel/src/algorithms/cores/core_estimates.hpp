@@ -4,7 +4,7 @@
 // several times.
 #pragma once
 
-#include "pregel/algorithms/functions.hpp"
+#include "pregel/algorithms/algorithm.hpp"
 
 namespace pregel {
 
@@ -12,7 +12,7 @@ namespace pregel {
 [[nodiscard]] bool are_estimates_faster(const DistributedGraph& graph, const core::ThreadTeam& team);
 
 /// Collective.
-[[nodiscard]] KcoreResult kcore_by_estimates(const DistributedGraph& graph, core::ThreadTeam& team,
-                                             const RunOptions& options);
+[[nodiscard]] AlgorithmRun kcore_by_estimates(const DistributedGraph& graph, core::ThreadTeam& team,
+                                              const RunOptions& options);
 
 } // namespace pregel

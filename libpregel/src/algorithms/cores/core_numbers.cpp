@@ -74,59 +74,42 @@ struct CoreNumbers {
   }
 };
 
-KcoreOptions kcore_options(const AlgorithmOptions& all) {
-  return {all.text("count-mutual") == "twice"};
+constexpr KernelOption<std::string_view> kCountMutual{
+    .name = "count-mutual",
+    .help = "how a neighbour with an edge in each direction counts; igraph and NetworkX count it twice",
+    .choices = "once|twice"};
+
+GraphNeeds kcore_needs(const AlgorithmOptions& options) {
+  // Directions are not read: they keep u v and v u apart.
+  return {.path = MessagePath::both_ways,
+          .directions = options[kCountMutual] == "twice",
+          .simple = true,
+          .compact = options.traits.may_be_compact};
 }
 
 } // namespace
 
-GraphNeeds KcoreOptions::needs() const {
-  // Directions are not read: they keep u v and v u apart.
-  return {.path = MessagePath::both_ways, .directions = counts_mutual_twice, .simple = true};
-}
-
-ResultTable KcoreResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"core", std::move(core)});
-}
-
-KcoreResult kcore(const DistributedGraph& graph, core::ThreadTeam& team, const KcoreOptions& options,
-                  const RunOptions& run_options) {
-  KcoreResult result;
-  const auto estimate = [&](const RunOptions& how) -> RunReport& {
-    result = kcore_by_estimates(graph, team, how);
-    return result.report;
+static AlgorithmRun run_kcore(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                              const RunOptions& run_options) {
+  const auto estimate = [&](const RunOptions& how) { return kcore_by_estimates(graph, team, how); };
+  const auto peel = [&](const RunOptions& how) {
+    return run_for("core", graph, team, CoreNumbers{}, how,
+                   [](const CoreNumbers::Value& value) { return std::uint64_t{value.core}; });
   };
-  const auto peel = [&](const RunOptions& how) -> RunReport& {
-    result = run_for(&KcoreResult::core, graph, team, CoreNumbers{}, how,
-                     [](const CoreNumbers::Value& value) { return std::uint64_t{value.core}; });
-    return result.report;
-  };
-  const bool can_estimate = can_search(graph) && !(options.counts_mutual_twice && graph.directed);
-  detail::run_fastest_method(graph, run_options, {estimate, peel, can_estimate, are_estimates_faster(graph, team)});
-  return result;
+  const bool can_estimate = can_search(graph) && !(options[kCountMutual] == "twice" && graph.directed);
+  return detail::run_fastest_method(graph, run_options,
+                                    {estimate, peel, can_estimate, are_estimates_faster(graph, team)});
 }
 
 Algorithm kcore_algorithm() {
-  return entry_of(
-      {.name = "kcore",
-       .summary = "k-core decomposition: the core number of each vertex",
-       .combines = true,
-       .state_version = 3,
-       .parameters = {{.name = "count-mutual",
-                       .member = {},
-                       .help =
-                           "how a neighbour with an edge in each direction counts; igraph and NetworkX count it twice",
-                       .words = {"once", "twice"},
-                       .type = Parameter::Type::text}},
-       .lacks = {"overlap-exchange"},
-       .incremental_form = &kIncrementalKcore,
-       .compact_needs =
-           [](const AlgorithmOptions& all) {
-             GraphNeeds needs = kcore_options(all).needs();
-             needs.compact = true;
-             return needs;
-           }},
-      kcore, kcore_options);
+  return {.name = "kcore",
+          .summary = "k-core decomposition: the core number of each vertex",
+          .parameters = {kCountMutual},
+          .capabilities = {.combines = true, .lacks = {"overlap-exchange"}, .incremental_form = &kIncrementalKcore},
+          .meaning = {.accuracy = Accuracy::exact},
+          .needs = kcore_needs,
+          .run = run_kcore,
+          .state_version = 3};
 }
 
 } // namespace pregel

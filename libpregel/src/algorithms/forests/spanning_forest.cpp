@@ -44,19 +44,10 @@ Buckets<ForestEdge> sorted_by_ends(const DistributedGraph& graph, core::ThreadTe
 
 } // namespace
 
-GraphNeeds MsfOptions::needs() const {
-  return {.path = MessagePath::both_ways, .weights = true, .push = false, .simple = true};
-}
-
-ResultTable MsfResult::table() && {
-  return table_of(std::move(from), NamedColumn{"to", std::move(to)}, NamedColumn{"weight", std::move(weight)});
-}
-
-MsfResult msf(const DistributedGraph& graph, core::ThreadTeam& team, const MsfOptions& options,
-              const RunOptions& run_options) {
-  Forest forest = (options.contraction ? forest_by_contraction : forest_by_rounds)(graph, team, run_options);
-  MsfResult result;
-  result.report = std::move(forest.report);
+static AlgorithmRun run_msf(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                            const RunOptions& run_options) {
+  Forest forest =
+      (options.variant == "contraction" ? forest_by_contraction : forest_by_rounds)(graph, team, run_options);
   if (graph.comm->size() > 1) {
     core::UntouchedVector<ForestEdge> mine;
     deliver(
@@ -66,32 +57,32 @@ MsfResult msf(const DistributedGraph& graph, core::ThreadTeam& team, const MsfOp
   }
   const Buckets<ForestEdge> sorted = sorted_by_ends(graph, team, std::exchange(forest.edges, {}));
   const std::span<const ForestEdge> edges = sorted.all();
-  result.from = touched_table<GlobalId>(edges.size(), team);
-  result.to = touched_table<GlobalId>(edges.size(), team);
-  result.weight = touched_table<double>(edges.size(), team);
+  auto from = touched_table<GlobalId>(edges.size(), team);
+  auto to = touched_table<GlobalId>(edges.size(), team);
+  auto weight = touched_table<double>(edges.size(), team);
   for_each_on_threads(team, edges.size(), [&](std::size_t i) {
-    result.from[i] = GlobalId{edges[i].u};
-    result.to[i] = GlobalId{edges[i].v};
-    result.weight[i] = edges[i].weight;
+    from[i] = GlobalId{edges[i].u};
+    to[i] = GlobalId{edges[i].v};
+    weight[i] = edges[i].weight;
   });
-  return result;
+  return {std::move(forest.report),
+          table_of(std::move(from), NamedColumn{"to", std::move(to)}, NamedColumn{"weight", std::move(weight)})};
 }
 
 Algorithm msf_algorithm() {
-  return entry_of(
-      {.name = "msf",
-       .summary = "minimum spanning forest; a line \"u v weight\" for each of its edges",
-       .variants = {"standard", "contraction"},
-       .reads_weights = true,
-       .result = ResultKind::edges,
-       .by_part = {"standard", "contraction"},
-       .bytes_an_edge =
-           [](const AlgorithmOptions& all) { return all.variant == "contraction" ? kMutatingBytesAnEdge : 0; },
-       .variant_help = "contraction mutates the graph",
-       .lacks = {"standard:relay-exchange"},
-       .bytes_a_vertex = [](const AlgorithmOptions&) { return std::uint64_t{90}; },
-       .bytes_a_mirror = 90},
-      msf, [](const AlgorithmOptions& all) { return MsfOptions{all.variant == "contraction"}; });
+  return {.name = "msf",
+          .summary = "minimum spanning forest; a line \"u v weight\" for each of its edges",
+          .variants = {{.by_part = true, .lacks = {"relay-exchange"}},
+                       {.name = "contraction", .help = "mutates the graph", .by_part = true}},
+          .reads = {.weights = true},
+          .meaning = {.result = ResultKind::edges, .accuracy = Accuracy::exact, .weights = WeightUse::lengths},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways, .push = false, .simple = true}),
+          .memory =
+              [](const AlgorithmOptions& options, const GraphShare&) {
+                const double per_edge = options.variant == "contraction" ? kMutatingBytesAnEdge : 0;
+                return MemoryUse{.per_vertex = 90, .per_edge = per_edge, .per_mirror = 90};
+              },
+          .run = run_msf};
 }
 
 } // namespace pregel

@@ -1,11 +1,8 @@
-// The nearest of several sources: one search from all of them, and then the root of each vertex in its forest.
+// The columns of a search. The nearest of several sources is the root of a vertex in the forest of one search from all.
 #include <cmath>
 
-#include "algorithms/edge_weights.hpp"
 #include "algorithms/kernel_support.hpp"
-#include "algorithms/source_sets.hpp"
 #include "algorithms/spreading_programs.hpp"
-#include "pregel/algorithms/many_sources.hpp"
 #include "pregel/graph/item_exchange.hpp"
 #include "search.hpp"
 
@@ -82,19 +79,24 @@ NamedColumn column_of_hops(const DistributedGraph& graph, std::span<const std::u
 
 } // namespace
 
-AlgorithmRun nearest_sources(const DistributedGraph& graph, core::ThreadTeam& team, const NearestOptions& options,
-                             const RunOptions& run_options) {
+bool needs_search(const AlgorithmOptions& options) {
+  return options[option::kSourcesAs] == "set" || options.given(option::kCutoff);
+}
+
+AlgorithmRun run_search(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                        const RunOptions& run_options, bool hops) {
   if (!can_search(graph))
     refuse_on_all_ranks(
         "a set of sources, and a cutoff, need fewer than 2^32 vertices and a graph with GraphNeeds::push");
-  if (!(options.cutoff >= 0)) refuse_on_all_ranks(core::option_name(detail::kCutoff) + " is a number from 0 on");
-  const SearchStart start{options.sources, options.cutoff};
-  const bool needs_forest = options.nearest || options.parents;
-  AlgorithmRun run{{}, table_of(ids_ascending(graph))};
+  const bool is_set = options[option::kSourcesAs] == "set", with_parents = options[option::kParents];
+  const SearchStart start{is_set ? options.sources : std::vector{options.source.value_or(kNoVertex)},
+                          options.given(option::kCutoff).value_or(Distances::kInfinity)};
+  if (!(start.cutoff >= 0)) refuse_on_all_ranks(core::option_name(option::kCutoff.name) + " is a number from 0 on");
+  const bool needs_forest = is_set || with_parents;
+  AlgorithmRun run;
   std::vector<NamedColumn>& columns = run.result.columns;
   ParentSlots parents;
-  if (graph.weighted && !options.hops) {
-    require_non_negative_weights(graph, options.names, "shortest paths need");
+  if (graph.weighted && !hops) {
     SearchResult<double> found = search_by_lengths(graph, team, start, run_options);
     const std::span<const double> distances = std::span(found.distances).first(graph.local_count);
     require_finite_sums(graph, options.names, distances);
@@ -104,37 +106,13 @@ AlgorithmRun nearest_sources(const DistributedGraph& graph, core::ThreadTeam& te
   } else {
     SearchResult<std::uint32_t> found = search_by_hops(graph, team, start, run_options);
     if (needs_forest) parents = parents_of(graph, team, found);
-    columns.push_back(column_of_hops(graph, found.distances, options.hops));
+    columns.push_back(column_of_hops(graph, found.distances, hops));
     run.report = std::move(found.report);
   }
-  if (options.parents) columns.push_back({"parent", parent_rows(graph, parents)});
-  if (options.nearest) columns.push_back({"nearest", nearest_rows(graph, std::move(parents), run.report)});
+  if (with_parents) columns.push_back({"parent", parent_rows(graph, parents)});
+  if (is_set) columns.push_back({"nearest", nearest_rows(graph, std::move(parents), run.report)});
+  run.result.ids = ids_ascending(graph);
   return run;
-}
-
-Algorithm with_many_sources(Algorithm entry, bool hops) {
-  entry.parameters.push_back({.name = detail::kCutoff,
-                              .member = {},
-                              .help = "search only up to this number of hops or this distance",
-                              .variant = "standard"});
-  entry.run = [single = entry.run, hops](const DistributedGraph& graph, core::ThreadTeam& team,
-                                         const AlgorithmOptions& all, const RunOptions& run_options) {
-    const bool is_set = detail::sources_as(all) == detail::SourcesAs::set;
-    if (!is_set && !all.numbers.contains(detail::kCutoff)) return single(graph, team, all, run_options);
-    const NearestOptions options{.sources = is_set ? all.sources : std::vector{all.source.value_or(kNoVertex)},
-                                 .hops = hops,
-                                 .cutoff = all.number(detail::kCutoff, Distances::kInfinity),
-                                 .nearest = is_set,
-                                 .parents = all.parents,
-                                 .names = all.names};
-    return nearest_sources(graph, team, options, run_options);
-  };
-  const NamedColumn first_column =
-      hops ? NamedColumn{"depth", std::vector<std::int64_t>()} : NamedColumn{"distance", std::vector<double>()};
-  return with_source_columns(std::move(entry),
-                             "one run per source (runs), the distance from the nearest source (set), or one result "
-                             "column per source (columns)",
-                             first_column);
 }
 
 } // namespace pregel

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
+#include "pregel/algorithms/algorithm.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/part/detail/choice_of_method.hpp"
@@ -50,5 +51,12 @@ inline constexpr std::uint32_t kNoParentSlot = std::numeric_limits<std::uint32_t
                                      SearchResult<double>& found, const RunOptions& options);
 /// Their ids, in the order of a result's rows. Local.
 [[nodiscard]] std::vector<GlobalId> parent_rows(const DistributedGraph& graph, const ParentSlots& parents);
+
+/// The result of bfs (`hops`) or sssp, from the source or from the nearest of a set. Weights must not be negative.
+/// Collective.
+[[nodiscard]] AlgorithmRun run_search(const DistributedGraph& graph, core::ThreadTeam& team,
+                                      const AlgorithmOptions& options, const RunOptions& run_options, bool hops);
+/// Whether there is a set of sources or a cutoff, which the vertex programs do not know. Local.
+[[nodiscard]] bool needs_search(const AlgorithmOptions& options);
 
 } // namespace pregel

@@ -58,19 +58,28 @@ const std::vector<std::string>& measure_names() {
   return names;
 }
 
+constexpr KernelOption<std::string_view> kGivenPairs{
+    .name = "pairs", .help = "list or table of the pairs to compare, instead of --best"};
+
 GraphNeeds similarity_needs(const AlgorithmOptions& options) {
-  if (options.numbers.contains("best") && (options.pairs || options.texts.contains("pairs")))
+  if (options.given(kBestMatches) && (options.pairs || options.given(kGivenPairs)))
     refuse_on_all_ranks("give either " + core::option_name("best") + " or " + core::option_name("pairs"));
   return {.path = MessagePath::both_ways, .simple = true};
 }
 
 /// A vertex has no more matches than there are vertices, or paths of two edges from it. With even degrees these are the
 /// square of the degree; hubs make them more, so the default number of matches is always allowed for.
-double similarity_bytes(const AlgorithmOptions& options, std::uint64_t vertices, std::uint64_t edges) {
+MemoryUse similarity_memory(const AlgorithmOptions& options, const GraphShare& share) {
   constexpr double kVertexBytes = 30, kMatchBytes = 56;
-  const double degree = 2 * static_cast<double>(edges) / std::max(1.0, static_cast<double>(vertices));
-  const double paths = std::max(degree * degree, static_cast<double>(kBestMatches.default_value));
-  return kVertexBytes + kMatchBytes * std::min(paths, static_cast<double>(std::min(options[kBestMatches], vertices)));
+  const double vertices = std::floor(share.vertices * share.ranks), edges = std::floor(share.edges * share.ranks);
+  const auto best = static_cast<double>(options[kBestMatches]);
+  const double degree = 2 * edges / std::max(1.0, vertices);
+  const double paths = std::max(degree * degree, static_cast<double>(AlgorithmOptions()[kBestMatches]));
+  // Each thread counts for all vertices. The matches of a batch travel, and are written in another order.
+  const double fetched = share.ranks == 1 ? 0 : 60 * std::min(10.0, best);
+  return {.per_vertex = kVertexBytes + kMatchBytes * std::min({paths, best, vertices}),
+          .per_mirror = 90,
+          .further = (12 * share.threads + fetched) * share.vertices};
 }
 
 AlgorithmRun run_similarity(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
@@ -92,27 +101,21 @@ AlgorithmRun run_similarity(const DistributedGraph& graph, core::ThreadTeam& tea
 } // namespace
 
 Algorithm similarity_algorithm() {
-  using Type = Parameter::Type;
   return {.name = "similarity",
           .summary = "similarity by common neighbours: the best matches of each vertex, or given pairs",
-          .result = ResultKind::edges,
-          .by_part = {"standard"},
-          .cost_growth = 0.4,
+          .variants = {{.by_part = true}},
+          .parameters = {{.name = "measure",
+                          .help = "score to compute from the common neighbours",
+                          .type = Parameter::Type::text,
+                          .choices = measure_names()},
+                         kBestMatches,
+                         kGivenPairs},
+          .capabilities = {.lacks = {"trace-vertices"}},
+          .meaning = {.result = ResultKind::edges, .accuracy = Accuracy::exact},
+          .time = {.growth = 0.4},
           .needs = similarity_needs,
-          .run = run_similarity,
-          .parameters =
-              {{"measure", {}, "score to compute from the common neighbours", 0, 1, {}, measure_names(), Type::text},
-               kBestMatches,
-               {"pairs", {}, "list or table of the pairs to compare, instead of --best", 0, 1, {}, {}, Type::text}},
-          .lacks = {"trace-vertices"},
-          .bytes_a_mirror = 90,
-          .bounded_bytes_a_vertex = similarity_bytes,
-          .further_bytes = [](const AlgorithmOptions& options, const GraphShare& share) {
-            // Each thread counts for all vertices. The matches of a batch travel, and are written in another order.
-            const double fetched =
-                share.ranks == 1 ? 0 : 60 * std::min(10.0, static_cast<double>(options[kBestMatches]));
-            return (12 * share.threads + fetched) * share.vertices;
-          }};
+          .memory = similarity_memory,
+          .run = run_similarity};
 }
 
 } // namespace pregel

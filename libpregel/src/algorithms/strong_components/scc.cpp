@@ -300,30 +300,23 @@ class StrongComponents final : public PartProgram {
 
 } // namespace
 
-GraphNeeds SccOptions::needs() const {
-  return {.path = MessagePath::both_ways, .directions = true, .simple = true};
-}
-
-ComponentsResult scc(const DistributedGraph& graph, core::ThreadTeam& team, const SccOptions& /*options*/,
-                     const RunOptions& run_options) {
+static AlgorithmRun run_scc(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& /*options*/,
+                            const RunOptions& run_options) {
   require_directions_alone(graph, "scc");
   StrongComponents program(graph);
-  ComponentsResult result;
-  result.report = run_part_program(program, graph, team, run_options);
-  result.ids = ids_ascending(graph);
-  result.component = rows(graph, program.finish());
-  return result;
+  RunReport report = run_part_program(program, graph, team, run_options);
+  return {std::move(report), table_of(ids_ascending(graph), NamedColumn{"component", rows(graph, program.finish())})};
 }
 
 Algorithm scc_algorithm() {
-  return entry_of({.name = "scc",
-                   .summary = "strongly connected components, named by their smallest id",
-                   .result = ResultKind::groups,
-                   .by_part = {"standard"},
-                   .combines = true,
-                   .state_version = 2,
-                   .ignores = {"layout", "log-messages"}},
-                  scc, no_options<SccOptions>);
+  return {.name = "scc",
+          .summary = "strongly connected components, named by their smallest id",
+          .variants = {{.by_part = true}},
+          .capabilities = {.combines = true, .ignores = {"layout", "log-messages"}},
+          .meaning = {.result = ResultKind::groups, .accuracy = Accuracy::exact, .follows_paths = true},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways, .directions = true, .simple = true}),
+          .run = run_scc,
+          .state_version = 2};
 }
 
 } // namespace pregel

@@ -11,7 +11,6 @@
 
 #include "algorithms/kernel_support.hpp"
 #include "edge_supports.hpp"
-#include "pregel/algorithms/communities.hpp"
 #include "pregel/exchange/deliver.hpp"
 #include "pregel/graph/cells.hpp"
 #include "pregel/part/part_program.hpp"
@@ -114,17 +113,8 @@ class TrussProgram final : public PartProgram {
 
 } // namespace
 
-GraphNeeds KtrussOptions::needs() const {
-  return {.path = MessagePath::both_ways, .simple = true};
-}
-
-ResultTable KtrussResult::table() && {
-  std::vector<double> as_weights(truss.begin(), truss.end());
-  return table_of(std::move(from), NamedColumn{"to", std::move(to)}, NamedColumn{"truss", std::move(as_weights)});
-}
-
-KtrussResult ktruss(const DistributedGraph& graph, core::ThreadTeam& team, const KtrussOptions& /*options*/,
-                    const RunOptions& run_options) {
+static AlgorithmRun run_ktruss(const DistributedGraph& graph, core::ThreadTeam& team,
+                               const AlgorithmOptions& /*options*/, const RunOptions& run_options) {
   TrussProgram program;
   RunReport report = run_part_program(program, graph, team, run_options);
   std::vector<TrussEdge> edges = program.removed();
@@ -132,23 +122,27 @@ KtrussResult ktruss(const DistributedGraph& graph, core::ThreadTeam& team, const
     if (edge.to < edge.from) std::swap(edge.from, edge.to);
   edges = delivered(*graph.comm, edges, [&](const TrussEdge& edge) { return graph.owner(edge.from); });
   std::ranges::sort(edges, {}, [](const TrussEdge& edge) { return std::pair(edge.from, edge.to); });
-  return {members_of(edges, &TrussEdge::from), members_of(edges, &TrussEdge::to), members_of(edges, &TrussEdge::truss),
-          std::move(report)};
+  std::vector<double> truss(edges.size()); // as the weights of the edges
+  std::ranges::transform(edges, truss.begin(), [](const TrussEdge& edge) { return static_cast<double>(edge.truss); });
+  return {std::move(report),
+          table_of(members_of(edges, &TrussEdge::from), NamedColumn{"to", members_of(edges, &TrussEdge::to)},
+                   NamedColumn{"truss", std::move(truss)})};
 }
 
 Algorithm ktruss_algorithm() {
-  return entry_of({.name = "ktruss",
-                   .summary = "k-truss decomposition: the truss number of each edge",
-                   .result = ResultKind::edges,
-                   .by_part = {"standard"},
-                   .cost_growth = 0.3,
-                   .bytes_an_edge = [](const AlgorithmOptions&) { return 115.0; },
-                   .lacks = {"trace-vertices"},
-                   .further_bytes =
-                       [](const AlgorithmOptions&, const GraphShare& share) { // what each thread has found in a round
-                         return std::min(2e6 * (share.threads - 1), 32 * share.edges);
-                       }},
-                  ktruss, no_options<KtrussOptions>);
+  return {.name = "ktruss",
+          .summary = "k-truss decomposition: the truss number of each edge",
+          .variants = {{.by_part = true}},
+          .capabilities = {.lacks = {"trace-vertices"}},
+          .meaning = {.result = ResultKind::edges, .accuracy = Accuracy::exact},
+          .time = {.growth = 0.3},
+          .needs = always(GraphNeeds{.path = MessagePath::both_ways, .simple = true}),
+          .memory =
+              [](const AlgorithmOptions&, const GraphShare& share) {
+                const double found = std::min(2e6 * (share.threads - 1), 32 * share.edges); // by the threads in a round
+                return MemoryUse{.per_edge = 115, .further = found};
+              },
+          .run = run_ktruss};
 }
 
 } // namespace pregel

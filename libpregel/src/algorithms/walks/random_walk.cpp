@@ -22,58 +22,40 @@
 namespace pregel {
 namespace {
 
-RandomWalkOptions random_walk_options(const AlgorithmOptions& all) {
-  return {all.iterations.value_or(RandomWalkOptions{}.steps), all.walk_p, all.walk_q, true};
+constexpr KernelOption<std::uint64_t> kWalkSteps{.name = "iterations", .default_value = 10, .help = "the walk length"};
+
+MemoryUse walk_memory(const AlgorithmOptions& options, const GraphShare& share) {
+  const double walkers = std::min(6e6 * share.threads, 600 * share.vertices); // that the threads move
+  return {.per_vertex = 16 * static_cast<double>(options[kWalkSteps]), .further = walkers, .message_words = 2};
 }
 
 } // namespace
 
-GraphNeeds RandomWalkOptions::needs() const {
-  return {.weights = weighted, .push = false, .out_edges = true};
-}
-
-ResultTable RandomWalkResult::table() && {
-  ResultTable table{std::move(ids), {}};
-  for (std::size_t step = 0; step < steps.size(); ++step)
-    table.columns.push_back({"step_" + std::to_string(step + 1), std::move(steps[step])});
-  return table;
-}
-
-RandomWalkResult random_walk(const DistributedGraph& graph, core::ThreadTeam& team, const RandomWalkOptions& options,
-                             const RunOptions& run_options) {
-  const bool weighted = options.weighted && graph.weighted;
+static AlgorithmRun run_walks(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
+                              const RunOptions& run_options) {
+  const bool weighted = !options.traits.ignores_weights && graph.weighted;
   if (weighted) require_non_negative_weights(graph, nullptr, "walks need");
-  WalkProgram program(graph, team.size(), {run_options.seed, options.steps, {1 / options.p, 1 / options.q}, weighted});
-  RandomWalkResult result;
-  result.report = run_part_program(program, graph, team, run_options);
-  result.ids = ids_ascending(graph);
-  result.steps = std::move(program).take_steps();
-  return result;
+  const detail::WalkBias bias{1 / options[option::kReturnBias], 1 / options[option::kInOutBias]};
+  WalkProgram program(graph, team.size(), {run_options.seed, options[kWalkSteps], bias, weighted});
+  AlgorithmRun run{run_part_program(program, graph, team, run_options), table_of(ids_ascending(graph))};
+  std::vector<NamedColumn>& columns = run.result.columns;
+  for (std::vector<GlobalId>& step : std::move(program).take_steps())
+    columns.push_back({"step_" + std::to_string(columns.size() + 1), std::move(step)});
+  return run;
 }
 
 Algorithm random_walk_algorithm() {
-  return entry_of(
-      {.name = "random-walk",
-       .summary = "a random walk from every vertex, uniform or biased as in node2vec",
-       .options = {"seed"},
-       .reads_weights = true,
-       .result = ResultKind::walks,
-       .by_part = {"standard"},
-       .state_version = 2,
-       .parameters = {iterations_parameter("the walk length", RandomWalkOptions{}.steps),
-                      with_member_default({"p", &AlgorithmOptions::walk_p,
-                                           "node2vec return parameter, above 1 to step back less often", 1e-6, 1e6}),
-                      with_member_default({"q", &AlgorithmOptions::walk_q,
-                                           "node2vec in-out parameter, above 1 to stay near the previous vertex", 1e-6,
-                                           1e6})},
-       .lacks = {"relay-exchange"},
-       .bytes_a_vertex = [](const AlgorithmOptions& all) { return 16 * random_walk_options(all).steps; },
-       .message_words = 2,
-       .further_bytes =
-           [](const AlgorithmOptions&, const GraphShare& share) { // the walkers that each thread moves
-             return std::min(6e6 * share.threads, 600 * share.vertices);
-           }},
-      random_walk, random_walk_options);
+  return {.name = "random-walk",
+          .summary = "a random walk from every vertex, uniform or biased as in node2vec",
+          .variants = {{.by_part = true}},
+          .parameters = {kWalkSteps, option::kReturnBias, option::kInOutBias},
+          .reads = {.weights = true, .seed = true},
+          .capabilities = {.lacks = {"relay-exchange"}},
+          .meaning = {.result = ResultKind::walks, .accuracy = Accuracy::random, .follows_paths = true},
+          .needs = always(GraphNeeds{.push = false, .out_edges = true}),
+          .memory = walk_memory,
+          .run = run_walks,
+          .state_version = 2};
 }
 
 } // namespace pregel

@@ -219,42 +219,33 @@ class Components final : public PartProgram {
 
 } // namespace
 
-GraphNeeds WccOptions::needs() const {
-  return {.path = MessagePath::both_ways};
-}
-
-ResultTable ComponentsResult::table() && {
-  return table_of(std::move(ids), NamedColumn{"component", std::move(component)});
-}
-
-ComponentsResult wcc(const DistributedGraph& graph, core::ThreadTeam& team, const WccOptions& options,
-                     const RunOptions& run_options) {
-  if (options.textbook) return run_for(&ComponentsResult::component, graph, team, PropagatedLabels{}, run_options);
+static AlgorithmRun run_wcc_with_barriers(const DistributedGraph& graph, core::ThreadTeam& team,
+                                          const AlgorithmOptions& options, const RunOptions& run_options) {
+  if (options.variant == "textbook") return run_for("component", graph, team, PropagatedLabels{}, run_options);
   Components program(graph, team);
-  ComponentsResult result;
-  result.report = run_part_program(program, graph, team, run_options);
-  if (result.report.cut_short) program.spread_labels();
-  result.ids = ids_on_threads(graph, team);
-  result.component = rows_on_threads(graph, team, [labels = program.labels()](LocalId v) { return labels[index(v)]; });
-  return result;
+  RunReport report = run_part_program(program, graph, team, run_options);
+  if (report.cut_short) program.spread_labels();
+  const auto label = [labels = program.labels()](LocalId v) { return labels[index(v)]; };
+  return {std::move(report),
+          table_of(ids_on_threads(graph, team), NamedColumn{"component", rows_on_threads(graph, team, label)})};
 }
 
 Algorithm wcc_algorithm() {
-  return entry_of({.name = "wcc",
-                   .summary = "weakly connected components, named by their smallest id",
-                   .variants = {"standard", "textbook"},
-                   .result = ResultKind::groups,
-                   .by_part = {"standard"},
-                   .combines = true,
-                   .variant_help = "textbook propagates the minimum label",
-                   .async_form = wcc_form,
-                   .incremental_form = &kIncrementalWcc,
-                   .compact_needs =
-                       [](const AlgorithmOptions& all) {
-                         return GraphNeeds{
-                             .path = MessagePath::both_ways, .push = all.variant == "textbook", .compact = true};
-                       }},
-                  wcc, [](const AlgorithmOptions& all) { return WccOptions{all.variant == "textbook"}; });
+  return {.name = "wcc",
+          .summary = "weakly connected components, named by their smallest id",
+          .variants = {{.by_part = true}, {"textbook", "propagates the minimum label"}},
+          .capabilities = {.combines = true,
+                           .async_form = std::make_shared<AsyncForm>(wcc_form()),
+                           .incremental_form = &kIncrementalWcc},
+          .meaning = {.result = ResultKind::groups, .accuracy = Accuracy::exact, .ignores_directions = true},
+          .needs =
+              [](const AlgorithmOptions& options) {
+                const bool compact = options.traits.may_be_compact;
+                return GraphNeeds{.path = MessagePath::both_ways,
+                                  .push = !compact || options.variant == "textbook",
+                                  .compact = compact};
+              },
+          .run = run_wcc_with_barriers};
 }
 
 } // namespace pregel

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "core/function_ref.hpp"
+#include "pregel/algorithms/algorithm.hpp"
 #include "pregel/engine/run_report.hpp"
 #include "pregel/graph/distributed_graph.hpp"
 #include "pregel/partition/distribution.hpp"
@@ -28,9 +28,9 @@ struct VertexProgramOptions {
 /// The text for RunReport::slower_method. Local.
 [[nodiscard]] std::string plain_supersteps_for(const std::string& cause);
 
-/// Each runs with the options that it is given, and returns its report.
+/// Each runs with the options that it is given.
 struct Methods {
-  using Run = std::function<RunReport&(const RunOptions&)>;
+  using Run = std::function<AlgorithmRun(const RunOptions&)>;
 
   Run search; ///< a part program
   Run vertex_program;
@@ -40,6 +40,7 @@ struct Methods {
 };
 
 /// Runs the method that has written the checkpoint; without one, the search unless an option rules it out. Collective.
-void run_fastest_method(const DistributedGraph& graph, const RunOptions& options, const Methods& methods);
+[[nodiscard]] AlgorithmRun run_fastest_method(const DistributedGraph& graph, const RunOptions& options,
+                                              const Methods& methods);
 
 } // namespace pregel::detail
