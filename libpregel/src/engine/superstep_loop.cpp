@@ -78,18 +78,14 @@ SuperstepLoop::SuperstepLoop(const DistributedGraph& graph, core::ThreadTeam& te
 
 SuperstepLoop::~SuperstepLoop() = default;
 
-RunReport SuperstepLoop::run() {
-  return run_by_best_method();
-}
-
-RunReport SuperstepLoop::run_supersteps_with(const RunOptions& options) {
+RunReport SuperstepLoop::run_with(const RunOptions& options) {
   const RunOptions own = std::exchange(options_, options);
-  RunReport report = SuperstepLoop::run_by_best_method();
+  RunReport report = run();
   options_ = own;
   return report;
 }
 
-RunReport SuperstepLoop::run_by_best_method() {
+RunReport SuperstepLoop::run() {
   begin_run(); // at the start, or at a checkpoint
   for (;; ++superstep_) {
     save_if_due();
@@ -365,9 +361,9 @@ void SuperstepLoop::fill_known_deliveries() {
 // reduced and not read, so that the whole superstep can be done again.
 
 void SuperstepLoop::restore() {
-  if (const char* const reason = why_not_saved())
+  if (const char* const reason = why_not_saved_)
     throw core::InputError(std::string("this program cannot be checkpointed: ") + reason);
-  if (options_.checkpointer->logs_messages() && !ignores_logs_ && (!can_replay() || traced_)) {
+  if (options_.checkpointer->logs_messages() && !ignores_logs_ && (!can_replay_ || traced_)) {
     refuse_on_all_ranks(core::option_name("log-messages") +
                         (traced_          ? " does not go with a trace"
                          : graph_changes_ ? " does not go with an algorithm that changes its graph"

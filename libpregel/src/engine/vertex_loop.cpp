@@ -61,7 +61,9 @@ UntypedRun::UntypedRun(const RunArrays& arrays) : RunArrays(arrays) {}
 UntypedRun::~UntypedRun() = default;
 
 VertexLoop::VertexLoop(const DistributedGraph& graph, core::ThreadTeam& team, const RunOptions& options)
-    : SuperstepLoop(graph, team, options) {}
+    : SuperstepLoop(graph, team, options) {
+  can_replay_ = true;
+}
 VertexLoop::~VertexLoop() = default;
 
 void VertexLoop::declare_aggregators(core::FunctionRef<void(AggregatorRegistry&)> declare) {

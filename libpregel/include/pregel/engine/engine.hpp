@@ -54,10 +54,24 @@ class Engine : public detail::VertexLoop {
     declare_aggregators([&]([[maybe_unused]] AggregatorRegistry& registry) {
       if constexpr (DeclaresAggregators<P>) program.declare(registry);
     });
+    if constexpr (HasMaster<P> && !HasConstantMaster<P> && !HasSerializableState<P>)
+      why_not_saved_ =
+          "its master() changes the program, which has no serialize(archive, version) to save what changed";
     lay_out(std::move(program));
   }
   /// Not inlined, as the constructor: the copies would only cost time to compile.
   [[gnu::noinline]] ~Engine() override { release(); }
+
+  /// SuperstepLoop::run(). A program with `only_improves` runs as a search instead, unless an option rules that out.
+  RunReport run() {
+    if constexpr (OnlyImproves<P> && detail::CombinesBytes<P>) {
+      detail::PriorityRun<P> typed(*run_);
+      return detail::run_by_priority(untyped(), typed, RunOptions(options_),
+                                     [this](const RunOptions& how) { return run_with(how); });
+    } else {
+      return SuperstepLoop::run();
+    }
+  }
 
   /// By LocalId.
   [[nodiscard]] std::span<const Value> values() const noexcept { return {run_->values.data(), run_->values.size()}; }
@@ -80,26 +94,10 @@ class Engine : public detail::VertexLoop {
     adopt(std::unique_ptr<detail::UntypedRun>(new detail::TypedRun<P>(*run_)));
   }
 
-  RunReport run_by_best_method() override {
-    if constexpr (OnlyImproves<P> && detail::CombinesBytes<P>) {
-      detail::PriorityRun<P> typed(*run_);
-      return detail::run_by_priority(untyped(), typed, RunOptions(options_),
-                                     [this](const RunOptions& how) { return run_supersteps_with(how); });
-    } else {
-      return VertexLoop::run_by_best_method();
-    }
-  }
-
   void master([[maybe_unused]] MasterContext& context) override {
     if constexpr (HasMaster<P>) run_->program.master(context);
   }
 
-  [[nodiscard]] const char* why_not_saved() const noexcept override {
-    if constexpr (HasMaster<P> && !HasConstantMaster<P> && !HasSerializableState<P>)
-      return "its master() changes the program, which has no serialize(archive, version) to save what changed";
-    else
-      return nullptr;
-  }
   [[nodiscard, gnu::cold]] std::string save_program() override {
     if constexpr (HasSerializableState<P>) {
       require_serialization<P>();

@@ -60,10 +60,8 @@ class SuperstepLoop {
   RunReport run();
 
  protected:
-  /// The body of run(); by default the supersteps. Collective.
-  virtual RunReport run_by_best_method();
-  /// The supersteps, with other options. Collective.
-  RunReport run_supersteps_with(const RunOptions& options);
+  /// run() with other options. Collective.
+  RunReport run_with(const RunOptions& options);
 
   /// Runs compute on every vertex that is active or has messages. Local; may throw.
   virtual SuperstepCounts compute() = 0;
@@ -101,8 +99,6 @@ class SuperstepLoop {
   /// An aggregate of the report that is no aggregator's; at first 0. All ranks keep it alike. Local.
   [[nodiscard]] double& reported(const std::string& name);
 
-  /// Why this program cannot be saved; null if it can. Local.
-  [[nodiscard]] virtual const char* why_not_saved() const noexcept { return nullptr; }
   /// The program's own state. Local.
   [[nodiscard]] virtual std::string save_program() { return {}; }
   /// Restores what save_program() returned. Local; may throw.
@@ -114,9 +110,7 @@ class SuperstepLoop {
   /// After load_tables: brings the loaded messages to their mirrors. Collective.
   virtual void refill_mirrors(bool all_published) = 0;
 
-  // Confined recovery. All are local.
-  /// Whether the next two are there.
-  [[nodiscard]] virtual bool can_replay() const noexcept { return false; }
+  // Confined recovery, with can_replay_. All are local.
   /// The vertices, and what they have sent in this superstep, with room for more messages to given ids.
   [[nodiscard]] virtual SavedParts sent_parts(std::size_t more_direct);
   /// The vertices with a 1, by LocalId, neither compute nor are restored until the next call; all do if it is empty.
@@ -132,6 +126,8 @@ class SuperstepLoop {
   SuperstepCounts totals_;                              ///< of the last compute phase, over all ranks
   FoldMode mode_ = FoldMode::none;                      ///< of the last exchange
   bool graph_changes_ = false;                          ///< change_graph() does something
+  bool can_replay_ = false;                             ///< sent_parts() and skip_vertices() are there
+  const char* why_not_saved_ = nullptr;                 ///< of a program that cannot be saved
   bool mirrors_filled_ = false;                         ///< a replay has done that part of this superstep's exchange()
   detail::WaitingVertices* waiting_vertices_ = nullptr; ///< of a program whose vertices wait
   std::uint64_t open_bucket_ = 0;                       ///< Context::bucket()

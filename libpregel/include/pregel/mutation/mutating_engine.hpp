@@ -31,6 +31,7 @@ class MutatingEngine final : public Engine<P> {
   MutatingEngine(MutableGraph& graph, P program, core::ThreadTeam& team, const RunOptions& options)
       : Engine<P>(graph.rows(), std::move(program), team, options), mutable_(graph) {
     this->graph_changes_ = true;
+    this->can_replay_ = false;
     this->declare_aggregators([this](AggregatorRegistry& registry) {
       if constexpr (DeclaresAggregators<P>) run_->program.declare(registry);
       requested_ = registry.sum<std::uint64_t>("mutations");
@@ -144,7 +145,6 @@ class MutatingEngine final : public Engine<P> {
     lay_out_again(std::move(run_->program));
   }
   void refill_mirrors(bool /*all_published*/) override { Engine<P>::refill_mirrors(false); }
-  [[nodiscard]] bool can_replay() const noexcept override { return false; }
 
   MutableGraph& mutable_;
   SumAggregator<std::uint64_t> requested_{};

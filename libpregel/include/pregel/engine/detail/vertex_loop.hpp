@@ -45,7 +45,6 @@ class VertexLoop : public SuperstepLoop {
   [[nodiscard]] core::checkpoint::Part save_tables() override;
   void load_tables(const core::checkpoint::Part& part) override;
   void refill_mirrors(bool all_published) override;
-  [[nodiscard]] bool can_replay() const noexcept override { return true; }
   [[nodiscard]] SavedParts sent_parts(std::size_t more_direct) override;
   void skip_vertices(std::span<const std::uint8_t> surviving) override;
 
