@@ -104,11 +104,14 @@ def _of_groups(*groups: str, without: Iterable[str] = ()) -> list[str]:
 
 
 ARRAY_KEYWORDS = ["directed", "symmetrise", "bipartite", "self_loops", "multi_edges", "largest_component", "strict", "partition", "threads"]
-FILE_KEYWORDS = [*_of_groups("Input", without=("graph", "generate", "save_graph", "undirected", "relabel", "old_ids",
-                                               "layout")), "partition", "threads", "memory_limit", "temp_dir"]
+FILE_KEYWORDS = [*_of_groups("Input", without=("graph", "generate", "save_graph", "undirected", "relabel", "old_ids")),
+                 "partition", "threads", "memory_limit", "temp_dir"]
+# How the ranks share the work, and what they do about failures. No result depends on these.
+RANK_KEYWORDS = ["hub_threshold", "compress_exchange", "overlap_exchange", "relay_exchange",
+                 *_of_groups("Faults", without=("spares",)), "inject"]
 JOB_KEYWORDS = ["max_supersteps", "threads", "progress", "metrics", "timeline", "light_trace", "straggler",
                 *(keyword for keyword in OPTIONS if keyword.startswith("monitor")),
-                *_of_groups("Distribution", "Faults", without=("partition", "spares"))]
+                *RANK_KEYWORDS]
 RUN_KEYWORDS = ["combiner", "layout", "output", "raw_names", "trace", "trace_vertices", "memory_limit", "temp_dir",
                 *JOB_KEYWORDS,
                 *_of_groups("Mode", "Change", without=("temperature",))]

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 KEYWORDS = ["checkpoint_every", "checkpoint_required", "keep", "mtbf", "timeout", "inject"]
 # No result depends on these, and they name no file that a run writes beside its output.
 _WITHOUT_EFFECT = {"threads", "partition", "layout", "memory_limit", "temp_dir", "progress", "quiet", "straggler", "output", "raw_names",
-                   *(keyword for keyword, option in _options.OPTIONS.items() if option.group in ("Distribution", "Faults")),
+                   *_options.RANK_KEYWORDS,
                    *(keyword for keyword in _options.OPTIONS if keyword.startswith("monitor"))}
 # With these a run does more than to return rows, so it goes on from its last checkpoint instead.
 _NOT_STORED = ("delta", "watch", "window", "save_model", "trace", "trace_vertices")

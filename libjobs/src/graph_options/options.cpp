@@ -143,6 +143,15 @@ void add_fault_options(OptionTable& add, PregelOptions& o) {
       {.placeholder = "SPEC", .quirk = OptionQuirk::takes_many_words});
 }
 
+/// Few jobs need these, so the help lists them last, under one heading.
+void group_options_for_experts(OptionTable& table) {
+  const std::string heading = "For experts";
+  for (const char* name : {"combiner", "layout", "hub-threshold", "compress-exchange", "overlap-exchange",
+                           "relay-exchange", "inject", "straggler", "repeat", "trace-vertices"})
+    table.at(name).group = heading;
+  std::ranges::stable_partition(table.rows, [&](const Option& option) { return option.group != heading; });
+}
+
 void check_fault_options(const PregelOptions& o) {
   if (o.resume && o.checkpoint_dir.empty()) throw InputError("--resume needs --checkpoint-dir");
   if (o.checkpoint_required && o.checkpoint_dir.empty())
@@ -185,6 +194,7 @@ OptionTable option_table(PregelOptions& o) {
   add_change_options(add, o.changes);
   add_monitor_options(add, o.monitor);
   add_fault_options(add, o);
+  group_options_for_experts(add);
   if (own_description().empty()) return add;
   const std::set<std::string> for_kernels{"source",         "sources",        "target",          "combiner",
                                           "unknown-target", "layout",         "hub-threshold",   "log-messages",
