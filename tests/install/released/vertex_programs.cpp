@@ -89,7 +89,7 @@ struct Travellers : Aggregating {
 
     for (const auto edge : vertex.in_edges()) assert(edge.source != vertex.id() && edge.weight == 1);
     for (const pregel::InEdgeView edge : vertex.in_edges()) assert(edge.source != vertex.id());
-    for (const pregel::OutEdgeView edge : vertex.edges()) assert(!edge[kind].empty());
+    for (const pregel::OutEdgeView edge : vertex.edges()) assert(edge.target != vertex.id());
     for (const pregel::EdgeWithColumns<pregel::OutEdgeView> edge : vertex.edges().with_columns())
       assert(edge[departure] > pregel::Time());
     if (own_age < 18 || town.text(vertex[town]) != (*only_town).value_or("Bern")) return;
