@@ -13,4 +13,5 @@
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/job/job.hpp"
 #include "pregel/part/part_program.hpp"
+#include "pregel/pipeline/pipeline.hpp"
 #include "pregel/results/results.hpp"

@@ -8,6 +8,7 @@
 // Link with Superstep::program. `mpirun -n 4 MY_PROGRAM mine --graph FILE --output FILE`, and --help for the rest.
 #pragma once
 
+#include "pregel/algorithms/functions.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/job/try_program.hpp"
 #include "pregel/part/part_program.hpp"
