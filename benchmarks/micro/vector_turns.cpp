@@ -18,9 +18,9 @@
 #include "models/layers/products.hpp"
 #include "pregel/graph/detail/radix_sort.hpp"
 #include "pregel/partition/partitioner.hpp"
-#include "pregel/text/fields.hpp"
 #include "pregel/text/plain_lines.hpp"
 #include "ps/update/update_rule.hpp"
+#include "tables/fields.hpp"
 #include "vector/instruction_sets.hpp"
 
 namespace {
@@ -86,7 +86,7 @@ void time_parsing() {
   for (std::size_t field = 1; field <= kItems * kColumns; ++field)
     text += fmt::format("{}{}", random.below(1 << 22), field % kColumns == 0 ? '\n' : ' ');
   const std::size_t length = text.size();
-  text.append(pregel::kFieldPadding, '\n');
+  text.append(tables::kFieldPadding, '\n');
   std::array<std::uint64_t, 256 * kColumns> numbers{};
   compare(fmt::format("parse {} columns, per line", kColumns), kItems, highway_sets(), [&] {
     std::string_view lines(text.data(), length);

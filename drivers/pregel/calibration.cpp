@@ -12,6 +12,7 @@
 #include "core/mpi/collectives.hpp"
 #include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/formats/edge_list.hpp"
+#include "tables/fields.hpp"
 
 namespace drivers {
 namespace {
@@ -52,7 +53,7 @@ double seconds_a_line(core::ThreadTeam& team, bool weighted) {
     text += weighted ? " 0.5123\n" : "\n";
   }
   const std::size_t length = text.size();
-  text.append(pregel::kFieldPadding, '\0');
+  text.append(tables::kFieldPadding, '\0');
   const std::string_view lines = std::string_view(text).substr(0, length);
   std::vector<double> sums(static_cast<std::size_t>(team.size()));
   const core::Stopwatch watch;

@@ -8,8 +8,8 @@
 #include "core/random.hpp"
 #include "exchange/group_packing.hpp"
 #include "instruction_sets.hpp"
-#include "pregel/text/fields.hpp"
 #include "pregel/text/plain_lines.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
@@ -64,7 +64,7 @@ TEST(GroupPacking, IsTheSameWithEveryInstructionSet) {
 /// The numbers that are read, and the bytes that are left.
 template <std::size_t kColumns>
 std::pair<Words, std::size_t> parsed(const std::string& text) {
-  std::vector<char> block(text.size() + kFieldPadding, '1');
+  std::vector<char> block(text.size() + tables::kFieldPadding, '1');
   std::ranges::copy(text, block.begin());
   std::string_view lines(block.data(), text.size());
   Words numbers(20);
@@ -81,7 +81,7 @@ void expect_equal_parsing() {
     Words numbers;
     std::string text;
     for (std::size_t field = 1; field <= 3 * kColumns; ++field) {
-      numbers.push_back(random.below(detail::kPowersOfTen[1 + random.below(8)]));
+      numbers.push_back(random.below(tables::detail::kPowersOfTen[1 + random.below(8)]));
       text += std::to_string(numbers.back());
       text += field % kColumns == 0 ? '\n' : " \t"[random.below(2)];
     }

@@ -47,6 +47,13 @@ class InputError : public Error {
   explicit InputError(const std::string& message);
 };
 
+/// The file system did not answer, so nothing is known about the file: it is neither absent nor damaged, and must not
+/// be skipped, replaced or removed.
+class UnreadableError : public Error {
+ public:
+  using Error::Error;
+};
+
 /// An MPI call returned an error code. `what()` carries the call's name, the error class and MPI's own text.
 class MpiError : public Error {
  public:

@@ -14,13 +14,20 @@
 #include "pregel/error.hpp"
 #include "pregel/formats/readers.hpp"
 #include "pregel/graph/name_directory.hpp"
-#include "pregel/text/fields.hpp"
 #include "pregel/values/detail/listed_vertices.hpp"
 #include "pregel/values/vertex_tables.hpp"
 #include "tables/column_names.hpp"
+#include "tables/fields.hpp"
 
 namespace jobs {
 namespace {
+
+/// The name in double quotes with which a line begins, without them; nothing for other lines.
+std::optional<std::string> quoted_name(std::string_view line) {
+  if (!core::trimmed(line).starts_with('"')) return std::nullopt;
+  const auto fields = core::RecordGrammar(' ').split(core::trimmed(line));
+  return fields ? std::optional(fields->front()) : std::nullopt;
+}
 
 using core::InputError;
 
@@ -41,7 +48,7 @@ std::vector<Source> parse_sources(const AlgorithmChoice& o, const std::string& t
     source.whole_line = line;
     if (!(fields >> source.word)) continue;
     source.is_comment = source.word[0] == '#' || source.word[0] == '%';
-    source.word = pregel::quoted_name(line).value_or(source.word);
+    source.word = quoted_name(line).value_or(source.word);
     sources.push_back(source);
   }
   if (std::ranges::all_of(sources, &Source::is_comment)) throw InputError(o.sources_file + " names no source vertex");

@@ -10,10 +10,10 @@
 #include "core/run/log.hpp"
 #include "methods.hpp"
 #include "pregel/results/results.hpp"
-#include "pregel/text/text_lines.hpp"
 #include "pregel/values/detail/table_readers.hpp"
 #include "tables/table.hpp"
 #include "tables/text_head.hpp"
+#include "tables/text_lines.hpp"
 
 namespace pregel {
 namespace {
@@ -30,7 +30,7 @@ bool has_one_column(const std::string& path) {
   if (const std::string bytes = head.first_bytes(8); tables::begins_parquet(bytes) || tables::begins_arrow(bytes))
     return false;
   while (const std::optional<tables::HeadLine> line = head.next()) {
-    const std::vector<std::string_view> fields = split_columns(line->text);
+    const std::vector<std::string_view> fields = tables::split_columns(line->text);
     if (!fields.empty() && !fields[0].starts_with('#') && !fields[0].starts_with('%'))
       return fields.size() == 1 && fields[0].find_first_of(",;") == std::string_view::npos;
   }
@@ -42,13 +42,14 @@ std::vector<int> read_part_column(const core::Communicator& comm, const std::str
   std::vector<int> parts;
   const auto parse_line = [&](const char* p) -> const char* {
     double part = 0;
-    if ((p = parse_value(p, part)) == nullptr || !is_part(part) || !ends_field(*skip_blanks(p))) return nullptr;
+    if ((p = tables::parse_value(p, part)) == nullptr || !is_part(part) || !tables::ends_field(*tables::skip_blanks(p)))
+      return nullptr;
     parts.push_back(static_cast<int>(part));
-    return finish_line(p);
+    return tables::finish_line(p);
   };
   core::ThreadTeam alone(1);
-  read_lines(comm, path, alone, {.in_order = true}, [&](int, std::string_view lines) {
-    return for_each_line(lines, parse_line, [](std::string_view) {
+  tables::read_lines(comm, path, alone, {.in_order = true}, [&](int, std::string_view lines) {
+    return tables::for_each_line(lines, parse_line, [](std::string_view) {
       return fmt::format("one part per line is expected; {}", kWhatAPartIs);
     });
   });

@@ -12,8 +12,9 @@
 #include "edge_tables/sampled_ids.hpp"
 #include "edge_tables/table_doubts.hpp"
 #include "format.hpp"
-#include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
+#include "tables/text_lines.hpp"
 #include "writing.hpp"
 
 namespace pregel {
@@ -22,12 +23,13 @@ namespace {
 /// The vertex that begins a line, and a colon if there is one. Returns where the neighbours begin, or null.
 template <class Id>
 [[nodiscard]] const char* parse_vertex(const char* p, Id& vertex) {
-  const char* const end = end_of_field(p);
+  const char* const end = tables::end_of_field(p);
   if (end - p > 1 && end[-1] == ':')
-    return read_id(std::string_view(p, static_cast<std::size_t>(end - 1 - p)), vertex) ? skip_blanks(end) : nullptr;
-  if ((p = parse_field(p, vertex)) == nullptr) return nullptr;
-  p = skip_blanks(p);
-  return *p == ':' && ends_field(p[1]) ? skip_blanks(p + 1) : p;
+    return read_id(std::string_view(p, static_cast<std::size_t>(end - 1 - p)), vertex) ? tables::skip_blanks(end)
+                                                                                       : nullptr;
+  if ((p = tables::parse_field(p, vertex)) == nullptr) return nullptr;
+  p = tables::skip_blanks(p);
+  return *p == ':' && tables::ends_field(p[1]) ? tables::skip_blanks(p + 1) : p;
 }
 
 void drop_colon(std::vector<std::string_view>& fields) {
@@ -40,35 +42,35 @@ void drop_colon(std::vector<std::string_view>& fields) {
 
 /// Why a line was refused: the first field that is not what it should be.
 [[nodiscard]] std::string why_not(std::string_view line, bool names, bool weighted) {
-  std::vector<std::string_view> fields = split_columns(line);
+  std::vector<std::string_view> fields = tables::split_columns(line);
   drop_colon(fields);
   std::uint64_t id = 0;
   double weight = 0;
   std::string scratch;
   for (std::size_t i = 0; i < fields.size(); ++i) {
     if (weighted && i > 0 && i % 2 == 0) {
-      if (!read_weight(fields[i], weight, scratch)) return why_not_a_weight(fields[i], "weight");
+      if (!read_weight(fields[i], weight, scratch)) return tables::why_not_a_weight(fields[i], "weight");
     } else if (!names && !read_id(fields[i], id)) {
-      return why_not_an_id(fields[i]);
+      return tables::why_not_an_id(fields[i]);
     }
   }
   return "expected 'vertex neighbour weight neighbour weight ...': the last neighbour has no weight";
 }
 
 template <class Id, bool kWeighted>
-[[nodiscard]] std::optional<BadLine> parse_lists(std::string_view lines, ThreadShare& share) {
+[[nodiscard]] std::optional<tables::BadLine> parse_lists(std::string_view lines, ThreadShare& share) {
   const auto parse_line = [&](const char* p) -> const char* {
     Id vertex{};
     if ((p = parse_vertex(p, vertex)) == nullptr) return nullptr;
     bool alone = true;
-    while (!ends_field(*p)) {
+    while (!tables::ends_field(*p)) {
       Id neighbour{};
       double weight = 1;
-      if ((p = parse_field(p, neighbour)) == nullptr) return nullptr;
-      p = skip_blanks(p);
+      if ((p = tables::parse_field(p, neighbour)) == nullptr) return nullptr;
+      p = tables::skip_blanks(p);
       if constexpr (kWeighted) {
-        if ((p = parse_weight(p, weight)) == nullptr) return nullptr;
-        p = skip_blanks(p);
+        if ((p = tables::parse_weight(p, weight)) == nullptr) return nullptr;
+        p = tables::skip_blanks(p);
       }
       share.add_edge(vertex, neighbour, weight);
       alone = false;
@@ -77,7 +79,7 @@ template <class Id, bool kWeighted>
     while (*p == '\r') ++p;
     return *p == '\n' ? p + 1 : nullptr;
   };
-  std::optional<BadLine> bad = for_each_line(lines, parse_line, [](std::string_view line) {
+  std::optional<tables::BadLine> bad = tables::for_each_line(lines, parse_line, [](std::string_view line) {
     return why_not(line, std::is_same_v<Id, std::string_view>, kWeighted);
   });
   share.flush();

@@ -16,9 +16,10 @@
 #include "core/mpi/agreement.hpp"
 #include "format.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
 #include "tables/text_head.hpp"
+#include "tables/text_lines.hpp"
 #include "writing.hpp"
 
 namespace pregel {
@@ -67,7 +68,7 @@ struct DimacsHeader {
     const auto refuse = [&](const std::string& reason) {
       throw FileError(reading.options.graph_file, line->number, reason);
     };
-    const std::vector<std::string_view> words = split_columns(line->text);
+    const std::vector<std::string_view> words = tables::split_columns(line->text);
     if (words.empty() || words[0][0] == 'c' || words[0][0] == '#' || words[0][0] == '%') continue;
     if (words[0] != "p") refuse("expected 'p sp vertices arcs' before anything but comments (c)");
     const Problem problem = find_problem(words.size() < 2 ? "" : words[1]);
@@ -75,12 +76,12 @@ struct DimacsHeader {
       refuse(
           fmt::format("this is not a plain graph, but a problem of the kind {}: 'p sp', 'p edge', 'p col', 'p tw' and "
                       "'p td' are read",
-                      in_quotes(problem.name)));
+                      tables::in_quotes(problem.name)));
     const std::string expected =
         fmt::format("expected 'p {} vertices {}'", problem.name, problem.letter == 'a' ? "arcs" : "edges");
     if (words.size() != 4) refuse(fmt::format("{}, found {} fields", expected, words.size()));
     const auto vertices = parse_count(words[2]), edges = parse_count(words[3]);
-    if (!vertices || !edges) refuse(in_quotes(words[vertices ? 3 : 2]) + " is no size: " + expected);
+    if (!vertices || !edges) refuse(tables::in_quotes(words[vertices ? 3 : 2]) + " is no size: " + expected);
     const DimacsHeader header{{line->number, line->end}, problem, *vertices, *edges};
     require_vertex_room(reading, header.line, header.vertices);
     return header;
@@ -90,22 +91,22 @@ struct DimacsHeader {
 
 /// `fields`: of a line that is not empty.
 [[nodiscard]] std::string why_not(std::string_view line, const DimacsHeader& header) {
-  std::vector<std::string_view> fields = split_columns(line);
+  std::vector<std::string_view> fields = tables::split_columns(line);
   const std::string expected = fmt::format("expected '{}'", header.problem.expected);
   const std::size_t found = fields.size();
   if (fields[0] == "p") return "a second problem line: a file holds one graph";
   if (header.problem.letter != 0) {
     if (fields[0] != std::string_view(&header.problem.letter, 1))
-      return in_quotes(fields[0]) + " is not a line type of this format: " + expected;
+      return tables::in_quotes(fields[0]) + " is not a line type of this format: " + expected;
     fields.erase(fields.begin());
   }
   for (std::size_t i = 0; i < std::min<std::size_t>(2, fields.size()); ++i) {
     const auto id = parse_count(fields[i]);
-    if (!id) return why_not_an_id(fields[i]);
+    if (!id) return tables::why_not_an_id(fields[i]);
     if (*id == 0 || *id > header.vertices)
       return fmt::format("{} is not a vertex of this graph: they go from 1 to {}", *id, header.vertices);
   }
-  if (fields.size() == 3 && header.directed()) return why_not_a_weight(fields[2], "weight");
+  if (fields.size() == 3 && header.directed()) return tables::why_not_a_weight(fields[2], "weight");
   return fmt::format("{}, found {} columns", expected, found);
 }
 
@@ -113,8 +114,8 @@ class EdgeParser {
  public:
   explicit EdgeParser(const DimacsHeader& header) : header_(header), letter_(header.problem.letter) {}
 
-  [[nodiscard]] std::optional<BadLine> parse(std::string_view lines, ThreadShare& share) const {
-    return for_each_line(
+  [[nodiscard]] std::optional<tables::BadLine> parse(std::string_view lines, ThreadShare& share) const {
+    return tables::for_each_line(
         lines, [&](const char* p) { return parse_line(p, share); },
         [&](std::string_view line) { return why_not(line, header_); });
   }
@@ -122,18 +123,18 @@ class EdgeParser {
  private:
   const char* parse_line(const char* p, ThreadShare& share) const {
     const bool is_skipped = *p == 'c' || (*p == 'n' && letter_ == 'e'); // a comment, or a vertex's value
-    if (is_skipped && ends_field(p[1])) return finish_line(p + 1);
+    if (is_skipped && tables::ends_field(p[1])) return tables::finish_line(p + 1);
     if (letter_ != 0) {
-      if (*p != letter_ || !is_blank(p[1])) return nullptr;
-      p = skip_blanks(p + 1);
+      if (*p != letter_ || !tables::is_blank(p[1])) return nullptr;
+      p = tables::skip_blanks(p + 1);
     }
     std::uint64_t source = 0, target = 0;
     double weight = 1;
-    if ((p = parse_field(p, source)) == nullptr) return nullptr;
-    if ((p = parse_field(skip_blanks(p), target)) == nullptr) return nullptr;
+    if ((p = tables::parse_field(p, source)) == nullptr) return nullptr;
+    if ((p = tables::parse_field(tables::skip_blanks(p), target)) == nullptr) return nullptr;
     if (source - 1 >= header_.vertices || target - 1 >= header_.vertices) return nullptr;
-    if (letter_ == 'a' && (p = parse_weight(skip_blanks(p), weight)) == nullptr) return nullptr;
-    p = skip_blanks(p);
+    if (letter_ == 'a' && (p = tables::parse_weight(tables::skip_blanks(p), weight)) == nullptr) return nullptr;
+    p = tables::skip_blanks(p);
     while (*p == '\r') ++p;
     if (*p != '\n') return nullptr;
     ++share.entries;

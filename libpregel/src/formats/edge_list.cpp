@@ -9,6 +9,7 @@
 
 #include "format.hpp"
 #include "reading.hpp"
+#include "tables/text_lines.hpp"
 #include "writing.hpp"
 
 namespace pregel {
@@ -30,7 +31,7 @@ template <class Parse>
 [[nodiscard]] bool accepts(std::string_view field, Parse&& parse) {
   std::string copy(field);
   copy += '\n';
-  copy.append(kFieldPadding, '\0');
+  copy.append(tables::kFieldPadding, '\0');
   return parse(copy.data()) != nullptr;
 }
 
@@ -40,21 +41,21 @@ template <class Parse>
   double number = 0;
   switch (column) {
     case Column::weight:
-      if (accepts(field, [&](const char* p) { return parse_weight(p, number); })) return {};
-      return why_not_a_weight(field, "weight");
+      if (accepts(field, [&](const char* p) { return tables::parse_weight(p, number); })) return {};
+      return tables::why_not_a_weight(field, "weight");
     case Column::value:
-      if (accepts(field, [&](const char* p) { return parse_value(p, number); })) return {};
-      return why_not_a_weight(field, "value");
+      if (accepts(field, [&](const char* p) { return tables::parse_value(p, number); })) return {};
+      return tables::why_not_a_weight(field, "value");
     default:
-      if (names || accepts(field, [&](const char* p) { return parse_field(p, id); })) return {};
-      return why_not_an_id(field);
+      if (names || accepts(field, [&](const char* p) { return tables::parse_field(p, id); })) return {};
+      return tables::why_not_an_id(field);
   }
 }
 
 } // namespace
 
 std::string why_not_columns(std::string_view line, std::initializer_list<Column> columns, bool names) {
-  const std::vector<std::string_view> fields = split_columns(line);
+  const std::vector<std::string_view> fields = tables::split_columns(line);
   std::size_t index = 0;
   for (const Column column : columns) {
     if (index == fields.size()) break;
@@ -80,7 +81,7 @@ std::string why_not_columns(std::string_view line, std::initializer_list<Column>
 namespace {
 
 template <bool kWeighted>
-[[nodiscard, gnu::flatten]] std::optional<BadLine> load_edges(std::string_view lines, ThreadShare& share) {
+[[nodiscard, gnu::flatten]] std::optional<tables::BadLine> load_edges(std::string_view lines, ThreadShare& share) {
   constexpr std::size_t kAtATime = 256, kColumns = kWeighted ? 3 : 2;
   std::array<Edge, kAtATime> edges;
   std::array<double, kAtATime> weights;
@@ -108,11 +109,11 @@ template <bool kWeighted>
 
 } // namespace
 
-std::optional<BadLine> load_edge_lines(std::string_view lines, ThreadShare& share) {
+std::optional<tables::BadLine> load_edge_lines(std::string_view lines, ThreadShare& share) {
   return share.edges.weighted() ? load_edges<true>(lines, share) : load_edges<false>(lines, share);
 }
 
-std::optional<BadLine> load_vertex_lines(std::string_view lines, ThreadShare& share) {
+std::optional<tables::BadLine> load_vertex_lines(std::string_view lines, ThreadShare& share) {
   return parse_vertex_lines<std::uint64_t>(lines, [&](std::uint64_t vertex) {
     share.vertices.push_back(GlobalId{vertex});
     return true;

@@ -17,8 +17,8 @@
 #include "edge_tables/edge_table.hpp"
 #include "format.hpp"
 #include "pregel/formats/readers.hpp"
-#include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
 #include "tables/text_head.hpp"
 
 namespace pregel {
@@ -55,7 +55,7 @@ template <class Predicate>
 [[nodiscard]] const Format& format_of_first_line(TextHead& head, IdKind ids) {
   if (ids == IdKind::text) return usual_format(); // anything may be a name
   while (const std::optional<HeadLine> line = head.next()) {
-    const std::vector<std::string_view> fields = split_columns(line->text);
+    const std::vector<std::string_view> fields = tables::split_columns(line->text);
     if (fields.empty() || is_comment(fields)) continue;
     const Format* const found = find_format(
         [&](const Format& format) { return format.has_first_line != nullptr && format.has_first_line(fields); });

@@ -27,9 +27,9 @@
 #include "format.hpp"
 #include "graph_hdf5.hpp"
 #include "names/id_collector.hpp"
-#include "pregel/text/fields.hpp"
 #include "run/limited_trial.hpp"
 #include "stored_versions.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
@@ -197,7 +197,7 @@ class ShareReader {
       names.emplace_back(reinterpret_cast<const char*>(bytes.data()) + (offsets[i - 1] - offsets[0]),
                          offsets[i] - offsets[i - 1]);
       if (std::ranges::any_of(names.back(), [](char c) { return c == '\0' || c == '\n' || c == '\r'; }))
-        refuse(file_.path(), in_quotes(names.back()) + ": a name has no line breaks and no zero bytes");
+        refuse(file_.path(), tables::in_quotes(names.back()) + ": a name has no line breaks and no zero bytes");
     }
     return names;
   }

@@ -17,8 +17,8 @@
 #include "core/reading/input_file.hpp"
 #include "core/reading/table_record.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
@@ -167,7 +167,7 @@ struct PropertyFile {
   if (mine != file.properties.rend()) return &*mine;
   if (others_differ)
     throw FileError(file.path, other->line,
-                    fmt::format("there is no {}, and the other graphs in this file differ", in_quotes(own)));
+                    fmt::format("there is no {}, and the other graphs in this file differ", tables::in_quotes(own)));
   return other;
 }
 
@@ -179,7 +179,8 @@ std::optional<bool> directed_by_properties(const std::string& graph_file) {
   if (directed == nullptr) return std::nullopt;
   const std::string value = lower_case(core::trimmed(directed->value));
   if (value == "true" || value == "false") return value == "true";
-  throw FileError(file->path, directed->line, in_quotes(core::trimmed(directed->value)) + " is neither true nor false");
+  throw FileError(file->path, directed->line,
+                  tables::in_quotes(core::trimmed(directed->value)) + " is neither true nor false");
 }
 
 std::vector<std::string> wrong_properties(const core::Communicator& comm, const std::string& graph_file,

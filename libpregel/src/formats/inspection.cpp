@@ -10,8 +10,8 @@
 #include "core/reading/input_file.hpp"
 #include "format.hpp"
 #include "pregel/formats/readers.hpp"
-#include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
@@ -33,7 +33,7 @@ std::vector<std::string> first_edges(const core::Communicator& self, const Graph
   });
   std::vector<std::string> words(ends.size());
   if (input.names)
-    std::ranges::transform(input.names->names_of(self, ends), words.begin(), in_quotes);
+    std::ranges::transform(input.names->names_of(self, ends), words.begin(), tables::in_quotes);
   else
     std::ranges::transform(ends, words.begin(), [](GlobalId id) { return std::to_string(number(id)); });
   std::vector<std::string> lines{weights.empty() ? "no edges" : "first edges:"};

@@ -10,13 +10,14 @@
 #include "edge_tables/edge_table.hpp"
 #include "pregel/error.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
 
 /// The words of a comment; none for other lines.
 [[nodiscard]] std::vector<std::string_view> words_of(std::string_view line) {
-  return line.starts_with('%') ? split_columns(line.substr(1)) : std::vector<std::string_view>{};
+  return line.starts_with('%') ? tables::split_columns(line.substr(1)) : std::vector<std::string_view>{};
 }
 
 } // namespace
@@ -25,7 +26,8 @@ std::optional<KonectHeader> konect_header_in(const std::vector<std::string>& com
   constexpr std::array<std::string_view, 9> kWeights = {"unweighted",    "positive",    "posweighted",
                                                         "signed",        "multisigned", "weighted",
                                                         "multiweighted", "dynamic",     "multiposweighted"};
-  auto line = std::ranges::find_if(comments, [](const std::string& text) { return !split_columns(text).empty(); });
+  auto line =
+      std::ranges::find_if(comments, [](const std::string& text) { return !tables::split_columns(text).empty(); });
   if (line == comments.end()) return std::nullopt;
   const std::vector<std::string_view> words = words_of(*line);
   if (words.empty() || (words[0] != "sym" && words[0] != "asym" && words[0] != "bip")) return std::nullopt;
@@ -48,7 +50,7 @@ std::uint64_t offset_of_second_side(const core::Communicator& comm, const std::s
       throw FileError(file, header.sizes_line,
                       fmt::format("the header promises {} vertices on the first side, and {} is one", header.first_side,
                                   first_side));
-    if (second > kLargestId - first_side)
+    if (second > tables::kLargestId - first_side)
       throw FileError(
           file, 1,
           fmt::format("vertex {} of the second side is too large to be numbered after those of the first", second));

@@ -20,9 +20,10 @@
 #include "core/run/option_name.hpp"
 #include "format.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
 #include "tables/text_head.hpp"
+#include "tables/text_lines.hpp"
 #include "writing.hpp"
 
 namespace pregel {
@@ -41,16 +42,16 @@ struct MatrixHeader {
 /// The first line. Returns why it is refused, empty if it is not.
 [[nodiscard]] std::string parse_banner(std::string_view line, MatrixHeader& header) {
   std::vector<std::string> words;
-  for (const std::string_view word : split_columns(line)) words.push_back(lower_case(word));
+  for (const std::string_view word : tables::split_columns(line)) words.push_back(lower_case(word));
   if (words.empty() || (words[0] != "%%matrixmarket" && words[0] != "%matrixmarket"))
     return "a Matrix Market file begins with '%%MatrixMarket matrix coordinate ...': if this is another format, say "
            "so (" +
            core::option_name("format") + ")";
   if (words.size() != 5)
     return fmt::format("expected '%%MatrixMarket object format values symmetry', found {} fields", words.size());
-  if (words[1] != "matrix") return in_quotes(words[1]) + " is no graph: the object must be 'matrix'";
+  if (words[1] != "matrix") return tables::in_quotes(words[1]) + " is no graph: the object must be 'matrix'";
   if (words[2] == "array") return "this is a dense matrix (array): a graph is a sparse one (coordinate)";
-  if (words[2] != "coordinate") return in_quotes(words[2]) + ": the format must be 'coordinate'";
+  if (words[2] != "coordinate") return tables::in_quotes(words[2]) + ": the format must be 'coordinate'";
   if (words[3] == "complex") return "the values are complex: weights must be real numbers";
   if (words[3] == "pattern")
     header.values = Values::pattern;
@@ -59,7 +60,7 @@ struct MatrixHeader {
   else if (words[3] == "real" || words[3] == "double")
     header.values = Values::real;
   else
-    return in_quotes(words[3]) + ": values must be 'pattern', 'integer' or 'real'";
+    return tables::in_quotes(words[3]) + ": values must be 'pattern', 'integer' or 'real'";
   if (words[4] == "general")
     header.symmetry = Symmetry::general;
   else if (words[4] == "symmetric")
@@ -67,7 +68,7 @@ struct MatrixHeader {
   else if (words[4] == "skew-symmetric")
     header.symmetry = Symmetry::skew;
   else
-    return in_quotes(words[4]) + ": the symmetry must be 'general', 'symmetric' or 'skew-symmetric'";
+    return tables::in_quotes(words[4]) + ": the symmetry must be 'general', 'symmetric' or 'skew-symmetric'";
   if (header.symmetry == Symmetry::skew && header.values == Values::pattern)
     return "a skew-symmetric matrix has values: 'pattern' cannot be";
   return {};
@@ -75,12 +76,12 @@ struct MatrixHeader {
 
 /// The line of sizes.
 [[nodiscard]] std::string parse_sizes(std::string_view line, MatrixHeader& header) {
-  const std::vector<std::string_view> words = split_columns(line);
+  const std::vector<std::string_view> words = tables::split_columns(line);
   if (words.size() != 3) return fmt::format("expected 'rows columns entries', found {} columns", words.size());
   std::array<std::uint64_t, 3> sizes{};
   for (std::size_t i = 0; i < 3; ++i) {
     const auto size = parse_count(words[i]);
-    if (!size) return in_quotes(words[i]) + " is no size: expected 'rows columns entries'";
+    if (!size) return tables::in_quotes(words[i]) + " is no size: expected 'rows columns entries'";
     sizes[i] = *size;
   }
   if (sizes[0] != sizes[1])
@@ -99,7 +100,7 @@ struct MatrixHeader {
   };
   if (!is_matrix_market(head.first_bytes(kSignatureBytes))) require_text(head, reading.options.graph_file);
   std::optional<HeadLine> banner = head.next();
-  while (banner && split_columns(banner->text).empty()) banner = head.next();
+  while (banner && tables::split_columns(banner->text).empty()) banner = head.next();
   if (!banner) refuse(1, "the file is empty: expected '%%MatrixMarket matrix coordinate ...'");
   std::uint64_t last = banner->number;
   if (const std::string reason = parse_banner(banner->text, header); !reason.empty()) refuse(last, reason);
@@ -122,8 +123,8 @@ class EntryParser {
   EntryParser(const MatrixHeader& header, bool weighted, bool both)
       : header_(header), weighted_(weighted), both_(both) {}
 
-  [[nodiscard]] std::optional<BadLine> parse(std::string_view lines, ThreadShare& share) const {
-    return for_each_line(
+  [[nodiscard]] std::optional<tables::BadLine> parse(std::string_view lines, ThreadShare& share) const {
+    return tables::for_each_line(
         lines, [&](const char* p) { return parse_entry(p, share); },
         [&](std::string_view line) { return why_not(line); });
   }
@@ -132,12 +133,14 @@ class EntryParser {
   const char* parse_entry(const char* p, ThreadShare& share) const {
     std::uint64_t row = 0, column = 0;
     double value = 1;
-    if ((p = parse_field(p, row)) == nullptr || (p = parse_field(skip_blanks(p), column)) == nullptr) return nullptr;
+    if ((p = tables::parse_field(p, row)) == nullptr ||
+        (p = tables::parse_field(tables::skip_blanks(p), column)) == nullptr)
+      return nullptr;
     if (row - 1 >= header_.vertices || column - 1 >= header_.vertices) return nullptr;
     if (header_.values != Values::pattern) {
-      if ((p = parse_value_of_entry(skip_blanks(p), value)) == nullptr) return nullptr;
+      if ((p = parse_value_of_entry(tables::skip_blanks(p), value)) == nullptr) return nullptr;
     }
-    p = skip_blanks(p);
+    p = tables::skip_blanks(p);
     while (*p == '\r') ++p;
     if (*p != '\n' || (header_.symmetry == Symmetry::skew && row == column)) return nullptr;
     ++share.entries;
@@ -150,17 +153,17 @@ class EntryParser {
   }
 
   const char* parse_value_of_entry(const char* p, double& value) const {
-    const char* const end = parse_weight(p, value);
+    const char* const end = tables::parse_weight(p, value);
     if (end == nullptr || header_.values == Values::real) return end;
     return std::all_of(p, end, [](char c) { return (c >= '0' && c <= '9') || c == '-' || c == '+'; }) ? end : nullptr;
   }
 
   [[nodiscard]] std::string why_not(std::string_view line) const {
-    const std::vector<std::string_view> fields = split_columns(line);
+    const std::vector<std::string_view> fields = tables::split_columns(line);
     const bool pattern = header_.values == Values::pattern;
     for (std::size_t i = 0; i < std::min<std::size_t>(2, fields.size()); ++i) {
       const auto id = parse_count(fields[i]);
-      if (!id) return why_not_an_id(fields[i]);
+      if (!id) return tables::why_not_an_id(fields[i]);
       if (*id == 0 || *id > header_.vertices)
         return fmt::format("{} is not an index of this matrix: they go from 1 to {}", *id, header_.vertices);
     }
@@ -171,8 +174,8 @@ class EntryParser {
     if (header_.symmetry == Symmetry::skew && fields[0] == fields[1])
       return "a skew-symmetric matrix has no entries on the diagonal";
     if (header_.values == Values::integer && fields[2].find_first_not_of("+-0123456789") != std::string_view::npos)
-      return in_quotes(fields[2]) + " is not an integer, as the header promises";
-    return why_not_a_weight(fields[2], "value");
+      return tables::in_quotes(fields[2]) + " is not an integer, as the header promises";
+    return tables::why_not_a_weight(fields[2], "value");
   }
 
   const MatrixHeader& header_;

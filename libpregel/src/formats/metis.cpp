@@ -27,9 +27,10 @@
 #include "core/run/option_name.hpp"
 #include "format.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "reading.hpp"
+#include "tables/fields.hpp"
 #include "tables/text_head.hpp"
+#include "tables/text_lines.hpp"
 #include "writing.hpp"
 
 namespace pregel {
@@ -47,12 +48,12 @@ struct MetisHeader {
   constexpr const char* kExpected = "expected 'vertices edges [format [weights]]'";
   if (words.size() < 2 || words.size() > 4) return fmt::format("{}, found {} columns", kExpected, words.size());
   const auto vertices = parse_count(words[0]), edges = parse_count(words[1]);
-  if (!vertices || !edges) return in_quotes(words[vertices ? 1 : 0]) + " is no size: " + kExpected;
+  if (!vertices || !edges) return tables::in_quotes(words[vertices ? 1 : 0]) + " is no size: " + kExpected;
   header.vertices = *vertices;
   header.edges = *edges;
   const std::string_view flags = words.size() > 2 ? words[2] : "0";
   if (flags.size() > 3 || flags.find_first_not_of("01") != std::string_view::npos)
-    return in_quotes(flags) +
+    return tables::in_quotes(flags) +
            " is no format: up to three digits 0 or 1, for vertex sizes, vertex weights, edge weights";
   const auto flag = [&](std::size_t from_right) {
     return flags.size() >= from_right && flags[flags.size() - from_right] == '1';
@@ -62,9 +63,9 @@ struct MetisHeader {
   std::uint64_t weights = vertex_weights ? 1 : 0;
   if (words.size() > 3) {
     const auto count = parse_count(words[3]);
-    if (!count || *count > 1000) return in_quotes(words[3]) + " is no number of vertex weights";
+    if (!count || *count > 1000) return tables::in_quotes(words[3]) + " is no number of vertex weights";
     if ((*count > 1 && !vertex_weights) || (*count == 0 && vertex_weights))
-      return fmt::format("the format {} and {} vertex weights contradict each other", in_quotes(flags), *count);
+      return fmt::format("the format {} and {} vertex weights contradict each other", tables::in_quotes(flags), *count);
     if (vertex_weights) weights = *count;
   }
   header.skipped = weights + (flag(3) ? 1 : 0);
@@ -78,7 +79,7 @@ struct MetisHeader {
   std::uint64_t last = 1;
   while (const std::optional<HeadLine> line = head.next()) {
     last = line->number;
-    const std::vector<std::string_view> words = split_columns(line->text);
+    const std::vector<std::string_view> words = tables::split_columns(line->text);
     if (words.empty() || words[0][0] == '%' || words[0][0] == '#') continue;
     MetisHeader header;
     header.line = {line->number, line->end};
@@ -96,19 +97,19 @@ class RowNumbers {
   /// Counts the rows of the whole file. Collective.
   RowNumbers(const Reading& reading, const MetisHeader& header) {
     std::vector<std::vector<Block>> of_threads(static_cast<std::size_t>(reading.team.size()));
-    read_placed_lines(reading.comm, reading.options.graph_file, reading.team, reading.options.limits, header.line.end,
-                      [&](int thread, std::uint64_t position, std::string_view lines) {
-                        std::uint64_t rows = 0;
-                        auto bad = for_each_line<true>(
-                            lines,
-                            [&](const char* p) {
-                              ++rows;
-                              return finish_line(p);
-                            },
-                            [](std::string_view) { return std::string(); });
-                        of_threads[static_cast<std::size_t>(thread)].push_back({position, rows});
-                        return bad;
-                      });
+    tables::read_placed_lines(reading.comm, reading.options.graph_file, reading.team, reading.options.limits,
+                              header.line.end, [&](int thread, std::uint64_t position, std::string_view lines) {
+                                std::uint64_t rows = 0;
+                                auto bad = tables::for_each_line<true>(
+                                    lines,
+                                    [&](const char* p) {
+                                      ++rows;
+                                      return tables::finish_line(p);
+                                    },
+                                    [](std::string_view) { return std::string(); });
+                                of_threads[static_cast<std::size_t>(thread)].push_back({position, rows});
+                                return bad;
+                              });
     std::vector<Block> mine;
     for (const auto& blocks : of_threads) mine.insert(mine.end(), blocks.begin(), blocks.end());
     blocks_ = core::all_gather_varying(reading.comm, std::span<const Block>(mine));
@@ -144,8 +145,8 @@ struct alignas(64) EndCheck {
 
 /// Parses rows and calls sink(vertex, neighbour, weight) for each neighbour.
 template <class Sink>
-[[nodiscard]] std::optional<BadLine> parse_rows(std::string_view lines, const MetisHeader& header,
-                                                std::uint64_t rows_before, const Sink& sink) {
+[[nodiscard]] std::optional<tables::BadLine> parse_rows(std::string_view lines, const MetisHeader& header,
+                                                        std::uint64_t rows_before, const Sink& sink) {
   std::string reason;
   std::uint64_t vertex = rows_before;
   const auto refuse = [&](std::string text) {
@@ -153,45 +154,46 @@ template <class Sink>
     return static_cast<const char*>(nullptr);
   };
   const auto field_at = [](const char* p) {
-    return std::string_view(p, static_cast<std::size_t>(end_of_field(p) - p));
+    return std::string_view(p, static_cast<std::size_t>(tables::end_of_field(p) - p));
   };
   const auto parse_row = [&](const char* p) -> const char* {
     ++vertex;
     if (vertex > header.vertices) {
-      const bool blank = ends_field(*p); // further empty lines at the end do no harm
-      return blank ? finish_line(p)
+      const bool blank = tables::ends_field(*p); // further empty lines at the end do no harm
+      return blank ? tables::finish_line(p)
                    : refuse(fmt::format("the header promises {} vertices: this line is one too many", header.vertices));
     }
     double number = 0;
-    for (std::uint64_t i = 0; i < header.skipped; ++i, p = skip_blanks(p)) {
-      if (ends_field(*p))
+    for (std::uint64_t i = 0; i < header.skipped; ++i, p = tables::skip_blanks(p)) {
+      if (tables::ends_field(*p))
         return refuse(
             fmt::format("a vertex has {} size or weight column(s) by the header, found {}", header.skipped, i));
-      const char* const next = parse_weight(p, number);
-      if (next == nullptr) return refuse(why_not_a_weight(field_at(p), "weight of the vertex"));
+      const char* const next = tables::parse_weight(p, number);
+      if (next == nullptr) return refuse(tables::why_not_a_weight(field_at(p), "weight of the vertex"));
       p = next;
     }
-    while (!ends_field(*p)) {
+    while (!tables::ends_field(*p)) {
       std::uint64_t neighbour = 0;
       double weight = 1;
-      const char* next = parse_field(p, neighbour);
-      if (next == nullptr) return refuse(why_not_an_id(field_at(p)));
+      const char* next = tables::parse_field(p, neighbour);
+      if (next == nullptr) return refuse(tables::why_not_an_id(field_at(p)));
       if (neighbour - 1 >= header.vertices)
         return refuse(
             fmt::format("{} is not a vertex of this graph: they go from 1 to {}", neighbour, header.vertices));
-      p = skip_blanks(next);
+      p = tables::skip_blanks(next);
       if (header.weighted) {
-        if (ends_field(*p)) return refuse(fmt::format("neighbour {} has no weight, as the header promises", neighbour));
-        next = parse_weight(p, weight);
-        if (next == nullptr) return refuse(why_not_a_weight(field_at(p), "weight"));
-        p = skip_blanks(next);
+        if (tables::ends_field(*p))
+          return refuse(fmt::format("neighbour {} has no weight, as the header promises", neighbour));
+        next = tables::parse_weight(p, weight);
+        if (next == nullptr) return refuse(tables::why_not_a_weight(field_at(p), "weight"));
+        p = tables::skip_blanks(next);
       }
       sink(vertex, neighbour, weight);
     }
     while (*p == '\r') ++p;
     return *p == '\n' ? p + 1 : refuse("a carriage return inside the line");
   };
-  return for_each_line<true>(lines, parse_row, [&](std::string_view) { return reason; });
+  return tables::for_each_line<true>(lines, parse_row, [&](std::string_view) { return reason; });
 }
 
 /// An edge as one of its ends lists it.
@@ -206,7 +208,7 @@ struct Listed {
 /// file is read once more.
 [[nodiscard]] Listed find_unmatched(const Reading& reading, const MetisHeader& header, const RowNumbers& rows) {
   std::vector<std::vector<Listed>> found(static_cast<std::size_t>(reading.team.size()));
-  read_placed_lines(
+  tables::read_placed_lines(
       reading.comm, reading.options.graph_file, reading.team, reading.options.limits, header.line.end,
       [&](int thread, std::uint64_t position, std::string_view lines) {
         auto& mine = found[static_cast<std::size_t>(thread)];
@@ -254,13 +256,14 @@ void refuse_unmatched(const Reading& reading, const MetisHeader& header, const R
   const std::string reason =
       fmt::format("vertex {} lists {}, which does not list it{}: an edge must be listed under both of its vertices",
                   edge.lister, edge.other(), header.weighted ? " with the same weight" : "");
-  read_placed_lines(reading.comm, reading.options.graph_file, reading.team, reading.options.limits, header.line.end,
-                    [&](int, std::uint64_t position, std::string_view lines) {
-                      std::uint64_t vertex = rows.before(position);
-                      return for_each_line<true>(
-                          lines, [&](const char* p) { return ++vertex == edge.lister ? nullptr : finish_line(p); },
-                          [&](std::string_view) { return reason; });
-                    });
+  tables::read_placed_lines(
+      reading.comm, reading.options.graph_file, reading.team, reading.options.limits, header.line.end,
+      [&](int, std::uint64_t position, std::string_view lines) {
+        std::uint64_t vertex = rows.before(position);
+        return tables::for_each_line<true>(
+            lines, [&](const char* p) { return ++vertex == edge.lister ? nullptr : tables::finish_line(p); },
+            [&](std::string_view) { return reason; });
+      });
   throw core::InputError("cannot read " + reading.options.graph_file + ": it changed while it was read");
 }
 
@@ -301,20 +304,20 @@ void require_edges(const Reading& reading, const MetisHeader& header, const RowN
   const bool both = reading.options.directed.value_or(false);
   ThreadShares shares = make_shares(reading, weighted);
   std::vector<EndCheck> checks(static_cast<std::size_t>(reading.team.size()));
-  read_placed_lines(reading.comm, reading.options.graph_file, reading.team, reading.options.limits, header.line.end,
-                    [&](int thread, std::uint64_t position, std::string_view lines) {
-                      ThreadShare& share = of_thread(shares, thread);
-                      EndCheck& check = checks[static_cast<std::size_t>(thread)];
-                      const auto sink = [&](std::uint64_t vertex, std::uint64_t neighbour, double weight) {
-                        ++share.entries;
-                        if (vertex < neighbour) check.balance += hash_of(vertex, neighbour, weight);
-                        if (vertex > neighbour) check.balance -= hash_of(neighbour, vertex, weight);
-                        check.loops += vertex == neighbour;
-                        if (both || vertex <= neighbour)
-                          share.edges.append({GlobalId{vertex}, GlobalId{neighbour}}, weight);
-                      };
-                      return parse_rows(lines, header, rows.before(position), sink);
-                    });
+  tables::read_placed_lines(reading.comm, reading.options.graph_file, reading.team, reading.options.limits,
+                            header.line.end, [&](int thread, std::uint64_t position, std::string_view lines) {
+                              ThreadShare& share = of_thread(shares, thread);
+                              EndCheck& check = checks[static_cast<std::size_t>(thread)];
+                              const auto sink = [&](std::uint64_t vertex, std::uint64_t neighbour, double weight) {
+                                ++share.entries;
+                                if (vertex < neighbour) check.balance += hash_of(vertex, neighbour, weight);
+                                if (vertex > neighbour) check.balance -= hash_of(neighbour, vertex, weight);
+                                check.loops += vertex == neighbour;
+                                if (both || vertex <= neighbour)
+                                  share.edges.append({GlobalId{vertex}, GlobalId{neighbour}}, weight);
+                              };
+                              return parse_rows(lines, header, rows.before(position), sink);
+                            });
   require_edges(reading, header, rows, shares, checks);
   return join_numbered(reading, std::move(shares), header.vertices, false);
 }

@@ -17,7 +17,7 @@
 #include "graph/build_steps.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/name_directory.hpp"
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 #include "tables/text_head.hpp"
 
 namespace pregel {
@@ -94,7 +94,7 @@ std::optional<GraphSize> size_in_first_line(const std::string& path, char commen
   while (line && (line->text.empty() || line->text[0] == comment)) line = head.next();
   if (!line) return std::nullopt;
   std::vector<std::uint64_t> numbers;
-  for (const std::string_view word : split_columns(line->text)) {
+  for (const std::string_view word : tables::split_columns(line->text)) {
     if (const auto number = parse_count(word)) numbers.push_back(*number);
   }
   if (numbers.size() <= edges) return std::nullopt;
@@ -111,19 +111,20 @@ std::optional<std::uint64_t> parse_count(std::string_view field) {
 bool read_id(std::string_view field, std::uint64_t& id) {
   const auto count = parse_count(field);
   id = count.value_or(0);
-  return count && id <= kLargestId;
+  return count && id <= tables::kLargestId;
 }
 
 bool read_id(std::string_view field, std::string_view& name) {
   name = field;
-  return !field.empty() && std::none_of(field.begin(), field.end(), [](char c) { return ends_field(c) || c == '\0'; });
+  return !field.empty() &&
+         std::none_of(field.begin(), field.end(), [](char c) { return tables::ends_field(c) || c == '\0'; });
 }
 
 bool read_weight(std::string_view field, double& weight, std::string& scratch) {
   scratch.assign(field);
   scratch += '\n';
-  scratch.append(kFieldPadding, '\0');
-  const char* const end = parse_weight(scratch.data(), weight);
+  scratch.append(tables::kFieldPadding, '\0');
+  const char* const end = tables::parse_weight(scratch.data(), weight);
   return !field.empty() && end == scratch.data() + field.size();
 }
 

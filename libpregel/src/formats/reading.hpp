@@ -19,6 +19,7 @@
 #include "pregel/input/edge_blocks.hpp"
 #include "pregel/input/graph_input.hpp"
 #include "tables/table.hpp"
+#include "tables/text_lines.hpp"
 #include "text/text_head.hpp"
 
 namespace pregel {
@@ -52,7 +53,7 @@ template <class Parse>
 [[nodiscard]] ThreadShares read_shares(const Reading& reading, bool weighted, std::uint64_t first_byte,
                                        const Parse& parse) {
   ThreadShares shares = make_shares(reading, weighted);
-  read_placed_lines(
+  tables::read_placed_lines(
       reading.comm, reading.options.graph_file, reading.team, reading.options.limits, first_byte,
       [&](int thread, std::uint64_t, std::string_view lines) { return parse(lines, of_thread(shares, thread)); });
   return shares;
@@ -105,8 +106,8 @@ void require_numbers(const Reading& reading, const char* format);
 void read_edge_rows_again(const core::Communicator& comm, const ReadOptions& options, const NameDirectory* names,
                           core::ThreadTeam& team);
 /// The fast paths of read_edge_table(): lines of an edge list and of a vertex list, with numbers as ids. Return the first bad line. Local.
-[[nodiscard]] std::optional<BadLine> load_edge_lines(std::string_view lines, ThreadShare& share);
-[[nodiscard]] std::optional<BadLine> load_vertex_lines(std::string_view lines, ThreadShare& share);
+[[nodiscard]] std::optional<tables::BadLine> load_edge_lines(std::string_view lines, ThreadShare& share);
+[[nodiscard]] std::optional<tables::BadLine> load_vertex_lines(std::string_view lines, ThreadShare& share);
 /// `columns`: as ReadOptions::vertex_columns. Collective.
 [[nodiscard]] tables::Table open_vertex_table(const core::Communicator& comm, const std::string& name,
                                               const std::vector<std::string>& columns, bool names,

@@ -14,6 +14,7 @@
 #include "pregel/error.hpp"
 #include "pregel/graph/name_directory.hpp"
 #include "tables/column_names.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
@@ -60,7 +61,7 @@ class BatchReader {
     const auto has_blanks = [](const std::string& name) { return core::trimmed(name) != name; };
     if (const auto name = std::ranges::find_if(batch.names, has_blanks); name != batch.names.end() && comm_.rank() == 0)
       core::log_warning(
-          fmt::format("warning: {}: the blanks around {} are part of the name", batch.name, in_quotes(*name)));
+          fmt::format("warning: {}: the blanks around {} are part of the name", batch.name, tables::in_quotes(*name)));
     return batch;
   }
 
@@ -97,7 +98,7 @@ class BatchReader {
     const std::string word = tables::lower_case(core::trimmed(text_of(batch.at(row, sign), scratch_)));
     const bool adds = word == "+" || word == "insert" || word == "add";
     if (!adds && word != "-" && word != "delete" && word != "remove")
-      batch.refuse(row, sign, fmt::format("{} is neither + nor -: a line is {}", in_quotes(word), form_));
+      batch.refuse(row, sign, fmt::format("{} is neither + nor -: a line is {}", tables::in_quotes(word), form_));
     return adds;
   }
 
@@ -108,12 +109,13 @@ class BatchReader {
       return kNoVertex;
     }
     const std::optional<tables::Integer> id = integer_in(batch.at(row, column));
-    const bool fits =
-        id && (names_ != nullptr ? *id <= std::numeric_limits<std::int64_t>::max() : *id >= 0 && *id <= kLargestId);
+    const bool fits = id && (names_ != nullptr ? *id <= std::numeric_limits<std::int64_t>::max()
+                                               : *id >= 0 && *id <= tables::kLargestId);
     if (!fits) {
-      batch.refuse(row, column,
-                   fmt::format("vertex {} is not a number from {}", in_quotes(text_of(batch.at(row, column), scratch_)),
-                               names_ != nullptr ? "-2^63 to 2^63-1" : "0 to 2^64-2"));
+      batch.refuse(
+          row, column,
+          fmt::format("vertex {} is not a number from {}", tables::in_quotes(text_of(batch.at(row, column), scratch_)),
+                      names_ != nullptr ? "-2^63 to 2^63-1" : "0 to 2^64-2"));
     }
     if (names_ != nullptr) words_.add(fmt::to_string(*id));
     return GlobalId{static_cast<std::uint64_t>(*id)};
@@ -128,8 +130,9 @@ class BatchReader {
     const double value = has_weight ? batch.real(row, weight, "weight") : 1;
     if (weighted_ && has_weight) change.weight = value;
     if (has_weight && table_.layout().is_list && !table_.layout().has_header && has(batch, row, extra))
-      batch.refuse(row, extra,
-                   fmt::format("{} is a column too many: a line is {}", in_quotes(batch.at(row, extra).text()), form_));
+      batch.refuse(
+          row, extra,
+          fmt::format("{} is a column too many: a line is {}", tables::in_quotes(batch.at(row, extra).text()), form_));
     changes_.push_back(change);
   }
 

@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 #include "values/field_cells.hpp"
 
 namespace pregel::detail {
@@ -38,8 +38,8 @@ const NamedColumn& column_called(const ResultTable& table, const std::string& na
   if (found != table.columns.end()) return *found;
   std::vector<std::string> known;
   known.reserve(table.columns.size());
-  for (const NamedColumn& column : table.columns) known.push_back(in_quotes(column.name));
-  refuse_on_all_ranks(fmt::format("there is no column {}, but {}", in_quotes(name), fmt::join(known, ", ")));
+  for (const NamedColumn& column : table.columns) known.push_back(tables::in_quotes(column.name));
+  refuse_on_all_ranks(fmt::format("there is no column {}, but {}", tables::in_quotes(name), fmt::join(known, ", ")));
 }
 
 std::string free_name(const ResultTable& table, const std::string& wanted) {

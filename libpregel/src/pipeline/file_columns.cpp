@@ -8,7 +8,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "names/id_collector.hpp"
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 #include "values/field_cells.hpp"
 #include "values/typed_columns.hpp"
@@ -27,7 +27,7 @@ FieldKind kind_for_type(const std::string& type) {
 /// Warns if a rank has met what a result cannot hold. Collective.
 void warn_of_loss(const core::Communicator& comm, bool is_met, const std::string& name, std::string_view loss) {
   if (core::all_reduce_value(comm, is_met ? 1 : 0, core::Reduce::max) != 0 && comm.rank() == 0)
-    core::log_warning(fmt::format("warning: the column {} holds {}", in_quotes(name), loss));
+    core::log_warning(fmt::format("warning: the column {} holds {}", tables::in_quotes(name), loss));
 }
 
 /// What is lost of a column of this kind, which is no text.

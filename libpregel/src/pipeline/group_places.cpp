@@ -9,9 +9,9 @@
 #include "groups.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/item_exchange.hpp"
-#include "pregel/text/fields.hpp"
 #include "results/result_rows.hpp"
 #include "rows_by_key.hpp"
+#include "tables/fields.hpp"
 #include "values/held_result.hpp"
 
 namespace pregel::detail {
@@ -87,8 +87,8 @@ std::vector<std::int64_t> places_in_groups(const core::Communicator& comm, const
                                            std::uint64_t count) {
   const ResultContent content = content_of(table, column);
   if (content == ResultContent::vertex || content == ResultContent::text)
-    refuse_on_all_ranks("the best rows are chosen by numbers, and the column " + in_quotes(column.name) + " holds " +
-                        (content == ResultContent::vertex ? "vertices" : "texts"));
+    refuse_on_all_ranks("the best rows are chosen by numbers, and the column " + tables::in_quotes(column.name) +
+                        " holds " + (content == ResultContent::vertex ? "vertices" : "texts"));
   const std::vector<Candidate> own =
       std::visit([&](const auto& values) { return own_candidates(table.ids, values, keys, count); }, column.values);
   ItemExchange exchange(comm);

@@ -11,9 +11,9 @@
 #include "groups.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/item_exchange.hpp"
-#include "pregel/text/fields.hpp"
 #include "results/result_rows.hpp"
 #include "rows_by_key.hpp"
+#include "tables/fields.hpp"
 #include "values/held_result.hpp"
 
 namespace pregel::detail {
@@ -148,7 +148,7 @@ class GroupTotals {
       narrow.reserve(numbers.size());
       for (const WideInteger value : numbers) {
         if (narrow.emplace_back(static_cast<std::int64_t>(value)) != value)
-          throw core::InputError("a total of the column " + in_quotes(name) +
+          throw core::InputError("a total of the column " + tables::in_quotes(name) +
                                  " does not fit a signed integer of 64 bits");
       }
       return narrow;
@@ -171,8 +171,8 @@ void warn_of_numbers_in_texts(const core::Communicator& comm, const std::string&
   numbers = core::all_reduce_value(comm, numbers, core::Reduce::sum);
   others = core::all_reduce_value(comm, others, core::Reduce::sum);
   if (numbers == 0 || numbers < others || comm.rank() != 0) return;
-  core::log_warning("warning: the column " + in_quotes(name) + " has no totals, because it holds texts, though " +
-                    (others == 0 ? "all" : "many") +
+  core::log_warning("warning: the column " + tables::in_quotes(name) +
+                    " has no totals, because it holds texts, though " + (others == 0 ? "all" : "many") +
                     " of them look like numbers or times; convert it, or select the other columns");
 }
 
@@ -184,7 +184,7 @@ ResultTable totals_of_groups(const core::Communicator& comm, const ResultTable& 
     const ResultContent content = content_of(table, column);
     const std::string type = table.texts.contains(column.name) ? table.texts.at(column.name).type : "";
     if (type == "uint64")
-      refuse_on_all_ranks("a total of the column " + in_quotes(column.name) +
+      refuse_on_all_ranks("a total of the column " + tables::in_quotes(column.name) +
                           " does not fit a signed integer of 64 bits");
     if (type == "string") warn_of_numbers_in_texts(comm, column.name, table.texts.at(column.name));
     if (content == ResultContent::vertex || content == ResultContent::text) continue;

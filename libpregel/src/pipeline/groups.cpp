@@ -7,8 +7,8 @@
 #include "columns.hpp"
 #include "core/mpi/collectives.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "row_finder.hpp"
+#include "tables/fields.hpp"
 #include "values/held_result.hpp"
 
 namespace pregel::detail {
@@ -59,7 +59,7 @@ std::vector<std::int64_t> whole_numbers_in(const VertexTable& by, const NamedCol
     numbers.push_back(is_whole ? static_cast<std::int64_t>(value) : kMissingInteger);
   }
   if (on_any_rank(by.comm(), has_others))
-    refuse_on_all_ranks("the column " + in_quotes(column.name) +
+    refuse_on_all_ranks("the column " + tables::in_quotes(column.name) +
                         " has fractions; a group is a vertex, a whole number or a text");
   return numbers;
 }

@@ -7,8 +7,8 @@
 #include "graph/string_exchange.hpp"
 #include "numberings.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "rows_by_key.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel::detail {
 
@@ -65,7 +65,7 @@ std::vector<RowFinder::Place> RowFinder::places_of(const VertexTable& table, std
   repeated = GlobalId{core::all_reduce_value(comm, number(repeated), core::Reduce::min)};
   if (repeated != kNoVertex) {
     const std::string word(words_of(comm, {&repeated, 1}, names, table.team())[0]);
-    refuse_on_all_ranks("the table has several rows for the vertex " + in_quotes(word));
+    refuse_on_all_ranks("the table has several rows for the vertex " + tables::in_quotes(word));
   }
 
   Requests questions(exchange_, wanted.size(), [&](std::size_t i) { return keeper(wanted[i]); });

@@ -17,11 +17,11 @@
 #include "names/id_collector.hpp"
 #include "numberings.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "pregel/values/detail/table_readers.hpp"
 #include "results/result_rows.hpp"
 #include "results/result_writers.hpp"
 #include "row_finder.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 #include "values/typed_columns.hpp"
 
@@ -167,7 +167,7 @@ void convert_to_reals(const core::Communicator& comm, NamedColumn& column, Resul
   column.values = std::move(reals);
   table.texts.erase(column.name);
   if (core::all_reduce_value(comm, has_infinity, core::Reduce::max) != 0 && comm.rank() == 0)
-    core::log_warning("warning: the column " + in_quotes(column.name) +
+    core::log_warning("warning: the column " + tables::in_quotes(column.name) +
                       " holds infinity, which counts as a missing value, as for an unreachable vertex");
 }
 
@@ -206,7 +206,7 @@ VertexTable VertexTable::select(const std::vector<std::string>& columns) const {
 VertexTable VertexTable::rename(const std::string& column, const std::string& name) const {
   const NamedColumn& renamed = detail::column_called(*rows_, column);
   if (name.empty() || (name != renamed.name && detail::free_name(*rows_, name) != name))
-    refuse_on_all_ranks("the table cannot have a further column called " + in_quotes(name));
+    refuse_on_all_ranks("the table cannot have a further column called " + tables::in_quotes(name));
   ResultTable table{rows_->ids, {}};
   for (const NamedColumn& each : rows_->columns)
     detail::copy_column(*rows_, each, &each == &renamed ? name : each.name, table);

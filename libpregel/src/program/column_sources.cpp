@@ -9,7 +9,7 @@
 #include "core/run/option_name.hpp"
 #include "formats/reading.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel::detail {
 namespace {
@@ -67,7 +67,8 @@ class SourceChooser {
     for (std::size_t r = 0; r < results_.size(); ++r)
       if (results_[r].is_chosen && column_in(results_[r], column.name)) found.push_back(r);
     if (found.size() > 1)
-      refuse_on_all_ranks(fmt::format("several of the values have a column {}; rename one", in_quotes(column.name)));
+      refuse_on_all_ranks(
+          fmt::format("several of the values have a column {}; rename one", tables::in_quotes(column.name)));
     return !found.empty() && take_result(found.front(), column);
   }
 
@@ -91,10 +92,10 @@ class SourceChooser {
   [[noreturn]] void refuse(const WantedColumn& column) const {
     std::vector<std::string> known;
     for (const EarlierResult& earlier : results_)
-      for (const NamedColumn& own : earlier.table->columns) known.push_back(in_quotes(own.name));
+      for (const NamedColumn& own : earlier.table->columns) known.push_back(tables::in_quotes(own.name));
     refuse_on_all_ranks(fmt::format(
         "the program reads the column {} of the vertices: give a table of all of them with {}, or of some with {}{}",
-        in_quotes(column.name), core::option_name("vertices"), core::option_name("values"),
+        tables::in_quotes(column.name), core::option_name("vertices"), core::option_name("values"),
         known.empty() ? "" : fmt::format("; the earlier results have {}", fmt::join(known, ", "))));
   }
 

@@ -9,8 +9,8 @@
 #include "core/run/option_name.hpp"
 #include "formats/reading.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
 #include "program_cells.hpp"
+#include "tables/fields.hpp"
 #include "values/edge_row_keeper.hpp"
 #include "values/field_cells.hpp"
 #include "values/typed_columns.hpp"
@@ -54,7 +54,7 @@ WantedColumns wanted_columns(const ProgramFields& fields, const AlgorithmOptions
     const bool is_of_edges = field->role == FieldRole::edge_column;
     if (is_of_edges && wanted.edge_table.graph_file.empty())
       refuse_on_all_ranks(fmt::format("the program reads the column {} of the edges: give their table with {}",
-                                      in_quotes(column.name), core::option_name("graph")));
+                                      tables::in_quotes(column.name), core::option_name("graph")));
     (is_of_edges ? wanted.of_edges : wanted.of_vertices).push_back(column);
   }
   return wanted;
@@ -85,7 +85,8 @@ GlobalId vertex_called(const DistributedGraph& graph, const NameDirectory* names
                        const std::string& option) {
   const GlobalId id = names != nullptr ? names->find(*graph.comm, word).value_or(kNoVertex)
                                        : GlobalId{parse_count(word).value_or(number(kNoVertex))};
-  if (!graph.exists(id)) refuse_on_all_ranks(fmt::format("{}: the graph has no vertex {}", option, in_quotes(word)));
+  if (!graph.exists(id))
+    refuse_on_all_ranks(fmt::format("{}: the graph has no vertex {}", option, tables::in_quotes(word)));
   return id;
 }
 
@@ -94,7 +95,7 @@ std::string ProgramField::fault_of(const std::string& text) const {
   if (role != FieldRole::option || type.kind == FieldKind::text || type.kind == FieldKind::vertex) return "";
   const tables::Cell cell = tables::Cell::of_text(text);
   if (type.kind == FieldKind::time && looks_like_packed_date(cell))
-    return in_quotes(text) + " may be a date or seconds; write it as in 2024-01-31";
+    return tables::in_quotes(text) + " may be a date or seconds; write it as in 2024-01-31";
   return field_cell_in(cell, type) ? "" : why_no_field(cell, type);
 }
 

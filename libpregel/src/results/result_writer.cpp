@@ -13,8 +13,8 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
 #include "pregel/results/results.hpp"
-#include "pregel/text/fields.hpp"
 #include "result_writers.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
@@ -75,7 +75,7 @@ void refuse_name(const std::string& path, std::string_view name, std::string_vie
   throw core::InputError(
       fmt::format("cannot write {}: in text with columns the vertex {} would be read as something "
                   "else; {}",
-                  path, in_quotes(name), advice));
+                  path, tables::in_quotes(name), advice));
 }
 
 void require_names_fit(const core::Communicator& comm, const NameDirectory& names, const std::string& path) {
@@ -89,7 +89,7 @@ void require_names_fit(const core::Communicator& comm, const NameDirectory& name
       if (is_hdf5 && mine[i].ends_with('\0'))
         throw core::InputError(
             fmt::format("cannot write {}: HDF5 would lose the zero byte at the end of the name {}; write .parquet",
-                        path, in_quotes(mine[i])));
+                        path, tables::in_quotes(mine[i])));
     }
   });
 }

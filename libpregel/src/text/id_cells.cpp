@@ -4,8 +4,8 @@
 #include <cmath>
 
 #include "core/reading/table_record.hpp"
-#include "pregel/text/fields.hpp"
 #include "tables/column_names.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
@@ -18,7 +18,7 @@ bool is_real(const tables::Cell& cell) {
   std::string scratch;
   batch.refuse(
       row, column,
-      in_quotes(text_of(batch.at(row, column), scratch)) +
+      tables::in_quotes(text_of(batch.at(row, column), scratch)) +
           " is not a vertex id: a float id must be a whole number small enough to be exact; store ids as integers");
 }
 
@@ -28,11 +28,11 @@ tables::Integer number_at(const tables::Batch& batch, std::size_t row, std::size
   const tables::Cell& cell = batch.at(row, column);
   std::optional<tables::Integer> id = integer_in(cell);
   if (!id) id = whole_number_in(cell);
-  if (id && *id <= kLargestId && (*id >= 0 || may_be_negative)) return *id;
+  if (id && *id <= tables::kLargestId && (*id >= 0 || may_be_negative)) return *id;
   std::string scratch;
   const std::string_view text = core::trimmed(text_of(cell, scratch));
   if (is_real(cell)) refuse_real(batch, row, column);
-  batch.refuse(row, column, text.empty() ? "there is no vertex" : why_not_an_id(text));
+  batch.refuse(row, column, text.empty() ? "there is no vertex" : tables::why_not_an_id(text));
 }
 
 std::string_view name_at(const tables::Batch& batch, std::size_t row, std::size_t column, std::string& scratch) {
@@ -48,7 +48,8 @@ std::string_view name_at(const tables::Batch& batch, std::size_t row, std::size_
   unsigned char least = 0xff;
   for (const char c : name) least = std::min(least, static_cast<unsigned char>(c));
   if (least <= '\r' && name.find_first_of(std::string_view("\0\n\r", 3)) != std::string_view::npos)
-    batch.refuse(row, column, in_quotes(name) + " is no name of a vertex: it holds a line break or a zero byte");
+    batch.refuse(row, column,
+                 tables::in_quotes(name) + " is no name of a vertex: it holds a line break or a zero byte");
   return name;
 }
 
@@ -77,12 +78,6 @@ std::size_t id_column_of(const tables::Table& table) {
                                  : table.position_of(table.source().chosen.front());
   require_ids(table, column);
   return column;
-}
-
-std::optional<std::string> quoted_name(std::string_view line) {
-  if (!core::trimmed(line).starts_with('"')) return std::nullopt;
-  const auto fields = core::RecordGrammar(' ').split(core::trimmed(line));
-  return fields ? std::optional(fields->front()) : std::nullopt;
 }
 
 } // namespace pregel

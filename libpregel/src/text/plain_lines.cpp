@@ -7,7 +7,7 @@
 #include <bit>
 #include <cstring>
 
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 
 #define HWY_TARGET_INCLUDE "text/plain_lines.cpp"
 #include "highway_targets.hpp"
@@ -66,14 +66,14 @@ const char* parse_line(const char* p, std::uint64_t* numbers) noexcept {
     begin = end + 1;
   }
   store_values(words[0], words[1], numbers);
-  if constexpr (kColumns == 3) numbers[2] = detail::value_of_digits(words[2], 8);
+  if constexpr (kColumns == 3) numbers[2] = tables::detail::value_of_digits(words[2], 8);
   return p + begin;
 }
 #else
 template <std::size_t kColumns>
 const char* parse_line(const char* p, std::uint64_t* numbers) noexcept {
   for (std::size_t i = 0; i < kColumns; ++i) {
-    const detail::DigitGroup digits = detail::read_digits(p);
+    const tables::detail::DigitGroup digits = tables::detail::read_digits(p);
     if (digits.count == 0 || !is_separator(p[digits.count], i + 1 == kColumns)) return nullptr;
     numbers[i] = digits.value;
     p += digits.count + 1;

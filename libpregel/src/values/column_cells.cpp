@@ -10,7 +10,7 @@
 #include "field_cells.hpp"
 #include "graph/string_exchange.hpp"
 #include "pregel/error.hpp"
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel::detail {
@@ -189,12 +189,12 @@ void CellConverter::judge_times(const core::Communicator& comm) const {
       core::log_warning(
           fmt::format("warning: {}: the column {} is read as seconds since 1970; if it counts days, as spreadsheets "
                       "do, write them as in 2024-01-31",
-                      table_name_, in_quotes(columns_[c].name)));
+                      table_name_, tables::in_quotes(columns_[c].name)));
     if (kinds[c] == kPackedDates)
       refuse_on_all_ranks(
           fmt::format("{}: all numbers of the column {} may be dates such as 20240131, or seconds; write them as in "
                       "2024-01-31, or read them as integers",
-                      table_name_, in_quotes(columns_[c].name)));
+                      table_name_, tables::in_quotes(columns_[c].name)));
   }
   if (kinds.back() != 0 && comm.rank() == 0)
     core::log_warning("warning: " + table_name_ + ": times are cut to whole microseconds");

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel::detail {
 namespace {
@@ -38,7 +38,7 @@ std::optional<std::uint64_t> field_cell_in(const tables::Cell& cell, const Field
 
 std::string why_no_field(const tables::Cell& cell, const FieldType& type) {
   std::string scratch;
-  const std::string text = in_quotes(text_of(cell, scratch));
+  const std::string text = tables::in_quotes(text_of(cell, scratch));
   if (type.kind == FieldKind::boolean) return text + " is not true, false, 1 or 0";
   if (type.kind == FieldKind::time)
     return text + " is not a time such as 2024-01-31T12:30:00, or in seconds since 1970";

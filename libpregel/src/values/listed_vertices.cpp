@@ -14,6 +14,7 @@
 #include "graph/string_exchange.hpp"
 #include "pregel/values/vertex_tables.hpp"
 #include "tables/decimal_commas.hpp"
+#include "tables/fields.hpp"
 #include "tables/text_head.hpp"
 #include "text/id_cells.hpp"
 
@@ -114,7 +115,7 @@ class ListingReader {
     }
     if (numbers.empty()) return std::nullopt;
     if (numbers.size() > 1) table_.refuse("several columns may hold the weights: call one weight, or leave them out");
-    const std::string title = in_quotes(columns_[numbers.front()].name);
+    const std::string title = tables::in_quotes(columns_[numbers.front()].name);
     plan.guess("weight", title, "weights are taken from " + title + "; call it weight, or leave it out");
     return numbers.front();
   }
@@ -137,7 +138,7 @@ class ListingReader {
     };
     if (const auto other = std::ranges::find_if(columns_, may_have_ids); other != columns_.end()) {
       plan.warnings.push_back(fmt::format("the vertices are taken from {}, not from {}; {} chooses the column",
-                                          in_quotes(taken.name), in_quotes(other->name),
+                                          tables::in_quotes(taken.name), tables::in_quotes(other->name),
                                           core::option_name("sources-column")));
     }
     if (!layout.has_header && layout.sample.size() == 1)

@@ -13,7 +13,7 @@
 #include "given_share.hpp"
 #include "graph/row_delivery.hpp"
 #include "pregel/graph/item_exchange.hpp"
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 #include "vertex_cell_rows.hpp"
 
@@ -24,7 +24,7 @@ namespace {
 std::optional<std::string> first_word(const core::Communicator& comm, const NameDirectory* names, GlobalId id) {
   id = GlobalId{core::all_reduce_value(comm, number(id), core::Reduce::min)};
   if (id == kNoVertex) return std::nullopt;
-  return in_quotes(names != nullptr ? names->names_of(comm, {&id, 1}).front() : std::to_string(number(id)));
+  return tables::in_quotes(names != nullptr ? names->names_of(comm, {&id, 1}).front() : std::to_string(number(id)));
 }
 
 /// The positions of the columns that come from a source. Local.
@@ -102,7 +102,7 @@ class ColumnReader {
       if (!holds_vertices(columns[c])) continue;
       if (core::all_reduce_value(comm_, remove_unknown(cells, c, columns.size()), core::Reduce::max) == 0) continue;
       const std::string line =
-          fmt::format("the column {} names vertices that the graph lacks", in_quotes(columns[c].name));
+          fmt::format("the column {} names vertices that the graph lacks", tables::in_quotes(columns[c].name));
       if (!columns[c].type.may_be_missing)
         refuse_on_all_ranks(line + ", which only an optional column allows; as a category, they can still be compared");
       if (warns && comm_.rank() == 0) core::log_warning("warning: " + line + "; the program takes them as missing");
@@ -171,7 +171,7 @@ class ColumnReader {
     for (const WantedColumn& column : rows.columns) {
       if (word && !column.type.may_be_missing)
         refuse_on_all_ranks(fmt::format("{}: vertex {} has no row, and so no {}, which only an optional column allows",
-                                        table, *word, in_quotes(column.name)));
+                                        table, *word, tables::in_quotes(column.name)));
     }
   }
 

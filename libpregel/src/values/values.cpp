@@ -14,9 +14,9 @@
 #include "core/error.hpp"
 #include "id_rows.hpp"
 #include "pregel/results/results.hpp"
-#include "pregel/text/fields.hpp"
 #include "pregel/values/detail/table_readers.hpp"
 #include "tables/column_names.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
@@ -68,7 +68,8 @@ struct Answer {
 }
 
 [[nodiscard]] std::string reason_for(std::string_view vertex, Fault fault) {
-  return in_quotes(vertex) + (fault == Fault::unknown ? " is not a vertex of the graph" : " is listed more than once");
+  return tables::in_quotes(vertex) +
+         (fault == Fault::unknown ? " is not a vertex of the graph" : " is listed more than once");
 }
 
 /// The values in a list or table, with this rank's share of its rows. Functions are collective.

@@ -9,8 +9,8 @@
 #include "given_share.hpp"
 #include "held_result.hpp"
 #include "id_rows.hpp"
-#include "pregel/text/fields.hpp"
 #include "pregel/values/vertex_tables.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel::detail {
@@ -33,7 +33,7 @@ class VertexSourceReader {
     core::agree(comm_, [&] {
       if (unknown)
         throw core::InputError(
-            fmt::format("{}: {} is not a vertex of the graph", source_.name, in_quotes(share.word(*unknown))));
+            fmt::format("{}: {} is not a vertex of the graph", source_.name, tables::in_quotes(share.word(*unknown))));
     });
   }
 
@@ -85,7 +85,7 @@ class VertexSourceReader {
       tables::report(comm_, source_.name, found.plan, source_.strict);
       std::optional<tables::Fault> fault;
       if (const std::optional<std::size_t> i = find_unknown(graph_, found.ids))
-        fault = {found.places[*i], in_quotes(found.word(*i)) + " is not a vertex of the graph"};
+        fault = {found.places[*i], tables::in_quotes(found.word(*i)) + " is not a vertex of the graph"};
       table.refuse_first(fault);
     }
     rows.cells = found.in_order(std::move(cells), width, team_);

@@ -6,8 +6,8 @@
 #include "formats/edge_tables/edge_table.hpp"
 #include "id_rows.hpp"
 #include "pregel/exchange/deliver.hpp"
-#include "pregel/text/fields.hpp"
 #include "pregel/values/detail/table_readers.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 
@@ -69,7 +69,7 @@ std::vector<Edge> detail::read_vertex_pairs(const std::string& path, const Distr
   const std::vector<GlobalId>& ids = rows.ids;
   std::optional<tables::Fault> fault;
   if (const std::optional<std::size_t> i = find_unknown(graph, ids))
-    fault = {rows.places[*i / 2], in_quotes(rows.word(*i)) + " is not a vertex of the graph"};
+    fault = {rows.places[*i / 2], tables::in_quotes(rows.word(*i)) + " is not a vertex of the graph"};
   table.refuse_first(fault);
   std::vector<Edge> pairs(rows.size());
   for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i] = {ids[2 * i], ids[2 * i + 1]};

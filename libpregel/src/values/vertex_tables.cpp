@@ -19,6 +19,7 @@
 #include "graph/string_exchange.hpp"
 #include "id_rows.hpp"
 #include "pregel/values/detail/table_readers.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
@@ -172,9 +173,10 @@ VertexColumns detail::read_vertex_columns(const core::Communicator& comm, const 
   VertexColumns found(comm, std::move(kept), ids, rows);
   const auto first = static_cast<std::size_t>(std::ranges::find(ids, found.repeated()) - ids.begin());
   const bool is_here = found.repeated() != kNoVertex && first < ids.size();
-  table.refuse_first(is_here ? std::optional(tables::Fault{vertices.places[first], in_quotes(vertices.word(first)) +
-                                                                                       " is listed more than once"})
-                             : std::nullopt);
+  table.refuse_first(is_here
+                         ? std::optional(tables::Fault{vertices.places[first], tables::in_quotes(vertices.word(first)) +
+                                                                                   " is listed more than once"})
+                         : std::nullopt);
   return found;
 }
 

@@ -1,5 +1,5 @@
 // Ids and weights one by one: the borders, and random ones against strtoull and strtod.
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -20,7 +20,7 @@ namespace {
 /// The field as it stands in a block: a line end and padding follow. `end` (any byte that ends a field) too.
 std::string in_block(const std::string& field, char end = '\n') {
   std::string text = field + end + "\n";
-  return text.append(kFieldPadding, '\xff');
+  return text.append(tables::kFieldPadding, '\xff');
 }
 
 std::optional<std::uint64_t> id_of(const std::string& field) {
@@ -28,7 +28,7 @@ std::optional<std::uint64_t> id_of(const std::string& field) {
   for (const char end : {'\n', ' ', '\t', '\r'}) {
     const std::string text = in_block(field, end);
     std::uint64_t id = 0;
-    const char* p = parse_field(text.data(), id);
+    const char* p = tables::parse_field(text.data(), id);
     EXPECT_TRUE(p == nullptr || p == text.data() + field.size()) << field;
     result = p == nullptr ? std::nullopt : std::optional(id);
   }
@@ -38,7 +38,7 @@ std::optional<std::uint64_t> id_of(const std::string& field) {
 std::optional<double> weight_of(const std::string& field) {
   const std::string text = in_block(field);
   double weight = 0;
-  const char* p = parse_weight(text.data(), weight);
+  const char* p = tables::parse_weight(text.data(), weight);
   EXPECT_TRUE(p == nullptr || p == text.data() + field.size()) << field;
   return p == nullptr ? std::nullopt : std::optional(weight);
 }
@@ -61,7 +61,7 @@ std::string plain_lines(std::size_t count, std::size_t columns, std::uint64_t lo
   std::string text;
   for (std::size_t field = 1; field <= count * columns; ++field) {
     const std::uint64_t digits = 1 + random.below(longest);
-    numbers.push_back(random.below(detail::kPowersOfTen[digits]));
+    numbers.push_back(random.below(tables::detail::kPowersOfTen[digits]));
     text += fmt::format("{:0{}}{}", numbers.back(), digits, field % columns == 0 ? '\n' : " \t"[random.below(2)]);
   }
   return text;
@@ -75,7 +75,7 @@ void expect_to_stop_at(const std::string& other) {
       std::vector<std::uint64_t> expected, ignored, numbers(200);
       const std::string front = plain_lines(before, kColumns, longest, expected),
                         rest = other + '\n' + plain_lines(before % 2 * 20, kColumns, longest, ignored),
-                        text = front + rest + std::string(kFieldPadding, '1');
+                        text = front + rest + std::string(tables::kFieldPadding, '1');
       std::string_view lines(text.data(), front.size() + rest.size());
       numbers.resize(kColumns * take_plain_lines<kColumns>(lines, numbers));
       ASSERT_EQ(numbers, expected) << other;
@@ -96,8 +96,8 @@ TEST(PlainLines, are_short_numbers_with_one_blank_and_nothing_else) {
 TEST(PlainLines, are_read_as_far_as_there_is_room) {
   for (std::size_t room = 0; room < 30; ++room) {
     std::vector<std::uint64_t> expected, numbers(room + 8, 77);
-    const std::string text = plain_lines(50, 3, 8, expected) + std::string(kFieldPadding, '1');
-    std::string_view lines(text.data(), text.size() - kFieldPadding);
+    const std::string text = plain_lines(50, 3, 8, expected) + std::string(tables::kFieldPadding, '1');
+    std::string_view lines(text.data(), text.size() - tables::kFieldPadding);
     ASSERT_EQ(take_plain_lines<3>(lines, std::span(numbers).first(room)), room / 3);
     EXPECT_TRUE(std::ranges::equal(std::span(numbers).first(room / 3 * 3), std::span(expected).first(room / 3 * 3)));
     EXPECT_EQ(std::ranges::count(std::span(numbers).last(8), 77U), 8);
@@ -110,8 +110,8 @@ TEST(ParseId, knows_its_borders) {
   EXPECT_EQ(id_of("00000000"), 0U);
   EXPECT_EQ(id_of("000000000000000000000000000000000000000017"), 17U);
   EXPECT_EQ(id_of("9999999999999999"), 9999999999999999U);
-  EXPECT_EQ(id_of("18446744073709551614"), kLargestId);
-  EXPECT_EQ(id_of("0018446744073709551614"), kLargestId);
+  EXPECT_EQ(id_of("18446744073709551614"), tables::kLargestId);
+  EXPECT_EQ(id_of("0018446744073709551614"), tables::kLargestId);
   for (const char* bad :
        {"18446744073709551615", "18446744073709551616", "18446744073709551620", "28446744073709551614",
         "99999999999999999999", "100000000000000000000", "", "-1", "+1", "1.0", "1e3", "0x10", "12a", "a", "1,2",
@@ -123,7 +123,7 @@ TEST(ParseId, knows_its_borders) {
 TEST(ParseId, agrees_with_printing) {
   core::CounterRandom random(1);
   for (int i = 0; i < 100000; ++i) {
-    const std::uint64_t id = std::min(random.next() >> random.below(64), kLargestId);
+    const std::uint64_t id = std::min(random.next() >> random.below(64), tables::kLargestId);
     ASSERT_EQ(id_of(std::to_string(id)), id);
   }
 }
@@ -133,12 +133,12 @@ TEST(ParseId, refuses_any_other_byte_anywhere) {
     for (std::size_t at = 0; at < length; ++at) {
       for (int byte = 1; byte < 256; ++byte) {
         const char c = static_cast<char>(byte);
-        if (ends_field(c) || (c >= '0' && c <= '9')) continue;
+        if (tables::ends_field(c) || (c >= '0' && c <= '9')) continue;
         std::string field(length, '1');
         field[at] = c;
         const std::string text = in_block(field);
         std::uint64_t id = 0;
-        ASSERT_EQ(parse_field(text.data(), id), nullptr) << length << " " << at << " " << byte;
+        ASSERT_EQ(tables::parse_field(text.data(), id), nullptr) << length << " " << at << " " << byte;
       }
     }
   }
@@ -204,7 +204,7 @@ TEST(ParseValue, takes_infinity_but_not_nan) {
   const auto value_of = [](const std::string& field) -> std::optional<double> {
     const std::string text = in_block(field);
     double value = 0;
-    return parse_value(text.data(), value) == nullptr ? std::nullopt : std::optional(value);
+    return tables::parse_value(text.data(), value) == nullptr ? std::nullopt : std::optional(value);
   };
   constexpr double kInfinity = std::numeric_limits<double>::infinity();
   EXPECT_EQ(value_of("infinity"), kInfinity);
@@ -216,8 +216,8 @@ TEST(ParseValue, takes_infinity_but_not_nan) {
 }
 
 TEST(Reasons, show_what_cannot_be_seen) {
-  EXPECT_EQ(in_quotes("a\x01\xc3\xa9"), "'a\\x01\\xc3\\xa9'");
-  EXPECT_EQ(in_quotes(std::string(100, 'x')), "'" + std::string(40, 'x') + "…'");
+  EXPECT_EQ(tables::in_quotes("a\x01\xc3\xa9"), "'a\\x01\\xc3\\xa9'");
+  EXPECT_EQ(tables::in_quotes(std::string(100, 'x')), "'" + std::string(40, 'x') + "…'");
 }
 
 } // namespace

@@ -13,13 +13,6 @@ namespace core {
 
 class Communicator;
 
-/// The file system did not answer, so nothing is known about the file: it is neither absent nor damaged, and must not
-/// be skipped, replaced or removed.
-class UnreadableError : public Error {
- public:
-  using Error::Error;
-};
-
 /// Whether there is anything under this name. Throws UnreadableError. Local.
 [[nodiscard]] bool path_exists(const std::string& path);
 

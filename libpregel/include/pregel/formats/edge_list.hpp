@@ -20,9 +20,9 @@
 #include <string_view>
 #include <type_traits>
 
-#include "pregel/text/fields.hpp"
 #include "pregel/text/plain_lines.hpp"
-#include "pregel/text/text_lines.hpp"
+#include "tables/fields.hpp"
+#include "tables/text_lines.hpp"
 
 namespace pregel {
 
@@ -54,7 +54,7 @@ template <bool kWeighted, class Sink>
 /// Calls sink(source, target, weight) for each edge; the weight is 1 unless `kWeighted`.
 /// It may be asked twice about an edge that it refuses.
 template <class Id, bool kWeighted, class Sink>
-[[nodiscard]] std::optional<BadLine> parse_edge_lines(std::string_view lines, Sink&& sink) {
+[[nodiscard]] std::optional<tables::BadLine> parse_edge_lines(std::string_view lines, Sink&& sink) {
   // The lines of a block are alike: after one that is not plain, the attempt is spared.
   std::string_view others = lines;
   if constexpr (std::is_same_v<Id, std::uint64_t>) others = parse_plain_edges<kWeighted>(lines, sink);
@@ -62,15 +62,15 @@ template <class Id, bool kWeighted, class Sink>
     Id source{};
     Id target{};
     double weight = 1;
-    if ((p = parse_field(p, source)) == nullptr) return nullptr;
-    if ((p = parse_field(skip_blanks(p), target)) == nullptr) return nullptr;
+    if ((p = tables::parse_field(p, source)) == nullptr) return nullptr;
+    if ((p = tables::parse_field(tables::skip_blanks(p), target)) == nullptr) return nullptr;
     if constexpr (kWeighted) {
-      if ((p = parse_weight(skip_blanks(p), weight)) == nullptr) return nullptr;
+      if ((p = tables::parse_weight(tables::skip_blanks(p), weight)) == nullptr) return nullptr;
     }
-    if ((p = finish_line(p)) == nullptr) return nullptr;
+    if ((p = tables::finish_line(p)) == nullptr) return nullptr;
     return sink(source, target, weight) ? p : nullptr;
   };
-  auto bad = for_each_line(others, parse_line, [](std::string_view line) {
+  auto bad = tables::for_each_line(others, parse_line, [](std::string_view line) {
     constexpr bool kNames = std::is_same_v<Id, std::string_view>;
     return kWeighted ? why_not_columns(line, {Column::source, Column::target, Column::weight}, kNames)
                      : why_not_columns(line, {Column::source, Column::target}, kNames);
@@ -81,14 +81,14 @@ template <class Id, bool kWeighted, class Sink>
 
 /// Calls sink(vertex) for each line.
 template <class Id, class Sink>
-[[nodiscard]] std::optional<BadLine> parse_vertex_lines(std::string_view lines, Sink&& sink) {
+[[nodiscard]] std::optional<tables::BadLine> parse_vertex_lines(std::string_view lines, Sink&& sink) {
   const auto parse_line = [&](const char* p) -> const char* {
     Id vertex{};
-    if ((p = parse_field(p, vertex)) == nullptr) return nullptr;
-    if ((p = finish_line(p)) == nullptr) return nullptr;
+    if ((p = tables::parse_field(p, vertex)) == nullptr) return nullptr;
+    if ((p = tables::finish_line(p)) == nullptr) return nullptr;
     return sink(vertex) ? p : nullptr;
   };
-  return for_each_line(lines, parse_line, [](std::string_view line) {
+  return tables::for_each_line(lines, parse_line, [](std::string_view line) {
     return why_not_columns(line, {Column::vertex}, std::is_same_v<Id, std::string_view>);
   });
 }

@@ -13,9 +13,11 @@
 #include "core/threads/thread_team.hpp"
 #include "graph_format.hpp"
 #include "pregel/input/graph_input.hpp"
-#include "pregel/text/text_lines.hpp"
+#include "tables/text_options.hpp"
 
 namespace pregel {
+
+using tables::TableHeader, tables::TextLimits;
 
 namespace detail {
 class EdgeRowSink; // src/formats/edge_tables/edge_row_sink.hpp

@@ -11,9 +11,9 @@
 #include "kinds_of_ends.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/detail/plan_subjects.hpp"
-#include "pregel/text/fields.hpp"
 #include "sampled_column.hpp"
 #include "tables/decimal_commas.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
@@ -259,7 +259,7 @@ EdgeColumns choose_edge_columns(const tables::Table& table, const ReadOptions& o
 std::string column_title(const tables::Layout& layout, std::size_t column) {
   const bool has_name = column < layout.columns.size() &&
                         (layout.has_header || layout.columns[column].name != std::to_string(column + 1));
-  return has_name ? in_quotes(layout.columns[column].name) : fmt::format("column {}", column + 1);
+  return has_name ? tables::in_quotes(layout.columns[column].name) : fmt::format("column {}", column + 1);
 }
 
 std::vector<std::size_t> columns_called(const tables::Layout& layout, const std::vector<std::size_t>& candidates,

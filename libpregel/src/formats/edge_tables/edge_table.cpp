@@ -11,6 +11,7 @@
 #include "sampled_ids.hpp"
 #include "table_doubts.hpp"
 #include "tables/decimal_commas.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
@@ -78,7 +79,8 @@ std::string evidence_of_names(const tables::Layout& layout, const EdgeColumns& c
   if (layout.is_list) return ids.has_row_of_words() && has_form_of_edge_list(layout) ? ids.evidence_of_names() : "";
   for (const std::size_t end : {columns.source, columns.target}) {
     const tables::Column& column = layout.columns[end];
-    if (column.content == Content::text) return fmt::format("{} has the type {}", in_quotes(column.name), column.type);
+    if (column.content == Content::text)
+      return fmt::format("{} has the type {}", tables::in_quotes(column.name), column.type);
     if (column.from_folders && column.seen == Content::text) return "the folder names have non-numeric ids";
   }
   return ids.evidence_of_names();
@@ -150,7 +152,8 @@ std::string EdgeTable::describe_columns() const {
   const tables::Layout& layout = table.layout();
   if (layout.is_list && !layout.has_header && layout.parts == 1 && names == (options.ids == IdKind::text)) return "";
   const auto title = [&](std::size_t i) {
-    return layout.has_header && i < layout.columns.size() ? in_quotes(layout.columns[i].name) : std::to_string(i + 1);
+    return layout.has_header && i < layout.columns.size() ? tables::in_quotes(layout.columns[i].name)
+                                                          : std::to_string(i + 1);
   };
   std::string text = fmt::format("source {}, target {}", title(columns.source), title(columns.target));
   if (options.weighted) text += ", weight " + title(columns.weight);

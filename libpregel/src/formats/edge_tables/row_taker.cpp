@@ -10,8 +10,9 @@
 #include <fmt/format.h>
 
 #include "core/run/option_name.hpp"
-#include "pregel/text/fields.hpp"
 #include "table_doubts.hpp"
+#include "tables/fields.hpp"
+#include "tables/text_lines.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
@@ -68,7 +69,7 @@ struct PlainId {
       return false;
   }
   id.bits = static_cast<std::int64_t>((magnitude ^ -id.is_negative) + id.is_negative);
-  return magnitude <= (kLargestId >> id.is_negative) + id.is_negative;
+  return magnitude <= (tables::kLargestId >> id.is_negative) + id.is_negative;
 }
 
 /// False for a cell that needs a closer look.
@@ -76,7 +77,7 @@ struct PlainId {
   if (cell.is_text()) return read_plain_text(cell.text(), id);
   id.bits = cell.integer;
   if (cell.kind != tables::Cell::Kind::integer)
-    return cell.kind == tables::Cell::Kind::natural && cell.natural <= kLargestId;
+    return cell.kind == tables::Cell::Kind::natural && cell.natural <= tables::kLargestId;
   id.is_negative = cell.natural >> 63U;
   return true;
 }
@@ -233,16 +234,16 @@ void RowTaker::take_vertices(const tables::Batch& batch) {
   share_.add_vertices(ids_);
 }
 
-std::optional<BadLine> RowTaker::take_edge_lines(std::string_view lines) {
+std::optional<tables::BadLine> RowTaker::take_edge_lines(std::string_view lines) {
   const std::uint64_t before = share_.edges.size();
-  std::optional<BadLine> bad = load_edge_lines(lines, share_);
+  std::optional<tables::BadLine> bad = load_edge_lines(lines, share_);
   found[plain_edges] += share_.edges.size() - before;
   return bad;
 }
 
-std::optional<BadLine> RowTaker::take_vertex_lines(std::string_view lines) {
+std::optional<tables::BadLine> RowTaker::take_vertex_lines(std::string_view lines) {
   const std::size_t before = share_.vertices.size();
-  std::optional<BadLine> bad = load_vertex_lines(lines, share_);
+  std::optional<tables::BadLine> bad = load_vertex_lines(lines, share_);
   found[plain_vertices] += share_.vertices.size() - before;
   return bad;
 }
@@ -278,9 +279,10 @@ bool RowTaker::skips(const tables::Batch& batch, std::size_t row, std::size_t co
     return false;
   if (!edges_.options.skip_nulls) {
     const std::string word(text_of(batch.at(row, *column), unused_));
-    batch.refuse(row, *column,
-                 fmt::format("{} no {}; {} leaves such rows out", word.empty() ? "there is" : in_quotes(word) + " is",
-                             *column == 2 ? "weight" : "vertex", core::option_name("skip-nulls")));
+    batch.refuse(
+        row, *column,
+        fmt::format("{} no {}; {} leaves such rows out", word.empty() ? "there is" : tables::in_quotes(word) + " is",
+                    *column == 2 ? "weight" : "vertex", core::option_name("skip-nulls")));
   }
   ++found[count];
   return true;

@@ -12,6 +12,7 @@
 
 #include "edge_table.hpp"
 #include "formats/reading.hpp"
+#include "tables/text_lines.hpp"
 
 namespace pregel {
 
@@ -49,8 +50,8 @@ class alignas(64) RowTaker {
   /// Fills taken_rows and weights.
   void take_edges(const tables::Batch& batch, std::optional<Directions> directions);
   void take_vertices(const tables::Batch& batch);
-  [[nodiscard]] std::optional<BadLine> take_edge_lines(std::string_view lines);
-  [[nodiscard]] std::optional<BadLine> take_vertex_lines(std::string_view lines);
+  [[nodiscard]] std::optional<tables::BadLine> take_edge_lines(std::string_view lines);
+  [[nodiscard]] std::optional<tables::BadLine> take_vertex_lines(std::string_view lines);
 
   /// Among the first `columns` cells of a row: the ids, then the weight.
   [[nodiscard]] std::optional<std::size_t> first_missing(const tables::Batch& batch, std::size_t row,

@@ -13,6 +13,7 @@
 #include "names/spellings.hpp"
 #include "tables/column_names.hpp"
 #include "tables/decimal_commas.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
@@ -59,7 +60,7 @@ void add_doubts_about_names(const core::Communicator& comm, const NameDirectory&
     if (are_stated)
       plan.warnings.push_back(warning);
     else
-      plan.guess("name", in_quotes(word),
+      plan.guess("name", tables::in_quotes(word),
                  fmt::format("{}; {} string confirms that", warning, core::option_name("ids")));
   };
   StringPack missing, trimmed, whole, unmarked;
@@ -70,28 +71,29 @@ void add_doubts_about_names(const core::Communicator& comm, const NameDirectory&
     doubt(word,
           fmt::format(
               "{} is taken as the name of a vertex (if it stands for a missing value, leave its rows out with {})",
-              in_quotes(word), core::option_name(is_null_among_names(word) ? "skip-nulls" : "where")));
+              tables::in_quotes(word), core::option_name(is_null_among_names(word) ? "skip-nulls" : "where")));
   }
   const StringPack& mine = names.local_list().texts; // names of a fixed form raise no doubt
   for (std::size_t i = 0; i < mine.size(); ++i) {
-    if (is_blank(mine[i].front()) || is_blank(mine[i].back())) trimmed.add(core::trimmed(mine[i]));
+    if (tables::is_blank(mine[i].front()) || tables::is_blank(mine[i].back())) trimmed.add(core::trimmed(mine[i]));
     if (mine[i].starts_with(core::kByteOrderMark)) unmarked.add(mine[i].substr(core::kByteOrderMark.size()));
     if (mine[i].ends_with(".0") && whole_number_in(tables::Cell::of_text(mine[i])))
       whole.add(mine[i].substr(0, mine[i].size() - 2));
   }
   if (const std::string word = any_known(comm, names, trimmed); !word.empty())
-    doubt(word,
-          fmt::format("{} comes with and without blanks around it, and these are different vertices", in_quotes(word)));
+    doubt(word, fmt::format("{} comes with and without blanks around it, and these are different vertices",
+                            tables::in_quotes(word)));
   if (const std::string word = any_known(comm, names, unmarked); !word.empty())
     doubt(word, fmt::format("{} comes with and without a byte order mark, as where files were joined, and these are "
                             "different vertices",
-                            in_quotes(word)));
+                            tables::in_quotes(word)));
   if (const std::string word = any_known(comm, names, whole); !word.empty())
-    doubt(word, fmt::format("{} and {} are different vertices", in_quotes(word), in_quotes(word + ".0")));
+    doubt(word,
+          fmt::format("{} and {} are different vertices", tables::in_quotes(word), tables::in_quotes(word + ".0")));
   if (const std::string word = any_known(comm, names, other_spellings_of_some(mine)); !word.empty())
     doubt(word, fmt::format("{} also comes in another case, with other hyphens or in another type, and these are "
                             "different vertices",
-                            in_quotes(word)));
+                            tables::in_quotes(word)));
 }
 
 /// The first of three or more columns, beside two of one type.
@@ -182,7 +184,7 @@ void add_doubts_about_ids(const EdgeTable& edges, tables::Plan& plan) {
     plan.guess(
         "separator", "no control byte",
         fmt::format(R"(ids such as {} have control bytes, which may separate the columns; choose with {}, as '\001')",
-                    in_quotes(layout.sample.front()[source]), core::option_name("separator")));
+                    tables::in_quotes(layout.sample.front()[source]), core::option_name("separator")));
   }
   if (holds_in_all_rows(
           [&](std::string_view a, std::string_view b) { return is_in_apostrophes(a) && is_in_apostrophes(b); }) &&
@@ -223,7 +225,7 @@ void refuse_printed_tuples(const tables::Table& table) {
   table.refuse(
       fmt::format(R"(the rows stand in brackets, as Spark's saveAsTextFile prints them, so {} is no id; write CSV, )"
                   R"(or remove the brackets with sed -E "s/[[:alnum:]_]*[(=]|[][)']//g; s/, /,/g")",
-                  in_quotes(layout.sample.front().front())));
+                  tables::in_quotes(layout.sample.front().front())));
 }
 
 void doubt_leading_zeros(tables::Plan& plan) {

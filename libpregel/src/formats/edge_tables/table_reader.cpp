@@ -19,6 +19,7 @@
 #include "pregel/error.hpp"
 #include "row_taker.hpp"
 #include "table_doubts.hpp"
+#include "tables/fields.hpp"
 #include "text/id_cells.hpp"
 
 namespace pregel {
@@ -89,7 +90,7 @@ class TableReader {
     edges_.plan.guess("id spaces", "one",
                       fmt::format("the header declares the id spaces {} and {}, but equal ids are taken as one vertex; "
                                   "make the ids unique, or remove the spaces from the header",
-                                  in_quotes((*spaces)[0]), in_quotes((*spaces)[1])));
+                                  tables::in_quotes((*spaces)[0]), tables::in_quotes((*spaces)[1])));
     return std::nullopt;
   }
 
@@ -257,7 +258,7 @@ class TableReader {
           const std::string word = edges_.names ? std::string(takers_.front().name_of_end(batch, row, end, scratch))
                                                 : fmt::to_string(number_at(batch, row, end, true));
           if (refused.contains(word))
-            batch.refuse(row, end, in_quotes(word) + " is not listed in the vertex file " + vertex_file_);
+            batch.refuse(row, end, tables::in_quotes(word) + " is not listed in the vertex file " + vertex_file_);
         }
       }
     };

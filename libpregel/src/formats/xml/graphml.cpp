@@ -16,8 +16,8 @@
 #include "graphml_edges.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/graph_writer.hpp"
-#include "pregel/text/fields.hpp"
 #include "tables/column_names.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 
@@ -60,8 +60,8 @@ GraphmlFacts survey(const GraphmlGraph& graph, const ReadOptions& options) {
     are_unsigned = are_unsigned && reads_as(id, unsigned_id) && GlobalId{unsigned_id} != kNoVertex;
     are_signed = are_signed && reads_as(id, signed_id);
     if (!are_unsigned && !are_signed && !facts.names && !options.ids_if_declared)
-      file.xml.refuse(element,
-                      in_quotes(id) + " is not a plain number; for names give " + core::option_name("ids string"));
+      file.xml.refuse(
+          element, tables::in_quotes(id) + " is not a plain number; for names give " + core::option_name("ids string"));
   };
   for (const pugi::xml_node node : graph.nodes) look_at(node, file.id_at(node, "id"));
   if (!graph.edges.empty()) facts.directed = file.is_directed[graph.edges.front().number];
@@ -150,7 +150,7 @@ std::optional<std::string> typed_value(const GraphmlRows& nodes, std::size_t row
     return std::to_string(number);
   if (double number = 0; type == "double" && is_whole(std::from_chars(first, last, number)))
     return fmt::format("{}", number);
-  nodes.refuse_value(row, column, fmt::format("{} is not of the type {}", in_quotes(cell.text()), type));
+  nodes.refuse_value(row, column, fmt::format("{} is not of the type {}", tables::in_quotes(cell.text()), type));
 }
 
 } // namespace
@@ -169,7 +169,7 @@ NodeAttributes read_node_attributes(const std::string& path, std::span<const std
   for (const std::string& name : wanted) {
     const auto position = static_cast<std::size_t>(std::ranges::find(known, name) - known.begin());
     if (position == known.size())
-      file.xml.refuse(file.xml.root(), fmt::format("nodes have no attribute {}; they have: {}", in_quotes(name),
+      file.xml.refuse(file.xml.root(), fmt::format("nodes have no attribute {}; they have: {}", tables::in_quotes(name),
                                                    fmt::join(known, ", ")));
     columns.push_back(nodes.first_attribute() + position);
     found.columns.push_back({name, nodes.columns()[columns.back()].type});

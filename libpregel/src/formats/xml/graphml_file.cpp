@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "pregel/text/fields.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 
@@ -45,7 +45,7 @@ void GraphmlFile::collect(pugi::xml_node within) {
       keys.push_back(child);
     } else if (name == "node") {
       if (!ids_.insert(id_at(child, "id")).second)
-        xml.refuse(child, in_quotes(id_at(child, "id")) + " is the id of an earlier node");
+        xml.refuse(child, tables::in_quotes(id_at(child, "id")) + " is the id of an earlier node");
       nodes.push_back(child);
     } else if (name == "edge") {
       const std::string_view said = child.attribute("directed").as_string(usual == "directed" ? "true" : "false");

@@ -14,8 +14,8 @@
 #include "graphml.hpp"
 #include "pregel/error.hpp"
 #include "pregel/formats/graph_writer.hpp"
-#include "pregel/text/fields.hpp"
 #include "tables/cell.hpp"
+#include "tables/fields.hpp"
 
 namespace pregel {
 
@@ -127,7 +127,7 @@ class XmlPrinter final : pugi::xml_writer {
     if (std::ranges::any_of(value, is_control) || is_no_character || !tables::is_utf8(value)) {
       throw core::InputError(
           fmt::format("cannot write {}: XML cannot hold {}, which has a control character or is not UTF-8", path_,
-                      in_quotes(value)));
+                      tables::in_quotes(value)));
     }
     return value.c_str();
   }
