@@ -41,13 +41,12 @@ superstep_driver(graphgen LIBRARIES superstep_graph_files)
 set_source_files_properties(ringbench/measurement.cpp PROPERTIES COMPILE_OPTIONS -O3) # it measures tens of nanoseconds
 superstep_driver(ringbench LIBRARIES Superstep::collectives)
 superstep_driver(pstrain LIBRARIES superstep_training_view Superstep::ps Superstep::monitor)
-target_include_directories(pstrain PRIVATE ${CMAKE_SOURCE_DIR}/libcore/private ${CMAKE_SOURCE_DIR}/libps/src)
 
 # Needs no MPI; a library of its own so that its parts can be tested.
 file(GLOB_RECURSE supervise_parts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/supervise/*.cpp)
 list(REMOVE_ITEM supervise_parts ${CMAKE_CURRENT_SOURCE_DIR}/supervise/supervise.cpp)
 add_library(superstep_supervise STATIC ${supervise_parts})
-target_include_directories(superstep_supervise PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/libcore/private)
+target_include_directories(superstep_supervise PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(superstep_supervise PUBLIC superstep_parser PRIVATE superstep_warnings superstep_cold_code)
 superstep_unity(superstep_supervise GROUPS supervise/)
 add_executable(supervise supervise/supervise.cpp)

@@ -1,8 +1,7 @@
 file(GLOB_RECURSE superstep_collectives_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.cpp)
 # The routed exchange alone, which is all that libpregel needs in this build. It is not installed.
 add_library(superstep_routing STATIC src/routed_exchange.cpp)
-target_include_directories(superstep_routing PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>
-  PRIVATE ${PROJECT_SOURCE_DIR}/libcore/private)
+target_include_directories(superstep_routing PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>)
 target_link_libraries(superstep_routing PUBLIC superstep_core PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
 superstep_precompile(superstep_routing)
 add_library(superstep_collectives STATIC ${superstep_collectives_sources})
@@ -12,7 +11,7 @@ target_include_directories(superstep_collectives
   PUBLIC
     $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>
     $<INSTALL_INTERFACE:include>
-  PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/libcore/private)
+  PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src)
 target_link_libraries(superstep_collectives
   PUBLIC superstep_core
   PRIVATE $<BUILD_INTERFACE:superstep_warnings>)

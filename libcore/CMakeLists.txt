@@ -35,8 +35,9 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/generated/commit.cpp PRO
 target_include_directories(superstep_core
   PUBLIC
     $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include>
+    $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/private>
     $<INSTALL_INTERFACE:include>
-  PRIVATE src private ${CMAKE_CURRENT_BINARY_DIR}/generated)
+  PRIVATE src ${CMAKE_CURRENT_BINARY_DIR}/generated)
 target_link_libraries(superstep_core
   PUBLIC superstep_options MPI::MPI_CXX Threads::Threads fmt::fmt nlohmann_json::nlohmann_json hdf5::hdf5
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> spdlog::spdlog ZLIB::ZLIB Superstep::zstd LibLZMA::LibLZMA BZip2::BZip2

@@ -6,8 +6,7 @@ target_link_libraries(superstep_pregel_for_users INTERFACE superstep_pregel supe
 add_library(Superstep::pregel ALIAS superstep_pregel_for_users)
 set_target_properties(superstep_pregel PROPERTIES EXPORT_NAME pregel)
 target_include_directories(superstep_pregel PUBLIC
-  $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
-  PRIVATE src ${PROJECT_SOURCE_DIR}/libcore/private)
+  $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/src> $<INSTALL_INTERFACE:include>)
 target_link_libraries(superstep_pregel
   PUBLIC superstep_core superstep_tables $<BUILD_INTERFACE:superstep_routing> $<INSTALL_INTERFACE:Superstep::collectives> Boost::serialization
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> hdf5::hdf5)
@@ -19,7 +18,7 @@ superstep_use(superstep_pregel utf8.h)
 add_library(superstep_vector_internals INTERFACE)
 target_link_libraries(superstep_vector_internals INTERFACE superstep_pregel superstep_ps)
 target_include_directories(superstep_vector_internals INTERFACE $<TARGET_PROPERTY:superstep_pregel,INCLUDE_DIRECTORIES>
-  ${PROJECT_SOURCE_DIR}/libcollectives/src ${PROJECT_SOURCE_DIR}/libps/src ${PROJECT_SOURCE_DIR}/tests)
+  ${PROJECT_SOURCE_DIR}/libcollectives/src ${PROJECT_SOURCE_DIR}/tests)
 # The tables of algorithms and formats stay objects of their own: a program can be linked with another table. So do the
 # files that Highway compiles for several targets.
 set(alone /table.cpp group_packing.cpp plain_lines.cpp)
@@ -27,20 +26,18 @@ if(SUPERSTEP_SEPARATE_KERNELS)
   list(APPEND alone src/algorithms/)
 endif()
 superstep_unity(superstep_pregel EXCEPT ${alone}
-  COLD job/ program/program_fields "incremental/(watch|saved_result)" checkpoint/prepared_graph "engine/(run_report|run_services|saved_report|trace)" "results/.*(summary|hdf5)"
+  COLD "job/[a-z_]+[.]cpp" program/program_fields "incremental/(watch|saved_result)" stored/prepared_graph "services/(run_report|run_services|saved_report|trace)" "results/.*(summary|hdf5)"
     "formats/(graph_format|graph_hdf5_writer|graph_writer|graphalytics|inspection|konect|prepared|xml/)"
     "edge_tables/(edge_table|edge_columns|edge_ends|check_ends|sampled_ids|sampled_column|frames|table_doubts)"
     values/listed_vertices
-    "async/(async_options|phases|snapshots|model/)" "algorithms/(features|options)"
-    "checkpoint/stored_" partition/description exchange/network generator_spec
-    engine/rank_times prepare/graph_source "pipeline/(pipeline|step_runner|stored_step|conditions)"
+    "async/(async_options|phases|snapshots|model/)" "program/(features|options)"
+    stored/stored_ partition/description exchange/network generator_spec
+    services/rank_times prepare/graph_source "pipeline/(pipeline|step_runner|stored_step|conditions)"
     builder/graph_plan builder/methods program/column_sources names/spellings
   # These include the engine's rank_run.hpp or worker_state.hpp.
-  COLD_APART algorithms/functions async/model/experiment "engine/(superstep_loop|traced_run)" incremental/follow "job/(migrations|try_program)" part/part_state
+  COLD_APART algorithms/functions async/model/experiment engine/superstep_loop services/traced_run incremental/follow "job/(migrations|try_program)" part/part_state
   # Each further unit costs about 7 s for headers and for templates that the others have too.
-  # The engine's unit takes the two sources that would bring run_report.hpp into the units of the readers and the builder.
-  GROUPS "/(incremental|engine|part|mutation)/|src/async/|program/program_result|prepare/largest_component"
-    "/(formats|text|values|results|generators|program)/" "/(builder|input|partition|prepare|graph|exchange|checkpoint)/" "/(keys|names|pipeline)/"
+  GROUPS "/(engine|incremental)/" "/(keys|columns|pipeline)/" "/(builder|graph|exchange|stored|prepare)/" /io/
     "/(centrality|similarity|biconnected|communities|forests|strong_components|triangles|trusses|walks)/" algorithms/)
 # GCC 14 takes the move of a variant of vectors, the columns of results, for a write behind its end, and a span from a function
 # for a reference to the function's arguments.

@@ -4,15 +4,14 @@ add_library(superstep_ps STATIC ${superstep_ps_sources})
 add_library(Superstep::ps ALIAS superstep_ps)
 set_target_properties(superstep_ps PROPERTIES EXPORT_NAME ps)
 target_include_directories(superstep_ps PUBLIC
-  $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>
-  PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/src ${PROJECT_SOURCE_DIR}/libcore/private)
+  $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/src> $<INSTALL_INTERFACE:include>)
 # Eigen stays out of the public headers: only models compute with it.
 target_link_libraries(superstep_ps
   PUBLIC superstep_core superstep_collectives superstep_tables
   PRIVATE $<BUILD_INTERFACE:superstep_warnings> $<BUILD_INTERFACE:Eigen3::Eigen> hdf5::hdf5)
 superstep_use(superstep_ps sodium.h sodium)
 # std::sqrt of a negative number need not set errno: else the update rules' loops are not made of vector instructions.
-set_source_files_properties(src/update/update_rule.cpp src/table/sparse_rows.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
+set_source_files_properties(src/servers/update_rule.cpp src/servers/sparse_rows.cpp PROPERTIES COMPILE_OPTIONS -fno-math-errno)
 # GCC 12 takes the deliberately undefined registers of its own AVX-512 intrinsics, which Eigen uses in a native build,
 # for a mistake (GCC bug 105593, mended in 13).
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
@@ -21,7 +20,6 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
 endif()
 # The table of strategies stays an object of its own: a program can be linked with another one.
 superstep_unity(superstep_ps EXCEPT strategies/strategy.cpp
-  COLD src/trainer src/choice capabilities "training/(measurements|model_file|stored_versions|training_)" state_tables surviving_state requirements
+  COLD src/trainer capabilities saved_models/model_file "training/(measurements|stored_versions|training_)" state_tables surviving_state requirements
     pass_control
-  GROUPS "/(strategies|consistency|replication|stragglers|compression)/" "/(parallel|federated|decentralised)/" "/(data|models)/"
-    "/(table|training|update)/" /passes/)
+  GROUPS "/(servers|training|saved_models)/" "/(data|models)/" "/(parallel|federated|decentralised)/" /passes/ /strategies/)

@@ -12,7 +12,7 @@ set_target_properties(superstep_tables PROPERTIES EXPORT_NAME tables)
 target_include_directories(superstep_tables
   PUBLIC $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/private>
     $<INSTALL_INTERFACE:include>
-  PRIVATE src ${PROJECT_SOURCE_DIR}/libcore/private)
+  PRIVATE src)
 target_link_libraries(superstep_tables PUBLIC superstep_core PRIVATE $<BUILD_INTERFACE:superstep_warnings>)
 superstep_use(superstep_tables fast_float/fast_float.h)
 superstep_use(superstep_tables utf8.h)

@@ -47,8 +47,7 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/native/*
 Python_add_library(superstep_python MODULE WITH_SOABI ${sources})
 set_target_properties(superstep_python PROPERTIES OUTPUT_NAME _native LIBRARY_OUTPUT_DIRECTORY ${package}
   CXX_VISIBILITY_PRESET hidden)
-target_include_directories(superstep_python PRIVATE native ${PROJECT_SOURCE_DIR}/libcore/src ${PROJECT_SOURCE_DIR}/libpregel/src
-  ${PROJECT_SOURCE_DIR}/libps/src ${PROJECT_SOURCE_DIR}/libcore/private)
+target_include_directories(superstep_python PRIVATE native ${PROJECT_SOURCE_DIR}/libcore/src)
 target_include_directories(superstep_python SYSTEM PRIVATE ${SUPERSTEP_PYBIND11_INCLUDE_DIR})
 target_link_libraries(superstep_python PRIVATE superstep_training_view superstep_graph_jobs Superstep::learn superstep_warnings
   superstep_cold_code)

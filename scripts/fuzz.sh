@@ -69,8 +69,8 @@ unset SUPERSTEP_TESTS_OF # the next test is no GoogleTest program
 build_preset "$preset" graphlearn pstrain
 SUPERSTEP_FUZZ_SECONDS=$seconds ctest --test-dir "$directory" --output-on-failure -R '^damaged_models$'
 if [ "$preset" = coverage ]; then
-  gcovr --root "$repository" --filter libpregel/src/text/ --filter libpregel/src/formats/ \
-    --filter libpregel/src/values/ --filter libcore/src/reading/ --filter libtables/ \
+  gcovr --root "$repository" --filter libpregel/src/io/text/ --filter libpregel/src/io/formats/ \
+    --filter libpregel/src/io/values/ --filter libcore/src/reading/ --filter libtables/ \
     --exclude '.*writer.*' --exclude '.*(generator|kronecker|result|top_vertices|summary).*' \
     --exclude-throw-branches "$directory" | tee "$directory/fuzz.txt"
 fi

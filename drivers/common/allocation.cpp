@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <new>
 
-#include "../../libcore/private/sanitized.hpp"
+#include "../../libcore/private/core/sanitized.hpp"
 #include "core/threads/memory.hpp"
 
 #ifndef SUPERSTEP_SANITIZED

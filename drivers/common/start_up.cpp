@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "command_line.hpp"
-#include "core/mpi/simulation.hpp"
+#include "core/detail/mpi/simulation.hpp"
 #include "core/run/watchdog.hpp"
 #include "options/config_file.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "pregel/formats/graph_writer.hpp"
+#include "io/formats/graph_writer.hpp"
 
 namespace drivers {
 

@@ -2,7 +2,7 @@
 //
 //   mpirun -n 4 graphlearn embed --graph edges.csv --output vectors.csv
 #include "learn/algorithms.hpp"
-#include "pregel/run_command_line.hpp"
+#include "pregel/detail/run_command_line.hpp"
 
 int main(int argc, char** argv) {
   return pregel::run_own_command_line(

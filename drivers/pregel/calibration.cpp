@@ -7,11 +7,11 @@
 
 #include <fmt/format.h>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/formats/edge_list.hpp"
+#include "engine/program/shared_options.hpp"
+#include "io/formats/edge_list.hpp"
 #include "tables/fields.hpp"
 
 namespace drivers {

@@ -12,9 +12,9 @@
 #include "graph_options/algorithm_choice.hpp"
 #include "model_async.hpp"
 #include "options/help_text.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/algorithms/detail/program_fields.hpp"
-#include "pregel/async/forms.hpp"
+#include "pregel/detail/engine/async/forms.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/engine/program/program_fields.hpp"
 
 namespace drivers {
 namespace {

@@ -12,7 +12,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/parse_integer.hpp"
-#include "pregel/async/model.hpp"
+#include "engine/async/model/model.hpp"
 #include "pregel/error.hpp"
 
 namespace drivers {

@@ -1,4 +1,4 @@
-// pregel model-async: prints the textbook's table of synchronous against asynchronous PageRank (pregel/async/model.hpp).
+// pregel model-async: prints the textbook's table of synchronous against asynchronous PageRank (engine/async/model/model.hpp).
 #pragma once
 
 #include <string_view>

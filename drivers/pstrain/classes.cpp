@@ -4,11 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "choice/fitted_steps.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
-#include "ps/training/worker.hpp"
+#include "strategies/training/worker.hpp"
+#include "trainer/choice/fitted_steps.hpp"
 
 namespace drivers {
 namespace {

@@ -15,7 +15,7 @@
 #include "core/run/log.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 
 namespace drivers {
 namespace {

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "choice/method.hpp"
 #include "core/mpi/communicator.hpp"
+#include "data/summary.hpp"
 #include "options.hpp"
-#include "ps/data/dataset.hpp"
-#include "ps/data/summary.hpp"
+#include "ps/detail/data/dataset.hpp"
+#include "trainer/choice/method.hpp"
 
 namespace drivers {
 

@@ -5,12 +5,12 @@
 
 #include <fmt/format.h>
 
-#include "choice/model_defaults.hpp"
 #include "command_line.hpp"
 #include "inspect.hpp"
 #include "options.hpp"
-#include "ps/compression/compressor.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
+#include "strategies/compression/compressor.hpp"
+#include "trainer/choice/model_defaults.hpp"
 
 namespace drivers {
 namespace {

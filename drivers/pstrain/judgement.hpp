@@ -6,8 +6,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "data/summary.hpp"
 #include "options.hpp"
-#include "ps/data/summary.hpp"
 #include "ps/trainer.hpp"
 #include "report.hpp"
 

@@ -8,7 +8,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/run/log.hpp"
-#include "ps/training/worker.hpp"
+#include "strategies/training/worker.hpp"
 
 namespace drivers {
 namespace {

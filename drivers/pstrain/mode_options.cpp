@@ -12,7 +12,7 @@
 #include "core/error.hpp"
 #include "core/parse_integer.hpp"
 #include "options.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "ps/federated/accountant.hpp"
 
 namespace drivers {

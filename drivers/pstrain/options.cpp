@@ -11,9 +11,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "choice/default_roles.hpp"
-#include "choice/method.hpp"
-#include "choice/model_defaults.hpp"
 #include "command_line.hpp"
 #include "common/file_endings.hpp"
 #include "common/separate_files.hpp"
@@ -28,8 +25,11 @@
 #include "data/columns/hashed_columns.hpp"
 #include "help_pages.hpp"
 #include "prediction_output.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "tables/output.hpp"
+#include "trainer/choice/default_roles.hpp"
+#include "trainer/choice/method.hpp"
+#include "trainer/choice/model_defaults.hpp"
 
 namespace drivers {
 namespace {

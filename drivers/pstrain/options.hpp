@@ -12,18 +12,18 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "choice/method.hpp"
-#include "choice/model_defaults.hpp"
 #include "command_line.hpp"
 #include "common/monitor_options.hpp"
 #include "core/mpi/communicator.hpp"
+#include "models/saved_models/saved_model.hpp"
 #include "options/option_table.hpp"
-#include "ps/models/model.hpp"
-#include "ps/training/roles.hpp"
-#include "ps/training/training_checkpoints.hpp"
+#include "ps/detail/models/model.hpp"
+#include "ps/detail/strategies/training/roles.hpp"
+#include "ps/detail/strategies/training/training_checkpoints.hpp"
+#include "ps/detail/strategies/training/training_options.hpp"
 #include "ps/training/training_job.hpp"
-#include "ps/training/training_options.hpp"
-#include "training/saved_models/saved_model.hpp"
+#include "trainer/choice/method.hpp"
+#include "trainer/choice/model_defaults.hpp"
 
 namespace drivers {
 

@@ -21,7 +21,7 @@
 #include "prediction_output.hpp"
 #include "ps/training/model_file.hpp"
 #include "report.hpp"
-#include "training/roc_area.hpp"
+#include "strategies/training/roc_area.hpp"
 
 namespace drivers {
 namespace {

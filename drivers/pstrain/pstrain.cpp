@@ -15,13 +15,14 @@
 #include <fmt/ranges.h>
 #include <sys/stat.h>
 
-#include "choice/fitted_steps.hpp"
 #include "classes.hpp"
 #include "command_line.hpp"
 #include "common/fixed_parts.hpp"
 #include "common/input_report.hpp"
 #include "common/spares_option.hpp"
 #include "core/files/input_files.hpp"
+#include "core/job_events.hpp"
+#include "core/memory_advice.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
@@ -35,17 +36,16 @@
 #include "data.hpp"
 #include "from_model.hpp"
 #include "inspect.hpp"
-#include "job_events.hpp"
 #include "judgement.hpp"
 #include "many_categories.hpp"
-#include "memory_advice.hpp"
+#include "models/saved_models/stored_evidence.hpp"
 #include "predict.hpp"
 #include "ps/error.hpp"
 #include "ps/trainer.hpp"
 #include "ps/training/model_file.hpp"
 #include "report.hpp"
 #include "start_up.hpp"
-#include "training/saved_models/stored_evidence.hpp"
+#include "trainer/choice/fitted_steps.hpp"
 #include "training/training_view.hpp"
 
 namespace {

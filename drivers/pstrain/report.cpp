@@ -6,16 +6,16 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "choice/default_roles.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
+#include "core/mpi/window_transport.hpp"
 #include "core/random.hpp"
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/runtime.hpp"
 #include "core/run/status.hpp"
 #include "core/threads/binding.hpp"
-#include "mpi/window_transport.hpp"
+#include "trainer/choice/default_roles.hpp"
 
 namespace drivers {
 namespace {

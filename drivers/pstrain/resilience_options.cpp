@@ -8,7 +8,7 @@
 #include "core/error.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "options.hpp"
-#include "ps/compression/compressor.hpp"
+#include "strategies/compression/compressor.hpp"
 
 namespace drivers {
 namespace {

@@ -4,12 +4,12 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "choice/default_roles.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/rank_reports.hpp"
 #include "options.hpp"
-#include "ps/consistency/strategy.hpp"
-#include "rank_reports.hpp"
+#include "ps/detail/strategies/strategy.hpp"
+#include "trainer/choice/default_roles.hpp"
 
 namespace drivers {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "collectives/all_reduce.hpp"
-#include "collectives/element.hpp"
-#include "collectives/operation.hpp"
+#include "collectives/detail/element.hpp"
+#include "collectives/detail/operation.hpp"
 #include "core/mpi/communicator.hpp"
 #include "options.hpp"
 

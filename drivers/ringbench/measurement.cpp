@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 

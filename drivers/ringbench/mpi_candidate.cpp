@@ -7,9 +7,9 @@
 #include <mpi.h>
 
 #include "candidate.hpp"
+#include "core/detail/mpi/datatype.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/datatype.hpp"
 
 namespace ringbench {
 namespace {

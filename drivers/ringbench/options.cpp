@@ -12,7 +12,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
-#include "collectives/algorithm.hpp"
+#include "collectives/detail/algorithm.hpp"
 #include "command_line.hpp"
 #include "common/separate_files.hpp"
 #include "core/error.hpp"

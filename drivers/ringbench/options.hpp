@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "collectives/collective.hpp"
-#include "collectives/element.hpp"
-#include "collectives/operation.hpp"
+#include "collectives/detail/collective.hpp"
+#include "collectives/detail/element.hpp"
+#include "collectives/detail/operation.hpp"
 #include "core/mpi/communicator.hpp"
 
 namespace ringbench {

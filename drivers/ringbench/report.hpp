@@ -7,7 +7,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "collectives/algorithm.hpp"
+#include "collectives/detail/algorithm.hpp"
 #include "core/threads/binding.hpp"
 #include "measurement.hpp"
 #include "options.hpp"

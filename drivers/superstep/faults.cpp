@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/drill_faults.hpp"
 #include "core/error.hpp"
 #include "core/random.hpp"
-#include "drill_faults.hpp"
 
 namespace command {
 namespace {

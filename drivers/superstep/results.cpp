@@ -12,8 +12,8 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/files/checksum.hpp"
 #include "core/error.hpp"
-#include "core/files/checksum.hpp"
 #include "core/random.hpp"
 #include "result_lines.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "job_events.hpp"
+#include "core/job_events.hpp"
 
 namespace command {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "rank_reports.hpp"
+#include "core/rank_reports.hpp"
 
 namespace supervise {
 namespace {

@@ -1,4 +1,4 @@
-// The events of a launch (libcore/private/rank_reports.hpp): taken out of its standard error, and summed up.
+// The events of a launch (libcore/private/core/rank_reports.hpp): taken out of its standard error, and summed up.
 #pragma once
 
 #include <functional>

@@ -9,7 +9,7 @@
 
 #include <sys/types.h>
 
-#include "run/processes.hpp"
+#include "core/run/processes.hpp"
 
 namespace supervise {
 

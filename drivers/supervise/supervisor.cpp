@@ -10,13 +10,13 @@
 #include <fmt/ranges.h>
 
 #include "completion.hpp"
+#include "core/drill_faults.hpp"
+#include "core/rank_reports.hpp"
 #include "directory_lock.hpp"
-#include "drill_faults.hpp"
 #include "hosts/allocation.hpp"
 #include "job.hpp"
 #include "monitor/token.hpp"
 #include "processes/sigterm_mask.hpp"
-#include "rank_reports.hpp"
 #include "restart_log.hpp"
 #include "separate_jobs.hpp"
 #include "standstill.hpp"

@@ -19,7 +19,7 @@
 #include <mpi.h>
 
 #include "collectives/all_reduce.hpp"
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "device_drivers.hpp"
 #include "predefined.hpp"
 #include "trial.hpp"

@@ -9,8 +9,8 @@
 
 #include <mpi.h>
 
-#include "collectives/element.hpp"
-#include "collectives/operation.hpp"
+#include "collectives/detail/element.hpp"
+#include "collectives/detail/operation.hpp"
 
 namespace collectives::drop_in {
 

@@ -18,7 +18,7 @@
 #include <immintrin.h>
 #endif
 
-#include "collectives/operation.hpp"
+#include "collectives/detail/operation.hpp"
 
 namespace collectives::detail {
 

@@ -10,7 +10,7 @@
 #include "call_signature.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "mpi/progress_probe.hpp"
+#include "core/mpi/progress_probe.hpp"
 
 namespace collectives::detail {
 

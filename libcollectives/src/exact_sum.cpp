@@ -5,7 +5,7 @@
 //
 // The result is rounded once, to the element's type: the last addition is rounded to odd, which a narrower type then
 // rounds as if it saw the exact sum.
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 
 #include <bit>
 #include <cmath>
@@ -13,7 +13,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "collectives/operation.hpp"
+#include "collectives/detail/operation.hpp"
 
 namespace collectives {
 namespace {

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <chrono>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/traffic.hpp"
-#include "mpi/wait_marks.hpp"
+#include "core/mpi/wait_marks.hpp"
 
 namespace collectives::detail {
 namespace {

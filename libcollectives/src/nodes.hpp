@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "call.hpp"
+#include "core/detail/mpi/window.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/mpi/window.hpp"
 #include "messages.hpp"
 #include "node_memory.hpp"
 #include "shared_segment.hpp"

@@ -1,5 +1,5 @@
 // The kernels: one loop for each type and operation, written so that the compiler turns it into vector instructions.
-#include "collectives/operation.hpp"
+#include "collectives/detail/operation.hpp"
 
 #include <array>
 #include <bit>
@@ -11,8 +11,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "avx2_dispatch.hpp"
 #include "cache_lines.hpp"
+#include "core/avx2_dispatch.hpp"
 #include "core/error.hpp"
 
 // The iterations are independent even where `into` is `left` or `right`: what an alias check at run time would miss.

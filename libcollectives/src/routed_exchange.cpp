@@ -1,10 +1,10 @@
 // The rounds of routed_exchange(), which bound the memory of all items that travel as a stream.
-#include "collectives/routed_exchange.hpp"
+#include "collectives/detail/routed_exchange.hpp"
 
 #include <numeric>
 
 #include "core/mpi/collectives.hpp"
-#include "mpi/sparse_exchange.hpp"
+#include "core/mpi/sparse_exchange.hpp"
 
 namespace collectives::detail {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <utf8.h>
 
-#include "core/detail/utf8.hpp"
+#include "core/utf8.hpp"
 
 namespace core {
 

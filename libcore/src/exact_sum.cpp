@@ -1,5 +1,5 @@
 // The rare parts of the superaccumulator: carries, special values and the one rounding.
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 
 #include <algorithm>
 #include <limits>

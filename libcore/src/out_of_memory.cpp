@@ -1,11 +1,11 @@
-#include "core/out_of_memory.hpp"
+#include "core/detail/out_of_memory.hpp"
 
 #include <atomic>
 #include <cmath>
 
 #include <fmt/format.h>
 
-#include "memory_advice.hpp"
+#include "core/memory_advice.hpp"
 
 namespace core {
 namespace {

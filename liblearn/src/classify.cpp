@@ -12,16 +12,16 @@
 #include <fmt/format.h>
 
 #include "core/error.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/random.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/status.hpp"
+#include "engine/program/shared_options.hpp"
 #include "graph_network.hpp"
-#include "job_events.hpp"
 #include "learn/algorithms.hpp"
 #include "network_file.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
 #include "pregel/error.hpp"
 #include "pregel/part/part_program.hpp"
 #include "ps/update/update_rule.hpp"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
+#include "algorithms/graph_convolution.hpp"
 #include "core/error.hpp"
 #include "core/random.hpp"
-#include "pregel/algorithms/graph_convolution.hpp"
 
 namespace learn {
 

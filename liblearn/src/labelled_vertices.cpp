@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/error.hpp"
-#include "pregel/exchange/deliver.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
 #include "vertex_table.hpp"
 
 namespace learn {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 #include "vertex_features.hpp"
 
 namespace learn {

@@ -3,15 +3,15 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/files/checksum.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
-#include "core/files/checksum.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/files/stored_version.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/reading/input_file.hpp"
+#include "core/run/limited_trial.hpp"
 #include "data/columns/vocabulary.hpp"
-#include "run/limited_trial.hpp"
 
 namespace learn {
 namespace {

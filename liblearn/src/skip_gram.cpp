@@ -5,7 +5,7 @@
 #include <cmath>
 #include <functional>
 
-#include "avx2_dispatch.hpp"
+#include "core/avx2_dispatch.hpp"
 
 namespace learn {
 namespace {

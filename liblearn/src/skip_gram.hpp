@@ -10,9 +10,9 @@
 #include <span>
 #include <vector>
 
-#include "core/detail/key_numbering.hpp"
+#include "core/key_numbering.hpp"
 #include "core/random.hpp"
-#include "pregel/input/types.hpp"
+#include "pregel/detail/graph/input/types.hpp"
 
 namespace learn {
 

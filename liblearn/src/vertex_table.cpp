@@ -12,19 +12,19 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "core/detail/parse_json.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/parse_json.hpp"
 #include "core/reading/table_record.hpp"
 #include "core/run/option_name.hpp"
 #include "data/columns/row_encoder.hpp"
-#include "formats/reading.hpp"
+#include "io/formats/reading.hpp"
+#include "io/text/id_cells.hpp"
+#include "io/values/id_rows.hpp"
 #include "learn/algorithms.hpp"
 #include "network_file.hpp"
 #include "tables/column_names.hpp"
-#include "text/id_cells.hpp"
 #include "unknown_labels.hpp"
-#include "values/id_rows.hpp"
 
 namespace learn {
 namespace {

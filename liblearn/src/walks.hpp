@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "pregel/algorithms/detail/walk_bias.hpp"
+#include "algorithms/walk_bias.hpp"
 #include "pregel/part/graph_part.hpp"
 
 namespace learn {

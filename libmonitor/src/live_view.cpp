@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "access.hpp"
-#include "core/detail/parse_json.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_json.hpp"
 #include "core/run/log.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/stop_request.hpp"

@@ -25,7 +25,7 @@
 
 #include "access.hpp"
 #include "connection_limiter.hpp"
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/error.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"

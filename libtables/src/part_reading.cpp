@@ -3,8 +3,8 @@
 #include <limits>
 #include <memory>
 
-#include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
+#include "core/phases.hpp"
 #include "packing.hpp"
 #include "parts.hpp"
 #include "shared_groups.hpp"

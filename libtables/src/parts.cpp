@@ -8,11 +8,11 @@
 
 #include "column_union.hpp"
 #include "columnar_parts.hpp"
-#include "core/detail/same_copies.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/input_files.hpp"
+#include "core/same_copies.hpp"
 #include "packing.hpp"
-#include "tables/error.hpp"
+#include "tables/detail/error.hpp"
 #include "text/line_blocks.hpp"
 
 namespace tables {

@@ -1,4 +1,4 @@
-#include "tables/plan.hpp"
+#include "tables/detail/plan.hpp"
 
 #include <algorithm>
 #include <utility>

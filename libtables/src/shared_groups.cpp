@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/detail/phases.hpp"
+#include "core/phases.hpp"
 
 namespace tables {
 

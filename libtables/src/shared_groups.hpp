@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "columnar_parts.hpp"
-#include "core/function_ref.hpp"
+#include "core/detail/function_ref.hpp"
 
 namespace tables {
 

@@ -15,7 +15,7 @@
 #include "core/run/option_name.hpp"
 #include "packing.hpp"
 #include "tables/decimal_commas.hpp"
-#include "tables/error.hpp"
+#include "tables/detail/error.hpp"
 #include "tables/text_head.hpp"
 #include "text/records.hpp"
 

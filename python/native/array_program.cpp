@@ -7,12 +7,12 @@
 #include <limits>
 #include <optional>
 
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/huge_vector.hpp"
 #include "pregel/algorithms/run_program.hpp"
-#include "pregel/engine/saved_run.hpp"
-#include "pregel/engine/trace.hpp"
+#include "pregel/detail/engine/services/saved_run.hpp"
+#include "pregel/detail/engine/services/trace.hpp"
 #include "pregel/error.hpp"
 #include "pregel/part/part_program.hpp"
 

@@ -11,8 +11,8 @@
 
 #include "dataframes/numbering.hpp"
 #include "fold.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/checkpoint/stored_graph.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/io/stored/stored_graph.hpp"
 
 namespace python {
 

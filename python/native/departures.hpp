@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "core/detail/mpi/request.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/mpi/request.hpp"
 
 namespace python {
 

@@ -10,7 +10,7 @@
 
 #include "core/threads/thread_team.hpp"
 #include "dataframes/name_columns.hpp"
-#include "pregel/input/graph_input.hpp"
+#include "pregel/detail/graph/input/graph_input.hpp"
 
 namespace python {
 

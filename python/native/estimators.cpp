@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "choice/matrix_training.hpp"
 #include "core/mpi/agreement.hpp"
 #include "interpreter.hpp"
+#include "trainer/choice/matrix_training.hpp"
 #include "training.hpp"
 
 namespace python {

@@ -9,7 +9,7 @@
 
 #include "core/mpi/agreement.hpp"
 #include "interpreter.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "ps/table/sparse_table.hpp"
 #include "ps/trainer/gradient_exchange.hpp"
 #include "training.hpp"

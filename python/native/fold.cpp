@@ -5,7 +5,7 @@
 #include <limits>
 #include <type_traits>
 
-#include "pregel/engine/detail/fold.hpp"
+#include "pregel/detail/engine/fold.hpp"
 
 namespace python {
 namespace {

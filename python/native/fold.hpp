@@ -5,7 +5,7 @@
 #include <cstddef>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace python {
 

@@ -6,7 +6,7 @@
 
 #include <fmt/ranges.h>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
@@ -16,12 +16,12 @@
 #include "graph/memory_limit.hpp"
 #include "graph_options/job_options.hpp"
 #include "heap.hpp"
-#include "pipeline/digests.hpp"
+#include "io/formats/plan_subjects.hpp"
+#include "job/pipeline/digests.hpp"
 #include "pregel/algorithms/run_program.hpp"
+#include "pregel/detail/job/pipeline/derived_graphs.hpp"
+#include "pregel/detail/job/prepare/prepare.hpp"
 #include "pregel/error.hpp"
-#include "pregel/formats/detail/plan_subjects.hpp"
-#include "pregel/pipeline/derived_graphs.hpp"
-#include "pregel/prepare/prepare.hpp"
 
 namespace python {
 namespace {

@@ -11,13 +11,13 @@
 #include <string>
 #include <vector>
 
-#include "core/run/session.hpp"
+#include "core/detail/run/session.hpp"
 #include "core/threads/thread_team.hpp"
 #include "dataframes/numbering.hpp"
 #include "edges.hpp"
 #include "graph_options/input.hpp"
 #include "graph_options/options.hpp"
-#include "pregel/prepare/graph_source.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
 
 namespace python {
 

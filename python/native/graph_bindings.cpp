@@ -7,13 +7,13 @@
 #include <nlohmann/json.hpp>
 
 #include "dataframes/table_arrays.hpp"
-#include "formats/edge_tables/edge_table.hpp"
 #include "graph_options/default_threads.hpp"
 #include "graph_options/stored_job.hpp"
 #include "interpreter.hpp"
+#include "io/formats/edge_tables/edge_table.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "learn/algorithms.hpp"
-#include "pregel/formats/graph_writer.hpp"
-#include "pregel/pipeline/derived_graphs.hpp"
+#include "pregel/detail/job/pipeline/derived_graphs.hpp"
 #include "run.hpp"
 #include "vertex/bindings.hpp"
 

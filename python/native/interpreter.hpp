@@ -15,7 +15,7 @@
 #include <pybind11/pybind11.h>
 #include <pybind11/stl.h>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/error.hpp"
 #include "core/threads/interruption.hpp"
 #include "runtime.hpp"

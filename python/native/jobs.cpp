@@ -3,13 +3,13 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/job_events.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/runtime.hpp"
 #include "core/run/stop_request.hpp"
 #include "core/run/watchdog.hpp"
 #include "interpreter.hpp"
-#include "job_events.hpp"
 #include "training/training_view.hpp"
 
 namespace python {

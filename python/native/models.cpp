@@ -9,8 +9,8 @@
 #include "data/columns/hashed_columns.hpp"
 #include "data/columns/row_encoder.hpp"
 #include "interpreter.hpp"
+#include "strategies/training/local_model.hpp"
 #include "tables/vector_cell.hpp"
-#include "training/local_model.hpp"
 
 namespace python {
 namespace {

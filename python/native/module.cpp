@@ -10,8 +10,8 @@
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/watchdog.hpp"
+#include "core/ucx_defaults.hpp"
 #include "interpreter.hpp"
-#include "run/ucx_defaults.hpp"
 #include "training.hpp"
 
 namespace python {

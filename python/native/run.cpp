@@ -14,16 +14,16 @@
 #include "core/run/metrics.hpp"
 #include "core/run/runtime.hpp"
 #include "core/threads/memory.hpp"
+#include "engine/program/program_cells.hpp"
 #include "graph/algorithm_list.hpp"
 #include "graph/forecast.hpp"
 #include "graph_options/job_options.hpp"
 #include "graph_options/stored_job.hpp"
+#include "io/formats/graph_writer.hpp"
+#include "io/values/table_readers.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/error.hpp"
-#include "pregel/formats/graph_writer.hpp"
-#include "pregel/values/detail/table_readers.hpp"
-#include "program/program_cells.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 
 namespace python {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "array_program.hpp"
 #include "graph.hpp"
-#include "pregel/values/value_rows.hpp"
+#include "pregel/detail/io/values/value_rows.hpp"
 #include "runtime.hpp"
 #include "vertex/vertex_program.hpp"
 

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "core/deferred_error.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
@@ -23,7 +24,6 @@
 #include "core/run/mpi_lifetime.hpp"
 #include "core/run/started_alike.hpp"
 #include "core/run/supervision.hpp"
-#include "job_events.hpp"
 
 namespace python {
 namespace {

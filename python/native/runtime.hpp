@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "collectives/all_reduce.hpp"
-#include "core/run/session.hpp"
+#include "core/detail/run/session.hpp"
 #include "departures.hpp"
 
 namespace python {

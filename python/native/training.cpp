@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "ps/compression/compressor.hpp"
+#include "strategies/compression/compressor.hpp"
 
 namespace python {
 namespace {

@@ -8,9 +8,9 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "core/mpi/communicator.hpp"
+#include "ps/detail/strategies/training/training_options.hpp"
 #include "ps/table/clock_table.hpp"
 #include "ps/table/dense_table.hpp"
-#include "ps/training/training_options.hpp"
 #include "runtime.hpp"
 
 namespace python {

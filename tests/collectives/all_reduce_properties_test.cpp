@@ -3,7 +3,7 @@
 #include <numeric>
 
 #include "all_reduce_support.hpp"
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "core/mpi/collectives.hpp"
 
 namespace {

@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "all_reduce_support.hpp"
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/mpi/collectives.hpp"
 
 namespace {

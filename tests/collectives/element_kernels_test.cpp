@@ -5,7 +5,7 @@
 
 #include "all_reduce_support.hpp"
 #include "cache_lines.hpp"
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "core/random.hpp"
 
 namespace {

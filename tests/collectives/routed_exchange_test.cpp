@@ -1,5 +1,5 @@
 // Items reach their owners, whatever the sizes of rounds and messages, and errors reach everyone.
-#include "collectives/routed_exchange.hpp"
+#include "collectives/detail/routed_exchange.hpp"
 
 #include <algorithm>
 #include <climits>

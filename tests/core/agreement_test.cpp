@@ -8,8 +8,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/huge_vector.hpp"
 #include "support/world.hpp"
 
 namespace core {

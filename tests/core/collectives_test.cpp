@@ -12,7 +12,7 @@
 
 #include <gtest/gtest.h>
 
-#include "mpi/sparse_exchange.hpp"
+#include "core/mpi/sparse_exchange.hpp"
 #include "support/world.hpp"
 
 namespace core {

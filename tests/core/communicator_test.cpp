@@ -8,9 +8,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/detail/mpi/request.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/request.hpp"
 
 namespace core {
 namespace {

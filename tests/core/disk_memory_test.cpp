@@ -1,5 +1,5 @@
 // Arrays on disk: they keep what is written, the process keeps its limit, and no file stays.
-#include "core/threads/disk_memory.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -14,10 +14,10 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
+#include "core/detail/threads/huge_vector.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/run/detail/host_memory.hpp"
-#include "core/threads/detail/memory_budget.hpp"
-#include "core/threads/huge_vector.hpp"
+#include "core/run/host_memory.hpp"
 #include "core/threads/memory.hpp"
 #include "message_of.hpp"
 #include "temporary_directory.hpp"

@@ -1,5 +1,5 @@
 // The superaccumulator against two oracles: a ripple-carry adder that works bit by bit, and 128-bit integers.
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 
 #include <algorithm>
 #include <cmath>

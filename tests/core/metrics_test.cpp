@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/random.hpp"
 #include "core/run/runtime.hpp"
 #include "temporary_directory.hpp"

@@ -8,8 +8,8 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 
-#include "../../libcore/private/sanitized.hpp"
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
+#include "core/sanitized.hpp"
 #include "core/threads/thread_team.hpp"
 
 namespace core {

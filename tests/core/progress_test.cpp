@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/detail/mpi/request.hpp"
+#include "core/detail/mpi/window.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/request.hpp"
-#include "core/mpi/window.hpp"
 
 namespace core {
 namespace {

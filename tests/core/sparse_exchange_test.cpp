@@ -1,5 +1,5 @@
 // The announced exchange by each of its transports, and the reduction that announces it.
-#include "mpi/sparse_exchange.hpp"
+#include "core/mpi/sparse_exchange.hpp"
 
 #include <array>
 #include <bit>
@@ -9,8 +9,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/mpi/combined_reduction.hpp"
 #include "core/mpi/traffic.hpp"
-#include "mpi/combined_reduction.hpp"
 #include "support/world.hpp"
 
 namespace core {

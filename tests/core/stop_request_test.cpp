@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "core/files/temporary_name.hpp"
+#include "core/detail/files/temporary_name.hpp"
 
 namespace core {
 namespace {

@@ -11,8 +11,8 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "../../libcore/private/cpu_quotas.hpp"
-#include "../../libcore/private/fabric_ports.hpp"
+#include "core/cpu_quotas.hpp"
+#include "core/fabric_ports.hpp"
 #include "core/threads/binding.hpp"
 #include "core/threads/core_share.hpp"
 #include "core/threads/memory_limits.hpp"

@@ -1,5 +1,5 @@
 // Timelines: what is written can be read, rows stay short, and sums stay true when spans are merged.
-#include "core/run/timeline.hpp"
+#include "core/detail/run/timeline.hpp"
 
 #include <chrono>
 #include <filesystem>

@@ -1,5 +1,5 @@
 // One-sided communication, with the count limit as it is and lowered.
-#include "core/mpi/window.hpp"
+#include "core/detail/mpi/window.hpp"
 
 #include <algorithm>
 #include <climits>

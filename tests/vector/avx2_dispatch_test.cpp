@@ -8,10 +8,10 @@
 
 #include "cache_lines.hpp"
 #include "core/random.hpp"
-#include "graph/sender_numbers.hpp"
 #include "instruction_sets.hpp"
+#include "io/builder/sender_numbers.hpp"
 #include "models/layers/products.hpp"
-#include "pregel/partition/partitioner.hpp"
+#include "pregel/detail/graph/partition/partitioner.hpp"
 #include "ps/update/update_rule.hpp"
 
 namespace {

@@ -8,7 +8,7 @@
 #include "core/random.hpp"
 #include "exchange/group_packing.hpp"
 #include "instruction_sets.hpp"
-#include "pregel/text/plain_lines.hpp"
+#include "io/text/plain_lines.hpp"
 #include "tables/fields.hpp"
 
 namespace pregel {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "avx2_dispatch.hpp"
-#include "highway_targets.hpp"
+#include "core/avx2_dispatch.hpp"
+#include "graph/highway_targets.hpp"
 
 namespace testing_support {
 

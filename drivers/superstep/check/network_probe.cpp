@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/mpi/request.hpp"
+#include "core/fabric_ports.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/request.hpp"
-#include "fabric_ports.hpp"
 #include "probes.hpp"
 #include "run/mpi_settings/transport.hpp"
 

@@ -11,13 +11,13 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/window_transport.hpp"
+#include "core/mpi/window_trial.hpp"
+#include "core/run/served_windows.hpp"
 #include "core/run/started_alike.hpp"
 #include "core/threads/core_share.hpp"
-#include "mpi/window_transport.hpp"
-#include "mpi/window_trial.hpp"
 #include "probes.hpp"
 #include "run/mpi_settings/transport.hpp"
-#include "run/served_windows.hpp"
 
 namespace command {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "drill_faults.hpp"
+#include "core/drill_faults.hpp"
 #include "probes.hpp"
 
 namespace command {

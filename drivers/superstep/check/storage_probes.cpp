@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "core/checkpoint/store.hpp"
-#include "core/clock.hpp"
+#include "core/detail/checkpoint/store.hpp"
+#include "core/detail/clock.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"

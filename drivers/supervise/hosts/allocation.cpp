@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "drill_faults.hpp"
+#include "core/drill_faults.hpp"
 
 namespace supervise {
 namespace {

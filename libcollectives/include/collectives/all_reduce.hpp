@@ -29,12 +29,12 @@
 #include <span>
 #include <vector>
 
-#include "collectives/algorithm.hpp"
-#include "collectives/element.hpp"
-#include "collectives/operation.hpp"
+#include "collectives/detail/algorithm.hpp"
+#include "collectives/detail/element.hpp"
+#include "collectives/detail/operation.hpp"
+#include "core/detail/mpi/datatype.hpp"
 #include "core/error.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/mpi/datatype.hpp"
 
 namespace collectives {
 

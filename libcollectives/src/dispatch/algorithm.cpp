@@ -1,4 +1,4 @@
-#include "collectives/algorithm.hpp"
+#include "collectives/detail/algorithm.hpp"
 
 #include <algorithm>
 #include <cstdlib>

@@ -13,8 +13,8 @@
 #include "algorithms/table.hpp"
 #include "call_signature.hpp"
 #include "core/error.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "core/mpi/waiting.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace collectives::detail {
 namespace {

@@ -15,12 +15,12 @@
 
 #include <fmt/format.h>
 
-#include "core/checkpoint/table.hpp"
-#include "core/detail/parse_json.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/files/stored_version.hpp"
+#include "core/parse_json.hpp"
 #include "files/file_calls.hpp"
 #include "new_file.hpp"
 #include "part_file.hpp"

@@ -2,10 +2,10 @@
 // beside other code, the trial would make the drop-in all-reduce depend on HDF5.
 #include <fmt/format.h>
 
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "core/error.hpp"
+#include "core/run/limited_trial.hpp"
 #include "index_file.hpp"
-#include "run/limited_trial.hpp"
 
 namespace core::checkpoint {
 namespace {

@@ -16,7 +16,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "core/error.hpp"
 #include "files/file_calls.hpp"
 #include "files/retries.hpp"

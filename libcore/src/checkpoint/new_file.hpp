@@ -13,7 +13,7 @@
 #include <span>
 #include <string>
 
-#include "core/files/temporary_name.hpp"
+#include "core/detail/files/temporary_name.hpp"
 
 namespace core::checkpoint {
 

@@ -3,7 +3,7 @@
 #include <cstring>
 #include <type_traits>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/error.hpp"
 
 namespace core::checkpoint {

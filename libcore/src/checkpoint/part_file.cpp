@@ -9,10 +9,10 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "core/checkpoint/store.hpp"
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/store.hpp"
+#include "core/detail/checkpoint/table.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
-#include "core/threads/detail/memory_budget.hpp"
 #include "new_file.hpp"
 
 namespace core::checkpoint {

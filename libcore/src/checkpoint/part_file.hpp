@@ -9,7 +9,7 @@
 
 #include <hdf5.h>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/files/hdf5.hpp"
 #include "new_file.hpp"
 #include "record.hpp"

@@ -1,4 +1,4 @@
-#include "core/checkpoint/partner_memory.hpp"
+#include "core/detail/checkpoint/partner_memory.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
-#include "core/checkpoint/table.hpp"
-#include "core/detail/parse_json.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
+#include "core/parse_json.hpp"
 
 namespace core::checkpoint {
 namespace {

@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 
 namespace core::checkpoint {
 

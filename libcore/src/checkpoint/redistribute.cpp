@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"

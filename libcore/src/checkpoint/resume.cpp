@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/stored_version.hpp"

@@ -1,6 +1,6 @@
 // The protocol of writing (prepare, parts, agreement, index, clean-up) and of reading (newest first, verify everything,
 // fall back). What touches files is in the other sources of this directory; what ranks must agree on is here.
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -10,13 +10,13 @@
 
 #include <fmt/format.h>
 
-#include "core/clock.hpp"
-#include "core/detail/parse_json.hpp"
+#include "core/detail/clock.hpp"
 #include "core/error.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/stored_version.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_json.hpp"
 #include "core/run/log.hpp"
 #include "files/folder_shares.hpp"
 #include "files/manifest.hpp"

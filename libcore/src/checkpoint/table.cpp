@@ -1,5 +1,5 @@
 // Tables and their columns: what is checked when a column is added is what files and exchanges rely on later.
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 
 #include <algorithm>
 

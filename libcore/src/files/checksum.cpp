@@ -1,4 +1,4 @@
-#include "core/files/checksum.hpp"
+#include "core/detail/files/checksum.hpp"
 
 #include <libdeflate.h>
 #include <zlib.h>

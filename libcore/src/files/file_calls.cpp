@@ -14,9 +14,9 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "core/detail/files/checksum.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
-#include "core/files/checksum.hpp"
 #include "core/parse_integer.hpp"
 #include "permissions.hpp"
 #include "retries.hpp"

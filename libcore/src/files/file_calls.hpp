@@ -10,7 +10,7 @@
 #include <sys/types.h>
 #include <unistd.h>
 
-#include "core/files/temporary_name.hpp"
+#include "core/detail/files/temporary_name.hpp"
 
 namespace core {
 

@@ -10,10 +10,10 @@
 #include <fmt/format.h>
 #include <fnmatch.h>
 
-#include "core/detail/fixed_file_list.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
+#include "core/fixed_file_list.hpp"
 #include "table_logs.hpp"
 
 namespace core {

@@ -1,4 +1,4 @@
-#include "core/detail/fixed_file_list.hpp"
+#include "core/fixed_file_list.hpp"
 
 #include <mutex>
 #include <utility>

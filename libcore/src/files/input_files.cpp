@@ -21,14 +21,14 @@
 #include <unistd.h>
 #include <zlib.h>
 
-#include "core/detail/same_copies.hpp"
+#include "core/detail/files/checksum.hpp"
 #include "core/error.hpp"
-#include "core/files/checksum.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
+#include "core/same_copies.hpp"
 #include "file_calls.hpp"
 #include "retries.hpp"
 

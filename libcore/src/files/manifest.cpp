@@ -10,7 +10,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 
-#include "core/files/checksum.hpp"
+#include "core/detail/files/checksum.hpp"
 #include "core/files/stored_version.hpp"
 #include "file_calls.hpp"
 #include "retries.hpp"

@@ -11,7 +11,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 
-#include "core/files/checksum.hpp"
+#include "core/detail/files/checksum.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/collectives.hpp"
 #include "file_calls.hpp"

@@ -1,4 +1,4 @@
-#include "core/detail/same_copies.hpp"
+#include "core/same_copies.hpp"
 
 #include <algorithm>
 #include <array>

@@ -10,11 +10,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/detail/parse_json.hpp"
 #include "core/error.hpp"
+#include "core/files/conversions.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
-#include "files/conversions.hpp"
+#include "core/parse_json.hpp"
 
 namespace core {
 namespace {

@@ -1,6 +1,6 @@
 // A signal handler may read plain memory and lock-free atomics, and call unlink(); it may not take a lock or touch a
 // std::string that another thread is destroying. So the names are copied into a fixed table.
-#include "core/files/temporary_name.hpp"
+#include "core/detail/files/temporary_name.hpp"
 
 #include <array>
 #include <atomic>
@@ -12,8 +12,8 @@
 
 #include <unistd.h>
 
+#include "core/ucx_defaults.hpp"
 #include "mpi/rank_deaths.hpp"
-#include "run/ucx_defaults.hpp"
 
 namespace core {
 namespace {

@@ -9,8 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/out_of_memory.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/out_of_memory.hpp"
 
 namespace core {
 

@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "core/error.hpp"
+#include "core/mpi/message_group.hpp"
 #include "core/mpi/traffic.hpp"
-#include "mpi/message_group.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/message_window.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace core::detail {
 

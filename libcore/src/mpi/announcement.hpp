@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <span>
 
-#include "mpi/sparse_exchange.hpp"
+#include "core/mpi/sparse_exchange.hpp"
 
 namespace core::detail {
 

@@ -16,9 +16,9 @@
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/grid_exchange.hpp"
 #include "core/mpi/traffic.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace core {
 namespace {

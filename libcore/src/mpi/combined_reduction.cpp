@@ -1,6 +1,6 @@
 // MPI has no operation that treats the elements of a vector differently. So all words form one element, which MPI cannot
 // split, and its first word tells the operation how many of each kind follow.
-#include "mpi/combined_reduction.hpp"
+#include "core/mpi/combined_reduction.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -11,9 +11,9 @@
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/traffic.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace core::detail {
 namespace {

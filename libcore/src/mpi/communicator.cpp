@@ -11,12 +11,12 @@
 #include <mpi-ext.h>
 #endif
 
+#include "core/detail/mpi/datatype.hpp"
 #include "core/error.hpp"
-#include "core/mpi/datatype.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace core {
 namespace {

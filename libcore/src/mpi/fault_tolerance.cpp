@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/error.hpp"
-#include "mpi/wait_marks.hpp"
+#include "core/mpi/wait_marks.hpp"
 #ifdef SUPERSTEP_HAVE_ULFM
 #include <mpi-ext.h>
 #endif

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/mpi/collectives.hpp"
-#include "mpi/message_group.hpp"
+#include "core/mpi/message_group.hpp"
 
 namespace core {
 namespace {

@@ -11,7 +11,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/waiting.hpp"
-#include "mpi/window_transport.hpp"
+#include "core/mpi/window_transport.hpp"
 
 namespace core::detail {
 namespace {

@@ -17,7 +17,7 @@
 #include <span>
 #include <vector>
 
-#include "core/mpi/window.hpp"
+#include "core/detail/mpi/window.hpp"
 
 namespace core::detail {
 

@@ -5,8 +5,8 @@
 #include <new>
 
 #include "core/error.hpp"
+#include "core/mpi/progress_probe.hpp"
 #include "core/mpi/waiting.hpp"
-#include "mpi/progress_probe.hpp"
 
 namespace core {
 namespace {

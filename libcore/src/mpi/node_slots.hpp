@@ -10,9 +10,9 @@
 
 #include <mpi.h>
 
+#include "core/detail/mpi/window.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/mpi/shared_board.hpp"
-#include "core/mpi/window.hpp"
 
 namespace core {
 

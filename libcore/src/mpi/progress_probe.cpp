@@ -1,11 +1,11 @@
 // A probe that finds nothing drives all of most MPIs. But Open MPI over UCX then drives windows and nonblocking
 // collectives only in one call of a hundred, and our ranks sleep between calls.
-#include "mpi/progress_probe.hpp"
+#include "core/mpi/progress_probe.hpp"
 
 #include <dlfcn.h>
 
 #include "core/error.hpp"
-#include "mpi/wait_marks.hpp"
+#include "core/mpi/wait_marks.hpp"
 
 namespace core::detail {
 namespace {

@@ -1,5 +1,5 @@
 // Owning MPI requests.
-#include "core/mpi/request.hpp"
+#include "core/detail/mpi/request.hpp"
 
 #include <chrono>
 #include <climits>
@@ -8,13 +8,13 @@
 
 #include <fmt/format.h>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
+#include "core/mpi/progress_probe.hpp"
 #include "core/mpi/traffic.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/message_window.hpp"
-#include "mpi/progress_probe.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace core {
 namespace {

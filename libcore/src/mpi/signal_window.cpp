@@ -1,12 +1,12 @@
-#include "mpi/signal_window.hpp"
+#include "core/mpi/signal_window.hpp"
 
 #include <algorithm>
 
 #include "core/error.hpp"
 #include "core/mpi/traffic.hpp"
+#include "core/mpi/wait_marks.hpp"
+#include "core/mpi/window_transport.hpp"
 #include "mpi/message_window.hpp"
-#include "mpi/wait_marks.hpp"
-#include "mpi/window_transport.hpp"
 
 namespace core::detail {
 

@@ -1,4 +1,4 @@
-#include "mpi/sparse_exchange.hpp"
+#include "core/mpi/sparse_exchange.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -7,11 +7,11 @@
 #include <vector>
 
 #include "announcement.hpp"
+#include "core/mpi/message_group.hpp"
 #include "core/mpi/traffic.hpp"
-#include "mpi/message_group.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/message_window.hpp"
 #include "mpi/node_slots.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace core::detail {
 

@@ -1,4 +1,4 @@
-#include "mpi/wait_marks.hpp"
+#include "core/mpi/wait_marks.hpp"
 
 #include <atomic>
 #include <thread>

@@ -14,7 +14,7 @@
 #include <unistd.h>
 #endif
 
-#include "mpi/wait_marks.hpp"
+#include "core/mpi/wait_marks.hpp"
 
 namespace core {
 namespace {

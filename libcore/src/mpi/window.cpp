@@ -1,5 +1,5 @@
 // Windows of MPI, with counts above an int cut into pieces.
-#include "core/mpi/window.hpp"
+#include "core/detail/mpi/window.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -12,10 +12,10 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/traffic.hpp"
+#include "core/mpi/wait_marks.hpp"
+#include "core/mpi/window_transport.hpp"
 #include "mpi/message_window.hpp"
-#include "mpi/wait_marks.hpp"
 #include "mpi/window_allocation.hpp"
-#include "mpi/window_transport.hpp"
 
 namespace core::detail {
 namespace {

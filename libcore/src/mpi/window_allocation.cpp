@@ -12,9 +12,9 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/wait_marks.hpp"
+#include "core/mpi/window_transport.hpp"
 #include "mpi/quiet_ucx.hpp"
-#include "mpi/wait_marks.hpp"
-#include "mpi/window_transport.hpp"
 
 namespace core::detail {
 namespace {

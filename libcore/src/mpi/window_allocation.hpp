@@ -5,7 +5,7 @@
 
 #include <mpi.h>
 
-#include "core/mpi/window.hpp"
+#include "core/detail/mpi/window.hpp"
 
 namespace core::detail {
 

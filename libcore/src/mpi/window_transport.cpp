@@ -1,4 +1,4 @@
-#include "mpi/window_transport.hpp"
+#include "core/mpi/window_transport.hpp"
 
 #include <array>
 #include <cstdlib>
@@ -7,13 +7,13 @@
 
 #include <unistd.h>
 
+#include "core/detail/mpi/simulation.hpp"
 #include "core/error.hpp"
+#include "core/fabric_ports.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "core/mpi/simulation.hpp"
-#include "fabric_ports.hpp"
 
 namespace core::detail {
 namespace {

@@ -1,4 +1,4 @@
-#include "mpi/window_trial.hpp"
+#include "core/mpi/window_trial.hpp"
 
 #include <algorithm>
 #include <array>
@@ -6,10 +6,10 @@
 #include <span>
 #include <vector>
 
+#include "core/detail/mpi/window.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
-#include "core/mpi/window.hpp"
-#include "mpi/signal_window.hpp"
+#include "core/mpi/signal_window.hpp"
 
 namespace core::detail {
 namespace {

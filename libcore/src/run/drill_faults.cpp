@@ -1,4 +1,4 @@
-#include "drill_faults.hpp"
+#include "core/drill_faults.hpp"
 
 #include <atomic>
 #include <cerrno>
@@ -16,9 +16,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "core/job_events.hpp"
+#include "core/rank_reports.hpp"
 #include "core/run/fault_spec.hpp"
-#include "job_events.hpp"
-#include "rank_reports.hpp"
 #include "run/node_loss.hpp"
 
 namespace core {

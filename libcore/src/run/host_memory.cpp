@@ -1,4 +1,4 @@
-#include "core/run/detail/host_memory.hpp"
+#include "core/run/host_memory.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,13 +11,13 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
-#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/memory.hpp"
 #include "threads/process_memory.hpp"
 

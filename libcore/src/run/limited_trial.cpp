@@ -1,6 +1,6 @@
 // A rank and its helper share a file in memory: a TrialHead, then each argument after its length. The helper records in
 // the head how far it has come, so that a crash is blamed on the file only if it happens while that file is read.
-#include "run/limited_trial.hpp"
+#include "core/run/limited_trial.hpp"
 
 #include <algorithm>
 #include <array>
@@ -26,9 +26,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "core/detail/mpi/simulation.hpp"
 #include "core/error.hpp"
 #include "core/files/hdf5.hpp"
-#include "core/mpi/simulation.hpp"
 #include "core/run/log.hpp"
 #include "files/file_calls.hpp"
 

@@ -8,8 +8,8 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
-#include "core/detail/utf8.hpp"
 #include "core/run/status.hpp"
+#include "core/utf8.hpp"
 
 namespace core {
 namespace {

@@ -7,8 +7,8 @@
 
 #include <unistd.h>
 
-#include "drill_faults.hpp"
-#include "run/processes.hpp"
+#include "core/drill_faults.hpp"
+#include "core/run/processes.hpp"
 
 namespace core::detail {
 namespace {

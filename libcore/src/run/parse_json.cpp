@@ -1,4 +1,4 @@
-#include "core/detail/parse_json.hpp"
+#include "core/parse_json.hpp"
 
 #include <nlohmann/json.hpp>
 

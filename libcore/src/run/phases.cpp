@@ -1,4 +1,4 @@
-#include "core/detail/phases.hpp"
+#include "core/phases.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/run/runtime.hpp"
 
 namespace core::detail {

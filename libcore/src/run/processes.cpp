@@ -1,4 +1,4 @@
-#include "run/processes.hpp"
+#include "core/run/processes.hpp"
 
 #include <filesystem>
 #include <fstream>

@@ -25,13 +25,15 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "core/clock.hpp"
 #include "core/deferred_error.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/mpi/request.hpp"
+#include "core/detail/mpi/simulation.hpp"
+#include "core/drill_faults.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
-#include "core/mpi/request.hpp"
-#include "core/mpi/simulation.hpp"
 #include "core/mpi/waiting.hpp"
 #include "core/run/log.hpp"
 #include "core/run/mpi_lifetime.hpp"
@@ -39,8 +41,6 @@
 #include "core/run/status.hpp"
 #include "core/run/supervision.hpp"
 #include "core/run/watchdog.hpp"
-#include "drill_faults.hpp"
-#include "job_events.hpp"
 #include "run/early_stop.hpp"
 #include "run/mpi_settings/start_settings.hpp"
 #include "run/mpi_settings/ulfm_setup.hpp"

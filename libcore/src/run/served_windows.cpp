@@ -1,16 +1,16 @@
-#include "run/served_windows.hpp"
+#include "core/run/served_windows.hpp"
 
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "core/detail/mpi/simulation.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
-#include "core/mpi/simulation.hpp"
+#include "core/mpi/window_transport.hpp"
+#include "core/mpi/window_trial.hpp"
 #include "core/run/log.hpp"
-#include "job_events.hpp"
-#include "mpi/window_transport.hpp"
-#include "mpi/window_trial.hpp"
 
 namespace core::detail {
 namespace {

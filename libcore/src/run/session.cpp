@@ -1,4 +1,4 @@
-#include "core/run/session.hpp"
+#include "core/detail/run/session.hpp"
 
 #include <algorithm>
 #include <numeric>
@@ -7,18 +7,18 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/drill_faults.hpp"
 #include "core/error.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/mpi/waiting.hpp"
-#include "drill_faults.hpp"
-#include "job_events.hpp"
+#include "core/ucx_defaults.hpp"
 #include "mpi/rank_deaths.hpp"
 #include "run/early_stop.hpp"
 #include "run/mpi_settings/transport.hpp"
 #include "run/mpi_settings/ulfm_setup.hpp"
-#include "run/ucx_defaults.hpp"
 
 namespace core {
 namespace {

@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "core/error.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "job_events.hpp"
 
 namespace core {
 namespace {

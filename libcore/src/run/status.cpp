@@ -12,12 +12,12 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "core/clock.hpp"
-#include "core/detail/phases.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/out_of_memory.hpp"
 #include "core/error.hpp"
-#include "core/out_of_memory.hpp"
+#include "core/mpi/wait_marks.hpp"
+#include "core/phases.hpp"
 #include "core/run/runtime.hpp"
-#include "mpi/wait_marks.hpp"
 #include "run/wait_monitor.hpp"
 
 namespace core {

@@ -7,10 +7,10 @@
 
 #include <unistd.h>
 
+#include "core/detail/files/temporary_name.hpp"
+#include "core/detail/mpi/simulation.hpp"
 #include "core/error.hpp"
-#include "core/files/temporary_name.hpp"
-#include "core/mpi/simulation.hpp"
-#include "job_events.hpp"
+#include "core/job_events.hpp"
 #include "run/early_stop.hpp"
 
 namespace core {

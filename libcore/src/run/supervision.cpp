@@ -18,14 +18,14 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "core/drill_faults.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
+#include "core/job_events.hpp"
+#include "core/rank_reports.hpp"
 #include "core/run/log.hpp"
-#include "drill_faults.hpp"
 #include "files/retries.hpp"
-#include "job_events.hpp"
 #include "mpi/mpi_error.hpp"
-#include "rank_reports.hpp"
 #include "run/wait_monitor.hpp"
 
 namespace core {

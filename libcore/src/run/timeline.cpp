@@ -1,4 +1,4 @@
-#include "core/run/timeline.hpp"
+#include "core/detail/run/timeline.hpp"
 
 #include <algorithm>
 #include <span>

@@ -7,11 +7,11 @@
 #include <cstdint>
 #include <thread>
 
-#include "core/clock.hpp"
-#include "core/mpi/simulation.hpp"
-#include "job_events.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/mpi/simulation.hpp"
+#include "core/job_events.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/rank_deaths.hpp"
-#include "mpi/wait_marks.hpp"
 
 namespace core::detail {
 namespace {

@@ -27,10 +27,10 @@
 #include <unistd.h>
 
 #include "core/error.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "job_events.hpp"
+#include "core/mpi/wait_marks.hpp"
 #include "mpi/rank_deaths.hpp"
-#include "mpi/wait_marks.hpp"
 #include "run/start_deadline.hpp"
 #include "run/wait_monitor.hpp"
 

@@ -10,10 +10,10 @@
 #include <sched.h>
 #include <unistd.h>
 
+#include "core/cpu_quotas.hpp"
+#include "core/detail/mpi/simulation.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/simulation.hpp"
 #include "core/threads/binding.hpp"
-#include "cpu_quotas.hpp"
 
 namespace core {
 namespace {

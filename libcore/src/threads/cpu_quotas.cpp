@@ -1,4 +1,4 @@
-#include "cpu_quotas.hpp"
+#include "core/cpu_quotas.hpp"
 
 #include <algorithm>
 #include <cstdlib>

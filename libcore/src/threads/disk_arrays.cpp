@@ -7,7 +7,7 @@
 #include <sys/mman.h>
 
 #include "../files/scratch_calls.hpp"
-#include "core/files/scratch_file.hpp"
+#include "core/detail/files/scratch_file.hpp"
 
 namespace core {
 namespace {

@@ -7,7 +7,7 @@
 #include <map>
 
 #include "../files/file_calls.hpp"
-#include "core/function_ref.hpp"
+#include "core/detail/function_ref.hpp"
 
 namespace core {
 

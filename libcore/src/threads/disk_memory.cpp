@@ -1,8 +1,8 @@
-#include "core/threads/disk_memory.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 
 #include <algorithm>
 
-#include "core/threads/detail/memory_budget.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 
 namespace core {
 

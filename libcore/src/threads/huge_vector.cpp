@@ -1,8 +1,8 @@
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 
 #include <algorithm>
 
-#include "core/detail/phases.hpp"
+#include "core/phases.hpp"
 #include "reserving.hpp"
 
 namespace core::detail {

@@ -3,8 +3,8 @@
 #include <atomic>
 #include <utility>
 
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/error.hpp"
-#include "core/threads/disk_memory.hpp"
 
 namespace core {
 namespace {

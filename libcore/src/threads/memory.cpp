@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
-#include "core/threads/huge_vector.hpp"
 #include "core/threads/memory_limits.hpp"
 
 namespace core {

@@ -1,4 +1,4 @@
-#include "core/threads/detail/memory_budget.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -16,16 +16,16 @@
 #include <unistd.h>
 
 #include "../files/scratch_calls.hpp"
+#include "core/detail/files/scratch_file.hpp"
+#include "core/detail/out_of_memory.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/error.hpp"
-#include "core/files/scratch_file.hpp"
 #include "core/mpi/waiting.hpp"
-#include "core/out_of_memory.hpp"
-#include "core/threads/disk_memory.hpp"
+#include "core/threads/little_room.hpp"
 #include "core/threads/memory.hpp"
 #include "disk_arrays.hpp"
 #include "process_memory.hpp"
 #include "reserving.hpp"
-#include "threads/little_room.hpp"
 
 namespace core {
 namespace {

@@ -4,7 +4,7 @@
 #include <list>
 #include <vector>
 
-#include "core/detail/fixed_file_list.hpp"
+#include "core/fixed_file_list.hpp"
 #include "core/mpi/communicator.hpp"
 #include "separate_files.hpp"
 

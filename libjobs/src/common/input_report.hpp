@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tables/plan.hpp"
+#include "tables/detail/plan.hpp"
 
 namespace jobs {
 

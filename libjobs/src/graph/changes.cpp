@@ -9,7 +9,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "graph_options/job_options.hpp"
-#include "pregel/generators/generators.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 
 namespace jobs {
 namespace {

@@ -8,8 +8,8 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "algorithms/incremental/follow.hpp"
 #include "graph_options/options.hpp"
-#include "pregel/incremental/follow.hpp"
 #include "pregel/job/job.hpp"
 
 namespace jobs {

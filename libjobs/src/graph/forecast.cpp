@@ -6,17 +6,17 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/files/scratch_file.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
-#include "core/files/scratch_file.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
-#include "core/run/detail/host_memory.hpp"
-#include "core/threads/detail/memory_budget.hpp"
+#include "core/run/host_memory.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 #include "pregel/error.hpp"
-#include "pregel/generators/generators.hpp"
 
 namespace jobs {
 namespace {

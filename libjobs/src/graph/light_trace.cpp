@@ -2,7 +2,7 @@
 
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/agreement.hpp"
-#include "pregel/engine/detail/trace_rows.hpp"
+#include "engine/services/trace_rows.hpp"
 
 namespace jobs {
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
-#include "pregel/engine/detail/aggregates_observer.hpp"
-#include "pregel/engine/run_report.hpp"
+#include "engine/services/aggregates_observer.hpp"
+#include "pregel/detail/engine/services/run_report.hpp"
 
 namespace jobs {
 

@@ -7,15 +7,15 @@
 #include <utility>
 #include <vector>
 
-#include "core/clock.hpp"
-#include "core/run/session.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/run/session.hpp"
+#include "engine/services/rank_times.hpp"
 #include "graph_options/options.hpp"
 #include "monitor/history.hpp"
 #include "monitor/live_view.hpp"
-#include "pregel/checkpoint/stored_graph.hpp"
-#include "pregel/engine/rank_times.hpp"
-#include "pregel/engine/run_observer.hpp"
-#include "pregel/job/recovery_log.hpp"
+#include "pregel/detail/engine/services/run_observer.hpp"
+#include "pregel/detail/io/stored/stored_graph.hpp"
+#include "pregel/detail/job/recovery_log.hpp"
 
 namespace jobs {
 

@@ -2,14 +2,14 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/mpi/simulation.hpp"
+#include "core/detail/out_of_memory.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/simulation.hpp"
-#include "core/out_of_memory.hpp"
-#include "core/run/detail/host_memory.hpp"
+#include "core/run/host_memory.hpp"
 #include "core/run/option_name.hpp"
-#include "core/threads/disk_memory.hpp"
 #include "memory_model.hpp"
 
 namespace jobs {

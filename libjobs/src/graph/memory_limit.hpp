@@ -5,10 +5,10 @@
 #include <memory>
 #include <string>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/run/runtime.hpp"
-#include "core/threads/detail/memory_budget.hpp"
 #include "graph_options/options.hpp"
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace jobs {
 

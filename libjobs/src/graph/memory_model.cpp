@@ -6,8 +6,8 @@
 #include <bit>
 #include <cmath>
 
-#include "core/threads/disk_memory.hpp"
-#include "pregel/graph/arc_segments.hpp"
+#include "core/detail/threads/disk_memory.hpp"
+#include "pregel/detail/graph/arc_segments.hpp"
 #include "tables/output.hpp"
 
 namespace jobs {

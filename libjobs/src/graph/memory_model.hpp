@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "graph_options/options.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/formats/detail/id_census.hpp"
+#include "io/formats/id_census.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace jobs {
 

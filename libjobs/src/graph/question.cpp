@@ -4,8 +4,8 @@
 
 #include <fmt/format.h>
 
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/formats/detail/plan_subjects.hpp"
+#include "engine/program/shared_options.hpp"
+#include "io/formats/plan_subjects.hpp"
 
 namespace jobs {
 namespace {

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "core/mpi/collectives.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/formats/detail/plan_subjects.hpp"
+#include "engine/program/shared_options.hpp"
+#include "io/formats/plan_subjects.hpp"
 #include "question.hpp"
 #include "tables/column_names.hpp"
 

@@ -8,14 +8,14 @@
 #include <fmt/format.h>
 
 #include "common/input_report.hpp"
-#include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/phases.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/runtime.hpp"
+#include "engine/program/shared_options.hpp"
 #include "partition_stats.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 #include "pregel/error.hpp"
 #include "pregel/results/results.hpp"
 

@@ -9,14 +9,14 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/threads/binding.hpp"
-#include "core/threads/detail/memory_budget.hpp"
 #include "graph_options/options.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/checkpoint/stored_graph.hpp"
-#include "pregel/graph/detail/graph_plan.hpp"
+#include "io/builder/graph_plan.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/io/stored/stored_graph.hpp"
 #include "pregel/job/job.hpp"
 #include "pregel/results/results.hpp"
 

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/detail/run/session.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/mpi/agreement.hpp"
-#include "core/run/session.hpp"
-#include "pregel/job/recovery_log.hpp"
+#include "pregel/detail/job/recovery_log.hpp"
 
 namespace jobs {
 JobTimeline::JobTimeline(const PregelOptions& options, int process, int ranks) : path_(options.timeline) {

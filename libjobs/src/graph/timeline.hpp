@@ -6,12 +6,12 @@
 #include <memory>
 #include <string>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/run/timeline.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/run/timeline.hpp"
 #include "core/threads/thread_team.hpp"
 #include "graph_options/options.hpp"
-#include "pregel/engine/run_observer.hpp"
+#include "pregel/detail/engine/services/run_observer.hpp"
 
 namespace jobs {
 

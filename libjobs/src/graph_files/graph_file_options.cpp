@@ -15,7 +15,7 @@
 #include "core/files/file_system.hpp"
 #include "core/parse_integer.hpp"
 #include "core/reading/compressed_stream.hpp"
-#include "pregel/checkpoint/prepared_graph.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
 #include "tables/condition.hpp"
 #include "tables/table.hpp"

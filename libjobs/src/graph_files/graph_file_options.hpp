@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "common/separate_files.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "options/option_table.hpp"
-#include "pregel/formats/graph_writer.hpp"
-#include "pregel/prepare/graph_source.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
 
 namespace jobs {
 

@@ -12,10 +12,10 @@
 
 #include "common/option_values.hpp"
 #include "core/error.hpp"
+#include "engine/program/shared_options.hpp"
 #include "options/quoted_words.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/algorithms/detail/program_fields.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/engine/program/program_fields.hpp"
 
 namespace jobs {
 namespace {

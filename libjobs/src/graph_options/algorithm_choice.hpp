@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/program/features.hpp"
 #include "options/option_table.hpp"
-#include "pregel/algorithms/features.hpp"
 
 namespace jobs {
 

@@ -11,7 +11,7 @@
 #include "core/files/compression.hpp"
 #include "core/files/file_system.hpp"
 #include "options.hpp"
-#include "pregel/checkpoint/prepared_graph.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
 
 namespace jobs {
 

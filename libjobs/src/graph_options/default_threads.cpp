@@ -13,7 +13,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/threads/binding.hpp"
 #include "core/threads/core_share.hpp"
-#include "pregel/generators/generators.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 
 namespace jobs {
 namespace {

@@ -4,15 +4,15 @@
 #include <set>
 #include <utility>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
 #include "core/run/log.hpp"
+#include "io/formats/plan_subjects.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 #include "pregel/error.hpp"
-#include "pregel/formats/detail/plan_subjects.hpp"
 #include "pregel/formats/readers.hpp"
-#include "pregel/generators/generators.hpp"
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/graph/name_directory.hpp"
 

@@ -10,9 +10,9 @@
 #include "core/threads/thread_team.hpp"
 #include "job_plan.hpp"
 #include "options.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/checkpoint/prepared_graph.hpp"
-#include "pregel/checkpoint/stored_graph.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
+#include "pregel/detail/io/stored/stored_graph.hpp"
 #include "pregel/job/job.hpp"
 
 namespace jobs {

@@ -7,14 +7,14 @@
 #include <fmt/ranges.h>
 
 #include "common/option_values.hpp"
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "job_options.hpp"
 #include "options.hpp"
-#include "pregel/checkpoint/prepared_graph.hpp"
-#include "pregel/formats/graph_writer.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
 
 namespace jobs {

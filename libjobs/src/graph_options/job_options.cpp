@@ -9,7 +9,7 @@
 #include "core/files/input_files.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/reading/compressed_stream.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
+#include "engine/program/shared_options.hpp"
 #include "stored_job.hpp"
 
 namespace jobs {

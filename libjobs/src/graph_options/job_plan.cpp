@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "pregel/part/detail/choice_of_method.hpp"
+#include "engine/part/choice_of_method.hpp"
 
 namespace jobs {
 namespace {

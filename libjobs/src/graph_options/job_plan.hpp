@@ -1,5 +1,5 @@
 // The plan of a job: which graphs its algorithms run on, and by which methods. The rules for one graph are those of
-// pregel/graph/detail/graph_plan.hpp.
+// io/builder/graph_plan.hpp.
 #pragma once
 
 #include <cstddef>
@@ -8,11 +8,11 @@
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
+#include "io/builder/graph_plan.hpp"
 #include "options.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/checkpoint/prepared_graph.hpp"
-#include "pregel/graph/detail/graph_plan.hpp"
-#include "pregel/prepare/graph_source.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
 
 namespace jobs {
 

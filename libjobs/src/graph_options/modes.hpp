@@ -7,7 +7,7 @@
 
 #include "algorithm_choice.hpp"
 #include "options/option_table.hpp"
-#include "pregel/async/forms.hpp"
+#include "pregel/detail/engine/async/forms.hpp"
 
 namespace jobs {
 

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include "common/file_endings.hpp"
+#include "engine/program/shared_options.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "options.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/formats/graph_writer.hpp"
-#include "pregel/generators/generators.hpp"
-#include "pregel/job/fault_injection.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
+#include "pregel/detail/job/fault_injection.hpp"
 
 namespace jobs {
 namespace {

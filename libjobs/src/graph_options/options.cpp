@@ -12,15 +12,15 @@
 
 #include "common/option_values.hpp"
 #include "common/spares_option.hpp"
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "core/error.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "job_options.hpp"
-#include "pregel/checkpoint/prepared_graph.hpp"
-#include "pregel/formats/graph_writer.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
 #include "pregel/results/results.hpp"
 
 namespace jobs {

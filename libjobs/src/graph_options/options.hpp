@@ -14,7 +14,7 @@
 #include "core/mpi/communicator.hpp"
 #include "graph_files/graph_file_options.hpp"
 #include "modes.hpp"
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace jobs {
 

@@ -5,11 +5,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/checkpoint/store.hpp"
-#include "core/detail/parse_json.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "core/files/file_list.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_json.hpp"
 
 namespace jobs {
 namespace {

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "monitor/history.hpp"
 #include "monitor/live_view.hpp"
-#include "ps/training/training_observer.hpp"
+#include "ps/detail/strategies/training/training_observer.hpp"
 
 namespace jobs {
 

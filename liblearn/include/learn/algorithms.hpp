@@ -6,7 +6,7 @@
 #include <limits>
 #include <vector>
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace learn {
 

@@ -18,7 +18,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/mpi/communicator.hpp"
 #include "monitor/prometheus.hpp"
 #include "monitor/server.hpp"

@@ -5,7 +5,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
-#include "tables/error.hpp"
+#include "tables/detail/error.hpp"
 
 namespace pregel {
 

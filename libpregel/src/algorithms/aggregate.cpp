@@ -1,6 +1,6 @@
 // A job of aggregators only, no messages: superstep 0 sums the vertices' values (--values), superstep 1 counts those
 // above the mean. It shows that an aggregate of superstep k is read in k+1.
-#include "collectives/routed_exchange.hpp"
+#include "collectives/detail/routed_exchange.hpp"
 #include "kernel_support.hpp"
 
 namespace pregel {

@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/threads/batches.hpp"
+#include "core/detail/threads/batches.hpp"
 #include "kernel_support.hpp"
 #include "pregel/part/part_engine.hpp"
 

@@ -10,14 +10,14 @@
 
 #include <fmt/format.h>
 
+#include "core/detail/exact_sum.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/error.hpp"
-#include "core/exact_sum.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/disk_memory.hpp"
-#include "pregel/engine/trace.hpp"
+#include "pregel/detail/engine/services/trace.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
 #include "pregel/error.hpp"
-#include "pregel/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {

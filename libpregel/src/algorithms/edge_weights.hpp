@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 #include "pregel/graph/name_directory.hpp"
 
 namespace pregel {

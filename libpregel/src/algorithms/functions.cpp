@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "pregel/algorithms/communities.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
+#include "engine/program/shared_options.hpp"
 #include "pregel/algorithms/run_program.hpp"
+#include "pregel/detail/algorithms/communities.hpp"
 
 namespace pregel {
 

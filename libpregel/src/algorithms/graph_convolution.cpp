@@ -19,7 +19,7 @@
 // and superstep. `sage` gets its messages listed instead of combined, to choose among them by position: a sample makes
 // a layer's result cheaper to train, not its messages fewer, as a published row costs the same for one reader as for
 // all.
-#include "pregel/algorithms/graph_convolution.hpp"
+#include "algorithms/graph_convolution.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -28,7 +28,7 @@
 
 #include <fmt/format.h>
 
-#include "collectives/routed_exchange.hpp"
+#include "collectives/detail/routed_exchange.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
 #include "kernel_support.hpp"

@@ -16,13 +16,13 @@
 #include "core/run/option_name.hpp"
 #include "core/threads/interruption.hpp"
 #include "core/threads/thread_team.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
+#include "engine/program/shared_options.hpp"
 #include "pregel/algorithms/run_program.hpp"
-#include "pregel/async/forms.hpp"
-#include "pregel/engine/run_report.hpp"
+#include "pregel/detail/engine/async/forms.hpp"
+#include "pregel/detail/engine/services/run_report.hpp"
+#include "pregel/detail/exchange/boundary_exchange.hpp"
+#include "pregel/detail/graph/input/types.hpp"
 #include "pregel/error.hpp"
-#include "pregel/exchange/boundary_exchange.hpp"
-#include "pregel/input/types.hpp"
 
 namespace pregel {
 

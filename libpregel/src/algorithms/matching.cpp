@@ -20,9 +20,9 @@
 #include <utility>
 #include <vector>
 
+#include "core/detail/threads/batches.hpp"
 #include "core/random.hpp"
 #include "core/run/option_name.hpp"
-#include "core/threads/batches.hpp"
 #include "kernel_support.hpp"
 #include "pregel/error.hpp"
 #include "pregel/part/part_engine.hpp"

@@ -4,7 +4,7 @@
 #include <variant>
 
 #include "core/mpi/collectives.hpp"
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {

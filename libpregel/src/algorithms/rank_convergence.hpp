@@ -8,7 +8,7 @@
 #include <cstdint>
 
 #include "kernel_support.hpp"
-#include "pregel/algorithms/tolerance.hpp"
+#include "pregel/detail/engine/program/tolerance.hpp"
 
 namespace pregel {
 

@@ -24,8 +24,8 @@
 #include <vector>
 
 #include "edge_weights.hpp"
+#include "engine/program/shares.hpp"
 #include "kernel_support.hpp"
-#include "pregel/algorithms/detail/shares.hpp"
 #include "rank_convergence.hpp"
 
 namespace pregel {

@@ -21,10 +21,10 @@
 #include <tuple>
 
 #include "edge_weights.hpp"
+#include "engine/part/second_run.hpp"
 #include "kernel_support.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
-#include "pregel/part/detail/second_run.hpp"
 #include "search/search.hpp"
 #include "source_sets.hpp"
 #include "spreading_programs.hpp"

@@ -9,10 +9,10 @@
 #include <span>
 #include <utility>
 
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
 #include "on_threads.hpp"
-#include "pregel/input/types.hpp"
+#include "pregel/detail/graph/input/types.hpp"
 
 namespace pregel {
 

@@ -5,8 +5,8 @@
 #include <set>
 
 #include "edge_weights.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/graph/cells.hpp"
+#include "engine/program/shared_options.hpp"
+#include "graph/cells.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {

@@ -1,7 +1,7 @@
 // What makes the entry of an algorithm with one source answer for several.
 #pragma once
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace pregel {
 

@@ -6,8 +6,8 @@
 #include <limits>
 #include <span>
 
-#include "pregel/engine/context.hpp"
-#include "pregel/engine/rank_run.hpp"
+#include "pregel/detail/engine/context.hpp"
+#include "pregel/detail/engine/rank_run.hpp"
 #include "pregel/graph/name_directory.hpp"
 
 namespace pregel {

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "core/error.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/algorithms/detail/program_fields.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/engine/program/program_fields.hpp"
 
 namespace pregel {
 

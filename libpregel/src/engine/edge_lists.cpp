@@ -1,4 +1,4 @@
-#include "pregel/engine/detail/edge_lists.hpp"
+#include "pregel/detail/engine/edge_lists.hpp"
 
 #include <numeric>
 #include <type_traits>

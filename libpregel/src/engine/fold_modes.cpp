@@ -2,8 +2,8 @@
 
 #include <atomic>
 
-#include "pregel/detail/thresholds.hpp"
-#include "pregel/engine/pull.hpp"
+#include "pregel/detail/engine/pull.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel::detail {
 namespace {

@@ -1,4 +1,4 @@
-#include "pregel/engine/hubs.hpp"
+#include "pregel/detail/engine/hubs.hpp"
 
 #include <utility>
 

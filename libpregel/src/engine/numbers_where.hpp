@@ -4,8 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "core/threads/batches.hpp"
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/batches.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 
 namespace pregel {
 

@@ -5,7 +5,7 @@
 #include <thread>
 #include <utility>
 
-#include "pregel/engine/hubs.hpp"
+#include "pregel/detail/engine/hubs.hpp"
 
 namespace pregel::detail {
 namespace {

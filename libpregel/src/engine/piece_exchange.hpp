@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "exchange/route_exchange.hpp"
-#include "pregel/engine/detail/untyped_run.hpp"
+#include "pregel/detail/engine/untyped_run.hpp"
 
 namespace pregel::detail {
 

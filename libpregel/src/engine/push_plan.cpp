@@ -1,4 +1,4 @@
-#include "pregel/engine/detail/push_plan.hpp"
+#include "pregel/detail/engine/push_plan.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -6,8 +6,8 @@
 #include <limits>
 #include <numeric>
 
-#include "pregel/detail/thresholds.hpp"
-#include "pregel/graph/detail/radix_sort.hpp"
+#include "graph/keys/radix_sort.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel::detail {
 namespace {

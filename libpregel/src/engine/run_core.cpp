@@ -1,10 +1,10 @@
-#include "pregel/engine/detail/run_core.hpp"
+#include "pregel/detail/engine/run_core.hpp"
 
 #include <algorithm>
 #include <limits>
 #include <string>
 
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel::detail {

@@ -1,4 +1,4 @@
-#include "pregel/engine/superstep_loop.hpp"
+#include "pregel/detail/engine/superstep_loop.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -10,21 +10,21 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/threads/disk_memory.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/combined_reduction.hpp"
 #include "core/mpi/traffic.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
-#include "core/threads/disk_memory.hpp"
-#include "mpi/combined_reduction.hpp"
-#include "pregel/engine/checkpointer.hpp"
-#include "pregel/engine/detail/aggregates_observer.hpp"
-#include "pregel/engine/rank_times.hpp"
-#include "pregel/engine/saved_run.hpp"
-#include "pregel/engine/trace.hpp"
+#include "engine/services/aggregates_observer.hpp"
+#include "engine/services/rank_times.hpp"
+#include "engine/services/replay.hpp"
+#include "engine/services/run_services.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
+#include "pregel/detail/engine/services/saved_run.hpp"
+#include "pregel/detail/engine/services/trace.hpp"
 #include "pregel/error.hpp"
-#include "replay.hpp"
-#include "run_services.hpp"
 
 namespace pregel {
 namespace {

@@ -1,8 +1,8 @@
-#include "pregel/engine/detail/untyped_vector.hpp"
+#include "pregel/detail/engine/untyped_vector.hpp"
 
 #include <algorithm>
 
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 
 namespace pregel::detail {
 

@@ -1,4 +1,4 @@
-#include "pregel/engine/detail/vertex_loop.hpp"
+#include "pregel/detail/engine/vertex_loop.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -7,10 +7,10 @@
 #include "delivery/repeated_messages.hpp"
 #include "fold_modes.hpp"
 #include "piece_exchange.hpp"
-#include "pregel/engine/checkpointer.hpp"
-#include "pregel/engine/hubs.hpp"
-#include "pregel/engine/saved_run.hpp"
-#include "pregel/engine/traced_run.hpp"
+#include "pregel/detail/engine/hubs.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
+#include "pregel/detail/engine/services/saved_run.hpp"
+#include "pregel/detail/engine/services/traced_run.hpp"
 
 namespace pregel::detail {
 namespace {

@@ -1,4 +1,4 @@
-#include "pregel/engine/vertex_schedule.hpp"
+#include "pregel/detail/engine/vertex_schedule.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -1,4 +1,4 @@
-#include "pregel/engine/detail/waiting_vertices.hpp"
+#include "pregel/detail/engine/waiting_vertices.hpp"
 
 namespace pregel::detail {
 

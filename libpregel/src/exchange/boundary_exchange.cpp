@@ -1,9 +1,9 @@
-#include "pregel/exchange/boundary_exchange.hpp"
+#include "pregel/detail/exchange/boundary_exchange.hpp"
 
 #include <optional>
 #include <utility>
 
-#include "core/mpi/request.hpp"
+#include "core/detail/mpi/request.hpp"
 #include "network.hpp"
 #include "route_exchange.hpp"
 

@@ -1,7 +1,7 @@
 #include "difference_code.hpp"
 
 #include "group_packing.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "unaligned.hpp"
 
 namespace pregel {

@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "pregel/partition/distribution.hpp"
+#include "pregel/detail/graph/partition/distribution.hpp"
 
 namespace pregel {
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <numeric>
 
-#include "core/threads/batches.hpp"
+#include "core/detail/threads/batches.hpp"
 
 namespace pregel {
 

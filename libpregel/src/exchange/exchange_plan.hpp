@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "core/mpi/collectives.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

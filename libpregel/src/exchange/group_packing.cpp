@@ -9,7 +9,7 @@
 #include "unaligned.hpp"
 
 #define HWY_TARGET_INCLUDE "exchange/group_packing.cpp"
-#include "highway_targets.hpp"
+#include "graph/highway_targets.hpp"
 
 HWY_BEFORE_NAMESPACE();
 namespace pregel::HWY_NAMESPACE {

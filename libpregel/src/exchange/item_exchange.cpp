@@ -8,9 +8,9 @@
 #include <limits>
 #include <numeric>
 
+#include "core/mpi/sparse_exchange.hpp"
 #include "difference_code.hpp"
 #include "group_packing.hpp"
-#include "mpi/sparse_exchange.hpp"
 #include "network.hpp"
 #include "pregel/error.hpp"
 #include "slot_copies.hpp"

@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/graph/cells.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "graph/cells.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

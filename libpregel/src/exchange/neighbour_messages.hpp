@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "mpi/message_group.hpp"
+#include "core/mpi/message_group.hpp"
 #include "unaligned.hpp"
 
 namespace pregel {

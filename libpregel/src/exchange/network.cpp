@@ -9,11 +9,11 @@
 
 #include <unistd.h>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/mpi/sparse_exchange.hpp"
 #include "difference_code.hpp"
-#include "mpi/sparse_exchange.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "relay.hpp"
 
 namespace pregel {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
-#include "pregel/graph/distributed_graph.hpp"
-#include "pregel/partition/distribution.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/partition/distribution.hpp"
 #include "route.hpp"
 
 namespace pregel {

@@ -7,7 +7,7 @@
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "exchange_plan.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/error.hpp"
 #include "pregel/graph/item_exchange.hpp"
 

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "core/mpi/collectives.hpp"
-#include "mpi/combined_reduction.hpp"
+#include "core/mpi/combined_reduction.hpp"
 #include "network.hpp"
 
 namespace pregel {

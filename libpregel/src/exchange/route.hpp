@@ -8,7 +8,7 @@
 #include <span>
 
 #include "core/mpi/communicator.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

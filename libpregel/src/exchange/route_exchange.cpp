@@ -4,9 +4,9 @@
 #include <cstring>
 #include <utility>
 
-#include "mpi/sparse_exchange.hpp"
+#include "core/mpi/sparse_exchange.hpp"
 #include "network.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "slot_copies.hpp"
 
 namespace pregel {

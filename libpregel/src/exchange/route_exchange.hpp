@@ -10,12 +10,12 @@
 #include <span>
 #include <vector>
 
-#include "collectives/routed_exchange.hpp"
-#include "core/function_ref.hpp"
+#include "collectives/detail/routed_exchange.hpp"
+#include "core/detail/function_ref.hpp"
 #include "core/mpi/collectives.hpp"
 #include "difference_code.hpp"
 #include "neighbour_messages.hpp"
-#include "pregel/exchange/boundary_exchange.hpp"
+#include "pregel/detail/exchange/boundary_exchange.hpp"
 #include "route.hpp"
 #include "sections.hpp"
 

@@ -5,9 +5,9 @@
 #include <cstring>
 #include <numeric>
 
-#include "avx2_dispatch.hpp"
+#include "core/avx2_dispatch.hpp"
 #include "group_packing.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "slot_copies.hpp"
 #include "unaligned.hpp"
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "difference_code.hpp"
-#include "pregel/exchange/boundary_exchange.hpp"
+#include "pregel/detail/exchange/boundary_exchange.hpp"
 #include "route.hpp"
 
 namespace pregel {

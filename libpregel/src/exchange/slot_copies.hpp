@@ -5,7 +5,7 @@
 #include <cstring>
 #include <type_traits>
 
-#include "core/threads/batches.hpp"
+#include "core/detail/threads/batches.hpp"
 
 namespace pregel {
 

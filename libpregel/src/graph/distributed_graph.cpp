@@ -1,5 +1,5 @@
 // Questions to a graph that walk more than one array.
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "pregel/graph/thread_ranges.hpp"
+#include "pregel/detail/graph/thread_ranges.hpp"
 
 #include <algorithm>
 

@@ -1,11 +1,11 @@
-#include "pregel/job/fault_injection.hpp"
+#include "pregel/detail/job/fault_injection.hpp"
 
 #include <algorithm>
 #include <csignal>
 
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
+#include "core/drill_faults.hpp"
 #include "core/run/fault_spec.hpp"
-#include "drill_faults.hpp"
 
 namespace pregel {
 

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "core/mpi/agreement.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/engine/checkpointer.hpp"
-#include "results/stored_result.hpp"
+#include "io/results/stored_result.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
 
 namespace pregel {
 

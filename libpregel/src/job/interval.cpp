@@ -1,4 +1,4 @@
-#include "pregel/job/interval.hpp"
+#include "pregel/detail/job/interval.hpp"
 
 #include <algorithm>
 #include <cmath>

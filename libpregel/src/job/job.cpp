@@ -5,19 +5,19 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/detail/parse_json.hpp"
+#include "core/drill_faults.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
+#include "core/parse_json.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
-#include "drill_faults.hpp"
 #include "finished_step.hpp"
-#include "job_events.hpp"
-#include "partition/description.hpp"
+#include "graph/partition/description.hpp"
+#include "io/stored/stored_versions.hpp"
 #include "pregel/error.hpp"
 #include "recovery_text.hpp"
 #include "run_watch.hpp"
-#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

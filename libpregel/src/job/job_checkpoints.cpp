@@ -1,4 +1,4 @@
-#include "pregel/job/job_checkpoints.hpp"
+#include "pregel/detail/job/job_checkpoints.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -9,30 +9,30 @@
 
 #include <fmt/format.h>
 
-#include "checkpoint/stored_layout.hpp"
-#include "core/checkpoint/store.hpp"
-#include "core/checkpoint/table.hpp"
-#include "core/clock.hpp"
-#include "core/detail/parse_json.hpp"
+#include "core/detail/checkpoint/store.hpp"
+#include "core/detail/checkpoint/table.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/mpi/simulation.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/simulation.hpp"
+#include "core/parse_json.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/supervision.hpp"
-#include "core/threads/detail/memory_budget.hpp"
 #include "exchange/moving_rows.hpp"
+#include "graph/cells.hpp"
+#include "graph/partition/description.hpp"
+#include "io/stored/stored_layout.hpp"
+#include "io/stored/stored_versions.hpp"
 #include "job/migrations.hpp"
-#include "job_events.hpp"
 #include "job_identity.hpp"
 #include "message_log.hpp"
-#include "partition/description.hpp"
 #include "pregel/error.hpp"
-#include "pregel/graph/cells.hpp"
-#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "log_folders.hpp"
-#include "pregel/engine/checkpointer.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
 
 namespace pregel {
 

@@ -12,11 +12,11 @@
 #include <nlohmann/json.hpp>
 
 #include "core/files/file_system.hpp"
-#include "pregel/algorithms/detail/shares.hpp"
+#include "engine/program/shares.hpp"
+#include "graph/cells.hpp"
+#include "io/stored/stored_versions.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 #include "pregel/engine/serialization.hpp"
-#include "pregel/graph/cells.hpp"
-#include "pregel/graph/distributed_graph.hpp"
-#include "stored_versions.hpp"
 
 namespace pregel {
 namespace {

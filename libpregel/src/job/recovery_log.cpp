@@ -1,4 +1,4 @@
-#include "pregel/job/recovery_log.hpp"
+#include "pregel/detail/job/recovery_log.hpp"
 
 #include <algorithm>
 #include <utility>

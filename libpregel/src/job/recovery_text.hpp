@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "pregel/job/recovery_log.hpp"
+#include "pregel/detail/job/recovery_log.hpp"
 
 namespace pregel::detail {
 

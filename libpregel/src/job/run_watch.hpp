@@ -12,13 +12,13 @@
 #include <utility>
 #include <vector>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
+#include "core/drill_faults.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/watchdog.hpp"
-#include "drill_faults.hpp"
-#include "engine/fault_observer.hpp"
-#include "pregel/job/fault_injection.hpp"
+#include "engine/services/fault_observer.hpp"
+#include "pregel/detail/job/fault_injection.hpp"
 
 namespace pregel {
 

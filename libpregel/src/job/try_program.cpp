@@ -6,7 +6,7 @@
 
 #include "core/files/input_files.hpp"
 #include "core/run/mpi_lifetime.hpp"
-#include "pregel/prepare/graph_source.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
 
 namespace pregel {
 namespace {

@@ -15,10 +15,10 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "core/mpi/communicator.hpp"
-#include "ps/consistency/strategy.hpp"
-#include "ps/data/dataset.hpp"
-#include "ps/training/trained_model.hpp"
-#include "ps/training/training_checkpoints.hpp"
+#include "ps/detail/data/dataset.hpp"
+#include "ps/detail/strategies/strategy.hpp"
+#include "ps/detail/strategies/training/trained_model.hpp"
+#include "ps/detail/strategies/training/training_checkpoints.hpp"
 
 namespace ps {
 

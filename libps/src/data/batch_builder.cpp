@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "data/row_file.hpp"
-#include "ps/data/examples.hpp"
+#include "ps/detail/data/examples.hpp"
 
 namespace ps {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 
 namespace ps {
 namespace {

@@ -18,7 +18,7 @@
 #include "data/part.hpp"
 #include "data/readers.hpp"
 #include "data/synthetic.hpp"
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 #include "tables/table.hpp"
 
 namespace ps {

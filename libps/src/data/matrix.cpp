@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/huge_vector.hpp"
 
 namespace ps::detail {
 namespace {

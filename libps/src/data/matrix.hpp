@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
-#include "ps/data/examples.hpp"
+#include "ps/detail/data/examples.hpp"
 
 namespace ps::detail {
 

@@ -13,7 +13,7 @@
 #include "core/mpi/communicator.hpp"
 #include "data/row_file.hpp"
 #include "data/row_stream.hpp"
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 
 namespace ps {
 

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 
 namespace ps {
 

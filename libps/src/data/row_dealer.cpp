@@ -7,9 +7,9 @@
 #include <numeric>
 #include <span>
 
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/huge_vector.hpp"
 #include "tables/table.hpp"
 
 namespace ps {

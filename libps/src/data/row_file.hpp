@@ -13,10 +13,10 @@
 #include <span>
 #include <vector>
 
-#include "core/files/scratch_file.hpp"
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/files/scratch_file.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 #include "data/rescaling.hpp"
-#include "ps/data/examples.hpp"
+#include "ps/detail/data/examples.hpp"
 
 namespace ps {
 

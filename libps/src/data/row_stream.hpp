@@ -7,7 +7,7 @@
 #include <span>
 #include <vector>
 
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 #include "tables/cell.hpp"
 
 namespace ps {

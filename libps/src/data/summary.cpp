@@ -1,4 +1,4 @@
-#include "ps/data/summary.hpp"
+#include "data/summary.hpp"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 #include <limits>
 #include <numeric>
 
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 

@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "core/detail/key_numbering.hpp"
-#include "ps/data/examples.hpp"
+#include "core/key_numbering.hpp"
+#include "ps/detail/data/examples.hpp"
 #include "ps/error.hpp"
 #include "ps/models/sparse_model.hpp"
 

@@ -12,7 +12,7 @@
 #include <memory>
 #include <span>
 
-#include "ps/models/model.hpp"
+#include "ps/detail/models/model.hpp"
 
 namespace ps {
 

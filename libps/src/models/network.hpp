@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 #include "models/layers/layer.hpp"
 #include "models/losses.hpp"
-#include "ps/models/model.hpp"
+#include "ps/detail/models/model.hpp"
 
 namespace ps {
 

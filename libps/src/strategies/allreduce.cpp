@@ -16,16 +16,16 @@
 #include <nlohmann/json.hpp>
 
 #include "collectives/all_reduce.hpp"
-#include "compression/compressed_all_reduce.hpp"
-#include "consistency/lockstep_loop.hpp"
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/mpi/request.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/request.hpp"
-#include "parallel/model_parallel.hpp"
-#include "ps/table/shard_map.hpp"
-#include "ps/training/worker.hpp"
+#include "ps/detail/servers/shard_map.hpp"
 #include "ps/update/update_rule.hpp"
-#include "training/state_tables.hpp"
+#include "strategies/compression/compressed_all_reduce.hpp"
+#include "strategies/consistency/lockstep_loop.hpp"
+#include "strategies/parallel/model_parallel.hpp"
+#include "strategies/training/state_tables.hpp"
+#include "strategies/training/worker.hpp"
 
 namespace ps {
 namespace {

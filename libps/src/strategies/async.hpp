@@ -17,9 +17,9 @@
 
 #include <memory>
 
-#include "consistency/consistency.hpp"
-#include "consistency/exchange.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
+#include "strategies/consistency/consistency.hpp"
+#include "strategies/consistency/exchange.hpp"
 
 namespace ps {
 

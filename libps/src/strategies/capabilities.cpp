@@ -3,7 +3,7 @@
 #include <string_view>
 
 #include "core/run/option_name.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 
 namespace ps::detail {
 namespace {

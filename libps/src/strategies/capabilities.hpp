@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "ps/training/training_options.hpp"
+#include "ps/detail/strategies/training/training_options.hpp"
 
 namespace ps::detail {
 

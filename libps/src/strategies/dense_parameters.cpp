@@ -5,8 +5,8 @@
 
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "mpi/window_transport.hpp"
-#include "training/state_tables.hpp"
+#include "core/mpi/window_transport.hpp"
+#include "strategies/training/state_tables.hpp"
 
 namespace ps {
 namespace {

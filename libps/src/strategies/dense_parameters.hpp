@@ -7,13 +7,13 @@
 #include <memory>
 #include <span>
 
-#include "consistency/exchange.hpp"
-#include "core/checkpoint/table.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "core/detail/checkpoint/table.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "ps/table/dense_table.hpp"
 #include "ps/update/update_rule.hpp"
-#include "replication/shard_replicas.hpp"
+#include "strategies/consistency/exchange.hpp"
 #include "strategies/gradient_channel.hpp"
+#include "strategies/replication/shard_replicas.hpp"
 
 namespace ps {
 

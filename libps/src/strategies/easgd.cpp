@@ -20,7 +20,7 @@
 #include "core/run/option_name.hpp"
 #include "strategies/dense_parameters.hpp"
 #include "strategies/served_strategy.hpp"
-#include "training/state_tables.hpp"
+#include "strategies/training/state_tables.hpp"
 
 namespace ps {
 namespace {

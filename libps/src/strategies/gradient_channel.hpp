@@ -9,8 +9,8 @@
 #include <span>
 #include <vector>
 
-#include "compression/gradient_codec.hpp"
-#include "consistency/exchange.hpp"
+#include "strategies/compression/gradient_codec.hpp"
+#include "strategies/consistency/exchange.hpp"
 #include "strategies/gradient_slots.hpp"
 
 namespace ps {

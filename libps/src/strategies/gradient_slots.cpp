@@ -1,6 +1,6 @@
 #include "strategies/gradient_slots.hpp"
 
-#include "core/mpi/request.hpp"
+#include "core/detail/mpi/request.hpp"
 
 namespace ps {
 

@@ -13,9 +13,9 @@
 #include <span>
 #include <vector>
 
-#include "core/mpi/window.hpp"
-#include "mpi/signal_window.hpp"
-#include "ps/training/roles.hpp"
+#include "core/detail/mpi/window.hpp"
+#include "core/mpi/signal_window.hpp"
+#include "ps/detail/strategies/training/roles.hpp"
 
 namespace ps {
 

@@ -7,11 +7,11 @@
 
 #include "core/error.hpp"
 #include "core/run/option_name.hpp"
-#include "ps/compression/compressor.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "ps/models/sparse_model.hpp"
-#include "stragglers/gradient_code.hpp"
 #include "strategies/capabilities.hpp"
+#include "strategies/compression/compressor.hpp"
+#include "strategies/stragglers/gradient_code.hpp"
 
 namespace ps {
 namespace {

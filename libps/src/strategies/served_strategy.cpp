@@ -6,12 +6,12 @@
 
 #include <nlohmann/json.hpp>
 
+#include "core/detail/mpi/request.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/nonblocking_barrier.hpp"
-#include "core/mpi/request.hpp"
 #include "core/mpi/waiting.hpp"
 #include "ps/training/training_job.hpp"
-#include "stragglers/evictor.hpp"
+#include "strategies/stragglers/evictor.hpp"
 
 namespace ps {
 

@@ -16,11 +16,11 @@
 #include <span>
 #include <vector>
 
-#include "consistency/consistency.hpp"
-#include "consistency/exchange.hpp"
-#include "consistency/run_status.hpp"
-#include "consistency/worker_clocks.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
+#include "strategies/consistency/consistency.hpp"
+#include "strategies/consistency/exchange.hpp"
+#include "strategies/consistency/run_status.hpp"
+#include "strategies/consistency/worker_clocks.hpp"
 
 namespace ps {
 

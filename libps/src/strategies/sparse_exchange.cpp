@@ -18,10 +18,10 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "models/compact_batch.hpp"
-#include "ps/training/trained_model.hpp"
+#include "models/saved_models/earlier_model.hpp"
+#include "ps/detail/strategies/training/trained_model.hpp"
 #include "strategies/async.hpp"
-#include "training/saved_models/earlier_model.hpp"
-#include "training/state_tables.hpp"
+#include "strategies/training/state_tables.hpp"
 
 namespace ps {
 namespace {

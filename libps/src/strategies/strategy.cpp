@@ -1,4 +1,4 @@
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 
 #include <algorithm>
 #include <type_traits>
@@ -9,9 +9,9 @@
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/run/option_name.hpp"
-#include "passes/whole_passes.hpp"
 #include "ps/models/sparse_model.hpp"
 #include "strategies/capabilities.hpp"
+#include "strategies/passes/whole_passes.hpp"
 
 namespace ps {
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <vector>
 
-#include "stragglers/coded_gradients.hpp"
-#include "stragglers/quorum.hpp"
 #include "strategies/async.hpp"
 #include "strategies/dense_parameters.hpp"
 #include "strategies/served_strategy.hpp"
+#include "strategies/stragglers/coded_gradients.hpp"
+#include "strategies/stragglers/quorum.hpp"
 
 namespace ps {
 namespace {

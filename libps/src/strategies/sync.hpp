@@ -15,7 +15,7 @@
 #include <memory>
 #include <span>
 
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 
 namespace ps {
 

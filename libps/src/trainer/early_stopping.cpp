@@ -6,12 +6,12 @@
 #include <numeric>
 #include <utility>
 
-#include "core/detail/parse_json.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/parse_json.hpp"
 #include "ps/error.hpp"
-#include "ps/training/worker.hpp"
-#include "training/state_tables.hpp"
+#include "strategies/training/state_tables.hpp"
+#include "strategies/training/worker.hpp"
 
 namespace ps {
 namespace {

@@ -13,9 +13,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/checkpoint/table.hpp"
-#include "ps/consistency/strategy.hpp"
-#include "ps/training/trained_model.hpp"
+#include "core/detail/checkpoint/table.hpp"
+#include "ps/detail/strategies/strategy.hpp"
+#include "ps/detail/strategies/training/trained_model.hpp"
 
 namespace ps {
 

@@ -10,7 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/error.hpp"
-#include "ps/models/model.hpp"
+#include "ps/detail/models/model.hpp"
 
 namespace ps {
 

@@ -10,9 +10,9 @@
 #include "core/mpi/nonblocking_barrier.hpp"
 #include "core/mpi/waiting.hpp"
 #include "given_gradients.hpp"
-#include "ps/consistency/strategy.hpp"
-#include "ps/training/worker.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "rounds_wanted.hpp"
+#include "strategies/training/worker.hpp"
 
 namespace ps {
 namespace {

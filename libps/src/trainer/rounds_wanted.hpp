@@ -10,8 +10,8 @@
 #include <span>
 #include <vector>
 
+#include "core/detail/mpi/request.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/mpi/request.hpp"
 
 namespace ps {
 

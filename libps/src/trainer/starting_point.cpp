@@ -9,9 +9,9 @@
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "ps/error.hpp"
-#include "training/state_tables.hpp"
+#include "strategies/training/state_tables.hpp"
 
 namespace ps {
 namespace {

@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "ps/training/training_job.hpp"
 
 namespace ps {

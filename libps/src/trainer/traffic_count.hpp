@@ -4,8 +4,8 @@
 #include <cstdint>
 
 #include "core/mpi/traffic.hpp"
-#include "mpi/window_transport.hpp"
-#include "ps/training/measurements.hpp"
+#include "core/mpi/window_transport.hpp"
+#include "ps/detail/strategies/training/measurements.hpp"
 
 namespace ps {
 

@@ -7,24 +7,24 @@
 
 #include <fmt/format.h>
 
-#include "core/detail/parse_json.hpp"
+#include "core/detail/mpi/request.hpp"
 #include "core/error.hpp"
+#include "core/job_events.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/fault_tolerance.hpp"
-#include "core/mpi/request.hpp"
+#include "core/parse_json.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
+#include "core/run/served_windows.hpp"
 #include "core/run/stop_request.hpp"
 #include "early_stopping.hpp"
-#include "job_events.hpp"
+#include "models/saved_models/earlier_model.hpp"
 #include "ps/error.hpp"
-#include "ps/training/worker.hpp"
-#include "run/served_windows.hpp"
 #include "starting_point.hpp"
+#include "strategies/training/checkpoint_timer.hpp"
+#include "strategies/training/worker.hpp"
 #include "traffic_count.hpp"
-#include "training/checkpoint_timer.hpp"
-#include "training/saved_models/earlier_model.hpp"
 
 namespace ps {
 namespace {

@@ -15,9 +15,9 @@
 #include <string_view>
 #include <vector>
 
+#include "core/detail/function_ref.hpp"
 #include "core/files/atomic_file.hpp"
 #include "core/files/atomic_folder.hpp"
-#include "core/function_ref.hpp"
 #include "core/mpi/communicator.hpp"
 #include "tables/table.hpp"
 

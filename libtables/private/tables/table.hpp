@@ -21,7 +21,7 @@
 #include "core/mpi/communicator.hpp"
 #include "core/threads/thread_team.hpp"
 #include "tables/cell.hpp"
-#include "tables/plan.hpp"
+#include "tables/detail/plan.hpp"
 #include "tables/text_lines.hpp"
 
 namespace tables {

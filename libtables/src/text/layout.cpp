@@ -13,7 +13,7 @@
 #include "dictionaries.hpp"
 #include "separator.hpp"
 #include "tables/column_names.hpp"
-#include "tables/error.hpp"
+#include "tables/detail/error.hpp"
 
 namespace tables {
 namespace {

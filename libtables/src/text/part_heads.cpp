@@ -10,7 +10,7 @@
 #include "column_union.hpp"
 #include "core/mpi/agreement.hpp"
 #include "layout.hpp"
-#include "tables/error.hpp"
+#include "tables/detail/error.hpp"
 
 namespace tables {
 namespace {

@@ -8,7 +8,7 @@
 #include "escaped_quotes.hpp"
 #include "packing.hpp"
 #include "record_ends.hpp"
-#include "tables/error.hpp"
+#include "tables/detail/error.hpp"
 #include "tables/text_head.hpp"
 
 namespace tables {

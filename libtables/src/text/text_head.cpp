@@ -5,12 +5,12 @@
 
 #include <fmt/format.h>
 
+#include "core/files/conversions.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/input_files.hpp"
 #include "core/reading/compressed_stream.hpp"
-#include "files/conversions.hpp"
-#include "tables/error.hpp"
+#include "tables/detail/error.hpp"
 #include "tables/fields.hpp"
 #include "tables/table.hpp"
 #include "text_file.hpp"

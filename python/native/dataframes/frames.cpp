@@ -1,11 +1,11 @@
 // The choice of columns for superstep/_frames.py.
-#include "formats/edge_tables/frames.hpp"
+#include "io/formats/edge_tables/frames.hpp"
 
 #include <map>
 #include <tuple>
 
 #include "interpreter.hpp"
-#include "pregel/formats/detail/plan_subjects.hpp"
+#include "io/formats/plan_subjects.hpp"
 
 namespace python {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <functional>
 
-#include "core/detail/phases.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/phases.hpp"
 
 namespace python {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "names/id_collector.hpp"
+#include "columns/names/id_collector.hpp"
 
 namespace python {
 

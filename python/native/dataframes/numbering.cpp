@@ -5,7 +5,7 @@
 
 #include "common/option_values.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/values/detail/table_readers.hpp"
+#include "io/values/table_readers.hpp"
 
 namespace python {
 

@@ -8,9 +8,9 @@
 #include <span>
 #include <vector>
 
+#include "columns/names/fetched_names.hpp"
 #include "graph_options/options.hpp"
-#include "names/fetched_names.hpp"
-#include "pregel/pipeline/vertex_table.hpp"
+#include "pregel/detail/job/pipeline/vertex_table.hpp"
 
 namespace python {
 

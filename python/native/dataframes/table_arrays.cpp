@@ -3,8 +3,8 @@
 #include <unordered_map>
 #include <variant>
 
-#include "pipeline/columns.hpp"
-#include "values/held_result.hpp"
+#include "io/values/held_result.hpp"
+#include "job/pipeline/columns.hpp"
 
 namespace python {
 namespace {

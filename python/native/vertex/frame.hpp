@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "pregel/engine/detail/edge_lists.hpp"
+#include "pregel/detail/engine/edge_lists.hpp"
 
 namespace python {
 

@@ -4,7 +4,7 @@
 
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pipeline/columns.hpp"
+#include "job/pipeline/columns.hpp"
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"

@@ -6,10 +6,10 @@
 
 #include "../heap.hpp"
 #include "core/mpi/agreement.hpp"
-#include "formats/reading.hpp"
+#include "engine/program/program_cells.hpp"
+#include "io/formats/reading.hpp"
+#include "io/values/vertex_tables.hpp"
 #include "pregel/algorithms/run_program.hpp"
-#include "pregel/values/vertex_tables.hpp"
-#include "program/program_cells.hpp"
 #include "program_run.hpp"
 
 namespace python {

@@ -14,10 +14,10 @@
 #include "combiner.hpp"
 #include "dataframes/numbering.hpp"
 #include "frame.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/checkpoint/stored_graph.hpp"
-#include "pregel/engine/context.hpp"
-#include "values/typed_columns.hpp"
+#include "io/values/typed_columns.hpp"
+#include "pregel/detail/engine/context.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/io/stored/stored_graph.hpp"
 
 namespace python {
 

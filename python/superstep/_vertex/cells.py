@@ -1,4 +1,4 @@
-"""From the columns of tables in memory to the engine's cells of 64 bits (pregel/values/field_types.hpp)."""
+"""From the columns of tables in memory to the engine's cells of 64 bits (pregel/detail/columns/field_types.hpp)."""
 
 from __future__ import annotations
 

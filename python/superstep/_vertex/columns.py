@@ -37,7 +37,7 @@ class Given:
 
 
 class Rows:
-    """See GivenRows in libpregel/src/values/typed_columns.hpp. Local."""
+    """See GivenRows in libpregel/src/io/values/typed_columns.hpp. Local."""
 
     def __init__(self, ids: np.ndarray, names: list[bytes], given: Sequence[Given], has_graph_ids: bool = False) -> None:
         """`ids` are positions in `names` if there are any. With `has_graph_ids`, `names` are by row, and for the hash alone."""

@@ -1,4 +1,4 @@
-"""A Job's part in `superstep drill`. The variable is that of libcore/private/drill_faults.hpp."""
+"""A Job's part in `superstep drill`. The variable is that of libcore/private/core/drill_faults.hpp."""
 
 import os
 

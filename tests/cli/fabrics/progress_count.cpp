@@ -4,9 +4,9 @@
 
 #include <dlfcn.h>
 
+#include "core/detail/mpi/request.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/mpi/request.hpp"
 #include "core/run/runtime.hpp"
 
 namespace {

@@ -4,7 +4,7 @@
 #include <mpi.h>
 #include <unistd.h>
 
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 
 namespace {
 

@@ -7,11 +7,13 @@ import sys
 from superstep_cli import REPOSITORY, CliTest, main
 
 PLANTED = {
-    "libcore/src/files/a.cpp": ('#include "core/checkpoint/table.hpp"', "checkpoint is above files"),
+    "libcore/src/files/a.cpp": ('#include "core/detail/checkpoint/table.hpp"', "checkpoint is above files"),
     "libpregel/src/graph/a.cpp": ('#include "../exchange/network.hpp"', "exchange is above graph"),
-    "libpregel/src/algorithms/a.cpp": ('#include "part/part_loop.hpp"', "installed headers only"),
+    "libpregel/src/graph/b.cpp": ('#include "pregel/graph/graph_builder.hpp"', "io is above graph"),
+    "libpregel/src/job/relay.cpp": ('#include "exchange/relay.hpp"', "its source belongs in exchange"),
+    "libpregel/include/pregel/job/a.hpp": ('#include "exchange/relay.hpp"', "not installed"),
     "libpregel/src/algorithms/b.cpp": ("class Mine : public SuperstepLoop {};", "derive from no loop"),
-    "libps/src/table/a.cpp": ("#include <pregel/error.hpp>", "libps may not use libpregel"),
+    "libps/src/servers/a.cpp": ("#include <pregel/error.hpp>", "libps may not use libpregel"),
     "libps/src/new/a.cpp": ("", "does not list its directory"),
     "python/native/a.cpp": ('#include "command_line.hpp"', "python may not use drivers"),
     "python/superstep/_runtime.py": ("def late():\n    from .graph import Graph", "an import cycle"),

@@ -11,7 +11,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/error.hpp"
 #include "core/message_of.hpp"
 #include "core/mpi/collectives.hpp"

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 
 namespace core::checkpoint {
 namespace {

@@ -1,5 +1,5 @@
 // Copies in partners' memory. Ranks die here by staying away: the others split off and are the survivors.
-#include "core/checkpoint/partner_memory.hpp"
+#include "core/detail/checkpoint/partner_memory.hpp"
 
 #include <algorithm>
 #include <optional>

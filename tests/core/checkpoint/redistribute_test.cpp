@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "checkpoint_testing.hpp"
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 
 namespace core::checkpoint {
 namespace {

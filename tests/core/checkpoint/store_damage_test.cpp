@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "checkpoint_testing.hpp"
-#include "core/checkpoint/store.hpp"
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/store.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/files/file_system.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/files/stored_version.hpp"

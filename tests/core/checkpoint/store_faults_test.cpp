@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "checkpoint_testing.hpp"
-#include "core/checkpoint/store.hpp"
-#include "core/clock.hpp"
+#include "core/detail/checkpoint/store.hpp"
+#include "core/detail/clock.hpp"
 #include "core/temporary_directory.hpp"
 
 namespace core::checkpoint {

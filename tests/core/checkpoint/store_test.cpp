@@ -1,5 +1,5 @@
 // What the store writes it reads, on any number of ranks; what it keeps and what it removes; and what HDF5 sees.
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 
 #include <cmath>
 #include <filesystem>
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "checkpoint_testing.hpp"
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/files/own_files.hpp"
 #include "core/temporary_directory.hpp"

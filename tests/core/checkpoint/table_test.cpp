@@ -1,5 +1,5 @@
 // Tables: what goes in comes out as what it was, and anything else is refused by name.
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 
 #include <array>
 #include <cstdint>

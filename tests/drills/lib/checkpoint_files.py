@@ -1,5 +1,5 @@
 """Checkpoints as they lie on the disk, read without the programs that wrote them: an independent look at whether one is
-whole. libcore/include/core/checkpoint/store.hpp describes the files."""
+whole. libcore/include/core/detail/checkpoint/store.hpp describes the files."""
 
 import json
 import pathlib

@@ -3,7 +3,6 @@ superstep_mpi_test(NAME algorithms
     link_analysis_test.cpp weighted_test.cpp functions_test.cpp shares_test.cpp compact_graphs_test.cpp
   LIBRARIES superstep_pregel_testing superstep_reader_testing RANKS 1 2 3 4 7 TIMEOUT 120 THREADED)
 # Rounds of triangle counting are no public interface; their test looks inside.
-target_include_directories(pregel_algorithms_tests PRIVATE ${PROJECT_SOURCE_DIR}/libpregel/src)
 superstep_mpi_test(NAME determinism SOURCES determinism_test.cpp LIBRARIES superstep_pregel_testing RANKS 7
   TIMEOUT 240)
 superstep_mpi_test(NAME structure

@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-#include "pregel/algorithms/detail/shared_options.hpp"
+#include "engine/program/shared_options.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel::testing_support {

@@ -1,5 +1,5 @@
 // Trusses and modularity against their definitions.
-#include "pregel/algorithms/communities.hpp"
+#include "pregel/detail/algorithms/communities.hpp"
 #include "structure_testing.hpp"
 
 namespace pregel::testing_support {

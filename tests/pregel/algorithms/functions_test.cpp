@@ -7,9 +7,9 @@
 #include "algorithm_testing.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/algorithms/communities.hpp"
 #include "pregel/algorithms/run_program.hpp"
-#include "pregel/prepare/graph_source.hpp"
+#include "pregel/detail/algorithms/communities.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
 
 namespace pregel::testing_support {
 namespace {

@@ -1,7 +1,7 @@
 // Graph convolutions against dense matrices: the adjacency matrix with its diagonal, scaled from both sides, times the
 // rows, times the weights, in this order, which is not the kernel's. Sums are associated differently, so values agree
 // up to rounding.
-#include "pregel/algorithms/graph_convolution.hpp"
+#include "algorithms/graph_convolution.hpp"
 
 #include <cmath>
 #include <numeric>

@@ -7,7 +7,7 @@
 
 #include "algorithm_testing.hpp"
 #include "core/temporary_directory.hpp"
-#include "pregel/generators/generators.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 
 namespace pregel::testing_support {
 namespace {

@@ -1,5 +1,5 @@
 // Sums of shares as integers: near the truth, and the same in any order.
-#include "pregel/algorithms/detail/shares.hpp"
+#include "engine/program/shares.hpp"
 
 #include <algorithm>
 #include <cmath>

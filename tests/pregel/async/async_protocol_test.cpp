@@ -4,9 +4,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "async/clocks.hpp"
-#include "async/waves.hpp"
 #include "async_testing.hpp"
+#include "engine/async/clocks.hpp"
+#include "engine/async/waves.hpp"
 #include "pregel/async/async_program.hpp"
 
 namespace pregel::testing_support {

@@ -9,8 +9,8 @@
 
 #include <gtest/gtest.h>
 
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/async/forms.hpp"
+#include "engine/program/shared_options.hpp"
+#include "pregel/detail/engine/async/forms.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel::testing_support {

@@ -1,7 +1,7 @@
 // Every snapshot of a run is a state from which the right result follows. PageRank shows a message that is lost or
 // recorded twice, because it adds them up.
 #include "async_testing.hpp"
-#include "pregel/engine/checkpointer.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
 
 namespace pregel::testing_support {
 namespace {

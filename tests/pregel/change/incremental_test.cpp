@@ -1,9 +1,9 @@
 // Results that follow random batches, against runs on the graphs that the batches make.
 #include <gtest/gtest.h>
 
+#include "algorithms/incremental/follow.hpp"
 #include "pregel/algorithms/algorithm_testing.hpp"
 #include "pregel/checkpoint/resumption.hpp"
-#include "pregel/incremental/follow.hpp"
 
 namespace pregel::testing_support {
 namespace {

@@ -5,11 +5,11 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "pregel/checkpoint/prepared_graph.hpp"
+#include "io/builder/graph_plan.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
+#include "pregel/detail/job/job_checkpoints.hpp"
 #include "pregel/formats/reader_testing.hpp"
-#include "pregel/generators/generators.hpp"
-#include "pregel/graph/detail/graph_plan.hpp"
-#include "pregel/job/job_checkpoints.hpp"
 #include "resumption.hpp"
 
 namespace pregel::testing_support {

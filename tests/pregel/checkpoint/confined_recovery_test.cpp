@@ -4,9 +4,9 @@
 #include <stdexcept>
 
 #include "aggregating_programs.hpp"
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "job_testing.hpp"
-#include "pregel/engine/run_observer.hpp"
+#include "pregel/detail/engine/services/run_observer.hpp"
 
 namespace pregel::testing_support {
 namespace {

@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/error.hpp"
 
 namespace pregel::testing_support {

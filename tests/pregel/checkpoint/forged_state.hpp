@@ -2,7 +2,7 @@
 // (lists add up, columns have an element a row), because a forged checkpoint has right checksums too.
 #pragma once
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/random.hpp"
 #include "resumption.hpp"
 

@@ -1,5 +1,5 @@
 // How often to save: the formula, and what a job makes of it.
-#include "pregel/job/interval.hpp"
+#include "pregel/detail/job/interval.hpp"
 
 #include <chrono>
 #include <cstdint>

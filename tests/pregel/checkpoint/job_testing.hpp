@@ -17,7 +17,7 @@
 #include "core/error.hpp"
 #include "core/message_of.hpp"
 #include "core/temporary_directory.hpp"
-#include "pregel/job/job_checkpoints.hpp"
+#include "pregel/detail/job/job_checkpoints.hpp"
 #include "resumption.hpp"
 #include "resumption_programs.hpp"
 

@@ -1,6 +1,6 @@
 // Prepared graphs: read back they are the graph that was built, array by array; on other ranks and for other needs they
 // are built anew from their edges. What was no such graph is refused.
-#include "pregel/checkpoint/prepared_graph.hpp"
+#include "pregel/detail/io/stored/prepared_graph.hpp"
 
 #include <filesystem>
 #include <fstream>
@@ -10,11 +10,11 @@
 
 #include <gtest/gtest.h>
 
-#include "core/checkpoint/store.hpp"
+#include "core/detail/checkpoint/store.hpp"
 #include "core/error.hpp"
 #include "forged_state.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
 #include "pregel/formats/reader_testing.hpp"
-#include "pregel/prepare/graph_source.hpp"
 #include "resumption.hpp"
 
 namespace pregel::testing_support {

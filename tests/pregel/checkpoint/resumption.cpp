@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 
 namespace pregel::testing_support {
 namespace {

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/engine/checkpointer.hpp"
+#include "engine/program/shared_options.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
 #include "pregel/engine/engine.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/support/pregel_testing.hpp"

@@ -1,6 +1,6 @@
 // Graphs as tables of a checkpoint, and back: on other ranks, in other partitions, the same graph. What was no graph is
 // refused.
-#include "pregel/checkpoint/stored_graph.hpp"
+#include "pregel/detail/io/stored/stored_graph.hpp"
 
 #include <algorithm>
 #include <map>
@@ -11,7 +11,7 @@
 
 #include <gtest/gtest.h>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/error.hpp"
 #include "forged_state.hpp"
 #include "pregel/formats/reader_testing.hpp"

@@ -13,7 +13,6 @@ superstep_mpi_test(NAME engine_threads SOURCES engine_threads_test.cpp LIBRARIES
 superstep_mpi_test(NAME waiting SOURCES waiting_test.cpp LIBRARIES superstep_pregel_testing RANKS 1 2 3 THREADED)
 superstep_mpi_test(NAME send SOURCES send_test.cpp item_rounds_test.cpp LIBRARIES superstep_pregel_testing RANKS 1 2 3
   THREADED)
-target_include_directories(pregel_engine_tests PRIVATE ${PROJECT_SOURCE_DIR}/libpregel/src)
 # The compiler's words are GCC's.
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   set(headers libcore/include libcollectives/include libtables/include libpregel/include)

@@ -1,6 +1,6 @@
 // The four encodings of the exchange at the barrier, as chosen and as driven: every size of message with every share
 // of published vertices must fill exactly the right mirror slots.
-#include "pregel/exchange/boundary_exchange.hpp"
+#include "pregel/detail/exchange/boundary_exchange.hpp"
 
 #include <climits>
 #include <cstring>

@@ -1,5 +1,5 @@
 // VertexSet against std::set, around the sizes at which it changes its form.
-#include "pregel/graph/vertex_set.hpp"
+#include "pregel/detail/graph/vertex_set.hpp"
 
 #include <set>
 

@@ -10,7 +10,6 @@ foreach(reader edge_list_reader graphalytics_reader gzip_reader names reader_fuz
 endforeach()
 superstep_mpi_test(NAME formats_reader SOURCES formats_reader_test.cpp tables_test.cpp compressed_test.cpp
   LIBRARIES superstep_reader_testing RANKS 1 3 TIMEOUT 120 THREADED)
-target_include_directories(pregel_formats_tests PRIVATE ${PROJECT_SOURCE_DIR}/libcore/private)
 superstep_mpi_test(NAME format_round_trip SOURCES format_round_trip_test.cpp hostile_graphs_test.cpp graph_with_results_test.cpp
   LIBRARIES superstep_reader_testing superstep_pregel_testing RANKS 1 2 3 7 TIMEOUT 300)
 superstep_mpi_test(NAME hdf5_graph SOURCES hdf5_graph_test.cpp LIBRARIES superstep_reader_testing

@@ -12,7 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "pregel/text/plain_lines.hpp"
+#include "io/text/plain_lines.hpp"
 
 namespace pregel {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/formats/graph_writer.hpp"
-#include "pregel/prepare/prepare.hpp"
+#include "io/formats/graph_writer.hpp"
+#include "pregel/detail/job/prepare/prepare.hpp"
 #include "pregel/support/pregel_testing.hpp"
 #include "reader_testing.hpp"
 

@@ -6,10 +6,10 @@
 #include <gtest/gtest.h>
 
 #include "core/error.hpp"
-#include "pregel/formats/graph_writer.hpp"
+#include "core/threads/little_room.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "pregel/support/pregel_testing.hpp"
 #include "reader_testing.hpp"
-#include "threads/little_room.hpp"
 
 namespace pregel {
 namespace {

@@ -18,9 +18,9 @@
 #include "core/files/compression.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
-#include "pregel/formats/graph_writer.hpp"
+#include "io/formats/graph_writer.hpp"
+#include "pregel/detail/job/prepare/prepare.hpp"
 #include "pregel/graph/graph_builder.hpp"
-#include "pregel/prepare/prepare.hpp"
 #include "reader_testing.hpp"
 #include "tables/cell.hpp"
 

@@ -9,11 +9,11 @@
 #include <tuple>
 #include <vector>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/error.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/random.hpp"
-#include "pregel/formats/graph_writer.hpp"
+#include "io/formats/graph_writer.hpp"
 #include "pregel/formats/readers.hpp"
 
 namespace pregel::testing_support {

@@ -5,11 +5,11 @@
 
 #include <gtest/gtest.h>
 
+#include "algorithms/incremental/batches.hpp"
 #include "core/error.hpp"
 #include "core/files/file_list.hpp"
 #include "core/mpi/collectives.hpp"
 #include "pregel/graph/name_directory.hpp"
-#include "pregel/incremental/batches.hpp"
 #include "reader_testing.hpp"
 #include "tables/condition.hpp"
 #include "tables/table.hpp"

@@ -1,6 +1,6 @@
 // Rows of start values: what is read, by number and by name, and what is refused at which line; then random files, that
 // all ranks together and each alone read, or refuse, alike.
-#include "pregel/values/value_rows.hpp"
+#include "pregel/detail/io/values/value_rows.hpp"
 
 #include <fstream>
 #include <map>

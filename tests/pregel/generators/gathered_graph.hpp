@@ -12,7 +12,7 @@
 #include "core/mpi/communicator.hpp"
 #include "core/random.hpp"
 #include "core/threads/thread_team.hpp"
-#include "pregel/generators/generators.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 
 namespace pregel::testing_support {
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "core/error.hpp"
-#include "pregel/generators/generators.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 
 namespace pregel {
 namespace {

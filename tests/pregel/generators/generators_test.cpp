@@ -1,5 +1,5 @@
 // Generated graphs against what is known of them in closed form.
-#include "pregel/generators/generators.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 
 #include <algorithm>
 #include <map>
@@ -10,8 +10,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
-#include "core/threads/detail/memory_budget.hpp"
 #include "core/threads/memory.hpp"
 #include "gathered_graph.hpp"
 

@@ -1,5 +1,5 @@
 // Graphs as edge lists, against a sequential clean-up of the generated edges: the same bytes for every number of ranks.
-#include "pregel/formats/graph_writer.hpp"
+#include "io/formats/graph_writer.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -15,7 +15,7 @@
 
 #include "core/error.hpp"
 #include "gathered_graph.hpp"
-#include "pregel/generators/generators.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 #include "pregel/graph/graph_builder.hpp"
 
 namespace pregel {

@@ -1,6 +1,6 @@
 // The two parts of the Kronecker generator that its graphs cannot show well: the scrambler is a bijection for every
 // number of bits, and every level falls into the quadrants with the right probabilities.
-#include "generators/kronecker.hpp"
+#include "io/generators/kronecker.hpp"
 
 #include <array>
 #include <cmath>

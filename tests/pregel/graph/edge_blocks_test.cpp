@@ -1,5 +1,5 @@
 // Edges keep their ids, weights and order across the borders of blocks, and when a block gets its first long id.
-#include "pregel/input/edge_blocks.hpp"
+#include "pregel/detail/graph/input/edge_blocks.hpp"
 
 #include <array>
 

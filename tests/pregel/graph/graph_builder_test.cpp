@@ -11,8 +11,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/threads/little_room.hpp"
 #include "reference_graph.hpp"
-#include "threads/little_room.hpp"
 
 namespace pregel {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 #include "pregel/error.hpp"
 #include "reference_graph.hpp"
 

@@ -1,5 +1,5 @@
 // IdIndex: ordinals in ascending order of id, in both of its forms.
-#include "pregel/input/id_index.hpp"
+#include "pregel/detail/graph/input/id_index.hpp"
 
 #include <limits>
 #include <set>

@@ -8,10 +8,10 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "keys/key_sort.hpp"
-#include "keys/key_table.hpp"
-#include "pregel/input/id_index.hpp"
-#include "pregel/keys/detail/word_sort.hpp"
+#include "graph/keys/key_sort.hpp"
+#include "graph/keys/key_table.hpp"
+#include "graph/keys/word_sort.hpp"
+#include "pregel/detail/graph/input/id_index.hpp"
 
 namespace pregel {
 namespace {

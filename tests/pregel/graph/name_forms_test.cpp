@@ -9,11 +9,11 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "columns/names/fetched_names.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
-#include "names/fetched_names.hpp"
+#include "core/threads/little_room.hpp"
 #include "pregel/graph/name_directory.hpp"
-#include "threads/little_room.hpp"
 
 namespace pregel {
 namespace {

@@ -1,5 +1,5 @@
 // One suite for all partitioners: every id has an owner, all ranks agree on it, and shares are about equal.
-#include "pregel/partition/partitioner.hpp"
+#include "pregel/detail/graph/partition/partitioner.hpp"
 
 #include <limits>
 

@@ -1,5 +1,5 @@
 // The loader's sort against the standard library's: order, and that it is stable.
-#include "pregel/graph/detail/radix_sort.hpp"
+#include "graph/keys/radix_sort.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // How the threads of a rank share its vertices, and that the memory of a vertex is touched first by its thread.
-#include "pregel/graph/thread_ranges.hpp"
+#include "pregel/detail/graph/thread_ranges.hpp"
 
 #include <algorithm>
 #include <atomic>
@@ -15,8 +15,8 @@
 
 #include "core/page_faults.hpp"
 #include "core/random.hpp"
+#include "pregel/detail/io/generators/generators.hpp"
 #include "pregel/engine/engine.hpp"
-#include "pregel/generators/generators.hpp"
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/support/pregel_testing.hpp"
 

@@ -1,7 +1,6 @@
 # Faults on order, what becomes of a dead rank's vertices, and jobs that go on without it.
 superstep_mpi_test(NAME fault_injection SOURCES fault_injection_test.cpp LIBRARIES Superstep::pregel RANKS 1
   LABELS recovery)
-target_include_directories(pregel_job_tests PRIVATE ${PROJECT_SOURCE_DIR}/libpregel/src ${PROJECT_SOURCE_DIR}/libcore/private) # what a job watches
 superstep_mpi_test(NAME lost_ranks SOURCES lost_ranks_test.cpp LIBRARIES superstep_pregel_testing RANKS 1
   LABELS recovery)
 superstep_mpi_test(NAME survivors SOURCES survivors_test.cpp LIBRARIES superstep_resumption RANKS 2 3 4

@@ -1,5 +1,5 @@
 // Faults on order: how they are spelt, and when they strike.
-#include "pregel/job/fault_injection.hpp"
+#include "pregel/detail/job/fault_injection.hpp"
 
 #include <csignal>
 #include <string>

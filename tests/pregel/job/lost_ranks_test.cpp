@@ -9,7 +9,7 @@
 
 #include <gtest/gtest.h>
 
-#include "pregel/partition/partitioner.hpp"
+#include "pregel/detail/graph/partition/partitioner.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel {

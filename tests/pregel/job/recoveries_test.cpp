@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
-#include "pregel/job/recovery_log.hpp"
+#include "pregel/detail/job/recovery_log.hpp"
 #include "pregel/support/pregel_testing.hpp"
 
 namespace pregel {

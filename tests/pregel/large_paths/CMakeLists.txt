@@ -4,5 +4,4 @@ superstep_mpi_test(NAME large_paths SOURCES large_paths_test.cpp LIBRARIES super
 add_library(superstep_large_path_cases STATIC case.cpp choices.cpp graphs.cpp runs.cpp users_programs.cpp)
 target_link_libraries(superstep_large_path_cases PUBLIC superstep_pregel_testing PRIVATE superstep_warnings)
 # Which path a run has taken is no public interface.
-target_include_directories(superstep_large_path_cases PRIVATE ${PROJECT_SOURCE_DIR}/libpregel/src ${PROJECT_SOURCE_DIR}/libcore/private)
 superstep_unity(superstep_large_path_cases EXCEPT users_programs.cpp)

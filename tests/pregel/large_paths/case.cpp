@@ -10,9 +10,9 @@
 
 #include "choices.hpp"
 #include "core/error.hpp"
+#include "engine/program/features.hpp"
+#include "engine/program/shared_options.hpp"
 #include "graphs.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/algorithms/features.hpp"
 
 namespace pregel::large_paths {
 namespace {

@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "algorithms/incremental/batches.hpp"
 #include "core/random.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/async/async_options.hpp"
-#include "pregel/detail/thresholds.hpp"
-#include "pregel/incremental/batches.hpp"
+#include "pregel/detail/engine/async/async_options.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "support/awkward_graphs.hpp"
 
 namespace pregel::large_paths {

@@ -13,8 +13,8 @@
 #include <gtest/gtest.h>
 
 #include "choices.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/algorithms/features.hpp"
+#include "engine/program/features.hpp"
+#include "engine/program/shared_options.hpp"
 #include "pregel/support/pregel_testing.hpp"
 #include "runs.hpp"
 #include "users_programs.hpp"

@@ -6,14 +6,14 @@
 
 #include <fmt/format.h>
 
+#include "algorithms/incremental/follow.hpp"
 #include "choices.hpp"
 #include "core/error.hpp"
 #include "core/mpi/grid_exchange.hpp"
-#include "pregel/algorithms/features.hpp"
-#include "pregel/async/forms.hpp"
-#include "pregel/incremental/follow.hpp"
+#include "core/threads/little_room.hpp"
+#include "engine/program/features.hpp"
+#include "pregel/detail/engine/async/forms.hpp"
 #include "pregel/support/pregel_testing.hpp"
-#include "threads/little_room.hpp"
 
 namespace pregel::large_paths {
 namespace {

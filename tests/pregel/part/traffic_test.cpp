@@ -4,8 +4,8 @@
 
 #include <gtest/gtest.h>
 
-#include "pregel/algorithms/features.hpp"
-#include "pregel/engine/run_observer.hpp"
+#include "engine/program/features.hpp"
+#include "pregel/detail/engine/services/run_observer.hpp"
 #include "pregel/support/pregel_testing.hpp"
 #include "support/awkward_graphs.hpp"
 

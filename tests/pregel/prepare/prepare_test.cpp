@@ -1,5 +1,5 @@
 // Merging, leaving out and renumbering, against naive versions of the same on the whole graph.
-#include "pregel/prepare/prepare.hpp"
+#include "pregel/detail/job/prepare/prepare.hpp"
 
 #include <algorithm>
 #include <map>

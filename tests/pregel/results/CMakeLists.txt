@@ -5,4 +5,3 @@ superstep_mpi_test(NAME top_vertices SOURCES top_vertices_test.cpp LIBRARIES Sup
 superstep_mpi_test(NAME vertex_table SOURCES vertex_table_test.cpp LIBRARIES Superstep::pregel RANKS 1 2 3 4 7)
 superstep_mpi_test(NAME result_summary SOURCES result_summary_test.cpp LIBRARIES Superstep::pregel RANKS 1 3 7)
 # Short stretches and the spelling of numbers are no public interface.
-target_include_directories(pregel_results_tests PRIVATE ${PROJECT_SOURCE_DIR}/libpregel/src)

@@ -6,9 +6,9 @@
 #include <hdf5.h>
 
 #include "core/mpi/collectives.hpp"
+#include "io/results/result_writers.hpp"
 #include "pregel/error.hpp"
 #include "result_fixture.hpp"
-#include "results/result_writers.hpp"
 
 namespace pregel {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "io/results/result_writers.hpp"
 #include "result_fixture.hpp"
-#include "results/result_writers.hpp"
 
 namespace pregel {
 namespace {

@@ -13,7 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "text/text_buffer.hpp"
+#include "io/text/text_buffer.hpp"
 
 namespace pregel {
 namespace {

@@ -1,5 +1,5 @@
 // Text results: the same bytes for every number of ranks, every partition and every length of stretch.
-#include "results/result_writers.hpp"
+#include "io/results/result_writers.hpp"
 
 #include <string>
 #include <utility>

@@ -1,5 +1,5 @@
 // Tables of vertices. python/tests/jobs/step_operations.py compares the same operations with pandas.
-#include "pregel/pipeline/vertex_table.hpp"
+#include "pregel/detail/job/pipeline/vertex_table.hpp"
 
 #include <cstdint>
 #include <limits>
@@ -12,7 +12,7 @@
 
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/pipeline/derived_graphs.hpp"
+#include "pregel/detail/job/pipeline/derived_graphs.hpp"
 
 namespace pregel {
 namespace {

@@ -16,7 +16,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/temporary_directory.hpp"
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 
 namespace ps {
 

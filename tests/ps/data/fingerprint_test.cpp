@@ -6,7 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "data_testing.hpp"
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 
 namespace ps {
 namespace {

@@ -1,7 +1,4 @@
-# The tests of layers see the sources of the library: layers have no public headers.
-set(layers ${CMAKE_SOURCE_DIR}/libps/src)
 superstep_mpi_test(NAME ps_layers SOURCES layers_test.cpp LIBRARIES Superstep::ps LABELS ps RANKS 1)
-target_include_directories(ps_models_tests PRIVATE ${layers})
 superstep_mpi_test(NAME ps_models SOURCES models_test.cpp LIBRARIES Superstep::ps LABELS ps RANKS 1)
 superstep_mpi_test(NAME ps_products SOURCES products_test.cpp LIBRARIES Superstep::ps LABELS ps RANKS 1)
 superstep_mpi_test(NAME ps_learning SOURCES learning_test.cpp LIBRARIES Superstep::ps LABELS ps RANKS 1)

@@ -11,8 +11,8 @@
 
 #include "core/mpi/communicator.hpp"
 #include "core/random.hpp"
-#include "ps/data/dataset.hpp"
-#include "ps/models/model.hpp"
+#include "ps/detail/data/dataset.hpp"
+#include "ps/detail/models/model.hpp"
 
 namespace ps {
 namespace {

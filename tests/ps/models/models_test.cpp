@@ -11,8 +11,8 @@
 #include <gtest/gtest.h>
 
 #include "core/error.hpp"
+#include "ps/detail/models/model.hpp"
 #include "ps/error.hpp"
-#include "ps/models/model.hpp"
 #include "random_numbers.hpp"
 
 namespace ps {

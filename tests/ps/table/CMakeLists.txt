@@ -23,4 +23,3 @@ if(SUPERSTEP_MPI_FLAVOUR STREQUAL openmpi4)
     set_tests_properties(tables.osc_${component} PROPERTIES SKIP_RETURN_CODE 77)
   endforeach()
 endif()
-target_include_directories(ps_table_tests PRIVATE ${PROJECT_SOURCE_DIR}/libps/src) # the key map is not public

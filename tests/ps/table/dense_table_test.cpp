@@ -4,8 +4,8 @@
 #include <climits>
 #include <cmath>
 
-#include "../../../libcore/private/sanitized.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/sanitized.hpp"
 #include "ps/error.hpp"
 #include "table_testing.hpp"
 

@@ -8,7 +8,7 @@
 #include "core/mpi/collectives.hpp"
 #include "ps/error.hpp"
 #include "ps/table/dense_table.hpp"
-#include "table/key_map.hpp"
+#include "servers/key_map.hpp"
 #include "table_testing.hpp"
 
 namespace ps {

@@ -6,7 +6,6 @@ superstep_mpi_test(NAME training_checkpoints SOURCES training_checkpoints_test.c
 superstep_mpi_test(NAME damaged_files SOURCES damaged_files_test.cpp LIBRARIES Superstep::ps RANKS 1 2 3 TIMEOUT 240 LABELS ps)
 superstep_mpi_test(NAME sparse_training SOURCES sparse_training_test.cpp LIBRARIES Superstep::ps RANKS 1 2 4 TIMEOUT 240 LABELS ps)
 # Topologies and the models of a batch have no public headers.
-target_include_directories(ps_training_tests PRIVATE ${CMAKE_SOURCE_DIR}/libps/src)
 superstep_mpi_test(NAME training_curve SOURCES curve_test.cpp LIBRARIES Superstep::ps RANKS 1 4 LABELS ps)
 superstep_mpi_test(NAME training_stops SOURCES stopping_test.cpp LIBRARIES Superstep::ps RANKS 1 3 LABELS ps)
 superstep_mpi_test(NAME compressed_training SOURCES compression_test.cpp LIBRARIES Superstep::ps RANKS 1 4 LABELS ps)

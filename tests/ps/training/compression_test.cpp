@@ -3,7 +3,7 @@
 #include <numeric>
 
 #include "core/random.hpp"
-#include "ps/compression/compressor.hpp"
+#include "strategies/compression/compressor.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

@@ -10,9 +10,9 @@
 #include <unistd.h>
 
 #include "collectives/all_reduce.hpp"
-#include "core/checkpoint/store.hpp"
-#include "core/checkpoint/table.hpp"
-#include "core/clock.hpp"
+#include "core/detail/checkpoint/store.hpp"
+#include "core/detail/checkpoint/table.hpp"
+#include "core/detail/clock.hpp"
 #include "core/files/hdf5.hpp"
 #include "core/random.hpp"
 #include "ps/training/model_file.hpp"

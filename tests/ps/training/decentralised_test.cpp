@@ -3,7 +3,7 @@
 #include <fstream>
 #include <numbers>
 
-#include "decentralised/mixing.hpp"
+#include "strategies/decentralised/mixing.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

@@ -5,10 +5,10 @@
 
 #include "core/random.hpp"
 #include "data/label_split.hpp"
-#include "federated/participation.hpp"
-#include "federated/secure_aggregation.hpp"
 #include "ps/federated/accountant.hpp"
-#include "ps/training/worker.hpp"
+#include "strategies/federated/participation.hpp"
+#include "strategies/federated/secure_aggregation.hpp"
+#include "strategies/training/worker.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

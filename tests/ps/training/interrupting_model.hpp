@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "ps/models/model.hpp"
+#include "ps/detail/models/model.hpp"
 
 namespace ps::testing_support {
 

@@ -1,6 +1,6 @@
 // Models spread over ranks against the same models on one rank, and the parts that plan a pipeline.
 
-#include "parallel/grid.hpp"
+#include "strategies/parallel/grid.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

@@ -5,8 +5,8 @@
 
 #include <unistd.h>
 
-#include "core/detail/key_numbering.hpp"
-#include "ps/consistency/strategy.hpp"
+#include "core/key_numbering.hpp"
+#include "ps/detail/strategies/strategy.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

@@ -2,7 +2,7 @@
 // a quarter of an hour for its first gradient, so that no load on the machine changes the outcome.
 #include <bit>
 
-#include "stragglers/gradient_code.hpp"
+#include "strategies/stragglers/gradient_code.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

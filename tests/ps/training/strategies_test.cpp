@@ -2,7 +2,7 @@
 // it.
 #include <cmath>
 
-#include "ps/training/worker.hpp"
+#include "strategies/training/worker.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

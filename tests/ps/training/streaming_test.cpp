@@ -3,7 +3,7 @@
 #include <numeric>
 #include <set>
 
-#include "ps/training/worker.hpp"
+#include "strategies/training/worker.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

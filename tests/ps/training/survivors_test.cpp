@@ -1,5 +1,5 @@
 // What is left of a training when ranks are taken away. Real deaths need ULFM: tests/drills/kill_in_training.sh.
-#include "ps/training/worker.hpp"
+#include "strategies/training/worker.hpp"
 #include "support/virtual_node.hpp"
 #include "trainer/starting_point.hpp"
 #include "training_testing.hpp"

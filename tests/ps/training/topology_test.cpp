@@ -1,5 +1,5 @@
 // Topologies of gossip: degrees, Metropolis weights, files, and what is refused.
-#include "decentralised/topology.hpp"
+#include "strategies/decentralised/topology.hpp"
 
 #include <cmath>
 #include <cstdio>

@@ -1,5 +1,5 @@
 // A run that is stopped and goes on, on the same ranks or with other servers, against one that was never stopped.
-#include "ps/training/training_checkpoints.hpp"
+#include "ps/detail/strategies/training/training_checkpoints.hpp"
 
 #include <csignal>
 #include <filesystem>
@@ -9,8 +9,8 @@
 #include "core/files/own_files.hpp"
 #include "core/run/option_name.hpp"
 #include "interrupting_model.hpp"
-#include "training/checkpoint_timer.hpp"
-#include "training/stored_versions.hpp"
+#include "strategies/training/checkpoint_timer.hpp"
+#include "strategies/training/stored_versions.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

@@ -12,7 +12,7 @@
 #include "core/files/hdf5.hpp"
 #include "core/mpi/agreement.hpp"
 #include "ps/training/model_file.hpp"
-#include "ps/training/worker.hpp"
+#include "strategies/training/worker.hpp"
 #include "training_testing.hpp"
 
 namespace ps {

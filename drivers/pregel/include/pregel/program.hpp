@@ -10,6 +10,6 @@
 
 #include "pregel/algorithms/functions.hpp"
 #include "pregel/algorithms/run_program.hpp"
+#include "pregel/detail/run_command_line.hpp"
 #include "pregel/job/try_program.hpp"
 #include "pregel/part/part_program.hpp"
-#include "pregel/run_command_line.hpp"

@@ -14,8 +14,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/detail/files/temporary_name.hpp"
 #include "core/mpi/communicator.hpp"
-#include "temporary_name.hpp"
 
 namespace core {
 

@@ -18,9 +18,9 @@
 #include <mpi.h>
 
 #include "communicator.hpp"
-#include "core/exact_sum.hpp"
-#include "datatype.hpp"
-#include "request.hpp"
+#include "core/detail/exact_sum.hpp"
+#include "core/detail/mpi/datatype.hpp"
+#include "core/detail/mpi/request.hpp"
 
 namespace core {
 

@@ -15,7 +15,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "core/mpi/simulation.hpp"
+#include "core/detail/mpi/simulation.hpp"
 
 namespace core {
 

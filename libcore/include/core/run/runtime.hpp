@@ -4,9 +4,9 @@
 #include <cstddef>
 #include <functional>
 
+#include "core/detail/run/session.hpp"
 #include "core/error.hpp"
 #include "core/mpi/communicator.hpp"
-#include "session.hpp"
 
 namespace core {
 

@@ -6,8 +6,8 @@
 #include <new>
 #include <string>
 
+#include "core/detail/out_of_memory.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/out_of_memory.hpp"
 
 namespace core {
 

@@ -8,13 +8,13 @@
 #include <span>
 #include <vector>
 
-#include "core/function_ref.hpp"
-#include "huge_vector.hpp"
+#include "core/detail/function_ref.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 
 namespace core {
 
 namespace detail {
-class FewerThreads; // core/threads/detail/memory_budget.hpp
+class FewerThreads; // core/detail/threads/memory_budget.hpp
 }
 
 /// A fixed number of threads that run the same function side by side. With one thread nothing is spawned.

@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 #include <mpi.h>
 
+#include "core/job_events.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
-#include "job_events.hpp"
-#include "run/ucx_defaults.hpp"
+#include "core/ucx_defaults.hpp"
 
 namespace core::detail {
 namespace {

@@ -1,4 +1,4 @@
-#include "run/ucx_defaults.hpp"
+#include "core/ucx_defaults.hpp"
 
 #include <csignal>
 #include <cstddef>

@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 #include <sys/resource.h>
 
-#include "core/files/temporary_name.hpp"
+#include "core/detail/files/temporary_name.hpp"
 #include "core/mpi/fault_tolerance.hpp"
 #include "core/run/log.hpp"
 #include "mpi/rank_deaths.hpp"

@@ -22,13 +22,13 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/algorithms/tolerance.hpp"
-#include "pregel/engine/run_report.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/engine/program/tolerance.hpp"
+#include "pregel/detail/engine/services/run_report.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
+#include "pregel/detail/io/values/value_rows.hpp"
 #include "pregel/graph/graph_builder.hpp"
 #include "pregel/graph/name_directory.hpp"
 #include "pregel/results/results.hpp"
-#include "pregel/values/value_rows.hpp"
 
 namespace pregel {
 

@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/algorithms/detail/program_result.hpp"
-#include "pregel/algorithms/program_columns.hpp"
-#include "pregel/algorithms/program_options.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/engine/program/program_columns.hpp"
+#include "pregel/detail/engine/program/program_options.hpp"
+#include "pregel/detail/engine/program/program_result.hpp"
 #include "pregel/engine/engine.hpp"
 
 namespace pregel {

@@ -29,10 +29,10 @@
 #include <vector>
 
 #include "core/mpi/agreement.hpp"
-#include "pregel/async/worklist_engine.hpp"
-#include "pregel/engine/checked_program.hpp"
-#include "pregel/engine/rank_run.hpp"
-#include "pregel/engine/saved_run.hpp"
+#include "pregel/detail/engine/async/worklist_engine.hpp"
+#include "pregel/detail/engine/checked_program.hpp"
+#include "pregel/detail/engine/rank_run.hpp"
+#include "pregel/detail/engine/services/saved_run.hpp"
 
 namespace pregel {
 

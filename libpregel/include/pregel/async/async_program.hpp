@@ -12,7 +12,7 @@
 
 #include "pregel/algorithms/run_program.hpp"
 #include "pregel/async/async_engine.hpp"
-#include "pregel/async/forms.hpp"
+#include "pregel/detail/engine/async/forms.hpp"
 
 namespace pregel {
 

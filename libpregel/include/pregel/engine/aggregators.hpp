@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "core/mpi/communicator.hpp"
-#include "pregel/engine/detail/custom_reduction.hpp"
+#include "pregel/detail/engine/custom_reduction.hpp"
 
 namespace pregel {
 

@@ -21,18 +21,18 @@
 #include <utility>
 #include <vector>
 
-#include "pregel/engine/checked_program.hpp"
-#include "pregel/engine/detail/priority_run.hpp"
-#include "pregel/engine/detail/typed_run.hpp"
-#include "pregel/engine/detail/vertex_loop.hpp"
-#include "pregel/engine/hubs.hpp"
+#include "pregel/detail/engine/checked_program.hpp"
+#include "pregel/detail/engine/hubs.hpp"
+#include "pregel/detail/engine/priority_run.hpp"
+#include "pregel/detail/engine/rank_run.hpp"
+#include "pregel/detail/engine/typed_run.hpp"
+#include "pregel/detail/engine/vertex_loop.hpp"
 #include "pregel/engine/program.hpp"
-#include "pregel/engine/rank_run.hpp"
 
 // With this macro a program compiles faster, and includes these headers itself if it needs them.
 #ifndef SUPERSTEP_LEAN_HEADERS
-#include "core/run/timeline.hpp"
-#include "pregel/engine/checkpointer.hpp"
+#include "core/detail/run/timeline.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
 #include "pregel/engine/serialization.hpp"
 #endif
 

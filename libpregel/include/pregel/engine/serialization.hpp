@@ -17,10 +17,10 @@
 #include <boost/serialization/vector.hpp>
 
 #include "core/error.hpp"
-#include "pregel/engine/detail/flat_lists.hpp"
-#include "pregel/engine/detail/serializable.hpp"
-#include "pregel/engine/detail/wide_enums.hpp"
-#include "pregel/engine/worker_state.hpp"
+#include "pregel/detail/engine/delivery/flat_lists.hpp"
+#include "pregel/detail/engine/services/serializable.hpp"
+#include "pregel/detail/engine/services/wide_enums.hpp"
+#include "pregel/detail/engine/worker_state.hpp"
 
 namespace boost::serialization {
 

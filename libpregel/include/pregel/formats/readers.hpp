@@ -11,16 +11,16 @@
 
 #include "core/mpi/communicator.hpp"
 #include "core/threads/thread_team.hpp"
-#include "graph_format.hpp"
-#include "pregel/input/graph_input.hpp"
-#include "tables/text_options.hpp"
+#include "pregel/detail/graph/input/graph_input.hpp"
+#include "pregel/detail/io/formats/graph_format.hpp"
+#include "tables/detail/text_options.hpp"
 
 namespace pregel {
 
 using tables::TableHeader, tables::TextLimits;
 
 namespace detail {
-class EdgeRowSink; // src/formats/edge_tables/edge_row_sink.hpp
+class EdgeRowSink; // src/io/formats/edge_tables/edge_row_sink.hpp
 }
 
 /// number: 0 .. 2^64-2, or in a table -2^63 .. 2^63-1. text: any bytes but line ends and zero; blanks and tabs only where the format has quotes (csv).

@@ -8,10 +8,10 @@
 
 #include "core/mpi/communicator.hpp"
 #include "core/threads/thread_team.hpp"
-#include "pregel/graph/distributed_graph.hpp"
-#include "pregel/input/graph_input.hpp"
-#include "pregel/partition/distribution.hpp"
-#include "pregel/partition/partitioner.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/input/graph_input.hpp"
+#include "pregel/detail/graph/partition/distribution.hpp"
+#include "pregel/detail/graph/partition/partitioner.hpp"
 
 namespace pregel {
 

@@ -13,10 +13,10 @@
 #include <type_traits>
 #include <vector>
 
-#include "collectives/routed_exchange.hpp"
-#include "core/function_ref.hpp"
+#include "collectives/detail/routed_exchange.hpp"
+#include "core/detail/function_ref.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/mpi/collectives.hpp"
-#include "core/threads/huge_vector.hpp"
 
 namespace pregel {
 

@@ -14,13 +14,13 @@
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
-#include "detail/string_pack.hpp"
-#include "pregel/input/types.hpp"
+#include "pregel/detail/graph/input/types.hpp"
+#include "pregel/detail/graph/string_pack.hpp"
 
 namespace pregel {
 
 namespace detail {
-struct NameList; // src/names/name_list.hpp
+struct NameList; // src/columns/names/name_list.hpp
 }
 
 /// How names are ordered.

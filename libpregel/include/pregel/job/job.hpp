@@ -24,16 +24,16 @@
 
 #include <nlohmann/json.hpp>
 
-#include "core/run/session.hpp"
+#include "core/detail/run/session.hpp"
 #include "core/run/stop_request.hpp"
 #include "core/threads/thread_team.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/checkpoint/stored_graph.hpp"
-#include "pregel/engine/run_report.hpp"
-#include "pregel/job/fault_injection.hpp"
-#include "pregel/job/job_checkpoints.hpp"
-#include "pregel/job/recovery_log.hpp"
-#include "pregel/prepare/graph_source.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/engine/services/run_report.hpp"
+#include "pregel/detail/io/stored/stored_graph.hpp"
+#include "pregel/detail/job/fault_injection.hpp"
+#include "pregel/detail/job/job_checkpoints.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
+#include "pregel/detail/job/recovery_log.hpp"
 
 namespace pregel {
 

@@ -17,8 +17,8 @@
 
 #include "core/mpi/collectives.hpp"
 #include "pregel/algorithms/run_program.hpp"
+#include "pregel/detail/engine/mutation/mutable_graph.hpp"
 #include "pregel/engine/engine.hpp"
-#include "pregel/mutation/mutable_graph.hpp"
 
 namespace pregel {
 

@@ -13,16 +13,16 @@
 
 #include "core/mpi/collectives.hpp"
 #include "core/threads/thread_team.hpp"
-#include "pregel/detail/thresholds.hpp"
-#include "pregel/engine/context.hpp"
-#include "pregel/exchange/deliver.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/engine/context.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
+#include "pregel/detail/graph/vertex_set.hpp"
 #include "pregel/graph/item_exchange.hpp"
-#include "pregel/graph/vertex_set.hpp"
 
 namespace pregel {
 
-class PartLoop; // src/part/part_loop.hpp
+class PartLoop; // src/engine/part/part_loop.hpp
 
 /// The direction of GraphPart::send_values().
 enum class Towards {

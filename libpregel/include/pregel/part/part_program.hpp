@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "pregel/algorithms/run_program.hpp"
-#include "pregel/engine/saved_run.hpp"
-#include "pregel/engine/trace.hpp"
+#include "pregel/detail/engine/services/saved_run.hpp"
+#include "pregel/detail/engine/services/trace.hpp"
 #include "pregel/part/graph_part.hpp"
 
 namespace pregel {

@@ -20,16 +20,16 @@
 #include <string_view>
 #include <vector>
 
-#include "core/run/session.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/pipeline/derived_graphs.hpp"
-#include "pregel/pipeline/vertex_table.hpp"
-#include "pregel/prepare/graph_source.hpp"
+#include "core/detail/run/session.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/job/pipeline/derived_graphs.hpp"
+#include "pregel/detail/job/pipeline/vertex_table.hpp"
+#include "pregel/detail/job/prepare/graph_source.hpp"
 
 namespace pregel {
 
 namespace detail {
-class StepRunner;  // src/pipeline/step_runner.hpp
+class StepRunner;  // src/job/pipeline/step_runner.hpp
 struct GraphState; // likewise
 } // namespace detail
 

@@ -12,10 +12,10 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "core/mpi/communicator.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/columns/vertex_columns.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/input/types.hpp"
 #include "pregel/graph/name_directory.hpp"
-#include "pregel/input/types.hpp"
-#include "vertex_columns.hpp"
 
 namespace pregel {
 

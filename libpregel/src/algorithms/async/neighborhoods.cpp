@@ -1,4 +1,4 @@
-// Programs that are wrong unless neighbours take turns (pregel/async/serialisable_engine.hpp).
+// Programs that are wrong unless neighbours take turns (engine/async/serialisable_engine.hpp).
 //
 // - Greedy colouring: a vertex takes the smallest colour that no neighbour has at present. Two neighbours that run at
 //   once take the same. With forks the colours are those of coloring.cpp, which has the same priorities.
@@ -12,8 +12,8 @@
 #include <numeric>
 #include <vector>
 
+#include "engine/async/serialisable_engine.hpp"
 #include "pregel/async/async_program.hpp"
-#include "pregel/async/serialisable_engine.hpp"
 
 namespace pregel {
 namespace {

@@ -24,10 +24,10 @@
 #include <vector>
 
 #include "algorithms/edge_weights.hpp"
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "core/run/option_name.hpp"
-#include "pregel/algorithms/detail/shared_options.hpp"
-#include "pregel/algorithms/detail/shares.hpp"
+#include "engine/program/shared_options.hpp"
+#include "engine/program/shares.hpp"
 #include "pregel/async/async_program.hpp"
 
 namespace pregel {

@@ -25,11 +25,11 @@
 #include "algorithms/kernel_support.hpp"
 #include "betweenness_passes.hpp"
 #include "dependencies.hpp"
-#include "pregel/engine/checkpointer.hpp"
+#include "engine/part/choice_of_method.hpp"
+#include "engine/part/second_run.hpp"
+#include "pregel/detail/engine/services/checkpointer.hpp"
 #include "pregel/engine/serialization.hpp"
 #include "pregel/error.hpp"
-#include "pregel/part/detail/choice_of_method.hpp"
-#include "pregel/part/detail/second_run.hpp"
 #include "single_source.hpp"
 
 namespace pregel {

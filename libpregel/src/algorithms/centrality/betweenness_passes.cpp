@@ -11,7 +11,7 @@
 #include "algorithms/edge_weights.hpp"
 #include "algorithms/kernel_support.hpp"
 #include "dependencies.hpp"
-#include "pregel/part/detail/second_run.hpp"
+#include "engine/part/second_run.hpp"
 
 namespace pregel {
 namespace {

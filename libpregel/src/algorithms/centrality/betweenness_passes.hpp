@@ -1,7 +1,7 @@
 // Betweenness from many sources, as bc and edge-bc compute it.
 #pragma once
 
-#include "pregel/algorithms/detail/shared_options.hpp"
+#include "engine/program/shared_options.hpp"
 
 namespace pregel {
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace pregel {
 

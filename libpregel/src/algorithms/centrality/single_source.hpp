@@ -1,7 +1,7 @@
 // Betweenness from one source without weights, as a part program. It has the bits of the vertex program (betweenness.cpp).
 #pragma once
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace pregel {
 

@@ -4,7 +4,7 @@
 
 #include "algorithms/kernel_support.hpp"
 #include "algorithms/weak_components/set_labels.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel {
 namespace {

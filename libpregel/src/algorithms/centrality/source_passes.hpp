@@ -9,7 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 #include "pregel/part/mailbox.hpp"
 #include "pregel/part/part_program.hpp"
 

@@ -5,9 +5,9 @@
 #include <span>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/input/types.hpp"
 #include "pregel/graph/graph_builder.hpp"
-#include "pregel/input/types.hpp"
 
 namespace pregel {
 

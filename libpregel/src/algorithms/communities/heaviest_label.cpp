@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "communities.hpp"
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 
 namespace pregel {
 namespace {

@@ -9,7 +9,7 @@
 #include <limits>
 #include <numeric>
 
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "core/random.hpp"
 #include "level_arcs.hpp"
 

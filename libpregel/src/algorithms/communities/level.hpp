@@ -11,7 +11,7 @@
 
 #include "core/threads/thread_team.hpp"
 #include "nodes.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

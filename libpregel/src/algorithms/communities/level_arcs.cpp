@@ -6,10 +6,10 @@
 #include <ranges>
 #include <vector>
 
-#include "core/threads/detail/memory_budget.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/threads/interruption.hpp"
 #include "group_weights.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel {
 namespace {

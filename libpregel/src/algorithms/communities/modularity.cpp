@@ -15,10 +15,10 @@
 #include "algorithms/kernel_support.hpp"
 #include "algorithms/on_threads.hpp"
 #include "communities.hpp"
-#include "core/detail/key_numbering.hpp"
+#include "core/key_numbering.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/random.hpp"
-#include "pregel/exchange/deliver.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {

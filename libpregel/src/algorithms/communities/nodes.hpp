@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "algorithms/on_threads.hpp"
-#include "core/detail/key_numbering.hpp"
+#include "core/key_numbering.hpp"
 #include "pregel/graph/item_exchange.hpp"
 
 namespace pregel {

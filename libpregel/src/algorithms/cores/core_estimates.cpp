@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "algorithms/kernel_support.hpp"
-#include "core/threads/batches.hpp"
-#include "pregel/detail/thresholds.hpp"
-#include "pregel/part/detail/choice_of_method.hpp"
+#include "core/detail/threads/batches.hpp"
+#include "engine/part/choice_of_method.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {

@@ -4,7 +4,7 @@
 // several times.
 #pragma once
 
-#include "pregel/algorithms/algorithm.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
 
 namespace pregel {
 

@@ -9,10 +9,10 @@
 #include <span>
 #include <vector>
 
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "forest_program.hpp"
-#include "pregel/exchange/deliver.hpp"
-#include "pregel/graph/sample_count.hpp"
+#include "graph/sample_count.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
 #include "pregel/mutation/mutating_engine.hpp"
 
 namespace pregel {

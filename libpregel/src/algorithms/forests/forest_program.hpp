@@ -12,7 +12,7 @@
 #include <span>
 #include <vector>
 
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "light_edges.hpp"
 #include "pregel/part/part_program.hpp"
 

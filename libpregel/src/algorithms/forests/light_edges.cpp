@@ -9,7 +9,7 @@
 
 #include "algorithms/on_threads.hpp"
 #include "algorithms/slot_sets.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel {
 namespace {

@@ -13,10 +13,10 @@
 
 #include "algorithms/kernel_support.hpp"
 #include "algorithms/on_threads.hpp"
+#include "engine/services/injected_faults.hpp"
 #include "forest_program.hpp"
-#include "pregel/detail/touched_table.hpp"
-#include "pregel/engine/injected_faults.hpp"
-#include "pregel/exchange/deliver.hpp"
+#include "graph/touched_table.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
 
 namespace pregel {
 namespace {

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "algorithms/kernel_support.hpp"
-#include "pregel/part/detail/second_run.hpp"
+#include "engine/part/second_run.hpp"
 #include "search_program.hpp"
 
 namespace pregel {

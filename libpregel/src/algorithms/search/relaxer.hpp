@@ -17,8 +17,8 @@
 #include <type_traits>
 #include <utility>
 
-#include "pregel/graph/distributed_graph.hpp"
-#include "pregel/part/detail/pending_slots.hpp"
+#include "engine/part/pending_slots.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

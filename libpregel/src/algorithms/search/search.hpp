@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/algorithms/algorithm.hpp"
-#include "pregel/engine/run_report.hpp"
-#include "pregel/graph/distributed_graph.hpp"
-#include "pregel/part/detail/choice_of_method.hpp"
+#include "engine/part/choice_of_method.hpp"
+#include "pregel/detail/engine/program/algorithm.hpp"
+#include "pregel/detail/engine/services/run_report.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

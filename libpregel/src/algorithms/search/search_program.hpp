@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "pregel/part/detail/priority_schedule.hpp"
+#include "engine/part/priority_schedule.hpp"
 #include "relaxer.hpp"
 #include "search.hpp"
 

@@ -7,7 +7,7 @@
 #include <numeric>
 #include <unordered_map>
 
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/part/mailbox.hpp"
 #include "similarity.hpp"
 

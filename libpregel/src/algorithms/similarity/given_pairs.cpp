@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "similarity.hpp"
 
 namespace pregel {

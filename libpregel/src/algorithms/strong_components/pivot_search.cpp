@@ -7,7 +7,7 @@
 #include <functional>
 #include <vector>
 
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/part/mailbox.hpp"
 #include "remainder.hpp"
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <numeric>
 
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel {
 

@@ -10,7 +10,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "pregel/engine/detail/push_plan.hpp"
+#include "pregel/detail/engine/push_plan.hpp"
 #include "pregel/part/graph_part.hpp"
 
 namespace pregel {

@@ -7,7 +7,7 @@
 #include <limits>
 #include <vector>
 
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "remainder.hpp"
 
 namespace pregel {

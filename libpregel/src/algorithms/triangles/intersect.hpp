@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 #include "list_exchange.hpp"
 #include "oriented_lists.hpp"
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/threads/batches.hpp"
+#include "core/detail/threads/batches.hpp"
 
 namespace pregel {
 namespace {

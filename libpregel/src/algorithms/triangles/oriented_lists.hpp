@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <span>
 
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

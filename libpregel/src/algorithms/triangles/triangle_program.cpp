@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "../kernel_support.hpp"
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/mpi/collectives.hpp"
-#include "pregel/engine/trace.hpp"
+#include "graph/cells.hpp"
+#include "pregel/detail/engine/services/trace.hpp"
 #include "pregel/error.hpp"
-#include "pregel/graph/cells.hpp"
 #include "pregel/part/mailbox.hpp"
 #include "short_rows.hpp"
 

@@ -7,8 +7,8 @@
 #include "algorithms/kernel_support.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/threads/interruption.hpp"
-#include "pregel/detail/thresholds.hpp"
-#include "pregel/exchange/deliver.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/graph/item_exchange.hpp"
 
 namespace pregel {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/threads/thread_team.hpp"
-#include "pregel/graph/distributed_graph.hpp"
+#include "pregel/detail/graph/distributed_graph.hpp"
 
 namespace pregel {
 

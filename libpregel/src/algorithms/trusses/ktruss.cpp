@@ -11,8 +11,8 @@
 
 #include "algorithms/kernel_support.hpp"
 #include "edge_supports.hpp"
-#include "pregel/exchange/deliver.hpp"
-#include "pregel/graph/cells.hpp"
+#include "graph/cells.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "algorithms/kernel_support.hpp"
-#include "pregel/engine/trace.hpp"
+#include "graph/cells.hpp"
+#include "pregel/detail/engine/services/trace.hpp"
 #include "pregel/error.hpp"
-#include "pregel/graph/cells.hpp"
 
 namespace pregel {
 namespace {

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "algorithms/walk_bias.hpp"
 #include "core/random.hpp"
-#include "pregel/algorithms/detail/walk_bias.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {

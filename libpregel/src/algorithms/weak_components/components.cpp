@@ -26,7 +26,7 @@
 #include "algorithms/spreading_programs.hpp"
 #include "giant_component.hpp"
 #include "label_forest.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/part/part_program.hpp"
 
 namespace pregel {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "label_forest.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel {
 namespace {

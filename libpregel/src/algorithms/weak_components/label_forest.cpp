@@ -4,9 +4,9 @@
 #include <limits>
 #include <utility>
 
-#include "core/detail/key_numbering.hpp"
-#include "core/threads/detail/memory_budget.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "core/detail/threads/memory_budget.hpp"
+#include "core/key_numbering.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "set_forest.hpp"
 
 namespace pregel {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "algorithms/slot_sets.hpp"
-#include "core/function_ref.hpp"
+#include "core/detail/function_ref.hpp"
 #include "pregel/part/graph_part.hpp"
 
 namespace pregel {

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "algorithms/slot_sets.hpp"
-#include "core/detail/key_numbering.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "core/key_numbering.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 #include "pregel/part/graph_part.hpp"
 
 namespace pregel {

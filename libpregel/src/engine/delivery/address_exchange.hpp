@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "pregel/engine/detail/run_core.hpp"
+#include "pregel/detail/engine/run_core.hpp"
 #include "pregel/graph/item_exchange.hpp"
 
 namespace pregel::detail {

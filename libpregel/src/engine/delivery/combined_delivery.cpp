@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cstring>
 
-#include "core/clock.hpp"
+#include "core/detail/clock.hpp"
 #include "core/mpi/traffic.hpp"
 #include "message_order.hpp"
-#include "pregel/detail/thresholds.hpp"
+#include "pregel/detail/graph/thresholds.hpp"
 
 namespace pregel::detail {
 

@@ -12,7 +12,7 @@
 #include <deque>
 #include <memory>
 
-#include "pregel/engine/detail/untyped_run.hpp"
+#include "pregel/detail/engine/untyped_run.hpp"
 
 namespace pregel::detail {
 

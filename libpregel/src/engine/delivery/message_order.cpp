@@ -5,8 +5,8 @@
 #include <cstring>
 #include <numeric>
 
-#include "core/threads/huge_vector.hpp"
-#include "pregel/graph/detail/radix_sort.hpp"
+#include "core/detail/threads/huge_vector.hpp"
+#include "graph/keys/radix_sort.hpp"
 
 namespace pregel::detail {
 namespace {

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "pregel/engine/detail/send_buffers.hpp"
+#include "pregel/detail/engine/delivery/send_buffers.hpp"
 
 namespace pregel::detail {
 

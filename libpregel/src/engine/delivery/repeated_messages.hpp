@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "pregel/engine/detail/untyped_run.hpp"
+#include "pregel/detail/engine/untyped_run.hpp"
 
 namespace pregel::detail {
 

@@ -1,9 +1,9 @@
-#include "pregel/engine/detail/send_buffers.hpp"
+#include "pregel/detail/engine/delivery/send_buffers.hpp"
 
 #include <cstring>
 
 #include "core/error.hpp"
-#include "pregel/engine/detail/flat_lists.hpp"
+#include "pregel/detail/engine/delivery/flat_lists.hpp"
 
 namespace pregel::detail {
 

@@ -9,7 +9,7 @@
 #include <memory>
 #include <string_view>
 
-#include "ps/models/model.hpp"
+#include "ps/detail/models/model.hpp"
 
 namespace ps {
 

@@ -9,8 +9,8 @@
 #include <cstdint>
 #include <span>
 
+#include "core/detail/mpi/window.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/mpi/window.hpp"
 
 namespace ps {
 

@@ -9,7 +9,7 @@
 // when one of them is a read.
 //
 // An atomic read is MPI_Get_accumulate with MPI_NO_OP. On one node it costs no more than MPI_Get: both copy, and the
-// lock of the target is taken once for each MiB (core/mpi/window.hpp). Loading the shard of a rank on the same node
+// lock of the target is taken once for each MiB (core/detail/mpi/window.hpp). Loading the shard of a rank on the same node
 // element by element, through shared memory, is legal too and half as fast.
 #pragma once
 
@@ -19,10 +19,10 @@
 #include <span>
 #include <vector>
 
+#include "core/detail/mpi/request.hpp"
+#include "core/detail/mpi/window.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/mpi/request.hpp"
-#include "core/mpi/window.hpp"
-#include "ps/table/shard_map.hpp"
+#include "ps/detail/servers/shard_map.hpp"
 
 namespace ps {
 

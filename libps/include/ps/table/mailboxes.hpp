@@ -13,10 +13,10 @@
 #include <span>
 #include <vector>
 
+#include "core/detail/mpi/window.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/mpi/window.hpp"
+#include "ps/detail/servers/shard_map.hpp"
 #include "ps/table/dense_table.hpp"
-#include "ps/table/shard_map.hpp"
 
 namespace ps {
 

@@ -19,7 +19,7 @@
 #include <string>
 #include <vector>
 
-#include "core/checkpoint/table.hpp"
+#include "core/detail/checkpoint/table.hpp"
 #include "core/mpi/communicator.hpp"
 #include "ps/table/dense_table.hpp"
 #include "ps/update/update_rule.hpp"

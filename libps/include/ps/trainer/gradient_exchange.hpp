@@ -15,8 +15,8 @@
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
-#include "ps/training/measurements.hpp"
-#include "ps/training/training_options.hpp"
+#include "ps/detail/strategies/training/measurements.hpp"
+#include "ps/detail/strategies/training/training_options.hpp"
 
 namespace ps {
 

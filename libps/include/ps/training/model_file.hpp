@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/mpi/communicator.hpp"
-#include "ps/models/model.hpp"
+#include "ps/detail/models/model.hpp"
 #include "ps/table/sparse_table.hpp"
 
 namespace ps {

@@ -24,13 +24,13 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "core/clock.hpp"
-#include "core/run/session.hpp"
+#include "core/detail/clock.hpp"
+#include "core/detail/run/session.hpp"
 #include "core/run/watchdog.hpp"
-#include "ps/training/loss_monitor.hpp"
-#include "ps/training/measurements.hpp"
-#include "ps/training/roles.hpp"
-#include "ps/training/surviving_state.hpp"
+#include "ps/detail/strategies/training/loss_monitor.hpp"
+#include "ps/detail/strategies/training/measurements.hpp"
+#include "ps/detail/strategies/training/roles.hpp"
+#include "ps/detail/strategies/training/surviving_state.hpp"
 
 namespace ps {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/exact_sum.hpp"
+#include "core/detail/exact_sum.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/random.hpp"
 #include "tables/table.hpp"

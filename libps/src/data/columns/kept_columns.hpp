@@ -1,7 +1,7 @@
 // The columns of a model that is trained further (DataOptions::continues): what it keeps, and what the new rows add.
 #pragma once
 
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 
 namespace ps {
 

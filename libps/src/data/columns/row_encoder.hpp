@@ -11,7 +11,7 @@
 #include "data/columns/hashed_columns.hpp"
 #include "data/columns/outliers.hpp"
 #include "data/columns/vocabulary.hpp"
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 #include "tables/table.hpp"
 
 namespace ps {

@@ -1,7 +1,7 @@
 // What was decided about the columns of training data, and where another reading is likely.
 #pragma once
 
-#include "ps/data/dataset.hpp"
+#include "ps/detail/data/dataset.hpp"
 #include "tables/table.hpp"
 
 namespace ps {

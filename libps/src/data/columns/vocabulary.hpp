@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/detail/key_numbering.hpp"
+#include "core/key_numbering.hpp"
 #include "core/mpi/communicator.hpp"
 
 namespace ps {

@@ -14,7 +14,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/threads/huge_vector.hpp"
+#include "core/detail/threads/huge_vector.hpp"
 #include "models/layers/layer.hpp"
 
 namespace ps {

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "ps/data/examples.hpp"
+#include "ps/detail/data/examples.hpp"
 
 namespace ps {
 

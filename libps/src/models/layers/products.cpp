@@ -4,7 +4,7 @@
 
 #include <Eigen/Core>
 
-#include "avx2_dispatch.hpp"
+#include "core/avx2_dispatch.hpp"
 #ifdef SUPERSTEP_DISPATCHES_AVX2
 #include "models/layers/avx2_product.hpp"
 #endif

@@ -1,0 +1,61 @@
+// Columns of a table of vertices that are carried into results.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/mpi/communicator.hpp"
+#include "pregel/detail/graph/input/types.hpp"
+#include "pregel/detail/graph/string_pack.hpp"
+
+namespace pregel {
+
+/// Values as text, distributed by id, whatever the graph's partition. read_vertex_columns() makes them. The communicator
+/// must be the same in all calls.
+class VertexColumns {
+ public:
+  /// One of them.
+  struct Column {
+    std::string name; ///< as in its table
+    std::string type; ///< as Arrow calls it; empty for a column of a text file
+  };
+
+  /// The values of some vertices. All members are local.
+  class Rows {
+   public:
+    /// `rows` are packed by append_value().
+    explicit Rows(detail::PickedStrings rows = {}) : rows_(std::move(rows)) {}
+    /// Nothing for a null, and for a vertex that the table does not have.
+    [[nodiscard]] std::optional<std::string_view> value(std::size_t row, std::size_t column) const noexcept;
+
+   private:
+    detail::PickedStrings rows_;
+  };
+
+  /// Appends a value to a packed row. Local.
+  static void append_value(std::string& row, std::optional<std::string_view> value);
+
+  /// `rows[i]` belongs to `ids[i]`, on any rank. Collective.
+  VertexColumns(const core::Communicator& comm, std::vector<Column> columns, std::span<const GlobalId> ids,
+                const detail::StringPack& rows);
+
+  /// The same on all ranks. Local.
+  [[nodiscard]] const std::vector<Column>& columns() const noexcept { return columns_; }
+  /// The smallest id that has several rows; kNoVertex if there is none. Local, and the same on all ranks.
+  [[nodiscard]] GlobalId repeated() const noexcept { return repeated_; }
+  /// Of any ids. Collective.
+  [[nodiscard]] Rows rows_of(const core::Communicator& comm, std::span<const GlobalId> ids,
+                             core::ThreadTeam& team) const;
+
+ private:
+  std::vector<Column> columns_;
+  std::vector<std::pair<GlobalId, std::size_t>> index_; // ascending, into rows_
+  detail::StringPack rows_;
+  GlobalId repeated_ = kNoVertex;
+};
+
+} // namespace pregel

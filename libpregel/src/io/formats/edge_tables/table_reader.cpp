@@ -1,0 +1,320 @@
+// The graph of a table of edges in any form, with the table of vertices that may go with it.
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <ranges>
+#include <unordered_set>
+
+#include <fmt/format.h>
+
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/run/option_name.hpp"
+#include "edge_row_sink.hpp"
+#include "edge_table.hpp"
+#include "io/formats/format.hpp"
+#include "io/formats/reading.hpp"
+#include "io/text/id_cells.hpp"
+#include "kinds_of_ends.hpp"
+#include "listed_ids.hpp"
+#include "pregel/error.hpp"
+#include "row_taker.hpp"
+#include "table_doubts.hpp"
+#include "tables/fields.hpp"
+
+namespace pregel {
+namespace {
+
+/// Functions are collective.
+class TableReader {
+ public:
+  /// `spaces` are put before the sources and the targets.
+  TableReader(const Reading& reading, EdgeTable edges, IdSpaces spaces = {})
+      : reading_(reading),
+        edges_(std::move(edges)),
+        spaces_(std::move(spaces)),
+        sink_(spaces_[0].empty() && reading.sample_rows == 0 ? reading.options.edge_rows.get() : nullptr),
+        shares_(make_shares(reading, reading.options.weighted)) {
+    if (spaces_[0].empty()) spaces_ = edges_.spaces;
+    edges_.names = edges_.names || !spaces_[0].empty() || has_text_ids(reading.known);
+    for (ThreadShare& share : shares_) takers_.emplace_back(edges_, spaces_, share);
+  }
+
+  /// Of a graph that has been read before.
+  void read_rows_again() {
+    read_edges();
+    const Counts found = counts_of_all_ranks();
+    const bool has_names = edges_.names || found[RowTaker::negative] != 0;
+    if ((has_names && reading_.known == nullptr) ||
+        (found[RowTaker::beyond_signed] != 0 && reading_.known != nullptr && !edges_.names))
+      refuse_on_all_ranks(reading_.options.graph_file + ": its ids are not of the kind that the graph has");
+    sink_->finish(reading_.comm, joined_shares(!edges_.names && reading_.known != nullptr).edges);
+  }
+
+  GraphInput read() {
+    vertex_file_ = find_vertex_file(reading_.comm, reading_.options).value_or("");
+    tables::refuse_guesses(reading_.options.graph_file, edges_.plan, reading_.options.strict); // before time is spent
+    if (!vertex_file_.empty()) read_vertices();
+    read_edges();
+    const Counts found = counts_of_all_ranks();
+    if (found[RowTaker::negative] != 0 && found[RowTaker::beyond_signed] != 0)
+      refuse_on_all_ranks(reading_.options.graph_file + ": some ids are negative and others above 2^63-1; give " +
+                          core::option_name("ids") + " string");
+    GraphInput input = joined_shares(found[RowTaker::negative] != 0);
+    if (sink_ != nullptr)
+      sink_->finish(reading_.comm, core::agree(reading_.comm, [&] { return input.edges.copy(reading_.team); }));
+    if (!vertex_file_.empty() && reading_.sample_rows == 0) require_listed(input);
+    account_for_rows(found);
+    const bool all_are_undirected = found[RowTaker::undirected] != 0 && found[RowTaker::undirected] == rows_.used();
+    if (all_are_undirected || says_undirected(edges_.table.layout().comments)) input.directed = false;
+    add_doubts_about_graph(reading_.comm, edges_, rows_.used(), input.names.get(), edges_.plan);
+    if (reading_.sample_rows == 0 && spaces_ == edges_.spaces)
+      doubt_kinds_in_all_rows(reading_.comm, reading_.team, edges_.table, edges_.columns, reading_.options,
+                              rows_.used(), edges_.plan);
+    return input;
+  }
+
+  /// Those that the header declares, if both ends have one and an id occurs in both.
+  [[nodiscard]] std::optional<IdSpaces> overlapping_spaces(const GraphInput& input) {
+    std::optional<IdSpaces> spaces = id_spaces_of(edges_);
+    const std::string of_kinds = warning_of_two_kinds(edges_.table.layout(), edges_.columns, !edges_.names);
+    if (!spaces_[0].empty() || (!spaces && of_kinds.empty())) return std::nullopt;
+    if (!ends_overlap(reading_.comm, input.edges, reading_.team)) return std::nullopt;
+    if (!spaces) {
+      edges_.plan.warnings.push_back(of_kinds);
+      return std::nullopt;
+    }
+    const ReadOptions& options = reading_.options;
+    const bool may_be_names = options.ids == IdKind::text || options.ids_if_declared;
+    if (may_be_names && vertex_file_.empty() && !options.time_column) return spaces;
+    edges_.plan.guess("id spaces", "one",
+                      fmt::format("the header declares the id spaces {} and {}, but equal ids are taken as one vertex; "
+                                  "make the ids unique, or remove the spaces from the header",
+                                  tables::in_quotes((*spaces)[0]), tables::in_quotes((*spaces)[1])));
+    return std::nullopt;
+  }
+
+  /// Local.
+  void fill_notes() {
+    ReadNotes& notes = reading_.notes;
+    notes.guessed = edges_.table.layout().guessed;
+    notes.columns = edges_.describe_columns();
+    if (!spaces_[0].empty()) {
+      const std::string ids = fmt::format("{}:ID and {}:ID", spaces_[0], spaces_[1]);
+      notes.columns += ": " + ids;
+      std::erase_if(edges_.plan.choices, [](const tables::Choice& choice) { return choice.subject == "ids"; });
+      edges_.plan.choose("ids", ids, tables::Basis::stated,
+                         reading_.options.bipartite ? "" : "the header declares two id spaces, and they overlap");
+    }
+    notes.id_type = spaces_[0].empty() ? id_type_ : "";
+    notes.unread_weights =
+        edges_.columns.declares_weights && !reading_.options.weighted && reading_.options.columns.empty();
+    notes.plan.append(edges_.plan);
+    notes.rows = rows_;
+  }
+
+ private:
+  using Counts = std::array<std::uint64_t, RowTaker::counts>;
+
+  [[nodiscard]] Counts counts_of_all_ranks() const {
+    Counts found{};
+    for (const RowTaker& taker : takers_) std::ranges::transform(found, taker.found, found.begin(), std::plus());
+    core::all_reduce(reading_.comm, std::span<std::uint64_t>(found), core::Reduce::sum);
+    return found;
+  }
+
+  [[nodiscard]] GraphInput joined_shares(bool is_signed) {
+    const auto use_signed_ids = [&](int thread) { of_thread(shares_, thread).use_signed_ids(); };
+    if (is_signed) core::agree(reading_.comm, [&] { reading_.team.run(use_signed_ids); }); // where none was negative
+    GraphInput input = join(reading_, std::move(shares_), edges_.names || is_signed,
+                            is_signed ? NameOrder::signed_numbers : NameOrder::bytewise);
+    if (edges_.konect) apply_konect_header(*edges_.konect, input);
+    return input;
+  }
+
+  /// Local.
+  void account_for_rows(const Counts& found) {
+    ReadNotes& notes = reading_.notes;
+    rows_.read += found[RowTaker::plain_edges];
+    note_null_rows(found[RowTaker::null_edges], rows_, edges_.plan);
+    if (notes.vertex_rows) {
+      notes.vertex_rows->read += found[RowTaker::plain_vertices];
+      note_null_rows(found[RowTaker::null_vertices], *notes.vertex_rows, notes.vertex_plan);
+    }
+    if (found[RowTaker::padded] != 0 && reading_.options.ids_if_declared) doubt_leading_zeros(edges_.plan);
+    if (const std::uint64_t count = found[RowTaker::undirected]; count != 0 && count != rows_.used()) {
+      edges_.plan.guess(
+          "direction", "directed",
+          fmt::format("{} of {} edges are marked undirected, but all are taken as directed; choose with {} or {}",
+                      count, rows_.used(), core::option_name("directed"), core::option_name("undirected")));
+    }
+    if (found[RowTaker::further_words] != 0 && takes_first_words_) {
+      notes.vertex_plan.guess(
+          "separator", "blanks",
+          "only the first word of a line is taken as a name; put names with blanks in double quotes");
+    }
+  }
+
+  [[nodiscard]] RowTaker& taker(int thread) { return takers_[static_cast<std::size_t>(thread)]; }
+
+  /// Ids keep their type if all of their columns have the same, and they are read as what they are. Local.
+  void note_type(const tables::Table& table, std::size_t position) {
+    if (position >= table.layout().columns.size()) return;
+    const tables::Column& column = table.layout().columns[position];
+    const bool is_kept = column.content == (edges_.names ? tables::Content::text : tables::Content::integer);
+    const bool is_first = !std::exchange(has_type_, true);
+    id_type_ = is_kept && (is_first || column.type == id_type_) ? column.type : "";
+  }
+
+  void read_vertices() {
+    const tables::Table table = open_vertex_table(reading_.comm, vertex_file_, reading_.options.vertex_columns,
+                                                  edges_.names, reading_.options.limits);
+    tables::Scan scan{.columns = {id_column_of(table)}, .roles = {"vertex"}};
+    note_type(table, scan.columns.front());
+    scan.sample_rows = reading_.sample_rows;
+    scan.any_order = true;
+    tables::Plan& plan = reading_.notes.vertex_plan = table.layout().plan;
+    if (scan.columns.front() < table.layout().columns.size())
+      plan.choose("id", column_title(table.layout(), scan.columns.front()),
+                  table.source().chosen.empty() ? tables::Basis::only_sensible : tables::Basis::stated);
+    takes_first_words_ = edges_.names && table.source().dialect != tables::Dialect::list &&
+                         !table.layout().has_header && reading_.options.vertex_columns.empty();
+    scan.take = [&](int thread, const tables::Batch& batch) { taker(thread).take_vertices(batch); };
+    if (!edges_.names && scan.columns.front() == 0 && edges_.table.layout().is_list && allows_plain_lines())
+      scan.take_lines = [&](int thread, std::string_view lines) { return taker(thread).take_vertex_lines(lines); };
+    const tables::ScanResult found = table.scan(reading_.team, scan);
+    plan.append(found.plan);
+    reading_.notes.vertex_rows = found.rows;
+  }
+
+  /// The fast path for lines of numbers knows no nulls and no signs, and does not stop.
+  [[nodiscard]] bool allows_plain_lines() const {
+    return !reading_.options.skip_nulls && !edges_.may_be_negative && !edges_.has_real_ids &&
+           !reading_.options.decimal_comma && reading_.sample_rows == 0;
+  }
+
+  void read_edges() {
+    tables::Scan scan = edges_.scan();
+    note_type(edges_.table, edges_.columns.source);
+    note_type(edges_.table, edges_.columns.target);
+    std::optional<RowTaker::Directions> directions;
+    if (const auto column = reading_.options.directed ? std::nullopt : column_of_directions(edges_.table)) {
+      directions = {scan.columns.size(), lower_case(edges_.table.layout().columns[*column].name) == "directed"};
+      scan.columns.push_back(*column);
+    }
+    if (sink_ != nullptr) sink_->begin(edges_, scan, reading_.team.size());
+    scan.take = [&](int thread, const tables::Batch& batch) {
+      RowTaker& rows = taker(thread);
+      rows.take_edges(batch, directions);
+      if (sink_ != nullptr) sink_->take(thread, batch, rows.taken_rows, rows.weights);
+    };
+    scan.any_order = true;
+    const bool is_plain = std::ranges::equal(scan.columns, std::views::iota(std::size_t{0}, scan.roles.size()));
+    const bool reads_dictionaries = edges_.table.layout().has_dictionaries && reading_.options.weighted;
+    if (is_plain && !edges_.names && scan.where.empty() && !reads_dictionaries && allows_plain_lines())
+      scan.take_lines = [&](int thread, std::string_view lines) { return taker(thread).take_edge_lines(lines); };
+    scan.sample_rows = reading_.sample_rows;
+    const tables::ScanResult found = edges_.table.scan(reading_.team, scan);
+    edges_.plan.append(found.plan);
+    rows_ = found.rows;
+  }
+
+  void apply_konect_header(const KonectHeader& konect, GraphInput& input) const {
+    input.directed = konect.directed;
+    if (!konect.bipartite) return;
+    const auto [first, second] = edges_.target_is_second_side() ? std::pair{&Edge::source, &Edge::target}
+                                                                : std::pair{&Edge::target, &Edge::source};
+    std::uint64_t of_first = 0, of_second = 0;
+    input.edges.for_each([&, first = first, second = second](Edge edge, double) {
+      of_first = std::max(of_first, number(edge.*first));
+      of_second = std::max(of_second, number(edge.*second));
+    });
+    const std::uint64_t offset =
+        offset_of_second_side(reading_.comm, reading_.options.graph_file, konect, of_first, of_second);
+    input.edges.transform([offset, second = second](Edge edge) {
+      edge.*second = GlobalId{number(edge.*second) + offset};
+      return edge;
+    });
+  }
+
+  /// Reads the edges once more if need be, for the first row with an end that is not listed.
+  void require_listed(const GraphInput& input) const {
+    const auto unlisted = unlisted_endpoints(reading_.comm, input.vertices, input.edges, reading_.team);
+    if (core::all_reduce_value<std::uint64_t>(reading_.comm, unlisted.size(), core::Reduce::sum) == 0) return;
+    std::vector<GlobalId> ids;
+    std::vector<std::string> words;
+    for (const std::uint64_t id : unlisted) {
+      ids.push_back(GlobalId{id});
+      words.push_back(std::to_string(id));
+    }
+    if (input.names) words = input.names->names_of(reading_.comm, ids);
+    const std::unordered_set<std::string> refused(words.begin(), words.end());
+    tables::Scan scan = edges_.scan();
+    scan.take = [&](int, const tables::Batch& batch) {
+      std::string scratch;
+      for (std::size_t row = 0; row < batch.size(); ++row) {
+        if (takers_.front().first_missing(batch, row, scan.roles.size())) continue;
+        for (std::size_t end = 0; end < 2; ++end) {
+          const std::string word = edges_.names ? std::string(takers_.front().name_of_end(batch, row, end, scratch))
+                                                : fmt::to_string(number_at(batch, row, end, true));
+          if (refused.contains(word))
+            batch.refuse(row, end, tables::in_quotes(word) + " is not listed in the vertex file " + vertex_file_);
+        }
+      }
+    };
+    edges_.table.scan(reading_.team, scan);
+    refuse_on_all_ranks(
+        fmt::format("{}: not all ends of its edges are listed in {}", reading_.options.graph_file, vertex_file_));
+  }
+
+  const Reading& reading_;
+  EdgeTable edges_;
+  IdSpaces spaces_;
+  detail::EdgeRowSink* sink_; // may be null
+  tables::RowCounts rows_;
+  std::string vertex_file_; // empty if there is none
+  ThreadShares shares_;
+  std::deque<RowTaker> takers_;
+  std::string id_type_;
+  bool has_type_ = false, takes_first_words_ = false;
+};
+
+} // namespace
+
+tables::Table open_vertex_table(const core::Communicator& comm, const std::string& name,
+                                const std::vector<std::string>& columns, bool names, const TextLimits& limits) {
+  const bool is_graphalytics = tables::has_ending(name, ".v");
+  return {comm,
+          {.name = name,
+           .dialect = is_graphalytics ? tables::Dialect::list : tables::Dialect::by_name,
+           .header = is_graphalytics ? TableHeader::no : TableHeader::automatic,
+           .chosen = columns,
+           .keys = 1,
+           .names = names,
+           .content = "vertices",
+           .limits = limits}};
+}
+
+GraphInput read_edge_table(const Reading& reading) {
+  const tables::Dialect dialect = reading.format.dialect.value_or(tables::Dialect::list);
+  const auto table = [&] { return EdgeTable(reading.comm, reading.options, dialect); };
+  std::optional<TableReader> reader(std::in_place, reading, table());
+  GraphInput input = reader->read();
+  if (const std::optional<IdSpaces> spaces = reader->overlapping_spaces(input)) {
+    input.edges = EdgeBlocks(false); // frees them
+    if (reading.options.edge_rows) reading.options.edge_rows->discard();
+    input = reader.emplace(reading, table(), *spaces).read();
+  }
+  reader->fill_notes();
+  return input;
+}
+
+void read_edge_rows_again(const core::Communicator& comm, const ReadOptions& options, const NameDirectory* names,
+                          core::ThreadTeam& team) {
+  EdgeTable table = open_edge_table(comm, options);
+  ReadNotes unused;
+  const Reading reading{comm, options, team, recognise_format(comm, options), unused, 0, names};
+  TableReader(reading, std::move(table)).read_rows_again();
+}
+
+} // namespace pregel

@@ -1,0 +1,23 @@
+// The choices in a reader's plan from which a job tells what its weights are.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+#include "tables/detail/plan.hpp"
+
+namespace pregel::detail {
+
+inline constexpr const char* kWeightColumn = "weight";
+inline constexpr const char* kUnusedNumbers = "unused";   ///< a column that was not read, and might be the weights
+inline constexpr const char* kCountedRepeats = "repeats"; ///< an edge weighs the number of its rows
+inline constexpr const char* kMutualEdges = "mutual";     ///< kcore takes two opposite edges as one
+
+/// Empty if there is no such choice. Local.
+[[nodiscard]] inline std::string chosen_in(const tables::Plan& plan, std::string_view subject) {
+  const auto found = std::ranges::find(plan.choices, subject, &tables::Choice::subject);
+  return found == plan.choices.end() ? "" : found->value;
+}
+
+} // namespace pregel::detail

@@ -1,0 +1,194 @@
+// Text results: "id value [value…]" a line, ascending; as CSV or TSV with a header. The threads of a rank
+// format its stretches in memory, and each rank writes at its own place in the file (result_stretches.hpp).
+#include <algorithm>
+#include <deque>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include <fmt/format.h>
+
+#include "core/mpi/agreement.hpp"
+#include "core/mpi/collectives.hpp"
+#include "core/reading/table_record.hpp"
+#include "core/run/log.hpp"
+#include "core/run/option_name.hpp"
+#include "graph/keys/per_thread.hpp"
+#include "io/text/text_buffer.hpp"
+#include "result_rows.hpp"
+#include "result_writers.hpp"
+#include "tables/output.hpp"
+
+namespace pregel {
+namespace {
+
+/// Whether a spreadsheet would run a cell as a formula. A signed number is none, nor is a plain handle such as @ann.
+bool is_formula(std::string_view cell) noexcept {
+  if (cell.empty() || cell.front() > '@') return false;
+  if (cell.front() == '\t' || cell.front() == '\r') return true;
+  cell = core::trimmed(cell);
+  if (cell.starts_with('=')) return true;
+  const auto is_of_handle = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || (c & 0x80) != 0 || c == '_' || c == '.';
+  };
+  if (cell.starts_with('@')) return !std::ranges::all_of(cell.substr(1), is_of_handle);
+  return cell.size() > 1 && (cell.front() == '+' || cell.front() == '-') && !real_in(tables::Cell::of_text(cell));
+}
+
+/// What one thread is formatting.
+struct Lines {
+  TextBuffer text;
+  std::vector<detail::StringPack> names; ///< by ResultRows::copy_names()
+  std::uint64_t formulas = 0;            ///< in all of its pieces
+};
+
+/// Buffers that pieces own until they are written. Used again, their pages are touched once. Members are local, for any
+/// thread.
+class SpareBuffers {
+ public:
+  /// Moves `text` into a piece, and replaces it by an empty buffer. This must outlive the piece.
+  [[nodiscard]] tables::Piece piece_of(TextBuffer& text) {
+    const std::scoped_lock lock(mutex_);
+    if (unused_.empty()) unused_.push_back(&buffers_.emplace_back());
+    TextBuffer* const kept = unused_.back();
+    unused_.pop_back();
+    std::swap(*kept, text);
+    text.clear();
+    return {kept->view(), "", std::shared_ptr<TextBuffer>(kept, [this](TextBuffer* written) { give_back(written); })};
+  }
+
+ private:
+  void give_back(TextBuffer* buffer) {
+    const std::scoped_lock lock(mutex_);
+    unused_.push_back(buffer);
+  }
+
+  std::recursive_mutex mutex_; // a shared_ptr that cannot be made gives its buffer back at once
+  std::deque<TextBuffer> buffers_;
+  std::vector<TextBuffer*> unused_;
+};
+
+class RowFormat final : public tables::Framing {
+ public:
+  RowFormat(TextLayout layout, const ResultTable& table, const NameDirectory* names, const WriteOptions& options,
+            std::uint64_t rows)
+      : table_(table),
+        rows_(rows),
+        is_table_(layout != TextLayout::plain),
+        guards_(!options.raw_names),
+        separator_(layout == TextLayout::csv   ? ','
+                   : layout == TextLayout::tsv ? '\t'
+                                               : ' '),
+        none_(names != nullptr && names->order() == NameOrder::signed_numbers ? "none" : "-1") {
+    for (const NamedColumn& column : table.columns) titles_.push_back(column.name);
+    for (const VertexColumns::Column& column : carried_columns(table, options)) titles_.push_back(column.name);
+  }
+
+  [[nodiscard]] std::string head() const override {
+    if (!is_table_) return table_.has_vectors && rows_ != 0 ? fmt::format("{} {}\n", rows_, titles_.size()) : "";
+    Lines header;
+    header.text.append("id");
+    for (const std::string& title : titles_) {
+      header.text.append(separator_);
+      append_name(header, title);
+    }
+    return std::string(header.text.view()) + '\n';
+  }
+
+  void append_row(const ResultRows& rows, std::size_t row, Lines& lines) const {
+    const std::vector<NamedColumn>& columns = rows.table.columns;
+    append_value(lines, rows.table.ids[row], rows, 0, row);
+    for (std::size_t c = 0; c < titles_.size(); ++c) {
+      lines.text.append(separator_);
+      if (const std::string* const text = text_at(rows.table, c, row))
+        append_text(lines, *text);
+      else if (const std::string* const label = c < columns.size() ? label_at(table_, columns[c], row) : nullptr)
+        append_name(lines, *label);
+      else if (c < columns.size())
+        std::visit([&](const auto& values) { append_value(lines, values[row], rows, c + 1, row); }, columns[c].values);
+      else if (const std::optional<std::string_view> value = rows.carried_value(row, c - columns.size()))
+        append_name(lines, *value);
+    }
+    lines.text.append('\n');
+  }
+
+ private:
+  void append_name(Lines& lines, std::string_view name) const {
+    if (!is_table_) return lines.text.append(name);
+    if (!guards_ || !is_formula(name)) return lines.text.append_quoted(name);
+    lines.text.append_quoted(fmt::format("'{}", name));
+    ++lines.formulas;
+  }
+
+  void append_text(Lines& lines, const std::string& text) const {
+    if (!is_table_ && (text.empty() || text.find_first_of(" \t\r\n") != std::string::npos))
+      lines.text.append(json_string(text));
+    else if (!text.empty())
+      append_name(lines, text);
+  }
+
+  template <class T>
+  void append_value(Lines& lines, T value, const ResultRows& rows, std::size_t column, std::size_t row) const {
+    if (is_table_ && is_missing_value(value)) return;
+    if constexpr (std::is_same_v<T, GlobalId>) {
+      if (rows.names != nullptr)
+        return append_name(lines, value == kNoVertex ? none_ : lines.names[column][row - rows.begin]);
+    }
+    lines.text.append_number(value);
+  }
+
+  const ResultTable& table_;
+  std::uint64_t rows_; // of the file; 0 in a folder
+  bool is_table_, guards_;
+  char separator_;
+  std::string_view none_;
+  std::vector<std::string> titles_; // of the columns behind the id
+};
+
+/// How many cells of the usual size the average name fills; at least one. Collective.
+std::size_t cells_of_a_name(const core::Communicator& comm, const NameDirectory* names) {
+  constexpr std::uint64_t kUsualBytesOfACell = 128;
+  if (names == nullptr || names->size() == 0) return 1;
+  const std::uint64_t bytes =
+      core::all_reduce_value<std::uint64_t>(comm, names->local_list().texts.bytes.size(), core::Reduce::sum);
+  return 1 + bytes / names->size() / kUsualBytesOfACell;
+}
+
+} // namespace
+
+std::uint64_t write_text_results(const core::Communicator& comm, const ResultTable& table, const NameDirectory* names,
+                                 const std::string& path, TextLayout layout, std::size_t rows_per_stretch,
+                                 const WriteOptions& options) {
+  constexpr std::size_t kUsualColumns = 16;
+  const std::size_t name_cells = cells_of_a_name(comm, names);
+  const std::size_t stretch_rows = rows_per_stretch / (1 + table.columns.size() / kUsualColumns) / name_cells;
+  const ResultStretches stretches(comm, table, std::max<std::size_t>(1, stretch_rows), names);
+  const RowFormat format(layout, table, names, options, tables::names_folder(path) ? 0 : stretches.total_rows());
+  core::ThreadTeam alone(1);
+  core::ThreadTeam& team = options.team != nullptr ? *options.team : alone;
+  SpareBuffers buffers;
+  tables::Output output(comm, path, format);
+  PerThread<Lines> lines(team.size());
+  const auto encode = [&](int thread, const ResultRows& rows) {
+    rows.copy_names(lines[thread].names);
+    for (std::size_t row = rows.begin; row < rows.end; ++row) format.append_row(rows, row, lines[thread]);
+    return buffers.piece_of(lines[thread].text);
+  };
+  constexpr std::size_t kCellsOfAPiece = 8192, kPiecesOfAThread = 4;
+  const PieceEncoding encoding{std::max<std::size_t>(1, kCellsOfAPiece / (table.columns.size() + 1) / name_cells),
+                               kPiecesOfAThread * static_cast<std::size_t>(team.size()), encode};
+  write_pieces(comm, stretches, names, options.carried, encoding, team, output);
+  const std::uint64_t written = output.commit();
+  std::uint64_t formulas = 0;
+  for (int thread = 0; thread < team.size(); ++thread) formulas += lines[thread].formulas;
+  if ((formulas = core::all_reduce_value(comm, formulas, core::Reduce::sum)) != 0 && comm.rank() == 0) {
+    core::log_warning(
+        fmt::format("warning: {}: a leading apostrophe keeps {} cell{} from being run as a formula by a spreadsheet; "
+                    "{} writes names as they are",
+                    path, formulas, formulas == 1 ? "" : "s", core::option_name("raw-names")));
+  }
+  return written;
+}
+
+} // namespace pregel

@@ -1,0 +1,79 @@
+// Pairs of a graph's vertices, from a list or table.
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "id_rows.hpp"
+#include "io/formats/edge_tables/edge_table.hpp"
+#include "io/values/table_readers.hpp"
+#include "pregel/detail/exchange/deliver.hpp"
+#include "tables/fields.hpp"
+
+namespace pregel {
+
+std::optional<std::size_t> find_unknown(const DistributedGraph& graph, const std::vector<GlobalId>& ids) {
+  std::uint64_t smallest = number(kNoVertex);
+  const auto look_up = [&](std::span<const GlobalId> arrived) {
+    for (const GlobalId id : arrived)
+      if (!graph.find(id)) smallest = std::min(smallest, number(id));
+  };
+  deliver(
+      *graph.comm, ids, [&](GlobalId id) { return id == kNoVertex ? 0 : graph.owner(id); }, look_up);
+  const auto first = std::ranges::find(ids, GlobalId{core::all_reduce_value(*graph.comm, smallest, core::Reduce::min)});
+  return first == ids.end() ? std::nullopt : std::optional(static_cast<std::size_t>(first - ids.begin()));
+}
+
+/// A first line of names is a pair, unless the graph has neither of them. Collective.
+static tables::Table open_pairs(const core::Communicator& comm, const std::string& path, const NameDirectory* names) {
+  tables::Source source{.name = path,
+                        .keys = 2,
+                        .names = has_text_ids(names),
+                        .usually_headed = !has_text_ids(names),
+                        .quoted_lists = names != nullptr,
+                        .content = "pairs"};
+  tables::Table table(comm, source);
+  const tables::Layout& layout = table.layout();
+  if (source.usually_headed || layout.has_header || layout.is_list || layout.sample.empty()) return table;
+  const auto is_vertex = [&](const std::string& word) { return names->find(comm, word).has_value(); };
+  if (std::ranges::any_of(layout.sample.front(), is_vertex)) return table;
+  source.usually_headed = true;
+  return {comm, source};
+}
+
+std::vector<Edge> read_vertex_pairs(const std::string& path, const DistributedGraph& graph,
+                                    const NameDirectory* names) {
+  core::ThreadTeam alone(1);
+  return detail::read_vertex_pairs(path, graph, names, alone, false);
+}
+
+std::vector<Edge> detail::read_vertex_pairs(const std::string& path, const DistributedGraph& graph,
+                                            const NameDirectory* names, core::ThreadTeam& team, bool strict) {
+  const core::Communicator& comm = *graph.comm;
+  const tables::Table table = open_pairs(comm, path, names);
+  const EdgeColumns chosen = choose_edge_columns(table, {.graph_file = path});
+  tables::Plan plan = table.layout().plan;
+  if (has_text_ids(names) && table.source().usually_headed && table.layout().has_header && plan.doubts().empty()) {
+    plan.guess("header", "the first line",
+               "the first line names no vertex, and is taken to be a header; to confirm that, call two columns source "
+               "and target");
+  }
+  if (!chosen.plan.doubts().empty()) {
+    plan.guess("pairs", "by position",
+               fmt::format("the pairs are taken from columns {} and {}; to choose, call two columns source and target",
+                           chosen.source + 1, chosen.target + 1));
+  }
+  const tables::Scan scan{.columns = {chosen.source, chosen.target}, .roles = {"first vertex", "second vertex"}};
+  const IdRows rows(comm, table, {.scan = scan, .keys = 2}, names, team);
+  plan.append(rows.plan);
+  tables::report(comm, path, plan, strict);
+  const std::vector<GlobalId>& ids = rows.ids;
+  std::optional<tables::Fault> fault;
+  if (const std::optional<std::size_t> i = find_unknown(graph, ids))
+    fault = {rows.places[*i / 2], tables::in_quotes(rows.word(*i)) + " is not a vertex of the graph"};
+  table.refuse_first(fault);
+  std::vector<Edge> pairs(rows.size());
+  for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i] = {ids[2 * i], ids[2 * i + 1]};
+  return pairs;
+}
+
+} // namespace pregel

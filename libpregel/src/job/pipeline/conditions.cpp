@@ -1,0 +1,52 @@
+#include "conditions.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "core/mpi/agreement.hpp"
+#include "io/values/held_result.hpp"
+#include "tables/condition.hpp"
+#include "tables/fields.hpp"
+
+namespace pregel::detail {
+namespace {
+
+void add_words_of(const tables::Condition& condition, std::set<std::string>& words) {
+  for (const tables::Condition& term : condition.terms) add_words_of(term, words);
+  for (const tables::Operand* const operand : {&condition.left, &condition.right})
+    if (operand->quotes != tables::Operand::Quotes::single) words.insert(tables::lower_case(operand->text));
+}
+
+} // namespace
+
+std::vector<std::string> columns_in_condition(const std::string& condition, const std::vector<std::string>& columns) {
+  std::set<std::string> words;
+  add_words_of(tables::parse_condition(condition), words);
+  std::vector<std::string> meant;
+  for (const std::string& column : columns)
+    if (words.contains(tables::lower_case(column))) meant.push_back(column);
+  return meant;
+}
+
+std::vector<std::size_t> rows_meeting(const VertexTable& table, const std::string& condition) {
+  const core::Communicator& comm = table.comm();
+  const auto is_meant = [&](const std::string& column) {
+    return !core::agree(comm, [&] { return columns_in_condition(condition, {column}); }).empty();
+  };
+  // The names of vertices are fetched only for the columns that are compared.
+  std::vector<HeldColumn> columns;
+  if (std::ranges::count(table.rows().columns, "id", &NamedColumn::name) == 0)
+    columns.push_back({"id", nullptr, !is_meant("id")});
+  for (const NamedColumn& column : table.rows().columns)
+    columns.push_back({column.name, &column, !is_meant(column.name)});
+  const std::string title = "the table";
+  const tables::Table held = held_result(comm, title, table.rows(), table.naming().names.get(), columns, table.team());
+  std::vector<std::size_t> rows;
+  const auto take = [&](int, const tables::Batch& batch) {
+    rows.insert(rows.end(), batch.places.begin(), batch.places.end());
+  };
+  tables::report(comm, title, held.scan(table.team(), {.columns = {0}, .where = condition, .take = take}).plan);
+  return rows;
+}
+
+} // namespace pregel::detail

@@ -1,0 +1,36 @@
+// A model file of any release as the start of a training on further rows.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "models/saved_models/earlier_model.hpp"
+#include "models/saved_models/stored_evidence.hpp"
+#include "ps/training/model_file.hpp"
+
+namespace ps::detail {
+
+struct SavedModel {
+  std::string path;
+  StoredModel stored;
+  TrainingHistory history;
+  FeatureScaling scaling; ///< that a dense model was trained with, if its file says
+
+  /// InputError on all ranks if it is not one of ours. Collective.
+  [[nodiscard]] static SavedModel read(const core::Communicator& comm, const std::string& path);
+
+  /// Makes `options` read rows with the model's columns, classes and scaling, and with new keys. Local.
+  void adapt(DataOptions& options) const;
+
+  /// For `model`, which was made of `options` for rows that were read so, and has their `columns`. A dense one starts at
+  /// the saved parameters from now on. InputError if the rows do not fit. Local.
+  template <class T>
+  [[nodiscard]] std::shared_ptr<const EarlierModel> continue_in(Model<T>& model, const ModelOptions& options,
+                                                                const TableColumns& columns) const;
+};
+
+/// The reverse of unscaled_parameters() for the tensors of `layout`, whose one-hot inputs are those of `columns`. Local.
+void scale_parameters(std::span<const Tensor> layout, const TableColumns& columns, const ModelScaling& scaling,
+                      std::span<double> parameters);
+
+} // namespace ps::detail
