@@ -13,15 +13,12 @@ foreach(library core collectives tables pregel ps learn)
   if(TARGET superstep_${library})
     list(APPEND superstep_exported superstep_${library})
     list(APPEND SUPERSTEP_INSTALLED_LIBRARIES ${library})
-    install(DIRECTORY lib${library}/include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} FILES_MATCHING PATTERN "*.hpp")
-    # Headers that configuring has made.
-    install(DIRECTORY ${CMAKE_BINARY_DIR}/lib${library}/include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} OPTIONAL
-      FILES_MATCHING PATTERN "*.hpp")
+    install(DIRECTORY lib${library}/include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT headers FILES_MATCHING PATTERN "*.hpp")
   endif()
 endforeach()
 list(APPEND superstep_exported superstep_program)
 list(APPEND SUPERSTEP_INSTALLED_LIBRARIES program)
-install(DIRECTORY drivers/pregel/include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} FILES_MATCHING PATTERN "*.hpp")
+install(DIRECTORY drivers/pregel/include/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT headers FILES_MATCHING PATTERN "*.hpp")
 install(TARGETS ${superstep_exported} EXPORT SuperstepTargets
   ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR})
 install(EXPORT SuperstepTargets NAMESPACE Superstep:: DESTINATION ${superstep_package_dir})

@@ -10,5 +10,7 @@ if(NOT CMAKE_BUILD_TYPE MATCHES "Asan|Tsan|Coverage")
     COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/without_root.sh ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
   set_tests_properties(package install_without_root PROPERTIES SKIP_RETURN_CODE 77)
 endif()
+superstep_program_test(NAME installed_headers CORES 1 LABELS install
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/headers_test.py ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR})
 superstep_program_test(NAME spack_recipe CORES 1 LABELS install
   COMMAND env PYTHONPATH=${CMAKE_SOURCE_DIR}/tests/cli python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/spack_recipe_test.py)

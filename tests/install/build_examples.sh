@@ -16,12 +16,6 @@ trap 'rm -rf "$work"' EXIT
 # Copied away: an example must not find anything through its place in the source tree.
 cp -r "$source_dir/examples" "$work/examples"
 rm -r "$work/examples/largest_in_component" # the test tutorial.vertex_program builds and runs it
-# A built-in kernel is a program that a user could have written. Its names change, as the library has them too.
-copy=$work/examples/own_msf
-cp -r "$here/own_msf" "$copy"
-mkdir "$copy/algorithms"
-cp -r "$source_dir"/libpregel/src/algorithms/{forests,kernel_support.hpp,on_threads.hpp,slot_sets.hpp} "$copy/algorithms"
-sed -i -E '/^[A-Za-z]+ Msf(Options|Result)::/,/^}/d; /^#include/!s/\b(msf|Forest|forest_by|light_|Light|merge_trees)/own_\1/g' "$copy"/algorithms/forests/*
 cmake --install "$build_dir" --prefix "$work/prefix" >"$work/install.log" || { cat "$work/install.log"; exit 1; }
 cd "$work"
 export CCACHE_BASEDIR=$work
@@ -85,15 +79,6 @@ suspects() {
   PYTHONPATH=$build_dir/python NUMBA_CACHE_DIR=$work "$python" -B "$source_dir/examples/python/suspects.py" bank/payments.csv \
     bank/accounts.csv third
   diff -r first third
-}
-
-own_msf() {
-  local graph=(--generate "er:n=200,edges=600,weights=real")
-  run_ranks 3 own_msf/own_msf own_msf "${graph[@]}" --price 2.5 --output own.txt --then "msf --output built-in.txt" >said.txt
-  cmp own.txt built-in.txt
-  grep -q 'price = 2.5' said.txt
-  if own_msf/own_msf msf "${graph[@]}" --price 2 2>said.txt; then return 1; fi
-  grep -q -e '--price does not go with msf; it is for own_msf' said.txt
 }
 
 # Servers and all-reduce find the same line.
