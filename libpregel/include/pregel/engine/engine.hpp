@@ -9,7 +9,7 @@
 // A vertex's messages are folded in ascending order of the sender's id, unless the combiner gives the same bits in any
 // order; those of hubs in blocks (hubs.hpp). So the choice cannot change a bit.
 //
-// Only the hot loops are compiled for each program (detail/typed_run.hpp). All else works on bytes, in
+// Only the hot loops are compiled for each program (typed_run.hpp). All else works on bytes, in
 // src/engine/vertex_loop.cpp.
 #pragma once
 

@@ -6,8 +6,8 @@
 //              Where memory is short, it goes part by part.                            (spilled_arcs.hpp)
 //   4. slots   hubs first, mirrors behind, grouped by owner                             (vertex_slots.cpp)
 //   5. rows    arcs as slots, and the transposed rows for PUSH                          (arc_rows.cpp)
-//   6. plan    peers tell each other which vertices they mirror                         (exchange_plan.cpp)
-// Segments (arc_segments.cpp), out-edges (out_edges.cpp) and a vertex cut (vertex_cut.cpp, after step 3) are made for
+//   6. plan    peers tell each other which vertices they mirror                         (mirror_requests.cpp)
+// Segments (add_segments.cpp), out-edges (out_edges.cpp) and a vertex cut (cut_hubs.cpp, after step 3) are made for
 // programs that ask for them. A stored graph has sorted rows already; row_routing.hpp has its steps 1 to 3.
 #include "pregel/graph/graph_builder.hpp"
 

@@ -1,4 +1,4 @@
-// Numbers 0, 1, ... for the senders of one segment (arc_segments.cpp), by a bitmap with a running count for each word.
+// Numbers 0, 1, ... for the senders of one segment (add_segments.cpp), by a bitmap with a running count for each word.
 // That stays in the cache where a table by slot would not.
 #pragma once
 

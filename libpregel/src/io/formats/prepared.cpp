@@ -1,4 +1,4 @@
-// Prepared graphs (checkpoint/prepared_graph.hpp) as files of edges: for jobs that cannot take over the arrays as they
+// Prepared graphs (stored/prepared_graph.hpp) as files of edges: for jobs that cannot take over the arrays as they
 // were saved. They are written by save_prepared_graph().
 #include <filesystem>
 

@@ -1,4 +1,4 @@
-// An earlier model (training/earlier_model.hpp) by the keys of one server, and the prior that follows from it.
+// An earlier model (saved_models/earlier_model.hpp) by the keys of one server, and the prior that follows from it.
 //
 // Features are centred at their means in the earlier rows. Their weights are then nearly independent of the bias, and a
 // new feature is not held by what the earlier rows say of the bias.

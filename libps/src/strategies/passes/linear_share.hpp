@@ -46,7 +46,7 @@ class LinearShare {
   void sum_moments(std::span<double> sums);
   /// For each two of the first `count` keys and the bias, whose value is 1, the weighted sum of their products.
   [[nodiscard]] std::vector<double> sum_products(std::size_t count);
-  /// Each key has its weights in `cells`, and then room for its evidence (training/earlier_model.hpp), which this adds.
+  /// Each key has its weights in `cells`, and then room for its evidence (saved_models/earlier_model.hpp), which this adds.
   void sum_evidence(std::span<double> cells);
   /// A key has twice so many cells in a pass. The first half begins with its weights, one for each output, and the second
   /// with their gradient: so both come into the cache together.

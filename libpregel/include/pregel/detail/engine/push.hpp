@@ -2,7 +2,7 @@
 // then the touched vertices compute. If the combiner depends on the order, slots are walked in ascending order of their
 // global ids.
 //
-// Each thread walks a piece of the arcs (detail/push_plan.hpp), drops the messages that nobody wants, and queues the
+// Each thread walks a piece of the arcs (push_plan.hpp), drops the messages that nobody wants, and queues the
 // others for the thread of their target. That thread reads its queues in the order of the pieces, so the order of the
 // senders is kept, and no atomic operation is needed.
 #pragma once

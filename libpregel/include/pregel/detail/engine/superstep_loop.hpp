@@ -24,7 +24,7 @@
 namespace pregel {
 
 namespace detail {
-class WaitingVertices; // detail/waiting_vertices.hpp
+class WaitingVertices; // waiting_vertices.hpp
 } // namespace detail
 struct EngineState;      // checkpointer.hpp
 class RankTimesExchange; // rank_times.hpp

@@ -57,7 +57,7 @@ struct ExchangePlan {
 };
 
 namespace detail {
-/// Why a graph has its partition, cut and layout (detail/graph_plan.hpp). The texts are constants.
+/// Why a graph has its partition, cut and layout (builder/graph_plan.hpp). The texts are constants.
 struct PlanReasons {
   std::string_view partition, cut, layout;
 };

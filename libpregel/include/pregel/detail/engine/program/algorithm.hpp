@@ -29,7 +29,7 @@ struct AsyncForm;       // pregel/detail/engine/async/forms.hpp
 struct IncrementalForm; // src/algorithms/incremental/incremental_algorithm.hpp
 struct ReadOptions;     // pregel/formats/readers.hpp
 namespace detail {
-struct ProgramField;  // detail/program_fields.hpp
+struct ProgramField;  // program_fields.hpp
 class ProgramMembers; // likewise
 
 /// Whether bc counts hops where it cannot use the weights, which may not be meant for it.
@@ -180,7 +180,7 @@ struct Capabilities {
   std::shared_ptr<const AsyncForm> async_form = {};  ///< how it runs without barriers
   const IncrementalForm* incremental_form = nullptr; ///< how it goes on from its last result
   /// Whether it runs as a part program with these options, unless one of the run is defined by supersteps and messages
-  /// (part/detail/choice_of_method.hpp). Null: never. Local.
+  /// (src/engine/part/choice_of_method.hpp). Null: never. Local.
   std::function<bool(const AlgorithmOptions&, bool weighted)> has_faster_method = {};
 };
 

@@ -1,6 +1,6 @@
 // From the values of a vertex program to its result. What result() returns decides the form:
 //
-//   a cell: a field (values/field_types.hpp), or a container of fields    one column
+//   a cell: a field (columns/field_types.hpp), or a container of fields    one column
 //   a std::tuple or std::pair of cells                                    a column for each
 //   a container or a std::optional of such tuples                         a row for each
 #pragma once
