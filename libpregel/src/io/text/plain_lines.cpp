@@ -9,7 +9,7 @@
 
 #include "tables/fields.hpp"
 
-#define HWY_TARGET_INCLUDE "text/plain_lines.cpp"
+#define HWY_TARGET_INCLUDE "io/text/plain_lines.cpp"
 #include "graph/highway_targets.hpp"
 
 HWY_BEFORE_NAMESPACE();
