@@ -166,7 +166,6 @@ class Fields(CliTest):
         self.assertIn("'1e39' is not a number from", self.job(f"relay {TABLES} --size-column huge", code=2).err)
         said = self.job(f"relay {TABLES} --multi-edges sum --checkpoint-dir ck").err
         self.assertIn("has no serialize()", said)
-        self.assertIn("result() counts only beside", said)
         self.assertIn("merges two opposite edges", said)
 
     def test_weights_in_the_needs_are_kept(self):

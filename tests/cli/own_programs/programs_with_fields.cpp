@@ -80,8 +80,6 @@ struct Relay {
   pregel::VertexColumn<std::optional<float>> size{"size"};
   bool is_first = false;
 
-  static bool result(const Value& time) { return time.has_value(); }
-
   void begin_superstep(const pregel::Context& context) { is_first = context.superstep() == 0; }
   void compute(pregel::Vertex<Relay>& vertex, std::span<const Message> messages, pregel::Context&) const {
     if (is_first) vertex.send_to_neighbors({"born", vertex[born]});

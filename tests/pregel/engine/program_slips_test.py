@@ -48,6 +48,7 @@ class Slips(unittest.TestCase):
             "using Value = int; using Message = std::span<const int>;": "error: .*a Message must own its content",
             "using Value = int; struct Message { std::vector<int> ids; };": "error: .*needs `template <class Archive> void serialize",
             "using Value = int; using Message = int; static int combiner(int a, int) { return a; }": "error: .*name it `combine`",
+            "using Value = int; using Message = int; static int result(int a) { return a; }": "error: .*needs the names of its columns",
             "struct Value { int a; }; using Message = int;": "error: .*this Value needs `static constexpr std::array result_columns",
             'using Value = int; using Message = int; static constexpr std::array result_columns{"a", "b"};': "error: .*one name for each",
             "using Value = bool; using Message = int; static constexpr bool only_improves = true;": "error: .*static double priority",

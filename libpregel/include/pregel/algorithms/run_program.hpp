@@ -64,7 +64,6 @@ struct ProgramDescription {
   std::shared_ptr<const ProgramMembers> members;
   bool combines, only_improves, has_one_row;
   bool may_lose_state; ///< begin_superstep() may change it, and checkpoints do not save that
-  bool has_unnamed_result;
   RunFunction* run;
   HubSplit allowed_split;
   const bool* reads_in_edges; ///< known once main() has begun
@@ -167,7 +166,6 @@ template <class P>
          .only_improves = OnlyImproves<P>,
          .has_one_row = !ResultFormOf<P>::kHasRows,
          .may_lose_state = PreparesSupersteps<P> && !PreparesSupersteps<const P> && !HasSerializableState<P>,
-         .has_unnamed_result = !NamesResultColumns<P> && (HasResultOfValue<P> || HasResultOfVertex<P>),
          .run = run,
          .allowed_split = allowed_split_of<P>(),
          .reads_in_edges = &reads_in_edges<P>});

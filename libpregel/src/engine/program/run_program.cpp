@@ -62,10 +62,6 @@ Algorithm vertex_program_row(std::string_view name, std::string_view summary, Pr
   row.needs = [program](const AlgorithmOptions&) { return graph_needs_of(program); };
   row.run = [program = std::move(program)](const DistributedGraph& graph, core::ThreadTeam& team,
                                            const AlgorithmOptions& options, const RunOptions& run_options) {
-    if (program.has_unnamed_result && graph.comm->rank() == 0)
-      core::log_warning(
-          "warning: the result has the plain values, as result() counts only beside the names of its columns: static "
-          "constexpr std::array result_columns{\"value\"}");
     if (program.may_lose_state && run_options.checkpointer != nullptr && graph.comm->rank() == 0)
       core::log_warning(
           "warning: begin_superstep() is not const, and the program has no serialize(): a recovery loses what it "

@@ -99,12 +99,11 @@ concept HasResultOfVertex = !HasResultOfValue<P> && requires(const P& p, Vertex<
   p.result(vertex);
 };
 
-/// Released programs may have a result() for their own use, so it counts only beside result_columns.
 template <class P>
 [[nodiscard]] decltype(auto) result_of([[maybe_unused]] const P& program, Vertex<P>& vertex) {
-  if constexpr (NamesResultColumns<P> && HasResultOfValue<P>)
+  if constexpr (HasResultOfValue<P>)
     return program.result(std::as_const(vertex.value()));
-  else if constexpr (NamesResultColumns<P> && HasResultOfVertex<P>)
+  else if constexpr (HasResultOfVertex<P>)
     return program.result(vertex);
   else
     return std::as_const(vertex.value());
@@ -151,7 +150,10 @@ template <class P>
     static_assert(!kIsFound || !Form::kIsValid || std::size(P::result_columns) == Form::kColumns,
                   "result_columns must have one name for each column that result() returns");
   } else {
-    static_assert(Form::kIsValid && Form::kColumns == 1,
+    constexpr bool kHasResult = HasResultOfValue<P> || HasResultOfVertex<P>;
+    static_assert(!kHasResult,
+                  "result() needs the names of its columns: `static constexpr std::array result_columns{\"value\"}`");
+    static_assert(kHasResult || (Form::kIsValid && Form::kColumns == 1),
                   "this Value needs `static constexpr std::array result_columns{\"a\", \"b\"}` and a result(const "
                   "Value&) that returns a std::tuple");
   }
