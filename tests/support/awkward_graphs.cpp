@@ -4,15 +4,13 @@
 #include <random>
 #include <utility>
 
-#include "tables/fields.hpp"
-
 namespace oracle {
 namespace {
 
 constexpr bool kDirected = true;
 constexpr bool kUndirected = false;
 /// 2^64 - 1 means "no vertex" to the engine, so this is the largest id of all.
-constexpr Id tables::kLargestId = std::numeric_limits<Id>::max() - 1;
+constexpr Id kLargestId = std::numeric_limits<Id>::max() - 1;
 
 Graph made_of(std::vector<Id> vertices, std::vector<Edge> edges, bool directed) {
   Graph graph{std::move(vertices), std::move(edges), {}, directed};
@@ -75,12 +73,12 @@ Graph huge_ids(bool directed) {
   constexpr Id kHalf = Id{1} << 63U;
   constexpr Id kNarrow = Id{1} << 32U;
   return made_of({kNarrow},
-                 {{tables::kLargestId, tables::kLargestId - 1},
-                  {tables::kLargestId - 1, kHalf},
+                 {{kLargestId, kLargestId - 1},
+                  {kLargestId - 1, kHalf},
                   {kHalf, kHalf - 1},
                   {kHalf - 1, kNarrow - 1},
                   {kNarrow - 1, 0},
-                  {0, tables::kLargestId}},
+                  {0, kLargestId}},
                  directed);
 }
 

@@ -4,14 +4,12 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "tables/text_lines.hpp"
-
 namespace oracle {
 namespace {
 
 /// Calls use(line) for each line that is not a comment; `use` returns false for one it does not understand.
 template <class Use>
-void tables::for_each_line(const std::string& path, const Use& use) {
+void for_each_line(const std::string& path, const Use& use) {
   std::ifstream file(path);
   if (!file) throw std::runtime_error(path + ": cannot be opened");
   std::size_t number = 0;
@@ -45,7 +43,7 @@ std::string vertex_list_text(const Graph& graph) {
 Graph read_graph_text(const std::string& edge_file, bool directed, const std::string& vertex_file) {
   Graph graph;
   graph.directed = directed;
-  tables::for_each_line(edge_file, [&](std::istringstream& fields) {
+  for_each_line(edge_file, [&](std::istringstream& fields) {
     Edge edge;
     if (!(fields >> edge.source >> edge.target)) return false;
     graph.edges.push_back(edge);
@@ -53,7 +51,7 @@ Graph read_graph_text(const std::string& edge_file, bool directed, const std::st
     return graph.weights.empty() || graph.weights.size() == graph.edges.size();
   });
   if (!vertex_file.empty()) {
-    tables::for_each_line(vertex_file, [&](std::istringstream& fields) {
+    for_each_line(vertex_file, [&](std::istringstream& fields) {
       Id id = 0;
       if (!(fields >> id)) return false;
       graph.vertices.push_back(id);

@@ -30,11 +30,11 @@ nlohmann::json json_of_recovery(const Recovery& r) {
           {"recomputed_supersteps", r.recomputed_supersteps()}};
 }
 
-Recovery recovery_of(const nlohmann::json& json, int launched) {
-  Recovery r{json.at("lost"),           json.at("superstep"),       std::nullopt,
-             json.at("ranks_before"),   json.at("ranks_after"),     launched,
-             json.at("detect_seconds"), json.at("restore_seconds"), json.at("spares")};
-  if (!json.at("restored_from").is_null()) r.restored_from = json["restored_from"].get<std::uint64_t>();
+Recovery recovery_of(const nlohmann::json& saved, int launched) {
+  Recovery r{saved.at("lost"),           saved.at("superstep"),       std::nullopt,
+             saved.at("ranks_before"),   saved.at("ranks_after"),     launched,
+             saved.at("detect_seconds"), saved.at("restore_seconds"), saved.at("spares")};
+  if (!saved.at("restored_from").is_null()) r.restored_from = saved["restored_from"].get<std::uint64_t>();
   return r;
 }
 

@@ -8,12 +8,11 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "tables/fields.hpp"
 
 namespace pregel {
 namespace {
 
-constexpr std::uint64_t tables::kLargestId = std::numeric_limits<std::uint64_t>::max() - 1;
+constexpr std::uint64_t kLargestId = std::numeric_limits<std::uint64_t>::max() - 1;
 
 /// `ids`, each inserted twice, against an ordered set; and that neighbours of the ids are not found.
 void check(const std::vector<std::uint64_t>& ids, std::uint64_t largest, std::uint64_t expected) {
@@ -44,7 +43,7 @@ void check(const std::vector<std::uint64_t>& ids, std::uint64_t largest, std::ui
     }
     ++ordinal;
   }
-  EXPECT_EQ(index.find(tables::kLargestId + 1), std::nullopt);
+  EXPECT_EQ(index.find(kLargestId + 1), std::nullopt);
 }
 
 std::vector<std::uint64_t> random_ids(std::size_t count, std::uint64_t bound, std::uint64_t seed) {
@@ -62,13 +61,12 @@ TEST(IdIndex, DenseIds) {
 }
 
 TEST(IdIndex, SparseIds) {
-  check({tables::kLargestId, tables::kLargestId - 2, 0, std::uint64_t{1} << 63U, std::uint64_t{1} << 32U},
-        tables::kLargestId, 5);
-  check(random_ids(5000, tables::kLargestId, 3), tables::kLargestId, 5000);
+  check({kLargestId, kLargestId - 2, 0, std::uint64_t{1} << 63U, std::uint64_t{1} << 32U}, kLargestId, 5);
+  check(random_ids(5000, kLargestId, 3), kLargestId, 5000);
 }
 
 TEST(IdIndex, SparseIdsGrowBeyondWhatWasExpected) {
-  check(random_ids(20000, tables::kLargestId, 4), tables::kLargestId, 0);
+  check(random_ids(20000, kLargestId, 4), kLargestId, 0);
 }
 
 /// Ids that differ in their high bits only, or by a large power of two, must not collide for ever.
@@ -82,9 +80,9 @@ TEST(IdIndex, SparseIdsInRegularSteps) {
 
 TEST(IdIndex, NothingInserted) {
   check({}, 0, 0);
-  check({}, tables::kLargestId, 0);
+  check({}, kLargestId, 0);
   EXPECT_EQ(IdIndex().find(0), std::nullopt);
-  EXPECT_EQ(IdIndex().find(tables::kLargestId), std::nullopt);
+  EXPECT_EQ(IdIndex().find(kLargestId), std::nullopt);
 }
 
 } // namespace

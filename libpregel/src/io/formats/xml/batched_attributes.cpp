@@ -24,11 +24,11 @@ struct HeldBatch {
 template <class Load, class TextAt>
 Attribute batched_attribute(std::string name, std::string type, std::uint64_t row_bytes, const Load& load,
                             TextAt text_at) {
-  using Batch = HeldBatch<std::invoke_result_t<Load, std::size_t, std::size_t>>;
-  const auto batch = std::make_shared<Batch>();
+  using Held = HeldBatch<std::invoke_result_t<Load, std::size_t, std::size_t>>;
+  const auto batch = std::make_shared<Held>();
   const auto fetch = [batch, load](std::size_t begin, std::size_t end) {
-    *batch = Batch(); // frees the one before
-    *batch = Batch{begin, load(begin, end)};
+    *batch = Held(); // frees the one before
+    *batch = Held{begin, load(begin, end)};
   };
   const auto value = [batch, text_at](std::size_t row) { return text_at(batch->values, row - batch->begin); };
   return {std::move(name), std::move(type), value, fetch, row_bytes};
@@ -123,8 +123,8 @@ AttributeText text_of_real(double value) {
 
 void add_carried_attributes(const Writing& writing, const VertexColumns& carried, std::vector<Attribute>& of_nodes) {
   constexpr std::uint64_t kBytesOfARow = 2048; // not known, so generous
-  using Batch = HeldBatch<std::optional<VertexColumns::Rows>>;
-  const auto batch = std::make_shared<Batch>();
+  using Held = HeldBatch<std::optional<VertexColumns::Rows>>;
+  const auto batch = std::make_shared<Held>();
   for (std::size_t c = 0; c < carried.columns().size(); ++c) {
     const auto& [name, type] = carried.columns()[c];
     const auto text_at = [batch, c, is_boolean = type == "bool"](std::size_t row) {
@@ -138,7 +138,7 @@ void add_carried_attributes(const Writing& writing, const VertexColumns& carried
     of_nodes.back().fetch = [&writing, &carried, batch](std::size_t begin, std::size_t end) {
       core::ThreadTeam alone(1);
       batch->values.reset();
-      *batch = Batch{begin, carried.rows_of(writing.comm, ids_of_nodes(writing.graph)(begin, end), alone)};
+      *batch = Held{begin, carried.rows_of(writing.comm, ids_of_nodes(writing.graph)(begin, end), alone)};
     };
   }
 }
