@@ -46,7 +46,7 @@ log=build/docs/warnings.log
 cat >build/docs/start.md <<'MARKDOWN'
 # Superstep
 
-The public headers. Where to begin:
+The installed headers. Only what the manual shows is promised (docs/reference/cpp_api.md). Where to begin:
 
 - `pregel/program.hpp`: a vertex program with the command line of `pregel`
 - `pregel/algorithms/functions.hpp`: the graph algorithms as functions
