@@ -108,6 +108,18 @@ TEST(ThreadRanges, AThreadHelpsWhenItHasDoneItsOwn) {
   EXPECT_EQ(begins.front(), 0U);
 }
 
+/// Sends its id for as long as it runs.
+struct Numbers {
+  using Value = std::uint64_t;
+  using Message = std::uint64_t;
+  static constexpr bool always_active = true;
+  static Message combine(Message a, Message b) { return a < b ? a : b; }
+  void compute(Vertex<Numbers>& vertex, std::span<const Message> messages, Context&) const {
+    vertex.value() = messages.empty() ? number(vertex.id()) : messages.front();
+    vertex.send_to_neighbors(vertex.value());
+  }
+};
+
 class FirstTouchOfAJob : public testing::Test {
  protected:
   void SetUp() override {
