@@ -62,7 +62,7 @@ ResultTable numbered_table(std::vector<GlobalId> ids, const char* prefix, std::v
   return table;
 }
 
-/// A row leaves the weights to the job.
+/// Outside the table, a row does not ask for weights.
 GraphNeeds with_weights(GraphNeeds needs, bool weights = true) {
   needs.weights = weights;
   return needs;
@@ -143,7 +143,7 @@ HitsResult hits(const DistributedGraph& graph, core::ThreadTeam& team, const Hit
 }
 
 GraphNeeds BcOptions::needs() const {
-  return bc_algorithm().needs({});
+  return with_weights(bc_algorithm().needs({}), weighted);
 }
 
 ResultTable BcResult::table() && {

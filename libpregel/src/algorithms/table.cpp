@@ -8,9 +8,21 @@
 
 namespace pregel {
 
+/// The needs of a kernel that reads weights ask for them, so that no caller loses those of its input.
+static Algorithm keeping_weights(const Algorithm& kernel) {
+  Algorithm row = kernel;
+  if (!kernel.reads.weights) return row;
+  row.needs = [kernel](const AlgorithmOptions& options) {
+    GraphNeeds needs = kernel.needs(options);
+    needs.weights = std::ranges::count(kernel.variant(options.variant).lacks, "weighted") == 0;
+    return needs;
+  };
+  return row;
+}
+
 // clang-format off
 /// The entry that NAME_algorithm() returns, in the file of the algorithm.
-#define ALGORITHM(name) [] { extern Algorithm name##_algorithm(); return name##_algorithm(); }()
+#define ALGORITHM(name) [] { extern Algorithm name##_algorithm(); return keeping_weights(name##_algorithm()); }()
 
 static std::vector<Algorithm>& table() {
   static std::vector<Algorithm> all{

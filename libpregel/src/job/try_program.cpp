@@ -53,8 +53,7 @@ std::string run_trial(const core::Communicator& comm, const Algorithm& algorithm
   ReadOptions file{
       .graph_file = folder.write("edges.csv", trial.edges), .directed = trial.directed, .ids_if_declared = true};
   AlgorithmOptions options;
-  GraphNeeds needs = algorithm.needs(options);
-  needs.weights = needs.weights || algorithm.reads.weights;
+  const GraphNeeds needs = algorithm.needs(options);
   file.weighted = needs.weights && read_graph(comm, file, team).notes.unread_weights;
   const LoadedGraph loaded = load_graph(comm, {.file = file}, needs, {}, team);
 

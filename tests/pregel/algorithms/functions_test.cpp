@@ -55,6 +55,45 @@ TEST(AlgorithmFunctions, NeedsKeepTheWeightsOfASource) {
   for (const double distance : found.distance) EXPECT_NE(distance, 1); // weights are below 1
 }
 
+/// A triangle whose long edge 0 - 2 is no shortest path, built for `needs`.
+DistributedGraph triangle_with_a_detour(const GraphNeeds& needs, bool weighted) {
+  GraphInput input;
+  input.edges = EdgeBlocks(weighted);
+  if (world().rank() == 0) {
+    input.edges.append({GlobalId{0}, GlobalId{1}}, 1);
+    input.edges.append({GlobalId{1}, GlobalId{2}}, 1);
+    input.edges.append({GlobalId{0}, GlobalId{2}}, 5);
+  }
+  return build_graph(world(), std::move(input), {.directed = false, .needs = needs});
+}
+
+double sum_on_all_ranks(const std::vector<double>& values) {
+  return core::all_reduce_value(world(), std::accumulate(values.begin(), values.end(), 0.0), core::Reduce::sum);
+}
+
+TEST(AlgorithmFunctions, NeedsOfWeightedBetweennessKeepTheWeights) {
+  core::ThreadTeam team(1);
+  for (const bool weighted : {false, true}) {
+    const BcOptions options{.weighted = weighted};
+    const BcResult found = bc(triangle_with_a_detour(options.needs(), true), team, options);
+    EXPECT_EQ(sum_on_all_ranks(found.centrality) > 0, weighted);
+  }
+}
+
+TEST(AlgorithmFunctions, NeedsByNameKeepTheWeightsOfTheInput) {
+  core::ThreadTeam team(1);
+  const Algorithm& row = find_algorithm("sssp");
+  const AlgorithmOptions options{.source = GlobalId{0}};
+  for (const bool weighted : {false, true}) {
+    const DistributedGraph graph = triangle_with_a_detour(row.needs(options), weighted);
+    EXPECT_EQ(graph.weighted, weighted);
+    const AlgorithmRun run = row.run(graph, team, options, {});
+    EXPECT_EQ(sum_on_all_ranks(std::get<std::vector<double>>(run.result.columns[0].values)), weighted ? 3 : 2);
+  }
+  for (const Algorithm& each : algorithms()) EXPECT_EQ(each.needs({}).weights, each.reads.weights) << each.name;
+  EXPECT_FALSE(find_algorithm("pagerank").needs({.variant = "textbook"}).weights);
+}
+
 TEST(AlgorithmFunctions, TablesTakeTheColumnsOver) {
   core::ThreadTeam team(1);
   const DistributedGraph graph = path_graph(DegreeOptions().needs());

@@ -389,6 +389,8 @@ DistributedGraph build_graph(const core::Communicator& comm, GraphInput&& input,
   const core::detail::InPhase phase(core::detail::Phase::building);
   const core::detail::FewerThreads fewer(team, kRoomForAThread);
   BuildOptions options = wanted;
+  if (options.needs.weights)
+    options.needs.weights = core::all_reduce_value(comm, input.edges.weighted() ? 1 : 0, core::Reduce::max) == 1;
   if (is_made_simple(options.needs, options)) {
     options.self_loops = SelfLoops::drop;
     options.multi_edges = MultiEdges::drop;

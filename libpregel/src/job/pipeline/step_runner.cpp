@@ -164,9 +164,7 @@ std::string StepRunner::key_of(GraphState& graph, const Algorithm& algorithm, co
 AlgorithmRun StepRunner::compute(GraphState& graph, const Algorithm& algorithm, const StepOptions& step,
                                  const std::string& directory) {
   AlgorithmOptions options = step.parameters;
-  GraphNeeds needs = algorithm.needs(options);
-  needs.weights = needs.weights || algorithm.reads.weights;
-  const LoadedGraph& loaded = graph.built_for(needs);
+  const LoadedGraph& loaded = graph.built_for(algorithm.needs(options));
   options.names = loaded.names.get();
   take_sources(algorithm, step, loaded, options);
   take_values(algorithm, step, graph, options);
