@@ -94,6 +94,18 @@ TEST(AlgorithmFunctions, NeedsByNameKeepTheWeightsOfTheInput) {
   EXPECT_FALSE(find_algorithm("pagerank").needs({.variant = "textbook"}).weights);
 }
 
+TEST(AlgorithmFunctions, RunsByNameRefuseWrongOptions) {
+  core::ThreadTeam team(1);
+  const Algorithm& row = find_algorithm("pagerank");
+  const DistributedGraph graph = path_graph(row.needs({}));
+  const std::vector<AlgorithmOptions> wrong{{.variant = "nosuch"},           {.numbers = {{"dampng", 0.9}}},
+                                            {.numbers = {{"damping", 1.5}}}, {.numbers = {{"iterations", 2.5}}},
+                                            {.texts = {{"damping", "0.9"}}}, {.texts = {{"precision", "half"}}}};
+  for (const AlgorithmOptions& options : wrong) EXPECT_THROW((void)row.run(graph, team, options, {}), core::InputError);
+  const AlgorithmOptions shared_with_katz{.numbers = {{"iterations", 2}, {"alpha", 0.1}}};
+  EXPECT_EQ(row.run(graph, team, shared_with_katz, {}).result.ids.size(), graph.local_count);
+}
+
 TEST(AlgorithmFunctions, TablesTakeTheColumnsOver) {
   core::ThreadTeam team(1);
   const DistributedGraph graph = path_graph(DegreeOptions().needs());
