@@ -168,12 +168,12 @@ def test_the_models_of_all_releases(pstrain, tmp_path):
     if not archives:
         pytest.skip("no stored data of the releases")
     random, count = np.random.default_rng(5), 0
-    trained_on = ("pairs.csv", "words.csv", "mixed.csv")
-    networks_of_graphlearn = ("sage.h5", "standard.h5")
+    trained_on = ("pairs.csv", "words.csv", "mixed.csv", "mixed-2.csv", "classes-2.csv")
+    left_out = ("sage.h5", "standard.h5", "vectors.h5")  # networks of graphlearn, and a model whose rows only Parquet can hold
     for archive in archives:
         with tarfile.open(archive) as files:
             names = [name for name in files.getnames() if "models/" in name and name.endswith(".h5")]
-            stored = [files.extractfile(name).read() for name in names if not name.endswith(networks_of_graphlearn)]
+            stored = [files.extractfile(name).read() for name in names if not name.endswith(left_out)]
             tables = [pd.read_csv(files.extractfile(member)) for member in files if member.name.endswith(trained_on)]
         for content in stored:
             (tmp_path / "m.h5").write_bytes(content)

@@ -14,6 +14,23 @@
 namespace ps {
 namespace {
 
+/// Replaces dense rows by their values that are not zero.
+template <class T>
+void make_sparse(Examples<T>& rows) {
+  const std::size_t width = rows.dense.size() / rows.rows;
+  rows.row_begin.assign(1, 0);
+  for (std::size_t row = 0; row < rows.rows; ++row) {
+    for (std::size_t column = 0; column < width; ++column) {
+      const T value = rows.dense[row * width + column];
+      if (value == 0) continue;
+      rows.keys.push_back(column);
+      rows.values.push_back(value);
+    }
+    rows.row_begin.push_back(rows.keys.size());
+  }
+  rows.dense.clear();
+}
+
 template <class T>
 class LocalModelOf final : public LocalModel {
  public:
@@ -38,8 +55,10 @@ class LocalModelOf final : public LocalModel {
     copy.rows = rows.rows;
     copy.dense.assign(rows.dense.begin(), rows.dense.end());
     copy.row_begin.assign(rows.row_begin.begin(), rows.row_begin.end());
-    for (const std::uint64_t key : rows.keys) copy.keys.push_back(bounded_index(key, stored_.columns.hash_bits));
+    copy.keys.assign(rows.keys.begin(), rows.keys.end());
     copy.values.assign(rows.values.begin(), rows.values.end());
+    if (stored_.is_sparse && !copy.dense.empty()) make_sparse(copy); // such a model may scale only its first features
+    for (std::uint64_t& key : copy.keys) key = bounded_index(key, stored_.columns.hash_bits);
     return predict(copy, of_numbers_);
   }
 
