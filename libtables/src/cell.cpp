@@ -161,8 +161,8 @@ std::optional<double> real_in(const Cell& cell) noexcept {
     case Kind::single: return std::isnan(cell.real) ? std::nullopt : std::optional(cell.real);
     case Kind::text: {
       const std::string_view text = cell.text();
-      const char* const last = text.data() + text.size();
-      const bool is_plain = !text.empty() && parse_decimal(text.data(), last, value) == last && std::isfinite(value);
+      const char* const end = parse_decimal(text.data(), text.data() + text.size(), value);
+      const bool is_plain = !text.empty() && end == text.data() + text.size() && std::isfinite(value);
       return is_plain || parse_real(core::trimmed(text), value) ? std::optional(value) : std::nullopt;
     }
     default: return std::nullopt;

@@ -12,9 +12,8 @@ namespace core {
 template <std::integral Integer>
 [[nodiscard]] std::optional<Integer> parse_integer(std::string_view text, int base = 10) noexcept {
   Integer value = 0;
-  const char* const last = text.data() + text.size();
-  const auto [end, error] = std::from_chars(text.data(), last, value, base);
-  if (error != std::errc{} || end != last) return std::nullopt;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, base);
+  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
   return value;
 }
 

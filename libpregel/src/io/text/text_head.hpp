@@ -1,6 +1,7 @@
 // The first lines of a text file, for the readers of formats.
 #pragma once
 
+#include "tables/fields.hpp"
 #include "tables/text_head.hpp"
 
 namespace pregel {

@@ -245,7 +245,7 @@ struct Algorithm {
   Capabilities capabilities = {};                          ///< of all variants
   KernelMeaning meaning = {};                              ///< of a user's own algorithm nothing is known
   TimeUse time = {};                                       ///< of a run
-  /// What the graph must be built with for these options. A job adds weights as `reads` says. Local.
+  /// What the graph must be built with for these options. The table adds weights as `reads` says. Local.
   std::function<GraphNeeds(const AlgorithmOptions&)> needs = {};
   /// What a rank takes; null: little. Local.
   std::function<MemoryUse(const AlgorithmOptions&, const GraphShare&)> memory = {};
