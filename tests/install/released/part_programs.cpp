@@ -1,5 +1,6 @@
 // The page on part programs, with the lean headers of building.md. The graph is undirected, and has the vertex 1.
 #define SUPERSTEP_LEAN_HEADERS
+#undef NDEBUG // the checks are assertions
 #include <cassert>
 
 #include "pregel/program.hpp"
