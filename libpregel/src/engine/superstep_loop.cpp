@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <limits>
+#include <ranges>
 #include <string>
 #include <thread>
 #include <utility>
@@ -356,8 +357,10 @@ void SuperstepLoop::fill_known_deliveries() {
     delivered = graph_.in_arcs.entries.size();
   }
   delivered = core::all_reduce_value(*graph_.comm, delivered, core::Reduce::sum);
-  for (SuperstepReport& row : report_.per_superstep) {
-    if (row.all_published) row.delivered = delivered;
+  std::uint64_t next = report_.supersteps();
+  for (SuperstepReport& row : report_.per_superstep | std::views::reverse) {
+    if (row.all_published) row.delivered = delivered * (next - row.superstep);
+    next = row.superstep;
   }
 }
 

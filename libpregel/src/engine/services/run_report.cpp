@@ -20,6 +20,39 @@ const char* fold_mode_name(FoldMode mode) {
   return "list";
 }
 
+/// Adds the supersteps of `next` to `row`.
+static void merge_rows(SuperstepReport& row, const SuperstepReport& next) {
+  const auto is_known = [](const SuperstepReport& r) { return r.delivered || r.sent == 0; };
+  if (is_known(row) && is_known(next))
+    row.delivered = row.delivered.value_or(0) + next.delivered.value_or(0);
+  else
+    row.delivered.reset();
+  row.active += next.active;
+  row.sent += next.sent;
+  row.wakeups += next.wakeups;
+  row.compute_seconds += next.compute_seconds;
+  row.exchange_seconds += next.exchange_seconds;
+  row.wait_seconds += next.wait_seconds;
+  row.all_published = row.all_published && next.all_published;
+}
+
+void RunReport::add(const SuperstepReport& row) {
+  constexpr std::size_t kMostMergedRows = 2000;
+  std::vector<SuperstepReport>& rows = per_superstep;
+  const auto length = [&](std::size_t i) { return rows[i + 1].superstep - rows[i].superstep; };
+  if (rows.size() > kSingleRows + 2 && length(rows.size() - 2) < length(kSingleRows)) {
+    merge_rows(rows[rows.size() - 2], rows.back());
+    rows.pop_back();
+  } else if (rows.size() == kSingleRows + kMostMergedRows) {
+    for (std::size_t pair = 0; pair < kMostMergedRows / 2; ++pair) {
+      rows[kSingleRows + pair] = rows[kSingleRows + 2 * pair];
+      merge_rows(rows[kSingleRows + pair], rows[kSingleRows + 2 * pair + 1]);
+    }
+    rows.resize(kSingleRows + kMostMergedRows / 2);
+  }
+  rows.push_back(row);
+}
+
 std::uint64_t RunReport::messages_sent() const {
   std::uint64_t total = 0;
   for (const SuperstepReport& row : per_superstep) total += row.sent;
@@ -79,9 +112,9 @@ void RunReport::reduce(const core::Communicator& comm) {
   }
 }
 
-nlohmann::json RunReport::to_json() const {
+nlohmann::json RunReport::to_json(bool with_rows) const {
   nlohmann::json rows = nlohmann::json::array();
-  for (const SuperstepReport& row : per_superstep) {
+  for (const SuperstepReport& row : std::span(per_superstep).first(with_rows ? per_superstep.size() : 0)) {
     rows.push_back({{"superstep", row.superstep},
                     {"active", row.active},
                     {"sent", row.sent},
@@ -122,7 +155,7 @@ nlohmann::json RunReport::to_json() const {
           {"mean_wait_seconds", mean_seconds.wait},
           {"aggregates", named},
           {"recoveries", nlohmann::json::array()},
-          {"per_superstep", rows}};
+          {"per_superstep", std::move(rows)}};
 }
 
 } // namespace pregel

@@ -71,7 +71,7 @@ void RunServices::save(std::uint64_t superstep, bool stopping, const std::functi
 }
 
 void RunServices::close_superstep(const SuperstepReport& row) {
-  report.per_superstep.push_back(row);
+  report.add(row);
   tell(&RunObserver::superstep_done, row, report);
   if (!options.progress || graph.comm->rank() != 0) return;
   if (!std::exchange(shows_progress, true) || since_progress.seconds() > 0.1) show_progress();

@@ -48,7 +48,7 @@ core::checkpoint::Table save_rows(const std::vector<SuperstepReport>& rows) {
 std::vector<SuperstepReport> load_rows(const core::checkpoint::Table& table) {
   std::vector<SuperstepReport> rows(table.rows());
   if (rows.empty()) return rows;
-  const auto read = [&]<class Member, class T>(const char* name, Member SuperstepReport::*member, T) {
+  const auto read = [&]<class Member, class T>(const char* name, Member SuperstepReport::* member, T) {
     for (std::size_t i = 0; const T cell : cells_of<T>(table, name)) rows[i++].*member = static_cast<Member>(cell);
   };
   for_each_column(read);
@@ -71,7 +71,9 @@ void save_report(const RunReport& report, bool with_supersteps, EngineState& sta
 }
 
 void load_report(const EngineState& state, RunReport& report) {
-  report.per_superstep = load_rows(core::checkpoint::require_table(state.tables, "supersteps"));
+  report.per_superstep.clear();
+  for (const SuperstepReport& row : load_rows(core::checkpoint::require_table(state.tables, "supersteps")))
+    report.add(row);
   const core::checkpoint::Table& traffic = core::checkpoint::require_table(state.tables, "traffic");
   for (const auto& [name, sum] : kTraffic) {
     const bool is_older = sum == &RunReport::bytes_between_hosts && !traffic.has(name);

@@ -101,16 +101,20 @@ struct ConfinedRecovery {
 
 /// What a run did, and how long it took.
 struct RunReport {
-  std::vector<SuperstepReport> per_superstep; ///< in order, from superstep 0
-  double run_seconds = 0;                     ///< of the supersteps that count: what was done again counts once
-  double checkpoint_seconds = 0;              ///< of it
-  double restore_seconds = 0;                 ///< before it, on this rank: to read a checkpoint and its message logs
-  double compute_seconds = 0;                 ///< this rank's, summed over supersteps
-  bool cut_short = false;                     ///< max_supersteps ended the run while there was work left
-  double imbalance = 1;                       ///< largest over mean compute time of the ranks
-  std::uint64_t values_sent = 0;              ///< messages that crossed ranks (all ranks)
-  std::uint64_t bytes_sent = 0;               ///< payload handed to MPI for other ranks (all ranks)
-  std::uint64_t bytes_between_hosts = 0;      ///< of these: messages to neighbours on other hosts
+  static constexpr std::size_t kSingleRows = 10'000; ///< see `per_superstep`
+
+  /// In order, from superstep 0. The first kSingleRows supersteps and the last one have a row each. A row between these
+  /// has the sums of all supersteps from its own to that of the next row.
+  std::vector<SuperstepReport> per_superstep;
+  double run_seconds = 0;                ///< of the supersteps that count: what was done again counts once
+  double checkpoint_seconds = 0;         ///< of it
+  double restore_seconds = 0;            ///< before it, on this rank: to read a checkpoint and its message logs
+  double compute_seconds = 0;            ///< this rank's, summed over supersteps
+  bool cut_short = false;                ///< max_supersteps ended the run while there was work left
+  double imbalance = 1;                  ///< largest over mean compute time of the ranks
+  std::uint64_t values_sent = 0;         ///< messages that crossed ranks (all ranks)
+  std::uint64_t bytes_sent = 0;          ///< payload handed to MPI for other ranks (all ranks)
+  std::uint64_t bytes_between_hosts = 0; ///< of these: messages to neighbours on other hosts
   std::optional<ConfinedRecovery> confined_recovery;      ///< with which this attempt began
   std::vector<std::pair<std::string, double>> aggregates; ///< of the last superstep in which each was fed
   int slowest_rank = 0;                                   ///< the one with the largest compute time
@@ -126,7 +130,11 @@ struct RunReport {
   std::string slower_method{}; ///< which method ran instead of the default one, and why; usually empty
 
   /// Supersteps run, those before a checkpoint included.
-  [[nodiscard]] std::uint64_t supersteps() const noexcept { return per_superstep.size(); }
+  [[nodiscard]] std::uint64_t supersteps() const noexcept {
+    return per_superstep.empty() ? 0 : per_superstep.back().superstep + 1;
+  }
+  /// Appends the next superstep, and merges earlier rows so that their number stays bounded.
+  void add(const SuperstepReport& row);
   /// Sum of SuperstepReport::sent.
   [[nodiscard]] std::uint64_t messages_sent() const;
   [[nodiscard]] std::optional<std::uint64_t> messages_delivered() const; ///< nothing unless known for every superstep
@@ -136,8 +144,8 @@ struct RunReport {
   [[nodiscard]] std::uint64_t vertex_computations() const;
   /// Turns this rank's times into the slowest rank's and sums the totals. Collective.
   void reduce(const core::Communicator& comm);
-  /// The run's part of the metrics file.
-  [[nodiscard]] nlohmann::json to_json() const;
+  /// The run's part of the metrics file; `per_superstep` is empty unless it is `with_rows`.
+  [[nodiscard]] nlohmann::json to_json(bool with_rows = true) const;
 };
 
 } // namespace pregel
