@@ -1,14 +1,16 @@
-// The programs' operator new: that of the standard library, but its failure states how much was asked for. Only
+// The programs' operator new: that of the standard library, but it keeps the memory limit, and its failure states how much was asked for. Only
 // programs may have one, so it is in none of the libraries. Sanitizers bring their own.
 #include <cstdlib>
 #include <new>
 
 #include "../../libcore/private/core/sanitized.hpp"
+#include "../../libcore/private/core/threads/process_limit.hpp"
 #include "core/threads/memory.hpp"
 
 #ifndef SUPERSTEP_SANITIZED
 
 void* operator new(std::size_t bytes) {
+  if (bytes >= core::detail::kLargeBlock) core::detail::admit_allocation(bytes);
   void* const block = std::malloc(bytes == 0 ? 1 : bytes);
   if (block == nullptr) throw core::OutOfMemory(bytes);
   return block;

@@ -23,6 +23,10 @@ void detail::set_phase_source(std::string (*phase)()) noexcept {
   phase_source = phase;
 }
 
+std::string detail::present_phase() {
+  return phase_source.load()();
+}
+
 std::string bytes_text(std::uint64_t bytes) {
   const double x = static_cast<double>(bytes);
   if (bytes != 0 && x < 1e6) return fmt::format("{:.0f} kB", std::ceil(x / 1e3));
@@ -30,8 +34,9 @@ std::string bytes_text(std::uint64_t bytes) {
 }
 
 std::string describe_out_of_memory(const std::bad_alloc& error) {
+  if (dynamic_cast<const OverLimit*>(&error) != nullptr) return error.what();
   std::string text = "out of memory";
-  if (const std::string phase = phase_source.load()(); !phase.empty()) text += fmt::format(" ({})", phase);
+  if (const std::string phase = detail::present_phase(); !phase.empty()) text += fmt::format(" ({})", phase);
   const auto* const known = dynamic_cast<const OutOfMemory*>(&error);
   constexpr std::size_t kSmall = 1'000'000;
   if (known != nullptr && known->bytes() == OutOfMemory::kAbsurd)

@@ -179,7 +179,7 @@ Graph::Graph(core::Session& session, jobs::PregelOptions options, Graph& parent,
   }
   const pregel::LoadedGraph& whole =
       parent.in_own_placement(session, {nullptr, pregel::kNeedsOfDeriving}, keeps_columns);
-  const jobs::MemoryLimit limit(*comm_, options_, core::resident_bytes());
+  const jobs::MemoryLimit limit(*comm_, options_);
   core::ThreadTeam team(options_.threads);
   pregel::GraphEdges made = derive(whole, team);
   derived_->vertices = core::all_reduce_value<std::uint64_t>(*comm_, made.input.vertices.size(), core::Reduce::sum);
@@ -248,7 +248,7 @@ pregel::ReadOptions Graph::edge_table() {
 std::uint64_t Graph::digest(const core::Communicator& comm) {
   move_to(comm);
   if (digest_) return *digest_;
-  const jobs::MemoryLimit limit(comm, options_, core::resident_bytes());
+  const jobs::MemoryLimit limit(comm, options_);
   core::ThreadTeam team(options_.threads);
   std::optional<pregel::GraphInput> made;
   if (!edges_) made = input(comm, team);
@@ -411,7 +411,7 @@ std::shared_ptr<Numbering> Graph::numbering_of(const pregel::LoadedGraph& loaded
 const pregel::LoadedGraph& Graph::in_own_placement(core::Session& session, const jobs::GraphUser& user,
                                                    bool with_lengths) {
   const pregel::JobOptions job = jobs::job_options_of(options_, session);
-  const jobs::MemoryLimit limit(session.world(), options_, core::resident_bytes());
+  const jobs::MemoryLimit limit(session.world(), options_);
   core::ThreadTeam team(options_.threads);
   const pregel::Placement placement{job.partition, {}, job.layout, job.distribution};
   const auto has_weights = [&] {

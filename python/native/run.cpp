@@ -124,11 +124,10 @@ class GraphJob final : public jobs::AlgorithmList {
     result.metrics = text_of(write_reports(true));
   }
 
-  /// The limit is for the job: what the interpreter holds already comes on top.
   void make_room(const jobs::GraphUser& user) {
     if (!o_.is_memory_limited()) return limit_memory();
     graph_.forget_forms();
-    limit_memory(core::resident_bytes());
+    limit_memory();
     jobs::refuse_what_cannot_fit(world(), graph_.as_input_of(world(), o_), {user}, job_.placement());
   }
 

@@ -19,6 +19,7 @@
 #include "core/mpi/communicator.hpp"
 #include "core/run/host_memory.hpp"
 #include "core/threads/memory.hpp"
+#include "core/threads/process_limit.hpp"
 #include "message_of.hpp"
 #include "temporary_directory.hpp"
 
@@ -49,7 +50,7 @@ TEST(DiskMemory, KeepsAProcessWithinItsLimit) {
   const test::TemporaryDirectory directory(world);
   const std::uint64_t before = resident_bytes(), limit = before + 96 * kMebi;
   detail::choose_large_files_directory(directory.path());
-  detail::set_memory_limit(limit, true);
+  detail::set_memory_limit({.bytes = limit});
   UntouchedVector<std::uint64_t> large;
   {
     const detail::OnDiskIfShort on_disk;
@@ -80,7 +81,9 @@ TEST(DiskMemory, IsForArraysMadeInItsScope) {
 /// While it lives, the process may take so much more than it has.
 class LimitAbove {
  public:
-  explicit LimitAbove(std::uint64_t bytes) : limit(resident_bytes() + bytes) { detail::set_memory_limit(limit, false); }
+  explicit LimitAbove(std::uint64_t bytes) : limit(resident_bytes() + bytes) {
+    detail::set_memory_limit({.bytes = limit});
+  }
   ~LimitAbove() { end_memory_limit(); }
   LimitAbove(const LimitAbove&) = delete;
   LimitAbove& operator=(const LimitAbove&) = delete;

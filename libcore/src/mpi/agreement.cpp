@@ -21,6 +21,8 @@ LocalFailure describe_current_exception() {
     return {error.what(), error.exit_code(), error.order(), error.rank()};
   } catch (const Error& error) {
     return {error.what(), error.exit_code(), 0, error.rank()};
+  } catch (const OverLimit& error) {
+    return {error.what(), ExitCode::bad_input};
   } catch (const std::bad_alloc& error) {
     return {describe_out_of_memory(error)};
   } catch (const std::length_error&) { // of a container

@@ -1,24 +1,20 @@
 #include "core/run/host_memory.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cmath>
 #include <cstdlib>
-#include <map>
 #include <sstream>
 #include <string>
 #include <vector>
 
-#include <fmt/format.h>
+#include <unistd.h>
 
 #include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
-#include "core/run/log.hpp"
-#include "core/run/option_name.hpp"
 #include "core/threads/memory.hpp"
+#include "core/threads/process_limit.hpp"
 #include "threads/process_memory.hpp"
 
 namespace core::detail {
@@ -36,25 +32,25 @@ std::uint64_t largest_number_in(const char* variable) {
   return largest;
 }
 
-/// Of a rank, or of all ranks of a host. As real numbers: the sum of absurd sizes must not wrap around.
-struct HostNeed {
-  double least = 0, most = 0, limit = 0;
-};
-
-/// By host. Collective.
-std::map<int, HostNeed> needs_of_hosts(const Communicator& comm, HostNeed mine) {
-  const std::vector<HostNeed> ranks = all_gather(comm, mine);
+/// The other processes of this host. Collective.
+std::vector<pid_t> neighbours_on_host(const Communicator& comm) {
+  const std::vector<pid_t> processes = all_gather(comm, getpid());
   const std::vector<int> hosts = nodes_of_ranks(comm);
-  std::map<int, HostNeed> sums;
-  for (std::size_t rank = 0; rank < ranks.size(); ++rank) {
-    HostNeed& sum = sums[hosts[rank]];
-    sum = {sum.least + ranks[rank].least, sum.most + ranks[rank].most, sum.limit + ranks[rank].limit};
-  }
-  return sums;
+  std::vector<pid_t> neighbours;
+  for (std::size_t rank = 0; rank < hosts.size(); ++rank)
+    if (hosts[rank] == hosts[static_cast<std::size_t>(comm.rank())] && processes[rank] != getpid())
+      neighbours.push_back(processes[rank]);
+  return neighbours;
 }
 
-std::string text_of_bytes(double bytes) {
-  return bytes_text(static_cast<std::uint64_t>(std::min(bytes, 1e19)));
+/// Throws on all ranks if a rank `is_refused`, with the line of the one that needs most. Collective.
+void refuse_together(const Communicator& comm, bool is_refused, const ProcessLimit& limit, const std::string& step,
+                     const std::function<std::uint64_t()>& need) {
+  if (all_reduce_value(comm, is_refused ? 1 : 0, Reduce::max) == 0) return;
+  const std::uint64_t most = all_reduce_value(comm, need(), Reduce::max);
+  agree(comm, [&] {
+    if (is_refused) throw InputError(refusal_of_limit(limit, most, step));
+  });
 }
 
 } // namespace
@@ -71,48 +67,40 @@ std::uint64_t allocated_bytes() {
   return mebibytes < kLeastMebibytes || mebibytes > kNoLimit >> 20U ? kNoLimit : mebibytes << 20U;
 }
 
-void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> stated, std::uint64_t exempt_bytes) {
-  const auto here = static_cast<std::uint64_t>(ranks_on_this_node(comm));
-  if (stated)
-    return set_memory_limit(*stated == kNoLimit ? kNoLimit : *stated / here + exempt_bytes, true, log_warning);
-  const std::uint64_t available = available_bytes(), allocated = allocated_bytes();
-  std::uint64_t share = available == kNoLimit ? kNoLimit : available / here + resident_memory().anonymous;
-  if (allocated != kNoLimit) share = std::min(share, allocated / here);
-  barrier(comm); // before a rank takes of what another one is counting
-  set_memory_limit(share, false, log_warning);
+void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> stated,
+                       const std::function<std::uint64_t()>& need) {
+  constexpr std::uint64_t kBytesOfAnyJob = 8 << 20; // beside what the process has when it starts
+  ProcessLimit limit{.is_stated = stated.has_value(), .ranks = ranks_on_this_node(comm)};
+  const auto here = static_cast<std::uint64_t>(limit.ranks);
+  const ResidentMemory resident = resident_memory();
+  if (stated) {
+    if (*stated != kNoLimit) limit.bytes = *stated / here;
+  } else {
+    const std::uint64_t available = available_bytes(), allocated = allocated_bytes();
+    if (available != kNoLimit) limit.bytes = available / here + resident.total();
+    if (allocated != kNoLimit) limit.bytes = std::min(limit.bytes, allocated / here);
+    limit.lenders = neighbours_on_host(comm); // and no rank takes of what another one is counting
+  }
+  const std::uint64_t least = resident.total() + kBytesOfAnyJob;
+  refuse_together(comm, least > limit.bytes, limit, "the job", [&] { return std::max(least, need ? need() : 0); });
+  set_memory_limit(std::move(limit));
 }
 
 void require_room(const Communicator& comm, std::uint64_t least, std::uint64_t most, std::string_view step) {
-  const auto limit = static_cast<double>(memory_limit());
-  HostNeed mine{.limit = limit};
-  if (memory_limit() != kNoLimit) {
-    make_room(most);
-    const auto used = static_cast<double>(memory_in_use());
-    mine = {used + static_cast<double>(least), used + static_cast<double>(most), limit};
-    expect_need(static_cast<std::uint64_t>(std::min(mine.most, 1e19)));
+  const ProcessLimit limit = process_limit();
+  if (limit.bytes != kNoLimit) make_room(most);
+  const std::uint64_t used = memory_in_use();
+  // As real numbers: the sum of absurd sizes must not wrap around.
+  double excess = static_cast<double>(used) + static_cast<double>(least) - static_cast<double>(limit.bytes);
+  if (all_reduce_value(comm, excess, Reduce::max) <= 0) return;
+  const std::vector<double> excesses = all_gather(comm, excess);
+  const std::vector<int> hosts = nodes_of_ranks(comm);
+  if (!limit.lenders.empty()) {
+    excess = 0;
+    for (std::size_t rank = 0; rank < hosts.size(); ++rank)
+      excess += hosts[rank] == hosts[static_cast<std::size_t>(comm.rank())] ? excesses[rank] : 0;
   }
-  enum : int { fits, exceeds_stated_limit, exceeds_host };
-  const int here = mine.least <= limit ? fits : is_limit_stated() ? exceeds_stated_limit : exceeds_host;
-  const int worst = all_reduce_value(comm, here, Reduce::max);
-  if (worst == fits) return;
-
-  const std::map<int, HostNeed> hosts = needs_of_hosts(comm, mine);
-  const HostNeed need = std::ranges::max_element(hosts, {}, [](const auto& host) {
-                          return host.second.least / host.second.limit;
-                        })->second;
-  if (need.least <= need.limit) return; // other ranks of the host leave room
-  if (worst == exceeds_stated_limit) {
-    if (take_turn_to_warn() && comm.rank() == 0)
-      log_warning(fmt::format("warning: {} needs about {} on a host, where {} allows {}; the job goes on", step,
-                              text_of_bytes(need.most), option_name("memory-limit"), text_of_bytes(need.limit)));
-    return;
-  }
-  agree(comm, [&] {
-    throw InputError(fmt::format(
-        "{} needs about {} on a host that has {} for the job; take that much memory, about {} hosts, or {} off to try",
-        step, text_of_bytes(need.most), text_of_bytes(need.limit),
-        std::ceil(static_cast<double>(hosts.size()) * need.most / need.limit), option_name("memory-limit")));
-  });
+  refuse_together(comm, excess > 0, limit, std::string(step), [&] { return used + std::min(most, kNoLimit / 4); });
 }
 
 } // namespace core::detail

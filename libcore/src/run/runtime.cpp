@@ -42,6 +42,7 @@
 #include "core/run/status.hpp"
 #include "core/run/supervision.hpp"
 #include "core/run/watchdog.hpp"
+#include "core/threads/process_limit.hpp"
 #include "run/early_stop.hpp"
 #include "run/mpi_settings/start_settings.hpp"
 #include "run/mpi_settings/ulfm_setup.hpp"
@@ -61,6 +62,8 @@ constexpr std::chrono::seconds kDrainDeadline{1};
 /// MPI_Finalize has been seen to hang after a process failure. Results are in place by then.
 constexpr std::chrono::seconds kFinalizeDeadline{30};
 constexpr std::chrono::seconds kFinalizeDeadlineAfterFailure{1};
+
+const char* name_of_program = "";
 
 /// Keeps every library that is loaded now, MPI's plug-ins among them, in memory until the process ends. MPI_Finalize of
 /// Open MPI unloads its plug-ins, while a progress thread of its own may still be inside one: on a busy machine the
@@ -173,6 +176,15 @@ std::string line_of(const char* program, const LocalFailure& failure) {
   return fmt::format("{}: {}{}", program, failure.code == ExitCode::requeue ? "" : "error: ", failure.message);
 }
 
+/// MPI is not called, as this may be any thread, and the others go on taking memory. The launcher ends the other ranks.
+void end_at_memory_limit(const std::string& message) {
+  const std::string line = fmt::format("{}: error: {}\n", name_of_program, printable(message));
+  (void)!write(STDERR_FILENO, line.data(), line.size());
+  detail::report_error(message, std::nullopt);
+  report_rank_ended(static_cast<int>(ExitCode::bad_input));
+  _exit(static_cast<int>(ExitCode::bad_input));
+}
+
 /// The exit code, after all ranks have said how they left the body.
 int conclude(const Session& session, const char* program, const Leaving& leaving) {
   const Communicator& closing = session.closing();
@@ -253,6 +265,8 @@ int run_driver(const char* program, int argc, char** argv, const DriverBody& bod
 int run_session(const char* program, int argc, char** argv, const SessionBody& body) {
   if (const std::optional<int> guarded = run_as_guard(argc, argv)) return *guarded;
   report_rank_started();
+  name_of_program = program;
+  detail::set_last_resort(end_at_memory_limit);
   const std::optional<int> provided = start_mpi(program, &argc, &argv, MPI_THREAD_FUNNELED);
   if (!provided) {
     print_line(fmt::format("{}: error: cannot initialise MPI", program));

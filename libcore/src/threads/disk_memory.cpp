@@ -3,11 +3,12 @@
 #include <algorithm>
 
 #include "core/detail/threads/memory_budget.hpp"
+#include "core/threads/process_limit.hpp"
 
 namespace core {
 
 void end_memory_limit() {
-  detail::set_memory_limit(detail::kNoLimit, false);
+  detail::set_memory_limit({});
   detail::choose_large_files_directory("");
 }
 

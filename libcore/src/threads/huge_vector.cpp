@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/phases.hpp"
+#include "core/threads/process_limit.hpp"
 #include "reserving.hpp"
 
 namespace core::detail {
@@ -40,7 +41,10 @@ void* map_huge(std::size_t bytes) noexcept {
 }
 
 void* allocate_block(std::size_t bytes, std::size_t alignment) {
-  if (bytes < kHugePage) return ::operator new(bytes, heap_alignment(alignment));
+  if (bytes < kHugePage) {
+    if (bytes >= kLargeBlock) admit_allocation(bytes);
+    return ::operator new(bytes, heap_alignment(alignment));
+  }
   if (void* const block = map_on_disk(in_whole_huge_pages(bytes))) return block;
   void* const block = map_huge(in_whole_huge_pages(bytes));
   if (block == nullptr) throw_out_of_memory(bytes);

@@ -5,6 +5,7 @@
 
 #include "core/detail/threads/disk_memory.hpp"
 #include "core/error.hpp"
+#include "core/threads/process_limit.hpp"
 
 namespace core {
 namespace {
@@ -28,6 +29,7 @@ Interruptible::~Interruptible() {
 
 void interruption_point() {
   keep_memory_limit();
+  detail::require_limit_kept();
   const Interruption now = interruption.load(std::memory_order_relaxed);
   if (now == Interruption::impossible) return;
   if (now == Interruption::happened) throw Error("interrupted");

@@ -10,7 +10,6 @@
 #include <thread>
 #include <utility>
 
-#include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -23,6 +22,7 @@
 #include "core/mpi/waiting.hpp"
 #include "core/threads/little_room.hpp"
 #include "core/threads/memory.hpp"
+#include "core/threads/process_limit.hpp"
 #include "disk_arrays.hpp"
 #include "process_memory.hpp"
 #include "reserving.hpp"
@@ -36,10 +36,20 @@ using BudgetClock = std::chrono::steady_clock;
 constexpr std::uint64_t kMebibyte = std::uint64_t{1} << 20;
 
 thread_local int reserving_scopes = 0, scopes_on_disk_if_short = 0;
+thread_local bool holds_budget = false;
 
 // Read without the budget's mutex.
-std::atomic<std::uint64_t> limit_bytes{kNoLimit}, expected_need{0};
-std::atomic<bool> is_stated{false}, is_short{false}, has_warned{false};
+std::atomic<std::uint64_t> limit_bytes{kNoLimit};
+std::atomic<std::uint64_t> need_at_ceiling{0}; // 0 until the process has come there
+std::atomic<std::int64_t> unseen_bytes{0};     // that may be allocated before the next look at the memory
+std::atomic<bool> is_short{false};
+std::atomic<detail::LastResort> last_resort{nullptr};
+
+/// The part of the reserve that is never given away. It holds the pages of arrays on disk, and what threads touch
+/// before they learn that the job ends.
+std::uint64_t last_reserve_of(std::uint64_t limit) {
+  return std::min(detail::reserve_of(limit) / 2, 256 * kMebibyte);
+}
 
 /// Asks that the calling thread get a processor as soon as it wakes. From Linux 6.12 on, a thread with a short time
 /// slice does; else it may wait 3 ms for a thread that computes.
@@ -63,15 +73,18 @@ class Budget {
   DiskArrays arrays;
   std::atomic<BudgetClock::time_point> next_look{}; // of keep_memory_limit()
 
-  void set_limit(std::uint64_t bytes, bool stated, void (*receiver)(std::string_view)) {
-    receiver_of_warnings_ = receiver;
-    limit_bytes = bytes;
-    expected_need = 0;
-    is_stated = stated;
-    is_short = has_warned = lacks_disk_ = false;
+  detail::ProcessLimit share;
+
+  void set_limit(detail::ProcessLimit limit) {
+    share = std::move(limit);
+    limit_bytes = share.bytes;
+    need_at_ceiling = 0;
+    unseen_bytes = 0;
+    is_short = false;
+    lack_of_disk_.clear();
     failure_ = nullptr;
     arrays.close_file();
-    if (bytes != kNoLimit && watched_process_ != getpid()) start_watcher(); // a forked process has none
+    if (share.bytes != kNoLimit && watched_process_ != getpid()) start_watcher(); // a forked process has none
     limits_set_.increment();
   }
 
@@ -85,15 +98,33 @@ class Budget {
     return limit - std::min(limit, in_use() + detail::reserve_of(limit));
   }
 
+  /// Whether the process may have so many bytes, with `margin` to spare on each rank.
+  [[nodiscard]] bool allows(std::uint64_t bytes, std::uint64_t margin) const {
+    const std::uint64_t most = share.bytes - margin;
+    if (bytes <= most) return true;
+    std::uint64_t allowed = most, taken = 0;
+    for (const pid_t lender : share.lenders) {
+      const std::uint64_t anonymous = resident_memory(lender).anonymous;
+      allowed += most;
+      taken += anonymous != 0 ? anonymous : most;
+    }
+    return bytes <= allowed - std::min(allowed, taken);
+  }
+
+  /// The line for a process that has needed so many bytes, and could not have them.
+  [[nodiscard]] std::string refusal(std::uint64_t bytes) const {
+    const std::string line = detail::refusal_in_step(share, bytes);
+    return lack_of_disk_.empty() ? line : line + "; the disk would help, but " + lack_of_disk_;
+  }
+
   bool use_disk() {
     if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
     throw_noted_scratch_failure();
-    if (is_short || lacks_disk_ || limit_bytes == kNoLimit) return is_short;
+    if (is_short || !lack_of_disk_.empty() || limit_bytes == kNoLimit) return is_short;
     try {
       require_scratch_directory();
     } catch (const InputError& error) {
-      lacks_disk_ = true;
-      warn(fmt::format("warning: memory is short, but all data stay in it: {}", error.what()));
+      lack_of_disk_ = error.what();
       return false;
     }
     is_short = true;
@@ -119,10 +150,6 @@ class Budget {
   }
 
  private:
-  void warn(const std::string& line) const {
-    if (receiver_of_warnings_ != nullptr) receiver_of_warnings_(line);
-  }
-
   ResidentMemory drop_pages() {
     arrays.drop_pages();
     const ResidentMemory now = resident_memory();
@@ -139,6 +166,7 @@ class Budget {
   /// Sees what is allocated and mapped between two calls of the functions above.
   [[noreturn]] void watch() {
     ask_for_short_time_slices();
+    holds_budget = true;
     for (;;) {
       std::unique_lock lock(mutex);
       const std::uint32_t seen = limits_set_.load();
@@ -154,9 +182,8 @@ class Budget {
     constexpr std::uint64_t kLeastMicroseconds = 200, kMostMicroseconds = 1'000'000;
     const std::uint64_t limit = limit_bytes;
     const std::uint64_t unused = limit - std::min(limit, resident + (is_short ? 0 : detail::reserve_of(limit)));
-    const bool can_act = arrays.any_on_disk() || !(is_short || lacks_disk_);
-    const std::uint64_t least = can_act ? kLeastMicroseconds : 50 * kLeastMicroseconds;
-    return std::chrono::microseconds(std::clamp(unused / kBytesMappedInAMicrosecond, least, kMostMicroseconds));
+    const std::uint64_t least = kLeastMicroseconds + 50 * share.lenders.size(); // each of them takes a look
+    return std::chrono::microseconds(std::max(least, std::min(unused / kBytesMappedInAMicrosecond, kMostMicroseconds)));
   }
 
   /// Returns the resident bytes.
@@ -164,12 +191,10 @@ class Budget {
     const ResidentMemory now = trim(0);
     const std::uint64_t limit = limit_bytes, used = in_use(now);
     if (!is_short && used + detail::reserve_of(limit) > limit && use_disk()) return resident_memory().total();
-    if (used > limit && detail::take_turn_to_warn()) {
-      const std::uint64_t need = expected_need;
-      warn(fmt::format("warning: this rank needs {} its {} of {}; the job goes on{}",
-                       need > used ? fmt::format("about {}, more than", bytes_text(need)) : "more than",
-                       is_stated ? "memory limit" : "share of the host's or the allocation's memory", bytes_text(limit),
-                       is_stated ? "" : ", but may be killed"));
+    if (!allows(used, last_reserve_of(limit))) {
+      need_at_ceiling = used;
+      const detail::LastResort end = last_resort;
+      if (end != nullptr && !allows(used, last_reserve_of(limit) / 2)) end(refusal(used));
     }
     return now.total();
   } catch (...) { // a full disk, for the thread that needs room next
@@ -177,10 +202,9 @@ class Budget {
     return 0;
   }
 
-  void (*receiver_of_warnings_)(std::string_view) = nullptr;
   WakingWord limits_set_;
   pid_t watched_process_ = 0;
-  bool lacks_disk_ = false;
+  std::string lack_of_disk_;       // why the folder for temporary files is of no use
   std::uint64_t other_shared_ = 0; // resident bytes of files that are no arrays, when that was last known
   std::exception_ptr failure_;
 };
@@ -194,7 +218,14 @@ Budget& budget() {
 /// Calls work(budget) under its mutex.
 template <class Work>
 auto with_budget(const Work& work) {
+  struct Holding {
+    Holding() { holds_budget = true; }
+    ~Holding() { holds_budget = false; }
+    Holding(const Holding&) = delete;
+    Holding& operator=(const Holding&) = delete;
+  };
   const std::scoped_lock lock(budget().mutex);
+  const Holding holding;
   return work(budget());
 }
 
@@ -214,24 +245,21 @@ void keep_memory_limit() {
 
 namespace detail {
 
-void set_memory_limit(std::uint64_t bytes, bool stated, void (*warn)(std::string_view line)) {
-  with_budget([&](Budget& b) { b.set_limit(bytes, stated, warn); });
+void set_memory_limit(ProcessLimit limit) {
+  expect_need(0);
+  with_budget([&](Budget& b) { b.set_limit(std::move(limit)); });
+}
+
+ProcessLimit process_limit() {
+  return with_budget([](Budget& b) { return b.share; });
 }
 
 std::uint64_t memory_limit() noexcept {
   return limit_bytes;
 }
 
-bool is_limit_stated() noexcept {
-  return is_stated;
-}
-
-void expect_need(std::uint64_t bytes) noexcept {
-  expected_need = bytes;
-}
-
-bool take_turn_to_warn() noexcept {
-  return !has_warned.exchange(true);
+void set_last_resort(LastResort end) noexcept {
+  last_resort = end;
 }
 
 std::uint64_t memory_in_use() {
@@ -253,6 +281,31 @@ bool make_room(std::uint64_t bytes) {
     if (b.use_disk()) (void)b.trim(bytes);
     return b.room() > bytes;
   });
+}
+
+void require_memory(std::uint64_t bytes) {
+  if (limit_bytes == kNoLimit) return;
+  require_limit_kept();
+  if (make_room(bytes)) return;
+  with_budget([&](Budget& b) {
+    const std::uint64_t need = b.in_use() + std::min(bytes, kNoLimit / 4);
+    if (!b.allows(need, last_reserve_of(limit_bytes))) throw OverLimit(b.refusal(need));
+  });
+}
+
+void require_limit_kept() {
+  if (const std::uint64_t need = need_at_ceiling.load(std::memory_order_relaxed))
+    throw OverLimit(with_budget([&](Budget& b) { return b.refusal(need); }));
+}
+
+void admit_allocation(std::size_t bytes) {
+  if (limit_bytes == kNoLimit || holds_budget || reserving_scopes != 0) return;
+  const auto asked = static_cast<std::int64_t>(std::min<std::uint64_t>(bytes, kNoLimit >> 16U));
+  if (unseen_bytes.fetch_sub(asked, std::memory_order_relaxed) >= asked) return;
+  unseen_bytes = 0;
+  require_memory(bytes);
+  const std::uint64_t room = with_budget([](Budget& b) { return b.room(); });
+  unseen_bytes = static_cast<std::int64_t>(std::min((room - std::min<std::uint64_t>(room, bytes)) / 8, 64 * kMebibyte));
 }
 
 bool use_disk() {
@@ -295,9 +348,12 @@ bool hold_block(const void* block) noexcept {
 
 void* map_on_disk(std::size_t bytes) {
   if (limit_bytes == kNoLimit) return nullptr;
-  if (reserving_scopes == 0) make_room(bytes);
-  if (!is_short || scopes_on_disk_if_short == 0) return nullptr;
-  return with_budget([&](Budget& b) { return b.arrays.make_on_disk(bytes); });
+  if (scopes_on_disk_if_short != 0) {
+    if (reserving_scopes == 0) make_room(bytes);
+    if (is_short) return with_budget([&](Budget& b) { return b.arrays.make_on_disk(bytes); });
+  }
+  if (reserving_scopes == 0) require_memory(bytes);
+  return nullptr;
 }
 
 void unmap_huge(void* block, std::size_t bytes) noexcept {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstdio>
 #include <fstream>
 #include <sstream>
 #include <string>
@@ -39,9 +40,10 @@ void give_back_code() {
 
 } // namespace
 
-ResidentMemory resident_memory() noexcept {
+ResidentMemory resident_memory(pid_t process) noexcept {
   std::array<char, 256> text{};
-  const int file = open("/proc/self/statm", O_RDONLY | O_CLOEXEC);
+  if (process != 0) (void)std::snprintf(text.data(), text.size(), "/proc/%d/statm", process);
+  const int file = open(process != 0 ? text.data() : "/proc/self/statm", O_RDONLY | O_CLOEXEC);
   if (file < 0) return {};
   const ssize_t length = read(file, text.data(), text.size() - 1);
   close(file);

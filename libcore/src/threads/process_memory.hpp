@@ -3,6 +3,8 @@
 
 #include <cstdint>
 
+#include <sys/types.h>
+
 namespace core {
 
 /// In bytes.
@@ -13,8 +15,8 @@ struct ResidentMemory {
   [[nodiscard]] std::uint64_t total() const noexcept { return anonymous + shared; }
 };
 
-/// Takes some microseconds. Zeros where the system does not say.
-[[nodiscard]] ResidentMemory resident_memory() noexcept;
+/// Of this process, or of another one. Takes some microseconds. Zeros where the system does not say.
+[[nodiscard]] ResidentMemory resident_memory(pid_t process = 0) noexcept;
 
 /// Gives back the free part of the heap, from now on at once, and the pages of the program that are as in its files.
 void give_back_unused_memory();

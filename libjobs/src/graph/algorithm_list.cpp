@@ -124,9 +124,9 @@ void AlgorithmList::while_loading(const std::function<void()>& load) {
   tell_of_disk();
 }
 
-void AlgorithmList::limit_memory(std::uint64_t exempt_bytes) {
+void AlgorithmList::limit_memory() {
   memory_.reset(); // of an earlier attempt
-  memory_ = std::make_unique<MemoryLimit>(world(), o_, exempt_bytes);
+  memory_ = std::make_unique<MemoryLimit>(world(), o_);
 }
 
 void AlgorithmList::tell_of_disk() {
@@ -272,8 +272,6 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
     write(outcome.last.result, kind, choice.output, loaded);
   }
   tell_of_disk();
-  if (const std::string line = i + 1 == steps_.size() ? memory_->warning_of_peak(world()) : ""; !line.empty())
-    warn(line);
   nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
   const pregel::detail::PlanChoice method =
       plan_method(o_, choice, steps_[i].sources.size(),

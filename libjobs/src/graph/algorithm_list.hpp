@@ -48,8 +48,8 @@ class AlgorithmList {
 
   // The parts of an attempt, in their order.
   void while_loading(const std::function<void()>& load);
-  /// Within while_loading(), before anything is read. `exempt_bytes` come on top of a stated limit.
-  void limit_memory(std::uint64_t exempt_bytes = 0);
+  /// Within while_loading(), before anything is read.
+  void limit_memory();
   void prepare_step(std::size_t i, const pregel::LoadedGraph& loaded);
   /// Runs an algorithm, prints, and writes its result.
   [[nodiscard]] pregel::ResultTable run_step(std::size_t i, const pregel::LoadedGraph& loaded);

@@ -26,13 +26,12 @@ void choose_temp_dir(const core::Communicator& comm, const PregelOptions& option
   });
 }
 
-MemoryLimit::MemoryLimit(const core::Communicator& comm, const PregelOptions& options, std::uint64_t exempt_bytes)
-    : options_(options) {
+MemoryLimit::MemoryLimit(const core::Communicator& comm, const PregelOptions& options) : options_(options) {
   if (core::kSimulated) return; // all ranks are one process
   const int is_limited = core::all_reduce_value(comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max);
   if (is_limited != 0 && !options.memory_limit) return;
   choose_temp_dir(comm, options);
-  core::detail::share_host_memory(comm, options.memory_limit, exempt_bytes);
+  core::detail::share_host_memory(comm, options.memory_limit);
   is_own_ = true;
 }
 
@@ -66,17 +65,6 @@ std::string MemoryLimit::news_of_disk(const core::Communicator& comm) {
   if (!has_told_) return "";
   return fmt::format("edges are on disk, in {}: a rank may take {} of memory", core::large_files_directory(),
                      core::bytes_text(core::detail::memory_limit()));
-}
-
-std::string MemoryLimit::warning_of_peak(const core::Communicator& comm) const {
-  const std::uint64_t peak = core::peak_resident_bytes(), limit = core::detail::memory_limit();
-  const bool has_warned =
-      core::all_reduce_value(comm, core::detail::take_turn_to_warn() ? 0 : 1, core::Reduce::max) != 0;
-  const std::uint64_t most =
-      core::all_reduce_value(comm, peak > std::max(limit, peak_before_) ? peak : 0, core::Reduce::max);
-  if (!has_warned || most == 0) return "";
-  return fmt::format("a rank has taken {} of memory, where its limit was {}", core::bytes_text(most),
-                     core::bytes_text(limit));
 }
 
 } // namespace jobs

@@ -18,9 +18,9 @@ void choose_temp_dir(const core::Communicator& comm, const PregelOptions& option
 /// Holds while it lives. A limit that the process has already stays, unless the options state one. Members are collective.
 class MemoryLimit {
  public:
-  /// `exempt_bytes` come on top of a stated limit. `options` must outlive this. InputError for a --temp-dir that is of no
+  /// `options` must outlive this. InputError for a --temp-dir that is of no
   /// use.
-  MemoryLimit(const core::Communicator& comm, const PregelOptions& options, std::uint64_t exempt_bytes = 0);
+  MemoryLimit(const core::Communicator& comm, const PregelOptions& options);
   /// Local.
   ~MemoryLimit();
   MemoryLimit(const MemoryLimit&) = delete;
@@ -33,14 +33,11 @@ class MemoryLimit {
                                                                           core::ThreadTeam& team) const;
   /// A line for the screen, the first time that a rank has used the disk; otherwise empty.
   [[nodiscard]] std::string news_of_disk(const core::Communicator& comm);
-  /// At the end, if a rank has warned of its limit: what it really took. Otherwise empty.
-  [[nodiscard]] std::string warning_of_peak(const core::Communicator& comm) const;
 
  private:
   const PregelOptions& options_;
   bool is_own_ = false, has_told_ = false;
   std::uint64_t written_before_ = core::detail::bytes_written_to_disk();
-  std::uint64_t peak_before_ = core::peak_resident_bytes();
 };
 
 } // namespace jobs

@@ -35,7 +35,7 @@ auto operate(Runtime& runtime, const Numbering& numbering, const Work& work) {
   NativeCall().run_interruptibly(runtime.world(), [&] {
     runtime.guarded([&] {
       if (numbering.comm != &runtime.world()) throw core::Error("a rank has died, and its rows of a result with it");
-      const jobs::MemoryLimit limit(runtime.world(), numbering.options, core::resident_bytes());
+      const jobs::MemoryLimit limit(runtime.world(), numbering.options);
       core::ThreadTeam team(numbering.options.threads);
       done.emplace(work(team));
     });

@@ -13,6 +13,7 @@
 #include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/threads/memory.hpp"
+#include "core/threads/process_limit.hpp"
 #include "gathered_graph.hpp"
 
 namespace pregel {
@@ -230,10 +231,10 @@ TEST(Generators, count_the_disk_as_room_under_a_memory_limit) {
   const GeneratorSpec beyond_memory = parse_generator("er:n=1000,edges=" + std::to_string(edges));
   EXPECT_THROW(require_room_for(world, beyond_memory), core::InputError);
 
-  core::detail::set_memory_limit(core::machine_bytes(), false);
+  core::detail::set_memory_limit({.bytes = core::machine_bytes()});
   EXPECT_NO_THROW(require_room_for(world, beyond_memory));
   EXPECT_THROW(require_room_for(world, parse_generator("er:n=1000,edges=1e18")), core::InputError);
-  core::detail::set_memory_limit(core::detail::kNoLimit, false);
+  core::detail::set_memory_limit({});
 }
 
 } // namespace

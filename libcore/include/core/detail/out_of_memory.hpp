@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <new>
+#include <stdexcept>
 #include <string>
 
 namespace core {
@@ -26,6 +27,18 @@ class OutOfMemory : public std::bad_alloc {
   std::size_t bytes_;
 };
 
+/// The job cannot keep its memory limit. It ends with exit code 2.
+class OverLimit : public std::bad_alloc {
+ public:
+  /// `message` names a limit that would do.
+  explicit OverLimit(const std::string& message) : message_(message) {}
+  /// The line that a user reads.
+  [[nodiscard]] const char* what() const noexcept override { return message_.what(); }
+
+ private:
+  std::runtime_error message_; // copied without an allocation
+};
+
 /// "out of memory (loading web.el): 12.5 GB were asked for"; the phase is that of core/run/status.hpp, and what is not
 /// known is left out. Local.
 [[nodiscard]] std::string describe_out_of_memory(const std::bad_alloc& error);
@@ -33,6 +46,8 @@ class OutOfMemory : public std::bad_alloc {
 namespace detail {
 /// Makes describe_out_of_memory() name the phase that `phase` returns. Local.
 void set_phase_source(std::string (*phase)()) noexcept;
+/// What that function returns: "loading web.el", or nothing. Local.
+[[nodiscard]] std::string present_phase();
 } // namespace detail
 
 } // namespace core

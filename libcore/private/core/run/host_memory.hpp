@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string_view>
 
@@ -12,12 +13,16 @@ namespace core::detail {
 /// What Slurm has allocated to the job on a node, by the environment; the largest number if it does not say. Local.
 [[nodiscard]] std::uint64_t allocated_bytes();
 
-/// Gives each rank an equal share of `stated` bytes of its host, and `exempt_bytes` on top. Without `stated`, the ranks
-/// share what is available, or Slurm's allocation if that is less. Collective.
-void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> stated, std::uint64_t exempt_bytes);
+/// Limits the peak of the processes of each host to `stated` bytes, in equal shares; end_memory_limit() lifts that.
+/// Without `stated`, the limit is what the host allows, and a rank may take what the others leave.
+///
+/// If no job could run within the limit, throws InputError on all ranks. Its line names a limit for `need()`: what a
+/// rank needs for this job. Collective, and so may `need` be.
+void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> stated,
+                       const std::function<std::uint64_t()>& need = {});
 
-/// Before a step that takes `most` further bytes on this rank, and surely `least`: makes room for it. If a host cannot
-/// have `least`, warns of a stated limit, and otherwise throws InputError on all ranks. Collective.
+/// Before a step that takes `most` further bytes on this rank, and surely `least`: makes room for it. If `least` does
+/// not fit, throws InputError on all ranks, which names a limit for `most` or for expect_need(). Collective.
 void require_room(const Communicator& comm, std::uint64_t least, std::uint64_t most, std::string_view step);
 
 } // namespace core::detail

@@ -4,7 +4,7 @@
 #include <atomic>
 #include <cstdint>
 
-#include "core/detail/threads/memory_budget.hpp"
+#include "core/threads/process_limit.hpp"
 
 namespace core::detail {
 
@@ -16,10 +16,10 @@ class LittleRoom {
  public:
   explicit LittleRoom(std::uint64_t bytes) {
     lowered_room = bytes;
-    set_memory_limit(std::uint64_t{1} << 50U, true);
+    set_memory_limit({.bytes = std::uint64_t{1} << 50U});
   }
   ~LittleRoom() {
-    set_memory_limit(kNoLimit, false);
+    set_memory_limit({});
     lowered_room = 0;
   }
   LittleRoom(const LittleRoom&) = delete;

@@ -154,7 +154,7 @@ bool is_stored_by_other_code(const std::filesystem::path& directory) {
 
 StepRunner::StepRunner(const core::Communicator& ranks, const PipelineOptions& options, std::uint64_t attempt)
     : comm(ranks), team(threads_of_pipeline(ranks, options)), options_(options), attempt_(attempt) {
-  if (!core::kSimulated) core::detail::share_host_memory(comm, options.memory_limit, 0);
+  if (!core::kSimulated) core::detail::share_host_memory(comm, options.memory_limit);
 }
 
 StepRunner::~StepRunner() {

@@ -2,14 +2,14 @@
 //
 // Code declares the large arrays that it has finished writing. They stay where they are until the process is about to
 // outgrow its limit. From then on it is SHORT of memory: finished arrays are written to files, which are mapped at the
-// same addresses, and steps that hash or sort work on one part of their data at a time.
+// same addresses, and steps that hash or sort work on one part of their data at a time. If that does not
+// suffice, the job ends before the process exceeds the limit.
 //
 // Without a limit, nothing here has an effect. All functions are local, and for any thread.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <string_view>
 
 #include "core/detail/threads/huge_vector.hpp"
 #include "core/threads/thread_team.hpp"
@@ -18,15 +18,8 @@ namespace core::detail {
 
 inline constexpr std::uint64_t kNoLimit = ~std::uint64_t{0};
 
-/// Sets the resident bytes that this process may have; kNoLimit lifts the limit. `stated`: by the user. If there is a `warn`,
-/// it gets a line when the limit is exceeded or the disk is of no use, on any thread. Arrays that are on disk stay there.
-void set_memory_limit(std::uint64_t bytes, bool stated, void (*warn)(std::string_view line) = nullptr);
+/// The resident bytes that this process may have (core/threads/process_limit.hpp).
 [[nodiscard]] std::uint64_t memory_limit() noexcept;
-[[nodiscard]] bool is_limit_stated() noexcept;
-/// For that warning: what the process will probably take in its present step.
-void expect_need(std::uint64_t bytes) noexcept;
-/// Returns false if a warning about this limit has been given already.
-bool take_turn_to_warn() noexcept;
 
 /// Resident bytes, without the pages of arrays on disk, which can be dropped at any time.
 [[nodiscard]] std::uint64_t memory_in_use();
@@ -35,8 +28,11 @@ bool take_turn_to_warn() noexcept;
 /// Whether so many further bytes fit beside the reserve.
 [[nodiscard]] bool has_room(std::uint64_t bytes);
 // make_room() of huge_vector.hpp is the same, after use_disk() if they do not.
+/// Makes room for so many further bytes, which may take a part of the reserve. Throws OverLimit if they do not fit. Large
+/// blocks call this themselves; it is for memory that other libraries take, or that comes in small pieces.
+void require_memory(std::uint64_t bytes);
 
-/// Makes the process short of memory. Returns false, with a warning, if the folder for temporary files is of no use.
+/// Makes the process short of memory. Returns false if the folder for temporary files is of no use.
 /// Error if the disk is full.
 bool use_disk();
 [[nodiscard]] bool is_short_of_memory() noexcept;

@@ -210,6 +210,7 @@ struct MemoryUse {
   /// Beside these, such as that of each thread. Under a limit, it runs on fewer threads if that makes it fit.
   double further = 0;
   double message_words = 1; ///< of 8 bytes, in a message
+  double columns = 1;       ///< of 8 bytes, in its result
 };
 
 /// MemoryUse::per_edge of a vertex program that changes most of its edges.
@@ -217,12 +218,15 @@ inline constexpr double kMutatingBytesAnEdge = 220;
 
 /// What a rank has of a graph, or is expected to have.
 struct GraphShare {
-  double vertices = 0; ///< its own
-  double slots = 0;    ///< these and its mirrors
-  double edges = 0;    ///< its share of those of the input
-  double arcs = 0;     ///< that lead to its vertices
-  int ranks = 1;       ///< that share the graph
-  int threads = 1;     ///< of this rank
+  double vertices = 0;     ///< its own
+  double slots = 0;        ///< these and its mirrors
+  double edges = 0;        ///< its share of those of the input
+  double arcs = 0;         ///< that lead to its vertices
+  int ranks = 1;           ///< that share the graph
+  int threads = 1;         ///< of this rank
+  double longest_row = 0;  ///< the most arcs that lead to one vertex; 0 if that is not known
+  double squared_rows = 0; ///< the sum of the squares of these numbers; likewise
+  bool is_short = false;   ///< of memory, so that the algorithm takes as little as it can
 };
 
 /// An algorithm's row in the table. Help, refusals, forecasts and the Python methods are derived from it.

@@ -51,6 +51,8 @@ struct GraphSize {
   bool exact = false;           ///< else an estimate
   std::optional<bool> directed; ///< as a header declares
   std::string source;           ///< where the numbers come from, in words
+  /// The most that the reader of a rank holds at once and cannot put on disk, beside its usual buffers.
+  std::uint64_t reader_bytes = 0;
 };
 
 /// What happens to loops (u,u).

@@ -1,0 +1,51 @@
+// Setting the memory limit of this process, which memory_budget.hpp keeps. Functions are local.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include <sys/types.h>
+
+#include "core/detail/threads/memory_budget.hpp"
+
+namespace core::detail {
+
+inline constexpr std::size_t kLargeBlock = 256 << 10;
+
+/// A rank's share of the limit of its host.
+struct ProcessLimit {
+  std::uint64_t bytes = kNoLimit; ///< resident ones
+  bool is_stated = true;          ///< by the user; otherwise it is what the host has
+  int ranks = 1;                  ///< of the host, each with such a share
+  std::vector<pid_t> lenders{};   ///< those of them whose unused memory this rank may take
+};
+
+/// Arrays that are on disk stay there.
+void set_memory_limit(ProcessLimit limit);
+[[nodiscard]] ProcessLimit process_limit();
+
+/// The most that this process needs for the whole job, with its data on disk. A refusal names a limit for that.
+void expect_need(std::uint64_t bytes) noexcept;
+/// The least share within which a process can have so many bytes.
+[[nodiscard]] std::uint64_t limit_for(std::uint64_t bytes) noexcept;
+/// A size as a memory limit and sbatch --mem take it, rounded up: "448M".
+[[nodiscard]] std::string size_text(std::uint64_t bytes);
+/// The line with which a job ends whose `step` takes up to `bytes` on a rank. It names a limit for them, or for
+/// expect_need() if that is more.
+[[nodiscard]] std::string refusal_of_limit(const ProcessLimit& limit, std::uint64_t bytes, const std::string& step);
+/// The same for the present step, which needs at least `bytes`.
+[[nodiscard]] std::string refusal_in_step(const ProcessLimit& limit, std::uint64_t bytes);
+
+/// Ends the process with this line. It is called, on any thread, if the process is about to exceed its limit although
+/// OverLimit has not been thrown or has not stopped it.
+using LastResort = void (*)(const std::string& line);
+void set_last_resort(LastResort end) noexcept;
+
+/// Throws OverLimit once the process has come too near to its limit. Takes no time otherwise.
+void require_limit_kept();
+/// For operator new: require_memory() for a block of at least kLargeBlock, which asks the system only now and then.
+void admit_allocation(std::size_t bytes);
+
+} // namespace core::detail
