@@ -49,8 +49,11 @@ set_target_properties(superstep_python PROPERTIES OUTPUT_NAME _native LIBRARY_OU
   CXX_VISIBILITY_PRESET hidden)
 target_include_directories(superstep_python PRIVATE native ${PROJECT_SOURCE_DIR}/libcore/src)
 target_include_directories(superstep_python SYSTEM PRIVATE ${SUPERSTEP_PYBIND11_INCLUDE_DIR})
-target_link_libraries(superstep_python PRIVATE superstep_training_view superstep_graph_jobs Superstep::learn superstep_warnings
-  superstep_cold_code)
+# As a static library, the programs' operator new is not exported, so it serves this module alone.
+add_library(superstep_python_allocation STATIC ${PROJECT_SOURCE_DIR}/drivers/common/allocation.cpp)
+target_link_libraries(superstep_python_allocation PRIVATE superstep_core superstep_warnings)
+target_link_libraries(superstep_python PRIVATE superstep_python_allocation superstep_training_view superstep_graph_jobs Superstep::learn
+  superstep_warnings superstep_cold_code)
 superstep_use(superstep_python hwy/contrib/sort/vqsort.h hwy_contrib hwy)
 target_link_options(superstep_python PRIVATE -Wl,--exclude-libs,ALL) # calls between the libraries stay direct
 # The loops over all edges.

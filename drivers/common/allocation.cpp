@@ -1,5 +1,5 @@
-// The programs' operator new: that of the standard library, but it keeps the memory limit, and its failure states how much was asked for. Only
-// programs may have one, so it is in none of the libraries. Sanitizers bring their own.
+// The operator new of the programs and the Python module: that of the standard library, but it keeps the memory limit, and
+// its failure states how much was asked for. It is in none of the installed libraries. Sanitizers bring their own.
 #include <cstdlib>
 #include <new>
 

@@ -62,7 +62,7 @@ class Program final : public drivers::AlgorithmList {
     std::vector<GraphUser> graphs = users;
     if (!o_.save_graph.empty()) graphs.push_back(saved_graph());
     drivers::choose_temp_dir(world(), o_);
-    const drivers::Forecast forecast = drivers::forecast(world(), o_, graphs, job_.placement(), &job_.team());
+    const drivers::Forecast forecast = drivers::forecast(world(), {o_, graphs, job_.placement()}, &job_.team());
     for (const std::string& line : lines_of(forecast)) say(line);
     const drivers::JobTime time =
         drivers::measure_job_time(world(), job_.team(), o_, users, forecast.best_size(), forecast.directed);
@@ -117,7 +117,7 @@ class Program final : public drivers::AlgorithmList {
     const auto load = [&](const pregel::Placement& placement) {
       loaded_ = {};
       while_loading([&] {
-        limit_memory();
+        limit_memory({});
         loaded_ = load_graphs(world(), o_, drivers::graph_users(o_), placement, job_.team());
       });
     };
@@ -152,8 +152,8 @@ class Program final : public drivers::AlgorithmList {
     // A graph that is in memory fits, and would count against the room for itself.
     const bool has_fitted = o_.spares != 0 && !o_.is_memory_limited() &&
                             core::all_reduce_value(world(), before.graphs.empty() ? 0 : 1, core::Reduce::max) != 0;
-    limit_memory();
-    if (has_source && !has_fitted) drivers::refuse_what_cannot_fit(world(), o_, users, placement);
+    limit_memory(has_source && !has_fitted ? std::optional(drivers::JobToForecast{o_, users, placement})
+                                           : std::nullopt);
     const pregel::GraphSource source = drivers::graph_source_of(o_, o_.graph, o_.generate);
     if (std::optional<LoadedGraphs> stored =
             stored_graphs(job_, std::span(users).first(steps_.size()), source, std::move(before))) {

@@ -8,6 +8,7 @@
 
 #include <unistd.h>
 
+#include "core/detail/out_of_memory.hpp"
 #include "core/run/log.hpp"
 #include "core/run/option_name.hpp"
 #include "core/run/option_setting.hpp"
@@ -140,8 +141,7 @@ void bind_table(py::module_& module) {
             table.clocks.advance(static_cast<std::size_t>(table.comm.rank()), rounds);
           },
           Unlocked())
-      .def(
-          "clocks", [](ParameterTable& table) { return table.clocks.all(); }, Unlocked());
+      .def("clocks", [](ParameterTable& table) { return table.clocks.all(); }, Unlocked());
 }
 
 /// As a keyword argument.
@@ -153,14 +153,20 @@ std::string setting_in_python(std::string_view name, std::string_view value) {
   return keyword + (value == "no" ? "=False" : "=\"" + std::string(value) + '"');
 }
 
+void raise_error(const char* line, core::ExitCode code) {
+  const py::object made =
+      py::module_::import("superstep._runtime").attr("error_of")(string_of(line), static_cast<int>(code));
+  PyErr_SetObject(reinterpret_cast<PyObject*>(Py_TYPE(made.ptr())), made.ptr());
+}
+
 void translate_error(std::exception_ptr thrown) { // NOLINT(performance-unnecessary-value-param): pybind11's signature
   try {
     std::rethrow_exception(thrown);
   } catch (const core::Error& error) {
     if (dynamic_cast<const core::MpiError*>(&error) != nullptr) Runtime::note_mpi_error(thrown);
-    const py::object made = py::module_::import("superstep._runtime")
-                                .attr("error_of")(string_of(error.what()), static_cast<int>(error.exit_code()));
-    PyErr_SetObject(reinterpret_cast<PyObject*>(Py_TYPE(made.ptr())), made.ptr());
+    raise_error(error.what(), error.exit_code());
+  } catch (const core::OverLimit& error) {
+    raise_error(error.what(), core::ExitCode::bad_input);
   }
 }
 

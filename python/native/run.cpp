@@ -88,6 +88,7 @@ class GraphJob final : public jobs::AlgorithmList {
 
  private:
   void warn(const std::string& line) override { warnings.push_back(line); }
+  [[nodiscard]] bool reports_supersteps() const override { return true; }
   pregel::LoadedGraph graph_to_write() override { return graph_.in_ranges(world(), job_.team()); }
   [[nodiscard]] pregel::GraphOrigin graph_origin() const override {
     return jobs::graph_origin_of(graph_.options(), graph_.options().graph);
@@ -125,10 +126,9 @@ class GraphJob final : public jobs::AlgorithmList {
   }
 
   void make_room(const jobs::GraphUser& user) {
-    if (!o_.is_memory_limited()) return limit_memory();
+    if (!o_.is_memory_limited()) return limit_memory({});
     graph_.forget_forms();
-    limit_memory();
-    jobs::refuse_what_cannot_fit(world(), graph_.as_input_of(world(), o_), {user}, job_.placement());
+    limit_memory(jobs::JobToForecast{graph_.as_input_of(world(), o_), {user}, job_.placement()});
   }
 
   /// After a death the job's stored graph, if it has one: the edges of the dead may be nowhere else.

@@ -430,9 +430,6 @@ class Graph(Algorithms):
         the result's rows in `finish()`.
         """
         options = {**self._inherited, **{keyword: value for keyword, value in options.items() if value is not None}}
-        # A program's arrays are the interpreter's.
-        if algorithm == _native.ARRAY_PROGRAM and options.pop("memory_limit") not in (None, "auto", "off"):
-            warn("pregel() does not keep the memory_limit of its graph; its edges and messages stay in memory")
         step = None
         if is_step and _steps.has_checkpoints(options):
             title, further, files = program.depends_on() if program else (method_name(algorithm), None, [])

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -16,8 +17,10 @@
 
 #include "core/detail/threads/huge_vector.hpp"
 #include "core/detail/threads/memory_budget.hpp"
+#include "core/mpi/agreement.hpp"
 #include "core/mpi/communicator.hpp"
 #include "core/run/host_memory.hpp"
+#include "core/threads/interruption.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/process_limit.hpp"
 #include "message_of.hpp"
@@ -106,6 +109,35 @@ TEST(MemoryBudget, ReservesMoreThanTheMachineHas) {
   const detail::OnlyReserving reserving;
   UntouchedVector<char> huge;
   EXPECT_NO_THROW(huge.reserve(2 * machine_bytes()));
+}
+
+TEST(MemoryBudget, RefusesABlockBeyondTheLimit) {
+  end_memory_limit();
+  const LimitAbove limit(200 * kMebi);
+  EXPECT_NO_THROW(multiples(100 * kMebi));
+  detail::expect_need(1000 * kMebi);
+  try {
+    agree(Communicator::world(), [] { (void)multiples(200 * kMebi); });
+    FAIL() << "the block was allocated";
+  } catch (const detail::LimitError& error) {
+    EXPECT_EQ(error.exit_code(), ExitCode::bad_input);
+    EXPECT_TRUE(std::string_view(error.what()).ends_with("; --memory-limit 1152M would do")) << error.what();
+  }
+  EXPECT_NO_THROW(interruption_point()) << "a caller may go on with less";
+}
+
+TEST(MemoryBudget, NoticesMemoryThatComesInSmallPieces) {
+  end_memory_limit();
+  const LimitAbove limit(100 * kMebi);
+  std::deque<std::string> pieces;
+  const auto fill = [&] {
+    for (std::uint64_t bytes = 0; bytes < 400 * kMebi; bytes += pieces.emplace_back(50'000, 'x').size()) {
+      interruption_point();
+      usleep(100);
+    }
+  };
+  EXPECT_THROW(fill(), OverLimit);
+  EXPECT_LT(resident_bytes(), limit.limit);
 }
 
 TEST(MemoryBudget, MovesFinishedArraysOnlyWhenMemoryIsShort) {

@@ -11,18 +11,25 @@
 
 #include "core/detail/out_of_memory.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/threads/process_limit.hpp"
 
 namespace core {
+
+constexpr std::uint64_t kNoFailure = std::numeric_limits<std::uint64_t>::max();
+/// Any other error comes first, as more memory would not mend it.
+constexpr std::uint64_t kOrderOfLimit = kNoFailure - 1;
 
 LocalFailure describe_current_exception() {
   try {
     throw;
   } catch (const OrderedInputError& error) {
     return {error.what(), error.exit_code(), error.order(), error.rank()};
+  } catch (const detail::LimitError& error) {
+    return {error.what(), error.exit_code(), kOrderOfLimit, error.rank()};
   } catch (const Error& error) {
     return {error.what(), error.exit_code(), 0, error.rank()};
   } catch (const OverLimit& error) {
-    return {error.what(), ExitCode::bad_input};
+    return {error.what(), ExitCode::bad_input, kOrderOfLimit};
   } catch (const std::bad_alloc& error) {
     return {describe_out_of_memory(error)};
   } catch (const std::length_error&) { // of a container
@@ -51,10 +58,9 @@ template <class E>
 } // namespace
 
 void agree_on_failure(const Communicator& comm, const std::optional<LocalFailure>& failure) {
-  constexpr std::uint64_t kNone = std::numeric_limits<std::uint64_t>::max();
-  const std::uint64_t order = failure ? std::min<std::uint64_t>(failure->order, kNone - 1) : kNone;
+  const std::uint64_t order = failure ? std::min(failure->order, kOrderOfLimit) : kNoFailure;
   const std::uint64_t first = all_reduce_value(comm, order, Reduce::min);
-  if (first == kNone) return;
+  if (first == kNoFailure) return;
 
   const int winner = all_reduce_value(comm, order == first ? comm.rank() : comm.size(), Reduce::min);
   FailureHeader header{};
@@ -64,6 +70,7 @@ void agree_on_failure(const Communicator& comm, const std::optional<LocalFailure
 
   const int rank = header.rank >= 0 ? header.rank : winner;
   const auto code = static_cast<ExitCode>(header.code);
+  if (first == kOrderOfLimit) throw_as(detail::LimitError(message), rank);
   if (code == ExitCode::bad_input) throw_as(InputError(message), rank);
   if (header.rank < 0 && comm.size() > 1) message += fmt::format(" (on rank {})", winner);
   throw_as(Error(message, code), rank);

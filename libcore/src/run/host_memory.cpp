@@ -49,7 +49,7 @@ void refuse_together(const Communicator& comm, bool is_refused, const ProcessLim
   if (all_reduce_value(comm, is_refused ? 1 : 0, Reduce::max) == 0) return;
   const std::uint64_t most = all_reduce_value(comm, need(), Reduce::max);
   agree(comm, [&] {
-    if (is_refused) throw InputError(refusal_of_limit(limit, most, step));
+    if (is_refused) throw LimitError(refusal_of_limit(limit, most, step));
   });
 }
 
@@ -82,7 +82,8 @@ void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> st
     limit.lenders = neighbours_on_host(comm); // and no rank takes of what another one is counting
   }
   const std::uint64_t least = resident.total() + kBytesOfAnyJob;
-  refuse_together(comm, least > limit.bytes, limit, "the job", [&] { return std::max(least, need ? need() : 0); });
+  refuse_together(comm, least > limit.bytes && limit.lenders.empty(), limit, "the job",
+                  [&] { return std::max(least, need ? need() : 0); });
   set_memory_limit(std::move(limit));
 }
 

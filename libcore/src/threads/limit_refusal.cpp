@@ -12,7 +12,7 @@
 namespace core::detail {
 namespace {
 
-std::atomic<std::uint64_t> expected_need{0};
+std::atomic<std::uint64_t> expected_need{0}, most_refused{0};
 
 /// Of all ranks of a host. Absurd sizes do not wrap around.
 std::uint64_t bytes_of_host(const ProcessLimit& limit, std::uint64_t share) {
@@ -38,6 +38,11 @@ std::string refusal(const ProcessLimit& limit, std::uint64_t bytes, const std::s
 
 void expect_need(std::uint64_t bytes) noexcept {
   expected_need = bytes;
+  most_refused = 0;
+}
+
+std::uint64_t refused_need() noexcept {
+  return most_refused;
 }
 
 std::uint64_t limit_for(std::uint64_t bytes) noexcept {
@@ -58,6 +63,7 @@ std::string refusal_of_limit(const ProcessLimit& limit, std::uint64_t bytes, con
 
 std::string refusal_in_step(const ProcessLimit& limit, std::uint64_t bytes) {
   const std::string phase = present_phase(), step = phase.empty() ? "the job" : fmt::format("the job ({})", phase);
+  most_refused = std::max<std::uint64_t>(most_refused, bytes);
   const std::uint64_t expected = expected_need;
   const bool is_foreseen = bytes <= expected;
   return refusal(limit, is_foreseen ? expected : 2 * bytes, step, !is_foreseen);

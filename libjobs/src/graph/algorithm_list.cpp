@@ -1,11 +1,13 @@
 #include "algorithm_list.hpp"
 
+#include "core/detail/out_of_memory.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/collectives.hpp"
 #include "core/phases.hpp"
 #include "core/random.hpp"
 #include "core/run/metrics.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/process_limit.hpp"
 #include "engine/program/option_effects.hpp"
 #include "graph_options/job_options.hpp"
 #include "io/formats/graph_writer.hpp"
@@ -120,13 +122,40 @@ void AlgorithmList::while_loading(const std::function<void()>& load) {
   core::begin_status("loading " + (source.empty() ? "the graph" : source));
   if (view_) view_->enter_phase(job_.attempts() > 0 ? "recovering" : "loading the graph");
   const core::detail::InPhase phase(core::detail::Phase::reading); // also of a stored graph
-  timeline_.in_phase(core::Timeline::Kind::load, load);
+  try {
+    timeline_.in_phase(core::Timeline::Kind::load, load);
+  } catch (const core::detail::LimitError&) { // on all ranks
+    refuse_by_forecast();
+    throw;
+  } catch (const core::OverLimit&) {
+    if (world().size() == 1) refuse_by_forecast();
+    throw;
+  }
   tell_of_disk();
 }
 
-void AlgorithmList::limit_memory() {
+void AlgorithmList::limit_memory(std::optional<JobToForecast> job) {
   memory_.reset(); // of an earlier attempt
-  memory_ = std::make_unique<MemoryLimit>(world(), o_);
+  forecast_job_ = std::move(job);
+  memory_ = std::make_unique<MemoryLimit>(world(), o_, [this] { return forecast_need(); });
+  if (forecast_job_) refuse_what_cannot_fit(world(), *forecast_job_, job_.team());
+}
+
+std::uint64_t AlgorithmList::forecast_need() try {
+  return forecast_job_ ? forecast(world(), *forecast_job_, &job_.team()).need : 0;
+} catch (const core::InputError&) { // on all ranks
+  return 0;
+}
+
+void AlgorithmList::refuse_by_forecast() {
+  using namespace core::detail;
+  if (!memory_) return; // the limit was refused by its forecast
+  const std::uint64_t refused = core::all_reduce_value(world(), refused_need(), core::Reduce::max);
+  const ProcessLimit limit = process_limit();
+  set_memory_limit(limit); // so that the ids can be counted
+  const std::uint64_t need = forecast_need();
+  if (need > refused)
+    pregel::refuse_on_all_ranks(core::broadcast_string(world(), refusal_of_limit(limit, need, "the job"), 0));
 }
 
 void AlgorithmList::tell_of_disk() {
@@ -191,6 +220,9 @@ void AlgorithmList::prepare_step(std::size_t i, const LoadedGraph& loaded) {
     step.options.pairs =
         pregel::detail::read_vertex_pairs(step.options.text("pairs"), loaded.graph, loaded.names.get(), job_.team());
   if (!o_.reads_earlier_output(step.choice)) read_start_values(step, loaded);
+  step.options.sources.resize(step.sources.size()); // their number counts, and run_all() gives their ids
+  memory_->expect(step.choice, step.options, loaded);
+  step.options.sources.clear();
 }
 
 std::shared_ptr<const pregel::VertexColumns> AlgorithmList::read_carried_columns(const LoadedGraph& loaded) {
@@ -272,7 +304,7 @@ pregel::ResultTable AlgorithmList::run_step(std::size_t i, const LoadedGraph& lo
     write(outcome.last.result, kind, choice.output, loaded);
   }
   tell_of_disk();
-  nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds());
+  nlohmann::json entry = entry_of(world(), choice, loaded.graph, outcome, output_time.seconds(), reports_supersteps());
   const pregel::detail::PlanChoice method =
       plan_method(o_, choice, steps_[i].sources.size(),
                   loaded.graph.directed ? loaded.graph.signed_weights : loaded.graph.weighted);
@@ -310,7 +342,7 @@ Outcome AlgorithmList::run_all(Step& step, const LoadedGraph& loaded, int repeti
     }
   }
   if (sources.empty()) sources.emplace_back(); // one run without a source
-  const auto fewer_threads = memory_->make_room_for(step.algorithm, step.options, loaded.graph, job_.team());
+  const auto fewer_threads = memory_->make_room_for(step.choice, step.options, loaded, job_.team());
   Outcome outcome;
   const auto repeat = static_cast<std::size_t>(repetitions);
   for (int repetition = 0; repetition < repetitions; ++repetition) {

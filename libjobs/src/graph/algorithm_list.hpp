@@ -3,6 +3,7 @@
 
 #include "changes.hpp"
 #include "core/run/status.hpp"
+#include "forecast.hpp"
 #include "graph_options/input.hpp"
 #include "live_view.hpp"
 #include "memory_limit.hpp"
@@ -41,6 +42,8 @@ class AlgorithmList {
   [[nodiscard]] virtual pregel::LoadedGraph graph_to_write() = 0;
   /// Local.
   [[nodiscard]] virtual pregel::GraphOrigin graph_origin() const = 0;
+  /// Whether anybody reads the rows of the supersteps in the metrics. Local.
+  [[nodiscard]] virtual bool reports_supersteps() const { return !o_.metrics.empty() && world().rank() == 0; }
   /// Those of --vertex-columns.
   [[nodiscard]] virtual std::shared_ptr<const pregel::VertexColumns> read_carried_columns(
       const pregel::LoadedGraph& loaded);
@@ -48,8 +51,8 @@ class AlgorithmList {
 
   // The parts of an attempt, in their order.
   void while_loading(const std::function<void()>& load);
-  /// Within while_loading(), before anything is read.
-  void limit_memory();
+  /// Within while_loading(), before anything is read. Refuses a `job` that cannot fit.
+  void limit_memory(std::optional<JobToForecast> job);
   void prepare_step(std::size_t i, const pregel::LoadedGraph& loaded);
   /// Runs an algorithm, prints, and writes its result.
   [[nodiscard]] pregel::ResultTable run_step(std::size_t i, const pregel::LoadedGraph& loaded);
@@ -78,13 +81,18 @@ class AlgorithmList {
   [[nodiscard]] pregel::JobOptions observed(pregel::JobOptions options);
   void prepare();
   void tell_of_disk();
+  /// What a rank needs for `forecast_job_`; 0 if that is not known.
+  [[nodiscard]] std::uint64_t forecast_need();
+  /// If the forecast explains why loading has come to the limit, throws a refusal that names the limit for the whole job.
+  void refuse_by_forecast();
   void read_start_values(Step& step, const pregel::LoadedGraph& loaded);
   /// For the vertex programs among them. Local.
   void offer_to_later_steps(std::size_t i, const pregel::ResultTable& result);
   [[nodiscard]] pregel::AlgorithmRun run_once(const Step& step, const pregel::LoadedGraph& loaded, Outcome& outcome);
 
   core::Session& session_;
-  std::unique_ptr<MemoryLimit> memory_; // from limit_memory() on
+  std::unique_ptr<MemoryLimit> memory_;       // from limit_memory() on
+  std::optional<JobToForecast> forecast_job_; // likewise
   GraphChanges changes_{o_, [this](const std::string& line) { say(line); }};
   std::vector<nlohmann::json> entries_; // of this attempt's steps, for the metrics
   std::string unfinished_;

@@ -15,6 +15,7 @@
 #include "core/run/host_memory.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/memory_limits.hpp"
+#include "core/threads/process_limit.hpp"
 #include "pregel/detail/io/generators/generators.hpp"
 #include "pregel/error.hpp"
 
@@ -23,6 +24,8 @@ namespace {
 
 /// The estimate of a real peak is too high by at most so much (docs/reference/memory.md): less is not refused.
 constexpr double kSurelyExact = 0.75, kSurelySampled = 0.5;
+/// Its stack, and what the heap keeps for it.
+constexpr std::uint64_t kBytesOfAnIdleThread = 512 << 10;
 
 pregel::GraphSize size_of_input(const core::Communicator& comm, const PregelOptions& o, bool& directed) {
   if (o.size) {
@@ -42,6 +45,25 @@ pregel::GraphSize size_of_input(const core::Communicator& comm, const PregelOpti
   return size;
 }
 
+/// Where the ids have not been counted. A file may have a hub that is joined to all other vertices.
+void guess_degrees(JobShape& job) {
+  const auto vertices = static_cast<double>(job.size.vertices), edges = static_cast<double>(job.size.edges);
+  const double mean = 2 * edges / std::max(1.0, vertices);
+  job.largest_degree = std::min(vertices, edges);
+  job.squared_degrees = 2 * edges * (mean + 1);
+  if (job.options.generate.empty()) return;
+  const pregel::GeneratorSpec spec = pregel::parse_generator(job.options.generate);
+  if (spec.kind == pregel::GeneratorKind::kronecker) {
+    const double first = spec.a + spec.b, scale = spec.scale;
+    job.largest_degree = std::min(vertices, 2 * edges * std::pow(std::max(first, 1 - first), scale));
+    job.squared_degrees += 4 * edges * edges * std::pow(first * first + (1 - first) * (1 - first), scale);
+  } else if (spec.kind == pregel::GeneratorKind::star) {
+    job.squared_degrees += edges * edges;
+  } else if (spec.kind != pregel::GeneratorKind::web && spec.kind != pregel::GeneratorKind::records) {
+    job.largest_degree = std::min(job.largest_degree, 2 * mean + 32);
+  }
+}
+
 /// The ranks that share this one's machine, and what there is for each: of the machine with the least. Collective.
 void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Forecast& f) {
   const auto here = static_cast<std::uint64_t>(core::ranks_on_this_node(comm));
@@ -55,6 +77,11 @@ void look_at_machines(const core::Communicator& comm, const PregelOptions& o, Fo
   const bool is_off = o.memory_limit == ~std::uint64_t{0};
   if (address_space != ~std::uint64_t{0} && !is_off) f.address_space = address_space;
   f.is_limited = o.memory_limit.has_value();
+  try {
+    core::agree(comm, [] { core::detail::require_large_files_directory(core::large_files_directory()); });
+  } catch (const core::InputError& error) {
+    f.lack_of_disk = error.what();
+  }
   f.ranks_here = static_cast<int>(ranks_there);
   f.available = core::all_reduce_value(comm, share == least && here == ranks_there ? available : ~std::uint64_t{0},
                                        core::Reduce::min);
@@ -85,6 +112,10 @@ bool gains_by_disk(const Forecast& f, std::uint64_t least, std::uint64_t peak) {
   return f.needs_edges.empty() && least + kWorthTheDisk < peak;
 }
 
+bool uses_disk(const Forecast& f, std::uint64_t least, std::uint64_t peak) {
+  return f.lack_of_disk.empty() && gains_by_disk(f, least, peak);
+}
+
 /// What a rank has yet to allocate.
 std::uint64_t bytes_to_allocate(const Forecast& f) {
   return f.basic.peak() - f.basic.process;
@@ -98,7 +129,7 @@ bool lacks_address_space(const Forecast& f) {
 
 /// The least that a rank needs, by the basic forecast.
 std::uint64_t basic_need(const Forecast& f) {
-  return gains_by_disk(f, f.basic.least(), f.basic.peak()) ? f.basic.least() : f.basic.peak();
+  return uses_disk(f, f.basic.least(), f.basic.peak()) ? f.basic.least() : f.basic.peak();
 }
 
 bool is_refused(const Forecast& f) {
@@ -106,44 +137,29 @@ bool is_refused(const Forecast& f) {
 }
 
 std::string refusal_of(const Forecast& f) {
+  const std::string graph = fmt::format("{} vertices and {} edges", f.best_size().vertices, f.best_size().edges);
   if (lacks_address_space(f))
     return fmt::format(
-        "{} vertices and {} edges take about {} on each rank, where ulimit -v or -d leaves {}; raise that limit, take "
+        "{} take about {} on each rank, where ulimit -v or -d leaves {}; raise that limit, take "
         "more ranks, or --memory-limit off to try",
-        f.size.vertices, f.size.edges, core::bytes_text(bytes_to_allocate(f)),
-        core::bytes_text(f.address_space.value_or(0)));
-  const std::uint64_t need = f.of_machine(basic_need(f));
-  const std::string available = core::bytes_text(f.available);
-  const double machines = std::ceil(static_cast<double>(need) / static_cast<double>(f.available + 1));
-  return fmt::format(
-      "{} vertices and {} edges take about {}{} on {} rank{}{}{}; take {}, or --memory-limit off to try",
-      f.size.vertices, f.size.edges, core::bytes_text(need),
-      gains_by_disk(f, f.basic.least(), f.basic.peak()) ? " with the edges on disk" : "", f.ranks_here,
-      f.ranks_here == 1 ? "" : "s",
-      f.is_limited ? ", where --memory-limit allows " + available
-                   : " of a machine that has " + available + " available",
-      f.needs_edges.empty() ? "" : ", and " + f.needs_edges + " needs edges in memory",
-      f.is_limited ? "more machines" : fmt::format("that much memory, at least {} times as many machines", machines));
+        graph, core::bytes_text(bytes_to_allocate(f)), core::bytes_text(f.address_space.value_or(0)));
+  const core::detail::ProcessLimit limit{f.available / static_cast<std::uint64_t>(f.ranks_here), f.is_limited,
+                                         f.ranks_here};
+  std::string line = core::detail::refusal_of_limit(limit, f.need, "the job on " + graph);
+  if (!f.needs_edges.empty()) return line + fmt::format(" ({} needs edges in memory)", f.needs_edges);
+  if (!f.lack_of_disk.empty() && gains_by_disk(f, f.least, f.memory.peak()))
+    return line + "; the disk would help, but " + f.lack_of_disk;
+  return line;
 }
 
-/// A limit within which so many bytes leave the reserve free, and some room for an error of the estimate.
-std::uint64_t limit_for(std::uint64_t bytes) {
-  const std::uint64_t surely = bytes + bytes / 10;
-  return surely + core::detail::reserve_of(surely + surely / 3);
+/// The limit of a machine whose ranks need so much each.
+std::string limit_text(const Forecast& f, std::uint64_t bytes) {
+  return core::detail::size_text(f.of_machine(core::detail::limit_for(bytes)));
 }
 
-/// As sbatch --mem takes it, rounded up.
-std::string slurm_text(std::uint64_t bytes) {
-  constexpr std::uint64_t kStep = 64, kGibibyte = 1024;
-  const std::uint64_t mebibytes = (bytes >> 20U) + 1;
-  if (mebibytes > 8 * kGibibyte) return fmt::format("{}G", (mebibytes + kGibibyte - 1) / kGibibyte);
-  return fmt::format("{}M", (mebibytes + kStep - 1) / kStep * kStep);
-}
-
-/// Where the disk is surely needed: InputError if its folder is of no use, or surely too small. Local.
+/// Where the disk is surely needed: InputError if its folder is surely too small. Local.
 void require_disk(const Forecast& f) {
   const std::string directory = core::large_files_directory();
-  core::detail::require_large_files_directory(directory);
   const std::uint64_t need = f.of_machine(f.basic.disk);
   std::error_code unknown; // then all sizes are the largest number
   const std::uint64_t free = std::filesystem::space(directory, unknown).available;
@@ -181,8 +197,8 @@ std::vector<std::string> plan_lines(const JobShape& job, const GraphPlan& plan, 
 
 } // namespace
 
-Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const std::vector<GraphUser>& users,
-                  const pregel::Placement& placement, core::ThreadTeam* team) {
+Forecast forecast(const core::Communicator& comm, const JobToForecast& asked, core::ThreadTeam* team) {
+  const auto& [o, users, placement, resident_here] = asked;
   Forecast f;
   f.size = size_of_input(comm, o, f.directed);
   look_at_machines(comm, o, f);
@@ -205,10 +221,12 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
   if (users.back().algorithm == nullptr) job.saved = plan.graph_of.back();
   f.graphs = plan.needs.size();
   f.needs_edges = needs_memory_by_edge(o);
+  for (const AlgorithmChoice* choice : o.choices()) job.sources.push_back(count_sources(comm, o, *choice));
   f.memory = f.basic = basic_memory_of(job);
   if (team == nullptr) return f;
 
-  const std::uint64_t resident = core::all_reduce_value(comm, core::detail::memory_in_use(), core::Reduce::max);
+  const std::uint64_t resident = core::all_reduce_value(comm, resident_here, core::Reduce::max);
+  guess_degrees(job);
   std::optional<pregel::detail::IdCensus> census;
   if (!o.graph.empty() && !f.size.exact) census = pregel::detail::take_id_census(comm, source.file, *team);
   if (census) {
@@ -216,11 +234,17 @@ Forecast forecast(const core::Communicator& comm, const PregelOptions& o, const 
     job.size.edges = census->rows;
     job.size.source = "a pass over the ids";
     f.counted = job.size;
+    f.basic = basic_memory_of(job);
+    job.largest_degree = census->largest_degree;
+    job.squared_degrees = census->squared_degrees;
   }
-  for (const AlgorithmChoice* choice : o.choices()) job.sources.push_back(count_sources(comm, o, *choice));
   JobShape least = job;
   least.threads = 1;
-  f.least = whole_memory_of(least, census, resident).least();
+  least.is_short = true;
+  const MemoryForecast alone = whole_memory_of(least, census, resident);
+  const std::uint64_t idle_threads = kBytesOfAnIdleThread * static_cast<std::uint64_t>(o.threads - 1);
+  f.least = alone.least() + idle_threads;
+  f.need = uses_disk(f, f.least, alone.peak()) ? f.least : alone.peak() + idle_threads;
 
   const pregel::detail::Site site = pregel::detail::site_of(comm, o.threads, build.distribution.exchange);
   for (const CutCopy& copy : plan.copies) // made only where there is room
@@ -256,17 +280,17 @@ std::vector<std::string> lines_of(const Forecast& f) {
       f.available == core::detail::kNoLimit ? "no limit" : core::bytes_text(f.available) + " available";
   lines.push_back(fmt::format("memory of a machine: {} for {} rank{}, {}", core::bytes_text(f.of_machine(m.peak())),
                               f.ranks_here, f.ranks_here == 1 ? "" : "s", available));
-  lines.push_back(fmt::format("  to stay in memory: sbatch --mem={}", slurm_text(f.of_machine(limit_for(m.peak())))));
-  const bool gains = gains_by_disk(f, f.least, m.peak());
+  lines.push_back(fmt::format("  to stay in memory: sbatch --mem={}", limit_text(f, m.peak())));
+  const bool gains = uses_disk(f, f.least, m.peak());
   if (gains)
-    lines.push_back(fmt::format("  with edges on disk: {} of memory, and {} in {}",
-                                core::bytes_text(f.of_machine(f.least)), core::bytes_text(f.of_machine(m.disk)),
-                                core::large_files_directory()));
+    lines.push_back(fmt::format("  with edges on disk: {} of memory (--memory-limit {}), and {} in {}",
+                                core::bytes_text(f.of_machine(f.least)), limit_text(f, f.least),
+                                core::bytes_text(f.of_machine(m.disk)), core::large_files_directory()));
   if (f.address_space)
     lines.push_back(fmt::format("  ulimit -v or -d leaves {} to a rank", core::bytes_text(*f.address_space)));
   if (is_refused(f))
     lines.push_back("  the job would be refused: " + refusal_of(f));
-  else if (f.of_machine(gains ? f.least : m.peak()) > f.available)
+  else if (f.of_machine(core::detail::limit_for(f.need)) > f.available)
     lines.emplace_back("  the job may need more memory than is available");
   else if (gains && f.of_machine(m.peak()) > f.available)
     lines.emplace_back("  the job would keep its edges on disk");
@@ -274,12 +298,12 @@ std::vector<std::string> lines_of(const Forecast& f) {
   return lines;
 }
 
-void refuse_what_cannot_fit(const core::Communicator& comm, const PregelOptions& o, const std::vector<GraphUser>& users,
-                            const pregel::Placement& placement) {
-  if (!o.generate.empty()) pregel::require_room_for(comm, pregel::parse_generator(o.generate));
+void refuse_what_cannot_fit(const core::Communicator& comm, const JobToForecast& job, core::ThreadTeam& team) {
+  if (!job.options.generate.empty()) pregel::require_room_for(comm, pregel::parse_generator(job.options.generate));
   Forecast f;
   try {
-    f = forecast(comm, o, users, placement);
+    f = forecast(comm, job);
+    if (is_refused(f)) f = forecast(comm, job, &team);
   } catch (const core::InputError&) { // on all ranks; the reader is about to say the same, with the line
     return;
   }

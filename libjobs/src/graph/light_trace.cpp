@@ -20,7 +20,8 @@ void LightTrace::aggregates_reduced(const pregel::AggregatorBoard& board) {
   latest_aggregates_ = board.texts();
 }
 
-void LightTrace::superstep_done(const pregel::SuperstepReport& row, const pregel::RunReport& /*report*/) {
+void LightTrace::superstep_done(const pregel::SuperstepReport& row, const pregel::RunReport& report) {
+  if (!rows_.empty()) rows_.back().counts.wakeups = report.per_superstep.end()[-2].wakeups;
   rows_.push_back({row, std::exchange(latest_aggregates_, {})});
 }
 
@@ -30,13 +31,14 @@ void LightTrace::write(const pregel::RunReport& report) {
     if (comm_.rank() != 0) return;
     core::AtomicFile file(path_);
     file.write(pregel::detail::trace_header(aggregators_));
+    const std::vector<pregel::SuperstepReport>& complete = report.per_superstep;
+    const auto dense = std::ranges::find_if(complete, &pregel::SuperstepReport::all_published);
+    const bool knows_dense = dense != complete.end() && dense->superstep < pregel::RunReport::kSingleRows;
     for (auto& [counts, aggregates] : rows_) {
-      if (counts.superstep < report.supersteps()) {
-        const pregel::SuperstepReport& complete = report.per_superstep[counts.superstep];
-        counts.active = complete.active;
-        counts.sent = complete.sent;
-        counts.delivered = complete.delivered;
-        counts.wakeups = complete.wakeups;
+      if (counts.all_published && knows_dense) counts.delivered = dense->delivered;
+      if (counts.superstep + 1 == report.supersteps()) { // without barriers, it goes on until all ranks have stopped
+        counts.active = complete.back().active;
+        counts.sent = complete.back().sent;
       }
       file.write(pregel::detail::trace_line(counts, aggregates));
     }

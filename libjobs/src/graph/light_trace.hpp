@@ -1,6 +1,7 @@
 // --light-trace: the columns of --trace, from what a run counts anyway. It changes neither the method nor the traffic.
 #pragma once
 
+#include <deque>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,7 +37,7 @@ class LightTrace final : public pregel::detail::AggregatesObserver {
   std::string path_;
   std::vector<std::string> aggregators_;
   std::vector<std::string> latest_aggregates_;
-  std::vector<Row> rows_;
+  std::deque<Row> rows_;
 };
 
 } // namespace jobs

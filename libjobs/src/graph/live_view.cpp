@@ -185,7 +185,7 @@ void PregelView::superstep_done(const pregel::SuperstepReport& row, const pregel
 
 void PregelView::count(const pregel::SuperstepReport& row, std::vector<double> aggregates) {
   last_ = row;
-  ++supersteps_;
+  supersteps_ = row.superstep + 1;
   messages_ += row.sent;
   history_.add(
       {row.active, row.sent, row.compute_seconds + row.exchange_seconds + row.wait_seconds, std::move(aggregates)});

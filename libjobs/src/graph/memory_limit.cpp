@@ -10,6 +10,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/run/host_memory.hpp"
 #include "core/run/option_name.hpp"
+#include "core/threads/process_limit.hpp"
 #include "memory_model.hpp"
 
 namespace jobs {
@@ -26,12 +27,14 @@ void choose_temp_dir(const core::Communicator& comm, const PregelOptions& option
   });
 }
 
-MemoryLimit::MemoryLimit(const core::Communicator& comm, const PregelOptions& options) : options_(options) {
+MemoryLimit::MemoryLimit(const core::Communicator& comm, const PregelOptions& options,
+                         const std::function<std::uint64_t()>& need)
+    : options_(options) {
   if (core::kSimulated) return; // all ranks are one process
   const int is_limited = core::all_reduce_value(comm, core::is_memory_limited() ? 1 : 0, core::Reduce::max);
   if (is_limited != 0 && !options.memory_limit) return;
   choose_temp_dir(comm, options);
-  core::detail::share_host_memory(comm, options.memory_limit);
+  core::detail::share_host_memory(comm, options.memory_limit, need);
   is_own_ = true;
 }
 
@@ -39,23 +42,56 @@ MemoryLimit::~MemoryLimit() {
   if (is_own_) core::end_memory_limit();
 }
 
-std::unique_ptr<core::detail::FewerThreads> MemoryLimit::make_room_for(const pregel::Algorithm& algorithm,
-                                                                       const pregel::AlgorithmOptions& parameters,
-                                                                       const pregel::DistributedGraph& graph,
-                                                                       core::ThreadTeam& team) const {
+/// Of a run on one thread. Local.
+static pregel::GraphShare share_of(const pregel::DistributedGraph& graph) {
   const int ranks = graph.comm->size();
   pregel::GraphShare share{.vertices = static_cast<double>(graph.local_count),
                            .slots = static_cast<double>(graph.slot_count()),
                            .edges = static_cast<double>(graph.edge_count) / ranks,
                            .arcs = static_cast<double>(graph.held_arcs()),
-                           .ranks = ranks};
-  const auto [alone, on_disk] = bytes_of_run(options_, algorithm, parameters, share);
+                           .ranks = ranks,
+                           .is_short = true};
+  // The rows matter only where the run may come near the limit.
+  constexpr double kMostBytesOfAnItem = 200;
+  if (core::detail::has_room(static_cast<std::uint64_t>(kMostBytesOfAnItem * (share.slots + share.arcs)))) return share;
+  for (std::uint32_t v = 0; v < graph.local_count; ++v) {
+    if (v % 65536 == 0) core::keep_memory_limit();
+    const auto length = static_cast<double>(graph.in_arcs.length(v));
+    share.longest_row = std::max(share.longest_row, length);
+    share.squared_rows += length * length;
+  }
+  return share;
+}
+
+static double name_bytes_of(const pregel::LoadedGraph& loaded) {
+  if (!loaded.names || loaded.names->local_list().size() == 0) return 0;
+  const pregel::detail::NameList& list = loaded.names->local_list();
+  return static_cast<double>(list.bytes()) / static_cast<double>(list.size());
+}
+
+void MemoryLimit::expect(const AlgorithmChoice& choice, const pregel::AlgorithmOptions& parameters,
+                         const pregel::LoadedGraph& loaded) {
+  const RunBytes run = bytes_of_run(options_, choice, parameters, share_of(loaded.graph), name_bytes_of(loaded));
+  most_of_a_run_ = std::max({most_of_a_run_, run.on_disk, run.output});
+  core::detail::expect_need(core::detail::memory_in_use() + most_of_a_run_);
+}
+
+std::unique_ptr<core::detail::FewerThreads> MemoryLimit::make_room_for(const AlgorithmChoice& choice,
+                                                                       const pregel::AlgorithmOptions& parameters,
+                                                                       const pregel::LoadedGraph& loaded,
+                                                                       core::ThreadTeam& team) const {
+  pregel::GraphShare share = share_of(loaded.graph);
+  const RunBytes alone = bytes_of_run(options_, choice, parameters, share, 0);
   share.threads = team.size();
-  const std::uint64_t further = std::max(bytes_of_run(options_, algorithm, parameters, share).most, alone) - alone;
+  const std::uint64_t further =
+      std::max(bytes_of_run(options_, choice, parameters, share, 0).most, alone.most) - alone.most;
+  core::agree(*loaded.graph.comm, [&] { core::detail::make_room(alone.most); });
+  core::detail::expect_need(core::detail::memory_in_use() + most_of_a_run_);
   // The estimate may be three times too high, where a graph has few arcs for each vertex.
-  core::detail::require_room(*graph.comm, on_disk / 3, alone, algorithm.name);
+  core::detail::require_room(*loaded.graph.comm, alone.on_disk / 3, alone.on_disk, choice.algorithm);
   const std::uint64_t of_a_thread = further / static_cast<std::uint64_t>(std::max(1, team.size() - 1));
-  return std::make_unique<core::detail::FewerThreads>(team, of_a_thread, alone - std::min(alone, of_a_thread));
+  return std::make_unique<core::detail::FewerThreads>(team, of_a_thread,
+                                                      alone.most - std::min(alone.most, of_a_thread));
 }
 
 std::string MemoryLimit::news_of_disk(const core::Communicator& comm) {

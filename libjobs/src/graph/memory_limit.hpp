@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -18,18 +19,22 @@ void choose_temp_dir(const core::Communicator& comm, const PregelOptions& option
 /// Holds while it lives. A limit that the process has already stays, unless the options state one. Members are collective.
 class MemoryLimit {
  public:
-  /// `options` must outlive this. InputError for a --temp-dir that is of no
-  /// use.
-  MemoryLimit(const core::Communicator& comm, const PregelOptions& options);
+  /// `options` must outlive this. InputError for a --temp-dir that is of no use, and for a limit that no job can keep,
+  /// which names one for `need()`.
+  MemoryLimit(const core::Communicator& comm, const PregelOptions& options,
+              const std::function<std::uint64_t()>& need = {});
   /// Local.
   ~MemoryLimit();
   MemoryLimit(const MemoryLimit&) = delete;
   MemoryLimit& operator=(const MemoryLimit&) = delete;
 
-  /// Before a run: see core::detail::require_room(). While the result lives, `team` has as many threads as fit.
-  [[nodiscard]] std::unique_ptr<core::detail::FewerThreads> make_room_for(const pregel::Algorithm& algorithm,
+  /// Notes a run of the job, so that a refusal names a limit for all of them. Local.
+  void expect(const AlgorithmChoice& choice, const pregel::AlgorithmOptions& parameters,
+              const pregel::LoadedGraph& loaded);
+  /// Before such a run: see core::detail::require_room(). While the result lives, `team` has as many threads as fit.
+  [[nodiscard]] std::unique_ptr<core::detail::FewerThreads> make_room_for(const AlgorithmChoice& choice,
                                                                           const pregel::AlgorithmOptions& parameters,
-                                                                          const pregel::DistributedGraph& graph,
+                                                                          const pregel::LoadedGraph& loaded,
                                                                           core::ThreadTeam& team) const;
   /// A line for the screen, the first time that a rank has used the disk; otherwise empty.
   [[nodiscard]] std::string news_of_disk(const core::Communicator& comm);
@@ -37,6 +42,7 @@ class MemoryLimit {
  private:
   const PregelOptions& options_;
   bool is_own_ = false, has_told_ = false;
+  std::uint64_t most_of_a_run_ = 0; // beside the graphs, on one thread
   std::uint64_t written_before_ = core::detail::bytes_written_to_disk();
 };
 

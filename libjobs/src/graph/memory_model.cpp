@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "core/detail/threads/disk_memory.hpp"
+#include "engine/program/long_rows.hpp"
 #include "pregel/detail/graph/arc_segments.hpp"
 #include "tables/output.hpp"
 
@@ -23,6 +24,8 @@ constexpr std::uint64_t kProcessBytes = 30 << 20;
 constexpr std::uint64_t kUnusedCodeBytes = 16 << 20;
 /// For each slot while a graph is built.
 constexpr double kTableBytes = 34;
+/// Graphs differ from the expectation.
+constexpr double kDeviation = 1.125;
 
 std::uint64_t whole_bytes(double bytes) {
   return static_cast<std::uint64_t>(std::min(bytes, 1e18));
@@ -39,6 +42,9 @@ GraphShare share_of(const JobShape& job, const pregel::GraphNeeds& needs, double
   const double far_arcs = near > 0 ? s.arcs * (1 - near) / 2 : s.arcs; // with locality, most of them share a few hubs
   s.slots = s.vertices + (all_vertices > 0 ? remote * (1 - std::exp(-far_arcs / all_vertices)) : 0);
   s.threads = job.threads;
+  s.longest_row = job.largest_degree;
+  s.squared_rows = job.squared_degrees / job.ranks + (job.ranks == 1 ? 0 : job.largest_degree * job.largest_degree);
+  s.is_short = job.is_short;
   return s;
 }
 
@@ -81,6 +87,7 @@ struct RunMemory {
   double further; ///< depends on the number of threads
   double copies;  ///< of the arcs, among the values, if the algorithm reads them in order
   double movable; ///< the part of these that can go to disk
+  double result;  ///< what stays of the values
 };
 
 RunMemory run_memory(const PregelOptions& o, const pregel::Algorithm& row, const pregel::AlgorithmOptions& parameters,
@@ -90,9 +97,9 @@ RunMemory run_memory(const PregelOptions& o, const pregel::Algorithm& row, const
   const pregel::MemoryUse least = o.changes.streams() ? kStream : o.changes.any() ? kOneBatch : pregel::MemoryUse{};
   // Each thread has some buffers on huge pages. Without a combiner, it also holds the messages of one vertex.
   const double buffers = std::min(3.5 * kMegabyte * (s.threads - 1), 24 * s.edges);
-  const double listed =
-      row.capabilities.combines ? 0 : std::min(s.arcs, 2 * s.threads * s.arcs / std::max(1.0, s.vertices));
+  const double listed = row.capabilities.combines ? 0 : pregel::detail::arcs_of_longest_rows(s);
   const double copies = row.capabilities.reads_edges_in_order ? use.per_edge * s.edges : 0;
+  const bool has_edges = pregel::result_kind(row, parameters) == pregel::ResultKind::edges;
   return {.values = (16 + 16 + std::max(least.per_vertex, use.per_vertex)) * s.vertices +
                     std::max(least.per_edge, use.per_edge) * s.edges +
                     std::max(least.per_mirror, use.per_mirror) * (s.slots - s.vertices),
@@ -100,7 +107,9 @@ RunMemory run_memory(const PregelOptions& o, const pregel::Algorithm& row, const
           .further = buffers + 16 * listed + use.further,
           .copies = copies,
           // Between ranks, they travel at once.
-          .movable = s.ranks > 1 ? 0 : std::max(0.0, copies - kStayingBytesOfAVertex * s.vertices)};
+          .movable = s.ranks > 1 ? 0 : std::max(0.0, copies - kStayingBytesOfAVertex * s.vertices),
+          .result = has_edges ? (use.per_vertex * s.vertices + use.per_edge * s.edges) / 2
+                              : 8 * (2 + use.columns) * s.vertices};
 }
 
 MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_further_bytes) {
@@ -141,6 +150,7 @@ MemoryForecast graphs_and_runs(const JobShape& job, double near, bool counts_fur
     m.values = std::max(m.values, whole_bytes(values - run.copies * near / 2));
     m.least_values = std::max(m.least_values, whole_bytes(values - run.movable));
     m.messages = std::max(m.messages, whole_bytes(run.messages));
+    m.output = std::max(m.output, whole_bytes(run.result));
   }
   return m;
 }
@@ -197,21 +207,26 @@ void add_carried_columns(const JobShape& job, const IdCensus& census, MemoryFore
   m.disk += whole_bytes(3 * text);
 }
 
-/// Of the row groups of a Parquet or Arrow result that are encoded at a time; 0 for other results.
-double row_group_bytes(const JobShape& job, const std::optional<IdCensus>& census, const GraphShare& s) {
+/// Of a row group of a Parquet or Arrow result while it is encoded; 0 for other results.
+double row_group_bytes(const PregelOptions& o, const AlgorithmChoice& choice, double vertices, double name,
+                       double carried) {
   constexpr double kRowsOfAGroup = 1 << 17, kCopies = 3;
-  double row = 0;
-  for (const AlgorithmChoice* choice : job.options.choices()) {
-    if (!tables::columnar_format_of(choice->output) && !tables::columnar_format_of(job.options.joined)) continue;
-    const bool has_text = census && census->key_bytes > sizeof(std::int64_t);
-    const double name = !has_text ? 8 : census->letters > 0 ? census->letters + 4 : 40;
-    row = std::max(
-        row,
-        name + (pregel::find_algorithm(choice->algorithm).meaning.result == pregel::ResultKind::values ? 8 : name));
-  }
-  if (row != 0 && census && census->listed != 0)
-    row += static_cast<double>(census->carried_bytes) / static_cast<double>(census->listed);
-  return kCopies * std::min(kRowsOfAGroup, s.vertices) * row;
+  if (!tables::columnar_format_of(choice.output) && !tables::columnar_format_of(o.joined)) return 0;
+  const bool has_values = pregel::find_algorithm(choice.algorithm).meaning.result == pregel::ResultKind::values;
+  return kCopies * std::min(kRowsOfAGroup, vertices) * (name + (has_values ? 8 : name) + carried);
+}
+
+/// The same of the job's largest result.
+double row_group_bytes(const JobShape& job, const std::optional<IdCensus>& census, const GraphShare& s) {
+  const bool has_text = census && census->key_bytes > sizeof(std::int64_t);
+  const double name = !has_text ? 8 : census->letters > 0 ? census->letters + 4 : 40;
+  const double carried = census && census->listed != 0
+                             ? static_cast<double>(census->carried_bytes) / static_cast<double>(census->listed)
+                             : 0;
+  double most = 0;
+  for (const AlgorithmChoice* choice : job.options.choices())
+    most = std::max(most, row_group_bytes(job.options, *choice, s.vertices, name, carried));
+  return most;
 }
 
 } // namespace
@@ -271,16 +286,19 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const double fetched = job.ranks == 1 ? 0 : 48 * s.vertices + 3 * static_cast<double>(m.names);
   const double group = row_group_bytes(job, census, s);
   const double groups = std::clamp((64 + 8 * s.threads) * kMegabyte, std::min(2, s.threads) * group, s.threads * group);
-  m.output = whole_bytes(24 * s.vertices + fetched + of_threads(4, 16) + groups);
-  m.least_output = whole_bytes(24 * s.vertices + group);
-  for (std::uint64_t* const bytes : {&m.loading, &m.values}) *bytes += *bytes / 8; // graphs differ from the expectation
+  m.least_output = m.output + whole_bytes(group);
+  m.output += whole_bytes(fetched + of_threads(4, 16) + groups);
+  for (std::uint64_t* const bytes : {&m.loading, &m.values, &m.least_values})
+    *bytes = whole_bytes(static_cast<double>(*bytes) * kDeviation);
   return m;
 }
 
-RunBytes bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
-                      const pregel::AlgorithmOptions& parameters, const GraphShare& share) {
-  const RunMemory run = run_memory(options, algorithm, parameters, share);
-  return {whole_bytes(run.values + run.messages + run.further), whole_bytes(run.values + run.messages - run.movable)};
+RunBytes bytes_of_run(const PregelOptions& options, const AlgorithmChoice& choice,
+                      const pregel::AlgorithmOptions& parameters, const GraphShare& share, double name_bytes) {
+  const RunMemory run = run_memory(options, pregel::find_algorithm(choice.algorithm), parameters, share);
+  const double most = run.values + run.messages + run.further;
+  const double group = row_group_bytes(options, choice, share.vertices, std::max(8.0, name_bytes), 0);
+  return {whole_bytes(most), whole_bytes((most - run.movable) * kDeviation), whole_bytes(run.result + group)};
 }
 
 } // namespace jobs

@@ -43,6 +43,9 @@ struct JobShape {
   bool is_prepared = false;           ///< nothing has to be built
   std::vector<std::size_t> sources{}; ///< that each algorithm is given; empty if they have not been read
   std::optional<std::size_t> saved{}; ///< the graph that is copied for --save-graph, when all are there
+  double largest_degree = 0;          ///< in and out together
+  double squared_degrees = 0;         ///< the sum over all vertices
+  bool is_short = false;              ///< of memory
 };
 
 /// What follows from the numbers of vertices and edges alone. Only that can refuse a job before it loads.
@@ -55,8 +58,11 @@ struct JobShape {
 struct RunBytes {
   std::uint64_t most = 0;
   std::uint64_t on_disk = 0; ///< what is left of that where memory is short
+  std::uint64_t output = 0;  ///< afterwards: its result, and the least that writing takes
 };
-[[nodiscard]] RunBytes bytes_of_run(const PregelOptions& options, const pregel::Algorithm& algorithm,
-                                    const pregel::AlgorithmOptions& parameters, const pregel::GraphShare& share);
+/// A vertex's name has `name_bytes` in a file.
+[[nodiscard]] RunBytes bytes_of_run(const PregelOptions& options, const AlgorithmChoice& choice,
+                                    const pregel::AlgorithmOptions& parameters, const pregel::GraphShare& share,
+                                    double name_bytes);
 
 } // namespace jobs

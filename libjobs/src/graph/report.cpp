@@ -83,8 +83,9 @@ std::vector<std::string> screen_lines(const core::Communicator& comm, const Algo
 }
 
 nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& choice,
-                        const pregel::DistributedGraph& graph, const Outcome& outcome, double output_seconds) {
-  nlohmann::json entry = outcome.last.report.to_json();
+                        const pregel::DistributedGraph& graph, const Outcome& outcome, double output_seconds,
+                        bool with_supersteps) {
+  nlohmann::json entry = outcome.last.report.to_json(with_supersteps);
   entry["algorithm"] = choice.algorithm;
   for (const std::string_view score : pregel::find_algorithm(choice.algorithm).meaning.scores)
     entry[std::string(score)] = entry["aggregates"].value(std::string(score), nlohmann::json());

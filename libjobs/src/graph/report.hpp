@@ -72,7 +72,7 @@ void take_path(const core::Communicator& comm, const AlgorithmChoice& choice, co
 /// What the metrics say of one algorithm of the list. Collective.
 [[nodiscard]] nlohmann::json entry_of(const core::Communicator& comm, const AlgorithmChoice& choice,
                                       const pregel::DistributedGraph& graph, const Outcome& outcome,
-                                      double output_seconds);
+                                      double output_seconds, bool with_supersteps);
 /// The key "plan" of that entry. `method` is the planned one. Local.
 [[nodiscard]] nlohmann::json plan_of(pregel::detail::PlanChoice method, const pregel::DistributedGraph& graph,
                                      const Outcome& outcome);

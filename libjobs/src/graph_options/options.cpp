@@ -85,8 +85,8 @@ void add_job_options(OptionTable& add, PregelOptions& o) {
       {"\"ALGORITHM OPTIONS\""});
   add("dry-run", o.dry_run, "estimate memory and run time without running the job");
   add("memory-limit", o.memory,
-      "memory for all ranks of a host: what is available (auto), unlimited (off), or a size such as 500M or 12G "
-      "(powers of 1024); a job that needs more keeps its edges and names on disk",
+      "peak memory of all ranks of a host: what is available (auto), unlimited (off), or a size such as 500M or 12G "
+      "(powers of 1024); a job that needs more keeps its edges and names on disk, or is refused",
       {"auto|off|BYTES"});
   add("temp-dir", o.temp_dir, "folder for the data that memory has no room for (default: TMPDIR, else /var/tmp)",
       {"DIR"});
@@ -194,8 +194,6 @@ void check_distribution(const PregelOptions& o) {
   const pregel::PartitionKind kind = partition_kind_of(o);
   if (kind == pregel::PartitionKind::file && graph_source_of(o, o.graph, o.generate).renumber)
     throw InputError("--partition " + o.partition + ": its ids would not be those of the renumbered graph");
-  if (o.is_memory_limited() && pregel::Partitioner::is_listed(kind))
-    throw InputError("--memory-limit cannot be kept with --partition " + o.partition);
   if (o.compares_partitions && pregel::is_prepared_graph(o.graph))
     throw InputError("partition-stats compares times to build: give the edges, not a prepared graph");
 }

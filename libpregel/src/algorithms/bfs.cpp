@@ -102,6 +102,7 @@ Algorithm bfs_algorithm() {
                 const bool compact = options.traits.may_be_compact;
                 return GraphNeeds{.undirected_push = !compact, .compact = compact};
               },
+          .memory = memory_of_source_columns,
           .run = with_source_columns(run_bfs_with_barriers, {"depth", std::vector<std::int64_t>()}),
           .state_version = 2};
 }

@@ -162,6 +162,7 @@ Algorithm ppr_algorithm() {
           .meaning = {.accuracy = Accuracy::iterated, .counts_repeats = true},
           .time = {.supersteps_an_iteration = 1},
           .needs = rank_needs,
+          .memory = memory_of_source_columns,
           .run = with_source_columns(run_ppr, {"rank", std::vector<double>()})};
 }
 

@@ -85,7 +85,7 @@ struct ShortestPathTree {
   }
   template <class Archive>
   void serialize(Archive& archive, unsigned) {
-    archive& distances_known;
+    archive & distances_known;
   }
 };
 
@@ -246,6 +246,7 @@ Algorithm sssp_algorithm() {
                 const bool compact = options.traits.may_be_compact;
                 return GraphNeeds{.undirected_push = !compact || options.variant == "textbook", .compact = compact};
               },
+          .memory = memory_of_source_columns,
           .run = with_source_columns(run_sssp_with_barriers, {"distance", std::vector<double>()}),
           .state_version = 3};
 }

@@ -92,4 +92,10 @@ std::function<Algorithm::Run> with_source_columns(Algorithm::Run* single, const 
   };
 }
 
+MemoryUse memory_of_source_columns(const AlgorithmOptions& options, const GraphShare& /*share*/) {
+  if (options[option::kSourcesAs] != "columns") return {};
+  const auto columns = static_cast<double>(options.sources.size());
+  return {.per_vertex = 8 + 8 * columns, .columns = columns};
+}
+
 } // namespace pregel

@@ -10,4 +10,7 @@ namespace pregel {
 [[nodiscard]] std::function<Algorithm::Run> with_source_columns(Algorithm::Run* single,
                                                                 const NamedColumn& first_column);
 
+/// Algorithm::memory of such an algorithm. Local.
+[[nodiscard]] MemoryUse memory_of_source_columns(const AlgorithmOptions& options, const GraphShare& share);
+
 } // namespace pregel

@@ -113,7 +113,7 @@ class DryRun(RefusalTest):
         if "-fsanitize" in metrics["stamp"]["build_flags"]:
             self.skipTest("a sanitizer's memory is not ours")
         text = self.dry_run(*job, ranks=2)
-        self.assertTrue(0.5 <= metrics["peak_rss_bytes"] / bytes_of(text, "at most") <= 1.1, text)
+        self.assertTrue(0.5 <= metrics["peak_rss_bytes"] / bytes_of(text, "at most") <= 1, text)
         self.assertLess(abs(bytes_of(text, "graph  ") / (metrics["graph_bytes"] / 2) - 1), 0.25, text)
 
     def test_a_changing_graph_takes_more_and_nothing_is_done(self):

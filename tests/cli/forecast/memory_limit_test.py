@@ -56,7 +56,7 @@ class MemoryLimit(RefusalTest):
         metrics = read_json(self.work / "m.json")
         if "-fsanitize" in metrics["stamp"]["build_flags"]:
             self.skipTest("a sanitizer's memory is not ours")
-        allowed = limit / RANKS + 35e6  # beside other tests, the thread that gives pages back can be milliseconds late
+        allowed = limit / RANKS
         self.assertLess(metrics["peak_rss_bytes"], allowed)
         self.assertLess(1.5 * allowed, peak)
 
@@ -74,7 +74,7 @@ class MemoryLimit(RefusalTest):
             metrics = read_json(self.work / "m.json")
             self.assertGreater(metrics["temporary_bytes_written"], 0, job)
             if "-fsanitize" not in metrics["stamp"]["build_flags"]:
-                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20 + 20e6, job)
+                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20, job)
 
     def test_edges_between_two_kinds_of_vertices(self):
         """The arcs along the edges and those against them have no target in common, and arrive in turns."""
@@ -87,7 +87,7 @@ class MemoryLimit(RefusalTest):
             results.add((self.work / "r.txt").read_bytes())
             metrics = read_json(self.work / "m.json")
             if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
-                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20 + 20e6, threads)
+                self.assertLess(metrics["peak_rss_bytes"], 110 * 2**20, threads)
         self.assertEqual(len(results), 1)
 
     def test_checkpoints_go_on_with_it(self):

@@ -13,7 +13,6 @@ from superstep_cli import main, read_json, run
 
 ROWS, VERTICES = 600_000, 900_000
 LIMIT_MEBIBYTES = 120
-LATE_BYTES = 20e6  # beside other tests, the thread that gives pages back can be milliseconds late
 
 
 def name_of(vertex):
@@ -55,7 +54,7 @@ class NamedLimit(RefusalTest):
         self.assertIn("edges are on disk, in ", finished.out)
         self.assertGreater(metrics["temporary_bytes_written"], 100e6)
         if "-fsanitize" not in metrics["stamp"]["build_flags"]:  # whose memory is not ours
-            self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES)
+            self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20)
             self.assertGreater(unlimited["peak_rss_bytes"], 1.5 * LIMIT_MEBIBYTES * 2**20)
         return finished
 
@@ -90,7 +89,7 @@ class NamedLimit(RefusalTest):
             results.add(hashlib.sha1((self.work / output).read_bytes()).digest())
             metrics = read_json(self.work / "m.json")
             if limit != "off" and "-fsanitize" not in metrics["stamp"]["build_flags"]:
-                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, ranks)
+                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, ranks)
         self.assertEqual(len(results), 1)
 
     def test_a_result_in_hdf5(self):
@@ -114,7 +113,7 @@ class NamedLimit(RefusalTest):
             self.assertEqual(len(results), 1, output)
             metrics = read_json(self.work / "m.json")
             if "-fsanitize" not in metrics["stamp"]["build_flags"]:
-                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES, f"{output}: {finished.err}")
+                self.assertLess(metrics["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20, f"{output}: {finished.err}")
 
     def test_carried_columns(self):
         with (self.work / "vertices.csv").open("w", encoding="ascii") as rows:
@@ -131,8 +130,8 @@ class NamedLimit(RefusalTest):
         (wanted, unlimited), (found, limited) = runs
         self.assertEqual(found, wanted)
         if "-fsanitize" not in limited["stamp"]["build_flags"]:
-            self.assertTrue(0.5 <= unlimited["peak_rss_bytes"] / estimate <= 1.1)
-            self.assertLess(limited["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20 + LATE_BYTES)
+            self.assertTrue(0.5 <= unlimited["peak_rss_bytes"] / estimate <= 1)
+            self.assertLess(limited["peak_rss_bytes"], LIMIT_MEBIBYTES * 2**20)
 
     def test_a_kill(self):
         job = "pagerank --iterations 6"
@@ -142,22 +141,26 @@ class NamedLimit(RefusalTest):
         self.assertNotEqual(died.code, 0, str(died))
         self.expect_on_disk(job, *limited, "--resume", ranks=2)
 
-    def test_a_stated_limit_that_is_too_small_gives_a_warning(self):
-        finished, found, _ = self.job("wcc", "--memory-limit", "30M", "--threads", 1)
+    def test_a_limit_that_is_too_small_names_one_that_works(self):
+        for limit in "10M", "45M":
+            refused = self.run_well("pregel", "wcc", "--graph", self.table, "--output", "r.csv", "--memory-limit", limit, "--threads", 1,
+                                    cwd=self.work, code=2, timeout=120)
+            self.assertEqual(list(self.work.iterdir()), [])
+            enough = int(re.search(r"needs more memory than its limit of \d+ MB; --memory-limit (\d+)M would do\n", refused.err)[1])
+        _, found, metrics = self.job("wcc", "--memory-limit", f"{enough}M", "--threads", 1)
         self.assertEqual(found, self.wanted("wcc")[0])
-        self.assertRegex(finished.err, r"warning: .* needs (about|more than) .*\d+ MB.*; the job goes on\n")
-        self.assertRegex(finished.err, r"warning: a rank has taken [\d.]+ [MG]B of memory, where its limit was 31 MB")
+        self.assertLess(metrics["peak_rss_bytes"], enough * 2**20)
 
     def test_an_allocation_that_is_too_small_ends_the_job(self):
         finished = self.run_well("pregel", "wcc", "--graph", self.table, "--output", "r.csv", "--threads", 1, cwd=self.work, code=2,
                                  environment={"SLURM_MEM_PER_NODE": "30"}, timeout=120)
-        self.assertRegex(finished.err, r"needs about \d+ MB on a host that has 31 MB for the job; take that much memory, about \d+ hosts")
+        self.assertRegex(finished.err, r"needs more than the 31 MB of memory that its host has for it; take \d+M for a host, more hosts")
         self.assertEqual(list(self.work.iterdir()), [])
 
     def test_a_folder_in_memory(self):
-        finished, found, _ = self.job("wcc", "--memory-limit", f"{LIMIT_MEBIBYTES}M", environment={"TMPDIR": "/dev/shm"})
-        self.assertEqual(found, self.wanted("wcc")[0])
-        self.assertIn("warning: memory is short, but all data stay in it: /dev/shm is in memory", finished.err)
+        self.expect_refusal(["wcc", "--graph", self.table, "--memory-limit", f"{LIMIT_MEBIBYTES}M"],
+                            re.compile("M would do; the disk would help, but /dev/shm is in memory"), ranks=(1,),
+                            environment={"TMPDIR": "/dev/shm"})
         self.expect_refusal(["wcc", "--graph", self.table, "--temp-dir", "/dev/shm"], "--temp-dir: /dev/shm is in memory, not on a disk", ranks=(1,))
 
     def test_the_estimate_counts_the_names(self):
@@ -167,7 +170,7 @@ class NamedLimit(RefusalTest):
         self.assertGreater(int(re.search(r"sbatch --mem=(\d+)M", text)[1]) * 2**20, estimate)
         metrics = self.wanted("wcc")[1]
         if "-fsanitize" not in metrics["stamp"]["build_flags"]:
-            self.assertTrue(0.5 <= metrics["peak_rss_bytes"] / estimate <= 1.1, text)
+            self.assertTrue(0.5 <= metrics["peak_rss_bytes"] / estimate <= 1, text)
 
 
 if __name__ == "__main__":

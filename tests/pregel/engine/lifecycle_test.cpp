@@ -69,6 +69,27 @@ TEST(Votes, ActiveVerticesAreComputedUntilTheyHalt) {
   }
 }
 
+TEST(Report, KeepsFewRowsAndExactSums) {
+  RunReport report;
+  std::uint64_t sent = 0;
+  for (std::uint64_t superstep = 0; superstep < 300'000; ++superstep) {
+    report.add({.superstep = superstep, .active = 1, .sent = superstep, .delivered = superstep, .wakeups = 2});
+    sent += superstep;
+    ASSERT_EQ(report.supersteps(), superstep + 1);
+    ASSERT_LE(report.per_superstep.size(), 12'001U);
+  }
+  EXPECT_EQ(report.messages_sent(), sent);
+  EXPECT_EQ(report.messages_delivered(), sent);
+  EXPECT_EQ(report.wakeups(), 600'000U);
+  const std::vector<SuperstepReport>& rows = report.per_superstep;
+  EXPECT_EQ(rows.at(RunReport::kSingleRows).superstep, RunReport::kSingleRows);
+  EXPECT_EQ(rows.back().active, 1U);
+  for (std::size_t i = 0; i + 1 < rows.size(); ++i) {
+    ASSERT_EQ(rows[i].active, rows[i + 1].superstep - rows[i].superstep) << i;
+    ASSERT_LE(rows[i].active, 256U) << i;
+  }
+}
+
 TEST(Votes, NoVerticesNoWork) {
   const DistributedGraph graph = build(oracle::Graph{});
   core::ThreadTeam team(1);
@@ -125,7 +146,11 @@ struct Token {
   using Value = std::uint64_t; // superstep in which the token came
   using Message = std::uint64_t;
   static constexpr bool combine_in_any_order = kCombines;
-  static Message combine(Message a, Message b) requires kCombines { return std::min(a, b); }
+  static Message combine(Message a, Message b)
+    requires kCombines
+  {
+    return std::min(a, b);
+  }
   bool awake;
 
   void compute(Vertex<Token>& vertex, std::span<const Message> messages, Context& context) const {

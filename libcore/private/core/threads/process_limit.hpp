@@ -9,6 +9,7 @@
 #include <sys/types.h>
 
 #include "core/detail/threads/memory_budget.hpp"
+#include "core/error.hpp"
 
 namespace core::detail {
 
@@ -20,6 +21,12 @@ struct ProcessLimit {
   bool is_stated = true;          ///< by the user; otherwise it is what the host has
   int ranks = 1;                  ///< of the host, each with such a share
   std::vector<pid_t> lenders{};   ///< those of them whose unused memory this rank may take
+};
+
+/// What OverLimit becomes once all ranks have agreed on it.
+class LimitError : public InputError {
+ public:
+  using InputError::InputError;
 };
 
 /// Arrays that are on disk stay there.
@@ -37,6 +44,8 @@ void expect_need(std::uint64_t bytes) noexcept;
 [[nodiscard]] std::string refusal_of_limit(const ProcessLimit& limit, std::uint64_t bytes, const std::string& step);
 /// The same for the present step, which needs at least `bytes`.
 [[nodiscard]] std::string refusal_in_step(const ProcessLimit& limit, std::uint64_t bytes);
+/// The most that such a step has needed since expect_need().
+[[nodiscard]] std::uint64_t refused_need() noexcept;
 
 /// Ends the process with this line. It is called, on any thread, if the process is about to exceed its limit although
 /// OverLimit has not been thrown or has not stopped it.

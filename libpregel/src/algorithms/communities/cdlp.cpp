@@ -35,6 +35,7 @@
 #include "communities.hpp"
 #include "core/detail/exact_sum.hpp"
 #include "core/random.hpp"
+#include "engine/program/long_rows.hpp"
 #include "pregel/error.hpp"
 
 namespace pregel {
@@ -87,8 +88,11 @@ class LabelHistogram {
 
   void grow() {
     std::vector<Entry> entries;
+    entries.reserve(used_.size());
     for (const std::uint32_t position : used_) entries.push_back(table_[position]);
-    table_.assign(table_.size() * 2, {});
+    const std::size_t size = table_.size() * 2;
+    table_ = std::vector<Entry>(); // before the larger one is made
+    table_.resize(size);
     used_.clear();
     for (const Entry& entry : entries) {
       const std::size_t position = probe(entry.label);
@@ -289,7 +293,8 @@ Algorithm cdlp_algorithm() {
           .memory =
               [](const AlgorithmOptions&, const GraphShare& share) {
                 const double sums = 64 * share.vertices; // of modularity
-                return MemoryUse{.per_vertex = 24, .per_mirror = 32, .further = sums};
+                const double histograms = 88 * detail::arcs_of_longest_rows(share);
+                return MemoryUse{.per_vertex = 24, .per_mirror = 32, .further = sums + histograms};
               },
           .run = propagate_labels,
           .result_version = 2};

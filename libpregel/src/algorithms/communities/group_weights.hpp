@@ -12,6 +12,9 @@ namespace pregel {
 /// All members are local.
 class alignas(128) GroupWeights {
  public:
+  /// The most that a group takes.
+  static constexpr double kBytesOfAGroup = 100;
+
   /// While it is empty: up to so many groups will come. Only a hint.
   void expect(std::uint64_t groups) {
     resize(static_cast<unsigned>(std::bit_width(std::min(groups, kMostExpected))) + 1);
@@ -57,9 +60,13 @@ class alignas(128) GroupWeights {
     if (table_.size() >> bits_ == 0) table_.resize(std::size_t{1} << bits_);
   }
   [[gnu::noinline]] void grow() {
+    constexpr unsigned kBitsOfAHub = 16; // its table grows in smaller steps
     std::vector<Entry> entries;
+    entries.reserve(used_.size());
     drain([&](std::uint32_t group, std::int64_t sum) { entries.push_back({group, sum}); });
-    resize(bits_ + 2);
+    const unsigned bits = bits_ + (bits_ < kBitsOfAHub ? 2 : 1);
+    if (table_.size() >> bits == 0) table_ = std::vector<Entry>();
+    resize(bits);
     for (const Entry& entry : entries) add(entry.group, entry.sum);
   }
 

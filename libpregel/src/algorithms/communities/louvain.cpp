@@ -14,6 +14,8 @@
 #include "algorithms/edge_weights.hpp"
 #include "algorithms/kernel_support.hpp"
 #include "communities.hpp"
+#include "engine/program/long_rows.hpp"
+#include "group_weights.hpp"
 #include "level.hpp"
 #include "pregel/part/part_program.hpp"
 
@@ -32,9 +34,8 @@ class LevelProgram final : public PartProgram {
                const AlgorithmOptions& options, bool refines)
       : graph_(graph), team_(team), seed_(seed), asked_(options), refines_(refines) {
     nodes_.of = array_on_threads(team, graph.local_count, [](std::size_t v) { return static_cast<std::uint32_t>(v); });
-    places_ = array_on_threads(team, graph.local_count, [&](std::size_t v) {
-      return Place{graph.slot_ids[v], graph.slot_ids[v]};
-    });
+    places_ = array_on_threads(team, graph.local_count,
+                               [&](std::size_t v) { return Place{graph.slot_ids[v], graph.slot_ids[v]}; });
   }
 
   /// Of this rank's vertices, ascending: the smallest id in the community.
@@ -158,7 +159,12 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
                       .ignores_directions = true,
                       .counts_repeats = true},
           .needs = always(kNeedsOfCommunities),
-          .memory = always(MemoryUse{.per_edge = refines ? 70.0 : 55.0, .per_mirror = 170}),
+          .memory =
+              [refines](const AlgorithmOptions&, const GraphShare& share) {
+                return MemoryUse{.per_edge = refines ? 70.0 : 55.0,
+                                 .per_mirror = 170,
+                                 .further = GroupWeights::kBytesOfAGroup * detail::arcs_of_longest_rows(share)};
+              },
           .run = std::bind_front(run_levels, refines),
           .state_version = 2};
 }

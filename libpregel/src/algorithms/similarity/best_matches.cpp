@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <numeric>
 #include <queue>
+#include <ranges>
 #include <unordered_map>
 
 #include "pregel/detail/graph/thresholds.hpp"
@@ -116,9 +117,12 @@ class BestMatches final : public SimilarityProgram {
 
     std::vector<Match> away;
     const std::size_t before = matches.size();
-    for (const std::vector<Match>& best : found)
-      for (const Match& match : best)
-        (graph_.owner(match.from) == graph_.comm->rank() ? matches : away).push_back(match);
+    for (const Match& match : found | std::views::join) {
+      if (graph_.owner(match.from) == graph_.comm->rank())
+        matches.push_back(match);
+      else
+        away.push_back(match);
+    }
     const std::size_t own = matches.size();
     part.deliver(away, &Match::from, [&](std::span<const Match> arrived) {
       matches.insert(matches.end(), arrived.begin(), arrived.end());
@@ -133,8 +137,15 @@ class BestMatches final : public SimilarityProgram {
     const auto begin = std::ranges::lower_bound(by_id_, first, {}, id_of);
     auto last = begin;
     for (std::uint64_t items = 0;
-         last != by_id_.end() && !detail::reaches(detail::Threshold::similarity_batches, items, kItemsOfBatch); ++last)
-      for (const LocalId w : onward_.row(*last)) items += 1 + graph_.plan.mirrors_of.length(index(w));
+         last != by_id_.end() && !detail::reaches(detail::Threshold::similarity_batches, items, kItemsOfBatch);
+         ++last) {
+      std::uint64_t candidates = 0;
+      for (const LocalId w : onward_.row(*last)) {
+        items += 1 + graph_.plan.mirrors_of.length(index(w));
+        candidates += degrees_[index(w)];
+      }
+      items += std::min<std::uint64_t>(candidates, count_); // its matches
+    }
     const GlobalId end{part.reduce(number(last == by_id_.end() ? kNoVertex : id_of(*last)), core::Reduce::min)};
 
     paths_.clear();

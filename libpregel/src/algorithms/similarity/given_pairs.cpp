@@ -39,7 +39,6 @@ class GivenPairs final : public SimilarityProgram {
     marks_.assign(static_cast<std::size_t>(part.team().size()),
                   {std::vector<std::uint8_t>(graph_.slot_count()),
                    std::vector<double>(question_.is_weighted ? graph_.slot_count() : 0)});
-    matches.reserve(pairs_.size());
   }
 
   /// Splits at medians until each thread has a piece.

@@ -77,14 +77,15 @@ GraphNeeds similarity_needs(const AlgorithmOptions& options) {
   return {.path = MessagePath::both_ways, .weights = weighted, .simple = !weighted};
 }
 
-/// A vertex has no more matches than there are vertices, or paths of two edges from it. With even degrees these are the
-/// square of the degree; hubs make them more, so the default number of matches is always allowed for.
+/// A vertex has no more matches than there are vertices, or paths of two edges from it. All vertices together have as many
+/// such paths as the squares of their degrees.
 MemoryUse similarity_memory(const AlgorithmOptions& options, const GraphShare& share) {
-  constexpr double kVertexBytes = 30, kMatchBytes = 56;
+  constexpr double kVertexBytes = 30, kMatchBytes = 58, kBytesInABatch = 96;
   const double vertices = std::floor(share.vertices * share.ranks), edges = std::floor(share.edges * share.ranks);
   const auto best = static_cast<double>(options[kBestMatches]);
   const double degree = 2 * edges / std::max(1.0, vertices);
-  const double paths = std::max(degree * degree, static_cast<double>(AlgorithmOptions()[kBestMatches]));
+  const double paths = std::max(degree * degree, share.squared_rows / std::max(1.0, share.vertices));
+  const double batch = std::min(share.arcs, static_cast<double>(SimilarityProgram::kItemsOfBatch) + share.longest_row);
   // Each thread counts for all vertices. The matches of a batch travel, and are written in another order.
   const double fetched = share.ranks == 1 ? 0 : 60 * std::min(10.0, best);
   const double asking = options.sources.empty()
@@ -94,7 +95,7 @@ MemoryUse similarity_memory(const AlgorithmOptions& options, const GraphShare& s
   return {.per_vertex = kVertexBytes + 24 * weighted + asking * kMatchBytes * std::min({paths, best, vertices}),
           .per_edge = 48 * weighted,
           .per_mirror = 90 + 16 * weighted,
-          .further = (12 * share.threads + asking * fetched) * share.vertices};
+          .further = (12 * share.threads + asking * fetched) * share.vertices + kBytesInABatch * batch};
 }
 
 AlgorithmRun run_similarity(const DistributedGraph& graph, core::ThreadTeam& team, const AlgorithmOptions& options,
@@ -115,7 +116,7 @@ AlgorithmRun run_similarity(const DistributedGraph& graph, core::ThreadTeam& tea
       options.pairs ? given_pairs(graph, question, *options.pairs)
                     : best_matches(graph, question, options[kBestMatches], options.sources);
   AlgorithmRun run{run_part_program(*program, graph, team, run_options), {}};
-  const std::vector<Match>& matches = program->matches;
+  const std::deque<Match>& matches = program->matches;
   run.result = table_of(members_of(matches, &Match::from), NamedColumn{"to", members_of(matches, &Match::to)},
                         NamedColumn{"similarity", members_of(matches, &Match::score)});
   run.result.has_directed_rows = true;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <deque>
 #include <limits>
 #include <memory>
 #include <utility>
@@ -36,15 +37,15 @@ struct Match {
 
 class SimilarityProgram : public PartProgram {
  public:
-  std::vector<Match> matches; ///< of this rank's vertices, ascending by `from`
+  static constexpr std::uint64_t kItemsOfBatch = 1 << 17;
+
+  std::deque<Match> matches; ///< of this rank's vertices, ascending by `from`
 
  private:
   Rows<Slot> weighted_in_;
   Rows<LocalId> weighted_onward_;
 
  protected:
-  static constexpr std::uint64_t kItemsOfBatch = 1 << 17;
-
   SimilarityProgram(const DistributedGraph& graph, const Comparison& question)
       : graph_(graph),
         question_(question),

@@ -46,19 +46,18 @@ const std::vector<Exclusion>& exclusions() {
   static const std::vector<Exclusion> all{
       {{"serialisable", "not-serialisable", "mode"},
        {"combiner off", "trace", "trace-vertices", "log-messages", "layout segments", "hub-threshold",
-        "compress-exchange", "overlap-exchange", "relay-exchange", "memory-limit", "dry-run", "partition-stats",
-        "delta", "watch", "window"}},
+        "compress-exchange", "overlap-exchange", "relay-exchange", "dry-run", "partition-stats", "delta",
+        "watch", "window"}},
       {{"delta", "watch", "window"},
-       {"then", "repeat", "sources", "sources-as", "target", "values", "max-supersteps", "relabel", "memory-limit",
-        "log-messages", "trace-vertices", "partition-stats"}},
+       {"then", "repeat", "sources", "sources-as", "target", "values", "max-supersteps", "relabel", "log-messages",
+        "trace-vertices", "partition-stats"}},
       {{"partition-stats"},
        {"output", "joined", "trace", "trace-vertices", "timeline", "save-graph", "old-ids", "top", "summary", "target",
-        "monitor", "dry-run", "checkpoint-dir", "checkpoint-memory", "memory-limit", "then", "light-trace"}},
+        "monitor", "dry-run", "checkpoint-dir", "checkpoint-memory", "then", "light-trace"}},
       {{"repeat", "sources"}, {"trace", "trace-vertices", "checkpoint-dir", "checkpoint-memory"}},
       {{"sources-as columns"},
        {"parents", "top", "max-supersteps", "combiner off", "trace", "trace-vertices", "log-messages"}},
-      {{"sources-as rows"}, {"parents", "joined"}},
-      {{"memory-limit"}, {"log-messages"}}};
+      {{"sources-as rows"}, {"parents", "joined"}}};
   // clang-format on
   return all;
 }
@@ -90,7 +89,7 @@ std::string first_asked(const AskedRun& run, const Features& features) {
     if (found == run.asked.end()) continue;
     const auto& [name, value] = *found;
     if (name == "sources" && run.asked.contains("sources-as")) continue; // they are of one run
-    const bool is_switch = name.ends_with("-exchange") || lists({"mode", "hub-threshold", "memory-limit"}, name);
+    const bool is_switch = name.ends_with("-exchange") || lists({"mode", "hub-threshold"}, name);
     if (feature == name ? is_switch && (value == "off" || value == "auto") : !feature.ends_with(' ' + value)) continue;
     if (name == "weighted" && value == "implied") return "the weight in " + core::option_name("columns");
     if (name == "sources-as" && value == "set" && run.asked.contains("sources"))

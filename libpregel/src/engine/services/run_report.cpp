@@ -36,21 +36,23 @@ static void merge_rows(SuperstepReport& row, const SuperstepReport& next) {
   row.all_published = row.all_published && next.all_published;
 }
 
+/// The last two rows are never merged, so an observer can read what the last superstep has added to the one before.
 void RunReport::add(const SuperstepReport& row) {
   constexpr std::size_t kMostMergedRows = 2000;
   std::vector<SuperstepReport>& rows = per_superstep;
+  rows.push_back(row);
   const auto length = [&](std::size_t i) { return rows[i + 1].superstep - rows[i].superstep; };
-  if (rows.size() > kSingleRows + 2 && length(rows.size() - 2) < length(kSingleRows)) {
-    merge_rows(rows[rows.size() - 2], rows.back());
-    rows.pop_back();
-  } else if (rows.size() == kSingleRows + kMostMergedRows) {
+  const std::size_t count = rows.size();
+  if (count > kSingleRows + 4 && length(count - 4) < length(kSingleRows)) {
+    merge_rows(rows[count - 4], rows[count - 3]);
+    rows.erase(rows.end() - 3);
+  } else if (count == kSingleRows + kMostMergedRows + 2) {
     for (std::size_t pair = 0; pair < kMostMergedRows / 2; ++pair) {
       rows[kSingleRows + pair] = rows[kSingleRows + 2 * pair];
       merge_rows(rows[kSingleRows + pair], rows[kSingleRows + 2 * pair + 1]);
     }
-    rows.resize(kSingleRows + kMostMergedRows / 2);
+    rows.erase(rows.begin() + kSingleRows + kMostMergedRows / 2, rows.end() - 2);
   }
-  rows.push_back(row);
 }
 
 std::uint64_t RunReport::messages_sent() const {

@@ -5,12 +5,15 @@
 #include <bit>
 #include <cmath>
 #include <functional>
+#include <ranges>
 #include <span>
 #include <vector>
 
 #include "columns/names/name_form.hpp"
+#include "core/detail/threads/memory_budget.hpp"
 #include "core/error.hpp"
 #include "core/mpi/collectives.hpp"
+#include "core/random.hpp"
 #include "edge_tables/edge_table.hpp"
 #include "format.hpp"
 #include "graph/keys/per_thread.hpp"
@@ -28,10 +31,11 @@ class SmallestHashes {
     std::uint64_t hash;
     std::uint32_t letters;
     NameForm form;
+    std::uint32_t vertex = 0; ///< a hash of it, where the sample is of the ends of rows
   };
 
   /// The samples of all ranks are gathered, so each of many ranks keeps fewer ids.
-  explicit SmallestHashes(int ranks) : kept_(std::clamp<std::size_t>((1 << 17) / ranks, 4096, 1 << 16)) {}
+  explicit SmallestHashes(int ranks) : kept_(std::clamp<std::size_t>((1 << 17) / ranks, 4096, 1 << 15)) {}
 
   [[nodiscard]] bool wants(std::uint64_t hash) const noexcept { return hash < bound_; }
   void add(Id id) {
@@ -60,13 +64,19 @@ class SmallestHashes {
 
 /// What one thread has seen.
 struct IdCounts {
-  SmallestHashes sample;
+  SmallestHashes sample, ends;
+  std::uint64_t next_end = 0; // numbers the ends of rows, differently on each thread
   std::uint64_t rows = 0, largest = 0, negatives = 0, listed = 0, carried_bytes = 0;
   std::array<std::uint64_t, 65> distances{}; // between the two ids of a row, by their bits
 
-  void add_name(std::string_view name, std::uint64_t salt) {
+  void add_end(std::uint64_t vertex) {
+    ends.add({core::mix64(++next_end), 0, NameForm::text, static_cast<std::uint32_t>(core::mix64(vertex))});
+  }
+  /// Returns its hash.
+  std::uint64_t add_name(std::string_view name, std::uint64_t salt) {
     const std::uint64_t hash = core::mix64(std::hash<std::string_view>()(name) + salt);
     if (sample.wants(hash)) sample.add({hash, static_cast<std::uint32_t>(name.size()), usual_form_of({&name, 1})});
+    return hash;
   }
   tables::Integer add_number(const tables::Cell& cell) {
     const tables::Integer id = whole_number_in(cell).value_or(0);
@@ -93,11 +103,14 @@ struct IdCounts {
     rows += batch.size();
     for (std::size_t row = 0; row < batch.size(); ++row) {
       if (edges.names) {
-        add_name(text_of(batch.at(row, 0), scratch), 0);
-        add_name(text_of(batch.at(row, 1), scratch), edges.spaces[0].empty() ? 0 : 1);
+        add_end(add_name(text_of(batch.at(row, 0), scratch), 0));
+        add_end(add_name(text_of(batch.at(row, 1), scratch), edges.spaces[0].empty() ? 0 : 1));
         continue;
       }
-      const tables::Integer distance = add_number(batch.at(row, 0)) - add_number(batch.at(row, 1));
+      const tables::Integer source = add_number(batch.at(row, 0)), target = add_number(batch.at(row, 1));
+      add_end(static_cast<std::uint64_t>(source));
+      add_end(static_cast<std::uint64_t>(target));
+      const tables::Integer distance = source - target;
       ++distances[static_cast<std::size_t>(std::bit_width(static_cast<std::uint64_t>(std::max(distance, -distance))))];
     }
   }
@@ -115,9 +128,36 @@ double share_within_blocks(std::span<const std::uint64_t> distances, std::uint64
   return within / std::max(1.0, all);
 }
 
+/// Estimates the degrees by how often a random sample of the ends of rows has the same vertex.
+void add_degrees(std::span<const SmallestHashes::Id> ends, IdCensus& census) {
+  if (ends.empty()) return;
+  std::vector<std::uint32_t> vertices(ends.size());
+  std::ranges::transform(ends, vertices.begin(), &SmallestHashes::Id::vertex);
+  std::ranges::sort(vertices);
+  const double all = 2 * static_cast<double>(census.rows), scale = all / static_cast<double>(ends.size());
+  double most = 0, pairs = 0;
+  for (const auto same : vertices | std::views::chunk_by(std::equal_to())) {
+    const auto count = static_cast<double>(same.size());
+    most = std::max(most, count);
+    pairs += count * (count - 1);
+  }
+  census.largest_degree = scale > 1 ? std::min(all, (most + 3 * std::sqrt(most)) * scale) : most;
+  census.squared_degrees = all + pairs * scale * scale;
+}
+
+/// The union of the samples of all ranks. Collective.
+SmallestHashes merged(const core::Communicator& comm, SmallestHashes& mine) {
+  SmallestHashes all(comm.size());
+  for (const SmallestHashes::Id& id : core::all_gather_varying<SmallestHashes::Id>(comm, mine.ids())) all.add(id);
+  return all;
+}
+
 /// Collective.
 IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core::ThreadTeam& team) {
-  PerThread<IdCounts> by_thread(team.size(), {SmallestHashes(comm.size())});
+  PerThread<IdCounts> by_thread(team.size(), {SmallestHashes(comm.size()), SmallestHashes(comm.size())});
+  for (int thread = 0; thread < team.size(); ++thread)
+    by_thread[thread].next_end =
+        core::CounterRandom(1, static_cast<std::uint64_t>(comm.rank()), static_cast<std::uint64_t>(thread)).next();
   tables::Scan scan = edges.scan();
   scan.any_order = true;
   scan.take = [&](int thread, const tables::Batch& batch) { by_thread[thread].add_rows(batch, edges); };
@@ -134,10 +174,11 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
     (void)table.scan(team, scan);
   }
 
-  IdCounts mine{SmallestHashes(comm.size())};
+  IdCounts mine{SmallestHashes(comm.size()), SmallestHashes(comm.size())};
   for (int thread = 0; thread < team.size(); ++thread) {
     IdCounts& seen = by_thread[thread];
     for (const SmallestHashes::Id& id : seen.sample.ids()) mine.sample.add(id);
+    for (const SmallestHashes::Id& end : seen.ends.ids()) mine.ends.add(end);
     mine.rows += seen.rows;
     mine.listed += seen.listed;
     mine.carried_bytes += seen.carried_bytes;
@@ -145,9 +186,7 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
     mine.negatives += seen.negatives;
     mine.largest = std::max(mine.largest, seen.largest);
   }
-  SmallestHashes all(comm.size());
-  for (const SmallestHashes::Id& id : core::all_gather_varying<SmallestHashes::Id>(comm, mine.sample.ids()))
-    all.add(id);
+  SmallestHashes all = merged(comm, mine.sample), ends = merged(comm, mine.ends);
   const auto sum = [&](std::uint64_t here) { return core::all_reduce_value(comm, here, core::Reduce::sum); };
   const auto most = [&](std::uint64_t here) { return core::all_reduce_value(comm, here, core::Reduce::max); };
   IdCensus census{.rows = sum(mine.rows),
@@ -156,6 +195,7 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
                   .is_columnar = edges.table.layout().is_columnar,
                   .listed = sum(mine.listed),
                   .carried_bytes = sum(mine.carried_bytes)};
+  add_degrees(ends.ids(), census);
   if (!edges.names && sum(mine.negatives) == 0) {
     census.largest_id = most(mine.largest);
     core::all_reduce(comm, std::span<std::uint64_t>(mine.distances), core::Reduce::sum);
@@ -176,6 +216,8 @@ IdCensus census_of(const core::Communicator& comm, const EdgeTable& edges, core:
 
 std::optional<IdCensus> take_id_census(const core::Communicator& comm, const ReadOptions& options,
                                        core::ThreadTeam& team) {
+  constexpr std::uint64_t kRoomForAThread = 48 << 20;
+  const core::detail::FewerThreads fewer(team, kRoomForAThread);
   try {
     if (!recognise_format(comm, options).dialect) return std::nullopt;
     return census_of(comm, open_edge_table(comm, options), team);

@@ -19,6 +19,8 @@ struct IdCensus {
   double letters = 0;              ///< of a name that is kept as text, on average
   std::uint64_t largest_id = 0;    ///< of ids that need no table
   double near_share = 0;           ///< of the rows whose two ids are such, and near each other
+  double largest_degree = 0;       ///< at most: in and out together, with repeated edges
+  double squared_degrees = 0;      ///< the sum over all vertices
   bool is_columnar = false;
   std::uint64_t listed = 0;        ///< rows of the table of vertices
   std::uint64_t carried_bytes = 0; ///< of its columns that are carried into results
