@@ -58,7 +58,7 @@ template <class E>
 } // namespace
 
 void agree_on_failure(const Communicator& comm, const std::optional<LocalFailure>& failure) {
-  const std::uint64_t order = failure ? std::min(failure->order, kOrderOfLimit) : kNoFailure;
+  const std::uint64_t order = failure ? std::min<std::uint64_t>(failure->order, kOrderOfLimit) : kNoFailure;
   const std::uint64_t first = all_reduce_value(comm, order, Reduce::min);
   if (first == kNoFailure) return;
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "columns/names/name_list.hpp"
 #include "core/detail/mpi/simulation.hpp"
 #include "core/detail/out_of_memory.hpp"
 #include "core/detail/threads/disk_memory.hpp"
