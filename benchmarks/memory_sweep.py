@@ -28,7 +28,7 @@ OPTIONS = {
     "bfs": "--source {0}", "sssp": "--source {0}", "ppr": "--source {0} --iterations 3", "pagerank": "--iterations 3",
     "hits": "--iterations 2", "eigenvector": "--iterations 3", "katz": "--iterations 3 --alpha 1e-4", "cdlp": "--iterations 3",
     "bc": "--samples 8", "edge-bc": "--samples 8", "closeness": "--sources {sources}", "harmonic": "--sources {sources}",
-    "diameter": "--variant lower-bound", "ising": "--sweeps 1 --serialisable", "embed": "--walks 1 --walk-length 4 --dimensions 16",
+    "diameter": "--variant lower-bound", "ising": "--iterations 1 --serialisable", "embed": "--walks 1 --walk-length 4 --dimensions 16",
     "classify": "--vertices {vertices} --epochs 2",
 }
 

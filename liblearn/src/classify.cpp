@@ -358,9 +358,10 @@ pregel::Algorithm classify_algorithm() {
       .needs = pregel::always(
           pregel::GraphNeeds{.path = pregel::MessagePath::both_ways, .weights = true, .push = false, .simple = true}),
       .state_version = 2};
-  entry.memory = [](const pregel::AlgorithmOptions& options, const pregel::GraphShare&) {
-    return pregel::MemoryUse{.per_vertex =
-                                 static_cast<double>(4 * options[kHiddenUnits] * (options[kNetworkLayers] + 4))};
+  entry.memory = [](const pregel::AlgorithmOptions& options, const pregel::GraphShare& share) {
+    return pregel::MemoryUse{
+        .per_vertex = 80 + static_cast<double>(4 * options[kHiddenUnits] * (options[kNetworkLayers] + 4)),
+        .further = 2e6 * share.threads};
   };
   entry.run = [](const pregel::DistributedGraph& graph, core::ThreadTeam& team, const pregel::AlgorithmOptions& options,
                  const pregel::RunOptions& run_options) {

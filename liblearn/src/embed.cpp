@@ -68,9 +68,11 @@ double rate_for_short_run(double rate, double pairs_a_vertex, double most_factor
 }
 
 struct EmbedPlan {
+  static constexpr std::uint64_t kBlockTokens = 4096;
+
   EmbedPlan(const pregel::AlgorithmOptions& options, std::uint64_t vertices, std::uint8_t version = kNewestSchedule)
       : schedule(version) {
-    constexpr std::uint64_t kBlockTokens = 4096, kLeastBlocksAStep = 128;
+    constexpr std::uint64_t kLeastBlocksAStep = 128;
     auto dimensions_option = kDimensions;
     if (options.start_rows.width != 0) dimensions_option.default_value = options.start_rows.width;
     dimensions = options[dimensions_option];
@@ -324,8 +326,16 @@ pregel::Algorithm embed_algorithm() {
                           .reads = {.weights = true, .values = pregel::StartValues::earlier_rows, .seed = true},
                           .capabilities = {.lacks = {"trace-vertices", "relay-exchange"}},
                           .meaning = {.accuracy = pregel::Accuracy::random, .counts_repeats = true}};
-  entry.memory = [](const pregel::AlgorithmOptions& options, const pregel::GraphShare&) {
-    return pregel::MemoryUse{.per_vertex = 12 * static_cast<double>(EmbedPlan(options, 0).width())};
+  entry.memory = [](const pregel::AlgorithmOptions& options, const pregel::GraphShare& share) {
+    const EmbedPlan plan(options, static_cast<std::uint64_t>(share.vertices * share.ranks));
+    const auto row = static_cast<double>(sizeof(float) * plan.width());
+    const double blocks = std::ceil(static_cast<double>(plan.blocks_a_round) / share.ranks);
+    // A round has each of its rows in a block, among the pulled ones, on their way and at their server.
+    const double round = 4 * row * blocks * std::min<double>(EmbedPlan::kBlockTokens, share.vertices * share.ranks);
+    const auto walks = static_cast<double>(3 * sizeof(GlobalId) * EmbedPlan::kBlockTokens * plan.blocks_a_step);
+    return pregel::MemoryUse{.per_vertex = 120 + 2.5 * row, // the table as it grows, and the result
+                             .further = round + walks,
+                             .columns = static_cast<double>(plan.dimensions)};
   };
   entry.needs = [](const pregel::AlgorithmOptions& options) {
     const bool directed = options.variant == "directed";

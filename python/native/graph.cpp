@@ -107,7 +107,7 @@ Graph::Graph(const core::Communicator& comm, jobs::PregelOptions options, std::o
     description_ = options_.graph;
   } else if (options_.is_memory_limited()) { // the edges are read when a run has decided where to keep them
     find_weights(comm);
-    build_.directed = jobs::forecast(comm, options_, jobs::graph_users(options_), {}).directed;
+    build_.directed = jobs::forecast(comm, {options_, jobs::graph_users(options_), {}}).directed;
     description_ = options_.graph + options_.generate;
   } else {
     const jobs::MemoryLimit limit(comm, options_);

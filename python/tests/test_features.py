@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import signal
 
 import numpy as np
@@ -43,18 +44,41 @@ def test_a_memory_limit_moves_the_edges_to_disk(python):
     script = """if True:
         import sys, superstep
         graph = superstep.Graph.generate("er:n=50000,edges=8000000", memory_limit=sys.argv[1], threads=1)
-        peak = lambda: int(open("/proc/self/status").read().split("VmHWM:")[1].split()[0])
-        before = peak()
-        print(graph.pagerank(iterations=2).values[:9].tobytes().hex(), (peak() - before) // 1024)"""
-    (wanted, _), (found, megabytes) = (python("-c", script, limit).out.split() for limit in ("off", "60M"))
-    assert found == wanted and int(megabytes) < 75
+        values = graph.pagerank(iterations=2).values
+        print(values[:9].tobytes().hex(), int(open("/proc/self/status").read().split("VmHWM:")[1].split()[0]) // 1024)"""
+    wanted, unlimited = python("-c", script, "off").out.split()
+    limit = int(unlimited) - 30
+    found, peak = python("-c", script, f"{limit}M").out.split()
+    assert found == wanted and int(peak) < limit
+
+
+@pytest.mark.parametrize("call", [
+    "graph.similarity(best=50, memory_limit=limit)",
+    "hoard(graph, memory_limit=limit)",
+    "superstep.pregel(superstep.Graph.generate('chain:n=4000000', memory_limit=limit), 1.0, send=first, fold='sum', apply=first)"])
+def test_the_memory_limit_counts_the_interpreter_and_is_never_exceeded(python, call):
+    script = f"""if True:
+        import superstep
+        def first(values, *others): return values
+        @superstep.vertex_program(value=list, compiled=False)
+        def hoard(vertex, messages, context): vertex.value = [str(i) for i in range(200)]; vertex.vote_to_halt()
+        status = lambda key: int(open("/proc/self/status").read().split(key)[1].split()[0]) * 1024
+        graph = superstep.Graph.generate("er:n=100000,edges=500000", threads=1)
+        limit = status("VmRSS:") + 120 * 2**20
+        try:
+            {call}
+        except superstep.InputError as error:
+            print(error)
+        assert status("VmHWM:") <= limit
+        assert len(graph.wcc()) == 100000"""
+    assert re.search(r'needs more memory than its limit of \d+ MB; (try )?memory_limit="\d+M"', python("-c", script).out)
 
 
 def test_a_memory_limit_that_cannot_be_kept():
     graph = Graph.from_arrays(np.arange(1000), np.arange(1000) + 1)
-    with pytest.raises(InputError, match=r"1001 vertices and 1000 edges .* memory_limit allows"):
+    with pytest.raises(InputError, match=r'needs more memory than its limit of 1 MB; memory_limit="\d+M" would do'):
         graph.wcc(memory_limit="1M")
-    assert len(graph.wcc(memory_limit=2**30)) == 1001
+    assert len(graph.wcc(memory_limit=2**32)) == 1001
 
 
 def test_modes():

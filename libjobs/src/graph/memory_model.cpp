@@ -24,6 +24,8 @@ constexpr std::uint64_t kProcessBytes = 30 << 20;
 constexpr std::uint64_t kUnusedCodeBytes = 16 << 20;
 /// For each slot while a graph is built.
 constexpr double kTableBytes = 34;
+/// For each slot, beside that, unless memory is short.
+constexpr double kNumberingBytes = 12;
 /// Graphs differ from the expectation.
 constexpr double kDeviation = 1.125;
 
@@ -75,7 +77,8 @@ double table_bytes(const GraphShare& s) {
 /// segments, are made beside the graph with 2 bytes an arc.
 double building_bytes(const GraphShare& s, const pregel::GraphNeeds& needs, bool directed) {
   const double sorting = s.arcs * 2 * (4 + weight_bytes(needs, directed)) + s.slots * kTableBytes;
-  return std::max(sorting, graph_bytes(s, needs, directed) + 2 * s.arcs);
+  const double turning = needs.out_edges ? s.edges * 16 : 0; // arcs travel to their sources
+  return std::max(sorting, graph_bytes(s, needs, directed) + 2 * s.arcs + turning);
 }
 
 /// The graph that takes the changes. A stream also holds a batch's result and checkpoint.
@@ -272,7 +275,9 @@ MemoryForecast whole_memory_of(const JobShape& job, const std::optional<IdCensus
   const double edge_bytes = s.edges * ((has_wide_ids ? 16 : 8) + (job.size.weighted ? 8 : 0));
   const double readers =
       of_threads(is_columnar ? 8 : 5, 40) + (is_columnar ? std::min(32 * kMegabyte, 40 * s.edges) : 0);
-  if (!job.is_prepared) m.loading = std::max(m.loading + whole_bytes(sorters), whole_bytes(edge_bytes + readers));
+  if (!job.is_prepared)
+    m.loading =
+        std::max(m.loading + whole_bytes(sorters + kNumberingBytes * s.slots), whole_bytes(edge_bytes + readers));
   if (has_wide_ids) { // wide arcs, and an index that is a hash table
     const double index = 2 * slots_for(s.slots) * 16;
     m.loading =

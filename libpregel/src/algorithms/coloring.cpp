@@ -170,6 +170,7 @@ Algorithm coloring_algorithm() {
           .meaning = {.accuracy = Accuracy::heuristic},
           .time = {.growth = 0.15},
           .needs = always(GraphNeeds{.path = MessagePath::both_ways, .push = false, .simple = true}),
+          .memory = always(MemoryUse{.per_vertex = 40}),
           .run = run_local_coloring};
 }
 

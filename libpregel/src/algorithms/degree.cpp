@@ -126,6 +126,7 @@ Algorithm degree_algorithm() {
           .capabilities = {.combines = true},
           .meaning = {.accuracy = Accuracy::exact, .weights = WeightUse::further_columns, .counts_repeats = true},
           .needs = always(GraphNeeds{.push = false}),
+          .memory = always(MemoryUse{.per_vertex = 32, .columns = 4}),
           .run = run_degrees,
           .result_version = 2};
 }

@@ -89,7 +89,9 @@ struct GraphConvolution {
   using Received = Block;
   static constexpr bool always_active = true, along_ignores_weights = true;
   static Received combine(const Received& a, const Received& b) { return a + b; }
-  static Received along(const Message& message, double /*weight*/) requires(!std::same_as<Message, Received>) {
+  static Received along(const Message& message, double /*weight*/)
+    requires(!std::same_as<Message, Received>)
+  {
     Received received;
     std::ranges::copy(message.columns, received.columns.begin());
     return received;
@@ -274,7 +276,7 @@ Algorithm gcn_algorithm() {
               [](const AlgorithmOptions& options, const GraphShare&) {
                 // Four rows: before and after a layer, a block of messages, and the result.
                 const auto row = static_cast<double>(sizeof(double) * options[option::kWidth]);
-                return MemoryUse{.per_vertex = 4 * row, .message_words = kBlock};
+                return MemoryUse{.per_vertex = 4 * row, .message_words = kBlock, .columns = row / sizeof(double)};
               },
           .run = run_gcn};
 }

@@ -161,7 +161,8 @@ Algorithm modularity_algorithm(std::string_view name, std::string_view summary, 
           .needs = always(kNeedsOfCommunities),
           .memory =
               [refines](const AlgorithmOptions&, const GraphShare& share) {
-                return MemoryUse{.per_edge = refines ? 70.0 : 55.0,
+                return MemoryUse{.per_vertex = 40,
+                                 .per_edge = refines ? 70.0 : 55.0,
                                  .per_mirror = 170,
                                  .further = GroupWeights::kBytesOfAGroup * detail::arcs_of_longest_rows(share)};
               },

@@ -35,7 +35,9 @@ static AlgorithmRun run_triangles(const DistributedGraph& graph, core::ThreadTea
 static MemoryUse memory_of_travelling_lists(const AlgorithmOptions& /*options*/, const GraphShare& share) {
   constexpr double kBytesOfAnEntry = 9; // as it is packed, sent and received
   const double entries = std::min(share.edges, static_cast<double>(TriangleProgramOptions{}.entries_per_round));
-  return {.further = entries * kBytesOfAnEntry * (share.slots - share.vertices) / std::max(1.0, share.vertices)};
+  const double lists = entries * kBytesOfAnEntry * (share.slots - share.vertices) / std::max(1.0, share.vertices);
+  constexpr double kBytesOfAThread = 10; // for each slot: its marks and counts
+  return {.per_vertex = 8, .further = lists + kBytesOfAThread * share.threads * share.slots};
 }
 
 Algorithm triangles_algorithm() {

@@ -140,7 +140,8 @@ Algorithm ktruss_algorithm() {
           .memory =
               [](const AlgorithmOptions&, const GraphShare& share) {
                 const double found = std::min(2e6 * (share.threads - 1), 32 * share.edges); // by the threads in a round
-                return MemoryUse{.per_edge = 115, .further = found};
+                const double scratch = 12 * share.threads * share.vertices;
+                return MemoryUse{.per_edge = 115, .further = found + scratch};
               },
           .run = run_ktruss};
 }

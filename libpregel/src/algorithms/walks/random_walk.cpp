@@ -26,7 +26,8 @@ constexpr KernelOption<std::uint64_t> kWalkSteps{.name = "iterations", .default_
 
 MemoryUse walk_memory(const AlgorithmOptions& options, const GraphShare& share) {
   const double walkers = std::min(6e6 * share.threads, 600 * share.vertices); // that the threads move
-  return {.per_vertex = 16 * static_cast<double>(options[kWalkSteps]), .further = walkers, .message_words = 2};
+  const auto steps = static_cast<double>(options[kWalkSteps]);
+  return {.per_vertex = 16 * steps, .further = walkers, .message_words = 2, .columns = steps};
 }
 
 } // namespace
