@@ -5,12 +5,17 @@
 #include <charconv>
 #include <climits>
 #include <filesystem>
+#include <fstream>
 #include <random>
+#include <sstream>
 #include <system_error>
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <linux/magic.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
@@ -36,13 +41,104 @@ int open_nameless(const std::string& directory) {
   return named;
 }
 
+namespace {
+
+/// The fields of /proc/self/mountinfo that follow the file system's type.
+struct MountOrigin {
+  std::string source, options;
+};
+
+MountOrigin origin_of_mount(const std::string& path) {
+  const Descriptor file(open(path.c_str(), O_PATH | O_CLOEXEC));
+  std::ifstream facts(fmt::format("/proc/self/fdinfo/{}", file.get())), mounts("/proc/self/mountinfo");
+  std::string id, type;
+  for (std::string key; facts >> key;)
+    if (key == "mnt_id:") facts >> id;
+  MountOrigin origin;
+  for (std::string line; std::getline(mounts, line);)
+    if (const std::size_t dash = line.find(" - "); dash != std::string::npos && line.starts_with(id + ' '))
+      std::istringstream(line.substr(dash + 3)) >> type >> origin.source >> origin.options;
+  return origin;
+}
+
+/// Only a file system in memory allocates a block for a hole that is read. An overlay passes that on to its upper layer.
+bool allocates_for_reading(const std::string& directory) {
+  const Descriptor file(open_nameless(directory));
+  const long page = sysconf(_SC_PAGESIZE);
+  struct stat before {};
+  struct stat after {};
+  if (file.get() < 0 || ftruncate(file.get(), page) != 0 || fstat(file.get(), &before) != 0) return false;
+  void* const hole = mmap(nullptr, 1, PROT_READ, MAP_SHARED | MAP_POPULATE, file.get(), 0);
+  if (hole == MAP_FAILED) return false;
+  (void)munmap(hole, 1);
+  return fstat(file.get(), &after) == 0 && (after.st_blocks - before.st_blocks) * S_BLKSIZE >= page;
+}
+
+/// Follows file systems and block devices down to what holds their bytes.
+class StorageWalk {
+ public:
+  explicit StorageWalk(std::string root) : root_(std::move(root)) {}
+
+  bool is_path_in_memory(const std::string& path) {
+    struct statfs system {};
+    struct stat status {};
+    --steps_left_;
+    if (steps_left_ < 0 || statfs(path.c_str(), &system) != 0 || stat(path.c_str(), &status) != 0) return false;
+    dev_t device = status.st_dev;
+    switch (static_cast<std::uint32_t>(system.f_type)) {
+      case TMPFS_MAGIC:
+      case RAMFS_MAGIC:
+      case HUGETLBFS_MAGIC: return true;
+      case OVERLAYFS_SUPER_MAGIC: return allocates_for_reading(path) || is_upper_layer_in_memory(path, system);
+      case BTRFS_SUPER_MAGIC: // its files name no real device
+        if (stat(origin_of_mount(path).source.c_str(), &status) == 0) device = status.st_rdev;
+        break;
+      default: break;
+    }
+    return is_device_in_memory(fmt::format("{}/sys/dev/block/{}:{}", root_, major(device), minor(device)));
+  }
+
+ private:
+  /// In a container, the path of the layer is absent or means something else. An overlay has its layer's size.
+  bool is_upper_layer_in_memory(const std::string& path, const struct statfs& overlay) {
+    constexpr std::string_view kKey = ",upperdir=";
+    const std::string options = origin_of_mount(path).options;
+    const std::size_t key = options.find(kKey), begin = key + kKey.size();
+    if (key == std::string::npos) return false;
+    const std::string upper = options.substr(begin, options.find(',', begin) - begin);
+    struct statfs layer {};
+    return statfs(upper.c_str(), &layer) == 0 && layer.f_type != overlay.f_type && layer.f_blocks == overlay.f_blocks &&
+           is_path_in_memory(upper);
+  }
+
+  bool is_device_in_memory(const std::filesystem::path& link) {
+    std::error_code error;
+    std::filesystem::path device = std::filesystem::canonical(link, error);
+    if (error) return false;
+    if (std::filesystem::exists(device / "partition", error)) device = device.parent_path();
+    const std::string name = device.filename();
+    if (name.starts_with("zram") || name.starts_with("ram")) return true;
+    if (std::string file; std::getline(std::ifstream(device / "loop/backing_file"), file))
+      return is_path_in_memory(file);
+    return std::ranges::any_of(
+        std::filesystem::directory_iterator(device / "slaves", error), // of LVM, RAID or dm-crypt
+        [this](const auto& below) { return is_device_in_memory(below.path()); });
+  }
+
+  std::string root_;
+  int steps_left_ = 64; // a loop device may be mounted over its own file
+};
+
+} // namespace
+
+bool is_in_memory(const std::string& directory, const std::string& root) {
+  return StorageWalk(root).is_path_in_memory(directory);
+}
+
 void require_on_disk(const std::string& directory) {
-  struct statfs system {};
-  if (statfs(directory.c_str(), &system) != 0)
+  if (struct stat status{}; stat(directory.c_str(), &status) != 0)
     throw InputError(fmt::format("cannot keep temporary files in {}: {}", directory, reason_text(errno)));
-  constexpr long kTmpfs = 0x01021994, kRamfs = 0x858458f6;
-  const long kind = static_cast<long>(system.f_type);
-  if (kind == kTmpfs || kind == kRamfs)
+  if (is_in_memory(directory))
     throw InputError(directory + " is in memory, not on a disk: set TMPDIR to a directory that is");
 }
 

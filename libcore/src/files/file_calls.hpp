@@ -27,6 +27,10 @@ namespace core {
 /// none in `directory`.
 [[nodiscard]] int open_nameless(const std::string& directory);
 
+/// Whether the files of a directory take memory: on tmpfs or ramfs, on a RAM disk (zram, brd), or on an overlay, a loop
+/// device or a volume above one of these. `root` is put before /sys.
+[[nodiscard]] bool is_in_memory(const std::string& directory, const std::string& root = "");
+
 /// InputError for a directory that does not exist, or whose files take memory.
 void require_on_disk(const std::string& directory);
 

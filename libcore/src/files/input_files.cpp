@@ -22,6 +22,7 @@
 #include <zlib.h>
 
 #include "core/detail/files/checksum.hpp"
+#include "core/detail/files/scratch_file.hpp"
 #include "core/error.hpp"
 #include "core/files/file_list.hpp"
 #include "core/files/file_system.hpp"
@@ -229,8 +230,7 @@ bool is_whole_file() {
 /// Copies rank 0's input to a file of each machine's first rank. Collective.
 void copy_to_machines(const Communicator& comm, const Communicator& node, bool one_machine) {
   // It is never closed, so that confirm_temporary_files() asks for its failures.
-  const int file =
-      agree(comm, [&] { return node.rank() == 0 ? open_scratch_file(std::filesystem::temp_directory_path()) : -1; });
+  const int file = agree(comm, [&] { return node.rank() == 0 ? open_scratch_file(large_files_directory()) : -1; });
   const auto append = [file](std::span<const char> bytes) { write_scratch(file, std::as_bytes(bytes), kAtTheEnd); };
   std::vector<char> buffer(std::size_t{1} << 20);
   if (one_machine) {

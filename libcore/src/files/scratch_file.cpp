@@ -127,10 +127,14 @@ void make_room_for_descriptors(std::size_t count) {
 } // namespace
 
 std::string large_files_directory() {
-  const std::scoped_lock lock(directory_mutex);
-  if (!chosen_directory().empty()) return chosen_directory();
-  const char* const chosen = std::getenv("TMPDIR");
-  return chosen != nullptr && *chosen != '\0' ? chosen : "/var/tmp";
+  if (const std::scoped_lock lock(directory_mutex); !chosen_directory().empty()) return chosen_directory();
+  // TMPDIR need not be the user's choice: Slurm sets it to /tmp.
+  const char* const variable = std::getenv("TMPDIR");
+  const bool is_set = variable != nullptr && *variable != '\0';
+  if (is_set && !is_in_memory(variable)) return variable;
+  for (const char* const usual : {"/var/tmp", "/tmp"})
+    if (access(usual, W_OK | X_OK) == 0 && !is_in_memory(usual)) return usual;
+  return is_set ? variable : "/tmp";
 }
 
 void detail::require_large_files_directory(const std::string& directory) {

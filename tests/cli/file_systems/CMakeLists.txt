@@ -20,6 +20,7 @@ foreach(rank first second)
     TIMEOUT 1200 CORES 4 LABELS checkpoint exhaustive)
 endforeach()
 superstep_cli_test(NAME changing_inputs SCRIPT changing_inputs_test.py TIMEOUT 300 CORES 3)
+superstep_cli_test(NAME memory_folders SCRIPT memory_folders_test.py TIMEOUT 120)
 superstep_cli_test(NAME failing_inputs SCRIPT failing_inputs_test.py TIMEOUT 400 CORES 4 LABELS arrow versions)
 
 set(tested_programs programs) # with the Python package

@@ -32,7 +32,7 @@ void require_same_file(const Communicator& comm, const std::string& path, bool r
 inline constexpr const char* kStandardInput = "/dev/stdin";
 
 /// Reads rank 0's standard input to its end and gives every rank the same regular file as its standard input. The file
-/// lies in TMPDIR (/tmp without it) and has no name there, so it disappears with the processes, however they end. Input
+/// lies in large_files_directory() and has no name there, so it disappears with the processes, however they end. Input
 /// that is a regular file already is not copied. Throws InputError on all ranks when it cannot be read or kept.
 /// Collective.
 void share_standard_input(const Communicator& comm);
