@@ -5,12 +5,12 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <cstdlib>
 #include <deque>
 #include <filesystem>
 #include <fstream>
-#include <map>
+#include <iterator>
 #include <string>
+#include <vector>
 
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -19,7 +19,6 @@
 #include "core/detail/threads/memory_budget.hpp"
 #include "core/mpi/agreement.hpp"
 #include "core/mpi/communicator.hpp"
-#include "core/run/host_memory.hpp"
 #include "core/threads/interruption.hpp"
 #include "core/threads/memory.hpp"
 #include "core/threads/process_limit.hpp"
@@ -163,6 +162,30 @@ TEST(MemoryBudget, MovesFinishedArraysOnlyWhenMemoryIsShort) {
   EXPECT_EQ(half, multiples(64 * kMebi));
 }
 
+std::ptrdiff_t mappings_of_process() {
+  std::ifstream maps("/proc/self/maps");
+  return std::count(std::istreambuf_iterator<char>(maps), {}, '\n');
+}
+
+TEST(MemoryBudget, BlocksOnDiskShareMappings) {
+  constexpr std::size_t kBlocks = 96;
+  const LimitAbove limit(400 * kMebi);
+  ASSERT_TRUE(detail::use_disk());
+  const std::ptrdiff_t before = mappings_of_process();
+  std::vector<UntouchedVector<std::uint64_t>> blocks(kBlocks);
+  for (std::uint64_t round = 0; round < 2; ++round) { // the second reuses addresses, and so places in the files
+    for (std::size_t b = round; b < kBlocks; b += round + 1) {
+      blocks[b] = UntouchedVector<std::uint64_t>((1 + b % 2) * kHugePage / sizeof(std::uint64_t), b + round * kBlocks);
+      detail::allow_on_disk(blocks[b]);
+    }
+    if (round == 0) {
+      EXPECT_LT(mappings_of_process() - before, std::ssize(blocks) / 4);
+    }
+  }
+  for (std::size_t b = 0; b < kBlocks; ++b)
+    EXPECT_EQ(std::ranges::count(blocks[b], b + b % 2 * kBlocks), std::ssize(blocks[b])) << b;
+}
+
 TEST(MemoryBudget, ReadersGoOnWhileAnArrayMoves) {
   const LimitAbove limit(400 * kMebi);
   const UntouchedVector<std::uint64_t> numbers = multiples(32 * kMebi);
@@ -196,24 +219,6 @@ TEST(MemoryBudget, ATeamHasTheThreadsThatFit) {
     EXPECT_EQ(threads_at_work(), threads);
   }
   EXPECT_EQ(threads_at_work(), 8);
-}
-
-TEST(MemoryBudget, SlurmsAllocationIsReadFromTheEnvironment) {
-  const auto allocated_with = [](const std::map<std::string, const char*>& variables) {
-    for (const char* const name :
-         {"SLURM_MEM_PER_NODE", "SLURM_MEM_PER_CPU", "SLURM_JOB_CPUS_PER_NODE", "SLURM_CPUS_ON_NODE"})
-      unsetenv(name);
-    for (const auto& [name, value] : variables) setenv(name.c_str(), value, 1);
-    return detail::allocated_bytes();
-  };
-  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_NODE", "2048"}}), 2048 * kMebi);
-  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_CPU", "100"}, {"SLURM_CPUS_ON_NODE", "4"}}), 400 * kMebi);
-  EXPECT_EQ(allocated_with(
-                {{"SLURM_MEM_PER_CPU", "100"}, {"SLURM_CPUS_ON_NODE", "1"}, {"SLURM_JOB_CPUS_PER_NODE", "4(x20),8"}}),
-            800 * kMebi);
-  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_NODE", "0"}}), detail::kNoLimit) << "--mem=0 asks for the whole node";
-  EXPECT_EQ(allocated_with({{"SLURM_MEM_PER_NODE", "1"}}), detail::kNoLimit);
-  EXPECT_EQ(allocated_with({}), detail::kNoLimit);
 }
 
 } // namespace

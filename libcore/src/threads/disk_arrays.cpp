@@ -1,6 +1,7 @@
 #include "disk_arrays.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cerrno>
 
 #include <fcntl.h>
@@ -27,6 +28,7 @@ struct DiskArrays::File {
   File& operator=(const File&) = delete;
 
   const int descriptor = open_scratch_file();
+  std::uint64_t written = 0; // bytes
 };
 
 void DiskArrays::allow(const void* block, std::size_t bytes) {
@@ -52,44 +54,56 @@ void DiskArrays::forget(const void* block) noexcept {
   if (mapped_bytes_ == 0) close_file();
 }
 
+void DiskArrays::close_file() noexcept {
+  windows_.clear();
+  window_bytes_ = 0;
+}
+
 void DiskArrays::move_to_disk(const void* block, FunctionRef<void()> meanwhile) {
-  constexpr std::size_t kBytesAtATime = std::size_t{4} << 20;
   const auto [first, last] =
       block != nullptr ? blocks_.equal_range(address_of(block)) : std::pair(blocks_.begin(), blocks_.end());
   for (auto next = first; next != last; ++next) {
     for (Front& front = next->second; front.moved < front.allowed;) {
-      const std::size_t bytes = std::min(kBytesAtATime, front.allowed - front.moved);
-      move_range(next->first + front.moved, bytes);
-      if (front.files.empty() || front.files.back() != file_) front.files.push_back(file_);
-      front.moved += bytes;
-      mapped_bytes_ += bytes;
+      move_next(next->first, front);
       meanwhile();
     }
   }
 }
 
 /// Other threads may read the range meanwhile. One that wrote to it would lose its data, so that is made a fault.
-void DiskArrays::move_range(std::byte* begin, std::size_t bytes) {
+void DiskArrays::move_next(std::byte* block, Front& front) {
+  constexpr std::size_t kBytesAtATime = std::size_t{4} << 20;
   // The size of a write becomes that of a page of the page cache, all of which a single access may map.
   constexpr std::size_t kBytesOfAWrite = std::size_t{64} << 10;
-  if (!file_ || file_bytes_ >= detail::bytes_of_a_scratch_file(mapped_bytes_)) {
-    file_ = std::make_shared<const File>();
-    file_bytes_ = 0;
-  }
+  const std::uint64_t window = std::max(window_bytes_, std::bit_floor(detail::bytes_of_a_scratch_file(mapped_bytes_)));
+  if (window != window_bytes_) windows_.clear();
+  window_bytes_ = window;
+  std::byte* const begin = block + front.moved;
+  const auto address = reinterpret_cast<std::uintptr_t>(begin);
+  const std::uint64_t offset = address % window;
+  const auto bytes = std::min<std::size_t>({kBytesAtATime, front.allowed - front.moved, window - offset});
+  std::weak_ptr<File>& newest = windows_[address - offset];
+  std::shared_ptr<File> file = newest.lock();
+  // Arrays that reuse the addresses of earlier ones must not keep their file for ever.
+  if (!file || file->written >= window) file = std::make_shared<File>();
+  newest = file;
   (void)mprotect(begin, bytes, PROT_READ);
   try {
     for (std::size_t done = 0; done < bytes; done += kBytesOfAWrite)
-      write_scratch(file_->descriptor, {begin + done, kBytesOfAWrite}, file_bytes_ + done);
-    confirm_scratch(file_->descriptor);
-    if (mmap(begin, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, file_->descriptor,
-             static_cast<off_t>(file_bytes_)) == MAP_FAILED)
-      throw_scratch_error(file_->descriptor, errno);
+      write_scratch(file->descriptor, {begin + done, kBytesOfAWrite}, offset + done);
+    confirm_scratch(file->descriptor);
+    if (mmap(begin, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED, file->descriptor,
+             static_cast<off_t>(offset)) == MAP_FAILED)
+      throw_scratch_error(file->descriptor, errno);
   } catch (...) {
     (void)mprotect(begin, bytes, PROT_READ | PROT_WRITE);
     close_file();
     throw;
   }
-  file_bytes_ += bytes;
+  file->written += bytes;
+  if (front.files.empty() || front.files.back() != file) front.files.push_back(file);
+  front.moved += bytes;
+  mapped_bytes_ += bytes;
 }
 
 void* DiskArrays::make_on_disk(std::size_t bytes) {

@@ -1,5 +1,8 @@
 // The large arrays of a process that are on disk, or may go there. What is on disk lies in files without names, which
 // are mapped where the array is. A file ends with its last array.
+//
+// A process may have 65,530 mappings by default, fewer than a large graph has blocks of edges. So a file mirrors a window
+// of the address space: neighbours in memory are neighbours in the file, and the kernel joins their mappings.
 #pragma once
 
 #include <cstddef>
@@ -29,7 +32,7 @@ class DiskArrays {
   /// From now on the kernel reads ahead in the blocks of make_on_disk().
   void expect_reading() const noexcept;
   /// The next array goes into a new file.
-  void close_file() noexcept { file_.reset(); }
+  void close_file() noexcept;
 
   [[nodiscard]] bool any_on_disk() const noexcept { return mapped_bytes_ != 0; }
   /// Takes all pages of the files out of this process's memory. The files keep what has been written.
@@ -42,12 +45,13 @@ class DiskArrays {
     std::vector<std::shared_ptr<const File>> files;
   };
 
-  void move_range(std::byte* begin, std::size_t bytes);
+  /// Moves the next few megabytes of a block.
+  void move_next(std::byte* block, Front& front);
 
   std::map<std::byte*, Front> blocks_;
   std::uint64_t mapped_bytes_ = 0;
-  std::shared_ptr<const File> file_; // that has room at its end
-  std::uint64_t file_bytes_ = 0;
+  std::uint64_t window_bytes_ = 0;                        // a power of two, which grows with the data
+  std::map<std::uintptr_t, std::weak_ptr<File>> windows_; // by their first address
 };
 
 } // namespace core
