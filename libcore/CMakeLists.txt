@@ -54,5 +54,5 @@ superstep_unity(superstep_core EXCEPT /commit.cpp
   /index_trial.cpp # which the drop-in must not link
   /error.cpp /option_name.cpp /processes.cpp # which need no MPI
   COLD run/ "files/(hdf5|own_files|manifest|folder_part|temporary_name|atomic_folder|permissions|file_system|table_logs)"
-    "threads/(binding|core_share|cpu_quotas|memory_limits)" "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
+    "threads/(binding|core_share|cpu_quotas|memory_limits|slurm_allocation)" "checkpoint/(index_file|part_file|partner_memory|record|resume|store)"
   GROUPS src/)

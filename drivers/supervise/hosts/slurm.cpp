@@ -9,6 +9,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/slurm_counts.hpp"
+
 namespace supervise::slurm {
 
 namespace {
@@ -36,20 +38,6 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-std::vector<int> expand_counts(const std::string& text) {
-  constexpr int kMostNodes = 1 << 20;
-  std::vector<int> counts;
-  std::istringstream items(text);
-  for (std::string item; std::getline(items, item, ',');) {
-    const std::size_t repeats = item.find("(x");
-    const int count = leading_number(item);
-    const int times = repeats == std::string::npos ? 1 : leading_number(item.substr(repeats + 2));
-    if (count < 1 || times < 1 || times > kMostNodes) return {};
-    counts.insert(counts.end(), static_cast<std::size_t>(times), count);
-  }
-  return counts;
-}
-
 Words expand_names(const std::string& list) {
   if (list.empty()) return {};
   const bool is_file = list.contains('/');
@@ -72,13 +60,13 @@ std::string job_id() {
 
 int tasks() {
   if (const int asked = leading_number(variable("SLURM_NTASKS")); asked > 0) return asked;
-  const std::vector<int> counts = expand_counts(variable("SLURM_TASKS_PER_NODE"));
+  const std::vector<int> counts = core::expand_counts(variable("SLURM_TASKS_PER_NODE"));
   return std::accumulate(counts.begin(), counts.end(), 0);
 }
 
 std::vector<Node> first_nodes() {
-  const std::vector<int> tasks = expand_counts(variable("SLURM_TASKS_PER_NODE"));
-  std::vector<int> cpus = expand_counts(variable("SLURM_JOB_CPUS_PER_NODE"));
+  const std::vector<int> tasks = core::expand_counts(variable("SLURM_TASKS_PER_NODE"));
+  std::vector<int> cpus = core::expand_counts(variable("SLURM_JOB_CPUS_PER_NODE"));
   if (cpus.empty()) cpus = tasks;
   if (job_id().empty() || cpus.empty()) return {};
   const Words names = expand_names(variable("SLURM_JOB_NODELIST"));

@@ -18,8 +18,6 @@ struct Node {
 
 /// The value of a variable of the environment; empty if it is not set.
 [[nodiscard]] std::string variable(const char* name);
-/// "4(x2),3" gives 4, 4, 3. Empty for any other form.
-[[nodiscard]] std::vector<int> expand_counts(const std::string& text);
 /// The names of "n[1-3],m7", or of a file if the text has a slash. Empty if scontrol cannot tell.
 [[nodiscard]] Words expand_names(const std::string& list);
 

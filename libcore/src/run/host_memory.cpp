@@ -1,8 +1,6 @@
 #include "core/run/host_memory.hpp"
 
 #include <algorithm>
-#include <cstdlib>
-#include <sstream>
 #include <string>
 #include <vector>
 
@@ -19,18 +17,6 @@
 
 namespace core::detail {
 namespace {
-
-/// The largest of the numbers in a variable such as "72(x2),36"; 0 if it has none.
-std::uint64_t largest_number_in(const char* variable) {
-  const char* const text = std::getenv(variable);
-  std::istringstream items(text != nullptr ? text : "");
-  std::uint64_t largest = 0;
-  for (std::string item; std::getline(items, item, ',');) {
-    std::uint64_t number = 0;
-    if (std::istringstream(item) >> number) largest = std::max(largest, number);
-  }
-  return largest;
-}
 
 /// The other processes of this host. Collective.
 std::vector<pid_t> neighbours_on_host(const Communicator& comm) {
@@ -54,18 +40,6 @@ void refuse_together(const Communicator& comm, bool is_refused, const ProcessLim
 }
 
 } // namespace
-
-std::uint64_t allocated_bytes() {
-  std::uint64_t mebibytes = largest_number_in("SLURM_MEM_PER_NODE");
-  if (mebibytes == 0) {
-    // The daemon of mpirun may run in a step with fewer processors than its ranks have.
-    const std::uint64_t processors =
-        std::max(largest_number_in("SLURM_JOB_CPUS_PER_NODE"), largest_number_in("SLURM_CPUS_ON_NODE"));
-    mebibytes = largest_number_in("SLURM_MEM_PER_CPU") * processors;
-  }
-  constexpr std::uint64_t kLeastMebibytes = 16; // no job runs in less: a cluster that does not count memory may say 1
-  return mebibytes < kLeastMebibytes || mebibytes > kNoLimit >> 20U ? kNoLimit : mebibytes << 20U;
-}
 
 void share_host_memory(const Communicator& comm, std::optional<std::uint64_t> stated,
                        const std::function<std::uint64_t()>& need) {

@@ -11,6 +11,7 @@
 #include "core/mpi/collectives.hpp"
 #include "core/mpi/copy_placement.hpp"
 #include "core/threads/memory_limits.hpp"
+#include "process_memory.hpp"
 
 namespace core {
 namespace {
@@ -26,6 +27,8 @@ std::uint64_t available_bytes() {
     std::uint64_t kilobytes = 0;
     if (key == "MemAvailable:" && lines >> kilobytes) available = kilobytes * 1024;
   }
+  if (const std::uint64_t allocated = detail::allocated_bytes(); allocated != kUnknown)
+    available = std::min(available, allocated - std::min(allocated, resident_memory().anonymous));
   return std::min(available, control_group_bytes_left());
 }
 

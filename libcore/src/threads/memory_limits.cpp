@@ -19,6 +19,7 @@ constexpr std::uint64_t kNoMemoryLimit = std::numeric_limits<std::uint64_t>::max
 struct MemoryController {
   const char* mount;
   const char* limit;
+  const char* throttle; ///< above it, the kernel makes the processes sleep; version 1 has none
   const char* usage;
   /// Keys of memory.stat for the pages that the kernel drops, or writes and drops, when memory is asked for; with those
   /// of child groups, as in `usage`. The keys "cache" and "file" would include shared memory, which stays.
@@ -27,10 +28,11 @@ struct MemoryController {
 
 constexpr MemoryController kControllerV1{"/sys/fs/cgroup/memory",
                                          "memory.limit_in_bytes",
+                                         nullptr,
                                          "memory.usage_in_bytes",
                                          {"total_active_file", "total_inactive_file"}};
 constexpr MemoryController kControllerV2{
-    "/sys/fs/cgroup", "memory.max", "memory.current", {"active_file", "inactive_file"}};
+    "/sys/fs/cgroup", "memory.max", "memory.high", "memory.current", {"active_file", "inactive_file"}};
 
 /// The first number of a file, if it is one: files of control groups say "max" for no limit.
 std::optional<std::uint64_t> number_in(const std::string& path) {
@@ -54,12 +56,14 @@ std::uint64_t left_to_group(const std::string& root, const MemoryController& con
   const std::string mount = root + controller.mount;
   while (true) {
     const std::string directory = mount + group + '/';
-    const auto most = number_in(directory + controller.limit), used = number_in(directory + controller.usage);
-    if (most && used) {
-      std::uint64_t kept = *used;
+    std::uint64_t most = number_in(directory + controller.limit).value_or(kNoMemoryLimit);
+    if (controller.throttle != nullptr)
+      most = std::min(most, number_in(directory + controller.throttle).value_or(most));
+    if (most != kNoMemoryLimit) {
+      std::uint64_t kept = number_in(directory + controller.usage).value_or(0);
       for (const char* const key : controller.page_cache)
         kept -= std::min(kept, counter_in(directory + "memory.stat", key));
-      left = std::min(left, *most - std::min(*most, kept));
+      left = std::min(left, most - std::min(most, kept));
     }
     const std::size_t slash = group.rfind('/');
     if (slash == std::string::npos) return left;

@@ -7,11 +7,9 @@
 #include <string_view>
 
 #include "core/mpi/communicator.hpp"
+#include "core/threads/memory_limits.hpp"
 
 namespace core::detail {
-
-/// What Slurm has allocated to the job on a node, by the environment; the largest number if it does not say. Local.
-[[nodiscard]] std::uint64_t allocated_bytes();
 
 /// Limits the peak of the processes of each host to `stated` bytes, in equal shares; end_memory_limit() lifts that.
 /// Without `stated`, the limit is what the host allows, and a rank may take what the others leave.
